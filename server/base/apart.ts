@@ -15,6 +15,9 @@ export interface Apart<Own extends Jobs> {
   stop(): Promise<void>;
 }
 
+/** Without this limit, each busy thread keeps 128 MiB for its short-lived objects. */
+export const SMALL_NURSERY = { maxYoungGenerationSizeMb: 24 };
+
 const IDLE_MS = 60_000;
 const ENDED: Answer = { code: "Thread_Ended", message: "a worker thread ended before its answer", facts: undefined };
 
@@ -43,7 +46,7 @@ export function openApart<Own extends Jobs>(url: URL, resident?: Resident): Apar
   const stop = () => end(thread);
 
   const start = () => {
-    const worker = new Worker(url, { workerData: resident?.data });
+    const worker = new Worker(url, { workerData: resident?.data, resourceLimits: SMALL_NURSERY });
     worker.on("message", (message: (Answer & { id: number }) | { note: unknown }) => {
       if ("note" in message) resident?.onNote(message.note as never);
       else open.get(message.id)?.(message);

@@ -6,6 +6,7 @@ import { loadConfig, type Config, type SettingName } from "../base/config.ts";
 import { SETTINGS } from "../base/settings.ts";
 import { Failure, messageOf } from "../base/failure.ts";
 import { readJsonFile } from "../base/jsonFile.ts";
+import { outlasting } from "../base/outage.ts";
 import type { StoreOptions } from "../store/store.ts";
 import { decodeText } from "../protocol/files/text.ts";
 import { parseDeployment, type Deployment } from "../protocol/deployment.ts";
@@ -30,6 +31,18 @@ export async function running(
     await closing.close();
   }
 }
+
+/** Like `running`, but a start is repeated as long as the database or the chain is away. */
+export const runningPatiently: typeof running = (name, needed, start) =>
+  running(name, needed, (config, closing) =>
+    outlasting(
+      () => start(config, closing),
+      async (line) => {
+        process.stderr.write(`rackbond: the ${name} waits: ${line}\n`);
+        await closing.close();
+      },
+    ),
+  );
 
 /** Takes a turn at this interval until the process is stopped. An error is logged, and the next turn tries again. */
 export async function repeating(name: string, turn: () => Promise<unknown>, everyMs: number): Promise<void> {

@@ -1,5 +1,6 @@
 import { Worker } from "node:worker_threads";
 
+import { SMALL_NURSERY } from "../base/apart.ts";
 import { Failure, messageOf } from "../base/failure.ts";
 import type { Roster } from "../chain/roster.ts";
 import type { Hex } from "../protocol/bytes.ts";
@@ -145,7 +146,7 @@ export function openVerifierPool(threadCount: number): VerifierPool {
   function newWorker(): Worker {
     const worker = new Worker(new URL("verifierThread.ts", import.meta.url), {
       execArgv: [],
-      resourceLimits: { maxOldGenerationSizeMb: THREAD_HEAP_MB },
+      resourceLimits: { ...SMALL_NURSERY, maxOldGenerationSizeMb: THREAD_HEAP_MB },
     });
     worker.unref();
     for (const [rosterId, roster] of rosters) worker.postMessage({ rosterId, roster, keptCount: KEPT_ROSTERS });

@@ -34,6 +34,7 @@ export interface DeskNote {
 const CONNECTION_COUNT = 2;
 const settings = workerData as DeskSettings;
 const note: (note: DeskNote) => void = noteApart;
+/** The time at which readings from peers count as received. Only a proposal asks for it. */
 let nowAt = 0n;
 
 async function open() {

@@ -15,6 +15,7 @@ import {
 } from "../protocol/telemetry/aggregate.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { packMeter } from "../protocol/telemetry/meter.ts";
+import { compactReading } from "../protocol/telemetry/packed.ts";
 import { checkReadingSet, readingSetLines, type CheckedSet } from "../protocol/telemetry/publication.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { metersHashOf, reportJson, type Report } from "../protocol/telemetry/report.ts";
@@ -72,10 +73,13 @@ export function startHistory(options: HistoryOptions): History {
     await files.put("readings", dataHash, readingSetLines(set.epoch, set.state, set.readings));
   };
 
+  const checked = (dataHash: Hex, lines: AsyncIterable<string>) =>
+    checkReadingSet(readingDomain, dataHash, lines, Infinity, compactReading);
+
   const fromFiles = async (dataHash: Hex): Promise<CheckedSet | undefined> => {
     if (!(await files.has("readings", dataHash))) return undefined;
     try {
-      return await checkReadingSet(readingDomain, dataHash, files.open("readings", dataHash));
+      return await checked(dataHash, files.open("readings", dataHash));
     } catch (error) {
       if (error instanceof Refusal || error instanceof Failure) return undefined; // damaged: a peer may have it whole
       throw error;
@@ -87,7 +91,7 @@ export function startHistory(options: HistoryOptions): History {
       try {
         const lines = await peer.file("readings", dataHash);
         if (lines === undefined) continue;
-        const set = await checkReadingSet(readingDomain, dataHash, lines);
+        const set = await checked(dataHash, lines);
         await files.put("readings", dataHash, readingSetLines(set.epoch, set.state, set.readings));
         return set;
       } catch (error) {

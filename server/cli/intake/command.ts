@@ -7,7 +7,7 @@ import { Failure } from "../../base/failure.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { markOf } from "../../store/queries.ts";
 import { ORACLE_MARK, hostOf, intakeOf } from "../oracle/parts.ts";
-import { deploymentOf, running, settingsHelp } from "../service.ts";
+import { deploymentOf, runningPatiently, settingsHelp } from "../service.ts";
 
 const NEEDED = ["deploymentFile", "rpcUrls", "databaseUrl", "peerUrls"] as const;
 const USUAL = [
@@ -27,7 +27,7 @@ export function intakeCommand(): Command {
   return new Command("intake")
     .description("accept readings for an oracle, without its keys; several can share the oracle's database")
     .addHelpText("after", settingsHelp(NEEDED, USUAL))
-    .action(() => running("intake", NEEDED, startServing));
+    .action(() => runningPatiently("intake", NEEDED, startServing));
 }
 
 async function startServing(config: Config, closing: Closing): Promise<string> {

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { setFlagsFromString } from "node:v8";
 
 import { Command } from "commander";
 
@@ -7,7 +8,6 @@ import type { Closing } from "../../base/closing.ts";
 import type { Config } from "../../base/config.ts";
 import { SETTINGS } from "../../base/settings.ts";
 import { Failure } from "../../base/failure.ts";
-import { outlasting } from "../../base/outage.ts";
 import { openDeskApart } from "../../oracle/deskApart.ts";
 import type { DeskNote } from "../../oracle/deskThread.ts";
 import { urlOfEmbedded } from "../../store/store.ts";
@@ -27,7 +27,7 @@ import { namesDomain } from "../../protocol/audit/signedNames.ts";
 import { openReadModel } from "../../readmodel/readmodel.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { domainOf, domainSeparator } from "../../protocol/typed.ts";
-import { MARK_FILE, deploymentOf, filesFolderOf, required, running, settingsHelp } from "../service.ts";
+import { MARK_FILE, deploymentOf, filesFolderOf, required, runningPatiently, settingsHelp } from "../service.ts";
 import { setMark } from "../../store/queries.ts";
 import { ORACLE_ID, ORACLE_MARK, clockOf, hostOf, intakeOf, readMethodology } from "./parts.ts";
 
@@ -36,6 +36,8 @@ const USUAL = ["passwordFile", "host", "port", "dataDir", "databaseUrl", "method
 const STEP_EVERY_MS = 500;
 /** How often an outbox without open calls looks whether a re-org took an old one back. */
 const IDLE_MS = 600_000;
+/** How much a heap may grow between two collections. On a large machine, V8 would allow four times what is in use. */
+const HEAP_GROWTH_PERCENT = 50;
 
 /** `rackbond oracle`: runs one of the n oracles until the process is stopped. */
 export function oracleCommand(): Command {
@@ -48,15 +50,8 @@ export function oracleCommand(): Command {
 }
 
 async function run(): Promise<void> {
-  await running("oracle", NEEDED, (config, closing) =>
-    outlasting(
-      () => startServing(config, closing),
-      async (line) => {
-        process.stderr.write(`rackbond: the oracle waits: ${line}\n`);
-        await closing.close();
-      },
-    ),
-  );
+  setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
+  await runningPatiently("oracle", NEEDED, startServing);
 }
 
 async function startServing(config: Config, closing: Closing): Promise<string> {

@@ -202,6 +202,16 @@ export function unpackReading(bytes: Uint8Array): Reading {
   return new PackedReading(bytes);
 }
 
+/** The same reading in less memory. One that cannot be packed stays as it is, for its checks to refuse. */
+export function compactReading(reading: Reading): Reading {
+  try {
+    return unpackReading(packReading(reading));
+  } catch (error) {
+    if (error instanceof Refusal) return reading;
+    throw error;
+  }
+}
+
 /** The first fields of a packed reading. */
 export interface PackedHead {
   readonly nodeId: bigint;

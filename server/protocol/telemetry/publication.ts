@@ -150,6 +150,7 @@ export async function checkReadingSet(
   dataHash: Hex,
   lines: Lines,
   maxDeviceCount = Number.POSITIVE_INFINITY,
+  keptAs = (reading: Reading) => reading,
 ): Promise<CheckedSet> {
   const { epoch, state, readings } = await parseReadingSet(lines);
   const verified: VerifiedReading[] = [];
@@ -157,7 +158,7 @@ export async function checkReadingSet(
   for await (const { reading, signature } of readings) {
     deviceCount += reading.devices.length;
     demand(deviceCount <= maxDeviceCount, "ReadingSet_TooLarge", { epoch, deviceCount, maxDeviceCount });
-    verified.push({ reading, signature, readingHash: readingHash(domain, reading) });
+    verified.push({ reading: keptAs(reading), signature, readingHash: readingHash(domain, reading) });
   }
   const hashes = new Uint8Array(32 * verified.length);
   verified.forEach(({ reading, readingHash: hash, signature }, leafIndex) => {

@@ -24,7 +24,7 @@ describe("rackbond oracle", function () {
   });
   after(() => world.stop());
 
-  async function startOracle(changed: Record<string, string> = {}) {
+  async function startOracle(changed: Record<string, string> = {}, name = "oracle") {
     const { cast, folder } = world;
     const variables = {
       DATABASE_URL: await databaseOf(join(folder, "oracle")),
@@ -38,7 +38,7 @@ describe("rackbond oracle", function () {
       RACKBOND_REPORT_KEY: `plain:${cast.oracles[0]!.privateKey}`,
       RACKBOND_GAS_KEY: `plain:${cast.transmitter.privateKey}`,
     };
-    return await startService(folder, { ...variables, ...changed }, "oracle");
+    return await startService(folder, { ...variables, ...changed }, name);
   }
 
   it("offers no more for gas than RACKBOND_MAX_FEE_GWEI, and more of it after RACKBOND_BUMP_AFTER_SEC", async () => {
@@ -73,7 +73,7 @@ describe("rackbond oracle", function () {
     }
   });
 
-  it("waits for a database that drops its first connections", async () => {
+  it("waits for a database that drops its first connections, and so does its intake", async () => {
     const database = new URL(await databaseOf(join(world.folder, "oracle")));
     const port = Number(database.port);
     let count = 0;
@@ -87,6 +87,10 @@ describe("rackbond oracle", function () {
     try {
       expect(printed.said).to.include("the oracle waits: the database does not answer");
       expect(await (await fetch(`${url}/metrics`)).text()).to.include('rackbond_peer_failures_total{peer="0"}');
+      count = 0;
+      const intake = await startOracle({ DATABASE_URL: database.href, RACKBOND_DATA: "intake" }, "intake");
+      await intake.stop();
+      expect(intake.printed.said).to.include("the intake waits: the database does not answer");
     } finally {
       await stop();
       relay.close();

@@ -2,7 +2,13 @@ import { expect } from "chai";
 import fc from "fast-check";
 
 import { DROP_REASONS, type Drops } from "../../../server/protocol/telemetry/drops.ts";
-import { packReading, packedIdAt, readingOfBody, unpackReading } from "../../../server/protocol/telemetry/packed.ts";
+import {
+  compactReading,
+  packReading,
+  packedIdAt,
+  readingOfBody,
+  unpackReading,
+} from "../../../server/protocol/telemetry/packed.ts";
 import { readingJson, type Reading } from "../../../server/protocol/telemetry/reading.ts";
 import { hexOf } from "../../../server/protocol/bytes.ts";
 import { refusalOf } from "../agent/bench.ts";
@@ -49,6 +55,14 @@ const readings: fc.Arbitrary<Reading> = fc
 const sample = (): Reading => fc.sample(readings, { numRuns: 1, seed: 5 })[0]!;
 
 describe("packed readings", () => {
+  it("stand in for a set's readings, unless packing would hide a fault", () => {
+    const reading = sample();
+    expect(compactReading(reading)).not.to.equal(reading);
+    expect(readingJson(compactReading(reading))).to.deep.equal(readingJson(reading));
+    const wrong = { ...reading, periodEndAt: 0n };
+    expect(compactReading(wrong)).to.equal(wrong);
+  });
+
   it("unpack to the original, to the last digit", () => {
     fc.assert(
       fc.property(readings, (reading) => {
