@@ -1,5 +1,6 @@
 import { Worker } from "node:worker_threads";
 
+import { SMALL_NURSERY } from "../base/apart.ts";
 import { Failure, messageOf } from "../base/failure.ts";
 import type { Roster } from "../chain/roster.ts";
 import type { Hex } from "../protocol/bytes.ts";
@@ -79,7 +80,7 @@ export function verifyBatch(verifier: ReadingVerifier, roster: Roster, job: Batc
       return verifier.verify(text, context, allowance);
     });
     if ("code" in verdict) refused.set(place, verdict);
-    else passed.push({ ...verdict, place });
+    else passed.push(Object.assign(verdict, { place }));
   });
   return { ...answerOf(texts.length, passed, refused), jobId, whole: null, failedCount: failed.count, falseNodes };
 }
@@ -145,7 +146,7 @@ export function openVerifierPool(threadCount: number): VerifierPool {
   function newWorker(): Worker {
     const worker = new Worker(new URL("verifierThread.ts", import.meta.url), {
       execArgv: [],
-      resourceLimits: { maxOldGenerationSizeMb: THREAD_HEAP_MB },
+      resourceLimits: { ...SMALL_NURSERY, maxOldGenerationSizeMb: THREAD_HEAP_MB },
     });
     worker.unref();
     for (const [rosterId, roster] of rosters) worker.postMessage({ rosterId, roster, keptCount: KEPT_ROSTERS });
@@ -194,7 +195,7 @@ export function openVerifierPool(threadCount: number): VerifierPool {
       }
       return new Promise((resolve, reject) => {
         thread.jobs.set(jobId, { resolve, reject });
-        const bytes = Uint8Array.from(job.bytes); // a copy, because sending a view would send its whole buffer
+        const bytes = new Uint8Array(job.bytes); // a copy, because sending a view would send its whole buffer
         thread.worker.postMessage({ ...job, bytes, jobId }, [bytes.buffer]);
       });
     },
