@@ -59,7 +59,7 @@ function offerOf({ program, demo, deploymentFile, chainUrl }: Job): string {
     "",
     demo === undefined
       ? `Open ${program.apiUrl} in a browser.`
-      : `Open ${program.apiUrl} and press "Try it": be an investor, an operator or an auditor, with test money.`,
+      : `Open ${program.apiUrl} and press "Try it": be an investor, an operator, a sponsor, an auditor or a buyer, with test money.`,
     "For the commands, in another terminal:",
     `  ${variablesLine(deploymentFile, chainUrl)}`,
     "",

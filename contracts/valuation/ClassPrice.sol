@@ -20,7 +20,7 @@ import {ClassValue} from "./IValuation.sol";
 /// - As a feed it returns the same price in whole tokens per whole share, with 18 decimals. A round is an appraisal:
 ///   its id and `updatedAt` are the time of its oldest input. A stale price is returned with its own age, for the
 ///   reader to judge. It reverts if there is no price. Only the latest round is known.
-/// - A facility that lists lots has no price while its sponsor can draw. Its escrow counts in full, and one call can
+/// - A facility with terms has no price while its sponsor can draw. Its escrow counts in full, and one call can
 ///   turn it into lots that are worth less.
 /// - If the uptime feed of a sequencer is given, there is no price until the sequencer has been up for an hour.
 contract ClassPrice is IPrice, IAggregatorV3 {
@@ -36,7 +36,7 @@ contract ClassPrice is IPrice, IAggregatorV3 {
     IAggregatorV3 public immutable sequencer;
     uint256 private immutable _scaleUp;
     uint256 private immutable _scaleDown;
-    bool private immutable _isListing;
+    bool private immutable _hasTerms;
 
     /// @inheritdoc IAggregatorV3
     uint8 public immutable decimals = 18;
@@ -60,7 +60,7 @@ contract ClassPrice is IPrice, IAggregatorV3 {
         loanAsset = IFacility(facility_).asset();
         _scaleUp = 10 ** (18 + IERC20Metadata(loanAsset).decimals());
         _scaleDown = 10 ** IERC20Metadata(classToken).decimals();
-        _isListing = _lists(facility_);
+        _hasTerms = _readTerms(facility_);
         description = string.concat(IERC20Metadata(classToken).symbol(), " / ", IERC20Metadata(loanAsset).symbol());
     }
 
@@ -125,17 +125,17 @@ contract ClassPrice is IPrice, IAggregatorV3 {
         return (mulDivDown(assets, PRICE_SCALE * _scaleDown, shares * _scaleUp) * _scaleUp) / _scaleDown;
     }
 
-    /// @dev Whether a facility lists lots. An older one lacks the function.
-    function _lists(address facility_) private view returns (bool) {
-        try IClaims(facility_).listedCount() returns (uint256 count) {
-            return count != 0;
+    /// @dev Whether a facility has terms. An older one lacks the function.
+    function _readTerms(address facility_) private view returns (bool) {
+        try IFacility(facility_).paysSurplus() returns (bool hasTerms) {
+            return hasTerms;
         } catch {
             return false;
         }
     }
 
     function _requireOpen() private view {
-        if (_isListing) {
+        if (_hasTerms) {
             State state = IFacility(facility).state();
             require(state != State.Raising && state != State.Funding, ClassPrice_NotDrawn(facility));
         }

@@ -5,7 +5,4 @@ pragma solidity 0.8.37;
 interface IClaims {
     /// @notice What a class has not been paid yet of its principal and accrued interest.
     function claimAssets(uint256 classIndex) external view returns (uint256);
-
-    /// @notice How many lots were listed when the facility was created.
-    function listedCount() external view returns (uint256);
 }

@@ -86,10 +86,10 @@ export function valueKeeper(
     return cause;
   };
 
-  /** Whether a facility without lots needs a value: it still pays, or it is closed and the vault holds shares of it. */
+  /** Whether a facility without lots needs a value: it still pays, or the vault holds shares of it. */
   const needsValue = async (address: string): Promise<boolean> => {
     const state = FACILITY_STATES[Number(await contracts.facility(address).state())]!;
-    if (state !== "Closed") return PAYING_STATES.includes(state);
+    if (PAYING_STATES.includes(state)) return true;
     const asset = await contracts.facility(address).asset();
     const { vault } = withVault(contracts, vaults.find((one) => one.asset === asset) ?? vaults[0]!);
     const holdings = await Promise.all([...(await vault.classTokens())].map((token) => vault.holdingOf(token)));

@@ -32,6 +32,14 @@ describe("Findings: escrow counted at par, although the sponsor could turn it in
     expect(await source.price()).to.be.above(0n);
   });
 
+  it("lends nothing during the draws of a facility whose terms list nothing", async () => {
+    const w = await capitalFixture();
+    const { facility } = await raised(w, []);
+    const source = await w.ethers.deployContract("ClassPrice", [w.valuation, facility, B, ZeroAddress]);
+    await facility.startFunding();
+    await expect(source.price()).to.be.revertedWithCustomError(source, "ClassPrice_NotDrawn");
+  });
+
   it("limits the draw to the fallen book value, so that who stays in the vault has as much as who left", async () => {
     const w = await fallen();
     const { vault, facility, bob, carol } = w;

@@ -27,7 +27,9 @@ async function pledgeAndDraw({ stage }: Game, deal: number, lotId: number, asset
 
 /** Returns a check that the escrow's use leaves no senior class short that had a usable value of par before. */
 async function watchEscrow({ stage }: Game, deal: number): Promise<() => Promise<void>> {
-  const { facility, tokens } = stage.deals[deal]!;
+  const { facility, tokens, listed } = stage.deals[deal]!;
+  // Without terms the sponsor is trusted with the draws.
+  if (listed.length === 0) return () => Promise.resolve();
   const seniors = async () => {
     await appraise(stage).catch(refused);
     const found = [];
