@@ -46,6 +46,7 @@ describe("the guide for investors", function () {
         printed += await shell(
           block!.replace("http://127.0.0.1:3000", stage.url).replaceAll("--year 2026", `--year ${year}`),
         );
+        await stage.job.program.follow();
       }
     } finally {
       clearInterval(following);

@@ -57,6 +57,13 @@ export async function draw(scene: Scene, { lotId, operator, costAssets }: SeenLo
   await scene.note({ kind: "Drawn", lotId, assets });
 }
 
+/** Funding lasts 31 days, which the demo's past would use up. So the sponsor starts it when an operator comes. */
+export async function startFunding(scene: Scene): Promise<void> {
+  const facility = scene.as(scene.cast.sponsor).facility(scene.facilities.funding);
+  if (!((await answerOrRefusal(facility.startFunding.staticCall())) instanceof Refusal))
+    await send(facility.startFunding());
+}
+
 /** A draw needs the lot's bond, so the sponsor posts what a visitor has not. */
 async function fillBond(scene: Scene, lotId: bigint): Promise<void> {
   const { bonds } = scene.as(scene.cast.sponsor);

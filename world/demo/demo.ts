@@ -17,7 +17,7 @@ import { openPartiesApi } from "./api.ts";
 import { openBastion, type Bastion } from "./bastion.ts";
 import { borrowAndLend } from "./borrowers.ts";
 import { canHost, moveBastion, offerHours, watchBuyers } from "./compute.ts";
-import { agreeMaintenance, attest, draw, signDrafts } from "./counterparts.ts";
+import { agreeMaintenance, attest, draw, signDrafts, startFunding } from "./counterparts.ts";
 import { deal } from "./dealer.ts";
 import { equip } from "./faucet.ts";
 import * as lots from "./lots.ts";
@@ -213,6 +213,7 @@ export function openDemo(options: DemoOptions): RunningDemo {
     admit: (address, role) =>
       turns.run(async () => {
         await equip(scene, address, role);
+        if (role === "operator") await startFunding(scene);
         if (role === "auditor") {
           await keepOwnLots(2);
           const isTaken = (await program().contracts.registry.evidenceClass(ownLotIds.at(-1)!)) > 0n;

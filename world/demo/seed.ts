@@ -31,7 +31,7 @@ const FUNDING = {
   costAssets: 10_000_000n * DOLLAR,
 };
 export const FUNDING_ADVANCE_BPS = 7_000;
-/** Both facilities stay open for as long as anybody will keep a demo. */
+/** Both raises stay open for as long as anybody will keep a demo. */
 const [RAISE_SEC, FIRST_PAYMENT_SEC] = [300 * DAY_SEC, 390 * DAY_SEC];
 const HOLDING_ASSETS = 10_000n * DOLLAR;
 
@@ -64,11 +64,11 @@ export async function seedDemo(options: SeedOptions, seeded: Seeded): Promise<Pl
   await subscribe(raising, cast.lender, 0, (RAISING.seniorAssets * 2n) / 5n);
   await subscribe(raising, cast.equity, 1, RAISING.costAssets - RAISING.seniorAssets);
 
-  // This one lists nothing, because it is to take the lots that visitors register later.
+  // This one lists nothing, because it is to take the lots that visitors register later. The first of them starts its
+  // funding (counterparts.ts).
   const funding = await create({ ...FUNDING, ...dates }, FUNDING_ADVANCE_BPS, []);
   await subscribe(funding, cast.lender, 0, FUNDING.seniorAssets);
   await subscribe(funding, cast.equity, 1, FUNDING.costAssets - FUNDING.seniorAssets);
-  await send(as(cast.keeper).facility(funding.address).startFunding());
 
   // A visitor's hardware may be of any model of the catalogue.
   for (const model of GPU_MODELS)
