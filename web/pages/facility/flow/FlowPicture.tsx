@@ -96,7 +96,7 @@ function Chosen({ facility, flow, band, allAssets }: FlowProps & { band: Band; a
   const lot = [...band.sources, ...flow.sources].find(({ kind }) => kind === "Lot");
   const parts = [
     ...band.sources.map((source) => ({ name: names.source(source), assets: source.assets })),
-    ...band.uses.map((use) => ({ name: names.use(use), assets: use.assets })),
+    ...band.uses.map((use) => ({ name: names.step(use), assets: use.assets })),
   ];
   return (
     <div className="flow-chosen" aria-live="polite">
@@ -135,15 +135,15 @@ function useNames({ classes }: Facility) {
   const steps = { ...useWords(dealWords).step, ...words.use };
   const symbolOf = (classIndex: number) => classes[classIndex]?.symbol ?? "";
   const source = ({ kind, lotId }: FlowSource) => (kind === "Lot" ? words.lot(lotId ?? "") : words.source[kind]);
-  const use = ({ kind, classIndex }: FlowUse) =>
+  const step = ({ kind, classIndex }: FlowUse) =>
     classIndex === null ? steps[kind] : `${steps[kind]} ${symbolOf(classIndex)}`;
   const band = ({ column, sources, uses }: Band) => {
     if (column === "source") return sources.length > 1 ? words.moreLots(sources.length) : source(sources[0]!);
-    if (column === "use") return use(uses[0]!);
+    if (column === "use") return step(uses[0]!);
     const payee = payeeOf(uses[0]!);
     return typeof payee === "number" ? symbolOf(payee) : words.payee[payee];
   };
-  return { source, use, band };
+  return { source, step, band };
 }
 
 function toneOf({ uses }: Band): string {
