@@ -56,6 +56,7 @@ export default function FacilityPage() {
 function Shown({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const { language } = useLanguage();
+  const { noLots } = useWords(homeWords);
   const [hash, navigate] = useHashLocation();
   const tab = TABS.find(([name]) => hash === `/${name}`)?.[0] ?? "overview";
   return (
@@ -66,7 +67,11 @@ function Shown({ facility }: { facility: Facility }) {
         actions={<TradeLinks facility={facility} />}
         lead={
           <Group gap="xs" style={{ rowGap: 0 }}>
-            <span>{words.lots(facility.lotIds.length, countText(facility.gpuCount, language))}</span>
+            <span>
+              {facility.lotIds.length === 0
+                ? noLots
+                : words.lots(facility.lotIds.length, countText(facility.gpuCount, language))}
+            </span>
             <span>
               · {words.address} <AddressText value={facility.address} />
             </span>

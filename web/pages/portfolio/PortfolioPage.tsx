@@ -86,19 +86,19 @@ function Totals({ portfolio }: { portfolio: Portfolio }) {
             {total.xirrBps === null ? "—" : percentText(total.xirrBps, language)}
           </Figure>
           <Figure label={words.interest} note={words.interestNote}>
-            <Money assets={total.interestAssets} isShort />
+            <Money assets={total.interestAssets} />
           </Figure>
           <Figure label={words.paidIn}>
-            <Money assets={total.paidInAssets} isShort />
+            <Money assets={total.paidInAssets} />
           </Figure>
           <Figure label={words.paidOut}>
-            <Money assets={total.paidOutAssets} isShort />
+            <Money assets={total.paidOutAssets} />
           </Figure>
           <Figure label={words.cost}>
-            <Money assets={total.costAssets} isShort />
+            <Money assets={total.costAssets} />
           </Figure>
           <Figure label={words.realised}>
-            <Money assets={total.realisedAssets} isShort />
+            <Money assets={total.realisedAssets} />
           </Figure>
         </Figures>
       </div>

@@ -25,17 +25,20 @@ export default function TradePage() {
   const words = useWords(tradeWords);
   const { facilities } = useCoins();
   const [search, setSearch] = useSearchParams();
+  // The page opens with the facility that has paid longest.
   const classes = useMemo(
     () =>
-      (facilities ?? []).flatMap(({ asset, assetSymbol, assetDecimalCount, classes: own }) =>
-        own.map(({ token, symbol, name }): TradedClass => ({
-          token,
-          symbol,
-          name,
-          asset,
-          coin: { unit: assetSymbol, decimalCount: assetDecimalCount },
-        })),
-      ),
+      (facilities ?? [])
+        .toSorted((one, other) => other.paymentCount - one.paymentCount)
+        .flatMap(({ asset, assetSymbol, assetDecimalCount, classes: own }) =>
+          own.map(({ token, symbol, name }): TradedClass => ({
+            token,
+            symbol,
+            name,
+            asset,
+            coin: { unit: assetSymbol, decimalCount: assetDecimalCount },
+          })),
+        ),
     [facilities],
   );
   const chosen = classes.find(({ token }) => token.toLowerCase() === search.get("class")?.toLowerCase()) ?? classes[0];

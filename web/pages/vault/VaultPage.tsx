@@ -170,7 +170,7 @@ function Totals({ vault, formatter }: { vault: Vault; formatter: VaultFormatter 
           {percentText(gapBps, language)}
         </Figure>
         <Figure label={words.worth}>
-          <Amount assets={vault.exitAssets} decimalCount={coin.decimalCount} unit={coin.unit} isShort />
+          <Amount assets={vault.exitAssets} decimalCount={coin.decimalCount} unit={coin.unit} />
         </Figure>
         <Figure label={words.cash} note={words.freeNote(text(BigInt(vault.freeAssets)))}>
           {cash(BigInt(vault.cashAssets))}
