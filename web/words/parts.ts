@@ -41,7 +41,7 @@ export const partsWords = inBoth({
     inWallet: "Confirm or reject in your wallet …",
     waiting: "Sent. Waiting until it is in a block …",
     done: "Done",
-    doneHint: "The figures here follow within a block.",
+    doneHint: "It is done. The figures here follow within a block.",
     actionFailed: "This did not happen",
     failures: {
       Account_Changed:
@@ -95,7 +95,7 @@ export const partsWords = inBoth({
     inWallet: "ウォレットで承認または拒否してください …",
     waiting: "送信しました。ブロックへの取り込みを待っています …",
     done: "完了",
-    doneHint: "数値は次のブロックで更新されます。",
+    doneHint: "完了しました。数値は次のブロックで更新されます。",
     actionFailed: "実行されませんでした",
     failures: {
       Account_Changed:

@@ -33,8 +33,8 @@ const MAX_HOST_COUNT = 128n;
 const ALLOCATE = { en: "Allocate a host to your key", ja: "ホストを鍵に割り当てる" };
 const STOP_FEE = { en: "Fee", ja: "停止手数料" };
 const MUST_WATCH = {
-  en: "If you are not let in, stop the allocation. Hours that have not begun are refunded, less a tenth of them.",
-  ja: "ログインできない場合は割り当てを停止してください。未開始の時間は、その10分の1を除いて返金されます。",
+  en: "If you are not let in, stop the allocation. Hours that have not begun are refunded, less a tenth of them, rounded up to whole hours.",
+  ja: "ログインできない場合は割り当てを停止してください。未開始の時間は、その10分の1(1時間単位に切り上げ)を除いて返金されます。",
 };
 
 /** The first hour for which so many hosts can still be bought and allocated. */

@@ -1,6 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { SimpleGrid, Stack, Text } from "@mantine/core";
 import { useMemo, useState } from "react";
+import { useSearchParams } from "wouter";
 import { DeviceProofSchema, requireForm, type DeviceProof } from "../../../server/protocol/audit/proof.ts";
 import { readProofFile, type ProofOrigin } from "../../../server/protocol/audit/proofFile.ts";
 import { proveHour, type ProofEvidence } from "../../../server/protocol/audit/proofSteps.ts";
@@ -27,6 +28,8 @@ export default function ProofPage() {
   const [text, setText] = useState("");
   const [against, setAgainst] = useState<AgainstWhat>("api");
   const [facts, setFacts] = useState(NO_FACTS);
+  // A visitor who follows a link to an hour sees the result first. On a phone it would be below the forms.
+  const isLinked = useSearchParams()[0].has("epoch") && text !== "";
   const { wallet } = useWallet();
   const deployment = useAnswer("/v1/deployment").data;
   const read = useMemo(() => readText(text), [text]);
@@ -94,7 +97,7 @@ export default function ProofPage() {
             </Stack>
           </Section>
         </div>
-        <div>
+        <div style={{ order: isLinked ? -1 : 0 }}>
           {text === "" && (
             <div className="surface">
               <Empty title={words.emptyTitle}>{words.emptyHint}</Empty>

@@ -23,7 +23,8 @@ export const computeWords = inBoth({
     lotIn: (lotId: string, country: string) => `lot ${lotId}, ${country}`,
     countBetween: (least: string, most: string) => `Enter a whole number from ${least} to ${most}, in digits only`,
     accessKey: "Public SSH key",
-    accessKeyHint: "The line of a file like id_ed25519.pub. It is published on the chain, without its comment.",
+    accessKeyHint:
+      "You need it to log in. Give the line of a file like id_ed25519.pub. It is published on the chain, without its comment.",
     sampleKey: "Use a sample key, without a login",
     rented: "The hosts are yours. See how to connect:",
 
@@ -132,7 +133,8 @@ export const computeWords = inBoth({
     lotIn: (lotId: string, country: string) => `ロット ${lotId}・${country}`,
     countBetween: (least: string, most: string) => `${least} から ${most} までの整数を数字だけで入力してください`,
     accessKey: "SSH公開鍵",
-    accessKeyHint: "id_ed25519.pub などのファイルの1行です。コメントを除いてチェーン上に公開されます。",
+    accessKeyHint:
+      "ログインに必要です。id_ed25519.pub などのファイルの1行です。コメントを除いてチェーン上に公開されます。",
     sampleKey: "サンプルの鍵を使う(ログイン不可)",
     rented: "ホストを借りました。接続方法はこちら:",
 

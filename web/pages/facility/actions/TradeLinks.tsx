@@ -2,18 +2,22 @@ import { Button, Group } from "@mantine/core";
 import { Link } from "wouter";
 import type { Facility } from "../../../../server/protocol/api/api.ts";
 import { useWords } from "../../../language.tsx";
+import { dealWords } from "../../../words/deal.ts";
 import { tradeWords } from "../../trade/tradeWords.ts";
 
 /** "Buy" and "Sell" for each class. They open the trading page with the class and the side chosen. */
 export function TradeLinks({ facility }: { facility: Facility }) {
   const words = useWords(tradeWords);
+  const { classKind } = useWords(dealWords);
   // During a raise one subscribes instead.
   if (facility.state === "Raising") return null;
   return (
     <Group gap="lg" style={{ rowGap: 8 }}>
-      {facility.classes.map(({ token, symbol }) => (
+      {facility.classes.map(({ token, symbol, kind }) => (
         <Group key={token} gap="xs" role="group" aria-label={symbol}>
-          <strong>{symbol}</strong>
+          <span>
+            <strong>{symbol}</strong> <span className="unit">{classKind[kind]}</span>
+          </span>
           {(["buy", "sell"] as const).map((side) => (
             <Button
               key={side}

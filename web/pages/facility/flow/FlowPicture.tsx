@@ -62,7 +62,7 @@ export function FlowPicture({ facility, flow }: FlowProps) {
             <i style={{ height: band.height }} />
             <span>{names.band(band)}</span>{" "}
             <b className={unpaidOf(band) > 0n ? "bad" : ""}>
-              <Money assets={band.assets} digitCount={0} />
+              <Money assets={band.assets} />
             </b>
           </button>
         ))}
