@@ -117,7 +117,8 @@ export function valueKeeper(
       const lotIds = await pledgedTo(address);
       // An older valuation reads no meters, and holds a value that has moved.
       isValuationOlder ??= await isOlder("valuation", valuation);
-      if (!isValuationOlder) await observeListed(address, lotIds, turn);
+      if (!isValuationOlder)
+        await turn.isolate(`listed lots of ${address}`, () => observeListed(address, lotIds, turn));
       if (lotIds.length === 0 && (isValuationOlder || !(await needsValue(address)))) return;
       const isOutdated =
         !isValuationOlder && ((await observe(address, lotIds, turn)) || (await hasDrifted(address, lotIds)));
