@@ -1,6 +1,7 @@
 // Runs one of Hardhat's test runners in this process: node scripts/suite.ts mocha|solidity [files]. If SUITE_BUILT is
 // set, the contracts are not compiled before; the Solidity tests always are. If SUITE_TIMES names a file, each
 // test file's time is written there. It exits when the runner is done, even if a test left something open.
+import { setTimeout as sleep } from "node:timers/promises";
 import hre from "hardhat";
 import { timingReporter } from "./checks/timingReporter.ts";
 
@@ -15,4 +16,6 @@ delete process.env["SUITE_TIMES"];
 if (timesFile !== undefined) hre.config.test.mocha.reporter = timingReporter(timesFile);
 const result: unknown = await hre.tasks.getTask(["test", runner]).run({ testFiles, noCompile });
 const success = typeof result === "object" && result !== null && "success" in result && result.success === true;
+// Node can hang at its exit while a background thread of V8 waits for this one. The pause lets such a thread finish.
+await sleep(100);
 process.exit(success ? 0 : 1);

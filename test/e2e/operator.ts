@@ -274,13 +274,16 @@ describe("the sponsor of a facility", function () {
     const { provider, world } = stage.job;
     const { operator, auditor, sponsor } = world.cast;
     const { addresses } = world.deployment;
-    const { registry, leases, classToken } = contractsAt(addresses, operator.connect(provider));
+    const { registry, leases, bonds, classToken } = contractsAt(addresses, operator.connect(provider));
     const { siteId, modelId, commissionedAt } = await registry.lot(1);
     await send(registry.registerLot(siteId, modelId, 1, 10_000n * UNITS, commissionedAt, id("a board")));
     const lotId = await registry.lotCount();
     const { timestamp } = (await provider.getBlock("latest"))!;
     await send(registry.connect(auditor.connect(provider)).attest(lotId, 2, timestamp + 3600, id("inventory")));
     await send(registry.offerLien(lotId, stage.funding));
+    const bondAssets = await bonds.requiredLotAssets(lotId);
+    await fund({ provider, addresses }, operator, addresses.bonds, bondAssets);
+    await send(bonds.post(await bonds.lotBondId(lotId), bondAssets));
 
     // Income of the lot before its pledge, as the compute market passes it on.
     const market = new JsonRpcSigner(provider, addresses.compute!);
