@@ -82,7 +82,7 @@ export const startWords = inBoth({
       devices:
         "It names eight simulated GPUs on one host. They report each hour once the lot is attested. With GPUs of your own, begin with the next step.",
       register:
-        "Use the list, a site in the United States, and a cost such as 240,000. The auditor then attests the lot.",
+        "Use the list, a site in the United States, the H100, and a cost such as 240,000. The auditor then attests the lot, and you post its bond.",
       lease: "Draft a lease with a rent such as 8,400 a month, and open it when it is signed. The lessee is",
       finance: "Offer the lot to Rackbond Three. Its sponsor draws 70 % of the cost and pays it to you.",
       inventory: "It is the list of the boards that were counted at the site.",
@@ -94,7 +94,7 @@ export const startWords = inBoth({
       submit:
         "Your application shows how the risk office and the issuer approve, and the GPUs are registered and leased.",
       publish: "It is made from your deal. The investors then subscribe.",
-      draw: "End the raise, and pay the operator for the GPUs.",
+      draw: "End the raise, pay the operator for the GPUs, and end the draws.",
       rent: "Choose the hours, give a public SSH key, and pay. Each offer shows how its lot has delivered.",
       connect: "Open your allocation. Its page has the line to log in with.",
       measure: "Skip some hours on this page. Each report shows what your own GPUs did.",
@@ -209,7 +209,8 @@ export const startWords = inBoth({
       save: "ボールトの持分で複数のファシリティに分散投資できます。償還を請求することもできます。",
       devices:
         "1台のホストにある8基のシミュレーションGPUの一覧です。ロットが証明されると毎時報告します。ご自身のGPUを使う場合は、次の手順から始めてください。",
-      register: "この一覧、米国の拠点、取得原価（例：240,000）で登録します。その後、監査人がロットを証明します。",
+      register:
+        "この一覧、米国の拠点、H100、取得原価（例：240,000）で登録します。その後、監査人がロットを証明したら、保証金を預けます。",
       lease: "月額賃料（例：8,400）でリースの草案を作り、署名されたら開始します。賃借人：",
       finance: "ロットを Rackbond Three に申し出ます。スポンサーが取得原価の70%を引き出して、あなたに支払います。",
       inventory: "拠点で実査したボードの一覧です。",
@@ -220,7 +221,7 @@ export const startWords = inBoth({
       describe: "例を書き換えるかファイルを読み込み、試算します。",
       submit: "リスク担当と発行者の承認と、GPU の登録・リースの進み具合が申請のページに表示されます。",
       publish: "目論見書は案件から作成されます。公開すると投資家が申し込みます。",
-      draw: "募集を終了し、GPU の代金をGPU事業者に支払います。",
+      draw: "募集を終了し、GPU の代金をGPU事業者に支払い、引き出しを終了します。",
       rent: "時間帯を選び、SSH公開鍵を入力して支払います。各シリーズにはロットの提供実績が表示されます。",
       connect: "割り当てを開きます。そのページにログイン用のコマンドがあります。",
       measure: "このページで時間を進めてください。報告ごとに、借りたGPUの稼働時間が表示されます。",

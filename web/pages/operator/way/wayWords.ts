@@ -32,7 +32,7 @@ export const wayWords = inBoth({
     attested: (evidenceClass: string) => `An auditor has attested the lot. Its evidence class is ${evidenceClass}.`,
     readingLead:
       "Once the lot is attested, start the agent on each host with the files below. They are the same for all hosts. A reading arrives about a minute after each full hour.",
-    readingDemo: "A simulated host needs no agent.",
+    readingDemo: "A simulated host needs no agent. It reports at the end of the hour, to which “Get started” can skip.",
     reported: (some: string, all: string) => `Hosts that have reported: ${some} of ${all}`,
     awaited: (hosts: string) => `No reading from: ${hosts}`,
     toFleet: "Go to the fleet",
@@ -71,7 +71,8 @@ export const wayWords = inBoth({
     attested: (evidenceClass: string) => `監査人がロットを証明しました。証拠レベルは ${evidenceClass} です。`,
     readingLead:
       "ロットが証明されたら、下のファイルを使って各ホストでエージェントを起動します。ファイルは全ホスト共通です。計測値は毎正時の約1分後に届きます。",
-    readingDemo: "模擬ホストにエージェントは不要です。",
+    readingDemo:
+      "模擬ホストにエージェントは不要です。毎時の終わりに報告します。「はじめる」のページで時間を進められます。",
     reported: (some: string, all: string) => `報告済みのホスト: ${all} 台中 ${some} 台`,
     awaited: (hosts: string) => `計測値が未着: ${hosts}`,
     toFleet: "設備ページへ",
