@@ -1,4 +1,6 @@
+import { modelNames } from "../../actions/operator/events.ts";
 import { clausesOf } from "../../actions/sponsor/callWords.ts";
+import { printable } from "../../protocol/printable.ts";
 import type { Governance, OfficeCall } from "./authority.ts";
 
 /** The sentences of a facility's creation, a model or a curve, by their labels; undefined for other calls. */
@@ -8,7 +10,12 @@ export async function inWordsOf(
   models?: readonly string[],
 ): Promise<Record<string, string> | undefined> {
   try {
-    const clauses = await clausesOf(governance, call, models);
+    let clauses = await clausesOf(governance, call, models);
+    // A model outside the catalogue appears as its hash. Only then are the registry's events searched for its name.
+    if (clauses.some(({ text }) => /0x[0-9a-f]{64}/.test(text.en))) {
+      const added = (await modelNames(governance)).map((name) => printable(name));
+      clauses = await clausesOf(governance, call, [...(models ?? []), ...added]);
+    }
     return clauses.length === 0 ? undefined : Object.fromEntries(clauses.map(({ label, text }) => [label.en, text.en]));
   } catch {
     // One proposal must not hide the others.
