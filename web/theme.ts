@@ -50,7 +50,6 @@ export const variables: CSSVariablesResolver = ({ colors }) => ({
   light: {
     "--mantine-color-body": "#fbfcfc",
     "--mantine-color-dimmed": "#56636b",
-    "--mantine-color-placeholder": "#68747c",
     "--mantine-color-anchor": colors.rack![7],
     "--portal-surface": "#ffffff",
     "--portal-line": "#dfe5e7",
@@ -61,7 +60,6 @@ export const variables: CSSVariablesResolver = ({ colors }) => ({
   dark: {
     "--mantine-color-body": "#12171a",
     "--mantine-color-dimmed": "#9ba6ad",
-    "--mantine-color-placeholder": "#8b969d",
     "--mantine-color-anchor": colors.rack![3],
     "--portal-surface": "#171d21",
     "--portal-line": "#2c363c",
