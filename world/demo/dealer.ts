@@ -1,6 +1,6 @@
 import type { Wallet } from "ethers";
 
-import type { ActionContext, Plan } from "../../server/actions/action.ts";
+import type { ActionContext } from "../../server/actions/action.ts";
 import { farSideOf, shareValueOf, type ShareValue } from "../../server/actions/farPrice.ts";
 import { bookIn, fillsPlan } from "../../server/actions/fills.ts";
 import { amountsAt, orderPlan } from "../../server/actions/orders.ts";
@@ -12,6 +12,7 @@ import type { FacilityValue } from "../../server/protocol/api/values.ts";
 import { answerOrRefusal, send } from "../../server/protocol/contracts.ts";
 import { BPS } from "../../server/protocol/units.ts";
 import { equip } from "./faucet.ts";
+import { carryOut } from "./plans.ts";
 import type { Scene } from "./scene.ts";
 import { enrolTrader } from "./traders.ts";
 
@@ -86,7 +87,7 @@ async function fillIfFair(dealer: Dealer, offer: SignedOffer, value: ShareValue)
   const isFair = order.isSell ? atWad <= quotedWad(value, true) : atWad >= quotedWad(value, false);
   if (!isFair || farSideOf(atWad, value) !== undefined) return;
   const mostShares = order.isSell ? MAX_QUOTE_SHARES : await contracts.classToken(order.shareToken).balanceOf(account);
-  await carryOut(dealer, await fillsPlan(dealer, [{ offer, fillShares: min(fillableShares, mostShares) }]));
+  await carryOut(dealer.signer, await fillsPlan(dealer, [{ offer, fillShares: min(fillableShares, mostShares) }]));
 }
 
 /** Replaces the order of one side if it has ended, has drifted, or is half filled. */
@@ -104,12 +105,5 @@ async function keepQuote(
   if (kept !== undefined || shares === 0n || cleanWad <= 0n) return;
   await dealer.scene.follow();
   const terms = { shareToken: token, asset: dealer.scene.addresses.asset, dayCount: QUOTE_DAY_COUNT };
-  await carryOut(dealer, await orderPlan(dealer, { ...terms, ...amountsAt(shares, cleanWad, isSell, true) }));
-}
-
-async function carryOut({ signer }: Dealer, { steps }: Plan): Promise<void> {
-  for (const step of steps) {
-    const call = "data" in step ? step : await step.run(signer, []);
-    if (call !== undefined) await send(signer.sendTransaction({ to: call.to, data: call.data }));
-  }
+  await carryOut(dealer.signer, await orderPlan(dealer, { ...terms, ...amountsAt(shares, cleanWad, isSell, true) }));
 }

@@ -22,6 +22,7 @@ import { Refusal } from "../../server/protocol/refusal.ts";
 import { headAt } from "../blockTime.ts";
 import { fund } from "../seed.ts";
 import { deliverLots } from "./delivery.ts";
+import { carryOut } from "./plans.ts";
 import type { Scene } from "./scene.ts";
 
 // The parties that a visiting sponsor needs: offices, operator, lessee and investors. They use the plans that people
@@ -128,9 +129,6 @@ async function act(scene: Scene, wallet: Wallet, planOf: (context: ActionContext
   const context = await contextOf(scene, wallet);
   const plan = await planOf(context);
   await tryPlan(context, plan);
-  for (const step of plan.steps) {
-    const call = "data" in step ? step : await step.run(signer, []);
-    if (call !== undefined) await send(signer.sendTransaction({ to: call.to, data: call.data }));
-  }
+  await carryOut(signer, plan);
   await scene.follow();
 }

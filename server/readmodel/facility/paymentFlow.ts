@@ -1,5 +1,6 @@
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
+import { minus, sum } from "../../model/waterfall.ts";
 import type { Payment } from "../../protocol/api/facilities.ts";
 import type { FlowSource, FlowUse, PaymentFlow } from "../../protocol/api/paymentFlow.ts";
 import { createdAt } from "./deals.ts";
@@ -10,7 +11,7 @@ import { paymentsBefore } from "./payments.ts";
 // change is a source or a use.
 
 /** What a date's steps do not say. */
-export interface Beside {
+export interface DateBooks {
   /** The reserve before the steps, without what a shrinking reserve has moved to the principal account. */
   readonly reserveAssets: bigint;
   readonly trappedAssets: bigint;
@@ -21,10 +22,8 @@ export interface Beside {
 
 const OF_A_CLASS: readonly FlowUse["kind"][] = ["Interest", "Principal", "Turbo", "Residual"];
 
-const sumOf = (parts: readonly { assets: bigint | string }[]) =>
-  parts.reduce((sum, { assets }) => sum + BigInt(assets), 0n);
-const above = (one: bigint | string, other: bigint | string) =>
-  BigInt(one) > BigInt(other) ? BigInt(one) - BigInt(other) : 0n;
+const sumOf = (parts: readonly { assets: bigint | string }[]) => sum(parts.map(({ assets }) => BigInt(assets)));
+const above = (one: bigint | string, other: bigint | string) => minus(BigInt(one), BigInt(other));
 
 /** Undefined if the address is no facility, or if that date was not run. */
 export async function paymentFlowAt(view: View, address: string, index: bigint): Promise<PaymentFlow | undefined> {
@@ -54,9 +53,9 @@ export async function paymentFlowAt(view: View, address: string, index: bigint):
   });
 }
 
-export function flowOf(payment: Payment, beside: Beside): PaymentFlow {
+export function flowOf(payment: Payment, books: DateBooks): PaymentFlow {
   const { paymentIndex, dueAt, transactionHash } = payment;
-  const uses = usesOf(payment, beside);
+  const uses = usesOf(payment, books);
   const source = (kind: FlowSource["kind"], assets: bigint | string): FlowSource => ({
     kind,
     lotId: null,
@@ -64,20 +63,20 @@ export function flowOf(payment: Payment, beside: Beside): PaymentFlow {
     assets: String(assets),
   });
   const kept = [
-    source("Reserve", above(beside.reserveAssets, payment.reserveAssets)),
-    source("Trap", above(beside.trappedAssets, payment.trappedAssets)),
+    source("Reserve", above(books.reserveAssets, payment.reserveAssets)),
+    source("Trap", above(books.trappedAssets, payment.trappedAssets)),
     source("PrincipalAccount", payment.principalAssets),
   ];
   const cameAssets = above(sumOf(uses), sumOf(kept));
   // Older contracts give rent to their dates by other rules. No lot is named if the rents do not fit the date.
-  const rents = sumOf(beside.rents) <= cameAssets ? beside.rents : [];
+  const rents = sumOf(books.rents) <= cameAssets ? books.rents : [];
   const lots = rents.map(({ lotId, epoch, assets }) => ({ ...source("Lot", assets), lotId, epoch }));
   const sources = [...lots, source("Other", cameAssets - sumOf(rents)), ...kept].filter(({ assets }) => assets !== "0");
   return { paymentIndex, dueAt, transactionHash, sources, uses };
 }
 
 /** The steps that paid or left something unpaid, in their order. All fees of one kind are one use. */
-function usesOf({ steps, recourseAssets }: Payment, { reserveAssets, trappedAssets, refilledAssets }: Beside) {
+function usesOf({ steps, recourseAssets }: Payment, { reserveAssets, trappedAssets, refilledAssets }: DateBooks) {
   const uses: FlowUse[] = [];
   const add = (kind: FlowUse["kind"], classIndex: number | null, assets: bigint, unpaidAssets = 0n) => {
     let use = uses.find((one) => one.kind === kind && one.classIndex === classIndex);

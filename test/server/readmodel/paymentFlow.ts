@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import type { Payment } from "../../../server/protocol/api/facilities.ts";
-import { flowOf, type Beside } from "../../../server/readmodel/facility/paymentFlow.ts";
+import { flowOf, type DateBooks } from "../../../server/readmodel/facility/paymentFlow.ts";
 
-function linesOf(paid: Record<string, number>, more: Partial<Payment>, beside: Partial<Beside>): string {
+function linesOf(paid: Record<string, number>, more: Partial<Payment>, books: Partial<DateBooks>): string {
   const steps = Object.entries(paid).map(([kind, assets]) => ({
     kind,
     subjectIndex: 0,
@@ -17,7 +17,7 @@ function linesOf(paid: Record<string, number>, more: Partial<Payment>, beside: P
     trappedAssets: 0n,
     refilledAssets: 0n,
     rents,
-    ...beside,
+    ...books,
   });
   return [sources, uses].map((parts) => parts.map(({ kind, assets }) => `${kind} ${assets}`).join(", ")).join(" → ");
 }

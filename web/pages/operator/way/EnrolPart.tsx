@@ -1,5 +1,6 @@
 import { Button, Text } from "@mantine/core";
 import { AGENT_PLACES } from "../../../../server/protocol/agentSettings.ts";
+import { askFile } from "../../../api/api.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { WalletFailure } from "../../../components/WalletFailure.tsx";
 import { useDemo } from "../../../demo/useDemo.ts";
@@ -21,9 +22,7 @@ export function EnrolPart({ onFiles }: { onFiles: (files: File[]) => void }) {
   const hasSimulated = useDemo() !== undefined && account !== undefined;
   const { attempt, busyWith, failure } = useAttempt();
   const takeSimulated = async () => {
-    const response = await fetch(`/v1/demo/operators/${account}/devices`);
-    if (!response.ok) throw new Error(await response.text());
-    onFiles([new File([await response.blob()], "simulated-host.csv")]);
+    onFiles([new File([await askFile(`/v1/demo/operators/${account}/devices`)], "simulated-host.csv")]);
   };
   const simulated = (
     <Button size="xs" variant="default" loading={busyWith === "host"} onClick={() => attempt("host", takeSimulated)}>
