@@ -1,5 +1,6 @@
 import { expect } from "chai";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
+import { playOnce } from "../coalition/coalition.ts";
 import { capitalFixture } from "../contracts/capital-fixture.ts";
 import { raised } from "../contracts/capital-raise.ts";
 import { A, B, DAY, HOUR, R, UNIT } from "../contracts/capital-stage.ts";
@@ -120,6 +121,14 @@ describe("Finding: escrow covered a senior class's known loss, although it never
       await vault.maxWithdraw(carol),
       2_000n * UNIT,
     );
+  });
+
+  it("hides no revoked lot from the game's vault", async () => {
+    const found = await playOnce(
+      [["remove GPUs", 1, 8], ["auditor visits"], ["remove GPUs", 2, 8], ["auditor visits"], ["start performing", 0]],
+      { isListed: true, isFunding: true },
+    );
+    expect(found?.message).to.equal(undefined);
   });
 
   it("prices the classes that the lots cover, and all of them before the first draw and after a failed raise", async () => {
