@@ -11,6 +11,8 @@ import { addDrops, noDrops, type Drops } from "../protocol/telemetry/drops.ts";
 import { canonicalDeviceName, identityAnchor } from "../protocol/telemetry/identity.ts";
 import { FLAG_SM_UNKNOWN, readingHash, type DeviceHour, type Reading } from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
+import type { ViewingKeys } from "../protocol/sealed/keys.ts";
+import { sealReading } from "../protocol/sealed/seal.ts";
 import { MAX_BOARD_MW, type Scrape } from "../protocol/telemetry/scrape.ts";
 import { MILLI, epochEndAt, epochStartAt } from "../protocol/units.ts";
 import { epochUntil, splitSample, type Limits, type Span, type Split } from "./hours.ts";
@@ -34,6 +36,8 @@ export interface NodeSettings {
   readonly maxGapSec: number;
   /** Whether the lot is committed to use less power in an hour. It is asked when the hour is closed. */
   readonly isCommitted?: (lotId: bigint, epoch: bigint) => boolean;
+  /** With keys that cover this node, its readings are sealed. */
+  readonly sealKeys?: ViewingKeys | undefined;
 }
 
 /** The state of a node that must be kept between two readings. */
@@ -273,7 +277,7 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
       const itEnergy = itEnergyOf(hour);
       // A wall meter that does not fit the boards is left out of the reading, and counted as out of range.
       const outOfRangeCount = itEnergy === null && hour.wall !== undefined ? 1 : 0;
-      const reading: Reading = {
+      const whole: Reading = {
         nodeId: settings.nodeId,
         lotId: settings.lotId,
         epoch,
@@ -285,6 +289,7 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
         drops: addDrops(hour.drops, { ...noDrops(), outOfRangeCount, outOfOrderCount: lateCount }),
         devices,
       };
+      const reading = settings.sealKeys === undefined ? whole : sealReading(whole, settings.sealKeys);
       const hash = readingHash(domain, reading);
       const ends = [...hour.boards].map(([name, { end }]) => [name, end] as const);
       lateCounts.clear();

@@ -5,7 +5,7 @@ import { startNode, type NodeSettings, type NodeState } from "../agent/node.ts";
 import { signReading } from "../attestation/nodekey.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { lineOf, readExposition } from "../protocol/telemetry/exposition.ts";
-import { readingJson, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
+import { sentJson, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { isCounted, scrapeOf, type Scrape } from "../protocol/telemetry/scrape.ts";
 import { MILLI } from "../protocol/units.ts";
 
@@ -42,8 +42,7 @@ function signHours({ settings, domain, key, state: before, hours }: NodeHours): 
       node.observe(collated(text), BigInt(atSec) * MILLI, wallEnergyMJ);
     for (const epoch of node.open()) {
       const closed = node.close(epoch);
-      if (closed !== undefined)
-        readings.push({ reading: readingJson(closed.reading), signature: signReading(key, closed.hash) });
+      if (closed !== undefined) readings.push(sentJson(closed.reading, signReading(key, closed.hash)));
     }
     state = node.state();
   }

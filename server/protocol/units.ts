@@ -23,7 +23,7 @@ export const BPS = 10_000n;
 /** 1.0 in E4. */
 export const E4 = 10_000n;
 const U32_MAX = 0xffff_ffffn;
-const U64_MAX = 0xffff_ffff_ffff_ffffn;
+export const U64_MAX = 0xffff_ffff_ffff_ffffn;
 
 /** The value, if it fits 32 bits unsigned. */
 export function u32(value: bigint, name: string): bigint {

@@ -12,9 +12,9 @@ import { checkLot, type Lot } from "./lot.ts";
 import { COUNTERS, addMeter, emptyMeter, packMeter, type LotMeter, type Meter } from "./meter.ts";
 import type { Reading } from "./reading.ts";
 import { Refusal, demand } from "../refusal.ts";
-import { energyBoundMJ, gpuEnergyMJ } from "./rules.ts";
+import { TOTAL_NAMES, itE4MJOf, lotSumsOf, parseTotal, type SealedTotals } from "../sealed/sums.ts";
 import { buildTree, rootOf, type Tree } from "./tree.ts";
-import { BPS, E4, EPOCH_SEC, MILLI, MJ_PER_KWH, floorCarry, floorWh, parseU64 } from "../units.ts";
+import { BPS, E4, MILLI, MJ_PER_KWH, floorCarry, floorWh, parseU64 } from "../units.ts";
 
 /**
  * The remainders of an epoch's rounding down. They are added to the next epoch; each is less than one unit of its
@@ -38,6 +38,8 @@ export interface LotState {
   readonly lotId: bigint;
   readonly meter: Meter;
   readonly carry: Carry;
+  /** The totals of this epoch's sealed readings, if the lot has any. */
+  readonly sealed?: SealedTotals;
 }
 
 /** Everything that aggregation keeps from one epoch to the next. */
@@ -91,42 +93,34 @@ function sum<T>(items: readonly T[], amount: (item: T) => bigint): bigint {
 }
 
 // The meter of one lot for this epoch alone, and the remainders of rounding down.
-function meterLot(lot: Lot, readings: readonly Reading[], carry: Carry): { epochMeter: Meter; carry: Carry } {
+function meterLot(
+  lot: Lot,
+  readings: readonly Reading[],
+  carry: Carry,
+  sealed?: SealedTotals,
+): { epochMeter: Meter; carry: Carry } {
   const { site } = lot;
   const devices = readings.flatMap((reading) => reading.devices);
-  // A node's IT energy is its meter's, or else estimated from its boards'; at most the bound of its boards. It is in
-  // mJ·1e-4, not rounded: the roundings of many nodes could otherwise add up to more than the lot's bound.
-  const itE4MJOf = (reading: Reading) => {
-    const { itEnergy, devices: own } = reading;
-    const e4MJ = itEnergy === null ? gpuEnergyMJ(reading) * site.overheadE4 : (itEnergy.endMJ - itEnergy.startMJ) * E4;
-    const boundE4MJ = energyBoundMJ(lot.tdpW, BigInt(own.length), EPOCH_SEC) * E4;
-    return e4MJ < boundE4MJ ? e4MJ : boundE4MJ;
-  };
-
-  const gpuMJ = sum(readings, gpuEnergyMJ);
-  const overhead = floorCarry(sum(readings, itE4MJOf), carry.overhead, E4);
+  const sums = lotSumsOf(lot, readings, sealed);
+  const overhead = floorCarry(itE4MJOf(sums, lot), carry.overhead, E4);
   const itMJ = overhead.quotient;
   const pue = floorCarry(itMJ * site.pueE4, carry.pue, E4);
   const facilityMJ = pue.quotient;
   const cfe = floorCarry(facilityMJ * site.cfeBps, carry.cfe, BPS);
 
-  const gpuWh = floorWh(gpuMJ, carry.gpuMJ);
+  const gpuWh = floorWh(sums.gpuMJ, carry.gpuMJ);
   const itWh = floorWh(itMJ, carry.itMJ);
   const facilityWh = floorWh(facilityMJ, carry.facilityMJ);
   const cfeWh = floorWh(cfe.quotient, carry.cfeMJ);
   const water = floorCarry(facilityMJ * site.waterMlPerKWh, carry.water, MJ_PER_KWH);
   const emissions = floorCarry(facilityMJ * site.gCO2ePerKWh, carry.emissions, MJ_PER_KWH);
-  const active = floorCarry(
-    sum(devices, (device) => device.smActiveMilliSec),
-    carry.smActiveMilliSec,
-    MILLI,
-  );
+  const active = floorCarry(sums.smActiveMilliSec, carry.smActiveMilliSec, MILLI);
 
   const epochMeter = {
     gpuCount: lot.gpuCount,
     reportingCount: BigInt(devices.length),
     availableGpuSec: sum(devices, (device) => device.availableSec),
-    allocatedGpuSec: sum(devices, (device) => device.allocatedSec),
+    allocatedGpuSec: sums.allocatedSec,
     smActiveGpuSec: active.quotient,
     gpuEnergyWh: gpuWh.quotient,
     itEnergyWh: itWh.quotient,
@@ -135,7 +129,7 @@ function meterLot(lot: Lot, readings: readonly Reading[], carry: Carry): { epoch
     waterMl: water.quotient,
     emissionsGCO2e: emissions.quotient,
     curtailedGpuSec: sum(devices, (device) => device.curtailedSec),
-    workUnits: sum(devices, (device) => device.workUnits),
+    workUnits: sums.workUnits,
   };
   const left = {
     overhead: overhead.remainder,
@@ -205,13 +199,14 @@ function checkLots(lots: readonly Lot[], state: AggregateState): void {
 /**
  * Aggregates one epoch. The result depends only on the values given, not on their order: oracles with the same state
  * and the same readings get the same bytes. A lot without readings keeps its counters. Only remainders smaller than one
- * unit are carried over from epoch to epoch.
+ * unit are carried over from epoch to epoch. `totals` has those of each lot with sealed readings; they are not checked here.
  */
 export function aggregate(
   epoch: bigint,
   state: AggregateState,
   lots: readonly Lot[],
   verified: readonly VerifiedReading[],
+  totals: ReadonlyMap<bigint, SealedTotals | undefined> = new Map(),
 ): Aggregation {
   demand(epoch > state.epoch, "Aggregate_NotLater", { epoch, stateEpoch: state.epoch });
   checkLots(lots, state);
@@ -230,10 +225,13 @@ export function aggregate(
     const readings = byLot.get(lotId) ?? [];
     byLot.delete(lotId);
     const last = before.get(lotId);
-    const { epochMeter, carry } = meterLot(lot, readings, last?.carry ?? NO_CARRY);
+    const sealed = totals.get(lotId);
+    const hasSealed = readings.some(({ seal }) => seal !== undefined);
+    demand(hasSealed === (sealed !== undefined), "Aggregate_TotalsUnmatched", { epoch, lotId });
+    const { epochMeter, carry } = meterLot(lot, readings, last?.carry ?? NO_CARRY, sealed);
     const meter = addMeter(last?.meter ?? emptyMeter(lot.gpuCount), epochMeter);
     meters.push(packMeter(lotId, lot.tdpW, meter));
-    states.push({ lotId, meter, carry });
+    states.push({ lotId, meter, carry, ...(sealed && { sealed }) });
     placed.push({ lot, readings, firstIndex: leafCount });
     for (const leaf of leavesOf(epoch, lot, readings, leafCount)) hashes.set(deviceLeafHash(leaf), 32 * leafCount++);
   }
@@ -285,7 +283,7 @@ type Decimals<T> = Record<keyof T, string>;
 /** The JSON form of a state: decimal strings. */
 export interface AggregateStateJson {
   epoch: string;
-  lots: { lotId: string; meter: Decimals<Meter>; carry: Decimals<Carry> }[];
+  lots: { lotId: string; meter: Decimals<Meter>; carry: Decimals<Carry>; sealed?: Decimals<SealedTotals> }[];
 }
 
 const METER_FIELDS = ["gpuCount", "reportingCount", ...COUNTERS] as const;
@@ -294,16 +292,17 @@ function toDecimals<T extends object>(values: T, names: readonly (keyof T & stri
   return Object.fromEntries(names.map((name) => [name, String(values[name])])) as Decimals<T>;
 }
 
-function fromDecimals<T>(texts: Partial<Decimals<T>>, names: readonly (keyof T & string)[]): T {
-  return Object.fromEntries(names.map((name) => [name, parseU64(texts[name] ?? "", name)])) as T;
+function fromDecimals<T>(texts: Partial<Decimals<T>>, names: readonly (keyof T & string)[], parse = parseU64): T {
+  return Object.fromEntries(names.map((name) => [name, parse(texts[name] ?? "", name)])) as T;
 }
 
 /** A state as JSON, in which it is stored and published. */
 export function stateJson(state: AggregateState): AggregateStateJson {
-  const lots = state.lots.map(({ lotId, meter, carry }) => ({
+  const lots = state.lots.map(({ lotId, meter, carry, sealed }) => ({
     lotId: String(lotId),
     meter: toDecimals(meter, METER_FIELDS),
     carry: toDecimals(carry, CARRIES),
+    ...(sealed && { sealed: toDecimals(sealed, TOTAL_NAMES) }),
   }));
   return { epoch: String(state.epoch), lots };
 }
@@ -318,10 +317,11 @@ export function stateLine(state: AggregateState): string {
 
 /** Reads a state from JSON: the inverse of `stateJson`. */
 export function parseState(json: AggregateStateJson): AggregateState {
-  const lots = json.lots.map(({ lotId, meter, carry }) => ({
+  const lots = json.lots.map(({ lotId, meter, carry, sealed }) => ({
     lotId: parseU64(lotId, "lotId"),
     meter: fromDecimals<Meter>(meter, METER_FIELDS),
     carry: fromDecimals<Carry>(carry, CARRIES),
+    ...(sealed && { sealed: fromDecimals<SealedTotals>(sealed, TOTAL_NAMES, parseTotal) }),
   }));
   return { epoch: parseU64(json.epoch, "epoch"), lots };
 }

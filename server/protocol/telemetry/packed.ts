@@ -1,11 +1,13 @@
-import { bytesOf, hexOf, type Hex } from "../bytes.ts";
+import { ZERO_BYTES32, bytesOf, hexOf, type Hex } from "../bytes.ts";
 import { DROP_REASONS, type Drops } from "./drops.ts";
 import type { Field } from "./fields.ts";
 import {
   DEVICE_FIELDS,
-  FLAGS_MASK,
   MAX_DEVICES,
   parseReading,
+  parseSent,
+  requireFlags,
+  type Seal,
   type DeviceHour,
   type Reading,
   type SignedReadingJson,
@@ -19,8 +21,10 @@ import { epochEndAt, epochStartAt } from "../units.ts";
 // form u8 | isItMetered u8 | deviceCount u16 | nodeId, lotId, epoch, sequenceIndex u64 | prevReadingHash |
 // itEnergyStartMJ, itEnergyEndMJ u64 | drops u32 each |
 // for each device: the fields below
+// A sealed reading has form 2, and goes on: nonce | commitment | ciphertext | its key, or zeros.
 
-const FORM = 1;
+const [FORM, SEALED_FORM] = [1, 2];
+const [NONCE_BYTES, COMMITMENT_BYTES, TAG_BYTES, KEY_BYTES] = [32, 64, 16, 32];
 const HEADER_BYTES = 4 + 4 * 8 + 32 + 2 * 8 + 4 * DROP_REASONS.length;
 /**
  * The bytes that each field of a device takes, in the order in which they are packed. Stored readings depend on both.
@@ -62,6 +66,26 @@ const AT = Object.fromEntries(PACKED_FIELDS.map(({ name, offset }) => [name, off
 const DROPS_AT = HEADER_BYTES - 4 * DROP_REASONS.length;
 const BRACE = 0x7b;
 
+function devicesEnd(deviceCount: number): number {
+  return HEADER_BYTES + deviceCount * DEVICE_BYTES;
+}
+
+/** The length of a sealed reading's ciphertext. It depends on nothing that is hidden. */
+export function ciphertextBytes(deviceCount: number): number {
+  return devicesEnd(deviceCount) + TAG_BYTES;
+}
+
+/** The length of a packed reading; infinite for an unknown form. */
+function packedBytes(form: number | undefined, deviceCount: number): number {
+  const sealBytes = NONCE_BYTES + COMMITMENT_BYTES + ciphertextBytes(deviceCount) + KEY_BYTES;
+  return devicesEnd(deviceCount) + (form === FORM ? 0 : form === SEALED_FORM ? sealBytes : Infinity);
+}
+
+/** Refuses a sealed reading whose ciphertext cannot be that of a reading of its devices. */
+export function requireSealSize({ nodeId, epoch, devices }: Reading, { ciphertext }: Seal): void {
+  demand(ciphertext.length === 2 + 2 * ciphertextBytes(devices.length), "Seal_WrongSize", { nodeId, epoch });
+}
+
 /** The offset of a device's id in a packed reading. */
 export function packedIdAt(place: number): number {
   return HEADER_BYTES + place * DEVICE_BYTES + AT.deviceId;
@@ -78,12 +102,13 @@ function digit(code: number): number {
 
 /** Packs a checked reading. Refuses one whose numbers would be changed by packing. */
 export function packReading(reading: Reading): Uint8Array {
-  const { nodeId, epoch, itEnergy, drops, devices } = reading;
+  const { nodeId, epoch, itEnergy, drops, devices, seal } = reading;
   const isWhole = reading.periodStartAt === epochStartAt(epoch) && reading.periodEndAt === epochEndAt(epoch);
   demand(isWhole, "Packed_OtherPeriod", { nodeId, epoch });
-  const bytes = new Uint8Array(HEADER_BYTES + devices.length * DEVICE_BYTES);
+  const form = seal === undefined ? FORM : SEALED_FORM;
+  const bytes = new Uint8Array(packedBytes(form, devices.length));
   const view = new DataView(bytes.buffer);
-  view.setUint8(0, FORM);
+  view.setUint8(0, form);
   view.setUint8(1, itEnergy === null ? 0 : 1);
   view.setUint16(2, devices.length);
   view.setBigUint64(4, nodeId);
@@ -103,6 +128,11 @@ export function packReading(reading: Reading): Uint8Array {
       else if (size === 8) view.setBigUint64(at + offset, value as bigint);
       else view.setUint32(at + offset, typeof value === "bigint" ? narrow(value, name) : value);
     }
+  }
+  if (seal !== undefined) {
+    requireSealSize(reading, seal);
+    const parts = [seal.nonce, seal.commitment, seal.ciphertext, seal.key ?? ZERO_BYTES32];
+    bytes.set(bytesOf(`0x${parts.map((part) => part.slice(2)).join("")}`), devicesEnd(devices.length));
   }
   return bytes;
 }
@@ -153,8 +183,8 @@ class PackedReading implements Reading {
 
   constructor(bytes: Uint8Array) {
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    const count = bytes.length < HEADER_BYTES || this.#view.getUint8(0) !== FORM ? 0 : this.#view.getUint16(2);
-    const isWhole = count > 0 && bytes.length === HEADER_BYTES + count * DEVICE_BYTES;
+    const count = bytes.length < HEADER_BYTES ? 0 : this.#view.getUint16(2);
+    const isWhole = count > 0 && bytes.length === packedBytes(bytes[0], count);
     demand(isWhole, "Packed_Malformed", { length: bytes.length, count });
   }
 
@@ -190,10 +220,24 @@ class PackedReading implements Reading {
   }
   get devices(): readonly DeviceHour[] {
     const devices: DeviceHour[] = [];
-    const end = this.#view.byteLength;
+    const end = devicesEnd(this.#view.getUint16(2));
     for (let at = HEADER_BYTES; at < end; at += DEVICE_BYTES)
       devices.push(new PackedDevice(this.#view, at) as unknown as DeviceHour);
     return devices;
+  }
+  get seal(): Seal | undefined {
+    if (this.#view.getUint8(0) === FORM) return undefined;
+    const { buffer, byteOffset, byteLength } = this.#view;
+    const bytes = new Uint8Array(buffer, byteOffset, byteLength).subarray(devicesEnd(this.#view.getUint16(2)));
+    const key = hexOf(bytes.subarray(-KEY_BYTES));
+    return {
+      nonce: hexOf(bytes.subarray(0, NONCE_BYTES)),
+      commitment: hexOf(bytes.subarray(NONCE_BYTES, NONCE_BYTES + COMMITMENT_BYTES)),
+      get ciphertext() {
+        return hexOf(bytes.subarray(NONCE_BYTES + COMMITMENT_BYTES, -KEY_BYTES));
+      },
+      key: key === ZERO_BYTES32 ? undefined : key,
+    };
   }
 }
 
@@ -233,9 +277,10 @@ export function packedHead(bytes: Uint8Array): PackedHead {
 
 /**
  * A quick check that a packed reading follows `before`, the last one of its node. If it returns true, `checkFollows` is
- * not needed. It also returns false for correct readings, if boards were added, removed or moved.
+ * not needed. It also returns false for correct readings, if boards were added, removed or moved, or one is sealed.
  */
 export function isPlainNext(bytes: Uint8Array, before: Uint8Array, beforeHash: Uint8Array): boolean {
+  if (bytes[0] !== FORM || before[0] !== FORM) return false;
   if (bytes.length !== before.length || bytes[1] !== before[1]) return false;
   const [next, last] = [bytes, before].map((one) => new DataView(one.buffer, one.byteOffset, one.byteLength));
   if (next!.getBigUint64(4) !== last!.getBigUint64(4) || next!.getBigUint64(20) <= last!.getBigUint64(20)) return false;
@@ -268,16 +313,16 @@ export const PACKED_TYPE = "application/vnd.rackbond.readings";
 export const SIGNATURE_BYTES = 64;
 
 /** The bytes of a reading and of its signature in a packed batch. */
-export function packSigned({ reading, signature }: SignedReadingJson): Uint8Array[] {
+export function packSigned({ signature, ...sent }: SignedReadingJson): Uint8Array[] {
   demand(signature.length === 2 + 2 * SIGNATURE_BYTES, "Signature_Malformed", { text: signature.slice(0, 140) });
-  return [packReading(parseReading(reading)), bytesOf(signature)];
+  return [packReading(parseSent(sent)), bytesOf(signature)];
 }
 
 /** The end of the signed reading that begins at `from` in a packed batch. */
 export function packedEnd(batch: Uint8Array, from: number): number {
   const count = 256 * (batch[from + 2] ?? 0) + (batch[from + 3] ?? 0);
-  const end = from + HEADER_BYTES + count * DEVICE_BYTES + SIGNATURE_BYTES;
-  demand(batch[from] === FORM && end <= batch.length, "Batch_NotPacked", { byteIndex: from });
+  const end = from + packedBytes(batch[from], count) + SIGNATURE_BYTES;
+  demand(end <= batch.length, "Batch_NotPacked", { byteIndex: from });
   return end;
 }
 
@@ -286,7 +331,8 @@ export function packedEnd(batch: Uint8Array, from: number): number {
  * does not cover. `idAt` gives the 32 bytes at an offset as text.
  */
 export function parsePacked(bytes: Uint8Array, idAt: (offset: number) => Hex): Reading {
-  const { nodeId, lotId, epoch, sequenceIndex, periodStartAt, periodEndAt, itEnergy, drops } = unpackReading(bytes);
+  const { nodeId, lotId, epoch, sequenceIndex, periodStartAt, periodEndAt, itEnergy, drops, seal } =
+    unpackReading(bytes);
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const check = (isMet: boolean, at: string, rule: string) => demand(isMet, "Reading_Malformed", { at, rule });
   const isUnmetered = bytes[1] === 0 && (view.getBigUint64(68) | view.getBigUint64(76)) === 0n;
@@ -294,7 +340,7 @@ export function parsePacked(bytes: Uint8Array, idAt: (offset: number) => Hex): R
   check((nodeId | lotId | epoch | sequenceIndex) >> 63n === 0n, "", "ids, epoch and sequence must fit 63 bits");
   check(view.getUint16(2) <= MAX_DEVICES, "/devices", `must not have more than ${MAX_DEVICES} items`);
   const devices: DeviceHour[] = [];
-  for (let at = HEADER_BYTES; at < bytes.length; at += DEVICE_BYTES)
+  for (let at = HEADER_BYTES; at < devicesEnd(view.getUint16(2)); at += DEVICE_BYTES)
     devices.push({
       deviceIndex: view.getUint32(at + AT.deviceIndex),
       deviceId: idAt(at + AT.deviceId),
@@ -308,12 +354,7 @@ export function parsePacked(bytes: Uint8Array, idAt: (offset: number) => Hex): R
       flagsBitmap: view.getUint32(at + AT.flagsBitmap),
       droppedCount: view.getUint32(at + AT.droppedCount),
     });
-  check(
-    devices.every(({ flagsBitmap }) => flagsBitmap <= FLAGS_MASK),
-    "/devices",
-    "must have only known flags",
-  );
-  return {
+  return requireFlags({
     nodeId,
     lotId,
     epoch,
@@ -324,5 +365,6 @@ export function parsePacked(bytes: Uint8Array, idAt: (offset: number) => Hex): R
     itEnergy,
     drops,
     devices,
-  };
+    ...(seal && { seal: { ...seal } }),
+  });
 }

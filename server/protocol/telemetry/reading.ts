@@ -3,6 +3,7 @@ import { Compile } from "typebox/compile";
 import { Words, bytesOf, type Hex } from "../bytes.ts";
 import { DROP_REASONS, type Drops } from "./drops.ts";
 import {
+  Bytes32,
   Decimal,
   jsonOf,
   membersOf,
@@ -28,8 +29,12 @@ export const FLAG_SM_FROM_ENGINE = 2;
 export const FLAG_SM_UNKNOWN = 4;
 /** The board's energy counter restarted during the epoch. */
 export const FLAG_COUNTER_RESET = 8;
-/** All flags together. */
+/** All flags of an open reading together. */
 export const FLAGS_MASK = 15;
+/** The hour is from a sealed reading. Its allocated time, activity, energy and work are hidden, and written as 0. */
+export const FLAG_SEALED = 16;
+/** The flags that a sealed reading shows. How activity is measured says nothing about the load. */
+export const SEALED_FLAGS_MASK = FLAG_SEALED | FLAG_SM_FROM_ENGINE | FLAG_SM_UNKNOWN;
 /** The most devices that one node can report. */
 export const MAX_DEVICES = 256;
 
@@ -46,7 +51,7 @@ export const DEVICE_FIELDS = [
   { name: "smActiveMilliSec", type: "uint64" },
   { name: "curtailedSec", type: "uint64" },
   { name: "workUnits", type: "uint64" },
-  { name: "flagsBitmap", type: "uint32", most: FLAGS_MASK },
+  { name: "flagsBitmap", type: "uint32", most: FLAGS_MASK | FLAG_SEALED },
   { name: "droppedCount", type: "uint32" },
 ] as const satisfies readonly Field[];
 
@@ -66,6 +71,12 @@ const DROP_FIELDS = DROP_REASONS.map((name) => ({ name, type: "uint32" }) as con
 /** One device's hour: energy counter at the start and the end, seconds, work done. */
 export const DeviceHourSchema = Type.Object(schemasOf(DEVICE_FIELDS), strict);
 
+const Bytes64 = Type.String({ pattern: "^0x[0-9a-f]{128}$" });
+const SealSchema = Type.Object(
+  { nonce: Bytes32, commitment: Bytes64, ciphertext: Type.String({ maxLength: 1 << 16, pattern: "^0x[0-9a-f]*$" }) },
+  { ...strict, description: "only in a sealed reading, whose hidden figures are written as 0" },
+);
+
 /**
  * One node's reading for one epoch. IT energy comes from the node's own power meter; both values are null if it has
  * none.
@@ -78,19 +89,23 @@ export const ReadingSchema = Type.Object(
     itEnergyEndMJ: Type.Union([Decimal, Type.Null()]),
     drops: Type.Object(schemasOf(DROP_FIELDS), strict),
     devices: Type.Array(DeviceHourSchema, { minItems: 1, maxItems: MAX_DEVICES }),
+    seal: Type.Optional(SealSchema),
   },
   strict,
 );
 
 /** A reading and its node's P-256 signature, 64 bytes. */
-export const SignedReadingSchema = Type.Object(
-  { reading: ReadingSchema, signature: Type.String({ pattern: "^0x[0-9a-f]{128}$" }) },
+export const SignedReadingSchema = Type.Object({ reading: ReadingSchema, signature: Bytes64 }, strict);
+
+/** A signed reading as an agent sends it to an oracle: a sealed one has its key beside it. */
+export const SentReadingSchema = Type.Object(
+  { ...SignedReadingSchema.properties, key: Type.Optional(Bytes32) },
   strict,
 );
 
 export type ReadingJson = Type.Static<typeof ReadingSchema>;
 export type DeviceHourJson = Type.Static<typeof DeviceHourSchema>;
-export type SignedReadingJson = Type.Static<typeof SignedReadingSchema>;
+export type SignedReadingJson = Type.Static<typeof SentReadingSchema>;
 
 /** One device's hour, with its numbers parsed. */
 export type DeviceHour = ValuesOf<typeof DEVICE_FIELDS>;
@@ -100,6 +115,44 @@ export interface Reading extends ValuesOf<typeof READING_FIELDS> {
   readonly itEnergy: { readonly startMJ: bigint; readonly endMJ: bigint } | null;
   readonly drops: Drops;
   readonly devices: readonly DeviceHour[];
+  readonly seal?: Seal | undefined;
+}
+
+/** What a sealed reading has in place of its hidden figures (server/protocol/sealed). */
+export interface Seal {
+  readonly nonce: Hex;
+  readonly commitment: Hex;
+  /** The whole reading, packed and encrypted. */
+  readonly ciphertext: Hex;
+  /** The reading's key, if it is at hand. It is neither signed nor part of the reading's JSON. */
+  readonly key?: Hex | undefined;
+}
+
+/** Whether a device's hour has zeros in place of hidden figures. */
+export function isSealed({ flagsBitmap }: Pick<DeviceHour, "flagsBitmap">): boolean {
+  return (flagsBitmap & FLAG_SEALED) !== 0;
+}
+
+/** Refuses flags that do not fit the kind of the reading. Returns the reading. */
+export function requireFlags(reading: Reading): Reading {
+  const kind = reading.seal === undefined ? 0 : FLAG_SEALED;
+  const isFitting = reading.devices.every(({ flagsBitmap }) => (flagsBitmap & ~FLAGS_MASK) === kind);
+  demand(isFitting, "Reading_Malformed", { at: "/devices", rule: "must have only known flags, and 16 only if sealed" });
+  return reading;
+}
+
+/** A copy of a reading without its seal. A packed reading cannot be copied by spreading it. */
+export function fieldsOf(reading: Reading): Reading {
+  const names = [...READING_FIELDS.map(({ name }) => name), "itEnergy", "drops", "devices"] as const;
+  return Object.fromEntries(names.map((name) => [name, reading[name]])) as unknown as Reading;
+}
+
+/** A sealed reading with a key, which is not checked here. */
+export function keyedReading(reading: Reading, key: unknown): Reading {
+  const { seal } = reading;
+  const isKey = seal !== undefined && typeof key === "string" && /^0x(?!0+$)[0-9a-f]{64}$/.test(key);
+  demand(isKey, "Reading_Malformed", { at: "/key", rule: "must be 32 bytes beside a sealed reading" });
+  return { ...fieldsOf(reading), seal: { ...seal, key: key as Hex } };
 }
 
 const readingValidator = Compile(ReadingSchema);
@@ -130,7 +183,7 @@ export function parseReading(json: unknown): Reading {
   demand((startMJ === null) === (endMJ === null), "Reading_HalfItEnergy", { nodeId: json.nodeId });
   const fields = parseReadingFields(json);
   for (const name of PLACES) demand(fields[name] <= I63_MAX, "Reading_PlaceTooLarge", { name, value: fields[name] });
-  return {
+  return requireFlags({
     ...fields,
     itEnergy:
       startMJ === null || endMJ === null
@@ -138,12 +191,18 @@ export function parseReading(json: unknown): Reading {
         : { startMJ: parseU64(startMJ, "itEnergyStartMJ"), endMJ: parseU64(endMJ, "itEnergyEndMJ") },
     drops: json.drops,
     devices: json.devices.map(parseDevice),
-  };
+    ...(json.seal && { seal: json.seal as Seal }),
+  });
+}
+
+/** Reads the reading that an agent sent, with its key if it has one. */
+export function parseSent({ reading, key }: Partial<SignedReadingJson>): Reading {
+  return key === undefined ? parseReading(reading) : keyedReading(parseReading(reading), key);
 }
 
 /** The JSON form of a reading: the inverse of `parseReading`. */
 export function readingJson(reading: Reading): ReadingJson {
-  const { itEnergy, drops, devices } = reading;
+  const { itEnergy, drops, devices, seal } = reading;
   return {
     version: 1,
     ...jsonOf(READING_FIELDS, reading),
@@ -151,16 +210,28 @@ export function readingJson(reading: Reading): ReadingJson {
     itEnergyEndMJ: itEnergy === null ? null : String(itEnergy.endMJ),
     drops: { ...drops },
     devices: devices.map((device) => jsonOf(DEVICE_FIELDS, device)),
+    ...(seal && { seal: { nonce: seal.nonce, commitment: seal.commitment, ciphertext: seal.ciphertext } }),
   };
+}
+
+/** A signed reading with its key, if it is sealed. It is for oracles only. */
+export function sentJson(reading: Reading, signature: Hex): SignedReadingJson {
+  const key = reading.seal?.key;
+  return { reading: readingJson(reading), signature, ...(key && { key }) };
 }
 
 // A node does not sign the JSON but the EIP-712 hash of these types, so that a contract can recompute it.
 const DEVICE_TYPE = `DeviceHour(${membersOf(DEVICE_FIELDS)})`;
 const DROPS_TYPE = `Drops(${membersOf(DROP_FIELDS)})`;
-/** The EIP-712 encodeType string of a reading. */
-export const READING_TYPE =
+const OWN_TYPE =
   `Reading(${membersOf(READING_FIELDS)},bool isItMetered,uint64 itEnergyStartMJ,uint64 itEnergyEndMJ,Drops drops,` +
-  `DeviceHour[] devices)${DEVICE_TYPE}${DROPS_TYPE}`;
+  "DeviceHour[] devices)";
+/** The EIP-712 encodeType string of a reading. */
+export const READING_TYPE = `${OWN_TYPE}${DEVICE_TYPE}${DROPS_TYPE}`;
+/** The same for a sealed reading: its public part, and its seal. */
+export const SEALED_READING_TYPE =
+  "SealedReading(Reading reading,bytes32 nonce,bytes commitment,bytes ciphertext)" +
+  `${DEVICE_TYPE}${DROPS_TYPE}${OWN_TYPE}`;
 
 const DEVICE_TYPEHASH = keccakText(DEVICE_TYPE);
 const DROPS_TYPEHASH = keccakText(DROPS_TYPE);
@@ -170,6 +241,7 @@ const deviceWords = new Words(1 + DEVICE_FIELDS.length);
 const dropsWords = new Words(1 + DROP_FIELDS.length);
 const IT_WORD = 1 + READING_FIELDS.length;
 const readingWords = new Words(IT_WORD + 5);
+const sealedWords = new Words(5);
 const digestBytes = new Uint8Array(66);
 
 // Each buffer is used for one type only. So the type hash is written once, here, and for a number only the lower part
@@ -177,6 +249,7 @@ const digestBytes = new Uint8Array(66);
 deviceWords.putBytes32(0, DEVICE_TYPEHASH);
 dropsWords.putBytes32(0, DROPS_TYPEHASH);
 readingWords.putBytes32(0, READING_TYPEHASH);
+sealedWords.putBytes32(0, keccakText(SEALED_READING_TYPE));
 
 // Bulk ingest hashes ten devices for each reading, and a loop over names would be slower. A field that is missing here
 // does not compile.
@@ -214,6 +287,14 @@ function devicesHash(devices: readonly DeviceHour[]): Uint8Array {
   return keccak256(hashes);
 }
 
+function sealedHash(publicHash: Uint8Array, { nonce, commitment, ciphertext }: Seal): Uint8Array {
+  sealedWords.putRaw(1, publicHash);
+  sealedWords.putBytes32(2, nonce);
+  sealedWords.putRaw(3, keccak256(bytesOf(commitment)));
+  sealedWords.putRaw(4, keccak256(bytesOf(ciphertext)));
+  return keccak256(sealedWords.bytes);
+}
+
 /** The EIP-712 domain that readings are signed in: one chain, one telemetry contract. */
 export function readingDomain(chainId: bigint, telemetry: string): Hex {
   return domainSeparator({ name: "Rackbond Reading", version: "1", chainId, verifyingContract: telemetry });
@@ -229,6 +310,7 @@ export function readingHash(domain: Hex, reading: Reading): Hex {
   readingWords.putRaw(IT_WORD + 4, devicesHash(reading.devices));
   digestBytes.set([0x19, 0x01]);
   digestBytes.set(bytesOf(domain), 2);
-  digestBytes.set(keccak256(readingWords.bytes), 34);
+  const [hash, seal] = [keccak256(readingWords.bytes), reading.seal];
+  digestBytes.set(seal === undefined ? hash : sealedHash(hash, seal), 34);
   return keccakHex(digestBytes);
 }

@@ -1,6 +1,14 @@
 import type { Hex } from "../bytes.ts";
 import type { Lot } from "./lot.ts";
-import { parseReading, type DeviceHour, type Reading, type SignedReadingJson } from "./reading.ts";
+import { requireSealSize } from "./packed.ts";
+import {
+  SEALED_FLAGS_MASK,
+  isSealed,
+  parseSent,
+  type DeviceHour,
+  type Reading,
+  type SignedReadingJson,
+} from "./reading.ts";
 import { demand } from "../refusal.ts";
 import { MILLI, epochEndAt, epochStartAt } from "../units.ts";
 
@@ -30,7 +38,7 @@ export function timingOf(epoch: bigint, { maxDelaySec, skewSec }: Window, nowAt:
 
 /** Reads a reading and its signature from JSON. Refuses a malformed or missing one; the signature is not verified. */
 export function parseSigned(json: Partial<SignedReadingJson>): { reading: Reading; signature: Hex } {
-  const reading = parseReading(json.reading);
+  const reading = parseSent(json);
   const { nodeId, epoch } = reading;
   demand(typeof json.signature === "string", "Reading_Unsigned", { nodeId, epoch });
   return { reading, signature: json.signature as Hex };
@@ -44,6 +52,13 @@ export function energyBoundMJ(tdpW: bigint, deviceCount: bigint, periodSec: bigi
 /** Energy of the devices of a reading, in mJ. */
 export function gpuEnergyMJ(reading: Reading): bigint {
   return reading.devices.reduce((sum, device) => sum + device.energyEndMJ - device.energyStartMJ, 0n);
+}
+
+/** Whether a device's hour shows nothing that a seal hides. */
+function isBlank(device: DeviceHour): boolean {
+  const { energyStartMJ, energyEndMJ, allocatedSec, smActiveMilliSec, workUnits, droppedCount, flagsBitmap } = device;
+  const hidden = energyStartMJ | energyEndMJ | allocatedSec | smActiveMilliSec | workUnits;
+  return hidden === 0n && droppedCount === 0 && (flagsBitmap & ~SEALED_FLAGS_MASK) === 0;
 }
 
 /** Refuses a device's hour with impossible figures, given the lot's number of boards and their design power. */
@@ -60,6 +75,7 @@ export function checkDevice(
     deviceIndex,
     gpuCount: lot.gpuCount,
   });
+  if (isSealed(device)) demand(isBlank(device), "Seal_NotBlank", { nodeId, epoch, deviceIndex });
   demand(energyEndMJ >= energyStartMJ, "Reading_CounterFell", {
     nodeId,
     epoch,
@@ -141,6 +157,10 @@ export function checkReading(reading: Reading, epoch: bigint, lot: Lot): void {
     checkDevice(reading, device, lot, periodEndAt - periodStartAt);
   }
   checkItEnergy(reading);
+  const { seal } = reading;
+  if (seal === undefined) return;
+  demand(reading.itEnergy === null, "Seal_NotBlank", { nodeId, epoch });
+  requireSealSize(reading, seal);
 }
 
 /**
@@ -159,9 +179,10 @@ export function checkFollows(reading: Reading, before: Reading, beforeHash: Hex)
 
 /**
  * Refuses a reading with a counter below its value at the end of an earlier reading. Other readings may be between the
- * two.
+ * two. The counters of a sealed reading are for `checkHiddenGrowth`.
  */
 export function checkGrowth(reading: Reading, before: Reading): void {
+  if (reading.seal !== undefined) return;
   const { nodeId } = reading;
   const ends = new Map(before.devices.map((device) => [device.deviceId, device.energyEndMJ]));
   for (const { deviceId, energyStartMJ } of reading.devices) {
