@@ -3,17 +3,25 @@ import { Refusal } from "./refusal.ts";
 /** 0x-prefixed lower-case hexadecimal. */
 export type Hex = `0x${string}`;
 
-const HEX_OF_BYTE = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
+const DIGITS = new TextEncoder().encode("0123456789abcdef");
+const decoder = new TextDecoder();
+/** Room for the text of a hash, which is by far the most frequent length. */
+const hashText = new Uint8Array(66);
 const BYTES32 = /^0x[0-9a-f]{64}$/;
 
 /** Thirty-two zero bytes. */
 export const ZERO_BYTES32: Hex = `0x${"0".repeat(64)}`;
 
-/** Lower-case hexadecimal of bytes. */
+/** Lower-case hexadecimal of bytes. A text that is joined from its digits would take nine times the memory. */
 export function hexOf(bytes: Uint8Array): Hex {
-  let text = "";
-  for (const byte of bytes) text += HEX_OF_BYTE[byte]!;
-  return `0x${text}`;
+  const text = bytes.length === 32 ? hashText : new Uint8Array(2 + 2 * bytes.length);
+  text[0] = 0x30; // 0
+  text[1] = 0x78; // x
+  for (let i = 0; i < bytes.length; i++) {
+    text[2 * i + 2] = DIGITS[bytes[i]! >> 4]!;
+    text[2 * i + 3] = DIGITS[bytes[i]! & 15]!;
+  }
+  return decoder.decode(text) as Hex;
 }
 
 /** Bytes of canonical hexadecimal; refuses upper case, odd lengths and a missing prefix. */
