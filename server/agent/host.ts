@@ -2,7 +2,7 @@ import { join } from "node:path";
 
 import type { Hex } from "../protocol/bytes.ts";
 import { lineOf, parseExposition, readExposition } from "../protocol/telemetry/exposition.ts";
-import { readingJson, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
+import { sentJson, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { isCounted, scrapeOf } from "../protocol/telemetry/scrape.ts";
 import { MILLI, epochEndAt, epochStartAt, u64 } from "../protocol/units.ts";
@@ -152,7 +152,7 @@ export function startAgentHost(options: AgentHostOptions): AgentHost {
     for (const open of hours.open()) {
       const closed = open <= epoch ? hours.close(open) : undefined;
       if (closed === undefined) continue;
-      readings.push({ reading: readingJson(closed.reading), signature: await node.sign(closed.hash) });
+      readings.push(sentJson(closed.reading, await node.sign(closed.hash)));
     }
     return { readings, state: hours.state() };
   };

@@ -15,8 +15,8 @@ export interface KeyRules {
 
 const SECRET_LIMIT_BYTES = 4096;
 
-/** The bytes of a file that only its owner can read (mode 0600 or less). */
-export function readPrivateFile(file: string, what: string, limitBytes: number): Buffer {
+/** The bytes of a file that only its owner can read (mode 0600 or less). With `isShared`, others may too. */
+export function readPrivateFile(file: string, what: string, limitBytes: number, { isShared = false } = {}): Buffer {
   let descriptor: number;
   try {
     descriptor = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
@@ -27,7 +27,7 @@ export function readPrivateFile(file: string, what: string, limitBytes: number):
     const { mode, uid, size } = fstatSync(descriptor);
     if ((mode & constants.S_IFMT) !== constants.S_IFREG)
       throw new Failure("Key_Unreadable", `${what} ${file} is not a regular file`);
-    const user = process.getuid?.();
+    const user = isShared ? undefined : process.getuid?.();
     if (user !== undefined && (mode & 0o077) !== 0) {
       const shown = (mode & 0o777).toString(8).padStart(4, "0");
       throw new Failure("Key_FileOpen", `other users can read ${what} ${file} (mode ${shown}); run: chmod 600 ${file}`);

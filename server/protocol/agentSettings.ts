@@ -94,6 +94,12 @@ export const AGENT_SETTINGS = {
     env: "RACKBOND_AGENT_KEY_PASSWORD_FILE",
     default: "",
   },
+  seal: {
+    flag: "--seal <file>",
+    what: "file with this node's viewing key, which seals its readings; no ends the sealing",
+    env: "RACKBOND_AGENT_SEAL",
+    default: "",
+  },
   oracle: {
     flag: "--oracle <urls>",
     what: "addresses of all oracles, comma-separated; each gets every reading",
@@ -247,11 +253,12 @@ export function agentEnvironment(given: Partial<Record<AgentSettingName, string>
   return `${lines.join("\n")}\n`;
 }
 
-/** The paths of the agent's program, settings, key, devices and data on a host. */
+/** The paths of the agent's program, settings, keys, devices and data on a host. */
 export const AGENT_PLACES = {
   program: "/usr/local/bin/rackbond-agent",
   environment: "/etc/rackbond/agent.env",
   key: "/etc/rackbond/node.pem",
+  seal: "/etc/rackbond/seal.keys",
   devices: "/etc/rackbond/identities.ndjson",
   data: "/var/lib/rackbond-agent",
 } as const;
