@@ -59,6 +59,7 @@ export interface LocalHost {
   readonly key: KeyObject;
   readonly allocation: Allocation;
   readonly maxGapSec: number;
+  readonly sealKeys?: NodeSettings["sealKeys"];
 }
 
 export interface ProgramOptions {
@@ -266,6 +267,7 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
     const intake = openIntake({
       store,
       registry: oracleHost.registry,
+      sealingObstacle: oracleHost.sealingObstacle,
       oracleIds: [...signers.keys()],
       domain,
       window: { maxDelaySec: oracleHost.maxDelaySec, skewSec: 0n },

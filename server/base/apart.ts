@@ -1,4 +1,5 @@
-import { Worker, parentPort } from "node:worker_threads";
+import { once } from "node:events";
+import { MessageChannel, Worker, parentPort, type MessagePort } from "node:worker_threads";
 
 import { Refusal } from "../protocol/refusal.ts";
 import { Failure, codeOf, messageOf } from "./failure.ts";
@@ -8,6 +9,10 @@ import { openQueue } from "./queue.ts";
 
 type Jobs = Record<string, (...args: never[]) => unknown>;
 type Answer = { result: unknown } | { code: string; message: string; facts: Refusal["facts"] | undefined };
+interface Question {
+  readonly question: unknown;
+  readonly port: MessagePort;
+}
 
 export interface Apart<Own extends Jobs> {
   run<Name extends keyof Own>(name: Name, ...args: Parameters<Own[Name]>): Promise<Awaited<ReturnType<Own[Name]>>>;
@@ -27,6 +32,8 @@ export interface Resident {
   readonly data: unknown;
   /** Gets what the thread passes to `noteApart`. */
   readonly onNote: (note: never) => void;
+  /** Answers what the thread passes to `askApart`. */
+  readonly onQuestion?: (question: never) => Promise<unknown>;
 }
 
 /** Opens the jobs that the module at `url` passes to `serveApart`. */
@@ -45,10 +52,15 @@ export function openApart<Own extends Jobs>(url: URL, resident?: Resident): Apar
   };
   const stop = () => end(thread);
 
+  const reply = async ({ question, port }: Question) => {
+    port.postMessage(await resident?.onQuestion?.(question as never).then((result) => ({ result }), answerOf));
+  };
+
   const start = () => {
     const worker = new Worker(url, { workerData: resident?.data, resourceLimits: SMALL_NURSERY });
-    worker.on("message", (message: (Answer & { id: number }) | { note: unknown }) => {
+    worker.on("message", (message: (Answer & { id: number }) | { note: unknown } | Question) => {
       if ("note" in message) resident?.onNote(message.note as never);
+      else if ("question" in message) void reply(message);
       else open.get(message.id)?.(message);
     });
     worker.on("error", (error) => void end(worker, answerOf(error)));
@@ -68,8 +80,7 @@ export function openApart<Own extends Jobs>(url: URL, resident?: Resident): Apar
       if (open.size === 0) thread?.unref();
       if (resident === undefined) idle = setTimeout(() => void stop(), IDLE_MS).unref();
     });
-    if ("result" in answer) return answer.result;
-    throw answer.facts ? new Refusal(answer.code, answer.facts) : new Failure(answer.code, answer.message);
+    return resultOf(answer);
   };
 
   return { run: (name, ...args) => (resident ? call(name, args) : queue.run(() => call(name, args))) as never, stop };
@@ -86,6 +97,20 @@ export function serveApart(jobs: Jobs): void {
 /** Tells the main thread something, from a resident thread. */
 export function noteApart(note: unknown): void {
   parentPort?.postMessage({ note });
+}
+
+/** Asks the main thread something, from a resident thread. */
+export async function askApart(question: unknown): Promise<unknown> {
+  const { port1, port2: port } = new MessageChannel();
+  parentPort?.postMessage({ question, port }, [port]);
+  const [answer] = (await once(port1, "message")) as [Answer];
+  port1.close();
+  return resultOf(answer);
+}
+
+function resultOf(answer: Answer): unknown {
+  if ("result" in answer) return answer.result;
+  throw answer.facts ? new Refusal(answer.code, answer.facts) : new Failure(answer.code, answer.message);
 }
 
 function answerOf(error: unknown): Answer {

@@ -22,7 +22,7 @@ import { distinctReadings } from "../protocol/telemetry/distinct.ts";
 import { packReading } from "../protocol/telemetry/packed.ts";
 import { checkReadingSet, readingSetLines } from "../protocol/telemetry/publication.ts";
 import { quorumCount } from "../protocol/telemetry/quorum.ts";
-import { parseReading, readingHash, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
+import { parseSent, readingHash, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import {
   buildReport,
   filingCall,
@@ -32,6 +32,7 @@ import {
   type Filing,
   type Report,
 } from "../protocol/telemetry/report.ts";
+import { totalsByLot } from "../protocol/sealed/totals.ts";
 import { domainSeparator } from "../protocol/typed.ts";
 import { epochEndAt } from "../protocol/units.ts";
 import { saveReportedReadings } from "../store/ballots.ts";
@@ -69,7 +70,15 @@ const FIRST_ORACLE_ID = 0;
 /** `signers` are the oracles' keys, by oracle id. */
 export function openBulkReporter(host: OracleHost, signers: readonly KeySigner[], readingDomain: Hex): BulkReporter {
   const { store, files, registry, maxDelaySec } = host;
-  const rules = startReadings({ oracleId: FIRST_ORACLE_ID, store, registry, readingDomain, maxDelaySec, skewSec: 0n });
+  const rules = startReadings({
+    oracleId: FIRST_ORACLE_ID,
+    store,
+    registry,
+    readingDomain,
+    maxDelaySec,
+    skewSec: 0n,
+    isSealingAllowed: host.sealingObstacle === null,
+  });
   const separator = domainSeparator(host.reportDomain);
 
   const stateAt = async ({ newest, firstEpoch, lastEpoch }: TelemetryHead): Promise<AggregateState> => {
@@ -102,8 +111,8 @@ export function openBulkReporter(host: OracleHost, signers: readonly KeySigner[]
   ): Promise<SignedReport> => {
     const epoch = before.state.epoch + 1n;
     const directory = await registry.at(epochEndAt(epoch));
-    const valid = given.flatMap(({ reading: json, signature }) => {
-      const reading = parseReading(json);
+    const valid = given.flatMap(({ signature, ...sent }) => {
+      const reading = parseSent(sent);
       const verified = { reading, readingHash: readingHash(readingDomain, reading), signature: signature as Hex };
       try {
         rules.check(verified, directory, true);
@@ -117,7 +126,13 @@ export function openBulkReporter(host: OracleHost, signers: readonly KeySigner[]
     const readings = distinctReadings(valid);
     rules.note(readings.map(({ reading, readingHash: hash }) => ({ reading, hash })));
     const lots = reportedLots(directory, epochEndAt(epoch));
-    const aggregation = aggregate(epoch, stateOf(before.state, lots, directory), lots, readings);
+    const aggregation = aggregate(
+      epoch,
+      stateOf(before.state, lots, directory),
+      lots,
+      readings,
+      totalsByLot(lots, readings),
+    );
     const report = buildReport(aggregation, config.configDigest, before.reportHash, host.methodologyHash);
     const reportHash = reportHashOf(REPORT_STRUCT, report);
     const signatures = await sign(reportHash, config);

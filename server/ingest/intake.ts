@@ -13,7 +13,7 @@ import { QUEUE_LIMITS, startIngest, type Ingest } from "./ingest.ts";
 import type { Window } from "../protocol/telemetry/rules.ts";
 import { openVerifierPool } from "./verifierPool.ts";
 
-export interface IntakeOptions {
+export interface IntakeOptions extends Pick<ReadingSink, "sealingObstacle"> {
   readonly store: Store;
   readonly registry: Registry;
   /** The oracles of this process, each of which gets every reading: one, or all if they all run here. */
@@ -37,7 +37,8 @@ export interface Intake extends ReadingSink {
 
 /** Accepts batches of readings. They are checked against the registry as it was at the end of the last full hour. */
 export function openIntake(options: IntakeOptions): Intake {
-  const { store, registry, domain, window, log, waitingBytes } = options;
+  const { store, registry, domain, window, log, waitingBytes, sealingObstacle } = options;
+  const isSealingAllowed = sealingObstacle === null;
   const now = () => nowAt;
   const verifiers = openVerifierPool(options.threadCount);
   let nowAt = 0n;
@@ -55,7 +56,7 @@ export function openIntake(options: IntakeOptions): Intake {
       const budget = { ...BUDGET_LIMITS, readingsPerMinute, nodeBurstCount };
       const queue = { ...QUEUE_LIMITS, waitingBytes };
       ingests = options.oracleIds.map((oracleId) =>
-        startIngest({ oracleId, store, roster, domain, verifiers, window, now, budget, queue, log }),
+        startIngest({ oracleId, store, roster, domain, verifiers, window, now, budget, queue, log, isSealingAllowed }),
       );
     }
     known = directory;
@@ -83,6 +84,7 @@ export function openIntake(options: IntakeOptions): Intake {
   };
 
   return {
+    sealingObstacle,
     nodeCount: () => known?.nodes.size,
     trustedCount: (from) => ingests[0]?.trustedCount(from) ?? 0,
     admit(from, byteCount) {

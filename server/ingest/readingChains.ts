@@ -1,7 +1,8 @@
 import { newestEpochOf, readingsAfter, type PackedRow } from "../store/queries.ts";
 import type { Store } from "../store/store.ts";
 import { bytesOf, hexOf } from "../protocol/bytes.ts";
-import { isPlainNext, packedBody, packedHead, readingOfBody } from "../protocol/telemetry/packed.ts";
+import { isPlainNext, packedBody, readingOfBody } from "../protocol/telemetry/packed.ts";
+import { checkHiddenGrowth } from "../protocol/sealed/seal.ts";
 import { checkFollows, checkGrowth } from "../protocol/telemetry/rules.ts";
 
 /** The newest accepted reading of each node. The node's next reading must continue it. */
@@ -78,7 +79,8 @@ function requireOrder(row: PackedRow, before: Link | undefined): void {
   if (before === undefined || row.epoch === before.epoch || isPlainNext(row.body, before.body, before.readingHash))
     return;
   const [reading, last] = [readingOfBody(row.body), readingOfBody(before.body)];
-  if (row.epoch < before.epoch) checkGrowth(last, reading);
-  else if (row.sequence > packedHead(before.body).sequenceIndex + 1n) checkGrowth(reading, last);
+  const [later, earlier] = row.epoch < before.epoch ? [last, reading] : [reading, last];
+  if (later === last || row.sequence > last.sequenceIndex + 1n) checkGrowth(later, earlier);
   else checkFollows(reading, last, hexOf(before.readingHash));
+  checkHiddenGrowth(later, earlier);
 }

@@ -19,6 +19,7 @@ export interface BatchJob {
   readonly domain: Hex;
   readonly window: Window;
   readonly nowAt: bigint;
+  readonly isSealingAllowed?: boolean;
   readonly failureCount: number;
   readonly trustedNodes: Int32Array;
 }
@@ -65,8 +66,8 @@ function attempt<T>(work: () => T): T | RefusedText {
 
 /** Checks all readings of a batch. */
 export function verifyBatch(verifier: ReadingVerifier, roster: Roster, job: BatchJob): BatchAnswer {
-  const { jobId, domain, window, nowAt, failureCount, bytes } = job;
-  const context = { roster, domain, window, nowAt };
+  const { jobId, domain, window, nowAt, failureCount, bytes, isSealingAllowed = false } = job;
+  const context = { roster, domain, window, nowAt, isSealingAllowed };
   const failed = { count: 0 };
   const falseNodes = new Set<number>();
   const allowance = { failureCount, failed, falseNodes, trustedNodes: new Set(job.trustedNodes) };

@@ -8,6 +8,7 @@ import type { Lot } from "../protocol/telemetry/lot.ts";
 import { SIGNATURE_BYTES, packReading, packedIdAt, parsePacked } from "../protocol/telemetry/packed.ts";
 import { readingHash, type Reading, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
+import { checkHidden, checkSeal } from "../protocol/sealed/seal.ts";
 import { checkReading, parseSigned, timingOf, type Window } from "../protocol/telemetry/rules.ts";
 import { parseNodeSignature } from "../protocol/telemetry/signature.ts";
 import { EPOCH_SEC, epochEndAt } from "../protocol/units.ts";
@@ -29,6 +30,7 @@ export interface ReadingContext {
   readonly domain: Hex;
   readonly window: Window;
   readonly nowAt: bigint;
+  readonly isSealingAllowed?: boolean;
 }
 
 /** A reading that passed all checks, in the form in which it is stored. */
@@ -72,6 +74,7 @@ export class ReadingVerifier {
     const place = searchId(roster.lotIds, lotId);
     demand(place >= 0, "Reading_WrongLot", { nodeId, lotId, epoch });
     requireOpen(reading, context);
+    demand(context.isSealingAllowed === true || reading.seal === undefined, "Ingest_SealingOff", { nodeId, epoch });
     checkReading(reading, epoch, this.#lots[place]!);
     const body = packed ?? packReading(reading);
     // Boards may have been swapped since an earlier hour. Which node had them then is checked when that hour's report
@@ -91,6 +94,8 @@ export class ReadingVerifier {
       allowance.falseNodes.add(node);
       throw new Refusal("Reading_BadSignature", { nodeId, epoch, readingHash: hash });
     }
+    checkSeal(reading);
+    checkHidden(reading, this.#lots[place]!);
     return { node, body, readingHash: hashBytes, signature };
   }
 
@@ -128,13 +133,13 @@ function signedReadingOf(text: string): Parsed {
   }
   const isObject = typeof json === "object" && json !== null && !Array.isArray(json);
   demand(isObject, "Reading_Malformed", { at: "", rule: "must be an object with reading and signature" });
-  const { reading: fields, signature, ...others } = json as Partial<SignedReadingJson>;
+  const { reading: fields, signature, key, ...others } = json as Partial<SignedReadingJson>;
   const [other] = Object.keys(others);
   demand(other === undefined, "Reading_Malformed", {
     at: `/${(other ?? "").slice(0, 80)}`,
     rule: "is not a known field",
   });
-  const signed = parseSigned({ reading: fields, signature });
+  const signed = parseSigned({ reading: fields, signature, key });
   parseNodeSignature(signed.signature);
   return { reading: signed.reading, signature: Buffer.from(signed.signature.slice(2), "hex") };
 }

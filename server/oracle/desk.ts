@@ -4,7 +4,7 @@ import { REPORT_STRUCT } from "./filing.ts";
 import { startDrafts, type DraftOptions, type Drafts } from "./reportDrafts.ts";
 import { startHistory, type HistoryOptions } from "./reportedSets.ts";
 
-/** The work of an oracle that grows with the fleet. A desk has no key and casts no vote. */
+/** The work of an oracle that grows with the fleet. A desk has no report key and casts no vote. */
 export interface Desk extends Drafts {
   /** Notes the readings of the head's newest report. Later readings are checked against them. */
   follow(head: TelemetryHead): Promise<void>;

@@ -1,9 +1,10 @@
 import { workerData } from "node:worker_threads";
 
-import { noteApart, serveApart } from "../base/apart.ts";
+import { askApart, noteApart, serveApart } from "../base/apart.ts";
 import { openRegistry, type DirectoryOptions } from "../chain/registry.ts";
 import type { TelemetryHead } from "../chain/telemetryHead.ts";
 import type { Hex } from "../protocol/bytes.ts";
+import type { KeyClaim } from "../protocol/sealed/handover.ts";
 import type { Window } from "../protocol/telemetry/rules.ts";
 import { openFiles } from "../store/files.ts";
 import { openStore, type StoreOptions } from "../store/store.ts";
@@ -23,6 +24,7 @@ export interface DeskSettings extends Window, Pick<DirectoryOptions, "identities
   readonly readingDomain: Hex;
   readonly methodologyHash: Hex;
   readonly graceSec: bigint;
+  readonly isSealingAllowed: boolean;
 }
 
 /** A line for the log, with the peer's address if a request to a peer failed. */
@@ -52,7 +54,8 @@ async function open() {
     version: () => version++,
     fetchIdentities: (root) => identitiesFrom(peers, root),
   });
-  const shared = { ...settings, store, files, registry, log, peers: () => peers, now: () => nowAt };
+  const signClaim = (claim: KeyClaim) => askApart(claim) as Promise<Hex>;
+  const shared = { ...settings, signClaim, store, files, registry, log, peers: () => peers, now: () => nowAt };
   return { registry, desk: openDesk({ ...shared, readings: startReadings(shared) }) };
 }
 

@@ -8,6 +8,7 @@ import type { Files } from "../store/files.ts";
 import type { OracleConfig, TelemetryHead } from "../chain/telemetryHead.ts";
 import type { Peer } from "./peers.ts";
 import { inventoryOf, readingsWith } from "../store/queries.ts";
+import { keysOf } from "../store/readingKeys.ts";
 import { signaturesOf } from "../store/reports.ts";
 import type { Store } from "../store/store.ts";
 import { ballotDomain, ballotPreimage, type Bundle, type Instance } from "../protocol/telemetry/ballot.ts";
@@ -18,6 +19,7 @@ import { recoverSigner } from "../base/secp256k1.ts";
 import { quorumCount, signerIndexOf } from "../protocol/telemetry/quorum.ts";
 import { readingDomain, readingJson, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { Refusal } from "../protocol/refusal.ts";
+import { claimPreimage, keyAnswerOf, type KeyClaim } from "../protocol/sealed/handover.ts";
 import type { Domain } from "../protocol/typed.ts";
 import { epochEndAt } from "../protocol/units.ts";
 import { workMsOf } from "../base/hourPace.ts";
@@ -46,6 +48,7 @@ export interface OracleOptions {
   readonly telemetry: string;
   readonly reportDomain: Domain;
   readonly methodologyHash: Hex;
+  readonly isSealingAllowed?: boolean;
   readonly maxDelaySec: bigint;
   readonly skewSec: bigint;
   readonly graceSec: bigint;
@@ -63,6 +66,8 @@ export interface Oracle {
   ingest(batch: readonly SignedReadingJson[], receivedAt: bigint): Promise<Ingested[]>;
   /** Resolves when this oracle knows the readings of the newest report. Later readings are checked against them. */
   catchUp(): Promise<void>;
+  /** Signs a request for the keys of sealed readings. */
+  signClaim(claim: KeyClaim): Promise<Hex>;
   /** Answers the other oracles. */
   readonly peer: Peer;
   /** Does what can be done now. Longer work runs in the background and calls `wake` when it ends. */
@@ -88,7 +93,8 @@ export function startOracle(options: OracleOptions): Oracle {
   const { oracleId, signer, store, files, clock } = options;
   const domain = readingDomain(options.chainId, options.telemetry);
   const ballots = ballotDomain(options.chainId, options.telemetry);
-  const readings = startReadings({ ...options, readingDomain: domain });
+  const signClaim = (claim: KeyClaim) => signer.signMessage(claimPreimage(ballots, claim));
+  const readings = startReadings({ ...options, signClaim, readingDomain: domain });
   const desk = options.desk ?? openDesk({ ...options, readings, readingDomain: domain, now: () => clock.now() });
   const filing = startFiling(options);
 
@@ -337,6 +343,15 @@ export function startOracle(options: OracleOptions): Oracle {
       const rows = await readingsWith(store.db, oracleId, epoch, hashes);
       return rows.map(({ body, signature }) => ({ reading: readingJson(readingOfBody(body)), signature }));
     },
+    async keys(request) {
+      const signers = (await options.head()).config?.signers ?? [];
+      signerIndexOf(keccakHex(claimPreimage(ballots, request)), signers, request.signature, recoverSigner); // refuses others
+      const known = await keysOf(store.db, oracleId, request.epoch, request.hashes);
+      return keyAnswerOf(
+        request,
+        request.hashes.map((hash) => known.get(hash)),
+      );
+    },
     async file(kind, hash) {
       return (await files.has(kind, hash)) ? files.open(kind, hash) : undefined;
     },
@@ -349,6 +364,7 @@ export function startOracle(options: OracleOptions): Oracle {
     async catchUp() {
       await desk.follow(await options.head());
     },
+    signClaim,
     peer,
     step,
     start(everyMs) {

@@ -6,6 +6,7 @@ import { openRegistry, type Registry } from "../chain/registry.ts";
 import { openArchive, type Archive, type ArchivePlace } from "../store/archive/archive.ts";
 import { openFiles, type Files } from "../store/files.ts";
 import { startFollower, type Follower } from "../chain/follow.ts";
+import { sealingObstacle } from "../chain/sealing.ts";
 import { telemetryHead, type TelemetryHead } from "../chain/telemetryHead.ts";
 import { identitiesFrom, type Peer } from "./peers.ts";
 import { markOf, setMark } from "../store/queries.ts";
@@ -55,6 +56,8 @@ export interface OracleHost extends Followed {
   readonly maxDelaySec: bigint;
   readonly methodologyHash: Hex;
   readonly reportDomain: Domain;
+  /** Why sealed readings are refused, as the chain was at the start; null if they are accepted. */
+  readonly sealingObstacle: string | null;
   /** The state of the telemetry contract, up to the newest stored block. */
   head(): Promise<TelemetryHead>;
   /** The time of the newest block when `head` last read the store; 0 before that. */
@@ -69,7 +72,7 @@ export interface OracleHost extends Followed {
 }
 
 type Shared = "store" | "files" | "registry" | "head" | "peers" | "chainId" | "telemetry" | "reportDomain";
-export type HostedOracleOptions = Omit<OracleOptions, Shared | "methodologyHash" | "maxDelaySec">;
+export type HostedOracleOptions = Omit<OracleOptions, Shared | "methodologyHash" | "maxDelaySec" | "isSealingAllowed">;
 
 /** Opens chain, store and files. Refuses a store that belongs to another deployment. */
 export async function openFollowed(options: FollowedOptions): Promise<Followed> {
@@ -105,9 +108,10 @@ export async function openOracleHost(options: OracleHostOptions): Promise<Oracle
     const text = methodologyText(methodology);
     const methodologyHash = keccakText(text);
     if (!(await files.has("methodologies", methodologyHash))) await files.put("methodologies", methodologyHash, [text]);
-    const [domain, maxDelaySec] = await Promise.all([
+    const [domain, maxDelaySec, obstacle = null] = await Promise.all([
       contracts.telemetry.eip712Domain(),
       contracts.telemetry.maxDelaySec(),
+      sealingObstacle(followed.provider, deployment),
     ]);
     const reportDomain = domainOf(domain);
     const registry = openRegistry({
@@ -140,6 +144,7 @@ export async function openOracleHost(options: OracleHostOptions): Promise<Oracle
       methodologyHash,
       reportDomain,
       head,
+      sealingObstacle: obstacle,
       followedAt: () => kept?.head.block.time ?? 0n,
       openRetention: (own, finalEpoch) =>
         openRetention({
@@ -159,6 +164,7 @@ export async function openOracleHost(options: OracleHostOptions): Promise<Oracle
           head,
           methodologyHash,
           maxDelaySec,
+          isSealingAllowed: obstacle === null,
           peers: options.peers,
           transmitter: following(own.transmitter),
           chainId: BigInt(chainId),

@@ -5,6 +5,7 @@ import { Failure, messageOf } from "../base/failure.ts";
 import { bundleJson, parseBundle } from "../protocol/telemetry/ballot.ts";
 import { bytes32, type Hex } from "../protocol/bytes.ts";
 import { linesOf } from "../protocol/lines.ts";
+import type { KeyAnswer } from "../protocol/sealed/handover.ts";
 import { FILE_LIMITS } from "../protocol/telemetry/publication.ts";
 import type { SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
@@ -41,11 +42,12 @@ export function peerClient(options: PeerClientOptions): Peer {
     exchange: (bundle) => peer.exchange(bundle).catch(failed("its votes")),
     inventory: (epoch) => peer.inventory(epoch).catch(failed("its inventory")),
     readings: (epoch, hashes) => peer.readings(epoch, hashes).catch(failed("readings")),
+    keys: (request) => peer.keys(request).catch(failed("keys")),
     file: (kind, hash) => peer.file(kind, hash).then((lines) => lines && watched(lines), failed("a file")),
   };
 }
 
-function overHttp({ url, timeoutMs }: PeerClientOptions): Peer {
+function overHttp({ url, timeoutMs }: PeerClientOptions): Required<Peer> {
   const base = url.replace(/\/+$/, "");
 
   const ask = async (path: string, limitMs: number, body?: unknown): Promise<Response> => {
@@ -104,6 +106,12 @@ function overHttp({ url, timeoutMs }: PeerClientOptions): Peer {
       const json = await jsonOf(response, READINGS_LIMIT_BYTES);
       demand(Array.isArray(json), "Peer_NoReadings", { epoch });
       return json as SignedReadingJson[]; // each is checked like any other reading
+    },
+
+    async keys(request) {
+      const response = await ask("keys", timeoutMs, { ...request, epoch: String(request.epoch) });
+      const json = await jsonOf(response, MESSAGE_LIMIT_BYTES);
+      return response.status === 200 ? (json as KeyAnswer) : undefined; // a malformed answer does not decrypt
     },
 
     async file(kind, hash) {

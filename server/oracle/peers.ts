@@ -2,6 +2,7 @@ import { Failure } from "../base/failure.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import type { Bundle } from "../protocol/telemetry/ballot.ts";
 import type { Hex } from "../protocol/bytes.ts";
+import type { KeyAnswer, KeyRequest } from "../protocol/sealed/handover.ts";
 import type { FileKind } from "../protocol/telemetry/publication.ts";
 import type { SignedReadingJson } from "../protocol/telemetry/reading.ts";
 
@@ -17,14 +18,18 @@ export interface Peer {
   exchange(bundle: Bundle): Promise<Bundle | undefined>;
   /** The readings of an epoch that the peer holds. */
   inventory(epoch: bigint): Promise<readonly HeldReading[]>;
-  /** The readings with these hashes, as far as the peer holds them. */
+  /** The readings with these hashes, as far as the peer holds them. Sealed ones come without their keys. */
   readings(epoch: bigint, hashes: readonly Hex[]): Promise<readonly SignedReadingJson[]>;
+  /** The keys of sealed readings, for a request that an oracle signed; undefined from an older peer. */
+  keys?(request: KeyRequest): Promise<KeyAnswer | undefined>;
   /** The lines of a published file; undefined if the peer does not have it. */
   file(kind: FileKind, hash: Hex): Promise<AsyncIterable<string> | undefined>;
 }
 
 /** The most readings that one request may ask for. */
 export const READINGS_AT_ONCE = 500;
+/** The same for keys. */
+export const KEYS_AT_ONCE = 2_000;
 
 /** Size limits of an inventory, which has one line per node. */
 export const HELD_LIMITS = { maxLineBytes: 100, maxBytes: 1 << 27 };

@@ -3,11 +3,10 @@ import { reportedReadings, type ReportedReading } from "../store/ballots.ts";
 import { isNamed, type Directory, type Registry } from "../chain/registry.ts";
 import { insertReadings, readingsOf, type Outcome, type ReadingRow } from "../store/queries.ts";
 import { isCounted, isKept } from "../chain/registryFacts.ts";
-import type { Store } from "../store/store.ts";
 import type { VerifiedReading } from "../protocol/telemetry/aggregate.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { packReading, readingOfBody } from "../protocol/telemetry/packed.ts";
-import { readingHash, type Reading, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
+import { readingHash, sentJson, type Reading, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import {
   checkFollows,
@@ -17,11 +16,13 @@ import {
   timingOf,
   type Window,
 } from "../protocol/telemetry/rules.ts";
+import { checkHidden, checkHiddenGrowth, checkSeal, lacksKey } from "../protocol/sealed/seal.ts";
 import { epochEndAt } from "../protocol/units.ts";
+import { withKeys, type KeyringOptions } from "./keyring.ts";
 
-export interface ReadingsOptions extends Window {
-  readonly oracleId: number;
-  readonly store: Store;
+export interface ReadingsOptions extends Window, KeyringOptions {
+  /** Whether the contracts know sealed readings. Otherwise a report with one would slash its signers. */
+  readonly isSealingAllowed?: boolean;
   readonly registry: Registry;
   readonly readingDomain: Hex;
 }
@@ -36,12 +37,19 @@ export type HeldReading = VerifiedReading & { readonly receivedAt: bigint };
 export interface Readings {
   /** Verifies signed readings and stores them. Each is new, known, refused, or a second one of its epoch. */
   ingest(batch: readonly SignedReadingJson[], receivedAt: bigint): Promise<Ingested[]>;
-  /** Stores readings that a peer held, however late they are. Returns those that are valid. */
+  /** Stores readings of one epoch that a peer held, however late they are. Returns those that are valid. */
   adopt(batch: readonly SignedReadingJson[], receivedAt: bigint): Promise<VerifiedReading[]>;
   /** The valid readings of an epoch that this oracle holds. */
   valid(epoch: bigint): Promise<HeldReading[]>;
-  /** Refuses a reading that is not valid. `isSigned` says that its signature was checked before. */
+  /**
+   * Refuses a reading that is not valid. `isSigned` says that its signature, and its key if it has one, were checked
+   * before. Without its key, only the public part of a sealed reading is checked.
+   */
   check(verified: VerifiedReading, directory: Directory, isSigned: boolean): void;
+  /** The readings of one epoch, with the keys that this oracle has or gets from its peers. */
+  withKeys(readings: readonly VerifiedReading[]): Promise<readonly VerifiedReading[]>;
+  /** Whether the counters of a node's newest reported reading are hidden from this oracle. */
+  lacksCounters(nodeId: bigint): boolean;
   /** Reads the newest reported readings from the database again. */
   reload(): Promise<void>;
   /** Remembers the readings of a reported set. The next readings of their nodes are checked against them. */
@@ -67,10 +75,12 @@ export function startReadings(options: ReadingsOptions): Readings {
     if (before === undefined || before.reading.epoch >= reading.epoch) return;
     if (reading.sequenceIndex > before.reading.sequenceIndex + 1n) checkGrowth(reading, before.reading);
     else checkFollows(reading, before.reading, before.hash);
+    checkHiddenGrowth(reading, before.reading);
   };
 
   const check: Readings["check"] = ({ reading, readingHash: hash, signature }, directory, isSigned) => {
     const { nodeId, lotId, epoch } = reading;
+    demand(options.isSealingAllowed === true || reading.seal === undefined, "Ingest_SealingOff", { nodeId, epoch });
     const place = directory.lots.get(lotId);
     if (place === undefined) throw new Refusal("Reading_WrongLot", { nodeId, lotId, epoch });
     const endAt = epochEndAt(epoch);
@@ -89,6 +99,10 @@ export function startReadings(options: ReadingsOptions): Readings {
       if (device === undefined || device.deviceId !== deviceId || device.nodeId !== nodeId) {
         throw new Refusal("Reading_WrongDevice", { nodeId, epoch, deviceIndex, deviceId });
       }
+    }
+    if (!lacksKey(reading)) {
+      if (!isSigned) checkSeal(reading);
+      checkHidden(reading, place.lot);
     }
     checkOrder(reading);
   };
@@ -137,6 +151,8 @@ export function startReadings(options: ReadingsOptions): Readings {
         const verified = parse(signed);
         admit(verified.reading);
         check(verified, await directoryOf(verified.reading.epoch), false);
+        const { nodeId, epoch } = verified.reading;
+        demand(!lacksKey(verified.reading), "Seal_NoKey", { nodeId, epoch });
         taken.push({ place, verified });
       } catch (error) {
         if (!(error instanceof Refusal)) throw error;
@@ -159,7 +175,13 @@ export function startReadings(options: ReadingsOptions): Readings {
       return (await take(batch, receivedAt, (reading) => requireOpen(reading, receivedAt))).results;
     },
     async adopt(batch, receivedAt) {
-      return (await take(batch, receivedAt, () => undefined)).taken;
+      const { results, taken } = await take(batch, receivedAt, () => undefined);
+      // Keys are sought only for readings that lack nothing else.
+      const isKeyless = (result: Ingested) => result.outcome === "refused" && result.refusal.code === "Seal_NoKey";
+      const keyless = batch.filter((_, place) => isKeyless(results[place]!)).map(parse);
+      if (keyless.length === 0) return taken;
+      const keyed = (await withKeys(options, keyless)).map(({ reading, signature }) => sentJson(reading, signature));
+      return [...taken, ...(await take(keyed, receivedAt, () => undefined)).taken];
     },
     async valid(epoch) {
       await history();
@@ -170,6 +192,8 @@ export function startReadings(options: ReadingsOptions): Readings {
       });
     },
     check,
+    withKeys: (readings) => withKeys(options, readings),
+    lacksCounters: (nodeId) => newest?.has(nodeId) === true && lacksKey(newest.get(nodeId)!.reading),
     async reload() {
       newest = await reportedReadings(store.db, oracleId);
     },

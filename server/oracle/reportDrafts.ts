@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { messageOf } from "../base/failure.ts";
+import { Failure, messageOf } from "../base/failure.ts";
 import { reportedLots, type Directory, type Registry } from "../chain/registry.ts";
 import type { TelemetryHead } from "../chain/telemetryHead.ts";
 import { READINGS_AT_ONCE, type Peer } from "./peers.ts";
@@ -15,6 +15,8 @@ import type { Verdict } from "../protocol/telemetry/consensus.ts";
 import { distinctReadings } from "../protocol/telemetry/distinct.ts";
 import type { Lot } from "../protocol/telemetry/lot.ts";
 import { Refusal } from "../protocol/refusal.ts";
+import { lacksKey } from "../protocol/sealed/seal.ts";
+import { totalsByLot } from "../protocol/sealed/totals.ts";
 import { buildReport, reportHashOf, reportJson, type Report } from "../protocol/telemetry/report.ts";
 import type { TypedStruct } from "../protocol/typed.ts";
 import { epochEndAt } from "../protocol/units.ts";
@@ -52,7 +54,7 @@ export interface Drafts {
    * reading set. A peer that fails is asked again until `patienceMs` have passed.
    */
   propose(head: TelemetryHead, configDigest: Hex, patienceMs?: number): Promise<Draft>;
-  /** Recomputes a report from its published reading set. Throws if the set cannot be read now. */
+  /** Recomputes a report from its published reading set. Throws if the set or one of its keys cannot be had now. */
   judge(report: Report, head: TelemetryHead, configDigest: Hex): Promise<Judgement>;
 }
 
@@ -72,7 +74,7 @@ export function startDrafts(options: DraftOptions): Drafts {
     const directory = await registry.at(periodEndAt);
     const lots = reportedLots(directory, periodEndAt);
     const state = stateOf(await history.stateAt(head), lots, directory);
-    const aggregation = aggregate(epoch, state, lots, verified);
+    const aggregation = aggregate(epoch, state, lots, verified, totalsByLot(lots, verified));
     const report = buildReport(aggregation, configDigest, head.prior.reportHash, options.methodologyHash);
     return { report, aggregation };
   };
@@ -135,7 +137,16 @@ export function startDrafts(options: DraftOptions): Drafts {
     for (const one of set.readings) {
       readings.check(one, directory, known.get(one.readingHash) === one.signature);
     }
-    const { report: recomputed } = await compute(head, configDigest, set.readings);
+    const keyed = await readings.withKeys(set.readings);
+    for (const one of keyed.filter(({ reading }) => reading.seal !== undefined)) {
+      if (lacksKey(one.reading))
+        throw new Failure(
+          "Oracle_NoKey",
+          `no oracle gave the key of node ${one.reading.nodeId}; it is asked for again`,
+        );
+      readings.check(one, directory, true);
+    }
+    const { report: recomputed } = await compute(head, configDigest, keyed);
     requireSame(report, recomputed);
     const cutOffAt = epochEndAt(epoch) + options.graceSec;
     const nodeIds = new Set(set.readings.map(({ reading }) => reading.nodeId));
@@ -143,7 +154,8 @@ export function startDrafts(options: DraftOptions): Drafts {
     if (absent.length === 0) return { verdict: "valid" };
     // A reading is rightly left out if one of its boards is also in a reading of the set.
     const distinct = new Set<VerifiedReading>(distinctReadings<VerifiedReading>([...set.readings, ...absent]));
-    const missing = absent.find((one) => distinct.has(one));
+    // The proposer may also have seen a counter fall that this oracle cannot see.
+    const missing = absent.find((one) => distinct.has(one) && !readings.lacksCounters(one.reading.nodeId));
     if (missing === undefined) return { verdict: "valid" };
     const { nodeId } = missing.reading;
     return {

@@ -111,7 +111,7 @@ export function startHistory(options: HistoryOptions): History {
   const note = async ({ report, reportHash }: FiledReport): Promise<AggregateState> => {
     const { state: after, readings: verified } = await set(report.dataHash);
     if (!hasMeters(after, report)) throw new Refusal("Oracle_MetersDiffer", { epoch: report.epoch, reportHash });
-    const reported = verified.map(({ reading, readingHash: hash }) => ({ reading, hash }));
+    const reported = (await readings.withKeys(verified)).map(({ reading, readingHash: hash }) => ({ reading, hash }));
     await store.transaction(async (tx) => {
       await saveReportedReadings(tx, oracleId, reported);
       await saveReport(tx, oracleId, {

@@ -101,7 +101,7 @@ export async function decisionOf(db: Db, oracleId: number, instance: Instance): 
 
 /** Deletes what is stored of the consensus on epochs before this one, whose reports are deep enough in the chain. */
 export async function forgetBallots(db: Db, oracleId: number, beforeEpoch: bigint): Promise<void> {
-  for (const table of ["ballots", "drafts", "decisions"]) {
+  for (const table of ["ballots", "drafts", "decisions", "reading_keys"]) {
     await db.query(`delete from ${table} where oracle_id = $1 and epoch < $2`, [oracleId, beforeEpoch]);
   }
 }

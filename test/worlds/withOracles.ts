@@ -25,7 +25,7 @@ import type { SiteFactors } from "../../server/protocol/telemetry/lot.ts";
 import {
   readingDomain,
   readingHash,
-  readingJson,
+  sentJson,
   type DeviceHour,
   type Reading,
   type SignedReadingJson,
@@ -115,6 +115,7 @@ const TABLES = [
   "drafts",
   "decisions",
   "reported_readings",
+  "reading_keys",
 ];
 const UNTIL_MS = 30_000;
 
@@ -272,6 +273,8 @@ export interface HourOptions {
   readonly domain?: Hex;
   /** The host whose key signs, in place of the node's own. */
   readonly signedBy?: number;
+  /** Seals the reading before it is signed. `value` keeps the figures. */
+  readonly seal?: ((whole: Reading) => Reading) | undefined;
 }
 
 export type SignedReading = SignedReadingJson & { readonly value: Reading; readonly hash: Hex };
@@ -310,14 +313,15 @@ export function readingOf(stage: Stage, hostIndex: number, epoch: bigint, option
     ],
     ...options.reading,
   };
-  const hash = readingHash(options.domain ?? stage.domain, value);
+  const signed = options.seal?.(value) ?? value;
+  const hash = readingHash(options.domain ?? stage.domain, signed);
   const signer = hosts[options.signedBy ?? hostIndex]!.host.hostname;
-  return { reading: readingJson(value), signature: signReading(nodeKeyOf(SEED, signer).key, hash), value, hash };
+  return { ...sentJson(signed, signReading(nodeKeyOf(SEED, signer).key, hash)), value, hash };
 }
 
 /** What goes over the wire of it. */
-export function wire({ reading, signature }: SignedReading): SignedReadingJson {
-  return { reading, signature };
+export function wire({ reading, signature, key }: SignedReading): SignedReadingJson {
+  return { reading, signature, ...(key && { key }) };
 }
 
 /** A key that holds coins. */

@@ -3,10 +3,11 @@ import { Type } from "typebox";
 
 import type { Files } from "../../store/files.ts";
 import type { Api } from "../http.ts";
-import { READINGS_AT_ONCE, type HeldReading, type Peer } from "../../oracle/peers.ts";
+import { KEYS_AT_ONCE, READINGS_AT_ONCE, type HeldReading, type Peer } from "../../oracle/peers.ts";
 import { unknown } from "../problems.ts";
 import { bundleJson, parseBundle } from "../../protocol/telemetry/ballot.ts";
 import type { Hex } from "../../protocol/bytes.ts";
+import type { KeyRequest } from "../../protocol/sealed/handover.ts";
 import { FILE_KINDS, type FileKind } from "../../protocol/telemetry/publication.ts";
 import { parseU64 } from "../../protocol/units.ts";
 
@@ -21,6 +22,15 @@ const MESSAGE_LIMIT_BYTES = 1 << 22;
 const strict = { additionalProperties: false };
 const Epoch = Type.String({ pattern: "^(0|[1-9][0-9]{0,18})$" });
 const Hash = Type.String({ pattern: "^0x[0-9a-f]{64}$" });
+const KeyRequestSchema = Type.Object(
+  {
+    epoch: Epoch,
+    replyKey: Hash,
+    signature: Type.String({ maxLength: 132 }),
+    hashes: Type.Array(Hash, { maxItems: KEYS_AT_ONCE }),
+  },
+  strict,
+);
 
 export function peerRoutes(app: Api, { peer, files }: PeerSources): void {
   app.post(
@@ -52,6 +62,12 @@ export function peerRoutes(app: Api, { peer, files }: PeerSources): void {
       },
     },
     async ({ body }) => await peer.readings(parseU64(body.epoch, "epoch"), body.hashes as Hex[]),
+  );
+
+  app.post(
+    "/peer/v1/keys",
+    { config: LIMITS, bodyLimit: MESSAGE_LIMIT_BYTES, schema: { hide: true, body: KeyRequestSchema } },
+    async ({ body }) => await peer.keys?.({ ...body, epoch: parseU64(body.epoch, "epoch") } as KeyRequest),
   );
 
   app.get(

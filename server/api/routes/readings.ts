@@ -2,9 +2,9 @@ import type { FastifyRequest } from "fastify";
 import { Type } from "typebox";
 import type { Config } from "../../base/config.ts";
 import { NoQuerySchema, ReceiptSchema } from "../../protocol/api/api.ts";
-import { SignedReadingSchema } from "../../protocol/telemetry/reading.ts";
+import { SentReadingSchema } from "../../protocol/telemetry/reading.ts";
 import { PACKED_TYPE } from "../../protocol/telemetry/packed.ts";
-import { BatchResultsSchema, type BatchResult } from "../../protocol/api/readings.ts";
+import { BatchResultsSchema, SealingSchema, type BatchResult } from "../../protocol/api/readings.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { HttpProblem, refusalStatus } from "../problems.ts";
@@ -16,6 +16,7 @@ const FORMS: Readonly<Record<string, BatchForm>> = {
   [PACKED_TYPE]: "packed",
 };
 const BATCH_TYPES = Object.keys(FORMS).join(", ");
+const NO_ORACLE = "this server accepts no readings; send them to an oracle";
 
 /** Each node whose last new reading came from an address adds this many requests a minute to its limit. */
 const REQUESTS_PER_NODE = 4;
@@ -27,10 +28,27 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
       config.requestsPerMinute + REQUESTS_PER_NODE * (sinks.readings?.trustedCount?.(ip) ?? 0),
     timeWindow: 60_000,
   };
+  app.get(
+    "/v1/sealing",
+    {
+      config: { rateLimit },
+      schema: {
+        operationId: "getSealing",
+        summary: "Says whether this oracle and its contracts take sealed readings",
+        tags: ["telemetry"],
+        querystring: NoQuerySchema,
+        response: answers({ 200: SealingSchema }),
+      },
+    },
+    () => {
+      const { sealingObstacle: reason = NO_ORACLE } = sinks.readings ?? {};
+      return { isAccepted: reason === null, reason };
+    },
+  );
   await app.register((scope: Api, _options, done) => {
     const sink = (): ReadingSink => {
       if (sinks.readings !== undefined) return sinks.readings;
-      throw new HttpProblem(404, "Route_Unknown", "this server accepts no readings; send them to an oracle");
+      throw new HttpProblem(404, "Route_Unknown", NO_ORACLE);
     };
     scope.removeAllContentTypeParsers();
     scope.addContentTypeParser(Object.keys(FORMS), { parseAs: "buffer" }, (_request, body, parsed) =>
@@ -52,7 +70,7 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
           summary: "Accepts a signed reading of a node; answers 202 when it is stored on the disk",
           tags: ["telemetry"],
           querystring: NoQuerySchema,
-          body: SignedReadingSchema,
+          body: SentReadingSchema,
           response: answers({ 200: ReceiptSchema, 202: ReceiptSchema }, 401, 403, 409, 413, 415, 422, 425),
         },
       },
@@ -93,7 +111,7 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
           body: {
             content: {
               "application/x-ndjson": { schema: { type: "string", description: "one SignedReading per line" } },
-              "application/json": { schema: Type.Array(SignedReadingSchema, { minItems: 1 }) },
+              "application/json": { schema: Type.Array(SentReadingSchema, { minItems: 1 }) },
               [PACKED_TYPE]: {
                 schema: { type: "string", description: "bytes: each packed reading, then its signature" },
               },

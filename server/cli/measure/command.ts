@@ -37,6 +37,7 @@ import {
   type Fleet,
 } from "./madeFleet.ts";
 import { sendToReplicas } from "./replicas.ts";
+import { measureSealing } from "./sealing.ts";
 import { watchMemory, type MemoryWatch } from "./memory.ts";
 
 // Measures this machine as an oracle with an invented fleet. The code is the oracle's own. The readings come from
@@ -81,6 +82,12 @@ export function measureCommand(): Command {
         .description("size of an archived hour, and time for its first proof; fails if a target is missed")
         .option("--gpus <n>", "number of GPUs", count, 1_000_000)
         .action(({ gpus }: ArchiveSize) => measureProof(gpus, print)),
+    )
+    .addCommand(
+      new Command("sealing")
+        .description("what a sealed reading costs an agent and an oracle, beside an open one")
+        .option("--nodes <n>", "number of nodes (GPU hosts)", count, 1_024)
+        .action(({ nodes }: MeasureOptions) => measureSealing(nodes, print)),
     )
     .addCommand(
       sized("ingest", "readings verified and stored per second, compared with signature checks alone", 20_000).action(

@@ -10,6 +10,7 @@ import { SETTINGS } from "../../base/settings.ts";
 import { Failure } from "../../base/failure.ts";
 import { openDeskApart } from "../../oracle/deskApart.ts";
 import type { DeskNote } from "../../oracle/deskThread.ts";
+import type { Oracle } from "../../oracle/oracle.ts";
 import { urlOfEmbedded } from "../../store/store.ts";
 import { openEvidenceIntake } from "../../ingest/evidenceIntake.ts";
 import { withArchive } from "../../store/archive/archive.ts";
@@ -98,6 +99,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     identities: deployment.identities,
     methodology: readMethodology(config),
     methodologyHash: oracleHost.methodologyHash,
+    isSealingAllowed: oracleHost.sealingObstacle === null,
     peerUrls,
     peerTimeoutMs: config.roundMs,
     readingDomain: domain,
@@ -105,8 +107,8 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     skewSec: BigInt(config.skewSec),
     graceSec: BigInt(config.graceSec),
   };
-  const oracle = oracleHost.startOracle({
-    desk: openDeskApart(deskSettings, clock, onNote),
+  const oracle: Oracle = oracleHost.startOracle({
+    desk: openDeskApart(deskSettings, clock, onNote, (claim) => oracle.signClaim(claim)),
     oracleId: ORACLE_ID,
     signer: marked,
     clock,

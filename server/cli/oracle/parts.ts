@@ -55,6 +55,7 @@ export function intakeOf(config: Config, oracleHost: OracleHost, domain: Hex, lo
   return openIntake({
     store,
     registry: oracleHost.registry,
+    sealingObstacle: oracleHost.sealingObstacle,
     oracleIds: [ORACLE_ID],
     domain,
     now: () => clock.now(),

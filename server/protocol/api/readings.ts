@@ -1,5 +1,5 @@
 import { Type, type Static } from "typebox";
-import { Hash, U64, oneOf, strict } from "../schemaTypes.ts";
+import { Hash, U64, oneOf, orNull, strict } from "../schemaTypes.ts";
 
 /**
  * The result for one reading of a batch: accepted, with its hash; or refused, with the problem that it would also have
@@ -22,5 +22,8 @@ export const BatchResultSchema = Type.Object(
 
 /** The results of a batch, in the order of its readings. */
 export const BatchResultsSchema = Type.Object({ results: Type.Array(BatchResultSchema) }, strict);
+
+/** Whether an oracle takes sealed readings, or why not. */
+export const SealingSchema = Type.Object({ isAccepted: Type.Boolean(), reason: orNull(Type.String()) }, strict);
 
 export type BatchResult = Static<typeof BatchResultSchema>;

@@ -23,7 +23,8 @@ import { epochEndAt, epochStartAt } from "../units.ts";
 // for each device: the fields below
 // A sealed reading has form 2, and goes on: nonce | commitment | ciphertext | its key, or zeros.
 
-const [FORM, SEALED_FORM] = [1, 2];
+const FORM = 1;
+export const SEALED_FORM = 2;
 const [NONCE_BYTES, COMMITMENT_BYTES, TAG_BYTES, KEY_BYTES] = [32, 64, 16, 32];
 const HEADER_BYTES = 4 + 4 * 8 + 32 + 2 * 8 + 4 * DROP_REASONS.length;
 /**

@@ -1,0 +1,161 @@
+import { expect } from "chai";
+import { Wallet, keccak256 } from "ethers";
+
+import { openIntake } from "../../../server/ingest/intake.ts";
+import type { Oracle } from "../../../server/oracle/oracle.ts";
+import type { Peer } from "../../../server/oracle/peers.ts";
+import { startReadings, type Ingested } from "../../../server/oracle/readings.ts";
+import type { Hex } from "../../../server/protocol/bytes.ts";
+import { claimPreimage, keyAnswerOf, newClaim } from "../../../server/protocol/sealed/handover.ts";
+import { sealReading } from "../../../server/protocol/sealed/seal.ts";
+import { ballotDomain } from "../../../server/protocol/telemetry/ballot.ts";
+import { unpackMeter } from "../../../server/protocol/telemetry/meter.ts";
+import { packSigned } from "../../../server/protocol/telemetry/packed.ts";
+import type { Reading, SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
+import { epochEndAt } from "../../../server/protocol/units.ts";
+import { FIRST_EPOCH, readingOf, startStage, wire, type HourOptions, type Stage } from "../../worlds/withOracles.ts";
+
+const E = FIRST_EPOCH;
+const SECRET: Hex = `0x${"5e".repeat(32)}`;
+const WINDOW = { maxDelaySec: 86_400n, skewSec: 0n };
+const seal = (whole: Reading) => sealReading(whole, new Map([["lot 1", SECRET]]));
+const resultOf = (result: Ingested) => (result.outcome === "refused" ? result.refusal.code : result.outcome);
+const proposerOf = (epoch: bigint, round = 0n) => Number((epoch + round) % 4n);
+
+describe("oracles with sealed readings", () => {
+  let stage: Stage;
+  before(async () => {
+    stage = await startStage();
+  });
+  after(() => stage.stop());
+  beforeEach(() => stage.reset());
+
+  const hour = (epoch: bigint, options: HourOptions = {}) => readingOf(stage, 0, epoch, { seal, ...options });
+  const fallen = (before: ReturnType<typeof hour>, options: HourOptions = {}) =>
+    hour(E + 1n, { before, device: { energyStartMJ: 1n }, ...options });
+  const give = async (oracle: Oracle, sent: SignedReadingJson) =>
+    resultOf((await oracle.ingest([sent], epochEndAt(BigInt(sent.reading.epoch))))[0]!);
+  const start = (twist: (peer: Peer, oracleId: number) => Peer = (peer) => peer) =>
+    stage.startOracles({ peers: (own) => Promise.resolve(own.map(twist)) });
+  const intakeOf = (sealingObstacle: string | null) => {
+    const { store, domain, station } = stage;
+    const limits = { threadCount: 0, readingsPerMinute: 1e6, waitingBytes: 1e6, window: WINDOW, log: () => undefined };
+    const now = () => epochEndAt(E + 1n);
+    const intake = openIntake({
+      ...limits,
+      store,
+      domain,
+      registry: station.registry,
+      oracleIds: [9],
+      now,
+      sealingObstacle,
+    });
+    return async (sent: SignedReadingJson) =>
+      resultOf((await intake.take(Buffer.concat(packSigned(sent)), "packed", "host"))[0]!);
+  };
+  const forget = async (oracleId: number) => {
+    for (const table of ["readings", "reading_keys", "reported_readings", "reports"])
+      await stage.store.db.query(`delete from ${table} where oracle_id = $1`, [oracleId]);
+  };
+
+  it("count a reading that one of them got, while a peer gives false keys and another none", async () => {
+    const twists = new Map<number, Peer["keys"]>([
+      [proposerOf(E, 2n), (request) => Promise.resolve(keyAnswerOf(request, [SECRET]))],
+      [proposerOf(E, 3n), () => new Promise(() => undefined)],
+    ]);
+    const oracles = await start((peer, oracleId) => ({
+      ...peer,
+      ...(twists.has(oracleId) && { keys: twists.get(oracleId)! }),
+    }));
+    await give(oracles[proposerOf(E, 1n)]!, wire(hour(E, { energyMJ: 720_000_000n })));
+    const { report, refusals } = await stage.close(oracles);
+    expect(unpackMeter(report.meters[0]!)).to.include({ gpuEnergyWh: 200n, itEnergyWh: 246n, allocatedGpuSec: 3600n });
+    expect(refusals).to.deep.equal([]);
+  });
+
+  it("report without a reading whose key the proposer keeps to itself", async () => {
+    const oracles = await start((peer) => ({ ...peer, keys: () => Promise.resolve(undefined) }));
+    await give(oracles[proposerOf(E)]!, wire(hour(E)));
+    expect((await stage.close(oracles)).report.devicesReportingCount).to.equal(0n);
+  });
+
+  it("give a key only to an oracle, and only that oracle can read it", async () => {
+    const [holder, asker] = (await start()) as [Oracle, Oracle];
+    const sent = hour(E);
+    await give(holder, wire(sent));
+    expect(await holder.peer.readings(E, [sent.hash])).to.deep.equal([
+      { reading: sent.reading, signature: sent.signature },
+    ]);
+
+    const [own, other] = [newClaim(E), newClaim(E)];
+    const request = { ...own.claim, signature: await asker.signClaim(own.claim), hashes: [SECRET, sent.hash] };
+    const answer = (await holder.peer.keys!(request))!;
+    expect(own.read(answer)).to.deep.equal([undefined, sent.key]);
+    expect(() => other.read(answer)).to.throw("Peer_NoKeys");
+
+    const domain = ballotDomain(BigInt(stage.chain.chainId), stage.world.deployment.addresses.telemetry);
+    const signature = new Wallet(SECRET).signingKey.sign(keccak256(claimPreimage(domain, own.claim))).serialized as Hex;
+    for (const change of [{ signature }, other.claim, { epoch: E + 1n }])
+      expect(await holder.peer.keys!({ ...request, ...change }).catch(String)).to.contain("Quorum_UnknownSigner");
+  });
+
+  it("refuse what does not open, or is false inside, on both ways in", async () => {
+    const [oracle] = await start();
+    const { reading, signature } = hour(E);
+    const { commitment } = hour(E, { energyMJ: 1n }).reading.seal!;
+    const lying = (whole: Reading) => ({
+      ...seal(whole),
+      seal: { ...seal(whole).seal!, commitment: commitment as Hex },
+    });
+    for (const send of [intakeOf(null), (sent: SignedReadingJson) => give(oracle!, sent)]) {
+      expect(await send({ reading, signature })).to.equal("Seal_NoKey");
+      expect(await send({ reading, signature, key: SECRET })).to.equal("Seal_WrongKey");
+      expect(await send(wire(hour(E, { seal: lying })))).to.equal("Seal_WrongCommitment");
+      expect(await send(wire(hour(E, { energyMJ: 10n ** 10n })))).to.equal("Reading_EnergyImplausible");
+      expect(await send(wire(hour(E)))).to.equal("inserted");
+    }
+  });
+
+  it("take none where the contracts would slash them for it", async () => {
+    await stage.head();
+    expect(await intakeOf("Faults is older")(wire(hour(E)))).to.equal("Ingest_SealingOff");
+    const readings = startReadings({ ...stage.station, ...WINDOW, oracleId: 0, readingDomain: stage.domain });
+    expect((await readings.ingest([wire(hour(E))], epochEndAt(E))).map(resultOf)).to.deep.equal(["Ingest_SealingOff"]);
+  });
+
+  for (const [name, first, next] of [
+    ["sealed hours", seal, seal],
+    ["an open hour and a sealed one", undefined, seal],
+    ["a sealed hour and an open one", seal, undefined],
+  ] as const) {
+    it(`see a counter fall between ${name}, also after the loss of a database`, async () => {
+      let oracles = await start();
+      const [before, intake] = [hour(E, { seal: first }), intakeOf(null)];
+      await Promise.all([intake(wire(before)), ...oracles.map((oracle) => give(oracle, wire(before)))]);
+      await stage.close(oracles);
+      await stage.stopOracles();
+      await forget(0);
+      oracles = await start();
+      await oracles[0]!.catchUp();
+      for (const send of [intake, (sent: SignedReadingJson) => give(oracles[0]!, sent)]) {
+        expect(await send(wire(fallen(before, { seal: next })))).to.equal("Reading_CounterFell");
+        expect(await send(wire(hour(E + 1n, { before, seal: next })))).to.equal("inserted");
+      }
+    });
+  }
+
+  it("decide when only two of them can see that a counter fell", async () => {
+    let oracles = await start();
+    const before = hour(E);
+    for (const oracle of oracles) await give(oracle, wire(before));
+    await stage.close(oracles);
+    await stage.stopOracles();
+    for (const round of [0n, 3n]) await forget(proposerOf(E + 1n, round));
+    oracles = await start((peer) => ({
+      ...peer,
+      keys: (request) => (request.epoch === E ? Promise.resolve(undefined) : peer.keys!(request)),
+    }));
+    for (const oracle of oracles) await oracle.catchUp().then(() => give(oracle, wire(fallen(before))));
+    expect((await stage.close(oracles)).report.devicesReportingCount).to.equal(0n);
+  });
+});
