@@ -28,6 +28,7 @@ import { takeFolder } from "./folder.ts";
 import { writeDay } from "./history.ts";
 import type { RunOptions } from "./options.ts";
 import { SCRAPE_SEC, scrapesByHour } from "./scraping.ts";
+import { secretsOf } from "./secrets.ts";
 import { dateText, paymentReport } from "./statement.ts";
 import { monthStartAt, paymentAt, takeTimeline, timelineUntil } from "./timeline.ts";
 import { buildWorld, type World } from "./world.ts";
@@ -39,6 +40,8 @@ import { buildWorld, type World } from "./world.ts";
 const PAYMENTS_FILE = "payments.reported";
 /** Holds the end of the newest day that they have closed. */
 const DAY_FILE = "day.closed";
+/** A new demo seals the metered lot, whose invoices rest on the hidden figures. */
+const DEMO_SEALED_INDEX = 1;
 
 /** An hour that has passed, or the last of several that were written in bulk. */
 export interface Hour {
@@ -138,9 +141,13 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
     // Without visitors, a refusal is a fault of this program.
     const onRefusal =
       opened && ((subject: string, error: unknown) => say(`${subject} is left out: ${messageOf(error)}`));
+    const wanted = fleet.map(
+      (_, index) => options.isSealed === true || (isNew && hasDemo && index === DEMO_SEALED_INDEX),
+    );
+    const secrets = await secretsOf({ ...parts, folder: folder.path, fleet }, wanted);
     await stored;
     const program: Program = await startProgram({
-      ...programOptions(world, fleet, chain.url, options),
+      ...programOptions(world, fleet, chain.url, options, secrets),
       store: { dataDir: folder.path, log: say },
       demo: opened,
       onKeeperFailure: onRefusal,
@@ -216,12 +223,20 @@ interface Run {
   say: (text: string) => void;
 }
 
-function programOptions(world: World, fleet: FleetLot[], rpcUrl: string, options: RunOptions) {
+function programOptions(
+  world: World,
+  fleet: FleetLot[],
+  rpcUrl: string,
+  options: RunOptions,
+  secrets: LocalHost["sealKeys"][],
+) {
   const { cast, deployment } = world;
   // A recording of a bare host names no pod, so the whole host belongs to one lessee.
   const allocation = options.scrapeFiles.length > 0 ? "dedicated" : "pod";
   let nodeId = 0n;
-  const agents = fleet.flatMap((lot) => lot.hosts.map((host) => agentOf(options.seed, host, ++nodeId, allocation)));
+  const agents = fleet.flatMap((lot, index) =>
+    lot.hosts.map((host) => ({ ...agentOf(options.seed, host, ++nodeId, allocation), sealKeys: secrets[index] })),
+  );
   const { itPerGpuEnergyE4: overheadE4, ...factors } = SITE_FACTORS;
   return {
     deployment,

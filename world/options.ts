@@ -23,6 +23,8 @@ export interface RunOptions {
   liveHours?: number | undefined;
   /** Whether a new world is seeded for visitors, and the portal offers the demo. */
   hasDemo?: boolean;
+  /** Whether the hosts of the facility's lots seal their readings. */
+  isSealed?: boolean;
   data: string | undefined;
   /** The API's port; by default the one in the settings. */
   port: number | undefined;
@@ -65,6 +67,7 @@ export function readOptions(args: string[], usage?: string): RunOptions {
     )
     .option("--demo", "offer the demo in the portal; this is the default without --once")
     .option("--no-demo", "offer no demo, and seed only the facility that performs")
+    .option("--sealed", "seal the readings of the facility's lots, so that only their totals are public", false)
     .option("--data <dir>", "keep chain, database and spools here, and go on from there the next time")
     .option("--port <n>", "of the API on 127.0.0.1 (3000); 0 takes any", whole(0, 65_535))
     .option("--rpc-port <n>", "of the chain's JSON-RPC on 127.0.0.1; 0 takes any", whole(0, 65_535), 8545)
@@ -90,6 +93,7 @@ export function readOptions(args: string[], usage?: string): RunOptions {
     historyMonths: given.history,
     liveHours: given.liveHours ?? (followsWallClock ? DEFAULT_LIVE_HOURS : undefined),
     hasDemo: given.demo ?? !given.once,
+    isSealed: given.sealed,
     port: given.port,
     rpcPort: given.rpcPort,
     chain: given.chain,
@@ -108,6 +112,7 @@ interface Given {
   liveHours?: number;
   factor?: number;
   demo?: boolean;
+  sealed: boolean;
   data?: string;
   port?: number;
   rpcPort: number;
