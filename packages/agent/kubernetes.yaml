@@ -29,6 +29,8 @@ data:
   RACKBOND_AGENT_ORACLE: https://oracle-0.example,https://oracle-1.example,https://oracle-2.example,https://oracle-3.example
   RACKBOND_AGENT_CHAIN_ID: "1"
   RACKBOND_AGENT_TELEMETRY: "0x0000000000000000000000000000000000000000"
+  # To seal the readings: /etc/rackbond-seal/seal.keys, from the Secret rackbond-seal.
+  RACKBOND_AGENT_SEAL: ""
   # The same in every cluster.
   RACKBOND_AGENT_EXPORTER: http://rackbond-dcgm-exporter.gpu-operator.svc:9400/metrics
   RACKBOND_AGENT_EXPORTER_HTTP: "yes"
@@ -148,6 +150,9 @@ spec:
             - name: lot
               mountPath: /etc/rackbond
               readOnly: true
+            - name: seal
+              mountPath: /etc/rackbond-seal
+              readOnly: true
       volumes:
         - name: data
           hostPath:
@@ -157,3 +162,7 @@ spec:
           configMap:
             name: rackbond-lot
             optional: true # it is made after the nodes have enrolled
+        - name: seal
+          secret:
+            secretName: rackbond-seal
+            optional: true

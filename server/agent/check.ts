@@ -6,6 +6,7 @@ import type { Hex } from "../protocol/bytes.ts";
 import type { LotDetail } from "../protocol/api/api.ts";
 import type { IdentitySearch, NodeRecord } from "../protocol/api/registry.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
+import { LEAST_HIDING_HOSTS } from "../protocol/sealed/keys.ts";
 import { canonicalDeviceName, identityAnchor } from "../protocol/telemetry/identity.ts";
 import type { NodePoint } from "../protocol/telemetry/nodePoint.ts";
 import { readScrape } from "../protocol/telemetry/scrape.ts";
@@ -162,7 +163,7 @@ export async function checkOracle(
 /** Whether the registry has this node with this key, and its boards in this lot. */
 export async function checkRegistry(
   access: OracleAccess,
-  { nodeId, lotId, deviceIndex }: Pick<NodeSettings, "nodeId" | "lotId" | "deviceIndex">,
+  { nodeId, lotId, deviceIndex, sealKeys }: Pick<NodeSettings, "nodeId" | "lotId" | "deviceIndex" | "sealKeys">,
   point: NodePoint,
 ): Promise<string> {
   const after = nodeId === 0n ? "" : `&after=${nodeId - 1n}`;
@@ -193,7 +194,11 @@ export async function checkRegistry(
         `Download the lot's newest identities for --devices: ${access.oracle.replace(/\/$/, "")}/v1/files/identities/${lot.identityRoot}`,
       );
   }
-  return `node ${nodeId} has this key, and lot ${lotId} has its ${deviceIndex.size} boards`;
+  const found = `node ${nodeId} has this key, and lot ${lotId} has its ${deviceIndex.size} boards`;
+  const { sealedHostCount = 0 } = lot;
+  return sealKeys !== undefined && sealedHostCount < LEAST_HIDING_HOSTS
+    ? `${found}; warning: its newest report has ${sealedHostCount} sealed hosts, and fewer than ${LEAST_HIDING_HOSTS} hide little`
+    : found;
 }
 
 function isSamePoint({ publicX, publicY }: NodeRecord, { x, y }: NodePoint): boolean {

@@ -1,6 +1,7 @@
-import { messageOf } from "../base/failure.ts";
+import { Failure, messageOf } from "../base/failure.ts";
 import { ask, type OutboundAnswer } from "../base/outbound.ts";
 import { SPREAD_HEADER } from "../base/hourPace.ts";
+import { printable } from "../protocol/printable.ts";
 import { PACKED_TYPE, packSigned } from "../protocol/telemetry/packed.ts";
 import type { SignedReadingJson } from "../protocol/telemetry/reading.ts";
 
@@ -66,6 +67,21 @@ export async function post(base: URL, readings: readonly SignedReadingJson[], op
   }
   const takesPacked = answer.headers["accept-post"]?.includes(PACKED_TYPE) === true;
   return { takesPacked, ...timingOf(answer, options.nowMs), ...judge(answer, readings.length, isBatch) };
+}
+
+/** Why an oracle takes no sealed readings; undefined if it takes them. Throws if it says neither. */
+export async function sealingRefusal(
+  base: URL,
+  { timeoutMs, isPrivateAllowed }: Pick<PostOptions, "timeoutMs" | "isPrivateAllowed">,
+): Promise<string | undefined> {
+  const url = new URL("v1/sealing", base);
+  const answer = await ask(url, { timeoutMs, isPrivateAllowed, limitBytes: ANSWER_LIMIT_BYTES });
+  if (answer.status === 404) return "its version does not know sealed readings";
+  const { isAccepted, reason } = jsonOf(answer);
+  if (answer.status !== 200 || typeof isAccepted !== "boolean")
+    throw new Failure("Url_NoAnswer", `${url.href} answered neither yes nor no (status ${answer.status})`);
+  if (isAccepted) return undefined;
+  return typeof reason === "string" ? printable(reason.slice(0, DETAIL_CHARS)) : "it takes no sealed readings";
 }
 
 function bodyOf(readings: readonly SignedReadingJson[], options: PostOptions): [type: string, body: string | Buffer] {

@@ -14,6 +14,7 @@ import { epochUntil } from "./hours.ts";
 import { openHours } from "./openHours.ts";
 import { startReceiver, type Receiver } from "./receiver.ts";
 import type { WriteLabels } from "./remoteWrite.ts";
+import { beginSealing, isSealing, shownJournalBytes } from "./sealing.ts";
 import { startSender, type OracleStatus } from "./sender.ts";
 
 export interface GatewaySettings {
@@ -78,6 +79,7 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
     );
     const agent = startAgentHost({ folder, nodes, domain, maxJournalBytes, isMixed: true });
     closing.add(() => agent.close());
+    await beginSealing(settings, agent.spool, log);
     const { oracles, isPrivateAllowed, timeoutMs, backoffMs } = settings;
     const sender = startSender({
       spool: agent.spool,
@@ -86,6 +88,7 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
       isPrivateAllowed,
       timeoutMs,
       backoffMs,
+      isSealing: nodes.some(isSealing),
       batchCount: BATCH_COUNT,
       nowMs: () => clock.nowMs(),
       onEvent: (event) => {
@@ -133,7 +136,7 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
         counts: receiver.counts(),
         unknownHostCount: receiver.unknownHostCount(),
         readingCount,
-        journal: agent.status(),
+        journal: { ...agent.status(), byteCount: shownJournalBytes(agent.status().byteCount, nodes) },
         rejectedCount: sender.rejectedCount(),
         oracles: await sender.status(),
       })),

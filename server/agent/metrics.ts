@@ -50,13 +50,14 @@ export function openFamilies(prefix: string) {
   };
 }
 
-export function startMetrics(measure: () => Promise<Measured>): AgentMetrics {
+export function startMetrics(measure: () => Promise<Measured>, isSealing = false): AgentMetrics {
   const { registry, counter, gauge } = openFamilies("rackbond_agent");
 
   const scrapes = counter("scrapes_total", "scrapes, by result", "result");
   for (const result of ["taken", "failed", "malformed", "clock", "refused"]) scrapes.inc({ result }, 0);
   const samples = counter("dropped_samples_total", "samples in scrapes that were not counted, by reason", "reason");
-  for (const reason of DROP_REASONS) samples.inc({ reason }, 0);
+  const shownReasons = isSealing ? [] : DROP_REASONS; // a sealed reading hides its dropped samples
+  for (const reason of shownReasons) samples.inc({ reason }, 0);
   const lastScrape = gauge("last_scrape_timestamp_seconds", "time of the newest successful scrape");
   const lastEpoch = gauge("last_closed_epoch", "newest epoch that has a signed reading");
   const readings = counter("readings_total", "readings signed");
@@ -103,7 +104,7 @@ export function startMetrics(measure: () => Promise<Measured>): AgentMetrics {
       if (result === "taken") lastScrape.set(atMs / 1000);
     },
     dropped(drops) {
-      for (const reason of DROP_REASONS) if (drops[reason] > 0) samples.inc({ reason }, drops[reason]);
+      for (const reason of shownReasons) if (drops[reason] > 0) samples.inc({ reason }, drops[reason]);
     },
     closed(epoch, readingCount) {
       readings.inc(readingCount);

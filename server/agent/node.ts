@@ -38,6 +38,10 @@ export interface NodeSettings {
   readonly isCommitted?: (lotId: bigint, epoch: bigint) => boolean;
   /** With keys that cover this node, its readings are sealed. */
   readonly sealKeys?: ViewingKeys | undefined;
+  /** Whether the operator has said that the readings are open. Without that, a host that sealed them does not stop. */
+  readonly isOpen?: boolean;
+  /** How many hosts the lot has. */
+  readonly lotHostCount?: number;
 }
 
 /** The state of a node that must be kept between two readings. */

@@ -7,6 +7,8 @@ import { Failure, messageOf } from "../base/failure.ts";
 import { takeLock } from "../base/lock.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { Refusal } from "../protocol/refusal.ts";
+import { opened } from "../protocol/sealed/seal.ts";
+import { parseSent, readingJson } from "../protocol/telemetry/reading.ts";
 import { readScrape } from "../protocol/telemetry/scrape.ts";
 import { MILLI, epochEndAt } from "../protocol/units.ts";
 import { watchBoards, type BoardWatch } from "./boardWatch.ts";
@@ -16,6 +18,7 @@ import { startAgentHost, type AgentHost } from "./host.ts";
 import { epochUntil } from "./hours.ts";
 import { serveStatus, startMetrics, type AgentMetrics, type Health } from "./metrics.ts";
 import type { NodeSettings } from "./node.ts";
+import { beginSealing, isSealing, shownJournalBytes } from "./sealing.ts";
 import { startSender } from "./sender.ts";
 import { isNvidiaSmi, openSource, type ExporterAccess, type Source } from "./source.ts";
 import { steadyClock, type SteadyClock } from "./steadyClock.ts";
@@ -81,6 +84,7 @@ export async function runAgent(settings: AgentSettings, clock: AgentClock = SYST
     const nodes = [{ ...node, hostname, sign }];
     const host = startAgentHost({ folder, domain, nodes, maxJournalBytes });
     closing.add(() => host.close());
+    await beginSealing({ ...settings, nodes }, host.spool, log);
     const { cutByteCount } = host.status();
     if (cutByteCount > 0)
       log(
@@ -92,21 +96,25 @@ export async function runAgent(settings: AgentSettings, clock: AgentClock = SYST
         "nvidia-smi does not say which GPUs have a workload, so none counts as allocated; if one lessee has the whole host, set --allocation dedicated",
       );
     const watch = watchBoards(node, log);
-    const metrics = startMetrics(async () => ({
-      measuredBoards: watch.measuredCount(),
-      journalBytes: host.status().byteCount,
-      cutBytes: cutByteCount,
-      orphanRecords: host.status().orphanCount,
-      rejectedReadings: sender.rejectedCount(),
-      evidenceAt: evidence?.collectedAt(),
-      oracles: await sender.status(),
-    }));
+    const metrics = startMetrics(
+      async () => ({
+        measuredBoards: watch.measuredCount(),
+        journalBytes: shownJournalBytes(host.status().byteCount, nodes),
+        cutBytes: cutByteCount,
+        orphanRecords: host.status().orphanCount,
+        rejectedReadings: sender.rejectedCount(),
+        evidenceAt: evidence?.collectedAt(),
+        oracles: await sender.status(),
+      }),
+      isSealing(node),
+    );
     const sender = startSender({
       spool: host.spool,
       nodeId: node.nodeId,
       folder: join(folder, "sent"),
       oracles: settings.oracles,
       isPrivateAllowed,
+      isSealing: isSealing(node),
       batchCount: BATCH_COUNT,
       timeoutMs,
       backoffMs,
@@ -136,7 +144,7 @@ export async function runAgent(settings: AgentSettings, clock: AgentClock = SYST
       log,
     });
     let tdpW: bigint | undefined;
-    const wallWatch = watchWall(log, async () => (tdpW ??= await designPowerOf(settings, node.lotId)));
+    const wallWatch = watchWall(log, async () => (tdpW ??= await designPowerOf(settings, node.lotId)), isSealing(node));
     const scraper = startScraper(settings, sources, steady, metrics, host, { boards: watch, wall: wallWatch });
     const loop = startLoop({
       clock,
@@ -152,7 +160,8 @@ export async function runAgent(settings: AgentSettings, clock: AgentClock = SYST
         const readings = await host.closeEpoch(epoch);
         metrics.closed(epoch, readings.length);
         if (readings.length > 0) sender.wake();
-        if (settings.wall !== undefined) for (const { reading } of readings) await wallWatch.closed(reading);
+        if (settings.wall !== undefined)
+          for (const sent of readings) await wallWatch.closed(readingJson(opened(parseSent(sent))));
       },
     });
     closing.add(() => loop.stop());

@@ -6,7 +6,7 @@ import { Failure, messageOf } from "../base/failure.ts";
 import { outboundUrl } from "../base/outbound.ts";
 import type { SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { sendDelayMs } from "../base/hourPace.ts";
-import { post, skewNow, timingNow, type Verdict } from "./delivery.ts";
+import { post, sealingRefusal, skewNow, timingNow, type Verdict } from "./delivery.ts";
 import { replaceFileSync } from "../base/disk.ts";
 import type { Spool } from "./spool.ts";
 
@@ -19,6 +19,11 @@ export interface SenderOptions {
   readonly isPrivateAllowed: boolean;
   /** The node whose turn a new reading waits for, within the spread that an oracle asks for. A gateway has none. */
   readonly nodeId?: bigint;
+  /**
+   * Whether hosts seal now. Sealed readings then wait for an oracle that takes none. Otherwise they are set aside, so
+   * that the open ones behind them get through.
+   */
+  readonly isSealing?: boolean;
   /** The most readings in one message. */
   readonly batchCount: number;
   readonly timeoutMs: number;
@@ -171,6 +176,16 @@ function startLane(text: string, options: SenderOptions, rejectedFolder: string,
     else await settle(batch, answer.verdicts);
   };
 
+  /** Sends what an oracle may get of a batch. It is asked each time, because its version can change. */
+  const offer = async (batch: readonly Placed[]) => {
+    const sealedIndex = batch.findIndex(({ signed }) => signed.reading.seal !== undefined);
+    const refusal = sealedIndex < 0 ? undefined : await sealingRefusal(url, options);
+    if (refusal === undefined) await sendBatch(batch);
+    else if (sealedIndex > 0) await sendBatch(batch.slice(0, sealedIndex));
+    else if (options.isSealing === true) await fail(refusal, undefined);
+    else await settle(batch, [{ kind: "rejected", code: "Agent_CannotSeal", detail: refusal }]);
+  };
+
   const settle = async (batch: readonly Placed[], verdicts: readonly Verdict[]) => {
     let next: Cursor = cursor;
     let deliveredCount = 0;
@@ -205,7 +220,7 @@ function startLane(text: string, options: SenderOptions, rejectedFolder: string,
       isRung = false;
       try {
         const { batch, lastClose } = await nextBatch(spool, cursor, isBatchServed ? batchCount : 1);
-        if (batch.length > 0) await sendBatch(batch);
+        if (batch.length > 0) await offer(batch);
         else {
           if (lastClose >= cursor.closeIndex) moveTo({ closeIndex: lastClose + 1, lineIndex: 0 });
           onMoved();

@@ -3,10 +3,17 @@ import type { ReadingJson } from "../protocol/telemetry/reading.ts";
 import { energyBoundMJ } from "../protocol/telemetry/rules.ts";
 import { EPOCH_SEC } from "../protocol/units.ts";
 
+/** What a sealed host logs in place of a fault, which may quote the meter. */
+const WITHOUT_FIGURES = {
+  read: "cannot read the wall meter. Try it with: rackbond agent check",
+  hour: "the wall meter does not count in full. Try it with: rackbond agent check",
+};
+
 /** Tells the operator when the wall meter fails or does not count in full, once until that changes. */
-export function watchWall(log: (line: string) => void, designW: () => Promise<bigint | undefined>) {
+export function watchWall(log: (line: string) => void, designW: () => Promise<bigint | undefined>, isSealing = false) {
   const told = new Map<string, string | undefined>();
-  const tell = (what: "read" | "hour", fault: string | undefined, mended: string) => {
+  const tell = (what: "read" | "hour", found: string | undefined, mended: string) => {
+    const fault = isSealing && found !== undefined ? WITHOUT_FIGURES[what] : found;
     if (told.get(what) !== fault) log(fault ?? mended);
     told.set(what, fault);
   };

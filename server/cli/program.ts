@@ -28,6 +28,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   prospectus: async () => (await import("./papers/prospectus.ts")).prospectusCommand(),
   prove: async () => (await import("./prove/command.ts")).proveCommand(),
   provider: async () => (await import("./provider/command.ts")).providerCommand(),
+  seal: async () => (await import("./seal/command.ts")).sealCommand(),
   sponsor: async () => (await import("./sponsor/command.ts")).sponsorCommand(),
 };
 

@@ -20,6 +20,7 @@ import { deviceRows, findNodeId, type BoardMemory } from "../../agent/enrol.ts";
 import { collectEvidence } from "../../agent/evidence.ts";
 import { runAgent, type AgentSettings } from "../../agent/run.ts";
 import type { NodeSettings } from "../../agent/node.ts";
+import { checkSealing } from "../../agent/sealing.ts";
 import { isNvidiaSmi, openSource, type ExporterAccess, type Source } from "../../agent/source.ts";
 import { WALL_UNITS, wallReader, type WallMeter } from "../../agent/wall.ts";
 import { toldToEnd } from "../../base/closing.ts";
@@ -27,6 +28,7 @@ import { Failure, codeOf, messageOf } from "../../base/failure.ts";
 import { jsonLinesIn } from "../../base/jsonFile.ts";
 import { makeNodeKey, openNodeSigner, type NodeSigner } from "../../keys/nodeSigner.ts";
 import { readSecret, type KeyRules } from "../../keys/secrets.ts";
+import { readViewingKeys } from "../../keys/viewingKeys.ts";
 import { outboundUrl } from "../../base/outbound.ts";
 import { AGENT_SETTINGS, type AgentSetting } from "../../protocol/agentSettings.ts";
 import { ZERO_BYTES32 } from "../../protocol/bytes.ts";
@@ -51,7 +53,7 @@ export function agentCommand(): Command {
   command
     .command("check")
     .description(
-      "try the agent's settings, exporters, wall meter, key, registry entry and oracles, and say how to mend what fails",
+      "try the agent's settings, exporters, wall meter, key, registry entry, sealing and oracles, and say how to mend what fails",
     )
     .action(async () => {
       const checks = checksOf(command.opts<Partial<AgentFlags>>());
@@ -177,6 +179,13 @@ function checksOf(options: Partial<AgentFlags>): Check[] {
             },
           },
         ]),
+    {
+      what: "sealing",
+      run: async () => {
+        const own = await needed(settings, "configuration");
+        return await checkSealing({ ...own, nodes: [own.node] });
+      },
+    },
     ...(options.oracle ?? "").split(",").map((oracle) => ({
       what: `oracle ${oracle.trim()}`,
       run: async () => {
@@ -226,6 +235,7 @@ async function settingsOf(given: AgentFlags, memory: BoardMemory): Promise<Plain
       nodeId,
       lotId: BigInt(lotId),
       ...(await devicesOf(given.devices, nodeId)),
+      ...sealingOf(given.seal),
       allocation: choice(given, "allocation", ["pod", "dedicated"]),
       maxGapSec: whole(given, "maxGapSec", 1, 1800),
       ...(given.windows === "" ? {} : { isCommitted: followWindows(given.windows, memory.log) }),
@@ -247,6 +257,12 @@ async function settingsOf(given: AgentFlags, memory: BoardMemory): Promise<Plain
   };
 }
 
+/** What `--seal` says: nothing, no, or a file of keys. */
+export function sealingOf(seal: string): Pick<NodeSettings, "sealKeys" | "isOpen"> {
+  if (seal === "") return {};
+  return seal === "no" ? { isOpen: true } : { sealKeys: readViewingKeys(seal) };
+}
+
 async function nodeIdOf(given: AgentFlags, memory: BoardMemory): Promise<bigint> {
   if (given.nodeId === "auto") return await findNodeId(sourcesOf(given), await boardsIn(given.devices), memory);
   if (!isWhole(given.nodeId, 0, Number.MAX_SAFE_INTEGER)) throw invalid("nodeId", "the number of a node, or auto");
@@ -265,7 +281,7 @@ async function boardsIn(file: string): Promise<Board[]> {
 export async function devicesOf(
   file: string,
   nodeId: bigint,
-): Promise<Pick<NodeSettings, "deviceIndex" | "registeredNames">> {
+): Promise<Pick<NodeSettings, "deviceIndex" | "registeredNames" | "lotHostCount">> {
   const boards = await boardsIn(file);
   const own = boards.flatMap((board, index) => (board.nodeId === nodeId ? [{ board, index }] : []));
   if (own.length === 0)
@@ -274,6 +290,7 @@ export async function devicesOf(
       `${file}: it has no device of node ${nodeId}; check the node id, or get the lot's newest identities`,
     );
   return {
+    lotHostCount: new Set(boards.map((board) => board.nodeId)).size,
     deviceIndex: new Map(own.map(({ board, index }) => [board.name, index])),
     registeredNames: new Map(own.flatMap(({ board }) => namesOf(board).map((name) => [name, board.name]))),
   };

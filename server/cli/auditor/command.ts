@@ -146,7 +146,7 @@ function asQuery(name: keyof typeof PapersQuerySchema.properties, remedy: string
 }
 
 /** The epoch of an hour in UTC, such as 2026-01-31T13:00, or of its number. */
-function hourIn(text: string): bigint {
+export function hourIn(text: string): bigint {
   if (/^[1-9][0-9]{5}$/.test(text)) return BigInt(text);
   const hour = /^(2\d{3}-\d\d-\d\d)[T ](\d\d)(?::00){0,2}Z?$/.exec(text);
   const startMs = hour === null ? NaN : Date.parse(`${hour[1]}T${hour[2]}:00:00Z`);

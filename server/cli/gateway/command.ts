@@ -14,7 +14,7 @@ import { readSettingsFile } from "../../base/jsonFile.ts";
 import { openNodeSigner, type NodeSigner } from "../../keys/nodeSigner.ts";
 import { readSecret } from "../../keys/secrets.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
-import { devicesOf } from "../agent/command.ts";
+import { devicesOf, sealingOf } from "../agent/command.ts";
 
 const strict = { additionalProperties: false };
 const Id = Type.Integer({ minimum: 0 });
@@ -29,6 +29,7 @@ const GatewayFile = Type.Object(
     listen: Type.Object({ host: Type.String(), port: Type.Integer({ minimum: 0, maximum: 65_535 }) }, strict),
     tokenFile: Type.Optional(Type.String()),
     windowsFile: Type.Optional(Type.String()),
+    sealFile: Type.Optional(Type.String()),
     hostLabels: Type.Optional(Type.Array(Type.String(), { minItems: 1 })),
     podIsExporters: Type.Optional(Type.Boolean()),
     closeDelaySec: Type.Optional(Type.Integer({ minimum: 1, maximum: 1800 })),
@@ -44,6 +45,7 @@ const GatewayFile = Type.Object(
           keyPasswordFile: Type.Optional(Type.String()),
           devices: Type.String(),
           allocation: Type.Union([Type.Literal("pod"), Type.Literal("dedicated")]),
+          seal: Type.Optional(Type.Literal(false)),
           maxGapSec: Type.Optional(Type.Integer({ minimum: 1, maximum: 1800 })),
         },
         strict,
@@ -66,9 +68,13 @@ export function gatewayCommand(): Command {
       "settings file (JSON) with the hosts, their keys and devices, and the oracles; docs/guide/running/gateway.md has an example",
     )
     .option("--data <folder>", "folder for the gateway's data; only one gateway can use it at a time", ".gateway")
-    .action(async ({ config, data }: { config: string; data: string }) => {
+    .option(
+      "--seal <file>",
+      "file with the lots' secrets, which seal the readings; no ends the sealing; default: sealFile of the settings",
+    )
+    .action(async ({ config, data, seal = "" }: { config: string; data: string; seal?: string }) => {
       const log = (line: string) => process.stderr.write(`rackbond gateway: ${line}\n`);
-      const { settings, signers } = await settingsOf(config, data, log);
+      const { settings, signers } = await settingsOf(config, data, seal, log);
       const { runGateway } = await import("../../agent/gateway.ts"); // loaded here, so that an agent need not load the web server
       try {
         const running = await runGateway(settings);
@@ -84,6 +90,7 @@ export function gatewayCommand(): Command {
 async function settingsOf(
   file: string,
   folder: string,
+  seal: string,
   log: (line: string) => void,
 ): Promise<{ settings: GatewaySettings; signers: NodeSigner[] }> {
   const given = readSettingsFile(file, validator);
@@ -94,9 +101,11 @@ async function settingsOf(
   if (hostnames.size !== given.hosts.length)
     throw new Failure("Config_Invalid", `${file}: the same host is listed twice`);
   const committed = given.windowsFile === undefined ? {} : { isCommitted: followWindows(at(given.windowsFile), log) };
+  const sealing = sealingOf(seal === "" && given.sealFile !== undefined ? at(given.sealFile) : seal);
   const signers: NodeSigner[] = [];
   const nodes: HostedNode[] = [];
-  for (const { hostname, nodeId, lotId, key, keyPasswordFile, devices, allocation, maxGapSec = 120 } of given.hosts) {
+  for (const host of given.hosts) {
+    const { hostname, nodeId, lotId, key, keyPasswordFile, devices, allocation, maxGapSec = 120 } = host;
     const password = keyPasswordFile === undefined ? {} : { passwordFile: at(keyPasswordFile) };
     const signer = await openNodeSigner(key, { isProduction: true, ...password }, `the key of ${hostname}`);
     signers.push(signer);
@@ -107,6 +116,7 @@ async function settingsOf(
       allocation,
       maxGapSec,
       ...committed,
+      ...(host.seal === false ? { isOpen: true } : sealing),
       ...(await devicesOf(at(devices), BigInt(nodeId))),
       sign: (readingHash) => signer.sign(readingHash),
     });

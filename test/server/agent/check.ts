@@ -121,6 +121,17 @@ describe("rackbond agent check", () => {
     expect(await runChecks(checks.slice(1), () => undefined)).to.equal(true);
   });
 
+  it("warns a sealed host while few hosts of its lot seal", async () => {
+    const check = async (sealedHostCount: number) =>
+      await checkRegistry(
+        await oracleWith(POINT, { lot: { sealedHostCount } }),
+        { ...NODE, sealKeys: new Map() },
+        POINT,
+      );
+    expect(await check(7)).to.contain("has 7 sealed hosts");
+    expect(await check(8)).to.not.contain("warning");
+  });
+
   it("runs by the agent's own settings, and ends with 1 if something fails", async function () {
     const folder = newFolder();
     const { privateKey } = generateKeyPairSync("ec", { namedCurve: "prime256v1" });
@@ -173,6 +184,7 @@ describe("rackbond agent check", () => {
       "ok      exporter: 2 boards; energy counter; SM activity; 2 with a workload",
       "ok      key: the key with the hash 0x… signs",
       "ok      registry entry: node 3 has this key, and lot 7 has its 2 boards",
+      "ok      sealing: off; this host's load and energy are public",
       `ok      oracle ${oracle}: answers, serves the same contracts, and has the same time`,
     ]);
     expect(well.exitCode).to.equal(0);
