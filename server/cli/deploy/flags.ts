@@ -85,7 +85,10 @@ export function accountIn(text: string): string {
   return address;
 }
 
-export interface VaultFlags extends SendingOptions {
-  readonly currency: string;
+export interface OfficeFlags extends SendingOptions {
   readonly seats?: string;
+}
+
+export interface VaultFlags extends OfficeFlags {
+  readonly currency: string;
 }

@@ -1,7 +1,6 @@
 import type { Command } from "commander";
 
 import { Failure } from "../../base/failure.ts";
-import { inTurn } from "../../chain/events.ts";
 import type { Builder } from "../../deploy/builder.ts";
 import { placeVault } from "../../deploy/deploy.ts";
 import { ROLES, roleCalls } from "../../deploy/governance.ts";
@@ -10,15 +9,15 @@ import { INTERFACES } from "../../protocol/contracts.ts";
 import { tokenNamed, vaultsOf } from "../../protocol/currencies.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { readDeployment } from "../commandContext.ts";
-import { governanceOf, type Governance } from "../govern/authority.ts";
+import type { Governance } from "../govern/authority.ts";
 import { printOutline } from "../govern/outline.ts";
 import { toAuthority } from "../govern/transactions.ts";
-import { assign, turnsOf, type DueCall } from "../govern/turns.ts";
-import { candidatesOf, handOut, openSteps } from "./facilityOffices.ts";
+import type { DueCall } from "../govern/turns.ts";
+import { askOffices } from "./askOffices.ts";
 import { hasEffect } from "./facilityProgress.ts";
 import type { VaultFlags } from "./flags.ts";
-import { carryOut, checkCost, stepsLeft, withRun, type Run } from "./run.ts";
-import { demandSameOptions, openRecord, stateToResume, type StepRecord } from "./state.ts";
+import { carryOut, checkCost, stepsLeft, withRun } from "./run.ts";
+import { demandSameOptions, openRecord, stateToResume } from "./state.ts";
 import { writeDeployment } from "./system.ts";
 
 /** `rackbond deploy vault`: deploys the vault of a currency, and has the offices give it its roles. */
@@ -67,34 +66,9 @@ export async function deployVault(flags: VaultFlags, command: Command): Promise<
       writeDeployment(flags.deployment, { ...deployment, vaults: [...vaults, added] });
       process.stderr.write("Restart the keeper and every server, so that they read the deployment file again.\n");
     }
-    printOutline({ vault: address, ...(await askOffices(run, record, flags, address)) }, flags.json === true);
+    const due = (governance: Governance) => callsDue(governance, place.deployer, address, state.startBlock);
+    printOutline({ vault: address, ...(await askOffices(run, record, flags, due)) }, flags.json === true);
   });
-}
-
-/** Sends what the key's own offices can do now, and writes a Safe file for each other holder. */
-async function askOffices(run: Run, record: StepRecord, flags: VaultFlags, vault: string): Promise<object> {
-  const { address: account } = run.signer;
-  const plan = async () => {
-    const governance = await governanceOf(readDeployment(flags.deployment), run.provider);
-    const candidates = candidatesOf(governance, flags.seats);
-    const due = await callsDue(governance, account, vault, record.state().startBlock);
-    const assignments = await inTurn(due, (call) => assign(governance, call, account, candidates));
-    return { governance, assignments, turns: await turnsOf(governance, assignments) };
-  };
-  const first = await plan();
-  const own = first.turns.find(({ holder }) => holder === account);
-  const name = `office ${record.state().steps.length}`;
-  if (own !== undefined) await carryOut(run, record, flags, 1, (builder) => builder.call(name, own.to, own.data));
-  const { governance, assignments, turns } = own === undefined ? first : await plan();
-  const isComplete = assignments.length === 0;
-  if (isComplete) record.complete();
-  else
-    process.stderr.write("Offices have calls left to make. Run this command again after each signature and delay.\n");
-  return {
-    isComplete,
-    open: openSteps(governance, assignments),
-    toSign: await handOut(governance, flags.state, turns),
-  };
 }
 
 /** The calls that a new vault still needs: its roles, their delay after the hand-over, and leave to hold shares. */
