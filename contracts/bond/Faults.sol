@@ -22,14 +22,15 @@ import {IBonds} from "./IBonds.sol";
 /// Faults
 /// - Two reports: one signer signed two different reports of one configuration and epoch.
 /// - False leaf: a device-hour leaf that no valid reading can produce. It has another kind or epoch, a lot that is not
-///   in the report, an index beyond the counts, or times, work or energy beyond what an hour allows.
+///   in the report, an index beyond the counts, or times, work or energy beyond what an hour allows. The leaf of a
+///   sealed reading has zeros in place of its hidden figures, and is false if it shows one.
 /// - Doubled: two leaves have the same device of a lot, the same index in a lot or the same leafIndex, or are out of
 ///   order. (One device in two lots is a duplicate in the registry, and not the oracles' fault.)
 /// - Fallen counter: a device's next hour, reported by the same node, starts below the end of the last one. Both
 ///   reports must be stored on-chain; reports that were rolled back do not count. The next hour is the next one in the
 ///   node's chain, or that of the next epoch: between any others, honest oracles may know another reading. At most 72
 ///   epochs may lie between the two, because a new oracle knows no older readings. After a longer silence only the node
-///   is to blame.
+///   is to blame. A sealed leaf has no counter, so it proves nothing here.
 /// - False signature: a reading whose node does not exist or did not sign it.
 ///
 /// Consequences
@@ -75,6 +76,8 @@ contract Faults {
     // The bounds of server/protocol/telemetry/rules.ts.
     uint256 private constant MAX_WORK_UNITS = 1 << 24;
     uint256 private constant FLAGS_MASK = 15;
+    uint256 private constant FLAG_SEALED = 16;
+    uint256 private constant SEALED_FLAGS_MASK = FLAG_SEALED | 2 | 4;
     uint256 private constant BOUND_TENTHS = 16; // of the design power
     uint256 private constant MILLI = 1000;
     // How many epochs back a new oracle reads published readings (server/oracle/reportedSets.ts): those of the last
@@ -90,7 +93,7 @@ contract Faults {
 
     // Storage
 
-    mapping(bytes32 faultId => bool) public isProven;
+    mapping(bytes32 faultId => bool) private _isProven;
     // Faults that have halted the telemetry. Each halts only once, however the authority resolved the halt.
     mapping(bytes32 haltId => bool) private _hasHalted;
 
@@ -121,6 +124,7 @@ contract Faults {
     error Faults_NotNext(uint64 epoch, uint64 otherEpoch);
     error Faults_OtherDevice(bytes32 deviceId, bytes32 otherDeviceId);
     error Faults_CounterHolds(uint64 beforeMJ, uint64 startMJ);
+    error Faults_CounterSealed(bytes32 deviceId);
     error Faults_NotNodeKey(NodeId nodeId);
     error Faults_SignatureHolds(NodeId nodeId);
     error Faults_AlreadyProven(Kind kind, uint64 epoch, uint256 signerBitmap);
@@ -206,6 +210,7 @@ contract Faults {
         _requireDeviceHour(leaf, statement.report.readingsRoot);
         _requireDeviceHour(beforeLeaf, before.readingsRoot);
         _requireNext(leaf.words, epoch, beforeLeaf.words, before.epoch);
+        require(!_isSealed(leaf.words) && !_isSealed(beforeLeaf.words), Faults_CounterSealed(leaf.words[1]));
         uint64 beforeMJ = uint64(uint256(beforeLeaf.words[2]) >> 128);
         uint64 startMJ = uint64(uint256(leaf.words[2]) >> 192);
         require(startMJ < beforeMJ, Faults_CounterHolds(beforeMJ, startMJ));
@@ -236,6 +241,16 @@ contract Faults {
 
     // Views
 
+    /// @notice Older versions lack this function. They take a sealed leaf for a false one, and slash its signers.
+    function knowsSealedReadings() external pure returns (bool) {
+        return true;
+    }
+
+    /// @notice Whether the signer was slashed for this fault.
+    function isProven(bytes32 faultId) public view virtual returns (bool) {
+        return _isProven[faultId];
+    }
+
     /// @notice The id of a fault of one signer, for which it is slashed only once.
     function faultIdOf(Kind kind, bytes32 configDigest, uint64 epoch, address signer) public pure returns (bytes32) {
         return keccak256(abi.encode(kind, configDigest, epoch, signer));
@@ -261,12 +276,17 @@ contract Faults {
         bool isQuorums,
         bool isFiled
     ) private {
-        bool isNew = isQuorums && _halt(kind, report, isFiled);
+        bool isNew = isQuorums && _mayHalt(kind, config, report) && _halt(kind, report, isFiled);
         for (uint256 i; signerBitmap >> i != 0; ++i) {
             if ((signerBitmap >> i) & 1 == 0) continue;
             if (_slash(kind, report, config.oracles[i], bountyTo)) isNew = true;
         }
         require(isNew, Faults_AlreadyProven(kind, report.epoch, signerBitmap));
+    }
+
+    /// @dev A replacement returns false for the faults that its predecessor has dealt with.
+    function _mayHalt(Kind, Config calldata, IReports.Report calldata) internal view virtual returns (bool) {
+        return true;
     }
 
     /// @dev Halts the telemetry. Returns false if the fault does not halt, or has halted it before. Stored reports and
@@ -288,8 +308,8 @@ contract Faults {
         address bountyTo
     ) private returns (bool) {
         bytes32 faultId = faultIdOf(kind, report.configDigest, report.epoch, signer);
-        if (isProven[faultId]) return false;
-        isProven[faultId] = true;
+        if (isProven(faultId)) return false;
+        _isProven[faultId] = true;
         bytes32 bondId = bonds.oracleBondId(signer);
         uint256 assets = bonds.requiredOracleAssets();
         assets = bonds.slash(bondId, faultId, assets, bountyTo, bonds.treasury(), bonds.proverBountyBps(), 0);
@@ -367,6 +387,7 @@ contract Faults {
     function _isWithin(IReports.Report calldata report, bytes32[4] calldata words) private pure returns (bool) {
         if (_kind(words) != DEVICE_HOUR_KIND || uint64(uint256(words[0]) >> 128) != report.epoch) return false;
         if (_leafIndex(words) >= report.devicesReportingCount) return false;
+        if (_isSealed(words) ? !_isBlank(words) : _flags(words) > FLAGS_MASK) return false;
         (uint256 gpuCount, uint256 tdpW) = _lotOf(report.meterWords, _lotId(words));
         uint256 energies = uint256(words[2]);
         if (uint32(energies >> 32) >= gpuCount || uint64(energies >> 64) > MAX_WORK_UNITS) return false;
@@ -380,13 +401,31 @@ contract Faults {
         uint256 availableSec = uint32(word >> 224);
         uint256 allocatedSec = uint32(word >> 192);
         uint256 curtailedSec = uint32(word >> 160);
-        uint256 flagsBitmap = uint32(word >> 128);
         uint256 smActiveMilliSec = uint64(word >> 64);
         return
             availableSec + curtailedSec <= EPOCH_SEC &&
             allocatedSec <= availableSec &&
-            smActiveMilliSec <= availableSec * MILLI &&
-            flagsBitmap <= FLAGS_MASK;
+            smActiveMilliSec <= availableSec * MILLI;
+    }
+
+    /// @dev Whether a leaf shows nothing that a seal hides.
+    function _isBlank(bytes32[4] calldata words) private pure returns (bool) {
+        uint256 energies = uint256(words[2]);
+        uint256 times = uint256(words[3]);
+        return
+            energies >> 64 == 0 && // both energy counters, and work
+            uint32(energies) == 0 && // dropped samples
+            uint32(times >> 192) == 0 && // allocated time
+            uint64(times >> 64) == 0 && // activity
+            _flags(words) & ~SEALED_FLAGS_MASK == 0;
+    }
+
+    function _isSealed(bytes32[4] calldata words) private pure returns (bool) {
+        return _flags(words) & FLAG_SEALED != 0;
+    }
+
+    function _flags(bytes32[4] calldata words) private pure returns (uint256) {
+        return uint32(uint256(words[3]) >> 128);
     }
 
     /// @dev The number of a lot's GPUs and their design power, as in the report; no GPUs if the report does not name

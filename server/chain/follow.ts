@@ -24,6 +24,7 @@ import {
 import type { EventArgs } from "./eventFields.ts";
 import { mayHaveLogs, newCountOf, bloomShowsLogs, type RpcHeader, type RpcLog } from "./logs.ts";
 import { isLocalChain } from "./pace.ts";
+import { markOf, setMark } from "../store/queries.ts";
 import type { Store } from "../store/store.ts";
 
 // Reads the events of our contracts into the store. The node's answers are checked where possible: the chain's id, that
@@ -92,13 +93,14 @@ const KEPT_COUNT = 10_000;
 
 export function startFollower(options: FollowOptions): Follower {
   const { store, provider, deployment } = options;
-  const { addresses, chainId, vaults = [] } = deployment;
+  const { addresses, chainId, vaults = [], replacedFaults = [] } = deployment;
   const canShrink = options.canShrink ?? isLocalChain(chainId);
   let rangeCount = options.rangeCount ?? FIRST_RANGE_COUNT;
   let lateSinceMs: number | undefined;
   // The settlement token is not followed: most of its transfers have nothing to do with us.
   const fixed = deployedContracts(addresses).map(([name, address]): [string, ContractName] => [address, name]);
   for (const { address } of vaults) fixed.push([address, "vault"]);
+  for (const { address } of replacedFaults) fixed.push([address, "faults"]);
 
   const headerAt = async (number: bigint | "latest"): Promise<Header | undefined> => {
     const tag = number === "latest" ? number : toQuantity(number);
@@ -339,11 +341,28 @@ export function startFollower(options: FollowOptions): Follower {
     }
   };
 
+  const uncheckedFaults = new Set(replacedFaults);
+  /** Forgets, once, the blocks that may have been read while the deployment file still named a replaced Faults. */
+  const returnToNewFaults = async (): Promise<void> => {
+    for (const replaced of uncheckedFaults) {
+      await store.transaction(async (tx) => {
+        await lockBlocks(tx);
+        const mark = `replaced ${replaced.address}`;
+        if ((await markOf(tx, mark)) !== undefined) return;
+        await forgetAbove(tx, BigInt(replaced.untilBlock - 1));
+        await setMark(tx, mark, String(replaced.untilBlock));
+      });
+      version += 1;
+      uncheckedFaults.delete(replaced);
+    }
+  };
+
   /** `everyMs` is the time between two turns, if this is one. */
   const catchUp = async (everyMs?: number): Promise<void> => {
     const answer = Number(await provider.send("eth_chainId", []));
     demand(answer === chainId, "Chain_WrongId", { chainId: answer, expectedChainId: chainId });
     await returnToNewVaults();
+    await returnToNewFaults();
     for (let attempt = 1; ; attempt++) {
       const target = await headerAt("latest");
       const stored = (await storedHead()) ?? (await placeBase());

@@ -18,7 +18,7 @@ import { contractsAt, type Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import type { SystemContract } from "../protocol/systemContracts.ts";
 import type { Builder, Creation } from "./builder.ts";
-import { linksOf, placeContracts, placeVault, placeVersion } from "./deploy.ts";
+import { linksOf, placeContracts, placeNextFaults, placeVault, placeVersion } from "./deploy.ts";
 
 // Compares the code of deployed contracts with the build. The node runs the constructor of each contract once more, in a
 // call at the contract's own address, and returns the code that the constructor gives. That code has the libraries and
@@ -174,6 +174,15 @@ async function systemOf({ bonds, telemetry, classToken }: Contracts, deployment:
     treasury: await answerOr(bonds.treasury(), ZeroAddress),
     startEpoch: await answerOr(telemetry.startEpoch(), 1n),
   });
+  const replaced = deployment.replacedFaults?.at(-1);
+  if (replaced !== undefined) {
+    const firstIndex = placed.findIndex(({ name }) => name === "faults");
+    placed.splice(firstIndex, 1);
+    await placeNextFaults(
+      listingBuilder(placed, addresses.authority, { NextFaults: addresses.faults }),
+      replaced.address,
+    );
+  }
   for (const { code, address, asset: token } of deployment.vaults ?? [])
     await placeVault(
       listingBuilder(placed, addresses.authority, { [`vault ${code}`]: address }),

@@ -4,6 +4,7 @@ import { AuditStatements__factory } from "../../types/factories/audit/AuditState
 import { Bonds__factory } from "../../types/factories/bond/Bonds__factory.ts";
 import { Disputes__factory } from "../../types/factories/bond/Disputes__factory.ts";
 import { Faults__factory } from "../../types/factories/bond/Faults__factory.ts";
+import { NextFaults__factory } from "../../types/factories/bond/NextFaults__factory.ts";
 import { Gate__factory } from "../../types/factories/compliance/Gate__factory.ts";
 import { AdaptiveRate__factory } from "../../types/factories/credit/AdaptiveRate__factory.ts";
 import { Leverage__factory } from "../../types/factories/credit/Leverage__factory.ts";
@@ -208,6 +209,11 @@ export async function placeContracts(
     currencies: getCreateAddress({ from: facilities, nonce: 1 }),
     referenceRates: getCreateAddress({ from: facilities, nonce: 2 }),
   };
+}
+
+/** Deploys the contract that takes the place of an older Faults. */
+export async function placeNextFaults(builder: Builder, replaced: string): Promise<string> {
+  return await builder.place("NextFaults", new NextFaults__factory(NOBODY).getDeployTransaction(replaced));
 }
 
 /** Deploys an income vault with its library. `code` is the currency of one that holds no dollars. */

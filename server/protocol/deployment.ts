@@ -56,6 +56,10 @@ export const PublicDeploymentSchema = Type.Object(
     ),
     /** The compute index of each model as a Chainlink feed. */
     indexFeeds: Type.Array(Type.Object({ model: Type.String(), address: Address }, strict)),
+    /** The contracts that `addresses.faults` named before, the oldest first. Each was replaced in `untilBlock`. */
+    replacedFaults: Type.Optional(
+      Type.Array(Type.Object({ address: Address, untilBlock: Type.Integer({ minimum: 1 }) }, strict)),
+    ),
     /** The vaults in other currencies than the dollar, one for each. None has an event before its `startBlock`. */
     vaults: Type.Optional(
       Type.Array(

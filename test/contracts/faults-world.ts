@@ -40,8 +40,8 @@ export const { ethers, networkHelpers } = await network.create({ override: { ini
 
 export const ORACLE_BOND = 20_000n;
 export const BOUNTY_BPS = 1_000n;
-const HALTING_ROLE = 11n;
-const SLASHING_ROLE = 12n;
+export const HALTING_ROLE = 11n;
+export const SLASHING_ROLE = 12n;
 const DAY_SEC = 24n * HOUR_SEC;
 
 /** Two lots and two nodes, four oracles with a bond each, and Faults with its roles. */

@@ -4,7 +4,7 @@ import { network } from "hardhat";
 import { readDeal } from "../../simulate/deal.ts";
 import { createdIn } from "../../world/facility.ts";
 import type { Builder } from "../../server/deploy/builder.ts";
-import { buildSystem } from "../../server/deploy/deploy.ts";
+import { buildSystem, placeNextFaults } from "../../server/deploy/deploy.ts";
 import { buildFacility } from "../../server/deploy/facility.ts";
 import { gasRow } from "../../server/deploy/plan.ts";
 import { TRANSACTION_GAS } from "../../server/protocol/gasLimit.ts";
@@ -49,6 +49,7 @@ describe("gas of a deployment", () => {
       vaultCapAssets: 1n,
       created: () => Promise.resolve(createdIn(receipts.get("facility")!)),
     });
+    await placeNextFaults(builder, addresses.faults);
     const rows: Record<string, number> = {};
     for (const [name, { gasUsed }] of receipts) {
       expect(gasUsed < TRANSACTION_GAS, name).to.equal(true);

@@ -9,6 +9,7 @@ import {
   TEST_ASSET,
   type FacilityFlags,
   type HandOverFlags,
+  type OfficeFlags,
   type SystemFlags,
   type VaultFlags,
   type VerifyFlags,
@@ -96,6 +97,15 @@ export function deployCommand(): Command {
     .action(async (flags: VaultFlags, own: Command) => {
       const { deployVault } = await import("./vault.ts");
       await deployVault(flags, own);
+    });
+  withNetwork(withKey(command.command("faults"), "deployer", "rackbond-faults.json"))
+    .description(
+      "replace an older contract Faults by one that knows sealed readings, once all oracles run this version. Run the same command again after an interruption, a delay, or the administrator's signature",
+    )
+    .option("--seats <file>", "JSON file with the account of each office; default: the holders that the events show")
+    .action(async (flags: OfficeFlags, own: Command) => {
+      const { replaceFaults } = await import("./faults.ts");
+      await replaceFaults(flags, own);
     });
   return command.addCommand(handOverCommand());
 }

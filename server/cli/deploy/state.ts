@@ -20,12 +20,13 @@ const Count = Type.String({ pattern: "^[0-9]+$" });
 const StateSchema = Type.Object(
   {
     version: Type.Literal(1),
-    /** What is deployed: the system, a facility of it, or new code for facilities. */
+    /** What is deployed: the system, a facility of it, new code for facilities, a vault, or a replacement of Faults. */
     purpose: Type.Union([
       Type.Literal("system"),
       Type.Literal("facility"),
       Type.Literal("version"),
       Type.Literal("vault"),
+      Type.Literal("replacement"),
     ]),
     /** The id of the system's deployment. */
     deploymentId: Type.String({ pattern: "^[0-9a-f-]{36}$" }),

@@ -1,5 +1,6 @@
 import type { Interface, JsonRpcProvider } from "ethers";
 
+import { Failure } from "../../base/failure.ts";
 import { min } from "../../model/waterfall.ts";
 import { isSignedBy, keyOf } from "../../attestation/nodekey.ts";
 import type { FileSources } from "../../store/fileSources.ts";
@@ -129,6 +130,11 @@ async function trialOf(search: Search, { verb, args, epoch }: FaultProof): Promi
   const faultsInterface: Interface = INTERFACES.faults; // this type accepts a verb that is known only at run time
   const call = { to: deployment.addresses.faults, data: faultsInterface.encodeFunctionData(verb, [...args, bountyTo]) };
   const answer = await answerOrRefusal(provider.call(call));
+  if (answer instanceof Refusal && answer.code === "AccessManagedUnauthorized")
+    throw new Failure(
+      "Fault_NoRole",
+      `epoch ${epoch} has a fault, but the contract Faults at ${call.to} lacks the roles to punish it; if it was replaced, use the newest deployment file`,
+    );
   if (answer instanceof Refusal) return answer;
   const { bonds, faults } = contractsAt(deployment.addresses, provider);
   const [askedAssets, bountyBps] = await Promise.all([bonds.requiredOracleAssets(), bonds.proverBountyBps()]);

@@ -11,6 +11,7 @@ import {
   type ReadingLeaf,
 } from "../telemetry/leaf.ts";
 import { unpackMeter } from "../telemetry/meter.ts";
+import { isSealed } from "../telemetry/reading.ts";
 import { Refusal, demand } from "../refusal.ts";
 import { reportCall, reportFrom, type Report, type ReportCall } from "../telemetry/report.ts";
 import { checkDevice } from "../telemetry/rules.ts";
@@ -256,6 +257,7 @@ function fallenCounter(
     const { nodeId, sequenceIndex, device } = leaf;
     const last = ends.get(`${nodeId} ${device.deviceId}`);
     if (last === undefined || device.energyStartMJ >= last.device.energyEndMJ) continue;
+    if (isSealed(device) || isSealed(last.device)) continue;
     const isKnown = epoch - before.report.epoch <= KNOWN_EPOCHS;
     if (epoch !== before.report.epoch + 1n && !(isKnown && sequenceIndex === last.sequenceIndex + 1n)) continue;
     const counters = `from ${last.device.energyEndMJ} to ${device.energyStartMJ} mJ`;

@@ -174,7 +174,7 @@ describe("Faults: reports and hours", () => {
         await at.costs(proof);
       }
       await at.again();
-      const odd = { ...leaf, device: { ...leaf.device, flagsBitmap: 16 } };
+      const odd = { ...leaf, device: { ...leaf.device, flagsBitmap: 32 } };
       const filed = await at.liars.file([at.reading()], [odd]);
       await at.costs({
         verb: "proveFalseLeaf",

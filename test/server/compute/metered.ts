@@ -5,6 +5,9 @@ import { ZeroAddress } from "ethers";
 import { ZERO_BYTES32, type Hex } from "../../../server/protocol/bytes.ts";
 import { send } from "../../../server/protocol/contracts.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
+import type { ViewingKeys } from "../../../server/protocol/sealed/keys.ts";
+import { sealReading } from "../../../server/protocol/sealed/seal.ts";
+import { totalsByLot } from "../../../server/protocol/sealed/totals.ts";
 import { aggregate, initialState, type VerifiedReading } from "../../../server/protocol/telemetry/aggregate.ts";
 import { noDrops } from "../../../server/protocol/telemetry/drops.ts";
 import { readingSetLines } from "../../../server/protocol/telemetry/publication.ts";
@@ -29,7 +32,8 @@ const SITE = { overheadE4: 10_000n, pueE4: 10_000n, cfeBps: 0n, gCO2ePerKWh: 0n,
 const FIRST_EPOCH = BigInt(hour(0) / 3600);
 const IDLE = { energyStartMJ: 0n, energyEndMJ: 0n, allocatedSec: 0n, smActiveMilliSec: 0n, curtailedSec: 0n };
 
-export async function startMetered() {
+/** With `keys`, all hosts seal their readings. */
+export async function startMetered(keys?: ViewingKeys) {
   const s = await startMarket();
   const { provider, deployment, contracts } = s;
   const domain = readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
@@ -52,7 +56,7 @@ export async function startMetered() {
         const named = { deviceIndex, deviceId: keccakText(`${lotId} ${deviceIndex}`), flagsBitmap: 0, droppedCount: 0 };
         return sec === undefined ? [] : [{ ...IDLE, ...named, availableSec: BigInt(sec), workUnits: 0n }];
       });
-      const reading: Reading = {
+      const whole: Reading = {
         nodeId: lotId,
         lotId,
         epoch,
@@ -65,6 +69,7 @@ export async function startMetered() {
         devices,
       };
       if (devices.length === 0) return [];
+      const reading = keys === undefined ? whole : sealReading(whole, keys);
       const hash = readingHash(domain, reading);
       return [{ reading, readingHash: hash, signature: `${hash}${hash.slice(2)}` as Hex }];
     });
@@ -88,7 +93,7 @@ export async function startMetered() {
         const { epoch } = pen;
         const readings = readingsOf(epoch, availability);
         const lots = lotIds.map((lotId) => ({ lotId, gpuCount: 8n, tdpW: BigInt(MODEL.tdpW), site: SITE }));
-        const result = aggregate(epoch, state, lots, readings);
+        const result = aggregate(epoch, state, lots, readings, totalsByLot(lots, readings));
         ({ state } = result);
         if (isPublished) await files.put("readings", result.dataHash, readingSetLines(epoch, state, readings));
         const report = buildReport(result, configDigest, pen.prior.reportHash, keccakText("methodology"));
