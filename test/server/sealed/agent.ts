@@ -72,7 +72,11 @@ async function start(folder: string, node: NodeSettings, oracles: { url: string 
   const scraped = () =>
     until(async () => (await metrics()).includes(`timestamp_seconds ${clock.nowMs() / 1000}`), "a scrape");
   const pass = async (hourCount: number) => {
-    for (await scraped(); hourCount-- > 0; await scraped()) hour++;
+    await scraped();
+    for (let count = 0; count < hourCount; count++) {
+      hour++;
+      await scraped();
+    }
   };
   return { stop: () => agent.stop(), log: () => lines.join("\n"), metrics, pass };
 }
