@@ -44,6 +44,7 @@ export const ROUTES: readonly PageRoute[] = [
   { path: "/audit/attest", page: lazily(() => import("./pages/audit/attest/AttestPage.tsx")) },
   { path: "/audit/duplicates", page: lazily(() => import("./pages/audit/duplicates/DuplicatesPage.tsx")) },
   { path: "/audit/papers", page: lazily(() => import("./pages/audit/papers/PapersPage.tsx")) },
+  { path: "/audit/sealed", page: lazily(() => import("./pages/audit/sealed/SealedPage.tsx")) },
   { path: "/audit/search", page: lazily(() => import("./pages/audit/SearchPage.tsx")) },
   { path: "/audit/reserves", page: lazily(() => import("./pages/audit/ReservesPage.tsx")) },
   { path: "/audit/waterfall", page: lazily(() => import("./pages/audit/WaterfallPage.tsx")) },

@@ -70,6 +70,7 @@ const PAGES: readonly Shown[] = [
   { name: "audit-attest", path: fixed("/audit/attest"), wallet: auditor },
   { name: "audit-duplicates", path: fixed("/audit/duplicates") },
   { name: "audit-papers", path: fixed("/audit/papers") },
+  { name: "audit-sealed", path: fixed("/audit/sealed"), main: "[data-step=sum][data-state=passed]" },
   { name: "audit-search", path: fixed("/audit/search") },
   { name: "audit-reserves", path: fixed("/audit/reserves") },
   { name: "audit-waterfall", path: fixed("/audit/waterfall") },

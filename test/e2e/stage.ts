@@ -51,6 +51,8 @@ export interface NewHost {
 export interface Stage {
   readonly job: Job;
   readonly url: string;
+  /** The main job's data folder. */
+  readonly folder: string;
   /** Takes subscriptions. */
   readonly raising: string;
   /** The one that has paid. */
@@ -149,6 +151,7 @@ export async function startStage(hasMonth: boolean): Promise<Stage> {
   return {
     job,
     url: job.program.apiUrl,
+    folder,
     raising,
     performing,
     funding,

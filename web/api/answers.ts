@@ -81,6 +81,7 @@ import type {
 import type { LotPriceSchema } from "../../server/protocol/api/price.ts";
 import type { ProfileSchema } from "../../server/protocol/api/profiles.ts";
 import type { PublishedProspectusSchema } from "../../server/protocol/api/prospectus.ts";
+import type { SealingSchema } from "../../server/protocol/api/readings.ts";
 import type {
   AlertSchema,
   BondSchema,
@@ -215,6 +216,7 @@ export interface Answers {
   "/v1/profiles": Page<Static<typeof ProfileSchema>>;
   "/v1/receivables": Page<Static<typeof ReceivableSchema>>;
   "/v1/reserves": Page<Static<typeof ReserveSchema>>;
+  "/v1/sealing": Static<typeof SealingSchema>;
   "/v1/search/identity/:anchor": Static<typeof IdentitySearchSchema>;
   "/v1/session": Static<typeof SessionSchema>;
   "/v1/sites": Page<Static<typeof SiteSchema>>;

@@ -1,16 +1,19 @@
-import { Stack, Table, Text } from "@mantine/core";
+import { Anchor, Stack, Table, Text } from "@mantine/core";
 import type { ReactNode } from "react";
-import type { ProofEvidence, ProofStep, ProofStepName, ProvenHour } from "../../../server/protocol/audit/proofSteps.ts";
-import { FLAG_SM_FROM_ENGINE } from "../../../server/protocol/telemetry/reading.ts";
+import { Link } from "wouter";
+import type { ProofEvidence, ProofStepName, ProvenHour } from "../../../server/protocol/audit/proofSteps.ts";
+import { FLAG_SM_FROM_ENGINE, isSealed } from "../../../server/protocol/telemetry/reading.ts";
 import { MJ_PER_WH } from "../../../server/protocol/units.ts";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Section } from "../../components/Section.tsx";
-import { Step, type StepState } from "../../components/Step.tsx";
 import { TableFrame } from "../../components/TableFrame.tsx";
 import { countText, epochText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
+import { WhoSees } from "../../sealed/SealedNote.tsx";
+import { sealedWords } from "../../sealed/sealedWords.ts";
 import { proofWords } from "./auditProofWords.ts";
+import { CheckedStep } from "./CheckedStep.tsx";
 import { Notice } from "./Notice.tsx";
 
 const TITLES = {
@@ -24,11 +27,6 @@ const TITLES = {
   standing: ["stepStanding", "stepStandingHint"],
   identity: ["stepIdentity", "stepIdentityHint"],
 } as const satisfies Record<ProofStepName, unknown>;
-
-const STATES = { passed: "done", failed: "failed", open: "waiting" } as const satisfies Record<
-  ProofStep["state"],
-  StepState
->;
 
 interface OutcomeProps {
   hour: ProvenHour;
@@ -51,22 +49,18 @@ export function Outcome({ hour, evidence, isAsking }: OutcomeProps) {
         <Stack gap="md">
           {steps.map((step, at) => {
             const [title, hint] = TITLES[step.name];
-            const isRunning = step.state === "open" && isAsking;
             return (
-              <div key={step.name} data-step={step.name} data-state={step.state}>
-                <Step place={at + 1} title={words[title]} state={isRunning ? "running" : STATES[step.state]}>
-                  <Text size="sm" c="dimmed">
-                    {words[hint]}
-                  </Text>
-                  {step.state === "open" && !isRunning && (
-                    <Text size="sm" className="warn">
-                      {words.notChecked}
-                    </Text>
-                  )}
-                  {step.refusal !== undefined && <Refused step={step} />}
-                  <Shown name={step.name} hour={hour} evidence={evidence} />
-                </Step>
-              </div>
+              <CheckedStep
+                key={step.name}
+                step={step}
+                place={at + 1}
+                title={words[title]}
+                hint={words[hint]}
+                whyOpen={words.notChecked}
+                isAsking={isAsking}
+              >
+                <Shown name={step.name} hour={hour} evidence={evidence} />
+              </CheckedStep>
             );
           })}
         </Stack>
@@ -105,16 +99,18 @@ function Verdict({ hour: { verdict, steps } }: { hour: ProvenHour }) {
 function Hour({ hour }: { hour: ProvenHour }) {
   const words = useWords(proofWords);
   const { language } = useLanguage();
+  const { sealed } = useWords(sealedWords);
   const { leaf } = hour;
   if (leaf === undefined) return null;
   const { device } = leaf;
   const isFromEngine = (device.flagsBitmap & FLAG_SM_FROM_ENGINE) !== 0;
-  const seconds = (sec: bigint) => (
+  const figure = (value: bigint, unit?: string) => (
     <>
-      {countText(sec, language)}
-      <span className="unit">{words.sec}</span>
+      {countText(value, language)}
+      {unit !== undefined && <span className="unit">{unit}</span>}
     </>
   );
+  const hidden = isSealed(device) ? () => sealed : figure;
   return (
     <Stack gap={6}>
       <Text size="sm" component="div">
@@ -122,36 +118,30 @@ function Hour({ hour }: { hour: ProvenHour }) {
         {words.node(String(leaf.nodeId))} · <AddressText value={device.deviceId} />
       </Text>
       <Figures>
-        <Figure label={words.available}>{seconds(device.availableSec)}</Figure>
-        <Figure label={words.allocated}>{seconds(device.allocatedSec)}</Figure>
+        <Figure label={words.available}>{figure(device.availableSec, words.sec)}</Figure>
+        <Figure label={words.allocated}>{hidden(device.allocatedSec, words.sec)}</Figure>
         <Figure label={isFromEngine ? words.engineActive : words.smActive}>
-          {seconds(device.smActiveMilliSec / 1000n)}
+          {hidden(device.smActiveMilliSec / 1000n, words.sec)}
         </Figure>
-        <Figure label={words.energy}>
-          {countText((device.energyEndMJ - device.energyStartMJ) / MJ_PER_WH, language)}
-          <span className="unit">Wh</span>
-        </Figure>
-        <Figure label={words.curtailed}>{seconds(device.curtailedSec)}</Figure>
-        <Figure label={words.work}>{countText(device.workUnits, language)}</Figure>
+        <Figure label={words.energy}>{hidden((device.energyEndMJ - device.energyStartMJ) / MJ_PER_WH, "Wh")}</Figure>
+        <Figure label={words.curtailed}>{figure(device.curtailedSec, words.sec)}</Figure>
+        <Figure label={words.work}>{hidden(device.workUnits)}</Figure>
       </Figures>
+      {isSealed(device) && (
+        <>
+          <Text size="sm">{words.sealedHour}</Text>
+          <WhoSees />
+          <Anchor
+            component={Link}
+            href={`/audit/sealed?lot=${leaf.lotId}&epoch=${leaf.epoch}`}
+            size="sm"
+            underline="always"
+          >
+            {words.toMeter}
+          </Anchor>
+        </>
+      )}
     </Stack>
-  );
-}
-
-/** Why a step failed, with its numbers. */
-function Refused({ step: { refusal } }: { step: ProofStep }) {
-  if (refusal === undefined) return null;
-  return (
-    <div className="bad" role="alert">
-      <Text size="sm" fw={600} className="mono">
-        {refusal.code}
-      </Text>
-      {Object.entries(refusal.facts).map(([name, value]) => (
-        <Text key={name} size="xs" className="mono" style={{ wordBreak: "break-all" }}>
-          {name} {String(value)}
-        </Text>
-      ))}
-    </div>
   );
 }
 

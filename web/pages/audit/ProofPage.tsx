@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
-import { SimpleGrid, Stack, Text } from "@mantine/core";
+import { Button, SimpleGrid, Stack, Text } from "@mantine/core";
 import { useMemo, useState } from "react";
-import { useSearchParams } from "wouter";
+import { Link, useSearchParams } from "wouter";
 import { DeviceProofSchema, requireForm, type DeviceProof } from "../../../server/protocol/audit/proof.ts";
 import { readProofFile, type ProofOrigin } from "../../../server/protocol/audit/proofFile.ts";
 import { proveHour, type ProofEvidence } from "../../../server/protocol/audit/proofSteps.ts";
@@ -67,7 +67,15 @@ export default function ProofPage() {
 
   return (
     <>
-      <PageHead title={words.title} lead={words.lead} />
+      <PageHead
+        title={words.title}
+        lead={words.lead}
+        actions={
+          <Button component={Link} href="/audit/sealed" variant="default">
+            {words.toSealed}
+          </Button>
+        }
+      />
       <SimpleGrid cols={{ base: 1, lg: 2 }} spacing="xl" verticalSpacing={0}>
         <div>
           <Section title={words.source}>

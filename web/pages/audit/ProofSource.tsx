@@ -13,6 +13,7 @@ import { proofWords } from "./auditProofWords.ts";
 import { boardIn } from "./anchors.ts";
 import { identitiesUnder, registeredAnchor } from "./evidence.ts";
 import { epochIn, hourText } from "./hourField.ts";
+import { useLotOption } from "./lotOption.ts";
 
 const SUGGESTED_COUNT = 40;
 const MOST_FILE_BYTES = 4 << 20;
@@ -83,6 +84,7 @@ interface PickHourProps {
 function PickHour({ onProof, origin }: PickHourProps) {
   const words = useWords(proofWords);
   const { language } = useLanguage();
+  const optionOf = useLotOption();
   const lots = useWholeList("/v1/lots", "after", { query: { limit: 200 } }).data ?? [];
   const lastEpoch = useAnswer("/v1/summary").data?.lastEpoch ?? null;
   const [asked] = useSearchParams();
@@ -135,10 +137,7 @@ function PickHour({ onProof, origin }: PickHourProps) {
       <Stack gap="sm">
         <Select
           label={words.lot}
-          data={lots.map(({ lotId, modelName, gpuCount }) => ({
-            value: lotId,
-            label: words.lotOf(lotId, modelName, String(gpuCount)),
-          }))}
+          data={lots.map(optionOf)}
           value={lot?.lotId ?? null}
           onChange={(value) => {
             setLot(value);

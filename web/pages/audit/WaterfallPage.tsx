@@ -15,6 +15,7 @@ import { Answered, Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { countText, shortHex, timesText, timeText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
+import { dealWords } from "../../words/deal.ts";
 import { booksWords } from "./auditBooksWords.ts";
 import { Notice } from "./Notice.tsx";
 import { useReplay, type Replayed } from "./replayed.ts";
@@ -132,6 +133,7 @@ interface DateProps {
 }
 
 function OneDate({ date, replayed, facility }: DateProps & { date: ReplayedDate }) {
+  const states: Record<string, string> = useWords(dealWords).state;
   const words = useWords(booksWords);
   const { language } = useLanguage();
   const { figures, state } = date;
@@ -164,7 +166,7 @@ function OneDate({ date, replayed, facility }: DateProps & { date: ReplayedDate 
             <Figure label={words.cover}>{timesText((net.modelled * BPS) / service.modelled, language)}</Figure>
           )}
           <Figure label={words.state} note={<Mark beside={state} />} tone={toneOf(state)}>
-            {state.modelled}
+            {states[state.modelled]}
           </Figure>
         </Figures>
       </Section>
@@ -177,6 +179,7 @@ function OneDate({ date, replayed, facility }: DateProps & { date: ReplayedDate 
 }
 
 function AllDates({ replayed, facility }: DateProps) {
+  const states: Record<string, string> = useWords(dealWords).state;
   const words = useWords(booksWords);
   const { language } = useLanguage();
   const money = { decimalCount: facility.assetDecimalCount, unit: facility.assetSymbol };
@@ -195,7 +198,7 @@ function AllDates({ replayed, facility }: DateProps) {
             isFigure: true,
             cell: ({ cashAssets }) => <Amount assets={cashAssets} {...money} digitCount={money.decimalCount} />,
           },
-          { key: "state", title: words.state, cell: ({ state }) => state.onChain },
+          { key: "state", title: words.state, cell: ({ state }) => states[state.onChain] },
           {
             key: "differences",
             title: words.differences,

@@ -11,6 +11,7 @@ import { Answered, Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { countText, spanText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
+import { SealedMark, SealedNote } from "../../sealed/SealedNote.tsx";
 import { BondsSection } from "./BondsSection.tsx";
 import { collateralWords } from "./collateralWords.ts";
 import { dealWords } from "../../words/deal.ts";
@@ -47,7 +48,16 @@ function LotsSection({ facility: { address } }: { facility: Facility }) {
     return leaseId === null ? <span className="warn">{words.idle}</span> : words.leased(leaseId);
   };
   const columns: Column<LotDetail>[] = [
-    { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },
+    {
+      key: "lot",
+      title: words.lot,
+      cell: (lot) => (
+        <>
+          {lot.lotId}
+          <SealedMark lot={lot} />
+        </>
+      ),
+    },
     { key: "model", title: words.model, cell: ({ modelName }) => modelName },
     { key: "gpus", title: words.gpus, isFigure: true, cell: ({ gpuCount }) => countText(gpuCount, language) },
     { key: "country", title: words.country, cell: ({ country }) => country },
@@ -90,6 +100,7 @@ function LotsSection({ facility: { address } }: { facility: Facility }) {
           />
         )}
       </Answered>
+      <SealedNote lots={lots.data ?? []} mt="sm" />
     </Section>
   );
 }

@@ -12,6 +12,7 @@ import { countText, epochText, shortHex } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { agentWords } from "./agentWords.ts";
 import { AgentSetup } from "./AgentSetup.tsx";
+import { SealingPart } from "./sealing/SealingPart.tsx";
 import { useHostnames } from "./useHostnames.ts";
 import { useWhose } from "./whose.ts";
 
@@ -101,6 +102,7 @@ function Setup({ lots }: { lots: LotDetail[] }) {
         <>
           <AgentSetup lot={lot} nodeId={node.nodeId} />
           <CheckPart node={node} />
+          <SealingPart key={lot.lotId} lot={lot} />
         </>
       )}
     </>

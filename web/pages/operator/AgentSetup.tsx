@@ -6,6 +6,7 @@ import { useAnswer } from "../../api/api.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { Section } from "../../components/Section.tsx";
 import { useWords } from "../../language.tsx";
+import { isSealedLot } from "../../sealed/SealedNote.tsx";
 import { agentWords } from "./agentWords.ts";
 import { CopyBlock } from "./CopyBlock.tsx";
 
@@ -107,6 +108,8 @@ function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) 
   const [allocation, setAllocation] = useState("pod");
   const [wallUrl, setWallUrl] = useState("");
   const [wallMetric, setWallMetric] = useState("");
+  const [sealing, setSealing] = useState<Record<string, boolean>>({});
+  const isSealed = sealing[lot.lotId] ?? isSealedLot(lot);
   const written = environmentOf({
     nodeId,
     lotId: lot.lotId,
@@ -116,6 +119,8 @@ function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) 
     telemetry: deployment?.addresses.telemetry ?? "",
     key: `pem:${AGENT_PLACES.key}`,
     devices: AGENT_PLACES.devices,
+    // An agent that has sealed must be told to stop.
+    seal: isSealed ? AGENT_PLACES.seal : isSealedLot(lot) ? "no" : "",
     allocation,
     allowPrivate: isPrivate ? "yes" : "no",
     wallUrl: wallUrl.trim(),
@@ -173,6 +178,12 @@ function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) 
             label={words.isPrivate}
             checked={isPrivate}
             onChange={(event) => setPrivate(event.currentTarget.checked)}
+          />
+          <Checkbox
+            label={words.seal}
+            description={words.sealHint(AGENT_PLACES.seal)}
+            checked={isSealed}
+            onChange={(event) => setSealing({ ...sealing, [lot.lotId]: event.currentTarget.checked })}
           />
         </Stack>
       </div>

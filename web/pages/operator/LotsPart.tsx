@@ -9,6 +9,7 @@ import { DataTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { When } from "../../components/When.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
+import { SealedMark, SealedNote } from "../../sealed/SealedNote.tsx";
 import { fleetWords } from "./fleetWords.ts";
 import { useMoney } from "./money.ts";
 import { useLotStatus } from "./useLotStatus.ts";
@@ -62,7 +63,12 @@ export function LotsPart({ lots, query, chosenLotId, onChoose }: LotsPartProps) 
               const status = statusOf(lot);
               if (status === undefined) return "…";
               const tone = lot.isRetired ? "" : lot.isFrozen ? "bad" : status.isWell ? "good" : "warn";
-              return <span className={tone}>{status.text}</span>;
+              return (
+                <>
+                  <span className={tone}>{status.text}</span>
+                  <SealedMark lot={lot} />
+                </>
+              );
             },
           },
           { key: "model", title: words.model, sortBy: (lot) => lot.modelName, cell: (lot) => lot.modelName },
@@ -108,6 +114,7 @@ export function LotsPart({ lots, query, chosenLotId, onChoose }: LotsPartProps) 
           },
         ]}
       />
+      <SealedNote lots={lots.data ?? []} mt="sm" />
     </Section>
   );
 }

@@ -136,6 +136,7 @@ function useEngineBusy(lotId: string, { epoch, state }: LotMeterRecord): string 
     state === "Skipped" ? null : { params: { epoch, lotId } },
   );
   if (data === undefined || data.engineBusyCount === 0) return undefined;
+  if ((data.sealed?.engineBusyCount ?? 0) > 0) return words.engineBusySealed(countText(data.engineBusyCount, language));
   const [busySec, activeSec] = [Number(data.engineBusyGpuSec), Number(data.smActiveGpuSec)];
   const shareBps = activeSec === 0 ? 0 : (busySec * E4) / activeSec;
   return words.engineBusy(percentText(shareBps, language, 0), countText(data.engineBusyCount, language));

@@ -41,6 +41,9 @@ export const agentWords = inBoth({
     wallMetric: "Name of its metric",
     wallMetricHint: "Cumulative energy in joules; power in watts if the name ends in _watts",
     isPrivate: "Oracles are on this machine or in a private network",
+    seal: "Seal the readings, so that the host's load is not public",
+    sealHint: (file: string) =>
+      `The host needs its viewing key in ${file}. Make it under “Sealing”, at the end of the page “Agent set-up”.`,
     environment: "Environment file",
     unitTitle: "Service",
     unitLead:
@@ -94,6 +97,9 @@ export const agentWords = inBoth({
     wallMetric: "メトリック名",
     wallMetricHint: "累積エネルギー(ジュール)。名前が _watts で終わる場合は電力(ワット)",
     isPrivate: "オラクルがこのマシンまたはプライベートネットワークにある",
+    seal: "計測値を封印し、ホストの負荷を非公開にする",
+    sealHint: (file: string) =>
+      `ホストの ${file} に閲覧鍵が必要です。エージェント設定ページの末尾にある「封印」で作成できます。`,
     environment: "環境ファイル",
     unitTitle: "サービス",
     unitLead:

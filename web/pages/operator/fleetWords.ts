@@ -65,6 +65,8 @@ export const fleetWords = inBoth({
     smActive: "SM active",
     engineBusy: (share: string, count: string) =>
       `${share} of it is engine-busy time (GPUs whose SM activity is not measured: ${count})`,
+    engineBusySealed: (count: string) =>
+      `A sealed share of it is engine-busy time (GPUs whose SM activity is not measured: ${count})`,
     available: "Available",
     power: "IT power",
     pue: "PUE",
@@ -190,6 +192,8 @@ export const fleetWords = inBoth({
     allocated: "割当",
     smActive: "SM 稼働",
     engineBusy: (share: string, count: string) => `うち ${share} はエンジン稼働時間（GPU ${count} 基は SM 未計測）`,
+    engineBusySealed: (count: string) =>
+      `一部はエンジン稼働時間で、割合は封印されています（GPU ${count} 基は SM 未計測）`,
     available: "利用可能",
     power: "IT 電力",
     pue: "PUE",

@@ -12,6 +12,7 @@ import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
+import { SealedNote } from "../../../sealed/SealedNote.tsx";
 import { useLiveLots } from "../computed.ts";
 import { Notice } from "../Notice.tsx";
 import { attestWords } from "./attestWords.ts";
@@ -70,6 +71,7 @@ function Inventory({ lots }: { lots: readonly LotDetail[] }) {
         <Text size="sm" c="dimmed" component="div">
           {words.operator} <AddressText value={lot.operator} /> · {words.root} <AddressText value={lot.identityRoot} />
         </Text>
+        <SealedNote lots={[lot]} />
       </Stack>
       <Section title={words.list} lead={words.listLead} isBare>
         <Group

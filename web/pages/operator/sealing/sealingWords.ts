@@ -1,0 +1,61 @@
+import { counted } from "../../../../server/protocol/wording/plural.ts";
+import { inBoth } from "../../../language.tsx";
+import { MAX_MONTH_COUNT } from "./months.ts";
+
+/** Texts about making a lot's secret and its viewing keys. */
+export const sealingWords = inBoth({
+  en: {
+    title: (lotId: string) => `Sealing of lot ${lotId}`,
+    lead: "Sealing is optional. It hides each host's load, and changes no meter, invoice or value. All keys are made in your browser.",
+    refused: "This server does not take sealed readings:",
+    secret: "The lot's secret",
+    make: "Make and download a new secret",
+    makeHint:
+      "The secret opens all hosts and months. Keep it off the hosts, readable only by you (chmod 600), and with a backup: without it you can make no more keys.",
+    hasSecret: "This lot already has a secret. A new one does not open what the old one has sealed.",
+    recipient: "Make viewing keys for",
+    recipients: { auditor: "An auditor", tenant: "A tenant", agent: "An agent" },
+    opens: {
+      auditor: "All hosts that are in the lot now, in the months that you choose.",
+      tenant: "Its own hosts, in the months of its lease.",
+      agent: "Its host, in all months. The agent seals with this key.",
+    },
+    hosts: "Hosts",
+    node: (nodeId: string) => `node ${nodeId}`,
+    first: "First month (UTC)",
+    last: "Last month (UTC)",
+    badMonths: `Enter 1 to ${MAX_MONTH_COUNT} months, written like 2026-12.`,
+    forGood: "A key cannot be taken back, and it opens whole months.",
+    download: "Download the viewing keys",
+    saved: (file: string, count: string) => `${file} has ${counted(count, "key")}.`,
+    uncovered: (scope: string) => `The keys above do not open ${scope}. Open this lot's secret.`,
+    tooMany: "The file would be too large. Choose fewer hosts or months.",
+  },
+  ja: {
+    title: (lotId: string) => `ロット ${lotId} の封印`,
+    lead: "封印は任意です。各ホストの負荷を非公開にしますが、メーター、請求額、評価額は変わりません。鍵はすべてブラウザ内で作成されます。",
+    refused: "このサーバーは封印された計測値を受け付けていません:",
+    secret: "ロットのシークレット",
+    make: "新しいシークレットを作成して保存",
+    makeHint:
+      "シークレットがあれば、全ホストの全期間を閲覧できます。ホストには置かず、本人だけが読める状態(chmod 600)で保管し、バックアップしてください。失うと鍵を作成できなくなります。",
+    hasSecret: "このロットには既にシークレットがあります。新しいものでは、これまでに封印した計測値を閲覧できません。",
+    recipient: "閲覧鍵を渡す相手",
+    recipients: { auditor: "監査人", tenant: "テナント", agent: "エージェント" },
+    opens: {
+      auditor: "現在ロットにある全ホストの、指定した月。",
+      tenant: "利用しているホストの、リース期間の月。",
+      agent: "そのホストの全期間。エージェントはこの鍵で封印します。",
+    },
+    hosts: "ホスト",
+    node: (nodeId: string) => `ノード ${nodeId}`,
+    first: "最初の月 (UTC)",
+    last: "最後の月 (UTC)",
+    badMonths: `1〜${MAX_MONTH_COUNT} か月の期間を、2026-12 の形式で入力してください。`,
+    forGood: "渡した鍵は取り消せません。閲覧できる範囲は月単位です。",
+    download: "閲覧鍵をダウンロード",
+    saved: (file: string, count: string) => `${file} には ${count} 個の鍵があります。`,
+    uncovered: (scope: string) => `上の鍵では ${scope} を閲覧できません。このロットのシークレットを開いてください。`,
+    tooMany: "ファイルが大きくなりすぎます。ホストか月を減らしてください。",
+  },
+});
