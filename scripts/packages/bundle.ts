@@ -15,10 +15,21 @@ export interface Bundle {
  * single executable. `optional` packages stay outside: the program loads them when they are needed.
  */
 export async function bundle(root: string, entry: string, optional: readonly string[]): Promise<Bundle> {
+  const { code, packages } = await bundleModule(root, entry, "node", optional);
+  return { code: commonJsOf(code), packages };
+}
+
+/** Puts a module and everything that it imports into one ES module. */
+export async function bundleModule(
+  root: string,
+  entry: string,
+  platform: "node" | "browser",
+  optional: readonly string[] = [],
+): Promise<Bundle> {
   const build = await rolldown({
     cwd: root,
     input: entry,
-    platform: "node",
+    platform,
     external: [...optional],
     plugins: [withoutBytecode()],
     resolve: { mainFields: ["module", "main"] }, // unused parts can be left out of ES modules only
@@ -36,7 +47,7 @@ export async function bundle(root: string, entry: string, optional: readonly str
       const [folder, name] = /^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/.exec(file) ?? [];
       if (folder !== undefined && name !== undefined && renderedLength > 0) packages.set(name, folder);
     }
-    return { code: commonJsOf(code), packages };
+    return { code, packages };
   } finally {
     await build.close();
   }

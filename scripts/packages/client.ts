@@ -1,7 +1,9 @@
 import { buildApp } from "../../server/api/app.ts";
 import { loadConfig } from "../../server/base/config.ts";
-import { fileText } from "./files.ts";
+import { bundleModule } from "./bundle.ts";
+import { ROOT, fileText } from "./files.ts";
 import type { Library } from "./library.ts";
+import { licencesOf } from "./make.ts";
 import { jsonSchemaOf, operationsOf, type Description, type Operation, type Schema } from "./operations.ts";
 
 /** The query parameters that take a page's `next`. The first that a route has counts. */
@@ -28,9 +30,13 @@ export function createClient(url: string, options: { fetch?: typeof fetch } = {}
   return callsOf<Operations>(ROUTES, url, options.fetch ?? fetch);
 }
 `;
+  const verify = await bundleModule(ROOT, "server/protocol/audit/forClient.ts", "browser");
   const files = {
     "client.ts": entry,
     "calls.ts": fileText("packages/client/calls.ts"),
+    "verify.ts": fileText("server/protocol/audit/forClient.ts"), // gives the declarations; the next file replaces its code
+    "verify.js": verify.code,
+    "THIRD-PARTY-LICENSES.txt": licencesOf(verify.packages),
     "openapi.json": JSON.stringify(description),
   };
   return { name: "client", files, dependencies: [] };

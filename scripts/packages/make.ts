@@ -81,7 +81,7 @@ export async function pack(folder: string, to: string): Promise<string> {
 }
 
 /** The licences of the packages that are in a program. They must go with every copy of it. */
-function licencesOf(packages: ReadonlyMap<string, string>): string {
+export function licencesOf(packages: ReadonlyMap<string, string>): string {
   const texts = [...packages].sort().map(([name, folder]) => {
     const { version, license } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as Manifest;
     const files = readdirSync(folder).filter((file) => /^(?:licen[cs]e|notice)/i.test(file));

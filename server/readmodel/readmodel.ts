@@ -2,9 +2,10 @@ import type { JsonRpcProvider } from "ethers";
 import type { Hex } from "../protocol/bytes.ts";
 import type { Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
-import type { EpochDetail, Ready, Summary } from "../protocol/api/api.ts";
+import type { EpochDetail, LotDetail, LotHour, Ready, Summary } from "../protocol/api/api.ts";
 import type { FileKind } from "../protocol/telemetry/publication.ts";
 import { readingDomain } from "../protocol/telemetry/reading.ts";
+import { epochEndAt } from "../protocol/units.ts";
 import { contractsAfter } from "../chain/contractsAt.ts";
 import { openRegistry, type Registry } from "../chain/registry.ts";
 import type { BlockRow, View } from "../chain/events.ts";
@@ -19,7 +20,7 @@ import { auditSources } from "./audit/auditSources.ts";
 import { computeSources } from "./compute/sources.ts";
 import { currencyOf, listedIn } from "./currencies.ts";
 import { cashOf } from "./facility/cash.ts";
-import { epochAt, epochsBefore, newestEpochs } from "./telemetry/epochs.ts";
+import { epochAt, epochsBefore, newestDataHash, newestEpochs } from "./telemetry/epochs.ts";
 import { facilitiesAfter, facilityAt } from "./facility/facilities.ts";
 import { historyAfter } from "./facility/history.ts";
 import { paymentFlowAt } from "./facility/paymentFlow.ts";
@@ -35,10 +36,19 @@ import { applicationSources } from "./papers/applications.ts";
 import { prospectusSources } from "./papers/prospectuses.ts";
 import { ALL, type PageAfter, type PageBefore } from "./pages.ts";
 import { powerSources } from "./power/sources.ts";
-import { gpuCountOf, lotAt, lotsAfter, metersOf, type LotFilter, type MeterRange } from "./registry/lots.ts";
+import {
+  gpuCountOf,
+  lotsAfter,
+  lotsWith,
+  metersOf,
+  siteOfLotAt,
+  type LotFilter,
+  type MeterRange,
+} from "./registry/lots.ts";
 import { profilesAfter } from "./registry/profiles.ts";
 import type { PlacedReport } from "./telemetry/proofs.ts";
 import { proveIn, type ProvenHour } from "./telemetry/provenHour.ts";
+import { sealedHostCounter } from "./telemetry/sealedHosts.ts";
 import { factSources } from "./registrySources.ts";
 import { openPastPrices } from "./facility/appraisals.ts";
 import { openTokens, type TokenFacts } from "./tokens.ts";
@@ -121,6 +131,13 @@ export function readModel(options: ReadModelOptions) {
   const absenceProof = (epoch: bigint, lotId: bigint, deviceIndex: number) =>
     proven(epoch, (hour) => hour.absenceProof(lotId, deviceIndex));
 
+  const countSealedHosts = sealedHostCounter(options.files);
+  const withSealedHosts = async (lots: readonly LotDetail[]): Promise<LotDetail[]> => {
+    const dataHash = await view(newestDataHash);
+    const counts = dataHash && (await countSealedHosts(dataHash));
+    return lots.map((lot) => (counts?.has(lot.lotId) ? { ...lot, sealedHostCount: counts.get(lot.lotId)! } : lot));
+  };
+
   const platform = platformSources({ ...options, view });
   const { takesSignature } = platform;
 
@@ -199,8 +216,9 @@ export function readModel(options: ReadModelOptions) {
     profiles: (page: PageAfter<string>, accounts?: readonly string[]) =>
       view((now) => profilesAfter(now, page, accounts)),
 
-    lots: (page: PageAfter<bigint>, filter?: LotFilter) => view((now) => lotsAfter(now, page, filter)),
-    lot: (lotId: bigint) => view((now) => lotAt(now, lotId)),
+    lots: async (page: PageAfter<bigint>, filter?: LotFilter) =>
+      await withSealedHosts(await view((now) => lotsAfter(now, page, filter))),
+    lot: async (lotId: bigint) => (await withSealedHosts(await view((now) => lotsWith(now, [String(lotId)]))))[0],
     meters: (lotId: bigint, range: MeterRange) => view((now) => metersOf(now, lotId, range)),
     epochs: (page: PageBefore<bigint>) => view((now) => epochsBefore(now, page)),
 
@@ -223,7 +241,11 @@ export function readModel(options: ReadModelOptions) {
     absenceProof,
     ...auditSources({ ...options, view, tokens, deviceProof, absenceProof }),
     lotProof: (epoch: bigint, lotId: bigint) => proven(epoch, (hour) => hour.lotProof(lotId)),
-    lotHour: (epoch: bigint, lotId: bigint) => proven(epoch, (hour) => hour.lotHour(lotId)),
+
+    async lotHour(epoch: bigint, lotId: bigint): Promise<LotHour | undefined> {
+      const found = await proven(epoch, (hour) => hour.lotHour(lotId));
+      return found && { ...found, ...(await view((now) => siteOfLotAt(now, lotId, epochEndAt(epoch)))) };
+    },
   };
 
   function chainNow({ head }: View): { chainId: string; blockCount: string } {

@@ -19,6 +19,7 @@ import { installedNodes } from "./firstReading.ts";
 const integrator = (apiUrl: string, rpcUrl: string) => `
 import { JsonRpcProvider, Wallet } from "ethers";
 import { ApiProblem, createClient } from "rackbond-client";
+import { verifyLotHour } from "rackbond-client/verify";
 import { Telemetry__factory, deployments, type Telemetry } from "rackbond-contracts";
 
 const api = createClient("${apiUrl}/");
@@ -32,7 +33,17 @@ const { message } = await api.makeChallenge({ body: { address: wallet.address } 
 await api.openSession({ body: { message, signature: await wallet.signMessage(message) } });
 const refusal = (lotId: string) =>
   api.getLot({ params: { lotId } }).catch((error) => (error instanceof ApiProblem ? error.status : error.name));
+const { verdict } = await verifyLotHour({
+  ...(await api.getLot({ params: { lotId: "1" } })),
+  chainId: 31337,
+  telemetry: await telemetry.getAddress(),
+  report: (await api.getEpoch({ params: { epoch: String(epoch) } })).report!,
+  before: null,
+  file: (kind, hash) => api.getFile({ params: { kind, hash } }),
+  nodes: (await api.listNodes()).items,
+});
 console.log(JSON.stringify({
+  verdict,
   epoch: (await api.getEpoch({ params: { epoch: String(epoch) } })).epoch,
   lots,
   isSignedIn: (await api.getSession()).viewer?.address === wallet.address,
@@ -85,6 +96,7 @@ describe("the packages for integrators, installed into an empty folder", functio
     for (const [version, node] of installedNodes()) {
       expect(JSON.parse(await startChild(folder, [node, "use.mjs"]).output()), version).to.deep.equal({
         epoch,
+        verdict: "proven",
         lots: ["1", "2"],
         isSignedIn: true,
         isCsv: true,

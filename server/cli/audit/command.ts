@@ -11,7 +11,7 @@ import { OLDER_MARKET_RULES } from "../../older/compute.ts";
 import { OLDER_POWER_RULES } from "../../older/power.ts";
 import { OLDER_RENT_RULES } from "../../older/rent.ts";
 import { fileSources } from "../../store/fileSources.ts";
-import { startAudit, type AuditTotals } from "../../protocol/audit/audit.ts";
+import { startAudit, type AuditOptions, type AuditTotals } from "../../protocol/audit/audit.ts";
 import { telemetryHistory, type Difference } from "../../protocol/audit/auditHistory.ts";
 import { parseDeployment, type Deployment } from "../../protocol/deployment.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
@@ -19,9 +19,11 @@ import type { RegisteredNode } from "../../protocol/audit/registryHistory.ts";
 import { structOf } from "../../protocol/typed.ts";
 import { formatAssets, parseU64 } from "../../protocol/units.ts";
 import { INCOME_CATEGORIES } from "../../protocol/leasing/incomeCategories.ts";
+import { readViewingKeys } from "../../keys/viewingKeys.ts";
+import { disputeLines, sealedLines, writingOpened } from "./sealed.ts";
 
 /** The parameters of an audit. */
-export interface AuditRequest {
+export interface AuditRequest extends Pick<AuditOptions, "viewingKeys" | "onOpened"> {
   readonly deployment: Deployment;
   readonly rpcUrl: string;
   /** Without a source, the reports are taken as they were signed, and only the income is recomputed. */
@@ -43,6 +45,8 @@ export interface AuditResult extends AuditTotals {
   readonly recordedCount: number;
   /** Undefined if the audit ended before it, with enough differences. */
   readonly income: (IncomeTotals & { readonly decimalCount: number }) | undefined;
+  /** With viewing keys: the scopes of those that covered no sealed reading. */
+  readonly unusedKeys?: readonly string[];
   readonly byteCount: number;
   readonly seconds: number;
 }
@@ -75,6 +79,8 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
   const auditor = startAudit({
     names,
     onDifference,
+    viewingKeys: request.viewingKeys,
+    onOpened: request.onOpened,
     domain: readingDomain(chainId, telemetry),
     registryEvents: events.filter(({ contract }) => contract === "registry"),
     file: (kind, hash, check) => files!.file(kind, hash, check),
@@ -122,6 +128,7 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
     differences,
     ...counts,
     ...auditor.totals,
+    ...(request.viewingKeys && { unusedKeys: [...auditor.unusedKeys] }),
     income,
     firstEpoch: audited[0]?.epoch,
     lastEpoch: audited.at(-1)?.epoch,
@@ -139,6 +146,8 @@ interface AuditFlags {
   to?: string;
   continue?: string | true;
   allowPrivate?: boolean;
+  viewingKey?: string;
+  opened?: string;
   json?: boolean;
 }
 
@@ -162,6 +171,7 @@ export function auditCommand(): Command {
         "files",
         "from",
         "to",
+        "viewingKey",
       ]),
     )
     .option("--from <epoch>", "first epoch to check; the state before it is trusted as published")
@@ -170,12 +180,16 @@ export function auditCommand(): Command {
       "--continue [count]",
       `go on after the first difference, and list up to ${LISTED_COUNT} or the given number`,
     )
+    .option("--viewing-key <file>", "file of keys; opens and checks the sealed readings that they cover")
+    .option("--opened <file>", "with --viewing-key: save the opened figures in this new CSV file")
     .option("--allow-private", "allow files from this machine and from private networks")
     .option("--json", "print the result as JSON")
     .action(async (given: AuditFlags) => {
       if (given.files === undefined && given.incomeOnly !== true)
         throw new Failure("Config_NoFiles", "name a source of the published files with --files, or use --income-only");
-      const result = await audit({
+      if (given.opened !== undefined && given.viewingKey === undefined)
+        throw new Failure("Config_Opened", "--opened needs keys; name their file with --viewing-key");
+      const request: AuditRequest = {
         deployment: deploymentIn(given.deployment),
         rpcUrl: given.rpc,
         sources: given.files ?? [],
@@ -184,8 +198,13 @@ export function auditCommand(): Command {
         ...(given.to === undefined ? {} : { toEpoch: epochIn(given.to) }),
         maxDifferences: countIn(given.continue),
         onProgress: progress(),
-      });
-      process.stdout.write(`${given.json === true ? jsonOf(result) : resultText(result)}\n`);
+        viewingKeys: given.viewingKey === undefined ? undefined : readViewingKeys(given.viewingKey),
+      };
+      const result =
+        given.opened === undefined
+          ? await audit(request)
+          : await writingOpened(given.opened, (onOpened) => audit({ ...request, onOpened }));
+      process.stdout.write(`${given.json === true ? jsonOf(result) : resultText(result, request.deployment)}\n`);
       if (result.differences.length > 0) process.exitCode = 1;
     });
 }
@@ -250,7 +269,7 @@ function incomeLines(income: AuditResult["income"]): string[] {
   ];
 }
 
-function resultText(result: AuditResult): string {
+function resultText(result: AuditResult, { addresses }: Deployment): string {
   const { differences, firstEpoch, lastEpoch, reportCount, skipCount, byteCount, seconds } = result;
   const lines = differences.map(
     ({ epoch, subject, expected, found, where }) =>
@@ -268,6 +287,8 @@ function resultText(result: AuditResult): string {
       `${result.engineBusyCount} device hours have engine-busy time in place of SM-active time, which their exporters do not measure`,
     );
   lines.push(
+    ...disputeLines(differences, addresses.disputes),
+    ...sealedLines(result, result.unusedKeys),
     ...incomeLines(result.income),
     `${range}: ${reportCount} reports, ${skipCount} skips, ${result.rolledBackCount} rolled back, ` +
       `${result.readingCount} readings, ${result.deviceHourCount} device hours, ` +

@@ -19,6 +19,7 @@ import { servedBoards } from "../../protocol/audit/servedLots.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";
+import { isSealed } from "../../protocol/telemetry/reading.ts";
 import { epochStartAt } from "../../protocol/units.ts";
 import { readBounded } from "../attest/boundedFiles.ts";
 import { readDeployment, type PlaceOptions } from "../commandContext.ts";
@@ -79,15 +80,21 @@ async function proveAbsence(
 function resultOf(proven: ProvenHour): VerbResult {
   const { verdict, leaf } = proven;
   const steps = proven.steps.map(({ name, state, refusal }) => ({ name, state, refusal: refusal?.message }));
+  const sealed = leaf !== undefined && isSealed(leaf.device) && { isSealed: true };
   const about =
     leaf === undefined
       ? "the file is no proof of a GPU's hour"
       : `lot ${leaf.lotId}, index ${leaf.device.deviceIndex}, ${utcText(epochStartAt(leaf.epoch))}: ` +
-        `available ${leaf.device.availableSec} s, allocated ${leaf.device.allocatedSec} s`;
+        `available ${leaf.device.availableSec} s, ` +
+        (sealed ? "the load is sealed and was not checked" : `allocated ${leaf.device.allocatedSec} s`);
   const lines = steps.map(
     ({ name, state, refusal }) => `${name}: ${state}${refusal === undefined ? "" : ` (${refusal})`}`,
   );
-  return { json: { verdict, steps, leaf }, lines: [...lines, `${verdict}: ${about}`], isAmiss: verdict !== "proven" };
+  return {
+    json: { verdict, steps, leaf, ...sealed },
+    lines: [...lines, `${verdict}: ${about}`],
+    isAmiss: verdict !== "proven",
+  };
 }
 
 async function proofOf({ proof: file, gpu, hour }: HourOptions, api: PortalApi | undefined): Promise<unknown> {

@@ -141,6 +141,13 @@ export const LotSchema = Type.Object(
         description: "the class in values: a level counts for 14 days after a swap or a move voided it",
       }),
     ),
+    sealedHostCount: Type.Optional(
+      Type.Integer({
+        minimum: 1,
+        description:
+          "only under /v1/lots: sealed hosts in the newest report; missing if there is none, or its file is not here",
+      }),
+    ),
   },
   strict,
 );
@@ -200,7 +207,17 @@ export const LotHourSchema = Type.Object(
       minimum: 0,
       description: "boards with engine-busy time in place of SM-active time, which their exporter does not measure",
     }),
-    engineBusyGpuSec: Type.String({ ...U64, description: "part of smActiveGpuSec that comes from these boards" }),
+    engineBusyGpuSec: Type.String({
+      ...U64,
+      description: "part of smActiveGpuSec that comes from these boards, except sealed ones",
+    }),
+    siteId: Type.Optional(Type.String({ ...U64, description: "where the lot was at the end of the hour" })),
+    sealed: Type.Optional(
+      Type.Object(
+        { boardCount: Count, engineBusyCount: Count },
+        { ...strict, description: "the sealed boards, if there are any; smActiveGpuSec has their published total" },
+      ),
+    ),
   },
   strict,
 );

@@ -30,6 +30,10 @@ import { registryClock, type ContractEvent, type RegisteredNode } from "./regist
 import type { Report } from "../telemetry/report.ts";
 import { checkFollows, checkGrowth, checkReading } from "../telemetry/rules.ts";
 import { epochEndAt } from "../units.ts";
+import type { ViewingKeys } from "../sealed/keys.ts";
+import { checkHidden, checkHiddenGrowth, lacksKey, opened } from "../sealed/seal.ts";
+import { checkTotals, sealedByLot } from "../sealed/totals.ts";
+import { checkExactTotals, scopesOver, viewed, viewedBefore } from "./viewing.ts";
 
 // Recomputes every epoch from the chain's events and the published files alone, and reports every difference.
 
@@ -50,6 +54,9 @@ export interface AuditOptions {
   readonly call: (one: FiledEpoch) => Promise<FiledCall | undefined>;
   readonly isSigned: (node: RegisteredNode, readingHash: Hex, signature: Hex) => boolean | Promise<boolean>;
   readonly onDifference: OnDifference;
+  /** The sealed readings that these keys cover are opened and checked, and given to `onOpened` with their figures. */
+  readonly viewingKeys?: ViewingKeys | undefined;
+  readonly onOpened?: ((reading: Reading) => void) | undefined;
 }
 
 /** How much was audited. */
@@ -62,11 +69,18 @@ export interface AuditTotals {
   engineBusyCount: number;
   /** Filings whose signatures were not seen: they came through another contract. */
   unseenCount: number;
+  /** Sealed readings, and those of them that the viewing keys opened. */
+  sealedCount: number;
+  openedCount: number;
+  /** Hours of lots whose `cappedE4MJ` is not 0, and could not be checked because a key was missing. */
+  trustedCapCount: number;
 }
 
 /** Audits epochs in their order. An audit that does not begin with the first epoch of all begins with `startAfter`. */
 export interface Auditor {
   readonly totals: AuditTotals;
+  /** The scopes of the viewing keys that have covered no sealed reading so far. */
+  readonly unusedKeys: ReadonlySet<string>;
   /**
    * Begins after the last report in `before`, from its published state and readings. These are taken as they were
    * published.
@@ -83,7 +97,8 @@ interface Place {
 const KEPT_METHODOLOGIES = 4;
 
 export function startAudit(options: AuditOptions): Auditor {
-  const { names, domain, onDifference } = options;
+  const { names, domain, onDifference, viewingKeys } = options;
+  const unusedKeys = new Set(viewingKeys?.keys());
   const registry = registryClock(options.registryEvents);
   const totals: AuditTotals = {
     reportCount: 0,
@@ -92,6 +107,9 @@ export function startAudit(options: AuditOptions): Auditor {
     deviceHourCount: 0,
     engineBusyCount: 0,
     unseenCount: 0,
+    sealedCount: 0,
+    openedCount: 0,
+    trustedCapCount: 0,
   };
   const newest = new Map<bigint, { reading: Reading; hash: Hex }>();
   const identities = new Map<bigint, { root: Hex; places: readonly Place[] | undefined }>();
@@ -102,12 +120,19 @@ export function startAudit(options: AuditOptions): Auditor {
   let isLost = false;
 
   /** Runs a check and reports its refusal as a difference. Other errors are thrown. */
-  const reportingRefusal = async <T>(epoch: bigint, subject: string, where: string, work: () => T | Promise<T>) => {
+  const reportingRefusal = async <T>(
+    epoch: bigint,
+    subject: string,
+    where: string,
+    work: () => T | Promise<T>,
+    sealedLotId?: bigint,
+  ) => {
     try {
       return await work();
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
-      onDifference({ epoch, subject, expected: "what the rules allow", found: error.message, where });
+      const lot = sealedLotId !== undefined && { sealedLotId };
+      onDifference({ epoch, subject, expected: "what the rules allow", found: error.message, where, ...lot });
       return undefined;
     }
   };
@@ -131,12 +156,9 @@ export function startAudit(options: AuditOptions): Auditor {
   const methodologyOf = async ({ epoch, methodologyHash }: Report): Promise<Methodology | undefined> => {
     const known = methodologies.get(methodologyHash);
     if (known !== undefined) return known;
-    const read = await fileOf(epoch, "methodologies", methodologyHash, async (lines) => {
-      const [text = "", ...more] = await all(lines);
-      const found = keccakText(text);
-      if (found !== methodologyHash || more.length > 0) throw new Refusal("Methodology_WrongHash", { found });
-      return parseMethodology(text);
-    });
+    const read = await fileOf(epoch, "methodologies", methodologyHash, (lines) =>
+      checkMethodology(methodologyHash, lines),
+    );
     if (read === undefined) return undefined;
     methodologies.set(methodologyHash, read);
     for (const oldest of methodologies.keys())
@@ -210,10 +232,45 @@ export function startAudit(options: AuditOptions): Auditor {
         throw new Refusal("Reading_WrongDevice", { nodeId, epoch, deviceIndex, deviceId });
       }
       const before = newest.get(nodeId);
-      if (before === undefined) return;
-      if (reading.sequenceIndex > before.reading.sequenceIndex + 1n) checkGrowth(reading, before.reading);
-      else checkFollows(reading, before.reading, before.hash);
+      if (before !== undefined) checkAfter(reading, before.reading, before.hash);
     });
+  };
+
+  /** Checks the hidden figures of a reading, as far as the keys cover them. Returns it with its key if it opens. */
+  const viewOne = async (one: VerifiedReading, lot: Lot | undefined, where: string): Promise<VerifiedReading> => {
+    let { reading } = one;
+    const { nodeId, lotId, epoch, seal } = reading;
+    if (seal !== undefined) totals.sealedCount++;
+    if (viewingKeys === undefined || lot === undefined) return one;
+    if (seal !== undefined) for (const scope of scopesOver(reading)) unusedKeys.delete(scope);
+    const check = () => {
+      reading = viewed(reading, viewingKeys);
+      if (lacksKey(reading)) return;
+      if (seal !== undefined) {
+        totals.openedCount++;
+        options.onOpened?.(opened(reading));
+      }
+      checkHidden(reading, lot);
+      const before = newest.get(nodeId);
+      if (before !== undefined) checkHiddenGrowth(reading, before.reading);
+    };
+    await reportingRefusal(epoch, `reading of node ${nodeId}: hidden figures`, where, check, lotId);
+    return { ...one, reading };
+  };
+
+  /** Checks the published totals of each lot. Totals that are missing, or have no readings, are left to `aggregate`. */
+  const checkSums = async (set: CheckedSet, lots: ReadonlyMap<bigint, Lot>, where: string): Promise<void> => {
+    const byLot = sealedByLot(set.readings);
+    for (const { lotId, sealed: published } of set.state.lots) {
+      const [lot, sealed] = [lots.get(lotId), byLot.get(lotId)];
+      if (lot === undefined || sealed === undefined || published === undefined) continue;
+      const check = () => {
+        checkTotals(lot, sealed, published);
+        if (!sealed.some(lacksKey)) checkExactTotals(lot, sealed, published);
+        else if (published.cappedE4MJ > 0n) totals.trustedCapCount++;
+      };
+      await reportingRefusal(set.epoch, `sealed totals of lot ${lotId}`, where, check, lotId);
+    }
   };
 
   /** Compares the recomputed figures with the report, and the recomputed state with the published one. */
@@ -263,7 +320,14 @@ export function startAudit(options: AuditOptions): Auditor {
       const subject = "readings file: epoch";
       onDifference({ epoch, subject, expected: String(epoch), found: String(set.epoch), where: `${file} line 1` });
     }
-    for (const [place, signed] of set.readings.entries()) await checkOne(signed, byId, `${file} line ${place + 2}`);
+    const readings: VerifiedReading[] = [];
+    for (const [place, signed] of set.readings.entries()) {
+      const line = `${file} line ${place + 2}`;
+      await checkOne(signed, byId, line);
+      readings.push(await viewOne(signed, byId.get(signed.reading.lotId), line));
+    }
+    await checkSums({ ...set, readings }, byId, `${file} line 1`);
+    const sealedTotals = new Map(set.state.lots.map(({ lotId, sealed }) => [lotId, sealed]));
     const before = isLost ? initialState(epoch) : (state ?? initialState(epoch));
     const withoutRetired = (all: AggregateState) => {
       return {
@@ -272,11 +336,11 @@ export function startAudit(options: AuditOptions): Auditor {
       };
     };
     const own = await reportingRefusal(epoch, "report", where, () =>
-      aggregate(epoch, withoutRetired(before), lots, set.readings),
+      aggregate(epoch, withoutRetired(before), lots, set.readings, sealedTotals),
     );
     if (own !== undefined && !isLost) compare(report, own, set, where);
     isLost = false;
-    for (const { reading, readingHash: hash } of set.readings) newest.set(reading.nodeId, { reading, hash });
+    for (const { reading, readingHash: hash } of readings) newest.set(reading.nodeId, { reading, hash });
     totals.readingCount += set.readings.length;
     totals.deviceHourCount += Number(own?.devicesReportingCount ?? 0n);
     for (const { reading } of set.readings)
@@ -290,6 +354,7 @@ export function startAudit(options: AuditOptions): Auditor {
 
   return {
     totals,
+    unusedKeys,
 
     async startAfter(before) {
       const last = before.findLast(({ report }) => report !== undefined);
@@ -301,7 +366,8 @@ export function startAudit(options: AuditOptions): Auditor {
       }
       compareState(last.report, set.state, onDifference);
       state = { ...set.state, epoch: last.epoch };
-      for (const { reading, readingHash: hash } of set.readings) newest.set(reading.nodeId, { reading, hash });
+      for (const { reading, readingHash: hash } of set.readings)
+        newest.set(reading.nodeId, { reading: viewedBefore(reading, viewingKeys), hash });
     },
 
     async audit(one) {
@@ -315,6 +381,20 @@ export function startAudit(options: AuditOptions): Auditor {
       }
     },
   };
+}
+
+/** Reads a methodology's file. Refuses one with another hash. */
+export async function checkMethodology(hash: Hex, lines: AsyncIterable<string>): Promise<Methodology> {
+  const [text = "", ...more] = await all(lines);
+  const found = keccakText(text);
+  demand(found === hash && more.length === 0, "Methodology_WrongHash", { found });
+  return parseMethodology(text);
+}
+
+/** Checks a reading against its node's last reported one. Readings that no report has may be between the two. */
+export function checkAfter(reading: Reading, before: Reading, beforeHash: Hex): void {
+  if (reading.sequenceIndex > before.sequenceIndex + 1n) checkGrowth(reading, before);
+  else checkFollows(reading, before, beforeHash);
 }
 
 /** The first difference between two texts, with up to 60 characters on either side. Undefined if they are equal. */

@@ -22,6 +22,8 @@ export interface Difference {
   readonly found: string;
   /** Where it was found: a transaction, a file and its line. */
   readonly where: string;
+  /** The lot to dispute, if the difference is in its sealed figures. */
+  readonly sealedLotId?: bigint;
 }
 
 /** Called for each difference. It can throw to end the audit. */

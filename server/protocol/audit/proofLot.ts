@@ -15,8 +15,9 @@ import {
   type DeviceLeafJson,
   type ReportFacts,
 } from "./proof.ts";
-import { FLAG_SM_FROM_ENGINE, type DeviceHour } from "../telemetry/reading.ts";
+import { FLAG_SM_FROM_ENGINE, isSealed, type DeviceHour } from "../telemetry/reading.ts";
 import { Refusal, demand } from "../refusal.ts";
+import type { Sums } from "../sealed/sums.ts";
 import { verifyRange } from "../telemetry/tree.ts";
 import { MILLI, MJ_PER_WH, parseU64 } from "../units.ts";
 
@@ -37,28 +38,38 @@ export type LotProof = Static<typeof LotProofSchema>;
 interface Summand {
   readonly of: (device: DeviceHour) => bigint;
   readonly meter: readonly [counter: keyof Meter, unit: bigint] | "same name" | "none";
+  /** The total that has the part of sealed boards, if they hide this figure. */
+  readonly total?: keyof Sums;
 }
 
 const SUMMANDS = {
   reportingCount: { of: () => 1n, meter: "same name" },
   availableGpuSec: { of: (device) => device.availableSec, meter: "same name" },
-  allocatedGpuSec: { of: (device) => device.allocatedSec, meter: "same name" },
-  smActiveMilliSec: { of: (device) => device.smActiveMilliSec, meter: ["smActiveGpuSec", MILLI] },
+  allocatedGpuSec: { of: (device) => device.allocatedSec, meter: "same name", total: "allocatedSec" },
+  smActiveMilliSec: {
+    of: (device) => device.smActiveMilliSec,
+    meter: ["smActiveGpuSec", MILLI],
+    total: "smActiveMilliSec",
+  },
   /** The part of the SM-active time that is engine-busy time, because a board's exporter does not measure SM activity. */
   engineBusyMilliSec: {
     of: (device) => ((device.flagsBitmap & FLAG_SM_FROM_ENGINE) === 0 ? 0n : device.smActiveMilliSec),
     meter: "none",
   },
   curtailedGpuSec: { of: (device) => device.curtailedSec, meter: "same name" },
-  gpuEnergyMJ: { of: (device) => device.energyEndMJ - device.energyStartMJ, meter: ["gpuEnergyWh", MJ_PER_WH] },
-  workUnits: { of: (device) => device.workUnits, meter: "same name" },
+  gpuEnergyMJ: {
+    of: (device) => device.energyEndMJ - device.energyStartMJ,
+    meter: ["gpuEnergyWh", MJ_PER_WH],
+    total: "gpuMJ",
+  },
+  workUnits: { of: (device) => device.workUnits, meter: "same name", total: "workUnits" },
 } satisfies Record<string, Summand>;
 
 type SumName = keyof typeof SUMMANDS;
 const SUMS = Object.entries(SUMMANDS) as [SumName, Summand][];
 
-/** The sums over the leaves of a lot. */
-export type LotSum = Readonly<Record<"lotId" | SumName, bigint>>;
+/** The sums over the leaves of a lot. If it has sealed boards, `sealedCount` counts them, and their hidden figures are missing. */
+export type LotSum = Readonly<Record<"lotId" | SumName, bigint> & { sealedCount?: bigint }>;
 
 /** Verifies that these are all leaves that the report has for a lot, and adds them up. */
 export async function verifyLot(
@@ -81,6 +92,7 @@ export async function verifyLot(
   let first: DeviceLeaf | undefined;
   let last: DeviceLeaf | undefined;
   let count = 0;
+  let sealedCount = 0n;
   for await (const json of leaves) {
     requireForm(DeviceLeafSchema, json);
     const leaf = parseLeaf(json);
@@ -93,7 +105,9 @@ export async function verifyLot(
     hashes.set(deviceLeafHash(leaf), 32 * count++);
     first ??= leaf;
     last = leaf;
-    if (leaf.lotId === lotId) for (const [name, { of }] of SUMS) sum[name] += of(leaf.device);
+    if (leaf.lotId !== lotId) continue;
+    if (isSealed(leaf.device)) sealedCount++;
+    for (const [name, { of }] of SUMS) sum[name] += of(leaf.device);
   }
   demand(count === rangeCount, "Proof_TooFewLeaves", { epoch, leafCount: count, rangeCount });
   const isRange =
@@ -104,7 +118,7 @@ export async function verifyLot(
   const isFromStart = firstIndex === 0 || (first !== undefined && first.lotId < lotId);
   const isToEnd = firstIndex + count === leafCount || (last !== undefined && last.lotId > lotId);
   demand(isFromStart && isToEnd, "Proof_NotWholeLot", { epoch, lotId, firstIndex, rangeCount });
-  return { ...sum, lotId };
+  return { ...sum, lotId, ...(sealedCount > 0n && { sealedCount }) };
 }
 
 /**
@@ -112,17 +126,22 @@ export async function verifyLot(
  * epoch. Seconds and work units must be equal. SM-active time and energy may differ by less than one unit, because
  * meters round them down and carry the remainder. IT and facility energy are not in the leaves: they follow from the
  * published state.
+ *
+ * A lot with sealed boards needs the `totals` that `proveLotHour` has proven. Without them nothing is decided, and the
+ * refusal is `Proof_TotalsNeeded`.
  */
-export function checkLotSum(sum: LotSum, after: LotMeter, before: LotMeter | undefined): void {
-  const { lotId } = sum;
+export function checkLotSum(sum: LotSum, after: LotMeter, before: LotMeter | undefined, totals?: Sums): void {
+  const { lotId, sealedCount = 0n } = sum;
+  demand(sealedCount === 0n || totals !== undefined, "Proof_TotalsNeeded", { lotId, sealedCount });
   const later = unpackMeter(after);
   const growth = subtractMeter(later, before === undefined ? emptyMeter(later.gpuCount) : unpackMeter(before));
-  for (const [name, { meter }] of SUMS) {
+  for (const [name, { meter, total }] of SUMS) {
     if (meter === "none") continue;
     const [counter, unit] = meter === "same name" ? [name as keyof Meter, 1n] : meter;
-    const difference = sum[name] - growth[counter] * unit;
+    const whole = sum[name] + (sealedCount > 0n && total !== undefined ? totals![total] : 0n);
+    const difference = whole - growth[counter] * unit;
     const isWithin = difference < unit && difference > -unit;
-    demand(isWithin, "Proof_OtherSum", { lotId, counter, sum: sum[name], growth: growth[counter] });
+    demand(isWithin, "Proof_OtherSum", { lotId, counter, sum: whole, growth: growth[counter] });
   }
 }
 

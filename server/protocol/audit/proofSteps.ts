@@ -40,8 +40,8 @@ export type ProofStepName = (typeof PROOF_STEPS)[number];
 /** `open`: the step was not checked, because something that it needs is unknown or the proof is malformed. */
 export type ProofStepState = "passed" | "failed" | "open";
 
-export interface ProofStep {
-  readonly name: ProofStepName;
+export interface ProofStep<Name = ProofStepName> {
+  readonly name: Name;
   readonly state: ProofStepState;
   /** Why it failed. */
   readonly refusal?: Refusal;
@@ -76,10 +76,10 @@ export interface ProvenHour {
   readonly readingHashes?: readonly Hex[];
 }
 
-/** Proves a device's hour step by step. A false or malformed proof never makes it throw. */
-export async function proveHour(given: unknown, evidence: ProofEvidence): Promise<ProvenHour> {
-  const results = new Map<ProofStepName, Omit<ProofStep, "name">>();
-  const run = async <T>(name: ProofStepName, work: () => T | Promise<T>): Promise<T | undefined> => {
+/** Runs the steps of a proof. A refusal fails its step, and a step that is not run stays open. */
+export function startSteps<Name>(names: readonly Name[]) {
+  const results = new Map<Name, Omit<ProofStep, "name">>();
+  const run = async <T>(name: Name, work: () => T | Promise<T>): Promise<T | undefined> => {
     try {
       const value = await work();
       results.set(name, { state: "passed" });
@@ -90,13 +90,22 @@ export async function proveHour(given: unknown, evidence: ProofEvidence): Promis
       return undefined;
     }
   };
+  const steps = (): ProofStep<Name>[] => names.map((name) => ({ name, state: "open", ...results.get(name) }));
+  return { run, steps };
+}
 
+/**
+ * Proves a device's hour step by step. A false or malformed proof never makes it throw. Of a sealed hour it proves the
+ * public figures; the zeros in place of the others are no measurements (`isSealed`).
+ */
+export async function proveHour(given: unknown, evidence: ProofEvidence): Promise<ProvenHour> {
+  const { run, steps: inOrder } = startSteps(PROOF_STEPS);
   const read = await run("form", () => {
     requireForm(DeviceProofSchema, given);
     const proof = given as DeviceProof;
     return { proof, leaf: parseLeaf(proof.leaf), reading: parseReading(proof.signed.reading) };
   });
-  if (read === undefined) return { steps: inOrder(results), verdict: "broken" };
+  if (read === undefined) return { steps: inOrder(), verdict: "broken" };
 
   const { proof, leaf, reading } = read;
   const { signed, root, leafCount } = proof;
@@ -137,7 +146,7 @@ export async function proveHour(given: unknown, evidence: ProofEvidence): Promis
     await run("identity", () => requireIdentity(leaf, identity, nodeKey));
   }
 
-  const steps = inOrder(results);
+  const steps = inOrder();
   const nodeId = reading.nodeId;
   return {
     steps,
@@ -164,7 +173,8 @@ export async function proveHour(given: unknown, evidence: ProofEvidence): Promis
   };
 }
 
-async function requireSigned(
+/** Refuses a reading that this key did not sign; null stands for a node that is not registered. */
+export async function requireSigned(
   { nodeId, epoch }: Reading,
   hash: Hex,
   signature: Hex,
@@ -192,10 +202,6 @@ function requireIdentity(
   demand(isHere, "Proof_OtherDevice", { lotId, deviceIndex, deviceId, registered: place?.anchor ?? "none" });
   const isItsNode = nodeKey !== null && place.nodeKeyHash === nodeKeyHash(nodeKey.x, nodeKey.y);
   demand(isItsNode, "Proof_OtherNode", { lotId, deviceIndex });
-}
-
-function inOrder(results: ReadonlyMap<ProofStepName, Omit<ProofStep, "name">>): ProofStep[] {
-  return PROOF_STEPS.map((name) => ({ name, ...(results.get(name) ?? { state: "open" as const }) }));
 }
 
 function verdictOf(steps: readonly ProofStep[]): ProvenHour["verdict"] {

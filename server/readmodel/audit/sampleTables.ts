@@ -9,7 +9,7 @@ import { SAMPLE_METHOD, drawSample, gpuHourCount, type DrawnHour, type LotSpan }
 import type { Hex } from "../../protocol/bytes.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";
-import { readingDomain } from "../../protocol/telemetry/reading.ts";
+import { isSealed, readingDomain } from "../../protocol/telemetry/reading.ts";
 import { EPOCH_SEC, MJ_PER_WH, epochStartAt } from "../../protocol/units.ts";
 import { filedSql, isStanding } from "../telemetry/epochs.ts";
 import { columnsOf, type Checked, type PaperCell, type PaperPeriod, type PaperTable } from "./paperTable.ts";
@@ -144,6 +144,7 @@ export async function sampleTable(
 function figuresOf(proof: DeviceProof | undefined): PaperCell[] {
   if (proof === undefined) return [null, null, null];
   const { availableSec, allocatedSec, energyStartMJ, energyEndMJ } = proof.leaf.device;
+  if (isSealed(proof.leaf.device)) return [{ count: BigInt(availableSec) }, "sealed", "sealed"];
   const energyWh = (BigInt(energyEndMJ) - BigInt(energyStartMJ)) / MJ_PER_WH;
   return [{ count: BigInt(availableSec) }, { count: BigInt(allocatedSec) }, { count: energyWh }];
 }

@@ -166,6 +166,21 @@ export async function lotAt(view: View, lotId: bigint): Promise<LotDetail | unde
   return row === undefined ? undefined : lotOf(view, row);
 }
 
+/** The site where a lot was at a time; undefined before it was registered. */
+export async function siteOfLotAt(
+  { db }: View,
+  lotId: bigint,
+  timeAt: bigint,
+): Promise<{ siteId: string } | undefined> {
+  const { rows } = await db.query<{ siteId: string }>(
+    `select ${anyPlace.text("siteId")} "siteId" from events e join blocks b on b.number = e.block
+     where ${anyPlace.is} and ${anyPlace.text("lotId")} = $1 and b.time <= $2
+     order by e.block desc, e.log_index desc limit 1`,
+    [String(lotId), timeAt],
+  );
+  return rows[0];
+}
+
 /** The lots with these ids, sorted by id. */
 export async function lotsWith(view: View, lotIds: readonly string[]): Promise<LotDetail[]> {
   if (lotIds.length === 0) return [];

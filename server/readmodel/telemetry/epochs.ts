@@ -161,6 +161,15 @@ async function signaturesOver({ db }: View, epoch: bigint, reportHash: string): 
   return rows.map(({ signer, signature }) => ({ signer: getAddress(signer), signature }));
 }
 
+/** The hash of the newest report's reading set. */
+export async function newestDataHash({ db }: View): Promise<Hex | undefined> {
+  const { rows } = await db.query<{ dataHash: Hex }>(
+    `select ${submitted.text("report.dataHash")} "dataHash" from events p where ${submitted.is} and ${isStanding("p")}
+     order by ${submitted.text("epoch")}::int8 desc limit 1`,
+  );
+  return rows[0]?.dataHash;
+}
+
 /** The newest epoch on-chain, and the newest that is Final. */
 export async function newestEpochs({
   db,

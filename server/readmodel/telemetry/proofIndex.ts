@@ -1,12 +1,13 @@
 import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
 
 import { Failure } from "../../base/failure.ts";
-import { dataTreeOf, stateLine } from "../../protocol/telemetry/aggregate.ts";
+import { dataTreeOf, stateLine, type AggregateState } from "../../protocol/telemetry/aggregate.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { deviceLeafBytes, placedLeafHash, readingLeafHash } from "../../protocol/telemetry/leaf.ts";
 import { parseReadingSet, readingLine } from "../../protocol/telemetry/publication.ts";
 import {
   FLAG_SM_FROM_ENGINE,
+  isSealed,
   readingHash,
   type DeviceHour,
   type SignedReadingJson,
@@ -39,6 +40,9 @@ export interface LotActivity {
   readonly smActiveMilliSec: bigint;
   readonly engineBusyCount: number;
   readonly engineBusyMilliSec: bigint;
+  /** Sealed boards, and those of them with engine-busy time. That time is not in `engineBusyMilliSec`. */
+  readonly sealedCount: number;
+  readonly sealedEngineBusyCount: number;
 }
 
 export const NO_ACTIVITY: LotActivity = {
@@ -46,7 +50,18 @@ export const NO_ACTIVITY: LotActivity = {
   smActiveMilliSec: 0n,
   engineBusyCount: 0,
   engineBusyMilliSec: 0n,
+  sealedCount: 0,
+  sealedEngineBusyCount: 0,
 };
+
+/** What the sums of lots with sealed hosts begin with: the published total, since their leaves have no activity. */
+export function sealedActivities({ lots }: AggregateState): Map<bigint, LotActivity> {
+  return new Map(
+    lots.flatMap(({ lotId, sealed }) =>
+      sealed ? [[lotId, { ...NO_ACTIVITY, smActiveMilliSec: sealed.smActiveMilliSec }]] : [],
+    ),
+  );
+}
 
 const CHUNK_LENGTH = 1 << 18;
 const LEAF_BYTES = 128;
@@ -57,7 +72,7 @@ export async function buildProofIndex(domain: Hex, dataHash: Hex, lines: AsyncIt
   const leaves = growing(LEAF_BYTES);
   const readingHashes = growing(32);
   const readingOf: number[] = [];
-  const activities = new Map<bigint, LotActivity>();
+  const activities = sealedActivities(state);
   const chunks: { firstReading: number; zipped: Uint8Array }[] = [];
   let text = "";
   let firstReading = 0;
@@ -95,11 +110,14 @@ export async function buildProofIndex(domain: Hex, dataHash: Hex, lines: AsyncIt
 
 export function withDevice(sum: LotActivity, { smActiveMilliSec, flagsBitmap }: DeviceHour): LotActivity {
   const isFromEngine = (flagsBitmap & FLAG_SM_FROM_ENGINE) !== 0;
+  const sealedCount = isSealed({ flagsBitmap }) ? 1 : 0;
   return {
     reportingCount: sum.reportingCount + 1,
     smActiveMilliSec: sum.smActiveMilliSec + smActiveMilliSec,
     engineBusyCount: sum.engineBusyCount + (isFromEngine ? 1 : 0),
     engineBusyMilliSec: sum.engineBusyMilliSec + (isFromEngine ? smActiveMilliSec : 0n),
+    sealedCount: sum.sealedCount + sealedCount,
+    sealedEngineBusyCount: sum.sealedEngineBusyCount + (isFromEngine ? sealedCount : 0),
   };
 }
 

@@ -105,7 +105,7 @@ export function* lotProofLines(index: ProofIndex, report: PlacedReport, lotId: b
 
 /** SM activity of a lot's boards in the epoch; all zeros if none of them reported. */
 export function lotHourIn({ epoch, activities }: Pick<ProofIndex, "epoch" | "activities">, lotId: bigint): LotHour {
-  const { reportingCount, smActiveMilliSec, engineBusyCount, engineBusyMilliSec } =
+  const { reportingCount, smActiveMilliSec, engineBusyCount, engineBusyMilliSec, sealedCount, sealedEngineBusyCount } =
     activities.get(lotId) ?? NO_ACTIVITY;
   return {
     lotId: String(lotId),
@@ -114,5 +114,6 @@ export function lotHourIn({ epoch, activities }: Pick<ProofIndex, "epoch" | "act
     smActiveGpuSec: String(smActiveMilliSec / MILLI),
     engineBusyCount,
     engineBusyGpuSec: String(engineBusyMilliSec / MILLI),
+    ...(sealedCount > 0 && { sealed: { boardCount: sealedCount, engineBusyCount: sealedEngineBusyCount } }),
   };
 }

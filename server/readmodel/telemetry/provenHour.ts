@@ -6,11 +6,12 @@ import { hexOf, type Hex } from "../../protocol/bytes.ts";
 import { keccakText } from "../../protocol/keccak.ts";
 import { jsonOf } from "../../protocol/telemetry/fields.ts";
 import { deviceLeafHash, stateLeafHash, type DeviceLeaf } from "../../protocol/telemetry/leaf.ts";
+import { parseReadingSet } from "../../protocol/telemetry/publication.ts";
 import { DEVICE_FIELDS, readingJson } from "../../protocol/telemetry/reading.ts";
 import { proofOf, verifyProof } from "../../protocol/telemetry/tree.ts";
 import { readingLeafHashIn, type ArchivedSet } from "../../store/archive/archivedSet.ts";
 import { treeTopOf, type TreeTop } from "../../store/archive/treeTop.ts";
-import { NO_ACTIVITY, leavesBefore, readerOf, withDevice, type ProofIndex } from "./proofIndex.ts";
+import { NO_ACTIVITY, leavesBefore, readerOf, sealedActivities, withDevice, type ProofIndex } from "./proofIndex.ts";
 import type { Proofs } from "./proofIndexes.ts";
 import { absenceProofIn, deviceProofIn, indexFor, lotHourIn, lotProofLines, type PlacedReport } from "./proofs.ts";
 
@@ -147,7 +148,8 @@ function archivedHour(set: ArchivedSet, domain: Hex, { args, reportHash, transac
     },
 
     async lotHour(lotId) {
-      let activity = NO_ACTIVITY;
+      const { state } = await parseReadingSet([top.stateLine]);
+      let activity = sealedActivities(state).get(lotId) ?? NO_ACTIVITY;
       const endIndex = await set.leavesBefore(lotId + 1n, 0);
       for (let at = await set.leavesBefore(lotId, 0); at < endIndex; at++)
         activity = withDevice(activity, (await set.leafAt(at)).device);

@@ -7,8 +7,19 @@ import type { Hex } from "../../protocol/bytes.ts";
 import { DROP_REASONS, type Drops } from "../../protocol/telemetry/drops.ts";
 import { readingLeafHash, type DeviceLeaf } from "../../protocol/telemetry/leaf.ts";
 import { readingLine, type SignedReading } from "../../protocol/telemetry/publication.ts";
-import { MAX_DEVICES, readingHash, type DeviceHour } from "../../protocol/telemetry/reading.ts";
-import { DEVICES, HINT_BYTES, PAGE_COUNT, READINGS, idsIn, pageNameOf, rollIn, tableKey, type Top } from "./layout.ts";
+import { MAX_DEVICES, readingHash, type DeviceHour, type Seal } from "../../protocol/telemetry/reading.ts";
+import {
+  DEVICES,
+  HINT_BYTES,
+  PAGE_COUNT,
+  READINGS,
+  SEALED_READINGS,
+  idsIn,
+  pageNameOf,
+  rollIn,
+  tableKey,
+  type Top,
+} from "./layout.ts";
 import { damaged, type ObjectSource } from "./objects.ts";
 import { groupsOf, type Columns } from "./parquet.ts";
 
@@ -32,7 +43,7 @@ export function keptPieces(): Pieces {
   return new LRUCache({ maxSize: 192 << 20 });
 }
 
-/** The memory that a row group of either table takes at most. */
+/** The memory that a row group of either table takes at most, without seals. */
 const GROUP_BYTES = 768 << 10;
 /** Other requests get their turn after so many devices were read, however many sets are being read. */
 const TURN_COUNT = 1_024;
@@ -52,10 +63,19 @@ export function archivedSetOf(objects: ObjectSource, top: Top, pieces = keptPiec
   };
 
   const readDevices = groupsOf(DEVICES, objects, tableKey("devices", top), top.devices);
-  const readReadings = groupsOf(READINGS, objects, tableKey("readings", top), top.readings);
+  const hasSeals = top.version === 2;
+  const sealBytes = hasSeals
+    ? Math.ceil(top.readings.byteCount / Math.ceil(top.readings.rowCount / READINGS.groupCount))
+    : 0;
+  const readReadings: (at: number) => Promise<Columns<typeof READINGS> & { seal?: Uint8Array[] }> = groupsOf(
+    hasSeals ? SEALED_READINGS : READINGS,
+    objects,
+    tableKey("readings", top),
+    top.readings,
+  );
   const deviceGroup = withLast((at: number) => kept(`${top.devices.sha256} ${at}`, GROUP_BYTES, () => readDevices(at)));
   const readingGroup = withLast((at: number) =>
-    kept(`${top.readings.sha256} ${at}`, GROUP_BYTES, () => readReadings(at)),
+    kept(`${top.readings.sha256} ${at}`, GROUP_BYTES + sealBytes, () => readReadings(at)),
   );
   const devicesAround = (row: number) => deviceGroup(Math.floor(row / DEVICES.groupCount));
   const readingsAround = (row: number) => readingGroup(Math.floor(row / READINGS.groupCount));
@@ -131,6 +151,7 @@ export function archivedSetOf(objects: ObjectSource, top: Top, pieces = keptPiec
       itEnergy: group.isItMetered[at] ? { startMJ, endMJ: BigInt.asUintN(64, startMJ + group.itEnergyMJ[at]!) } : null,
       drops,
       devices: await devicesFrom(group.firstDeviceRow[at]!),
+      ...sealIn(group.seal?.[at]),
     };
     return { reading, signature: hexIn(group.signature[at]!) };
   };
@@ -202,6 +223,12 @@ function withLast<Key, T>(read: (key: Key) => Promise<T>): (key: Key) => Promise
 function idIn(page: Buffer, deviceIndex: number): Hex {
   const at = 32 * (deviceIndex % PAGE_COUNT);
   return `0x${page.toString("hex", at, at + 32)}`;
+}
+
+function sealIn(bytes: Uint8Array | undefined): { seal?: Seal } {
+  if (bytes === undefined || bytes.length === 0) return {};
+  const part = (start: number, end?: number) => hexIn(bytes.subarray(start, end));
+  return { seal: { nonce: part(0, 32), commitment: part(32, 96), ciphertext: part(96) } };
 }
 
 function hexIn(bytes: Uint8Array): Hex {

@@ -97,7 +97,7 @@ async function objectsOf({ place, domain, report }: ArchiveJob, formerPages: Rea
   };
   const roll = [...tables.pages].map(([page, ids]) => [page, { sha256: addIds(ids), hints: hintsOf(ids) }]);
   const top: Top = {
-    version: 1,
+    version: tables.hasSeals ? 2 : 1,
     ...name,
     stateLine: tables.stateLine,
     storedByteCount: (await files.find("readings", dataHash))?.storedByteCount ?? 0,

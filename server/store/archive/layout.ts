@@ -8,8 +8,8 @@ import { damaged, getChecked, type ObjectSource } from "./objects.ts";
 // The objects of the archive (docs/guide/running/archive.md). An hour has two tables and a top. Device ids would take
 // more room than all else, so hours share them: a roll lists pages of ids, and both are named by their SHA-256.
 
-/** The type of a column: unsigned integers, integers of 32 bits that rise in small steps, or so many bytes. */
-export type ColumnType = "u32" | "u64" | "rising" | 32 | 64;
+/** The type of a column: unsigned integers, integers of 32 bits that rise in small steps, so many bytes, or any. */
+export type ColumnType = "u32" | "u64" | "rising" | 32 | 64 | "bytes";
 
 export interface Table {
   /** The rows of a row group, which is the least that is read. */
@@ -59,6 +59,12 @@ export const READINGS = {
   },
 } as const satisfies Table;
 
+/** The readings of a set that has a sealed one. `seal` is nonce, commitment and ciphertext, or empty. */
+export const SEALED_READINGS = {
+  ...READINGS,
+  columns: { ...READINGS.columns, seal: "bytes" },
+} as const satisfies Table;
+
 export interface TableFile {
   readonly rowCount: number;
   readonly byteCount: number;
@@ -67,7 +73,8 @@ export interface TableFile {
 
 /** What is kept beside an hour's tables. It is written last: an hour is archived once it has a top. */
 export interface Top {
-  readonly version: 1;
+  /** 2 if the table of readings is `SEALED_READINGS`. Older programs must not read it, since they would drop the seals. */
+  readonly version: 1 | 2;
   readonly epoch: string;
   readonly dataHash: Hex;
   readonly stateLine: string;
@@ -123,7 +130,7 @@ export async function topIn(objects: ObjectSource, dataHash: Hex): Promise<Top |
   } catch (error) {
     throw damaged(objects, topKey(dataHash), error);
   }
-  if (top?.version !== 1 || top.dataHash !== dataHash) throw damaged(objects, topKey(dataHash));
+  if ((top?.version !== 1 && top?.version !== 2) || top.dataHash !== dataHash) throw damaged(objects, topKey(dataHash));
   return top as Top;
 }
 

@@ -9,7 +9,7 @@ import { damaged, type ObjectSource } from "./objects.ts";
 
 type ValuesOf<Type> = Type extends "u64"
   ? BigUint64Array
-  : Type extends number
+  : Type extends number | "bytes"
     ? Uint8Array[]
     : Uint32Array | Int32Array;
 export type Columns<Of extends Table> = { readonly [Name in keyof Of["columns"]]: ValuesOf<Of["columns"][Name]> };
@@ -19,12 +19,15 @@ const ELEMENTS = {
   u32: { type: "INT32", converted_type: "UINT_32" },
   u64: { type: "INT64", converted_type: "UINT_64" },
   rising: { type: "INT32" },
+  bytes: { type: "BYTE_ARRAY" },
 } as const;
 /** Queries pass over row groups by the least and greatest value of these columns. */
 const SOUGHT = ["epoch", "lotId", "deviceIndex", "nodeId"];
 
+const isBytes = (type: ColumnType) => typeof type === "number" || type === "bytes";
+
 export function emptyColumns<Of extends Table>({ columns }: Of, rowCount: number): Columns<Of> {
-  const valuesOf = (type: ColumnType) => (typeof type === "number" ? [] : new ARRAYS[type](rowCount));
+  const valuesOf = (type: ColumnType) => (isBytes(type) ? [] : new ARRAYS[type](rowCount));
   return Object.fromEntries(Object.entries(columns).map(([name, type]) => [name, valuesOf(type)])) as Columns<Of>;
 }
 
@@ -60,7 +63,7 @@ export async function parquetOf<Of extends Table>(table: Of, values: Columns<Of>
 }
 
 function encodingOf(type: ColumnType): "PLAIN" | "DELTA_BINARY_PACKED" | "BYTE_STREAM_SPLIT" {
-  return typeof type === "number" ? "PLAIN" : type === "rising" ? "DELTA_BINARY_PACKED" : "BYTE_STREAM_SPLIT";
+  return isBytes(type) ? "PLAIN" : type === "rising" ? "DELTA_BINARY_PACKED" : "BYTE_STREAM_SPLIT";
 }
 
 /** Returns a function that reads one row group of a file. */

@@ -1,8 +1,8 @@
 import { demand } from "../../protocol/refusal.ts";
 import { DROP_REASONS } from "../../protocol/telemetry/drops.ts";
 import { MAX_LOT_DEVICES } from "../../protocol/telemetry/identityTree.ts";
-import type { SignedReadingJson } from "../../protocol/telemetry/reading.ts";
-import { DEVICES, PAGE_COUNT, READINGS, pageNameOf } from "./layout.ts";
+import type { ReadingJson, SignedReadingJson } from "../../protocol/telemetry/reading.ts";
+import { DEVICES, PAGE_COUNT, READINGS, SEALED_READINGS, pageNameOf } from "./layout.ts";
 import { emptyColumns, parquetOf } from "./parquet.ts";
 
 /**
@@ -45,14 +45,23 @@ export async function tabulate(
   }
 
   const readingCount = readings.signature.length;
+  const hasSeals = readings.seal.some(({ length }) => length > 0);
   return {
     stateLine,
+    hasSeals,
     readingCount,
     pages,
     lotEnds: [...lotEnds],
     devices: await parquetOf(DEVICES, devices, order),
-    readings: await parquetOf(READINGS, readings, rowsUpTo(readingCount)),
+    readings: await parquetOf(hasSeals ? SEALED_READINGS : READINGS, readings, rowsUpTo(readingCount)),
   };
+}
+
+const NO_SEAL = new Uint8Array();
+
+function sealBytes({ seal }: ReadingJson): Uint8Array {
+  if (seal === undefined) return NO_SEAL;
+  return Buffer.from([seal.nonce, seal.commitment, seal.ciphertext].map((part) => part.slice(2)).join(""), "hex");
 }
 
 function rowsUpTo(count: number): Uint32Array {
@@ -61,7 +70,7 @@ function rowsUpTo(count: number): Uint32Array {
 
 /** The columns in the order of the lines. */
 async function columnsOf(lines: AsyncIterable<string>, deviceCount: number) {
-  const [devices, readings] = [emptyColumns(DEVICES, deviceCount), emptyColumns(READINGS, deviceCount)];
+  const [devices, readings] = [emptyColumns(DEVICES, deviceCount), emptyColumns(SEALED_READINGS, deviceCount)];
   const ids = Buffer.alloc(32 * deviceCount);
   let stateLine: string | undefined;
   let row = 0;
@@ -73,6 +82,7 @@ async function columnsOf(lines: AsyncIterable<string>, deviceCount: number) {
     const { reading, signature } = JSON.parse(line) as SignedReadingJson;
     const at = readings.signature.push(Buffer.from(signature.slice(2), "hex")) - 1;
     readings.prevReadingHash.push(Buffer.from(reading.prevReadingHash.slice(2), "hex"));
+    readings.seal.push(sealBytes(reading));
     readings.epoch[at] = Number(reading.epoch);
     for (const name of ["lotId", "nodeId", "sequenceIndex", "periodStartAt", "periodEndAt"] as const)
       readings[name][at] = BigInt(reading[name]);

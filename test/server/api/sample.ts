@@ -187,6 +187,7 @@ const lot = (lotId: bigint): api.LotDetail => ({
   identityRoot: HASH,
   evidenceClass: 2,
   valuedEvidenceClass: 2,
+  sealedHostCount: 1,
   levels: [
     { level: 1, expiresAt: "1900000000" },
     { level: 2, expiresAt: "1900000000" },

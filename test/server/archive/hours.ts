@@ -3,6 +3,7 @@ import { join } from "node:path";
 
 import { busyFleet } from "../../../server/cli/measure/busyFleet.ts";
 import { placedReportOf } from "../../../server/cli/measure/filedHours.ts";
+import { totalsByLot } from "../../../server/protocol/sealed/totals.ts";
 import { aggregate, initialState, type VerifiedReading } from "../../../server/protocol/telemetry/aggregate.ts";
 import type { Lot } from "../../../server/protocol/telemetry/lot.ts";
 import { readingSetLines } from "../../../server/protocol/telemetry/publication.ts";
@@ -16,7 +17,7 @@ export const EPOCH = 490_896n;
 export const fleetOf = (gpuCount: number) => busyFleet(gpuCount, domain);
 
 export async function publish(files: Files, epoch: bigint, lots: readonly Lot[], readings: readonly VerifiedReading[]) {
-  const report = aggregate(epoch, initialState(epoch), lots, readings);
+  const report = aggregate(epoch, initialState(epoch), lots, readings, totalsByLot(lots, readings));
   const lines = [...readingSetLines(epoch, report.state, readings)];
   await files.put("readings", report.dataHash, lines);
   return { report, lines, placed: placedReportOf(report) };

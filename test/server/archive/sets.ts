@@ -8,6 +8,7 @@ import { expect } from "chai";
 import { codeOf } from "../../../server/base/failure.ts";
 import { ZERO_BYTES32, bytesOf, type Hex } from "../../../server/protocol/bytes.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
+import { sealReading } from "../../../server/protocol/sealed/seal.ts";
 import type { VerifiedReading } from "../../../server/protocol/telemetry/aggregate.ts";
 import { readingHash, type Reading } from "../../../server/protocol/telemetry/reading.ts";
 import { buildTree, proofOf, rootOf } from "../../../server/protocol/telemetry/tree.ts";
@@ -19,6 +20,9 @@ import { levelOf, treeTopOf } from "../../../server/store/archive/treeTop.ts";
 import { fileSources } from "../../../server/store/fileSources.ts";
 import { openFiles, removeFile, type Files } from "../../../server/store/files.ts";
 import { EPOCH, all, damage, domain, filesBelow, fleetOf, publish } from "./hours.ts";
+
+const GUIDE = readFileSync(new URL("../../../docs/guide/auditor.md", import.meta.url), "utf8");
+const GUIDE_QUERY = /```sql\n(.*?)```/s.exec(GUIDE)![1]!;
 
 describe("archived reading sets", function () {
   this.timeout(120_000);
@@ -37,6 +41,15 @@ describe("archived reading sets", function () {
     const reading = { ...one.reading, ...change };
     return { ...one, reading, readingHash: readingHash(domain, reading) };
   };
+
+  async function rowsOf(sql: string) {
+    const duck = await DuckDBInstance.create(":memory:", { autoinstall_known_extensions: "false" });
+    const connection = await duck.connect();
+    const rows = (await connection.runAndReadAll(sql.replace("'archive/", `'${folder}/archive/`))).getRows();
+    connection.closeSync();
+    duck.closeSync();
+    return rows;
+  }
 
   /** Expects the same lines and proofs from the archive alone as from the published file. */
   async function expectSame(
@@ -101,6 +114,23 @@ describe("archived reading sets", function () {
     await expectSame(await publish(files, EPOCH + 1n, lots, []));
   });
 
+  it("keep sealed readings beside open ones without their keys, and the guide's query does not add up their zeros", async () => {
+    const { lots, readingsOf } = fleetOf(32);
+    const secret = new Map([["lot 1", keccakText("secret")]]);
+    await archive((await publish(files, EPOCH, lots, readingsOf(EPOCH))).report);
+    const readings = readingsOf(EPOCH + 1n, 0).map((one, at) =>
+      at % 2 === 1 ? one : changed(one, sealReading(one.reading, secret)),
+    );
+    await expectSame(await publish(files, EPOCH + 1n, lots, readings));
+    const { nonce, commitment, ciphertext } = readings[0]!.reading.seal!;
+    const seals = "select lower(hex(seal)) from read_parquet('archive/readings/*/*.parquet', union_by_name = true)";
+    expect(await rowsOf(`${seals} where nodeId = 1 order by epoch`)).to.deep.equal([
+      [null],
+      [`${nonce}${commitment}${ciphertext}`.replaceAll("0x", "")],
+    ]);
+    expect((await rowsOf(GUIDE_QUERY)).map((row) => row.at(-1))).to.deep.equal([null]);
+  });
+
   it("prove neither a silent board nor one that was swapped out, though an earlier hour has their ids", async () => {
     const { lots, readingsOf } = fleetOf(24);
     const first = await publish(files, EPOCH, lots, readingsOf(EPOCH));
@@ -157,12 +187,7 @@ describe("archived reading sets", function () {
     expect((size() - before) / Number(report.devicesReportingCount)).to.be.at.most(30);
     await archive((await publish(files, EPOCH + 1n, lots, [])).report);
 
-    const guide = readFileSync(new URL("../../../docs/guide/auditor.md", import.meta.url), "utf8");
-    const duck = await DuckDBInstance.create(":memory:", { autoinstall_known_extensions: "false" });
-    const connection = await duck.connect();
-    const rowsOf = async (sql: string) =>
-      (await connection.runAndReadAll(sql.replace("'archive/", `'${folder}/archive/`))).getRows();
-    expect(await rowsOf(/```sql\n(.*?)```/s.exec(guide)![1]!)).to.deep.equal(
+    expect(await rowsOf(GUIDE_QUERY)).to.deep.equal(
       report.state.lots.map(({ lotId, meter }) => [
         lotId,
         meter.reportingCount,
@@ -173,7 +198,5 @@ describe("archived reading sets", function () {
     expect(
       await rowsOf("select nodeId, '0x' || lower(hex(signature)) from 'archive/readings/2026-*/*.parquet'"),
     ).to.deep.equal(report.readingLeaves.map(({ nodeId, signature }) => [nodeId, signature]));
-    connection.closeSync();
-    duck.closeSync();
   });
 });

@@ -9,7 +9,7 @@ import {
   type Aggregation,
   type VerifiedReading,
 } from "../../../server/protocol/telemetry/aggregate.ts";
-import { startAudit } from "../../../server/protocol/audit/audit.ts";
+import { startAudit, type AuditTotals } from "../../../server/protocol/audit/audit.ts";
 import { telemetryHistory, type Difference, type FiledCall } from "../../../server/protocol/audit/auditHistory.ts";
 import { ZERO_BYTES32, type Hex } from "../../../server/protocol/bytes.ts";
 import { noDrops } from "../../../server/protocol/telemetry/drops.ts";
@@ -30,6 +30,9 @@ import {
   reportHashOf,
   type Report,
 } from "../../../server/protocol/telemetry/report.ts";
+import type { ViewingKeys } from "../../../server/protocol/sealed/keys.ts";
+import type { SealedTotals } from "../../../server/protocol/sealed/sums.ts";
+import { totalsByLot } from "../../../server/protocol/sealed/totals.ts";
 import { structDigest, structHash, structOf } from "../../../server/protocol/typed.ts";
 import { epochEndAt, epochStartAt } from "../../../server/protocol/units.ts";
 
@@ -69,6 +72,10 @@ export interface Lies {
   skipDelaySec?: bigint;
   /** Where the audit begins. */
   fromEpoch?: bigint;
+  /** Of the totals of each sealed lot, before the meters are computed from them. */
+  totals?: (totals: SealedTotals) => SealedTotals;
+  viewingKeys?: ViewingKeys;
+  onAudited?: (totals: AuditTotals) => void;
 }
 
 const points = nodeKeys.map((key) => pointOf(key));
@@ -165,7 +172,9 @@ export async function auditOf(lies: Lies = {}, maxDifferences = 1): Promise<Diff
     }
     const honest = [1n, 2n].map((nodeId) => signed(epoch, nodeId, before[Number(nodeId) - 1]));
     const readings = lies.readings?.(epoch, honest) ?? honest;
-    const own = aggregate(epoch, state, lots, readings);
+    const totals = totalsByLot(lots, readings);
+    for (const [lotId, one] of totals) totals.set(lotId, lies.totals?.(one) ?? one);
+    const own = aggregate(epoch, state, lots, readings, totals);
     files.set(`readings ${own.dataHash}`, [...readingSetLines(epoch, own.state, readings)]);
     const told = buildReport(own, configDigest, prior.hash, keccakText(text));
     const report = lies.report?.(told, own) ?? told;
@@ -196,6 +205,7 @@ export async function auditOf(lies: Lies = {}, maxDifferences = 1): Promise<Diff
       names,
       domain,
       onDifference,
+      viewingKeys: lies.viewingKeys,
       registryEvents: seen.filter(({ contract }) => contract === "registry"),
       file: async (kind, hash, check) => {
         const lines = files.get(`${kind} ${hash}`);
@@ -212,6 +222,7 @@ export async function auditOf(lies: Lies = {}, maxDifferences = 1): Promise<Diff
     const { fromEpoch = FIRST } = lies;
     await auditor.startAfter(filed.filter(({ epoch }) => epoch < fromEpoch));
     for (const one of filed) if (one.epoch >= fromEpoch) await auditor.audit(one);
+    lies.onAudited?.(auditor.totals);
   } catch (error) {
     if (!(error instanceof Error) || error.message !== "enough") throw error;
   }

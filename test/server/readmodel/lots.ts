@@ -7,6 +7,8 @@ import { insertBlocks, insertEvents, type EventRow } from "../../../server/chain
 import type { EventName } from "../../../server/chain/eventFields.ts";
 import type { Json } from "../../../server/protocol/eventJson.ts";
 import { readModel, type Sources } from "../../../server/readmodel/readmodel.ts";
+import { siteOfLotAt } from "../../../server/readmodel/registry/lots.ts";
+import { viewsOf } from "../../../server/readmodel/views.ts";
 import type { Store } from "../../../server/store/store.ts";
 import type { LotDetail } from "../../../server/protocol/api/api.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
@@ -87,6 +89,15 @@ describe("read model of a lot's evidence and liens", () => {
     expect(await grace(0n)).to.include({ evidenceClass: 1, valuedEvidenceClass: 1 });
     expect(await grace(10n ** 6n)).to.include({ evidenceClass: 1, valuedEvidenceClass: 2 });
     expect(await told("GraceSet", { level: "2", untilAt: "0" })).to.include({ valuedEvidenceClass: 1 });
+  });
+
+  it("a lot that moved was at its former site until the second of the move", async () => {
+    await told("SiteRegistered", { siteId: "2", operator, country: "0x4649", gridZone: word(0) });
+    await told("LotMoved", { siteId: "2" });
+    const siteAt = (timeAt: bigint) => viewsOf(store)((now) => siteOfLotAt(now, 1n, timeAt));
+    expect(await siteAt(block * 3600n - 1n)).to.deep.equal({ siteId: "1" });
+    expect(await siteAt(block * 3600n)).to.deep.equal({ siteId: "2" });
+    await told("LotMoved", { siteId: "1" });
   });
 
   it("a frozen lot has none until it is unfrozen; a swap is told by its root", async () => {
