@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
+import {IAccessManaged} from "@openzeppelin/contracts/access/manager/IAccessManaged.sol";
+import {IAccessManager} from "@openzeppelin/contracts/access/manager/IAccessManager.sol";
 import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
 import {MerkleProof} from "@openzeppelin/contracts/utils/cryptography/MerkleProof.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
@@ -40,6 +42,12 @@ import {IBonds} from "./IBonds.sol";
 ///   the next to be submitted. It halts once for each of the two cases, whoever was slashed for it before. Two reports
 ///   halt only under the configuration in force. So neither one faulty oracle nor the keys of a past configuration can
 ///   stop the telemetry.
+///
+/// In place of an older Faults
+/// - The older contract must lose both of its roles in the transaction in which this one gets them.
+/// - It shows whom it slashed, but not which faults halted. Each halt slashed more than f signers, and was for an epoch
+///   that had begun before the roles moved. A fault that meets both conditions does not halt here, even if its report
+///   was submitted after the proof.
 contract Faults {
     enum Kind {
         None,
@@ -96,6 +104,10 @@ contract Faults {
     mapping(bytes32 faultId => bool) private _isProven;
     // Faults that have halted the telemetry. Each halts only once, however the authority resolved the halt.
     mapping(bytes32 haltId => bool) private _hasHalted;
+    /// @notice The contract whose place this one takes; 0 for a deployment's first.
+    Faults public replaced;
+    // Known only during the transaction that creates this contract.
+    address private transient _creator;
 
     event Proven(
         bytes32 indexed faultId,
@@ -107,6 +119,7 @@ contract Faults {
         uint256 takenAssets
     );
 
+    error Faults_NotCreating(address caller);
     error Faults_UnknownConfig(bytes32 configDigest, bytes32 givenDigest);
     error Faults_WrongSignatureCount(uint256 signatureCount, uint256 byteCount);
     error Faults_UnknownSigner(uint256 signerIndex, uint256 signerCount);
@@ -133,6 +146,14 @@ contract Faults {
         telemetry = telemetry_;
         registry = registry_;
         bonds = bonds_;
+        _creator = msg.sender;
+    }
+
+    /// @notice Names the contract whose place this one takes, so that no fault is punished by both. Only the creator
+    /// can call it, and only in the transaction that creates this contract (`NextFaults`).
+    function replace(Faults older) external {
+        require(msg.sender == _creator, Faults_NotCreating(msg.sender));
+        replaced = older;
     }
 
     // Faults
@@ -246,9 +267,9 @@ contract Faults {
         return true;
     }
 
-    /// @notice Whether the signer was slashed for this fault.
-    function isProven(bytes32 faultId) public view virtual returns (bool) {
-        return _isProven[faultId];
+    /// @notice Whether the signer was slashed for this fault, here or by the replaced contract.
+    function isProven(bytes32 faultId) public view returns (bool) {
+        return _isProven[faultId] || (address(replaced) != address(0) && replaced.isProven(faultId));
     }
 
     /// @notice The id of a fault of one signer, for which it is slashed only once.
@@ -284,9 +305,22 @@ contract Faults {
         require(isNew, Faults_AlreadyProven(kind, report.epoch, signerBitmap));
     }
 
-    /// @dev A replacement returns false for the faults that its predecessor has dealt with.
-    function _mayHalt(Kind, Config calldata, IReports.Report calldata) internal view virtual returns (bool) {
-        return true;
+    /// @dev False if the replaced contract may have halted for this fault.
+    function _mayHalt(Kind kind, Config calldata config, IReports.Report calldata report) private view returns (bool) {
+        if (address(replaced) == address(0) || uint256(report.epoch) * EPOCH_SEC > _tookOverAt()) return true;
+        uint256 slashedCount;
+        for (uint256 i; i < config.oracles.length; ++i) {
+            if (replaced.isProven(faultIdOf(kind, report.configDigest, report.epoch, config.oracles[i])))
+                ++slashedCount;
+        }
+        return slashedCount <= config.faultyCount;
+    }
+
+    /// @dev When this contract got the role that halts.
+    function _tookOverAt() private view returns (uint48 sinceAt) {
+        IAccessManager authority = IAccessManager(IAccessManaged(address(telemetry)).authority());
+        uint64 roleId = authority.getTargetFunctionRole(address(telemetry), IReports.halt.selector);
+        (sinceAt, , , ) = authority.getAccess(roleId, address(this));
     }
 
     /// @dev Halts the telemetry. Returns false if the fault does not halt, or has halted it before. Stored reports and

@@ -1,6 +1,5 @@
-import type { Provider } from "ethers";
+import { ZeroAddress, type Provider } from "ethers";
 
-import { NextFaults__factory } from "../../types/factories/bond/NextFaults__factory.ts";
 import { answerOr, contractsAt } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 
@@ -14,8 +13,7 @@ export async function sealingObstacle(
   provider: Provider,
   { addresses }: Pick<Deployment, "addresses">,
 ): Promise<string | undefined> {
-  const { authority, bonds, telemetry } = contractsAt(addresses, provider);
-  const faults = NextFaults__factory.connect(addresses.faults, provider);
+  const { authority, bonds, faults, telemetry } = contractsAt(addresses, provider);
   const named = `the contract Faults at ${addresses.faults}`;
   if ((await provider.getCode(addresses.faults)) === "0x")
     return `${named} does not exist; use the deployment file that \`rackbond deploy\` wrote`;
@@ -29,10 +27,10 @@ export async function sealingObstacle(
   // The time from which an account has each role. It may be in the future, and is 0 without a grant.
   const grantsOf = (account: string) =>
     Promise.all(roles.map(async (roleId) => (await authority.getAccess(roleId, account)).since));
-  const [own, replaced] = await Promise.all([grantsOf(addresses.faults), answerOr(faults.replaced(), undefined)]);
+  const [own, replaced] = await Promise.all([grantsOf(addresses.faults), faults.replaced()]);
   const remedy = `use the deployment file as \`rackbond deploy\` wrote it, and run \`rackbond deploy faults\` until it is complete ${GUIDE}`;
   if (own.includes(0n)) return `${named} lacks the role SLASHER or HALTER, so an older one may have it; ${remedy}`;
-  if (replaced !== undefined)
+  if (replaced !== ZeroAddress)
     return (await grantsOf(replaced)).every((sinceAt) => sinceAt === 0n)
       ? undefined
       : `the older Faults at ${replaced} is still granted the role SLASHER or HALTER; ${remedy}`;

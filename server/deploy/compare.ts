@@ -18,7 +18,7 @@ import { contractsAt, type Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import type { SystemContract } from "../protocol/systemContracts.ts";
 import type { Builder, Creation } from "./builder.ts";
-import { linksOf, placeContracts, placeNextFaults, placeVault, placeVersion } from "./deploy.ts";
+import { linksOf, placeContracts, placeVault, placeVersion } from "./deploy.ts";
 
 // Compares the code of deployed contracts with the build. The node runs the constructor of each contract once more, in a
 // call at the contract's own address, and returns the code that the constructor gives. That code has the libraries and
@@ -95,13 +95,16 @@ export async function compareCode(provider: JsonRpcProvider, deployment: Deploym
     const isSame = behind !== undefined && isClone(await provider.getCode(address), behind);
     results.push({ name, address, isSame });
   }
-  // These two store the addresses that they work with, so their code does not show them.
+  // These three store the addresses that they work with, so their code does not show them.
   const { asset, registry, telemetry, leases, computeIndex, facilities: factory } = deployment.addresses;
   const isWired: Record<string, boolean> = {
     leases:
       areSame(linksOf(deployment.addresses), await answerOr(contracts.leases.links(), undefined)) &&
       getAddress(factory) === (await answerOr(contracts.leases.factory(), undefined)),
     compute: areSame([asset, registry, telemetry, leases, computeIndex], wiring),
+    faults:
+      getAddress(deployment.replacedFaults?.at(-1)?.address ?? ZeroAddress) ===
+      (await answerOr(contracts.faults.replaced(), undefined)),
   };
   // The factory's code shows where these two are, and the deployment file must say the same.
   for (const name of CREATED["facilities"]!) {
@@ -174,15 +177,6 @@ async function systemOf({ bonds, telemetry, classToken }: Contracts, deployment:
     treasury: await answerOr(bonds.treasury(), ZeroAddress),
     startEpoch: await answerOr(telemetry.startEpoch(), 1n),
   });
-  const replaced = deployment.replacedFaults?.at(-1);
-  if (replaced !== undefined) {
-    const firstIndex = placed.findIndex(({ name }) => name === "faults");
-    placed.splice(firstIndex, 1);
-    await placeNextFaults(
-      listingBuilder(placed, addresses.authority, { NextFaults: addresses.faults }),
-      replaced.address,
-    );
-  }
   for (const { code, address, asset: token } of deployment.vaults ?? [])
     await placeVault(
       listingBuilder(placed, addresses.authority, { [`vault ${code}`]: address }),

@@ -213,7 +213,14 @@ export async function placeContracts(
 
 /** Deploys the contract that takes the place of an older Faults. */
 export async function placeNextFaults(builder: Builder, replaced: string): Promise<string> {
-  return await builder.place("NextFaults", new NextFaults__factory(NOBODY).getDeployTransaction(replaced));
+  return faultsCreatedBy(
+    await builder.place("NextFaults", new NextFaults__factory(NOBODY).getDeployTransaction(replaced)),
+  );
+}
+
+/** The Faults that the constructor of a NextFaults created. */
+export function faultsCreatedBy(creator: string): string {
+  return getCreateAddress({ from: creator, nonce: 1 });
 }
 
 /** Deploys an income vault with its library. `code` is the currency of one that holds no dollars. */

@@ -4,7 +4,7 @@ import { getAddress } from "ethers";
 import { Failure } from "../../base/failure.ts";
 import { sealingObstacle } from "../../chain/sealing.ts";
 import type { Builder } from "../../deploy/builder.ts";
-import { placeNextFaults } from "../../deploy/deploy.ts";
+import { faultsCreatedBy, placeNextFaults } from "../../deploy/deploy.ts";
 import { ROLES } from "../../deploy/governance.ts";
 import { readDeployment } from "../commandContext.ts";
 import { governanceOf, holdersOf, isOpen, proposalsOf, type Governance } from "../govern/authority.ts";
@@ -20,7 +20,7 @@ import { writeDeployment } from "./system.ts";
 
 const ROLE_IDS: readonly bigint[] = [ROLES.SLASHER.roleId, ROLES.HALTER.roleId];
 
-/** `rackbond deploy faults`: deploys NextFaults, has the roles moved to it, and then names it in the deployment file. */
+/** `rackbond deploy faults`: deploys a new Faults, has the roles moved to it, and then names it in the deployment file. */
 export async function replaceFaults(flags: OfficeFlags, command: Command): Promise<void> {
   const deployment = readDeployment(flags.deployment);
   const { id: deploymentId, chainId, addresses, replacedFaults = [] } = deployment;
@@ -29,7 +29,8 @@ export async function replaceFaults(flags: OfficeFlags, command: Command): Promi
     const governance = await governanceOf(deployment, run.provider);
     const place = { purpose: "replacement", chainId, deployer: run.signer.address } as const;
     const kept = stateToResume(run.stateFile, place);
-    await demandNoOthers(governance, [replaced, getAddress(addresses.disputes), kept?.steps[0]?.address]);
+    const creator = kept?.steps[0]?.address;
+    await demandNoOthers(governance, [replaced, getAddress(addresses.disputes), creator && faultsCreatedBy(creator)]);
     if ((await sealingObstacle(run.provider, deployment)) === undefined) {
       printOutline({ faults: addresses.faults, isComplete: true, open: [], toSign: [] }, flags.json === true);
       return;

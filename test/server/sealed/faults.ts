@@ -1,6 +1,8 @@
 import { expect } from "chai";
 import { ContractFactory } from "ethers";
 
+import { directBuilder } from "../../../server/deploy/builder.ts";
+import { placeNextFaults } from "../../../server/deploy/deploy.ts";
 import {
   deviceLeavesOf,
   statementCall,
@@ -17,7 +19,6 @@ import { buildReport, meterWordsOf } from "../../../server/protocol/telemetry/re
 import { rootOf } from "../../../server/protocol/telemetry/tree.ts";
 import { Disputes__factory } from "../../../types/factories/bond/Disputes__factory.ts";
 import { Faults__factory } from "../../../types/factories/bond/Faults__factory.ts";
-import { NextFaults__factory } from "../../../types/factories/bond/NextFaults__factory.ts";
 import { Stage, leafCall, readingProof } from "../../contracts/faults-stage.ts";
 import { HALTING_ROLE, ORACLE_BOND, SLASHING_ROLE, hourOf, signed } from "../../contracts/faults-world.ts";
 import { MODEL, NEVER_AT } from "../../contracts/reports.ts";
@@ -176,6 +177,11 @@ describe("Faults with sealed readings", () => {
     await expect(disputes.rule(1, true)).to.emit(disputes, "Decided");
   });
 
+  it("lets not even its deployer name a replaced contract later", async () => {
+    const { faults, stranger } = at.world;
+    await expect(faults.replace(stranger)).to.be.revertedWithCustomError(faults, "Faults_NotCreating");
+  });
+
   describe("in place of an older contract", () => {
     const seat = async (address: string) => {
       const { manager, faults } = at.world;
@@ -186,7 +192,7 @@ describe("Faults with sealed readings", () => {
       at.world = { ...at.world, faults: faults.attach(address) as typeof faults };
     };
     const replace = async () =>
-      seat(await (await new NextFaults__factory(at.world.admin).deploy(at.world.faults)).getAddress());
+      seat(await placeNextFaults(await directBuilder(at.world.admin), await at.world.faults.getAddress()));
     beforeEach(async () => {
       const { admin, telemetry, registry, bonds } = at.world;
       const factory = new ContractFactory(Faults__factory.abi, older.bytecode, admin);
