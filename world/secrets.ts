@@ -3,8 +3,7 @@ import { join } from "node:path";
 import type { JsonRpcProvider } from "ethers";
 
 import { replaceFileSync } from "../server/base/disk.ts";
-import { readViewingKeys } from "../server/keys/viewingKeys.ts";
-import { sealingObstacle } from "../server/chain/sealing.ts";
+import { readViewingKeys, sealingObstacle } from "../server/local.ts";
 import { keyFileText } from "../server/protocol/sealed/keyFile.ts";
 import { LEAST_HIDING_HOSTS, newSecret, type ViewingKeys } from "../server/protocol/sealed/keys.ts";
 import type { FleetLot } from "./fleet.ts";

@@ -77,7 +77,7 @@ export function openBulkReporter(host: OracleHost, signers: readonly KeySigner[]
     readingDomain,
     maxDelaySec,
     skewSec: 0n,
-    isSealingAllowed: host.sealingObstacle === null,
+    isSealingAllowed: () => host.sealingObstacle() === null,
   });
   const separator = domainSeparator(host.reportDomain);
 

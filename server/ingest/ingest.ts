@@ -23,7 +23,7 @@ export interface IngestOptions {
   readonly window: Window;
   /** The oracle's clock, unix seconds. */
   readonly now: () => bigint;
-  readonly isSealingAllowed?: boolean;
+  readonly isSealingAllowed?: () => boolean;
   readonly budget?: BudgetLimits;
   readonly queue?: QueueLimits;
   readonly log?: (line: string) => void;
@@ -183,7 +183,8 @@ export function startIngest(options: IngestOptions): Ingest {
       });
       const nowAt = now();
       const lease = budget.lease(from, performance.now(), bytes.length / MIN_READING_BYTES);
-      const { domain, window, isSealingAllowed = false } = options;
+      const { domain, window } = options;
+      const isSealingAllowed = options.isSealingAllowed?.() === true;
       const answer = await verifiers
         .verify({ rosterId, bytes, form, domain, window, nowAt, isSealingAllowed, ...lease })
         .catch((error: unknown) => {

@@ -38,7 +38,7 @@ export interface Intake extends ReadingSink {
 /** Accepts batches of readings. They are checked against the registry as it was at the end of the last full hour. */
 export function openIntake(options: IntakeOptions): Intake {
   const { store, registry, domain, window, log, waitingBytes, sealingObstacle } = options;
-  const isSealingAllowed = sealingObstacle === null;
+  const isSealingAllowed = () => sealingObstacle?.() === null;
   const now = () => nowAt;
   const verifiers = openVerifierPool(options.threadCount);
   let nowAt = 0n;

@@ -20,7 +20,7 @@ export type Taken = ReadingReceipt | { readonly outcome: "refused"; readonly ref
 /** Accepts signed readings. Both functions throw `RetryLater` if nothing can be accepted now. */
 export interface ReadingSink {
   /** Why sealed readings are refused. Only null lets them in. */
-  readonly sealingObstacle?: string | null | undefined;
+  readonly sealingObstacle?: (() => string | null) | undefined;
   /** The number of nodes that may report, once it is known. */
   nodeCount?(): number | undefined;
   /** The number of nodes whose last new reading came from this address. */

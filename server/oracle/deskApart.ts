@@ -12,6 +12,7 @@ export function openDeskApart(
   clock: Clock,
   onNote: (note: DeskNote) => void,
   signClaim: (claim: KeyClaim) => Promise<Hex>,
+  isSealingAllowed: () => boolean,
 ): Desk {
   const thread = openApart<DeskJobs>(new URL("./deskThread.ts", import.meta.url), {
     data: settings,
@@ -21,9 +22,10 @@ export function openDeskApart(
   return {
     follow: (head) => thread.run("follow", head),
     hold: (dataHash) => thread.run("hold", dataHash),
-    propose: (head, configDigest, patienceMs) => thread.run("propose", clock.now(), head, configDigest, patienceMs),
+    propose: (head, configDigest, patienceMs) =>
+      thread.run("propose", clock.now(), isSealingAllowed(), head, configDigest, patienceMs),
     async judge(report, head, configDigest) {
-      const { verdict, reason } = await thread.run("judge", report, head, configDigest);
+      const { verdict, reason } = await thread.run("judge", isSealingAllowed(), report, head, configDigest);
       return reason === undefined ? { verdict } : { verdict, reason: new Refusal(reason.code, reason.facts) };
     },
     close: () => thread.stop(),

@@ -24,7 +24,6 @@ export interface DeskSettings extends Window, Pick<DirectoryOptions, "identities
   readonly readingDomain: Hex;
   readonly methodologyHash: Hex;
   readonly graceSec: bigint;
-  readonly isSealingAllowed: boolean;
 }
 
 /** A line for the log, with the peer's address if a request to a peer failed. */
@@ -38,6 +37,7 @@ const settings = workerData as DeskSettings;
 const note: (note: DeskNote) => void = noteApart;
 /** The time at which readings from peers count as received. Only a proposal asks for it. */
 let nowAt = 0n;
+let isSealingAllowed = false;
 
 async function open() {
   const log = (line: string) => note({ line });
@@ -55,7 +55,17 @@ async function open() {
     fetchIdentities: (root) => identitiesFrom(peers, root),
   });
   const signClaim = (claim: KeyClaim) => askApart(claim) as Promise<Hex>;
-  const shared = { ...settings, signClaim, store, files, registry, log, peers: () => peers, now: () => nowAt };
+  const shared = {
+    ...settings,
+    signClaim,
+    isSealingAllowed: () => isSealingAllowed,
+    store,
+    files,
+    registry,
+    log,
+    peers: () => peers,
+    now: () => nowAt,
+  };
   return { registry, desk: openDesk({ ...shared, readings: startReadings(shared) }) };
 }
 
@@ -73,11 +83,12 @@ const jobs = {
     await registry.at(head.block.time); // the next vote then finds the identities loaded
   },
   hold: async (dataHash: Hex) => await (await opened()).desk.hold(dataHash),
-  async propose(at: bigint, ...args: Parameters<Desk["propose"]>) {
-    nowAt = at;
+  async propose(at: bigint, isAllowed: boolean, ...args: Parameters<Desk["propose"]>) {
+    [nowAt, isSealingAllowed] = [at, isAllowed];
     return await (await opened()).desk.propose(...args);
   },
-  async judge(...args: Parameters<Desk["judge"]>) {
+  async judge(isAllowed: boolean, ...args: Parameters<Desk["judge"]>) {
+    isSealingAllowed = isAllowed;
     const { verdict, reason } = await (await opened()).desk.judge(...args);
     return { verdict, reason: reason && { code: reason.code, facts: reason.facts } };
   },

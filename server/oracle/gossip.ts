@@ -12,6 +12,8 @@ export interface GossipOptions {
 /** Sends new messages at once, and everything again at intervals, so that lost messages still arrive. */
 export interface Gossip {
   send(bundle: Bundle): void;
+  /** Ends the pause of the peer at this index, because it has shown that it runs. */
+  resume(index: number): void;
   stop(): void;
 }
 
@@ -57,6 +59,9 @@ export function startGossip({ peers, everyMs, bundle, receive }: GossipOptions):
         if (line.isBusy) line.waiting.push(given);
         else if (Date.now() >= line.pausedUntilMs) void exchange(line, given);
       }
+    },
+    resume(index) {
+      if (index in lines) lines[index]!.pausedUntilMs = 0;
     },
     stop() {
       isStopped = true;

@@ -43,8 +43,8 @@ export interface InstanceOptions {
   readonly roundMs: number;
   /** The time that each wait allows for making and judging a report, beyond `roundMs`. */
   readonly workMs?: number;
-  /** Makes the value that this oracle proposes in its round. A skip has no report. */
-  readonly propose: () => Promise<{ readonly value: Hex; readonly report: Report | undefined }>;
+  /** Makes the value that this oracle proposes in its round, for which the others wait `waitMs`. A skip has no report. */
+  readonly propose: (waitMs: number) => Promise<{ readonly value: Hex; readonly report: Report | undefined }>;
   readonly judge: (value: Hex, report: Report | undefined) => Promise<Judgement>;
   /** Whether this is the signer's signature of the decision, valid on the chain. */
   readonly isChainSignature: (signature: DecisionSignature, report: Report | undefined) => boolean;
@@ -68,7 +68,8 @@ export interface RunningInstance {
   addSignature(signature: DecisionSignature): void;
   /** Takes messages from a peer. Refuses the bundle if a message is not signed by its signer. */
   receive(bundle: Bundle): Promise<void>;
-  bundle(isAsking: boolean): Bundle;
+  /** What anyone who asks is told. */
+  answer(): Bundle;
   /** Starts nothing more. Resolves when the work under way has ended, so that nothing is written afterwards. */
   stop(): Promise<void>;
 }
@@ -185,15 +186,18 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
     options.onChange();
   };
 
-  const scheduleTimeout = (step: Step, round: number) => {
+  const waitMsOf = (round: number) => {
     const { roundMs, workMs = 0 } = options;
-    const delayMs = Math.min((roundMs + workMs) * (1 + round / 2), MAX_ROUND_MS + workMs);
-    after(delayMs, () => void apply(() => machine.expire(step, round)));
+    return Math.min((roundMs + workMs) * (1 + round / 2), MAX_ROUND_MS + workMs);
+  };
+
+  const scheduleTimeout = (step: Step, round: number) => {
+    after(waitMsOf(round), () => void apply(() => machine.expire(step, round)));
   };
 
   const proposeIn = (round: number) => {
     const run = async () => {
-      const { value, report } = await options.propose();
+      const { value, report } = await options.propose(waitMsOf(round));
       if (report !== undefined) {
         reports.set(value, report);
         await saveDraft(db, oracleId, instance.epoch, value, reportJson(report));
@@ -239,11 +243,19 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
       return report === undefined ? [] : [reportJson(report)];
     });
 
-  const bundle = (isAsking: boolean): Bundle => {
+  const bundle = (): Bundle => {
     const messages = [...new Set([...machine.messages(), ...[...own.values()].slice(-3)].flatMap(signed))];
     const values = [...messages.map(({ value }) => value), decision?.value ?? null];
     const about = reportsOf(values).slice(-4);
-    return { instance, messages, reports: about, signatures: [...signatures.values()], isAsking };
+    return { instance, messages, reports: about, signatures: [...signatures.values()], isAsking: true };
+  };
+
+  // The difference of two proposals can be one sealed host's figures. So reports that are not decided, and the reasons
+  // that quote them, only go to the peers' own addresses. Without a report, nobody knows the name of its set.
+  const answer = (): Bundle => {
+    const whole = bundle();
+    const messages = whole.messages.map((message) => ({ ...message, reason: undefined }));
+    return { ...whole, messages, reports: reportsOf([decision?.value ?? null]), isAsking: false };
   };
 
   const check = (message: SignedMessage): boolean => {
@@ -256,6 +268,7 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
     });
     if (checked.size >= KNOWN_COUNT) checked.clear();
     checked.add(key);
+    gossip.resume(signerIndex > selfIndex ? signerIndex - 1 : signerIndex);
     return true;
   };
 
@@ -307,7 +320,7 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
   const gossip = startGossip({
     peers: options.peers,
     everyMs: Math.max(options.roundMs / 2, 50),
-    bundle: () => bundle(true),
+    bundle,
     receive,
   });
 
@@ -331,7 +344,7 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
       gossip.send({ ...emptyBundle(), signatures: [signature] });
     },
     receive,
-    bundle,
+    answer,
     stop,
   };
 }

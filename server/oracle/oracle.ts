@@ -48,7 +48,7 @@ export interface OracleOptions {
   readonly telemetry: string;
   readonly reportDomain: Domain;
   readonly methodologyHash: Hex;
-  readonly isSealingAllowed?: boolean;
+  readonly isSealingAllowed?: () => boolean;
   readonly maxDelaySec: bigint;
   readonly skewSec: bigint;
   readonly graceSec: bigint;
@@ -151,9 +151,9 @@ export function startOracle(options: OracleOptions): Oracle {
       peers: peersOf(selfIndex),
       roundMs: options.roundMs,
       workMs,
-      async propose() {
+      async propose(waitMs) {
         const { head } = current!;
-        if (instance.kind === 0) return await desk.propose(head, configDigest, (options.roundMs + workMs) / 2);
+        if (instance.kind === 0) return await desk.propose(head, configDigest, waitMs / 2);
         return { value: skipHashOf(head, configDigest), report: undefined };
       },
       async judge(value, report) {
@@ -332,7 +332,7 @@ export function startOracle(options: OracleOptions): Oracle {
         return undefined;
       }
       await running.receive(bundle);
-      return bundle.isAsking ? running.bundle(false) : undefined;
+      return bundle.isAsking ? running.answer() : undefined;
     },
     async inventory(epoch) {
       const last = current?.head.lastEpoch ?? 0n;

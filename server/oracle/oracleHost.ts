@@ -6,7 +6,7 @@ import { openRegistry, type Registry } from "../chain/registry.ts";
 import { openArchive, type Archive, type ArchivePlace } from "../store/archive/archive.ts";
 import { openFiles, type Files } from "../store/files.ts";
 import { startFollower, type Follower } from "../chain/follow.ts";
-import { sealingObstacle } from "../chain/sealing.ts";
+import { watchSealing } from "./sealingWatch.ts";
 import { telemetryHead, type TelemetryHead } from "../chain/telemetryHead.ts";
 import { identitiesFrom, type Peer } from "./peers.ts";
 import { markOf, setMark } from "../store/queries.ts";
@@ -56,8 +56,8 @@ export interface OracleHost extends Followed {
   readonly maxDelaySec: bigint;
   readonly methodologyHash: Hex;
   readonly reportDomain: Domain;
-  /** Why sealed readings are refused, as the chain was at the start; null if they are accepted. */
-  readonly sealingObstacle: string | null;
+  /** Why sealed readings are refused, as `head` last saw the chain; null if they are accepted. */
+  readonly sealingObstacle: () => string | null;
   /** The state of the telemetry contract, up to the newest stored block. */
   head(): Promise<TelemetryHead>;
   /** The time of the newest block when `head` last read the store; 0 before that. */
@@ -108,10 +108,10 @@ export async function openOracleHost(options: OracleHostOptions): Promise<Oracle
     const text = methodologyText(methodology);
     const methodologyHash = keccakText(text);
     if (!(await files.has("methodologies", methodologyHash))) await files.put("methodologies", methodologyHash, [text]);
-    const [domain, maxDelaySec, obstacle = null] = await Promise.all([
+    const [domain, maxDelaySec, sealing] = await Promise.all([
       contracts.telemetry.eip712Domain(),
       contracts.telemetry.maxDelaySec(),
-      sealingObstacle(followed.provider, deployment),
+      watchSealing(store.db, followed.provider, deployment),
     ]);
     const reportDomain = domainOf(domain);
     const registry = openRegistry({
@@ -126,7 +126,11 @@ export async function openOracleHost(options: OracleHostOptions): Promise<Oracle
     let kept: { version: number; head: TelemetryHead } | undefined;
     const head = async (): Promise<TelemetryHead> => {
       const version = follower.version();
-      if (kept?.version !== version) kept = { version, head: await telemetryHead(store.db) };
+      if (kept?.version !== version) {
+        const read = await telemetryHead(store.db);
+        await sealing.look(read.block.time);
+        kept = { version, head: read };
+      }
       return kept.head;
     };
     const following = (transmitter: Transmitter): Transmitter => ({
@@ -144,7 +148,7 @@ export async function openOracleHost(options: OracleHostOptions): Promise<Oracle
       methodologyHash,
       reportDomain,
       head,
-      sealingObstacle: obstacle,
+      sealingObstacle: sealing.obstacle,
       followedAt: () => kept?.head.block.time ?? 0n,
       openRetention: (own, finalEpoch) =>
         openRetention({
@@ -164,7 +168,7 @@ export async function openOracleHost(options: OracleHostOptions): Promise<Oracle
           head,
           methodologyHash,
           maxDelaySec,
-          isSealingAllowed: obstacle === null,
+          isSealingAllowed: () => sealing.obstacle() === null,
           peers: options.peers,
           transmitter: following(own.transmitter),
           chainId: BigInt(chainId),

@@ -22,7 +22,7 @@ import { withKeys, type KeyringOptions } from "./keyring.ts";
 
 export interface ReadingsOptions extends Window, KeyringOptions {
   /** Whether the contracts know sealed readings. Otherwise a report with one would slash its signers. */
-  readonly isSealingAllowed?: boolean;
+  readonly isSealingAllowed?: () => boolean;
   readonly registry: Registry;
   readonly readingDomain: Hex;
 }
@@ -80,7 +80,7 @@ export function startReadings(options: ReadingsOptions): Readings {
 
   const check: Readings["check"] = ({ reading, readingHash: hash, signature }, directory, isSigned) => {
     const { nodeId, lotId, epoch } = reading;
-    demand(options.isSealingAllowed === true || reading.seal === undefined, "Ingest_SealingOff", { nodeId, epoch });
+    demand(reading.seal === undefined || options.isSealingAllowed?.() === true, "Ingest_SealingOff", { nodeId, epoch });
     const place = directory.lots.get(lotId);
     if (place === undefined) throw new Refusal("Reading_WrongLot", { nodeId, lotId, epoch });
     const endAt = epochEndAt(epoch);
@@ -175,10 +175,12 @@ export function startReadings(options: ReadingsOptions): Readings {
       return (await take(batch, receivedAt, (reading) => requireOpen(reading, receivedAt))).results;
     },
     async adopt(batch, receivedAt) {
-      const { results, taken } = await take(batch, receivedAt, () => undefined);
+      // Keys come only through the keyring, which stores them also for a node's second reading.
+      const bare = batch.map(({ reading, signature }) => ({ reading, signature }));
+      const { results, taken } = await take(bare, receivedAt, () => undefined);
       // Keys are sought only for readings that lack nothing else.
       const isKeyless = (result: Ingested) => result.outcome === "refused" && result.refusal.code === "Seal_NoKey";
-      const keyless = batch.filter((_, place) => isKeyless(results[place]!)).map(parse);
+      const keyless = bare.filter((_, place) => isKeyless(results[place]!)).map(parse);
       if (keyless.length === 0) return taken;
       const keyed = (await withKeys(options, keyless)).map(({ reading, signature }) => sentJson(reading, signature));
       return [...taken, ...(await take(keyed, receivedAt, () => undefined)).taken];

@@ -51,7 +51,7 @@ export interface Judgement {
 export interface Drafts {
   /**
    * Makes the report of the next epoch from all valid readings that this oracle and its peers hold, and publishes its
-   * reading set. A peer that fails is asked again until `patienceMs` have passed.
+   * reading set. Peers are asked, also again after a failure, until `patienceMs` have passed.
    */
   propose(head: TelemetryHead, configDigest: Hex, patienceMs?: number): Promise<Draft>;
   /** Recomputes a report from its published reading set. Throws if the set or one of its keys cannot be had now. */
@@ -89,22 +89,26 @@ export function startDrafts(options: DraftOptions): Drafts {
     if (known.size === nodes.size) return [];
     const found = new Map<bigint, VerifiedReading>();
     const ask = async (peer: Peer) => {
-      const held = (await peer.inventory(epoch)).filter(
+      const listed = new Map((await peer.inventory(epoch)).map((one) => [one.nodeId, one]));
+      const held = [...listed.values()].filter(
         ({ nodeId, readingHash }) =>
           !known.has(nodeId) && nodes.has(nodeId) && found.get(nodeId)?.readingHash !== readingHash,
       );
+      let fault: string | undefined;
       for (let from = 0; from < held.length; from += READINGS_AT_ONCE) {
+        if (from > 0 && performance.now() > untilMs) return "the time for asking it is over";
         const asked = held.slice(from, from + READINGS_AT_ONCE).map(({ readingHash }) => readingHash);
         const given = (await peer.readings(epoch, asked)).filter(({ reading }) => reading.epoch === String(epoch));
-        const valid = await readings.adopt(given.slice(0, asked.length), options.now());
+        const adopted = await readings.adopt(given.slice(0, asked.length), options.now());
+        const valid = adopted.filter(({ reading }) => !known.has(reading.nodeId));
         for (const one of valid) {
           const { nodeId } = one.reading;
           const other = found.get(nodeId);
           if (other === undefined || one.readingHash < other.readingHash) found.set(nodeId, one);
         }
-        if (valid.length < asked.length) return "it did not send valid readings for all that it listed";
+        if (valid.length < asked.length) fault = "it did not send valid readings for all that it listed";
       }
-      return undefined;
+      return fault;
     };
     /** Returns why the peer's readings are incomplete, if they are. */
     const insist = async (peer: Peer, tryCount: number): Promise<string | undefined> => {
@@ -180,7 +184,9 @@ export function startDrafts(options: DraftOptions): Drafts {
       try {
         return await judged(report, head, configDigest);
       } catch (error) {
-        if (error instanceof Refusal) return { verdict: "invalid", reason: error };
+        // A verdict is final, and this oracle may be a block behind the one that allowed sealing.
+        if (error instanceof Refusal && error.code !== "Ingest_SealingOff")
+          return { verdict: "invalid", reason: error };
         throw error;
       }
     },

@@ -41,7 +41,7 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
       },
     },
     () => {
-      const { sealingObstacle: reason = NO_ORACLE } = sinks.readings ?? {};
+      const reason = (sinks.readings?.sealingObstacle ?? (() => NO_ORACLE))();
       return { isAccepted: reason === null, reason };
     },
   );

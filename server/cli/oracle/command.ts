@@ -99,7 +99,6 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     identities: deployment.identities,
     methodology: readMethodology(config),
     methodologyHash: oracleHost.methodologyHash,
-    isSealingAllowed: oracleHost.sealingObstacle === null,
     peerUrls,
     peerTimeoutMs: config.roundMs,
     readingDomain: domain,
@@ -108,7 +107,13 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     graceSec: BigInt(config.graceSec),
   };
   const oracle: Oracle = oracleHost.startOracle({
-    desk: openDeskApart(deskSettings, clock, onNote, (claim) => oracle.signClaim(claim)),
+    desk: openDeskApart(
+      deskSettings,
+      clock,
+      onNote,
+      (claim) => oracle.signClaim(claim),
+      () => oracleHost.sealingObstacle() === null,
+    ),
     oracleId: ORACLE_ID,
     signer: marked,
     clock,

@@ -159,7 +159,8 @@ export function checkReading(reading: Reading, epoch: bigint, lot: Lot): void {
   checkItEnergy(reading);
   const { seal } = reading;
   if (seal === undefined) return;
-  demand(reading.itEnergy === null, "Seal_NotBlank", { nodeId, epoch });
+  const hasDrops = Object.values(reading.drops).some((count) => count > 0);
+  demand(reading.itEnergy === null && !hasDrops, "Seal_NotBlank", { nodeId, epoch });
   requireSealSize(reading, seal);
 }
 

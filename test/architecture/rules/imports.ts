@@ -149,7 +149,16 @@ const HARDHAT_READER = "server/cli/deploy/hardhatNetwork.ts";
 const PURE = new Set(["server/protocol", "server/model", "server/older", "server/actions"]);
 
 /** These packages do too (jose by WebCrypto alone, csv-parse by its build for browsers). */
-const ISOMORPHIC = new Set(["csv-parse", "ethers", "hash-wasm", "jose", "typebox"]);
+const ISOMORPHIC = new Set([
+  "@noble/ciphers",
+  "@noble/curves",
+  "@noble/hashes",
+  "csv-parse",
+  "ethers",
+  "hash-wasm",
+  "jose",
+  "typebox",
+]);
 
 /** The file a relative import names, from the project's root; a package import stays as it is. */
 export function resolveImport(from: string, specifier: string): string {

@@ -8,11 +8,12 @@ import { startReadings, type Ingested } from "../../../server/oracle/readings.ts
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { claimPreimage, keyAnswerOf, newClaim } from "../../../server/protocol/sealed/handover.ts";
 import { sealReading } from "../../../server/protocol/sealed/seal.ts";
-import { ballotDomain } from "../../../server/protocol/telemetry/ballot.ts";
+import { ballotDomain, type Bundle } from "../../../server/protocol/telemetry/ballot.ts";
 import { unpackMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { packSigned } from "../../../server/protocol/telemetry/packed.ts";
 import type { Reading, SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
 import { epochEndAt } from "../../../server/protocol/units.ts";
+import { keysOf } from "../../../server/store/readingKeys.ts";
 import { FIRST_EPOCH, readingOf, startStage, wire, type HourOptions, type Stage } from "../../worlds/withOracles.ts";
 
 const E = FIRST_EPOCH;
@@ -48,7 +49,7 @@ describe("oracles with sealed readings", () => {
       registry: station.registry,
       oracleIds: [9],
       now,
-      sealingObstacle,
+      sealingObstacle: () => sealingObstacle,
     });
     return async (sent: SignedReadingJson) =>
       resultOf((await intake.take(Buffer.concat(packSigned(sent)), "packed", "host"))[0]!);
@@ -77,6 +78,51 @@ describe("oracles with sealed readings", () => {
     const oracles = await start((peer) => ({ ...peer, keys: () => Promise.resolve(undefined) }));
     await give(oracles[proposerOf(E)]!, wire(hour(E)));
     expect((await stage.close(oracles)).report.devicesReportingCount).to.equal(0n);
+  });
+
+  it("hand on the key of a node's second reading, also if a peer sent it beside the reading", async () => {
+    const [oracle] = await start();
+    await give(oracle!, wire(hour(E)));
+    const second = hour(E, { energyMJ: 1n });
+    const options = {
+      ...stage.station,
+      ...WINDOW,
+      oracleId: 0,
+      readingDomain: stage.domain,
+      isSealingAllowed: () => true,
+    };
+    expect(await startReadings(options).adopt([wire(second)], 0n), "nobody hands its key out").to.deep.equal([]);
+    const peer: Peer = {
+      ...oracle!.peer,
+      keys: (request) => Promise.resolve(keyAnswerOf(request, [second.key as Hex])),
+    };
+    const readings = startReadings({ ...options, peers: () => [peer], signClaim: (claim) => oracle!.signClaim(claim) });
+    expect(await readings.adopt([wire(second)], 0n)).to.have.length(1);
+    expect([...(await keysOf(stage.store.db, 0, E, [second.hash])).values()]).to.deep.equal([second.key]);
+  });
+
+  it("show a stranger nothing of a proposal that lacks one host", async () => {
+    const answers: Bundle[] = [];
+    const oracles = await start((peer) => ({
+      ...peer,
+      inventory: () => Promise.resolve([]),
+      async exchange(bundle) {
+        const answer = await peer.exchange({ ...bundle, isAsking: true });
+        if (answer !== undefined) answers.push(answer);
+        return answer;
+      },
+    }));
+    for (const oracle of oracles) {
+      await give(oracle, wire(hour(E)));
+      if (oracle.oracleId !== proposerOf(E)) await give(oracle, wire(readingOf(stage, 1, E, { seal })));
+    }
+    const { report } = await stage.close(oracles);
+    const messages = answers.flatMap((answer) => answer.messages);
+    expect(new Set(messages.flatMap(({ value }) => value ?? [])).size, "proposals").to.equal(2);
+    expect(messages.flatMap(({ reason }) => reason ?? [])).to.deep.equal([]);
+    expect(
+      answers.flatMap(({ reports }) => reports).filter(({ dataHash }) => dataHash !== report.dataHash),
+    ).to.deep.equal([]);
   });
 
   it("give a key only to an oracle, and only that oracle can read it", async () => {

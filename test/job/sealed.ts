@@ -1,0 +1,167 @@
+import { globSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { zstdDecompressSync } from "node:zlib";
+
+import { expect } from "chai";
+
+import { diceOf } from "../../scripts/chaos/dice.ts";
+import { readingOf, remember, signed, simulateFleet, type SimNode } from "../../scripts/chaos/fleet.ts";
+import { layGround } from "../../scripts/chaos/ground.ts";
+import { seatPort } from "../../scripts/chaos/oracles.ts";
+import { askChain } from "../../scripts/chaos/pace.ts";
+import { openClosing } from "../../server/base/closing.ts";
+import { audit } from "../../server/cli/audit/command.ts";
+import { newSecret } from "../../server/protocol/sealed/keys.ts";
+import { sealReading } from "../../server/protocol/sealed/seal.ts";
+import { sumsOf } from "../../server/protocol/sealed/sums.ts";
+import { readingDomain, readingHash, type Reading } from "../../server/protocol/telemetry/reading.ts";
+import { reportFrom } from "../../server/protocol/telemetry/report.ts";
+import { epochEndAt } from "../../server/protocol/units.ts";
+import { startJob } from "../../world/job.ts";
+import { readOptions } from "../../world/options.ts";
+import { startService } from "../worlds/commands.ts";
+
+const post = (url: string, body: unknown) =>
+  fetch(url, { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) });
+const textOf = async (answer: Promise<Response>) => await (await answer).text();
+
+/** The figures of a reading that are long enough to be recognised, in decimal and as packed bytes. */
+function plantedIn(reading: Reading): string[] {
+  const own = reading.devices.flatMap(({ energyStartMJ, energyEndMJ, smActiveMilliSec, workUnits }) => {
+    return [energyStartMJ, energyEndMJ, energyEndMJ - energyStartMJ, smActiveMilliSec, workUnits];
+  });
+  const figures = [...own, ...Object.values(reading.itEnergy ?? {}), ...Object.values(sumsOf(reading))] as bigint[];
+  return figures.filter((one) => one > 1_000_000n).flatMap((one) => [String(one), one.toString(16).padStart(16, "0")]);
+}
+
+describe("sealed lots", function () {
+  this.timeout(600_000);
+  let closing: ReturnType<typeof openClosing>;
+  let folder: string;
+  beforeEach(() => {
+    [closing, folder] = [openClosing(), mkdtempSync(join(tmpdir(), "rackbond-sealed-"))];
+    closing.add(() => rmSync(folder, { recursive: true, force: true }));
+  });
+  afterEach(() => closing.close());
+
+  it("show no host's figure or key in any file, route, metric, log or event of four oracle processes", async () => {
+    const fleet = simulateFleet("planted", 2, 8, 2);
+    const ground = await layGround(folder, "planted", fleet);
+    closing.add(() => ground.close());
+    const { deployment, chain, startEpoch } = ground;
+    const urls = await Promise.all(ground.reportKeys.map(async () => `http://127.0.0.1:${await seatPort()}`));
+    const start = async (url: string, index: number) => {
+      const settings = {
+        RACKBOND_LOG: "debug",
+        RACKBOND_CLOCK: "chain",
+        RACKBOND_DEPLOYMENT: ground.deploymentFile,
+        RACKBOND_RPC_URL: chain.url,
+        RACKBOND_REPORT_KEY: `plain:${ground.reportKeys[index]!.privateKey}`,
+        RACKBOND_GAS_KEY: `plain:${ground.gasKeys[index]!.privateKey}`,
+        RACKBOND_PEERS: urls.join(","),
+        RACKBOND_DATA: `oracle${index}`,
+        RACKBOND_PORT: new URL(url).port,
+        RACKBOND_ROUND_MS: "30000",
+        DATABASE_URL: ground.postgres.urlOf(index, ground.postgres.port),
+      };
+      const oracle = await startService(folder, settings, "oracle");
+      closing.add(() => oracle.stop().then(() => undefined));
+      return oracle;
+    };
+    const oracles = await Promise.all(urls.map(start));
+    const url = urls[0]!;
+    expect(await (await fetch(`${url}/v1/sealing`)).json()).to.deep.equal({ isAccepted: true, reason: null });
+
+    const domain = readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
+    const [secret, dice] = [newSecret(1n), diceOf("planted", "hours")];
+    const [seen, hidden, shown]: [string[], string[], string[]] = [[], [], []];
+    const until = async (ask: () => Promise<Response>): Promise<string> => {
+      const answer = await ask();
+      if ([404, 425, 503].includes(answer.status)) return await sleep(300).then(() => until(ask));
+      seen.push(await answer.text());
+      return seen.at(-1)!;
+    };
+    /** Sends a reading to the first oracle alone, so that the others have to ask it for the key. Lot 2 is open. */
+    const send = async (node: SimNode, epoch: bigint, change = {}) => {
+      const usual = readingOf(node, epoch, dice);
+      const marks = () => ({ workUnits: BigInt(dice.between(1e7, 1.6e7)), ...change });
+      const whole = { ...usual, devices: usual.devices.map((device) => ({ ...device, ...marks() })) };
+      const { json, hash, reading } = signed(domain, node.lotId === 1n ? sealReading(whole, secret) : whole, node.key);
+      const key = reading.seal?.key;
+      if (key === undefined) shown.push(String(whole.devices[0]!.energyEndMJ), String(whole.devices[0]!.workUnits));
+      else hidden.push(...plantedIn(whole), key.slice(2), readingHash(domain, whole).slice(2));
+      const answer = await until(() => post(`${url}/v1/readings`, { ...json, key }));
+      if (answer.includes("inserted")) remember(node, { reading: whole, hash, json });
+      seen.push(await textOf(post(`${url}/peer/v1/readings`, { epoch: String(epoch), hashes: [hash] })));
+      return answer;
+    };
+
+    const host = fleet[0]!.nodes.find(({ itEnergyMJ }) => itEnergyMJ === undefined)!;
+    for (const epoch of [startEpoch, startEpoch + 1n]) {
+      await askChain(chain.url, "evm_mine", [Number(epochEndAt(epoch))]);
+      expect(await send(host, epoch, { workUnits: 77_712_345n })).to.contain("Reading_WorkImplausible");
+      const fallen = { energyStartMJ: 1_234_567n, energyEndMJ: 7_654_321n };
+      if (epoch > startEpoch) expect(await send(host, epoch, fallen)).to.contain("Reading_CounterFell");
+      for (const node of fleet.flatMap(({ nodes }) => nodes)) expect(await send(node, epoch)).to.contain("inserted");
+      await askChain(chain.url, "evm_mine", [Number(epochEndAt(epoch)) + 120]);
+      expect(await until(() => fetch(`${url}/v1/epochs/${epoch}`))).to.match(/"devicesReportingCount":"?32\b/);
+    }
+
+    const { paths } = (await (await fetch(`${url}/openapi.json`)).json()) as { paths: object };
+    const [, hash] = /"dataHash":"(\w+)"/.exec(seen.at(-1)!)!;
+    const { deviceId } = host.boards[0]!;
+    const parts: Record<string, unknown> = { epoch: startEpoch, kind: "readings", hash, deviceId, anchor: deviceId };
+    for (const path of [...Object.keys(paths), "/peer/v1/inventory/{epoch}"].filter((one) => one !== "/v1/stream")) {
+      const answer = await fetch(
+        url + path.replace(/\{(\w+)\}/g, (_, name: string) => `${(parts[name] ?? 1) as string}`),
+      );
+      if (/^\/(metrics|v1\/(epochs|files\/.kind|nodes$))(?!.*absence)/.test(path)) expect(answer.status, path).to.equal(200);
+      seen.push(await answer.text());
+    }
+    for (const file of globSync(join(folder, "oracle*/files/**")).filter((one) => statSync(one).isFile()))
+      seen.push(String(file.endsWith(".zst") ? zstdDecompressSync(readFileSync(file)) : readFileSync(file)));
+    seen.push(JSON.stringify(await askChain(chain.url, "eth_getLogs", [{ fromBlock: "0x0" }])));
+    seen.push(...oracles.map(({ printed }) => JSON.stringify(printed)));
+
+    const all = seen.join("\n");
+    const words = new Set(all.split(/[^\w.]+/));
+    const isSeen = (text: string) => (text.length < 16 ? words.has(text) : all.includes(text));
+    expect(shown.filter(isSeen), "the open lot's figures").to.have.length(32);
+    expect(hidden.filter(isSeen)).to.deep.equal([]);
+  });
+
+  it("have the meters of open ones in the main job, in bulk and live, and stay sealed after a restart", async () => {
+    const start = (name: string, ...flags: string[]) =>
+      startJob(
+        readOptions(["--once", "--data", join(folder, name), "--port", "0", "--rpc-port", "0", ...flags]),
+        () => undefined,
+      );
+    const run = async (name: string, ...flags: string[]) => {
+      const first = await start(name, ...flags);
+      await first.passInBulk(Number(epochEndAt(first.program.nextEpoch() + 2n))).finally(() => first.stop());
+      const job = await start(name);
+      closing.add(() => job.stop());
+      await job.passHour();
+      const { telemetry } = job.program.contracts;
+      const events = await telemetry.queryFilter(telemetry.filters.Submitted());
+      return { job, reports: events.map(({ args }) => reportFrom(args.report)) };
+    };
+    const [open, { job, reports }] = [await run("open"), await run("sealed", "--sealed")];
+    expect(reports.map(({ meters }) => meters)).to.deep.equal(open.reports.map(({ meters }) => meters));
+    for (const { dataHash } of reports)
+      expect(
+        (await textOf(fetch(`${job.program.apiUrl}/v1/files/readings/${dataHash}`))).match(/"seal"/g),
+      ).to.have.length(8);
+    const { differences, reportCount } = await audit({
+      deployment: job.world.deployment,
+      rpcUrl: job.chainUrl,
+      sources: [join(job.folder, "files")],
+      isPrivateAllowed: false,
+      maxDifferences: 1,
+      onProgress: () => undefined,
+    });
+    expect({ differences, reportCount }).to.deep.equal({ differences: [], reportCount: 4 });
+  });
+});

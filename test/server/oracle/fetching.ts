@@ -1,0 +1,50 @@
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { expect } from "chai";
+
+import { startDrafts, type DraftOptions } from "../../../server/oracle/reportDrafts.ts";
+import { REPORT_STRUCT } from "../../../server/oracle/filing.ts";
+import { ZERO_BYTES32 } from "../../../server/protocol/bytes.ts";
+import { keccakText } from "../../../server/protocol/keccak.ts";
+import { initialState } from "../../../server/protocol/telemetry/aggregate.ts";
+
+const NODE_IDS = Array.from({ length: 1_200 }, (_, index) => BigInt(index + 1));
+
+describe("a proposer whose peer lists readings and sends no valid one", () => {
+  /** How many readings it asks for in each request. */
+  async function asked(nodeIds: bigint[], patienceMs: number): Promise<number[]> {
+    const counts: number[] = [];
+    const peer = {
+      inventory: () => nodeIds.map((nodeId, place) => ({ nodeId, readingHash: keccakText(String(place)) })),
+      readings: (_: bigint, hashes: string[]) => sleep(20, []).finally(() => counts.push(hashes.length)),
+    };
+    const drafts = startDrafts({
+      history: { stateAt: () => initialState(1n), publish: () => undefined },
+      readings: { valid: () => [], adopt: () => [] },
+      registry: { at: () => ({ lots: new Map(), nodes: new Set(NODE_IDS) }) },
+      peers: () => [peer],
+      methodologyHash: ZERO_BYTES32,
+      reportStruct: REPORT_STRUCT,
+      now: () => 0n,
+    } as unknown as DraftOptions);
+    await drafts.propose({ lastEpoch: 0n, prior: { reportHash: ZERO_BYTES32 } } as never, ZERO_BYTES32, patienceMs);
+    return counts;
+  }
+
+  it("still asks for the rest of the list", async () => {
+    expect(await asked(NODE_IDS, 60_000)).to.deep.equal([500, 500, 200]);
+  });
+
+  it("asks once for a node that is listed many times", async () => {
+    expect(
+      await asked(
+        NODE_IDS.map(() => 7n),
+        60_000,
+      ),
+    ).to.deep.equal([1]);
+  });
+
+  it("proposes when its time is over", async () => {
+    expect(await asked(NODE_IDS, 10)).to.deep.equal([500]);
+  });
+});
