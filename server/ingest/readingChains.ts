@@ -3,7 +3,7 @@ import type { Store } from "../store/store.ts";
 import { bytesOf, hexOf } from "../protocol/bytes.ts";
 import { isPlainNext, packedBody, readingOfBody } from "../protocol/telemetry/packed.ts";
 import { checkHiddenGrowth } from "../protocol/sealed/seal.ts";
-import { checkFollows, checkGrowth } from "../protocol/telemetry/rules.ts";
+import { checkAfter, checkGrowth } from "../protocol/telemetry/rules.ts";
 
 /** The newest accepted reading of each node. The node's next reading must continue it. */
 export interface Chains {
@@ -80,7 +80,7 @@ function requireOrder(row: PackedRow, before: Link | undefined): void {
     return;
   const [reading, last] = [readingOfBody(row.body), readingOfBody(before.body)];
   const [later, earlier] = row.epoch < before.epoch ? [last, reading] : [reading, last];
-  if (later === last || row.sequence > last.sequenceIndex + 1n) checkGrowth(later, earlier);
-  else checkFollows(reading, last, hexOf(before.readingHash));
+  if (later === last) checkGrowth(later, earlier);
+  else checkAfter(reading, last, hexOf(before.readingHash));
   checkHiddenGrowth(later, earlier);
 }

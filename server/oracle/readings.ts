@@ -8,14 +8,7 @@ import type { Hex } from "../protocol/bytes.ts";
 import { packReading, readingOfBody } from "../protocol/telemetry/packed.ts";
 import { readingHash, sentJson, type Reading, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
-import {
-  checkFollows,
-  checkGrowth,
-  checkReading,
-  parseSigned,
-  timingOf,
-  type Window,
-} from "../protocol/telemetry/rules.ts";
+import { checkAfter, checkReading, parseSigned, timingOf, type Window } from "../protocol/telemetry/rules.ts";
 import { checkHidden, checkHiddenGrowth, checkSeal, lacksKey } from "../protocol/sealed/seal.ts";
 import { epochEndAt } from "../protocol/units.ts";
 import { withKeys, type KeyringOptions } from "./keyring.ts";
@@ -73,8 +66,7 @@ export function startReadings(options: ReadingsOptions): Readings {
   const checkOrder = (reading: Reading) => {
     const before = newest?.get(reading.nodeId);
     if (before === undefined || before.reading.epoch >= reading.epoch) return;
-    if (reading.sequenceIndex > before.reading.sequenceIndex + 1n) checkGrowth(reading, before.reading);
-    else checkFollows(reading, before.reading, before.hash);
+    checkAfter(reading, before.reading, before.hash);
     checkHiddenGrowth(reading, before.reading);
   };
 

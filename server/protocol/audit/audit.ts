@@ -28,7 +28,7 @@ import { FLAG_SM_FROM_ENGINE, type Reading } from "../telemetry/reading.ts";
 import { Refusal, demand } from "../refusal.ts";
 import { registryClock, type ContractEvent, type RegisteredNode } from "./registryHistory.ts";
 import type { Report } from "../telemetry/report.ts";
-import { checkFollows, checkGrowth, checkReading } from "../telemetry/rules.ts";
+import { checkAfter, checkReading } from "../telemetry/rules.ts";
 import { epochEndAt } from "../units.ts";
 import type { ViewingKeys } from "../sealed/keys.ts";
 import { checkHidden, checkHiddenGrowth, lacksKey, opened } from "../sealed/seal.ts";
@@ -389,12 +389,6 @@ export async function checkMethodology(hash: Hex, lines: AsyncIterable<string>):
   const found = keccakText(text);
   demand(found === hash && more.length === 0, "Methodology_WrongHash", { found });
   return parseMethodology(text);
-}
-
-/** Checks a reading against its node's last reported one. Readings that no report has may be between the two. */
-export function checkAfter(reading: Reading, before: Reading, beforeHash: Hex): void {
-  if (reading.sequenceIndex > before.sequenceIndex + 1n) checkGrowth(reading, before);
-  else checkFollows(reading, before, beforeHash);
 }
 
 /** The first difference between two texts, with up to 60 characters on either side. Undefined if they are equal. */

@@ -12,9 +12,9 @@ import { emptyMeter, subtractMeter, unpackMeter, type LotMeter, type Meter } fro
 import { factorsOf } from "../telemetry/methodology.ts";
 import { FILE_LIMITS, parseReadingSet } from "../telemetry/publication.ts";
 import { parseReading, readingHash, readingJson, type Reading } from "../telemetry/reading.ts";
-import { checkReading } from "../telemetry/rules.ts";
+import { checkAfter, checkReading } from "../telemetry/rules.ts";
 import { rootOf } from "../telemetry/tree.ts";
-import { checkAfter, checkMethodology } from "./audit.ts";
+import { checkMethodology } from "./audit.ts";
 import { compareMeters } from "./auditHistory.ts";
 import { requireSigned, startSteps, type ProofStep } from "./proofSteps.ts";
 import { checkExactTotals, viewed, viewedBefore } from "./viewing.ts";

@@ -196,3 +196,9 @@ export function checkGrowth(reading: Reading, before: Reading): void {
     demand(startMJ >= beforeEndMJ, "Reading_ItCounterFell", { nodeId, startMJ, beforeEndMJ });
   }
 }
+
+/** Checks a reading against an earlier one of its node. If readings between them are missing, only the counters count. */
+export function checkAfter(reading: Reading, before: Reading, beforeHash: Hex): void {
+  if (reading.sequenceIndex > before.sequenceIndex + 1n) checkGrowth(reading, before);
+  else checkFollows(reading, before, beforeHash);
+}
