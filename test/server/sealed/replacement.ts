@@ -18,6 +18,7 @@ import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { filingCall, reportCall } from "../../../server/protocol/telemetry/report.ts";
 import { Faults__factory } from "../../../types/factories/bond/Faults__factory.ts";
+import { watchSealing } from "../../../server/oracle/sealingWatch.ts";
 import { Pen } from "../../contracts/reports.ts";
 import older from "../../vectors/older-faults.json" with { type: "json" };
 import { openStoreIn } from "../../worlds/database.ts";
@@ -164,7 +165,11 @@ describe("a deployment with an older Faults", () => {
       return (await store.db.query("select 1 from events where name = 'Proven'")).rows.length;
     };
     try {
+      const watch = await watchSealing(store.db, provider, first);
+      expect(watch.obstacle()).to.include("does not know sealed readings");
       expect([await provenCountWith(first), await provenCountWith(replaced)]).to.deep.equal([3, 6]);
+      await watch.look(0n);
+      expect(watch.obstacle(), "for an oracle that still has the first file").to.equal(null);
       await store.db.query("delete from blocks");
       expect(await provenCountWith(replaced), "read from the start").to.equal(6);
     } finally {
