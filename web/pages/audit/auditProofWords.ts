@@ -118,7 +118,7 @@ export const proofWords = inBoth({
     fromApi: "GPU と時間を選ぶ",
     fromFile: "証明ファイルを開く",
     lot: "ロット",
-    lotOf: (lotId: string, model: string, count: string) => `ロット ${lotId} · ${model} × ${count}`,
+    lotOf: (lotId: string, model: string, count: string) => `ロット ${lotId} · ${count} 基 · ${model}`,
     device: "GPU",
     deviceHint: "UUID、シリアル番号、アテステーション ID、または識別アンカー (0x …)",
     deviceBad: "UUID、シリアル番号、アテステーション ID、または識別アンカーを入力してください",

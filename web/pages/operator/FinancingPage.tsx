@@ -8,6 +8,7 @@ import { Section } from "../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { countText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
+import { SealedNote } from "../../sealed/SealedNote.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { financingWords } from "./financing/financingWords.ts";
 import { LotFinancing } from "./financing/LotFinancing.tsx";
@@ -85,6 +86,7 @@ function ChosenLot({ lots }: { lots: readonly LotDetail[] }) {
         <Text size="sm" c="dimmed" mt="xs" data-testid="lot-status">
           {statusOf(lot)?.text ?? "…"}
         </Text>
+        <SealedNote lots={[lot]} mt="sm" />
       </Section>
       <LotFinancing key={lot.lotId} lot={lot} />
     </>

@@ -27,10 +27,10 @@ export function OpenedFigures({ result: { opened, verdict } }: { result: MeterRe
     title,
     isFigure: true,
     cell: (device: DeviceHour) => (
-      <>
+      <span>
         {countText(of(device), language)}
         <span className="unit">{unit}</span>
-      </>
+      </span>
     ),
   });
   const active = figure(proof.smActive, proof.sec, (device) => device.smActiveMilliSec / MILLI);

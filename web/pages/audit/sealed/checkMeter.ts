@@ -21,10 +21,12 @@ export async function checkMeter(
   { lot, epoch, keys, wallet }: MeterCheck,
   signal: AbortSignal,
 ): Promise<MeterResult | null> {
-  const { lotId, siteId } = lot;
+  const { lotId } = lot;
   const detail = await found(ask("/v1/epochs/:epoch", { params: { epoch } }));
   if (!detail?.report?.meters.some((meter) => meter.lotId === lotId)) return null;
   const [{ chainId, addresses }, earlier] = await Promise.all([ask("/v1/deployment"), reportedBefore(epoch)]);
+  // The lot may have moved since.
+  const { siteId = lot.siteId } = await ask("/v1/epochs/:epoch/lots/:lotId", { params: { epoch, lotId } });
   const { isFinal, ...facts } =
     wallet === undefined
       ? { report: detail.report, before: earlier?.report ?? null, isFinal: detail.state === "Final" }

@@ -7,7 +7,8 @@ export const meterWords = inBoth({
     title: "Verify a sealed lot",
     lead: "A sealed host signs a commitment instead of its figures. Your browser checks from public files that the commitments add up to the lot's meter. With a viewing key, it also opens and checks the hidden figures.",
     choice: "Lot and hour",
-    walletHint: "Your wallet reads the reports and the nodes' keys. The files are checked against the reports.",
+    walletHint:
+      "Your wallet reads the reports and the nodes' keys. This server still names the lot's site and the report before.",
     keys: "Viewing key (optional)",
     failed: "The hour could not be checked",
     absent: "No report of this hour has this lot",
@@ -53,7 +54,8 @@ export const meterWords = inBoth({
     title: "封印されたロットを検証",
     lead: "封印されたホストは、数値の代わりにコミットメントに署名します。その合計がロットのメーターと一致することを、公開ファイルだけを使ってブラウザ内で検証します。閲覧鍵があれば、非公開の数値も開いて検証します。",
     choice: "ロットと時間",
-    walletHint: "ウォレットが報告とノード鍵を読み取ります。ファイルは報告と照合されます。",
+    walletHint:
+      "ウォレットが報告とノード鍵を読み取ります。ロットの拠点と、どれが直前の報告かは、このサーバーによります。",
     keys: "閲覧鍵(任意)",
     failed: "この時間を検証できませんでした",
     absent: "この時間には、このロットの報告がありません",

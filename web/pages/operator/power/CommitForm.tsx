@@ -1,4 +1,4 @@
-import { Button, NativeSelect, Stack } from "@mantine/core";
+import { Button, NativeSelect, Stack, Text } from "@mantine/core";
 import { useState } from "react";
 import { COMMIT } from "../../../../server/actions/power/delivering.ts";
 import type { PowerEvent } from "../../../../server/protocol/api/power.ts";
@@ -11,6 +11,8 @@ import { clearing } from "../../../components/clearing.ts";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
+import { isSealedLot } from "../../../sealed/SealedNote.tsx";
+import { sealedWords } from "../../../sealed/sealedWords.ts";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { Hours } from "./Figures.tsx";
 import { powerWords } from "./powerWords.ts";
@@ -18,6 +20,7 @@ import { powerWords } from "./powerWords.ts";
 /** Commits one of the account's lots at the event's site. */
 export function CommitForm({ event, onClose }: { event: PowerEvent; onClose: () => void }) {
   const words = useWords(powerWords);
+  const { curtailing } = useWords(sealedWords);
   const { account } = useWallet();
   const own = useWholeList(
     "/v1/lots",
@@ -54,6 +57,11 @@ export function CommitForm({ event, onClose }: { event: PowerEvent; onClose: () 
                 label: words.lotChoice(one.lotId, one.gpuCount, one.modelName),
               }))}
             />
+            {isSealedLot(lot!) && (
+              <Text size="sm" className="warn">
+                {curtailing}
+              </Text>
+            )}
             <AmountField label={words.offer} input={offer} unit="kWh" most={mostWh} mostLabel={words.most} />
             <ActionButton action={clearing(action, offer)} disabled={offer.units === undefined || offer.units > mostWh}>
               {words.preview}

@@ -6,7 +6,7 @@ import { MAX_MONTH_COUNT } from "./months.ts";
 export const sealingWords = inBoth({
   en: {
     title: (lotId: string) => `Sealing of lot ${lotId}`,
-    lead: "Sealing is optional. It hides each host's load, and changes no meter, invoice or value. All keys are made in your browser.",
+    lead: "Sealing is optional. It hides each host's load, and changes no meter, invoice or value. A lot with one tenant still shows that tenant's load. All keys are made in your browser.",
     refused: "This server does not take sealed readings:",
     secret: "The lot's secret",
     make: "Make and download a new secret",
@@ -33,7 +33,7 @@ export const sealingWords = inBoth({
   },
   ja: {
     title: (lotId: string) => `ロット ${lotId} の封印`,
-    lead: "封印は任意です。各ホストの負荷を非公開にしますが、メーター、請求額、評価額は変わりません。鍵はすべてブラウザ内で作成されます。",
+    lead: "封印は任意です。各ホストの負荷を非公開にしますが、メーター、請求額、評価額は変わりません。テナントが1社だけのロットでは、その負荷が合計値に表れます。鍵はすべてブラウザ内で作成されます。",
     refused: "このサーバーは封印された計測値を受け付けていません:",
     secret: "ロットのシークレット",
     make: "新しいシークレットを作成して保存",
