@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page, Request } from "playwright-core";
 import { expect } from "chai";
-import type { EpochDetail, LotMeterRecord } from "../../server/protocol/api/api.ts";
+import type { EpochDetail } from "../../server/protocol/api/api.ts";
 import { LOT_HOUR_STEPS } from "../../server/protocol/audit/lotHour.ts";
 import { readKeyFile } from "../../server/protocol/sealed/keyFile.ts";
 import { monthOf } from "../../server/protocol/sealed/keys.ts";
@@ -19,7 +19,8 @@ describe("a sealed lot", function () {
   let stage: Stage;
   let visitor: Visitor;
   let page: Page;
-  let epoch: string;
+  // An hour of the first month, which is the same whichever stories have run before.
+  const epoch = String(Date.UTC(2026, 0, 20, 12) / 3_600_000);
   const files = { secret: "", otherSecret: "", month: "", otherMonth: "", tenant: "", agent: "" };
   const requests: Request[] = [];
 
@@ -41,9 +42,6 @@ describe("a sealed lot", function () {
 
   before(async () => {
     stage = await theStage();
-    // An early hour, which is the same whichever stories have run before.
-    const meters = JSON.parse(await served(`/v1/lots/${LOT}/meters?limit=12`)) as { items: LotMeterRecord[] };
-    epoch = meters.items.at(-1)!.epoch;
     visitor = await stage.visit(`/operator/agent?lot=${LOT}`, { wallet: stage.job.world.cast.operator });
     page = visitor.page;
     visitor.context.on("request", (request) => requests.push(request));
