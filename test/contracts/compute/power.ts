@@ -143,6 +143,12 @@ describe("Power", () => {
       expect(await s.gainOf(s.alice, announce)).to.equal(-2n);
     });
 
+    it("does not begin 31 days and a second after it is announced", async () => {
+      const terms = eventOf(await joined(), 31 * 24);
+      await s.time.setNextBlockTimestamp(hour(0) - 1);
+      await refuses(payer().announce(terms, ""), "BadHours");
+    });
+
     it("refuses other callers, hours that are not whole or not in the future, and prices above the cap", async () => {
       const terms = eventOf(await joined());
       await refuses(operator().announce(terms, ""), "NotAllowed");

@@ -105,6 +105,14 @@ describe("ComputeMarket: rights", () => {
         await s.refuses(s.market.uri(wrongId), "UnknownSeries");
     });
 
+    it("with the letters, digits and plain signs in the name of a model", async () => {
+      const model = "AZ az (0-9)";
+      await s.registry.addModel(model, 700);
+      await s.registry.connect(s.sponsor).registerLot(1, id(model), 8, USD, 1, id("plain"));
+      await s.registry.attest(3, 2, 2n ** 40n, id("report"));
+      expect((await metadataOf(await s.issue({ lotId: 3n, modelId: id(model) }))).properties).to.include({ model });
+    });
+
     it("with no markup from the name of a model", async () => {
       const model = `a"}\\<b>&'\n`;
       await s.registry.addModel(model, 700);

@@ -50,6 +50,7 @@ describe("ComputeMarket: series", () => {
           { fromAt: hour(1) },
           { untilAt: hour(47) },
           { untilAt: hour(0) },
+          { untilAt: hour(0), ...service({ noticeSec: 0 }) }, // the window is named first
           { untilAt: hour(32 * 24) },
           { fromAt: hour(363 * 24), untilAt: hour(364 * 24) },
         ],

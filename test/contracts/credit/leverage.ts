@@ -116,6 +116,21 @@ describe("Leverage", () => {
       await markets.connect(carol).withdrawCollateral(s.params, postedShares, carol, carol);
     });
 
+    it("to no debt at all, if the sale brings exactly what is owed", async () => {
+      await s.markets.connect(s.bob).repay(s.params, 1900n * USD, 0, s.carol, "0x");
+      const soldAt = (await networkHelpers.time.latest()) + 30 * 86_400;
+      const before = await networkHelpers.takeSnapshot();
+      await networkHelpers.time.setNextBlockTimestamp(soldAt);
+      await s.markets.accrueInterest(s.params);
+      const { owedAssets } = await s.positionOf();
+      await before.restore();
+      await networkHelpers.time.setNextBlockTimestamp(soldAt);
+      await expect(s.down({ steps: [owedAssets] }))
+        .to.emit(s.leverage, "Deleveraged")
+        .withArgs(s.id, s.carol.address, owedAssets, owedAssets, 0n);
+      expect((await s.positionOf()).borrowShares).to.equal(0n);
+    });
+
     it("and in part: the rest stays owed and posted", async () => {
       const call = await s.down({ steps: [490n * USD] });
       await expect(call)

@@ -3,6 +3,7 @@ import { hexlify, id, toUtf8Bytes, ZeroAddress } from "ethers";
 import { deployIndex, deployValuation } from "../capital-values.ts";
 import { A, enforcementWorld, LOT_1 } from "../enforcement-world.ts";
 import { at, DAY, USD } from "../facility-world.ts";
+import { down } from "../remainder.ts";
 import { MODEL } from "../reports.ts";
 
 const YEN = 10n ** 18n;
@@ -123,6 +124,15 @@ describe("Currencies", () => {
     );
   });
 
+  it("fixes an answer up to its greatest age, to the second", async () => {
+    const { currencies, yen, feed, time } = await stage();
+    await feed.set(priceAt(125));
+    await time.increaseTo((await time.latest()) + 3 * DAY);
+    expect(await currencies.isFixable(yen)).to.equal(true);
+    await time.increase(1);
+    expect(await currencies.isFixable(yen)).to.equal(false);
+  });
+
   it("gives the factory only listed tokens, which keep their currency", async () => {
     const { ethers, currencies, yen, feed, mallory, open, created } = await stage();
     const [euro, dollar] = [await ethers.deployContract("MockCoin", [6]), await ethers.deployContract("MockCoin", [8])];
@@ -137,6 +147,24 @@ describe("Currencies", () => {
     await currencies.list(dollar, code("USD"), ZeroAddress, 0, 0);
     const { rateRay, isForeign } = await (await created({ ...open, asset: await dollar.getAddress() })).exchangeRate();
     expect([rateRay, isForeign]).to.deep.equal([10n ** 29n, false]);
+  });
+
+  it("rounds the rate, a converted cost and the converted index down", async () => {
+    const { ethers, facility, currencies, index, yen, feed, time, fix, draw } = await stage();
+    const dayAt = at("2027-01-02");
+    await time.increaseTo(dayAt);
+    await feed.set(700_000); // 1,000 yen are 7 dollars
+    const rateRay = down(10n ** 27n * 1_000n * YEN, 7n * USD);
+    expect((await currencies.rateOf(yen)).rateRay).to.equal(rateRay);
+    await expect(draw(1n))
+      .to.emit(facility, "Pledged")
+      .withArgs(LOT_1, down(750_000n * USD * rateRay, 10n ** 27n), 3);
+    await currencies.fix(yen);
+    await time.increase(DAY);
+    await fix(dayAt, [200, 200, 200]);
+    await currencies.convertIndex(index, yen);
+    const converted = await ethers.getContractAt("ConvertedIndex", await currencies.convertedIndexOf(index, yen));
+    expect(await converted.rateWad(id(MODEL), dayAt)).to.equal(down(2_000n * YEN, 7n));
   });
 
   it("converts the compute index by each day's one fixing, or by the last before", async () => {

@@ -67,6 +67,11 @@ describe("Facility: a table of payment dates", () => {
     await create([FIRST_AT, FIRST_AT + 2 * DAY - 1, FIRST_AT + 2 * DAY]); // days of the calendar count
   });
 
+  it("may have a single date", async () => {
+    const facility = await w.createdWith({ datesAt: [FIRST_AT] }, withSeniors());
+    expect([await facility.paymentAt(0), await facility.paymentAt(1)]).to.deep.equal([FIRST_AT, at("2027-02-28")]);
+  });
+
   it("has at most 600 dates", async () => {
     const datesAt = Array.from({ length: 601 }, (_, index) => FIRST_AT + index * 7 * DAY);
     await refuses(datesAt);

@@ -142,6 +142,14 @@ describe("Facility: floating coupons, a shrinking reserve and a cut-off", () => 
     await expect(facility.declareMaturityDefault(R)).to.emit(facility, "DefaultDeclared");
   });
 
+  it("takes a floor that equals the cap", async () => {
+    const { facilities, offer } = await stage();
+    await expect(offer({ floating: [{ ...FLOATING, floorBps: FLOATING.capBps }, FIXED] })).to.emit(
+      facilities,
+      "FacilityCreated",
+    );
+  });
+
   it("refuses terms that it could not keep", async () => {
     const { facilities, offer } = await stage();
     const faults = [

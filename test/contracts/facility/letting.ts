@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
-import type { Terms } from "../leases-stage.ts";
+import { domainOf, STEPPED_TYPES, type Terms } from "../leases-stage.ts";
 import { at, DAY } from "../facility-world.ts";
 import {
   COST_1,
@@ -138,6 +138,17 @@ describe("Facility: rules for lettings", () => {
     await expect(w.facility.requireLetting({ ...letting, endAt: endAt + 1 }))
       .to.be.revertedWithCustomError(w.facility, "Facility_LeaseTooLong")
       .withArgs(LOT_1, endAt + 1, endAt);
+  });
+
+  it("tests a rent with steps by its mean step, and rounds both down", async () => {
+    const { terms } = await signTerms(w, w.mallory, { payee: w.sponsor.address, baseRentAssets: 1_000_001n });
+    const steps = [{ fromPeriodIndex: 11, rentBps: 10_100 }];
+    const signature = await w.mallory.signTypedData(await domainOf(w.leases), STEPPED_TYPES, { terms, steps });
+    await w.leases.connect(w.sponsor).openWithSteps(terms, steps, signature);
+    // The mean is 10,008.33 bps, and 10,008 bps of the rent are 1,000,801.0008.
+    await expect(draw())
+      .to.be.revertedWithCustomError(w.facility, "Facility_RentTooLow")
+      .withArgs(LOT_1, 12n * 1_000_801n, yearAssets);
   });
 
   it("names the numbers", async () => {

@@ -188,6 +188,20 @@ describe("Facility: the principal account", () => {
       expect((await w.pay(0n)).get(key(FEE_EXCESS))).to.deep.equal({ due: 800n * USD, paid: 800n * USD });
     });
 
+    it("keeps an auction's price from a date whose day had passed at the sale", async () => {
+      const e = await enforcementWorld();
+      const { facility } = e;
+      await e.enforce();
+      await facility.startAuction(LOT_1);
+      await e.networkHelpers.time.increaseTo(Number(await facility.nextPaymentAt()) + DAY);
+      const price = 300_000n * USD; // the auction's floor
+      await facility.connect(e.alice).buy(LOT_1, price);
+      await expect(facility.distribute()).to.emit(facility, "SetAside").withArgs(1, 0, price, price, 0, 0);
+      expect(await facility.principalAssets()).to.equal(price);
+      await e.runDate(facility);
+      expect(await facility.principalAssets()).to.equal(0n);
+    });
+
     it("prepays the senior classes in order", async () => {
       const e = await enforcementWorld();
       await e.perform();

@@ -1,4 +1,7 @@
 import { expect } from "chai";
+import { id } from "ethers";
+import { addFacility } from "../capital-more.ts";
+import { capitalStage, FUNDED_AT, HOUR, UNIT } from "../capital-stage.ts";
 import {
   at,
   createWorld,
@@ -18,6 +21,8 @@ import {
   US,
   type World,
 } from "../facility-world.ts";
+import { down } from "../remainder.ts";
+import { MODEL } from "../reports.ts";
 import { setUpOnce } from "../set-up-once.ts";
 
 // Amounts that do not divide evenly, checked to the unit, so that a wrong rounding direction shows.
@@ -30,6 +35,21 @@ const OTHER_DRAWN = 1_000_000n;
 
 describe("Facility: rounding", () => {
   let w: World;
+
+  it("rounds down the working share of a book value, which limits a draw", async () => {
+    const stage = await capitalStage();
+    const { registry, valuation, meters, sponsor, deal1 } = stage;
+    const [lotId, costAssets] = [4n, 625_000n * UNIT + 1n];
+    await valuation.setCurve(id(MODEL), FUNDED_AT, 400 * DAY, 0, [10_000]);
+    await registry.connect(sponsor).registerLot(1, id(MODEL), 8, costAssets, 1, id("odd"));
+    await registry.attest(lotId, 3, 2n ** 40n, id("report"));
+    await meters.setFirstEpoch(lotId, 1);
+    await meters.setAvailable(lotId, FUNDED_AT / HOUR - 1, 8 * 14 * DAY);
+    await valuation.observe(lotId, FUNDED_AT);
+    await expect(addFacility(stage, [lotId]))
+      .to.be.revertedWithCustomError(deal1.facility, "Facility_OverAdvance")
+      .withArgs(lotId, 500_000n * UNIT, down(costAssets * 5_263n, 10_000n)); // 14 ÷ 28 ÷ 0.95
+  });
 
   describe("of a class that is repaid on one date", () => {
     const renewed = setUpOnce(() =>

@@ -132,6 +132,22 @@ describe("Facility: the residual class's lots, once the seniors are whole", () =
 });
 
 describe("Facility: a lot that is sold in enforcement with its lease", () => {
+  it("is free of the lessee's options although the buyer keeps the lease", async () => {
+    const w = await enforcementWorld();
+    await w.perform();
+    const exit = { ...NO_CLAUSES.exit, purchaseAssets: 1n, renewalPeriodCount: 200n, renewalRentBps: 1n };
+    const leaseId = await openLease(w, w.mallory, { exit });
+    await w.enforceNow();
+    await w.facility.startAuction(LOT_1);
+    await w.facility.connect(w.alice).buyLet(LOT_1, 600_000n * w.unit);
+    expect((await w.leases.lease(leaseId)).status.endAt).to.equal(0n);
+    for (const verb of ["purchase", "renew"] as const)
+      await expect(w.leases.connect(w.mallory)[verb](leaseId)).to.be.revertedWithCustomError(
+        w.leases,
+        "Lease_NoOption",
+      );
+  });
+
   it("is free of the lessee's options to buy it and to renew the lease for next to nothing", async () => {
     const w = await enforcementWorld();
     await w.perform();

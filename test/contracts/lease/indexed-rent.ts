@@ -41,6 +41,19 @@ async function linkedStage() {
 const rentOf = async ({ leases }: Awaited<ReturnType<typeof stage>>) => (await leases.receivable(1, 0)).assets;
 
 describe("Leases: index and efficiency", () => {
+  it("declares no default for a hundredth of 720 hours at the floor", async () => {
+    const { leases, index, lessee } = await linkedStage();
+    await index.setRate(MODEL_ID, ENDS[0], 200n * CENT);
+    await time.increaseTo(ENDS[1]);
+    await leases.settle(1, 0);
+    const monthAssets = 720n * 1_500_000n;
+    await leases.connect(lessee).pay(1, 0, HOURS * 1_800_000n - monthAssets / 100n);
+    await time.increaseTo(ENDS[2]);
+    await expect(leases.declareDefault(1, 0))
+      .to.be.revertedWithCustomError(leases, "Lease_SmallRest")
+      .withArgs(1, monthAssets / 100n, monthAssets);
+  });
+
   describe("settle, index-linked", () => {
     it("takes its part of the index that was fixed for the day the period starts on", async () => {
       const world = await linkedStage();

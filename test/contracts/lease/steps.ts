@@ -2,9 +2,10 @@ import { expect } from "chai";
 import { id } from "ethers";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { addFacility, addLot } from "../capital-more.ts";
-import { capitalStage, DAY, RENT, UNIT } from "../capital-stage.ts";
+import { capitalStage, DAY, FUNDED_AT, RENT, UNIT } from "../capital-stage.ts";
 import { enforcementWorld, signTerms } from "../enforcement-world.ts";
 import { domainOf, STEPPED_TYPES } from "../leases-stage.ts";
+import { down, up } from "../remainder.ts";
 import { MODEL } from "../reports.ts";
 
 const stepsOf = (...pairs: [number, number][]) =>
@@ -94,6 +95,37 @@ describe("Leases: steps of rent", () => {
     await w.valuation.appraise(facility, [lotId]);
     const assets = Math.round(320_000 / (1 + 0.07 / 12) ** 6);
     expect((await w.valuation.appraisal(facility)).exitAssets / UNIT).to.be.closeTo(assets, 100);
+  });
+
+  it("rounds the discounted price of a purchase at a step down", async () => {
+    const w = await capitalStage();
+    await w.valuation.setDiscount(1_200, [0, 0, 0, 0, 0, 0, 0, 0]); // 1 % a month
+    const lotId = await addLot(w);
+    const exit = { ...NO_CLAUSES.exit, purchaseAssets: 400_000n * UNIT + 1n };
+    const leaseId = await w.openLease(lotId, w.erin, { exit, startAt: FUNDED_AT }, stepsOf([0, 0], [1, 10_000]));
+    const facility = await addFacility(w, [lotId], [{ lotId, leaseId }]);
+    await w.rate(w.erin.address);
+    await w.valuation.appraise(facility, [lotId]);
+    const presentAssets = down(exit.purchaseAssets * 100n, 101n);
+    expect((await w.valuation.appraisal(facility)).exitAssets).to.equal(down(presentAssets * 4n, 5n));
+  });
+
+  it("rounds a step's rent down, but up where it accrues on entry", async () => {
+    const w = await capitalStage();
+    await w.valuation.setCurve(id(MODEL), FUNDED_AT, 400 * DAY, 0, [1_000]);
+    await w.valuation.setDiscount(0, [0, 0, 0, 0, 0, 0, 0, 0]);
+    const lotId = await addLot(w);
+    const leaseId = await w.openLease(lotId, w.erin, { ...FIRM, baseRentAssets: 1_001n }, stepsOf([4, 10_500]));
+    const facility = await addFacility(w, [lotId], [{ lotId, leaseId }]);
+    expect(await w.leases.rentAt(leaseId, 4)).to.equal(1_051n); // of 1,051.05
+    await w.rate(w.erin.address);
+    await w.valuation.appraise(facility, [lotId]);
+    expect((await w.valuation.appraisal(facility)).contractedAssets).to.equal(4n * 1_001n + 8n * 1_051n);
+    // The rating expires, and the whole year accrues without an invoice.
+    await w.networkHelpers.time.increase(370 * DAY);
+    await w.valuation.appraise(facility, [lotId]);
+    const accruedAssets = up(up(1_001n * 365n, 28n) * 105n, 100n);
+    expect((await w.valuation.appraisal(facility)).entryAssets).to.equal(62_500n * UNIT + accruedAssets);
   });
 
   it("values the rent month by month, and accrues none in a free month", async () => {

@@ -182,6 +182,15 @@ describe("Faults: leaves", () => {
       expect(await at.bonds()).to.deep.equal(Array(4).fill(5n * ORACLE_BOND));
     });
 
+    it("is no fault if either leaf is not in its report", async () => {
+      const [first, second] = await hours(2_000_000n);
+      const higher = { ...first, readings: [at.reading({ energyEndMJ: 3_000_000n })] };
+      const lower = { ...second, readings: [at.reading({ energyStartMJ: 0n })] };
+      const { faults } = at.world;
+      for (const args of [call(higher, second), call(first, lower)])
+        await expect(faults.proveFallenCounter(...args)).to.be.revertedWithCustomError(faults, "Faults_NotIncluded");
+    });
+
     it("is no fault if either report was rolled back", async () => {
       const [first, second] = await hours(0n);
       const doubled = twoReports(

@@ -1,4 +1,7 @@
 import { expect } from "chai";
+import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
+import { addFacility, addLot } from "../capital-more.ts";
+import { capitalStage, UNIT } from "../capital-stage.ts";
 import {
   A,
   B,
@@ -373,3 +376,21 @@ const NO_EXIT = {
   terminationFeeAssets: 0n,
   purchaseAssets: 0n,
 };
+
+describe("Valuation: the residual class of a facility with terms", () => {
+  it("has only the capital that the others leave on exit, and no firm rent", async () => {
+    const w = await capitalStage();
+    const lotId = await addLot(w);
+    const leaseId = await w.openLease(lotId, w.erin, { exit: { ...NO_CLAUSES.exit, minPeriodCount: 12n } });
+    const facility = await addFacility(w, [lotId], [{ lotId, leaseId }]);
+    await w.rate(w.erin.address);
+    const capitalAssets = 1_000_000n * UNIT;
+    await w.asset.mint(facility, capitalAssets);
+    await facility.sync();
+    await w.report();
+    await w.valuation.appraise(facility, [lotId]);
+    expect((await w.valuation.appraisal(facility)).contractedAssets).to.be.above(0n);
+    const [, leftAssets] = await facility.enforcementAssets(capitalAssets);
+    expect((await w.valuation.classValue(facility, 1)).exitAssets).to.equal(leftAssets);
+  });
+});

@@ -133,6 +133,12 @@ describe("Valuation: rounding", () => {
     expect([exitAssets, contractedAssets]).to.deep.equal([1300n, 300n]);
   });
 
+  it("names the rent of the first of two ways that are worth the same after the haircut", async () => {
+    const way = (rentAssets: number, hardwareAssets: number) => ({ rentAssets, hardwareAssets });
+    const { leasedAssets } = await lotValue();
+    expect(await leasedAssets([way(300, 1000), way(100, 1250), way(400, 1000)], 2000)).to.deep.equal([1100n, 300n]);
+  });
+
   it("counts no rent from the very second in which a rating is removed", async () => {
     await letMonth({}, {});
     const asOfAt = world.startAt + 100n;

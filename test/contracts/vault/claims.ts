@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { USD } from "../facility-world.ts";
-import { deployBare, deposited, ethers, HOUR, networkHelpers, queued, SHARES } from "../vault-world.ts";
+import { deployBare, deployWorld, deposited, ethers, HOUR, networkHelpers, queued, SHARES } from "../vault-world.ts";
 
 describe("IncomeVault's claims", () => {
   describe("redeem and withdraw", () => {
@@ -233,6 +233,26 @@ describe("IncomeVault's claims", () => {
       for (const holder of [alice, bob])
         await vault.connect(holder).claimCancelRedeemRequest(1n, holder.address, holder.address);
       expect(await vault.balanceOf(target)).to.equal(0n);
+    });
+
+    it("ends a batch of which only one part in 10^27 was filled", async () => {
+      const { vault, asset, valuation, funds, alice, deposit, buy, request, pass } =
+        await networkHelpers.loadFixture(deployWorld);
+      const assets = 10n ** 21n;
+      await asset.mint(alice, assets);
+      const shares = await deposit(alice, assets);
+      await vault.raiseCap(funds[0], assets);
+      await valuation.setAssets(funds[0], 0, assets, assets);
+      await buy(0, 1_000_000n * USD, assets - 1n);
+      // With the one unit of cash and the virtual unit, each share is then worth exactly one unit.
+      await valuation.setAssets(funds[0], 0, shares + SHARES - 2n, shares + SHARES - 2n);
+      await request(alice);
+      await pass(HOUR);
+      await vault.fulfil();
+      expect(await vault.maxRedeem(alice)).to.equal(1n);
+      await vault.connect(alice).cancelRedeemRequest(1n, alice);
+      await vault.connect(alice).claimCancelRedeemRequest(1n, alice, alice);
+      expect(await request(alice)).to.equal(2n);
     });
 
     it("is refused if nothing is pending, and so is its claim; shares go only to an account that may receive them", async () => {

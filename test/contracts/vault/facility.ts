@@ -149,6 +149,16 @@ describe("IncomeVault over a facility", () => {
     await expect(senior.claimFor(vault)).to.be.revertedWithCustomError(senior, "ClassToken_HolderIsContract");
   });
 
+  it("shows what the class lacks of its claim also in the middle of a call", async () => {
+    const { vault, facility, senior, asset, unit, pay, setPrice } = await performing();
+    await pay(100_000n * unit);
+    await setPrice(5_000n);
+    await asset.setHook(vault, vault.interface.encodeFunctionData("shortAssets"));
+    await vault.claimIncome(senior);
+    const claimAssets = ((await facility.claimAssets(SENIOR_CLASS)) * 3n) / 7n;
+    expect(BigInt(await asset.hookResult())).to.equal(claimAssets - 150_000n * unit);
+  });
+
   it("buys and sells on the exchange: price, accrued interest and fee within the bounds of the value", async () => {
     const stage = (await performing()) as World & Awaited<ReturnType<typeof createStage>>;
     const { vault, senior, asset, exchange, valuation, unit, alice, ethers, setPrice } = stage;
@@ -190,6 +200,26 @@ describe("IncomeVault over a facility", () => {
     await gate.freeze(vault, false);
     expect(await senior.claimableAssets(vault)).to.equal(income);
     await vault.claimIncome(senior);
+  });
+
+  it("takes the price of a claim on a closed facility, though it is a single unit", async () => {
+    const { vault, facility, senior, asset, unit, alice, carol, pay, setPrice, ethers, networkHelpers } =
+      await performing();
+    await senior.forcedTransfer(vault, alice, 299_999n * unit);
+    await pay(0n);
+    await networkHelpers.time.increase(6 * DAY);
+    await facility.declareInterestDefault(SENIOR_CLASS);
+    await facility.startAuction(7n);
+    await networkHelpers.time.increase(7 * DAY);
+    await facility.connect(alice).buy(7n, 625_000n * unit);
+    await facility.close();
+    await setPrice(0n);
+    await vault.claimIncome(senior);
+    await vault.closeClass(senior);
+    // A claim of less than a dollar costs one unit in the offer's last second.
+    await networkHelpers.time.setNextBlockTimestamp((await networkHelpers.time.latest()) + 30 * DAY - 1);
+    const sale = vault.connect(carol).buyClaim(senior, 1n, ethers.MaxUint256);
+    await expect(sale).to.changeTokenBalances(ethers, asset, [carol, vault], [-1n, 1n]);
   });
 
   it("counts shares that were taken from it by a forced transfer as lost", async () => {

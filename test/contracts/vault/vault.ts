@@ -260,6 +260,7 @@ describe("IncomeVault", () => {
         () => vault.convertToAssets(SHARES),
         () => vault.previewDeposit(USD),
         () => vault.previewMint(SHARES),
+        () => vault.refund(funds[0]),
         () => vault.connect(alice).deposit(USD, alice.address),
       ])
         await expect(call())
