@@ -1,11 +1,13 @@
-import { existsSync, rmSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 
 import { replaceFileSync } from "../base/disk.ts";
 import { Failure } from "../base/failure.ts";
 import { outboundUrl } from "../base/outbound.ts";
 import { LEAST_HIDING_HOSTS, keyOf, scopeText } from "../protocol/sealed/keys.ts";
+import { MILLI, epochEndAt } from "../protocol/units.ts";
 import { sealingRefusal } from "./delivery.ts";
+import type { AgentHost, HostedNode } from "./host.ts";
 import type { NodeSettings } from "./node.ts";
 import type { Spool } from "./spool.ts";
 
@@ -19,9 +21,13 @@ export interface SealingSettings {
   readonly timeoutMs: number;
 }
 
+interface HostedSettings extends SealingSettings {
+  readonly nodes: readonly HostedNode[];
+}
+
 const JOURNAL_STEP_BYTES = 64 * 1024 * 1024;
 
-/** This file is in the folder while hosts seal, so that a lost setting is noticed. */
+/** This file lists the nodes that seal, so that a lost setting is noticed. */
 const markOf = (folder: string) => join(folder, "sealed");
 
 export function isSealing({ sealKeys }: NodeSettings): boolean {
@@ -39,10 +45,16 @@ export function shownJournalBytes(byteCount: number, nodes: readonly NodeSetting
 }
 
 /** Refuses settings with which hosts cannot seal, or would stop sealing unasked. Otherwise notes and logs the mode. */
-export async function beginSealing(settings: SealingSettings, spool: Spool, log: (line: string) => void) {
+export async function beginSealing(
+  settings: HostedSettings,
+  host: AgentHost,
+  nowMs: number,
+  log: (line: string) => void,
+) {
   const { nodes, folder, oracles } = settings;
   requireKeys(settings);
   const isFirst = !hasSealed(folder);
+  if (!isFirst) requireClosed(settings, host, nowMs);
   if (!nodes.some(isSealing)) {
     if (!isFirst) log("sealing has ended: readings are open from now on, also that of the present hour");
     rmSync(markOf(folder), { force: true });
@@ -53,8 +65,8 @@ export async function beginSealing(settings: SealingSettings, spool: Spool, log:
   if (isFirst || refusals.length === oracles.length) requireNone(refusals);
   for (const why of [...refusals, ...silences]) log(`${why}; its readings wait until it takes sealed ones`);
   for (const line of lotLines(nodes)) log(line);
-  if (isFirst) replaceFileSync(markOf(folder), "");
-  const openCount = await openCountOf(spool, nodes);
+  replaceFileSync(markOf(folder), nodes.flatMap((node) => (isSealing(node) ? `${node.nodeId}\n` : [])).join(""));
+  const openCount = await openCountOf(host.spool, nodes);
   if (openCount > 0)
     log(
       `readings that were signed before sealing began are still sent open (${openCount}), because a node signs each hour only once`,
@@ -89,6 +101,20 @@ function requireKeys({ nodes, folder }: SealingSettings): void {
       `the file of keys ${why}; make the node's key with rackbond seal share --hosts ${nodeId}${other}`,
     );
   }
+}
+
+/** Refuses to open a host while its journal has a past hour that was measured under seal. */
+function requireClosed({ nodes, folder }: HostedSettings, host: AgentHost, nowMs: number): void {
+  const sealedIds = new Set(readFileSync(markOf(folder), "utf8").split("\n"));
+  const opening = nodes.filter((node) => !isSealing(node) && sealedIds.has(String(node.nodeId)));
+  if (opening.length === 0) return;
+  const epochs = host.openEpochs();
+  for (const { hostname } of opening)
+    if ([...(epochs.get(hostname) ?? [])].some((epoch) => epochEndAt(epoch) * MILLI <= nowMs))
+      throw new Failure(
+        "Config_Seal",
+        `${hostname} has a past hour that was measured under seal and is not signed yet; run with its key until that hour is sent, or delete ${markOf(folder)} to publish it`,
+      );
 }
 
 function requireNone(refusals: readonly string[]): void {

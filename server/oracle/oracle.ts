@@ -26,7 +26,7 @@ import { workMsOf } from "../base/hourPace.ts";
 import { openDesk, type Desk } from "./desk.ts";
 import { REPORT_STRUCT, skipHashOf, startFiling } from "./filing.ts";
 import { startInstance, type RunningInstance } from "./instance.ts";
-import { startReadings, type Ingested } from "./readings.ts";
+import { foreignDeviceOf, startReadings, type Ingested } from "./readings.ts";
 import type { Outgoing, Transmitter } from "../chain/transmit.ts";
 
 export interface OracleOptions {
@@ -341,7 +341,13 @@ export function startOracle(options: OracleOptions): Oracle {
     },
     async readings(epoch, hashes) {
       const rows = await readingsWith(store.db, oracleId, epoch, hashes);
-      return rows.map(({ body, signature }) => ({ reading: readingJson(readingOfBody(body)), signature }));
+      // A late reading is stored whatever boards it names. Invented ones must not use up a proposer's time.
+      const isVoted = epoch - 1n === current?.head.lastEpoch;
+      const directory = isVoted ? await options.registry.at(epochEndAt(epoch)) : undefined;
+      return rows.flatMap(({ body, signature }) => {
+        const reading = readingOfBody(body);
+        return directory && foreignDeviceOf(reading, directory) ? [] : [{ reading: readingJson(reading), signature }];
+      });
     },
     async keys(request) {
       const signers = (await options.head()).config?.signers ?? [];

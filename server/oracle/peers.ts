@@ -28,7 +28,9 @@ export interface Peer {
 
 /** The most readings that one request may ask for. */
 export const READINGS_AT_ONCE = 500;
-/** The same for keys. */
+/** How many a proposer asks for at once. So many of the largest readings fit into an answer. */
+export const ASKED_AT_ONCE = 200;
+/** The most keys that one request may ask for. */
 export const KEYS_AT_ONCE = 2_000;
 
 /** Size limits of an inventory, which has one line per node. */

@@ -6,7 +6,13 @@ import { isCounted, isKept } from "../chain/registryFacts.ts";
 import type { VerifiedReading } from "../protocol/telemetry/aggregate.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { packReading, readingOfBody } from "../protocol/telemetry/packed.ts";
-import { readingHash, sentJson, type Reading, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
+import {
+  readingHash,
+  sentJson,
+  type DeviceHour,
+  type Reading,
+  type SignedReadingJson,
+} from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { checkAfter, checkReading, parseSigned, timingOf, type Window } from "../protocol/telemetry/rules.ts";
 import { checkHidden, checkHiddenGrowth, checkSeal, lacksKey } from "../protocol/sealed/seal.ts";
@@ -86,11 +92,10 @@ export function startReadings(options: ReadingsOptions): Readings {
       throw new Refusal("Reading_BadSignature", { nodeId, epoch, readingHash: hash });
     }
     checkReading(reading, epoch, place.lot);
-    for (const { deviceIndex, deviceId } of reading.devices) {
-      const device = place.devices[deviceIndex];
-      if (device === undefined || device.deviceId !== deviceId || device.nodeId !== nodeId) {
-        throw new Refusal("Reading_WrongDevice", { nodeId, epoch, deviceIndex, deviceId });
-      }
+    const foreign = foreignDeviceOf(reading, directory);
+    if (foreign !== undefined) {
+      const { deviceIndex, deviceId } = foreign;
+      throw new Refusal("Reading_WrongDevice", { nodeId, epoch, deviceIndex, deviceId });
     }
     if (!lacksKey(reading)) {
       if (!isSigned) checkSeal(reading);
@@ -195,6 +200,14 @@ export function startReadings(options: ReadingsOptions): Readings {
       for (const one of reported) newest?.set(one.reading.nodeId, one);
     },
   };
+}
+
+/** The first device of a reading that its lot has not registered at that index for its node. */
+export function foreignDeviceOf({ nodeId, lotId, devices }: Reading, { lots }: Directory): DeviceHour | undefined {
+  const places = lots.get(lotId)?.devices ?? [];
+  return devices.find(
+    ({ deviceIndex: at, deviceId }) => places[at]?.deviceId !== deviceId || places[at].nodeId !== nodeId,
+  );
 }
 
 function heldOf({ body, readingHash: hash, signature, receivedAt }: ReadingRow): HeldReading {

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Failure, messageOf } from "../base/failure.ts";
 import { reportedLots, type Directory, type Registry } from "../chain/registry.ts";
 import type { TelemetryHead } from "../chain/telemetryHead.ts";
-import { READINGS_AT_ONCE, type Peer } from "./peers.ts";
+import { ASKED_AT_ONCE, type Peer } from "./peers.ts";
 import {
   aggregate,
   type AggregateState,
@@ -95,9 +95,9 @@ export function startDrafts(options: DraftOptions): Drafts {
           !known.has(nodeId) && nodes.has(nodeId) && found.get(nodeId)?.readingHash !== readingHash,
       );
       let fault: string | undefined;
-      for (let from = 0; from < held.length; from += READINGS_AT_ONCE) {
+      for (let from = 0; from < held.length; from += ASKED_AT_ONCE) {
         if (from > 0 && performance.now() > untilMs) return "the time for asking it is over";
-        const asked = held.slice(from, from + READINGS_AT_ONCE).map(({ readingHash }) => readingHash);
+        const asked = held.slice(from, from + ASKED_AT_ONCE).map(({ readingHash }) => readingHash);
         const given = (await peer.readings(epoch, asked)).filter(({ reading }) => reading.epoch === String(epoch));
         const adopted = await readings.adopt(given.slice(0, asked.length), options.now());
         const valid = adopted.filter(({ reading }) => !known.has(reading.nodeId));

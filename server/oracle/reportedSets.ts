@@ -86,8 +86,13 @@ export function startHistory(options: HistoryOptions): History {
     }
   };
 
+  /** The longest that each peer has taken. Slow ones are asked last, so that none holds up vote after vote. */
+  const slowestMs = new WeakMap<Peer, number>();
+  const slownessOf = (peer: Peer) => slowestMs.get(peer) ?? 0;
+
   const fromPeers = async (dataHash: Hex): Promise<CheckedSet> => {
-    for (const peer of options.peers()) {
+    for (const peer of options.peers().toSorted((a, b) => slownessOf(a) - slownessOf(b))) {
+      const startMs = performance.now();
       try {
         const lines = await peer.file("readings", dataHash);
         if (lines === undefined) continue;
@@ -97,6 +102,8 @@ export function startHistory(options: HistoryOptions): History {
       } catch (error) {
         if (error instanceof Failure && error.code === "Files_NotWritten") throw error;
         // this peer's answer is not the reading set; the next peer may have it
+      } finally {
+        slowestMs.set(peer, Math.max(slownessOf(peer), performance.now() - startMs));
       }
     }
     throw new Failure(

@@ -3,12 +3,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 
 import { startDrafts, type DraftOptions } from "../../../server/oracle/reportDrafts.ts";
+import { startHistory } from "../../../server/oracle/reportedSets.ts";
 import { REPORT_STRUCT } from "../../../server/oracle/filing.ts";
 import { ZERO_BYTES32 } from "../../../server/protocol/bytes.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { initialState } from "../../../server/protocol/telemetry/aggregate.ts";
 
-const NODE_IDS = Array.from({ length: 1_200 }, (_, index) => BigInt(index + 1));
+const NODE_IDS = Array.from({ length: 500 }, (_, index) => BigInt(index + 1));
 
 describe("a proposer whose peer lists readings and sends no valid one", () => {
   /** How many readings it asks for in each request. */
@@ -32,7 +33,7 @@ describe("a proposer whose peer lists readings and sends no valid one", () => {
   }
 
   it("still asks for the rest of the list", async () => {
-    expect(await asked(NODE_IDS, 60_000)).to.deep.equal([500, 500, 200]);
+    expect(await asked(NODE_IDS, 60_000)).to.deep.equal([200, 200, 100]);
   });
 
   it("asks once for a node that is listed many times", async () => {
@@ -45,6 +46,17 @@ describe("a proposer whose peer lists readings and sends no valid one", () => {
   });
 
   it("proposes when its time is over", async () => {
-    expect(await asked(NODE_IDS, 10)).to.deep.equal([500]);
+    expect(await asked(NODE_IDS, 10)).to.deep.equal([200]);
+  });
+});
+
+describe("an oracle that lacks a set", () => {
+  it("asks a peer last once it has been slow", async () => {
+    const asked: number[] = [];
+    const peers = [300, 0].map((waitMs) => ({ file: () => asked.push(waitMs) && sleep(waitMs) }));
+    const history = startHistory({ files: { has: () => false }, peers: () => peers } as never);
+    for (const text of ["a", "b"])
+      expect(await history.set(keccakText(text)).catch(String)).to.contain("no oracle has");
+    expect(asked).to.deep.equal([300, 0, 0, 300]);
   });
 });

@@ -194,6 +194,15 @@ describe("sealing in agent and gateway", () => {
     await start(folder, OPEN, [yes]);
   });
 
+  it("does not publish a past hour that it measured under seal", async () => {
+    const folder = newFolder();
+    const agent = await start(folder, SEALED, [await oracleThatSays("yes")]);
+    await agent.pass(0);
+    await agent.stop();
+    hour += 5;
+    expect(await faultOf(start(folder, { ...OPEN, isOpen: true }, []))).to.include("measured under seal");
+  });
+
   it("says that open readings are still in the spool", async () => {
     const folder = newFolder();
     await spooled(folder, OPEN, OPEN, SEALED);

@@ -38,7 +38,7 @@ describe("oracles with sealed readings", () => {
     resultOf((await oracle.ingest([sent], epochEndAt(BigInt(sent.reading.epoch))))[0]!);
   const start = (twist: (peer: Peer, oracleId: number) => Peer = (peer) => peer) =>
     stage.startOracles({ peers: (own) => Promise.resolve(own.map(twist)) });
-  const intakeOf = (sealingObstacle: string | null) => {
+  const intakeOf = (sealingObstacle: string | null, oracleId = 9) => {
     const { store, domain, station } = stage;
     const limits = { threadCount: 0, readingsPerMinute: 1e6, waitingBytes: 1e6, window: WINDOW, log: () => undefined };
     const now = () => epochEndAt(E + 1n);
@@ -47,7 +47,7 @@ describe("oracles with sealed readings", () => {
       store,
       domain,
       registry: station.registry,
-      oracleIds: [9],
+      oracleIds: [oracleId],
       now,
       sealingObstacle: () => sealingObstacle,
     });
@@ -160,6 +160,17 @@ describe("oracles with sealed readings", () => {
       expect(await send(wire(hour(E, { energyMJ: 10n ** 10n })))).to.equal("Reading_EnergyImplausible");
       expect(await send(wire(hour(E)))).to.equal("inserted");
     }
+  });
+
+  it("send a proposer no late reading of invented boards", async () => {
+    const [oracle] = await start();
+    const sent = [hour(E, { device: { deviceId: SECRET } }), readingOf(stage, 1, E, { seal })];
+    for (const one of sent) expect(await intakeOf(null, 0)(wire(one))).to.equal("inserted");
+    const given = await oracle!.peer.readings(
+      E,
+      sent.map(({ hash }) => hash),
+    );
+    expect(given.map(({ reading }) => reading.nodeId)).to.deep.equal(["2"]);
   });
 
   it("take none where the contracts would slash them for it", async () => {
