@@ -23,6 +23,7 @@ import {
 } from "./events.ts";
 import type { EventArgs } from "./eventFields.ts";
 import { mayHaveLogs, newCountOf, bloomShowsLogs, type RpcHeader, type RpcLog } from "./logs.ts";
+import { pagesOf } from "../base/pages.ts";
 import { isLocalChain } from "./pace.ts";
 import { markOf, setMark } from "../store/queries.ts";
 import type { Store } from "../store/store.ts";
@@ -71,6 +72,7 @@ export interface Follower {
   stop(): Promise<void>;
 }
 
+const EVENTS_AT_ONCE = 2_000;
 const FIRST_RANGE_COUNT = 10_000;
 const MOST_RANGE_COUNT = 1_000_000;
 /** The blocks that are read within this time are stored together. */
@@ -201,7 +203,7 @@ export function startFollower(options: FollowOptions): Follower {
       const current = await headBlock(tx);
       demand(current?.hash === head.hash, "Follow_HeadMoved", { block: head.number, current: current?.number ?? -1n });
       await insertBlocks(tx, blocks);
-      await insertEvents(tx, events);
+      for (const page of pagesOf(events, EVENTS_AT_ONCE)) await insertEvents(tx, page);
     });
     knownHash = blocks.at(-1)?.hash;
     version += 1;
@@ -467,7 +469,8 @@ function decode(contract: ContractName, log: RpcLog): Omit<Event, "block" | "add
     txHash,
     blockHash: log.blockHash as Hex,
     logIndex: Number(log.logIndex),
-    args: jsonFields(fragment.inputs, args),
+    // The decoder joins its texts digit by digit. A copy of them takes a tenth of the memory.
+    args: structuredClone(jsonFields(fragment.inputs, args)),
   };
 }
 

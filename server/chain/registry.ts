@@ -1,8 +1,6 @@
-import type { KeyObject } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { Failure } from "../base/failure.ts";
-import { keyOf } from "../attestation/nodekey.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { isSameLeaf } from "../protocol/hardware/keptRoot.ts";
@@ -27,7 +25,6 @@ import {
   isWanted,
   FACT_NAMES,
   type Facts,
-  type KeyOfPoint,
   type Node,
   type RegistryEvent,
   type Standing,
@@ -105,19 +102,11 @@ const KEPT_COUNT = 4;
 
 export function openRegistry(options: DirectoryOptions): Registry {
   const { db, files, methodology } = options;
-  const keys = new Map<string, KeyObject>();
   const known = new Map<Hex, Boards>(); // by identity root
   const fetches = new Map<Hex, { readonly sinceMs: number; readonly done: Promise<void> }>();
   const directories = new Map<string, Built>();
   let foundMs = 0; // when identities were last found in the background
   let answers = { version: -1, marks: new Map<bigint, string>() };
-
-  const keyOfPoint: KeyOfPoint = (publicX, publicY) => {
-    const name = `${publicX}${publicY}`;
-    const key = keys.get(name) ?? keyOf({ x: publicX, y: publicY });
-    keys.set(name, key);
-    return key;
-  };
 
   /** Remembers identities under a root, if they hash to it. Their nodes only serve to find the key of each leaf. */
   const learn = (root: Hex, named: readonly NamedDevice[], nodes: Facts["nodes"]): boolean => {
@@ -196,7 +185,7 @@ export function openRegistry(options: DirectoryOptions): Registry {
   const build = async (events: readonly RegistryEvent[]): Promise<Built> => {
     const builtMs = performance.now();
     const facts: Facts = { sites: new Map(), nodes: new Map(), firstNodes: new Map(), lots: new Map() };
-    for (const event of events) apply(facts, event, keyOfPoint);
+    for (const event of events) apply(facts, event);
     const newestAt = events.at(-1)?.time ?? 0n;
     const wanted = [...facts.lots].flatMap(([lotId, lot]) => [
       ...(isWanted(lot, newestAt) ? [[lotId, lot.identityRoot] as const] : []),

@@ -1,5 +1,3 @@
-import type { KeyObject } from "node:crypto";
-
 import type { Hex } from "../protocol/bytes.ts";
 import { keptAfterSwap, type KeptRoot } from "../protocol/hardware/keptRoot.ts";
 import { nodeKeyHash } from "../protocol/telemetry/identity.ts";
@@ -15,7 +13,6 @@ export interface Node {
   readonly publicX: Hex;
   readonly publicY: Hex;
   readonly keyHash: Hex;
-  readonly key: KeyObject;
 }
 
 /** The events that change these facts. */
@@ -39,9 +36,6 @@ type FactName = (typeof FACT_NAMES)[number];
 export type RegistryEvent = {
   [Name in FactName]: { time: bigint; name: Name; args: EventArgs<"registry", Name> };
 }[FactName];
-
-/** Makes a key object from a public point. The caller may cache it, so that each point needs one call. */
-export type KeyOfPoint = (publicX: Hex, publicY: Hex) => KeyObject;
 
 /** The time for which an attestation is valid. */
 export interface Attestation {
@@ -84,7 +78,7 @@ export interface Facts {
 }
 
 /** Applies an event to the facts. */
-export function apply({ sites, nodes, firstNodes, lots }: Facts, event: RegistryEvent, keyOfPoint: KeyOfPoint): void {
+export function apply({ sites, nodes, firstNodes, lots }: Facts, event: RegistryEvent): void {
   const { name, time, args } = event;
   const lot = "lotId" in args ? lots.get(BigInt(args.lotId)) : undefined;
   const voidLevel1 = () => {
@@ -96,14 +90,7 @@ export function apply({ sites, nodes, firstNodes, lots }: Facts, event: Registry
     const [publicX, publicY] = [args.publicX as Hex, args.publicY as Hex];
     const place = { nodeId: BigInt(args.nodeId), siteId: BigInt(args.siteId), publicX, publicY, isRevoked: false };
     const keyHash = nodeKeyHash(publicX, publicY);
-    nodes.set(place.nodeId, {
-      ...place,
-      keyHash,
-      // A key object takes 2 kB, and is needed only for readings that did not pass the intake.
-      get key() {
-        return keyOfPoint(publicX, publicY);
-      },
-    });
+    nodes.set(place.nodeId, { ...place, keyHash });
     const known = `${sites.get(place.siteId)} ${keyHash}`;
     if (!firstNodes.has(known)) firstNodes.set(known, place.nodeId);
   } else if (name === "NodeRevoked") {

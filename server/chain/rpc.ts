@@ -400,7 +400,8 @@ export class SwitchingProvider extends JsonRpcProvider {
 /** The JSON of an answer; undefined if it is none. */
 function jsonOf(response: FetchResponse): unknown {
   try {
-    return response.bodyJson as unknown;
+    // `bodyJson` would take over twenty times the size of the answer in memory.
+    return JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(response.body ?? undefined));
   } catch {
     return undefined;
   }

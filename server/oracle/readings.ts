@@ -1,4 +1,4 @@
-import { isSignedBy } from "../attestation/nodekey.ts";
+import { isSignedBy, keyOf } from "../attestation/nodekey.ts";
 import { reportedReadings, type ReportedReading } from "../store/ballots.ts";
 import { isNamed, type Directory, type Registry } from "../chain/registry.ts";
 import { insertReadings, readingsOf, type Outcome, type ReadingRow } from "../store/queries.ts";
@@ -88,7 +88,7 @@ export function startReadings(options: ReadingsOptions): Readings {
     demand(isInForce, "Reading_LotNotInForce", { nodeId, lotId, epoch });
     const node = directory.nodes.get(nodeId);
     if (node === undefined) throw new Refusal("Reading_UnknownNode", { nodeId, epoch });
-    if (!isSigned && !isSignedBy(node.key, hash, signature)) {
+    if (!isSigned && !isSignedBy(keyOf({ x: node.publicX, y: node.publicY }), hash, signature)) {
       throw new Refusal("Reading_BadSignature", { nodeId, epoch, readingHash: hash });
     }
     checkReading(reading, epoch, place.lot);

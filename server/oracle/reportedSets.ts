@@ -1,4 +1,5 @@
 import { Failure } from "../base/failure.ts";
+import { pagesOf } from "../base/pages.ts";
 import { openQueue } from "../base/queue.ts";
 import { forgetReportedAfter, hasReportedAfter, newestStandingEpoch, saveReportedReadings } from "../store/ballots.ts";
 import type { Files } from "../store/files.ts";
@@ -50,6 +51,7 @@ export interface History {
 /** How many epochs back an oracle reads the reading sets after it was away or lost its database. */
 const BACK_COUNT = 72n;
 const KEPT_SETS = 1;
+const SAVED_AT_ONCE = 1_000;
 /** Stands for the time before the first epoch. */
 const NONE = -1n;
 
@@ -120,7 +122,7 @@ export function startHistory(options: HistoryOptions): History {
     if (!hasMeters(after, report)) throw new Refusal("Oracle_MetersDiffer", { epoch: report.epoch, reportHash });
     const reported = (await readings.withKeys(verified)).map(({ reading, readingHash: hash }) => ({ reading, hash }));
     await store.transaction(async (tx) => {
-      await saveReportedReadings(tx, oracleId, reported);
+      for (const page of pagesOf(reported, SAVED_AT_ONCE)) await saveReportedReadings(tx, oracleId, page);
       await saveReport(tx, oracleId, {
         epoch: report.epoch,
         reportHash,

@@ -1,6 +1,7 @@
 import { openApart } from "../base/apart.ts";
 import type { Config } from "../base/config.ts";
 import { Failure, messageOf } from "../base/failure.ts";
+import { pagesOf } from "../base/pages.ts";
 import { SETTINGS } from "../base/settings.ts";
 import { filedReports } from "../chain/telemetryHead.ts";
 import { readSecret } from "../keys/secrets.ts";
@@ -94,9 +95,15 @@ export function openRetention(options: RetentionOptions): Retention {
     let deletedCount = 0;
     for (const [at, oracleId] of oracleIds.entries()) {
       const held = inventories[at]!;
-      for (const page of pagesOf(held.map((one) => one.readingHash).filter((hash) => !reported.has(hash))))
+      for (const page of pagesOf(
+        held.map((one) => one.readingHash).filter((hash) => !reported.has(hash)),
+        PAGE_COUNT,
+      ))
         await archiveUnreported(stores[0], epoch, await readingsWith(db, oracleId, epoch, page));
-      for (const page of pagesOf(held.map(({ nodeId }) => nodeId)))
+      for (const page of pagesOf(
+        held.map(({ nodeId }) => nodeId),
+        PAGE_COUNT,
+      ))
         deletedCount += await deleteReadings(db, oracleId, epoch, page);
     }
     if (report !== undefined && hashes !== undefined) {
@@ -170,8 +177,4 @@ export function openRetention(options: RetentionOptions): Retention {
       await turning;
     },
   };
-}
-
-function* pagesOf<T>(items: readonly T[]): Generator<T[]> {
-  for (let from = 0; from < items.length; from += PAGE_COUNT) yield items.slice(from, from + PAGE_COUNT);
 }

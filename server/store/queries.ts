@@ -30,7 +30,7 @@ export interface ReadingRow {
 export type Outcome = "inserted" | "duplicate" | "equivocation";
 
 /** The number of rows in one query. The driver holds them all as text until it has the last one. */
-const PAGE_COUNT = 4_000;
+const PAGE_COUNT = 1_000;
 
 const READING = `epoch, node_id "nodeId", lot_id "lotId", sequence, reading_hash "readingHash", body, signature,
   received_at "receivedAt"`;

@@ -37,8 +37,11 @@ const USUAL = ["passwordFile", "host", "port", "dataDir", "databaseUrl", "method
 const STEP_EVERY_MS = 500;
 /** How often an outbox without open calls looks whether a re-org took an old one back. */
 const IDLE_MS = 600_000;
-/** How much a heap may grow between two collections. On a large machine, V8 would allow four times what is in use. */
-const HEAP_GROWTH_PERCENT = 50;
+/**
+ * On a large machine, V8 would let a heap grow to four times what is in use, and keep 128 MiB for short-lived objects.
+ * These flags trade some processor time for that memory.
+ */
+const HEAP_FLAGS = "--heap-growing-percent=25 --semi-space-growth-factor=1";
 
 /** `rackbond oracle`: runs one of the n oracles until the process is stopped. */
 export function oracleCommand(): Command {
@@ -51,7 +54,7 @@ export function oracleCommand(): Command {
 }
 
 async function run(): Promise<void> {
-  setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
+  setFlagsFromString(HEAP_FLAGS);
   await runningPatiently("oracle", NEEDED, startServing);
 }
 

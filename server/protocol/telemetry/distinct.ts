@@ -7,13 +7,16 @@ import type { Reading } from "./reading.ts";
  * cause this, by registering a device twice, and no other lot loses by it.
  */
 export function distinctReadings<T extends { readonly reading: Reading }>(readings: readonly T[]): T[] {
-  const taken = new Map<bigint, Set<number | Hex>>();
   const byNode = readings.toSorted((a, b) => (a.reading.nodeId < b.reading.nodeId ? -1 : 1));
-  return byNode.filter(({ reading: { lotId, devices } }) => {
-    const ofLot = taken.get(lotId) ?? new Set();
-    taken.set(lotId, ofLot);
-    if (devices.some(({ deviceIndex, deviceId }) => ofLot.has(deviceIndex) || ofLot.has(deviceId))) return false;
-    for (const { deviceIndex, deviceId } of devices) ofLot.add(deviceIndex).add(deviceId);
-    return true;
-  });
+  const leftOut = new Set<number>();
+  // One lot after the other, so that only one lot's devices are in memory.
+  for (const places of Map.groupBy(byNode.keys(), (place) => byNode[place]!.reading.lotId).values()) {
+    const taken = new Set<number | Hex>();
+    for (const place of places) {
+      const names = byNode[place]!.reading.devices.flatMap(({ deviceIndex, deviceId }) => [deviceIndex, deviceId]);
+      if (names.some((name) => taken.has(name))) leftOut.add(place);
+      else for (const name of names) taken.add(name);
+    }
+  }
+  return byNode.filter((_, place) => !leftOut.has(place));
 }
