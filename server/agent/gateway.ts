@@ -79,7 +79,7 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
     );
     const agent = startAgentHost({ folder, nodes, domain, maxJournalBytes, isMixed: true });
     closing.add(() => agent.close());
-    await beginSealing(settings, agent, clock.nowMs(), log);
+    await beginSealing(settings, agent.spool, clock.nowMs(), log);
     const { oracles, isPrivateAllowed, timeoutMs, backoffMs } = settings;
     const sender = startSender({
       spool: agent.spool,

@@ -84,7 +84,7 @@ export async function runAgent(settings: AgentSettings, clock: AgentClock = SYST
     const nodes = [{ ...node, hostname, sign }];
     const host = startAgentHost({ folder, domain, nodes, maxJournalBytes });
     closing.add(() => host.close());
-    await beginSealing({ ...settings, nodes }, host, clock.nowMs(), log);
+    await beginSealing({ ...settings, nodes }, host.spool, clock.nowMs(), log);
     const { cutByteCount } = host.status();
     if (cutByteCount > 0)
       log(

@@ -7,7 +7,6 @@ import { outboundUrl } from "../base/outbound.ts";
 import { LEAST_HIDING_HOSTS, keyOf, scopeText } from "../protocol/sealed/keys.ts";
 import { MILLI, epochEndAt } from "../protocol/units.ts";
 import { sealingRefusal } from "./delivery.ts";
-import type { AgentHost, HostedNode } from "./host.ts";
 import type { NodeSettings } from "./node.ts";
 import type { Spool } from "./spool.ts";
 
@@ -19,10 +18,6 @@ export interface SealingSettings {
   readonly oracles: readonly string[];
   readonly isPrivateAllowed: boolean;
   readonly timeoutMs: number;
-}
-
-interface HostedSettings extends SealingSettings {
-  readonly nodes: readonly HostedNode[];
 }
 
 const JOURNAL_STEP_BYTES = 64 * 1024 * 1024;
@@ -46,15 +41,15 @@ export function shownJournalBytes(byteCount: number, nodes: readonly NodeSetting
 
 /** Refuses settings with which hosts cannot seal, or would stop sealing unasked. Otherwise notes and logs the mode. */
 export async function beginSealing(
-  settings: HostedSettings,
-  host: AgentHost,
+  settings: SealingSettings,
+  spool: Spool,
   nowMs: number,
   log: (line: string) => void,
 ) {
   const { nodes, folder, oracles } = settings;
   requireKeys(settings);
   const isFirst = !hasSealed(folder);
-  if (!isFirst) requireClosed(settings, host, nowMs);
+  if (!isFirst) requireClosed(settings, spool, nowMs);
   if (!nodes.some(isSealing)) {
     if (!isFirst) log("sealing has ended: readings are open from now on, also that of the present hour");
     rmSync(markOf(folder), { force: true });
@@ -66,7 +61,7 @@ export async function beginSealing(
   for (const why of [...refusals, ...silences]) log(`${why}; its readings wait until it takes sealed ones`);
   for (const line of lotLines(nodes)) log(line);
   replaceFileSync(markOf(folder), nodes.flatMap((node) => (isSealing(node) ? `${node.nodeId}\n` : [])).join(""));
-  const openCount = await openCountOf(host.spool, nodes);
+  const openCount = await openCountOf(spool, nodes);
   if (openCount > 0)
     log(
       `readings that were signed before sealing began are still sent open (${openCount}), because a node signs each hour only once`,
@@ -103,17 +98,14 @@ function requireKeys({ nodes, folder }: SealingSettings): void {
   }
 }
 
-/** Refuses to open a host while its journal has a past hour that was measured under seal. */
-function requireClosed({ nodes, folder }: HostedSettings, host: AgentHost, nowMs: number): void {
+/** Refuses to open a sealed host before it has signed the last hour. Scrapes of unsigned hours may still come. */
+function requireClosed({ nodes, folder }: SealingSettings, spool: Spool, nowMs: number): void {
   const sealedIds = new Set(readFileSync(markOf(folder), "utf8").split("\n"));
-  const opening = nodes.filter((node) => !isSealing(node) && sealedIds.has(String(node.nodeId)));
-  if (opening.length === 0) return;
-  const epochs = host.openEpochs();
-  for (const { hostname } of opening)
-    if ([...(epochs.get(hostname) ?? [])].some((epoch) => epochEndAt(epoch) * MILLI <= nowMs))
+  for (const { nodeId } of nodes.filter((node) => !isSealing(node)))
+    if (sealedIds.has(String(nodeId)) && epochEndAt(spool.stateOf(nodeId).epoch + 1n) * MILLI <= nowMs)
       throw new Failure(
         "Config_Seal",
-        `${hostname} has a past hour that was measured under seal and is not signed yet; run with its key until that hour is sent, or delete ${markOf(folder)} to publish it`,
+        `node ${nodeId} has not signed the last hour, so hours measured under seal could go out open; run with its key until it has, or delete ${markOf(folder)} to publish them`,
       );
 }
 

@@ -9,7 +9,7 @@ import { keysOf, saveKeys } from "../store/readingKeys.ts";
 import type { Store } from "../store/store.ts";
 import { KEYS_AT_ONCE, type Peer } from "./peers.ts";
 
-// Finds the keys of sealed readings that came without them: from a peer's list, a proposal or a past report.
+// Finds the keys of sealed readings that came without them: from a peer's list, or in a proposal.
 
 export interface KeyringOptions {
   readonly oracleId: number;

@@ -15,7 +15,7 @@ import {
 } from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { checkAfter, checkReading, parseSigned, timingOf, type Window } from "../protocol/telemetry/rules.ts";
-import { checkHidden, checkHiddenGrowth, checkSeal, lacksKey } from "../protocol/sealed/seal.ts";
+import { checkHidden, checkSeal, lacksKey } from "../protocol/sealed/seal.ts";
 import { epochEndAt } from "../protocol/units.ts";
 import { withKeys, type KeyringOptions } from "./keyring.ts";
 
@@ -47,8 +47,6 @@ export interface Readings {
   check(verified: VerifiedReading, directory: Directory, isSigned: boolean): void;
   /** The readings of one epoch, with the keys that this oracle has or gets from its peers. */
   withKeys(readings: readonly VerifiedReading[]): Promise<readonly VerifiedReading[]>;
-  /** Whether the counters of a node's newest reported reading are hidden from this oracle. */
-  lacksCounters(nodeId: bigint): boolean;
   /** Reads the newest reported readings from the database again. */
   reload(): Promise<void>;
   /** Remembers the readings of a reported set. The next readings of their nodes are checked against them. */
@@ -68,12 +66,12 @@ export function startReadings(options: ReadingsOptions): Readings {
   };
 
   // A reading of an epoch that was already reported changes nothing, so it is not checked. If readings before this one
-  // are missing in the reports, only the counters are checked.
+  // are missing in the reports, only the counters are checked. Hidden counters are left to the intake: a vote must not
+  // depend on which keys of past hours an oracle has.
   const checkOrder = (reading: Reading) => {
     const before = newest?.get(reading.nodeId);
     if (before === undefined || before.reading.epoch >= reading.epoch) return;
     checkAfter(reading, before.reading, before.hash);
-    checkHiddenGrowth(reading, before.reading);
   };
 
   const check: Readings["check"] = ({ reading, readingHash: hash, signature }, directory, isSigned) => {
@@ -192,7 +190,6 @@ export function startReadings(options: ReadingsOptions): Readings {
     },
     check,
     withKeys: (readings) => withKeys(options, readings),
-    lacksCounters: (nodeId) => newest?.has(nodeId) === true && lacksKey(newest.get(nodeId)!.reading),
     async reload() {
       newest = await reportedReadings(store.db, oracleId);
     },

@@ -156,10 +156,9 @@ export function startDrafts(options: DraftOptions): Drafts {
     const nodeIds = new Set(set.readings.map(({ reading }) => reading.nodeId));
     const absent = own.filter(({ reading, receivedAt }) => receivedAt <= cutOffAt && !nodeIds.has(reading.nodeId));
     if (absent.length === 0) return { verdict: "valid" };
-    // A reading is rightly left out if one of its boards is also in a reading of the set.
-    const distinct = new Set<VerifiedReading>(distinctReadings<VerifiedReading>([...set.readings, ...absent]));
-    // The proposer may also have seen a counter fall that this oracle cannot see.
-    const missing = absent.find((one) => distinct.has(one) && !readings.lacksCounters(one.reading.nodeId));
+    // Which readings of such nodes fit into one set depends on the versions that an oracle got, so none is demanded.
+    const doubled = doubledNodesOf(directory);
+    const missing = absent.find(({ reading }) => !doubled.has(reading.nodeId));
     if (missing === undefined) return { verdict: "valid" };
     const { nodeId } = missing.reading;
     return {
@@ -191,6 +190,17 @@ export function startDrafts(options: DraftOptions): Drafts {
       }
     },
   };
+}
+
+/** The nodes with a board that its lot also lists for a lower node. */
+function doubledNodesOf({ lots }: Directory): Set<bigint> {
+  const doubled = new Set<bigint>();
+  for (const { devices } of lots.values())
+    for (const copies of Map.groupBy(devices, ({ deviceId }) => deviceId).values()) {
+      const lowest = copies.reduce((least, one) => (one.nodeId < least.nodeId ? one : least));
+      for (const { nodeId } of copies) if (nodeId > lowest.nodeId) doubled.add(nodeId);
+    }
+  return doubled;
 }
 
 /** The state that a report continues, without the retired lots that are no longer in reports. */

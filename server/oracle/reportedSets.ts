@@ -20,6 +20,7 @@ import { compactReading } from "../protocol/telemetry/packed.ts";
 import { checkReadingSet, readingSetLines, type CheckedSet } from "../protocol/telemetry/publication.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { metersHashOf, reportJson, type Report } from "../protocol/telemetry/report.ts";
+import { KNOWN_EPOCHS } from "../protocol/telemetry/rules.ts";
 import type { Readings } from "./readings.ts";
 
 export interface HistoryOptions {
@@ -49,7 +50,7 @@ export interface History {
 }
 
 /** How many epochs back an oracle reads the reading sets after it was away or lost its database. */
-const BACK_COUNT = 72n;
+const BACK_COUNT = KNOWN_EPOCHS - 1n;
 const KEPT_SETS = 1;
 const SAVED_AT_ONCE = 1_000;
 /** Stands for the time before the first epoch. */
@@ -120,7 +121,7 @@ export function startHistory(options: HistoryOptions): History {
   const note = async ({ report, reportHash }: FiledReport): Promise<AggregateState> => {
     const { state: after, readings: verified } = await set(report.dataHash);
     if (!hasMeters(after, report)) throw new Refusal("Oracle_MetersDiffer", { epoch: report.epoch, reportHash });
-    const reported = (await readings.withKeys(verified)).map(({ reading, readingHash: hash }) => ({ reading, hash }));
+    const reported = verified.map(({ reading, readingHash: hash }) => ({ reading, hash }));
     await store.transaction(async (tx) => {
       for (const page of pagesOf(reported, SAVED_AT_ONCE)) await saveReportedReadings(tx, oracleId, page);
       await saveReport(tx, oracleId, {

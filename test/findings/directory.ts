@@ -379,10 +379,8 @@ describe("findings: directory and judging", () => {
     expect(published.map(({ reading }) => reading.nodeId)).to.deep.equal([1n, 3n]);
     expect(report.devicesReportingCount).to.equal(2n);
     expect(await drafts.judge(report, head, ZERO_BYTES32)).to.deep.equal({ verdict: "valid" });
-    // The lower node counts. Leaving out a reading that nothing in the set repeats is still an omission.
-    for (const [nodeIds, omitted] of [[[2n, 3n], 1n] as const, [[1n], 3n] as const]) {
-      const some = held.filter(({ reading }) => (nodeIds as readonly bigint[]).includes(reading.nodeId));
-      const other = startDrafts({
+    const holding = (nodeIds: bigint[]) =>
+      startDrafts({
         history,
         registry,
         peers: () => [],
@@ -390,12 +388,20 @@ describe("findings: directory and judging", () => {
         reportStruct: REPORT_STRUCT,
         graceSec: 0n,
         now: () => END,
-        readings: { ...readingsOf(registry), valid: () => Promise.resolve(some) },
+        readings: {
+          ...readingsOf(registry),
+          valid: () => Promise.resolve(held.filter(({ reading }) => nodeIds.includes(reading.nodeId))),
+        },
       });
-      const { report: poor } = await other.propose(head, ZERO_BYTES32);
+    // The lower node counts. Leaving out a reading that nothing in the set repeats is still an omission.
+    for (const [nodeIds, omitted] of [[[2n, 3n], 1n] as const, [[1n], 3n] as const]) {
+      const { report: poor } = await holding([...nodeIds]).propose(head, ZERO_BYTES32);
       const { verdict, reason } = await drafts.judge(poor, head, ZERO_BYTES32);
       expect([verdict, reason?.facts["nodeId"]]).to.deep.equal(["omits", omitted]);
     }
+    // Node 2 is not demanded where it would fit: the proposer may hold a version of it that does not.
+    const { report: without } = await holding([3n]).propose(head, ZERO_BYTES32);
+    expect(await holding([2n, 3n]).judge(without, head, ZERO_BYTES32)).to.deep.equal({ verdict: "valid" });
     published = all;
     expect((await drafts.judge(report, head, ZERO_BYTES32)).reason?.code).to.equal("Aggregate_DeviceTwice");
   });

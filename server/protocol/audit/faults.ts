@@ -14,16 +14,13 @@ import { unpackMeter } from "../telemetry/meter.ts";
 import { isSealed } from "../telemetry/reading.ts";
 import { Refusal, demand } from "../refusal.ts";
 import { reportCall, reportFrom, type Report, type ReportCall } from "../telemetry/report.ts";
-import { checkDevice } from "../telemetry/rules.ts";
+import { KNOWN_EPOCHS, checkDevice } from "../telemetry/rules.ts";
 import { buildTree, proofOf, rootOf, type Tree } from "../telemetry/tree.ts";
 import { EPOCH_SEC } from "../units.ts";
 
 // Faults that the chain can decide by itself (docs/rules/telemetry.md §7). They are found in public data and returned
 // as the call of Faults.sol that proves them. One fault of a kind is enough, because signers are slashed only once per
 // kind, configuration and epoch.
-
-/** How far back a new oracle knows the readings of a node: the last report, and 72 epochs before it. */
-const KNOWN_EPOCHS = 73n;
 
 /** The preimage of a configuration's digest, from the event ConfigSet. */
 export interface ConfigCall {

@@ -18,6 +18,9 @@ import { MILLI, epochEndAt, epochStartAt } from "../units.ts";
  */
 export const MAX_WORK_UNITS = 1n << 24n;
 
+/** How far back every oracle knows the readings of a node, also a new one: the last report, and 72 epochs before it. */
+export const KNOWN_EPOCHS = 73n;
+
 // The bound that Telemetry.sol puts on a lot's IT energy: 1.6 × design power.
 const POWER_BOUND_TENTHS = 16n;
 
@@ -199,6 +202,7 @@ export function checkGrowth(reading: Reading, before: Reading): void {
 
 /** Checks a reading against an earlier one of its node. If readings between them are missing, only the counters count. */
 export function checkAfter(reading: Reading, before: Reading, beforeHash: Hex): void {
+  if (reading.epoch - before.epoch > KNOWN_EPOCHS) return; // only some oracles would know it
   if (reading.sequenceIndex > before.sequenceIndex + 1n) checkGrowth(reading, before);
   else checkFollows(reading, before, beforeHash);
 }

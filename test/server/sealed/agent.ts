@@ -184,7 +184,10 @@ describe("sealing in agent and gateway", () => {
 
   it("starts again unless all oracles say no, and stops sealing only when it is told to", async () => {
     const [folder, yes, no] = [newFolder(), await oracleThatSays("yes"), await oracleThatSays("no")];
-    await (await start(folder, SEALED, [yes])).stop();
+    const first = await start(folder, SEALED, [yes]);
+    await first.pass(1);
+    await until(() => yes.came.length > 0, "the last hour's reading");
+    await first.stop();
     await (await start(folder, SEALED, [yes, no])).stop();
     expect(await faultOf(start(folder, SEALED, [no]))).to.contain("cannot seal");
     expect(await faultOf(start(folder, OPEN, [yes]))).to.contain("were sealed until now");

@@ -11,7 +11,7 @@ import { sealReading } from "../../../server/protocol/sealed/seal.ts";
 import { ballotDomain, type Bundle } from "../../../server/protocol/telemetry/ballot.ts";
 import { unpackMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { packSigned } from "../../../server/protocol/telemetry/packed.ts";
-import type { Reading, SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
+import { parseSent, type Reading, type SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
 import { epochEndAt } from "../../../server/protocol/units.ts";
 import { keysOf } from "../../../server/store/readingKeys.ts";
 import { FIRST_EPOCH, readingOf, startStage, wire, type HourOptions, type Stage } from "../../worlds/withOracles.ts";
@@ -53,10 +53,6 @@ describe("oracles with sealed readings", () => {
     });
     return async (sent: SignedReadingJson) =>
       resultOf((await intake.take(Buffer.concat(packSigned(sent)), "packed", "host"))[0]!);
-  };
-  const forget = async (oracleId: number) => {
-    for (const table of ["readings", "reading_keys", "reported_readings", "reports"])
-      await stage.store.db.query(`delete from ${table} where oracle_id = $1`, [oracleId]);
   };
 
   it("count a reading that one of them got, while a peer gives false keys and another none", async () => {
@@ -185,34 +181,32 @@ describe("oracles with sealed readings", () => {
     ["an open hour and a sealed one", undefined, seal],
     ["a sealed hour and an open one", seal, undefined],
   ] as const) {
-    it(`see a counter fall between ${name}, also after the loss of a database`, async () => {
-      let oracles = await start();
-      const [before, intake] = [hour(E, { seal: first }), intakeOf(null)];
-      await Promise.all([intake(wire(before)), ...oracles.map((oracle) => give(oracle, wire(before)))]);
-      await stage.close(oracles);
-      await stage.stopOracles();
-      await forget(0);
-      oracles = await start();
-      await oracles[0]!.catchUp();
-      for (const send of [intake, (sent: SignedReadingJson) => give(oracles[0]!, sent)]) {
-        expect(await send(wire(fallen(before, { seal: next })))).to.equal("Reading_CounterFell");
-        expect(await send(wire(hour(E + 1n, { before, seal: next })))).to.equal("inserted");
-      }
+    it(`refuse an agent's counter that fell between ${name}`, async () => {
+      await stage.head();
+      const [before, send] = [hour(E, { seal: first }), intakeOf(null)];
+      await send(wire(before));
+      expect(await send(wire(fallen(before, { seal: next })))).to.equal("Reading_CounterFell");
+      expect(await send(wire(hour(E + 1n, { before, seal: next })))).to.equal("inserted");
     });
   }
 
-  it("decide when only two of them can see that a counter fell", async () => {
-    let oracles = await start();
-    const before = hour(E);
-    for (const oracle of oracles) await give(oracle, wire(before));
-    await stage.close(oracles);
-    await stage.stopOracles();
-    for (const round of [0n, 3n]) await forget(proposerOf(E + 1n, round));
-    oracles = await start((peer) => ({
-      ...peer,
-      keys: (request) => (request.epoch === E ? Promise.resolve(undefined) : peer.keys!(request)),
-    }));
-    for (const oracle of oracles) await oracle.catchUp().then(() => give(oracle, wire(fallen(before))));
-    expect((await stage.close(oracles)).report.devicesReportingCount).to.equal(0n);
+  it("judge a reading alike, whichever older readings and keys each of them has", async () => {
+    const directory = await stage.directory();
+    const options = { ...stage.station, ...WINDOW, oracleId: 0, readingDomain: stage.domain };
+    const readings = startReadings({ ...options, isSealingAllowed: () => true });
+    await readings.reload();
+    const judging = (epochCount: bigint, mode: HourOptions) => () => {
+      const before = hour(E, mode);
+      readings.note([{ reading: parseSent(before), hash: before.hash }]);
+      const next = hour(E + epochCount, { before, device: { energyStartMJ: 1n }, ...mode });
+      readings.check(
+        { reading: parseSent(next), readingHash: next.hash, signature: next.signature as Hex },
+        directory,
+        false,
+      );
+    };
+    expect(judging(73n, { seal: undefined })).to.throw("Reading_CounterFell");
+    expect(judging(74n, { seal: undefined }), "a new oracle does not know that hour").not.to.throw();
+    expect(judging(1n, { seal }), "another oracle may lack that key").not.to.throw();
   });
 });
