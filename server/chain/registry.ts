@@ -69,8 +69,9 @@ export interface DirectoryOptions {
   readonly methodology: Methodology;
   /** Changes whenever the stored events change. */
   readonly version: () => number;
-  /** Asks peers for published identities; undefined if no peer has them. */
-  readonly fetchIdentities?: (identityRoot: Hex) => Promise<AsyncIterable<string> | undefined>;
+  /** Asks one peer for published identities; undefined if it does not have them. */
+  readonly fetchIdentities?: (identityRoot: Hex, peerIndex: number) => Promise<AsyncIterable<string> | undefined>;
+  readonly peerCount?: () => number;
 }
 
 /** Returns the registry as it was at a time, after all blocks up to and including that time. */
@@ -143,16 +144,12 @@ export function openRegistry(options: DirectoryOptions): Registry {
   const fetch = (root: Hex, nodes: Facts["nodes"]): Promise<void> => {
     const under = fetches.get(root);
     if (under !== undefined && performance.now() - under.sinceMs < RETRY_MILLI_SEC) return under.done;
-    const read = async () => {
-      const lines = await options.fetchIdentities?.(root);
-      return lines === undefined ? [] : await parseIdentities(lines);
-    };
-    const done = learnOther(root, nodes, read).then(
-      (isFound) => {
-        if (isFound) foundMs = performance.now();
-      },
-      () => undefined, // a peer or disk that fails now is tried again later
-    );
+    // All peers are asked, because one that answers wrongly or never must not hide the file of another.
+    const asked = Array.from({ length: options.peerCount?.() ?? 1 }, async (_, peerIndex) => {
+      const read = async () => await parseIdentities((await options.fetchIdentities?.(root, peerIndex)) ?? []);
+      if (await learnOther(root, nodes, read)) foundMs = performance.now();
+    });
+    const done = Promise.allSettled(asked).then(() => undefined); // a peer or disk that fails is tried again later
     fetches.set(root, { sinceMs: performance.now(), done });
     return done;
   };

@@ -10,7 +10,6 @@ import { openFiles } from "../store/files.ts";
 import { openStore, type StoreOptions } from "../store/store.ts";
 import { openDesk, type Desk } from "./desk.ts";
 import { peerClient } from "./peerClient.ts";
-import { identitiesFrom } from "./peers.ts";
 import { startReadings } from "./readings.ts";
 
 // The thread of `openDeskApart`. It reads the database, the files and the peers itself, so no reading is copied.
@@ -52,7 +51,8 @@ async function open() {
     db: store.db,
     files,
     version: () => version++,
-    fetchIdentities: (root) => identitiesFrom(peers, root),
+    fetchIdentities: (root, index) => peers[index]!.file("identities", root),
+    peerCount: () => peers.length,
   });
   const signClaim = (claim: KeyClaim) => askApart(claim) as Promise<Hex>;
   const shared = {

@@ -8,7 +8,7 @@ import { openFiles, type Files } from "../store/files.ts";
 import { startFollower, type Follower } from "../chain/follow.ts";
 import { watchSealing } from "./sealingWatch.ts";
 import { telemetryHead, type TelemetryHead } from "../chain/telemetryHead.ts";
-import { identitiesFrom, type Peer } from "./peers.ts";
+import type { Peer } from "./peers.ts";
 import { markOf, setMark } from "../store/queries.ts";
 import { openStore, type Store, type StoreOptions } from "../store/store.ts";
 import type { Hex } from "../protocol/bytes.ts";
@@ -120,7 +120,8 @@ export async function openOracleHost(options: OracleHostOptions): Promise<Oracle
       methodology,
       identities: deployment.identities,
       version: () => follower.version(),
-      fetchIdentities: (root) => identitiesFrom(options.peers(), root),
+      fetchIdentities: (root, index) => options.peers()[index]!.file("identities", root),
+      peerCount: () => options.peers().length,
     });
 
     let kept: { version: number; head: TelemetryHead } | undefined;

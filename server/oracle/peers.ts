@@ -1,5 +1,3 @@
-import { Failure } from "../base/failure.ts";
-import { Refusal } from "../protocol/refusal.ts";
 import type { Bundle } from "../protocol/telemetry/ballot.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import type { KeyAnswer, KeyRequest } from "../protocol/sealed/handover.ts";
@@ -35,16 +33,3 @@ export const KEYS_AT_ONCE = 2_000;
 
 /** Size limits of an inventory, which has one line per node. */
 export const HELD_LIMITS = { maxLineBytes: 100, maxBytes: 1 << 27 };
-
-/** The identities of a root, from the first peer that has them. */
-export async function identitiesFrom(peers: readonly Peer[], root: Hex): Promise<AsyncIterable<string> | undefined> {
-  for (const peer of peers) {
-    try {
-      const lines = await peer.file("identities", root);
-      if (lines !== undefined) return lines;
-    } catch (error) {
-      if (!(error instanceof Failure || error instanceof Refusal)) throw error;
-    }
-  }
-  return undefined;
-}

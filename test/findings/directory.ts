@@ -2,6 +2,7 @@ import { generateKeyPairSync } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { expect } from "chai";
 
 import { startDrafts } from "../../server/oracle/reportDrafts.ts";
@@ -77,7 +78,8 @@ describe("findings: directory and judging", () => {
 
   const registryOf = (
     events: readonly TimedEvent[],
-    fetchIdentities?: () => Promise<AsyncIterable<string> | undefined>,
+    fetchIdentities?: (peerIndex: number) => Promise<AsyncIterable<string> | undefined>,
+    peerCount = 1,
   ) => {
     let builtCount = 0;
     const db = {
@@ -95,9 +97,10 @@ describe("findings: directory and judging", () => {
       identities: [],
       methodology: { factors, exceptions: new Map() },
       version: () => 1,
-      async fetchIdentities(root) {
+      peerCount: () => peerCount,
+      async fetchIdentities(root, peerIndex) {
         asked.push(root);
-        return await fetchIdentities?.();
+        return await fetchIdentities?.(peerIndex);
       },
     });
     return { registry, builtCount: () => builtCount };
@@ -317,6 +320,13 @@ describe("findings: directory and judging", () => {
     expect(missing.builtCount()).to.equal(1);
     expect(asked).to.have.length(1);
     expect(partly.lots.get(1n)!.devices).to.have.length(2);
+  });
+
+  it("a peer with false identities does not hide those of the next one", async () => {
+    const served = [["junk"], identityLines([board("7", 2n)]), identityLines(ours)];
+    const events = [site(1, US), node(1n, 1), node(2n, 1), lot(1, 1, ours), attested(1)];
+    const { registry } = registryOf(events, (index) => Promise.resolve(Readable.from(served[index]!)), served.length);
+    expect((await registry.at(END)).lots.get(1n)!.devices).to.have.length(2);
   });
 
   it("identities that a peer brings later are in the directory at once", async () => {

@@ -7,7 +7,7 @@ import { noDrops } from "../telemetry/drops.ts";
 import type { Lot } from "../telemetry/lot.ts";
 import { packReading, parsePacked, unpackReading } from "../telemetry/packed.ts";
 import { FLAG_SEALED, SEALED_FLAGS_MASK, fieldsOf, keyedReading, type Reading } from "../telemetry/reading.ts";
-import { checkGrowth, checkReading } from "../telemetry/rules.ts";
+import { KNOWN_EPOCHS, checkGrowth, checkReading } from "../telemetry/rules.ts";
 import { decrypt, encrypt } from "./cipher.ts";
 import { blindingOf, commitmentOf } from "./commitment.ts";
 import { derived, keyOf, scopeOf, scopeText, type ViewingKeys } from "./keys.ts";
@@ -98,6 +98,7 @@ export function checkHidden(reading: Reading, lot: Lot): void {
 /** `checkGrowth` for two readings of which at least one is sealed. Nothing can be checked if a key is not at hand. */
 export function checkHiddenGrowth(reading: Reading, before: Reading): void {
   if ((reading.seal ?? before.seal) === undefined || lacksKey(reading) || lacksKey(before)) return;
+  if (reading.epoch - before.epoch > KNOWN_EPOCHS) return; // as in `checkAfter`
   withoutFigures(reading, () => checkGrowth(opened(reading), opened(before)));
 }
 

@@ -10,7 +10,14 @@ import { bytesOf, hexOf, type Hex } from "../../../server/protocol/bytes.ts";
 import { GROUP_ORDER, addCommitments } from "../../../server/protocol/sealed/commitment.ts";
 import { keyFileText, readKeyFile } from "../../../server/protocol/sealed/keyFile.ts";
 import { keyOf, scopeOf, scopeText } from "../../../server/protocol/sealed/keys.ts";
-import { checkHidden, checkSeal, opened, sealReading, withKey } from "../../../server/protocol/sealed/seal.ts";
+import {
+  checkHidden,
+  checkHiddenGrowth,
+  checkSeal,
+  opened,
+  sealReading,
+  withKey,
+} from "../../../server/protocol/sealed/seal.ts";
 import { SUM_NAMES } from "../../../server/protocol/sealed/sums.ts";
 import { checkTotals, totalsByLot, totalsOf } from "../../../server/protocol/sealed/totals.ts";
 import { aggregate, initialState, parseState, stateJson } from "../../../server/protocol/telemetry/aggregate.ts";
@@ -133,6 +140,13 @@ describe("a sealed reading", () => {
       for (const sealedCount of [9, 12]) expect(stateWith(sealedCount)).to.deep.equal(stateWith(0));
     });
   }
+
+  it("may begin its counters anew after as long a silence as an open one", () => {
+    const after = (count: bigint) => () =>
+      checkHiddenGrowth(seal(readingOf(nodes[0]!, EPOCH + count, dice)), seal(whole));
+    expect(after(73n)).to.throw("Reading_CounterFell");
+    expect(after(74n)).not.to.throw();
+  });
 
   it("fits no total that is off by one, or by the order of the group", () => {
     const totals = totalsOf(LOT, wholes.map(seal));
