@@ -100,6 +100,7 @@ const RETRY_MILLI_SEC = 30_000;
 /** How long building a directory waits for peers. After that, their answers are used for the next one. */
 const FETCH_MILLI_SEC = 2_000;
 const KEPT_COUNT = 4;
+const LAST_AT = (1n << 63n) - 1n;
 
 export function openRegistry(options: DirectoryOptions): Registry {
   const { db, files, methodology } = options;
@@ -108,6 +109,15 @@ export function openRegistry(options: DirectoryOptions): Registry {
   const directories = new Map<string, Built>();
   let foundMs = 0; // when identities were last found in the background
   let answers = { version: -1, marks: new Map<bigint, string>() };
+
+  const eventsUntil = async (timeAt: bigint): Promise<RegistryEvent[]> => {
+    const { rows } = await db.query<RegistryEvent>(
+      `select b.time, e.name, e.args from events e join blocks b on b.number = e.block
+       where e.contract = 'registry' and e.name = any ($1::text[]) and b.time <= $2 order by e.block, e.log_index`,
+      [FACT_NAMES, timeAt],
+    );
+    return rows;
+  };
 
   /** Remembers identities under a root, if they hash to it. Their nodes only serve to find the key of each leaf. */
   const learn = (root: Hex, named: readonly NamedDevice[], nodes: Facts["nodes"]): boolean => {
@@ -122,7 +132,10 @@ export function openRegistry(options: DirectoryOptions): Registry {
 
   const learnFrom = async (root: Hex, nodes: Facts["nodes"], read: () => Promise<NamedDevice[]>): Promise<boolean> => {
     try {
-      return learn(root, await read(), nodes);
+      const named = await read();
+      // A file may name a key by a node of any time. Otherwise it would matter when an oracle first read it.
+      const isKnown = named.every(({ nodeId }) => nodes.has(nodeId));
+      return learn(root, named, isKnown ? nodes : factsOf(await eventsUntil(LAST_AT)).nodes);
     } catch (error) {
       const isNone = error instanceof Refusal || (error instanceof Failure && error.code === "Files_Corrupt");
       if (!isNone) throw error; // a wrong or damaged file counts as missing
@@ -181,8 +194,7 @@ export function openRegistry(options: DirectoryOptions): Registry {
 
   const build = async (events: readonly RegistryEvent[]): Promise<Built> => {
     const builtMs = performance.now();
-    const facts: Facts = { sites: new Map(), nodes: new Map(), firstNodes: new Map(), lots: new Map() };
-    for (const event of events) apply(facts, event);
+    const facts = factsOf(events);
     const newestAt = events.at(-1)?.time ?? 0n;
     const wanted = [...facts.lots].flatMap(([lotId, lot]) => [
       ...(isWanted(lot, newestAt) ? [[lotId, lot.identityRoot] as const] : []),
@@ -233,12 +245,7 @@ export function openRegistry(options: DirectoryOptions): Registry {
     if (options.version() === version && answers.marks.size < 1000) answers.marks.set(timeAt, mark);
     const kept = directories.get(mark);
     if (kept !== undefined && isFresh(kept)) return kept.directory;
-    const { rows } = await db.query<RegistryEvent>(
-      `select b.time, e.name, e.args from events e join blocks b on b.number = e.block
-       where e.contract = 'registry' and e.name = any ($1::text[]) and b.time <= $2 order by e.block, e.log_index`,
-      [FACT_NAMES, timeAt],
-    );
-    const built = await build(rows);
+    const built = await build(await eventsUntil(timeAt));
     directories.delete(mark);
     directories.set(mark, built);
     for (const oldest of directories.keys()) if (directories.size > KEPT_COUNT) directories.delete(oldest);
@@ -253,6 +260,12 @@ export function openRegistry(options: DirectoryOptions): Registry {
 
   const queue = openQueue();
   return { at: (timeAt) => queue.run(() => read(timeAt)) };
+}
+
+function factsOf(events: readonly RegistryEvent[]): Facts {
+  const facts: Facts = { sites: new Map(), nodes: new Map(), firstNodes: new Map(), lots: new Map() };
+  for (const event of events) apply(facts, event);
+  return facts;
 }
 
 function deviceOf({ name, nodeId }: { name: string; nodeId: string }): NamedDevice {

@@ -322,6 +322,13 @@ describe("findings: directory and judging", () => {
     expect(partly.lots.get(1n)!.devices).to.have.length(2);
   });
 
+  it("identities count also if they name a key by a node that was registered after the hour", async () => {
+    await publish([board("1", 4n), board("2", 2n)]);
+    const events = [site(1, US), node(1n, 1), node(2n, 1), lot(1, 1, ours), attested(1)];
+    const { registry } = registryOf([...events, { ...node(4n, 1), time: END + 1n }]);
+    expect((await registry.at(END)).lots.get(1n)!.devices.map(({ nodeId }) => nodeId)).to.deep.equal([1n, 2n]);
+  });
+
   it("a peer with false identities does not hide those of the next one", async () => {
     const served = [["junk"], identityLines([board("7", 2n)]), identityLines(ours)];
     const events = [site(1, US), node(1n, 1), node(2n, 1), lot(1, 1, ours), attested(1)];
