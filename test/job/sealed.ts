@@ -112,12 +112,17 @@ describe("sealed lots", function () {
     const { paths } = (await (await fetch(`${url}/openapi.json`)).json()) as { paths: object };
     const [, hash] = /"dataHash":"(\w+)"/.exec(seen.at(-1)!)!;
     const { deviceId } = host.boards[0]!;
-    const parts: Record<string, unknown> = { epoch: startEpoch, kind: "readings", hash, deviceId, anchor: deviceId };
+    const parts: Record<string, string | bigint | undefined> = {
+      epoch: startEpoch,
+      kind: "readings",
+      hash,
+      deviceId,
+      anchor: deviceId,
+    };
     for (const path of [...Object.keys(paths), "/peer/v1/inventory/{epoch}"].filter((one) => one !== "/v1/stream")) {
-      const answer = await fetch(
-        url + path.replace(/\{(\w+)\}/g, (_, name: string) => `${(parts[name] ?? 1) as string}`),
-      );
-      if (/^\/(metrics|v1\/(epochs|files\/.kind|nodes$))(?!.*absence)/.test(path)) expect(answer.status, path).to.equal(200);
+      const answer = await fetch(url + path.replace(/\{(\w+)\}/g, (_, name: string) => String(parts[name] ?? 1)));
+      if (/^\/(metrics|v1\/(epochs|files\/.kind|nodes$))(?!.*absence)/.test(path))
+        expect(answer.status, path).to.equal(200);
       seen.push(await answer.text());
     }
     for (const file of globSync(join(folder, "oracle*/files/**")).filter((one) => statSync(one).isFile()))
