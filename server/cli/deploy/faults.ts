@@ -66,7 +66,7 @@ export async function replaceFaults(flags: OfficeFlags, command: Command): Promi
           { address: replaced, untilBlock: granted?.blockNumber ?? state.startBlock },
         ],
       });
-      process.stderr.write("Once all oracles run this version, restart every program with the new deployment file.\n");
+      process.stderr.write("Oracles now accept sealed readings. Restart every program with the new deployment file.\n");
     }
     printOutline({ faults, ...asked }, flags.json === true);
   });
