@@ -74,7 +74,6 @@ export interface RunningInstance {
   stop(): Promise<void>;
 }
 
-const MAX_ROUND_MS = 300_000;
 const KNOWN_COUNT = 20_000;
 
 /**
@@ -186,10 +185,8 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
     options.onChange();
   };
 
-  const waitMsOf = (round: number) => {
-    const { roundMs, workMs = 0 } = options;
-    return Math.min((roundMs + workMs) * (1 + round / 2), MAX_ROUND_MS + workMs);
-  };
+  // The waits have no ceiling, so that they outgrow whatever time a slow peer or a large set costs.
+  const waitMsOf = (round: number) => (options.roundMs + (options.workMs ?? 0)) * (1 + round / 2);
 
   const scheduleTimeout = (step: Step, round: number) => {
     after(waitMsOf(round), () => void apply(() => machine.expire(step, round)));
@@ -260,9 +257,9 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
 
   const check = (message: SignedMessage): boolean => {
     const { signerIndex, signature } = message;
-    const key = `${keyOf(message)}/${signerIndex}/${message.value}/${signature}`;
-    if (checked.has(key)) return true;
     const digest = keccakHex(ballotPreimage(options.ballotDomain, instance, message));
+    const key = `${digest}/${signerIndex}/${signature}`;
+    if (checked.has(key)) return true;
     demand(signerIndexOf(digest, config.signers, signature, recoverSigner) === signerIndex, "Ballot_WrongSigner", {
       signerIndex,
     });

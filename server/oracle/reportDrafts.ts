@@ -183,9 +183,7 @@ export function startDrafts(options: DraftOptions): Drafts {
       try {
         return await judged(report, head, configDigest);
       } catch (error) {
-        // A verdict is final, and this oracle may be a block behind the one that allowed sealing.
-        if (error instanceof Refusal && error.code !== "Ingest_SealingOff")
-          return { verdict: "invalid", reason: error };
+        if (error instanceof Refusal) return { verdict: "invalid", reason: error };
         throw error;
       }
     },

@@ -5,7 +5,8 @@ import { Rounds, type Message, type Proposal, type Round, type Vote } from "./ro
 // disk: equal inputs give equal outputs. Line numbers in the comments below are those of the paper.
 //
 // It differs from the paper in three ways:
-// - A value is known by its hash. The caller judges values when the machine asks for it, and may take its time.
+// - A value is known by its hash. The caller judges values when the machine asks for it, and may take its time. A value
+//   that was invalid is judged again in a later round, because the caller may have lacked a file or a block.
 // - Only the first vote of each signer counts in a round and step. But a whole quorum for one value always counts, even
 //   if other votes of its signers came first, because there can be only one quorum. So a signer that votes twice cannot
 //   hide a quorum from one oracle and show it to another.
@@ -68,8 +69,7 @@ export function startConsensus(options: ConsensusOptions, restored?: Restored): 
   const quorumCount = 2 * faultyCount + 1;
   const rounds = new Rounds(faultyCount, options.firstProposerIndex);
   const sent = new Map<string, Message>();
-  const verdicts = new Map<Hex, Verdict>();
-  const asked = new Set<Hex>();
+  const verdicts = new Map<Hex, Verdict | undefined>(); // undefined while the caller judges
   let round = 0;
   let step: Step = "propose";
   let locked: { value: Hex; round: number } | undefined;
@@ -94,8 +94,8 @@ export function startConsensus(options: ConsensusOptions, restored?: Restored): 
   const isAcceptable = (value: Hex): boolean | undefined => {
     const verdict = verdicts.get(value);
     if (verdict !== undefined) return verdict === "valid" || (verdict === "omits" && hasQuorum(value));
-    if (!asked.has(value)) outputs.push({ type: "judge", value });
-    asked.add(value);
+    if (!verdicts.has(value)) outputs.push({ type: "judge", value });
+    verdicts.set(value, undefined);
     return undefined;
   };
 
@@ -104,6 +104,7 @@ export function startConsensus(options: ConsensusOptions, restored?: Restored): 
     round = number;
     step = "propose";
     rounds.forgetBefore(number);
+    for (const [value, verdict] of verdicts) if (verdict === "invalid") verdicts.delete(value);
     if (sent.has(`${number}/precommit`)) step = "precommit";
     else if (sent.has(`${number}/prevote`)) step = "prevote";
     if (step !== "propose") return;

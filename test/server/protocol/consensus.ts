@@ -130,6 +130,17 @@ describe("consensus", function () {
       expect(said(outvoted)).to.deep.equal(["precommit 0 a"]);
     });
 
+    it("judges an invalid value again in the next round, but not in the same one", () => {
+      const one = machine();
+      one.start();
+      one.receive([proposal(0, A)]);
+      expect(said(one.judge(A, "invalid"))).to.deep.equal(["prevote 0 nil"]);
+      expect(one.receive(votes("prevote", 0, A, 0, 1, 2))).not.to.deep.include({ type: "judge", value: A });
+      one.expire("precommit", 0);
+      expect(one.receive([proposal(1, A, 0)])).to.deep.equal([{ type: "judge", value: A }]);
+      expect(said(one.judge(A, "valid"))).to.deep.equal(["prevote 1 a"]);
+    });
+
     it("accepts proposals only from the round's proposer, and no vote from a stranger", () => {
       const one = machine();
       one.start();
