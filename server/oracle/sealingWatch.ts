@@ -1,4 +1,4 @@
-import type { Provider } from "ethers";
+import { isError, type Provider } from "ethers";
 
 import { openQueue } from "../base/queue.ts";
 import { sealingObstacle } from "../chain/sealing.ts";
@@ -24,6 +24,15 @@ export async function watchSealing(db: Db, provider: Provider, { addresses }: De
   const obstacleOf = async (faults: string) =>
     (await sealingObstacle(provider, { addresses: { ...addresses, faults } })) ?? null;
 
+  const isNewFaults = async (account: string) => {
+    try {
+      return (await obstacleOf(account)) === null;
+    } catch (error) {
+      if (isError(error, "BAD_DATA")) return false; // a wallet contract may answer any call with nothing
+      throw error;
+    }
+  };
+
   const look = async (nowAt: bigint) => {
     // The changes of the roles that the deployment's Faults was given, newest first.
     const { rows } = await db.query<{ name: string; account: string }>(
@@ -37,8 +46,8 @@ export async function watchSealing(db: Db, provider: Provider, { addresses }: De
     const now = { roles: JSON.stringify(rows), epoch: epochOf(nowAt) };
     if (now.roles === seen?.roles && (obstacle === null || now.epoch === seen.epoch)) return;
     const own = await obstacleOf(addresses.faults);
-    const newest = rows.find(({ name }) => name === "RoleGranted")?.account;
-    const isReplaced = own !== null && newest !== undefined && (await obstacleOf(newest)) === null;
+    const accounts = [...new Set(rows.map(({ account }) => account))];
+    const isReplaced = own !== null && (await Promise.all(accounts.map(isNewFaults))).includes(true);
     [obstacle, seen] = [isReplaced ? null : own, now];
   };
 

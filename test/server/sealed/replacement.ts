@@ -158,6 +158,13 @@ describe("a deployment with an older Faults", () => {
     expect((await proveTwo(2n)).result).to.nested.include({ "faults[0].status": "sent" });
     expect((await stage.run(["deploy", "verify", "--json"])).result["differing"]).to.deep.equal([]);
 
+    const wallet = `0x${"5a".repeat(20)}`; // it gets the role later, and answers any call with nothing
+    await provider.send("hardhat_setCode", [wallet, "0x00"]);
+    const grant = await authority.grantRole.populateTransaction(ROLES.HALTER.roleId, wallet, 0);
+    await send(authority.connect(admin).schedule(grant.to, grant.data, 0));
+    await provider.send("evm_mine", [(await provider.getBlock("latest"))!.timestamp + ROLES.ADMIN.delaySec]);
+    await send(admin.sendTransaction(grant));
+
     const store = await openStoreIn(join(stage.folder, "store"));
     const provenCountWith = async (deployment: Deployment) => {
       const follower = startFollower({ store, provider, deployment });
