@@ -181,9 +181,9 @@ export function startAudit(options: AuditOptions): Auditor {
     if (known?.root === root) return known.places;
     const places = await fileOf(epoch, "identities", root, async (lines) => {
       const devices = (await parseIdentities(lines)).map(({ name, nodeId }) => {
-        const node = registry.node(nodeId);
-        if (node === undefined) throw new Refusal("Identities_UnknownNode", { lotId, nodeId });
-        return { deviceId: identityAnchor(name), keyHash: node.keyHash };
+        const keyHash = registry.keyHashOf(nodeId);
+        if (keyHash === undefined) throw new Refusal("Identities_UnknownNode", { lotId, nodeId });
+        return { deviceId: identityAnchor(name), keyHash };
       });
       const found = identityRootOf(
         devices.map(({ deviceId, keyHash }) => ({ anchor: deviceId, nodeKeyHash: keyHash })),

@@ -44,6 +44,8 @@ export interface RegistryClock {
   /** Takes the events of blocks up to a time, the time itself included. */
   moveTo(timeAt: bigint): void;
   node(nodeId: bigint): RegisteredNode | undefined;
+  /** The hash of a node's key, also before its registration: published identities may name a key by any node. */
+  keyHashOf(nodeId: bigint): Hex | undefined;
   lot(lotId: bigint): RegisteredLot | undefined;
   /** The first node with this key at any site of the operator of `siteId`. */
   nodeOf(siteId: bigint, keyHash: Hex): bigint | undefined;
@@ -71,6 +73,10 @@ export function registryClock(events: readonly ContractEvent[]): RegistryClock {
   const lots = new Map<bigint, RegisteredLot>();
   const attestations = new Map<bigint, Attestation[]>();
   const kept = new Map<bigint, KeptRoot | undefined>();
+  const keyHashes = new Map<unknown, Hex>(); // by node
+  for (const { name, args } of events)
+    if (name === "NodeRegistered")
+      keyHashes.set(args["nodeId"], nodeKeyHash(args["publicX"] as Hex, args["publicY"] as Hex));
   let next = 0;
   let nowAt = 0n;
 
@@ -85,7 +91,7 @@ export function registryClock(events: readonly ContractEvent[]): RegistryClock {
     if (name === "SiteRegistered" && siteId !== undefined) operators.set(siteId, args["operator"] as string);
     else if (name === "NodeRegistered" && nodeId !== undefined && siteId !== undefined) {
       const { publicX: x, publicY: y } = args as { publicX: Hex; publicY: Hex };
-      const keyHash = nodeKeyHash(x, y);
+      const keyHash = keyHashes.get(nodeId)!;
       nodes.set(nodeId, { siteId, x, y, keyHash, isRevoked: false });
       const known = `${operators.get(siteId)} ${keyHash}`;
       if (!firstNodes.has(known)) firstNodes.set(known, nodeId);
@@ -138,6 +144,7 @@ export function registryClock(events: readonly ContractEvent[]): RegistryClock {
         apply(event);
     },
     node: (nodeId) => nodes.get(nodeId),
+    keyHashOf: (nodeId) => keyHashes.get(nodeId),
     lot: (lotId) => lots.get(lotId),
     nodeOf: (siteId, keyHash) => firstNodes.get(`${operators.get(siteId)} ${keyHash}`),
     isCounted(lotId) {

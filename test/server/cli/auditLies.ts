@@ -29,6 +29,16 @@ describe("the audit of oracles that lie", () => {
     expect(await auditOf({ skip: [FIRST] })).to.deep.equal([]);
   });
 
+  it("takes identities that name a key by a node of a later time, as the oracles do", async () => {
+    const namedNode = (nodeId: bigint) => (nodeId === 1n ? 3n : nodeId);
+    const events: Lies["events"] = (all) => [
+      ...all,
+      { ...all[0]!, args: { ...all[0]!.args, nodeId: 3n, siteId: 2n }, blockAt: all.at(-1)!.blockAt },
+    ];
+    expect((await auditOf({ namedNode }))[0]?.found).to.contain("Identities_UnknownNode");
+    expect(await auditOf({ namedNode, events })).to.deep.equal([]);
+  });
+
   it("names a skip that came while a report could still come", async () => {
     const [difference] = await auditOf({ skip: [E], skipDelaySec: 1n });
     expect([difference?.epoch, difference?.subject]).to.deep.equal([E, "skip"]);

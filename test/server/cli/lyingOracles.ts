@@ -74,6 +74,8 @@ export interface Lies {
   fromEpoch?: bigint;
   /** Of the totals of each sealed lot, before the meters are computed from them. */
   totals?: (totals: SealedTotals) => SealedTotals;
+  /** Of the node by which a lot's published identities name its key. */
+  namedNode?: (nodeId: bigint) => bigint;
   viewingKeys?: ViewingKeys;
   onAudited?: (totals: AuditTotals) => void;
 }
@@ -135,7 +137,8 @@ export async function auditOf(lies: Lies = {}, maxDifferences = 1): Promise<Diff
     emit("registry", "NodeRegistered", { nodeId: lotId, siteId: 1n, publicX, publicY }, registeredAt);
     const named = boards(lotId).map((name) => ({ name, nodeId: lotId }));
     const identityRoot = namedIdentityRoot(named, keyHashOf);
-    files.set(`identities ${identityRoot}`, [...identityLines(named)]);
+    const nodeId = lies.namedNode?.(lotId) ?? lotId;
+    files.set(`identities ${identityRoot}`, [...identityLines(named.map(({ name }) => ({ name, nodeId })))]);
     const lot = { gpuCount: 2n, tdpW: TDP, identityRoot };
     emit("registry", "LotRegistered", { lotId, siteId: 1n, lot }, registeredAt);
     emit("registry", "Attested", { lotId, level: 1n, expiresAt: registeredAt + 10_000_000n }, registeredAt);
