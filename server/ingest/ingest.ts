@@ -9,6 +9,7 @@ import type { SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import type { BatchForm, Taken } from "./sinks.ts";
 import { BUDGET_LIMITS, Budget, type BudgetLimits } from "./budget.ts";
+import { openGathering } from "./gathering.ts";
 import { openChains, type Chains } from "./readingChains.ts";
 import type { Window } from "../protocol/telemetry/rules.ts";
 import type { BatchAnswer, VerifierPool } from "./verifierPool.ts";
@@ -78,6 +79,7 @@ export function startIngest(options: IngestOptions): Ingest {
   const limits = options.queue ?? QUEUE_LIMITS;
   const budget = new Budget(options.budget ?? BUDGET_LIMITS, performance.now());
   const chains: Chains = openChains(store, oracleId);
+  const gather = openGathering();
   const inFlight = new Map<string, number>();
   const figures = { waitingBytes: 0, takenCount: 0, refusedCount: 0, failedSignatureCount: 0 };
   let rosterId = verifiers.use(options.roster);
@@ -182,6 +184,7 @@ export function startIngest(options: IngestOptions): Ingest {
         );
       });
       const nowAt = now();
+      await gather(bytes.length, nodeIds.length);
       const lease = budget.lease(from, performance.now(), bytes.length / MIN_READING_BYTES);
       const { domain, window } = options;
       const isSealingAllowed = options.isSealingAllowed?.() === true;
