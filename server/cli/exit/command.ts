@@ -1,15 +1,13 @@
-import { createInterface } from "node:readline/promises";
-
 import { Command, Option } from "commander";
 import { ZeroAddress } from "ethers";
 
-import { Failure } from "../../base/failure.ts";
 import { holdingsOf } from "../../exit/holdings.ts";
 import { allowMove, move } from "../../exit/move.ts";
 import type { Choice } from "../../exit/places.ts";
 import { openHolder, type Exit, type Step } from "../../exit/steps.ts";
 import { VERBS } from "../../exit/verbs.ts";
 import { buyLot } from "../../exit/windUp.ts";
+import { agrees, demandTerminal } from "../asking.ts";
 import { wholeNumber, withKey, withPlace, type PlaceOptions, type SendingOptions } from "../commandContext.ts";
 import { accountIn } from "../deploy/flags.ts";
 import { indented, plainLines } from "../printer.ts";
@@ -77,11 +75,7 @@ function show(options: PlaceOptions & Choice & { readonly account: string }): Pr
 /** Shows each step of an exit verb, asks, and sends it. The exit code is 1 if something has to wait. */
 async function stepByStep(options: Options, command: Command, run: (exit: Exit) => Promise<void>): Promise<void> {
   const { dryRun = false, yes = false } = options;
-  if (!dryRun && !yes && !process.stdin.isTTY)
-    throw new Failure(
-      "Config_NoTerminal",
-      "there is no terminal to ask in; add --dry-run to see the steps, or --yes to send them",
-    );
+  demandTerminal(options);
   await runSending(options, command, STYLE, async ({ deployment, provider, account, sender, isJson }) => {
     const steps: (Step & { readonly hash: string | null })[] = [];
     const waiting = new Set<string>();
@@ -104,13 +98,4 @@ async function stepByStep(options: Options, command: Command, run: (exit: Exit) 
     if (steps.some(({ hash }) => hash === null)) lines.push("More steps may follow once these are sent.");
     return { json: { dryRun, steps, waiting: [...waiting] }, lines, isAmiss: waiting.size > 0 };
   });
-}
-
-async function agrees(): Promise<boolean> {
-  const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  try {
-    return /^y(?:es)?$/i.test((await terminal.question("  Send it? [y/N] ")).trim());
-  } finally {
-    terminal.close();
-  }
 }

@@ -1,0 +1,23 @@
+import { createInterface } from "node:readline/promises";
+
+import { Failure } from "../base/failure.ts";
+
+// For the verbs that ask before they send.
+
+/** Refuses a command that would have to ask, and cannot. */
+export function demandTerminal({ dryRun = false, yes = false }: { dryRun?: boolean; yes?: boolean }): void {
+  if (!dryRun && !yes && !process.stdin.isTTY)
+    throw new Failure(
+      "Config_NoTerminal",
+      "there is no terminal to ask in; add --dry-run to see the steps, or --yes to send them",
+    );
+}
+
+export async function agrees(): Promise<boolean> {
+  const terminal = createInterface({ input: process.stdin, output: process.stderr });
+  try {
+    return /^y(?:es)?$/i.test((await terminal.question("  Send it? [y/N] ")).trim());
+  } finally {
+    terminal.close();
+  }
+}
