@@ -12,6 +12,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   credential: async () => (await import("./papers/credential.ts")).credentialCommand(),
   deal: async () => (await import("./deal/command.ts")).dealCommand(),
   deploy: async () => (await import("./deploy/command.ts")).deployCommand(),
+  dispute: async () => (await import("./dispute/command.ts")).disputeCommand(),
   exit: async () => (await import("./exit/command.ts")).exitCommand(),
   facility: async () => (await import("./deploy/command.ts")).facilityCommand(),
   gateway: async () => (await import("./gateway/command.ts")).gatewayCommand(),

@@ -20,6 +20,7 @@ import { OPERATOR_REFUSALS } from "../protocol/refusals/operator.ts";
 import { POWER_REFUSALS } from "../protocol/refusals/power.ts";
 import { ENGLISH_REFUSALS } from "../protocol/refusals/sentences.ts";
 import { sentenceOf, type Sentences } from "../protocol/refusals/telling.ts";
+import { agrees } from "./asking.ts";
 import { readDeployment, withContext, withKey, type PlaceOptions, type SendingOptions } from "./commandContext.ts";
 import { feeRules } from "./gasKey.ts";
 import type { VerbSender } from "./interruption.ts";
@@ -41,6 +42,8 @@ export interface VerbStyle {
   readonly noGasCode?: string;
   /** The verb reads from the chain what is still to do, so it goes on after it was interrupted. */
   readonly isRepeatable?: boolean | undefined;
+  /** The verb shows its plan, and sends it only if the person at the terminal agrees. */
+  readonly isAsking?: boolean;
   /** Gives the JSON of a plan that was carried out the form that the command promises. `asset` is the plan's. */
   json?(json: PlanJson, context: VerbContext): object | Promise<object>;
 }
@@ -256,6 +259,10 @@ async function carryOut(
     return await resultOf({ dryRun: true, preview, transactionCount: calls.length }, lines);
   }
   if (!context.isJson) process.stdout.write(plainLines(planLines(plan)));
+  if (style.isAsking === true) {
+    if (context.isJson) process.stderr.write(plainLines(planLines({ ...plan, warnings: [] })));
+    if (!(await agrees())) throw new Failure("Send_Declined", "you did not agree, so nothing was sent");
+  }
   const receipts: TransactionReceipt[] = [];
   for (const step of plan.steps) {
     const call = "data" in step ? step : await sender.during(step.label.en, () => step.run(signer, receipts));

@@ -58,7 +58,14 @@ export function alertNotice(alert: Alert, money: Money): Notice {
       return notice("Duplicate", `A board of lot ${lotId} was registered in another lot too. That lot is frozen.`);
     case "Dispute": {
       const until = deadlineAt === null ? "" : ` The deadline is ${utcText(deadlineAt)}.`;
-      return notice("Dispute", `Hour ${alert.epoch} of lot ${lotId} is disputed (dispute ${alert.disputeId}).${until}`);
+      const next =
+        severity === "critical"
+          ? `Without an answer the lot's bond pays. The operator answers with: rackbond dispute answer --dispute ${alert.disputeId} --evidence FILE`
+          : "It is answered, and waits for the arbiter.";
+      return notice(
+        "Dispute",
+        `Hour ${alert.epoch} of lot ${lotId} is disputed (dispute ${alert.disputeId}).${until} ${next}`,
+      );
     }
     case "Halted":
       return notice(

@@ -204,7 +204,7 @@ export function auditCommand(): Command {
         given.opened === undefined
           ? await audit(request)
           : await writingOpened(given.opened, (onOpened) => audit({ ...request, onOpened }));
-      process.stdout.write(`${given.json === true ? jsonOf(result) : resultText(result, request.deployment)}\n`);
+      process.stdout.write(`${given.json === true ? jsonOf(result) : resultText(result)}\n`);
       if (result.differences.length > 0) process.exitCode = 1;
     });
 }
@@ -269,7 +269,7 @@ function incomeLines(income: AuditResult["income"]): string[] {
   ];
 }
 
-function resultText(result: AuditResult, { addresses }: Deployment): string {
+function resultText(result: AuditResult): string {
   const { differences, firstEpoch, lastEpoch, reportCount, skipCount, byteCount, seconds } = result;
   const lines = differences.map(
     ({ epoch, subject, expected, found, where }) =>
@@ -287,7 +287,7 @@ function resultText(result: AuditResult, { addresses }: Deployment): string {
       `${result.engineBusyCount} device hours have engine-busy time in place of SM-active time, which their exporters do not measure`,
     );
   lines.push(
-    ...disputeLines(differences, addresses.disputes),
+    ...disputeLines(differences),
     ...sealedLines(result, result.unusedKeys),
     ...incomeLines(result.income),
     `${range}: ${reportCount} reports, ${skipCount} skips, ${result.rolledBackCount} rolled back, ` +

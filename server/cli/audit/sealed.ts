@@ -55,13 +55,13 @@ export function sealedLines(totals: AuditTotals, unusedKeys: readonly string[] |
 }
 
 /** How to dispute the first difference in a sealed lot. The chain cannot decide such a fault by itself. */
-export function disputeLines(differences: readonly Difference[], disputes: string): string[] {
+export function disputeLines(differences: readonly Difference[]): string[] {
   const first = differences.find(({ sealedLotId }) => sealedLotId !== undefined);
   if (first === undefined) return [];
   const isKeyWrong = differences.some(({ found }) => found.startsWith("Seal_WrongKey"));
   return [
     ...(isKeyWrong ? ["a reading does not open: first ask the operator whether its host has another secret"] : []),
-    `to dispute lot ${first.sealedLotId} in epoch ${first.epoch}, call dispute on the contract Disputes (${disputes}) before ` +
-      "the epoch is Final, with a bond and the hash of this output; see docs/guide/auditor.md#dispute-an-hour",
+    "to dispute the hour before it is Final, save this output in a file and read docs/guide/auditor.md#dispute-an-hour:",
+    `  rackbond dispute open --lot ${first.sealedLotId} --hour ${first.epoch} --evidence FILE`,
   ];
 }

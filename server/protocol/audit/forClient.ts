@@ -29,8 +29,8 @@ export interface LotHourQuestion {
   readonly before: Report | null;
   /** Fetches a published file. */
   readonly file: (kind: "readings" | "methodologies", hash: string) => Promise<Response>;
-  /** The registered nodes. Without them, the step `signatures` stays open. */
-  readonly nodes?: readonly { nodeId: Whole; publicX: string; publicY: string }[];
+  /** The registered nodes. A reading of any other node fails the step `signatures`. */
+  readonly nodes: readonly { nodeId: Whole; publicX: string; publicY: string }[];
   /** The bytes of a file of viewing keys. They are sent nowhere. */
   readonly keyFile?: Uint8Array;
 }
@@ -52,14 +52,16 @@ export interface LotHourAnswer {
 /** Verifies a lot's meter in one hour from the published files, and the hidden figures that the keys cover. */
 export async function verifyLotHour(question: LotHourQuestion): Promise<LotHourAnswer> {
   const { chainId, telemetry, file, nodes, keyFile } = question;
+  if ((nodes as unknown) === undefined)
+    throw new TypeError("nodes is missing; give the registered nodes, as listNodes has them");
   const points = new Map(
-    nodes?.map((node) => [BigInt(node.nodeId), { x: node.publicX as Hex, y: node.publicY as Hex }]),
+    nodes.map((node) => [BigInt(node.nodeId), { x: node.publicX as Hex, y: node.publicY as Hex }]),
   );
   const { opened, growth, ...proven } = await proveLotHour({
     ...question,
     domain: readingDomain(BigInt(chainId), telemetry),
     file: async (kind, hash) => piecesOf(await file(kind, hash)),
-    nodeKey: nodes && ((nodeId) => points.get(nodeId)),
+    nodeKey: (nodeId) => points.get(nodeId),
     keys: keyFile && readKeyFile(keyFile),
   });
   const named = (row: string[]) => Object.fromEntries(OPENED_COLUMNS.map((name, at) => [name, row[at]!]));

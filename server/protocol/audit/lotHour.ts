@@ -22,7 +22,7 @@ import { checkExactTotals, viewed, viewedBefore } from "./viewing.ts";
 // Proves one hour of a lot, with sealed hosts or without, from two reports and their published files. It also runs in a
 // browser. Whether the boards are those that the lot registered is left to the audit.
 
-/** `signatures` needs the nodes' keys, `hidden` a viewing key for any sealed host, and `totals` one for each. */
+/** `hidden` needs a viewing key for any sealed host, and `totals` one for each. */
 export const LOT_HOUR_STEPS = ["publication", "signatures", "readings", "sum", "meter", "hidden", "totals"] as const;
 export type LotHourStepName = (typeof LOT_HOUR_STEPS)[number];
 
@@ -54,12 +54,12 @@ export interface LotHourEvidence {
     hash: Hex,
   ) => Soon<AsyncIterable<Uint8Array> | Iterable<Uint8Array>>;
   /** The registered key of a node; undefined if there is no such node. */
-  readonly nodeKey?: ((nodeId: bigint) => Soon<{ readonly x: Hex; readonly y: Hex } | undefined>) | undefined;
+  readonly nodeKey: (nodeId: bigint) => Soon<{ readonly x: Hex; readonly y: Hex } | undefined>;
   readonly keys?: ViewingKeys | undefined;
 }
 
 export interface ProvenLotHour {
-  /** `proven`: no step failed. Those that need a key may be open. */
+  /** `proven`: no step failed. Those that need a viewing key may be open. */
   readonly verdict: "proven" | "broken";
   readonly steps: readonly ProofStep<LotHourStepName>[];
   /** The hosts that reported, and the sealed ones among them. */
@@ -95,12 +95,10 @@ export async function proveLotHour(evidence: LotHourEvidence): Promise<ProvenLot
   const sealed = readings.filter(({ seal }) => seal !== undefined);
   const totals = hour.state.sealed;
   const earlier = new Map(before?.readings.map((one) => [one.reading.nodeId, one]));
-  if (nodeKey !== undefined) {
-    await run("signatures", async () => {
-      for (const { reading, readingHash: hash, signature } of hour.readings)
-        await requireSigned(reading, hash, signature, (await nodeKey(reading.nodeId)) ?? null);
-    });
-  }
+  await run("signatures", async () => {
+    for (const { reading, readingHash: hash, signature } of hour.readings)
+      await requireSigned(reading, hash, signature, (await nodeKey(reading.nodeId)) ?? null);
+  });
   await run("readings", () => {
     for (const reading of readings) {
       checkReading(reading, epoch, lot);

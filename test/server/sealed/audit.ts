@@ -3,7 +3,7 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
-import { verifyLotHour } from "../../../server/protocol/audit/forClient.ts";
+import { verifyLotHour, type LotHourQuestion } from "../../../server/protocol/audit/forClient.ts";
 import { chainEvidence } from "../../../server/protocol/audit/chainEvidence.ts";
 import { proofFileText } from "../../../server/protocol/audit/proofFile.ts";
 import { checkLotSum, verifyLot } from "../../../server/protocol/audit/proofLot.ts";
@@ -91,7 +91,7 @@ describe("a sealed lot beside an open one, in the last hour of a month and the f
       .and.contain("2 of the keys cover no sealed");
     const renamed = await auditWith(keysOf("2025-12").replaceAll("2025-12", "2026-01"));
     expect(renamed.code).to.equal(1);
-    expect(renamed.out).to.contain("Seal_WrongKey").and.contain(stage.world.deployment.addresses.disputes);
+    expect(renamed.out).to.contain("Seal_WrongKey").and.contain("rackbond dispute open --lot 1");
   });
 
   it("writes opened figures only with keys, and over no file", async () => {
@@ -115,7 +115,7 @@ describe("a sealed lot beside an open one, in the last hour of a month and the f
     const [before, report] = reports as [Report, Report];
     const { chainId, addresses } = stage.world.deployment;
     const { registry } = stage.contracts;
-    const { steps, totals, opened } = await verifyLotHour({
+    const question: LotHourQuestion = {
       chainId,
       telemetry: addresses.telemetry,
       lotId: 1,
@@ -125,7 +125,12 @@ describe("a sealed lot beside an open one, in the last hour of a month and the f
       file: async (kind, hash) => new Response(`${(await all(stage.files.open(kind, hash as Hex))).join("\n")}\n`),
       nodes: (await registry.queryFilter(registry.filters.NodeRegistered())).map(({ args }) => args),
       keyFile: Buffer.from(keysOf("2026-01")),
-    });
+    };
+    expect(await verifyLotHour({ ...question, nodes: [] })).to.include({ verdict: "broken" });
+    expect(await verifyLotHour({ ...question, nodes: undefined as never }).catch(String)).to.contain(
+      "nodes is missing",
+    );
+    const { steps, totals, opened } = await verifyLotHour(question);
     expect(steps.filter(({ state }) => state !== "passed")).to.deep.equal([]);
     expect(opened[1]).to.include({ hour: "2026-01-01T00:00:00Z", nodeId: "2", smActiveMilliSec: "900000" });
 

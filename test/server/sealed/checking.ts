@@ -1,5 +1,6 @@
 import { expect } from "chai";
 
+import { pointOf, signReading } from "../../../server/attestation/nodekey.ts";
 import { disputeLines, sealedLines } from "../../../server/cli/audit/sealed.ts";
 import { proveLotHour, type LotHourEvidence } from "../../../server/protocol/audit/lotHour.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
@@ -12,11 +13,13 @@ import { packMeter, unpackMeter } from "../../../server/protocol/telemetry/meter
 import { methodologyText } from "../../../server/protocol/telemetry/methodology.ts";
 import { readingSetLines } from "../../../server/protocol/telemetry/publication.ts";
 import { readingHash, type DeviceHour, type Reading } from "../../../server/protocol/telemetry/reading.ts";
+import { nodeKeyOf } from "../../../world/cast.ts";
 import { EPOCH, domain, fleetOf } from "../archive/hours.ts";
 import { FIRST, auditOf, signed, type Lies } from "../cli/lyingOracles.ts";
 
 const SECRET = new Map([["lot 1", keccakText("secret")]]);
 const OTHER_SECRET = new Map([["lot 1", keccakText("another")]]);
+const NODE_KEY = nodeKeyOf("checking", "host").key;
 const COMMITTED = [...SUM_NAMES, "blinding"] as const;
 const HIDDEN_FAULTS = [
   [{ energyStartMJ: 1n, energyEndMJ: 2n }, /^Reading_CounterFell/],
@@ -45,7 +48,7 @@ describe("the audit of oracles that lie about a sealed lot", () => {
     for (const name of COMMITTED) {
       const differences = await audited({ totals: oneMore(name) });
       expect(differences[0], name).to.include({ subject: "sealed totals of lot 1" });
-      expect(disputeLines(differences, "0x01")[0]).to.contain(`to dispute lot 1 in epoch ${FIRST}`);
+      expect(disputeLines(differences)[1]).to.contain(`dispute open --lot 1 --hour ${FIRST}`);
     }
   });
 
@@ -78,11 +81,12 @@ describe("the proof of a lot's hour", () => {
     let [state, readings] = [initialState(EPOCH), [] as VerifiedReading[]];
     const wholes: Reading[] = [];
     const [before, report] = [EPOCH, EPOCH + 1n].map((epoch) => {
-      readings = readingsOf(epoch, 0).map(({ reading: made, signature }, at) => {
+      readings = readingsOf(epoch, 0).map(({ reading: made }, at) => {
         const prevReadingHash = readings[at]?.readingHash ?? made.prevReadingHash;
         wholes[at] = withBoard({ ...made, prevReadingHash }, epoch > EPOCH && at === 0 ? change : {});
         const reading = at === 3 ? wholes[at] : sealReading(wholes[at], SECRET);
-        return { reading, signature, readingHash: readingHash(domain, reading) };
+        const hash = readingHash(domain, reading);
+        return { reading, signature: signReading(NODE_KEY, hash), readingHash: hash };
       });
       const totals = totalsByLot(lots, readings).get(1n)!;
       const own = aggregate(epoch, state, lots, readings, new Map([[1n, epoch > EPOCH ? lie(totals) : totals]]));
@@ -91,7 +95,8 @@ describe("the proof of a lot's hour", () => {
       return { ...own, methodologyHash };
     });
     const file: LotHourEvidence["file"] = (_, hash) => files.get(hash)!.map((line) => Buffer.from(`${line}\n`));
-    return { lotId: 1n, siteId: 1n, domain, before: before!, report: report!, file, files, wholes };
+    const nodeKey = () => pointOf(NODE_KEY);
+    return { lotId: 1n, siteId: 1n, domain, before: before!, report: report!, file, nodeKey, files, wholes };
   }
   const stepsIn = async (wanted: string, evidence: LotHourEvidence) =>
     (await proveLotHour(evidence)).steps.flatMap(({ name, state }) => (state === wanted ? [name] : [])).join();
@@ -99,9 +104,9 @@ describe("the proof of a lot's hour", () => {
   it("passes what the keys let it check, and returns the figures that they open", async () => {
     const evidence = hours();
     for (const [keys, open, openedCount] of [
-      [undefined, "signatures,hidden,totals", 0],
-      [narrowKeys(SECRET, { lotId: 1n, nodeIds: [1n] }), "signatures,totals", 1],
-      [SECRET, "signatures", 3],
+      [undefined, "hidden,totals", 0],
+      [narrowKeys(SECRET, { lotId: 1n, nodeIds: [1n] }), "totals", 1],
+      [SECRET, "", 3],
     ] as const) {
       const proven = await proveLotHour({ ...evidence, keys });
       expect(proven).to.include({ verdict: "proven", hostCount: 4, sealedCount: 3 });
@@ -122,6 +127,8 @@ describe("the proof of a lot's hour", () => {
     const honest = hours();
     expect(await failed({ ...honest, keys: OTHER_SECRET })).to.equal("hidden");
     expect(await failed({ ...honest, nodeKey: () => undefined })).to.equal("signatures");
+    const otherKey = pointOf(nodeKeyOf("checking", "other").key);
+    expect(await failed({ ...honest, nodeKey: () => otherKey })).to.equal("signatures");
     const meter = unpackMeter(honest.report.meters[0]!);
     const meters = [packMeter(1n, 700n, { ...meter, waterMl: meter.waterMl + 1n })];
     expect(await failed({ ...honest, report: { ...honest.report, meters } })).to.equal("meter");
