@@ -22,16 +22,30 @@ export interface SealingSettings {
 
 const JOURNAL_STEP_BYTES = 64 * 1024 * 1024;
 
-/** This file lists the nodes that seal, so that a lost setting is noticed. */
+/** This file lists each node from its first sealed run until it runs open, so that a lost setting is noticed. */
 const markOf = (folder: string) => join(folder, "sealed");
 
 export function isSealing({ sealKeys }: NodeSettings): boolean {
   return sealKeys !== undefined;
 }
 
-/** Whether hosts sealed their readings when this folder was last used. */
+/** Whether a host of this folder sealed its readings when it last ran. */
 function hasSealed(folder: string): boolean {
   return existsSync(markOf(folder));
+}
+
+function markedIn(folder: string): Set<string> {
+  return new Set(hasSealed(folder) ? readFileSync(markOf(folder), "utf8").match(/\d+/g) : []);
+}
+
+/** Notes the mode of these nodes. A node that is left out keeps its mode. */
+function mark({ nodes, folder }: SealingSettings): void {
+  const sealedIds = markedIn(folder);
+  for (const node of nodes)
+    if (isSealing(node)) sealedIds.add(String(node.nodeId));
+    else sealedIds.delete(String(node.nodeId));
+  if (sealedIds.size === 0) rmSync(markOf(folder), { force: true });
+  else replaceFileSync(markOf(folder), `${[...sealedIds].join("\n")}\n`);
 }
 
 /** The journal's size for a metric. It is rounded up if hosts seal, because a busy board's rows are longer. */
@@ -52,7 +66,7 @@ export async function beginSealing(
   if (!isFirst) requireClosed(settings, spool, nowMs);
   if (!nodes.some(isSealing)) {
     if (!isFirst) log("sealing has ended: readings are open from now on, also that of the present hour");
-    rmSync(markOf(folder), { force: true });
+    mark(settings);
     return;
   }
   const { refusals, silences } = await askOracles(settings);
@@ -60,7 +74,7 @@ export async function beginSealing(
   if (isFirst || refusals.length === oracles.length) requireNone(refusals);
   for (const why of [...refusals, ...silences]) log(`${why}; its readings wait until it takes sealed ones`);
   for (const line of lotLines(nodes)) log(line);
-  replaceFileSync(markOf(folder), nodes.flatMap((node) => (isSealing(node) ? `${node.nodeId}\n` : [])).join(""));
+  mark(settings);
   const openCount = await openCountOf(spool, nodes);
   if (openCount > 0)
     log(
@@ -100,7 +114,7 @@ function requireKeys({ nodes, folder }: SealingSettings): void {
 
 /** Refuses to open a sealed host before it has signed the last hour. Scrapes of unsigned hours may still come. */
 function requireClosed({ nodes, folder }: SealingSettings, spool: Spool, nowMs: number): void {
-  const sealedIds = new Set(readFileSync(markOf(folder), "utf8").split("\n"));
+  const sealedIds = markedIn(folder);
   for (const { nodeId } of nodes.filter((node) => !isSealing(node)))
     if (sealedIds.has(String(nodeId)) && epochEndAt(spool.stateOf(nodeId).epoch + 1n) * MILLI <= nowMs)
       throw new Failure(

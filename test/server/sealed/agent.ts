@@ -206,6 +206,14 @@ describe("sealing in agent and gateway", () => {
     expect(await faultOf(start(folder, { ...OPEN, isOpen: true }, []))).to.include("measured under seal");
   });
 
+  for (const [mode, other] of Object.entries({ sealed: { sealKeys: SECRET }, open: { isOpen: true } }))
+    it(`remembers a sealed host that is left out of a run of ${mode} hosts`, async () => {
+      const folder = newFolder();
+      for (const node of [SEALED, { ...OPEN, nodeId: 4n, ...other }]) await (await start(folder, node, [])).stop();
+      hour += 5;
+      expect(await faultOf(start(folder, { ...OPEN, isOpen: true }, []))).to.include("measured under seal");
+    });
+
   it("says that open readings are still in the spool", async () => {
     const folder = newFolder();
     await spooled(folder, OPEN, OPEN, SEALED);
