@@ -17,7 +17,7 @@ import { answering } from "./answering.ts";
 import { bodyBudget } from "./bodyBudget.ts";
 import { fleetMetrics } from "./fleetMetrics.ts";
 import type { Api } from "./http.ts";
-import { metrics } from "./metrics.ts";
+import { metrics, requestMetrics } from "./metrics.ts";
 import { openapi } from "./openapi.ts";
 import { portal } from "./portal.ts";
 import { HttpProblem, onClientError, problems, sendProblem } from "./problems.ts";
@@ -164,6 +164,7 @@ export async function buildIntakeApp(
   await limitLoad(app, config);
   problems(app);
   await openapi(app, VERSION);
+  metricsRoutes(app, requestMetrics(app, VERSION));
   const probe = { config: { rateLimit: false, pressureHandler: () => undefined } } as const;
   app.get("/health", probe, () => ({ status: "ok" }));
   app.get("/ready", probe, async () => {

@@ -31,33 +31,11 @@ function processRegistry(): Registry {
   return ofProcess;
 }
 
-/** Measures an application from now on. Returns the function that makes the text for Prometheus. */
-export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type: string; text: string }> {
-  const { sources, answers, streams } = options;
-  const own = new Registry();
+/** Measures requests and the process, which every server has. Returns the function that makes the text of `own`. */
+export function requestMetrics(app: Api, version: string, own = new Registry()) {
   const registers = [own];
-  const gauge = (name: string, help: string, collect: () => number) =>
-    new Gauge({
-      name,
-      help,
-      registers,
-      collect() {
-        this.set(collect());
-      },
-    });
-  const total = (name: string, help: string, collect: () => number) =>
-    new Counter({
-      name,
-      help,
-      registers,
-      collect() {
-        this.reset();
-        this.inc(collect());
-      },
-    });
-
   new Gauge({ name: "rackbond_info", help: "version of the program", labelNames: ["version"], registers }).set(
-    { version: options.version },
+    { version },
     1,
   );
   const duration = new Histogram({
@@ -85,13 +63,16 @@ export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type
     help: "answers with a status of 500 or above, other than 503",
     registers,
   });
-  let openCount = 0;
-  gauge("rackbond_http_requests_open", "requests that are being answered now", () => openCount);
+  const open = new Gauge({
+    name: "rackbond_http_requests_open",
+    help: "requests that are being answered now",
+    registers,
+  });
 
   app.addHook("onRequest", (_request, reply, done) => {
-    openCount += 1;
+    open.inc();
     // `onResponse` is not called for a client that went away.
-    reply.raw.once("close", () => (openCount -= 1));
+    reply.raw.once("close", () => open.dec());
     done();
   });
   app.addHook("onResponse", (request, reply, done) => {
@@ -104,6 +85,35 @@ export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type
     if (reply.statusCode >= 500 && reply.statusCode !== 503) failed.inc();
     done();
   });
+
+  return async () => ({ type: own.contentType, text: `${await own.metrics()}${await processRegistry().metrics()}` });
+}
+
+/** Measures an application from now on. Returns the function that makes the text for Prometheus. */
+export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type: string; text: string }> {
+  const { sources, answers, streams } = options;
+  const own = new Registry();
+  const registers = [own];
+  const read = requestMetrics(app, options.version, own);
+  const gauge = (name: string, help: string, collect: () => number) =>
+    new Gauge({
+      name,
+      help,
+      registers,
+      collect() {
+        this.set(collect());
+      },
+    });
+  const total = (name: string, help: string, collect: () => number) =>
+    new Counter({
+      name,
+      help,
+      registers,
+      collect() {
+        this.reset();
+        this.inc(collect());
+      },
+    });
 
   total("rackbond_answers_kept_hits_total", "public answers that were served from memory", () => answers().hits);
   total("rackbond_answers_made_total", "public answers that were computed", () => answers().misses);
@@ -183,6 +193,6 @@ export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type
 
   return async () => {
     await stand();
-    return { type: own.contentType, text: `${await own.metrics()}${await processRegistry().metrics()}` };
+    return await read();
   };
 }

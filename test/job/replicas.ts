@@ -106,6 +106,11 @@ describe("replicas behind a balancer", function () {
     expect((await send(url)).ok).to.equal(false);
     await advanceTo(world.provider, START_AT + HOUR_SEC);
     await until(202, () => send(one.url));
+    await post(`${one.url}/v1/readings`, {});
+    expect(await (await fetch(`${one.url}/metrics`)).text())
+      .to.contain('rackbond_http_refusals_total{route="/v1/readings",status="4')
+      .and.contain('_count{method="POST",route="/v1/readings",status="202"} 1\n')
+      .and.match(/^rackbond_http_requests_open [12]$/m);
     one.child.kill("SIGKILL");
     await one.ended;
     for (const to of [url, url, oracle.url]) await until(200, () => send(to));
