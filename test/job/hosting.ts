@@ -185,6 +185,22 @@ describe("hosting", function () {
       expect(claims.flatMap(({ spec }) => spec.accessModes)).to.deep.equal(Array(5).fill("ReadWriteOncePod"));
     });
 
+    it("can add the compose file's object store, and point oracles and API at it", () => {
+      const values = ["--set", "objects.enabled=true"];
+      execFileSync("helm", ["lint", "--strict", ...CHART, ...values]);
+      const all = JSON.stringify(manifestsOf(...values));
+      const compose = readFileSync(`${HOSTING}/compose.yaml`, "utf8");
+      const [, image, command] = /(\S+seaweedfs:\S+).*?(server .*?) -s3.config/s.exec(compose)!;
+      expect(all).to.contain(image).and.contain(command!.split(/\s+/).join('","'));
+      expect(
+        all
+          .match(/(?<=http:..rackbond-objects:8333.rackbond-oracle-)\d/g)!
+          .sort()
+          .join(""),
+      ).to.equal("00123");
+      expect(() => manifestsOf(...values, "--set", "archive.url=https://s3.example/own")).to.throw("set either");
+    });
+
     it("can name the oracles of others, and settings of one's own", () => {
       const own = { secret: "own", settings: { RACKBOND_INGEST_BYTES: 100_000_000 } };
       const [oracle] = chartContainers(world.rpcUrl, ...oracles(other, own, other, other));

@@ -41,6 +41,14 @@ archive:
   url: ""
   region: us-east-1
 
+# An S3 store in the cluster, instead of archive.url: one SeaweedFS on one volume. Its Secret holds s3.json.
+objects:
+  enabled: false
+  image: docker.io/chrislusf/seaweedfs:4.18
+  secret: objects
+  dataSize: 100Gi
+  resources: { requests: { cpu: 100m, memory: 256Mi } }
+
 keeper:
   enabled: true
   secret: keeper

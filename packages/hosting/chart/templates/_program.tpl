@@ -9,8 +9,9 @@ mount the data volume. So neither a second release nor a second replica runs the
 {{- $name := printf "rackbond-%s%s" .secret (ternary "-intake" "" $isIntake) }}
 {{- $hasKey := has .verb (list "oracle" "keeper") }}
 {{- $archive := dict }}
-{{- if and .filesOf $values.archive.url }}
-  {{- $archive = dict "RACKBOND_ARCHIVE" (printf "%s-%s" $values.archive.url .filesOf) "RACKBOND_ARCHIVE_REGION" $values.archive.region "RACKBOND_ARCHIVE_KEY_FILE" "/dev/shm/rackbond/archive" }}
+{{- $archiveUrl := ternary "http://rackbond-objects:8333/rackbond" $values.archive.url $values.objects.enabled }}
+{{- if and .filesOf $archiveUrl }}
+  {{- $archive = dict "RACKBOND_ARCHIVE" (printf "%s-%s" $archiveUrl .filesOf) "RACKBOND_ARCHIVE_REGION" $values.archive.region "RACKBOND_ARCHIVE_KEY_FILE" "/dev/shm/rackbond/archive" }}
 {{- end }}
 {{- $serves := ne .verb "keeper" }}
 {{- if $hasKey }}
