@@ -1,4 +1,4 @@
-import { globSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { globSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -7,21 +7,24 @@ import { zstdDecompressSync } from "node:zlib";
 import { expect } from "chai";
 
 import { diceOf } from "../../scripts/chaos/dice.ts";
-import { readingOf, remember, signed, simulateFleet, type SimNode } from "../../scripts/chaos/fleet.ts";
+import { readingOf, remember, signed, simulateFleet, type SimLot, type SimNode } from "../../scripts/chaos/fleet.ts";
 import { layGround } from "../../scripts/chaos/ground.ts";
 import { seatPort } from "../../scripts/chaos/oracles.ts";
 import { askChain } from "../../scripts/chaos/pace.ts";
 import { openClosing } from "../../server/base/closing.ts";
+import { replaceFileSync } from "../../server/base/disk.ts";
 import { audit } from "../../server/cli/audit/command.ts";
 import { newSecret } from "../../server/protocol/sealed/keys.ts";
 import { sealReading } from "../../server/protocol/sealed/seal.ts";
 import { sumsOf } from "../../server/protocol/sealed/sums.ts";
+import { identityLines } from "../../server/protocol/telemetry/identityTree.ts";
 import { readingDomain, readingHash, type Reading } from "../../server/protocol/telemetry/reading.ts";
 import { reportFrom } from "../../server/protocol/telemetry/report.ts";
 import { epochEndAt } from "../../server/protocol/units.ts";
 import { startJob } from "../../world/job.ts";
 import { readOptions } from "../../world/options.ts";
-import { startService } from "../worlds/commands.ts";
+import { serve } from "../server/agent/places.ts";
+import { runHere, startProcess, startService } from "../worlds/commands.ts";
 
 const post = (url: string, body: unknown) =>
   fetch(url, { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) });
@@ -46,11 +49,10 @@ describe("sealed lots", function () {
   });
   afterEach(() => closing.close());
 
-  it("show no host's figure or key in any file, route, metric, log or event of four oracle processes", async () => {
-    const fleet = simulateFleet("planted", 2, 8, 2);
+  async function startOracles(fleet: readonly SimLot[]) {
     const ground = await layGround(folder, "planted", fleet);
     closing.add(() => ground.close());
-    const { deployment, chain, startEpoch } = ground;
+    const { chain } = ground;
     const urls = await Promise.all(ground.reportKeys.map(async () => `http://127.0.0.1:${await seatPort()}`));
     const start = async (url: string, index: number) => {
       const settings = {
@@ -71,6 +73,12 @@ describe("sealed lots", function () {
       return oracle;
     };
     const oracles = await Promise.all(urls.map(start));
+    return { ...ground, urls, oracles };
+  }
+
+  it("show no host's figure or key in any file, route, metric, log or event of four oracle processes", async () => {
+    const fleet = simulateFleet("planted", 2, 8, 2);
+    const { deployment, chain, startEpoch, urls, oracles } = await startOracles(fleet);
     const url = urls[0]!;
     expect(await (await fetch(`${url}/v1/sealing`)).json()).to.deep.equal({ isAccepted: true, reason: null });
 
@@ -135,6 +143,64 @@ describe("sealed lots", function () {
     const isSeen = (text: string) => (text.length < 16 ? words.has(text) : all.includes(text));
     expect(shown.filter(isSeen), "the open lot's figures").to.have.length(32);
     expect(hidden.filter(isSeen)).to.deep.equal([]);
+  });
+
+  it("go from an agent process to the oracles, and open in the audit only with a viewing key", async () => {
+    const fleet = simulateFleet("guide", 1, 1, 1);
+    const { deployment, chain, startEpoch, urls } = await startOracles(fleet);
+    const { key, nodeId, boards } = fleet[0]!.nodes[0]!;
+    const { name } = boards[0]!;
+    const run = async (line: string) => {
+      const { code, out, said } = await runHere(folder, {}, line.split(" "));
+      expect(code, out + said).to.equal(0);
+      return out;
+    };
+    await run("seal secret --lot 1 --out lot.secret");
+    await run("seal share --keys lot.secret --hosts 1 --out seal.keys");
+    writeFileSync(join(folder, "node.pem"), key.export({ type: "pkcs8", format: "pem" }), { mode: 0o600 });
+    writeFileSync(join(folder, "devices"), `${[...identityLines([{ name, nodeId }])].join("\n")}\n`);
+
+    // The agent reads its time from a file, and each scrape moves it on by a second.
+    const endAt = Number(epochEndAt(startEpoch));
+    let nowAt = endAt - 6;
+    const tick = () => replaceFileSync(join(folder, "now"), String(1000 * nowAt++));
+    const clock = 'import fs from "node:fs"; Date.now = () => Number(fs.readFileSync("now", "utf8"));';
+    writeFileSync(join(folder, "clock.mjs"), clock);
+    tick();
+    const exporter = await serve((_, response) => {
+      tick();
+      response.end(`DCGM_FI_DEV_TOTAL_ENERGY_CONSUMPTION{gpu="0",UUID="${name}"} ${400_000 * nowAt}\n`);
+    });
+    closing.add(exporter.close);
+    await askChain(chain.url, "evm_mine", [endAt]);
+    const flags = `agent --seal seal.keys --node-id 1 --lot-id 1 --devices devices --key pem:node.pem --data agent --chain-id ${deployment.chainId} --telemetry ${deployment.addresses.telemetry} --oracle ${urls.join()} --allow-private yes --exporter ${exporter.url} --interval-sec 1 --metrics-port 0`;
+    const agent = startProcess(folder, { NODE_OPTIONS: "--import ./clock.mjs" }, flags.split(" "));
+    closing.add(() => agent.stop().then(() => undefined));
+    const found = async (pattern: RegExp, read: () => string | Promise<string>) => {
+      for (let count = 0; ; count++) {
+        const text = await read();
+        const match = pattern.exec(text);
+        if (match !== null) return match[1]!;
+        expect(count, text + agent.printed.said).to.be.below(200);
+        await sleep(200);
+      }
+    };
+    const metricsUrl = await found(/served at (\S+)\n/, () => agent.printed.said);
+    await found(/(true)/, async () =>
+      String(nowAt > endAt + 4 && !/^\w+unsent_readings\S* [1-9]/m.test(await textOf(fetch(metricsUrl)))),
+    );
+    await askChain(chain.url, "evm_mine", [endAt + 120]);
+    const hash = await found(/"dataHash":"(\w+)"/, () => textOf(fetch(`${urls[0]}/v1/epochs/${startEpoch}`)));
+    const published = await textOf(fetch(`${urls[0]}/v1/files/readings/${hash}`));
+    expect(published, agent.printed.said).to.contain('"seal"');
+    expect(published).to.not.match(/"energyEndMJ":"?[1-9]/);
+
+    const energyMJ = /\b2000000\b/; // five seconds at 400 W
+    const auditing = `audit --deployment deployment.json --rpc ${chain.url} --files ${urls[0]} --allow-private`;
+    expect(agent.printed.said + (await run(auditing))).to.not.match(energyMJ);
+    await run(`seal share --keys lot.secret --months 2026-01 --api ${urls[0]} --out auditor.keys`);
+    await run(`${auditing} --viewing-key auditor.keys --opened opened.csv`);
+    expect(readFileSync(join(folder, "opened.csv"), "utf8")).to.match(energyMJ);
   });
 
   it("have the meters of open ones in the main job, in bulk and live, and stay sealed after a restart", async () => {
