@@ -20,7 +20,8 @@ if (!existsSync(chromium)) {
   console.error(`${chromium} was not found: run apt-get install chromium, or set CHROMIUM to the path of another one`);
   process.exit(2);
 }
-const hasTests = (file: string) => !["stage.ts", "wallet.ts", "visiting.ts"].some((name) => file.endsWith(name));
+const hasTests = (file: string) =>
+  !["looking.ts", "stage.ts", "wallet.ts", "visiting.ts"].some((name) => file.endsWith(name));
 const all = globSync("test/e2e/*.ts", { cwd: ROOT }).filter(hasTests).sort();
 const files = positionals.length > 0 ? positionals : all;
 const { passed, failed } = await runTests("mocha", files, {

@@ -44,10 +44,13 @@ export const theme = createTheme({
   components: { Anchor: { defaultProps: { underline: "always" } } },
 });
 
+const FILLED_RED = { "--mantine-color-red-filled": "#c92a2a", "--mantine-color-red-filled-hover": "#a8261c" };
+
 /** Colours with enough contrast in both schemes, also for dimmed text. */
 export const variables: CSSVariablesResolver = ({ colors }) => ({
   variables: {},
   light: {
+    ...FILLED_RED,
     "--mantine-color-body": "#fbfcfc",
     "--mantine-color-dimmed": "#56636b",
     "--mantine-color-anchor": colors.rack![7],
@@ -58,6 +61,7 @@ export const variables: CSSVariablesResolver = ({ colors }) => ({
     "--portal-warn": "#855000",
   },
   dark: {
+    ...FILLED_RED,
     "--mantine-color-body": "#12171a",
     "--mantine-color-dimmed": "#9ba6ad",
     "--mantine-color-anchor": colors.rack![3],

@@ -1,4 +1,3 @@
-import { join } from "node:path";
 import { expect } from "chai";
 import { id, type Wallet } from "ethers";
 import type { Locator, Page } from "playwright-core";
@@ -7,8 +6,9 @@ import { gpuModel } from "../../world/catalogue.ts";
 import { fund } from "../../world/seed.ts";
 import type { Series } from "../../server/protocol/api/compute/series.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
+import { lookAt } from "./looking.ts";
 import { startStage, type Stage, type Visitor, type VisitOptions } from "./stage.ts";
-import { clipped, confirm, confirmAll, connect, settled } from "./visiting.ts";
+import { confirm, confirmAll, connect } from "./visiting.ts";
 
 // GPU-hours from the offer to the refund: an operator offers a lot, one buyer buys and resells, another uses the hours.
 // The lot has no agent, so it is silent, and its reports show nothing delivered.
@@ -18,8 +18,6 @@ const USD = 10n ** 6n;
 const DAY_SEC = 86_400;
 const KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
 const SILENT = "Include lots that send no readings";
-/** Where screenshots are kept; none are without it. */
-const SCREENS = process.env["E2E_SCREENS"];
 
 describe("the compute market", function () {
   this.timeout(1_800_000);
@@ -279,7 +277,7 @@ describe("the compute market", function () {
     await proven.getByText("4 hr").waitFor();
   });
 
-  it("fits its pages into a phone, in Japanese", async () => {
+  it("fits its pages into every window, in both languages", async () => {
     const [spot, auctioned] = (await allSeries()).map(({ seriesId }) => `/compute/series/${seriesId}`);
     const pages = {
       compute: "/compute",
@@ -290,21 +288,15 @@ describe("the compute market", function () {
       allocation: "/compute/allocations/1",
       host: "/compute/allocations/2",
     };
-    for (const look of [{ width: 360, locale: "ja-JP", timeZone: "Asia/Tokyo" } as const, { width: 1360 }]) {
-      for (const [name, path] of Object.entries(pages)) {
-        const visitor = await stage.visit(path, {
-          ...look,
-          wallet: name === "selling" ? wallets.seller : name === "host" ? wallets.first : wallets.second,
-        });
-        await connect(visitor);
-        await settled(visitor.page);
-        if (SCREENS !== undefined)
-          await visitor.page.screenshot({ path: join(SCREENS, `market-${name}-${look.width}.png`), fullPage: true });
-        expect(await clipped(visitor.page), name).to.deep.equal([]);
-        expect(await visitor.page.innerText("main"), name).not.to.match(/undefined|NaN|Invalid Date/);
-        expect(visitor.complaints).to.deep.equal([]);
-        await visitor.context.close();
-      }
+    for (const [name, path] of Object.entries(pages)) {
+      const visitor = await stage.visit(path, {
+        timeZone: "Asia/Tokyo",
+        wallet: name === "selling" ? wallets.seller : name === "host" ? wallets.first : wallets.second,
+      });
+      await connect(visitor);
+      await lookAt(visitor.page, `market-${name}`);
+      expect(visitor.complaints).to.deep.equal([]);
+      await visitor.context.close();
     }
   });
 

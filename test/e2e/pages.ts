@@ -1,30 +1,16 @@
-import { mkdirSync, readFileSync } from "node:fs";
-import { createRequire } from "node:module";
-import { join } from "node:path";
-import type { Page } from "playwright-core";
-import type { AxeResults } from "axe-core";
 import { expect } from "chai";
 import type { Wallet } from "ethers";
 
+import { faultsIn } from "./looking.ts";
 import { theStage, type Stage, type Visitor } from "./stage.ts";
-import { clipped, connect, settled } from "./visiting.ts";
+import { connect } from "./visiting.ts";
 
 // Every page and tab as people see it: at desktop and phone width, light and dark, in both languages.
 
-const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
-const DESKTOP = { width: 1440, height: 900 };
-const PHONE = { width: 390, height: 844 };
-const SIZES = [PHONE, { ...PHONE, width: 360 }, { ...DESKTOP, width: 1360 }, DESKTOP];
-/** The dark scheme changes only colours, so only these rules of axe can find something new in it. */
-const COLOUR_RULES = ["color-contrast", "link-in-text-block"];
-const LANGUAGES = { en: "English", ja: "日本語" };
 const USABLE_MS = 1_500;
 /** The time limit assumes a machine that runs this loop in this time. A slower or busier one gets longer. */
 const LOOP = { turnCount: 2_000_000, ms: 400 };
 const SHOWN_MS = 15_000;
-/** Where screenshots are kept; none are without it. */
-const SCREENS = process.env["E2E_SCREENS"];
-const WORDS = ["undefined", "NaN", "[object", "Invalid Date"];
 
 interface Shown {
   readonly name: string;
@@ -118,51 +104,16 @@ describe("every page", function () {
       before(async () => (visitor = await open(shown)));
       after(() => visitor.page.goto("/health"));
 
-      for (const [language, label] of Object.entries(LANGUAGES))
+      for (const language of ["en", "ja"] as const)
         it(`${shown.name}, ${language}: every tab fits, with no serious finding and no complaint`, async () => {
           const { page, complaints } = visitor;
-          await page.setViewportSize(DESKTOP);
-          await page.getByRole("banner").getByText(label).click();
-          await settled(page);
-          expect(await page.getAttribute("html", "lang")).to.equal(language);
-          if (language === "ja") expect(await page.innerText("main")).to.match(/[\u3040-\u30ff\u4e00-\u9fff]/);
           if (shown.main !== undefined) await page.locator(shown.main).first().waitFor({ timeout: SHOWN_MS });
-          const name = language === "en" ? shown.name : `${shown.name}-${language}`;
-          const faults = await faultsOf(page, name, language === "en");
-          const tabs = await page.getByRole("tab").all();
-          for (const [place, tab] of tabs.slice(1).entries()) {
-            await tab.click();
-            await settled(page);
-            faults.push(...(await faultsOf(page, `${name}-tab${place + 2}`, false)));
-          }
-          await tabs[0]?.click();
+          const faults = await faultsIn(language, page, shown.name);
           expect([...faults, ...complaints.splice(0)]).to.deep.equal([]);
         });
     });
   }
 });
-
-/** What is wrong with the page as it stands, at every size. */
-async function faultsOf(page: Page, name: string, asksAxe: boolean): Promise<string[]> {
-  const faults: string[] = [];
-  for (const size of SIZES) {
-    await page.setViewportSize(size);
-    const found = await clipped(page);
-    const text = await page.innerText("body");
-    found.push(...WORDS.filter((word) => text.includes(word)));
-    if (size === PHONE || size === DESKTOP)
-      for (const scheme of asksAxe ? (["dark", "light"] as const) : (["light"] as const)) {
-        await page.emulateMedia({ colorScheme: scheme });
-        await page.locator(`html[data-mantine-color-scheme=${scheme}]`).waitFor({ timeout: SHOWN_MS });
-        if (SCREENS !== undefined) await keep(page, `${name}-${size === PHONE ? "phone" : "desktop"}-${scheme}`);
-        if (!asksAxe) continue;
-        await settled(page);
-        found.push(...(await seriousFindings(page, scheme === "dark" ? COLOUR_RULES : undefined)));
-      }
-    faults.push(...found.map((fault) => `${name} at ${size.width} px: ${fault}`));
-  }
-  return faults;
-}
 
 /** How long a new browser waits for the facilities, and how many times slower the machine is than the limit assumes. */
 async function firstVisit(stage: Stage): Promise<{ ms: number; slowness: number }> {
@@ -181,22 +132,4 @@ async function firstVisit(stage: Stage): Promise<{ ms: number; slowness: number 
   } finally {
     await context.close();
   }
-}
-
-async function seriousFindings(page: Page, runOnly?: string[]): Promise<string[]> {
-  if (await page.evaluate<boolean>("window.axe === undefined")) await page.evaluate(AXE);
-  const options = JSON.stringify({ resultTypes: ["violations"], runOnly });
-  const violations = await page.evaluate<AxeResults["violations"]>(
-    `axe.run(document, ${options}).then((found) => found.violations)`,
-  );
-  return violations
-    .filter(({ impact }) => impact === "serious" || impact === "critical")
-    .map(({ id, nodes }) => `${id}: ${nodes.map(({ target }) => target.join(" ")).join(", ")}`);
-}
-
-async function keep(page: Page, name: string): Promise<void> {
-  mkdirSync(SCREENS as string, { recursive: true });
-  const path = join(SCREENS as string, `${name}.png`);
-  await page.evaluate("scrollTo(0, 0)");
-  await page.screenshot({ path, fullPage: true, animations: "disabled" });
 }

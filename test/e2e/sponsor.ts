@@ -1,10 +1,10 @@
-import { join } from "node:path";
 import { text } from "node:stream/consumers";
 
 import { expect } from "chai";
 import type { Page } from "playwright-core";
 
 import { FACILITY_STATES } from "../../server/protocol/deal.ts";
+import { lookAt } from "./looking.ts";
 import { startStage, type Stage } from "./stage.ts";
 import { clipped, confirm, confirmAll, connect } from "./visiting.ts";
 
@@ -13,7 +13,6 @@ import { clipped, confirm, confirmAll, connect } from "./visiting.ts";
 const SHOWN_MS = 60_000;
 const FOLLOW_MS = 1_000;
 const USD = 1_000_000n;
-const SCREENS = process.env["E2E_SCREENS"];
 
 describe("a sponsor", function () {
   this.timeout(1_200_000);
@@ -27,10 +26,6 @@ describe("a sponsor", function () {
 
   const press = (page: Page, name: string | RegExp) =>
     page.getByRole("main").getByRole("button", { name, exact: true }).click();
-  const shoot = async (page: Page, name: string) => {
-    expect(await clipped(page), name).to.deep.equal([]);
-    if (SCREENS !== undefined) await page.screenshot({ path: join(SCREENS, `sponsor-${name}.png`), fullPage: true });
-  };
 
   it("goes from Try it to a facility that investors have subscribed to, and that has drawn", async () => {
     const { contracts } = stage.job.program;
@@ -59,7 +54,7 @@ describe("a sponsor", function () {
     for (const [label, value] of Object.entries(typed)) await page.getByLabel(label, { exact: true }).fill(value);
     await press(page, "Simulate");
     await page.getByTestId("report").getByRole("cell", { name: "$360,000" }).waitFor();
-    await shoot(page, "deal");
+    await lookAt(page, "sponsor-deal");
     const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Save the whole report")]);
     expect(await text(await download.createReadStream()))
       .to.contain("Sixteen")
@@ -79,11 +74,11 @@ describe("a sponsor", function () {
     await issuer.page.getByRole("link", { name: /Sixteen/ }).click();
     await press(issuer.page, "Approve");
     await issuer.page.getByRole("dialog").getByText(`Its sponsor ${account} draws`).waitFor();
-    await shoot(issuer.page, "approval");
+    expect(await clipped(issuer.page)).to.deep.equal([]);
     await confirmAll(issuer.page);
     await issuer.context.close();
     await page.getByText(`${cast.offices.ISSUER.address} has proposed this`).waitFor();
-    await shoot(page, "proposed");
+    await lookAt(page, "sponsor-proposed");
 
     await stage.answer();
     await press(page, "Publish the prospectus");
@@ -97,8 +92,8 @@ describe("a sponsor", function () {
       await confirmAll(page);
     }
     await page.getByTestId("draw-done").waitFor();
+    await lookAt(page, "sponsor-drawn");
     await page.setViewportSize({ width: 360, height: 740 });
-    await shoot(page, "drawn");
 
     await page.getByRole("link", { name: "Open the facility" }).click();
     await page.getByText("finances 16 leased GPUs").waitFor({ state: "attached" });
