@@ -144,6 +144,8 @@ describe("a figure that is shown in several places", function () {
       classes: outstanding!,
       calendar: await first("Outstanding afterwards"),
     });
+    const legend = unitsIn(await page.locator(".u-legend .u-value").last().innerText());
+    expect(Number(legend) / Number(senior.outstandingAssets), "legend, in six digits").to.be.closeTo(1, 1e-5);
     agree({ API: senior.interestPaidAssets, ...inReport("Interest paid"), calendar: await first("Interest") });
     agree({ API: senior.principalPaidAssets, ...inReport("Principal paid"), calendar: await first("Principal") });
     agree({
@@ -168,6 +170,13 @@ describe("a figure that is shown in several places", function () {
       page: unitsIn(await (await figure("Borrow rate")).innerText()),
       chart: unitsIn(newest[1]),
     });
+  });
+
+  it("is left out where nothing was measured", async () => {
+    await open(`/facilities/${stage.raising}#/collateral`);
+    expect(await (await figure("PUE")).innerText()).to.contain("—");
+    await openTab("collateral");
+    expect(await (await figure("PUE")).innerText()).to.match(/1\.\d{3}/);
   });
 
   it("is what was paid for a fresh subscription, whose deadline is in the visitor's zone", async () => {

@@ -3,6 +3,7 @@ import { useEffect, useRef } from "react";
 import uPlot from "uplot";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import "uplot/dist/uPlot.min.css";
+import { useAnswer } from "../api/api.tsx";
 import { numberFormat, timeText, withSigns } from "../format.ts";
 import { useLanguage, useWords, type Language } from "../language.tsx";
 import { useSigns, useUnitText } from "../signs.tsx";
@@ -42,12 +43,17 @@ export default function Plot({ label, times, series, height = 220, range }: Char
   const signs = useSigns();
   const unitText = useUnitText();
   const place = useRef<HTMLDivElement>(null);
+  // Without a cursor, the legend shows the newest value up to now. If all are ahead, it shows the first.
+  const nowAt = Number(useAnswer("/v1/summary").data?.chainTimeAt ?? Infinity);
+  const isPast = (at: number, row: number) => at <= nowAt && series.some(({ values }) => values[row] !== null);
+  const newest = Math.max(0, times.findLastIndex(isPast));
 
   useEffect(() => {
     const element = place.current;
     if (element === null) return;
+    const appearance = { width: element.clientWidth, height, range, isDark: scheme === "dark", language, signs };
     const plot = new uPlot(
-      optionsOf(series, { width: element.clientWidth, height, range, isDark: scheme === "dark", language, signs }),
+      optionsOf(series, newest, appearance),
       [times, ...series.map(({ values }) => values)],
       element,
     );
@@ -57,7 +63,7 @@ export default function Plot({ label, times, series, height = 220, range }: Char
       observer.disconnect();
       plot.destroy();
     };
-  }, [series, times, height, range, scheme, language, signs]);
+  }, [series, times, newest, height, range, scheme, language, signs]);
 
   return (
     <figure style={{ margin: 0 }} className="chart">
@@ -124,7 +130,11 @@ interface Appearance {
   signs: ReturnType<typeof useSigns>;
 }
 
-function optionsOf(series: Series[], { width, height, range, isDark, language, signs }: Appearance): uPlot.Options {
+function optionsOf(
+  series: Series[],
+  newest: number,
+  { width, height, range, isDark, language, signs }: Appearance,
+): uPlot.Options {
   const colors = isDark ? DARK : LIGHT;
   const ink = isDark ? "#9ba6ad" : "#56636b";
   const grid = { stroke: isDark ? "#242d32" : "#e8edee", width: 1 };
@@ -141,8 +151,6 @@ function optionsOf(series: Series[], { width, height, range, isDark, language, s
   const tickText = (at: number, incrementSec: number) =>
     (incrementSec >= MONTH_SEC ? month : incrementSec >= DAY_SEC || at % DAY_SEC === 0 ? day : clock).format(at * 1000);
   const stepped = uPlot.paths.stepped?.({ align: 1 });
-  // Without a cursor, the legend shows the newest row that has a value.
-  const newest = Math.max(...series.map(({ values }) => values.findLastIndex((value) => value !== null)));
   return {
     width,
     height,
@@ -160,7 +168,7 @@ function optionsOf(series: Series[], { width, height, range, isDark, language, s
     ],
     series: [
       {
-        label: "UTC",
+        label: partsWords[language].time,
         value: (plot, _at, _series, row) => {
           const at = plot.data[0][row ?? newest];
           return at === undefined ? "—" : timeText(Math.round(at), language);

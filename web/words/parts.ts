@@ -25,7 +25,7 @@ export const partsWords = inBoth({
     requestCode: "Error code",
     sorted: "Sort by",
     chartTable: "Show the figures as a table",
-    time: "Time (UTC)",
+    time: "Time",
     none: "none",
     // actions
     preview: "Preview",
@@ -80,7 +80,7 @@ export const partsWords = inBoth({
     requestCode: "エラーコード",
     sorted: "並べ替え",
     chartTable: "数値を表で表示",
-    time: "時刻 (UTC)",
+    time: "時刻",
     none: "なし",
     preview: "プレビュー",
     previewing: "コントラクトに結果を問い合わせています …",

@@ -93,6 +93,8 @@ function Charts({ points }: { points: FacilityTelemetry[] }) {
     };
   }, [points, words]);
   const newest = points.reduce((last, one) => (Number(one.toEpoch) > Number(last.toEpoch) ? one : last));
+  // Without any energy, the API gives 0 for these ratios. That is no measurement.
+  const perEnergy = (text: string) => (newest.pueE4 === 0 ? "—" : text);
   return (
     <Stack gap="md">
       <SimpleGrid cols={{ base: 1, md: 2 }}>
@@ -111,13 +113,13 @@ function Charts({ points }: { points: FacilityTelemetry[] }) {
       </SimpleGrid>
       <Figures>
         <Figure label={coverage}>{percentText(newest.coverageBps, language)}</Figure>
-        <Figure label={words.pue}>{(newest.pueE4 / 10_000).toFixed(3)}</Figure>
-        <Figure label={words.carbonFree}>{percentText(newest.cfeBps, language, 1)}</Figure>
+        <Figure label={words.pue}>{perEnergy((newest.pueE4 / 10_000).toFixed(3))}</Figure>
+        <Figure label={words.carbonFree}>{perEnergy(percentText(newest.cfeBps, language, 1))}</Figure>
         <Figure label={words.carbon}>
-          {countText(newest.gCO2ePerKWh, language)}
+          {perEnergy(countText(newest.gCO2ePerKWh, language))}
           <span className="unit">gCO₂e/kWh</span>
         </Figure>
-        <Figure label={words.efficiency}>{countText(newest.gpuHoursPerMWh, language)}</Figure>
+        <Figure label={words.efficiency}>{perEnergy(countText(newest.gpuHoursPerMWh, language))}</Figure>
       </Figures>
     </Stack>
   );
