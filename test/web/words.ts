@@ -7,6 +7,7 @@ import { counted, plural } from "../../server/protocol/wording/plural.ts";
 const TEXTS = [
   "web/**/*.{ts,tsx}",
   "server/actions/**/*.ts",
+  "server/cli/dispute/plans.ts",
   "server/model/risk/*.ts",
   "server/protocol/{financing,leasing,refusals,wording}/*.ts",
 ];

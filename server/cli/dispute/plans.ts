@@ -60,7 +60,7 @@ export async function opening(
       { label: { en: "Hour from", ja: "対象時間の開始" }, after: time(epochStartAt(epoch)) },
       { label: { en: "Your stake", ja: "供託金" }, after: amount(stakeAssets, cash) },
       { label: { en: "Can be disputed until", ja: "申立期限" }, after: time(finalAt) },
-      { label: { en: "The operator's time to answer", ja: "運用者の回答期間" }, after: hours(answerSec) },
+      { label: { en: "The operator's time to answer", ja: "GPU事業者の回答期間" }, after: hours(answerSec) },
       { label: { en: "Then the arbiter's time to rule", ja: "その後の裁定期間" }, after: hours(rulingSec) },
       { label: { en: "Hash of the evidence", ja: "証拠のハッシュ" }, after: evidenceHash },
     ],
