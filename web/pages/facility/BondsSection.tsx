@@ -8,7 +8,7 @@ import { Answered, Empty } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
 import { collateralWords } from "./collateralWords.ts";
 
-/** The bonds of the lots that a facility lists or holds. No contract requires one, so a subscriber has to look. */
+/** The bonds of the lots that a facility lists or holds. Its terms may require none, so a subscriber has to look. */
 export function BondsSection({ facility: { address } }: { facility: Facility }) {
   const words = useWords(collateralWords);
   const asked = { query: { facility: address } };

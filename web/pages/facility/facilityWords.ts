@@ -75,7 +75,7 @@ export const facilityWords = inBoth({
     // covenants
     covenants: "Covenants",
     covenantsLead:
-      "Checked on each payment date. If a covenant stays broken after its cure period, the order of payments changes.",
+      "Each payment date tests debt coverage; anyone can test the others. A breach holds cash back at once, and can lead to early amortisation.",
     covenant: "Covenant",
     threshold: "Limit",
     now: "Now",
@@ -90,7 +90,7 @@ export const facilityWords = inBoth({
     cure: (span: string) => `cure period ${span}`,
     // payments
     calendar: "Payment calendar",
-    calendarLead: "Past payments, and future ones by schedule.",
+    calendarLead: "Past payments, and future ones by schedule. For the residual class, “Interest” is its payout.",
     due: "Due",
     interest: "Interest",
     principal: "Principal",
@@ -216,7 +216,8 @@ export const facilityWords = inBoth({
     lotsExit: "ロット(エグジット)",
     noPrices: "評価はまだありません",
     covenants: "コベナンツ",
-    covenantsLead: "支払日ごとに判定します。治癒期間を過ぎても違反が続く場合、支払順位が変わります。",
+    covenantsLead:
+      "カバレッジは支払日ごとに判定され、その他は誰でも判定を実行できます。違反すると直ちに資金が留保され、早期償還に至ることもあります。",
     covenant: "コベナンツ",
     threshold: "基準",
     now: "現在",
@@ -230,7 +231,7 @@ export const facilityWords = inBoth({
     coverageTest: "テレメトリのある時間の割合",
     cure: (span: string) => `治癒期間 ${span}`,
     calendar: "支払カレンダー",
-    calendarLead: "過去の支払いと今後の予定です。",
+    calendarLead: "過去の支払いと今後の予定です。劣後持分の「利息」は分配額を示します。",
     due: "期日",
     interest: "利息",
     principal: "元本",
