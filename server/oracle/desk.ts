@@ -1,5 +1,5 @@
 import type { TelemetryHead } from "../chain/telemetryHead.ts";
-import type { Hex } from "../protocol/bytes.ts";
+import type { Report } from "../protocol/telemetry/report.ts";
 import { REPORT_STRUCT } from "./filing.ts";
 import { startDrafts, type DraftOptions, type Drafts } from "./reportDrafts.ts";
 import { startHistory, type HistoryOptions } from "./reportedSets.ts";
@@ -8,8 +8,8 @@ import { startHistory, type HistoryOptions } from "./reportedSets.ts";
 export interface Desk extends Drafts {
   /** Notes the readings of the head's newest report. Later readings are checked against them. */
   follow(head: TelemetryHead): Promise<void>;
-  /** Resolves when the reading set with this hash is among the published files. */
-  hold(dataHash: Hex): Promise<void>;
+  /** Resolves when the reading set of a decided report is among the published files. */
+  hold(report: Report): Promise<void>;
   /** Nothing is written after this has resolved. */
   close(): Promise<void>;
 }
@@ -22,8 +22,8 @@ export function openDesk(options: HistoryOptions & Omit<DraftOptions, "history" 
     async follow(head) {
       await history.stateAt(head);
     },
-    async hold(dataHash) {
-      await history.set(dataHash);
+    async hold({ dataHash, devicesReportingCount }) {
+      await history.set(dataHash, devicesReportingCount);
     },
     close: () => history.settled(),
   };

@@ -21,7 +21,7 @@ export function openDeskApart(
   });
   return {
     follow: (head) => thread.run("follow", head),
-    hold: (dataHash) => thread.run("hold", dataHash),
+    hold: (report) => thread.run("hold", report),
     propose: (head, configDigest, patienceMs) =>
       thread.run("propose", clock.now(), isSealingAllowed(), head, configDigest, patienceMs),
     async judge(report, head, configDigest) {

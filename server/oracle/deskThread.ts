@@ -5,6 +5,7 @@ import { openRegistry, type DirectoryOptions } from "../chain/registry.ts";
 import type { TelemetryHead } from "../chain/telemetryHead.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import type { KeyClaim } from "../protocol/sealed/handover.ts";
+import type { Report } from "../protocol/telemetry/report.ts";
 import type { Window } from "../protocol/telemetry/rules.ts";
 import { openFiles } from "../store/files.ts";
 import { openStore, type StoreOptions } from "../store/store.ts";
@@ -82,7 +83,7 @@ const jobs = {
     await desk.follow(head);
     await registry.at(head.block.time); // the next vote then finds the identities loaded
   },
-  hold: async (dataHash: Hex) => await (await opened()).desk.hold(dataHash),
+  hold: async (report: Report) => await (await opened()).desk.hold(report),
   async propose(at: bigint, isAllowed: boolean, ...args: Parameters<Desk["propose"]>) {
     [nowAt, isSealingAllowed] = [at, isAllowed];
     return await (await opened()).desk.propose(...args);

@@ -17,6 +17,8 @@ export interface Gossip {
   stop(): void;
 }
 
+/** So many valid reports always fit into one request. */
+export const MAX_SENT_REPORTS = 4;
 const MAX_PAUSE_MS = 30_000;
 
 export function startGossip({ peers, everyMs, bundle, receive }: GossipOptions): Gossip {
@@ -75,7 +77,7 @@ function joined(bundles: readonly Bundle[]): Bundle {
   return {
     ...first,
     messages: bundles.flatMap(({ messages }) => messages),
-    reports: bundles.flatMap(({ reports }) => reports),
+    reports: bundles.flatMap(({ reports }) => reports).slice(-MAX_SENT_REPORTS),
     signatures: bundles.flatMap(({ signatures }) => signatures),
   };
 }

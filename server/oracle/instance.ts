@@ -27,7 +27,7 @@ import { parseReport, reportHashOf, reportJson, type Report } from "../protocol/
 import type { Message, Vote } from "../protocol/telemetry/rounds.ts";
 import type { TypedStruct } from "../protocol/typed.ts";
 import type { Judgement } from "./reportDrafts.ts";
-import { startGossip } from "./gossip.ts";
+import { MAX_SENT_REPORTS, startGossip } from "./gossip.ts";
 
 export interface InstanceOptions {
   readonly oracleId: number;
@@ -85,7 +85,6 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
   const signerCount = config.signers.length;
   const own = new Map<string, SignedMessage>();
   const reports = new Map<Hex, Report>();
-  const reasons = new Map<Hex, Refusal>();
   const awaited = new Set<Hex>(); // values to judge once their report arrives
   const signatures = new Map<number, DecisionSignature>();
   const checked = new Set<string>();
@@ -116,15 +115,9 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
     restored,
   );
 
-  // The reason why a proposal is wrong is sent with the nil prevote, for people to read.
-  const reasonOf = (message: Message): string | undefined => {
-    if (message.type !== "prevote" || message.value !== null) return undefined;
-    return [...reasons.values()].at(-1)?.message.slice(0, 1000);
-  };
-
   /** A message with its signature. Empty for a message of our own that is not stored yet. */
   const signed = (message: Message): SignedMessage[] => {
-    const whole = message.signerIndex === selfIndex ? own.get(keyOf(message)) : (message as SignedMessage);
+    const whole = "signature" in message ? (message as SignedMessage) : own.get(keyOf(message));
     return whole === undefined ? [] : [whole];
   };
 
@@ -169,8 +162,7 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
 
   const say = async (message: Message, quorum: readonly Vote[]): Promise<void> => {
     const preimage = ballotPreimage(options.ballotDomain, instance, message);
-    const reason = reasonOf(message);
-    const whole = { ...message, signature: await options.sign(preimage), ...(reason === undefined ? {} : { reason }) };
+    const whole = { ...message, signature: await options.sign(preimage) };
     await saveBallot(db, oracleId, instance, { message: whole, quorum: quorum.flatMap(signed) });
     own.set(keyOf(message), whole);
     gossip.send({ ...emptyBundle(), messages: [whole], reports: reportsOf([message.value]) });
@@ -217,16 +209,15 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
     }
     const run = async () => {
       const { verdict, reason } = await options.judge(value, report);
-      if (reason !== undefined) {
-        reasons.set(value, reason);
-        options.onRefusal(reason);
-      }
+      if (reason !== undefined) options.onRefusal(reason);
       if (report !== undefined) await saveDraft(db, oracleId, instance.epoch, value, reportJson(report));
       await apply(() => machine.judge(value, verdict));
     };
     const failed = (error: unknown) => {
       options.onError(error);
-      if (decision === undefined) after(options.roundMs / 2, () => judge(value)); // its reading set may be here by then
+      // Its reading set may be here soon. A value of a forgotten round waits until it is proposed again.
+      if (decision === undefined && machine.named().has(value)) after(options.roundMs / 2, () => judge(value));
+      else void apply(() => machine.judge(value, "invalid"));
     };
     inBackground(run().catch(failed));
   };
@@ -240,20 +231,17 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
       return report === undefined ? [] : [reportJson(report)];
     });
 
+  // An oracle sends only the reports that it voted for. So no peer can make its bundle too large for the others.
   const bundle = (): Bundle => {
-    const messages = [...new Set([...machine.messages(), ...[...own.values()].slice(-3)].flatMap(signed))];
-    const values = [...messages.map(({ value }) => value), decision?.value ?? null];
-    const about = reportsOf(values).slice(-4);
+    const newest = [...own.values()].slice(1 - MAX_SENT_REPORTS);
+    const messages = [...new Set([...machine.messages().flatMap(signed), ...newest])];
+    const about = reportsOf([...newest.map(({ value }) => value), decision?.value ?? null]);
     return { instance, messages, reports: about, signatures: [...signatures.values()], isAsking: true };
   };
 
-  // The difference of two proposals can be one sealed host's figures. So reports that are not decided, and the reasons
-  // that quote them, only go to the peers' own addresses. Without a report, nobody knows the name of its set.
-  const answer = (): Bundle => {
-    const whole = bundle();
-    const messages = whole.messages.map((message) => ({ ...message, reason: undefined }));
-    return { ...whole, messages, reports: reportsOf([decision?.value ?? null]), isAsking: false };
-  };
+  // The difference of two proposals can be one sealed host's figures. So reports that are not decided only go to the
+  // peers' own addresses. Without a report, nobody knows the name of its set.
+  const answer = (): Bundle => ({ ...bundle(), reports: reportsOf([decision?.value ?? null]), isAsking: false });
 
   const check = (message: SignedMessage): boolean => {
     const { signerIndex, signature } = message;
@@ -265,7 +253,7 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
     });
     if (checked.size >= KNOWN_COUNT) checked.clear();
     checked.add(key);
-    gossip.resume(signerIndex > selfIndex ? signerIndex - 1 : signerIndex);
+    if (signerIndex !== selfIndex) gossip.resume(signerIndex > selfIndex ? signerIndex - 1 : signerIndex);
     return true;
   };
 
@@ -307,7 +295,8 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
   };
 
   const receive = async (given: Bundle): Promise<void> => {
-    const messages = given.messages.filter(({ signerIndex }) => signerIndex !== selfIndex && signerIndex < signerCount);
+    // This oracle's own votes are taken too: without them, a quorum that a peer passes on would not be whole.
+    const messages = given.messages.filter(({ signerIndex }) => signerIndex < signerCount);
     messages.forEach(check);
     if (messages.length > 0 && decision === undefined) await apply(() => machine.receive(messages));
     takeReports(given.reports);

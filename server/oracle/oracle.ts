@@ -158,7 +158,7 @@ export function startOracle(options: OracleOptions): Oracle {
       },
       async judge(value, report) {
         const { head } = current!;
-        if (report !== undefined) return await desk.judge(report, head, configDigest);
+        if (instance.kind === 0) return await desk.judge(report!, head, configDigest);
         const own = skipHashOf(head, configDigest);
         if (value === own) return { verdict: "valid" };
         const reason = new Refusal("Oracle_SkipDiffers", { epoch: instance.epoch, own, proposed: value });
@@ -231,7 +231,7 @@ export function startOracle(options: OracleOptions): Oracle {
     const kept = await signaturesOf(store.db, oracleId, instance.epoch, value);
     const before = kept.find((row) => row.signer === own);
     try {
-      if (report !== undefined) await desk.hold(report.dataHash); // the reading set is published first
+      if (report !== undefined) await desk.hold(report); // the reading set is published first
       const signature = before?.signature ?? (await filing.sign(instance, config, preimage));
       const whole = { signerIndex: selfIndex, value, signature };
       await saveDecisionSignatures(store.db, oracleId, instance.epoch, config.signers, [whole]);

@@ -133,8 +133,9 @@ export function startDrafts(options: DraftOptions): Drafts {
     const epoch = head.lastEpoch + 1n;
     const expected = { configDigest, epoch, prevReportHash: head.prior.reportHash };
     requireSame(report, { ...report, ...expected, methodologyHash: options.methodologyHash });
-    const set = await history.set(report.dataHash);
     const directory = await registry.at(epochEndAt(epoch));
+    const boardCount = reportedLots(directory, epochEndAt(epoch)).reduce((sum, { gpuCount }) => sum + gpuCount, 0n);
+    const set = await history.set(report.dataHash, boardCount);
     await history.stateAt(head);
     const own = await readings.valid(epoch);
     const known = new Map(own.map(({ readingHash, signature }) => [readingHash, signature]));

@@ -41,8 +41,9 @@ export interface History {
   stateAt(head: TelemetryHead): Promise<AggregateState>;
   /**
    * The reading set with this hash, checked against it. It comes from our files, or else from peers and is then stored.
+   * A peer's answer is read only up to `maxDeviceCount`.
    */
-  set(dataHash: Hex): Promise<CheckedSet>;
+  set(dataHash: Hex, maxDeviceCount?: bigint): Promise<CheckedSet>;
   /** Publishes a reading set that this oracle made. */
   publish(dataHash: Hex, set: CheckedSet): Promise<void>;
   /** Resolves when no state is being computed, so that nothing is written afterwards. */
@@ -76,8 +77,8 @@ export function startHistory(options: HistoryOptions): History {
     await files.put("readings", dataHash, readingSetLines(set.epoch, set.state, set.readings));
   };
 
-  const checked = (dataHash: Hex, lines: AsyncIterable<string>) =>
-    checkReadingSet(readingDomain, dataHash, lines, Infinity, compactReading);
+  const checked = (dataHash: Hex, lines: AsyncIterable<string>, maxDeviceCount?: bigint) =>
+    checkReadingSet(readingDomain, dataHash, lines, Number(maxDeviceCount ?? Infinity), compactReading);
 
   const fromFiles = async (dataHash: Hex): Promise<CheckedSet | undefined> => {
     if (!(await files.has("readings", dataHash))) return undefined;
@@ -93,13 +94,13 @@ export function startHistory(options: HistoryOptions): History {
   const slowestMs = new WeakMap<Peer, number>();
   const slownessOf = (peer: Peer) => slowestMs.get(peer) ?? 0;
 
-  const fromPeers = async (dataHash: Hex): Promise<CheckedSet> => {
+  const fromPeers = async (dataHash: Hex, maxDeviceCount?: bigint): Promise<CheckedSet> => {
     for (const peer of options.peers().toSorted((a, b) => slownessOf(a) - slownessOf(b))) {
       const startMs = performance.now();
       try {
         const lines = await peer.file("readings", dataHash);
         if (lines === undefined) continue;
-        const set = await checked(dataHash, lines);
+        const set = await checked(dataHash, lines, maxDeviceCount);
         await files.put("readings", dataHash, readingSetLines(set.epoch, set.state, set.readings));
         return set;
       } catch (error) {
@@ -115,11 +116,11 @@ export function startHistory(options: HistoryOptions): History {
     );
   };
 
-  const set = async (dataHash: Hex): Promise<CheckedSet> =>
-    keep(dataHash, sets.get(dataHash) ?? (await fromFiles(dataHash)) ?? (await fromPeers(dataHash)));
+  const set: History["set"] = async (dataHash, maxDeviceCount) =>
+    keep(dataHash, sets.get(dataHash) ?? (await fromFiles(dataHash)) ?? (await fromPeers(dataHash, maxDeviceCount)));
 
   const note = async ({ report, reportHash }: FiledReport): Promise<AggregateState> => {
-    const { state: after, readings: verified } = await set(report.dataHash);
+    const { state: after, readings: verified } = await set(report.dataHash, report.devicesReportingCount);
     if (!hasMeters(after, report)) throw new Refusal("Oracle_MetersDiffer", { epoch: report.epoch, reportHash });
     const reported = verified.map(({ reading, readingHash: hash }) => ({ reading, hash }));
     await store.transaction(async (tx) => {

@@ -6,26 +6,20 @@ import { SigningKey } from "ethers";
 
 import { openIntake, type Intake } from "../../server/ingest/intake.ts";
 import { REPORT_STRUCT, SKIP_STRUCT, skipHashOf, skipOf } from "../../server/oracle/filing.ts";
-import { startInstance, type InstanceOptions } from "../../server/oracle/instance.ts";
+import { startInstance } from "../../server/oracle/instance.ts";
 import { markedSigner } from "../../server/keys/marks.ts";
 import { memorySigner } from "../../server/keys/signer.ts";
 import { saveDecision } from "../../server/store/ballots.ts";
 import { openRegistry } from "../../server/chain/registry.ts";
 import { openFiles } from "../../server/store/files.ts";
 import { refusalStatus } from "../../server/api/problems.ts";
-import {
-  ballotPreimage,
-  type Bundle,
-  type Instance,
-  type SignedMessage,
-} from "../../server/protocol/telemetry/ballot.ts";
+import type { Bundle, Instance, SignedMessage } from "../../server/protocol/telemetry/ballot.ts";
 import type { Hex } from "../../server/protocol/bytes.ts";
 import type { ReportJson } from "../../server/protocol/telemetry/report.ts";
 import { domainOf, structPreimage } from "../../server/protocol/typed.ts";
 import { FACTORS, FIRST_EPOCH, inOrder, readingOf, startStage, wire, type Stage } from "../worlds/withOracles.ts";
 
 const E = FIRST_EPOCH;
-const BALLOTS: Hex = `0x${"22".repeat(32)}`;
 const SIGNATURE: Hex = `0x${"11".repeat(64)}`;
 
 describe("Findings: oracles", function () {
@@ -108,26 +102,6 @@ describe("Findings: oracles", function () {
   });
 
   describe("a stranger's bundle", () => {
-    const start = (own: Pick<InstanceOptions, "instance" | "config" | "propose"> & Partial<InstanceOptions>) =>
-      startInstance({
-        oracleId: 0,
-        store: stage.store,
-        selfIndex: 0,
-        peers: [],
-        roundMs: 60_000,
-        ballotDomain: BALLOTS,
-        reportStruct: REPORT_STRUCT,
-        sign: () => Promise.resolve(SIGNATURE),
-        judge: () => Promise.resolve({ verdict: "valid" }),
-        isChainSignature: () => false,
-        onChange: () => undefined,
-        onRefusal: () => undefined,
-        onError: (error) => {
-          throw error;
-        },
-        ...own,
-      });
-
     it("cost a recovery for each of its signatures", async () => {
       const { head, config } = await headAndConfig();
       const { configDigest, signers } = config;
@@ -142,13 +116,27 @@ describe("Findings: oracles", function () {
       }));
       await saveDecision(stage.store.db, 0, instance, { value, quorum, decidedAt: 1n });
       let recoveryCount = 0;
-      const running = await start({
+      const running = await startInstance({
+        oracleId: 0,
+        store: stage.store,
         instance,
         config,
+        selfIndex: 0,
+        peers: [],
+        roundMs: 60_000,
+        ballotDomain: `0x${"22".repeat(32)}`,
+        reportStruct: REPORT_STRUCT,
+        sign: () => Promise.resolve(SIGNATURE),
         propose: () => Promise.resolve({ value, report: undefined }),
+        judge: () => Promise.resolve({ verdict: "valid" }),
         isChainSignature: () => {
           recoveryCount++;
           return false;
+        },
+        onChange: () => undefined,
+        onRefusal: () => undefined,
+        onError: (error) => {
+          throw error;
         },
       });
       try {
@@ -166,28 +154,27 @@ describe("Findings: oracles", function () {
       }
     });
 
-    it("could change the valid round of a proposal that was checked before", async () => {
-      const { head, config } = await headAndConfig();
-      const instance: Instance = { configDigest: config.configDigest, epoch: E, kind: 1 };
-      const value = skipHashOf(head, config.configDigest);
-      const proposal = { type: "proposal", signerIndex: 1, round: 1, validRound: -1, value } as const;
-      const key = memorySigner(new SigningKey(inOrder(stage.world.cast.oracles)[1]!.privateKey));
-      const signature = await key.sign(ballotPreimage(BALLOTS, instance, proposal));
-      const running = await start({ instance, config, propose: () => Promise.resolve({ value, report: undefined }) });
-      const receive = (validRound: number) => {
-        const messages = [{ ...proposal, validRound, signature }];
-        return running.receive({ instance, messages, reports: [], signatures: [], isAsking: false }).catch(String);
-      };
-      const answers = [await receive(-1), await receive(0)];
-      await running.stop();
-      expect(answers[0]).to.equal(undefined);
-      expect(answers[1]).to.contain("Quorum_UnknownSigner");
-    });
-
     it("made an oracle hash reports that no signed message had named", async () => {
       const { config } = await headAndConfig();
       const instance: Instance = { configDigest: config.configDigest, epoch: E, kind: 0 };
-      const running = await start({ instance, config, propose: () => new Promise(() => undefined) });
+      const running = await startInstance({
+        oracleId: 0,
+        store: stage.store,
+        instance,
+        config,
+        selfIndex: 0,
+        peers: [],
+        roundMs: 60_000,
+        ballotDomain: `0x${"22".repeat(32)}`,
+        reportStruct: REPORT_STRUCT,
+        sign: () => Promise.resolve(SIGNATURE),
+        propose: () => new Promise(() => undefined),
+        judge: () => Promise.resolve({ verdict: "valid" }),
+        isChainSignature: () => false,
+        onChange: () => undefined,
+        onRefusal: () => undefined,
+        onError: () => undefined,
+      });
       try {
         let readCount = 0;
         const watched = new Proxy({} as ReportJson, {

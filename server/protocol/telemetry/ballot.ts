@@ -19,8 +19,8 @@ export interface Instance {
   readonly kind: 0 | 1;
 }
 
-/** A message with its signer's signature. A prevote for nil may give a reason, which is only informative. */
-export type SignedMessage = Message & { readonly signature: Hex; readonly reason?: string };
+/** A message with its signer's signature. It has nothing that is not signed, because anyone can deliver it. */
+export type SignedMessage = Message & { readonly signature: Hex };
 
 /** An oracle's signature of the decided value, for the chain. */
 export interface DecisionSignature {
@@ -99,7 +99,7 @@ const VoteSchema = Type.Object(
     round: Round,
     value: Type.Union([Hash, Type.Null()]),
     signature: Signature,
-    reason: Type.Optional(Type.String({ maxLength: 1000 })),
+    reason: Type.Optional(Type.String({ maxLength: 1000 })), // older oracles send it
   },
   strict,
 );
@@ -136,6 +136,11 @@ export function bundleJson({ instance, messages, reports, signatures, isAsking }
   };
 }
 
+function signedPartOf(message: BundleJson["messages"][number]): SignedMessage {
+  const { type, signerIndex, round, value, signature } = message;
+  return (type === "proposal" ? message : { type, signerIndex, round, value, signature }) as SignedMessage;
+}
+
 /** Reads a bundle from JSON: the inverse of `bundleJson`. Signatures are not checked here. */
 export function parseBundle(json: unknown): Bundle {
   if (!validator.Check(json)) {
@@ -149,7 +154,7 @@ export function parseBundle(json: unknown): Bundle {
   }
   return {
     instance: { configDigest: configDigest as Hex, epoch: parseU64(json.epoch, "epoch"), kind },
-    messages: messages as SignedMessage[],
+    messages: messages.map(signedPartOf),
     reports,
     signatures: signatures as DecisionSignature[],
     isAsking,

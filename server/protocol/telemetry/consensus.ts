@@ -60,7 +60,7 @@ export interface Consensus {
    * value, with their quorums. After a decision, only its quorum.
    */
   messages(): Message[];
-  /** The values in proposals and in quorums of votes. */
+  /** The values in proposals and in quorums of votes, up to the next round. */
   named(): ReadonlySet<Hex>;
 }
 
@@ -262,6 +262,7 @@ export function startConsensus(options: ConsensusOptions, restored?: Restored): 
     named() {
       const values = rounds
         .all()
+        .filter(([number]) => number <= round + 1)
         .flatMap(([, { proposal, quorums }]) => [proposal?.value, ...Object.values(quorums).map(({ value }) => value)]);
       return new Set(values.filter((value) => value !== undefined && value !== null));
     },

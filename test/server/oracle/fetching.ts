@@ -2,12 +2,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect } from "chai";
 
+import { diceOf } from "../../../scripts/chaos/dice.ts";
+import { readingOf, signed, simulateFleet } from "../../../scripts/chaos/fleet.ts";
 import { startDrafts, type DraftOptions } from "../../../server/oracle/reportDrafts.ts";
 import { startHistory } from "../../../server/oracle/reportedSets.ts";
 import { REPORT_STRUCT } from "../../../server/oracle/filing.ts";
 import { ZERO_BYTES32 } from "../../../server/protocol/bytes.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
-import { initialState } from "../../../server/protocol/telemetry/aggregate.ts";
+import { initialState, stateLine } from "../../../server/protocol/telemetry/aggregate.ts";
 
 const NODE_IDS = Array.from({ length: 500 }, (_, index) => BigInt(index + 1));
 
@@ -58,5 +60,20 @@ describe("an oracle that lacks a set", () => {
     for (const text of ["a", "b"])
       expect(await history.set(keccakText(text)).catch(String)).to.contain("no oracle has");
     expect(asked).to.deep.equal([300, 0, 0, 300]);
+  });
+
+  it("reads no more boards of a peer's answer than there can be", async () => {
+    let sentCount = 0;
+    function* file() {
+      yield stateLine(initialState(2n));
+      for (const node of simulateFleet("many", 1, 20, 2)[0]!.nodes) {
+        sentCount++;
+        yield JSON.stringify(signed(ZERO_BYTES32, readingOf(node, 1n, diceOf("many", "hours")), node.key).json);
+      }
+    }
+    const options = { files: { has: () => false }, peers: () => [{ file }], readingDomain: ZERO_BYTES32 };
+    const history = startHistory(options as never);
+    expect(await history.set(ZERO_BYTES32, 8n).catch(String)).to.contain("no oracle has");
+    expect(sentCount).to.equal(5);
   });
 });

@@ -115,7 +115,7 @@ describe("oracles with sealed readings", () => {
     const { report } = await stage.close(oracles);
     const messages = answers.flatMap((answer) => answer.messages);
     expect(new Set(messages.flatMap(({ value }) => value ?? [])).size, "proposals").to.be.at.least(2);
-    expect(messages.flatMap(({ reason }) => reason ?? [])).to.deep.equal([]);
+    expect(messages.filter((message) => "reason" in message)).to.deep.equal([]);
     expect(
       answers.flatMap(({ reports }) => reports).filter(({ dataHash }) => dataHash !== report.dataHash),
     ).to.deep.equal([]);
