@@ -40,8 +40,8 @@ const WORDS = {
     ja: "価格は現在ではなく、バッチの支払時に確定します。",
   },
   lowExit: {
-    en: "The exit price is far below the entry price, so the batch waits a day for each per cent. You can cancel until it is paid; if you do not, you get the low price.",
-    ja: "エグジット価格がエントリー価格を大きく下回るため、バッチは差の1%につき1日待機します。支払いまでは取り消せます。取り消さない場合は、低い価格で支払われます。",
+    en: "The exit price is far below the entry price, so the batch waits a day for each per cent beyond the allowed discount. With a valid credential you can cancel until it is paid; if you do not, you get the low price.",
+    ja: "エグジット価格がエントリー価格を大きく下回るため、バッチは許容幅を超える差の1%につき1日待機します。有効な資格証明があれば、支払いまでは取り消せます。取り消さない場合は、低い価格で支払われます。",
   },
   claim: { en: "Claim", ja: "受け取る" },
   claimable: { en: "Ready to claim", ja: "受取可能" },

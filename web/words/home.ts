@@ -53,7 +53,8 @@ export const homeWords = inBoth({
     how2Text:
       "The oracles check the readings, recompute the hour and sign one report. Anyone can challenge it for a day.",
     how3: "Invoiced from the meter",
-    how3Text: "The lease contract computes rent, service credits and efficiency bonuses from the metered values alone.",
+    how3Text:
+      "The lease contract computes rent, service credits and efficiency bonuses from its terms and the metered values.",
     how4: "Paid in order",
     how4Text:
       "The facility pays fees, interest, reserve and principal in a fixed order. Holders then claim their money.",
@@ -108,7 +109,7 @@ export const homeWords = inBoth({
     how2: "複数のオラクルが確認",
     how2Text: "オラクルは計測値を検証・再計算し、1つの報告に署名します。1日間は誰でも異議を申し立てられます。",
     how3: "計測値から請求",
-    how3Text: "リースコントラクトは、計測値だけをもとに賃料・サービス減額・効率報酬を計算します。",
+    how3Text: "リースコントラクトは、契約条件と計測値をもとに賃料・サービス減額・効率報酬を計算します。",
     how4: "順位どおりに支払い",
     how4Text: "費用、利息、準備金、元本の順に支払われ、その後、保有者が自分の分を受け取ります。",
     proveOne: "GPU時間を自分で検証する",

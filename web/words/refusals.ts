@@ -15,7 +15,7 @@ export const JAPANESE_STATUSES: Record<OrderStatus, string> = {
   NoClass: "経過利息が不明",
   MakerShort: "発注者の残高不足",
   MayNotTransfer: "譲渡制限により拒否",
-  Repaid: "元本返済により終了",
+  Repaid: "保有者への支払いにより終了",
 };
 
 const statusText = (f: FactFormatter) => JAPANESE_STATUSES[statusIn(f)];

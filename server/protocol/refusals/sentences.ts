@@ -19,7 +19,7 @@ const STATUSES: Record<OrderStatus, string> = {
   NoClass: "its accrued interest is not known",
   MakerShort: "its owner has too few tokens, or has not approved them",
   MayNotTransfer: "one of the two accounts may not trade these shares",
-  Repaid: "principal was repaid since it was signed",
+  Repaid: "principal or income was paid since it was signed",
 };
 
 /** The fact `status` by its name. The contract gives a number, and the API the name. */

@@ -17,7 +17,7 @@ const STATUS_EN: Record<Status, string> = {
   NoClass: "accrued interest not known",
   MakerShort: "its owner's balance is too low",
   MayNotTransfer: "transfer not allowed",
-  Repaid: "ended by a repayment of principal",
+  Repaid: "ended by a payment to holders",
 };
 
 /** Texts about trading: orders, the order book, fills. */

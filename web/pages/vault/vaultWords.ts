@@ -14,7 +14,7 @@ export const vaultWords = inBoth({
     invested: "Invested in classes",
     investedNote: "listed under Holdings; the rest is cash",
     back: "Money back",
-    backNote: "for a small request made now: it is paid as soon as there is cash for the queue",
+    backNote: "for a small request made now: it waits at least an hour, and for cash for the queue",
     backNever: "not known: cash and scheduled payments do not cover the queue",
     expected: "Expected to be paid in full",
     offices: "Who decides",
@@ -40,7 +40,7 @@ export const vaultWords = inBoth({
     notUsable:
       "A class in the vault has no valid value at the moment. Deposits and payments to the queue must wait. You can still request redemptions and claim.",
     lowExit:
-      "The exit price is far below the entry price, so a batch is not paid at once. Each day its least price falls by a step of one per cent. You can cancel a request until it is paid; if you do not, you get the low price in the end.",
+      "The exit price is far below the entry price, so a batch is not paid at once. Each day its least price falls by a step of one per cent. With a valid credential you can cancel a request until it is paid; if you do not, you get the low price in the end.",
     residuals:
       "This vault may hold residual classes, whose value has no upper bound. Others can gain at your cost by depositing just before money arrives, and its allocator can sell them too cheaply. You trust its curator to list none.",
     short:
@@ -111,7 +111,7 @@ export const vaultWords = inBoth({
     invested: "クラスへの投資割合",
     investedNote: "内訳は保有資産を参照。残りは現金です",
     back: "支払いの見込み",
-    backNote: "今、少額を申請した場合。待機列に必要な現金がそろいしだい支払われます",
+    backNote: "今、少額を申請した場合。支払いには最短1時間と、待機列に足りる現金が必要です",
     backNever: "不明(現金と予定の支払いでは待機列に足りません)",
     expected: "全額支払いの見込み",
     offices: "運用の決定者",
@@ -137,7 +137,7 @@ export const vaultWords = inBoth({
     notUsable:
       "ボールト内のクラスに有効な評価額がないため、預入と償還の支払いは現在お待ちいただいています。償還の申請と受取は可能です。",
     lowExit:
-      "エグジット価格がエントリー価格を大きく下回るため、バッチはすぐには支払われません。下限価格は1日に1%ずつ引き下げられます。申請は支払いまで取り消せます。取り消さない場合、最終的に低い価格で支払われます。",
+      "エグジット価格がエントリー価格を大きく下回るため、バッチはすぐには支払われません。下限価格は1日に1%ずつ引き下げられます。有効な資格証明があれば、申請は支払いまで取り消せます。取り消さない場合、最終的に低い価格で支払われます。",
     residuals:
       "このボールトは、価値に上限のない劣後持分を保有できます。入金の直前に預け入れた人があなたの負担で利益を得たり、アロケーターが不当に安く売却したりするおそれがあります。登録しないかどうかはキュレーター次第です。",
     short:
