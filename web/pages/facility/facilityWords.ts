@@ -86,7 +86,7 @@ export const facilityWords = inBoth({
     trapTest: "Coverage needed to pay the residual class",
     amortiseTest: "Coverage needed to avoid early amortisation",
     ltvTest: "Loan to value",
-    coverageTest: "Hours with telemetry",
+    coverageTest: "GPUs that report",
     cure: (span: string) => `cure period ${span}`,
     // payments
     calendar: "Payment calendar",
@@ -228,7 +228,7 @@ export const facilityWords = inBoth({
     trapTest: "劣後持分への支払いに必要なカバレッジ",
     amortiseTest: "早期償還を避けるために必要なカバレッジ",
     ltvTest: "LTV",
-    coverageTest: "テレメトリのある時間の割合",
+    coverageTest: "報告しているGPUの割合",
     cure: (span: string) => `治癒期間 ${span}`,
     calendar: "支払カレンダー",
     calendarLead: "過去の支払いと今後の予定です。劣後持分の「利息」は分配額を示します。",
