@@ -88,8 +88,18 @@ interface IdentifiedBoard {
 
 type Boards = readonly IdentifiedBoard[];
 
+/** A root as one lot has it. An operator can swap in any root, so it is read only up to the lot's attested size. */
+interface Wanted {
+  readonly lotId: bigint;
+  readonly root: Hex;
+  readonly gpuCount: bigint;
+}
+
+const nameOf = ({ root, gpuCount }: Omit<Wanted, "lotId">) => `${root}/${gpuCount}`;
+
 interface Built {
   readonly directory: Directory;
+  readonly wanted: readonly Wanted[];
   /** Whether the published identities of all lots that need them were found. */
   readonly isWhole: boolean;
   readonly builtMs: number;
@@ -104,8 +114,8 @@ const LAST_AT = (1n << 63n) - 1n;
 
 export function openRegistry(options: DirectoryOptions): Registry {
   const { db, files, methodology } = options;
-  const known = new Map<Hex, Boards>(); // by identity root
-  const fetches = new Map<Hex, { readonly sinceMs: number; readonly done: Promise<void> }>();
+  const known = new Map<string, Boards>();
+  const fetches = new Map<string, { readonly sinceMs: number; readonly done: Promise<void> }>();
   const directories = new Map<string, Built>();
   let foundMs = 0; // when identities were last found in the background
   let answers = { version: -1, marks: new Map<bigint, string>() };
@@ -120,22 +130,26 @@ export function openRegistry(options: DirectoryOptions): Registry {
   };
 
   /** Remembers identities under a root, if they hash to it. Their nodes only serve to find the key of each leaf. */
-  const learn = (root: Hex, named: readonly NamedDevice[], nodes: Facts["nodes"]): boolean => {
+  const learn = (wanted: Wanted, named: readonly NamedDevice[], nodes: Facts["nodes"]): boolean => {
     const boards = named.flatMap(({ name, nodeId }) => {
       const node = nodes.get(nodeId);
       return node === undefined ? [] : [{ name, deviceId: identityAnchor(name), keyHash: node.keyHash }];
     });
-    if (named.length === 0 || boards.length !== named.length || rootOf(boards) !== root) return false;
-    known.set(root, boards);
+    if (named.length === 0 || boards.length !== named.length || rootOf(boards) !== wanted.root) return false;
+    known.set(nameOf(wanted), boards);
     return true;
   };
 
-  const learnFrom = async (root: Hex, nodes: Facts["nodes"], read: () => Promise<NamedDevice[]>): Promise<boolean> => {
+  const learnFrom = async (
+    wanted: Wanted,
+    nodes: Facts["nodes"],
+    read: () => Promise<NamedDevice[]>,
+  ): Promise<boolean> => {
     try {
       const named = await read();
       // A file may name a key by a node of any time. Otherwise it would matter when an oracle first read it.
       const isKnown = named.every(({ nodeId }) => nodes.has(nodeId));
-      return learn(root, named, isKnown ? nodes : factsOf(await eventsUntil(LAST_AT)).nodes);
+      return learn(wanted, named, isKnown ? nodes : factsOf(await eventsUntil(LAST_AT)).nodes);
     } catch (error) {
       const isNone = error instanceof Refusal || (error instanceof Failure && error.code === "Files_Corrupt");
       if (!isNone) throw error; // a wrong or damaged file counts as missing
@@ -144,45 +158,51 @@ export function openRegistry(options: DirectoryOptions): Registry {
   };
 
   /** Learns identities from another source than our files, then stores them there. That replaces a damaged file. */
-  const learnOther = async (root: Hex, nodes: Facts["nodes"], read: () => Promise<NamedDevice[]>): Promise<boolean> => {
+  const learnOther = async (
+    wanted: Wanted,
+    nodes: Facts["nodes"],
+    read: () => Promise<NamedDevice[]>,
+  ): Promise<boolean> => {
     let found: NamedDevice[] = [];
-    if (!(await learnFrom(root, nodes, async () => (found = await read())))) return false;
-    await files.put("identities", root, identityLines(found));
+    if (!(await learnFrom(wanted, nodes, async () => (found = await read())))) return false;
+    await files.put("identities", wanted.root, identityLines(found));
     return true;
   };
 
   /**
    * Asks peers for identities, at most once per RETRY_MILLI_SEC and root. Errors are ignored, since it is tried again.
    */
-  const fetch = (root: Hex, nodes: Facts["nodes"]): Promise<void> => {
-    const under = fetches.get(root);
+  const fetch = (wanted: Wanted, nodes: Facts["nodes"]): Promise<void> => {
+    const { root, gpuCount } = wanted;
+    const under = fetches.get(nameOf(wanted));
     if (under !== undefined && performance.now() - under.sinceMs < RETRY_MILLI_SEC) return under.done;
     // All peers are asked, because one that answers wrongly or never must not hide the file of another.
     const asked = Array.from({ length: options.peerCount?.() ?? 1 }, async (_, peerIndex) => {
-      const read = async () => await parseIdentities((await options.fetchIdentities?.(root, peerIndex)) ?? []);
-      if (await learnOther(root, nodes, read)) foundMs = performance.now();
+      const read = async () =>
+        await parseIdentities((await options.fetchIdentities?.(root, peerIndex)) ?? [], Number(gpuCount));
+      if (await learnOther(wanted, nodes, read)) foundMs = performance.now();
     });
     const done = Promise.allSettled(asked).then(() => undefined); // a peer or disk that fails is tried again later
-    fetches.set(root, { sinceMs: performance.now(), done });
+    fetches.set(nameOf(wanted), { sinceMs: performance.now(), done });
     return done;
   };
 
   /** Loads the identities of the wanted lots: from our files, the deployment, or peers. */
-  const learnAll = async (
-    { nodes }: Facts,
-    wanted: readonly (readonly [lotId: bigint, root: Hex])[],
-  ): Promise<void> => {
+  const learnAll = async ({ nodes }: Facts, all: readonly Wanted[]): Promise<void> => {
     const asked: Promise<void>[] = [];
-    for (const [lotId, root] of wanted) {
-      if (known.has(root)) continue;
+    for (const wanted of all) {
+      if (known.has(nameOf(wanted))) continue;
+      const { lotId, root, gpuCount } = wanted;
       const own = async () =>
-        (await files.has("identities", root)) ? await parseIdentities(files.open("identities", root)) : [];
+        (await files.has("identities", root))
+          ? await parseIdentities(files.open("identities", root), Number(gpuCount))
+          : [];
       const given = () => {
         const lists = options.identities.filter((one) => one.lotId === String(lotId));
         return Promise.resolve(lists.flatMap(({ devices }) => devices.map(deviceOf)));
       };
-      if ((await learnFrom(root, nodes, own)) || (await learnOther(root, nodes, given))) continue;
-      if (options.fetchIdentities !== undefined) asked.push(fetch(root, nodes));
+      if ((await learnFrom(wanted, nodes, own)) || (await learnOther(wanted, nodes, given))) continue;
+      if (options.fetchIdentities !== undefined) asked.push(fetch(wanted, nodes));
     }
     if (asked.length === 0) return;
     const waiting = new AbortController();
@@ -197,15 +217,16 @@ export function openRegistry(options: DirectoryOptions): Registry {
     const facts = factsOf(events);
     const newestAt = events.at(-1)?.time ?? 0n;
     const wanted = [...facts.lots].flatMap(([lotId, lot]) => [
-      ...(isWanted(lot, newestAt) ? [[lotId, lot.identityRoot] as const] : []),
-      ...(isKept(lot, newestAt) ? [[lotId, lot.kept!.identityRoot] as const] : []),
+      ...(isWanted(lot, newestAt) ? [{ lotId, root: lot.identityRoot, gpuCount: lot.gpuCount }] : []),
+      ...(isKept(lot, newestAt) ? [{ lotId, root: lot.kept!.identityRoot, gpuCount: lot.gpuCount }] : []),
     ]);
     await learnAll(facts, wanted);
     const lots = new Map<bigint, DirectoryLot>();
     for (const [lotId, { gpuCount, tdpW, ...lot }] of facts.lots) {
       const operator = facts.sites.get(lot.siteId);
-      const boards = isWanted(lot, newestAt) ? (known.get(lot.identityRoot) ?? []) : [];
-      const former = lot.kept && known.get(lot.kept.identityRoot);
+      const boardsOf = (root: Hex) => known.get(nameOf({ root, gpuCount }));
+      const boards = isWanted(lot, newestAt) ? (boardsOf(lot.identityRoot) ?? []) : [];
+      const former = lot.kept && boardsOf(lot.kept.identityRoot);
       lots.set(lotId, {
         lot: { lotId, gpuCount, tdpW, site: factorsOf(methodology, lot.siteId) },
         ...lot,
@@ -223,8 +244,8 @@ export function openRegistry(options: DirectoryOptions): Registry {
         if (node?.isRevoked === false) nodes.set(nodeId, node);
       }
     }
-    const isWhole = wanted.every(([, root]) => known.has(root));
-    return { directory: { lots, nodes }, isWhole, builtMs };
+    const isWhole = wanted.every((one) => known.has(nameOf(one)));
+    return { directory: { lots, nodes }, wanted, isWhole, builtMs };
   };
 
   /** A text that differs between two states of the events, also if a re-org replaced some of them. */
@@ -249,6 +270,8 @@ export function openRegistry(options: DirectoryOptions): Registry {
     directories.delete(mark);
     directories.set(mark, built);
     for (const oldest of directories.keys()) if (directories.size > KEPT_COUNT) directories.delete(oldest);
+    const needed = new Set([...directories.values()].flatMap(({ wanted }) => wanted.map(nameOf)));
+    for (const held of [known, fetches]) for (const name of held.keys()) if (!needed.has(name)) held.delete(name);
     return built.directory;
   };
 

@@ -11,7 +11,7 @@ import { startReadings, type HeldReading, type Readings } from "../../server/ora
 import { pointOf, signReading } from "../../server/attestation/nodekey.ts";
 import type { Db } from "../../server/store/db.ts";
 import { openRegistry, placeOf, reportedLots, type Directory, type Registry } from "../../server/chain/registry.ts";
-import { openFiles, type Files } from "../../server/store/files.ts";
+import { openFiles, removeFile, type Files } from "../../server/store/files.ts";
 import type { TelemetryHead } from "../../server/chain/telemetryHead.ts";
 import { rosterOf } from "../../server/chain/roster.ts";
 import type { Store } from "../../server/store/store.ts";
@@ -327,6 +327,29 @@ describe("findings: directory and judging", () => {
     const events = [site(1, US), node(1n, 1), node(2n, 1), lot(1, 1, ours), attested(1)];
     const { registry } = registryOf([...events, { ...node(4n, 1), time: END + 1n }]);
     expect((await registry.at(END)).lots.get(1n)!.devices.map(({ nodeId }) => nodeId)).to.deep.equal([1n, 2n]);
+  });
+
+  for (const source of ["its files", "a peer"])
+    it(`an oracle reads no more boards from ${source} than a lot has, and all of another lot with that root`, async () => {
+      if (source === "its files") await publish(ours);
+      const small = [lot(1, 1, [board("7", 2n)]), attested(1)];
+      const swap = at("DevicesSwapped", { lotId: "1", identityRoot: rootOf(ours) }, END - 1n);
+      const events = [site(1, US), node(1n, 1), node(2n, 1), ...small, lot(2, 1, ours), attested(2), swap];
+      const { registry } = registryOf(events, () => Promise.resolve(Readable.from(identityLines(ours))));
+      const { lots } = await registry.at(END);
+      expect([...lots.values()].map(({ devices }) => devices.length)).to.deep.equal([0, 2]);
+    });
+
+  it("an oracle does not hold every root that a lot has had", async () => {
+    const times = [9n, 8n, 7n, 6n, 5n].map((sec) => END - sec);
+    const lists = times.map((time) => [board(String(time), 1n)]);
+    for (const list of [ours, ...lists]) await publish(list);
+    const swaps = lists.map((list, n) => at("DevicesSwapped", { lotId: "1", identityRoot: rootOf(list) }, times[n]));
+    const { registry } = registryOf([site(1, US), node(1n, 1), node(2n, 1), lot(1, 1, ours), attested(1), ...swaps]);
+    for (const time of times) await registry.at(time);
+    await removeFile(folder, "identities", rootOf(lists[0]!));
+    await registry.at(times[0]!);
+    expect(asked).to.deep.equal([rootOf(lists[0]!)]);
   });
 
   it("a peer with false identities does not hide those of the next one", async () => {

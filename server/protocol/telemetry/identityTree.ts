@@ -81,9 +81,12 @@ export async function* readIdentities(
 }
 
 /** Reads all devices of published identities. */
-export async function parseIdentities(lines: AsyncIterable<string> | Iterable<string>): Promise<NamedDevice[]> {
+export async function parseIdentities(
+  lines: AsyncIterable<string> | Iterable<string>,
+  maxCount = MAX_LOT_DEVICES,
+): Promise<NamedDevice[]> {
   const devices: NamedDevice[] = [];
-  for await (const device of readIdentities(lines)) devices.push(device);
+  for await (const device of readIdentities(lines, Math.min(maxCount, MAX_LOT_DEVICES))) devices.push(device);
   return devices;
 }
 
