@@ -42,6 +42,10 @@ export interface Round {
 /** How many rounds before the current one keep their single votes. */
 const KEPT_ROUNDS = 2;
 
+function isEmpty({ proposal, votes, quorums }: Round): boolean {
+  return proposal === undefined && votes.prevote.size + votes.precommit.size + Object.keys(quorums).length === 0;
+}
+
 /** Messages by round. */
 export class Rounds {
   readonly #rounds = new Map<number, Round>();
@@ -159,6 +163,7 @@ export class Rounds {
     if (before?.proposal?.signerIndex === signerIndex) before.proposal = undefined;
     before?.votes.prevote.delete(signerIndex);
     before?.votes.precommit.delete(signerIndex);
+    if (before !== undefined && isEmpty(before)) this.#rounds.delete(newest);
     this.#newest.set(signerIndex, round);
     return true;
   }

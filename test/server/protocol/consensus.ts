@@ -3,7 +3,7 @@ import fc from "fast-check";
 
 import { startConsensus, type Consensus, type Output } from "../../../server/protocol/telemetry/consensus.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
-import type { Message, Vote } from "../../../server/protocol/telemetry/rounds.ts";
+import { Rounds, type Message, type Vote } from "../../../server/protocol/telemetry/rounds.ts";
 import { runNetwork, type Liar, type NetworkOptions, type Outcome } from "./network.ts";
 
 const A: Hex = `0x${"a".repeat(64)}`;
@@ -161,6 +161,13 @@ describe("consensus", function () {
       expect(said(again.receive([proposal(0, B), ...votes("precommit", 0, null, 0, 1, 2)]))).to.deep.equal([]);
       again.expire("precommit", 0);
       expect(said(again.receive([proposal(1, B)]))).to.deep.equal(["prevote 1 nil"]);
+    });
+
+    it("forgets a far round when its last signer has left it", () => {
+      const rounds = new Rounds(1, 0);
+      rounds.take(votes("prevote", 7, A, 2)[0]!, 0);
+      for (let round = 2; round <= 50; round++) rounds.take(votes("prevote", round, A, 1)[0]!, 0);
+      expect(rounds.all().map(([number]) => number)).to.deep.equal([7, 50]);
     });
 
     it("keeps bounded state for a signer that sends messages of a million rounds", () => {
