@@ -80,7 +80,6 @@ describe("sealed lots", function () {
     const fleet = simulateFleet("planted", 2, 8, 2);
     const { deployment, chain, startEpoch, urls, oracles } = await startOracles(fleet);
     const url = urls[0]!;
-    expect(await (await fetch(`${url}/v1/sealing`)).json()).to.deep.equal({ isAccepted: true, reason: null });
 
     const domain = readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
     const [secret, dice] = [newSecret(1n), diceOf("planted", "hours")];
@@ -91,6 +90,7 @@ describe("sealed lots", function () {
       seen.push(await answer.text());
       return seen.at(-1)!;
     };
+    expect(JSON.parse(await until(() => fetch(`${url}/v1/sealing`)))).to.deep.equal({ isAccepted: true, reason: null });
     /** Sends a reading to the first oracle alone, so that the others have to ask it for the key. Lot 2 is open. */
     const send = async (node: SimNode, epoch: bigint, change = {}) => {
       const usual = readingOf(node, epoch, dice);
