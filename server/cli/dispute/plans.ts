@@ -21,8 +21,8 @@ const STAKE_NOTE = {
     "異議は取り下げられず、メーターも訂正されません。",
 };
 const FILE_NOTE = {
-  en: "Only the file's hash is sent. Publish the file unchanged, and give it to the other side and the arbiter.",
-  ja: "送信されるのはファイルのハッシュだけです。ファイルをそのまま公開し、相手方と裁定者に渡してください。",
+  en: "Only the file's hash is sent. Publish the file unchanged, and give it to the other side and the arbiter. So keep keys and sealed figures out of it.",
+  ja: "送信されるのはファイルのハッシュだけです。ファイルをそのまま公開し、相手方と裁定者に渡してください。鍵や封印された数値は含めないでください。",
 };
 
 export async function opening(
