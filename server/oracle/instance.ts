@@ -194,6 +194,7 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
       await apply(() => machine.propose(round, value));
     };
     const failed = (error: unknown) => {
+      if (isStopped) return;
       if (error instanceof Refusal)
         options.onRefusal(error); // another oracle proposes next
       else options.onError(error);

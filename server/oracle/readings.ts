@@ -58,7 +58,10 @@ export function startReadings(options: ReadingsOptions): Readings {
   /** Each node's newest reported reading, which its next reading must continue. */
   let newest: Map<bigint, ReportedReading> | undefined;
 
-  const history = async () => (newest ??= await reportedReadings(store.db, oracleId));
+  const history = async () => {
+    const read = newest ?? (await reportedReadings(store.db, oracleId));
+    newest ??= read; // a reload meanwhile is newer
+  };
 
   const parse = (json: SignedReadingJson): VerifiedReading => {
     const { reading, signature } = parseSigned(json);

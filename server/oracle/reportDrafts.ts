@@ -64,8 +64,20 @@ const MAX_PAUSE_MS = 1_000;
 export function startDrafts(options: DraftOptions): Drafts {
   const { history, readings, registry, reportStruct } = options;
 
+  /**
+   * Does a job on the history at this head. The history is moved only at the start, so a job that a peer delays cannot
+   * move it back under a later one. Undefined if it has moved meanwhile: the job may then have passed a fallen counter.
+   */
+  const onHead = async <T>(head: TelemetryHead, job: (before: AggregateState) => Promise<T>) => {
+    const moving = history.stateAt(head);
+    const { moveCount } = history;
+    const result = await job(await moving);
+    return history.moveCount === moveCount ? result : undefined;
+  };
+
   const compute = async (
     head: TelemetryHead,
+    before: AggregateState,
     configDigest: Hex,
     verified: readonly VerifiedReading[],
   ): Promise<{ report: Report; aggregation: Aggregation }> => {
@@ -73,7 +85,7 @@ export function startDrafts(options: DraftOptions): Drafts {
     const periodEndAt = epochEndAt(epoch);
     const directory = await registry.at(periodEndAt);
     const lots = reportedLots(directory, periodEndAt);
-    const state = stateOf(await history.stateAt(head), lots, directory);
+    const state = stateOf(before, lots, directory);
     const aggregation = aggregate(epoch, state, lots, verified, totalsByLot(lots, verified));
     const report = buildReport(aggregation, configDigest, head.prior.reportHash, options.methodologyHash);
     return { report, aggregation };
@@ -129,14 +141,18 @@ export function startDrafts(options: DraftOptions): Drafts {
     return [...found.values()];
   };
 
-  const judged = async (report: Report, head: TelemetryHead, configDigest: Hex): Promise<Judgement> => {
+  const judged = async (
+    report: Report,
+    head: TelemetryHead,
+    before: AggregateState,
+    configDigest: Hex,
+  ): Promise<Judgement> => {
     const epoch = head.lastEpoch + 1n;
     const expected = { configDigest, epoch, prevReportHash: head.prior.reportHash };
     requireSame(report, { ...report, ...expected, methodologyHash: options.methodologyHash });
     const directory = await registry.at(epochEndAt(epoch));
     const boardCount = reportedLots(directory, epochEndAt(epoch)).reduce((sum, { gpuCount }) => sum + gpuCount, 0n);
     const set = await history.set(report.dataHash, boardCount);
-    await history.stateAt(head);
     const own = await readings.valid(epoch);
     const known = new Map(own.map(({ readingHash, signature }) => [readingHash, signature]));
     for (const one of set.readings) {
@@ -151,7 +167,7 @@ export function startDrafts(options: DraftOptions): Drafts {
         );
       readings.check(one, directory, true);
     }
-    const { report: recomputed } = await compute(head, configDigest, keyed);
+    const { report: recomputed } = await compute(head, before, configDigest, keyed);
     requireSame(report, recomputed);
     const cutOffAt = epochEndAt(epoch) + options.graceSec;
     const nodeIds = new Set(set.readings.map(({ reading }) => reading.nodeId));
@@ -172,17 +188,20 @@ export function startDrafts(options: DraftOptions): Drafts {
     async propose(head, configDigest, patienceMs = 0) {
       const untilMs = performance.now() + patienceMs;
       const epoch = head.lastEpoch + 1n;
-      await history.stateAt(head); // readings are checked against those that were reported before
-      const own = await readings.valid(epoch);
-      const all = distinctReadings<VerifiedReading>([...own, ...(await fromPeers(epoch, own, untilMs))]);
-      const { report, aggregation } = await compute(head, configDigest, all);
-      await history.publish(report.dataHash, { epoch, state: aggregation.state, readings: all });
-      return { value: reportHashOf(reportStruct, report), report };
+      const draft = await onHead(head, async (before) => {
+        const own = await readings.valid(epoch);
+        const all = distinctReadings<VerifiedReading>([...own, ...(await fromPeers(epoch, own, untilMs))]);
+        const { report, aggregation } = await compute(head, before, configDigest, all);
+        await history.publish(report.dataHash, { epoch, state: aggregation.state, readings: all });
+        return { value: reportHashOf(reportStruct, report), report };
+      });
+      if (draft === undefined) throw new Refusal("Oracle_HeadMoved", { epoch });
+      return draft;
     },
 
     async judge(report, head, configDigest) {
       try {
-        return await judged(report, head, configDigest);
+        return (await onHead(head, (before) => judged(report, head, before, configDigest))) ?? { verdict: "invalid" };
       } catch (error) {
         if (error instanceof Refusal) return { verdict: "invalid", reason: error };
         throw error;

@@ -37,8 +37,13 @@ export interface HistoryOptions {
  * reading.
  */
 export interface History {
-  /** The state after the head's newest report. Missing reading sets are fetched from peers. */
+  /**
+   * Moves to the head's newest report, also backwards, and returns the state after it. From then on, readings are
+   * checked against that report. Missing reading sets are fetched from peers.
+   */
   stateAt(head: TelemetryHead): Promise<AggregateState>;
+  /** Rises as soon as `stateAt` is called for another report. */
+  readonly moveCount: number;
   /**
    * The reading set with this hash, checked against it. It comes from our files, or else from peers and is then stored.
    * A peer's answer is read only up to `maxDeviceCount`.
@@ -154,6 +159,7 @@ export function startHistory(options: HistoryOptions): History {
   const catchUp = async (newest: FiledReport): Promise<AggregateState> => {
     const { epoch, prevReportHash } = newest.report;
     const isNext = noted === prevReportHash;
+    noted = undefined; // if this fails halfway, no report counts as noted
     const fromEpoch = epoch > BACK_COUNT ? epoch - BACK_COUNT : 0n;
     const filed = isNext ? [newest] : await filedReports(store.db, fromEpoch, epoch);
     let known: bigint | undefined = epoch - 1n;
@@ -171,13 +177,19 @@ export function startHistory(options: HistoryOptions): History {
   };
 
   const queue = openQueue();
+  let goal: Hex | undefined;
+  let moveCount = 0;
   return {
+    get moveCount() {
+      return moveCount;
+    },
     set,
     publish,
     async settled() {
       await queue.ended();
     },
     stateAt({ newest, lastEpoch, firstEpoch }) {
+      if (goal !== newest?.reportHash) [goal, moveCount] = [newest?.reportHash, moveCount + 1];
       return queue.run(async () => {
         if (newest === undefined) {
           if (noted !== null) await forgetAfter(NONE, 0n);

@@ -52,6 +52,29 @@ describe("a proposer whose peer lists readings and sends no valid one", () => {
   });
 });
 
+describe("an oracle whose chain moves while it works on a report", () => {
+  it("neither proposes it nor finds it valid", async () => {
+    const store = { db: { query: () => ({ rows: [] }) }, transaction: () => ({ readingCount: 0 }) };
+    const own = startHistory({ store, files: { has: () => true }, readings: { reload: () => undefined } } as never);
+    let meanwhile = (): unknown => undefined;
+    const drafts = startDrafts({
+      history: own,
+      readings: { valid: () => Promise.allSettled([meanwhile()]).then(() => []), withKeys: () => [] },
+      registry: { at: () => ({ lots: new Map(), nodes: new Map() }) },
+      methodologyHash: ZERO_BYTES32,
+      reportStruct: REPORT_STRUCT,
+      graceSec: 0n,
+    } as unknown as DraftOptions);
+    const head = { firstEpoch: 1n, lastEpoch: 0n, prior: { reportHash: ZERO_BYTES32 } } as never;
+    const { report } = await drafts.propose(head, ZERO_BYTES32);
+    expect(await drafts.judge(report, head, ZERO_BYTES32)).to.deep.equal({ verdict: "valid" });
+
+    meanwhile = () => own.stateAt({ newest: { report, reportHash: keccakText("filed") } } as never);
+    expect(await drafts.judge(report, head, ZERO_BYTES32)).to.deep.equal({ verdict: "invalid" });
+    expect(await drafts.propose(head, ZERO_BYTES32).catch(String)).to.contain("Oracle_HeadMoved");
+  });
+});
+
 describe("an oracle that lacks a set", () => {
   it("asks a peer last once it has been slow", async () => {
     const asked: number[] = [];
