@@ -135,9 +135,9 @@ export class Budget {
   }
 
   /**
-   * Counts a verified reading of a node; false if the node sends too many. The address is then trusted with this node.
+   * Whether a node may store `count` more readings. They are verified, so the address is trusted with the node from now on.
    */
-  admit(from: string, node: number, nowMs: number): boolean {
+  admit(from: string, node: number, nowMs: number, count = 1): boolean {
     const { nodeBurstCount, nodeRefillMs } = this.#limits;
     let bucket = this.#nodes.get(node);
     if (bucket === undefined) this.#nodes.set(node, (bucket = new Bucket(nodeBurstCount, 1 / nodeRefillMs, nowMs)));
@@ -145,9 +145,12 @@ export class Budget {
     trusted.delete(node);
     trusted.add(node);
     if (trusted.size > MAX_TRUSTED) trusted.delete(trusted.values().next().value as number);
-    if (bucket.left(nowMs) < 1) return false;
-    bucket.take(1, nowMs);
-    return true;
+    return bucket.left(nowMs) >= count;
+  }
+
+  /** Counts a stored reading against its node. A known one must not count, because anyone can repeat it. */
+  charge(node: number, nowMs: number): void {
+    this.#nodes.get(node)?.take(1, nowMs);
   }
 
   /** Forgets the nodes, because their indexes mean other nodes in a new roster. */

@@ -217,13 +217,15 @@ export function startIngest(options: IngestOptions): Ingest {
     const rows: PackedRow[] = [];
     const places: number[] = [];
     const chain = chains.begin();
+    const counts = new Map<number, number>();
     let passed = 0;
     answer.nodes.forEach((node, place) => {
       try {
         const refused = answer.refused.get(place);
         if (refused !== undefined) throw new Refusal(refused.code, refused.facts);
         const row = rowOf(answer, passed++, receivedAt);
-        if (!budget.admit(from, node, performance.now()))
+        counts.set(node, (counts.get(node) ?? 0) + 1);
+        if (!budget.admit(from, node, performance.now(), counts.get(node)))
           throw new Refusal("Reading_TooOften", { nodeId: row.nodeId, epoch: row.epoch });
         chain.check(row);
         rows.push(row);
@@ -238,6 +240,7 @@ export function startIngest(options: IngestOptions): Ingest {
     outcomes.forEach((outcome, i) => {
       const { nodeId, epoch, readingHash } = rows[i]!;
       results[places[i]!] = { outcome, nodeId, epoch, readingHash: hexOf(readingHash) };
+      if (outcome !== "duplicate") budget.charge(answer.nodes[places[i]!]!, performance.now());
       if (outcome !== "inserted") return;
       chains.follow(rows[i]!);
       budget.noteNew(from, nodeId);
