@@ -2,6 +2,7 @@ import { Type } from "typebox";
 import { Compile } from "typebox/compile";
 
 import { Words, ZERO_BYTES32, bytesOf, type Hex } from "../bytes.ts";
+import { firstFault } from "../files/firstFault.ts";
 import { keccak256, keccakText } from "../keccak.ts";
 import { Refusal, demand } from "../refusal.ts";
 import { ReportJsonSchema, type ReportJson } from "./report.ts";
@@ -143,10 +144,7 @@ function signedPartOf(message: BundleJson["messages"][number]): SignedMessage {
 
 /** Reads a bundle from JSON: the inverse of `bundleJson`. Signatures are not checked here. */
 export function parseBundle(json: unknown): Bundle {
-  if (!validator.Check(json)) {
-    const [first] = validator.Errors(json);
-    throw new Refusal("Bundle_Malformed", { at: first?.instancePath ?? "", rule: first?.message ?? "" });
-  }
+  if (!validator.Check(json)) throw new Refusal("Bundle_Malformed", firstFault(validator, json));
   const { configDigest, kind, messages, reports, signatures, isAsking } = json;
   for (const message of messages) {
     const isNil = message.value === ZERO_BYTES32; // nil is sent as null only

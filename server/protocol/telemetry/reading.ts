@@ -1,6 +1,7 @@
 import { Type } from "typebox";
 import { Compile } from "typebox/compile";
 import { Words, bytesOf, type Hex } from "../bytes.ts";
+import { firstFault } from "../files/firstFault.ts";
 import { DROP_REASONS, type Drops } from "./drops.ts";
 import {
   Bytes32,
@@ -175,10 +176,7 @@ export function parseDevice(json: DeviceHourJson): DeviceHour {
 
 /** Reads a reading from JSON. Refuses anything that the schema does not allow, and numbers that are too large. */
 export function parseReading(json: unknown): Reading {
-  if (!readingValidator.Check(json)) {
-    const [first] = readingValidator.Errors(json);
-    throw new Refusal("Reading_Malformed", { at: first?.instancePath ?? "", rule: first?.message ?? "" });
-  }
+  if (!readingValidator.Check(json)) throw new Refusal("Reading_Malformed", firstFault(readingValidator, json));
   const { itEnergyStartMJ: startMJ, itEnergyEndMJ: endMJ } = json;
   demand((startMJ === null) === (endMJ === null), "Reading_HalfItEnergy", { nodeId: json.nodeId });
   const fields = parseReadingFields(json);

@@ -3,6 +3,7 @@ import { Type } from "typebox";
 import { Compile } from "typebox/compile";
 import type { Aggregation } from "./aggregate.ts";
 import type { Hex } from "../bytes.ts";
+import { firstFault } from "../files/firstFault.ts";
 import type { LotMeter } from "./meter.ts";
 import { Refusal, demand } from "../refusal.ts";
 import { structDigest, structHash, structPreimage, type Domain, type TypedStruct } from "../typed.ts";
@@ -195,10 +196,7 @@ export function reportJson(report: Report): ReportJson {
 
 /** Reads a report from JSON: the inverse of `reportJson`. */
 export function parseReport(json: unknown): Report {
-  if (!validator.Check(json)) {
-    const [first] = validator.Errors(json);
-    throw new Refusal("Report_Malformed", { at: first?.instancePath ?? "", rule: first?.message ?? "" });
-  }
+  if (!validator.Check(json)) throw new Refusal("Report_Malformed", firstFault(validator, json));
   const count = (text: string, name: string) => u32(parseU64(text, name), name);
   return {
     configDigest: json.configDigest as Hex,
