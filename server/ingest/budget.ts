@@ -148,7 +148,7 @@ export class Budget {
     return bucket.left(nowMs) >= count;
   }
 
-  /** Counts a stored reading against its node. A known one must not count, because anyone can repeat it. */
+  /** Counts a node's first reading of an hour. No other may count, because anyone can repeat a published one. */
   charge(node: number, nowMs: number): void {
     this.#nodes.get(node)?.take(1, nowMs);
   }

@@ -240,8 +240,8 @@ export function startIngest(options: IngestOptions): Ingest {
     outcomes.forEach((outcome, i) => {
       const { nodeId, epoch, readingHash } = rows[i]!;
       results[places[i]!] = { outcome, nodeId, epoch, readingHash: hexOf(readingHash) };
-      if (outcome !== "duplicate") budget.charge(answer.nodes[places[i]!]!, performance.now());
       if (outcome !== "inserted") return;
+      budget.charge(answer.nodes[places[i]!]!, performance.now());
       chains.follow(rows[i]!);
       budget.noteNew(from, nodeId);
     });

@@ -263,13 +263,13 @@ describe("ingest", () => {
       expect(outcomesOf(await takeLines(narrow, [bench.line(1)], STRANGER))).to.deep.equal(["inserted"]);
     });
 
-    it("of a known reading costs its node nothing, but a second one of an hour does", async () => {
+    it("of an hour that is already stored costs its node nothing", async () => {
       const narrow = bench.start({ budget: { ...BUDGET_LIMITS, nodeBurstCount: 2 } });
       const second = bench.line(0, EPOCH, undefined, { itEnergyStartMJ: "0", itEnergyEndMJ: "3800000000" });
       const outcomes = [];
       for (const line of [bench.line(0), bench.line(0), bench.line(0), second, second])
         outcomes.push(...outcomesOf(await takeLines(narrow, [line], STRANGER)));
-      expect(outcomes).to.deep.equal(["inserted", "duplicate", "duplicate", "equivocation", "Reading_TooOften"]);
+      expect(outcomes).to.deep.equal(["inserted", "duplicate", "duplicate", "equivocation", "equivocation"]);
     });
 
     it("at once waits nowhere: it is told to come later, and what was taken is stored", async () => {
