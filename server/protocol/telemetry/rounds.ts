@@ -129,12 +129,13 @@ export class Rounds {
   }
 
   /**
-   * Removes messages that no rule needs any more. Old rounds lose their single votes, and are removed unless they have
-   * a quorum of prevotes.
+   * Removes messages that no rule needs any more. Old rounds lose their proposal and single votes, and are removed
+   * unless they have a quorum of prevotes.
    */
   forgetBefore(current: number): void {
     for (const [number, place] of this.#rounds) {
       if (number >= current - KEPT_ROUNDS) continue;
+      place.proposal = undefined;
       place.votes.prevote.clear();
       place.votes.precommit.clear();
       if (place.quorums.prevote === undefined) this.#rounds.delete(number);

@@ -112,6 +112,7 @@ describe("an oracle beside a faulty one", () => {
     await start({ judge: () => Promise.reject(new Error(`no set at try ${++tryCount}`)) });
     await tell([proposal(0, JUNK)], JUNK);
     await until(() => tryCount > 2);
+    await tell([0, 1, 2].map((signerIndex) => signed({ type: "prevote", signerIndex, round: 0, value: null })));
     await tell(votes("prevote", 4, GOOD, 1, 2));
     const thenCount = tryCount;
     await sleep(200);
