@@ -135,9 +135,9 @@ export class Budget {
   }
 
   /**
-   * Whether a node may store `count` more readings. They are verified, so the address is trusted with the node from now on.
+   * Counts a verified reading of a node; false if the node sends too many. The address is then trusted with this node.
    */
-  admit(from: string, node: number, nowMs: number, count = 1): boolean {
+  admit(from: string, node: number, nowMs: number): boolean {
     const { nodeBurstCount, nodeRefillMs } = this.#limits;
     let bucket = this.#nodes.get(node);
     if (bucket === undefined) this.#nodes.set(node, (bucket = new Bucket(nodeBurstCount, 1 / nodeRefillMs, nowMs)));
@@ -145,12 +145,14 @@ export class Budget {
     trusted.delete(node);
     trusted.add(node);
     if (trusted.size > MAX_TRUSTED) trusted.delete(trusted.values().next().value as number);
-    return bucket.left(nowMs) >= count;
+    if (bucket.left(nowMs) < 1) return false;
+    bucket.take(1, nowMs);
+    return true;
   }
 
-  /** Counts a node's first reading of an hour. No other may count, because anyone can repeat a published one. */
-  charge(node: number, nowMs: number): void {
-    this.#nodes.get(node)?.take(1, nowMs);
+  /** Counts readings against a node that was admitted. A negative count gives them back. */
+  charge(node: number, count: number, nowMs: number): void {
+    this.#nodes.get(node)?.take(count, nowMs);
   }
 
   /** Forgets the nodes, because their indexes mean other nodes in a new roster. */

@@ -217,16 +217,16 @@ export function startIngest(options: IngestOptions): Ingest {
     const rows: PackedRow[] = [];
     const places: number[] = [];
     const chain = chains.begin();
-    const counts = new Map<number, number>();
+    const admitted: number[] = [];
     let passed = 0;
     answer.nodes.forEach((node, place) => {
       try {
         const refused = answer.refused.get(place);
         if (refused !== undefined) throw new Refusal(refused.code, refused.facts);
         const row = rowOf(answer, passed++, receivedAt);
-        counts.set(node, (counts.get(node) ?? 0) + 1);
-        if (!budget.admit(from, node, performance.now(), counts.get(node)))
+        if (!budget.admit(from, node, performance.now()))
           throw new Refusal("Reading_TooOften", { nodeId: row.nodeId, epoch: row.epoch });
+        admitted.push(node);
         chain.check(row);
         rows.push(row);
         places.push(place);
@@ -236,12 +236,14 @@ export function startIngest(options: IngestOptions): Ingest {
         figures.refusedCount++;
       }
     });
+    // Beyond this batch, only a node's first reading of an hour counts against it. Anyone can repeat a published one.
+    for (const node of admitted) budget.charge(node, -1, performance.now());
     const outcomes = await durable(rows);
     outcomes.forEach((outcome, i) => {
       const { nodeId, epoch, readingHash } = rows[i]!;
       results[places[i]!] = { outcome, nodeId, epoch, readingHash: hexOf(readingHash) };
       if (outcome !== "inserted") return;
-      budget.charge(answer.nodes[places[i]!]!, performance.now());
+      budget.charge(answer.nodes[places[i]!]!, 1, performance.now());
       chains.follow(rows[i]!);
       budget.noteNew(from, nodeId);
     });

@@ -43,7 +43,7 @@ export interface History {
    */
   stateAt(head: TelemetryHead): Promise<AggregateState>;
   /** Rises as soon as `stateAt` is called for another report. */
-  readonly moveCount: number;
+  readonly moveCount?: number;
   /**
    * The reading set with this hash, checked against it. It comes from our files, or else from peers and is then stored.
    * A peer's answer is read only up to `maxDeviceCount`.

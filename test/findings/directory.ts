@@ -396,7 +396,6 @@ describe("findings: directory and judging", () => {
     const held: HeldReading[] = all.map((one) => ({ ...one, receivedAt: END }));
     let published: VerifiedReading[] = [];
     const history: History = {
-      moveCount: 0,
       stateAt: () => Promise.resolve(initialState(E)),
       set: () => Promise.resolve({ epoch: E, state: initialState(E), readings: published }),
       publish(_, { readings }) {
