@@ -1,5 +1,4 @@
-// Waking a thread and committing a transaction cost more than checking one reading. So small requests wait a moment
-// for each other, and then share that cost.
+// Small requests wait a moment for each other, so that they share the waking of a thread and a commit.
 
 const NODES_PER_MS = 100;
 const LONGEST_MS = 100;

@@ -1,5 +1,6 @@
 import type { ActionContext } from "../../actions/action.ts";
 import { atMost } from "../../chain/atMost.ts";
+import { DISPUTE_STATES } from "../../protocol/api/registry.ts";
 import { demand } from "../../protocol/refusal.ts";
 
 // Reads disputes from the chain, so that nobody needs a portal to meet a deadline.
@@ -7,7 +8,7 @@ import { demand } from "../../protocol/refusal.ts";
 type Place = Pick<ActionContext, "contracts" | "deployment">;
 
 /** In the order of `Disputes.State`. */
-export const STATES = ["None", "Open", "Answered", "DisputerWon", "OperatorWon", "Undecided"] as const;
+export const STATES = ["None", ...DISPUTE_STATES] as const;
 const CALLS_AT_ONCE = 8;
 
 export async function disputeOf({ contracts }: Place, disputeId: bigint) {

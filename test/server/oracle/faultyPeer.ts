@@ -12,6 +12,7 @@ import { ballotPreimage, bundleJson, parseBundle, type Bundle } from "../../../s
 import { buildReport, reportHashOf, reportJson, type Report } from "../../../server/protocol/telemetry/report.ts";
 import type { Message, Vote } from "../../../server/protocol/telemetry/rounds.ts";
 import { inOrder, startStage, type Stage } from "../../worlds/withOracles.ts";
+import { until } from "../agent/places.ts";
 
 // One honest oracle gets what a faulty one, or a stranger, can send it. Oracle 0 proposes in round 0.
 
@@ -49,12 +50,6 @@ describe("an oracle beside a faulty one", () => {
         bundleJson({ instance, messages, reports: reports.map(reportJson), signatures: [], isAsking: false }),
       ),
     );
-  const until = async (isDone: () => boolean) => {
-    for (let count = 0; !isDone(); count++) {
-      expect(count, String(isDone)).to.be.below(1000);
-      await sleep(10);
-    }
-  };
   const start = async (own: Partial<InstanceOptions> = {}) => {
     sent = [];
     const exchange: Peer["exchange"] = (bundle) => Promise.resolve(void sent.push(bundle));
@@ -89,7 +84,10 @@ describe("an oracle beside a faulty one", () => {
   it("counts a quorum with its own vote, although another signer of it showed it a different one", async () => {
     await start();
     await tell([proposal(0, GOOD), ...votes("prevote", 0, GOOD, 0, 1), ...votes("precommit", 0, JUNK, 0)], GOOD);
-    await until(() => running.answer().messages.filter(({ signerIndex }) => signerIndex === SELF).length === 2);
+    await until(
+      () => running.answer().messages.filter(({ signerIndex }) => signerIndex === SELF).length === 2,
+      "its two votes",
+    );
     await tell(votes("precommit", 0, GOOD, 0, 1, SELF));
     expect(running.decision?.quorum).to.deep.equal(votes("precommit", 0, GOOD, 0, 1, SELF));
   });
@@ -97,7 +95,7 @@ describe("an oracle beside a faulty one", () => {
   it("passes on only the report that it voted for", async () => {
     await start();
     await tell([proposal(0, GOOD), proposal(1, JUNK), ...votes("prevote", 0, JUNK, 1)], GOOD, JUNK);
-    await until(() => sent.some(({ isAsking, reports }) => isAsking && reports.length > 0));
+    await until(() => sent.some(({ isAsking, reports }) => isAsking && reports.length > 0), "a report");
     expect(sent.findLast(({ isAsking }) => isAsking)!.reports).to.deep.equal([reportJson(GOOD)]);
   });
 
@@ -111,7 +109,7 @@ describe("an oracle beside a faulty one", () => {
     let tryCount = 0;
     await start({ judge: () => Promise.reject(new Error(`no set at try ${++tryCount}`)) });
     await tell([proposal(0, JUNK)], JUNK);
-    await until(() => tryCount > 2);
+    await until(() => tryCount > 2, "three tries");
     await tell([0, 1, 2].map((signerIndex) => signed({ type: "prevote", signerIndex, round: 0, value: null })));
     await tell(votes("prevote", 4, GOOD, 1, 2));
     const thenCount = tryCount;

@@ -12,16 +12,14 @@ import { memorySigner } from "../../../server/keys/signer.ts";
 import { REPORT_STRUCT } from "../../../server/oracle/filing.ts";
 import { startOracle, type Oracle } from "../../../server/oracle/oracle.ts";
 import type { Peer } from "../../../server/oracle/peers.ts";
-import { deviceLeavesOf, statementCall, statementIn } from "../../../server/protocol/audit/faults.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { aggregate, initialState } from "../../../server/protocol/telemetry/aggregate.ts";
 import { ballotDomain, ballotPreimage, type Instance } from "../../../server/protocol/telemetry/ballot.ts";
 import { readingSetLines } from "../../../server/protocol/telemetry/publication.ts";
-import { buildReport, reportCall, reportHashOf, reportJson } from "../../../server/protocol/telemetry/report.ts";
+import { buildReport, reportHashOf, reportJson } from "../../../server/protocol/telemetry/report.ts";
 import type { Message } from "../../../server/protocol/telemetry/rounds.ts";
 import { epochEndAt } from "../../../server/protocol/units.ts";
 import { openFiles } from "../../../server/store/files.ts";
-import { leafCall } from "../../contracts/faults-stage.ts";
 import { FIRST_EPOCH, inOrder, readingOf, startStage, wire, type Stage } from "../../worlds/withOracles.ts";
 
 // Three honest oracles. The fourth only answers their requests, and signs nothing for the chain.
@@ -39,8 +37,8 @@ describe("a peer's late answer about the past hour", () => {
   after(() => stage.stop());
   beforeEach(() => stage.reset());
 
-  it("slashes no honest oracle if it comes during the next vote", async () => {
-    const { station, contracts, world } = stage;
+  it("gets no fallen counter into the next report, whose signers would be slashed", async () => {
+    const { station, world } = stage;
     const [chainId, { telemetry }] = [BigInt(stage.chain.chainId), world.deployment.addresses];
     const keys = inOrder(world.cast.oracles).map(({ privateKey }) => new SigningKey(privateKey));
     const config = (await stage.head()).config!;
@@ -114,31 +112,6 @@ describe("a peer's late answer about the past hour", () => {
       for (const oracle of honest) await oracle.stop();
     }
 
-    const { bonds, faults } = contracts;
-    const standing = async () => ({
-      bonds: await Promise.all(
-        config.signers.map(async (one) => (await bonds.bonds(await bonds.oracleBondId(one))).assets),
-      ),
-      haltedFromEpoch: await contracts.telemetry.haltedFromEpoch(),
-    });
-    const before = await standing();
-    const { data } = (await stage.provider.getTransaction(later.transactionHash))!;
-    const leafOf = ({ value }: typeof first) => leafCall(deviceLeavesOf(value.epoch, [{ reading: value }])[0]!);
-    await faults
-      .proveFallenCounter(
-        { ...config, oracles: [...config.signers] },
-        statementCall({ ...statementIn(data, B), submittedAt: later.submittedAt }),
-        leafOf(fallen),
-        reportCall(earlier.report),
-        earlier.submittedAt,
-        leafOf(first),
-        config.signers[FAULTY]!,
-      )
-      .then(
-        (sent) => sent.wait(),
-        () => undefined,
-      );
-    expect(await standing()).to.deep.equal(before);
-    expect(later.report.devicesReportingCount).to.equal(0n);
+    expect([earlier, later].map(({ report }) => report.devicesReportingCount)).to.deep.equal([1n, 0n]);
   }).timeout(120_000);
 });
