@@ -247,14 +247,9 @@ export function unpackReading(bytes: Uint8Array): Reading {
   return new PackedReading(bytes);
 }
 
-/** The same reading in less memory. One that cannot be packed stays as it is, for its checks to refuse. */
+/** The same reading in less memory. Refuses one that cannot be packed, such as one with a padded ciphertext. */
 export function compactReading(reading: Reading): Reading {
-  try {
-    return unpackReading(packReading(reading));
-  } catch (error) {
-    if (error instanceof Refusal) return reading;
-    throw error;
-  }
+  return unpackReading(packReading(reading));
 }
 
 /** The first fields of a packed reading. */

@@ -9,7 +9,13 @@ import { startHistory } from "../../../server/oracle/reportedSets.ts";
 import { REPORT_STRUCT } from "../../../server/oracle/filing.ts";
 import { ZERO_BYTES32 } from "../../../server/protocol/bytes.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
-import { initialState, stateLine } from "../../../server/protocol/telemetry/aggregate.ts";
+import { newSecret } from "../../../server/protocol/sealed/keys.ts";
+import { sealReading } from "../../../server/protocol/sealed/seal.ts";
+import { dataTreeOf, initialState, stateLine } from "../../../server/protocol/telemetry/aggregate.ts";
+import { readingLeafHash } from "../../../server/protocol/telemetry/leaf.ts";
+import { readingSetLines } from "../../../server/protocol/telemetry/publication.ts";
+import { readingHash } from "../../../server/protocol/telemetry/reading.ts";
+import { rootOf } from "../../../server/protocol/telemetry/tree.ts";
 
 const NODE_IDS = Array.from({ length: 500 }, (_, index) => BigInt(index + 1));
 
@@ -83,6 +89,26 @@ describe("an oracle that lacks a set", () => {
     for (const text of ["a", "b"])
       expect(await history.set(keccakText(text)).catch(String)).to.contain("no oracle has");
     expect(asked).to.deep.equal([300, 0, 0, 300]);
+  });
+
+  it("stores a set with a sealed reading, but none whose ciphertext is padded", async () => {
+    const whole = readingOf(simulateFleet("one", 1, 1, 1)[0]!.nodes[0]!, 1n, diceOf("one", "hours"));
+    const sealed = sealReading(whole, newSecret(whole.lotId));
+    const stored: string[] = [];
+    for (const padding of ["", "00"]) {
+      const seal = { ...sealed.seal!, ciphertext: `${sealed.seal!.ciphertext}${padding}` as const };
+      const one = { reading: { ...sealed, seal }, signature: `0x${"11".repeat(64)}` as const };
+      const leaf = { ...whole, ...one, leafIndex: 0, readingHash: readingHash(ZERO_BYTES32, one.reading) };
+      const lines = [...readingSetLines(1n, initialState(2n), [one])];
+      const files = { has: () => false, put: () => stored.push(padding) };
+      const history = startHistory({
+        files,
+        peers: () => [{ file: () => lines }],
+        readingDomain: ZERO_BYTES32,
+      } as never);
+      await Promise.allSettled([history.set(rootOf(dataTreeOf(1n, readingLeafHash(leaf), lines[0]!)))]);
+    }
+    expect(stored).to.deep.equal([""]);
   });
 
   it("reads no more boards of a peer's answer than there can be", async () => {

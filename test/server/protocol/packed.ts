@@ -60,7 +60,7 @@ describe("packed readings", () => {
     expect(compactReading(reading)).not.to.equal(reading);
     expect(readingJson(compactReading(reading))).to.deep.equal(readingJson(reading));
     const wrong = { ...reading, periodEndAt: 0n };
-    expect(compactReading(wrong)).to.equal(wrong);
+    expect(() => compactReading(wrong)).to.throw("Packed_OtherPeriod");
   });
 
   it("unpack to the original, to the last digit", () => {
