@@ -165,7 +165,7 @@ describe("forced prices, as the actions, the keeper and the API have them", () =
   it("warns a redeemer, takes the vault's step, and tells the redeemer that it can cancel", async () => {
     const { saver } = world.cast;
     const { warnings } = await carryOut(redeem, saver, {});
-    expect(warnings!.at(-1)!.en).to.include("You can cancel");
+    expect(warnings!.at(-1)!.en).to.include("With a valid credential you can cancel");
     await advanceTo(world.provider, (await nowAt()) + HOUR_SEC);
     const [offers, notes]: [string[], string[]] = [[], []];
     await leaveVault({
