@@ -100,7 +100,8 @@ export class Budget {
    */
   lease(from: string, nowMs: number, maxReadingCount = Infinity): Lease {
     const { failures, trusted } = this.#addressOf(from, nowMs);
-    const left = Math.floor(Math.min(failures.left(nowMs), this.#failures.left(nowMs)));
+    // The failures of others never take a batch's first try, which costs less than its request.
+    const left = Math.floor(Math.min(failures.left(nowMs), Math.max(1, this.#failures.left(nowMs))));
     // Trust matters only to a batch that can use up its failures, and a large site's list is slow to copy.
     return { failureCount: Math.max(0, left), trustedNodes: Int32Array.from(maxReadingCount < left ? [] : trusted) };
   }

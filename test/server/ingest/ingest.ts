@@ -225,7 +225,7 @@ describe("ingest", () => {
       expect(codes.filter((code) => code === "Reading_BadSignature")).to.have.length(1);
     });
 
-    it("of many addresses cost what all may cost, and trusted nodes go on", async () => {
+    it("of many addresses cost what all may cost and one try each, and keep no other sender out", async () => {
       bench.clockAt = NOW + 3600n;
       const startedMs = performance.now();
       const few = bench.start({ budget: { ...BUDGET_LIMITS, failuresPerSec: 5 } });
@@ -237,10 +237,8 @@ describe("ingest", () => {
           `203.0.113.${address}`,
         );
       const refilledCount = Math.ceil((5 * (performance.now() - startedMs)) / 1000);
-      expect(few.figures().failedSignatureCount).to.be.within(20, 20 + refilledCount);
-      expect(outcomesOf(await takeLines(few, [bench.line(7)], "203.0.113.99"))).to.deep.equal([
-        "Reading_TooManyFailures",
-      ]);
+      expect(few.figures().failedSignatureCount).to.be.within(28, 28 + refilledCount);
+      expect(outcomesOf(await takeLines(few, [bench.line(7)], "203.0.113.99"))).to.deep.equal(["inserted"]);
       expect(outcomesOf(await takeLines(few, [bench.line(0, EPOCH + 1n, next(0, 1n))]))).to.deep.equal(["inserted"]);
     });
   });
