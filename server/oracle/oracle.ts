@@ -2,7 +2,7 @@ import { getAddress } from "ethers";
 
 import type { Clock } from "../base/clock.ts";
 import type { MarkedSigner } from "../keys/marks.ts";
-import { forgetBallots, saveDecisionSignatures } from "../store/ballots.ts";
+import { saveDecisionSignatures } from "../store/ballots.ts";
 import { reportedLots, type Registry } from "../chain/registry.ts";
 import type { Files } from "../store/files.ts";
 import type { OracleConfig, TelemetryHead } from "../chain/telemetryHead.ts";
@@ -26,6 +26,7 @@ import { workMsOf } from "../base/hourPace.ts";
 import { openDesk, type Desk } from "./desk.ts";
 import { REPORT_STRUCT, skipHashOf, startFiling } from "./filing.ts";
 import { startInstance, type RunningInstance } from "./instance.ts";
+import { forgetVotes } from "./pastVotes.ts";
 import { foreignDeviceOf, startReadings, type Ingested } from "./readings.ts";
 import type { Outgoing, Transmitter } from "../chain/transmit.ts";
 
@@ -255,7 +256,8 @@ export function startOracle(options: OracleOptions): Oracle {
       callers.clear();
       isRefused = undefined;
       desk.follow(head).catch(options.onError); // early, because new readings are checked against it
-      if (head.lastEpoch % 24n === 0n) await forgetBallots(store.db, oracleId, head.lastEpoch - BURIED_COUNT);
+      if (head.lastEpoch % 24n === 0n)
+        await forgetVotes(store.db, files.folder, oracleId, head.lastEpoch - BURIED_COUNT);
     }
     current = { head, config, selfIndex };
     const due = dueInstance(current);

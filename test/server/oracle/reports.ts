@@ -5,6 +5,10 @@ import { SigningKey } from "ethers";
 import type { Oracle } from "../../../server/oracle/oracle.ts";
 import { markedSigner } from "../../../server/keys/marks.ts";
 import { memorySigner } from "../../../server/keys/signer.ts";
+import { forgetVotes } from "../../../server/oracle/pastVotes.ts";
+import { keccakText } from "../../../server/protocol/keccak.ts";
+import { reportJson } from "../../../server/protocol/telemetry/report.ts";
+import { draftsOf, saveDecision, saveDraft } from "../../../server/store/ballots.ts";
 import { reportOf } from "../../../server/store/reports.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
@@ -52,6 +56,31 @@ describe("oracle reports", function () {
     expect(await stage.contracts.telemetry.queryFilter(stage.contracts.telemetry.filters.Submitted())).to.have.length(
       1,
     );
+  });
+
+  it("keep their sets when the vote is forgotten, and so do decided ones, but not proposals that lost", async () => {
+    const {
+      files,
+      store: { db },
+    } = stage;
+    const { report } = await stage.close(oracles);
+    for (const oracle of oracles) await oracle.stop();
+    await db.query("delete from decisions"); // as in an oracle that was away when the others decided
+    const [lost, decided, later] = [keccakText("lost"), keccakText("decided"), keccakText("later")];
+    const all = [report.dataHash, lost, decided, later];
+    for (const dataHash of all) {
+      await saveDraft(db, 0, dataHash === later ? E + 1n : E, dataHash, reportJson({ ...report, dataHash }));
+      if (dataHash !== report.dataHash) await files.put("readings", dataHash, []);
+    }
+    await saveDecision(
+      db,
+      0,
+      { configDigest: decided, epoch: E, kind: 0 },
+      { value: decided, quorum: [], decidedAt: 0n },
+    );
+    await forgetVotes(db, files.folder, 0, E + 1n);
+    expect(await Promise.all(all.map((hash) => files.has("readings", hash)))).to.deep.equal([true, false, true, true]);
+    expect(await draftsOf(db, 0, E)).to.deep.equal([]);
   });
 
   it("brings an epoch without a reading on-chain, nothing carried forward", async () => {
