@@ -51,6 +51,8 @@ export interface DirectoryLot extends Standing {
   /** The first end of an epoch at which the lot was attested. It is in reports from then on. */
   readonly attestedAt: bigint | undefined;
   readonly retiredAt: bigint | undefined;
+  /** The time of the newest swap. */
+  readonly swappedAt?: bigint;
   readonly devices: readonly DirectoryDevice[];
   /** After a swap: by index, whether the device was in the root that was attested last. */
   readonly hasStayed?: readonly boolean[] | undefined;

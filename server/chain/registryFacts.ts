@@ -60,6 +60,7 @@ interface LotFacts {
   identityRoot: Hex;
   readonly attestations: { readonly fromAt: bigint; untilAt: bigint }[];
   kept?: KeptRoot | undefined;
+  swappedAt?: bigint;
   isFrozen: boolean;
   isRetired: boolean;
   retiredAt: bigint | undefined;
@@ -108,7 +109,7 @@ export function apply({ sites, nodes, firstNodes, lots }: Facts, event: Registry
   else if (name === "LotMoved") lot.siteId = BigInt(args.siteId);
   else if (name === "DevicesSwapped") {
     lot.kept = keptAfterSwap(lot, lot.attestations.at(-1)?.untilAt, time);
-    lot.identityRoot = args.identityRoot as Hex;
+    [lot.identityRoot, lot.swappedAt] = [args.identityRoot as Hex, time];
     voidLevel1();
   } else if (name === "Attested") {
     if (args.level !== "1") return;

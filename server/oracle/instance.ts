@@ -211,7 +211,8 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
     const run = async () => {
       const { verdict, reason } = await options.judge(value, report);
       if (reason !== undefined) options.onRefusal(reason);
-      if (report !== undefined) await saveDraft(db, oracleId, instance.epoch, value, reportJson(report));
+      if (report !== undefined && verdict !== "invalid")
+        await saveDraft(db, oracleId, instance.epoch, value, reportJson(report));
       await apply(() => machine.judge(value, verdict));
     };
     const failed = (error: unknown) => {

@@ -4,6 +4,7 @@ import { createZstdDecompress } from "node:zlib";
 import { Failure, messageOf } from "../base/failure.ts";
 import { bundleJson, parseBundle } from "../protocol/telemetry/ballot.ts";
 import { bytes32, type Hex } from "../protocol/bytes.ts";
+import { requireFewValues } from "../protocol/files/valueCount.ts";
 import { linesOf } from "../protocol/lines.ts";
 import type { KeyAnswer } from "../protocol/sealed/handover.ts";
 import { FILE_LIMITS } from "../protocol/telemetry/publication.ts";
@@ -40,7 +41,7 @@ export function peerClient(options: PeerClientOptions): Peer {
   }
   return {
     exchange: (bundle) => peer.exchange(bundle).catch(failed("its votes")),
-    inventory: (epoch) => peer.inventory(epoch).catch(failed("its inventory")),
+    inventory: (epoch, isWanted) => peer.inventory(epoch, isWanted).catch(failed("its inventory")),
     readings: (epoch, hashes) => peer.readings(epoch, hashes).catch(failed("readings")),
     keys: (request) => peer.keys(request).catch(failed("keys")),
     file: (kind, hash) => peer.file(kind, hash).then((lines) => lines && watched(lines), failed("a file")),
@@ -73,8 +74,10 @@ function overHttp({ url, timeoutMs }: PeerClientOptions): Required<Peer> {
       demand(size <= limitBytes, "Peer_AnswerTooLarge", { limitBytes });
       pieces.push(piece as Uint8Array);
     }
+    const text = Buffer.concat(pieces).toString("utf8");
+    requireFewValues(text);
     try {
-      return JSON.parse(Buffer.concat(pieces).toString("utf8"));
+      return JSON.parse(text);
     } catch {
       throw new Refusal("Peer_NotJson", { size });
     }
@@ -90,15 +93,15 @@ function overHttp({ url, timeoutMs }: PeerClientOptions): Required<Peer> {
       return parseBundle(await jsonOf(response, MESSAGE_LIMIT_BYTES));
     },
 
-    async inventory(epoch) {
+    async inventory(epoch, isWanted = () => true) {
       const { body } = await ask(`inventory/${epoch}`, timeoutMs);
-      const held: HeldReading[] = [];
-      if (body === null) return held;
-      for await (const line of linesOf(body, HELD_LIMITS)) {
-        const [nodeId = "", hash = ""] = line.split(" ");
-        held.push({ nodeId: parseU64(nodeId, "nodeId"), readingHash: bytes32(hash, "readingHash") });
+      const held = new Map<bigint, HeldReading>();
+      for await (const line of linesOf(body ?? [], HELD_LIMITS)) {
+        const [id = "", hash = ""] = line.split(" ");
+        const nodeId = parseU64(id, "nodeId");
+        if (isWanted(nodeId)) held.set(nodeId, { nodeId, readingHash: bytes32(hash, "readingHash") });
       }
-      return held;
+      return [...held.values()];
     },
 
     async readings(epoch, hashes: readonly Hex[]) {

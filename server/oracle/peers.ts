@@ -14,8 +14,8 @@ export interface HeldReading {
 export interface Peer {
   /** Sends messages to the peer. If the bundle asks for them, returns the peer's own messages. */
   exchange(bundle: Bundle): Promise<Bundle | undefined>;
-  /** The readings of an epoch that the peer holds. */
-  inventory(epoch: bigint): Promise<readonly HeldReading[]>;
+  /** The readings of an epoch that the peer holds. Those of nodes that are not wanted may be left out. */
+  inventory(epoch: bigint, isWanted?: (nodeId: bigint) => boolean): Promise<readonly HeldReading[]>;
   /** The readings with these hashes, as far as the peer holds them. Sealed ones come without their keys. */
   readings(epoch: bigint, hashes: readonly Hex[]): Promise<readonly SignedReadingJson[]>;
   /** The keys of sealed readings, for a request that an oracle signed; undefined from an older peer. */

@@ -19,7 +19,7 @@ import { lacksKey } from "../protocol/sealed/seal.ts";
 import { totalsByLot } from "../protocol/sealed/totals.ts";
 import { buildReport, reportHashOf, reportJson, type Report } from "../protocol/telemetry/report.ts";
 import type { TypedStruct } from "../protocol/typed.ts";
-import { epochEndAt } from "../protocol/units.ts";
+import { epochEndAt, epochStartAt } from "../protocol/units.ts";
 import type { History } from "./reportedSets.ts";
 import type { HeldReading, Readings } from "./readings.ts";
 
@@ -100,11 +100,11 @@ export function startDrafts(options: DraftOptions): Drafts {
     const { nodes } = await registry.at(epochEndAt(epoch));
     if (known.size === nodes.size) return [];
     const found = new Map<bigint, VerifiedReading>();
+    const isWanted = (nodeId: bigint) => nodes.has(nodeId) && !known.has(nodeId);
     const ask = async (peer: Peer) => {
-      const listed = new Map((await peer.inventory(epoch)).map((one) => [one.nodeId, one]));
+      const listed = new Map((await peer.inventory(epoch, isWanted)).map((one) => [one.nodeId, one]));
       const held = [...listed.values()].filter(
-        ({ nodeId, readingHash }) =>
-          !known.has(nodeId) && nodes.has(nodeId) && found.get(nodeId)?.readingHash !== readingHash,
+        ({ nodeId, readingHash }) => isWanted(nodeId) && found.get(nodeId)?.readingHash !== readingHash,
       );
       let fault: string | undefined;
       for (let from = 0; from < held.length; from += ASKED_AT_ONCE) {
@@ -152,7 +152,7 @@ export function startDrafts(options: DraftOptions): Drafts {
     requireSame(report, { ...report, ...expected, methodologyHash: options.methodologyHash });
     const directory = await registry.at(epochEndAt(epoch));
     const boardCount = reportedLots(directory, epochEndAt(epoch)).reduce((sum, { gpuCount }) => sum + gpuCount, 0n);
-    const set = await history.set(report.dataHash, boardCount);
+    const set = await history.set(report.dataHash, boardCount, "proposed");
     const own = await readings.valid(epoch);
     const known = new Map(own.map(({ readingHash, signature }) => [readingHash, signature]));
     for (const one of set.readings) {
@@ -169,13 +169,13 @@ export function startDrafts(options: DraftOptions): Drafts {
     }
     const { report: recomputed } = await compute(head, before, configDigest, keyed);
     requireSame(report, recomputed);
+    await history.publish(report.dataHash, set);
     const cutOffAt = epochEndAt(epoch) + options.graceSec;
     const nodeIds = new Set(set.readings.map(({ reading }) => reading.nodeId));
     const absent = own.filter(({ reading, receivedAt }) => receivedAt <= cutOffAt && !nodeIds.has(reading.nodeId));
     if (absent.length === 0) return { verdict: "valid" };
-    // Which readings of such nodes fit into one set depends on the versions that an oracle got, so none is demanded.
-    const doubled = doubledNodesOf(directory);
-    const missing = absent.find(({ reading }) => !doubled.has(reading.nodeId));
+    const excused = excusedNodesOf(directory, epoch);
+    const missing = absent.find(({ reading }) => !excused.has(reading.nodeId));
     if (missing === undefined) return { verdict: "valid" };
     const { nodeId } = missing.reading;
     return {
@@ -210,15 +210,19 @@ export function startDrafts(options: DraftOptions): Drafts {
   };
 }
 
-/** The nodes with a board that its lot also lists for a lower node. */
-function doubledNodesOf({ lots }: Directory): Set<bigint> {
-  const doubled = new Set<bigint>();
-  for (const { devices } of lots.values())
+/**
+ * The nodes whose readings an honest proposer can lack, if their operator wants it to: those of a lot that was swapped
+ * in this epoch, whose identities it can withhold, and those with a board that the lot also lists for a lower node.
+ */
+function excusedNodesOf({ lots }: Directory, epoch: bigint): Set<bigint> {
+  const excused = new Set<bigint>();
+  for (const { devices, swappedAt = 0n } of lots.values())
     for (const copies of Map.groupBy(devices, ({ deviceId }) => deviceId).values()) {
       const lowest = copies.reduce((least, one) => (one.nodeId < least.nodeId ? one : least));
-      for (const { nodeId } of copies) if (nodeId > lowest.nodeId) doubled.add(nodeId);
+      for (const { nodeId } of copies)
+        if (swappedAt > epochStartAt(epoch) || nodeId > lowest.nodeId) excused.add(nodeId);
     }
-  return doubled;
+  return excused;
 }
 
 /** The state that a report continues, without the retired lots that are no longer in reports. */

@@ -45,11 +45,11 @@ export interface History {
   /** Rises as soon as `stateAt` is called for another report. */
   readonly moveCount?: number;
   /**
-   * The reading set with this hash, checked against it. It comes from our files, or else from peers and is then stored.
-   * A peer's answer is read only up to `maxDeviceCount`.
+   * The reading set with this hash, checked against it. It comes from our files, or else from peers and is then stored,
+   * unless it is only proposed. A peer's answer is read only up to `maxDeviceCount`.
    */
-  set(dataHash: Hex, maxDeviceCount?: bigint): Promise<CheckedSet>;
-  /** Publishes a reading set that this oracle made. */
+  set(dataHash: Hex, maxDeviceCount?: bigint, standing?: "proposed" | "decided"): Promise<CheckedSet>;
+  /** Publishes a reading set that this oracle made or recomputed. */
   publish(dataHash: Hex, set: CheckedSet): Promise<void>;
   /** Resolves when no state is being computed, so that nothing is written afterwards. */
   settled(): Promise<void>;
@@ -65,6 +65,7 @@ const NONE = -1n;
 export function startHistory(options: HistoryOptions): History {
   const { oracleId, store, files, readings, readingDomain } = options;
   const sets = new Map<Hex, CheckedSet>(); // the last few that were used
+  const damaged = new Set<Hex>();
   /** The hash of the newest report whose readings were noted; null if no report is on-chain. */
   let noted: Hex | null | undefined;
   let state: AggregateState | undefined;
@@ -78,8 +79,9 @@ export function startHistory(options: HistoryOptions): History {
 
   const publish = async (dataHash: Hex, set: CheckedSet): Promise<void> => {
     keep(dataHash, set);
-    if (await files.has("readings", dataHash)) return;
+    if (!damaged.has(dataHash) && (await files.has("readings", dataHash))) return;
     await files.put("readings", dataHash, readingSetLines(set.epoch, set.state, set.readings));
+    damaged.delete(dataHash);
   };
 
   const checked = (dataHash: Hex, lines: AsyncIterable<string>, maxDeviceCount?: bigint) =>
@@ -90,8 +92,9 @@ export function startHistory(options: HistoryOptions): History {
     try {
       return await checked(dataHash, files.open("readings", dataHash));
     } catch (error) {
-      if (error instanceof Refusal || error instanceof Failure) return undefined; // damaged: a peer may have it whole
-      throw error;
+      if (!(error instanceof Refusal || error instanceof Failure)) throw error;
+      damaged.add(dataHash); // a peer may have it whole
+      return undefined;
     }
   };
 
@@ -104,12 +107,8 @@ export function startHistory(options: HistoryOptions): History {
       const startMs = performance.now();
       try {
         const lines = await peer.file("readings", dataHash);
-        if (lines === undefined) continue;
-        const set = await checked(dataHash, lines, maxDeviceCount);
-        await files.put("readings", dataHash, readingSetLines(set.epoch, set.state, set.readings));
-        return set;
-      } catch (error) {
-        if (error instanceof Failure && error.code === "Files_NotWritten") throw error;
+        if (lines !== undefined) return await checked(dataHash, lines, maxDeviceCount);
+      } catch {
         // this peer's answer is not the reading set; the next peer may have it
       } finally {
         slowestMs.set(peer, Math.max(slownessOf(peer), performance.now() - startMs));
@@ -121,8 +120,11 @@ export function startHistory(options: HistoryOptions): History {
     );
   };
 
-  const set: History["set"] = async (dataHash, maxDeviceCount) =>
-    keep(dataHash, sets.get(dataHash) ?? (await fromFiles(dataHash)) ?? (await fromPeers(dataHash, maxDeviceCount)));
+  const set: History["set"] = async (dataHash, maxDeviceCount, standing = "decided") => {
+    const found = sets.get(dataHash) ?? (await fromFiles(dataHash)) ?? (await fromPeers(dataHash, maxDeviceCount));
+    if (standing === "decided") await publish(dataHash, found);
+    return keep(dataHash, found);
+  };
 
   const note = async ({ report, reportHash }: FiledReport): Promise<AggregateState> => {
     const { state: after, readings: verified } = await set(report.dataHash, report.devicesReportingCount);

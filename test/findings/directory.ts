@@ -384,14 +384,8 @@ describe("findings: directory and judging", () => {
   it("a board that its operator registered twice counts once, halts nobody, and leaving it out is no omission", async () => {
     const doubled = [board("1", 1n), board("1", 2n), board("3", 3n)];
     await publish(doubled);
-    const { registry } = registryOf([
-      site(1, US),
-      node(1n, 1),
-      node(2n, 1),
-      node(3n, 1),
-      lot(1, 1, doubled),
-      attested(1),
-    ]);
+    const events = [site(1, US), node(1n, 1), node(2n, 1), node(3n, 1), lot(1, 1, doubled), attested(1)];
+    let { registry } = registryOf(events);
     const all = [signed(1n, 1n, [0, "1"]), signed(2n, 1n, [1, "1"]), signed(3n, 1n, [2, "3"])];
     const held: HeldReading[] = all.map((one) => ({ ...one, receivedAt: END }));
     let published: VerifiedReading[] = [];
@@ -442,6 +436,14 @@ describe("findings: directory and judging", () => {
     // Node 2 is not demanded where it would fit: the proposer may hold a version of it that does not.
     const { report: without } = await holding([3n]).propose(head, ZERO_BYTES32);
     expect(await holding([2n, 3n]).judge(without, head, ZERO_BYTES32)).to.deep.equal({ verdict: "valid" });
+    // No node is demanded in the hour of a swap, because the proposer may lack the new identities.
+    for (const [time, verdict] of [[END - 3600n, "omits"] as const, [END - 3599n, "valid"] as const]) {
+      ({ registry } = registryOf([
+        ...events,
+        at("DevicesSwapped", { lotId: "1", identityRoot: rootOf(doubled) }, time),
+      ]));
+      expect(await holding([1n, 3n]).judge(without, head, ZERO_BYTES32)).to.include({ verdict });
+    }
     published = all;
     expect((await drafts.judge(report, head, ZERO_BYTES32)).reason?.code).to.equal("Aggregate_DeviceTwice");
   });

@@ -11,6 +11,7 @@ import { aggregate, initialState } from "../../../server/protocol/telemetry/aggr
 import { ballotPreimage, bundleJson, parseBundle, type Bundle } from "../../../server/protocol/telemetry/ballot.ts";
 import { buildReport, reportHashOf, reportJson, type Report } from "../../../server/protocol/telemetry/report.ts";
 import type { Message, Vote } from "../../../server/protocol/telemetry/rounds.ts";
+import { draftsOf } from "../../../server/store/ballots.ts";
 import { inOrder, startStage, type Stage } from "../../worlds/withOracles.ts";
 import { until } from "../agent/places.ts";
 
@@ -97,6 +98,13 @@ describe("an oracle beside a faulty one", () => {
     await tell([proposal(0, GOOD), proposal(1, JUNK), ...votes("prevote", 0, JUNK, 1)], GOOD, JUNK);
     await until(() => sent.some(({ isAsking, reports }) => isAsking && reports.length > 0), "a report");
     expect(sent.findLast(({ isAsking }) => isAsking)!.reports).to.deep.equal([reportJson(GOOD)]);
+  });
+
+  it("stores no report that it found invalid", async () => {
+    await start();
+    await tell([proposal(0, JUNK)], JUNK);
+    await until(() => running.answer().messages.some(({ signerIndex }) => signerIndex === SELF), "its vote");
+    expect(await draftsOf(stage.store.db, 0, instance.epoch)).to.deep.equal([]);
   });
 
   it("keeps no report of a far round", async () => {

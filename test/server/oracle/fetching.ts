@@ -11,10 +11,11 @@ import { ZERO_BYTES32 } from "../../../server/protocol/bytes.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { newSecret } from "../../../server/protocol/sealed/keys.ts";
 import { sealReading } from "../../../server/protocol/sealed/seal.ts";
-import { dataTreeOf, initialState, stateLine } from "../../../server/protocol/telemetry/aggregate.ts";
+import { aggregate, dataTreeOf, initialState, stateLine } from "../../../server/protocol/telemetry/aggregate.ts";
 import { readingLeafHash } from "../../../server/protocol/telemetry/leaf.ts";
 import { readingSetLines } from "../../../server/protocol/telemetry/publication.ts";
 import { readingHash } from "../../../server/protocol/telemetry/reading.ts";
+import { buildReport } from "../../../server/protocol/telemetry/report.ts";
 import { rootOf } from "../../../server/protocol/telemetry/tree.ts";
 
 const NODE_IDS = Array.from({ length: 500 }, (_, index) => BigInt(index + 1));
@@ -109,6 +110,38 @@ describe("an oracle that lacks a set", () => {
       await Promise.allSettled([history.set(rootOf(dataTreeOf(1n, readingLeafHash(leaf), lines[0]!)))]);
     }
     expect(stored).to.deep.equal([""]);
+  });
+
+  it("stores that of a proposal only if it has recomputed the report, or the report is decided", async () => {
+    const made = aggregate(1n, initialState(1n), [], []);
+    const good = buildReport(made, ZERO_BYTES32, ZERO_BYTES32, ZERO_BYTES32);
+    const stored: string[] = [];
+    const history = startHistory({
+      files: { has: () => false, put: (_: string, hash: string) => stored.push(hash) },
+      peers: () => [{ file: () => [stateLine(made.state)] }],
+    } as never);
+    const drafts = startDrafts({
+      history: { ...history, stateAt: () => initialState(1n) },
+      readings: { valid: () => [], withKeys: () => [] },
+      registry: { at: () => ({ lots: new Map() }) },
+      methodologyHash: ZERO_BYTES32,
+      graceSec: 0n,
+    } as unknown as DraftOptions);
+    const head = { lastEpoch: 0n, prior: { reportHash: ZERO_BYTES32 } } as never;
+    const { verdict } = await drafts.judge({ ...good, devicesReportingCount: 1n }, head, ZERO_BYTES32);
+    expect([verdict, stored]).to.deep.equal(["invalid", []]);
+    await drafts.judge(good, head, ZERO_BYTES32);
+    await history.set(good.dataHash);
+    expect(stored).to.deep.equal([good.dataHash, good.dataHash]);
+  });
+
+  it("replaces its damaged file, once", async () => {
+    const { dataHash, state } = aggregate(1n, initialState(1n), [], []);
+    let putCount = 0;
+    const files = { has: () => true, open: () => ["damaged"], put: () => putCount++ };
+    const history = startHistory({ files, peers: () => [{ file: () => [stateLine(state)] }] } as never);
+    for (const standing of ["proposed", "decided", "decided"] as const) await history.set(dataHash, 0n, standing);
+    expect(putCount).to.equal(1);
   });
 
   it("reads no more boards of a peer's answer than there can be", async () => {
