@@ -107,7 +107,7 @@ export const fleetWords = inBoth({
     // bonds
     bondsTitle: "Bonds",
     bondsLead:
-      "Money that the operator of a lot deposits as security. It is taken if a fault is proven or a dispute is lost, and goes to those who were harmed.",
+      "Money that the operator of a lot deposits as security. It is taken if a fault is proven or a dispute is lost, and goes to the lot's lender, or else to the treasury. Whoever showed the fault gets a part.",
     standing: "Deposited",
     required: "Required",
     unbonding: "Being withdrawn",
@@ -231,7 +231,7 @@ export const fleetWords = inBoth({
     registeredAt: "登録",
     bondsTitle: "保証金",
     bondsLead:
-      "ロットのGPU事業者が担保として預ける資金です。不正が証明されるか異議申立てに敗れると没収され、損害を受けた側に支払われます。",
+      "ロットのGPU事業者が担保として預ける資金です。不正が証明されるか異議申立てに敗れると没収され、ロットの貸し手（いなければトレジャリー）に支払われます。一部は不正を示した人が受け取ります。",
     standing: "預託額",
     required: "必要額",
     unbonding: "引き出し中",

@@ -12,7 +12,7 @@ export const sellingWords = inBoth({
     sellable: "Sales that the bond covers",
 
     offer: "Offer a lot",
-    offerLead: "The terms of a series never change. Only its floor, its bond and its bastion can.",
+    offerLead: "The terms of a series never change. Only its floor, its bond, its bastion and its list of buyers can.",
     noLots: "You have no attested lot",
     noLotsHint: "Register a lot and have it attested; then you can offer it here.",
     lot: "Lot",
@@ -77,7 +77,7 @@ export const sellingWords = inBoth({
     sellable: "保証金で可能な販売額",
 
     offer: "ロットを販売に出す",
-    offerLead: "シリーズの条件は変更できません。変更できるのは下限価格、保証金、踏み台だけです。",
+    offerLead: "シリーズの条件は変更できません。変更できるのは下限価格、保証金、踏み台、購入者リストだけです。",
     noLots: "証明済みのロットがありません",
     noLotsHint: "ロットを登録して証明を受けると、ここで販売できます。",
     lot: "ロット",

@@ -47,7 +47,8 @@ export const financingWords = inBoth({
     drawTitle: (id: string) => `Draw on lot ${id}`,
     // release
     releaseStep: "The facility releases the lot",
-    releaseHint: "Anyone can release the lot when the facility's investors are repaid and the lot's lease is over.",
+    releaseHint:
+      "Anyone can release the lot when the facility's investors are repaid, the lot's lease is over and its series of GPU-hours are settled.",
     release: "Release the lot",
     // sponsor
     sponsorTitle: "Facilities that you sponsor",
@@ -122,7 +123,8 @@ export const financingWords = inBoth({
     draw: "引き出す",
     drawTitle: (id: string) => `ロット ${id} で引き出す`,
     releaseStep: "ファシリティが担保を解除する",
-    releaseHint: "投資家への返済が終わり、ロットのリースが終了すると、誰でも担保を解除できます。",
+    releaseHint:
+      "投資家への返済が終わり、ロットのリースが終了し、GPU時間のシリーズがすべて精算されると、誰でも担保を解除できます。",
     release: "担保を解除",
     sponsorTitle: "スポンサーを務めるファシリティ",
     sponsorLead: "募集を終了し、申し出のあったロットで引き出し、引き出しを終了します。",
