@@ -114,8 +114,10 @@ describe("an operator with hardware of its own", function () {
   it("posts the bond, and sees the first reading of its agent arrive", async () => {
     await stage.answer();
     await state("attest", "done");
+    await page.locator("[data-testid=next-step][href*='lot=']").getByText("Finish the set-up").waitFor();
     await send("Add what is missing");
     await state("bond", "done");
+    await page.getByTestId("next-step").getByText("Let your GPUs").waitFor();
     await state("reading", "your turn");
     const downloading = page.waitForEvent("download");
     await page.locator("a[download='identities.ndjson']").click();
