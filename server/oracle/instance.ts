@@ -75,6 +75,8 @@ export interface RunningInstance {
 }
 
 const KNOWN_COUNT = 20_000;
+/** A bundle needs no more of one signer: five for each of three rounds, and the sender's newest. */
+const MESSAGES_PER_SIGNER = 20;
 
 /**
  * Runs an instance. After a restart it continues from its stored messages. A new message is stored before it is sent.
@@ -298,7 +300,8 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
 
   const receive = async (given: Bundle): Promise<void> => {
     // This oracle's own votes are taken too: without them, a quorum that a peer passes on would not be whole.
-    const messages = given.messages.filter(({ signerIndex }) => signerIndex < signerCount);
+    const bySigner = Map.groupBy(given.messages, ({ signerIndex }) => signerIndex);
+    const messages = config.signers.flatMap((_, index) => bySigner.get(index)?.slice(-MESSAGES_PER_SIGNER) ?? []);
     messages.forEach(check);
     if (messages.length > 0 && decision === undefined) await apply(() => machine.receive(messages));
     takeReports(given.reports);

@@ -83,8 +83,13 @@ export async function parseReadingSet(lines: Lines): Promise<ReadingSet> {
   })();
   const first = await rest.next();
   if (first.done === true) throw new Refusal("ReadingSet_Empty", {});
-  const state = parseStateLine(first.value);
-  return { epoch: state.epoch, state, readings: readingsOf(state.epoch, rest) };
+  try {
+    const state = parseStateLine(first.value);
+    return { epoch: state.epoch, state, readings: readingsOf(state.epoch, rest) };
+  } catch (error) {
+    await rest.return();
+    throw error;
+  }
 }
 
 function parseStateLine(line: string): AggregateState {

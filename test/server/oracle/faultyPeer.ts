@@ -107,6 +107,14 @@ describe("an oracle beside a faulty one", () => {
     expect(await draftsOf(stage.store.db, 0, instance.epoch)).to.deep.equal([]);
   });
 
+  it("checks only the last twenty messages of each signer in a bundle", async () => {
+    await start();
+    const forged = { ...proposal(1, GOOD), validRound: 0 };
+    const many = Array.from({ length: 20 }, (_, round) => votes("prevote", round, JUNK, 1)).flat();
+    await tell([...votes("precommit", 0, GOOD, 0, 2, SELF), forged, ...many]);
+    expect(running.decision?.value).to.equal(hashOf(GOOD));
+  });
+
   it("keeps no report of a far round", async () => {
     await start();
     await tell([proposal(1, GOOD), proposal(5, JUNK)], GOOD, JUNK);

@@ -1,3 +1,5 @@
+import { Readable } from "node:stream";
+
 import { expect } from "chai";
 import Fastify from "fastify";
 
@@ -30,6 +32,12 @@ describe("a peer's large answer", () => {
       expect(await peer.readings(1n, []).then(() => "read", String)).to.contain("Lines_TooManyValues");
       expect(await parseReadingSet([answer]).catch(String)).to.contain("Lines_TooManyValues");
     }
+  });
+
+  it("is closed if a set's first line is refused", async () => {
+    const lines = Readable.from(["junk", "more"]);
+    expect(await parseReadingSet(lines).catch(String)).to.contain("ReadingSet_Malformed");
+    expect(lines.destroyed).to.equal(true);
   });
 
   it("leaves one entry of an inventory for each wanted node", async () => {
