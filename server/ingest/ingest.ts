@@ -63,6 +63,8 @@ export const QUEUE_LIMITS: QueueLimits = { waitingBytes: 64 * 1024 * 1024, batch
 const GROUP_COUNT = 4_000;
 /** An address may have one more batch under way for this many nodes behind it. */
 const NODES_PER_BATCH = 4;
+/** A full queue still admits an address that holds at most this part of an equal share. */
+const MODEST_PART = 1 / 4;
 /** A signed reading has at least its signature and the hash of the previous one. */
 const MIN_READING_BYTES = 96;
 const RETRY_MS = 1_000;
@@ -80,7 +82,7 @@ export function startIngest(options: IngestOptions): Ingest {
   const budget = new Budget(options.budget ?? BUDGET_LIMITS, performance.now());
   const chains: Chains = openChains(store, oracleId);
   const gather = openGathering();
-  const inFlight = new Map<string, number>();
+  const inFlight = new Map<string, { count: number; bytes: number }>();
   const figures = { waitingBytes: 0, takenCount: 0, refusedCount: 0, failedSignatureCount: 0 };
   let rosterId = verifiers.use(options.roster);
   let { nodeIds } = options.roster;
@@ -153,15 +155,17 @@ export function startIngest(options: IngestOptions): Ingest {
         true,
         waitMs,
       );
+    const own = inFlight.get(from);
     const batchCount = limits.batchesPerAddress + Math.floor(budget.trustedCount(from) / NODES_PER_BATCH);
-    if ((inFlight.get(from) ?? 0) >= batchCount)
+    if ((own?.count ?? 0) >= batchCount)
       throw new RetryLater(
         "Ingest_TooManyAtOnce",
         `more than ${batchCount} batches from this address at the same time; wait for an answer first`,
         true,
         1000,
       );
-    if (figures.waitingBytes > 0 && figures.waitingBytes + byteCount > limits.waitingBytes)
+    const isModest = (own?.bytes ?? 0) + byteCount <= (MODEST_PART * limits.waitingBytes) / inFlight.size;
+    if (!isModest && figures.waitingBytes + byteCount > limits.waitingBytes)
       throw new RetryLater(
         "Ingest_Full",
         "the server is processing as many readings as it can hold; try again later",
@@ -173,7 +177,10 @@ export function startIngest(options: IngestOptions): Ingest {
   const take = async (bytes: Uint8Array, form: BatchForm, from: string): Promise<Taken[]> => {
     admit(from, bytes.length);
     figures.waitingBytes += bytes.length;
-    inFlight.set(from, (inFlight.get(from) ?? 0) + 1);
+    const own = inFlight.get(from) ?? { count: 0, bytes: 0 };
+    inFlight.set(from, own);
+    own.count++;
+    own.bytes += bytes.length;
     try {
       await chains.warmUp(nodeIds).catch((error: unknown) => {
         throw new RetryLater(
@@ -188,8 +195,9 @@ export function startIngest(options: IngestOptions): Ingest {
       const lease = budget.lease(from, performance.now(), bytes.length / MIN_READING_BYTES);
       const { domain, window } = options;
       const isSealingAllowed = options.isSealingAllowed?.() === true;
+      const sender = { address: from, nodeCount: budget.trustedCount(from) };
       const answer = await verifiers
-        .verify({ rosterId, bytes, form, domain, window, nowAt, isSealingAllowed, ...lease })
+        .verify({ rosterId, bytes, form, domain, window, nowAt, isSealingAllowed, sender, ...lease })
         .catch((error: unknown) => {
           log(messageOf(error));
           throw new RetryLater(
@@ -206,9 +214,8 @@ export function startIngest(options: IngestOptions): Ingest {
       return await keep(answer, nowAt, from);
     } finally {
       figures.waitingBytes -= bytes.length;
-      const left = (inFlight.get(from) ?? 1) - 1;
-      if (left === 0) inFlight.delete(from);
-      else inFlight.set(from, left);
+      own.bytes -= bytes.length;
+      if (--own.count === 0) inFlight.delete(from);
     }
   };
 

@@ -21,15 +21,15 @@ export interface Uploads {
 }
 
 const MIN_FREE_BYTES = 1 << 30;
-const AT_ONCE = 8;
-const AT_ONCE_OF_ONE = 2;
+/** How many uploads may run with an address's first one, and with its second. So a few addresses cannot take all. */
+const AT_ONCE = [32, 8];
 
 export function openUploads(): Uploads {
   const taking: string[] = []; // the address of each upload under way
   return {
     async run(from, work) {
       const ownCount = taking.filter((other) => other === from).length;
-      if (taking.length >= AT_ONCE || ownCount >= AT_ONCE_OF_ONE)
+      if (taking.length >= (AT_ONCE[ownCount] ?? 0))
         throw new RetryLater(
           "Files_TooManyAtOnce",
           "too many files are being uploaded at the moment; try again later",

@@ -6,6 +6,7 @@ import type { Roster } from "../chain/roster.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { Refusal, type RefusalFacts } from "../protocol/refusal.ts";
 import type { BatchForm } from "./sinks.ts";
+import type { Sender } from "./timeShares.ts";
 import { textsOf } from "./batch.ts";
 import type { Window } from "../protocol/telemetry/rules.ts";
 import { ReadingVerifier, type Passed } from "./verifyReading.ts";
@@ -22,6 +23,7 @@ export interface BatchJob {
   readonly isSealingAllowed?: boolean;
   readonly failureCount: number;
   readonly trustedNodes: Int32Array;
+  readonly sender?: Sender;
 }
 
 /** Sends a roster to a thread. */
@@ -66,6 +68,12 @@ function attempt<T>(work: () => T): T | RefusedText {
 
 /** Checks all readings of a batch. */
 export function verifyBatch(verifier: ReadingVerifier, roster: Roster, job: BatchJob): BatchAnswer {
+  const steps = verifyInSteps(verifier, roster, job);
+  for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
+}
+
+/** The same, with one reading in each step. */
+export function* verifyInSteps(verifier: ReadingVerifier, roster: Roster, job: BatchJob): Generator<void, BatchAnswer> {
   const { jobId, domain, window, nowAt, failureCount, bytes, isSealingAllowed = false } = job;
   const context = { roster, domain, window, nowAt, isSealingAllowed };
   const failed = { count: 0 };
@@ -75,14 +83,15 @@ export function verifyBatch(verifier: ReadingVerifier, roster: Roster, job: Batc
   if (!Array.isArray(texts)) return { ...answerOf(0, [], new Map()), jobId, whole: texts, failedCount: 0, falseNodes };
   const passed: (Passed & { readonly place: number })[] = [];
   const refused = new Map<number, RefusedText>();
-  texts.forEach((text, place) => {
+  for (const [place, text] of texts.entries()) {
+    if (place > 0) yield;
     const verdict = attempt(() => {
       if (text instanceof Refusal) throw text;
       return verifier.verify(text, context, allowance);
     });
     if ("code" in verdict) refused.set(place, verdict);
     else passed.push(Object.assign(verdict, { place }));
-  });
+  }
   return { ...answerOf(texts.length, passed, refused), jobId, whole: null, failedCount: failed.count, falseNodes };
 }
 

@@ -1,12 +1,14 @@
 import { parentPort } from "node:worker_threads";
 
-import { verifyBatch, transferOf, type BatchJob, type RosterMessage } from "./verifierPool.ts";
+import { openTimeShares } from "./timeShares.ts";
+import { verifyInSteps, transferOf, type BatchJob, type RosterMessage } from "./verifierPool.ts";
 import { ReadingVerifier } from "./verifyReading.ts";
 import type { Roster } from "../chain/roster.ts";
 
 // Checks batches of readings on a separate thread.
 
 const rosters = new Map<number, { verifier: ReadingVerifier; roster: Roster }>();
+const inTurns = openTimeShares();
 
 parentPort!.on("message", (message: RosterMessage | BatchJob) => {
   if ("roster" in message) {
@@ -15,6 +17,8 @@ parentPort!.on("message", (message: RosterMessage | BatchJob) => {
     return;
   }
   const known = rosters.get(message.rosterId)!;
-  const answer = verifyBatch(known.verifier, known.roster, message);
-  parentPort!.postMessage(answer, transferOf(answer));
+  // An error ends the thread, and the pool starts another.
+  void inTurns(verifyInSteps(known.verifier, known.roster, message), message.sender).then((answer) =>
+    parentPort!.postMessage(answer, transferOf(answer)),
+  );
 });

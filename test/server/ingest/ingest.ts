@@ -291,6 +291,16 @@ describe("ingest", () => {
     const verifiers = openVerifierPool(1);
     after(() => verifiers.stop());
 
+    it("answer a reading before the long batch with which another address has filled the queue", async () => {
+      const flood = Array<string>(5_000).fill(bench.line(0));
+      const waitingBytes = Buffer.byteLength(flood.join("\n")) + 1;
+      const threaded = bench.start({ verifiers, queue: { waitingBytes, batchesPerAddress: 64 } });
+      await takeLines(threaded, [bench.line(1)]);
+      const both = [takeLines(threaded, flood, STRANGER), takeLines(threaded, [bench.line(2)])];
+      expect((await Promise.race(both)).length).to.equal(1);
+      await Promise.all(both);
+    });
+
     it("judge as the main one does, and one that dies is replaced", async () => {
       const threaded = bench.start({ verifiers });
       const taken = await takeLines(threaded, [bench.line(0), forged(bench, 1), "{"]);
