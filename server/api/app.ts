@@ -15,10 +15,12 @@ import { VERSION } from "../base/version.ts";
 import { readSecret } from "../keys/secrets.ts";
 import { answering } from "./answering.ts";
 import { bodyBudget } from "./bodyBudget.ts";
+import { limitConnections } from "./connections.ts";
 import { fleetMetrics } from "./fleetMetrics.ts";
 import type { Api } from "./http.ts";
 import { metrics, requestMetrics } from "./metrics.ts";
 import { openapi } from "./openapi.ts";
+import { paceAddresses } from "./pacing.ts";
 import { portal } from "./portal.ts";
 import { HttpProblem, onClientError, problems, sendProblem } from "./problems.ts";
 import { lateSerializers } from "./serializers.ts";
@@ -118,7 +120,7 @@ function newApp(options: Pick<AppOptions, "config" | "logTo"> & { readonly sourc
       serializers: { err: shownError },
     },
   }).withTypeProvider<TypeBoxTypeProvider>();
-  app.server.maxConnections = config.maxConnections;
+  limitConnections(app, config.maxConnections);
   closesInTime(app);
   app.removeContentTypeParser("text/plain");
 
@@ -194,6 +196,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
     maxAge: 600,
   });
   await app.register(compress, { threshold: 1_400, encodings: ["gzip"], globalDecompression: false });
+  if (options.isOracle === true) paceAddresses(app);
   await limitLoad(app, config);
   const pages = await portal(app, config.portalDir ?? PORTAL);
   problems(app, pages);

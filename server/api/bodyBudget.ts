@@ -1,7 +1,7 @@
 import { Transform } from "node:stream";
 
 import { RetryLater } from "../base/retryLater.ts";
-import type { Api } from "./http.ts";
+import { addressOf, type Api } from "./http.ts";
 
 // One budget of memory for the bodies of all requests, from their first byte to the end of their answer. Only bytes
 // that arrived count, whatever a request announced.
@@ -19,7 +19,7 @@ type Body = Transform & { receivedEncodedLength: number };
 /** What one address holds. */
 interface Share {
   bytes: number;
-  /** Each body, and what frees its bytes. */
+  /** Each body, and what ends its request. */
   readonly bodies: Map<Body, () => void>;
 }
 
@@ -28,7 +28,7 @@ const full = () =>
 
 /**
  * Bounds the bodies of all routes that are added afterwards. One address gets at most half. When the budget is used
- * up, the address that holds the most loses its unfinished bodies. So slow strangers cannot shut out agents and oracles.
+ * up, the address that holds the most loses its requests. So slow strangers cannot shut out agents and oracles.
  */
 export function bodyBudget(app: Api, limitBytes: number): void {
   const shares = new Map<string, Share>();
@@ -36,20 +36,16 @@ export function bodyBudget(app: Api, limitBytes: number): void {
 
   const dropLargest = (own: Share) => {
     const largest = [...shares.values()].reduce((one, other) => (other.bytes > one.bytes ? other : one), own);
-    if (largest === own) return;
-    for (const [body, release] of largest.bodies) {
-      if (body.writableEnded) continue;
-      body.destroy(full());
-      release();
-    }
+    if (largest !== own) for (const drop of largest.bodies.values()) drop();
   };
 
   app.addHook("preParsing", (request, reply, payload, next) => {
-    const { method, ip, routeOptions } = request;
+    const { method, routeOptions } = request;
     if (method === "GET" || method === "HEAD" || routeOptions.config.isStreamed === true) {
       next(null, payload);
       return;
     }
+    const ip = addressOf(request);
     const share = shares.get(ip) ?? { bytes: 0, bodies: new Map<Body, () => void>() };
     const counting = new Transform({
       transform(chunk: Buffer, _encoding, done) {
@@ -73,7 +69,12 @@ export function bodyBudget(app: Api, limitBytes: number): void {
       body.destroy();
     };
     shares.set(ip, share);
-    share.bodies.set(body, release);
+    share.bodies.set(body, () => {
+      // Only the parser can still answer for a body.
+      if (body.writableEnded) request.socket.destroy();
+      else body.destroy(full());
+      release();
+    });
     reply.raw.once("close", release);
     // The parser answers the body's errors. A request that is refused before it is parsed has no parser.
     body.on("error", () => undefined);

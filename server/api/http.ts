@@ -1,6 +1,12 @@
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
+import { normalizeIP } from "@fastify/rate-limit";
 import type { TypeBoxTypeProvider } from "@fastify/type-provider-typebox";
 import type { FastifyBaseLogger, FastifyInstance } from "fastify";
 
 /** The application, with routes typed by their schemas. */
 export type Api = FastifyInstance<Server, IncomingMessage, ServerResponse, FastifyBaseLogger, TypeBoxTypeProvider>;
+
+/** The address that limits count a client under. With IPv6 it is the /64 network, because one host can use all of it. */
+export function addressOf({ ip = "" }: { readonly ip: string | undefined }): string {
+  return normalizeIP(ip);
+}

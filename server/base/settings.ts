@@ -395,7 +395,7 @@ export const SETTINGS = {
   },
   maxConnections: {
     env: "RACKBOND_MAX_CONNECTIONS",
-    description: "connections that may be open at once; further ones are closed",
+    description: "connections that may be open at once; beyond that, the address with the most loses one",
     type: integer(1, 100_000),
     default: 2_000,
     secret: false,

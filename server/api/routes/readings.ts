@@ -5,7 +5,7 @@ import { NoQuerySchema, ReceiptSchema } from "../../protocol/api/api.ts";
 import { SentReadingSchema } from "../../protocol/telemetry/reading.ts";
 import { PACKED_TYPE } from "../../protocol/telemetry/packed.ts";
 import { BatchResultsSchema, SealingSchema, type BatchResult } from "../../protocol/api/readings.ts";
-import type { Api } from "../http.ts";
+import { addressOf, type Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { HttpProblem, refusalStatus } from "../problems.ts";
 import type { BatchForm, ReadingSink, Sinks, Taken } from "../../ingest/sinks.ts";
@@ -24,14 +24,14 @@ const REQUESTS_PER_NODE = 4;
 /** Accepts signed readings, one or many at a time. All of them go through the same intake. */
 export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Promise<void> {
   const rateLimit = {
-    max: ({ ip }: FastifyRequest) =>
-      config.requestsPerMinute + REQUESTS_PER_NODE * (sinks.readings?.trustedCount?.(ip) ?? 0),
+    max: (request: FastifyRequest) =>
+      config.requestsPerMinute + REQUESTS_PER_NODE * (sinks.readings?.trustedCount?.(addressOf(request)) ?? 0),
     timeWindow: 60_000,
   };
   app.get(
     "/v1/sealing",
     {
-      config: { rateLimit },
+      config: { rateLimit, isUnpaced: true },
       schema: {
         operationId: "getSealing",
         summary: "Says whether this oracle and its contracts take sealed readings",
@@ -55,14 +55,14 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
       parsed(null, body),
     );
     scope.addHook("preParsing", (request, _reply, payload, next) => {
-      sink().admit(request.ip, Number(request.headers["content-length"] ?? config.batchLimitBytes));
+      sink().admit(addressOf(request), Number(request.headers["content-length"] ?? config.batchLimitBytes));
       next(null, payload);
     });
 
     scope.post(
       "/v1/readings",
       {
-        config: { rateLimit },
+        config: { rateLimit, isUnpaced: true },
         bodyLimit: config.bodyLimitBytes,
         validatorCompiler: () => () => true, // the intake checks the bytes
         schema: {
@@ -77,7 +77,7 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
       async (request, reply) => {
         if (formOf(request) !== "array")
           throw new HttpProblem(415, "Request_UnsupportedType", "a single reading must be sent as application/json");
-        const taken = (await sink().take(request.body as unknown as Buffer, "single", request.ip))[0]!;
+        const taken = (await sink().take(request.body as unknown as Buffer, "single", addressOf(request)))[0]!;
         if (taken.outcome === "refused") throw taken.refusal;
         const { outcome, epoch, nodeId, readingHash } = taken;
         if (outcome === "equivocation")
@@ -99,7 +99,7 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
     scope.post(
       "/v1/readings/batch",
       {
-        config: { rateLimit },
+        config: { rateLimit, isUnpaced: true },
         bodyLimit: config.batchLimitBytes,
         validatorCompiler: () => () => true, // the intake checks the bytes
         schema: {
@@ -122,7 +122,7 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
       },
       async (request, reply) => {
         void reply.header("accept-post", BATCH_TYPES);
-        const taken = await sink().take(request.body as Buffer, formOf(request), request.ip);
+        const taken = await sink().take(request.body as Buffer, formOf(request), addressOf(request));
         return { results: taken.map(resultOf) };
       },
     );
