@@ -23,6 +23,9 @@ interface Share {
   readonly bodies: Map<Body, () => void>;
 }
 
+/** The memory that a chunk takes, however short it is. */
+const CHUNK_BYTES = 256;
+
 const full = () =>
   new RetryLater("Ingest_Full", "the server is holding as many requests as it can; try again later", false, 1000);
 
@@ -47,11 +50,16 @@ export function bodyBudget(app: Api, limitBytes: number): void {
     }
     const ip = addressOf(request);
     const share = shares.get(ip) ?? { bytes: 0, bodies: new Map<Body, () => void>() };
+    let [heldBytes, chunkCount] = [0, 0];
+    const hold = (bytes: number) => {
+      share.bytes += bytes - heldBytes;
+      allBytes += bytes - heldBytes;
+      heldBytes = bytes;
+    };
     const counting = new Transform({
       transform(chunk: Buffer, _encoding, done) {
         body.receivedEncodedLength += chunk.length;
-        share.bytes += chunk.length;
-        allBytes += chunk.length;
+        hold(Math.max(body.receivedEncodedLength, ++chunkCount * CHUNK_BYTES));
         const isTooLarge = share.bytes > limitBytes / 2;
         if (!isTooLarge && allBytes > limitBytes) dropLargest(share);
         done(isTooLarge || allBytes > limitBytes ? full() : null, chunk);
@@ -60,8 +68,7 @@ export function bodyBudget(app: Api, limitBytes: number): void {
     const body: Body = Object.assign(counting, { receivedEncodedLength: 0 });
     const release = () => {
       if (!share.bodies.delete(body)) return;
-      share.bytes -= body.receivedEncodedLength;
-      allBytes -= body.receivedEncodedLength;
+      hold(0);
       if (share.bodies.size === 0) shares.delete(ip);
       // The rest of a refused body is thrown away, so that the connection can carry the next request.
       payload.unpipe(body);

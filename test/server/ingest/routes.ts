@@ -208,6 +208,8 @@ describe("the intake of readings", () => {
     await sleep(150);
     expect(await send(`content-length: 30000\r\n\r\n${" ".repeat(30_000)}`)).to.match(/^HTTP\/1\.1 503 .*Ingest_Full/s);
     for (const answer of await Promise.all(held)) expect(answer).to.match(/^(HTTP\/1\.1 408 .*Request_TooSlow.*)?$/s);
+    const crumbs = `transfer-encoding: chunked\r\n\r\n${"1\r\n \r\n".repeat(257)}0\r\n\r\n`;
+    expect(await send(crumbs)).to.match(/^HTTP\/1\.1 503 .*Ingest_Full/s);
     const line = bench.line(5);
     const chunked = `${line.length.toString(16)}\r\n${line}\r\n0\r\n\r\n`;
     expect(await send(`transfer-encoding: chunked\r\n\r\n`, chunked)).to.match(/^HTTP\/1\.1 200 .*"inserted"/s);
