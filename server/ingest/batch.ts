@@ -39,12 +39,12 @@ export function textsOf(bytes: Buffer, form: BatchForm): (string | Buffer | Refu
 type Take = (from: number, until: number) => void;
 
 function takeLines(bytes: Buffer, take: Take): void {
-  let from = 0;
+  let from = skipBlank(bytes, 0);
   while (from < bytes.length) {
     const found = bytes.indexOf(NEWLINE, from);
     const until = found === -1 ? bytes.length : found;
-    if (!isBlank(bytes, from, until)) take(from, until);
-    from = until + 1;
+    take(from, until);
+    from = skipBlank(bytes, until);
   }
 }
 

@@ -136,9 +136,10 @@ export class Budget {
   }
 
   /**
-   * Counts a verified reading of a node; false if the node sends too many. The address is then trusted with this node.
+   * Counts a verified reading of a node; false if the node sends too many, with the `earlierCount` of the same batch.
+   * The address is then trusted with this node.
    */
-  admit(from: string, node: number, nowMs: number): boolean {
+  admit(from: string, node: number, nowMs: number, earlierCount = 0): boolean {
     const { nodeBurstCount, nodeRefillMs } = this.#limits;
     let bucket = this.#nodes.get(node);
     if (bucket === undefined) this.#nodes.set(node, (bucket = new Bucket(nodeBurstCount, 1 / nodeRefillMs, nowMs)));
@@ -146,7 +147,7 @@ export class Budget {
     trusted.delete(node);
     trusted.add(node);
     if (trusted.size > MAX_TRUSTED) trusted.delete(trusted.values().next().value as number);
-    if (bucket.left(nowMs) < 1) return false;
+    if (bucket.left(nowMs) < 1 + earlierCount) return false;
     bucket.take(1, nowMs);
     return true;
   }

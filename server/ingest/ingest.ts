@@ -11,6 +11,7 @@ import type { BatchForm, Taken } from "./sinks.ts";
 import { BUDGET_LIMITS, Budget, type BudgetLimits } from "./budget.ts";
 import { openGathering } from "./gathering.ts";
 import { openChains, type Chains } from "./readingChains.ts";
+import { openTimeShares } from "./timeShares.ts";
 import type { Window } from "../protocol/telemetry/rules.ts";
 import type { BatchAnswer, VerifierPool } from "./verifierPool.ts";
 
@@ -82,6 +83,7 @@ export function startIngest(options: IngestOptions): Ingest {
   const budget = new Budget(options.budget ?? BUDGET_LIMITS, performance.now());
   const chains: Chains = openChains(store, oracleId);
   const gather = openGathering();
+  const inTurns = openTimeShares();
   const inFlight = new Map<string, { count: number; bytes: number }>();
   const figures = { waitingBytes: 0, takenCount: 0, refusedCount: 0, failedSignatureCount: 0 };
   let rosterId = verifiers.use(options.roster);
@@ -219,21 +221,26 @@ export function startIngest(options: IngestOptions): Ingest {
     }
   };
 
-  const keep = async (answer: BatchAnswer, receivedAt: bigint, from: string): Promise<Taken[]> => {
+  /** Sorts a verified batch into refusals and rows to store, one reading in each step. */
+  function* sort(answer: BatchAnswer, receivedAt: bigint, from: string) {
     const results: Taken[] = new Array<Taken>(answer.nodes.length);
     const rows: PackedRow[] = [];
     const places: number[] = [];
     const chain = chains.begin();
-    const admitted: number[] = [];
+    const counts = new Map<number, number>();
     let passed = 0;
-    answer.nodes.forEach((node, place) => {
+    for (const [place, node] of answer.nodes.entries()) {
+      if (place > 0) yield;
       try {
         const refused = answer.refused.get(place);
         if (refused !== undefined) throw new Refusal(refused.code, refused.facts);
         const row = rowOf(answer, passed++, receivedAt);
-        if (!budget.admit(from, node, performance.now()))
+        const [earlierCount, nowMs] = [counts.get(node) ?? 0, performance.now()];
+        if (!budget.admit(from, node, nowMs, earlierCount))
           throw new Refusal("Reading_TooOften", { nodeId: row.nodeId, epoch: row.epoch });
-        admitted.push(node);
+        counts.set(node, earlierCount + 1);
+        // Beyond this batch, only a node's first reading of an hour counts against it. Anyone can repeat a published one.
+        budget.charge(node, -1, nowMs);
         chain.check(row);
         rows.push(row);
         places.push(place);
@@ -242,9 +249,13 @@ export function startIngest(options: IngestOptions): Ingest {
         results[place] = { outcome: "refused", refusal: error };
         figures.refusedCount++;
       }
-    });
-    // Beyond this batch, only a node's first reading of an hour counts against it. Anyone can repeat a published one.
-    for (const node of admitted) budget.charge(node, -1, performance.now());
+    }
+    return { results, rows, places };
+  }
+
+  const keep = async (answer: BatchAnswer, receivedAt: bigint, from: string): Promise<Taken[]> => {
+    // Every address gets the shortest turn here, because votes need this thread too.
+    const { results, rows, places } = await inTurns(sort(answer, receivedAt, from), { address: from, nodeCount: 0 });
     const outcomes = await durable(rows);
     outcomes.forEach((outcome, i) => {
       const { nodeId, epoch, readingHash } = rows[i]!;
@@ -267,6 +278,7 @@ export function startIngest(options: IngestOptions): Ingest {
       nodeIds = roster.nodeIds;
       rosterId = verifiers.use(roster);
       budget.forgetNodes();
+      chains.keepOnly(nodeIds);
     },
     trustedCount: (from) => budget.trustedCount(from),
     figures: () => ({ ...figures }),

@@ -1,3 +1,4 @@
+import { searchId } from "../chain/roster.ts";
 import { newestEpochOf, readingsAfter, type PackedRow } from "../store/queries.ts";
 import type { Store } from "../store/store.ts";
 import { bytesOf, hexOf } from "../protocol/bytes.ts";
@@ -13,6 +14,8 @@ export interface Chains {
   begin(): { check(row: PackedRow): void };
   /** Remembers a stored reading. */
   follow(row: PackedRow): void;
+  /** Forgets all nodes but these, which are in ascending order. */
+  keepOnly(nodeIds: BigInt64Array): void;
 }
 
 /** How many epochs back the newest reading of a node is searched. Older ones are only in reported reading sets. */
@@ -63,9 +66,13 @@ export function openChains(store: Store, oracleId: number): Chains {
         },
       };
     },
-    follow(row) {
-      const before = newest.get(row.nodeId);
-      if (before === undefined || before.epoch < row.epoch) newest.set(row.nodeId, row);
+    follow({ nodeId, epoch, body, readingHash }) {
+      if ((newest.get(nodeId)?.epoch ?? -1n) >= epoch) return;
+      // Copies, because a view would keep its whole batch in memory.
+      newest.set(nodeId, { epoch, body: new Uint8Array(body), readingHash: new Uint8Array(readingHash) });
+    },
+    keepOnly(nodeIds) {
+      for (const nodeId of newest.keys()) if (searchId(nodeIds, nodeId) < 0) newest.delete(nodeId);
     },
   };
 }

@@ -37,7 +37,7 @@ export function openTimeShares(): <T>(steps: Iterator<void, T>, sender?: Sender)
   };
 
   return (steps, { address, nodeCount } = { address: "", nodeCount: 0 }) =>
-    new Promise((resolve, reject: (error: unknown) => void) => {
+    new Promise((resolve, reject) => {
       const isIdle = lines.size === 0;
       const line = lines.get(address) ?? { turnMs: 0, jobs: [] };
       lines.set(address, line);
@@ -48,7 +48,7 @@ export function openTimeShares(): <T>(steps: Iterator<void, T>, sender?: Sender)
           if (step.done !== true) return false;
           resolve(step.value);
         } catch (error) {
-          reject(error);
+          reject(error instanceof Error ? error : new Error(String(error)));
         }
         return true;
       });

@@ -43,6 +43,8 @@ export interface Passed {
 
 /** The largest size of one reading: 256 boards, with room for white space. */
 export const MAX_READING_BYTES = 131_072;
+/** A late reading may have this many times its node's present boards. So invented ones cannot fill the database. */
+const FORMER_BOARDS_FACTOR = 8;
 
 /** This thread's key objects by their point, so that they outlive a roster. Making one costs half a verification. */
 const keys = new LRUCache<string, KeyObject>({ maxSize: 250_000, sizeCalculation: () => 1 });
@@ -51,9 +53,13 @@ const keys = new LRUCache<string, KeyObject>({ maxSize: 250_000, sizeCalculation
 export class ReadingVerifier {
   readonly #lots: Lot[];
   readonly #roster: Roster;
+  /** By a node's index plus one, as in `deviceNodes`. */
+  readonly #boardCounts: Uint32Array;
 
   constructor(roster: Roster) {
     this.#roster = roster;
+    this.#boardCounts = new Uint32Array(roster.nodeIds.length + 1);
+    for (const owner of roster.deviceNodes) this.#boardCounts[owner]!++;
     this.#lots = Array.from(roster.lotIds, (_, place) => lotAt(roster, place));
   }
 
@@ -80,9 +86,11 @@ export class ReadingVerifier {
     // Boards may have been swapped since an earlier hour. Which node had them then is checked when that hour's report
     // is made.
     const isNewest = epochEndAt(epoch) + EPOCH_SEC > context.nowAt;
+    const maxCount = isNewest ? 0 : FORMER_BOARDS_FACTOR * this.#boardCounts[node + 1]!;
     reading.devices.forEach(({ deviceIndex, deviceId }, i) => {
       const isOwn = isDeviceOf(roster, { node, lot: place }, deviceIndex, body, packedIdAt(i));
-      if (!isOwn && isNewest) throw new Refusal("Reading_WrongDevice", { nodeId, epoch, deviceIndex, deviceId });
+      if (!isOwn && reading.devices.length > maxCount)
+        throw new Refusal("Reading_WrongDevice", { nodeId, epoch, deviceIndex, deviceId });
     });
     if (allowance.failed.count >= allowance.failureCount && !allowance.trustedNodes.has(node))
       throw new Refusal("Reading_TooManyFailures", { nodeId, epoch });

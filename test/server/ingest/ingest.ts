@@ -1,11 +1,11 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 
 import { expect } from "chai";
 
 import { RetryLater } from "../../../server/base/retryLater.ts";
 import { BUDGET_LIMITS } from "../../../server/ingest/budget.ts";
 import type { Ingest } from "../../../server/ingest/ingest.ts";
-import { openVerifierPool } from "../../../server/ingest/verifierPool.ts";
+import { openVerifierPool, type BatchAnswer } from "../../../server/ingest/verifierPool.ts";
 import { readingsOf } from "../../../server/store/queries.ts";
 import { readingOfBody } from "../../../server/protocol/telemetry/packed.ts";
 import { readingJson } from "../../../server/protocol/telemetry/reading.ts";
@@ -268,6 +268,43 @@ describe("ingest", () => {
       for (const line of [bench.line(0), bench.line(0), bench.line(0), second, second])
         outcomes.push(...outcomesOf(await takeLines(narrow, [line], STRANGER)));
       expect(outcomes).to.deep.equal(["inserted", "duplicate", "duplicate", "equivocation", "equivocation"]);
+    });
+
+    it("of a node's old readings holds up neither the main thread nor that node's new one", async () => {
+      bench.clockAt = NOW + 3600n;
+      const [flood, fresh] = [Array<string>(5_000).fill(bench.line(0)), bench.line(0, EPOCH + 1n, next(0, 1n))];
+      const both = Promise.all([takeLines(ingest, flood, STRANGER), takeLines(ingest, [fresh])]);
+      while (ingest.figures().refusedCount === 0) await setImmediate();
+      expect(ingest.figures().refusedCount).to.be.below(4_700);
+      const later = await takeLines(ingest, [fresh]);
+      expect(outcomesOf([...(await both)[1], ...later])).to.deep.equal(["inserted", "duplicate"]);
+    });
+
+    it("in a late reading is more than eight times its node's boards", async () => {
+      bench.clockAt = NOW + 3600n;
+      const [board] = bench.signed(0).reading.devices;
+      const lines = [17, 16].map((length) => {
+        const devices = Array.from({ length }, (_, n) => ({ ...board!, deviceIndex: n, deviceId: bench.hash(n) }));
+        return bench.line(0, EPOCH, undefined, { devices, itEnergyStartMJ: null, itEnergyEndMJ: null });
+      });
+      expect(outcomesOf(await takeLines(ingest, lines))).to.deep.equal(["Reading_WrongDevice", "inserted"]);
+    });
+
+    it("stays in memory neither of a batch nor of a node that has left", async () => {
+      bench.clockAt = NOW + 3600n;
+      const pool = openVerifierPool(0);
+      let answer: BatchAnswer;
+      const own = bench.start({ verifiers: { ...pool, verify: async (job) => (answer = await pool.verify(job)) } });
+      await takeLines(own, [bench.line(0), bench.line(1)]);
+      for (const bytes of [answer!.bodies, answer!.hashes]) bytes.fill(0);
+      const [right, wrong] = [0, 1].map((node) => bench.line(node, EPOCH + 1n, next(0, 1n)));
+      expect((await takeLines(own, [right!, wrong!])).map(({ outcome }) => outcome)).to.deep.equal([
+        "inserted",
+        "refused",
+      ]);
+      own.useRoster({ ...bench.fleet.roster, nodeIds: new BigInt64Array() });
+      own.useRoster(bench.fleet.roster);
+      expect(outcomesOf(await takeLines(own, [wrong!]))).to.deep.equal(["inserted"]);
     });
 
     it("at once waits nowhere: it is told to come later, and what was taken is stored", async () => {
