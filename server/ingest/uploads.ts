@@ -1,6 +1,7 @@
 import { statfs } from "node:fs/promises";
 
 import { Refusal } from "../protocol/refusal.ts";
+import { inSlices } from "../base/inSlices.ts";
 import { RetryLater } from "../base/retryLater.ts";
 import type { Db } from "../store/db.ts";
 import type { Files } from "../store/files.ts";
@@ -61,7 +62,7 @@ export async function requireSpace(folder: string, minFreeBytes = MIN_FREE_BYTES
 /** Turns an upload that the client broke off into a refusal, so that it is not taken for an error of the disk. */
 export async function* whole(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
   try {
-    yield* pieces;
+    yield* inSlices(pieces);
   } catch {
     throw new Refusal("Identities_CutOff", {});
   }

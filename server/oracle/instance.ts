@@ -21,6 +21,7 @@ import type { Hex } from "../protocol/bytes.ts";
 import { startConsensus, type Output, type Restored, type Step } from "../protocol/telemetry/consensus.ts";
 import { keccakHex } from "../protocol/keccak.ts";
 import { recoverSigner } from "../base/secp256k1.ts";
+import { MAX_LOT_COUNT } from "../protocol/telemetry/lotList.ts";
 import { signerIndexOf } from "../protocol/telemetry/quorum.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { parseReport, reportHashOf, reportJson, type Report } from "../protocol/telemetry/report.ts";
@@ -264,7 +265,7 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
   const takeReports = (given: Bundle["reports"]) => {
     const named = [...machine.named(), ...(decision === undefined ? [] : [decision.value])];
     const wanted = new Set(named.filter((value) => !reports.has(value)));
-    for (const json of given) {
+    for (const json of given.filter(({ meters }) => meters.length <= MAX_LOT_COUNT).slice(-MAX_SENT_REPORTS)) {
       if (wanted.size === 0) return; // anyone can send reports, and each costs a hash
       const report = parseReport(json);
       const hash = reportHashOf(options.reportStruct, report);

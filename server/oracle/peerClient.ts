@@ -2,9 +2,10 @@ import { Readable, pipeline } from "node:stream";
 import { createZstdDecompress } from "node:zlib";
 
 import { Failure, messageOf } from "../base/failure.ts";
+import { inSlices } from "../base/inSlices.ts";
 import { bundleJson, parseBundle } from "../protocol/telemetry/ballot.ts";
 import { bytes32, type Hex } from "../protocol/bytes.ts";
-import { requireFewValues } from "../protocol/files/valueCount.ts";
+import { requireCheapJson } from "../protocol/files/largeJson.ts";
 import { linesOf } from "../protocol/lines.ts";
 import type { KeyAnswer } from "../protocol/sealed/handover.ts";
 import { FILE_LIMITS } from "../protocol/telemetry/publication.ts";
@@ -75,7 +76,7 @@ function overHttp({ url, timeoutMs }: PeerClientOptions): Required<Peer> {
       pieces.push(piece as Uint8Array);
     }
     const text = Buffer.concat(pieces).toString("utf8");
-    requireFewValues(text);
+    requireCheapJson(text);
     try {
       return JSON.parse(text);
     } catch {
@@ -124,7 +125,7 @@ function overHttp({ url, timeoutMs }: PeerClientOptions): Required<Peer> {
         return undefined;
       }
       const plain = pipeline(Readable.fromWeb(body as never), createZstdDecompress(), () => undefined);
-      return linesOf(plain, FILE_LIMITS[kind]);
+      return linesOf(inSlices(plain), FILE_LIMITS[kind]);
     },
   };
 }

@@ -8,6 +8,7 @@ import { constants, createZstdCompress, createZstdDecompress } from "node:zlib";
 
 import { syncFolder } from "../base/disk.ts";
 import { Failure, codeOf, messageOf } from "../base/failure.ts";
+import { inSlices } from "../base/inSlices.ts";
 import { bytes32, type Hex } from "../protocol/bytes.ts";
 import { linesOf } from "../protocol/lines.ts";
 import { FILE_KINDS, FILE_LIMITS, type FileKind } from "../protocol/telemetry/publication.ts";
@@ -82,7 +83,7 @@ export function filesIn(folder: string): Omit<Files, "put"> {
         throw new Failure("Files_Missing", `${kind} ${hash} is not below ${folder}`);
       try {
         const plain = file?.plain() ?? createReadStream(uncompressed(pathOf(folder, kind, hash)));
-        yield* linesOf(plain, FILE_LIMITS[kind]);
+        yield* linesOf(inSlices(plain), FILE_LIMITS[kind]);
       } catch (error) {
         if (!/^Z(STD)?_/.test(codeOf(error) ?? "")) throw error;
         throw new Failure("Files_Corrupt", `${kind} ${hash} below ${folder} is damaged`, { cause: error });

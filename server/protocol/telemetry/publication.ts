@@ -1,6 +1,6 @@
 import { dataTreeOf, parseState, stateLine, type AggregateState, type VerifiedReading } from "./aggregate.ts";
 import type { Hex } from "../bytes.ts";
-import { requireFewValues } from "../files/valueCount.ts";
+import { requireCheapJson } from "../files/largeJson.ts";
 import { readingLeafHash } from "./leaf.ts";
 import type { LineLimits } from "../lines.ts";
 import { MAX_METHODOLOGY_BYTES } from "./methodology.ts";
@@ -135,7 +135,7 @@ function parseReadingLine(line: string, lineIndex: number): SignedReading {
 }
 
 function jsonOf(line: string, lineIndex: number): unknown {
-  requireFewValues(line);
+  requireCheapJson(line);
   try {
     return JSON.parse(line);
   } catch {

@@ -115,6 +115,12 @@ describe("an oracle beside a faulty one", () => {
     expect(running.decision?.value).to.equal(hashOf(GOOD));
   });
 
+  it("hashes only the last four reports of a bundle", async () => {
+    await start();
+    await tell([proposal(0, GOOD)], GOOD, JUNK, JUNK, JUNK, JUNK);
+    expect(running.reportOf(hashOf(GOOD))).to.equal(undefined);
+  });
+
   it("keeps no report of a far round", async () => {
     await start();
     await tell([proposal(1, GOOD), proposal(5, JUNK)], GOOD, JUNK);

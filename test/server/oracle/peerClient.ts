@@ -34,6 +34,11 @@ describe("a peer's large answer", () => {
     }
   });
 
+  it("is not parsed if it has a very long key", async () => {
+    answer = JSON.stringify([{ [`${"k".repeat(1 << 22)},"short`]: 0 }]);
+    expect(await peer.readings(1n, []).then(() => "read", String)).to.contain("Lines_OddKey");
+  });
+
   it("is closed if a set's first line is refused", async () => {
     const lines = Readable.from(["junk", "more"]);
     expect(await parseReadingSet(lines).catch(String)).to.contain("ReadingSet_Malformed");
