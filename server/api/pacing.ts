@@ -32,7 +32,7 @@ const tooMany = () =>
 
 /**
  * Begins the requests of another machine one at a time. After each, the address rests as long as its request took. Work
- * and rest together hold up its next request for a second at most.
+ * and rest each hold up its next request for a second at most.
  */
 export function paceAddresses(app: Api): void {
   const lines = new Map<string, Line>();
@@ -43,7 +43,8 @@ export function paceAddresses(app: Api): void {
     const answered = new Promise<void>((resolve) => answering.set(request, resolve));
     const over = sleep(LONGEST_TURN_MS, undefined, { ref: false });
     begin();
-    await Promise.race([over, answered.then(() => sleep(performance.now() - startMs, undefined, { ref: false }))]);
+    await Promise.race([over, answered]);
+    await sleep(Math.min(performance.now() - startMs, LONGEST_TURN_MS), undefined, { ref: false });
   };
 
   app.addHook("preParsing", (request, reply, _payload, next) => {

@@ -2,7 +2,7 @@ import type { Hex } from "../../protocol/bytes.ts";
 import { mayShare, namesOf, type Board } from "../../protocol/telemetry/boardNames.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";
 import type { IdentityIndex } from "./identityIndex.ts";
-import type { NameIndex } from "./nameIndex.ts";
+import { MAX_PLACE_COUNT, type NameIndex } from "./nameIndex.ts";
 
 // Finds a board under all its names. What a lot registered is a fact. That two names belong to one board is only the
 // word of the operator who published both, so such finds are kept apart, with the lots whose operators say it.
@@ -81,7 +81,7 @@ async function boardsWith({ index, names }: Indexes, roots: readonly RootRow[], 
       unknownRoots.add(identityRoot);
       continue;
     }
-    for (const { deviceIndex } of places) {
+    for (const { deviceIndex } of places.slice(0, MAX_PLACE_COUNT)) {
       const board = await names.boardAt(identityRoot, deviceIndex);
       if (board !== undefined) registered.push({ ...root, deviceIndex, board });
     }

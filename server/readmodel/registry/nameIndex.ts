@@ -34,7 +34,7 @@ const BOARD_BYTES = SHORT_BYTES * NAME_COUNT;
 const PIECE_COUNT = 1024;
 const KEPT_BYTES = 64 << 20; // 2.8 million boards
 // Each place is read from the file, and false names could give one name to every board. No board has more GPUs.
-const MAX_PLACE_COUNT = 4;
+export const MAX_PLACE_COUNT = 4;
 const NO_NAME = Buffer.alloc(SHORT_BYTES);
 
 export function openNameIndex(files: Pick<Files, "open" | "stampOf">): NameIndex {

@@ -25,15 +25,16 @@ describe("an oracle that an address tries to use up", () => {
     await app.close();
   });
 
-  /** An inventory takes as many milliseconds as its epoch says. A file or a batch never ends. */
+  /** An inventory takes as many milliseconds as its epoch says. A file, a batch or a search never ends. */
   const start = async (settings = {}) => {
     [begun, heldCount] = [[], 0];
     const inventory = (epoch: bigint) => begun.push({ epoch, atMs: performance.now() }) && sleep(Number(epoch), []);
     const files = { find: () => ({ stored: () => ++heldCount && new PassThrough() }) };
-    const readings = { admit: () => undefined, take: () => new Promise<never>(() => heldCount++) };
+    const endless = () => new Promise<never>(() => heldCount++);
+    const readings = { admit: () => undefined, take: endless };
     app = await buildApp({
       config: testConfig({ proxyCount: "1", ...settings }),
-      sources: { ...sampleSources(), readings },
+      sources: { ...sampleSources({ identity: endless }), readings },
       peers: { peer: { inventory, readings: () => [] }, files } as never,
       isOracle: true,
     });
@@ -76,9 +77,19 @@ describe("an oracle that an address tries to use up", () => {
 
   it("begins an address's next request although the last one takes long", async () => {
     await start();
-    const slow = inventory(HONEST, 2_500).then(() => begun.length);
+    const slow = inventory(HONEST, 4_000).then(() => begun.length);
     await inventory(HONEST, 1);
     expect(await slow).to.equal(2);
+  });
+
+  it("runs one search at a time, also when its client has left, and other lookups beside it", async () => {
+    await start();
+    void send(GREEDY, `GET /v1/search/identity/${ZERO_BYTES32}`);
+    await until(() => heldCount === 1, "a search");
+    sockets[0]!.destroy();
+    void send(OTHER, `GET /v1/search/identity/${ZERO_BYTES32}`);
+    await sleep(200);
+    expect([await send(HONEST, "GET /v1/lots"), heldCount]).to.deep.equal(["200", 1]);
   });
 
   it("holds at most 64 answers for an address, until it has read or left one", async () => {

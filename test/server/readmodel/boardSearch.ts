@@ -63,6 +63,11 @@ describe("the search for a board", () => {
     expect([none.places, none.claims, none.unnamedRoots, none.unknownRoots]).to.deep.equal([[], [], [], []]);
   });
 
+  it("lists four places of a name that a lot repeats", async () => {
+    await lot(1, Array<Board>(6).fill({ name: UUID(1), nodeId: 7n }), false);
+    expect(at((await search(UUID(1))).places)).to.deep.equal(["1/0", "1/1", "1/2", "1/3"]);
+  });
+
   it("finds both GPUs of a board by their serial, and takes neither for the other", async () => {
     await lot(1, [named(1), { ...named(2), serial: SERIAL(1) }, named(3)], true);
     expect(at((await search(SERIAL(1))).claims)).to.deep.equal(["1/0", "1/1"]);
