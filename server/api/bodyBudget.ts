@@ -1,7 +1,7 @@
 import { Transform } from "node:stream";
 
 import { RetryLater } from "../base/retryLater.ts";
-import { addressOf, type Api } from "./http.ts";
+import { clientOf, type Api } from "./http.ts";
 
 // One budget of memory for the bodies of all requests, from their first byte to the end of their answer. Only bytes
 // that arrived count, whatever a request announced.
@@ -48,7 +48,7 @@ export function bodyBudget(app: Api, limitBytes: number): void {
       next(null, payload);
       return;
     }
-    const ip = addressOf(request);
+    const ip = clientOf(request);
     const share = shares.get(ip) ?? { bytes: 0, bodies: new Map<Body, () => void>() };
     let [heldBytes, chunkCount] = [0, 0];
     const hold = (bytes: number) => {

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 
-import { addressOf, type Api } from "./http.ts";
+import { clientOf, type Api } from "./http.ts";
 
 /**
  * Bounds a server's connections. Beyond the limit, the address with the most loses its newest, so none can take all. A
@@ -27,7 +27,7 @@ export function limitConnections(app: Api, maxCount: number): void {
   };
 
   app.server.on("connection", (socket) => {
-    let most = count(socket, addressOf({ ip: socket.remoteAddress }));
+    let most = count(socket, clientOf({ ip: socket.remoteAddress }));
     socket.once("close", () => forget(socket));
     if (addresses.size <= maxCount) return;
     for (const sockets of byAddress.values()) if (sockets.size > most.size) most = sockets;
@@ -35,7 +35,7 @@ export function limitConnections(app: Api, maxCount: number): void {
   });
 
   app.addHook("onRequest", (request, _reply, next) => {
-    if (forget(request.socket)) count(request.socket, addressOf(request));
+    if (forget(request.socket)) count(request.socket, clientOf(request));
     next();
   });
 }

@@ -7,6 +7,6 @@ import type { FastifyBaseLogger, FastifyInstance } from "fastify";
 export type Api = FastifyInstance<Server, IncomingMessage, ServerResponse, FastifyBaseLogger, TypeBoxTypeProvider>;
 
 /** The address that limits count a client under. With IPv6 it is the /64 network, because one host can use all of it. */
-export function addressOf({ ip = "" }: { readonly ip: string | undefined }): string {
+export function clientOf({ ip = "" }: { readonly ip: string | undefined }): string {
   return normalizeIP(ip);
 }

@@ -4,7 +4,7 @@ import type { FastifyRequest } from "fastify";
 
 import { openQueue, type Queue } from "../base/queue.ts";
 import { RetryLater } from "../base/retryLater.ts";
-import { addressOf, type Api } from "./http.ts";
+import { clientOf, type Api } from "./http.ts";
 
 // A rate limit counts requests, whatever they cost. An oracle must also have time left for votes and readings.
 
@@ -52,7 +52,7 @@ export function paceAddresses(app: Api): void {
       next();
       return;
     }
-    const address = addressOf(request);
+    const address = clientOf(request);
     const line = lines.get(address) ?? { queue: openQueue(), waitingCount: 0, openCount: 0 };
     if (line.waitingCount >= MAX_WAITING_COUNT) throw tooMany();
     const leave = (what: "waitingCount" | "openCount") => {

@@ -4,7 +4,7 @@ import type { Hex } from "../protocol/bytes.ts";
 import type { StreamKind } from "../protocol/api/stream.ts";
 import type { BlockMark } from "../readmodel/asOf.ts";
 import type { PlatformSources } from "../readmodel/platformSources.ts";
-import { addressOf, type Api } from "./http.ts";
+import { clientOf, type Api } from "./http.ts";
 import { HttpProblem } from "./problems.ts";
 
 // Server-sent events. An event's id is its place on the chain: block, log and the block's hash. A client that
@@ -98,7 +98,7 @@ export function openStreams(app: Api, { sources, maxCount, maxPerClient }: Strea
 
   return {
     async open(request, reply, lastEventId) {
-      const address = addressOf(request);
+      const address = clientOf(request);
       const own = [...addresses.values()].filter((one) => one === address).length;
       if (addresses.size >= maxCount || own >= maxPerClient)
         throw new HttpProblem(503, "Stream_TooMany", "too many streams are open; close one, or try again later", {

@@ -2,7 +2,7 @@ import { Readable } from "node:stream";
 
 import { HandedSchema, IdentityParamsSchema, NoQuerySchema } from "../../protocol/api/api.ts";
 import type { Hex } from "../../protocol/bytes.ts";
-import { addressOf, type Api } from "../http.ts";
+import { clientOf, type Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { HttpProblem, unknown } from "../problems.ts";
 import type { FileSink, Sinks } from "../../ingest/sinks.ts";
@@ -39,7 +39,7 @@ export async function identityRoutes(app: Api, sinks: Sinks): Promise<void> {
           "one device per line",
         ),
       },
-      ({ params, body, ip }) => taken(sinks.identities, params.identityRoot, body, addressOf({ ip })),
+      ({ params, body, ip }) => taken(sinks.identities, params.identityRoot, body, clientOf({ ip })),
     );
 
     scope.put(
@@ -52,7 +52,7 @@ export async function identityRoutes(app: Api, sinks: Sinks): Promise<void> {
           "the operator's signature, then one board per line",
         ),
       },
-      ({ params, body, ip }) => taken(sinks.names, params.identityRoot, body, addressOf({ ip })),
+      ({ params, body, ip }) => taken(sinks.names, params.identityRoot, body, clientOf({ ip })),
     );
     done();
   });

@@ -5,7 +5,7 @@ import { NoQuerySchema, ReceiptSchema } from "../../protocol/api/api.ts";
 import { SentReadingSchema } from "../../protocol/telemetry/reading.ts";
 import { PACKED_TYPE } from "../../protocol/telemetry/packed.ts";
 import { BatchResultsSchema, SealingSchema, type BatchResult } from "../../protocol/api/readings.ts";
-import { addressOf, type Api } from "../http.ts";
+import { clientOf, type Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { HttpProblem, refusalStatus } from "../problems.ts";
 import type { BatchForm, ReadingSink, Sinks, Taken } from "../../ingest/sinks.ts";
@@ -25,7 +25,7 @@ const REQUESTS_PER_NODE = 4;
 export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Promise<void> {
   const rateLimit = {
     max: (request: FastifyRequest) =>
-      config.requestsPerMinute + REQUESTS_PER_NODE * (sinks.readings?.trustedCount?.(addressOf(request)) ?? 0),
+      config.requestsPerMinute + REQUESTS_PER_NODE * (sinks.readings?.trustedCount?.(clientOf(request)) ?? 0),
     timeWindow: 60_000,
   };
   app.get(
@@ -55,7 +55,7 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
       parsed(null, body),
     );
     scope.addHook("preParsing", (request, _reply, payload, next) => {
-      sink().admit(addressOf(request), Number(request.headers["content-length"] ?? config.batchLimitBytes));
+      sink().admit(clientOf(request), Number(request.headers["content-length"] ?? config.batchLimitBytes));
       next(null, payload);
     });
 
@@ -77,7 +77,7 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
       async (request, reply) => {
         if (formOf(request) !== "array")
           throw new HttpProblem(415, "Request_UnsupportedType", "a single reading must be sent as application/json");
-        const taken = (await sink().take(request.body as unknown as Buffer, "single", addressOf(request)))[0]!;
+        const taken = (await sink().take(request.body as unknown as Buffer, "single", clientOf(request)))[0]!;
         if (taken.outcome === "refused") throw taken.refusal;
         const { outcome, epoch, nodeId, readingHash } = taken;
         if (outcome === "equivocation")
@@ -122,7 +122,7 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
       },
       async (request, reply) => {
         void reply.header("accept-post", BATCH_TYPES);
-        const taken = await sink().take(request.body as Buffer, formOf(request), addressOf(request));
+        const taken = await sink().take(request.body as Buffer, formOf(request), clientOf(request));
         return { results: taken.map(resultOf) };
       },
     );
