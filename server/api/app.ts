@@ -2,11 +2,11 @@ import { randomBytes, randomUUID } from "node:crypto";
 import { fileURLToPath } from "node:url";
 import compress from "@fastify/compress";
 import cors from "@fastify/cors";
-import helmet from "@fastify/helmet";
 import rateLimit from "@fastify/rate-limit";
 import type { TypeBoxTypeProvider } from "@fastify/type-provider-typebox";
 import underPressure from "@fastify/under-pressure";
 import Fastify from "fastify";
+import helmet from "helmet";
 import { closesInTime } from "../base/closing.ts";
 import type { Config } from "../base/config.ts";
 import { SETTINGS } from "../base/settings.ts";
@@ -185,10 +185,12 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   const { config, sources, peerFailures } = options;
   const app = newApp(options);
   const isSecure = config.publicUrl?.startsWith("https:") === true;
-  await app.register(helmet, {
+  // Fastify's plugin for helmet would build the headers again for each request.
+  const secure = helmet({
     contentSecurityPolicy: { useDefaults: false, directives: { ...POLICY, ...(isSecure && HTTPS_ONLY) } },
     hsts: isSecure,
   });
+  app.addHook("onRequest", (request, reply, done) => secure(request.raw, reply.raw, () => done()));
   await app.register(cors, {
     origin: config.corsOrigins === "*" ? "*" : (config.corsOrigins?.split(",") ?? false),
     methods: ["GET", "HEAD"], // private answers and changes are for this site only
@@ -201,7 +203,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   const pages = await portal(app, config.portalDir ?? PORTAL);
   problems(app, pages);
   await openapi(app, VERSION);
-  const kept = answering(app, sources, config);
+  const kept = answering(app, sources, config, options.isOracle);
   const streams = openStreams(app, {
     sources,
     maxCount: config.maxStreams,
@@ -245,10 +247,16 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   return app;
 }
 
+/**
+ * The connections that may wait for a server of agents. Behind Node's usual 511, an overloaded one reads only requests
+ * whose senders have given up, and each comes again. The kernel puts off the others, which costs the server nothing.
+ */
+export const AGENTS_BACKLOG = 128;
+
 /** Starts to listen and returns the address. */
-export async function listen(app: Api, host: string, port: number): Promise<string> {
+export async function listen(app: Api, host: string, port: number, backlog = 511): Promise<string> {
   try {
-    return await app.listen({ host, port });
+    return await app.listen({ host, port, backlog });
   } catch (error) {
     if (codeOf(error) !== "EADDRINUSE") throw error;
     const remedy = "stop the program that uses it, or choose another port with --port (0 takes a free one)";

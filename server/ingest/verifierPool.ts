@@ -75,12 +75,12 @@ export function verifyBatch(verifier: ReadingVerifier, roster: Roster, job: Batc
 /** The same, with one reading in each step. */
 export function* verifyInSteps(verifier: ReadingVerifier, roster: Roster, job: BatchJob): Generator<void, BatchAnswer> {
   const { jobId, domain, window, nowAt, failureCount, bytes, isSealingAllowed = false } = job;
-  const context = { roster, domain, window, nowAt, isSealingAllowed };
   const failed = { count: 0 };
   const falseNodes = new Set<number>();
   const allowance = { failureCount, failed, falseNodes, trustedNodes: new Set(job.trustedNodes) };
   const texts = attempt(() => textsOf(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), job.form));
   if (!Array.isArray(texts)) return { ...answerOf(0, [], new Map()), jobId, whole: texts, failedCount: 0, falseNodes };
+  const context = { roster, domain, window, nowAt, isSealingAllowed, isAlone: texts.length === 1 };
   const passed: (Passed & { readonly place: number })[] = [];
   const refused = new Map<number, RefusedText>();
   for (const [place, text] of texts.entries()) {

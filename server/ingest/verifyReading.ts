@@ -31,6 +31,8 @@ export interface ReadingContext {
   readonly window: Window;
   readonly nowAt: bigint;
   readonly isSealingAllowed?: boolean;
+  /** Whether the reading is the only one of its request. Its key is then not kept: that takes 4 KB, and saves little. */
+  readonly isAlone?: boolean;
 }
 
 /** A reading that passed all checks, in the form in which it is stored. */
@@ -96,7 +98,7 @@ export class ReadingVerifier {
       throw new Refusal("Reading_TooManyFailures", { nodeId, epoch });
     const hash = readingHash(context.domain, reading);
     const hashBytes = Buffer.from(hash.slice(2), "hex");
-    if (!verify("sha256", hashBytes, { key: this.#keyOf(node), dsaEncoding: "ieee-p1363" }, signature)) {
+    if (!verify("sha256", hashBytes, { key: this.#keyOf(node, context), dsaEncoding: "ieee-p1363" }, signature)) {
       allowance.failed.count++;
       allowance.trustedNodes.delete(node);
       allowance.falseNodes.add(node);
@@ -107,13 +109,13 @@ export class ReadingVerifier {
     return { node, body, readingHash: hashBytes, signature };
   }
 
-  #keyOf(node: number): KeyObject {
+  #keyOf(node: number, { isAlone }: ReadingContext): KeyObject {
     const { buffer, byteOffset } = this.#roster.points;
     const point = Buffer.from(buffer, byteOffset + 64 * node, 64).toString("latin1");
     const known = keys.get(point);
     if (known !== undefined) return known;
     const key = keyAt(this.#roster, node);
-    keys.set(point, key);
+    if (isAlone !== true) keys.set(point, key);
     return key;
   }
 }

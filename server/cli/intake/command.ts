@@ -1,6 +1,6 @@
 import { Command } from "commander";
 
-import { buildIntakeApp, listen } from "../../api/app.ts";
+import { AGENTS_BACKLOG, buildIntakeApp, listen } from "../../api/app.ts";
 import type { Closing } from "../../base/closing.ts";
 import type { Config } from "../../base/config.ts";
 import { Failure } from "../../base/failure.ts";
@@ -57,5 +57,5 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     clearInterval(timer);
     await looking;
   });
-  return await listen(app, config.host, config.port);
+  return await listen(app, config.host, config.port, AGENTS_BACKLOG);
 }

@@ -3,7 +3,7 @@ import { setFlagsFromString } from "node:v8";
 
 import { Command } from "commander";
 
-import { buildApp, listen } from "../../api/app.ts";
+import { AGENTS_BACKLOG, buildApp, listen } from "../../api/app.ts";
 import type { Closing } from "../../base/closing.ts";
 import type { Config } from "../../base/config.ts";
 import { SETTINGS } from "../../base/settings.ts";
@@ -154,7 +154,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
   closing.add(() => app.close());
   closing.add(() => transmitter.stop());
   closing.add(() => oracle.stop());
-  const url = await listen(app, config.host, config.port);
+  const url = await listen(app, config.host, config.port, AGENTS_BACKLOG);
   const follow = () => follower.catchUp().catch(warn("cannot read new blocks from the chain; trying again"));
   await follow();
   follower.afterEach(() => {

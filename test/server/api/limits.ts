@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { connect, type AddressInfo } from "node:net";
 import { Readable } from "node:stream";
-import { buildApp } from "../../../server/api/app.ts";
+import { AGENTS_BACKLOG, buildApp, listen } from "../../../server/api/app.ts";
 import { Failure } from "../../../server/base/failure.ts";
 import type { SettingName } from "../../../server/base/config.ts";
 import type { Api } from "../../../server/api/http.ts";
@@ -52,6 +52,18 @@ describe("api limits", () => {
     expect(await refusalOf(busy, "/v1/lots")).to.equal("503 Server_Busy");
     expect((await busy.inject("/v1/lots")).headers["retry-after"]).to.equal("5");
     expect((await busy.inject("/health")).statusCode).to.equal(200);
+  });
+
+  it("lets few of a crowd of agents queue, and answers the others when they come again", async function () {
+    if (process.platform !== "linux") this.skip();
+    const app = await build();
+    const { port } = new URL(await listen(app, "127.0.0.1", 0, AGENTS_BACKLOG));
+    const sockets = Array.from({ length: 200 }, () => connect(Number(port), "127.0.0.1"));
+    for (const socket of sockets) socket.write("GET /health HTTP/1.0\r\n\r\n");
+    const answers = sockets.map(async (socket) => String(await socket.toArray()));
+    await answers[0];
+    expect(sockets.filter(({ connecting }) => connecting).length).to.be.above(50);
+    for (const answer of await Promise.all(answers)) expect(answer).to.include("200 OK");
   });
 
   it("believes X-Forwarded-For only behind the proxies it was told of", async () => {
