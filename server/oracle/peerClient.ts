@@ -1,5 +1,8 @@
-import { Readable, pipeline } from "node:stream";
-import { createZstdDecompress } from "node:zlib";
+import { once } from "node:events";
+import http, { type IncomingMessage } from "node:http";
+import https from "node:https";
+import { addAbortSignal, pipeline } from "node:stream";
+import { constants, createZstdDecompress } from "node:zlib";
 
 import { Failure, messageOf } from "../base/failure.ts";
 import { inSlices } from "../base/inSlices.ts";
@@ -25,6 +28,8 @@ export interface PeerClientOptions {
 const MESSAGE_LIMIT_BYTES = 1 << 22;
 const READINGS_LIMIT_BYTES = 1 << 25;
 const FILE_FACTOR = 30;
+/** Oracles compress their files with half this window. */
+const DECOMPRESSION = { params: { [constants.ZSTD_d_windowLogMax]: 22 } };
 
 /** Another oracle over HTTP. Its answers are limited in time and size; the caller must check their content. */
 export function peerClient(options: PeerClientOptions): Peer {
@@ -52,25 +57,35 @@ export function peerClient(options: PeerClientOptions): Peer {
 function overHttp({ url, timeoutMs }: PeerClientOptions): Required<Peer> {
   const base = url.replace(/\/+$/, "");
 
-  const ask = async (path: string, limitMs: number, body?: unknown): Promise<Response> => {
-    const response = await fetch(`${base}/peer/v1/${path}`, {
-      ...(body === undefined
-        ? {}
-        : { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) }),
-      redirect: "error",
-      signal: AbortSignal.timeout(limitMs),
-    }).catch((error: unknown) => {
-      throw new Failure("Peer_Unreachable", `the oracle ${base} does not answer: ${messageOf(error)}`);
+  /**
+   * The body of an answer; undefined if the peer has nothing. This does not use `fetch`, which decodes any content
+   * encoding that a peer names, without a bound.
+   */
+  const ask = async (path: string, limitMs: number, body?: unknown): Promise<IncomingMessage | undefined> => {
+    const signal = AbortSignal.timeout(limitMs);
+    const target = new URL(`${base}/peer/v1/${path}`);
+    const request = (target.protocol === "https:" ? https : http).request(target, {
+      method: body === undefined ? "GET" : "POST",
+      headers: { "accept-encoding": "identity", ...(body !== undefined && { "content-type": "application/json" }) },
     });
-    if (response.status === 404 || response.status === 204 || response.ok) return response;
-    await response.body?.cancel();
-    throw new Failure("Peer_Refused", `the oracle ${base} answered ${path} with status ${response.status}`);
+    request.on("error", () => undefined).end(JSON.stringify(body)); // a later error also ends the answer's stream
+    const [response] = (await once(request, "response", { signal }).catch((error: unknown) => {
+      request.destroy();
+      throw new Failure("Peer_Unreachable", `the oracle ${base} does not answer: ${messageOf(signal.reason ?? error)}`);
+    })) as [IncomingMessage];
+    const status = response.statusCode;
+    if (status === 200) return addAbortSignal(signal, response);
+    if (response.complete)
+      response.resume(); // the connection can then be used again
+    else response.destroy();
+    if (status === 404 || status === 204) return undefined;
+    throw new Failure("Peer_Refused", `the oracle ${base} answered ${path} with status ${status}`);
   };
 
-  const jsonOf = async (response: Response, limitBytes: number): Promise<unknown> => {
+  const jsonOf = async (response: IncomingMessage | undefined, limitBytes: number): Promise<unknown> => {
     const pieces: Uint8Array[] = [];
     let size = 0;
-    for await (const piece of response.body ?? []) {
+    for await (const piece of response ?? []) {
       size += (piece as Uint8Array).length;
       demand(size <= limitBytes, "Peer_AnswerTooLarge", { limitBytes });
       pieces.push(piece as Uint8Array);
@@ -87,15 +102,11 @@ function overHttp({ url, timeoutMs }: PeerClientOptions): Required<Peer> {
   return {
     async exchange(bundle) {
       const response = await ask("messages", timeoutMs, bundleJson(bundle));
-      if (response.status !== 200) {
-        await response.body?.cancel();
-        return undefined;
-      }
-      return parseBundle(await jsonOf(response, MESSAGE_LIMIT_BYTES));
+      return response && parseBundle(await jsonOf(response, MESSAGE_LIMIT_BYTES));
     },
 
     async inventory(epoch, isWanted = () => true) {
-      const { body } = await ask(`inventory/${epoch}`, timeoutMs);
+      const body = await ask(`inventory/${epoch}`, timeoutMs);
       const held = new Map<bigint, HeldReading>();
       for await (const line of linesOf(body ?? [], HELD_LIMITS)) {
         const [id = "", hash = ""] = line.split(" ");
@@ -114,17 +125,13 @@ function overHttp({ url, timeoutMs }: PeerClientOptions): Required<Peer> {
 
     async keys(request) {
       const response = await ask("keys", timeoutMs, { ...request, epoch: String(request.epoch) });
-      const json = await jsonOf(response, MESSAGE_LIMIT_BYTES);
-      return response.status === 200 ? (json as KeyAnswer) : undefined; // a malformed answer does not decrypt
+      return response && ((await jsonOf(response, MESSAGE_LIMIT_BYTES)) as KeyAnswer); // a malformed answer does not decrypt
     },
 
     async file(kind, hash) {
-      const { status, body } = await ask(`files/${kind}/${hash}`, timeoutMs * FILE_FACTOR);
-      if (status !== 200 || body === null) {
-        await body?.cancel();
-        return undefined;
-      }
-      const plain = pipeline(Readable.fromWeb(body as never), createZstdDecompress(), () => undefined);
+      const body = await ask(`files/${kind}/${hash}`, timeoutMs * FILE_FACTOR);
+      if (body === undefined) return undefined;
+      const plain = pipeline(body, createZstdDecompress(DECOMPRESSION), () => undefined);
       return linesOf(inSlices(plain), FILE_LIMITS[kind]);
     },
   };

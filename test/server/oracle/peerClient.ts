@@ -1,10 +1,14 @@
+import { once } from "node:events";
+import { createServer, type AddressInfo } from "node:net";
 import { Readable } from "node:stream";
+import { constants, gzipSync, zstdCompressSync } from "node:zlib";
 
 import { expect } from "chai";
 import Fastify from "fastify";
 
 import { diceOf } from "../../../scripts/chaos/dice.ts";
 import { readingOf, signed, simulateFleet } from "../../../scripts/chaos/fleet.ts";
+import { codeOf } from "../../../server/base/failure.ts";
 import { peerClient } from "../../../server/oracle/peerClient.ts";
 import { ASKED_AT_ONCE, type Peer } from "../../../server/oracle/peers.ts";
 import { ZERO_BYTES32 } from "../../../server/protocol/bytes.ts";
@@ -50,4 +54,43 @@ describe("a peer's large answer", () => {
     const held = await peer.inventory(1n, (nodeId) => nodeId > 1n);
     expect(held.map(({ nodeId }) => nodeId)).to.deep.equal([2n, 3n]);
   });
+});
+
+describe("a peer that answers as it likes", () => {
+  const server = createServer((socket) => socket.on("error", () => undefined).once("data", () => socket.write(raw)));
+  let raw: Buffer;
+  before(() => once(server.listen(0, "127.0.0.1"), "listening"));
+  after(() => void server.close());
+
+  const answering = (head: string, body: Uint8Array, timeoutMs = 60_000) => {
+    raw = Buffer.concat([Buffer.from(`HTTP/1.1 ${head}\r\nconnection: close\r\n\r\n`), body]);
+    return peerClient({ url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, timeoutMs });
+  };
+
+  it("gets no content encoding decoded", async () => {
+    const body = gzipSync("[]");
+    const peer = answering(`200 OK\r\ncontent-encoding: gzip\r\ncontent-length: ${body.length}`, body);
+    expect(await peer.readings(1n, []).then(() => "read", String)).to.contain("Peer_NotJson");
+  });
+
+  it("gets no file with a large window decompressed", async () => {
+    const text = `${"a".repeat(5 << 20)}\n`;
+    const outcomes = [];
+    for (const params of [{}, { [constants.ZSTD_c_windowLog]: 27 }]) {
+      const body = zstdCompressSync(text, { params });
+      const lines = await answering(`200 OK\r\ncontent-length: ${body.length}`, body).file("readings", ZERO_BYTES32);
+      outcomes.push(
+        await Readable.from(lines!)
+          .toArray()
+          .then(() => "read", codeOf),
+      );
+    }
+    expect(outcomes).to.deep.equal(["read", "ZSTD_error_frameParameter_windowTooLarge"]);
+  });
+
+  for (const head of ["200 OK", "100 Continue", "101 Switching\r\nconnection: upgrade\r\nupgrade: x", "302 Found"])
+    it(`is left in time after an endless answer with status ${head.slice(0, 3)}`, async () => {
+      const asking = answering(head, Buffer.alloc(0), 100).inventory(1n);
+      expect(await asking.catch((error: unknown) => error)).to.be.an("error");
+    });
 });
