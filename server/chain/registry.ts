@@ -99,6 +99,12 @@ interface Wanted {
 
 const nameOf = ({ root, gpuCount }: Omit<Wanted, "lotId">) => `${root}/${gpuCount}`;
 
+/** The roots that one peer is still to be asked for, by their names. */
+interface Line {
+  readonly roots: Map<string, Wanted>;
+  asking?: Promise<void> | undefined;
+}
+
 interface Built {
   readonly directory: Directory;
   readonly wanted: readonly Wanted[];
@@ -111,13 +117,17 @@ interface Built {
 const RETRY_MILLI_SEC = 30_000;
 /** How long building a directory waits for peers. After that, their answers are used for the next one. */
 const FETCH_MILLI_SEC = 2_000;
+/** A peer that brought nothing rests as long as it took, up to this time. */
+const REST_MILLI_SEC = 1_000;
 const KEPT_COUNT = 4;
 const LAST_AT = (1n << 63n) - 1n;
 
 export function openRegistry(options: DirectoryOptions): Registry {
   const { db, files, methodology } = options;
   const known = new Map<string, Boards>();
-  const fetches = new Map<string, { readonly sinceMs: number; readonly done: Promise<void> }>();
+  const fetches = new Map<string, { readonly sinceMs: number; readonly done: Promise<unknown> }>();
+  const lines: Line[] = [];
+  let newestNodes: Facts["nodes"] = new Map();
   const directories = new Map<string, Built>();
   let foundMs = 0; // when identities were last found in the background
   let answers = { version: -1, marks: new Map<bigint, string>() };
@@ -171,27 +181,41 @@ export function openRegistry(options: DirectoryOptions): Registry {
     return true;
   };
 
-  /**
-   * Asks peers for identities, at most once per RETRY_MILLI_SEC and root. Errors are ignored, since it is tried again.
-   */
-  const fetch = (wanted: Wanted, nodes: Facts["nodes"]): Promise<void> => {
-    const { root, gpuCount } = wanted;
+  /** Asks a peer for one root after the other, so that withheld roots do not multiply what a faulty peer can send. */
+  const askInTurn = async (peerIndex: number, line: Line): Promise<void> => {
+    for (const [name, wanted] of line.roots) {
+      const startMs = performance.now();
+      const read = async () =>
+        await parseIdentities((await options.fetchIdentities?.(wanted.root, peerIndex)) ?? [], Number(wanted.gpuCount));
+      // A peer or disk that fails is tried again later.
+      if (await learnOther(wanted, newestNodes, read).catch(() => false)) {
+        foundMs = performance.now();
+        for (const { roots } of lines) roots.delete(name);
+      } else await sleep(Math.min(performance.now() - startMs, REST_MILLI_SEC));
+      line.roots.delete(name);
+    }
+    line.asking = undefined;
+  };
+
+  /** Asks peers for identities, at most once per RETRY_MILLI_SEC and root. */
+  const fetch = (wanted: Wanted): Promise<unknown> => {
     const under = fetches.get(nameOf(wanted));
     if (under !== undefined && performance.now() - under.sinceMs < RETRY_MILLI_SEC) return under.done;
     // All peers are asked, because one that answers wrongly or never must not hide the file of another.
-    const asked = Array.from({ length: options.peerCount?.() ?? 1 }, async (_, peerIndex) => {
-      const read = async () =>
-        await parseIdentities((await options.fetchIdentities?.(root, peerIndex)) ?? [], Number(gpuCount));
-      if (await learnOther(wanted, nodes, read)) foundMs = performance.now();
+    const asked = Array.from({ length: options.peerCount?.() ?? 1 }, (_, peerIndex) => {
+      const line = (lines[peerIndex] ??= { roots: new Map() });
+      line.roots.set(nameOf(wanted), wanted);
+      return (line.asking ??= askInTurn(peerIndex, line));
     });
-    const done = Promise.allSettled(asked).then(() => undefined); // a peer or disk that fails is tried again later
+    const done = Promise.all(asked);
     fetches.set(nameOf(wanted), { sinceMs: performance.now(), done });
     return done;
   };
 
   /** Loads the identities of the wanted lots: from our files, the deployment, or peers. */
   const learnAll = async ({ nodes }: Facts, all: readonly Wanted[]): Promise<void> => {
-    const asked: Promise<void>[] = [];
+    const asked: Promise<unknown>[] = [];
+    newestNodes = nodes;
     for (const wanted of all) {
       if (known.has(nameOf(wanted))) continue;
       const { lotId, root, gpuCount } = wanted;
@@ -204,7 +228,7 @@ export function openRegistry(options: DirectoryOptions): Registry {
         return Promise.resolve(lists.flatMap(({ devices }) => devices.map(deviceOf)));
       };
       if ((await learnFrom(wanted, nodes, own)) || (await learnOther(wanted, nodes, given))) continue;
-      if (options.fetchIdentities !== undefined) asked.push(fetch(wanted, nodes));
+      if (options.fetchIdentities !== undefined) asked.push(fetch(wanted));
     }
     if (asked.length === 0) return;
     const waiting = new AbortController();
@@ -273,7 +297,8 @@ export function openRegistry(options: DirectoryOptions): Registry {
     directories.set(mark, built);
     for (const oldest of directories.keys()) if (directories.size > KEPT_COUNT) directories.delete(oldest);
     const needed = new Set([...directories.values()].flatMap(({ wanted }) => wanted.map(nameOf)));
-    for (const held of [known, fetches]) for (const name of held.keys()) if (!needed.has(name)) held.delete(name);
+    for (const held of [known, fetches, ...lines.map(({ roots }) => roots)])
+      for (const name of held.keys()) if (!needed.has(name)) held.delete(name);
     return built.directory;
   };
 

@@ -359,6 +359,19 @@ describe("findings: directory and judging", () => {
     expect((await registry.at(END)).lots.get(1n)!.devices).to.have.length(2);
   });
 
+  it("a peer is asked for one root at a time, and holds up no other peer", async () => {
+    const lots = [lot(1, 1, [board("7", 2n)]), lot(2, 1, [board("8", 2n)]), lot(3, 1, ours)];
+    const events = [site(1, US), node(1n, 1), node(2n, 1), ...lots, attested(1), attested(2), attested(3)];
+    let openCount = 0;
+    const { registry } = registryOf(
+      events,
+      (index) => (index === 0 ? new Promise(() => openCount++) : Promise.resolve(Readable.from(identityLines(ours)))),
+      2,
+    );
+    while ((await registry.at(END)).lots.get(3n)!.devices.length === 0) await new Promise(setImmediate);
+    expect(openCount).to.equal(1);
+  });
+
   it("identities that a peer brings later are in the directory at once", async () => {
     const theirs = [board("7", 2n)];
     let bring: (lines: AsyncIterable<string>) => void = () => undefined;
