@@ -1,11 +1,4 @@
-import { once } from "node:events";
-import http, { type IncomingMessage } from "node:http";
-import https from "node:https";
-import { addAbortSignal, pipeline } from "node:stream";
-import { constants, createZstdDecompress } from "node:zlib";
-
-import { Failure, messageOf } from "../base/failure.ts";
-import { inSlices } from "../base/inSlices.ts";
+import { messageOf } from "../base/failure.ts";
 import { bundleJson, parseBundle } from "../protocol/telemetry/ballot.ts";
 import { bytes32, type Hex } from "../protocol/bytes.ts";
 import { requireCheapJson } from "../protocol/files/largeJson.ts";
@@ -15,6 +8,7 @@ import { FILE_LIMITS } from "../protocol/telemetry/publication.ts";
 import type { SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { parseU64 } from "../protocol/units.ts";
+import { askPeer } from "./peerRequest.ts";
 import { HELD_LIMITS, type HeldReading, type Peer } from "./peers.ts";
 
 export interface PeerClientOptions {
@@ -28,8 +22,6 @@ export interface PeerClientOptions {
 const MESSAGE_LIMIT_BYTES = 1 << 22;
 const READINGS_LIMIT_BYTES = 1 << 25;
 const FILE_FACTOR = 30;
-/** Oracles compress their files with half this window. */
-const DECOMPRESSION = { params: { [constants.ZSTD_d_windowLogMax]: 22 } };
 
 /** Another oracle over HTTP. Its answers are limited in time and size; the caller must check their content. */
 export function peerClient(options: PeerClientOptions): Peer {
@@ -57,38 +49,15 @@ export function peerClient(options: PeerClientOptions): Peer {
 function overHttp({ url, timeoutMs }: PeerClientOptions): Required<Peer> {
   const base = url.replace(/\/+$/, "");
 
-  /**
-   * The body of an answer; undefined if the peer has nothing. This does not use `fetch`, which decodes any content
-   * encoding that a peer names, without a bound.
-   */
-  const ask = async (path: string, limitMs: number, body?: unknown): Promise<IncomingMessage | undefined> => {
-    const signal = AbortSignal.timeout(limitMs);
-    const target = new URL(`${base}/peer/v1/${path}`);
-    const request = (target.protocol === "https:" ? https : http).request(target, {
-      method: body === undefined ? "GET" : "POST",
-      headers: { "accept-encoding": "identity", ...(body !== undefined && { "content-type": "application/json" }) },
-    });
-    request.on("error", () => undefined).end(JSON.stringify(body)); // a later error also ends the answer's stream
-    const [response] = (await once(request, "response", { signal }).catch((error: unknown) => {
-      request.destroy();
-      throw new Failure("Peer_Unreachable", `the oracle ${base} does not answer: ${messageOf(signal.reason ?? error)}`);
-    })) as [IncomingMessage];
-    const status = response.statusCode;
-    if (status === 200) return addAbortSignal(signal, response);
-    if (response.complete)
-      response.resume(); // the connection can then be used again
-    else response.destroy();
-    if (status === 404 || status === 204) return undefined;
-    throw new Failure("Peer_Refused", `the oracle ${base} answered ${path} with status ${status}`);
-  };
+  const ask = (path: string, body?: unknown) => askPeer({ base, path, limitMs: timeoutMs, body });
 
-  const jsonOf = async (response: IncomingMessage | undefined, limitBytes: number): Promise<unknown> => {
+  const jsonOf = async (response: AsyncIterable<Uint8Array> | undefined, limitBytes: number): Promise<unknown> => {
     const pieces: Uint8Array[] = [];
     let size = 0;
     for await (const piece of response ?? []) {
-      size += (piece as Uint8Array).length;
+      size += piece.length;
       demand(size <= limitBytes, "Peer_AnswerTooLarge", { limitBytes });
-      pieces.push(piece as Uint8Array);
+      pieces.push(piece);
     }
     const text = Buffer.concat(pieces).toString("utf8");
     requireCheapJson(text);
@@ -101,12 +70,12 @@ function overHttp({ url, timeoutMs }: PeerClientOptions): Required<Peer> {
 
   return {
     async exchange(bundle) {
-      const response = await ask("messages", timeoutMs, bundleJson(bundle));
+      const response = await ask("messages", bundleJson(bundle));
       return response && parseBundle(await jsonOf(response, MESSAGE_LIMIT_BYTES));
     },
 
     async inventory(epoch, isWanted = () => true) {
-      const body = await ask(`inventory/${epoch}`, timeoutMs);
+      const body = await ask(`inventory/${epoch}`);
       const held = new Map<bigint, HeldReading>();
       for await (const line of linesOf(body ?? [], HELD_LIMITS)) {
         const [id = "", hash = ""] = line.split(" ");
@@ -117,22 +86,25 @@ function overHttp({ url, timeoutMs }: PeerClientOptions): Required<Peer> {
     },
 
     async readings(epoch, hashes: readonly Hex[]) {
-      const response = await ask("readings", timeoutMs, { epoch: String(epoch), hashes });
+      const response = await ask("readings", { epoch: String(epoch), hashes });
       const json = await jsonOf(response, READINGS_LIMIT_BYTES);
       demand(Array.isArray(json), "Peer_NoReadings", { epoch });
       return json as SignedReadingJson[]; // each is checked like any other reading
     },
 
     async keys(request) {
-      const response = await ask("keys", timeoutMs, { ...request, epoch: String(request.epoch) });
+      const response = await ask("keys", { ...request, epoch: String(request.epoch) });
       return response && ((await jsonOf(response, MESSAGE_LIMIT_BYTES)) as KeyAnswer); // a malformed answer does not decrypt
     },
 
     async file(kind, hash) {
-      const body = await ask(`files/${kind}/${hash}`, timeoutMs * FILE_FACTOR);
-      if (body === undefined) return undefined;
-      const plain = pipeline(body, createZstdDecompress(DECOMPRESSION), () => undefined);
-      return linesOf(inSlices(plain), FILE_LIMITS[kind]);
+      const file = await askPeer({
+        base,
+        path: `files/${kind}/${hash}`,
+        limitMs: timeoutMs * FILE_FACTOR,
+        isFile: true,
+      });
+      return file && linesOf(file, FILE_LIMITS[kind]);
     },
   };
 }

@@ -1,6 +1,9 @@
+import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { createServer, type AddressInfo } from "node:net";
+import { globalAgent } from "node:http";
+import { createServer, type AddressInfo, type Socket } from "node:net";
 import { Readable } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
 import { constants, gzipSync, zstdCompressSync } from "node:zlib";
 
 import { expect } from "chai";
@@ -41,6 +44,15 @@ describe("a peer's large answer", () => {
   it("is not parsed if it has a very long key", async () => {
     answer = JSON.stringify([{ [`${"k".repeat(1 << 22)},"short`]: 0 }]);
     expect(await peer.readings(1n, []).then(() => "read", String)).to.contain("Lines_OddKey");
+  });
+
+  it("ends no process by an error of its connection afterwards", async () => {
+    answer = "[]";
+    const listenerCount = new Promise((resolve) =>
+      globalAgent.prependOnceListener("free", (socket: Socket) => resolve(socket.listenerCount("error"))),
+    );
+    await peer.readings(1n, []);
+    expect(await listenerCount).to.equal(1);
   });
 
   it("is closed if a set's first line is refused", async () => {
@@ -86,6 +98,19 @@ describe("a peer that answers as it likes", () => {
       );
     }
     expect(outcomes).to.deep.equal(["read", "ZSTD_error_frameParameter_windowTooLarge"]);
+  });
+
+  it("is left when it has sent a megabyte without content", async () => {
+    const head = `${"102 Wait\r\n\r\nHTTP/1.1 ".repeat(100_000)}200 OK\r\ncontent-length: 2`;
+    const peer = answering(head, Buffer.from("[]"));
+    expect(await peer.readings(1n, []).then(() => "read", String)).to.contain("far more than the content");
+  });
+
+  it("is read to the end if its file is large and its reader late", async () => {
+    const body = zstdCompressSync(`${randomBytes(4 << 20).toString("base64")}\n`);
+    const lines = await answering(`200 OK\r\ncontent-length: ${body.length}`, body).file("readings", ZERO_BYTES32);
+    await sleep(200);
+    expect(await Readable.from(lines!).toArray()).to.have.length(1);
   });
 
   for (const head of ["200 OK", "100 Continue", "101 Switching\r\nconnection: upgrade\r\nupgrade: x", "302 Found"])
