@@ -21,6 +21,7 @@ import type { Files } from "../store/files.ts";
 import {
   apply,
   attestedAt,
+  isCounted,
   isKept,
   isWanted,
   FACT_NAMES,
@@ -79,6 +80,8 @@ export interface DirectoryOptions {
 /** Returns the registry as it was at a time, after all blocks up to and including that time. */
 export interface Registry {
   at(timeAt: bigint): Promise<Directory>;
+  /** Asks the peers now, before any other, for the identities that these lots of a directory lack. */
+  hasten?(directory: Directory, lotIds: readonly bigint[]): void;
 }
 
 /** A leaf of an identity tree. The events say which node has the key. */
@@ -101,7 +104,7 @@ const nameOf = ({ root, gpuCount }: Omit<Wanted, "lotId">) => `${root}/${gpuCoun
 
 /** The roots that one peer is still to be asked for, by their names. */
 interface Line {
-  readonly roots: Map<string, Wanted>;
+  roots: Map<string, Wanted>;
   asking?: Promise<void> | undefined;
 }
 
@@ -183,7 +186,8 @@ export function openRegistry(options: DirectoryOptions): Registry {
 
   /** Asks a peer for one root after the other, so that withheld roots do not multiply what a faulty peer can send. */
   const askInTurn = async (peerIndex: number, line: Line): Promise<void> => {
-    for (const [name, wanted] of line.roots) {
+    while (line.roots.size > 0) {
+      const [name, wanted] = line.roots.entries().next().value!;
       const startMs = performance.now();
       const read = async () =>
         await parseIdentities((await options.fetchIdentities?.(wanted.root, peerIndex)) ?? [], Number(wanted.gpuCount));
@@ -197,17 +201,21 @@ export function openRegistry(options: DirectoryOptions): Registry {
     line.asking = undefined;
   };
 
+  /** Changes each peer's line. All are asked, because one that answers wrongly or never must not hide another's file. */
+  const askAll = (changed: (roots: Line["roots"]) => Line["roots"]): Promise<unknown> =>
+    Promise.all(
+      Array.from({ length: options.peerCount?.() ?? 1 }, (_, peerIndex) => {
+        const line = (lines[peerIndex] ??= { roots: new Map() });
+        line.roots = changed(line.roots);
+        return (line.asking ??= askInTurn(peerIndex, line));
+      }),
+    );
+
   /** Asks peers for identities, at most once per RETRY_MILLI_SEC and root. */
   const fetch = (wanted: Wanted): Promise<unknown> => {
     const under = fetches.get(nameOf(wanted));
     if (under !== undefined && performance.now() - under.sinceMs < RETRY_MILLI_SEC) return under.done;
-    // All peers are asked, because one that answers wrongly or never must not hide the file of another.
-    const asked = Array.from({ length: options.peerCount?.() ?? 1 }, (_, peerIndex) => {
-      const line = (lines[peerIndex] ??= { roots: new Map() });
-      line.roots.set(nameOf(wanted), wanted);
-      return (line.asking ??= askInTurn(peerIndex, line));
-    });
-    const done = Promise.all(asked);
+    const done = askAll((roots) => roots.set(nameOf(wanted), wanted));
     fetches.set(nameOf(wanted), { sinceMs: performance.now(), done });
     return done;
   };
@@ -309,7 +317,19 @@ export function openRegistry(options: DirectoryOptions): Registry {
     isWhole || (builtMs > foundMs && performance.now() - builtMs < RETRY_MILLI_SEC);
 
   const queue = openQueue();
-  return { at: (timeAt) => queue.run(() => read(timeAt)) };
+  return {
+    at: (timeAt) => queue.run(() => read(timeAt)),
+    hasten({ lots }, lotIds) {
+      const first = lotIds
+        .flatMap((lotId) => {
+          const { identityRoot, kept, lot } = lots.get(lotId)!;
+          return [identityRoot, kept?.identityRoot ?? identityRoot].map((root) => ({ ...lot, root }));
+        })
+        .map((wanted) => [nameOf(wanted), wanted] as const)
+        .filter(([name]) => !known.has(name));
+      if (first.length > 0) void askAll((roots) => new Map([...first, ...roots]));
+    },
+  };
 }
 
 function factsOf(events: readonly RegistryEvent[]): Facts {
@@ -325,6 +345,12 @@ function deviceOf({ name, nodeId }: { name: string; nodeId: string }): NamedDevi
 /** The identity root of devices with the keys of their nodes. */
 function rootOf(boards: Boards): Hex {
   return identityRootOf(boards.map(({ deviceId, keyHash }) => ({ anchor: deviceId, nodeKeyHash: keyHash })));
+}
+
+/** Whether a lot's readings can count at a time, but cannot be checked, because identities are missing. */
+export function lacksIdentities(lot: DirectoryLot | undefined, at: bigint): boolean {
+  if (lot === undefined) return false;
+  return isKept(lot, at) ? !lot.hasStayed?.length : isCounted(lot, at) && lot.devices.length === 0;
 }
 
 /** The lots in the report of an epoch. */

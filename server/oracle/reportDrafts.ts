@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { Failure, messageOf } from "../base/failure.ts";
-import { reportedLots, type Directory, type Registry } from "../chain/registry.ts";
+import { lacksIdentities, reportedLots, type Directory, type Registry } from "../chain/registry.ts";
 import type { TelemetryHead } from "../chain/telemetryHead.ts";
 import { ASKED_AT_ONCE, type Peer } from "./peers.ts";
 import {
@@ -54,7 +54,7 @@ export interface Drafts {
    * reading set. Peers are asked, also again after a failure, until `patienceMs` have passed.
    */
   propose(head: TelemetryHead, configDigest: Hex, patienceMs?: number): Promise<Draft>;
-  /** Recomputes a report from its published reading set. Throws if the set or one of its keys cannot be had now. */
+  /** Recomputes a report from its published reading set. Throws if the set, a key or identities cannot be had now. */
   judge(report: Report, head: TelemetryHead, configDigest: Hex): Promise<Judgement>;
 }
 
@@ -153,6 +153,12 @@ export function startDrafts(options: DraftOptions): Drafts {
     const directory = await registry.at(epochEndAt(epoch));
     const boardCount = reportedLots(directory, epochEndAt(epoch)).reduce((sum, { gpuCount }) => sum + gpuCount, 0n);
     const set = await history.set(report.dataHash, boardCount, "proposed");
+    const lotIds = new Set(set.readings.map(({ reading }) => reading.lotId));
+    const unknown = [...lotIds].filter((lotId) => lacksIdentities(directory.lots.get(lotId), epochEndAt(epoch)));
+    if (unknown.length > 0) {
+      registry.hasten?.(directory, unknown);
+      throw new Failure("Oracle_NoIdentities", `the identities of lot ${unknown[0]} are missing; the peers are asked`);
+    }
     const own = await readings.valid(epoch);
     const known = new Map(own.map(({ readingHash, signature }) => [readingHash, signature]));
     for (const one of set.readings) {

@@ -15,16 +15,19 @@ import { openFiles, removeFile, type Files } from "../../server/store/files.ts";
 import type { TelemetryHead } from "../../server/chain/telemetryHead.ts";
 import { rosterOf } from "../../server/chain/roster.ts";
 import type { Store } from "../../server/store/store.ts";
-import { initialState, type VerifiedReading } from "../../server/protocol/telemetry/aggregate.ts";
+import { aggregate, initialState, type VerifiedReading } from "../../server/protocol/telemetry/aggregate.ts";
 import { ZERO_BYTES32, type Hex } from "../../server/protocol/bytes.ts";
 import { noDrops } from "../../server/protocol/telemetry/drops.ts";
 import { identityAnchor, nodeKeyHash } from "../../server/protocol/telemetry/identity.ts";
 import { identityLines, namedIdentityRoot, type NamedDevice } from "../../server/protocol/telemetry/identityTree.ts";
 import { readingDomain, readingHash } from "../../server/protocol/telemetry/reading.ts";
+import { buildReport } from "../../server/protocol/telemetry/report.ts";
+import { codeOf } from "../../server/base/failure.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
 import { REPORT_STRUCT } from "../../server/oracle/filing.ts";
 import { registryClock, type ContractEvent } from "../../server/protocol/audit/registryHistory.ts";
 import { epochEndAt, epochStartAt } from "../../server/protocol/units.ts";
+import { until } from "../server/agent/places.ts";
 
 // What one operator registers must not cost another operator anything, or halt anybody's telemetry.
 
@@ -371,6 +374,26 @@ describe("findings: directory and judging", () => {
     while ((await registry.at(END)).lots.get(3n)!.devices.length === 0) await new Promise(setImmediate);
     expect(openCount).to.equal(1);
   });
+
+  for (const missing of ["its root", "the root before its swap"])
+    it(`a proposal gets no verdict while a lot lacks ${missing}, which is then asked for first`, async () => {
+      const [junk, swapped] = [[7, 8].map((n) => [board(String(n), 2n)]), [board("1", 1n), board("3", 2n)]];
+      await publish(swapped);
+      const swap = at("DevicesSwapped", { lotId: "3", identityRoot: rootOf(swapped) }, END - 1n);
+      const lots = [...junk, ours].flatMap((devices, n) => [lot(n + 1, 1, devices), attested(n + 1)]);
+      const events = [site(1, US), node(1n, 1), node(2n, 1), ...lots, ...(missing === "its root" ? [] : [swap])];
+      const gate = Promise.withResolvers<undefined>();
+      const { registry } = registryOf(events, () => gate.promise);
+      const history = { stateAt: () => initialState(E), set: () => ({ readings: [signed(1n, 3n, [0, "1"])] }) };
+      const readings = { ...readingsOf(registry), valid: () => [] };
+      const drafts = startDrafts({ history, registry, readings, methodologyHash: ZERO_BYTES32 } as never);
+      const report = buildReport(aggregate(E, initialState(E), [], []), ZERO_BYTES32, ZERO_BYTES32, ZERO_BYTES32);
+      const head = { lastEpoch: E - 1n, prior: { reportHash: ZERO_BYTES32 } } as never;
+      expect(await drafts.judge(report, head, ZERO_BYTES32).catch(codeOf)).to.equal("Oracle_NoIdentities");
+      gate.resolve(undefined);
+      await until(() => asked.length === 3, "three requests");
+      expect(asked).to.deep.equal([junk[0]!, ours, junk[1]!].map(rootOf));
+    });
 
   it("identities that a peer brings later are in the directory at once", async () => {
     const theirs = [board("7", 2n)];
