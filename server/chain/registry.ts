@@ -259,8 +259,10 @@ export function openRegistry(options: DirectoryOptions): Registry {
     for (const [lotId, { gpuCount, tdpW, ...lot }] of facts.lots) {
       const operator = facts.sites.get(lot.siteId);
       const boardsOf = (root: Hex) => known.get(nameOf({ root, gpuCount }));
-      const boards = isWanted(lot, newestAt) ? (boardsOf(lot.identityRoot) ?? []) : [];
       const former = lot.kept && boardsOf(lot.kept.identityRoot);
+      // Without all its identities a lot has no devices. So no reading is stored that a later file would make valid.
+      const isCheckable = isKept(lot, newestAt) ? former !== undefined : isWanted(lot, newestAt);
+      const boards = isCheckable ? (boardsOf(lot.identityRoot) ?? []) : [];
       lots.set(lotId, {
         lot: { lotId, gpuCount, tdpW, site: factorsOf(methodology, lot.siteId) },
         ...lot,
@@ -349,8 +351,7 @@ function rootOf(boards: Boards): Hex {
 
 /** Whether a lot's readings can count at a time, but cannot be checked, because identities are missing. */
 export function lacksIdentities(lot: DirectoryLot | undefined, at: bigint): boolean {
-  if (lot === undefined) return false;
-  return isKept(lot, at) ? !lot.hasStayed?.length : isCounted(lot, at) && lot.devices.length === 0;
+  return lot?.devices.length === 0 && (isKept(lot, at) || isCounted(lot, at));
 }
 
 /** The lots in the report of an epoch. */

@@ -390,6 +390,7 @@ describe("findings: directory and judging", () => {
       const report = buildReport(aggregate(E, initialState(E), [], []), ZERO_BYTES32, ZERO_BYTES32, ZERO_BYTES32);
       const head = { lastEpoch: E - 1n, prior: { reportHash: ZERO_BYTES32 } } as never;
       expect(await drafts.judge(report, head, ZERO_BYTES32).catch(codeOf)).to.equal("Oracle_NoIdentities");
+      expect(rosterOf(await registry.at(END)).nodeIds, "nodes whose readings are taken").to.have.length(0);
       gate.resolve(undefined);
       await until(() => asked.length === 3, "three requests");
       expect(asked).to.deep.equal([junk[0]!, ours, junk[1]!].map(rootOf));
