@@ -114,6 +114,7 @@ interface Built {
   /** Whether the published identities of all lots that need them were found. */
   readonly isWhole: boolean;
   readonly builtMs: number;
+  readonly tookMs: number;
 }
 
 /** Identities that no peer had are asked for again after this time. */
@@ -131,6 +132,7 @@ export function openRegistry(options: DirectoryOptions): Registry {
   const fetches = new Map<string, { readonly sinceMs: number; readonly done: Promise<unknown> }>();
   const lines: Line[] = [];
   let newestNodes: Facts["nodes"] = new Map();
+  let allNodes: Promise<Facts["nodes"]> | undefined; // read at most once for each directory
   const directories = new Map<string, Built>();
   let foundMs = 0; // when identities were last found in the background
   let answers = { version: -1, marks: new Map<bigint, string>() };
@@ -164,7 +166,11 @@ export function openRegistry(options: DirectoryOptions): Registry {
       const named = await read();
       // A file may name a key by a node of any time. Otherwise it would matter when an oracle first read it.
       const isKnown = named.every(({ nodeId }) => nodes.has(nodeId));
-      return learn(wanted, named, isKnown ? nodes : factsOf(await eventsUntil(LAST_AT)).nodes);
+      return learn(
+        wanted,
+        named,
+        isKnown ? nodes : await (allNodes ??= eventsUntil(LAST_AT).then((all) => factsOf(all).nodes)),
+      );
     } catch (error) {
       const isNone = error instanceof Refusal || (error instanceof Failure && error.code === "Files_Corrupt");
       if (!isNone) throw error; // a wrong or damaged file counts as missing
@@ -223,7 +229,7 @@ export function openRegistry(options: DirectoryOptions): Registry {
   /** Loads the identities of the wanted lots: from our files, the deployment, or peers. */
   const learnAll = async ({ nodes }: Facts, all: readonly Wanted[]): Promise<void> => {
     const asked: Promise<unknown>[] = [];
-    newestNodes = nodes;
+    [newestNodes, allNodes] = [nodes, undefined];
     for (const wanted of all) {
       if (known.has(nameOf(wanted))) continue;
       const { lotId, root, gpuCount } = wanted;
@@ -281,7 +287,7 @@ export function openRegistry(options: DirectoryOptions): Registry {
       }
     }
     const isWhole = wanted.every((one) => known.has(nameOf(one)));
-    return { directory: { lots, nodes }, wanted, isWhole, builtMs };
+    return { directory: { lots, nodes }, wanted, isWhole, builtMs, tookMs: performance.now() - builtMs };
   };
 
   /** A text that differs between two states of the events, also if a re-org replaced some of them. */
@@ -314,9 +320,10 @@ export function openRegistry(options: DirectoryOptions): Registry {
 
   /**
    * Whether building a directory again would add nothing: its identities are complete, or were looked for a moment ago.
+   * A directory also serves as long as it took to build, so that identities which come one by one keep nobody waiting.
    */
-  const isFresh = ({ isWhole, builtMs }: Built): boolean =>
-    isWhole || (builtMs > foundMs && performance.now() - builtMs < RETRY_MILLI_SEC);
+  const isFresh = ({ isWhole, builtMs, tookMs }: Built): boolean =>
+    isWhole || performance.now() - builtMs < Math.max(2 * tookMs, builtMs > foundMs ? RETRY_MILLI_SEC : 0);
 
   const queue = openQueue();
   return {

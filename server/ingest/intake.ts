@@ -42,6 +42,7 @@ export function openIntake(options: IntakeOptions): Intake {
   const now = () => nowAt;
   const verifiers = openVerifierPool(options.threadCount);
   let nowAt = 0n;
+  let heldBytes = 0; // of batches that wait for the registry
   let known: Directory | undefined;
   let ingests: readonly Ingest[] = [];
 
@@ -92,8 +93,11 @@ export function openIntake(options: IntakeOptions): Intake {
     },
     async take(bytes, form, from) {
       const knownAt = options.followedAt?.();
+      if (heldBytes > waitingBytes)
+        throw new RetryLater("Ingest_Full", "the server is reading the registry; try again later", false, 1000);
+      heldBytes += bytes.length;
       try {
-        await refresh();
+        await refresh().finally(() => (heldBytes -= bytes.length));
       } catch (error) {
         log(`cannot read the registry from the database: ${messageOf(error)}`);
         throw new RetryLater("Ingest_NoDatabase", "the database is not available; try again later", false, 1000);

@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { LRUCache } from "lru-cache";
+
 import { Failure, messageOf } from "../base/failure.ts";
 import { lacksIdentities, reportedLots, type Directory, type Registry } from "../chain/registry.ts";
 import type { TelemetryHead } from "../chain/telemetryHead.ts";
@@ -63,6 +65,8 @@ const MAX_PAUSE_MS = 1_000;
 
 export function startDrafts(options: DraftOptions): Drafts {
   const { history, readings, registry, reportStruct } = options;
+  /** Each set jumps the peers' lines only once. Otherwise a faulty proposer could keep all other roots waiting. */
+  const hastened = new LRUCache<Hex, true>({ max: 100 });
 
   /**
    * Does a job on the history at this head. The history is moved only at the start, so a job that a peer delays cannot
@@ -156,7 +160,8 @@ export function startDrafts(options: DraftOptions): Drafts {
     const lotIds = new Set(set.readings.map(({ reading }) => reading.lotId));
     const unknown = [...lotIds].filter((lotId) => lacksIdentities(directory.lots.get(lotId), epochEndAt(epoch)));
     if (unknown.length > 0) {
-      registry.hasten?.(directory, unknown);
+      if (!hastened.has(report.dataHash)) registry.hasten?.(directory, unknown);
+      hastened.set(report.dataHash, true);
       throw new Failure("Oracle_NoIdentities", `the identities of lot ${unknown[0]} are missing; the peers are asked`);
     }
     const own = await readings.valid(epoch);

@@ -61,7 +61,7 @@ interface Opened extends ChainOptions {
   readonly files: Files;
   readonly archive?: Archive;
   /** The registry of the oracles, if they run in this process. */
-  readonly registry?: Registry;
+  readonly registry?: Registry | undefined;
 }
 
 export interface ReadModelOptions extends Opened {

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 
 import { startDrafts } from "../../server/oracle/reportDrafts.ts";
@@ -13,6 +14,7 @@ import type { Db } from "../../server/store/db.ts";
 import { openRegistry, placeOf, reportedLots, type Directory, type Registry } from "../../server/chain/registry.ts";
 import { openFiles, removeFile, type Files } from "../../server/store/files.ts";
 import type { TelemetryHead } from "../../server/chain/telemetryHead.ts";
+import { openIntake } from "../../server/ingest/intake.ts";
 import { rosterOf } from "../../server/chain/roster.ts";
 import type { Store } from "../../server/store/store.ts";
 import { aggregate, initialState, type VerifiedReading } from "../../server/protocol/telemetry/aggregate.ts";
@@ -332,6 +334,31 @@ describe("findings: directory and judging", () => {
     expect((await registry.at(END)).lots.get(1n)!.devices.map(({ nodeId }) => nodeId)).to.deep.equal([1n, 2n]);
   });
 
+  it("the nodes of all times are read once, however many files name a later one", async () => {
+    const lists = ["7", "8", "9"].map((name) => [board(name, 4n)]);
+    for (const list of lists) await publish(list);
+    const lots = lists.flatMap((list, n) => [lot(n + 1, 1, list), attested(n + 1)]);
+    const { registry, builtCount } = registryOf([site(1, US), ...lots, { ...node(4n, 1), time: END + 1n }]);
+    await registry.at(END);
+    expect(builtCount()).to.equal(2);
+  });
+
+  it("callers that wait behind a build get its directory, although identities came meanwhile", async () => {
+    const lots = [lot(1, 1, ours), attested(1), lot(2, 1, [board("7", 2n)]), attested(2)];
+    const { registry, builtCount } = registryOf([site(1, US), node(1n, 1), node(2n, 1), ...lots], () =>
+      asked.length === 1 ? Promise.resolve(Readable.from(identityLines(ours))) : new Promise(() => undefined),
+    );
+    await Promise.all([registry.at(END), registry.at(END)]);
+    expect(builtCount()).to.equal(1);
+  });
+
+  it("batches that wait for the registry are bounded", async () => {
+    const registry = { at: () => new Promise(() => undefined) };
+    const intake = openIntake({ registry, window: { skewSec: 0n }, now: () => END, waitingBytes: 9 } as never);
+    const takes = [1, 2].map(() => intake.take(new Uint8Array(10), "lines", US).catch(codeOf));
+    expect(await Promise.race([...takes, new Promise(setImmediate)])).to.equal("Ingest_Full");
+  });
+
   for (const source of ["its files", "a peer"])
     it(`an oracle reads no more boards from ${source} than a lot has, and all of another lot with that root`, async () => {
       if (source === "its files") await publish(ours);
@@ -393,10 +420,12 @@ describe("findings: directory and judging", () => {
       expect(rosterOf(await registry.at(END)).nodeIds, "nodes whose readings are taken").to.have.length(0);
       gate.resolve(undefined);
       await until(() => asked.length === 3, "three requests");
+      await drafts.judge(report, head, ZERO_BYTES32).catch(codeOf);
+      await sleep(200);
       expect(asked).to.deep.equal([junk[0]!, ours, junk[1]!].map(rootOf));
     });
 
-  it("identities that a peer brings later are in the directory at once", async () => {
+  it("identities that a peer brings later are in the directory within seconds", async () => {
     const theirs = [board("7", 2n)];
     let bring: (lines: AsyncIterable<string>) => void = () => undefined;
     const later = new Promise<AsyncIterable<string>>((resolve) => (bring = resolve));

@@ -128,7 +128,8 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     onRefusal: (refusal) => app.log.warn({ code: refusal.code, facts: shown(refusal.facts) }, refusal.message),
     onError: (error) => warn("a step of the oracle failed; trying again")(error),
   });
-  const sources = openReadModel(oracleHost, deployment);
+  // Lookups get a registry of their own, so that they cannot delay or displace the one of the vote.
+  const sources = openReadModel({ ...oracleHost, registry: undefined }, deployment);
   const identities = openIdentityIntake({ db: store.db, files });
   const names = openNameIntake({
     db: store.db,
