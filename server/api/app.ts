@@ -1,4 +1,5 @@
 import { randomBytes, randomUUID } from "node:crypto";
+import { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import compress from "@fastify/compress";
 import cors from "@fastify/cors";
@@ -131,6 +132,12 @@ function newApp(options: Pick<AppOptions, "config" | "logTo"> & { readonly sourc
     const encoding = request.headers["content-encoding"];
     if (encoding !== undefined && encoding !== "identity")
       throw new HttpProblem(415, "Request_UnsupportedType", "the body must be application/json without compression");
+  });
+  // For HEAD, Fastify would read a stream to its end after the answer, where no limit counts the work.
+  app.addHook("onSend", ({ method }, _reply, payload, done) => {
+    const isUnread = method === "HEAD" && payload instanceof Readable;
+    if (isUnread) payload.on("error", () => undefined).destroy();
+    done(null, isUnread ? Readable.from([]) : payload);
   });
   return app;
 }

@@ -19,6 +19,7 @@ describe("an oracle that an address tries to use up", () => {
   const sockets: Socket[] = [];
   let app: Api;
   let begun: { epoch: bigint; atMs: number }[];
+  let stream: PassThrough;
   let heldCount: number;
   afterEach(async () => {
     for (const socket of sockets.splice(0)) socket.destroy();
@@ -29,7 +30,7 @@ describe("an oracle that an address tries to use up", () => {
   const start = async (settings = {}) => {
     [begun, heldCount] = [[], 0];
     const inventory = (epoch: bigint) => begun.push({ epoch, atMs: performance.now() }) && sleep(Number(epoch), []);
-    const files = { find: () => ({ stored: () => ++heldCount && new PassThrough() }) };
+    const files = { find: () => ({ stored: () => ++heldCount && (stream = new PassThrough()) }) };
     const endless = () => new Promise<never>(() => heldCount++);
     const readings = { admit: () => undefined, take: endless };
     app = await buildApp({
@@ -90,6 +91,11 @@ describe("an oracle that an address tries to use up", () => {
     void send(OTHER, `GET /v1/search/identity/${ZERO_BYTES32}`);
     await sleep(200);
     expect([await send(HONEST, "GET /v1/lots"), heldCount]).to.deep.equal(["200", 1]);
+  });
+
+  it("does not read a file of which only the head is asked", async () => {
+    await start();
+    expect([await send(GREEDY, FILE.replace("GET", "HEAD")), stream.destroyed]).to.deep.equal(["200", true]);
   });
 
   it("holds at most 64 answers for an address, until it has read or left one", async () => {
