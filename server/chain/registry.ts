@@ -132,7 +132,7 @@ export function openRegistry(options: DirectoryOptions): Registry {
   const fetches = new Map<string, { readonly sinceMs: number; readonly done: Promise<unknown> }>();
   const lines: Line[] = [];
   let newestNodes: Facts["nodes"] = new Map();
-  let allNodes: Promise<Facts["nodes"]> | undefined; // read at most once for each directory
+  let allNodes: Promise<Facts["nodes"]> | undefined; // read at most once for each directory or proposal
   const directories = new Map<string, Built>();
   let foundMs = 0; // when identities were last found in the background
   let answers = { version: -1, marks: new Map<bigint, string>() };
@@ -329,6 +329,7 @@ export function openRegistry(options: DirectoryOptions): Registry {
   return {
     at: (timeAt) => queue.run(() => read(timeAt)),
     hasten({ lots }, lotIds) {
+      allNodes = undefined;
       const first = lotIds
         .flatMap((lotId) => {
           const { identityRoot, kept, lot } = lots.get(lotId)!;

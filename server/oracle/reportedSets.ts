@@ -58,6 +58,8 @@ export interface History {
 /** How many epochs back an oracle reads the reading sets after it was away or lost its database. */
 const BACK_COUNT = KNOWN_EPOCHS - 1n;
 const KEPT_SETS = 1;
+/** What remains of the peers' slowness after each fetched set, so that one outage does not rank them for good. */
+const REMEMBERED_PART = 0.9;
 const SAVED_AT_ONCE = 1_000;
 /** Stands for the time before the first epoch. */
 const NONE = -1n;
@@ -107,7 +109,10 @@ export function startHistory(options: HistoryOptions): History {
       const startMs = performance.now();
       try {
         const lines = await peer.file("readings", dataHash);
-        if (lines !== undefined) return await checked(dataHash, lines, maxDeviceCount);
+        if (lines === undefined) continue;
+        const set = await checked(dataHash, lines, maxDeviceCount);
+        for (const each of options.peers()) slowestMs.set(each, REMEMBERED_PART * slownessOf(each));
+        return set;
       } catch {
         // this peer's answer is not the reading set; the next peer may have it
       } finally {

@@ -92,6 +92,18 @@ describe("an oracle that lacks a set", () => {
     expect(asked).to.deep.equal([300, 0, 0, 300]);
   });
 
+  it("tries a peer again that was slow once, if the others are slow always", async () => {
+    let [set, askedCount] = [aggregate(1n, initialState(1n), [], []), 0];
+    const once = { file: () => sleep(askedCount++ === 0 ? 300 : 0, [stateLine(set.state)]) };
+    const always = { file: () => sleep(100, [stateLine(set.state)]) };
+    const history = startHistory({ files: { has: () => false }, peers: () => [once, always] } as never);
+    for (let epoch = 1n; epoch < 60n && askedCount < 2; epoch++) {
+      set = aggregate(epoch, initialState(epoch), [], []);
+      await history.set(set.dataHash, 0n, "proposed");
+    }
+    expect(askedCount).to.equal(2);
+  });
+
   it("stores a set with a sealed reading, but none whose ciphertext is padded", async () => {
     const whole = readingOf(simulateFleet("one", 1, 1, 1)[0]!.nodes[0]!, 1n, diceOf("one", "hours"));
     const sealed = sealReading(whole, newSecret(whole.lotId));
