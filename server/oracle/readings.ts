@@ -214,7 +214,8 @@ function heldOf({ body, readingHash: hash, signature, receivedAt }: ReadingRow):
   return { reading: readingOfBody(body), readingHash: hash, signature, receivedAt };
 }
 
-function isValid(check: () => void): boolean {
+/** Whether a check passes without a refusal. */
+export function isValid(check: () => void): boolean {
   try {
     check();
     return true;

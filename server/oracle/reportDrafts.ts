@@ -16,6 +16,7 @@ import type { Hex } from "../protocol/bytes.ts";
 import type { Verdict } from "../protocol/telemetry/consensus.ts";
 import { distinctReadings } from "../protocol/telemetry/distinct.ts";
 import type { Lot } from "../protocol/telemetry/lot.ts";
+import { compactReading } from "../protocol/telemetry/packed.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { lacksKey } from "../protocol/sealed/seal.ts";
 import { totalsByLot } from "../protocol/sealed/totals.ts";
@@ -23,7 +24,7 @@ import { buildReport, reportHashOf, reportJson, type Report } from "../protocol/
 import type { TypedStruct } from "../protocol/typed.ts";
 import { epochEndAt, epochStartAt } from "../protocol/units.ts";
 import type { History } from "./reportedSets.ts";
-import type { HeldReading, Readings } from "./readings.ts";
+import { isValid, type HeldReading, type Readings } from "./readings.ts";
 
 export interface DraftOptions {
   readonly history: History;
@@ -95,21 +96,25 @@ export function startDrafts(options: DraftOptions): Drafts {
     return { report, aggregation };
   };
 
-  /**
-   * The readings that peers hold of nodes of which this oracle has none. If a node has two, the one with the lower
-   * hash.
-   */
+  /** What peers have given for an epoch. A proposal whose time ran out leaves it to the next. */
+  let fetched = { epoch: -1n, found: new Map<bigint, VerifiedReading>() };
+
+  /** A valid reading of each node that peers hold one of, and this oracle none. */
   const fromPeers = async (epoch: bigint, own: readonly HeldReading[], untilMs: number): Promise<VerifiedReading[]> => {
     const known = new Set(own.map(({ reading }) => reading.nodeId));
-    const { nodes } = await registry.at(epochEndAt(epoch));
+    const directory = await registry.at(epochEndAt(epoch));
+    const { nodes } = directory;
     if (known.size === nodes.size) return [];
-    const found = new Map<bigint, VerifiedReading>();
-    const isWanted = (nodeId: bigint) => nodes.has(nodeId) && !known.has(nodeId);
+    // A copy, because an earlier proposal may still be adding to its own.
+    const earlier = fetched.epoch === epoch ? [...fetched.found] : [];
+    const found = new Map(
+      earlier.filter(([nodeId, one]) => !known.has(nodeId) && isValid(() => readings.check(one, directory, true))),
+    );
+    fetched = { epoch, found };
+    const isWanted = (nodeId: bigint) => nodes.has(nodeId) && !known.has(nodeId) && !found.has(nodeId);
     const ask = async (peer: Peer) => {
       const listed = new Map((await peer.inventory(epoch, isWanted)).map((one) => [one.nodeId, one]));
-      const held = [...listed.values()].filter(
-        ({ nodeId, readingHash }) => isWanted(nodeId) && found.get(nodeId)?.readingHash !== readingHash,
-      );
+      const held = [...listed.values()].filter(({ nodeId }) => isWanted(nodeId));
       let fault: string | undefined;
       for (let from = 0; from < held.length; from += ASKED_AT_ONCE) {
         if (from > 0 && performance.now() > untilMs) return "the time for asking it is over";
@@ -117,11 +122,7 @@ export function startDrafts(options: DraftOptions): Drafts {
         const given = (await peer.readings(epoch, asked)).filter(({ reading }) => reading.epoch === String(epoch));
         const adopted = await readings.adopt(given.slice(0, asked.length), options.now());
         const valid = adopted.filter(({ reading }) => !known.has(reading.nodeId));
-        for (const one of valid) {
-          const { nodeId } = one.reading;
-          const other = found.get(nodeId);
-          if (other === undefined || one.readingHash < other.readingHash) found.set(nodeId, one);
-        }
+        for (const one of valid) found.set(one.reading.nodeId, { ...one, reading: compactReading(one.reading) });
         if (valid.length < asked.length) fault = "it did not send valid readings for all that it listed";
       }
       return fault;

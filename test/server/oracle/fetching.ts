@@ -9,6 +9,7 @@ import { startHistory } from "../../../server/oracle/reportedSets.ts";
 import { REPORT_STRUCT } from "../../../server/oracle/filing.ts";
 import { ZERO_BYTES32 } from "../../../server/protocol/bytes.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
+import { demand } from "../../../server/protocol/refusal.ts";
 import { newSecret } from "../../../server/protocol/sealed/keys.ts";
 import { sealReading } from "../../../server/protocol/sealed/seal.ts";
 import { aggregate, dataTreeOf, initialState, stateLine } from "../../../server/protocol/telemetry/aggregate.ts";
@@ -56,6 +57,31 @@ describe("a proposer whose peer lists readings and sends no valid one", () => {
 
   it("proposes when its time is over", async () => {
     expect(await asked(NODE_IDS, 10)).to.deep.equal([200]);
+  });
+});
+
+describe("a proposer whose time for asking was over", () => {
+  it("goes on in its next proposal, and asks again only for what is no longer valid", async () => {
+    const whole = readingOf(simulateFleet("one", 1, 1, 1)[0]!.nodes[0]!, 1n, diceOf("one", "hours"));
+    const asked: bigint[][] = [];
+    const peer = {
+      inventory: () => NODE_IDS.map((nodeId) => ({ nodeId, readingHash: nodeId })),
+      readings: (_: bigint, nodeIds: bigint[]) => asked.push(nodeIds) && [],
+    };
+    const drafts = startDrafts({
+      history: { stateAt: () => initialState(1n) },
+      readings: {
+        valid: () => [],
+        adopt: () => asked.at(-1)!.map((nodeId) => ({ reading: { ...whole, nodeId } })),
+        check: ({ reading }: { reading: typeof whole }) => demand(reading.nodeId !== 7n, "Reading_UnknownNode", {}),
+      },
+      registry: { at: () => ({ lots: new Map(), nodes: new Set(NODE_IDS) }) },
+      peers: () => [peer],
+      now: () => 0n,
+    } as unknown as DraftOptions);
+    for (const lastEpoch of [0n, 0n, 1n])
+      await Promise.allSettled([drafts.propose({ lastEpoch } as never, ZERO_BYTES32)]);
+    expect(asked.map((nodeIds) => nodeIds.slice(0, 2).join())).to.deep.equal(["1,2", "7,201", "1,2"]);
   });
 });
 
