@@ -25,6 +25,8 @@ export interface IngestOptions {
   readonly window: Window;
   /** The oracle's clock, unix seconds. */
   readonly now: () => bigint;
+  /** The clock, read anew. A reading that is stored after the cut-off must not count as held at it. */
+  readonly storedAt?: () => bigint | Promise<bigint>;
   readonly isSealingAllowed?: () => boolean;
   readonly budget?: BudgetLimits;
   readonly queue?: QueueLimits;
@@ -108,11 +110,12 @@ export function startIngest(options: IngestOptions): Ingest {
         group.push(next);
       }
       try {
+        const receivedAt = await (options.storedAt ?? now)();
         const outcomes = await store.transaction((tx) =>
           insertPacked(
             tx,
             oracleId,
-            group.flatMap(({ rows }) => rows),
+            group.flatMap(({ rows }) => rows.map((row) => Object.assign(row, { receivedAt }))),
           ),
         );
         downCount = 0;

@@ -20,7 +20,7 @@ export interface IntakeOptions extends Pick<ReadingSink, "sealingObstacle"> {
   readonly oracleIds: readonly number[];
   readonly domain: Hex;
   readonly window: Window;
-  /** The clock, unix seconds; asked once per batch. */
+  /** The clock, unix seconds; asked for each batch and each commit. */
   readonly now: () => bigint | Promise<bigint>;
   /** The time of the newest block that `registry` knows of, if the database can be ahead of it. */
   readonly followedAt?: () => bigint;
@@ -57,7 +57,20 @@ export function openIntake(options: IntakeOptions): Intake {
       const budget = { ...BUDGET_LIMITS, readingsPerMinute, nodeBurstCount };
       const queue = { ...QUEUE_LIMITS, waitingBytes };
       ingests = options.oracleIds.map((oracleId) =>
-        startIngest({ oracleId, store, roster, domain, verifiers, window, now, budget, queue, log, isSealingAllowed }),
+        startIngest({
+          oracleId,
+          store,
+          roster,
+          domain,
+          verifiers,
+          window,
+          now,
+          storedAt: options.now,
+          budget,
+          queue,
+          log,
+          isSealingAllowed,
+        }),
       );
     }
     known = directory;

@@ -57,6 +57,11 @@ describe("ingest", () => {
         expect(readingJson(readingOfBody(rows[1]!.body))).to.deep.equal(bench.signed(2).reading);
       });
 
+    it("counts as received when it is stored, however long it has waited", async () => {
+      await takeLines(bench.start({ storedAt: () => Promise.resolve(NOW + 900n) }), [bench.line(0)]);
+      expect((await kept())[0]!.receivedAt).to.equal(NOW + 900n);
+    });
+
     it("known readings change nothing, and a second one of an hour is kept as evidence", async () => {
       await takeLines(ingest, [bench.line(0), bench.line(1)]);
       const other = bench.line(1, EPOCH, undefined, { itEnergyStartMJ: "0", itEnergyEndMJ: "3800000000" });
