@@ -96,8 +96,8 @@ export function startDrafts(options: DraftOptions): Drafts {
     return { report, aggregation };
   };
 
-  /** What peers have given for an epoch. A proposal whose time ran out leaves it to the next. */
-  let fetched = { epoch: -1n, found: new Map<bigint, VerifiedReading>() };
+  /** The readings that peers gave, and the nodes that each answered for. The next proposal goes on from there. */
+  let fetched = { epoch: -1n, found: new Map<bigint, VerifiedReading>(), tried: new Map<Peer, Set<bigint>>() };
 
   /** A valid reading of each node that peers hold one of, and this oracle none. */
   const fromPeers = async (epoch: bigint, own: readonly HeldReading[], untilMs: number): Promise<VerifiedReading[]> => {
@@ -105,22 +105,30 @@ export function startDrafts(options: DraftOptions): Drafts {
     const directory = await registry.at(epochEndAt(epoch));
     const { nodes } = directory;
     if (known.size === nodes.size) return [];
+    if (fetched.epoch !== epoch) fetched = { epoch, found: new Map(), tried: new Map() };
+    const { tried } = fetched;
     // A copy, because an earlier proposal may still be adding to its own.
-    const earlier = fetched.epoch === epoch ? [...fetched.found] : [];
     const found = new Map(
-      earlier.filter(([nodeId, one]) => !known.has(nodeId) && isValid(() => readings.check(one, directory, true))),
+      [...fetched.found].filter(
+        ([nodeId, one]) => !known.has(nodeId) && isValid(() => readings.check(one, directory, true)),
+      ),
     );
-    fetched = { epoch, found };
+    fetched.found = found;
     const isWanted = (nodeId: bigint) => nodes.has(nodeId) && !known.has(nodeId) && !found.has(nodeId);
     const ask = async (peer: Peer) => {
       const listed = new Map((await peer.inventory(epoch, isWanted)).map((one) => [one.nodeId, one]));
       const held = [...listed.values()].filter(({ nodeId }) => isWanted(nodeId));
+      const answered = tried.get(peer) ?? new Set();
+      tried.set(peer, answered);
+      held.sort((a, b) => Number(answered.has(a.nodeId)) - Number(answered.has(b.nodeId)));
       let fault: string | undefined;
       for (let from = 0; from < held.length; from += ASKED_AT_ONCE) {
         if (from > 0 && performance.now() > untilMs) return "the time for asking it is over";
-        const asked = held.slice(from, from + ASKED_AT_ONCE).map(({ readingHash }) => readingHash);
+        const page = held.slice(from, from + ASKED_AT_ONCE);
+        const asked = page.map(({ readingHash }) => readingHash);
         const given = (await peer.readings(epoch, asked)).filter(({ reading }) => reading.epoch === String(epoch));
         const adopted = await readings.adopt(given.slice(0, asked.length), options.now());
+        for (const { nodeId } of page) answered.add(nodeId);
         const valid = adopted.filter(({ reading }) => !known.has(reading.nodeId));
         for (const one of valid) found.set(one.reading.nodeId, { ...one, reading: compactReading(one.reading) });
         if (valid.length < asked.length) fault = "it did not send valid readings for all that it listed";

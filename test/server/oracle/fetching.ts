@@ -61,7 +61,7 @@ describe("a proposer whose peer lists readings and sends no valid one", () => {
 });
 
 describe("a proposer whose time for asking was over", () => {
-  it("goes on in its next proposal, and asks again only for what is no longer valid", async () => {
+  it("goes on in its next proposal, and asks again, last, only for what is not valid", async () => {
     const whole = readingOf(simulateFleet("one", 1, 1, 1)[0]!.nodes[0]!, 1n, diceOf("one", "hours"));
     const asked: bigint[][] = [];
     const peer = {
@@ -79,9 +79,14 @@ describe("a proposer whose time for asking was over", () => {
       peers: () => [peer],
       now: () => 0n,
     } as unknown as DraftOptions);
-    for (const lastEpoch of [0n, 0n, 1n])
+    for (const lastEpoch of [0n, 0n, 0n, 1n])
       await Promise.allSettled([drafts.propose({ lastEpoch } as never, ZERO_BYTES32)]);
-    expect(asked.map((nodeIds) => nodeIds.slice(0, 2).join())).to.deep.equal(["1,2", "7,201", "1,2"]);
+    expect(asked.map((nodeIds) => [nodeIds[0], nodeIds.at(-1)].join())).to.deep.equal([
+      "1,200",
+      "201,400",
+      "401,7",
+      "1,200",
+    ]);
   });
 });
 
