@@ -265,8 +265,9 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
   const takeReports = (given: Bundle["reports"]) => {
     const named = [...machine.named(), ...(decision === undefined ? [] : [decision.value])];
     const wanted = new Set(named.filter((value) => !reports.has(value)));
-    for (const json of given.filter(({ meters }) => meters.length <= MAX_LOT_COUNT).slice(-MAX_SENT_REPORTS)) {
+    for (const json of given.slice(-MAX_SENT_REPORTS)) {
       if (wanted.size === 0) return; // anyone can send reports, and each costs a hash
+      if (json.meters.length > MAX_LOT_COUNT) continue;
       const report = parseReport(json);
       const hash = reportHashOf(options.reportStruct, report);
       if (!wanted.delete(hash)) continue;
