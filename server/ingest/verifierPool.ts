@@ -9,7 +9,7 @@ import type { BatchForm } from "./sinks.ts";
 import type { Sender } from "./timeShares.ts";
 import { textsOf } from "./batch.ts";
 import type { Window } from "../protocol/telemetry/rules.ts";
-import { ReadingVerifier, type Passed } from "./verifyReading.ts";
+import { ReadingVerifier } from "./verifyReading.ts";
 
 /** A batch to be verified. */
 export interface BatchJob {
@@ -79,42 +79,49 @@ export function* verifyInSteps(verifier: ReadingVerifier, roster: Roster, job: B
   const falseNodes = new Set<number>();
   const allowance = { failureCount, failed, falseNodes, trustedNodes: new Set(job.trustedNodes) };
   const texts = attempt(() => textsOf(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), job.form));
-  if (!Array.isArray(texts)) return { ...answerOf(0, [], new Map()), jobId, whole: texts, failedCount: 0, falseNodes };
+  if (!Array.isArray(texts)) return { ...roomFor(0, 0), jobId, whole: texts, failedCount: 0, falseNodes };
   const context = { roster, domain, window, nowAt, isSealingAllowed, isAlone: texts.length === 1 };
-  const passed: (Passed & { readonly place: number })[] = [];
-  const refused = new Map<number, RefusedText>();
+  // A packed reading is never longer than what was sent. Each is copied at once, so that its objects are soon garbage.
+  const room = roomFor(texts.length, bytes.length);
+  let [passed, end] = [0, 0];
   for (const [place, text] of texts.entries()) {
     if (place > 0) yield;
     const verdict = attempt(() => {
       if (text instanceof Refusal) throw text;
       return verifier.verify(text, context, allowance);
     });
-    if ("code" in verdict) refused.set(place, verdict);
-    else passed.push(Object.assign(verdict, { place }));
+    if ("code" in verdict) {
+      room.refused.set(place, verdict);
+      continue;
+    }
+    room.nodes[place] = verdict.node;
+    room.bodies.set(verdict.body, end);
+    room.hashes.set(verdict.readingHash, 32 * passed);
+    room.signatures.set(verdict.signature, 64 * passed);
+    room.bodyEnds[passed++] = end += verdict.body.length;
   }
-  return { ...answerOf(texts.length, passed, refused), jobId, whole: null, failedCount: failed.count, falseNodes };
+  return {
+    ...room,
+    bodies: room.bodies.subarray(0, end),
+    bodyEnds: room.bodyEnds.subarray(0, passed),
+    hashes: room.hashes.subarray(0, 32 * passed),
+    signatures: room.signatures.subarray(0, 64 * passed),
+    jobId,
+    whole: null,
+    failedCount: failed.count,
+    falseNodes,
+  };
 }
 
-function answerOf(
-  count: number,
-  passed: readonly (Passed & { readonly place: number })[],
-  refused: ReadonlyMap<number, RefusedText>,
-): Pick<BatchAnswer, "nodes" | "bodies" | "bodyEnds" | "hashes" | "signatures" | "refused"> {
-  const nodes = new Int32Array(count).fill(-1);
-  const bodies = new Uint8Array(passed.reduce((sum, { body }) => sum + body.length, 0));
-  const bodyEnds = new Uint32Array(passed.length);
-  const hashes = new Uint8Array(32 * passed.length);
-  const signatures = new Uint8Array(64 * passed.length);
-  let end = 0;
-  passed.forEach((one, i) => {
-    nodes[one.place] = one.node;
-    bodies.set(one.body, end);
-    end += one.body.length;
-    bodyEnds[i] = end;
-    hashes.set(one.readingHash, 32 * i);
-    signatures.set(one.signature, 64 * i);
-  });
-  return { nodes, bodies, bodyEnds, hashes, signatures, refused };
+function roomFor(count: number, byteCount: number) {
+  return {
+    nodes: new Int32Array(count).fill(-1),
+    bodies: new Uint8Array(byteCount),
+    bodyEnds: new Uint32Array(count),
+    hashes: new Uint8Array(32 * count),
+    signatures: new Uint8Array(64 * count),
+    refused: new Map<number, RefusedText>(),
+  };
 }
 
 /** The buffers of an answer that are handed to the other thread instead of copied. */

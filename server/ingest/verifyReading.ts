@@ -3,14 +3,14 @@ import { verify, type KeyObject } from "node:crypto";
 import { LRUCache } from "lru-cache";
 
 import { isDeviceOf, keyAt, lotAt, searchId, type Roster } from "../chain/roster.ts";
-import type { Hex } from "../protocol/bytes.ts";
+import { putHex, type Hex } from "../protocol/bytes.ts";
 import type { Lot } from "../protocol/telemetry/lot.ts";
 import { SIGNATURE_BYTES, packReading, packedIdAt, parsePacked } from "../protocol/telemetry/packed.ts";
 import { readingHash, type Reading, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { checkHidden, checkSeal } from "../protocol/sealed/seal.ts";
 import { checkReading, parseSigned, timingOf, type Window } from "../protocol/telemetry/rules.ts";
-import { parseNodeSignature } from "../protocol/telemetry/signature.ts";
+import { checkSignatureBytes, parseNodeSignature } from "../protocol/telemetry/signature.ts";
 import { EPOCH_SEC, epochEndAt } from "../protocol/units.ts";
 
 /**
@@ -97,7 +97,8 @@ export class ReadingVerifier {
     if (allowance.failed.count >= allowance.failureCount && !allowance.trustedNodes.has(node))
       throw new Refusal("Reading_TooManyFailures", { nodeId, epoch });
     const hash = readingHash(context.domain, reading);
-    const hashBytes = Buffer.from(hash.slice(2), "hex");
+    const hashBytes = Buffer.allocUnsafe(32);
+    putHex(hashBytes, 0, hash);
     if (!verify("sha256", hashBytes, { key: this.#keyOf(node, context), dsaEncoding: "ieee-p1363" }, signature)) {
       allowance.failed.count++;
       allowance.trustedNodes.delete(node);
@@ -129,8 +130,8 @@ interface Parsed {
 
 function packedReadingOf(sent: Buffer): Parsed {
   const [packed, signature] = [sent.subarray(0, -SIGNATURE_BYTES), sent.subarray(-SIGNATURE_BYTES)];
-  const reading = parsePacked(packed, (at) => `0x${packed.toString("hex", at, at + 32)}`);
-  parseNodeSignature(`0x${signature.toString("hex")}`);
+  const reading = parsePacked(packed);
+  checkSignatureBytes(signature);
   return { reading, signature, packed };
 }
 

@@ -5,16 +5,32 @@ export type Hex = `0x${string}`;
 
 const DIGITS = new TextEncoder().encode("0123456789abcdef");
 const decoder = new TextDecoder();
-/** Room for the text of a hash, which is by far the most frequent length. */
-const hashText = new Uint8Array(66);
 const BYTES32 = /^0x[0-9a-f]{64}$/;
 
 /** Thirty-two zero bytes. */
 export const ZERO_BYTES32: Hex = `0x${"0".repeat(64)}`;
 
+const hashCodes = Array.from(ZERO_BYTES32, (letter) => letter.charCodeAt(0));
+
+/** The 32 bytes at an offset, in hexadecimal. This is by far the most frequent length, and it needs no decoder. */
+export function bytes32At(bytes: Uint8Array, at: number): Hex {
+  for (let i = 0; i < 32; i++) {
+    hashCodes[2 * i + 2] = DIGITS[bytes[at + i]! >> 4]!;
+    hashCodes[2 * i + 3] = DIGITS[bytes[at + i]! & 15]!;
+  }
+  return String.fromCharCode(...hashCodes) as Hex;
+}
+
+/** Writes the bytes of canonical hexadecimal at an offset. The text is not checked. */
+export function putHex(bytes: Uint8Array, at: number, hex: string, byteCount = 32): void {
+  for (let i = 0; i < byteCount; i++)
+    bytes[at + i] = (nibble(hex.charCodeAt(2 * i + 2)) << 4) | nibble(hex.charCodeAt(2 * i + 3));
+}
+
 /** Lower-case hexadecimal of bytes. A text that is joined from its digits would take nine times the memory. */
 export function hexOf(bytes: Uint8Array): Hex {
-  const text = bytes.length === 32 ? hashText : new Uint8Array(2 + 2 * bytes.length);
+  if (bytes.length === 32) return bytes32At(bytes, 0);
+  const text = new Uint8Array(2 + 2 * bytes.length);
   text[0] = 0x30; // 0
   text[1] = 0x78; // x
   for (let i = 0; i < bytes.length; i++) {
@@ -28,9 +44,7 @@ export function hexOf(bytes: Uint8Array): Hex {
 export function bytesOf(hex: string): Uint8Array {
   if (!/^0x([0-9a-f]{2})*$/.test(hex)) throw new Refusal("Hex_NotCanonical", { text: hex.slice(0, 80) });
   const bytes = new Uint8Array(hex.length / 2 - 1);
-  for (let i = 0; i < bytes.length; i++) {
-    bytes[i] = (nibble(hex.charCodeAt(2 * i + 2)) << 4) | nibble(hex.charCodeAt(2 * i + 3));
-  }
+  putHex(bytes, 0, hex, bytes.length);
   return bytes;
 }
 
@@ -40,8 +54,9 @@ export function bytes32(text: string, name: string): Hex {
   return text as Hex;
 }
 
+/** The value of a digit. It has no branch, because a processor cannot predict the digits of a hash. */
 function nibble(code: number): number {
-  return code < 58 ? code - 48 : code - 87;
+  return (code & 15) + 9 * (code >> 6);
 }
 
 /** A buffer of 32-byte big-endian words, as abi.encode makes it from static values. */
@@ -74,10 +89,7 @@ export class Words {
 
   /** Puts a canonical bytes32 into a word. */
   putBytes32(word: number, hex: Hex): void {
-    for (let i = 0; i < 32; i++) {
-      const high = nibble(hex.charCodeAt(2 * i + 2));
-      this.bytes[32 * word + i] = (high << 4) | nibble(hex.charCodeAt(2 * i + 3));
-    }
+    putHex(this.bytes, 32 * word, hex);
   }
 
   /** Puts thirty-two raw bytes into a word. */

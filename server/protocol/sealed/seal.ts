@@ -75,7 +75,7 @@ export function checkSeal(reading: Reading): void {
   if (seal === undefined) return;
   const plain = plainOf(reading);
   withoutFigures(reading, () => {
-    const whole = parsePacked(plain, (at) => hexOf(plain.subarray(at, at + 32)));
+    const whole = parsePacked(plain);
     const isSame = whole.seal === undefined && equalBytes(packReading(blanked(whole)), packReading(fieldsOf(reading)));
     demand(isSame, "Seal_OtherReading", { nodeId, epoch });
     const commitment = commitmentOf({ ...sumsOf(whole), blinding: blindingOf(seal.key!) });

@@ -17,9 +17,11 @@ export type DropReason = (typeof DROP_REASONS)[number];
 /** How many samples were dropped for each reason. */
 export type Drops = Record<DropReason, number>;
 
+const NO_DROPS = Object.fromEntries(DROP_REASONS.map((reason) => [reason, 0])) as Drops;
+
 /** Zero for each reason. */
 export function noDrops(): Drops {
-  return Object.fromEntries(DROP_REASONS.map((reason) => [reason, 0])) as Drops;
+  return { ...NO_DROPS };
 }
 
 /** The sums for each reason. */

@@ -1,5 +1,5 @@
-import { ZERO_BYTES32, bytesOf, hexOf, type Hex } from "../bytes.ts";
-import { DROP_REASONS, type Drops } from "./drops.ts";
+import { ZERO_BYTES32, bytes32At, bytesOf, hexOf, putHex, type Hex } from "../bytes.ts";
+import { DROP_REASONS, noDrops, type Drops } from "./drops.ts";
 import type { Field } from "./fields.ts";
 import {
   DEVICE_FIELDS,
@@ -90,15 +90,6 @@ export function requireSealSize({ nodeId, epoch, devices }: Reading, { ciphertex
 /** The offset of a device's id in a packed reading. */
 export function packedIdAt(place: number): number {
   return HEADER_BYTES + place * DEVICE_BYTES + AT.deviceId;
-}
-
-function putHex(bytes: Uint8Array, at: number, hex: Hex): void {
-  for (let i = 0; i < 32; i++)
-    bytes[at + i] = (digit(hex.charCodeAt(2 * i + 2)) << 4) | digit(hex.charCodeAt(2 * i + 3));
-}
-
-function digit(code: number): number {
-  return code < 58 ? code - 48 : code - 87;
 }
 
 /** Packs a checked reading. Refuses one whose numbers would be changed by packing. */
@@ -215,9 +206,12 @@ class PackedReading implements Reading {
     return { startMJ: this.#view.getBigUint64(68), endMJ: this.#view.getBigUint64(76) };
   }
   get drops(): Drops {
-    return Object.fromEntries(
-      DROP_REASONS.map((reason, i) => [reason, this.#view.getUint32(DROPS_AT + 4 * i)]),
-    ) as Drops;
+    const drops = noDrops();
+    for (let i = 0; i < DROP_REASONS.length; i++) {
+      const count = this.#view.getUint32(DROPS_AT + 4 * i);
+      if (count > 0) drops[DROP_REASONS[i]!] = count;
+    }
+    return drops;
   }
   get devices(): readonly DeviceHour[] {
     const devices: DeviceHour[] = [];
@@ -324,9 +318,9 @@ export function packedEnd(batch: Uint8Array, from: number): number {
 
 /**
  * Decodes a packed reading from outside, all at once. Refuses what JSON could not carry, and bytes that the signature
- * does not cover. `idAt` gives the 32 bytes at an offset as text.
+ * does not cover.
  */
-export function parsePacked(bytes: Uint8Array, idAt: (offset: number) => Hex): Reading {
+export function parsePacked(bytes: Uint8Array): Reading {
   const { nodeId, lotId, epoch, sequenceIndex, periodStartAt, periodEndAt, itEnergy, drops, seal } =
     unpackReading(bytes);
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -339,7 +333,7 @@ export function parsePacked(bytes: Uint8Array, idAt: (offset: number) => Hex): R
   for (let at = HEADER_BYTES; at < devicesEnd(view.getUint16(2)); at += DEVICE_BYTES)
     devices.push({
       deviceIndex: view.getUint32(at + AT.deviceIndex),
-      deviceId: idAt(at + AT.deviceId),
+      deviceId: bytes32At(bytes, at + AT.deviceId),
       energyStartMJ: view.getBigUint64(at + AT.energyStartMJ),
       energyEndMJ: view.getBigUint64(at + AT.energyEndMJ),
       availableSec: BigInt(view.getUint32(at + AT.availableSec)),
@@ -355,7 +349,7 @@ export function parsePacked(bytes: Uint8Array, idAt: (offset: number) => Hex): R
     lotId,
     epoch,
     sequenceIndex,
-    prevReadingHash: idAt(36),
+    prevReadingHash: bytes32At(bytes, 36),
     periodStartAt,
     periodEndAt,
     itEnergy,

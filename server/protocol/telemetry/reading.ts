@@ -241,6 +241,8 @@ const IT_WORD = 1 + READING_FIELDS.length;
 const readingWords = new Words(IT_WORD + 5);
 const sealedWords = new Words(5);
 const digestBytes = new Uint8Array(66);
+let deviceHashes = new Uint8Array(0);
+let writtenDomain: Hex | undefined;
 
 // Each buffer is used for one type only. So the type hash is written once, here, and for a number only the lower part
 // of its word is written later.
@@ -249,28 +251,23 @@ dropsWords.putBytes32(0, DROPS_TYPEHASH);
 readingWords.putBytes32(0, READING_TYPEHASH);
 sealedWords.putBytes32(0, keccakText(SEALED_READING_TYPE));
 
-// Bulk ingest hashes ten devices for each reading, and a loop over names would be slower. A field that is missing here
-// does not compile.
 const at = offsetsOf(DEVICE_FIELDS);
-const DEVICE_WRITERS: { readonly [Name in keyof DeviceHour]: (device: DeviceHour) => void } = {
-  deviceIndex: (device) => deviceWords.putU32(at.deviceIndex, device.deviceIndex),
-  deviceId: (device) => deviceWords.putBytes32(at.deviceId / 32, device.deviceId),
-  energyStartMJ: (device) => deviceWords.putU64(at.energyStartMJ, device.energyStartMJ),
-  energyEndMJ: (device) => deviceWords.putU64(at.energyEndMJ, device.energyEndMJ),
-  availableSec: (device) => deviceWords.putU64(at.availableSec, device.availableSec),
-  allocatedSec: (device) => deviceWords.putU64(at.allocatedSec, device.allocatedSec),
-  smActiveMilliSec: (device) => deviceWords.putU64(at.smActiveMilliSec, device.smActiveMilliSec),
-  curtailedSec: (device) => deviceWords.putU64(at.curtailedSec, device.curtailedSec),
-  workUnits: (device) => deviceWords.putU64(at.workUnits, device.workUnits),
-  flagsBitmap: (device) => deviceWords.putU32(at.flagsBitmap, device.flagsBitmap),
-  droppedCount: (device) => deviceWords.putU32(at.droppedCount, device.droppedCount),
-};
-const deviceWriters = Object.values(DEVICE_WRITERS);
 const writeDrops = writerOf(dropsWords, DROP_FIELDS);
 const writeReading = writerOf(readingWords, READING_FIELDS);
 
+// The fields are written out, because ingest hashes every device, and a loop over their names is slower.
 function deviceHash(device: DeviceHour): Uint8Array {
-  for (const write of deviceWriters) write(device);
+  deviceWords.putU32(at.deviceIndex, device.deviceIndex);
+  deviceWords.putBytes32(at.deviceId / 32, device.deviceId);
+  deviceWords.putU64(at.energyStartMJ, device.energyStartMJ);
+  deviceWords.putU64(at.energyEndMJ, device.energyEndMJ);
+  deviceWords.putU64(at.availableSec, device.availableSec);
+  deviceWords.putU64(at.allocatedSec, device.allocatedSec);
+  deviceWords.putU64(at.smActiveMilliSec, device.smActiveMilliSec);
+  deviceWords.putU64(at.curtailedSec, device.curtailedSec);
+  deviceWords.putU64(at.workUnits, device.workUnits);
+  deviceWords.putU32(at.flagsBitmap, device.flagsBitmap);
+  deviceWords.putU32(at.droppedCount, device.droppedCount);
   return keccak256(deviceWords.bytes);
 }
 
@@ -280,9 +277,9 @@ function dropsHash(drops: Drops): Uint8Array {
 }
 
 function devicesHash(devices: readonly DeviceHour[]): Uint8Array {
-  const hashes = new Uint8Array(32 * devices.length);
-  devices.forEach((device, i) => hashes.set(deviceHash(device), 32 * i));
-  return keccak256(hashes);
+  if (deviceHashes.length !== 32 * devices.length) deviceHashes = new Uint8Array(32 * devices.length);
+  for (let i = 0; i < devices.length; i++) deviceHashes.set(deviceHash(devices[i]!), 32 * i);
+  return keccak256(deviceHashes);
 }
 
 function sealedHash(publicHash: Uint8Array, { nonce, commitment, ciphertext }: Seal): Uint8Array {
@@ -306,8 +303,8 @@ export function readingHash(domain: Hex, reading: Reading): Hex {
   readingWords.putWord(IT_WORD + 2, reading.itEnergy?.endMJ ?? 0n);
   readingWords.putRaw(IT_WORD + 3, dropsHash(reading.drops));
   readingWords.putRaw(IT_WORD + 4, devicesHash(reading.devices));
-  digestBytes.set([0x19, 0x01]);
-  digestBytes.set(bytesOf(domain), 2);
+  if (domain !== writtenDomain) digestBytes.set([0x19, 0x01, ...bytesOf(domain)]);
+  writtenDomain = domain;
   const [hash, seal] = [keccak256(readingWords.bytes), reading.seal];
   digestBytes.set(seal === undefined ? hash : sealedHash(hash, seal), 34);
   return keccakHex(digestBytes);

@@ -9,7 +9,7 @@ import {
   type Reading,
   type SignedReadingJson,
 } from "./reading.ts";
-import { demand } from "../refusal.ts";
+import { Refusal, demand, type RefusalFacts } from "../refusal.ts";
 import { MILLI, epochEndAt, epochStartAt } from "../units.ts";
 
 /**
@@ -68,67 +68,24 @@ function isBlank(device: DeviceHour): boolean {
 export function checkDevice(
   { nodeId, epoch }: Pick<Reading, "nodeId" | "epoch">,
   device: DeviceHour,
-  lot: Pick<Lot, "gpuCount" | "tdpW">,
+  { gpuCount, tdpW }: Pick<Lot, "gpuCount" | "tdpW">,
   periodSec: bigint,
 ): void {
   const { deviceIndex, energyStartMJ, energyEndMJ, availableSec, allocatedSec, curtailedSec } = device;
-  demand(BigInt(deviceIndex) < lot.gpuCount, "Reading_IndexBeyondLot", {
-    nodeId,
-    epoch,
-    deviceIndex,
-    gpuCount: lot.gpuCount,
-  });
-  if (isSealed(device)) demand(isBlank(device), "Seal_NotBlank", { nodeId, epoch, deviceIndex });
-  demand(energyEndMJ >= energyStartMJ, "Reading_CounterFell", {
-    nodeId,
-    epoch,
-    deviceIndex,
-    energyStartMJ,
-    energyEndMJ,
-  });
-  const usedSec = availableSec + curtailedSec;
-  demand(usedSec <= periodSec, "Reading_TimeBeyondPeriod", {
-    nodeId,
-    epoch,
-    deviceIndex,
-    availableSec,
-    curtailedSec,
-    periodSec,
-  });
-  demand(allocatedSec <= availableSec, "Reading_AllocatedBeyondAvailable", {
-    nodeId,
-    epoch,
-    deviceIndex,
-    allocatedSec,
-    availableSec,
-  });
-  const activeMilliSec = device.smActiveMilliSec;
-  const isActiveWithin = activeMilliSec <= availableSec * MILLI;
-  demand(isActiveWithin, "Reading_ActiveBeyondAvailable", {
-    nodeId,
-    epoch,
-    deviceIndex,
-    smActiveMilliSec: activeMilliSec,
-    availableSec,
-  });
-  const { workUnits } = device;
-  demand(workUnits <= MAX_WORK_UNITS, "Reading_WorkImplausible", {
-    nodeId,
-    epoch,
-    deviceIndex,
-    workUnits,
-    boundUnits: MAX_WORK_UNITS,
-  });
+  const { smActiveMilliSec, workUnits } = device;
+  const refusal = (code: string, facts: RefusalFacts) => new Refusal(code, { nodeId, epoch, deviceIndex, ...facts });
+  if (BigInt(deviceIndex) >= gpuCount) throw refusal("Reading_IndexBeyondLot", { gpuCount });
+  if (isSealed(device) && !isBlank(device)) throw refusal("Seal_NotBlank", {});
+  if (energyEndMJ < energyStartMJ) throw refusal("Reading_CounterFell", { energyStartMJ, energyEndMJ });
+  if (availableSec + curtailedSec > periodSec)
+    throw refusal("Reading_TimeBeyondPeriod", { availableSec, curtailedSec, periodSec });
+  if (allocatedSec > availableSec) throw refusal("Reading_AllocatedBeyondAvailable", { allocatedSec, availableSec });
+  if (smActiveMilliSec > availableSec * MILLI)
+    throw refusal("Reading_ActiveBeyondAvailable", { smActiveMilliSec, availableSec });
+  if (workUnits > MAX_WORK_UNITS) throw refusal("Reading_WorkImplausible", { workUnits, boundUnits: MAX_WORK_UNITS });
   const energyMJ = energyEndMJ - energyStartMJ;
-  const boundMJ = energyBoundMJ(lot.tdpW, 1n, periodSec);
-  demand(energyMJ <= boundMJ, "Reading_EnergyImplausible", {
-    nodeId,
-    epoch,
-    deviceIndex,
-    energyMJ,
-    boundMJ,
-    tdpW: lot.tdpW,
-  });
+  const boundMJ = energyBoundMJ(tdpW, 1n, periodSec);
+  if (energyMJ > boundMJ) throw refusal("Reading_EnergyImplausible", { energyMJ, boundMJ, tdpW });
 }
 
 /** IT energy above the bound is no reason to refuse the boards' hours: it is capped when readings are added up. */

@@ -1,5 +1,5 @@
 import { Signature, recoverAddress } from "ethers";
-import { bytesOf, type Hex } from "../bytes.ts";
+import { bytesOf, hexOf, type Hex } from "../bytes.ts";
 import { Refusal } from "../refusal.ts";
 
 // A node signs the 32 bytes of its reading's hash with ECDSA over P-256 and SHA-256, as node:crypto, WebCrypto and TPMs
@@ -18,6 +18,12 @@ export function parseNodeSignature(signature: string): { r: bigint; s: bigint } 
   if (r === 0n || r >= P256_ORDER || s === 0n || s >= P256_ORDER) throw new Refusal("Signature_OutOfRange", { r, s });
   if (s > P256_ORDER >> 1n) throw new Refusal("Signature_HighS", { s });
   return { r, s };
+}
+
+/** Refuses the 64 bytes of a signature as `parseNodeSignature` does. The first bytes of r and s mostly decide. */
+export function checkSignatureBytes(signature: Uint8Array): void {
+  const [r, s] = [signature[0]!, signature[32]!];
+  if (r === 0 || r === 0xff || s === 0 || s >= 0x7f) parseNodeSignature(hexOf(signature));
 }
 
 /** The same signature with s in the lower half. Signers use it because their libraries may return either half. */

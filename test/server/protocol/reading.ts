@@ -15,7 +15,13 @@ import {
 } from "../../../server/protocol/telemetry/reading.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import { checkFollows, checkReading } from "../../../server/protocol/telemetry/rules.ts";
-import { P256_ORDER, lowerS, parseNodeSignature, signedBytes } from "../../../server/protocol/telemetry/signature.ts";
+import {
+  P256_ORDER,
+  checkSignatureBytes,
+  lowerS,
+  parseNodeSignature,
+  signedBytes,
+} from "../../../server/protocol/telemetry/signature.ts";
 
 type Vectors = {
   domain: { chainId: string; verifyingContract: string };
@@ -266,6 +272,15 @@ describe("protocol reading", () => {
         expect(() => parseNodeSignature(text)).to.throw(Refusal, "Signature_Malformed");
         expect(() => lowerS(text as Hex)).to.throw(Refusal, "Signature_Malformed");
       }
+    });
+    it("are judged the same as bytes", () => {
+      const [half, usual] = [P256_ORDER >> 1n, 1n << 250n];
+      const check = (r: bigint, s: bigint) => () => checkSignatureBytes(bytesOf(of(r, s)));
+      for (const valid of [check(1n, 1n), check(usual, usual), check(P256_ORDER - 1n, half)])
+        expect(valid).not.to.throw();
+      for (const beyond of [check(0n, usual), check(usual, 0n), check(P256_ORDER, usual), check(usual, P256_ORDER)])
+        expect(beyond).to.throw(Refusal, "Signature_OutOfRange");
+      for (const s of [half + 1n, half + usual]) expect(check(usual, s)).to.throw(Refusal, "Signature_HighS");
     });
     it("are never in the upper half after lowering", () => {
       fc.assert(
