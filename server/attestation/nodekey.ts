@@ -1,5 +1,6 @@
-import { createPublicKey, sign, verify, type KeyObject } from "node:crypto";
+import { createPublicKey, sign, type KeyObject } from "node:crypto";
 
+import { verifyP256 } from "../base/p256.ts";
 import { bytesOf, hexOf, type Hex } from "../protocol/bytes.ts";
 import type { NodePoint } from "../protocol/telemetry/nodePoint.ts";
 import { lowerS, parseNodeSignature, signedBytes } from "../protocol/telemetry/signature.ts";
@@ -24,7 +25,7 @@ export function signReading(key: KeyObject, readingHash: Hex): Hex {
 /** Whether a signature of a hash is of the node's key. Refuses a malformed or high-s signature. */
 export function isSignedBy(key: KeyObject, readingHash: Hex, signature: Hex): boolean {
   parseNodeSignature(signature);
-  return verify("sha256", signedBytes(readingHash), { key, dsaEncoding: "ieee-p1363" }, bytesOf(signature));
+  return verifyP256(key, signedBytes(readingHash), bytesOf(signature));
 }
 
 function coordinate(text: unknown): Hex {

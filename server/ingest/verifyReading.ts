@@ -1,7 +1,8 @@
-import { verify, type KeyObject } from "node:crypto";
+import type { KeyObject } from "node:crypto";
 
 import { LRUCache } from "lru-cache";
 
+import { verifyP256 } from "../base/p256.ts";
 import { isDeviceOf, keyAt, lotAt, searchId, type Roster } from "../chain/roster.ts";
 import { putHex, type Hex } from "../protocol/bytes.ts";
 import type { Lot } from "../protocol/telemetry/lot.ts";
@@ -48,7 +49,7 @@ export const MAX_READING_BYTES = 131_072;
 /** A late reading may have this many times its node's present boards. So invented ones cannot fill the database. */
 const FORMER_BOARDS_FACTOR = 8;
 
-/** This thread's key objects by their point, so that they outlive a roster. Making one costs half a verification. */
+/** This thread's key objects by their point, so that they outlive a roster. Making one costs about a verification. */
 const keys = new LRUCache<string, KeyObject>({ maxSize: 250_000, sizeCalculation: () => 1 });
 
 /** Checks readings against one roster, cheap checks first. */
@@ -99,7 +100,7 @@ export class ReadingVerifier {
     const hash = readingHash(context.domain, reading);
     const hashBytes = Buffer.allocUnsafe(32);
     putHex(hashBytes, 0, hash);
-    if (!verify("sha256", hashBytes, { key: this.#keyOf(node, context), dsaEncoding: "ieee-p1363" }, signature)) {
+    if (!verifyP256(this.#keyOf(node, context), hashBytes, signature)) {
       allowance.failed.count++;
       allowance.trustedNodes.delete(node);
       allowance.falseNodes.add(node);
