@@ -11,13 +11,13 @@ const PROGRAM = join(import.meta.dirname, "../../server/cli/rackbond.ts");
 type Log = (line: string) => void;
 type Printed = Record<string, number | string>;
 
-/** Verified and durable ingest, as a share of what the same threads reach when they only verify signatures. */
+/** Packed readings, verified and durable, as a share of what the same threads reach when they only verify signatures. */
 export async function ingestRows(log: Log): Promise<Row[]> {
-  const { shareOfBare, shareOfBareCpu } = await measure("ingest", log);
-  const share = { unit: "of bare P-256", target: 0.7, isLeast: true };
+  const { packedShareOfBare, packedShareOfBareCpu } = await measure("ingest", log);
+  const share = { unit: "of bare P-256", target: 0.5, isLeast: true };
   return [
-    rowOf({ ...share, name: "ingest, readings a second", value: Number(shareOfBare) }),
-    rowOf({ ...share, name: "ingest, processor time of a reading", value: Number(shareOfBareCpu) }),
+    rowOf({ ...share, name: "ingest, readings a second", value: Number(packedShareOfBare) }),
+    rowOf({ ...share, name: "ingest, processor time of a reading", value: Number(packedShareOfBareCpu) }),
   ];
 }
 

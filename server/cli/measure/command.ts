@@ -1,4 +1,5 @@
 import { execFile } from "node:child_process";
+import type { DSAEncoding } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -46,6 +47,7 @@ import { watchMemory, type MemoryWatch } from "./memory.ts";
 /** Batches that are sent at the same time. */
 const AT_ONCE = 6;
 const WARM_UP_COUNT = 3;
+const PASS_COUNT = 5;
 const GRACE_SEC = 120;
 const BARE_MS = 2_000;
 
@@ -126,10 +128,10 @@ export async function measureIngest(options: MeasureOptions, print: Print, bareM
     const taken = await takeAll(options, fleet, store);
     const cpuMicroSecPerReading = Math.round((cpuOf() - fromCpu) / taken.count);
     const peak = memory.phase();
-    const packed = await takePacked(options, fleet, store);
-    const after = await bareRate(options.threads, bareMs);
-    const barePerSec = (before.perSec + after.perSec) / 2;
-    const bareCpuMicroSec = Math.round((before.cpuMicroSec + after.cpuMicroSec) / 2);
+    const bare = meanOf([before, await bareRate(options.threads, bareMs)]);
+    const [barePerSec, bareCpuMicroSec] = [bare.perSec, Math.round(bare.cpuMicroSec)];
+    memory.stop(); // reading /proc takes processor time
+    const { packed, beside, der } = await takePacked(options, fleet, store, bareMs);
     print({
       measure: "ingest",
       nodes: options.nodes,
@@ -145,9 +147,13 @@ export async function measureIngest(options: MeasureOptions, print: Print, bareM
       bareCpuMicroSec,
       shareOfBareCpu: Number((bareCpuMicroSec / cpuMicroSecPerReading).toFixed(3)),
       packedReadingsPerSec: Math.round(packed.perSec),
-      packedShareOfBare: Number((packed.perSec / barePerSec).toFixed(3)),
+      packedBareVerificationsPerSec: Math.round(beside.perSec),
+      packedShareOfBare: Number((packed.perSec / beside.perSec).toFixed(3)),
       packedCpuMicroSecPerReading: Math.round(packed.cpuMicroSec),
-      packedShareOfBareCpu: Number((bareCpuMicroSec / packed.cpuMicroSec).toFixed(3)),
+      packedShareOfBareCpu: Number((beside.cpuMicroSec / packed.cpuMicroSec).toFixed(3)),
+      // Node verifies DER faster, and ingest converts each signature to it.
+      derVerificationsPerSec: Math.round(der.perSec),
+      packedShareOfDer: Number((packed.perSec / der.perSec).toFixed(3)),
       ...peak,
     });
   });
@@ -198,8 +204,11 @@ export async function measureEpoch(options: MeasureOptions, print: Print): Promi
   });
 }
 
-/** Takes the readings packed, on threads that have seen the nodes before, as those of a running oracle have. */
-async function takePacked(options: MeasureOptions, { roster, batches }: Fleet, store: Store) {
+/**
+ * Takes the readings packed, on threads that have seen the nodes before, as those of a running oracle have. Passes
+ * alternate with bare verifications, because a shared machine changes its speed within seconds.
+ */
+async function takePacked(options: MeasureOptions, { roster, batches }: Fleet, store: Store, bareMs: number) {
   const all = Array.from(batches(), (batch) =>
     Buffer.concat(linesIn(batch).flatMap((line) => packSigned(JSON.parse(line) as SignedReadingJson))),
   );
@@ -214,12 +223,20 @@ async function takePacked(options: MeasureOptions, { roster, batches }: Fleet, s
   const pass = () => takeAll(options, fleet, store, { oracleId: ++oracleId, form: "packed", pool });
   try {
     for (let i = 0; i < WARM_UP_COUNT; i++) await pass();
-    const [fromCpu, fromMs] = [cpuMicroSec(store.embedded?.pid()), performance.now()];
-    await pass();
-    return {
-      perSec: (1000 * options.nodes) / (performance.now() - fromMs),
-      cpuMicroSec: (cpuMicroSec(store.embedded?.pid()) - fromCpu) / options.nodes,
-    };
+    const passes: Rate[] = [];
+    const ders: Rate[] = [];
+    const bares = [await bareRate(options.threads, bareMs)];
+    while (passes.length < PASS_COUNT) {
+      ders.push(await bareRate(options.threads, bareMs, "der"));
+      const [fromCpu, fromMs] = [cpuMicroSec(store.embedded?.pid()), performance.now()];
+      await pass();
+      passes.push({
+        perSec: (1000 * options.nodes) / (performance.now() - fromMs),
+        cpuMicroSec: (cpuMicroSec(store.embedded?.pid()) - fromCpu) / options.nodes,
+      });
+      bares.push(await bareRate(options.threads, bareMs));
+    }
+    return { packed: meanOf(passes), beside: meanOf(bares), der: meanOf(ders) };
   } finally {
     await pool.stop();
   }
@@ -333,13 +350,22 @@ async function takeAll(
   return { count: takenCount, seconds };
 }
 
-/**
- * The signatures per second that all threads together verify if they do nothing else, and the processor time of one.
- */
-async function bareRate(threads: number, durationMs: number): Promise<{ perSec: number; cpuMicroSec: number }> {
+/** How many all threads together do in a second, and the processor time of one. */
+interface Rate {
+  readonly perSec: number;
+  readonly cpuMicroSec: number;
+}
+
+function meanOf(rates: readonly Rate[]): Rate {
+  const mean = (name: keyof Rate) => rates.reduce((sum, rate) => sum + rate[name], 0) / rates.length;
+  return { perSec: mean("perSec"), cpuMicroSec: mean("cpuMicroSec") };
+}
+
+/** The rate at which the threads verify signatures if they do nothing else. The default is the form that nodes send. */
+async function bareRate(threads: number, durationMs: number, dsaEncoding: DSAEncoding = "ieee-p1363"): Promise<Rate> {
   const counts = await Promise.all(
     Array.from({ length: threads }, () => {
-      const worker = new Worker(new URL("bare.ts", import.meta.url), { workerData: { durationMs } });
+      const worker = new Worker(new URL("bare.ts", import.meta.url), { workerData: { durationMs, dsaEncoding } });
       return new Promise<{ done: number; usedMicroSec: number; tookMs: number }>((resolve, reject) => {
         worker.once("error", reject);
         worker.once("message", resolve);

@@ -37,5 +37,9 @@ describe("measure", () => {
     expect(rows.at(-1)).to.include({ measure: "ingest", readings: 60 });
     for (const name of ["readingsPerSec", "bareVerificationsPerSec", "shareOfBare", "cpuMicroSecPerReading"])
       expect(rows.at(-1)![name]).to.be.greaterThan(0);
+    const figure = (name: string) => Number(rows.at(-1)![name]);
+    const shareOf = (name: string) => figure("packedReadingsPerSec") / figure(name);
+    expect(figure("packedShareOfBare")).to.be.closeTo(shareOf("packedBareVerificationsPerSec"), 0.005);
+    expect(figure("packedShareOfDer")).to.be.closeTo(shareOf("derVerificationsPerSec"), 0.005);
   });
 });
