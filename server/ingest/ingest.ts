@@ -1,6 +1,6 @@
 import { RetryLater } from "../base/retryLater.ts";
 import { messageOf } from "../base/failure.ts";
-import { insertPacked, type Outcome, type PackedRow } from "../store/queries.ts";
+import { insertPacked, type Outcome, type UndatedRow } from "../store/queries.ts";
 import type { Roster } from "../chain/roster.ts";
 import type { Store } from "../store/store.ts";
 import { hexOf, type Hex } from "../protocol/bytes.ts";
@@ -74,7 +74,7 @@ const RETRY_MS = 1_000;
 const LONGEST_RETRY_MS = 15_000;
 
 interface Waiting {
-  readonly rows: PackedRow[];
+  readonly rows: UndatedRow[];
   readonly resolve: (outcomes: Outcome[]) => void;
   readonly reject: (error: Error) => void;
 }
@@ -139,7 +139,7 @@ export function startIngest(options: IngestOptions): Ingest {
     isWriting = false;
   };
 
-  const durable = (rows: PackedRow[]): Promise<Outcome[]> =>
+  const durable = (rows: UndatedRow[]): Promise<Outcome[]> =>
     rows.length === 0
       ? Promise.resolve([])
       : new Promise((resolve, reject) => {
@@ -216,7 +216,7 @@ export function startIngest(options: IngestOptions): Ingest {
       budget.settle(from, { readingCount: answer.nodes.length, failedCount, falseNodes }, performance.now());
       figures.failedSignatureCount += failedCount;
       if (answer.whole !== null) throw new Refusal(answer.whole.code, answer.whole.facts);
-      return await keep(answer, nowAt, from);
+      return await keep(answer, from);
     } finally {
       figures.waitingBytes -= bytes.length;
       own.bytes -= bytes.length;
@@ -224,10 +224,10 @@ export function startIngest(options: IngestOptions): Ingest {
     }
   };
 
-  /** Sorts a verified batch into refusals and rows to store, one reading in each step. */
-  function* sort(answer: BatchAnswer, receivedAt: bigint, from: string) {
+  /** Checks a verified batch against each node's budget and last reading, one reading in each step. */
+  function* admitRows(answer: BatchAnswer, from: string) {
     const results: Taken[] = new Array<Taken>(answer.nodes.length);
-    const rows: PackedRow[] = [];
+    const rows: UndatedRow[] = [];
     const places: number[] = [];
     const chain = chains.begin();
     const counts = new Map<number, number>();
@@ -237,7 +237,7 @@ export function startIngest(options: IngestOptions): Ingest {
       try {
         const refused = answer.refused.get(place);
         if (refused !== undefined) throw new Refusal(refused.code, refused.facts);
-        const row = rowOf(answer, passed++, receivedAt);
+        const row = rowOf(answer, passed++);
         const [earlierCount, nowMs] = [counts.get(node) ?? 0, performance.now()];
         if (!budget.admit(from, node, nowMs, earlierCount))
           throw new Refusal("Reading_TooOften", { nodeId: row.nodeId, epoch: row.epoch });
@@ -256,9 +256,9 @@ export function startIngest(options: IngestOptions): Ingest {
     return { results, rows, places };
   }
 
-  const keep = async (answer: BatchAnswer, receivedAt: bigint, from: string): Promise<Taken[]> => {
+  const keep = async (answer: BatchAnswer, from: string): Promise<Taken[]> => {
     // Every address gets the shortest turn here, because votes need this thread too.
-    const { results, rows, places } = await inTurns(sort(answer, receivedAt, from), { address: from, nodeCount: 0 });
+    const { results, rows, places } = await inTurns(admitRows(answer, from), { address: from, nodeCount: 0 });
     const outcomes = await durable(rows);
     outcomes.forEach((outcome, i) => {
       const { nodeId, epoch, readingHash } = rows[i]!;
@@ -288,11 +288,11 @@ export function startIngest(options: IngestOptions): Ingest {
   };
 }
 
-function rowOf(answer: BatchAnswer, passed: number, receivedAt: bigint): PackedRow {
+function rowOf(answer: BatchAnswer, passed: number): UndatedRow {
   const { bodies, bodyEnds, hashes, signatures } = answer;
   const body = bodies.subarray(passed === 0 ? 0 : bodyEnds[passed - 1], bodyEnds[passed]);
   const { nodeId, lotId, epoch, sequenceIndex } = packedHead(body);
   const readingHash = hashes.subarray(32 * passed, 32 * passed + 32);
   const signature = signatures.subarray(64 * passed, 64 * passed + 64);
-  return { epoch, nodeId, lotId, sequence: sequenceIndex, readingHash, body, signature, receivedAt };
+  return { epoch, nodeId, lotId, sequence: sequenceIndex, readingHash, body, signature };
 }

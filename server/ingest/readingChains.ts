@@ -1,5 +1,5 @@
 import { searchId } from "../chain/roster.ts";
-import { newestEpochOf, readingsAfter, type PackedRow } from "../store/queries.ts";
+import { newestEpochOf, readingsAfter, type UndatedRow } from "../store/queries.ts";
 import type { Store } from "../store/store.ts";
 import { bytesOf, hexOf } from "../protocol/bytes.ts";
 import { isPlainNext, packedBody, readingOfBody } from "../protocol/telemetry/packed.ts";
@@ -11,9 +11,9 @@ export interface Chains {
   /** Reads the newest readings of earlier runs. Must be called before anything is checked. */
   warmUp(nodeIds: BigInt64Array): Promise<void>;
   /** Begins a batch. Its readings must also continue each other. */
-  begin(): { check(row: PackedRow): void };
+  begin(): { check(row: UndatedRow): void };
   /** Remembers a stored reading. */
-  follow(row: PackedRow): void;
+  follow(row: UndatedRow): void;
   /** Forgets all nodes but these, which are in ascending order. */
   keepOnly(nodeIds: BigInt64Array): void;
 }
@@ -22,7 +22,7 @@ export interface Chains {
 const MAX_EPOCHS = 96n;
 const PAGE_COUNT = 2_000;
 
-type Link = Pick<PackedRow, "body" | "readingHash" | "epoch">;
+type Link = Pick<UndatedRow, "body" | "readingHash" | "epoch">;
 
 export function openChains(store: Store, oracleId: number): Chains {
   const newest = new Map<bigint, Link>();
@@ -82,7 +82,7 @@ export function openChains(store: Store, oracleId: number): Chains {
  * it shows whether it is a repetition or a second reading. If this oracle missed a reading in between, or the reading
  * comes late, it checks only that no counter fell. Otherwise one lost reading would exclude the node for ever.
  */
-function requireOrder(row: PackedRow, before: Link | undefined): void {
+function requireOrder(row: UndatedRow, before: Link | undefined): void {
   if (before === undefined || row.epoch === before.epoch || isPlainNext(row.body, before.body, before.readingHash))
     return;
   const [reading, last] = [readingOfBody(row.body), readingOfBody(before.body)];

@@ -55,6 +55,8 @@ export type PackedRow = Omit<ReadingRow, "readingHash" | "signature"> & {
   readonly signature: Uint8Array;
 };
 
+export type UndatedRow = Omit<PackedRow, "receivedAt">;
+
 /** `insertReadings`, for rows in bytes. */
 export async function insertPacked(db: Db, oracleId: number, readings: readonly PackedRow[]): Promise<Outcome[]> {
   const epochs = int8Array(readings.map(({ epoch }) => epoch));
