@@ -126,10 +126,12 @@ export function startDrafts(options: DraftOptions): Drafts {
         if (from > 0 && performance.now() > untilMs) return "the time for asking it is over";
         const page = held.slice(from, from + ASKED_AT_ONCE);
         const asked = page.map(({ readingHash }) => readingHash);
-        const given = (await peer.readings(epoch, asked)).filter(({ reading }) => reading.epoch === String(epoch));
-        const adopted = await readings.adopt(given.slice(0, asked.length), options.now());
+        const awaited = new Set(page.map(({ nodeId }) => String(nodeId)));
+        const given = (await peer.readings(epoch, asked)).filter(
+          ({ reading }) => reading.epoch === String(epoch) && awaited.delete(reading.nodeId),
+        );
+        const valid = await readings.adopt(given, options.now());
         for (const { nodeId } of page) answered.add(nodeId);
-        const valid = adopted.filter(({ reading }) => !known.has(reading.nodeId));
         for (const one of valid) found.set(one.reading.nodeId, { ...one, reading: compactReading(one.reading) });
         if (valid.length < asked.length) fault = "it did not send valid readings for all that it listed";
       }

@@ -60,6 +60,25 @@ describe("a proposer whose peer lists readings and sends no valid one", () => {
   });
 });
 
+describe("a proposer whose peer sends other readings than it listed", () => {
+  it("checks only one reading of each node that it asked for, of that epoch", async () => {
+    const sent = ["1 1", "1 1", "9 1", "2 2", "3 1"]
+      .map((text) => text.split(" "))
+      .map(([nodeId, epoch]) => ({ reading: { nodeId, epoch } }));
+    const peer = { inventory: () => [1n, 2n, 3n].map((nodeId) => ({ nodeId })), readings: () => sent };
+    const checked: unknown[] = [];
+    const drafts = startDrafts({
+      history: { stateAt: () => initialState(1n) },
+      readings: { valid: () => [], adopt: (batch: unknown[]) => checked.push(...batch) && [] },
+      registry: { at: () => ({ lots: new Map(), nodes: new Set(NODE_IDS) }) },
+      peers: () => [peer],
+      now: () => 0n,
+    } as unknown as DraftOptions);
+    await Promise.allSettled([drafts.propose({ lastEpoch: 0n } as never, ZERO_BYTES32)]);
+    expect(checked).to.deep.equal([sent[0], sent[4]]);
+  });
+});
+
 describe("a proposer whose time for asking was over", () => {
   it("goes on in its next proposal, and asks again, last, only for what is not valid", async () => {
     const whole = readingOf(simulateFleet("one", 1, 1, 1)[0]!.nodes[0]!, 1n, diceOf("one", "hours"));
