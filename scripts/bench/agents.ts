@@ -8,6 +8,8 @@ import type { SignedReadingJson } from "../../server/protocol/telemetry/reading.
 
 // The traffic of many agents behind one address, with their default waits. Bare sockets leave the cores to the oracles.
 
+/** Linux connects to this address from 127.0.0.1, so oracles pace their peers as they do those on other machines. */
+export const ORACLE_HOST = "127.0.0.2";
 const SCRAPE_MS = 15_000;
 const TIMEOUT_MS = 5_000;
 const BACKOFF_MS = 1_000;
@@ -17,7 +19,7 @@ export function postLine(port: number, line: string | Buffer, timeoutMs = TIMEOU
   const type = typeof line === "string" ? "application/x-ndjson" : PACKED_TYPE;
   return new Promise((resolve) => {
     let text = "";
-    const socket = connect(port, "127.0.0.1").on("error", () => undefined);
+    const socket = connect(port, ORACLE_HOST).on("error", () => undefined);
     const timer = setTimeout(() => socket.destroy(), timeoutMs);
     socket.on("data", (piece: Buffer) => (text += piece.toString("latin1")));
     socket.on("close", () => {
@@ -25,7 +27,7 @@ export function postLine(port: number, line: string | Buffer, timeoutMs = TIMEOU
       resolve(text);
     });
     socket.write(
-      "POST /v1/readings/batch HTTP/1.1\r\nhost: 127.0.0.1\r\nconnection: close\r\n" +
+      `POST /v1/readings/batch HTTP/1.1\r\nhost: ${ORACLE_HOST}\r\nconnection: close\r\n` +
         `content-type: ${type}\r\ncontent-length: ${line.length}\r\n\r\n${line.toString("latin1")}`,
       "latin1",
     );

@@ -13,7 +13,7 @@ import { readingOf, signed, simulateFleet } from "../chaos/fleet.ts";
 import { layGround, publishIdentities, type Ground } from "../chaos/ground.ts";
 import { seatPort } from "../chaos/oracles.ts";
 import { askChain } from "../chaos/pace.ts";
-import { postLine, sendAsAgents } from "./agents.ts";
+import { ORACLE_HOST, postLine, sendAsAgents } from "./agents.ts";
 import { rowOf, type Row } from "./rows.ts";
 
 // One hour of a fleet, from single agents through the vote of four oracle processes to the chain. It needs Linux.
@@ -140,10 +140,10 @@ function startOracle(ground: Ground, index: number, ports: readonly number[], gr
     RACKBOND_RPC_URL: ground.chain.url,
     RACKBOND_REPORT_KEY: `plain:${ground.reportKeys[index]!.privateKey}`,
     RACKBOND_GAS_KEY: `plain:${ground.gasKeys[index]!.privateKey}`,
-    RACKBOND_PEERS: ports.map((port) => `http://127.0.0.1:${port}`).join(","),
+    RACKBOND_PEERS: ports.map((port) => `http://${ORACLE_HOST}:${port}`).join(","),
     RACKBOND_DATA: data,
     DATABASE_URL: ground.postgres.urlOf(index, ground.postgres.port),
-    RACKBOND_HOST: "127.0.0.1",
+    RACKBOND_HOST: ORACLE_HOST,
     RACKBOND_PORT: String(ports[index]),
   };
   const child = spawn(process.execPath, [PROGRAM, "oracle"], { env, stdio: ["ignore", "ignore", "inherit"] });
