@@ -191,12 +191,14 @@ services:
     volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro"]
 
   # Only its S3 server is open to the other containers.
+  # Each bucket takes seven volumes at once, and by default SeaweedFS has eight in all.
   objects:
     image: docker.io/chrislusf/seaweedfs:4.18
     profiles: [objects]
     restart: unless-stopped
     command: >-
       server -dir=/data -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.telemetry=false
+      -volume.max=10000 -master.volumeSizeLimitMB=1024 -master.volumePreallocate=false
       -s3 -s3.ip.bind=0.0.0.0 -s3.port.iceberg=0 -s3.config=/etc/s3.json
     volumes: ["objects:/data", "./secrets/s3.json:/etc/s3.json:ro"]
 

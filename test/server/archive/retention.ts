@@ -168,6 +168,14 @@ describe("retention of readings", function () {
       place = { ...place, elsewhere: archiveOf(config) };
     }
 
+    it("has room for the buckets of four oracles, with the volumes of the compose file", async () => {
+      for (const index of [0, 1, 2, 3]) {
+        const objects = objectsAt({ ...seaweed!.bucket, url: `${seaweed!.bucket.url}-oracle-${index}` });
+        await objects.put("hour", Buffer.alloc(100_000, index));
+        expect(await objects.get("hour")).to.deep.equal(Buffer.alloc(100_000, index));
+      }
+    });
+
     it("loses nothing while the store is away for an hour, and catches up", async () => {
       useBucket("away");
       const old = await file(0n, 1);

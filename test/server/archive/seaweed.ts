@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 
@@ -13,6 +13,8 @@ export const HAS_SEAWEED = (process.env["PATH"] ?? "").split(delimiter).some((on
 
 /** Without these flags, SeaweedFS listens on the machine's outer address and reports to its makers. */
 const LOOPBACK = ["-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false", "-s3.port.iceberg=0"];
+const COMPOSE = readFileSync(new URL("../../../packages/hosting/compose.yaml", import.meta.url), "utf8");
+const VOLUME_FLAGS = COMPOSE.match(/-(master\.)?volume\S+=\S+/g) ?? [];
 
 /** An S3 store on loopback. It keeps its objects from one start to the next. */
 export async function seaweedIn(folder: string) {
@@ -27,8 +29,7 @@ export async function seaweedIn(folder: string) {
   const flags = [
     ...LOOPBACK,
     ...names.map((name, at) => `-${name}=${ports[at]}`),
-    "-master.volumeSizeLimitMB=16",
-    "-volume.max=32",
+    ...VOLUME_FLAGS,
     "-master.peers=none",
     "-master.electionTimeout=1s",
   ];

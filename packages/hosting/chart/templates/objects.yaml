@@ -47,12 +47,16 @@ spec:
         - name: objects
           image: {{ quote .Values.objects.image }}
           # Master, volumes and filer ask for no key, so they stay on loopback.
+          # Each bucket takes seven volumes at once, and by default SeaweedFS has eight in all.
           args:
             - server
             - -dir=/data
             - -ip=127.0.0.1
             - -ip.bind=127.0.0.1
             - -master.telemetry=false
+            - -volume.max=10000
+            - -master.volumeSizeLimitMB=1024
+            - -master.volumePreallocate=false
             - -s3
             - -s3.ip.bind=0.0.0.0
             - -s3.port.iceberg=0
