@@ -11,13 +11,16 @@ const PROGRAM = join(import.meta.dirname, "../../server/cli/rackbond.ts");
 type Log = (line: string) => void;
 type Printed = Record<string, number | string>;
 
-/** Packed readings, verified and durable, as a share of what the same threads reach when they only verify signatures. */
+/** Verified and durable ingest, as a share of what the same threads reach when they only verify signatures. */
 export async function ingestRows(log: Log): Promise<Row[]> {
-  const { packedShareOfBare, packedShareOfBareCpu } = await measure("ingest", log);
-  const share = { unit: "of bare P-256", target: 0.5, isLeast: true };
+  const printed = await measure("ingest", log);
+  const share = (name: string, field: string, unit = "of bare P-256") =>
+    rowOf({ name, unit, value: Number(printed[field]), target: 0.5, isLeast: true });
   return [
-    rowOf({ ...share, name: "ingest, readings a second", value: Number(packedShareOfBare) }),
-    rowOf({ ...share, name: "ingest, processor time of a reading", value: Number(packedShareOfBareCpu) }),
+    share("ingest, readings a second", "shareOfBare"),
+    share("ingest, processor time of a reading", "shareOfBareCpu"),
+    share("packed ingest, readings a second", "packedShareOfBare"),
+    share("packed ingest, beside the fastest check", "packedShareOfDer", "of bare P-256 in DER"),
   ];
 }
 

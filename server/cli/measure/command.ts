@@ -356,9 +356,10 @@ interface Rate {
   readonly cpuMicroSec: number;
 }
 
+/** The mean over equal amounts of work, so a quick pass does not outweigh a slow one. */
 function meanOf(rates: readonly Rate[]): Rate {
-  const mean = (name: keyof Rate) => rates.reduce((sum, rate) => sum + rate[name], 0) / rates.length;
-  return { perSec: mean("perSec"), cpuMicroSec: mean("cpuMicroSec") };
+  const mean = (valueOf: (rate: Rate) => number) => rates.reduce((sum, rate) => sum + valueOf(rate), 0) / rates.length;
+  return { perSec: 1 / mean(({ perSec }) => 1 / perSec), cpuMicroSec: mean(({ cpuMicroSec }) => cpuMicroSec) };
 }
 
 /** The rate at which the threads verify signatures if they do nothing else. The default is the form that nodes send. */
