@@ -7,7 +7,8 @@ import { BUDGET_LIMITS } from "../../../server/ingest/budget.ts";
 import type { Ingest } from "../../../server/ingest/ingest.ts";
 import { openVerifierPool, type BatchAnswer } from "../../../server/ingest/verifierPool.ts";
 import { readingsOf } from "../../../server/store/queries.ts";
-import { readingOfBody } from "../../../server/protocol/telemetry/packed.ts";
+import { packSigned, readingOfBody } from "../../../server/protocol/telemetry/packed.ts";
+import { P256_ORDER } from "../../../server/protocol/telemetry/signature.ts";
 import { readingJson } from "../../../server/protocol/telemetry/reading.ts";
 import {
   DOMAIN,
@@ -56,6 +57,14 @@ describe("ingest", () => {
         expect(rows[1]).to.deep.include({ readingHash: bench.hash(2), lotId: 1n, sequence: 0n, receivedAt: NOW });
         expect(readingJson(readingOfBody(rows[1]!.body))).to.deep.equal(bench.signed(2).reading);
       });
+
+    it("packed refuses the twin of a valid signature, with s in the upper half", async () => {
+      const low = bench.signed(0);
+      const highS = P256_ORDER - BigInt(`0x${low.signature.slice(66)}`);
+      const high = { ...low, signature: `${low.signature.slice(0, 66)}${highS.toString(16)}` };
+      const taken = await ingest.take(Buffer.concat([high, low].flatMap(packSigned)), "packed", HOME);
+      expect(outcomesOf(taken)).to.deep.equal(["Signature_HighS", "inserted"]);
+    });
 
     it("counts as received when it is stored, however long it has waited", async () => {
       await takeLines(bench.start({ storedAt: () => Promise.resolve(NOW + 900n) }), [bench.line(0)]);
