@@ -42,7 +42,7 @@ export function peerClient(options: PeerClientOptions): Peer {
     inventory: (epoch, isWanted) => peer.inventory(epoch, isWanted).catch(failed("its inventory")),
     readings: (epoch, hashes) => peer.readings(epoch, hashes).catch(failed("readings")),
     keys: (request) => peer.keys(request).catch(failed("keys")),
-    file: (kind, hash) => peer.file(kind, hash).then((lines) => lines && watched(lines), failed("a file")),
+    file: (...asked) => peer.file(...asked).then((lines) => lines && watched(lines), failed("a file")),
   };
 }
 
@@ -97,11 +97,11 @@ function overHttp({ url, timeoutMs }: PeerClientOptions): Required<Peer> {
       return response && ((await jsonOf(response, MESSAGE_LIMIT_BYTES)) as KeyAnswer); // a malformed answer does not decrypt
     },
 
-    async file(kind, hash) {
+    async file(kind, hash, workMs = 0) {
       const file = await askPeer({
         base,
         path: `files/${kind}/${hash}`,
-        limitMs: timeoutMs * FILE_FACTOR,
+        limitMs: timeoutMs * FILE_FACTOR + workMs,
         isFile: true,
       });
       return file && linesOf(file, FILE_LIMITS[kind]);

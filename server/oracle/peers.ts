@@ -20,8 +20,8 @@ export interface Peer {
   readings(epoch: bigint, hashes: readonly Hex[]): Promise<readonly SignedReadingJson[]>;
   /** The keys of sealed readings, for a request that an oracle signed; undefined from an older peer. */
   keys?(request: KeyRequest): Promise<KeyAnswer | undefined>;
-  /** The lines of a published file; undefined if the peer does not have it. */
-  file(kind: FileKind, hash: Hex): Promise<AsyncIterable<string> | undefined>;
+  /** The lines of a published file; undefined if the peer does not have it. `workMs` extends the time limit. */
+  file(kind: FileKind, hash: Hex, workMs?: number): Promise<AsyncIterable<string> | undefined>;
 }
 
 /** The most readings that one request may ask for. */

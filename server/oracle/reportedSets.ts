@@ -1,4 +1,5 @@
 import { Failure } from "../base/failure.ts";
+import { workMsOf } from "../base/hourPace.ts";
 import { pagesOf } from "../base/pages.ts";
 import { openQueue } from "../base/queue.ts";
 import { forgetReportedAfter, hasReportedAfter, newestStandingEpoch, saveReportedReadings } from "../store/ballots.ts";
@@ -105,10 +106,12 @@ export function startHistory(options: HistoryOptions): History {
   const slownessOf = (peer: Peer) => slowestMs.get(peer) ?? 0;
 
   const fromPeers = async (dataHash: Hex, maxDeviceCount?: bigint): Promise<CheckedSet> => {
+    // The set is checked while it arrives, so the time limit must allow for that work.
+    const workMs = workMsOf(Number(maxDeviceCount ?? 0n));
     for (const peer of options.peers().toSorted((a, b) => slownessOf(a) - slownessOf(b))) {
       const startMs = performance.now();
       try {
-        const lines = await peer.file("readings", dataHash);
+        const lines = await peer.file("readings", dataHash, workMs);
         if (lines === undefined) continue;
         const set = await checked(dataHash, lines, maxDeviceCount);
         for (const each of options.peers()) slowestMs.set(each, REMEMBERED_PART * slownessOf(each));

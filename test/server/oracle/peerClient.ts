@@ -14,7 +14,9 @@ import { readingOf, signed, simulateFleet } from "../../../scripts/chaos/fleet.t
 import { codeOf } from "../../../server/base/failure.ts";
 import { peerClient } from "../../../server/oracle/peerClient.ts";
 import { ASKED_AT_ONCE, type Peer } from "../../../server/oracle/peers.ts";
+import { startHistory } from "../../../server/oracle/reportedSets.ts";
 import { ZERO_BYTES32 } from "../../../server/protocol/bytes.ts";
+import { aggregate, initialState, stateLine } from "../../../server/protocol/telemetry/aggregate.ts";
 import { parseReadingSet } from "../../../server/protocol/telemetry/publication.ts";
 import { MAX_DEVICES } from "../../../server/protocol/telemetry/reading.ts";
 
@@ -65,6 +67,19 @@ describe("a peer's large answer", () => {
     answer = [1, 2, 2, 3].map((nodeId) => `${nodeId} ${ZERO_BYTES32}\n`).join("");
     const held = await peer.inventory(1n, (nodeId) => nodeId > 1n);
     expect(held.map(({ nodeId }) => nodeId)).to.deep.equal([2n, 3n]);
+  });
+});
+
+describe("a reading set that comes slowly", () => {
+  const { dataHash, state } = aggregate(1n, initialState(1n), [], []);
+  const app = Fastify().get("/*", () => sleep(300, zstdCompressSync(`${stateLine(state)}\n`)));
+  after(() => app.close());
+
+  it("is waited for if the fleet is large", async () => {
+    const peer = peerClient({ url: await app.listen({ host: "127.0.0.1", port: 0 }), timeoutMs: 1 });
+    const history = startHistory({ files: { has: () => false }, peers: () => [peer] } as never);
+    expect(await history.set(dataHash, 8n, "proposed").catch(codeOf)).to.equal("History_NoSet");
+    expect((await history.set(dataHash, 1_000_000n, "proposed")).state).to.deep.equal(state);
   });
 });
 
