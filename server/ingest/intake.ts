@@ -84,7 +84,7 @@ export function openIntake(options: IntakeOptions): Intake {
     if (!all.some(isOfRegistry)) return all;
     const followedAt = knownAt ?? (await headBlock(store.db))?.time ?? 0n;
     const isLacking = [...(known?.lots.values() ?? [])].some(
-      ({ attestedAt, devices }) => attestedAt !== undefined && devices.length === 0,
+      ({ attestedAt, isRetired, devices }) => attestedAt !== undefined && !isRetired && devices.length === 0,
     );
     return all.map((taken) => {
       if (!isOfRegistry(taken)) return taken;

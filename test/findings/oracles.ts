@@ -57,16 +57,22 @@ describe("Findings: oracles", function () {
     const end = (E + 1n) * 3600n;
     let nowAt = end + 60n;
     let folderCount = 0;
-    const open = async (given: typeof identities) => {
+    const open = async (given: typeof identities, isRetired = false) => {
       const files = await openFiles(join(stage.folder, `intake-${++folderCount}`));
+      const registry = openRegistry({
+        db: stage.store.db,
+        files,
+        identities: given,
+        version: () => 1,
+        methodology: { factors: FACTORS, exceptions: new Map() },
+      });
+      // The lots of this world have liens, so they cannot be retired on the chain.
+      const retiredAt = async (at: bigint) => {
+        const directory = await registry.at(at);
+        return { ...directory, lots: new Map([...directory.lots].map(([id, lot]) => [id, { ...lot, isRetired }])) };
+      };
       return openIntake({
-        registry: openRegistry({
-          db: stage.store.db,
-          files,
-          identities: given,
-          version: () => 1,
-          methodology: { factors: FACTORS, exceptions: new Map() },
-        }),
+        registry: isRetired ? { ...registry, at: retiredAt } : registry,
         store: stage.store,
         oracleIds: [0],
         domain: stage.domain,
@@ -84,7 +90,7 @@ describe("Findings: oracles", function () {
       const [taken] = await intake.take(Buffer.from(line), "lines", "10.0.0.1");
       return taken?.outcome === "refused" ? [taken.refusal.code, refusalStatus(taken.refusal)] : [taken?.outcome];
     };
-    const [whole, lacking] = [await open(identities), await open([])];
+    const [whole, lacking, retired] = [await open(identities), await open([]), await open([], true)];
     try {
       await stage.head();
       expect(await answers(whole, 99n), "while it is behind").to.deep.equal(["Ingest_Behind", 503]);
@@ -97,11 +103,13 @@ describe("Findings: oracles", function () {
       expect((await readingsOf(stage.store.db, 0, E))[0]!.receivedAt, "dated when it is stored").to.equal(nowAt);
       expect(await answers(whole, 1n), "above the setting").to.deep.equal(["Reading_TooOften", 429]);
       expect(await answers(lacking, 1n), "without identities").to.deep.equal(["Ingest_Behind", 503]);
+      expect(await answers(retired, 99n), "retired lots need none").to.deep.equal(["Reading_UnknownNode", 403]);
       nowAt = end + 7201n;
       expect((await answers(lacking, 1n))[0], "too old to come again").to.match(/^Reading_/);
     } finally {
       await whole.stop();
       await lacking.stop();
+      await retired.stop();
     }
   });
 
