@@ -54,6 +54,7 @@ export interface InstanceOptions {
   readonly onRefusal: (refusal: Refusal) => void;
   /** Called with errors of background work. If `isStopped` is true then, the instance must be started again. */
   readonly onError: (error: unknown) => void;
+  readonly log?: ((line: string) => void) | undefined;
 }
 
 /** One instance of the consensus, under way or decided. */
@@ -184,7 +185,18 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
   const waitMsOf = (round: number) => (options.roundMs + (options.workMs ?? 0)) * (1 + round / 2);
 
   const scheduleTimeout = (step: Step, round: number) => {
-    after(waitMsOf(round), () => void apply(() => machine.expire(step, round)));
+    const expire = () => {
+      const outputs = machine.expire(step, round);
+      if (step === "propose" && outputs.length > 0) {
+        const proposerIndex = (Number(instance.epoch) + round) % signerCount;
+        options.log?.(
+          `round ${round} of epoch ${instance.epoch}: no proposal of oracle ${proposerIndex} was checked within ` +
+            `${waitMsOf(round) / 1000} s; if that oracle is up, give both more processor time, or raise RACKBOND_ROUND_MS`,
+        );
+      }
+      return outputs;
+    };
+    after(waitMsOf(round), () => void apply(expire));
   };
 
   const proposeIn = (round: number) => {

@@ -57,6 +57,7 @@ export interface OracleOptions {
   readonly turnSec: number;
   readonly onRefusal: (refusal: Refusal) => void;
   readonly onError: (error: unknown) => void;
+  readonly log?: (line: string) => void;
 }
 
 /** One of n = 3f+1 oracles. It stores readings, decides reports with its peers, and signs the decisions. */
@@ -173,6 +174,7 @@ export function startOracle(options: OracleOptions): Oracle {
       onChange: wake,
       onRefusal: options.onRefusal,
       onError: options.onError,
+      log: options.log,
     });
     callers.clear();
     return started;

@@ -127,6 +127,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     turnSec: config.turnSec,
     onRefusal: (refusal) => app.log.warn({ code: refusal.code, facts: shown(refusal.facts) }, refusal.message),
     onError: (error) => warn("a step of the oracle failed; trying again")(error),
+    log: (line) => app.log.warn(line),
   });
   // Lookups get a registry of their own, so that they cannot delay or displace the one of the vote.
   const sources = openReadModel({ ...oracleHost, registry: undefined }, deployment);
