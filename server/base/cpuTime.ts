@@ -16,12 +16,13 @@ export function familyOf(pid: number | undefined): string[] {
   return [String(pid), ...readdirSync("/proc").filter((name) => /^\d+$/.test(name) && parentOf(name) === pid)];
 }
 
+/** The time of a process, and of its children that have ended: closed connections, and workers of parallel queries. */
 function ticksOf(pid: string): number {
   try {
     const fields = readFileSync(`/proc/${pid}/stat`, "latin1")
       .replace(/^.*\) /s, "")
       .split(" ");
-    return Number(fields[11]) + Number(fields[12]);
+    return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks), 0);
   } catch {
     return 0;
   }
