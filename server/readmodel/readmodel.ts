@@ -200,7 +200,8 @@ export function readModel(options: ReadModelOptions) {
     },
 
     facilities: (page: PageAfter<string>) => view((now) => facilitiesAfter(now, tokens, page)),
-    facility: (address: string) => view((now) => facilityAt(now, tokens, address)),
+    facility: (address: string, { hasHolders = true } = {}) =>
+      view((now) => facilityAt(now, tokens, address, hasHolders)),
     paymentFlow: (address: string, index: bigint) => view((now) => paymentFlowAt(now, address, index)),
     payments: (address: string, page: PageBefore<bigint>) => view((now) => paymentsBefore(now, address, page)),
     history: (address: string, page: PageAfter<bigint>) => view((now) => historyAfter(now, address, page)),

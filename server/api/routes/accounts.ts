@@ -61,7 +61,7 @@ export function accountRoutes(app: Api, sources: Sources): void {
     async (request) => {
       const { params, query } = request;
       const address = addressOf(params.address, "address");
-      const facility = await sources.facility(address);
+      const facility = await sources.facility(address, { hasHolders: false });
       if (facility === undefined) throw unknown("Facility", { address });
       demandViewer(request, { accounts: [facility.sponsor], roles: ["compliance"] });
       const classIndex = query.class === undefined ? undefined : Number(query.class);
