@@ -104,11 +104,10 @@ describe("an oracle beside a faulty one", () => {
     const lines: string[] = [];
     const log = (line: string) => void lines.push(line);
     await start({ workMs: 980, log });
-    await until(() => lines.length > 0, "a line");
-    await tell([proposal(1, JUNK), ...votes("prevote", 1, JUNK, 0, 1)], JUNK);
+    await tell(votes("prevote", 1, JUNK, 0, 2));
     await until(() => running.answer().messages.some(({ type }) => type === "precommit"), "the end of both waits");
     expect(lines).to.have.length(1);
-    expect(lines[0]).to.contain("round 0 of epoch 400: no proposal of oracle 0 was checked within 1 s");
+    expect(lines[0]).to.contain("round 1 of epoch 400: no proposal of oracle 1 was checked within 1.5 s");
   });
 
   it("stores no report that it found invalid", async () => {
