@@ -107,7 +107,7 @@ async function work(): Promise<void> {
     Object.assign(measured, existsSync(timesFile) ? readTimes(timesFile) : others.length === 0 ? whole : {});
     const line = `${first}${others.length === 0 ? "" : ` and ${others.length} more`}: ${sumLine(outcome)}`;
     console.log(`${line} in ${Math.round(elapsedSec)} s\n`);
-    if (outcome.failed > 0) failures.push(`FAILED ${line}`);
+    if (outcome.failed > 0) failures.push(`FAILED ${line}\n  ${outcome.firstFailure ?? "see its output above"}`);
     sum.passed += outcome.passed;
     sum.failed += outcome.failed;
     sum.skipped += outcome.skipped;

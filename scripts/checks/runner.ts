@@ -10,12 +10,15 @@ export interface Outcome {
   skipped: number;
   /** Whether the run was ended because it took too long, which says nothing about the tests. */
   isLate?: boolean;
+  /** The title and the error of the first test that failed. */
+  firstFailure?: string | undefined;
 }
 
 export type Runner = "solidity" | "mocha";
 
 const SUITE = join(import.meta.dirname, "../suite.ts");
 const LIMIT_MS = 20 * 60_000;
+const FAILURE_LENGTH = 400;
 
 /**
  * A process with tests trades memory for a sixth of its time: Node collects garbage less often and on one thread, and
@@ -40,6 +43,15 @@ export function outcomeOf(output: string): Outcome | undefined {
     return line === undefined || line.index < passing.index ? 0 : Number(line[1]);
   };
   return { passed: Number(passing[1]), failed: after("failing"), skipped: after("pending") + after("skipped") };
+}
+
+/** The first failure in a runner's last report, on one line, without its stack. */
+function firstFailureOf(output: string): string | undefined {
+  const report = stripVTControlCharacters(output)
+    .split(/^ *\d+ passing\b/m)
+    .at(-1)!;
+  const [failure] = /^ *1\) (.*)/ms.exec(report)?.[1]!.split(/^ *(?:at .*:\d+\)?$|2\) )/m) ?? [];
+  return failure?.replace(/\s+/g, " ").trim().slice(0, FAILURE_LENGTH);
 }
 
 /** The final counts of a run. It has a failure if the process ended badly without a failed test, or if no test ran. */
@@ -73,7 +85,7 @@ export async function runTests(runner: Runner, files: string[] = [], options: Ru
   const env = { ...TEST_PROCESS.env, ...options.env };
   const { output, code, isLate } = await runNode(`The ${runner} runner`, args, { ...options, env });
   const reported = outcomeOf(output);
-  const outcome = { ...judge(reported, code), isLate };
+  const outcome = { ...judge(reported, code), isLate, firstFailure: firstFailureOf(output) };
   if (!isLate && outcome.passed + outcome.skipped === 0) console.error(`The ${runner} runner did not run any test.`);
   if (code !== 0 && !isLate && outcome.failed !== reported?.failed)
     console.error(`The ${runner} runner ended with ${code ?? "a signal"}.`);

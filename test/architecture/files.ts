@@ -1,5 +1,7 @@
+import { join } from "node:path";
 import { expect } from "chai";
-import { bytesOf, paths, read } from "./project.ts";
+import { readTimes } from "../../scripts/checks/times.ts";
+import { ROOT, bytesOf, paths, read } from "./project.ts";
 import * as rules from "./rules/files.ts";
 
 // Samples that a rule must catch are put together here, so that this file does not break the rule itself.
@@ -30,6 +32,16 @@ describe("files", () => {
         expect(rules.fullFolders([...files, `${folder}/terms/A.${ending}`])).to.deep.equal([]);
         expect(rules.fullFolders([...files, `${folder}/A.${ending}`])).to.have.length(1);
       }
+    });
+  });
+
+  describe("the queue of tests", () => {
+    it("has a recorded time for all but a few files", () => {
+      const recorded = readTimes(join(ROOT, "test/times.json"));
+      const unknown = read("test/", ".ts")
+        .filter(({ path, text }) => !path.startsWith("test/e2e/") && /^describe\(/m.test(text) && !(path in recorded))
+        .map(({ path }) => path);
+      expect(unknown, "run npm run check, and copy cache/times.json to test/times.json").to.have.length.below(10);
     });
   });
 

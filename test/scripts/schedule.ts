@@ -7,7 +7,6 @@ import { runScript, runTests } from "../../scripts/checks/runner.ts";
 import { SHORT_SEC, groupsOf, longestFirst, shortFilesOf } from "../../scripts/checks/schedule.ts";
 import { readTimes, slowestLines, writeTimes } from "../../scripts/checks/times.ts";
 import { put } from "../../scripts/packages/files.ts";
-import { ROOT, read } from "../architecture/project.ts";
 
 const time = (elapsedSec: number, testCount = 1) => ({ elapsedSec, processorSec: elapsedSec / 2, testCount });
 
@@ -32,14 +31,6 @@ describe("the queue of tests", () => {
     const jobs = [{ names: ["a"] }, { names: ["b", "c"] }, { names: ["lint"] }];
     const order = longestFirst(jobs, { a: time(30), b: time(20), c: time(20), lint: time(200) });
     expect(order).to.deep.equal(jobs.toReversed());
-  });
-
-  it("has a recorded time for all but a few files", () => {
-    const recorded = readTimes(join(ROOT, "test/times.json"));
-    const unknown = read("test/", ".ts")
-      .filter(({ path, text }) => !path.startsWith("test/e2e/") && /^describe\(/m.test(text) && !(path in recorded))
-      .map(({ path }) => path);
-    expect(unknown, "run npm run check, and copy cache/times.json to test/times.json").to.have.length.below(10);
   });
 });
 
@@ -77,6 +68,14 @@ describe("the times of a run", () => {
       "     90 s       45 s  slow",
       "     20 s       10 s  middle",
     ]);
+  });
+
+  it("come with the title and the error of the first test that failed", async () => {
+    const failing = (title: string) => `it("${title}", () => { throw new Error("one short"); });`;
+    put(folder, "fails.mjs", `describe("a till", () => { ${failing("adds up")} ${failing("closes")} });`);
+    const options = { env: { SUITE_BUILT: "true" }, shown: new PassThrough().resume() };
+    const outcome = await runTests("mocha", [join(folder, "fails.mjs")], options);
+    expect(outcome).to.include({ failed: 2, firstFailure: "a till adds up: Error: one short" });
   });
 
   it("count a check as one test, which fails by its exit code", async () => {
