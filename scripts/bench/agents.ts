@@ -38,7 +38,12 @@ const headerOf = (answer: string, name: string) => Number(new RegExp(`${name}: (
 
 /** Sends each node's line to each oracle until it is taken or the time is up. Returns the failures by their code. */
 export async function sendAsAgents(ports: readonly number[], lines: readonly string[], untilMs: number) {
-  const hourBefore = await postLine(ports[0]!, lines[0]!);
+  // Real agents know the spread from the hour before, so this request may take longer than theirs.
+  const hourBefore = await postLine(ports[0]!, lines[0]!, untilMs - Date.now());
+  if (!hourBefore.includes(SPREAD_HEADER))
+    throw new Error(
+      `the first oracle named no spread (${hourBefore.split("\r")[0]! || "no answer"}); see its log above`,
+    );
   const spreadSec = headerOf(hourBefore, SPREAD_HEADER);
   const failures: Record<string, number> = {};
   const starts = openQueue();

@@ -1,8 +1,12 @@
 import { spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 
 import { expect } from "chai";
 
+import { ORACLE_HOST, sendAsAgents } from "../../scripts/bench/agents.ts";
 import { readBenchOptions } from "../../scripts/bench/command.ts";
 import { snapshotRows } from "../../scripts/bench/gas.ts";
 import { rowOf, tableOf } from "../../scripts/bench/rows.ts";
@@ -86,6 +90,14 @@ describe("npm run bench", () => {
     ]);
     expect(rows.map(({ ratio }) => ratio)).to.deep.equal([2, 2.5, ...Array<null>(8).fill(null)]);
     expect(() => snapshotRows({}, 1)).to.throw("gas.json has no row Telemetry.submit after a year");
+  });
+
+  it("sends no hour without knowing the spread (on Linux)", async function () {
+    if (process.platform !== "linux") this.skip();
+    const server = createServer((request) => request.socket.destroy()).listen(0, ORACLE_HOST);
+    await once(server, "listening");
+    const sending = sendAsAgents([(server.address() as AddressInfo).port], ["{}"], Date.now() + 1000);
+    expect(await sending.catch(String).finally(() => server.close())).to.contain("named no spread");
   });
 
   it("takes a list of groups, all of them by default", () => {
