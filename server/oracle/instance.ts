@@ -188,7 +188,7 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
     const expire = () => {
       const outputs = machine.expire(step, round);
       if (step === "propose" && outputs.length > 0) {
-        const proposerIndex = (Number(instance.epoch) + round) % signerCount;
+        const proposerIndex = machine.proposerOf(round);
         options.log?.(
           `round ${round} of epoch ${instance.epoch}: no proposal of oracle ${proposerIndex} was checked within ` +
             `${waitMsOf(round) / 1000} s; if that oracle is up, give both more processor time, or raise RACKBOND_ROUND_MS`,

@@ -49,6 +49,8 @@ export interface Consensus {
   readonly round: number;
   readonly step: Step;
   readonly decision: { readonly round: number; readonly value: Hex; readonly quorum: readonly Vote[] } | undefined;
+  /** The index of the signer that proposes in a round. */
+  proposerOf(round: number): number;
   start(): Output[];
   /** Takes messages whose signatures were checked. */
   receive(messages: readonly Message[]): Output[];
@@ -212,6 +214,7 @@ export function startConsensus(options: ConsensusOptions, restored?: Restored): 
     get decision() {
       return decision;
     },
+    proposerOf: (number) => rounds.proposerOf(number),
     start() {
       if (restored !== undefined) restore(restored);
       startRound(rounds.newestOf(selfIndex) ?? 0);
