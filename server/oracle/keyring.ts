@@ -11,6 +11,9 @@ import { KEYS_AT_ONCE, type Peer } from "./peers.ts";
 
 // Finds the keys of sealed readings that came without them: from a peer's list, or in a proposal.
 
+/** Hears of a peer that failed to answer a request for keys, or gave a false key. */
+export type OnKeyFailure = (peer: Peer, error: unknown) => void;
+
 export interface KeyringOptions {
   readonly oracleId: number;
   readonly store: Store;
@@ -18,6 +21,7 @@ export interface KeyringOptions {
   /** Signs a request for keys with the report key. Without it, no peer is asked. */
   readonly signClaim?: (claim: KeyClaim) => Promise<Hex>;
   readonly log?: (line: string) => void;
+  readonly onKeyFailure?: OnKeyFailure | undefined;
 }
 
 /**
@@ -66,7 +70,10 @@ async function fromPeers(options: KeyringOptions, epoch: bigint, wanted: readonl
     if (found.size === wanted.length) allFound.resolve(undefined);
   };
   const asking = (options.peers?.() ?? []).map((peer, index) =>
-    ask(peer).catch((error: unknown) => options.log?.(`oracle ${index} gave no valid keys: ${messageOf(error)}`)),
+    ask(peer).catch((error: unknown) => {
+      options.log?.(`oracle ${index} gave no valid keys: ${messageOf(error)}`);
+      options.onKeyFailure?.(peer, error);
+    }),
   );
   await Promise.race([allFound.promise, Promise.all(asking)]);
   return found;

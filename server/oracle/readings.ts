@@ -17,7 +17,7 @@ import { Refusal, demand } from "../protocol/refusal.ts";
 import { checkAfter, checkReading, parseSigned, timingOf, type Window } from "../protocol/telemetry/rules.ts";
 import { checkHidden, checkSeal, lacksKey } from "../protocol/sealed/seal.ts";
 import { epochEndAt } from "../protocol/units.ts";
-import { withKeys, type KeyringOptions } from "./keyring.ts";
+import { withKeys, type KeyringOptions, type OnKeyFailure } from "./keyring.ts";
 
 export interface ReadingsOptions extends Window, KeyringOptions {
   /** Whether the contracts know sealed readings. Otherwise a report with one would slash its signers. */
@@ -37,7 +37,11 @@ export interface Readings {
   /** Verifies signed readings and stores them. Each is new, known, refused, or a second one of its epoch. */
   ingest(batch: readonly SignedReadingJson[], receivedAt: bigint): Promise<Ingested[]>;
   /** Stores readings of one epoch that a peer held, however late they are. Returns those that are valid. */
-  adopt(batch: readonly SignedReadingJson[], receivedAt: bigint): Promise<VerifiedReading[]>;
+  adopt(
+    batch: readonly SignedReadingJson[],
+    receivedAt: bigint,
+    onKeyFailure?: OnKeyFailure,
+  ): Promise<VerifiedReading[]>;
   /** The valid readings of an epoch that this oracle holds. */
   valid(epoch: bigint): Promise<HeldReading[]>;
   /**
@@ -172,7 +176,7 @@ export function startReadings(options: ReadingsOptions): Readings {
     async ingest(batch, receivedAt) {
       return (await take(batch, receivedAt, (reading) => requireOpen(reading, receivedAt))).results;
     },
-    async adopt(batch, receivedAt) {
+    async adopt(batch, receivedAt, onKeyFailure) {
       // Keys come only through the keyring, which stores them also for a node's second reading.
       const bare = batch.map(({ reading, signature }) => ({ reading, signature }));
       const { results, taken } = await take(bare, receivedAt, () => undefined);
@@ -180,7 +184,8 @@ export function startReadings(options: ReadingsOptions): Readings {
       const isKeyless = (result: Ingested) => result.outcome === "refused" && result.refusal.code === "Seal_NoKey";
       const keyless = bare.filter((_, place) => isKeyless(results[place]!)).map(parse);
       if (keyless.length === 0) return taken;
-      const keyed = (await withKeys(options, keyless)).map(({ reading, signature }) => sentJson(reading, signature));
+      const sought = await withKeys({ ...options, onKeyFailure }, keyless);
+      const keyed = sought.map(({ reading, signature }) => sentJson(reading, signature));
       return [...taken, ...(await take(keyed, receivedAt, () => undefined)).taken];
     },
     async valid(epoch) {

@@ -122,6 +122,7 @@ export function startDrafts(options: DraftOptions): Drafts {
       tried.set(peer, answered);
       held.sort((a, b) => Number(answered.has(a.nodeId)) - Number(answered.has(b.nodeId)));
       let fault: string | undefined;
+      const keyErrors = new Map<Peer, unknown>();
       for (let from = 0; from < held.length; from += ASKED_AT_ONCE) {
         if (from > 0 && performance.now() > untilMs) return "the time for asking it is over";
         const page = held.slice(from, from + ASKED_AT_ONCE);
@@ -130,11 +131,13 @@ export function startDrafts(options: DraftOptions): Drafts {
         const given = (await peer.readings(epoch, asked)).filter(
           ({ reading }) => reading.epoch === String(epoch) && awaited.delete(reading.nodeId),
         );
-        const valid = await readings.adopt(given, options.now());
+        const valid = await readings.adopt(given, options.now(), (of, error) => keyErrors.set(of, error));
         for (const { nodeId } of page) answered.add(nodeId);
         for (const one of valid) found.set(one.reading.nodeId, { ...one, reading: compactReading(one.reading) });
         if (valid.length < asked.length) fault = "it did not send valid readings for all that it listed";
       }
+      // The error is thrown last, so that missing keys do not cost the readings that need none.
+      if (fault !== undefined && keyErrors.has(peer)) throw keyErrors.get(peer);
       return fault;
     };
     /** Returns why the peer's readings are incomplete, if they are. */

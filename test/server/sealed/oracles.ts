@@ -70,6 +70,23 @@ describe("oracles with sealed readings", () => {
     expect(refusals).to.deep.equal([]);
   });
 
+  it("count a reading that one of them got, after a request for its key has failed", async () => {
+    let askedCount = 0;
+    const holder = proposerOf(E, 1n);
+    const oracles = await stage.startOracles({
+      roundMs: 60_000,
+      peers: (own) =>
+        Promise.resolve(
+          own.with(holder, {
+            ...own[holder]!,
+            keys: (request) => (askedCount++ === 0 ? Promise.reject(new Error("reset")) : own[holder]!.keys!(request)),
+          }),
+        ),
+    });
+    await give(oracles[holder]!, wire(hour(E)));
+    expect((await stage.close(oracles)).report.devicesReportingCount).to.equal(1n);
+  });
+
   it("report without a reading whose key the proposer keeps to itself", async () => {
     const oracles = await start((peer) => ({ ...peer, keys: () => Promise.resolve(undefined) }));
     await give(oracles[proposerOf(E)]!, wire(hour(E)));
