@@ -70,22 +70,25 @@ describe("oracles with sealed readings", () => {
     expect(refusals).to.deep.equal([]);
   });
 
-  it("count a reading that one of them got, after a request for its key has failed", async () => {
-    let askedCount = 0;
-    const holder = proposerOf(E, 1n);
-    const oracles = await stage.startOracles({
-      roundMs: 60_000,
-      peers: (own) =>
-        Promise.resolve(
-          own.with(holder, {
-            ...own[holder]!,
-            keys: (request) => (askedCount++ === 0 ? Promise.reject(new Error("reset")) : own[holder]!.keys!(request)),
-          }),
-        ),
+  for (const [title, failureCount, countedCount] of [
+    ["count a sealed reading that one of them got, after three requests for its key have failed", 3, 2n],
+    ["give up on a key after four requests, and count that peer's open reading", 4, 1n],
+  ] as const) {
+    it(title, async () => {
+      let askedCount = 0;
+      const holder = proposerOf(E, 1n);
+      const failing = (peer: Peer): Peer => ({
+        ...peer,
+        keys: (request) => (askedCount++ < failureCount ? Promise.reject(new Error("reset")) : peer.keys!(request)),
+      });
+      const oracles = await stage.startOracles({
+        roundMs: 60_000,
+        peers: (own) => Promise.resolve(own.with(holder, failing(own[holder]!))),
+      });
+      for (const one of [hour(E), readingOf(stage, 1, E)]) await give(oracles[holder]!, wire(one));
+      expect((await stage.close(oracles)).report.devicesReportingCount).to.equal(countedCount);
     });
-    await give(oracles[holder]!, wire(hour(E)));
-    expect((await stage.close(oracles)).report.devicesReportingCount).to.equal(1n);
-  });
+  }
 
   it("report without a reading whose key the proposer keeps to itself", async () => {
     const oracles = await start((peer) => ({ ...peer, keys: () => Promise.resolve(undefined) }));
