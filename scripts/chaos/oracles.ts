@@ -1,10 +1,9 @@
-import { randomInt } from "node:crypto";
 import { spawn, type ChildProcess } from "node:child_process";
 import { mkdirSync, openSync, closeSync } from "node:fs";
-import { createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { freePort } from "../../server/base/freePort.ts";
 import type { Ground } from "./ground.ts";
 import { openWire, type Tap, type Wire } from "./wire.ts";
 
@@ -43,21 +42,8 @@ const PROJECT = join(import.meta.dirname, "../..");
 const RACKBOND = join(PROJECT, "server/cli/rackbond.ts");
 const AGAIN_MS = 500;
 
-/**
- * A port that is free, and stays free while its program is dead: systems give ports above 32,767 to outgoing
- * connections.
- */
-export async function seatPort(): Promise<number> {
-  for (;;) {
-    const port = randomInt(20_000, 32_000);
-    const probe = createServer();
-    const isFree = await new Promise<boolean>((resolve) => {
-      probe.once("error", () => resolve(false));
-      probe.listen(port, "127.0.0.1", () => probe.close(() => resolve(true)));
-    });
-    if (isFree) return port;
-  }
-}
+/** A port that stays free while its oracle is dead. */
+export const seatPort = freePort;
 
 interface Seat {
   readonly env: Record<string, string>;
