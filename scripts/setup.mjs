@@ -204,7 +204,8 @@ async function buildContracts() {
 /** What the portal is built of: its own files, the pure core that it imports, and the contracts' interfaces. */
 function portalSourcesNow() {
   const hash = createHash("sha256").update(sourcesNow());
-  for (const folder of ["web", "server/protocol", "server/model", "server/older", "server/actions"]) {
+  const pure = ["protocol", "schemas", "wording", "audit", "model", "older", "actions"];
+  for (const folder of ["web", ...pure.map((name) => `server/${name}`)]) {
     const files = existsSync(at(folder)) ? readdirSync(at(folder), { recursive: true, withFileTypes: true }) : [];
     const paths = files.filter((file) => file.isFile()).map((file) => join(file.parentPath ?? file.path, file.name));
     for (const path of paths.filter((path) => !path.startsWith(at("web", "dist"))).sort())

@@ -1,7 +1,7 @@
 import { leaseTermsOf } from "../server/model/deal/leases.ts";
 import { calendarOf, later } from "../server/model/dealTerms.ts";
 import type { Deal, DealLease } from "../server/model/dealFile.ts";
-import type { LeaseTermsJson } from "../server/protocol/api/drafts.ts";
+import type { LeaseTermsJson } from "../server/protocol/leasing/drafts.ts";
 import { openingData, signTerms } from "../server/protocol/leaseTerms.ts";
 import { domainOf } from "../server/protocol/typed.ts";
 import { BPS } from "../server/protocol/units.ts";

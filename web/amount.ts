@@ -1,5 +1,5 @@
 import { formatAssets } from "../server/protocol/units.ts";
-import { amountIn, type TypedAmount } from "../server/protocol/wording/typedAmount.ts";
+import { amountIn, type TypedAmount } from "../server/wording/typedAmount.ts";
 
 // Amounts in fields, with the decimal mark of the visitor's browser.
 

@@ -1,5 +1,5 @@
 import { signOf } from "../server/model/risk/figureWords.ts";
-import type { Currency } from "../server/protocol/api/money.ts";
+import type { Currency } from "../server/schemas/money.ts";
 import { BPS, WAD, formatAssets } from "../server/protocol/units.ts";
 
 // Numbers and times in the form that people read. Amounts stay exact: they are cut, never rounded up, and never become

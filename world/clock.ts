@@ -1,4 +1,4 @@
-import type { DemoTime } from "../server/protocol/api/demo.ts";
+import type { DemoTime } from "../server/schemas/demo.ts";
 import { DAY_SEC, HOUR_SEC } from "../server/protocol/seconds.ts";
 
 /**

@@ -8,7 +8,7 @@ import { listedTerms, type Listing } from "../server/protocol/financing/listing.
 import { BONDS, LLTV_WAD } from "../server/deploy/parameters.ts";
 import type { Hex } from "../server/protocol/bytes.ts";
 import { NO_CLAUSES } from "../server/protocol/lease.ts";
-import { gateCredential, signCredential } from "../server/protocol/papers/credential.ts";
+import { gateCredential, signCredential } from "../server/wording/papers/credential.ts";
 import { DAY_SEC, YEAR_SEC } from "../server/protocol/seconds.ts";
 import { domainOf, structOf } from "../server/protocol/typed.ts";
 import { TestStable__factory } from "../types/factories/mocks/TestStable__factory.ts";

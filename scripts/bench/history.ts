@@ -4,7 +4,7 @@ import { getAddress, id, ZeroAddress, type Wallet } from "ethers";
 import pg from "pg";
 
 import { cpuMicroSec } from "../../server/base/cpuTime.ts";
-import type { Challenge } from "../../server/protocol/api/session.ts";
+import type { Challenge } from "../../server/schemas/session.ts";
 import type { Job } from "../../world/job.ts";
 import { inSystem, readPaths } from "./api.ts";
 import { type Row, rowOf } from "./rows.ts";

@@ -6,7 +6,7 @@ import { parseUnits } from "ethers";
 import type { Closing } from "../../server/base/closing.ts";
 import { messageOf } from "../../server/base/failure.ts";
 import { readJsonFile } from "../../server/base/jsonFile.ts";
-import type { EpochDetail } from "../../server/protocol/api/api.ts";
+import type { EpochDetail } from "../../server/schemas/api.ts";
 import { send } from "../../server/protocol/contracts.ts";
 import type { Deployment } from "../../server/protocol/deployment.ts";
 import { identityAnchor } from "../../server/protocol/telemetry/identity.ts";

@@ -30,11 +30,11 @@ export function createClient(url: string, options: { fetch?: typeof fetch } = {}
   return callsOf<Operations>(ROUTES, url, options.fetch ?? fetch);
 }
 `;
-  const verify = await bundleModule(ROOT, "server/protocol/audit/forClient.ts", "browser");
+  const verify = await bundleModule(ROOT, "server/audit/forClient.ts", "browser");
   const files = {
     "client.ts": entry,
     "calls.ts": fileText("packages/client/calls.ts"),
-    "verify.ts": fileText("server/protocol/audit/forClient.ts"), // gives the declarations; the next file replaces its code
+    "verify.ts": fileText("server/audit/forClient.ts"), // gives the declarations; the next file replaces its code
     "verify.js": verify.code,
     "THIRD-PARTY-LICENSES.txt": licencesOf(verify.packages),
     "openapi.json": JSON.stringify(description),

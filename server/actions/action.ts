@@ -2,7 +2,7 @@ import type { Provider, Signer, TransactionReceipt } from "ethers";
 
 import type { Contracts } from "../protocol/contracts.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
-import type { Unit } from "../protocol/refusals/telling.ts";
+import type { Unit } from "../wording/refusals/telling.ts";
 import type { Figure, Text } from "./figures.ts";
 
 // An action is something that an account does, such as repaying a loan. It is defined once, and its plan is data. The

@@ -1,6 +1,6 @@
-import type { CredentialRequest } from "../protocol/api/credentials.ts";
-import { gateCredential } from "../protocol/papers/credential.ts";
-import { countryName } from "../protocol/wording/countries.ts";
+import type { CredentialRequest } from "../schemas/credentials.ts";
+import { gateCredential } from "../wording/papers/credential.ts";
+import { countryName } from "../wording/countries.ts";
 import { stepOf, type ActionContext, type Plan } from "./action.ts";
 import { time } from "./figures.ts";
 

@@ -1,5 +1,5 @@
 import { utcText } from "../protocol/calendar.ts";
-import type { Unit } from "../protocol/refusals/telling.ts";
+import type { Unit } from "../wording/refusals/telling.ts";
 import { formatAssets } from "../protocol/units.ts";
 
 // The texts and figures of a plan. A figure carries its unit, so that each front end can format it.

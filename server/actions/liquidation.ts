@@ -4,7 +4,7 @@ import { isOlder } from "../older/marks.ts";
 import { answerOr } from "../protocol/contracts.ts";
 import { collateralPrices, flagOf, pricesFor } from "../protocol/financing/collateralSale.ts";
 import { demand } from "../protocol/refusal.ts";
-import type { Unit } from "../protocol/refusals/telling.ts";
+import type { Unit } from "../wording/refusals/telling.ts";
 import { WAD } from "../protocol/units.ts";
 import { chainTimeAt, defineAction, stepOf, type ActionContext } from "./action.ts";
 import { SHARES } from "./classes.ts";

@@ -1,7 +1,7 @@
 import { assetsAt, MAX_ACCRUED_PARTS, priceWad } from "../model/book.ts";
 import { maxAccruedWadOf, orderOfTerms, termsOf } from "../model/offers.ts";
 import { isOlder } from "../older/marks.ts";
-import type { OrderRecord, SignedOrder } from "../protocol/api/exchange.ts";
+import type { OrderRecord, SignedOrder } from "../schemas/exchange.ts";
 import type { Order } from "../protocol/fill.ts";
 import { demand } from "../protocol/refusal.ts";
 import { DAY_SEC } from "../protocol/units.ts";

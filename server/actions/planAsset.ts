@@ -2,7 +2,7 @@ import { getAddress } from "ethers";
 
 import { INTERFACES, answerOr, explainRevert } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
-import { assetFacts, type Unit } from "../protocol/refusals/telling.ts";
+import { assetFacts, type Unit } from "../wording/refusals/telling.ts";
 import { callsOf, type ActionContext, type Call, type Plan } from "./action.ts";
 import { isApproval, unitOf } from "./wallet.ts";
 

@@ -3,7 +3,7 @@ import { answerOr } from "../protocol/contracts.ts";
 import { CAUTION_WORDS } from "../protocol/financing/cautions.ts";
 import { demand, Refusal } from "../protocol/refusal.ts";
 import { BPS } from "../protocol/units.ts";
-import { DEBT_WORDS, floatingText, indexNameOf } from "../protocol/wording/debtTerms.ts";
+import { DEBT_WORDS, floatingText, indexNameOf } from "../wording/debtTerms.ts";
 import { defineAction, stepOf, type ActionContext, type Effect, type Plan } from "./action.ts";
 import { AMOUNT, CLASS_FIELDS, SHARES_FIELD, type ClassPlace } from "./classes.ts";
 import { addressField, amountField } from "./fields.ts";

@@ -2,7 +2,7 @@ import { BATCH_STEP_SEC, neededStepCount } from "../model/batch.ts";
 import { isOlder } from "../older/marks.ts";
 import { DOLLAR, vaultIn, vaultsOf, withVault, type VaultPlace } from "../protocol/currencies.ts";
 import { demand } from "../protocol/refusal.ts";
-import { assetFacts } from "../protocol/refusals/telling.ts";
+import { assetFacts } from "../wording/refusals/telling.ts";
 import { BPS, HOUR_SEC } from "../protocol/units.ts";
 import { chainTimeAt, defineAction, stepOf, type ActionContext, type Plan, type Step } from "./action.ts";
 import { AMOUNT, SHARES } from "./classes.ts";

@@ -2,7 +2,7 @@ import { priceWad } from "../model/book.ts";
 import { answerOr } from "../protocol/contracts.ts";
 import { vaultsOf } from "../protocol/currencies.ts";
 import { demand } from "../protocol/refusal.ts";
-import { assetFacts } from "../protocol/refusals/telling.ts";
+import { assetFacts } from "../wording/refusals/telling.ts";
 import { defineAction, stepOf } from "./action.ts";
 import { CLASS_FIELDS, type ClassPlace } from "./classes.ts";
 import { priceCheck } from "./farPrice.ts";

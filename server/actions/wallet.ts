@@ -1,5 +1,5 @@
 import { demand } from "../protocol/refusal.ts";
-import type { Unit } from "../protocol/refusals/telling.ts";
+import type { Unit } from "../wording/refusals/telling.ts";
 import { stepOf, type ActionContext, type Call, type CallStep, type Effect } from "./action.ts";
 import { change, type Text } from "./figures.ts";
 

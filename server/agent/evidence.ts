@@ -8,7 +8,7 @@ import { replaceFileSync } from "../base/disk.ts";
 import { Failure, messageOf } from "../base/failure.ts";
 import { NVIDIA_ROOT, evidencesIn, verifyGpus } from "../attestation/gpuEvidence.ts";
 import { ask, outboundUrl } from "../base/outbound.ts";
-import { evidenceHash, evidenceNonce, evidenceText, type SignedEvidence } from "../protocol/audit/nodeEvidence.ts";
+import { evidenceHash, evidenceNonce, evidenceText, type SignedEvidence } from "../audit/nodeEvidence.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { recentBlock } from "./evidenceBlock.ts";
 import type { NodeSettings } from "./node.ts";

@@ -1,7 +1,7 @@
 import { Compile } from "typebox/compile";
 
 import { Failure, messageOf } from "../base/failure.ts";
-import { EvidenceBlockSchema, type EvidenceBlock } from "../protocol/audit/nodeEvidence.ts";
+import { EvidenceBlockSchema, type EvidenceBlock } from "../audit/nodeEvidence.ts";
 
 // Chooses the block that a node's evidence is made after. An agent cannot ask the chain, and evidence for a block
 // that does not exist is worthless. So no single oracle decides.

@@ -58,7 +58,7 @@ import { streamRoutes } from "./routes/stream.ts";
 import { telemetryRoutes } from "./routes/telemetry.ts";
 import { vaultOutlookRoutes, vaultRoutes } from "./routes/vault.ts";
 import type { ReadingSink, Sinks } from "../ingest/sinks.ts";
-import type { DemoContext } from "../protocol/api/demo.ts";
+import type { DemoContext } from "../schemas/demo.ts";
 import { SPREAD_HEADER, spreadSecOf } from "../base/hourPace.ts";
 import type { Sources } from "../readmodel/readmodel.ts";
 

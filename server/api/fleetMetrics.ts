@@ -1,7 +1,7 @@
 import { LRUCache } from "lru-cache";
 import { Counter, Gauge, Registry } from "prom-client";
 
-import { ALERT_KINDS } from "../protocol/api/registry.ts";
+import { ALERT_KINDS } from "../schemas/registry.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { unpackMeter } from "../protocol/telemetry/meter.ts";
 import type { Sources } from "../readmodel/readmodel.ts";

@@ -1,7 +1,7 @@
 import swagger from "@fastify/swagger";
 import swaggerUi from "@fastify/swagger-ui";
 import { Type, type TSchema } from "typebox";
-import { NoQuerySchema, ProblemSchema } from "../protocol/api/api.ts";
+import { NoQuerySchema, ProblemSchema } from "../schemas/api.ts";
 import type { Api } from "./http.ts";
 import { PROBLEM_TYPE } from "./problems.ts";
 import { WORKBOOK_TYPE } from "./tables/workbook.ts";

@@ -5,7 +5,7 @@ import { RetryLater } from "../base/retryLater.ts";
 import { codeOf, messageOf } from "../base/failure.ts";
 import type { Api } from "./http.ts";
 import type { PageServer } from "./portal.ts";
-import type { Problem } from "../protocol/api/api.ts";
+import type { Problem } from "../schemas/api.ts";
 import { Refusal, type RefusalFacts } from "../protocol/refusal.ts";
 
 // Every error is sent as application/problem+json (RFC 9457) with a stable code. Clients learn what they can correct.

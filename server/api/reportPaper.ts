@@ -1,6 +1,6 @@
 import PDFDocument from "pdfkit";
 
-import type { MonthlyReport } from "../protocol/api/reports.ts";
+import type { MonthlyReport } from "../schemas/reports.ts";
 import { utcText } from "../protocol/calendar.ts";
 import { sectionsOf, type ReportSection } from "./reportTable.ts";
 

@@ -1,7 +1,7 @@
 import { stringify } from "csv-stringify/sync";
 
-import type { Arrears, ArrearsPart } from "../protocol/api/facilities.ts";
-import type { MonthlyReport } from "../protocol/api/reports.ts";
+import type { Arrears, ArrearsPart } from "../schemas/facilities.ts";
+import type { MonthlyReport } from "../schemas/reports.ts";
 import { utcText } from "../protocol/calendar.ts";
 import { formatSigned } from "../protocol/units.ts";
 import { timeCell } from "./tables/listTable.ts";

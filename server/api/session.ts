@@ -4,7 +4,7 @@ import { hashMessage } from "ethers";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { SiweMessage } from "siwe";
 import type { Config } from "../base/config.ts";
-import type { Challenge } from "../protocol/api/session.ts";
+import type { Challenge } from "../schemas/session.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { demand, Refusal } from "../protocol/refusal.ts";
 import { signerOf } from "../protocol/telemetry/signature.ts";

@@ -1,7 +1,7 @@
 import type { ServerResponse } from "node:http";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Hex } from "../protocol/bytes.ts";
-import type { StreamKind } from "../protocol/api/stream.ts";
+import type { StreamKind } from "../schemas/stream.ts";
 import type { BlockMark } from "../readmodel/asOf.ts";
 import type { PlatformSources } from "../readmodel/platformSources.ts";
 import { clientOf, type Api } from "./http.ts";

@@ -1,5 +1,5 @@
 import type { Config } from "../base/config.ts";
-import type { WalletChain } from "../protocol/api/walletChain.ts";
+import type { WalletChain } from "../schemas/walletChain.ts";
 
 // What the API tells wallets that do not know the chain.
 

@@ -1,7 +1,7 @@
 import { X509Certificate, createHash, verify } from "node:crypto";
 
 import { firmwareIdOf } from "./firmwareId.ts";
-import type { AttestedDevice } from "../protocol/audit/attestation.ts";
+import type { AttestedDevice } from "../audit/attestation.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { identityAnchor } from "../protocol/telemetry/identity.ts";
 

@@ -1,8 +1,8 @@
 import { printable } from "../protocol/printable.ts";
 import { Failure } from "./failure.ts";
 import { ask, outboundUrl, type Outbound, type OutboundAnswer } from "./outbound.ts";
-import type { Problem } from "../protocol/api/api.ts";
-import type { Challenge } from "../protocol/api/session.ts";
+import type { Problem } from "../schemas/api.ts";
+import type { Challenge } from "../schemas/session.ts";
 
 // The portal's REST API for a command. The person who runs the command names its address, so that may be a private one.
 

@@ -6,13 +6,13 @@ import { Telemetry__factory } from "../../types/factories/telemetry/Telemetry__f
 import { Failure } from "../base/failure.ts";
 import { ask, outboundUrl } from "../base/outbound.ts";
 import { isOlder } from "../older/marks.ts";
-import type { FiledCall, FiledEpoch } from "../protocol/audit/auditHistory.ts";
+import type { FiledCall, FiledEpoch } from "../audit/auditHistory.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { INTERFACES } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { plainEvent } from "../protocol/plainEvent.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
-import type { ContractEvent } from "../protocol/audit/registryHistory.ts";
+import type { ContractEvent } from "../audit/registryHistory.ts";
 import { deployedContracts, type SystemContract } from "../protocol/systemContracts.ts";
 import { structHash, structOf } from "../protocol/typed.ts";
 import { openLogs, type RpcAnswer } from "./logs.ts";

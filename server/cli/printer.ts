@@ -2,7 +2,7 @@ import type { Plan } from "../actions/action.ts";
 import { amount, figureText, percent, time } from "../actions/figures.ts";
 import { printable } from "../base/apiClient.ts";
 import { KWH_DECIMAL_COUNT } from "../protocol/power/amounts.ts";
-import type { Unit } from "../protocol/refusals/telling.ts";
+import type { Unit } from "../wording/refusals/telling.ts";
 import { formatSigned, HOUR_SEC } from "../protocol/units.ts";
 
 // Results for people, in words and tables, and for programs, as JSON.

@@ -7,7 +7,7 @@ import { answerOrRefusal, contractsAt, explainRevert } from "../protocol/contrac
 import { vaultsOf } from "../protocol/currencies.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import { Refusal } from "../protocol/refusal.ts";
-import type { Unit } from "../protocol/refusals/telling.ts";
+import type { Unit } from "../wording/refusals/telling.ts";
 import { facilitiesOf } from "./places.ts";
 import { reasonOf } from "./reasons.ts";
 

@@ -5,7 +5,7 @@ import { eventSql } from "../chain/eventFields.ts";
 import { headBlock, settledBlock, type BlockRow } from "../chain/events.ts";
 import { openQueue } from "../base/queue.ts";
 import { isSignedBy, keyOf } from "../attestation/nodekey.ts";
-import { evidenceHash, evidenceOf, parseNodeEvidence } from "../protocol/audit/nodeEvidence.ts";
+import { evidenceHash, evidenceOf, parseNodeEvidence } from "../audit/nodeEvidence.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { demand } from "../protocol/refusal.ts";
 import type { NodePoint } from "../protocol/telemetry/nodePoint.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { replaceFile } from "../base/disk.ts";
 import { codeOf } from "../base/failure.ts";
 import { RetryLater } from "../base/retryLater.ts";
-import type { SignedEvidence } from "../protocol/audit/nodeEvidence.ts";
+import type { SignedEvidence } from "../audit/nodeEvidence.ts";
 
 // The files of the nodes' evidence, one for each node. Anyone can register a node. So nodes that no auditor has seen
 // share a small room of their own, and cannot take that of the others.

@@ -8,7 +8,7 @@ import {
   requireSame,
   signatureLine,
   type NamesSignature,
-} from "../protocol/audit/signedNames.ts";
+} from "../audit/signedNames.ts";
 import { linesOf } from "../protocol/lines.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { boardLine } from "../protocol/telemetry/boardNames.ts";

@@ -1,5 +1,5 @@
 import type { BlockRow } from "../chain/events.ts";
-import type { SignedEvidence } from "../protocol/audit/nodeEvidence.ts";
+import type { SignedEvidence } from "../audit/nodeEvidence.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import type { Refusal } from "../protocol/refusal.ts";
 

@@ -1,6 +1,6 @@
 import { MaxUint256 } from "ethers";
 
-import { slashOwed } from "../protocol/audit/duplicateProof.ts";
+import { slashOwed } from "../audit/duplicateProof.ts";
 import { send, trial, type Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import type { PlainEvent } from "../protocol/plainEvent.ts";

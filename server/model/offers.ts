@@ -1,5 +1,5 @@
 import { priceWad, type Offer } from "./book.ts";
-import type { OrderRecord, OrderTerms } from "../protocol/api/exchange.ts";
+import type { OrderRecord, OrderTerms } from "../schemas/exchange.ts";
 import type { Order } from "../protocol/fill.ts";
 
 /** An order from the API with its amounts as numbers, and its signature. */

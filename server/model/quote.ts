@@ -1,5 +1,5 @@
-import type { CalendarDate } from "../protocol/api/facilities.ts";
-import type { ClassValue } from "../protocol/api/values.ts";
+import type { CalendarDate } from "../schemas/facilities.ts";
+import type { ClassValue } from "../schemas/values.ts";
 import { BPS, WAD, YEAR_SEC } from "../protocol/units.ts";
 import { PRICE_SCALE } from "./market.ts";
 import { min } from "./waterfall.ts";

@@ -1,8 +1,8 @@
 import { printable } from "../base/apiClient.ts";
-import type { Facility, LotDetail, LotMeterRecord } from "../protocol/api/api.ts";
-import type { NextPayment } from "../protocol/api/facilities.ts";
-import type { Lease } from "../protocol/api/leases.ts";
-import type { Alert } from "../protocol/api/registry.ts";
+import type { Facility, LotDetail, LotMeterRecord } from "../schemas/api.ts";
+import type { NextPayment } from "../schemas/facilities.ts";
+import type { Lease } from "../schemas/leases.ts";
+import type { Alert } from "../schemas/registry.ts";
 import { addMonths, utcText } from "../protocol/calendar.ts";
 import { DOLLAR } from "../protocol/currencies.ts";
 import { HOUR_SEC } from "../protocol/seconds.ts";

@@ -1,5 +1,5 @@
 import { Leases__factory } from "../../types/factories/lease/Leases__factory.ts";
-import type { LeaseTermsJson } from "./api/drafts.ts";
+import type { LeaseTermsJson } from "./leasing/drafts.ts";
 import { hexOf, type Hex } from "./bytes.ts";
 import { INTERFACES } from "./contracts.ts";
 import { asContractsTake } from "./telemetry/signature.ts";

@@ -1,6 +1,6 @@
 import type { ApiClient } from "../base/apiClient.ts";
 import type { BookAt } from "../chain/computeBook.ts";
-import type { AllocationHour } from "../protocol/api/compute/allocation.ts";
+import type { AllocationHour } from "../schemas/compute/allocation.ts";
 import { utcText } from "../protocol/calendar.ts";
 import { seriesName } from "../protocol/compute/book.ts";
 import type { Host } from "./settings.ts";

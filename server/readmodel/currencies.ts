@@ -1,6 +1,6 @@
 import { eventSql } from "../chain/eventFields.ts";
 import type { View } from "../chain/events.ts";
-import type { Currency } from "../protocol/api/money.ts";
+import type { Currency } from "../schemas/money.ts";
 import type { Contracts } from "../protocol/contracts.ts";
 import { DOLLAR, codeText, indexSourceOf, type ListedToken } from "../protocol/currencies.ts";
 import { RAY } from "../protocol/units.ts";

@@ -1,4 +1,4 @@
-import type { OrderRecord, SignedOrder } from "../protocol/api/exchange.ts";
+import type { OrderRecord, SignedOrder } from "../schemas/exchange.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import type { Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";

@@ -1,6 +1,6 @@
 import type { Deployment } from "../protocol/deployment.ts";
 import type { Contracts } from "../protocol/contracts.ts";
-import type { BasisMethod, Portfolio } from "../protocol/api/money.ts";
+import type { BasisMethod, Portfolio } from "../schemas/money.ts";
 import type { PageAfter, PageBefore } from "./pages.ts";
 import { announced, inTurn, type BlockRow, type View } from "../chain/events.ts";
 import { vaultIn, vaultsOf, withVault } from "../protocol/currencies.ts";

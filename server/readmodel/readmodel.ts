@@ -2,7 +2,7 @@ import type { JsonRpcProvider } from "ethers";
 import type { Hex } from "../protocol/bytes.ts";
 import type { Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
-import type { EpochDetail, LotDetail, LotHour, Ready, Summary } from "../protocol/api/api.ts";
+import type { EpochDetail, LotDetail, LotHour, Ready, Summary } from "../schemas/api.ts";
 import type { FileKind } from "../protocol/telemetry/publication.ts";
 import { readingDomain } from "../protocol/telemetry/reading.ts";
 import { epochEndAt } from "../protocol/units.ts";
@@ -100,7 +100,7 @@ export function openReadModel(opened: Omit<Opened, "deployment">, deployment: De
 
 /**
  * The queries of the API. Answers are computed from the followed events on request, not stored, and match the schemas
- * of protocol/api. They are undefined if the thing does not exist. Addresses are passed and returned with their
+ * of server/schemas. They are undefined if the thing does not exist. Addresses are passed and returned with their
  * checksum. The routes decide who may see the account of a position, the parties of a trade, or a draft.
  */
 export function readModel(options: ReadModelOptions) {

@@ -1,4 +1,4 @@
-import type { LeaseDraft, LeaseTermsJson } from "../protocol/api/drafts.ts";
+import type { LeaseDraft, LeaseTermsJson } from "../protocol/leasing/drafts.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { demand } from "../protocol/refusal.ts";
 import { asContractsTake, signerOf } from "../protocol/telemetry/signature.ts";

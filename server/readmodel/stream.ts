@@ -1,4 +1,4 @@
-import type { Happening, StreamKind } from "../protocol/api/stream.ts";
+import type { Happening, StreamKind } from "../schemas/stream.ts";
 import type { BlockMark } from "./asOf.ts";
 import type { EventName } from "../chain/eventFields.ts";
 import type { View } from "../chain/events.ts";

@@ -1,7 +1,7 @@
 import { scaleLinear, scalePoint } from "d3-scale";
 import { area, line, stack } from "d3-shape";
 
-import { escapeHtml } from "../../server/protocol/papers/booklet.ts";
+import { escapeHtml } from "../../server/wording/papers/booklet.ts";
 
 /** One line of a chart: a value for each label, null if there is none. */
 export interface Series {

@@ -1,7 +1,7 @@
 import type { Figure } from "../../server/model/dealFigures.ts";
 import { definitionRows } from "../../server/model/risk/definitions.ts";
 import { percentOf, signOf } from "../../server/model/risk/figureWords.ts";
-import { escapeHtml } from "../../server/protocol/papers/booklet.ts";
+import { escapeHtml } from "../../server/wording/papers/booklet.ts";
 import { barChart, lineChart, stackedChart, type ChartOptions } from "./charts.ts";
 import type { Distribution, PathsResult } from "../montecarlo.ts";
 import type { PeriodResult, SimulationResult } from "../result.ts";

@@ -1,7 +1,7 @@
 import { stringify } from "csv-stringify/sync";
 
 import { percentOf } from "../../server/model/risk/figureWords.ts";
-import { escapeHtml } from "../../server/protocol/papers/booklet.ts";
+import { escapeHtml } from "../../server/wording/papers/booklet.ts";
 import { formatAssets } from "../../server/protocol/units.ts";
 import { daysOf, MAX_SWING, NEAR, SETTLING_HOUR_COUNT } from "../spot/measures.ts";
 import type { HourResult, MarketResult } from "../spot/result.ts";

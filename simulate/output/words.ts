@@ -1,5 +1,5 @@
 import { signOf } from "../../server/model/risk/figureWords.ts";
-import { exactText } from "../../server/protocol/audit/exactAmounts.ts";
+import { exactText } from "../../server/audit/exactAmounts.ts";
 import type { ClassResult, SimulationResult } from "../result.ts";
 
 export type Money = Pick<SimulationResult, "currency" | "decimals">;

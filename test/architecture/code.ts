@@ -65,7 +65,7 @@ describe("TypeScript", () => {
         ["server/protocol/digest.ts", "../../types/factories/telemetry/Telemetry__factory.ts"],
         ["server/model/dates.ts", "../protocol/calendar.ts"],
         ["scripts/paths.ts", "../server/model/facility.ts"],
-        ["server/api/routes/lots.ts", "../../protocol/api/lots.ts"],
+        ["server/api/routes/lots.ts", "../../schemas/lots.ts"],
         ["server/store/store.ts", "node:fs"],
         ["server/store/store.ts", "../base/failure.ts"],
         ["server/api/app.ts", "./routes/lots.ts"],

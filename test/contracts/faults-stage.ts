@@ -2,12 +2,7 @@
 import { expect } from "chai";
 import { dataTreeOf, stateLine } from "../../server/protocol/telemetry/aggregate.ts";
 import { hexOf, type Hex } from "../../server/protocol/bytes.ts";
-import {
-  findFaults,
-  type ConfigCall,
-  type FaultProof,
-  type FiledStatement,
-} from "../../server/protocol/audit/faults.ts";
+import { findFaults, type ConfigCall, type FaultProof, type FiledStatement } from "../../server/audit/faults.ts";
 import {
   deviceLeafBytes,
   deviceLeafHash,

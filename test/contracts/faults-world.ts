@@ -11,7 +11,7 @@ import {
 } from "../../server/protocol/telemetry/aggregate.ts";
 import type { Hex } from "../../server/protocol/bytes.ts";
 import { noDrops } from "../../server/protocol/telemetry/drops.ts";
-import { deviceLeavesOf, type ConfigCall, type FiledStatement } from "../../server/protocol/audit/faults.ts";
+import { deviceLeavesOf, type ConfigCall, type FiledStatement } from "../../server/audit/faults.ts";
 import { keccakText } from "../../server/protocol/keccak.ts";
 import { deviceLeafHash, leafHashes, readingLeafHash, type DeviceLeaf } from "../../server/protocol/telemetry/leaf.ts";
 import {

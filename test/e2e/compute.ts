@@ -4,7 +4,7 @@ import type { Locator, Page } from "playwright-core";
 
 import { gpuModel } from "../../world/catalogue.ts";
 import { fund } from "../../world/seed.ts";
-import type { Series } from "../../server/protocol/api/compute/series.ts";
+import type { Series } from "../../server/schemas/compute/series.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
 import { lookAt } from "./looking.ts";
 import { startStage, type Stage, type Visitor, type VisitOptions } from "./stage.ts";

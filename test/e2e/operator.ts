@@ -5,7 +5,7 @@ import type { Locator, Page } from "playwright-core";
 
 import { fund } from "../../world/seed.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
-import { TERM_WORDS } from "../../server/protocol/leasing/termLines.ts";
+import { TERM_WORDS } from "../../server/wording/termLines.ts";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";
 import { closeWhenDone, confirm, confirmAll, connect, settled } from "./visiting.ts";
 

@@ -10,7 +10,7 @@ import { nodeKeyOf } from "../../world/cast.ts";
 import { startJob, type Job } from "../../world/job.ts";
 import { startAgentHost, type AgentHost } from "../../server/agent/host.ts";
 import { signReading } from "../../server/attestation/nodekey.ts";
-import type { DemoRole } from "../../server/protocol/api/demo.ts";
+import type { DemoRole } from "../../server/schemas/demo.ts";
 import { readingDomain } from "../../server/protocol/telemetry/reading.ts";
 import { copyMonth, optionsIn } from "../worlds/month.ts";
 import { injectWallet, type InjectedWallet } from "./wallet.ts";

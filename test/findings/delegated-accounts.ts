@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { concat, getCreateAddress, id, ZeroAddress, ZeroHash } from "ethers";
 
-import { signStatement } from "../../server/protocol/audit/auditStatement.ts";
+import { signStatement } from "../../server/protocol/auditStatement.ts";
 import { NO_CLAUSES } from "../../server/protocol/lease.ts";
 import { signOrder } from "../../server/protocol/order.ts";
 import { domainOf, structOf } from "../../server/protocol/typed.ts";

@@ -27,7 +27,7 @@ import { buildReport } from "../../server/protocol/telemetry/report.ts";
 import { codeOf } from "../../server/base/failure.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
 import { REPORT_STRUCT } from "../../server/oracle/filing.ts";
-import { registryClock, type ContractEvent } from "../../server/protocol/audit/registryHistory.ts";
+import { registryClock, type ContractEvent } from "../../server/audit/registryHistory.ts";
 import { epochEndAt, epochStartAt } from "../../server/protocol/units.ts";
 import { until } from "../server/agent/places.ts";
 

@@ -1,7 +1,7 @@
 // Faults that let the wrong party halt the telemetry, prevent a halt, or roll back reports on which money had been
 // paid.
 import { expect } from "chai";
-import { findFaults, twoReports } from "../../server/protocol/audit/faults.ts";
+import { findFaults, twoReports } from "../../server/audit/faults.ts";
 import { filingCall } from "../../server/protocol/telemetry/report.ts";
 import { Stage } from "../contracts/faults-stage.ts";
 import { ORACLE_BOND, configOf, networkHelpers, nodesOf } from "../contracts/faults-world.ts";

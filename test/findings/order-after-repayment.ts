@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ORDER_STATUSES } from "../../server/protocol/api/exchange.ts";
+import { ORDER_STATUSES } from "../../server/schemas/exchange.ts";
 import { capitalFixture } from "../contracts/capital-fixture.ts";
 import { A, DAY, UNIT } from "../contracts/capital-stage.ts";
 

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { id } from "ethers";
 import type { Hex } from "../../server/protocol/bytes.ts";
-import { stayOf } from "../../server/protocol/audit/duplicateProof.ts";
+import { stayOf } from "../../server/audit/duplicateProof.ts";
 import { identityAnchor } from "../../server/protocol/telemetry/identity.ts";
 import { identifiedLeaf, identityRootOf, type IdentifiedDevice } from "../../server/protocol/telemetry/identityTree.ts";
 import { COST, deployBonds, ethers, networkHelpers } from "../contracts/bonds-world.ts";

@@ -6,9 +6,9 @@ import { parse } from "csv-parse/sync";
 import { JsonRpcSigner, Wallet, id } from "ethers";
 
 import type { Program } from "../../server/local.ts";
-import type { Statement } from "../../server/protocol/api/access.ts";
-import type { LotDetail } from "../../server/protocol/api/api.ts";
-import { nodeKeyHashes } from "../../server/protocol/audit/lotRecord.ts";
+import type { Statement } from "../../server/schemas/access.ts";
+import type { LotDetail } from "../../server/schemas/api.ts";
+import { nodeKeyHashes } from "../../server/audit/lotRecord.ts";
 import { INTERFACES, contractsAt, send } from "../../server/protocol/contracts.ts";
 import { identityAnchor } from "../../server/protocol/telemetry/identity.ts";
 import { identifiedLeaf } from "../../server/protocol/telemetry/identityTree.ts";

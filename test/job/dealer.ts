@@ -7,8 +7,8 @@ import { id, Wallet } from "ethers";
 
 import { priceCheck } from "../../server/actions/farPrice.ts";
 import { apiAt } from "../../server/base/apiClient.ts";
-import type { OrderRecord } from "../../server/protocol/api/exchange.ts";
-import type { FacilityValue } from "../../server/protocol/api/values.ts";
+import type { OrderRecord } from "../../server/schemas/exchange.ts";
+import type { FacilityValue } from "../../server/schemas/values.ts";
 import { WAD } from "../../server/protocol/units.ts";
 import { startJob, type Job } from "../../world/job.ts";
 import { runShell } from "../worlds/commands.ts";

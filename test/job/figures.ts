@@ -6,7 +6,7 @@ import { parseUnits } from "ethers";
 import type { Locator, Page } from "playwright-core";
 import readWorkbook from "read-excel-file/node";
 
-import type { Facility } from "../../server/protocol/api/api.ts";
+import type { Facility } from "../../server/schemas/api.ts";
 import type { Answers } from "../../web/api/answers.ts";
 import { percentText } from "../../web/format.ts";
 import { CHROMIUM, startStage, type Stage } from "../e2e/stage.ts";

@@ -7,8 +7,8 @@ import { recoverAddress } from "ethers";
 
 import { audit } from "../../server/cli/audit/command.ts";
 import { REPORT_STRUCT } from "../../server/oracle/filing.ts";
-import type { EpochDetail } from "../../server/protocol/api/api.ts";
-import { verifyDeviceProof, type DeviceProof } from "../../server/protocol/audit/proof.ts";
+import type { EpochDetail } from "../../server/schemas/api.ts";
+import { verifyDeviceProof, type DeviceProof } from "../../server/protocol/telemetry/proof.ts";
 import { HOUR_SEC } from "../../server/protocol/seconds.ts";
 import { identityAnchor } from "../../server/protocol/telemetry/identity.ts";
 import { readingDomain } from "../../server/protocol/telemetry/reading.ts";

@@ -5,7 +5,7 @@ import { expect } from "chai";
 import { Transaction, hexlify, toUtf8Bytes } from "ethers";
 
 import { readWindows } from "../../server/agent/commitments.ts";
-import type { Commitment, PowerEvent, Programme } from "../../server/protocol/api/power.ts";
+import type { Commitment, PowerEvent, Programme } from "../../server/schemas/power.ts";
 import { send } from "../../server/protocol/contracts.ts";
 import { FREE, LEASED, USD, hour, outage, startMarket, type MarketStage } from "../worlds/market.ts";
 import { serveApi } from "../server/power/servedApi.ts";

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 
 import { NVIDIA_ROOT, isGpuEvidence, verifyGpus, type GpuRules } from "../../server/attestation/gpuEvidence.ts";
-import { evidenceMadeAt, requireModel } from "../../server/protocol/audit/attestation.ts";
+import { evidenceMadeAt, requireModel } from "../../server/audit/attestation.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
 import { gpuMaker, type GpuJson } from "./gpuBench.ts";
 

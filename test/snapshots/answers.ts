@@ -19,10 +19,10 @@ interface Schema {
   readonly content?: unknown;
 }
 
-/** The schemas that server/protocol exports, with their names and files. */
+/** The schemas that the pure core exports, with their names and files. */
 async function namedSchemas(): Promise<Map<unknown, { name: string; path: string }>> {
   const named = new Map<unknown, { name: string; path: string }>();
-  for (const path of pathsOf("server/protocol/**/*.ts").filter((one) => /export const \w+Schema\b/.test(fileText(one))))
+  for (const path of pathsOf("server/{audit,protocol,schemas,wording}/**/*.ts").filter((one) => /export const \w+Schema\b/.test(fileText(one))))
     for (const [name, value] of Object.entries((await import(`../../${path}`)) as object)) named.set(value, { name, path });
   return named;
 }
@@ -68,7 +68,7 @@ ${importLines.join("\n")}
 /** A page of a list. \`next\` is the \`after\` or \`before\` of the request for the next page. */
 export interface Page<T> { items: T[]; next: string | null }
 
-/** The type of each route's answer, by its path. What has no schema that server/protocol exports is \`unknown\`. */
+/** The type of each route's answer, by its path. What has no schema that the pure core exports is \`unknown\`. */
 export interface Answers {
 ${lines.sort().join("\n")}
 }`;

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import type { FlowUse, PaymentFlow } from "../../server/protocol/api/paymentFlow.ts";
+import type { FlowUse, PaymentFlow } from "../../server/schemas/paymentFlow.ts";
 import { bandsOf, layOut } from "../../web/pages/facility/flow/bands.ts";
 
 const use = (kind: FlowUse["kind"], classIndex: number | null, assets: string, unpaidAssets = "0") => ({

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { accessKeyIn } from "../../server/actions/compute/accessKey.ts";
 import { INTERFACES } from "../../server/protocol/contracts.ts";
-import { COMPUTE_REFUSALS } from "../../server/protocol/refusals/compute.ts";
-import { sentenceOf } from "../../server/protocol/refusals/telling.ts";
+import { COMPUTE_REFUSALS } from "../../server/wording/refusals/compute.ts";
+import { sentenceOf } from "../../server/wording/refusals/telling.ts";
 import { typedCount, typedCountries } from "../../web/pages/compute/typed.ts";
 import { JAPANESE_COMPUTE_REFUSALS } from "../../web/words/computeRefusals.ts";
 

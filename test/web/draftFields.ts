@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { termsFaults } from "../../server/protocol/leaseTerms.ts";
-import type { LeaseTermsJson } from "../../server/protocol/api/drafts.ts";
-import { USUAL, fieldOf, termsFromFields, type DraftFields } from "../../server/protocol/leasing/draftFields.ts";
+import type { LeaseTermsJson } from "../../server/protocol/leasing/drafts.ts";
+import { USUAL, fieldOf, termsFromFields, type DraftFields } from "../../server/wording/draftFields.ts";
 
 const [LESSEE, PAYEE, ASSET, INDEX] = ["11", "22", "33", "44"].map((pair) => `0x${pair.repeat(20)}`) as [
   string,

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import type { Market, MarketPoint } from "../../server/protocol/api/markets.ts";
+import type { Market, MarketPoint } from "../../server/schemas/markets.ts";
 import {
   amountShort,
   amountText,

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { INTERFACES } from "../../server/protocol/contracts.ts";
-import { OPERATOR_REFUSALS } from "../../server/protocol/refusals/operator.ts";
-import { sentenceOf } from "../../server/protocol/refusals/telling.ts";
+import { OPERATOR_REFUSALS } from "../../server/wording/refusals/operator.ts";
+import { sentenceOf } from "../../server/wording/refusals/telling.ts";
 import { JAPANESE_OPERATOR_REFUSALS } from "../../web/words/operatorRefusals.ts";
 
 describe("an operator's refusal in words", () => {

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { INTERFACES } from "../../server/protocol/contracts.ts";
-import { POWER_REFUSALS } from "../../server/protocol/refusals/power.ts";
-import { sentenceOf } from "../../server/protocol/refusals/telling.ts";
+import { POWER_REFUSALS } from "../../server/wording/refusals/power.ts";
+import { sentenceOf } from "../../server/wording/refusals/telling.ts";
 import { JAPANESE_POWER_REFUSALS } from "../../web/words/powerRefusals.ts";
 
 describe("the refusals of the power programmes", () => {

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { ORDER_STATUSES } from "../../server/protocol/api/exchange.ts";
+import { ORDER_STATUSES } from "../../server/schemas/exchange.ts";
 import { INTERFACES } from "../../server/protocol/contracts.ts";
 import type { RefusalFacts } from "../../server/protocol/refusal.ts";
-import { ENGLISH_REFUSALS } from "../../server/protocol/refusals/sentences.ts";
-import { sentenceOf } from "../../server/protocol/refusals/telling.ts";
+import { ENGLISH_REFUSALS } from "../../server/wording/refusals/sentences.ts";
+import { sentenceOf } from "../../server/wording/refusals/telling.ts";
 import { JAPANESE_REFUSALS } from "../../web/words/refusals.ts";
 
 const asset = { symbol: "tUSD", decimalCount: 6 };

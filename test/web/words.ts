@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { expect } from "chai";
 
-import { counted, plural } from "../../server/protocol/wording/plural.ts";
+import { counted, plural } from "../../server/protocol/plural.ts";
 
 /** The files whose texts the portal shows. */
 const TEXTS = [
@@ -9,7 +9,9 @@ const TEXTS = [
   "server/actions/**/*.ts",
   "server/cli/dispute/plans.ts",
   "server/model/risk/*.ts",
-  "server/protocol/{financing,leasing,refusals,wording}/*.ts",
+  "server/protocol/{financing,leasing}/*.ts",
+  "server/wording/*.ts",
+  "server/wording/refusals/*.ts",
 ];
 
 const NOUNS =

@@ -1,9 +1,9 @@
 import type { RefusalFacts } from "../../server/protocol/refusal.ts";
-import { COMPUTE_REFUSALS } from "../../server/protocol/refusals/compute.ts";
-import { OPERATOR_REFUSALS } from "../../server/protocol/refusals/operator.ts";
-import { POWER_REFUSALS } from "../../server/protocol/refusals/power.ts";
-import { ENGLISH_REFUSALS } from "../../server/protocol/refusals/sentences.ts";
-import { sentenceOf, type Unit } from "../../server/protocol/refusals/telling.ts";
+import { COMPUTE_REFUSALS } from "../../server/wording/refusals/compute.ts";
+import { OPERATOR_REFUSALS } from "../../server/wording/refusals/operator.ts";
+import { POWER_REFUSALS } from "../../server/wording/refusals/power.ts";
+import { ENGLISH_REFUSALS } from "../../server/wording/refusals/sentences.ts";
+import { sentenceOf, type Unit } from "../../server/wording/refusals/telling.ts";
 import { useCoins } from "../api/coins.ts";
 import { useLanguage } from "../language.tsx";
 import { useSentence } from "../signs.tsx";

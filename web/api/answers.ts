@@ -1,6 +1,10 @@
 // Made from the API's routes by `npm run snapshots:update`. Do not edit.
 import type { Static } from "typebox";
-import type { AccessSchema, OperationSchema, RoleSchema, StatementSchema } from "../../server/protocol/api/access.ts";
+import type { EvidenceBlockSchema, SignedEvidenceSchema } from "../../server/audit/nodeEvidence.ts";
+import type { PublicDeploymentSchema } from "../../server/protocol/deployment.ts";
+import type { LeaseDraftSchema } from "../../server/protocol/leasing/drafts.ts";
+import type { AbsenceProofSchema, DeviceProofSchema } from "../../server/protocol/telemetry/proof.ts";
+import type { AccessSchema, OperationSchema, RoleSchema, StatementSchema } from "../../server/schemas/access.ts";
 import type {
   EpochDetailSchema,
   EpochSchema,
@@ -10,18 +14,14 @@ import type {
   LotSchema,
   ReadySchema,
   SummarySchema,
-} from "../../server/protocol/api/api.ts";
-import type { ApplicationHeadSchema, ApplicationSchema } from "../../server/protocol/api/applications.ts";
+} from "../../server/schemas/api.ts";
+import type { ApplicationHeadSchema, ApplicationSchema } from "../../server/schemas/applications.ts";
 import type {
   AllocationDetailSchema,
   AllocationHourSchema,
   HourProofSchema,
-} from "../../server/protocol/api/compute/allocation.ts";
-import type {
-  CurvePointSchema,
-  ForwardPointSchema,
-  SpotPriceSchema,
-} from "../../server/protocol/api/compute/curves.ts";
+} from "../../server/schemas/compute/allocation.ts";
+import type { CurvePointSchema, ForwardPointSchema, SpotPriceSchema } from "../../server/schemas/compute/curves.ts";
 import type {
   AllocationSchema,
   HeldRightSchema,
@@ -29,13 +29,12 @@ import type {
   OwnBidSchema,
   PaidRefundSchema,
   StandingOrderSchema,
-} from "../../server/protocol/api/compute/holdings.ts";
-import type { IncomeMonthSchema } from "../../server/protocol/api/compute/income.ts";
-import type { MatchSchema } from "../../server/protocol/api/compute/match.ts";
-import type { SeriesDaySchema, SeriesHourSchema, SeriesSchema } from "../../server/protocol/api/compute/series.ts";
-import type { CredentialRequestSchema, GateSchema, PermissionSchema } from "../../server/protocol/api/credentials.ts";
-import type { DemoSchema } from "../../server/protocol/api/demo.ts";
-import type { LeaseDraftSchema } from "../../server/protocol/api/drafts.ts";
+} from "../../server/schemas/compute/holdings.ts";
+import type { IncomeMonthSchema } from "../../server/schemas/compute/income.ts";
+import type { MatchSchema } from "../../server/schemas/compute/match.ts";
+import type { SeriesDaySchema, SeriesHourSchema, SeriesSchema } from "../../server/schemas/compute/series.ts";
+import type { CredentialRequestSchema, GateSchema, PermissionSchema } from "../../server/schemas/credentials.ts";
+import type { DemoSchema } from "../../server/schemas/demo.ts";
 import type {
   FillSchema,
   IndexDaySchema,
@@ -44,7 +43,7 @@ import type {
   VaultHoldingSchema,
   VaultRequestSchema,
   VaultSchema,
-} from "../../server/protocol/api/exchange.ts";
+} from "../../server/schemas/exchange.ts";
 import type {
   CalendarDateSchema,
   FacilitySchema,
@@ -52,36 +51,36 @@ import type {
   NextPaymentSchema,
   PaymentSchema,
   ReleasePricesSchema,
-} from "../../server/protocol/api/facilities.ts";
-import type { HistoryEventSchema, ReserveSchema } from "../../server/protocol/api/history.ts";
-import type { InvoiceSchema, LeaseSchema, ReceivableSchema } from "../../server/protocol/api/leases.ts";
-import type { FacilityListingSchema } from "../../server/protocol/api/listing.ts";
+} from "../../server/schemas/facilities.ts";
+import type { HistoryEventSchema, ReserveSchema } from "../../server/schemas/history.ts";
+import type { InvoiceSchema, LeaseSchema, ReceivableSchema } from "../../server/schemas/leases.ts";
+import type { FacilityListingSchema } from "../../server/schemas/listing.ts";
 import type {
   LiquidationSchema,
   MarketPointSchema,
   MarketSchema,
   PositionSchema,
-} from "../../server/protocol/api/markets.ts";
-import type { CurrencySchema, FlowSchema, PortfolioSchema, TaxYearSchema } from "../../server/protocol/api/money.ts";
+} from "../../server/schemas/markets.ts";
+import type { CurrencySchema, FlowSchema, PortfolioSchema, TaxYearSchema } from "../../server/schemas/money.ts";
 import type {
   ComparisonSchema,
   FinancingSchema,
   HostsSchema,
   MaintenanceSchema,
   WaitingRentSchema,
-} from "../../server/protocol/api/operators.ts";
-import type { FindingsSchema } from "../../server/protocol/api/papers.ts";
-import type { PaymentFlowSchema } from "../../server/protocol/api/paymentFlow.ts";
+} from "../../server/schemas/operators.ts";
+import type { FindingsSchema } from "../../server/schemas/papers.ts";
+import type { PaymentFlowSchema } from "../../server/schemas/paymentFlow.ts";
 import type {
   AllowanceSchema,
   CommitmentSchema,
   PowerEventSchema,
   ProgrammeSchema,
-} from "../../server/protocol/api/power.ts";
-import type { LotPriceSchema } from "../../server/protocol/api/price.ts";
-import type { ProfileSchema } from "../../server/protocol/api/profiles.ts";
-import type { PublishedProspectusSchema } from "../../server/protocol/api/prospectus.ts";
-import type { SealingSchema } from "../../server/protocol/api/readings.ts";
+} from "../../server/schemas/power.ts";
+import type { LotPriceSchema } from "../../server/schemas/price.ts";
+import type { ProfileSchema } from "../../server/schemas/profiles.ts";
+import type { PublishedProspectusSchema } from "../../server/schemas/prospectus.ts";
+import type { SealingSchema } from "../../server/schemas/readings.ts";
 import type {
   AlertSchema,
   BondSchema,
@@ -90,20 +89,17 @@ import type {
   ModelSchema,
   NodeSchema,
   SiteSchema,
-} from "../../server/protocol/api/registry.ts";
-import type { MonthlyReportSchema, ReportListSchema } from "../../server/protocol/api/reports.ts";
-import type { SessionSchema } from "../../server/protocol/api/session.ts";
+} from "../../server/schemas/registry.ts";
+import type { MonthlyReportSchema, ReportListSchema } from "../../server/schemas/reports.ts";
+import type { SessionSchema } from "../../server/schemas/session.ts";
 import type {
   AppraisalSchema,
   FacilityTelemetrySchema,
   FacilityValueSchema,
   LotValueSchema,
-} from "../../server/protocol/api/values.ts";
-import type { VaultOutlookSchema } from "../../server/protocol/api/vaultOutlook.ts";
-import type { WalletChainSchema } from "../../server/protocol/api/walletChain.ts";
-import type { EvidenceBlockSchema, SignedEvidenceSchema } from "../../server/protocol/audit/nodeEvidence.ts";
-import type { AbsenceProofSchema, DeviceProofSchema } from "../../server/protocol/audit/proof.ts";
-import type { PublicDeploymentSchema } from "../../server/protocol/deployment.ts";
+} from "../../server/schemas/values.ts";
+import type { VaultOutlookSchema } from "../../server/schemas/vaultOutlook.ts";
+import type { WalletChainSchema } from "../../server/schemas/walletChain.ts";
 
 /** A page of a list. `next` is the `after` or `before` of the request for the next page. */
 export interface Page<T> {
@@ -111,7 +107,7 @@ export interface Page<T> {
   next: string | null;
 }
 
-/** The type of each route's answer, by its path. What has no schema that server/protocol exports is `unknown`. */
+/** The type of each route's answer, by its path. What has no schema that the pure core exports is `unknown`. */
 export interface Answers {
   "/health": Static<typeof HealthSchema>;
   "/openapi.json": unknown;

@@ -1,6 +1,6 @@
 import { useInfiniteQuery, useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { useEffect } from "react";
-import type { Problem } from "../../server/protocol/api/api.ts";
+import type { Problem } from "../../server/schemas/api.ts";
 import type { Answers, Page } from "./answers.ts";
 
 // Requests to the API. Each answer names the block that it belongs to. If a later request fails, the last answer is

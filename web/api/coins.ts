@@ -1,6 +1,6 @@
 import { useMemo } from "react";
-import type { Facility } from "../../server/protocol/api/api.ts";
-import type { Currency } from "../../server/protocol/api/money.ts";
+import type { Facility } from "../../server/schemas/api.ts";
+import type { Currency } from "../../server/schemas/money.ts";
 import { useAnswer, useWholeList } from "./api.tsx";
 import type { MoneyUnit } from "../components/Money.tsx";
 import { shortHex } from "../format.ts";

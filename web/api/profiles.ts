@@ -1,5 +1,5 @@
 import { useQuery } from "@tanstack/react-query";
-import type { Profile } from "../../server/protocol/api/profiles.ts";
+import type { Profile } from "../../server/schemas/profiles.ts";
 import { ask } from "./api.tsx";
 
 // The names of accounts. A page shows many addresses, so those that it asks for together go into one request, and a new

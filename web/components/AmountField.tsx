@@ -1,6 +1,6 @@
 import { Button, Group, Text, TextInput } from "@mantine/core";
 import { useState, type ReactNode } from "react";
-import { amountWords } from "../../server/protocol/wording/amountWords.ts";
+import { amountWords } from "../../server/wording/amountWords.ts";
 import { textOfAmount, typedAmount } from "../amount.ts";
 import { amountText, withSigns } from "../format.ts";
 import { useLanguage, useWords } from "../language.tsx";

@@ -1,7 +1,7 @@
 import { Alert, Text } from "@mantine/core";
-import type { Facility } from "../../server/protocol/api/api.ts";
-import type { Arrears } from "../../server/protocol/api/facilities.ts";
-import { exactDigitCount } from "../../server/protocol/audit/exactAmounts.ts";
+import type { Facility } from "../../server/schemas/api.ts";
+import type { Arrears } from "../../server/schemas/facilities.ts";
+import { exactDigitCount } from "../../server/audit/exactAmounts.ts";
 import { timeText } from "../format.ts";
 import { useLanguage, useWords } from "../language.tsx";
 import { arrearsWords } from "../words/arrears.ts";

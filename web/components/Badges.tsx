@@ -1,5 +1,5 @@
 import { Badge, Tooltip } from "@mantine/core";
-import type { Facility } from "../../server/protocol/api/api.ts";
+import type { Facility } from "../../server/schemas/api.ts";
 import { useWords } from "../language.tsx";
 import { arrearsWords } from "../words/arrears.ts";
 import { dealWords } from "../words/deal.ts";

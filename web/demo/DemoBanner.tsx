@@ -1,6 +1,6 @@
 import { Badge, Group, Text } from "@mantine/core";
 import { Link } from "wouter";
-import type { Demo } from "../../server/protocol/api/demo.ts";
+import type { Demo } from "../../server/schemas/demo.ts";
 import { timeText } from "../format.ts";
 import { useLanguage, useWords } from "../language.tsx";
 import { useWallet } from "../wallet/wallet.tsx";

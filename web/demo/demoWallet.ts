@@ -1,5 +1,5 @@
 import { BrowserProvider, getBytes, hexlify, randomBytes, Wallet, type TypedDataField } from "ethers";
-import type { DemoRole, RelayAnswer } from "../../server/protocol/api/demo.ts";
+import type { DemoRole, RelayAnswer } from "../../server/schemas/demo.ts";
 import { gasLimitOf } from "../../server/protocol/gasLimit.ts";
 import { tell } from "../api/api.tsx";
 import type { Eip1193Provider } from "../wallet/eip1193.ts";

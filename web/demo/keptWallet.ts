@@ -1,4 +1,4 @@
-import type { DemoRole } from "../../server/protocol/api/demo.ts";
+import type { DemoRole } from "../../server/schemas/demo.ts";
 import type { AnnouncedWallet } from "../wallet/eip1193.ts";
 
 // What the browser keeps of the demo wallet: a key for each role that was tried. The keys are worth nothing outside

@@ -1,4 +1,4 @@
-import type { Demo } from "../../server/protocol/api/demo.ts";
+import type { Demo } from "../../server/schemas/demo.ts";
 import { useAnswer } from "../api/api.tsx";
 
 /** The demo of the main job; undefined on every other server. */

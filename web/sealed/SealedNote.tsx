@@ -1,6 +1,6 @@
 import { Anchor, Group, Stack, Text } from "@mantine/core";
 import { Link } from "wouter";
-import type { LotDetail } from "../../server/protocol/api/api.ts";
+import type { LotDetail } from "../../server/schemas/api.ts";
 import { LEAST_HIDING_HOSTS } from "../../server/protocol/sealed/keys.ts";
 import { countText } from "../format.ts";
 import { useLanguage, useWords } from "../language.tsx";

@@ -1,4 +1,4 @@
-import { counted, plural } from "../../server/protocol/wording/plural.ts";
+import { counted, plural } from "../../server/protocol/plural.ts";
 import { inBoth } from "../language.tsx";
 
 /** Texts about sealed lots and their keys, which several pages share. */

@@ -1,8 +1,8 @@
 import { useLocalStorage } from "@mantine/hooks";
 import { useQueryClient } from "@tanstack/react-query";
 import { createContext, use, useCallback, useEffect, useMemo, useState, type ReactNode } from "react";
-import type { DemoRole } from "../../server/protocol/api/demo.ts";
-import type { Session } from "../../server/protocol/api/session.ts";
+import type { DemoRole } from "../../server/schemas/demo.ts";
+import type { Session } from "../../server/schemas/session.ts";
 import { API_KEY, ask, tell, useAnswer } from "../api/api.tsx";
 import { DEMO_WALLET, keptWallet, type DemoWallet } from "../demo/keptWallet.ts";
 import type { AnnouncedWallet, Eip1193Provider } from "./eip1193.ts";

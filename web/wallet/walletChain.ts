@@ -1,4 +1,4 @@
-import type { WalletChain } from "../../server/protocol/api/walletChain.ts";
+import type { WalletChain } from "../../server/schemas/walletChain.ts";
 import type { Eip1193Provider } from "./eip1193.ts";
 import { walletFaultOf, WalletProblem } from "./walletFault.ts";
 

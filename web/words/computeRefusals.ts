@@ -1,4 +1,4 @@
-import type { Sentences } from "../../server/protocol/refusals/telling.ts";
+import type { Sentences } from "../../server/wording/refusals/telling.ts";
 
 /** The refusals of the compute market, in Japanese. The English ones are shared with the command line. */
 export const JAPANESE_COMPUTE_REFUSALS: Sentences = {

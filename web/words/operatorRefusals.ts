@@ -1,5 +1,5 @@
-import type { OPERATOR_REFUSALS } from "../../server/protocol/refusals/operator.ts";
-import type { Sentences } from "../../server/protocol/refusals/telling.ts";
+import type { OPERATOR_REFUSALS } from "../../server/wording/refusals/operator.ts";
+import type { Sentences } from "../../server/wording/refusals/telling.ts";
 
 /** The refusals that operators, sponsors and lessees meet, in Japanese. */
 export const JAPANESE_OPERATOR_REFUSALS: Sentences<keyof typeof OPERATOR_REFUSALS> = {

@@ -1,5 +1,5 @@
-import type { POWER_REFUSALS } from "../../server/protocol/refusals/power.ts";
-import type { Sentences } from "../../server/protocol/refusals/telling.ts";
+import type { POWER_REFUSALS } from "../../server/wording/refusals/power.ts";
+import type { Sentences } from "../../server/wording/refusals/telling.ts";
 
 /** The refusals of the power programmes in Japanese. */
 export const JAPANESE_POWER_REFUSALS: Sentences<keyof typeof POWER_REFUSALS> = {

@@ -1,5 +1,5 @@
-import { statusIn, withSynonyms, type OrderStatus } from "../../server/protocol/refusals/sentences.ts";
-import type { FactFormatter } from "../../server/protocol/refusals/telling.ts";
+import { statusIn, withSynonyms, type OrderStatus } from "../../server/wording/refusals/sentences.ts";
+import type { FactFormatter } from "../../server/wording/refusals/telling.ts";
 
 // The refusals that an investor can meet, in Japanese. The English ones are shared with the command line.
 

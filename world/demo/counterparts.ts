@@ -1,6 +1,6 @@
 import { ZeroAddress, id, type Wallet } from "ethers";
 
-import type { LeaseDraft } from "../../server/protocol/api/drafts.ts";
+import type { LeaseDraft } from "../../server/protocol/leasing/drafts.ts";
 import { answerOr, answerOrRefusal, send } from "../../server/protocol/contracts.ts";
 import { openingAssets, signTerms } from "../../server/protocol/leaseTerms.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";

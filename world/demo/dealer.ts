@@ -8,7 +8,7 @@ import { unitOf } from "../../server/actions/wallet.ts";
 import { priceWad } from "../../server/model/book.ts";
 import type { SignedOffer } from "../../server/model/offers.ts";
 import { min } from "../../server/model/waterfall.ts";
-import type { FacilityValue } from "../../server/protocol/api/values.ts";
+import type { FacilityValue } from "../../server/schemas/values.ts";
 import { answerOrRefusal, send } from "../../server/protocol/contracts.ts";
 import { BPS } from "../../server/protocol/units.ts";
 import { equip } from "./faucet.ts";

@@ -1,7 +1,7 @@
 import type { JsonRpcProvider } from "ethers";
 
 import type { Program } from "../../server/local.ts";
-import type { DemoContext, DemoNote, DemoSkip, RelayAnswer } from "../../server/protocol/api/demo.ts";
+import type { DemoContext, DemoNote, DemoSkip, RelayAnswer } from "../../server/schemas/demo.ts";
 import { contractsAt } from "../../server/protocol/contracts.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";

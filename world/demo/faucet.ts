@@ -1,7 +1,7 @@
 import { parseEther, toQuantity } from "ethers";
 
 import { ROLES } from "../../server/deploy/governance.ts";
-import type { DemoRole } from "../../server/protocol/api/demo.ts";
+import type { DemoRole } from "../../server/schemas/demo.ts";
 import { send } from "../../server/protocol/contracts.ts";
 import { TestStable__factory } from "../../types/factories/mocks/TestStable__factory.ts";
 import { headAt } from "../blockTime.ts";

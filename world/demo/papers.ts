@@ -1,8 +1,8 @@
-import type { Facility } from "../../server/protocol/api/api.ts";
-import type { CredentialRequest } from "../../server/protocol/api/credentials.ts";
-import type { Prospectus, PublishedProspectus } from "../../server/protocol/api/prospectus.ts";
-import { signCredential } from "../../server/protocol/papers/credential.ts";
-import { signProspectus, targetAssetsOf } from "../../server/protocol/papers/prospectus.ts";
+import type { Facility } from "../../server/schemas/api.ts";
+import type { CredentialRequest } from "../../server/schemas/credentials.ts";
+import type { Prospectus, PublishedProspectus } from "../../server/schemas/prospectus.ts";
+import { signCredential } from "../../server/wording/papers/credential.ts";
+import { signProspectus, targetAssetsOf } from "../../server/wording/papers/prospectus.ts";
 import { DAY_SEC, YEAR_SEC } from "../../server/protocol/seconds.ts";
 import { headAt } from "../blockTime.ts";
 import { DELIVERY_DAYS, LEASE_DAYS, orderOf } from "./order.ts";

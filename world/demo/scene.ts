@@ -1,6 +1,6 @@
 import type { JsonRpcProvider, Wallet } from "ethers";
 
-import type { DemoNote } from "../../server/protocol/api/demo.ts";
+import type { DemoNote } from "../../server/schemas/demo.ts";
 import type { Contracts } from "../../server/protocol/contracts.ts";
 import type { Addresses, Deployment } from "../../server/protocol/deployment.ts";
 import type { Cast } from "../cast.ts";

@@ -16,7 +16,7 @@ import { openClosing } from "../../server/base/closing.ts";
 import { replaceFileSync } from "../../server/base/disk.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
 import { parseDeployment, type Deployment } from "../../server/protocol/deployment.ts";
-import { gateCredential, signCredential } from "../../server/protocol/papers/credential.ts";
+import { gateCredential, signCredential } from "../../server/wording/papers/credential.ts";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import { LOCAL_CHAIN_ID } from "../chain.ts";
 import { SETTINGS_FILE, addressOf, openOrMakeTrial, urlOf, type Trial } from "./folder.ts";

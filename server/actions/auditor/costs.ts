@@ -1,6 +1,6 @@
-import { MAX_FINDINGS_LENGTH } from "../../protocol/api/papers.ts";
-import type { LotDetail } from "../../protocol/api/api.ts";
-import type { Opinion } from "../../protocol/audit/auditStatement.ts";
+import { MAX_FINDINGS_LENGTH } from "../../schemas/papers.ts";
+import type { LotDetail } from "../../schemas/api.ts";
+import type { Opinion } from "../../protocol/auditStatement.ts";
 import {
   costsText,
   isOverstated,
@@ -8,11 +8,11 @@ import {
   type CostCheck,
   type InvoiceFile,
   type Invoices,
-} from "../../protocol/audit/invoices.ts";
+} from "../../audit/invoices.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { FileFault } from "../../protocol/files/text.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
-import { counted } from "../../protocol/wording/plural.ts";
+import { counted } from "../../protocol/plural.ts";
 import type { ActionContext, Effect } from "../action.ts";
 import { figureText } from "../figures.ts";
 import { exact } from "../operator/amounts.ts";

@@ -1,6 +1,6 @@
-import { INVENTORY_LEVEL, inventoryEvidence, type SeenBoard } from "../../protocol/audit/inventory.ts";
-import type { InvoiceFile } from "../../protocol/audit/invoices.ts";
-import { devicesUnder, inventoryCall, nodeKeyHashes, seenNow } from "../../protocol/audit/lotRecord.ts";
+import { INVENTORY_LEVEL, inventoryEvidence, type SeenBoard } from "../../audit/inventory.ts";
+import type { InvoiceFile } from "../../audit/invoices.ts";
+import { devicesUnder, inventoryCall, nodeKeyHashes, seenNow } from "../../audit/lotRecord.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { keccakText } from "../../protocol/keccak.ts";

@@ -1,13 +1,7 @@
 import { ZeroHash } from "ethers";
 
-import type { Statement } from "../../protocol/api/access.ts";
-import {
-  OPINIONS,
-  signStatement,
-  statementCall,
-  statementHash,
-  type Opinion,
-} from "../../protocol/audit/auditStatement.ts";
+import type { Statement } from "../../schemas/access.ts";
+import { OPINIONS, signStatement, statementCall, statementHash, type Opinion } from "../../protocol/auditStatement.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { keccakText } from "../../protocol/keccak.ts";

@@ -1,6 +1,6 @@
 import { toUtf8String } from "ethers";
 
-import type { SeriesName } from "../../protocol/api/compute/series.ts";
+import type { SeriesName } from "../../schemas/compute/series.ts";
 import { hoursOf, seriesName, type Book, type Floor, type Series } from "../../protocol/compute/book.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";
 import { answerOr } from "../../protocol/contracts.ts";

@@ -1,5 +1,5 @@
 import { max, min } from "../../model/waterfall.ts";
-import type { SeriesName } from "../../protocol/api/compute/series.ts";
+import type { SeriesName } from "../../schemas/compute/series.ts";
 import { rightName } from "../../protocol/compute/book.ts";
 import { AHEAD_HOUR_COUNT, nextHourAt } from "../../protocol/compute/sale.ts";
 import { demand } from "../../protocol/refusal.ts";

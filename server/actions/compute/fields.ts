@@ -1,9 +1,9 @@
 import { hoursOf, rightName, seriesName, type Series } from "../../protocol/compute/book.ts";
 import { nextHourAt } from "../../protocol/compute/sale.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
-import type { Unit } from "../../protocol/refusals/telling.ts";
+import type { Unit } from "../../wording/refusals/telling.ts";
 import { HOUR_SEC, formatAssets, parseScaled } from "../../protocol/units.ts";
-import { counted } from "../../protocol/wording/plural.ts";
+import { counted } from "../../protocol/plural.ts";
 import { chainTimeAt, type ActionContext, type Field, type Input } from "../action.ts";
 import { optional } from "../fields.ts";
 import type { Text } from "../figures.ts";

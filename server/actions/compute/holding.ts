@@ -6,7 +6,7 @@ import { nextHourAt } from "../../protocol/compute/sale.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
-import { counted } from "../../protocol/wording/plural.ts";
+import { counted } from "../../protocol/plural.ts";
 import { chainTimeAt, defineAction, type ActionContext, type Call, type Input, type Plan } from "../action.ts";
 import { optional } from "../fields.ts";
 import { amount, figureText } from "../figures.ts";

@@ -1,10 +1,10 @@
 import { Value } from "typebox/value";
 
-import { HourProofSchema, type AllocationHour } from "../../protocol/api/compute/allocation.ts";
+import { HourProofSchema, type AllocationHour } from "../../schemas/compute/allocation.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
-import { counted } from "../../protocol/wording/plural.ts";
+import { counted } from "../../protocol/plural.ts";
 import { defineAction, type ActionContext, type Call, type Plan } from "../action.ts";
 import { period } from "../quantities.ts";
 import { handOverOf } from "./book.ts";

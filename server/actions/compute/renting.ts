@@ -13,7 +13,7 @@ import { sshKeyIn } from "../../protocol/compute/sshKey.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
-import { counted } from "../../protocol/wording/plural.ts";
+import { counted } from "../../protocol/plural.ts";
 import { chainTimeAt, defineAction, type ActionContext, type Input, type LateStep, type Plan } from "../action.ts";
 import { optional, switchField } from "../fields.ts";
 import { amount, time } from "../figures.ts";

@@ -1,12 +1,12 @@
-import { exactSpan } from "../../protocol/leasing/termLines.ts";
+import { exactSpan } from "../../wording/termLines.ts";
 import { listingOf } from "../../protocol/currencies.ts";
 import { Refusal } from "../../protocol/refusal.ts";
-import type { Unit } from "../../protocol/refusals/telling.ts";
+import type { Unit } from "../../wording/refusals/telling.ts";
 import { formatAssets } from "../../protocol/units.ts";
-import { amountWords } from "../../protocol/wording/amountWords.ts";
-import { countryName } from "../../protocol/wording/countries.ts";
-import { counted } from "../../protocol/wording/plural.ts";
-import { amountIn } from "../../protocol/wording/typedAmount.ts";
+import { amountWords } from "../../wording/amountWords.ts";
+import { countryName } from "../../wording/countries.ts";
+import { counted } from "../../protocol/plural.ts";
+import { amountIn } from "../../wording/typedAmount.ts";
 import type { ActionContext, Effect, Field } from "../action.ts";
 import { amount, figureText, time, type Figure, type Language, type Text } from "../figures.ts";
 import { demandHeld, holdingOf, unitOf, type Holding } from "../wallet.ts";

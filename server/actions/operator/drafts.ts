@@ -1,9 +1,9 @@
-import type { LeaseDraft } from "../../protocol/api/drafts.ts";
+import type { LeaseDraft } from "../../protocol/leasing/drafts.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { contractTerms, openingAssets, openingData, signTerms, termsDigest } from "../../protocol/leaseTerms.ts";
-import { TERM_WORDS, termLines, type ShownTerms } from "../../protocol/leasing/termLines.ts";
+import { TERM_WORDS, termLines, type ShownTerms } from "../../wording/termLines.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
-import type { Unit } from "../../protocol/refusals/telling.ts";
+import type { Unit } from "../../wording/refusals/telling.ts";
 import { domainOf } from "../../protocol/typed.ts";
 import { stepOf, type ActionContext, type Effect, type LateStep, type Plan } from "../action.ts";
 import type { Language } from "../figures.ts";

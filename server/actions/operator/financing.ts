@@ -2,11 +2,11 @@ import { ZeroAddress } from "ethers";
 
 import { countryText } from "../../protocol/bytes.ts";
 import { answerOr } from "../../protocol/contracts.ts";
-import type { Lender } from "../../protocol/financing/advance.ts";
-import { OBSTACLE_WORDS, obstacleText, type AnyObstacle } from "../../protocol/financing/obstacleWords.ts";
+import type { Lender } from "../../model/financing/advance.ts";
+import { OBSTACLE_WORDS, obstacleText, type AnyObstacle } from "../../wording/obstacleWords.ts";
 import { demand } from "../../protocol/refusal.ts";
-import type { Unit } from "../../protocol/refusals/telling.ts";
-import { countryName } from "../../protocol/wording/countries.ts";
+import type { Unit } from "../../wording/refusals/telling.ts";
+import { countryName } from "../../wording/countries.ts";
 import { defineAction, stepOf, type ActionContext, type Plan } from "../action.ts";
 import { optional, switchField, textField } from "../fields.ts";
 import type { Text } from "../figures.ts";

@@ -1,10 +1,10 @@
 import { isAddress, ZeroAddress } from "ethers";
 
 import { isOlder } from "../../older/marks.ts";
-import type { Advance } from "../../protocol/api/operators.ts";
+import type { Advance } from "../../schemas/operators.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { facilityNameOf } from "../../protocol/deal.ts";
-import { advanceOf, type Lender } from "../../protocol/financing/advance.ts";
+import { advanceOf, type Lender } from "../../model/financing/advance.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
 import { eachRange, type EventSource } from "./events.ts";

@@ -1,10 +1,10 @@
 import { lotPriceOf, type FacilityRecord, type PriceQuestion } from "../../model/financing/price.ts";
 import { isOlder } from "../../older/marks.ts";
-import type { LotPrice, Price } from "../../protocol/api/price.ts";
+import type { LotPrice, Price } from "../../schemas/price.ts";
 import { jsonFields, type EventArgs } from "../../protocol/eventJson.ts";
-import { advanceOf, type Lender } from "../../protocol/financing/advance.ts";
-import { PRICE_WORDS, priceWarnings, type PriceFormatter } from "../../protocol/financing/priceWords.ts";
-import type { Unit } from "../../protocol/refusals/telling.ts";
+import { advanceOf, type Lender } from "../../model/financing/advance.ts";
+import { PRICE_WORDS, priceWarnings, type PriceFormatter } from "../../wording/priceWords.ts";
+import type { Unit } from "../../wording/refusals/telling.ts";
 import { chainTimeAt, type ActionContext, type Effect } from "../action.ts";
 import { amount, figureText, percent, time, type Language, type Text } from "../figures.ts";
 import { bothLanguages } from "./amounts.ts";

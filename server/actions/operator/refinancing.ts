@@ -1,7 +1,7 @@
 import { ZeroAddress } from "ethers";
 
 import { answerOr } from "../../protocol/contracts.ts";
-import type { Lender } from "../../protocol/financing/advance.ts";
+import type { Lender } from "../../model/financing/advance.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { defineAction, stepOf } from "../action.ts";
 import { optional, switchField, textField } from "../fields.ts";

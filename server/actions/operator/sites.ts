@@ -2,7 +2,7 @@ import { encodeBytes32String } from "ethers";
 
 import { countryBytes } from "../../protocol/leaseTerms.ts";
 import { demand } from "../../protocol/refusal.ts";
-import { countryCodeOf, countryName } from "../../protocol/wording/countries.ts";
+import { countryCodeOf, countryName } from "../../wording/countries.ts";
 import { defineAction, stepOf, type Field } from "../action.ts";
 import { switchField } from "../fields.ts";
 import { bothLanguages } from "./amounts.ts";

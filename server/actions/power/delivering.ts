@@ -1,6 +1,6 @@
 import { isOlder } from "../../older/marks.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
-import type { PowerEvent } from "../../protocol/api/power.ts";
+import type { PowerEvent } from "../../schemas/power.ts";
 import { filingAt } from "../../protocol/filingAt.ts";
 import { earnedAssets, mostOfferedWh } from "../../protocol/power/amounts.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";

@@ -1,4 +1,4 @@
-import { PROGRAMME_KINDS, type Programme, type ProgrammeKind } from "../../protocol/api/power.ts";
+import { PROGRAMME_KINDS, type Programme, type ProgrammeKind } from "../../schemas/power.ts";
 import { escrowAssets } from "../../protocol/power/amounts.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { DAY_SEC, HOUR_SEC } from "../../protocol/units.ts";

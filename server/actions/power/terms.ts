@@ -1,4 +1,4 @@
-import type { ProgrammeKind } from "../../protocol/api/power.ts";
+import type { ProgrammeKind } from "../../schemas/power.ts";
 import { KWH_DECIMAL_COUNT } from "../../protocol/power/amounts.ts";
 import { parseAssets } from "../../protocol/units.ts";
 import type { Field } from "../action.ts";

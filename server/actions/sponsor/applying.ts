@@ -1,6 +1,6 @@
 import { checkApplication, dealIn } from "../../model/deal/application.ts";
 import { raisedOf } from "../../model/dealFile.ts";
-import { MAX_DEAL_LENGTH, type Application, type NewApplication } from "../../protocol/api/applications.ts";
+import { MAX_DEAL_LENGTH, type Application, type NewApplication } from "../../schemas/applications.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { chainTimeAt, type ActionContext, type LateStep, type Plan } from "../action.ts";
 import type { Text } from "../figures.ts";

@@ -3,7 +3,7 @@ import { id } from "ethers";
 import { creationOf, modelCallsOf } from "../../model/deal/creation.ts";
 import { symbolOf } from "../../model/dealFile.ts";
 import { calendarOf, facilityTermsOf } from "../../model/dealTerms.ts";
-import type { Role } from "../../protocol/api/access.ts";
+import type { Role } from "../../schemas/access.ts";
 import { listableLeaseOf } from "../../protocol/financing/listing.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { AUTHORITY_ROLES } from "../../protocol/roles.ts";

@@ -1,9 +1,9 @@
 import { amountOf, costOf, raisedOf } from "../../model/dealFile.ts";
 import { calendarOf, paymentAtOf } from "../../model/dealTerms.ts";
-import type { Prospectus, PublishedProspectus } from "../../protocol/api/prospectus.ts";
-import { signProspectus } from "../../protocol/papers/prospectus.ts";
+import type { Prospectus, PublishedProspectus } from "../../schemas/prospectus.ts";
+import { signProspectus } from "../../wording/papers/prospectus.ts";
 import { demand } from "../../protocol/refusal.ts";
-import { counted } from "../../protocol/wording/plural.ts";
+import { counted } from "../../protocol/plural.ts";
 import type { ActionContext, LateStep, Plan } from "../action.ts";
 import { time } from "../figures.ts";
 import { exact } from "../operator/amounts.ts";

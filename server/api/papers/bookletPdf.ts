@@ -2,7 +2,7 @@ import { buffer } from "node:stream/consumers";
 
 import PDFDocument from "pdfkit";
 
-import type { Booklet, BookletTable } from "../../protocol/papers/booklet.ts";
+import type { Booklet, BookletTable } from "../../wording/papers/booklet.ts";
 import { ACCENT, bottomOf, FOREIGN, INK, MARGIN, PALE, printable, writeFeet, writeRow, type Pdf } from "./pdfRows.ts";
 
 /** A table begins on a new page unless its heading and first rows fit. */

@@ -2,7 +2,7 @@ import { buffer } from "node:stream/consumers";
 
 import PDFDocument from "pdfkit";
 
-import { exactDigitCount, exactText } from "../../protocol/audit/exactAmounts.ts";
+import { exactDigitCount, exactText } from "../../audit/exactAmounts.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { assetsIn, dayText, type PaperCell, type Papers, type PaperTable } from "../../readmodel/audit/paperTable.ts";
 import {

@@ -1,4 +1,4 @@
-import { pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
+import { pageOf as pageSchemaOf } from "../../schemas/api.ts";
 import {
   AccessQuerySchema,
   AccessSchema,
@@ -8,7 +8,7 @@ import {
   RolesQuerySchema,
   StatementSchema,
   StatementsQuerySchema,
-} from "../../protocol/api/access.ts";
+} from "../../schemas/access.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";

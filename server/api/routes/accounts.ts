@@ -1,6 +1,6 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { FacilityParamsSchema, pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
-import { HolderSchema, HoldersQuerySchema } from "../../protocol/api/facilities.ts";
+import { FacilityParamsSchema, pageOf as pageSchemaOf } from "../../schemas/api.ts";
+import { HolderSchema, HoldersQuerySchema } from "../../schemas/facilities.ts";
 import {
   AccountParamsSchema,
   FlowSchema,
@@ -12,9 +12,9 @@ import {
   TaxQuerySchema,
   TaxYearSchema,
   type BasisMethod,
-} from "../../protocol/api/money.ts";
-import { ProfileSchema, ProfilesQuerySchema } from "../../protocol/api/profiles.ts";
-import type { TaxForm } from "../../protocol/api/taxForms.ts";
+} from "../../schemas/money.ts";
+import { ProfileSchema, ProfilesQuerySchema } from "../../schemas/profiles.ts";
+import type { TaxForm } from "../../schemas/taxForms.ts";
 import type { Api } from "../http.ts";
 import { answers, document } from "../openapi.ts";
 import { unknown } from "../problems.ts";

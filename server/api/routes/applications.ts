@@ -1,6 +1,6 @@
 import type { FastifyRequest } from "fastify";
-import { EventsQuerySchema } from "../../protocol/api/access.ts";
-import { NoQuerySchema, pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
+import { EventsQuerySchema } from "../../schemas/access.ts";
+import { NoQuerySchema, pageOf as pageSchemaOf } from "../../schemas/api.ts";
 import {
   ApplicationHeadSchema,
   ApplicationLotsSchema,
@@ -8,7 +8,7 @@ import {
   ApplicationSchema,
   ClosingSchema,
   NewApplicationSchema,
-} from "../../protocol/api/applications.ts";
+} from "../../schemas/applications.ts";
 import { demand } from "../../protocol/refusal.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 import type { Api } from "../http.ts";

@@ -1,4 +1,4 @@
-import { FacilityParamsSchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
+import { FacilityParamsSchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../schemas/api.ts";
 import {
   CredentialRequestSchema,
   DeclineSchema,
@@ -7,7 +7,7 @@ import {
   PermissionSchema,
   RequestsQuerySchema,
   SignedCredentialSchema,
-} from "../../protocol/api/credentials.ts";
+} from "../../schemas/credentials.ts";
 import { demand } from "../../protocol/refusal.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 import type { Api } from "../http.ts";

@@ -1,6 +1,6 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Config } from "../../base/config.ts";
-import { NoQuerySchema } from "../../protocol/api/api.ts";
+import { NoQuerySchema } from "../../schemas/api.ts";
 import {
   DemoSchema,
   DeviceListParamsSchema,
@@ -9,7 +9,7 @@ import {
   RelayedSchema,
   SkipSchema,
   type DemoContext,
-} from "../../protocol/api/demo.ts";
+} from "../../schemas/demo.ts";
 import type { Api } from "../http.ts";
 import { HttpProblem, unknown } from "../problems.ts";
 import { addressOf, numberOf } from "./parameters.ts";

@@ -1,4 +1,4 @@
-import { NoQuerySchema, pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
+import { NoQuerySchema, pageOf as pageSchemaOf } from "../../schemas/api.ts";
 import {
   DraftParamsSchema,
   DraftSignatureSchema,
@@ -7,7 +7,7 @@ import {
   NewDraftSchema,
   type LeaseDraft,
   type LeaseTermsJson,
-} from "../../protocol/api/drafts.ts";
+} from "../../protocol/leasing/drafts.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { demand } from "../../protocol/refusal.ts";
 import type { Api } from "../http.ts";

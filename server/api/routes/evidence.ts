@@ -1,4 +1,4 @@
-import { NoQuerySchema } from "../../protocol/api/api.ts";
+import { NoQuerySchema } from "../../schemas/api.ts";
 import {
   EvidenceBlockQuerySchema,
   EvidenceBlockSchema,
@@ -6,7 +6,7 @@ import {
   KeptEvidenceSchema,
   MAX_EVIDENCE_CHARS,
   SignedEvidenceSchema,
-} from "../../protocol/audit/nodeEvidence.ts";
+} from "../../audit/nodeEvidence.ts";
 import { parseU64 } from "../../protocol/units.ts";
 import type { EvidenceSink, Sinks } from "../../ingest/sinks.ts";
 import type { Api } from "../http.ts";

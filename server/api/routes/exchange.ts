@@ -1,4 +1,4 @@
-import { NoQuerySchema, pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
+import { NoQuerySchema, pageOf as pageSchemaOf } from "../../schemas/api.ts";
 import {
   FillSchema,
   FillsQuerySchema,
@@ -10,8 +10,8 @@ import {
   PriceSchema,
   PricesQuerySchema,
   SignedOrderSchema,
-} from "../../protocol/api/exchange.ts";
-import { EventsQuerySchema } from "../../protocol/api/access.ts";
+} from "../../schemas/exchange.ts";
+import { EventsQuerySchema } from "../../schemas/access.ts";
 
 import type { Hex } from "../../protocol/bytes.ts";
 import type { Api } from "../http.ts";

@@ -5,24 +5,24 @@ import {
   FacilityParamsSchema,
   NoQuerySchema,
   pageOf as pageSchemaOf,
-} from "../../protocol/api/api.ts";
+} from "../../schemas/api.ts";
 import {
   CalendarDateSchema,
   FacilitySchema,
   NextPaymentSchema,
   PaymentSchema,
   ReleasePricesSchema,
-} from "../../protocol/api/facilities.ts";
-import { FacilityReceivablesQuerySchema, ReceivableSchema } from "../../protocol/api/leases.ts";
-import { FacilityListingSchema } from "../../protocol/api/listing.ts";
-import { PaymentFlowSchema, PaymentParamsSchema } from "../../protocol/api/paymentFlow.ts";
+} from "../../schemas/facilities.ts";
+import { FacilityReceivablesQuerySchema, ReceivableSchema } from "../../schemas/leases.ts";
+import { FacilityListingSchema } from "../../schemas/listing.ts";
+import { PaymentFlowSchema, PaymentParamsSchema } from "../../schemas/paymentFlow.ts";
 import {
   AppraisalSchema,
   FacilityTelemetryQuerySchema,
   FacilityTelemetrySchema,
   FacilityValueSchema,
   LotValueSchema,
-} from "../../protocol/api/values.ts";
+} from "../../schemas/values.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";

@@ -1,11 +1,6 @@
-import { FacilityParamsSchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
-import {
-  HistoryEventSchema,
-  HistoryQuerySchema,
-  ReserveSchema,
-  ReservesQuerySchema,
-} from "../../protocol/api/history.ts";
-import { CurrencySchema } from "../../protocol/api/money.ts";
+import { FacilityParamsSchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../schemas/api.ts";
+import { HistoryEventSchema, HistoryQuerySchema, ReserveSchema, ReservesQuerySchema } from "../../schemas/history.ts";
+import { CurrencySchema } from "../../schemas/money.ts";
 import { reserveKey } from "../../readmodel/facility/reserves.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";

@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
 
-import { HandedSchema, IdentityParamsSchema, NoQuerySchema } from "../../protocol/api/api.ts";
+import { HandedSchema, IdentityParamsSchema, NoQuerySchema } from "../../schemas/api.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { clientOf, type Api } from "../http.ts";
 import { answers } from "../openapi.ts";

@@ -1,4 +1,4 @@
-import { AfterQuerySchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
+import { AfterQuerySchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../schemas/api.ts";
 import {
   InvoiceSchema,
   LeaseParamsSchema,
@@ -6,7 +6,7 @@ import {
   LeasesQuerySchema,
   ReceivableSchema,
   ReceivablesQuerySchema,
-} from "../../protocol/api/leases.ts";
+} from "../../schemas/leases.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";

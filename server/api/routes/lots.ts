@@ -5,8 +5,8 @@ import {
   MetersQuerySchema,
   NoQuerySchema,
   pageOf as pageSchemaOf,
-} from "../../protocol/api/api.ts";
-import { LotsQuerySchema } from "../../protocol/api/registry.ts";
+} from "../../schemas/api.ts";
+import { LotsQuerySchema } from "../../schemas/registry.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";

@@ -1,4 +1,4 @@
-import { FacilityParamsSchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
+import { FacilityParamsSchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../schemas/api.ts";
 import {
   LiquidationSchema,
   MarketParamsSchema,
@@ -8,8 +8,8 @@ import {
   MarketsQuerySchema,
   PositionSchema,
   PositionsQuerySchema,
-} from "../../protocol/api/markets.ts";
-import { EventsQuerySchema } from "../../protocol/api/access.ts";
+} from "../../schemas/markets.ts";
+import { EventsQuerySchema } from "../../schemas/access.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";

@@ -1,6 +1,6 @@
 import { Registry } from "prom-client";
 import { Type } from "typebox";
-import { NoQuerySchema } from "../../protocol/api/api.ts";
+import { NoQuerySchema } from "../../schemas/api.ts";
 import { Address, strict } from "../../protocol/schemaTypes.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";

@@ -1,5 +1,5 @@
-import { LotParamsSchema, NoQuerySchema } from "../../protocol/api/api.ts";
-import { LeaseParamsSchema } from "../../protocol/api/leases.ts";
+import { LotParamsSchema, NoQuerySchema } from "../../schemas/api.ts";
+import { LeaseParamsSchema } from "../../schemas/leases.ts";
 import {
   ComparisonQuerySchema,
   ComparisonSchema,
@@ -10,8 +10,8 @@ import {
   PayeeParamsSchema,
   WaitingRentQuerySchema,
   WaitingRentSchema,
-} from "../../protocol/api/operators.ts";
-import { LotPriceSchema, PriceParamsSchema, PriceQuerySchema } from "../../protocol/api/price.ts";
+} from "../../schemas/operators.ts";
+import { LotPriceSchema, PriceParamsSchema, PriceQuerySchema } from "../../schemas/price.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";

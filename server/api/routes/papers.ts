@@ -1,11 +1,6 @@
 import { Type } from "typebox";
-import { FacilityParamsSchema, NoQuerySchema } from "../../protocol/api/api.ts";
-import {
-  FindingsParamsSchema,
-  FindingsSchema,
-  NewFindingsSchema,
-  PapersQuerySchema,
-} from "../../protocol/api/papers.ts";
+import { FacilityParamsSchema, NoQuerySchema } from "../../schemas/api.ts";
+import { FindingsParamsSchema, FindingsSchema, NewFindingsSchema, PapersQuerySchema } from "../../schemas/papers.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 import { openApart } from "../../base/apart.ts";

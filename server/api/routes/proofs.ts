@@ -9,9 +9,9 @@ import {
   LotEpochParamsSchema,
   LotHourSchema,
   NoQuerySchema,
-} from "../../protocol/api/api.ts";
+} from "../../schemas/api.ts";
 import type { Hex } from "../../protocol/bytes.ts";
-import { AbsenceProofSchema, DeviceProofSchema } from "../../protocol/audit/proof.ts";
+import { AbsenceProofSchema, DeviceProofSchema } from "../../protocol/telemetry/proof.ts";
 import { acceptsCoding, namesTag } from "../answering.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";

@@ -1,6 +1,6 @@
 import { Type } from "typebox";
-import { FacilityParamsSchema, NoQuerySchema } from "../../protocol/api/api.ts";
-import { PublishedProspectusSchema, SignedProspectusSchema } from "../../protocol/api/prospectus.ts";
+import { FacilityParamsSchema, NoQuerySchema } from "../../schemas/api.ts";
+import { PublishedProspectusSchema, SignedProspectusSchema } from "../../schemas/prospectus.ts";
 import { strict } from "../../protocol/schemaTypes.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 import type { Api } from "../http.ts";

@@ -1,10 +1,10 @@
 import type { FastifyRequest } from "fastify";
 import { Type } from "typebox";
 import type { Config } from "../../base/config.ts";
-import { NoQuerySchema, ReceiptSchema } from "../../protocol/api/api.ts";
+import { NoQuerySchema, ReceiptSchema } from "../../schemas/api.ts";
 import { SentReadingSchema } from "../../protocol/telemetry/reading.ts";
 import { PACKED_TYPE } from "../../protocol/telemetry/packed.ts";
-import { BatchResultsSchema, SealingSchema, type BatchResult } from "../../protocol/api/readings.ts";
+import { BatchResultsSchema, SealingSchema, type BatchResult } from "../../schemas/readings.ts";
 import { clientOf, type Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { HttpProblem, refusalStatus } from "../problems.ts";

@@ -1,4 +1,4 @@
-import { NoQuerySchema, pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
+import { NoQuerySchema, pageOf as pageSchemaOf } from "../../schemas/api.ts";
 import {
   AlertSchema,
   AlertsQuerySchema,
@@ -14,7 +14,7 @@ import {
   NodesQuerySchema,
   SiteSchema,
   SitesQuerySchema,
-} from "../../protocol/api/registry.ts";
+} from "../../schemas/registry.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";

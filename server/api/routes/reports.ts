@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { LRUCache } from "lru-cache";
-import { FacilityParamsSchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
+import { FacilityParamsSchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../schemas/api.ts";
 import {
   MonthlyReportSchema,
   ReportListSchema,
   ReportParamsSchema,
   type MonthlyReport,
-} from "../../protocol/api/reports.ts";
+} from "../../schemas/reports.ts";
 import { namesTag } from "../answering.ts";
 import type { Api } from "../http.ts";
 import { answers, document } from "../openapi.ts";

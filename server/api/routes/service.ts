@@ -1,5 +1,5 @@
-import { HealthSchema, NoQuerySchema, ReadySchema, SummarySchema } from "../../protocol/api/api.ts";
-import { WalletChainSchema } from "../../protocol/api/walletChain.ts";
+import { HealthSchema, NoQuerySchema, ReadySchema, SummarySchema } from "../../schemas/api.ts";
+import { WalletChainSchema } from "../../schemas/walletChain.ts";
 import { PublicDeploymentSchema } from "../../protocol/deployment.ts";
 import type { Api } from "../http.ts";
 import { walletChainOf, type ChainSettings } from "../walletChain.ts";

@@ -1,5 +1,5 @@
-import { NoQuerySchema } from "../../protocol/api/api.ts";
-import { ChallengeRequestSchema, ChallengeSchema, SessionSchema, SignInSchema } from "../../protocol/api/session.ts";
+import { NoQuerySchema } from "../../schemas/api.ts";
+import { ChallengeRequestSchema, ChallengeSchema, SessionSchema, SignInSchema } from "../../schemas/session.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import type { Sessions } from "../session.ts";

@@ -1,5 +1,5 @@
-import { NoQuerySchema } from "../../protocol/api/api.ts";
-import { HappeningSchema } from "../../protocol/api/stream.ts";
+import { NoQuerySchema } from "../../schemas/api.ts";
+import { HappeningSchema } from "../../schemas/stream.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import type { Streams } from "../stream.ts";

@@ -5,7 +5,7 @@ import {
   EpochSchema,
   NoQuerySchema,
   pageOf as pageSchemaOf,
-} from "../../protocol/api/api.ts";
+} from "../../schemas/api.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";

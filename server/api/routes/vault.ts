@@ -1,4 +1,4 @@
-import { pageOf as pageSchemaOf } from "../../protocol/api/api.ts";
+import { pageOf as pageSchemaOf } from "../../schemas/api.ts";
 import {
   VaultHoldingSchema,
   VaultHoldingsQuerySchema,
@@ -6,8 +6,8 @@ import {
   VaultRequestSchema,
   VaultRequestsQuerySchema,
   VaultSchema,
-} from "../../protocol/api/exchange.ts";
-import { VaultOutlookSchema } from "../../protocol/api/vaultOutlook.ts";
+} from "../../schemas/exchange.ts";
+import { VaultOutlookSchema } from "../../schemas/vaultOutlook.ts";
 import { vaultsOf, type VaultPlace } from "../../protocol/currencies.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";

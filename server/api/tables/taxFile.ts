@@ -1,6 +1,6 @@
 import { create } from "content-disposition";
-import type { TaxYear } from "../../protocol/api/money.ts";
-import type { TaxForm } from "../../protocol/api/taxForms.ts";
+import type { TaxYear } from "../../schemas/money.ts";
+import type { TaxForm } from "../../schemas/taxForms.ts";
 import { formatSigned } from "../../protocol/units.ts";
 import type { Entry } from "../../readmodel/account/entries.ts";
 import { csvOfRows } from "../csv.ts";

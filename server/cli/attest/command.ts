@@ -4,7 +4,7 @@ import type { Command } from "commander";
 
 import { Failure, messageOf } from "../../base/failure.ts";
 import { NVIDIA_ROOT } from "../../attestation/gpuEvidence.ts";
-import { evidenceMadeAt, expiryOf } from "../../protocol/audit/attestation.ts";
+import { evidenceMadeAt, expiryOf } from "../../audit/attestation.ts";
 import { keccakText } from "../../protocol/keccak.ts";
 import { boardLine, namesOf } from "../../protocol/telemetry/boardNames.ts";
 import { canonicalDeviceName } from "../../protocol/telemetry/identity.ts";

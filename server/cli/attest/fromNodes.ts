@@ -6,14 +6,14 @@ import { Failure, codeOf, messageOf } from "../../base/failure.ts";
 import { NOT_CHECKED, verifyGpus } from "../../attestation/gpuEvidence.ts";
 import { isSignedBy, keyOf } from "../../attestation/nodekey.ts";
 import { ask, outboundUrl } from "../../base/outbound.ts";
-import { boardsWithoutUeid, withUeidsInOrder, type AttestedDevice } from "../../protocol/audit/attestation.ts";
+import { boardsWithoutUeid, withUeidsInOrder, type AttestedDevice } from "../../audit/attestation.ts";
 import {
   MAX_EVIDENCE_CHARS,
   evidenceHash,
   evidenceNonce,
   evidenceOf,
   type SignedEvidence,
-} from "../../protocol/audit/nodeEvidence.ts";
+} from "../../audit/nodeEvidence.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
 import { namesOf, type Board } from "../../protocol/telemetry/boardNames.ts";

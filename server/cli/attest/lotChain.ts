@@ -5,7 +5,7 @@ import { connectChain } from "../../chain/provider.ts";
 import { Failure } from "../../base/failure.ts";
 import { GasSigner } from "../../keys/gasSigner.ts";
 import { openSigner } from "../../keys/signer.ts";
-import type { Seen } from "../../protocol/audit/inventory.ts";
+import type { Seen } from "../../audit/inventory.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { INTERFACES, answerOr, answerOrRefusal, contractsAt, send, type Contracts } from "../../protocol/contracts.ts";
 import { parseDeployment } from "../../protocol/deployment.ts";

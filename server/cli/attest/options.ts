@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 
 import { Failure } from "../../base/failure.ts";
-import { MAX_VALID_DAYS, VALID_DAYS } from "../../protocol/audit/attestation.ts";
+import { MAX_VALID_DAYS, VALID_DAYS } from "../../audit/attestation.ts";
 
 /** What `rackbond attest` was given. */
 export interface AttestOptions {

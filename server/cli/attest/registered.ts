@@ -3,8 +3,8 @@ import { join } from "node:path";
 
 import { ZeroAddress } from "ethers";
 
-import { requireModel, type AttestedDevice } from "../../protocol/audit/attestation.ts";
-import type { Seen } from "../../protocol/audit/inventory.ts";
+import { requireModel, type AttestedDevice } from "../../audit/attestation.ts";
+import type { Seen } from "../../audit/inventory.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import { keccakText } from "../../protocol/keccak.ts";

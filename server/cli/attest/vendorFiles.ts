@@ -7,7 +7,7 @@ import {
   verifyBundle,
   withUeidsInOrder,
   type AttestedDevice,
-} from "../../protocol/audit/attestation.ts";
+} from "../../audit/attestation.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import type { Board } from "../../protocol/telemetry/boardNames.ts";
 import { readBounded, readJson } from "./boundedFiles.ts";

@@ -1,9 +1,9 @@
 import { closeSync, openSync, rmSync, writeFileSync } from "node:fs";
 
 import { Failure, messageOf } from "../../base/failure.ts";
-import type { AuditTotals } from "../../protocol/audit/audit.ts";
-import type { Difference } from "../../protocol/audit/auditHistory.ts";
-import { OPENED_COLUMNS, openedRows } from "../../protocol/audit/openedFigures.ts";
+import type { AuditTotals } from "../../audit/audit.ts";
+import type { Difference } from "../../audit/auditHistory.ts";
+import { OPENED_COLUMNS, openedRows } from "../../audit/openedFigures.ts";
 import type { Reading } from "../../protocol/telemetry/reading.ts";
 
 // What `rackbond audit` writes and says about sealed readings.

@@ -1,8 +1,8 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 
-import { MAX_SAMPLE_COUNT, PapersQuerySchema, SAMPLE_COUNT } from "../../protocol/api/papers.ts";
-import { OPINIONS } from "../../protocol/audit/auditStatement.ts";
-import { INVENTORY_DAYS, MAX_INVENTORY_DAYS } from "../../protocol/audit/inventory.ts";
+import { MAX_SAMPLE_COUNT, PapersQuerySchema, SAMPLE_COUNT } from "../../schemas/papers.ts";
+import { OPINIONS } from "../../protocol/auditStatement.ts";
+import { INVENTORY_DAYS, MAX_INVENTORY_DAYS } from "../../audit/inventory.ts";
 import { EPOCH_SEC } from "../../protocol/units.ts";
 import { wholeNumber, wholeOption, withKey, withPlace, type SendingOptions } from "../commandContext.ts";
 import {

@@ -4,18 +4,18 @@ import type { JsonRpcProvider } from "ethers";
 
 import { connectFirst } from "../../chain/provider.ts";
 import { Failure } from "../../base/failure.ts";
-import type { Summary } from "../../protocol/api/api.ts";
-import { chainEvidence, filedReport } from "../../protocol/audit/chainEvidence.ts";
+import type { Summary } from "../../schemas/api.ts";
+import { chainEvidence, filedReport } from "../../audit/chainEvidence.ts";
 import {
   AbsenceProofSchema,
   requireForm,
   verifyAbsence,
   type AbsenceProof,
   type DeviceProof,
-} from "../../protocol/audit/proof.ts";
-import { proofFileText, readProofFile, type ProofOrigin } from "../../protocol/audit/proofFile.ts";
-import { proveHour, type ProvenHour } from "../../protocol/audit/proofSteps.ts";
-import { servedBoards } from "../../protocol/audit/servedLots.ts";
+} from "../../protocol/telemetry/proof.ts";
+import { proofFileText, readProofFile, type ProofOrigin } from "../../audit/proofFile.ts";
+import { proveHour, type ProvenHour } from "../../audit/proofSteps.ts";
+import { servedBoards } from "../../audit/servedLots.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";

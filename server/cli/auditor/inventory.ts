@@ -9,9 +9,9 @@ import {
   readInventory,
   type BoardDifference,
   type SeenBoard,
-} from "../../protocol/audit/inventory.ts";
-import { devicesUnder, nodeKeyHashes, seenNow } from "../../protocol/audit/lotRecord.ts";
-import { otherAttestedLots, servedBoards } from "../../protocol/audit/servedLots.ts";
+} from "../../audit/inventory.ts";
+import { devicesUnder, nodeKeyHashes, seenNow } from "../../audit/lotRecord.ts";
+import { otherAttestedLots, servedBoards } from "../../audit/servedLots.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { someOf } from "../../protocol/files/records.ts";
 import { FileFault } from "../../protocol/files/text.ts";

@@ -1,7 +1,7 @@
 import { readFile, stat } from "node:fs/promises";
 
 import { Failure, messageOf } from "../../base/failure.ts";
-import { MAX_INVOICES_BYTES, type InvoiceFile } from "../../protocol/audit/invoices.ts";
+import { MAX_INVOICES_BYTES, type InvoiceFile } from "../../audit/invoices.ts";
 
 /** The files of `--invoices`. */
 export async function invoiceFilesAt(names: readonly string[]): Promise<InvoiceFile[]> {

@@ -1,12 +1,12 @@
 import { formulaText } from "../../model/formulas.ts";
 import { ledgerOf } from "../../model/replay.ts";
 import { replayFor } from "../../older/replay.ts";
-import type { Facility } from "../../protocol/api/api.ts";
-import type { Access } from "../../protocol/api/access.ts";
-import type { HistoryEvent, Reserve } from "../../protocol/api/history.ts";
-import type { IdentitySearch } from "../../protocol/api/registry.ts";
-import { exactText } from "../../protocol/audit/exactAmounts.ts";
-import { allItems } from "../../protocol/audit/servedLots.ts";
+import type { Facility } from "../../schemas/api.ts";
+import type { Access } from "../../schemas/access.ts";
+import type { HistoryEvent, Reserve } from "../../schemas/history.ts";
+import type { IdentitySearch } from "../../schemas/registry.ts";
+import { exactText } from "../../audit/exactAmounts.ts";
+import { allItems } from "../../audit/servedLots.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";
 import type { VerbResult } from "../verb.ts";

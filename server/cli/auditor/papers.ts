@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { unzipSync } from "fflate";
 
 import { Failure } from "../../base/failure.ts";
-import type { PapersQuery } from "../../protocol/api/papers.ts";
+import type { PapersQuery } from "../../schemas/papers.ts";
 import { readTable } from "../../protocol/files/table.ts";
 import type { VerbResult } from "../verb.ts";
 import { facilityNamed, openApi, type ApiOptions } from "./portalApi.ts";

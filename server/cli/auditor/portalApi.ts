@@ -2,8 +2,8 @@ import { Option, type Command } from "commander";
 
 import { apiAt, printable, type ApiClient } from "../../base/apiClient.ts";
 import { Failure, codeOf } from "../../base/failure.ts";
-import type { Facility } from "../../protocol/api/api.ts";
-import type { ReadPath } from "../../protocol/audit/servedLots.ts";
+import type { Facility } from "../../schemas/api.ts";
+import type { ReadPath } from "../../audit/servedLots.ts";
 
 // The API behind a portal, as the auditor's commands ask it.
 

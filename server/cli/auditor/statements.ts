@@ -1,9 +1,9 @@
 import { findingsWithCosts } from "../../actions/auditor/costs.ts";
 import { planStatement, publishFindings } from "../../actions/auditor/statements.ts";
 import { Failure } from "../../base/failure.ts";
-import type { Statement } from "../../protocol/api/access.ts";
-import { MAX_FINDINGS_LENGTH } from "../../protocol/api/papers.ts";
-import type { Opinion } from "../../protocol/audit/auditStatement.ts";
+import type { Statement } from "../../schemas/access.ts";
+import { MAX_FINDINGS_LENGTH } from "../../schemas/papers.ts";
+import type { Opinion } from "../../protocol/auditStatement.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { keccakText } from "../../protocol/keccak.ts";
 import { epochStartAt } from "../../protocol/units.ts";

@@ -9,8 +9,8 @@ import { GPUS, LIMIT, percentIn, placeField, SPAN, spanOf } from "../../actions/
 import { addressField, optional, switchField, textField } from "../../actions/fields.ts";
 import { countField } from "../../actions/quantities.ts";
 import { Failure } from "../../base/failure.ts";
-import { MatchSchema } from "../../protocol/api/compute/match.ts";
-import type { LotRecord } from "../../protocol/api/compute/series.ts";
+import { MatchSchema } from "../../schemas/compute/match.ts";
+import type { LotRecord } from "../../schemas/compute/series.ts";
 import type { Series } from "../../protocol/compute/book.ts";
 import { INTERCONNECTS } from "../../protocol/compute/names.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";

@@ -8,7 +8,7 @@ import { readJsonFile } from "../../base/jsonFile.ts";
 import { parseDeal } from "../../model/dealFile.ts";
 import { creditReport, MAX_REPORT_PATHS, REPORT_PATHS } from "../../model/risk/report.ts";
 import { reportBooklet } from "../../model/risk/reportBooklet.ts";
-import { bookletHtml, type BookletTable } from "../../protocol/papers/booklet.ts";
+import { bookletHtml, type BookletTable } from "../../wording/papers/booklet.ts";
 import { indented, jsonText, plainLines, tableLines } from "../printer.ts";
 
 interface Flags {

@@ -5,7 +5,7 @@ import { Command, InvalidArgumentError } from "commander";
 import type { ActionContext, Plan } from "../../actions/action.ts";
 import { messageOf } from "../../base/failure.ts";
 import { keccakHex } from "../../protocol/keccak.ts";
-import type { Sentences } from "../../protocol/refusals/telling.ts";
+import type { Sentences } from "../../wording/refusals/telling.ts";
 import { demandTerminal } from "../asking.ts";
 import { hourIn } from "../auditor/command.ts";
 import { wholeNumber, withKey, withPlace, type PlaceOptions, type SendingOptions } from "../commandContext.ts";

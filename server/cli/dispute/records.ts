@@ -1,6 +1,6 @@
 import type { ActionContext } from "../../actions/action.ts";
 import { atMost } from "../../chain/atMost.ts";
-import { DISPUTE_STATES } from "../../protocol/api/registry.ts";
+import { DISPUTE_STATES } from "../../schemas/registry.ts";
 import { demand } from "../../protocol/refusal.ts";
 
 // Reads disputes from the chain, so that nobody needs a portal to meet a deadline.

@@ -5,7 +5,7 @@ import { INTERFACES, type ContractName } from "../../protocol/contracts.ts";
 import { codeText } from "../../protocol/currencies.ts";
 import { PRINCIPAL_KINDS, STEP_KINDS } from "../../protocol/deal.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
-import { indexNameOf } from "../../protocol/wording/debtTerms.ts";
+import { indexNameOf } from "../../wording/debtTerms.ts";
 import type { OfficeCall } from "./authority.ts";
 import { contractBy, isTimeName, officeFunctionOf, roleName } from "./names.ts";
 import { timeText } from "./outline.ts";

@@ -1,9 +1,9 @@
 import { formatterOf } from "../../actions/operator/amounts.ts";
 import type { ApiClient } from "../../base/apiClient.ts";
-import type { Facility } from "../../protocol/api/api.ts";
-import type { FacilityListing } from "../../protocol/api/listing.ts";
-import { TERM_WORDS, termLines } from "../../protocol/leasing/termLines.ts";
-import { DEBT_WORDS, debtLines } from "../../protocol/wording/debtTerms.ts";
+import type { Facility } from "../../schemas/api.ts";
+import type { FacilityListing } from "../../schemas/listing.ts";
+import { TERM_WORDS, termLines } from "../../wording/termLines.ts";
+import { DEBT_WORDS, debtLines } from "../../wording/debtTerms.ts";
 import { indented } from "../printer.ts";
 import type { VerbResult } from "../verb.ts";
 import { unitAt } from "./units.ts";

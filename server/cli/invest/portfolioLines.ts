@@ -1,5 +1,5 @@
-import type { Portfolio } from "../../protocol/api/money.ts";
-import type { Unit } from "../../protocol/refusals/telling.ts";
+import type { Portfolio } from "../../schemas/money.ts";
+import type { Unit } from "../../wording/refusals/telling.ts";
 import { health, moment, money, number, rate, section } from "./statement.ts";
 
 const unitIn = (of: { assetSymbol: string; assetDecimalCount: number }): Unit => ({

@@ -7,7 +7,7 @@ import { inVault, requestsOf, waitingIn } from "../../actions/vault.ts";
 import { unitOf } from "../../actions/wallet.ts";
 import { healthOf, suppliedAssets } from "../../model/market.ts";
 import { vaultsOf } from "../../protocol/currencies.ts";
-import { assetFacts } from "../../protocol/refusals/telling.ts";
+import { assetFacts } from "../../wording/refusals/telling.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { runWithKey, type ChainContext, type VerbResult } from "../verb.ts";
 import { health, moment, money, number, section } from "./statement.ts";

@@ -1,5 +1,5 @@
 import { amount, figureText, percent, ratio, time } from "../../actions/figures.ts";
-import type { Unit } from "../../protocol/refusals/telling.ts";
+import type { Unit } from "../../wording/refusals/telling.ts";
 import { indented, tableLines } from "../printer.ts";
 
 // The parts of an investor's statements. Amounts are cut to two decimals; the JSON has all of them.

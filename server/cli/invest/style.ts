@@ -1,5 +1,5 @@
-import { ENGLISH_REFUSALS } from "../../protocol/refusals/sentences.ts";
-import type { Unit } from "../../protocol/refusals/telling.ts";
+import { ENGLISH_REFUSALS } from "../../wording/refusals/sentences.ts";
+import type { Unit } from "../../wording/refusals/telling.ts";
 import type { VerbStyle } from "../verb.ts";
 
 export const API = ["--api <url>", "address of the portal"] as const;

@@ -1,8 +1,8 @@
 import type { ApiClient } from "../../base/apiClient.ts";
-import type { Facility, Summary } from "../../protocol/api/api.ts";
-import type { Currency } from "../../protocol/api/money.ts";
+import type { Facility, Summary } from "../../schemas/api.ts";
+import type { Currency } from "../../schemas/money.ts";
 import type { PublicDeployment } from "../../protocol/deployment.ts";
-import type { Unit } from "../../protocol/refusals/telling.ts";
+import type { Unit } from "../../wording/refusals/telling.ts";
 
 /** A token's unit as a portal knows it; by default that of the settlement token. */
 export async function unitAt(api: ApiClient, token?: string): Promise<Unit> {

@@ -8,7 +8,7 @@ import { cpuMicroSec } from "../../base/cpuTime.ts";
 import { Failure } from "../../base/failure.ts";
 import { SETTINGS } from "../../base/settings.ts";
 import { openRetention } from "../../oracle/retention.ts";
-import { verifyDeviceProof } from "../../protocol/audit/proof.ts";
+import { verifyDeviceProof } from "../../protocol/telemetry/proof.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { aggregate, initialState, type VerifiedReading } from "../../protocol/telemetry/aggregate.ts";
 import { readingSetLines } from "../../protocol/telemetry/publication.ts";

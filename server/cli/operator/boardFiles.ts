@@ -6,7 +6,7 @@ import { syncFolder, writeDurably } from "../../base/disk.ts";
 import { Failure } from "../../base/failure.ts";
 import { jsonLinesIn } from "../../base/jsonFile.ts";
 import type { Hex } from "../../protocol/bytes.ts";
-import { NamesHash, signNames } from "../../protocol/audit/signedNames.ts";
+import { NamesHash, signNames } from "../../audit/signedNames.ts";
 import { linesOf } from "../../protocol/lines.ts";
 import type { TypedSigner } from "../../protocol/order.ts";
 import { boardLine, namesOf, parseBoards, type Board } from "../../protocol/telemetry/boardNames.ts";

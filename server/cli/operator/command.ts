@@ -11,7 +11,7 @@ import { dayStartAt } from "../../actions/operator/lots.ts";
 import { startBar } from "../../base/bar.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
 import { GasSigner } from "../../keys/gasSigner.ts";
-import { namesDomain } from "../../protocol/audit/signedNames.ts";
+import { namesDomain } from "../../audit/signedNames.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
 import { someOf } from "../../protocol/files/records.ts";

@@ -13,12 +13,12 @@ import {
   termEffects,
 } from "../../actions/operator/drafts.ts";
 import { Failure } from "../../base/failure.ts";
-import type { LeaseDraft } from "../../protocol/api/drafts.ts";
+import type { LeaseDraft } from "../../protocol/leasing/drafts.ts";
 import { countryText, hexOf } from "../../protocol/bytes.ts";
 import { DOLLAR, indexSourceOf, tokenNamed } from "../../protocol/currencies.ts";
 import { EFFICIENCY_METRICS, PRICINGS } from "../../protocol/lease.ts";
 import { openingAssets, termsDigest, termsFaults } from "../../protocol/leaseTerms.ts";
-import { DRAFT_FAULT_WORDS } from "../../protocol/leasing/draftFaultWords.ts";
+import { DRAFT_FAULT_WORDS } from "../../wording/draftFaultWords.ts";
 import {
   USUAL,
   fieldOf,
@@ -26,10 +26,10 @@ import {
   type DraftFields,
   type DraftField,
   type StepFields,
-} from "../../protocol/leasing/draftFields.ts";
-import type { ShownTerms } from "../../protocol/leasing/termLines.ts";
+} from "../../wording/draftFields.ts";
+import type { ShownTerms } from "../../wording/termLines.ts";
 import { demand } from "../../protocol/refusal.ts";
-import type { Unit } from "../../protocol/refusals/telling.ts";
+import type { Unit } from "../../wording/refusals/telling.ts";
 import { domainOf } from "../../protocol/typed.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
 import { indented, planLines } from "../printer.ts";

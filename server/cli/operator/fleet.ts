@@ -1,9 +1,9 @@
 import { Option, type Command } from "commander";
 
 import { formatterOf } from "../../actions/operator/amounts.ts";
-import type { EpochDetail, LotDetail, Summary } from "../../protocol/api/api.ts";
-import type { Comparison } from "../../protocol/api/operators.ts";
-import { LOT_STATUS_WORDS, lotStatus, reportingCounts } from "../../protocol/wording/lotStatus.ts";
+import type { EpochDetail, LotDetail, Summary } from "../../schemas/api.ts";
+import type { Comparison } from "../../schemas/operators.ts";
+import { LOT_STATUS_WORDS, lotStatus, reportingCounts } from "../../wording/lotStatus.ts";
 import { E4, formatAssets } from "../../protocol/units.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { tableLines } from "../printer.ts";

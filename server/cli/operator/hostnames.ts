@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { readNodes } from "../../actions/operator/events.ts";
 import type { ApiClient } from "../../base/apiClient.ts";
 import { codeOf } from "../../base/failure.ts";
-import { MAX_HOST_COUNT } from "../../protocol/api/operators.ts";
+import { MAX_HOST_COUNT } from "../../schemas/operators.ts";
 import type { DeviceList } from "../../protocol/telemetry/deviceList.ts";
 import { namedHosts, nodeIdsOf } from "../../protocol/telemetry/enrolment.ts";
 import type { KeyContext } from "../verb.ts";

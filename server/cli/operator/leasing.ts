@@ -2,10 +2,10 @@ import type { Command } from "commander";
 
 import { formatterOf, namedUnitOf } from "../../actions/operator/amounts.ts";
 import { agreeToCurtailment, agreeToMaintenance, payInvoice, terminateLease } from "../../actions/operator/leases.ts";
-import type { Invoice, Lease } from "../../protocol/api/leases.ts";
-import type { Maintenance } from "../../protocol/api/operators.ts";
+import type { Invoice, Lease } from "../../schemas/leases.ts";
+import type { Maintenance } from "../../schemas/operators.ts";
 import { downGpuSecOf } from "../../protocol/leasing/maintenance.ts";
-import type { Unit } from "../../protocol/refusals/telling.ts";
+import type { Unit } from "../../wording/refusals/telling.ts";
 import { EPOCH_SEC, formatAssets } from "../../protocol/units.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
 import { addAction, addActions, runWithKey } from "../verb.ts";

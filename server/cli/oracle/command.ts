@@ -24,7 +24,7 @@ import { markedSigner } from "../../keys/marks.ts";
 import { openSigner } from "../../keys/signer.ts";
 import { openIdentityIntake } from "../../ingest/identityIntake.ts";
 import { openNameIntake } from "../../ingest/nameIntake.ts";
-import { namesDomain } from "../../protocol/audit/signedNames.ts";
+import { namesDomain } from "../../audit/signedNames.ts";
 import { openReadModel } from "../../readmodel/readmodel.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { domainOf, domainSeparator } from "../../protocol/typed.ts";

@@ -6,17 +6,17 @@ import { planPresenting } from "../../actions/credentials.ts";
 import { printable, type ApiClient } from "../../base/apiClient.ts";
 import { Failure } from "../../base/failure.ts";
 import { min } from "../../model/waterfall.ts";
-import type { Summary } from "../../protocol/api/api.ts";
+import type { Summary } from "../../schemas/api.ts";
 import {
   HOLDER_CATEGORIES,
   type CredentialRequest,
   type GateFacts,
   type HolderCategory,
   type Permission,
-} from "../../protocol/api/credentials.ts";
+} from "../../schemas/credentials.ts";
 import { addMonths, utcText } from "../../protocol/calendar.ts";
-import { checkRequest, demandCategory, demandNote, signCredential } from "../../protocol/papers/credential.ts";
-import { countryCodeOf, countryName } from "../../protocol/wording/countries.ts";
+import { checkRequest, demandCategory, demandNote, signCredential } from "../../wording/papers/credential.ts";
+import { countryCodeOf, countryName } from "../../wording/countries.ts";
 import { wholeOption, withKey, type SendingOptions } from "../commandContext.ts";
 import {
   flatJson,

@@ -4,11 +4,11 @@ import { Command } from "commander";
 import { getAddress, isAddress } from "ethers";
 
 import { Failure, messageOf } from "../../base/failure.ts";
-import type { Facility } from "../../protocol/api/api.ts";
-import type { Prospectus, PublishedProspectus } from "../../protocol/api/prospectus.ts";
+import type { Facility } from "../../schemas/api.ts";
+import type { Prospectus, PublishedProspectus } from "../../schemas/prospectus.ts";
 import { FileFault } from "../../protocol/files/text.ts";
-import { prospectusDigest, signProspectus } from "../../protocol/papers/prospectus.ts";
-import { MAX_PROSPECTUS_BYTES, readProspectus } from "../../protocol/papers/prospectusFile.ts";
+import { prospectusDigest, signProspectus } from "../../wording/papers/prospectus.ts";
+import { MAX_PROSPECTUS_BYTES, readProspectus } from "../../wording/papers/prospectusFile.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { runWithKey, type KeyContext, type VerbResult } from "../verb.ts";
 

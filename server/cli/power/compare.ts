@@ -4,7 +4,7 @@ import { filingAt } from "../../protocol/filingAt.ts";
 import { Failure } from "../../base/failure.ts";
 import type { Mode } from "../../model/power/dispatch.ts";
 import { modeDone } from "../../model/power/record.ts";
-import type { ProgrammeKind } from "../../protocol/api/power.ts";
+import type { ProgrammeKind } from "../../schemas/power.ts";
 import { emptyMeter, subtractMeter, unpackMeter, type Meter } from "../../protocol/telemetry/meter.ts";
 import { epochOf, epochStartAt } from "../../protocol/units.ts";
 import type { ChainContext } from "../verb.ts";

@@ -11,7 +11,7 @@ import {
   type Announcement,
 } from "../../actions/power/paying.ts";
 import { codeOf, Failure } from "../../base/failure.ts";
-import type { PowerEvent, Programme } from "../../protocol/api/power.ts";
+import type { PowerEvent, Programme } from "../../schemas/power.ts";
 import { escrowAssets } from "../../protocol/power/amounts.ts";
 import {
   EventSchema,
@@ -23,8 +23,8 @@ import {
 import { reportOf } from "../../protocol/power/openAdrReport.ts";
 import { overriding, requestOf, type Agreed } from "../../protocol/power/request.ts";
 import { Refusal } from "../../protocol/refusal.ts";
-import { POWER_REFUSALS } from "../../protocol/refusals/power.ts";
-import { sentenceOf } from "../../protocol/refusals/telling.ts";
+import { POWER_REFUSALS } from "../../wording/refusals/power.ts";
+import { sentenceOf } from "../../wording/refusals/telling.ts";
 import { epochStartAt } from "../../protocol/units.ts";
 import type { Ven } from "./ven.ts";
 import { epochsOf } from "./windows.ts";

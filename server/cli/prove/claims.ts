@@ -1,7 +1,7 @@
 import { contractsAt } from "../../protocol/contracts.ts";
-import { sharedBoards, type NamedLot } from "../../protocol/audit/boardClaims.ts";
-import type { Place } from "../../protocol/audit/duplicates.ts";
-import { namesDomain, parseNames, type ReadNames } from "../../protocol/audit/signedNames.ts";
+import { sharedBoards, type NamedLot } from "../../audit/boardClaims.ts";
+import type { Place } from "../../audit/duplicates.ts";
+import { namesDomain, parseNames, type ReadNames } from "../../audit/signedNames.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
 import { namesOf } from "../../protocol/telemetry/boardNames.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";

@@ -13,7 +13,7 @@ import { fileSources } from "../../store/fileSources.ts";
 import { contractsAt } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import { decodeText } from "../../protocol/files/text.ts";
-import { registryClock } from "../../protocol/audit/registryHistory.ts";
+import { registryClock } from "../../audit/registryHistory.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { moneyTextOf } from "../auditor/money.ts";
 import { deploymentIn, epochIn } from "../audit/command.ts";

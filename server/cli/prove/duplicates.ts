@@ -9,9 +9,9 @@ import {
   type DevicesOf,
   type Slash,
   type Stay,
-} from "../../protocol/audit/duplicateProof.ts";
-import { doubledDevices, type Place, type PublishedLot } from "../../protocol/audit/duplicates.ts";
-import { devicesUnder } from "../../protocol/audit/lotRecord.ts";
+} from "../../audit/duplicateProof.ts";
+import { doubledDevices, type Place, type PublishedLot } from "../../audit/duplicates.ts";
+import { devicesUnder } from "../../audit/lotRecord.ts";
 import { identifiedLeaf, parseIdentities, type IdentifiedDevice } from "../../protocol/telemetry/identityTree.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import type { Found, Search, Trial } from "./search.ts";

@@ -18,11 +18,11 @@ import {
   type Nodes,
   type Point,
   type Statement,
-} from "../../protocol/audit/faults.ts";
+} from "../../audit/faults.ts";
 import { checkReadingSet } from "../../protocol/telemetry/publication.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
-import type { ContractEvent, RegistryClock } from "../../protocol/audit/registryHistory.ts";
+import type { ContractEvent, RegistryClock } from "../../audit/registryHistory.ts";
 import { reportFrom, type Report } from "../../protocol/telemetry/report.ts";
 import { BPS } from "../../protocol/units.ts";
 import type { Call } from "../sender.ts";

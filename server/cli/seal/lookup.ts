@@ -3,9 +3,9 @@ import { dirname, resolve } from "node:path";
 
 import { apiAt, printable } from "../../base/apiClient.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
-import type { LotDetail } from "../../protocol/api/api.ts";
-import type { DeviceProof } from "../../protocol/audit/proof.ts";
-import type { NodeRecord } from "../../protocol/api/registry.ts";
+import type { LotDetail } from "../../schemas/api.ts";
+import type { DeviceProof } from "../../protocol/telemetry/proof.ts";
+import type { NodeRecord } from "../../schemas/registry.ts";
 import { LEAST_HIDING_HOSTS } from "../../protocol/sealed/keys.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";
 import { parseReading, type Reading } from "../../protocol/telemetry/reading.ts";

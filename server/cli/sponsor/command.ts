@@ -11,7 +11,7 @@ import { progressOf, STAGE_TITLES, type Stage } from "../../actions/sponsor/prog
 import { planProspectus } from "../../actions/sponsor/prospectus.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
 import { readJsonFile } from "../../base/jsonFile.ts";
-import type { ApplicationHead } from "../../protocol/api/applications.ts";
+import type { ApplicationHead } from "../../schemas/applications.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
 import { readDealFile } from "../deploy/facilityDeal.ts";
 import { accountIn, accountsIn, lotsIn } from "../deploy/flags.ts";

@@ -1,8 +1,8 @@
 import { ZeroAddress } from "ethers";
 
-import type { NewApplication } from "../../protocol/api/applications.ts";
+import type { NewApplication } from "../../schemas/applications.ts";
 import { MAX_AHEAD_SEC } from "../../protocol/leaseTerms.ts";
-import { demandPlainText } from "../../protocol/papers/plainText.ts";
+import { demandPlainText } from "../../wording/papers/plainText.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import { parseDeal, type Deal } from "../dealFile.ts";
 import { calendarOf, later } from "../dealTerms.ts";

@@ -1,6 +1,6 @@
 import { id, ZeroAddress, ZeroHash } from "ethers";
 
-import type { LeaseTermsJson } from "../../protocol/api/drafts.ts";
+import type { LeaseTermsJson } from "../../protocol/leasing/drafts.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 import { parseAssets } from "../../protocol/units.ts";
 import type { Deal, DealLease } from "../dealFile.ts";

@@ -1,4 +1,4 @@
-import { RENT_USES, type RentUse } from "../../protocol/api/price.ts";
+import { RENT_USES, type RentUse } from "../../schemas/price.ts";
 import { YEAR_SEC } from "../../protocol/seconds.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import * as model from "../facility.ts";

@@ -1,9 +1,9 @@
 import { ZeroAddress } from "ethers";
 
-import type { Advance } from "../../protocol/api/operators.ts";
-import type { LotPrice, Price, PriceGap } from "../../protocol/api/price.ts";
+import type { Advance } from "../../schemas/operators.ts";
+import type { LotPrice, Price, PriceGap } from "../../schemas/price.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
-import { limitOf } from "../../protocol/financing/advance.ts";
+import { limitOf } from "./advance.ts";
 import { PRICINGS } from "../../protocol/lease.ts";
 import { stepsIn } from "../../protocol/leasing/rentSteps.ts";
 import { E7_A_BPS } from "../dates.ts";

@@ -1,4 +1,4 @@
-import type { FiledEpoch, OnDifference } from "../../protocol/audit/auditHistory.ts";
+import type { FiledEpoch, OnDifference } from "../../audit/auditHistory.ts";
 import type { ListedToken } from "../../protocol/currencies.ts";
 import type { ArgsOf } from "../../protocol/plainEvent.ts";
 import { DAY_SEC } from "../../protocol/units.ts";

@@ -1,4 +1,4 @@
-import type { FiledEpoch } from "../../protocol/audit/auditHistory.ts";
+import type { FiledEpoch } from "../../audit/auditHistory.ts";
 import type { IncomeCategory } from "../../protocol/leasing/incomeCategories.ts";
 import type { PlainEvent } from "../../protocol/plainEvent.ts";
 import { emptyMeter, unpackMeter, type Meter } from "../../protocol/telemetry/meter.ts";

@@ -4,7 +4,7 @@ import {
   type Commitment,
   type PowerEvent,
   type Programme,
-} from "../../protocol/api/power.ts";
+} from "../../schemas/power.ts";
 import type { EventArgs, NamedEvent } from "../../protocol/eventJson.ts";
 import { earnedAssets } from "../../protocol/power/amounts.ts";
 import { printable } from "../../protocol/printable.ts";

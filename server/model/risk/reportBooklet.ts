@@ -1,5 +1,5 @@
-import type { Booklet, BookletTable } from "../../protocol/papers/booklet.ts";
-import { counted } from "../../protocol/wording/plural.ts";
+import type { Booklet, BookletTable } from "../../wording/papers/booklet.ts";
+import { counted } from "../../protocol/plural.ts";
 import type { Figure, Marked } from "../dealFigures.ts";
 import type { Deal } from "../dealFile.ts";
 import { definitionRows, DEFINITIONS, type FigureName } from "./definitions.ts";

@@ -1,4 +1,4 @@
-import { counted } from "../../protocol/wording/plural.ts";
+import { counted } from "../../protocol/plural.ts";
 import { periodCountOf, type Deal, type DealClass, type DealLease } from "../dealFile.ts";
 import { paymentAtOf } from "../dealTerms.ts";
 import { isForeign, pathParameters } from "./course.ts";

@@ -1,6 +1,6 @@
 import { addMonths } from "../calendar.ts";
 import { DAY_SEC, EPOCH_SEC } from "../units.ts";
-import { counted } from "../wording/plural.ts";
+import { counted } from "../plural.ts";
 
 // Announced maintenance of a leased lot (contracts/lease/Maintenance.sol).
 

@@ -71,7 +71,7 @@ export function boardLine(board: Board): string {
   return JSON.stringify(line);
 }
 
-/** Whether the first line of a file is the operator's signature (server/protocol/audit/signedNames.ts) and no board. */
+/** Whether the first line of a file is the operator's signature (server/audit/signedNames.ts) and no board. */
 export function isSignatureLine(line: string): boolean {
   return line.startsWith('{"version":');
 }

@@ -1,6 +1,6 @@
 import type { Interface } from "ethers";
 
-import type { Access, Operation, Role } from "../../protocol/api/access.ts";
+import type { Access, Operation, Role } from "../../schemas/access.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";

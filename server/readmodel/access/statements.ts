@@ -1,5 +1,5 @@
-import type { Statement } from "../../protocol/api/access.ts";
-import { OPINIONS } from "../../protocol/audit/auditStatement.ts";
+import type { Statement } from "../../schemas/access.ts";
+import { OPINIONS } from "../../protocol/auditStatement.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import type { PageBefore } from "../pages.ts";

@@ -1,4 +1,4 @@
-import type { BasisMethod, TaxYear } from "../../protocol/api/money.ts";
+import type { BasisMethod, TaxYear } from "../../schemas/money.ts";
 import { inTurn, type View } from "../../chain/events.ts";
 import type { VaultPlace } from "../../protocol/currencies.ts";
 import type { Tokens } from "../tokens.ts";

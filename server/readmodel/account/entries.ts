@@ -1,4 +1,4 @@
-import type { Flow, FlowKind } from "../../protocol/api/money.ts";
+import type { Flow, FlowKind } from "../../schemas/money.ts";
 import type { TokenFacts } from "../tokens.ts";
 import type { Ledger } from "./flows.ts";
 

@@ -15,7 +15,7 @@ import {
   type Effect,
   type Holding,
 } from "../../model/holding.ts";
-import type { BasisMethod, Flow, FlowKind } from "../../protocol/api/money.ts";
+import type { BasisMethod, Flow, FlowKind } from "../../schemas/money.ts";
 import type { Addresses } from "../../protocol/deployment.ts";
 import type { View } from "../../chain/events.ts";
 import { shareEvents, type HeldClass, type ShareEvent, type ShareEventOf } from "./shareEvents.ts";

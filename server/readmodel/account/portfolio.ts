@@ -1,7 +1,7 @@
 import { costIn, interestOf, lossOf, outstandingOf, principalOf, rateOfReturn, sharesIn } from "../../model/holding.ts";
 import type { Flow as Payment } from "../../model/yields.ts";
 import { FACILITY_STATES, facilityNameOf } from "../../protocol/deal.ts";
-import type { BasisMethod, Flow, Portfolio, PortfolioTotal, Position } from "../../protocol/api/money.ts";
+import type { BasisMethod, Flow, Portfolio, PortfolioTotal, Position } from "../../schemas/money.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { BPS } from "../../protocol/units.ts";
 import type { PageAfter } from "../pages.ts";

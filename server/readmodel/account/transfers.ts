@@ -1,5 +1,5 @@
 import type { Flow as Payment } from "../../model/yields.ts";
-import type { Flow } from "../../protocol/api/money.ts";
+import type { Flow } from "../../schemas/money.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import { inTurn, type BlockRow, type View } from "../../chain/events.ts";
 import type { PastPrices } from "../facility/appraisals.ts";

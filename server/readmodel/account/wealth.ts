@@ -1,4 +1,4 @@
-import type { Portfolio, PortfolioTotal, Wealth } from "../../protocol/api/money.ts";
+import type { Portfolio, PortfolioTotal, Wealth } from "../../schemas/money.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import type { Addresses } from "../../protocol/deployment.ts";
 import { inTurn, type BlockRow, type View } from "../../chain/events.ts";

@@ -1,7 +1,7 @@
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
-import type { PapersQuery } from "../../protocol/api/papers.ts";
-import type { DrawnHour } from "../../protocol/audit/sample.ts";
+import type { PapersQuery } from "../../schemas/papers.ts";
+import type { DrawnHour } from "../../audit/sample.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { linesOf } from "../../protocol/lines.ts";
 import { readIdentities } from "../../protocol/telemetry/identityTree.ts";

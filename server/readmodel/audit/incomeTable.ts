@@ -1,6 +1,6 @@
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
-import type { HistoryEvent } from "../../protocol/api/history.ts";
+import type { HistoryEvent } from "../../schemas/history.ts";
 import { REMITTED_TITLES } from "../../protocol/leasing/incomeCategories.ts";
 import { EVENT_ID } from "../eventIds.ts";
 import { columnsOf, totalOf, type PaperPeriod, type PaperRow, type PaperTable } from "./paperTable.ts";

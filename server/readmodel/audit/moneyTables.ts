@@ -2,8 +2,8 @@ import { FORMULA_WORDS, formulaText } from "../../model/formulas.ts";
 import type { LedgerPart, ReplayedDate, ReplayedStep } from "../../model/replay.ts";
 import type { SettingsJson } from "../../model/settings.ts";
 import type { Step } from "../../model/types.ts";
-import type { Reserve } from "../../protocol/api/history.ts";
-import { exactText } from "../../protocol/audit/exactAmounts.ts";
+import type { Reserve } from "../../schemas/history.ts";
+import { exactText } from "../../audit/exactAmounts.ts";
 import { arrearsOfStep, type ArrearsChange } from "../facility/arrears.ts";
 import {
   columnsOf,

@@ -1,7 +1,7 @@
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import type { FacilityEvent } from "../../model/replay.ts";
-import type { HistoryEvent } from "../../protocol/api/history.ts";
+import type { HistoryEvent } from "../../schemas/history.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import { EVENT_ID } from "../eventIds.ts";

@@ -1,6 +1,6 @@
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
-import type { Statement } from "../../protocol/api/access.ts";
+import type { Statement } from "../../schemas/access.ts";
 import { epochStartAt } from "../../protocol/units.ts";
 import type { Created } from "../facility/deals.ts";
 import { ALL } from "../pages.ts";

@@ -1,11 +1,16 @@
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { max, min } from "../../model/waterfall.ts";
-import type { EpochDetail } from "../../protocol/api/api.ts";
-import { verifyAbsence, type AbsenceProof, type DeviceProof, type ReportFacts } from "../../protocol/audit/proof.ts";
-import { proofFileText, type ProofOrigin } from "../../protocol/audit/proofFile.ts";
-import { proveHour } from "../../protocol/audit/proofSteps.ts";
-import { SAMPLE_METHOD, drawSample, gpuHourCount, type DrawnHour, type LotSpan } from "../../protocol/audit/sample.ts";
+import type { EpochDetail } from "../../schemas/api.ts";
+import {
+  verifyAbsence,
+  type AbsenceProof,
+  type DeviceProof,
+  type ReportFacts,
+} from "../../protocol/telemetry/proof.ts";
+import { proofFileText, type ProofOrigin } from "../../audit/proofFile.ts";
+import { proveHour } from "../../audit/proofSteps.ts";
+import { SAMPLE_METHOD, drawSample, gpuHourCount, type DrawnHour, type LotSpan } from "../../audit/sample.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";

@@ -1,6 +1,6 @@
-import type { AllocationDetail } from "../../protocol/api/compute/allocation.ts";
-import type { Allocation, Refund } from "../../protocol/api/compute/holdings.ts";
-import type { Hosting } from "../../protocol/api/compute/series.ts";
+import type { AllocationDetail } from "../../schemas/compute/allocation.ts";
+import type { Allocation, Refund } from "../../schemas/compute/holdings.ts";
+import type { Hosting } from "../../schemas/compute/series.ts";
 import { trial } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";

@@ -1,5 +1,5 @@
-import type { OwnBid } from "../../protocol/api/compute/holdings.ts";
-import type { Bid } from "../../protocol/api/compute/series.ts";
+import type { OwnBid } from "../../schemas/compute/holdings.ts";
+import type { Bid } from "../../schemas/compute/series.ts";
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { EVENT_ID } from "../eventIds.ts";

@@ -1,4 +1,4 @@
-import type { CurvePoint, ForwardPoint, SpotPrice } from "../../protocol/api/compute/curves.ts";
+import type { CurvePoint, ForwardPoint, SpotPrice } from "../../schemas/compute/curves.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import type { PageBefore } from "../pages.ts";

@@ -1,4 +1,4 @@
-import type { Hosting } from "../../protocol/api/compute/series.ts";
+import type { Hosting } from "../../schemas/compute/series.ts";
 import { addressOf, bastionIn } from "../../protocol/compute/ssh.ts";
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";

@@ -1,4 +1,4 @@
-import type { SeriesDay, SeriesHour } from "../../protocol/api/compute/series.ts";
+import type { SeriesDay, SeriesHour } from "../../schemas/compute/series.ts";
 import { nextHourAt } from "../../protocol/compute/sale.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";

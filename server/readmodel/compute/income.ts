@@ -1,4 +1,4 @@
-import type { IncomeMonth } from "../../protocol/api/compute/income.ts";
+import type { IncomeMonth } from "../../schemas/compute/income.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { RENTS } from "../facility/cash.ts";

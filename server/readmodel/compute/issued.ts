@@ -1,6 +1,6 @@
 import { id } from "ethers";
 
-import type { SeriesName } from "../../protocol/api/compute/series.ts";
+import type { SeriesName } from "../../schemas/compute/series.ts";
 import { countryText, type Hex } from "../../protocol/bytes.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";

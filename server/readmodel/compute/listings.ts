@@ -1,4 +1,4 @@
-import type { Listing } from "../../protocol/api/compute/holdings.ts";
+import type { Listing } from "../../schemas/compute/holdings.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";

@@ -1,6 +1,6 @@
 import { LRUCache } from "lru-cache";
 
-import type { AllocationHour, HourProof } from "../../protocol/api/compute/allocation.ts";
+import type { AllocationHour, HourProof } from "../../schemas/compute/allocation.ts";
 import { hexOf } from "../../protocol/bytes.ts";
 import { deviceLeafBytes } from "../../protocol/telemetry/leaf.ts";
 import { unpackMeter } from "../../protocol/telemetry/meter.ts";

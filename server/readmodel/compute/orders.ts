@@ -1,4 +1,4 @@
-import type { StandingOrder } from "../../protocol/api/compute/holdings.ts";
+import type { StandingOrder } from "../../schemas/compute/holdings.ts";
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { EVENT_ID } from "../eventIds.ts";

@@ -1,4 +1,4 @@
-import type { LotRecord } from "../../protocol/api/compute/series.ts";
+import type { LotRecord } from "../../schemas/compute/series.ts";
 import { unpackMeter, type Meter } from "../../protocol/telemetry/meter.ts";
 import { metersOfWords } from "../../protocol/telemetry/report.ts";
 import { BPS, EPOCH_SEC } from "../../protocol/units.ts";

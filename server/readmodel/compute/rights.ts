@@ -1,4 +1,4 @@
-import type { HeldRight, PaidRefund, Refund } from "../../protocol/api/compute/holdings.ts";
+import type { HeldRight, PaidRefund, Refund } from "../../schemas/compute/holdings.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";
 import { nextHourAt } from "../../protocol/compute/sale.ts";

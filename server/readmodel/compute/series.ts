@@ -1,5 +1,5 @@
-import type { LotDetail } from "../../protocol/api/api.ts";
-import type { Hosting, LotRecord, Series } from "../../protocol/api/compute/series.ts";
+import type { LotDetail } from "../../schemas/api.ts";
+import type { Hosting, LotRecord, Series } from "../../schemas/compute/series.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { INTERCONNECTS } from "../../protocol/compute/names.ts";
 import { MAINTENANCE_REASONS } from "../../protocol/leasing/maintenance.ts";

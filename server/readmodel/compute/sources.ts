@@ -1,5 +1,5 @@
 import { isOlder } from "../../older/marks.ts";
-import type { Match } from "../../protocol/api/compute/match.ts";
+import type { Match } from "../../schemas/compute/match.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { horizonAt, nextHourAt } from "../../protocol/compute/sale.ts";
 import type { Contracts } from "../../protocol/contracts.ts";

@@ -1,4 +1,4 @@
-import type { Hosting, LotRecord } from "../../protocol/api/compute/series.ts";
+import type { Hosting, LotRecord } from "../../schemas/compute/series.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { INTERCONNECTS, type Interconnect } from "../../protocol/compute/names.ts";
 import { powerAssets } from "../../protocol/compute/sale.ts";

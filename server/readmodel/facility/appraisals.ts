@@ -1,7 +1,7 @@
 import { LRUCache } from "lru-cache";
 import { isError } from "ethers";
 
-import type { Appraisal } from "../../protocol/api/values.ts";
+import type { Appraisal } from "../../schemas/values.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";

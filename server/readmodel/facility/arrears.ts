@@ -5,7 +5,7 @@ import { leftAfter, scheduleOf } from "../../model/schedule.ts";
 import { classTermsOf } from "../../model/settings.ts";
 import type { ClassTerms } from "../../model/types.ts";
 import { min, minus } from "../../model/waterfall.ts";
-import type { Arrears, ArrearsPart } from "../../protocol/api/facilities.ts";
+import type { Arrears, ArrearsPart } from "../../schemas/facilities.ts";
 import { STEP_KINDS } from "../../protocol/deal.ts";
 import type { Created } from "./deals.ts";
 import { principalOf } from "./income.ts";

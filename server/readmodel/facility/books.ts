@@ -1,4 +1,4 @@
-import type { Facility } from "../../protocol/api/api.ts";
+import type { Facility } from "../../schemas/api.ts";
 import { FACILITY_STATES, STEP_KINDS, TRIGGERS } from "../../protocol/deal.ts";
 import { RAY } from "../../protocol/units.ts";
 import { minus } from "../../model/waterfall.ts";

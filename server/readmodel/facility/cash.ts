@@ -1,4 +1,4 @@
-import type { Facility, Summary } from "../../protocol/api/api.ts";
+import type { Facility, Summary } from "../../schemas/api.ts";
 import { BPS } from "../../protocol/units.ts";
 import type { Db } from "../../store/db.ts";
 import { eventSql } from "../../chain/eventFields.ts";

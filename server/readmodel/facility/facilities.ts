@@ -1,5 +1,5 @@
-import type { Facility } from "../../protocol/api/api.ts";
-import type { FacilityClass } from "../../protocol/api/facilities.ts";
+import type { Facility } from "../../schemas/api.ts";
+import type { FacilityClass } from "../../schemas/facilities.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { dateAt, E7_A_BPS, interestByDays, interestSince, periodRateE7, type Rates } from "../../model/dates.ts";
 import { reserveDue } from "../../model/steps.ts";

@@ -2,8 +2,8 @@ import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { fixingBefore, periodRateE7, type Fixing, type Rates } from "../../model/dates.ts";
 import type { ClassTerms } from "../../model/types.ts";
-import type { FloatingCoupon } from "../../protocol/api/facilities.ts";
-import { indexNameOf } from "../../protocol/wording/debtTerms.ts";
+import type { FloatingCoupon } from "../../schemas/facilities.ts";
+import { indexNameOf } from "../../wording/debtTerms.ts";
 import type { Created } from "./deals.ts";
 
 // The published rates that a facility's floating coupons follow, from events.

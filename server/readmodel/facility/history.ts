@@ -1,4 +1,4 @@
-import type { HistoryEvent } from "../../protocol/api/history.ts";
+import type { HistoryEvent } from "../../schemas/history.ts";
 import { EVENT_ID, placeOf } from "../eventIds.ts";
 import type { PageAfter } from "../pages.ts";
 import { eventSql, type EventName } from "../../chain/eventFields.ts";

@@ -1,4 +1,4 @@
-import type { FacilityClass, Holder } from "../../protocol/api/facilities.ts";
+import type { FacilityClass, Holder } from "../../schemas/facilities.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { INVESTOR_CATEGORIES } from "../../protocol/deal.ts";
 import { BPS } from "../../protocol/units.ts";

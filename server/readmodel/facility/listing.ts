@@ -1,6 +1,6 @@
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
-import type { FacilityListing } from "../../protocol/api/listing.ts";
+import type { FacilityListing } from "../../schemas/listing.ts";
 import { leasesAfter } from "../lease/leases.ts";
 import { lotsWith } from "../registry/lots.ts";
 import type { Tokens } from "../tokens.ts";

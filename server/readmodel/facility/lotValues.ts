@@ -1,6 +1,6 @@
 import { MaxUint256 } from "ethers";
 
-import type { LotValue } from "../../protocol/api/values.ts";
+import type { LotValue } from "../../schemas/values.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { lotValueOf } from "../../chain/lotValue.ts";
 import { atMost } from "../../chain/atMost.ts";

@@ -1,4 +1,4 @@
-import type { NextPayment } from "../../protocol/api/facilities.ts";
+import type { NextPayment } from "../../schemas/facilities.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { waitText, type DateCause, type RentCause, type Wait } from "../../protocol/waits.ts";
 import { eventSql } from "../../chain/eventFields.ts";

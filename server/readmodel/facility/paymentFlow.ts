@@ -1,8 +1,8 @@
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { minus, sum } from "../../model/waterfall.ts";
-import type { Payment } from "../../protocol/api/facilities.ts";
-import type { FlowSource, FlowUse, PaymentFlow } from "../../protocol/api/paymentFlow.ts";
+import type { Payment } from "../../schemas/facilities.ts";
+import type { FlowSource, FlowUse, PaymentFlow } from "../../schemas/paymentFlow.ts";
 import { createdAt } from "./deals.ts";
 import { lotRentsOf, type LotRent } from "./lotRents.ts";
 import { paymentsBefore } from "./payments.ts";

@@ -1,4 +1,4 @@
-import type { CalendarDate, ClassDate, Payment } from "../../protocol/api/facilities.ts";
+import type { CalendarDate, ClassDate, Payment } from "../../schemas/facilities.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { SCHEDULED_STATES, STEP_KINDS } from "../../protocol/deal.ts";
 import { dateAt } from "../../model/dates.ts";

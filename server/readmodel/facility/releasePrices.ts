@@ -1,7 +1,7 @@
 import { MaxUint256 } from "ethers";
 
 import type { BlockRow } from "../../chain/events.ts";
-import type { ReleasePrices } from "../../protocol/api/facilities.ts";
+import type { ReleasePrices } from "../../schemas/facilities.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import type { InView } from "../views.ts";
 import { booksOf } from "./books.ts";

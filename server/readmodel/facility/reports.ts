@@ -1,8 +1,8 @@
-import type { Facility } from "../../protocol/api/api.ts";
-import type { Arrears, Payment } from "../../protocol/api/facilities.ts";
-import type { MonthlyReport, ReportListItem } from "../../protocol/api/reports.ts";
-import type { Invoice, Receivable } from "../../protocol/api/leases.ts";
-import type { FacilityTelemetry } from "../../protocol/api/values.ts";
+import type { Facility } from "../../schemas/api.ts";
+import type { Arrears, Payment } from "../../schemas/facilities.ts";
+import type { MonthlyReport, ReportListItem } from "../../schemas/reports.ts";
+import type { Invoice, Receivable } from "../../schemas/leases.ts";
+import type { FacilityTelemetry } from "../../schemas/values.ts";
 import { addMonths } from "../../protocol/calendar.ts";
 import { EPOCH_SEC } from "../../protocol/units.ts";
 import { eventSql } from "../../chain/eventFields.ts";

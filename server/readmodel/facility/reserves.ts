@@ -1,4 +1,4 @@
-import type { Reserve } from "../../protocol/api/history.ts";
+import type { Reserve } from "../../schemas/history.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import type { RequiredContract } from "../../protocol/systemContracts.ts";

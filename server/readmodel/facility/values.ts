@@ -1,13 +1,13 @@
 import { scheduledYield, isScheduled, type Standing } from "../../model/outlook.ts";
 import { olderExitParts } from "../../older/valueParts.ts";
-import type { Price } from "../../protocol/api/exchange.ts";
-import type { FacilityClass } from "../../protocol/api/facilities.ts";
-import type { ClassValue, FacilityValue } from "../../protocol/api/values.ts";
-import type { Facility } from "../../protocol/api/api.ts";
+import type { Price } from "../../schemas/exchange.ts";
+import type { FacilityClass } from "../../schemas/facilities.ts";
+import type { ClassValue, FacilityValue } from "../../schemas/values.ts";
+import type { Facility } from "../../schemas/api.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { SCHEDULED_STATES } from "../../protocol/deal.ts";
 import { BPS, WAD } from "../../protocol/units.ts";
-import { rateBpsOf } from "../../protocol/wording/debtTerms.ts";
+import { rateBpsOf } from "../../wording/debtTerms.ts";
 import type { BlockRow } from "../../chain/events.ts";
 
 // The value of a facility and its classes. The valuation contract computes it at a block. This file adds the parts that

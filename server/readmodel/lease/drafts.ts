@@ -1,5 +1,5 @@
-import type { LeaseDraft, LeaseTermsJson } from "../../protocol/api/drafts.ts";
-import type { LotDetail } from "../../protocol/api/api.ts";
+import type { LeaseDraft, LeaseTermsJson } from "../../protocol/leasing/drafts.ts";
+import type { LotDetail } from "../../schemas/api.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { signedOf, termsDigest, termsFaults } from "../../protocol/leaseTerms.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";

@@ -1,4 +1,4 @@
-import type { Invoice, Receivable, ReceivableState } from "../../protocol/api/leases.ts";
+import type { Invoice, Receivable, ReceivableState } from "../../schemas/leases.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import type { PageAfter } from "../pages.ts";
 import { type EventArgs, eventSql } from "../../chain/eventFields.ts";

@@ -1,4 +1,4 @@
-import type { Lease, LeaseState } from "../../protocol/api/leases.ts";
+import type { Lease, LeaseState } from "../../schemas/leases.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { EFFICIENCY_METRICS, PRICINGS } from "../../protocol/lease.ts";
 import type { PageAfter } from "../pages.ts";

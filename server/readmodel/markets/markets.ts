@@ -12,7 +12,7 @@ import {
 } from "../../model/liquidation.ts";
 import { accrued, healthOf, suppliedAssets, utilizationWad, yearlyWad, type MarketTotals } from "../../model/market.ts";
 import { isOlder } from "../../older/marks.ts";
-import type { Liquidation, Market, MarketPoint, Position } from "../../protocol/api/markets.ts";
+import type { Liquidation, Market, MarketPoint, Position } from "../../schemas/markets.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { collateralPrices, flagOf, pricesFor } from "../../protocol/financing/collateralSale.ts";
 import { BPS, WAD, YEAR_SEC } from "../../protocol/units.ts";

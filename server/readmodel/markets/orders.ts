@@ -4,7 +4,7 @@ import {
   type OrderRecord,
   type OrderTerms,
   type SignedOrder,
-} from "../../protocol/api/exchange.ts";
+} from "../../schemas/exchange.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { orderHash, type Order } from "../../protocol/order.ts";

@@ -1,6 +1,6 @@
 import { id } from "ethers";
 
-import type { IndexDay, Price } from "../../protocol/api/exchange.ts";
+import type { IndexDay, Price } from "../../schemas/exchange.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";

@@ -1,6 +1,6 @@
 import { BATCH_STEP_SEC, neededStepCount, type FillLimit } from "../../model/batch.ts";
 import { isOlder } from "../../older/marks.ts";
-import type { Vault, VaultHolding, VaultRequest } from "../../protocol/api/exchange.ts";
+import type { Vault, VaultHolding, VaultRequest } from "../../schemas/exchange.ts";
 import { answerOr, answerOrRefusal, type Contracts } from "../../protocol/contracts.ts";
 import { BPS, RAY, WAD } from "../../protocol/units.ts";
 import type { PageAfter } from "../pages.ts";

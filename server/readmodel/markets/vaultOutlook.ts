@@ -1,5 +1,5 @@
-import type { CalendarDate } from "../../protocol/api/facilities.ts";
-import type { VaultOutlook } from "../../protocol/api/vaultOutlook.ts";
+import type { CalendarDate } from "../../schemas/facilities.ts";
+import type { VaultOutlook } from "../../schemas/vaultOutlook.ts";
 import { INTERFACES, type Contracts } from "../../protocol/contracts.ts";
 import { DAY_SEC, YEAR_SEC } from "../../protocol/units.ts";
 import { eventSql } from "../../chain/eventFields.ts";

@@ -1,8 +1,8 @@
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import type { Directory } from "../../chain/registry.ts";
-import type { LotDetail } from "../../protocol/api/api.ts";
-import type { ComparedLot, Comparison } from "../../protocol/api/operators.ts";
+import type { LotDetail } from "../../schemas/api.ts";
+import type { ComparedLot, Comparison } from "../../schemas/operators.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { emptyMeter, ratiosOf, subtractMeter, unpackMeter, type Meter } from "../../protocol/telemetry/meter.ts";
 import { metersOfWords } from "../../protocol/telemetry/report.ts";

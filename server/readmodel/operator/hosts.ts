@@ -1,5 +1,5 @@
 import { eventSql } from "../../chain/eventFields.ts";
-import type { Host } from "../../protocol/api/operators.ts";
+import type { Host } from "../../schemas/operators.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { int8Array } from "../../store/arrays.ts";
 import type { Db } from "../../store/db.ts";

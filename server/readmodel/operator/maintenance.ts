@@ -1,6 +1,6 @@
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
-import type { Maintenance } from "../../protocol/api/operators.ts";
+import type { Maintenance } from "../../schemas/operators.ts";
 import { MAINTENANCE_REASONS } from "../../protocol/leasing/maintenance.ts";
 
 // The maintenance that was agreed and announced for a lease, from events.

@@ -9,11 +9,11 @@ import type {
   NewRequest,
   Permission,
   SignedCredential,
-} from "../../protocol/api/credentials.ts";
+} from "../../schemas/credentials.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { INVESTOR_CATEGORIES } from "../../protocol/deal.ts";
-import { checkRequest, demandNote, gateCredential } from "../../protocol/papers/credential.ts";
+import { checkRequest, demandNote, gateCredential } from "../../wording/papers/credential.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 import type { Db } from "../../store/db.ts";

@@ -1,7 +1,7 @@
-import type { Facility } from "../../protocol/api/api.ts";
-import type { PublishedProspectus, SignedProspectus } from "../../protocol/api/prospectus.ts";
+import type { Facility } from "../../schemas/api.ts";
+import type { PublishedProspectus, SignedProspectus } from "../../schemas/prospectus.ts";
 import type { Hex } from "../../protocol/bytes.ts";
-import { checkProspectus, prospectusDigest } from "../../protocol/papers/prospectus.ts";
+import { checkProspectus, prospectusDigest } from "../../wording/papers/prospectus.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { signerOf } from "../../protocol/telemetry/signature.ts";
 import { bytes } from "../../store/queries.ts";

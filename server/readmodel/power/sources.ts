@@ -1,6 +1,6 @@
 import { eventSql, type NamedEvent } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
-import type { Allowance, Commitment, PowerEvent, Programme } from "../../protocol/api/power.ts";
+import type { Allowance, Commitment, PowerEvent, Programme } from "../../schemas/power.ts";
 import type { PageBefore } from "../pages.ts";
 import type { InView } from "../views.ts";
 import { powerBookOf, type PowerBook } from "../../model/power/book.ts";

@@ -1,5 +1,5 @@
-import type { LotDetail } from "../../protocol/api/api.ts";
-import type { Alert } from "../../protocol/api/registry.ts";
+import type { LotDetail } from "../../schemas/api.ts";
+import type { Alert } from "../../schemas/registry.ts";
 import type { Directory } from "../../chain/registry.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";

@@ -1,5 +1,5 @@
-import type { Bond, Dispute } from "../../protocol/api/registry.ts";
-import { DISPUTE_STATES } from "../../protocol/api/registry.ts";
+import type { Bond, Dispute } from "../../schemas/registry.ts";
+import { DISPUTE_STATES } from "../../schemas/registry.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { BPS } from "../../protocol/units.ts";
 import type { PageAfter, PageBefore } from "../pages.ts";

@@ -1,4 +1,4 @@
-import type { IdentitySearch } from "../../protocol/api/registry.ts";
+import type { IdentitySearch } from "../../schemas/registry.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { identityAnchor, nodeKeyHash } from "../../protocol/telemetry/identity.ts";
 import { type EventArgs, type EventName, type NamedEvent, eventSql } from "../../chain/eventFields.ts";

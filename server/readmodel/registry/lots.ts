@@ -1,4 +1,4 @@
-import type { LotDetail, LotMeterRecord } from "../../protocol/api/api.ts";
+import type { LotDetail, LotMeterRecord } from "../../schemas/api.ts";
 import { countryText, type Hex } from "../../protocol/bytes.ts";
 import { emptyMeter, ratiosOf, subtractMeter, unpackMeter, type Meter } from "../../protocol/telemetry/meter.ts";
 import type { PageAfter } from "../pages.ts";

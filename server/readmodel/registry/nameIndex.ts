@@ -2,7 +2,7 @@ import { LRUCache } from "lru-cache";
 
 import { Failure } from "../../base/failure.ts";
 import { bytesOf, type Hex } from "../../protocol/bytes.ts";
-import { boardsOfLot } from "../../protocol/audit/signedNames.ts";
+import { boardsOfLot } from "../../audit/signedNames.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { namesOf, readBoards, type Board } from "../../protocol/telemetry/boardNames.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";

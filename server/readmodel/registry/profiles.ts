@@ -1,4 +1,4 @@
-import type { Profile } from "../../protocol/api/profiles.ts";
+import type { Profile } from "../../schemas/profiles.ts";
 import { shownName, shownWebsite } from "../../protocol/profile.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";

@@ -1,4 +1,4 @@
-import type { Model, NodeRecord, Site } from "../../protocol/api/registry.ts";
+import type { Model, NodeRecord, Site } from "../../schemas/registry.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { nodeKeyHash } from "../../protocol/telemetry/identity.ts";
 import type { PageAfter } from "../pages.ts";

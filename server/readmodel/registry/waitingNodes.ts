@@ -1,6 +1,6 @@
 import type { View } from "../../chain/events.ts";
 import type { Directory } from "../../chain/registry.ts";
-import type { LotDetail } from "../../protocol/api/api.ts";
+import type { LotDetail } from "../../schemas/api.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import type { IdentityIndex } from "./identityIndex.ts";
 import { lotAt, lotsAfter } from "./lots.ts";

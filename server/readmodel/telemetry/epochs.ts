@@ -1,6 +1,6 @@
 import { getAddress } from "ethers";
 
-import type { Epoch, EpochDetail } from "../../protocol/api/api.ts";
+import type { Epoch, EpochDetail } from "../../schemas/api.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { metersOfWords } from "../../protocol/telemetry/report.ts";
 import type { PageBefore } from "../pages.ts";

@@ -12,7 +12,7 @@ import {
   type DeviceHour,
   type SignedReadingJson,
 } from "../../protocol/telemetry/reading.ts";
-import type { DeviceLeafJson } from "../../protocol/audit/proof.ts";
+import type { DeviceLeafJson } from "../../protocol/telemetry/proof.ts";
 import { buildTree, rootOf, type Tree } from "../../protocol/telemetry/tree.ts";
 
 /**

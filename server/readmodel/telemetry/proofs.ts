@@ -1,8 +1,8 @@
 import { Failure } from "../../base/failure.ts";
 import { hexOf, type Hex } from "../../protocol/bytes.ts";
-import type { AbsenceProof, DeviceProof } from "../../protocol/audit/proof.ts";
-import type { LotProof } from "../../protocol/audit/proofLot.ts";
-import type { LotHour } from "../../protocol/api/api.ts";
+import type { AbsenceProof, DeviceProof } from "../../protocol/telemetry/proof.ts";
+import type { LotProof } from "../../audit/proofLot.ts";
+import type { LotHour } from "../../schemas/api.ts";
 import { MILLI } from "../../protocol/units.ts";
 import { proofOf, rangeProofOf, rootOf } from "../../protocol/telemetry/tree.ts";
 import { NO_ACTIVITY, leafOfAnchor, leavesBefore, readerOf, type ProofIndex } from "./proofIndex.ts";

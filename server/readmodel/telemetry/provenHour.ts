@@ -1,7 +1,7 @@
 import { Failure } from "../../base/failure.ts";
-import type { LotHour } from "../../protocol/api/api.ts";
-import { parseLeaf, type AbsenceProof, type DeviceLeafJson, type DeviceProof } from "../../protocol/audit/proof.ts";
-import type { LotProof } from "../../protocol/audit/proofLot.ts";
+import type { LotHour } from "../../schemas/api.ts";
+import { parseLeaf, type AbsenceProof, type DeviceLeafJson, type DeviceProof } from "../../protocol/telemetry/proof.ts";
+import type { LotProof } from "../../audit/proofLot.ts";
 import { hexOf, type Hex } from "../../protocol/bytes.ts";
 import { keccakText } from "../../protocol/keccak.ts";
 import { jsonOf } from "../../protocol/telemetry/fields.ts";

@@ -1,4 +1,4 @@
-import type { FacilityTelemetry } from "../../protocol/api/values.ts";
+import type { FacilityTelemetry } from "../../schemas/values.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import {
   addMeter,

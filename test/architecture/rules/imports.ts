@@ -25,8 +25,10 @@ const CONTRACTS: Record<string, string[]> = {
   audit: [],
 };
 
+/** The pure core. Each of its folders imports only those before it. */
+const CORE = ["server/protocol", "server/schemas", "server/wording", "server/audit"];
 /** What every role may use: the pure core, small tools and settings, and the checks of keys and evidence. */
-const BASE = ["server/protocol", "server/base", "server/attestation", "types"];
+const BASE = [...CORE, "server/base", "server/attestation", "types"];
 /** The roles of the server, a folder each. */
 const ROLES = [
   "server/store",
@@ -47,14 +49,17 @@ const ROLES = [
 const TYPESCRIPT: Record<string, string[]> = {
   types: [],
   "server/protocol": ["types"],
+  "server/schemas": ["server/protocol"],
+  "server/wording": ["server/protocol", "server/schemas", "types"],
+  "server/audit": ["server/protocol", "server/schemas", "server/wording", "types"],
   // The model of a deal, to which contracts are compared: pure, it runs where the protocol does.
-  "server/model": ["server/protocol"],
+  "server/model": CORE,
   // Rules that only older deployments follow. Pure too.
-  "server/older": ["server/protocol", "server/model"],
+  "server/older": [...CORE, "server/model"],
   // What an account can do, defined once for the command line, the portal and the exit.
-  "server/actions": ["server/protocol", "server/model", "server/older", "types"],
-  "server/base": ["server/protocol", "types"],
-  "server/attestation": ["server/protocol", "server/base", "types"],
+  "server/actions": [...CORE, "server/model", "server/older", "types"],
+  "server/base": [...CORE, "types"],
+  "server/attestation": [...CORE, "server/base", "types"],
   "server/store": BASE,
   // Report and node keys, wherever they are kept: a key never leaves this folder.
   "server/keys": BASE,
@@ -118,7 +123,7 @@ const TYPESCRIPT: Record<string, string[]> = {
   packages: ["server/cli"],
   // The page that needs no server reads the chain by itself.
   "web/exit": [...BASE, "web", "server/exit", "server/actions", "server/chain"],
-  web: ["server/protocol", "server/model", "server/older", "server/actions", "types"],
+  web: [...CORE, "server/model", "server/older", "server/actions", "types"],
   test: [
     "world",
     "simulate",
@@ -146,7 +151,7 @@ const TYPESCRIPT: Record<string, string[]> = {
 const HARDHAT_READER = "server/cli/deploy/hardhatNetwork.ts";
 
 /** Areas that run in a browser. */
-const PURE = new Set(["server/protocol", "server/model", "server/older", "server/actions"]);
+const PURE = new Set([...CORE, "server/model", "server/older", "server/actions"]);
 
 /** These packages do too (jose by WebCrypto alone, csv-parse by its build for browsers). */
 const ISOMORPHIC = new Set([

@@ -6,7 +6,7 @@ import {
   STATEMENT,
   statementHash,
   type AuditStatement,
-} from "../../../server/protocol/audit/auditStatement.ts";
+} from "../../../server/protocol/auditStatement.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
 
 const { ethers, networkHelpers } = await network.create();

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { id, type Signer } from "ethers";
 import { openFiles, type Files } from "../../../server/store/files.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
-import { doubledDevices, type PublishedLot } from "../../../server/protocol/audit/duplicates.ts";
+import { doubledDevices, type PublishedLot } from "../../../server/audit/duplicates.ts";
 import { identityAnchor, nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";
 import {
   identifiedLeaf,

@@ -3,7 +3,7 @@ import { id } from "ethers";
 import { owedOf } from "../../../server/model/compute/claims.ts";
 import { auditIncome } from "../../../server/model/income/audit.ts";
 import type { IncomeEvent } from "../../../server/model/income/facts.ts";
-import type { FiledEpoch } from "../../../server/protocol/audit/auditHistory.ts";
+import type { FiledEpoch } from "../../../server/audit/auditHistory.ts";
 import { hoursOf, openBook, type Allocation } from "../../../server/protocol/compute/book.ts";
 import { rightOf } from "../../../server/protocol/compute/rights.ts";
 import { plainEvent } from "../../../server/protocol/plainEvent.ts";

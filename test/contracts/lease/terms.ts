@@ -7,7 +7,7 @@ import {
   termsDigest,
   termsFaults,
 } from "../../../server/protocol/leaseTerms.ts";
-import type { LeaseTermsJson } from "../../../server/protocol/api/drafts.ts";
+import type { LeaseTermsJson } from "../../../server/protocol/leasing/drafts.ts";
 import { domainOf as signedDomainOf } from "../../../server/protocol/typed.ts";
 import type { Terms } from "../leases-stage.ts";
 import {

@@ -3,12 +3,7 @@ import { expect } from "chai";
 import { ZeroAddress } from "ethers";
 import type { VerifiedReading } from "../../../server/protocol/telemetry/aggregate.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
-import {
-  deviceLeavesOf,
-  statementCall,
-  twoReports,
-  type FiledStatement,
-} from "../../../server/protocol/audit/faults.ts";
+import { deviceLeavesOf, statementCall, twoReports, type FiledStatement } from "../../../server/audit/faults.ts";
 import { nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import type { DeviceLeaf } from "../../../server/protocol/telemetry/leaf.ts";

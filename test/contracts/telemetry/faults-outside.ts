@@ -10,7 +10,7 @@ import {
   type FaultProof,
   type FiledStatement,
   type Point,
-} from "../../../server/protocol/audit/faults.ts";
+} from "../../../server/audit/faults.ts";
 import { checkReadingSet, readingSetLines } from "../../../server/protocol/telemetry/publication.ts";
 import { readingDomain } from "../../../server/protocol/telemetry/reading.ts";
 import { Bonds__factory } from "../../../types/factories/bond/Bonds__factory.ts";

@@ -9,7 +9,7 @@ import {
   twoReports,
   type FaultProof,
   type FiledStatement,
-} from "../../../server/protocol/audit/faults.ts";
+} from "../../../server/audit/faults.ts";
 import type { DeviceLeaf } from "../../../server/protocol/telemetry/leaf.ts";
 import { Stage, leafCall } from "../faults-stage.ts";
 import { ORACLE_BOND, configOf } from "../faults-world.ts";

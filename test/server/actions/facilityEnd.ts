@@ -4,9 +4,9 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import type { Program } from "../../../server/local.ts";
-import type { Summary } from "../../../server/protocol/api/api.ts";
-import type { VaultHolding } from "../../../server/protocol/api/exchange.ts";
-import type { Payment } from "../../../server/protocol/api/facilities.ts";
+import type { Summary } from "../../../server/schemas/api.ts";
+import type { VaultHolding } from "../../../server/schemas/exchange.ts";
+import type { Payment } from "../../../server/schemas/facilities.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { FACILITY_STATES } from "../../../server/protocol/deal.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../server/protocol/seconds.ts";

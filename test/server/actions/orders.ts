@@ -2,7 +2,7 @@ import { expect } from "chai";
 import type { ActionContext, LateStep } from "../../../server/actions/action.ts";
 import { amountsAt, orderPlan } from "../../../server/actions/orders.ts";
 import { signedDigest } from "../../../server/protocol/order.ts";
-import type { SignedOrder } from "../../../server/protocol/api/exchange.ts";
+import type { SignedOrder } from "../../../server/schemas/exchange.ts";
 import { USD } from "../../contracts/facility-world.ts";
 import { networkHelpers, stage } from "../../contracts/exchange-world.ts";
 

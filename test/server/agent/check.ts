@@ -8,8 +8,8 @@ import { expect } from "chai";
 
 import { checkOracle, checkRegistry, checkSources, runChecks } from "../../../server/agent/check.ts";
 import { pointOf } from "../../../server/attestation/nodekey.ts";
-import type { LotDetail } from "../../../server/protocol/api/api.ts";
-import type { IdentitySearch, NodeRecord } from "../../../server/protocol/api/registry.ts";
+import type { LotDetail } from "../../../server/schemas/api.ts";
+import type { IdentitySearch, NodeRecord } from "../../../server/schemas/registry.ts";
 import { canonicalDeviceName, identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import type { NodePoint } from "../../../server/protocol/telemetry/nodePoint.ts";
 import { NODE, POINT, UUIDS, newFolder, scrapeOf } from "./bench.ts";

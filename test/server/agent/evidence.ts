@@ -2,7 +2,7 @@ import { expect } from "chai";
 
 import { startEvidence, type EvidenceOptions } from "../../../server/agent/evidence.ts";
 import { isSignedBy, keyOf, signReading } from "../../../server/attestation/nodekey.ts";
-import { evidenceHash, parseNodeEvidence, type SignedEvidence } from "../../../server/protocol/audit/nodeEvidence.ts";
+import { evidenceHash, parseNodeEvidence, type SignedEvidence } from "../../../server/audit/nodeEvidence.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { gpuMaker } from "../gpuBench.ts";
 import { DOMAIN, KEY, POINT, newFolder } from "./bench.ts";

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 
 import { runGateway, type RunningGateway } from "../../../server/agent/gateway.ts";
-import type { EpochDetail } from "../../../server/protocol/api/api.ts";
+import type { EpochDetail } from "../../../server/schemas/api.ts";
 import { startProgram, type Program } from "../../../server/local.ts";
 import { signReading } from "../../../server/attestation/nodekey.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";

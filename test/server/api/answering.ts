@@ -10,7 +10,7 @@ import { noteBlock, type BlockMark } from "../../../server/readmodel/asOf.ts";
 import { columnsOf, csvOf } from "../../../server/api/csv.ts";
 import type { Api } from "../../../server/api/http.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
-import { LeaseSchema } from "../../../server/protocol/api/leases.ts";
+import { LeaseSchema } from "../../../server/schemas/leases.ts";
 import { orNull } from "../../../server/protocol/schemaTypes.ts";
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
 import { HASH, refusalOf, sampleSources } from "./sample.ts";

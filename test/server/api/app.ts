@@ -3,7 +3,7 @@ import { expect } from "chai";
 import type { InjectOptions } from "fastify";
 import { buildApp } from "../../../server/api/app.ts";
 import type { SettingName } from "../../../server/base/config.ts";
-import type { Problem } from "../../../server/protocol/api/api.ts";
+import type { Problem } from "../../../server/schemas/api.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import type { Sinks } from "../../../server/ingest/sinks.ts";
 import type { Sources } from "../../../server/readmodel/readmodel.ts";

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { buildApp } from "../../../server/api/app.ts";
 import type { Api } from "../../../server/api/http.ts";
 import { demoBar } from "../../../server/api/routes/demo.ts";
-import type { DemoContext } from "../../../server/protocol/api/demo.ts";
+import type { DemoContext } from "../../../server/schemas/demo.ts";
 import { testConfig } from "../testConfig.ts";
 import { ADDRESS, sampleSources } from "./sample.ts";
 

@@ -6,7 +6,7 @@ import { AGENTS_BACKLOG, buildApp, listen } from "../../../server/api/app.ts";
 import { Failure } from "../../../server/base/failure.ts";
 import type { SettingName } from "../../../server/base/config.ts";
 import type { Api } from "../../../server/api/http.ts";
-import type { Problem } from "../../../server/protocol/api/api.ts";
+import type { Problem } from "../../../server/schemas/api.ts";
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
 import { ADDRESS, HASH, refusalOf, sampleSources } from "./sample.ts";
 import { testConfig } from "../testConfig.ts";

@@ -1,6 +1,6 @@
-import type { HistoryEvent, Reserve } from "../../../server/protocol/api/history.ts";
+import type { HistoryEvent, Reserve } from "../../../server/schemas/history.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
-import type { AbsenceProof, DeviceProof } from "../../../server/protocol/audit/proof.ts";
+import type { AbsenceProof, DeviceProof } from "../../../server/protocol/telemetry/proof.ts";
 import { columnsOf, type PaperRow, type Papers } from "../../../server/readmodel/audit/paperTable.ts";
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
 

@@ -1,4 +1,4 @@
-import type { Vault } from "../../../server/protocol/api/exchange.ts";
+import type { Vault } from "../../../server/schemas/exchange.ts";
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 

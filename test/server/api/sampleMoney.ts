@@ -1,7 +1,7 @@
-import type { CalendarDate, Holder, NextPayment } from "../../../server/protocol/api/facilities.ts";
-import type { Invoice, Lease, Receivable } from "../../../server/protocol/api/leases.ts";
-import type { Appraisal, FacilityTelemetry, FacilityValue, LotValue } from "../../../server/protocol/api/values.ts";
-import type { Flow, PortfolioTotal, Position } from "../../../server/protocol/api/money.ts";
+import type { CalendarDate, Holder, NextPayment } from "../../../server/schemas/facilities.ts";
+import type { Invoice, Lease, Receivable } from "../../../server/schemas/leases.ts";
+import type { Appraisal, FacilityTelemetry, FacilityValue, LotValue } from "../../../server/schemas/values.ts";
+import type { Flow, PortfolioTotal, Position } from "../../../server/schemas/money.ts";
 import { sampleReport } from "./sampleReport.ts";
 import type { MoneySources } from "../../../server/readmodel/moneySources.ts";
 

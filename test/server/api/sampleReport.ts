@@ -1,4 +1,4 @@
-import type { MonthlyReport } from "../../../server/protocol/api/reports.ts";
+import type { MonthlyReport } from "../../../server/schemas/reports.ts";
 
 const ADDRESS = "0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed";
 const HASH = `0x${"ab".repeat(32)}`;

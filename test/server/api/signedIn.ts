@@ -1,6 +1,6 @@
 import type { Wallet } from "ethers";
 import type { Program } from "../../../server/local.ts";
-import type { Challenge } from "../../../server/protocol/api/session.ts";
+import type { Challenge } from "../../../server/schemas/session.ts";
 
 // Asking a running program's API as an account that signed in.
 

@@ -3,7 +3,7 @@ import { AbiCoder, concat, getCreate2Address, keccak256, Wallet, ZeroHash } from
 import { network } from "hardhat";
 import { buildApp } from "../../../server/api/app.ts";
 import type { Api } from "../../../server/api/http.ts";
-import type { Challenge, Session } from "../../../server/protocol/api/session.ts";
+import type { Challenge, Session } from "../../../server/schemas/session.ts";
 import { platformSources } from "../../../server/readmodel/platformSources.ts";
 import { testConfig } from "../testConfig.ts";
 import { refusalOf, sampleSources } from "./sample.ts";

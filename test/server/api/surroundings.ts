@@ -7,11 +7,11 @@ import { expect } from "chai";
 import { buildApp, listen } from "../../../server/api/app.ts";
 import type { SettingName } from "../../../server/base/config.ts";
 import type { Api } from "../../../server/api/http.ts";
-import type { Happening } from "../../../server/protocol/api/stream.ts";
+import type { Happening } from "../../../server/schemas/stream.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { BlockMark } from "../../../server/readmodel/asOf.ts";
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
-import type { OrderRecord } from "../../../server/protocol/api/exchange.ts";
+import type { OrderRecord } from "../../../server/schemas/exchange.ts";
 import { ADDRESS, HASH, refusalOf, sampleSources } from "./sample.ts";
 import { testConfig } from "../testConfig.ts";
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import retry from "p-retry";
 
-import type { EpochDetail } from "../../../server/protocol/api/api.ts";
+import type { EpochDetail } from "../../../server/schemas/api.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { openArchive } from "../../../server/store/archive/archive.ts";
 import { filesIn } from "../../../server/store/files.ts";

@@ -5,7 +5,7 @@ import * as model from "../../../server/model/facility.ts";
 import { FORMULA_WORDS, formulaText, formulasOf } from "../../../server/model/formulas.ts";
 import { distribute } from "../../../server/model/payment.ts";
 import type { FacilityTerms } from "../../../server/model/types.ts";
-import { exactDigitCount, exactText } from "../../../server/protocol/audit/exactAmounts.ts";
+import { exactDigitCount, exactText } from "../../../server/audit/exactAmounts.ts";
 import { at, dealTerms, RESIDUAL, SENIOR } from "../model/stage.ts";
 import { calculated } from "./calculator.ts";
 

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 
-import type { LotDetail } from "../../../server/protocol/api/api.ts";
-import { compareInventory, readInventory } from "../../../server/protocol/audit/inventory.ts";
-import { doubledBoards } from "../../../server/protocol/audit/servedLots.ts";
+import type { LotDetail } from "../../../server/schemas/api.ts";
+import { compareInventory, readInventory } from "../../../server/audit/inventory.ts";
+import { doubledBoards } from "../../../server/audit/servedLots.ts";
 import { FileFault } from "../../../server/protocol/files/text.ts";
 
 const uuid = (n: number) => `GPU-12345678-ABCD-1234-1234-00000000000${n}`;

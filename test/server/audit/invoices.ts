@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { concat, id, keccak256, ZeroHash } from "ethers";
 
-import { inventoryEvidence } from "../../../server/protocol/audit/inventory.ts";
-import { costsText, readInvoices } from "../../../server/protocol/audit/invoices.ts";
+import { inventoryEvidence } from "../../../server/audit/inventory.ts";
+import { costsText, readInvoices } from "../../../server/audit/invoices.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 
 const fileOf = (name: string, ...rows: string[]) => ({ name, bytes: Buffer.from(rows.join("\n")) });

@@ -5,8 +5,8 @@ import { id } from "ethers";
 
 import { papersPdf } from "../../../server/api/papers/papersPdf.ts";
 import { paperCsv } from "../../../server/api/papers/spreadsheets.ts";
-import type { HistoryEvent } from "../../../server/protocol/api/history.ts";
-import { drawSample } from "../../../server/protocol/audit/sample.ts";
+import type { HistoryEvent } from "../../../server/schemas/history.ts";
+import { drawSample } from "../../../server/audit/sample.ts";
 import { incomeTable } from "../../../server/readmodel/audit/incomeTable.ts";
 import type { PaperCell } from "../../../server/readmodel/audit/paperTable.ts";
 import { needs } from "../../needs.ts";

@@ -5,7 +5,7 @@ import { expect } from "chai";
 import { Telemetry__factory } from "../../../types/factories/telemetry/Telemetry__factory.ts";
 import { codeOf } from "../../../server/base/failure.ts";
 import { chainReader } from "../../../server/chain/chainReader.ts";
-import type { FiledEpoch } from "../../../server/protocol/audit/auditHistory.ts";
+import type { FiledEpoch } from "../../../server/audit/auditHistory.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";

@@ -8,7 +8,7 @@ import { startFollower, type Follower } from "../../../server/chain/follow.ts";
 import { draftsBefore, insertDraft } from "../../../server/readmodel/lease/drafts.ts";
 import { rebuild } from "../../../server/chain/rebuild.ts";
 import type { Store } from "../../../server/store/store.ts";
-import type { LeaseTermsJson } from "../../../server/protocol/api/drafts.ts";
+import type { LeaseTermsJson } from "../../../server/protocol/leasing/drafts.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { PRICINGS } from "../../../server/protocol/lease.ts";

@@ -6,7 +6,7 @@ import { expect } from "chai";
 import { audit, type AuditRequest } from "../../../server/cli/audit/command.ts";
 import { codeOf } from "../../../server/base/failure.ts";
 import type { Program } from "../../../server/local.ts";
-import type { LotHour } from "../../../server/protocol/api/api.ts";
+import type { LotHour } from "../../../server/schemas/api.ts";
 import { FLAG_SM_FROM_ENGINE } from "../../../server/protocol/telemetry/reading.ts";
 import {
   HOUR_SEC,

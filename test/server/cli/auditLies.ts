@@ -1,12 +1,12 @@
 import { expect } from "chai";
 
 import type { Aggregation, VerifiedReading } from "../../../server/protocol/telemetry/aggregate.ts";
-import type { FiledCall } from "../../../server/protocol/audit/auditHistory.ts";
+import type { FiledCall } from "../../../server/audit/auditHistory.ts";
 import { ZERO_BYTES32, type Hex } from "../../../server/protocol/bytes.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { packMeter, unpackMeter } from "../../../server/protocol/telemetry/meter.ts";
 import type { Reading } from "../../../server/protocol/telemetry/reading.ts";
-import type { ContractEvent } from "../../../server/protocol/audit/registryHistory.ts";
+import type { ContractEvent } from "../../../server/audit/registryHistory.ts";
 import type { Report } from "../../../server/protocol/telemetry/report.ts";
 import { epochEndAt, epochStartAt } from "../../../server/protocol/units.ts";
 import { FIRST, TDP, auditOf, signed, type Lies } from "./lyingOracles.ts";

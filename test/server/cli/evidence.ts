@@ -17,7 +17,7 @@ import {
   evidenceText,
   parseNodeEvidence,
   type SignedEvidence,
-} from "../../../server/protocol/audit/nodeEvidence.ts";
+} from "../../../server/audit/nodeEvidence.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { codeOf } from "../../../server/base/failure.ts";
 import { send } from "../../../server/protocol/contracts.ts";

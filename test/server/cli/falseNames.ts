@@ -3,7 +3,7 @@ import { Wallet, concat, id } from "ethers";
 
 import { nodeKeyOf } from "../../../world/cast.ts";
 import type { Program } from "../../../server/local.ts";
-import type { Alert, IdentitySearch } from "../../../server/protocol/api/registry.ts";
+import type { Alert, IdentitySearch } from "../../../server/schemas/registry.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import { keyFolder } from "../keys/bench.ts";

@@ -7,7 +7,7 @@ import { fixDay } from "../../../world/quotes.ts";
 import { fund } from "../../../world/seed.ts";
 import { actorsOf } from "../../../world/actors.ts";
 import { send } from "../../../server/protocol/contracts.ts";
-import { SignedOrderSchema } from "../../../server/protocol/api/exchange.ts";
+import { SignedOrderSchema } from "../../../server/schemas/exchange.ts";
 import { orderHash, signedDigest, type Order } from "../../../server/protocol/order.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
 import { FIRST_EPOCH, FIRST_PAYMENT_AT, readingOf, startStage, wire, type Stage } from "../../worlds/withOracles.ts";

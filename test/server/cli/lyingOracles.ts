@@ -9,8 +9,8 @@ import {
   type Aggregation,
   type VerifiedReading,
 } from "../../../server/protocol/telemetry/aggregate.ts";
-import { startAudit, type AuditTotals } from "../../../server/protocol/audit/audit.ts";
-import { telemetryHistory, type Difference, type FiledCall } from "../../../server/protocol/audit/auditHistory.ts";
+import { startAudit, type AuditTotals } from "../../../server/audit/audit.ts";
+import { telemetryHistory, type Difference, type FiledCall } from "../../../server/audit/auditHistory.ts";
 import { ZERO_BYTES32, type Hex } from "../../../server/protocol/bytes.ts";
 import { noDrops } from "../../../server/protocol/telemetry/drops.ts";
 import { identityAnchor, nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";
@@ -21,7 +21,7 @@ import { methodologyText } from "../../../server/protocol/telemetry/methodology.
 import { readingSetLines } from "../../../server/protocol/telemetry/publication.ts";
 import { readingDomain, readingHash, type Reading } from "../../../server/protocol/telemetry/reading.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
-import type { ContractEvent } from "../../../server/protocol/audit/registryHistory.ts";
+import type { ContractEvent } from "../../../server/audit/registryHistory.ts";
 import {
   buildReport,
   configDigestOf,

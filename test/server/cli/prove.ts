@@ -5,7 +5,7 @@ import { Wallet } from "ethers";
 
 import type { Program } from "../../../server/local.ts";
 import { ZERO_BYTES32, type Hex } from "../../../server/protocol/bytes.ts";
-import { statementIn } from "../../../server/protocol/audit/faults.ts";
+import { statementIn } from "../../../server/audit/faults.ts";
 import { packSignatures } from "../../../server/protocol/telemetry/quorum.ts";
 import { filingCall, reportCall } from "../../../server/protocol/telemetry/report.ts";
 import { parseAssets } from "../../../server/protocol/units.ts";

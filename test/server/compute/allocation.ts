@@ -1,9 +1,9 @@
 import { expect } from "chai";
 
-import type { AllocationDetail, AllocationHour, HourProof } from "../../../server/protocol/api/compute/allocation.ts";
-import type { PaidRefund } from "../../../server/protocol/api/compute/holdings.ts";
-import type { Match } from "../../../server/protocol/api/compute/match.ts";
-import type { Series, SeriesHour } from "../../../server/protocol/api/compute/series.ts";
+import type { AllocationDetail, AllocationHour, HourProof } from "../../../server/schemas/compute/allocation.ts";
+import type { PaidRefund } from "../../../server/schemas/compute/holdings.ts";
+import type { Match } from "../../../server/schemas/compute/match.ts";
+import type { Series, SeriesHour } from "../../../server/schemas/compute/series.ts";
 import { send } from "../../../server/protocol/contracts.ts";
 import { marketFundsOf } from "../../../server/readmodel/compute/funds.ts";
 import { viewsOf } from "../../../server/readmodel/views.ts";

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { id } from "ethers";
 
-import type { FacilityValue, LotValue } from "../../../server/protocol/api/values.ts";
+import type { FacilityValue, LotValue } from "../../../server/schemas/values.ts";
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { computeStage, type Stage } from "../../contracts/compute/stage.ts";
 import { LOT_1, LOT_2 } from "../../contracts/enforcement-world.ts";

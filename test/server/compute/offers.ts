@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { id, ZeroAddress } from "ethers";
 
-import type { Match } from "../../../server/protocol/api/compute/match.ts";
-import type { Series, SeriesHour } from "../../../server/protocol/api/compute/series.ts";
+import type { Match } from "../../../server/schemas/compute/match.ts";
+import type { Series, SeriesHour } from "../../../server/schemas/compute/series.ts";
 import { send } from "../../../server/protocol/contracts.ts";
 import { SSH_KEY } from "../cli/compute/keys.ts";
 import { FREE, MODEL, PLEDGED, USD, hour } from "../../worlds/market.ts";

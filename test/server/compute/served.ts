@@ -7,8 +7,8 @@ import { BrowserProvider, getAddress, toBeHex, type Addressable, type JsonRpcApi
 import { buildApp } from "../../../server/api/app.ts";
 import { contractsAfter } from "../../../server/chain/contractsAt.ts";
 import { startFollower } from "../../../server/chain/follow.ts";
-import type { Problem } from "../../../server/protocol/api/api.ts";
-import type { Challenge } from "../../../server/protocol/api/session.ts";
+import type { Problem } from "../../../server/schemas/api.ts";
+import type { Challenge } from "../../../server/schemas/session.ts";
 import type { Addresses, Deployment } from "../../../server/protocol/deployment.ts";
 import { SYSTEM_CONTRACTS, isOptional } from "../../../server/protocol/systemContracts.ts";
 import { readModel, type ReadModelOptions } from "../../../server/readmodel/readmodel.ts";

@@ -16,7 +16,7 @@ import {
   parseNames,
   signNames,
   type NamesSignature,
-} from "../../../server/protocol/audit/signedNames.ts";
+} from "../../../server/audit/signedNames.ts";
 import type { Json } from "../../../server/protocol/eventJson.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { boardLine, type Board } from "../../../server/protocol/telemetry/boardNames.ts";

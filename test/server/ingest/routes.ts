@@ -9,7 +9,7 @@ import { post as deliver } from "../../../server/agent/delivery.ts";
 import { PACKED_TYPE, packSigned } from "../../../server/protocol/telemetry/packed.ts";
 import { buildApp } from "../../../server/api/app.ts";
 import type { SettingName } from "../../../server/base/config.ts";
-import type { BatchResult } from "../../../server/protocol/api/readings.ts";
+import type { BatchResult } from "../../../server/schemas/readings.ts";
 import { readingsOf } from "../../../server/store/queries.ts";
 import type { Api } from "../../../server/api/http.ts";
 import type { Ingest } from "../../../server/ingest/ingest.ts";

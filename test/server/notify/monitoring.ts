@@ -6,7 +6,7 @@ import { parse, stringify } from "yaml";
 import { startGatewayMetrics } from "../../../server/agent/gatewayMetrics.ts";
 import { startMetrics } from "../../../server/agent/metrics.ts";
 import { buildApp } from "../../../server/api/app.ts";
-import type { Alert } from "../../../server/protocol/api/registry.ts";
+import type { Alert } from "../../../server/schemas/registry.ts";
 import { emptyMeter, packMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { needs } from "../../needs.ts";
 import { sampleSources } from "../api/sample.ts";

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import type { LeaseTermsJson } from "../../../server/protocol/api/drafts.ts";
+import type { LeaseTermsJson } from "../../../server/protocol/leasing/drafts.ts";
 import { TERMS } from "../../../server/protocol/leaseTerms.ts";
 import { downGpuSecOf, windowFrom, type MaintainedLease } from "../../../server/protocol/leasing/maintenance.ts";
-import { TERM_WORDS, exactSpan, termLines } from "../../../server/protocol/leasing/termLines.ts";
+import { TERM_WORDS, exactSpan, termLines } from "../../../server/wording/termLines.ts";
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { comparedLot } from "../../../server/readmodel/operator/comparison.ts";
 

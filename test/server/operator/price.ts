@@ -3,8 +3,8 @@ import { encodeBytes32String, hexlify, id, toUtf8Bytes, ZeroAddress, ZeroHash, t
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import type { Advance } from "../../../server/protocol/api/operators.ts";
-import type { LotPrice, Price } from "../../../server/protocol/api/price.ts";
+import type { Advance } from "../../../server/schemas/operators.ts";
+import type { LotPrice, Price } from "../../../server/schemas/price.ts";
 import { addMonths, DAY_COUNTS } from "../../../server/protocol/calendar.ts";
 import { answerOrRefusal, contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { PRINCIPAL_KINDS, STEP_KINDS } from "../../../server/protocol/deal.ts";

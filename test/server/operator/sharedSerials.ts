@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import { concat } from "ethers";
 
-import { evidenceMadeAt } from "../../../server/protocol/audit/attestation.ts";
-import { compareInventory, readInventory } from "../../../server/protocol/audit/inventory.ts";
+import { evidenceMadeAt } from "../../../server/audit/attestation.ts";
+import { compareInventory, readInventory } from "../../../server/audit/inventory.ts";
 import { withNames } from "../../../server/protocol/hardware/addedNames.ts";
 import { replaceBoard, type Replacement } from "../../../server/protocol/hardware/replacement.ts";
 import type { Board } from "../../../server/protocol/telemetry/boardNames.ts";

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { amountWords } from "../../../server/protocol/wording/amountWords.ts";
-import { COUNTRY_CODES, countryCodeOf, countryName } from "../../../server/protocol/wording/countries.ts";
-import { LOT_STATUS_WORDS, lotStatus } from "../../../server/protocol/wording/lotStatus.ts";
-import { amountIn } from "../../../server/protocol/wording/typedAmount.ts";
+import { amountWords } from "../../../server/wording/amountWords.ts";
+import { COUNTRY_CODES, countryCodeOf, countryName } from "../../../server/wording/countries.ts";
+import { LOT_STATUS_WORDS, lotStatus } from "../../../server/wording/lotStatus.ts";
+import { amountIn } from "../../../server/wording/typedAmount.ts";
 
 describe("an amount in words", () => {
   const cases: [units: bigint, en: string, ja: string][] = [

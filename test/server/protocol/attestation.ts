@@ -10,7 +10,7 @@ import {
   verifyBundle,
   withUeidsInOrder,
   type AttestedDevice,
-} from "../../../server/protocol/audit/attestation.ts";
+} from "../../../server/audit/attestation.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import { refusalOf } from "../agent/bench.ts";
 import {

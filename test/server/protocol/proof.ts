@@ -11,8 +11,13 @@ import { noDrops } from "../../../server/protocol/telemetry/drops.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { deviceLeafHash, leafHashes } from "../../../server/protocol/telemetry/leaf.ts";
 import type { Lot } from "../../../server/protocol/telemetry/lot.ts";
-import { parseLeaf, verifyAbsence, verifyDeviceProof, type ReportFacts } from "../../../server/protocol/audit/proof.ts";
-import { checkLotSum, verifyLot, type LotProof } from "../../../server/protocol/audit/proofLot.ts";
+import {
+  parseLeaf,
+  verifyAbsence,
+  verifyDeviceProof,
+  type ReportFacts,
+} from "../../../server/protocol/telemetry/proof.ts";
+import { checkLotSum, verifyLot, type LotProof } from "../../../server/audit/proofLot.ts";
 import { readingSetLines } from "../../../server/protocol/telemetry/publication.ts";
 import { readingDomain, readingHash, type Reading } from "../../../server/protocol/telemetry/reading.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import type { Facility } from "../../../server/protocol/api/api.ts";
-import { prospectusDigest } from "../../../server/protocol/papers/prospectus.ts";
-import { MAX_PROSPECTUS_BYTES, readProspectus } from "../../../server/protocol/papers/prospectusFile.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
+import { prospectusDigest } from "../../../server/wording/papers/prospectus.ts";
+import { MAX_PROSPECTUS_BYTES, readProspectus } from "../../../server/wording/papers/prospectusFile.ts";
 
 const FACILITY = {
   assetDecimalCount: 6,

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 
 import { keccakText } from "../../../server/protocol/keccak.ts";
-import { registryClock, type ContractEvent } from "../../../server/protocol/audit/registryHistory.ts";
+import { registryClock, type ContractEvent } from "../../../server/audit/registryHistory.ts";
 
 const HOUR = 3600n;
 

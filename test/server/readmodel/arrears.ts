@@ -8,11 +8,11 @@ import { strFromU8, unzipSync } from "fflate";
 import { readSheet } from "read-excel-file/node";
 
 import type { Program } from "../../../server/local.ts";
-import type { Facility } from "../../../server/protocol/api/api.ts";
-import type { Arrears, CalendarDate } from "../../../server/protocol/api/facilities.ts";
-import type { PaymentFlow } from "../../../server/protocol/api/paymentFlow.ts";
-import type { MonthlyReport, ReportListItem } from "../../../server/protocol/api/reports.ts";
-import { exactText } from "../../../server/protocol/audit/exactAmounts.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
+import type { Arrears, CalendarDate } from "../../../server/schemas/facilities.ts";
+import type { PaymentFlow } from "../../../server/schemas/paymentFlow.ts";
+import type { MonthlyReport, ReportListItem } from "../../../server/schemas/reports.ts";
+import { exactText } from "../../../server/audit/exactAmounts.ts";
 import { addMonths } from "../../../server/protocol/calendar.ts";
 import { send } from "../../../server/protocol/contracts.ts";
 import { DAY_SEC, formatAssets } from "../../../server/protocol/units.ts";

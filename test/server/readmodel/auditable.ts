@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { ledgerOf, replay } from "../../../server/model/replay.ts";
 import type { Program } from "../../../server/local.ts";
-import type { Problem } from "../../../server/protocol/api/api.ts";
-import type { HistoryEvent, Reserve } from "../../../server/protocol/api/history.ts";
-import type { Lease } from "../../../server/protocol/api/leases.ts";
+import type { Problem } from "../../../server/schemas/api.ts";
+import type { HistoryEvent, Reserve } from "../../../server/schemas/history.ts";
+import type { Lease } from "../../../server/schemas/leases.ts";
 import { getJson, type Page, type RunningWorld } from "../../worlds/withProgram.ts";
 
 const total = (values: (string | bigint)[]) => values.reduce<bigint>((sum, value) => sum + BigInt(value), 0n);

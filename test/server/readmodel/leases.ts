@@ -6,7 +6,7 @@ import type { JsonRpcProvider } from "ethers";
 import { startFollower } from "../../../server/chain/follow.ts";
 import { readModel, type Sources } from "../../../server/readmodel/readmodel.ts";
 import type { Store } from "../../../server/store/store.ts";
-import type { Lease } from "../../../server/protocol/api/leases.ts";
+import type { Lease } from "../../../server/schemas/leases.ts";
 import type { Addresses, Deployment } from "../../../server/protocol/deployment.ts";
 import { SYSTEM_CONTRACTS } from "../../../server/protocol/systemContracts.ts";
 import type { Terms, World } from "../../contracts/leases-stage.ts";

@@ -10,7 +10,7 @@ import { readModel, type Sources } from "../../../server/readmodel/readmodel.ts"
 import { siteOfLotAt } from "../../../server/readmodel/registry/lots.ts";
 import { viewsOf } from "../../../server/readmodel/views.ts";
 import type { Store } from "../../../server/store/store.ts";
-import type { LotDetail } from "../../../server/protocol/api/api.ts";
+import type { LotDetail } from "../../../server/schemas/api.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { silentParts } from "./silent.ts";

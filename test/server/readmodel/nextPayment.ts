@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { buildApp } from "../../../server/api/app.ts";
 import { startKeeper } from "../../../server/keeper/keeper.ts";
-import type { NextPayment, ReleasePrices } from "../../../server/protocol/api/facilities.ts";
+import type { NextPayment, ReleasePrices } from "../../../server/schemas/facilities.ts";
 import { openReadModel } from "../../../server/readmodel/readmodel.ts";
 import { actorsOf } from "../../../world/actors.ts";
 import { sampleSources } from "../api/sample.ts";

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import type { Payment } from "../../../server/protocol/api/facilities.ts";
+import type { Payment } from "../../../server/schemas/facilities.ts";
 import { flowOf, type DateBooks } from "../../../server/readmodel/facility/paymentFlow.ts";
 
 function linesOf(paid: Record<string, number>, more: Partial<Payment>, books: Partial<DateBooks>): string {

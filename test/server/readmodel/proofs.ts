@@ -23,8 +23,8 @@ import {
 import { ZERO_BYTES32, type Hex } from "../../../server/protocol/bytes.ts";
 import { noDrops } from "../../../server/protocol/telemetry/drops.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
-import { verifyDeviceProof, type DeviceLeafJson } from "../../../server/protocol/audit/proof.ts";
-import { verifyLot, type LotProof } from "../../../server/protocol/audit/proofLot.ts";
+import { verifyDeviceProof, type DeviceLeafJson } from "../../../server/protocol/telemetry/proof.ts";
+import { verifyLot, type LotProof } from "../../../server/audit/proofLot.ts";
 import { readingSetLines } from "../../../server/protocol/telemetry/publication.ts";
 import {
   FLAG_SM_FROM_ENGINE,

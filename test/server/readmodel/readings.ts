@@ -3,7 +3,7 @@ import { expect } from "chai";
 import { filingAt } from "../../../server/protocol/filingAt.ts";
 import { meterWordsOf } from "../../../server/protocol/telemetry/report.ts";
 import type { Program } from "../../../server/local.ts";
-import type * as api from "../../../server/protocol/api/api.ts";
+import type * as api from "../../../server/schemas/api.ts";
 import { ZERO_BYTES32, type Hex } from "../../../server/protocol/bytes.ts";
 import { identityAnchor, nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";
 import { namedIdentityRoot, parseIdentities } from "../../../server/protocol/telemetry/identityTree.ts";
@@ -15,8 +15,8 @@ import {
   verifyDeviceProof,
   type AbsenceProof,
   type DeviceProof,
-} from "../../../server/protocol/audit/proof.ts";
-import { checkLotSum, readLotProof, verifyLot } from "../../../server/protocol/audit/proofLot.ts";
+} from "../../../server/protocol/telemetry/proof.ts";
+import { checkLotSum, readLotProof, verifyLot } from "../../../server/audit/proofLot.ts";
 import { checkReadingSet } from "../../../server/protocol/telemetry/publication.ts";
 import { readingDomain, type SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
 import { isSignedByPoint } from "../../../server/protocol/telemetry/signature.ts";

@@ -3,10 +3,10 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
-import { verifyLotHour, type LotHourQuestion } from "../../../server/protocol/audit/forClient.ts";
-import { chainEvidence } from "../../../server/protocol/audit/chainEvidence.ts";
-import { proofFileText } from "../../../server/protocol/audit/proofFile.ts";
-import { checkLotSum, verifyLot } from "../../../server/protocol/audit/proofLot.ts";
+import { verifyLotHour, type LotHourQuestion } from "../../../server/audit/forClient.ts";
+import { chainEvidence } from "../../../server/audit/chainEvidence.ts";
+import { proofFileText } from "../../../server/audit/proofFile.ts";
+import { checkLotSum, verifyLot } from "../../../server/audit/proofLot.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { keyFileText } from "../../../server/protocol/sealed/keyFile.ts";

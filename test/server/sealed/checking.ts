@@ -2,7 +2,7 @@ import { expect } from "chai";
 
 import { pointOf, signReading } from "../../../server/attestation/nodekey.ts";
 import { disputeLines, sealedLines } from "../../../server/cli/audit/sealed.ts";
-import { proveLotHour, type LotHourEvidence } from "../../../server/protocol/audit/lotHour.ts";
+import { proveLotHour, type LotHourEvidence } from "../../../server/audit/lotHour.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { narrowKeys } from "../../../server/protocol/sealed/narrow.ts";
 import { sealReading } from "../../../server/protocol/sealed/seal.ts";

@@ -3,12 +3,7 @@ import { ContractFactory } from "ethers";
 
 import { directBuilder } from "../../../server/deploy/builder.ts";
 import { placeNextFaults } from "../../../server/deploy/deploy.ts";
-import {
-  deviceLeavesOf,
-  statementCall,
-  type FaultProof,
-  type FiledStatement,
-} from "../../../server/protocol/audit/faults.ts";
+import { deviceLeavesOf, statementCall, type FaultProof, type FiledStatement } from "../../../server/audit/faults.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { sealReading } from "../../../server/protocol/sealed/seal.ts";
 import { checkTotals, totalsOf } from "../../../server/protocol/sealed/totals.ts";

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 
-import type { HourProof } from "../../../server/protocol/api/compute/allocation.ts";
+import type { HourProof } from "../../../server/schemas/compute/allocation.ts";
 import { send } from "../../../server/protocol/contracts.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { FLAG_SEALED } from "../../../server/protocol/telemetry/reading.ts";

@@ -1,6 +1,6 @@
 import type { Field, Fields } from "../../../server/actions/action.ts";
 import { formatAssets } from "../../../server/protocol/units.ts";
-import { amountIn } from "../../../server/protocol/wording/typedAmount.ts";
+import { amountIn } from "../../../server/wording/typedAmount.ts";
 
 /** No token has more. The field itself refuses what is too fine for its own. */
 const MOST_DECIMALS = 18;

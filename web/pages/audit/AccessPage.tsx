@@ -1,6 +1,6 @@
 import { Group, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
-import type { Access } from "../../../server/protocol/api/access.ts";
+import type { Access } from "../../../server/schemas/access.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable } from "../../components/DataTable.tsx";

@@ -1,6 +1,6 @@
 import { Text } from "@mantine/core";
 import type { ReactNode } from "react";
-import type { ProofStepState } from "../../../server/protocol/audit/proofSteps.ts";
+import type { ProofStepState } from "../../../server/audit/proofSteps.ts";
 import type { Refusal } from "../../../server/protocol/refusal.ts";
 import { Step } from "../../components/Step.tsx";
 

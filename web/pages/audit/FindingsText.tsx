@@ -1,8 +1,8 @@
 import { Button, FileButton, Spoiler, Stack, Text } from "@mantine/core";
 import { useQueryClient } from "@tanstack/react-query";
 import { useState } from "react";
-import type { Statement } from "../../../server/protocol/api/access.ts";
-import { MAX_FINDINGS_LENGTH } from "../../../server/protocol/api/papers.ts";
+import type { Statement } from "../../../server/schemas/access.ts";
+import { MAX_FINDINGS_LENGTH } from "../../../server/schemas/papers.ts";
 import { decodeText } from "../../../server/protocol/files/text.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { portalApi } from "../../action/portalApi.ts";

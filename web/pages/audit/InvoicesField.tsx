@@ -1,5 +1,5 @@
 import { FileInput } from "@mantine/core";
-import { MAX_INVOICES_BYTES, type InvoiceFile } from "../../../server/protocol/audit/invoices.ts";
+import { MAX_INVOICES_BYTES, type InvoiceFile } from "../../../server/audit/invoices.ts";
 import { inBoth, useWords } from "../../language.tsx";
 
 const MAX_MEGABYTES = MAX_INVOICES_BYTES >> 20;

@@ -1,7 +1,7 @@
 import { Anchor, Stack, Table, Text } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
-import type { ProofEvidence, ProofStepName, ProvenHour } from "../../../server/protocol/audit/proofSteps.ts";
+import type { ProofEvidence, ProofStepName, ProvenHour } from "../../../server/audit/proofSteps.ts";
 import { FLAG_SM_FROM_ENGINE, isSealed } from "../../../server/protocol/telemetry/reading.ts";
 import { MJ_PER_WH } from "../../../server/protocol/units.ts";
 import { AddressText } from "../../components/AddressText.tsx";

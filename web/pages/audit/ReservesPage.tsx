@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { ledgerOf } from "../../../server/model/replay.ts";
-import type { Facility } from "../../../server/protocol/api/api.ts";
-import type { Reserve } from "../../../server/protocol/api/history.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
+import type { Reserve } from "../../../server/schemas/history.ts";
 import { hrefOf, useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";

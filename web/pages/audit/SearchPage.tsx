@@ -1,7 +1,7 @@
 import { Anchor, Button, Group, Text, TextInput } from "@mantine/core";
 import { useState, type SyntheticEvent } from "react";
 import { Link } from "wouter";
-import type { IdentitySearch } from "../../../server/protocol/api/registry.ts";
+import type { IdentitySearch } from "../../../server/schemas/registry.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable } from "../../components/DataTable.tsx";

@@ -1,8 +1,8 @@
 import { Group, Select, SimpleGrid, Stack, Text, Textarea, TextInput } from "@mantine/core";
 import { useRef, useState } from "react";
 import type { ActionContext } from "../../../server/actions/action.ts";
-import { MAX_FINDINGS_LENGTH } from "../../../server/protocol/api/papers.ts";
-import { OPINIONS, type Opinion } from "../../../server/protocol/audit/auditStatement.ts";
+import { MAX_FINDINGS_LENGTH } from "../../../server/schemas/papers.ts";
+import { OPINIONS, type Opinion } from "../../../server/protocol/auditStatement.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";

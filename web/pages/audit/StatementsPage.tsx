@@ -1,5 +1,5 @@
 import { Stack, Text } from "@mantine/core";
-import type { Statement } from "../../../server/protocol/api/access.ts";
+import type { Statement } from "../../../server/schemas/access.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { hrefOf, useList } from "../../api/api.tsx";

@@ -2,7 +2,7 @@ import { Group, Select, Stack } from "@mantine/core";
 import { useState } from "react";
 import { useSearchParams } from "wouter";
 import type { ComparedFigure, ReplayedDate } from "../../../server/model/replay.ts";
-import type { Facility } from "../../../server/protocol/api/api.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
 import { BPS } from "../../../server/protocol/units.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";

@@ -1,5 +1,5 @@
 import { FORMULA_WORDS } from "../../../server/model/formulas.ts";
-import { counted, plural } from "../../../server/protocol/wording/plural.ts";
+import { counted, plural } from "../../../server/protocol/plural.ts";
 import { inBoth } from "../../language.tsx";
 
 /** Texts of the pages that compute a facility's payments and reserves again. */

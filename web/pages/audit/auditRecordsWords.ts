@@ -1,4 +1,4 @@
-import { counted, plural } from "../../../server/protocol/wording/plural.ts";
+import { counted, plural } from "../../../server/protocol/plural.ts";
 import { inBoth } from "../../language.tsx";
 
 /** Texts of the pages that search identities, list who may do what, and record statements. */

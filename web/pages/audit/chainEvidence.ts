@@ -1,9 +1,9 @@
 import { BrowserProvider } from "ethers";
-import type { Epoch } from "../../../server/protocol/api/api.ts";
-import { chainEvidence, filedReport } from "../../../server/protocol/audit/chainEvidence.ts";
-import type { DeviceProof } from "../../../server/protocol/audit/proof.ts";
-import type { ProofOrigin } from "../../../server/protocol/audit/proofFile.ts";
-import type { ProofEvidence } from "../../../server/protocol/audit/proofSteps.ts";
+import type { Epoch } from "../../../server/schemas/api.ts";
+import { chainEvidence, filedReport } from "../../../server/audit/chainEvidence.ts";
+import type { DeviceProof } from "../../../server/protocol/telemetry/proof.ts";
+import type { ProofOrigin } from "../../../server/audit/proofFile.ts";
+import type { ProofEvidence } from "../../../server/audit/proofSteps.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { demand } from "../../../server/protocol/refusal.ts";
 import type { Report } from "../../../server/protocol/telemetry/report.ts";

@@ -1,6 +1,6 @@
 import { useQuery } from "@tanstack/react-query";
-import type { LotDetail } from "../../../server/protocol/api/api.ts";
-import { allItems } from "../../../server/protocol/audit/servedLots.ts";
+import type { LotDetail } from "../../../server/schemas/api.ts";
+import { allItems } from "../../../server/audit/servedLots.ts";
 import { API_KEY, ApiProblem, type Answer } from "../../api/api.tsx";
 import { readPath } from "./evidence.ts";
 

@@ -1,12 +1,12 @@
-import type { NodeRecord } from "../../../server/protocol/api/registry.ts";
+import type { NodeRecord } from "../../../server/schemas/registry.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";
 import { identified, type NamedDevice } from "../../../server/protocol/telemetry/identityTree.ts";
-import type { DeviceProof, ReportFacts } from "../../../server/protocol/audit/proof.ts";
-import type { ProofOrigin } from "../../../server/protocol/audit/proofFile.ts";
-import type { ProofEvidence } from "../../../server/protocol/audit/proofSteps.ts";
+import type { DeviceProof, ReportFacts } from "../../../server/protocol/telemetry/proof.ts";
+import type { ProofOrigin } from "../../../server/audit/proofFile.ts";
+import type { ProofEvidence } from "../../../server/audit/proofSteps.ts";
 import { readingDomain } from "../../../server/protocol/telemetry/reading.ts";
-import { servedBoards, type ReadPath } from "../../../server/protocol/audit/servedLots.ts";
+import { servedBoards, type ReadPath } from "../../../server/audit/servedLots.ts";
 import { ApiProblem, ask, askFile } from "../../api/api.tsx";
 
 // The facts that a proof is compared with: what the API says about the chain, or what the visitor read there and typed

@@ -1,4 +1,4 @@
-import type { LotDetail } from "../../../server/protocol/api/api.ts";
+import type { LotDetail } from "../../../server/schemas/api.ts";
 import { useWords } from "../../language.tsx";
 import { isSealedLot } from "../../sealed/SealedNote.tsx";
 import { sealedWords } from "../../sealed/sealedWords.ts";

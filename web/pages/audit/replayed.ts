@@ -1,8 +1,8 @@
 import type { Replay } from "../../../server/model/replay.ts";
 import { replayFor } from "../../../server/older/replay.ts";
-import type { Facility } from "../../../server/protocol/api/api.ts";
-import type { HistoryEvent } from "../../../server/protocol/api/history.ts";
-import { allItems } from "../../../server/protocol/audit/servedLots.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
+import type { HistoryEvent } from "../../../server/schemas/history.ts";
+import { allItems } from "../../../server/audit/servedLots.ts";
 import { API_KEY, type Answer } from "../../api/api.tsx";
 import { useComputed } from "./computed.ts";
 import { readPath } from "./evidence.ts";

@@ -2,7 +2,7 @@ import { Button, Checkbox, Group, NativeSelect, Stack, Text, TextInput } from "@
 import { useDebouncedValue } from "@mantine/hooks";
 import { useState } from "react";
 import { useSearchParams } from "wouter";
-import type { Match } from "../../../server/protocol/api/compute/match.ts";
+import type { Match } from "../../../server/schemas/compute/match.ts";
 import { INTERCONNECTS } from "../../../server/protocol/compute/names.ts";
 import { AHEAD_HOUR_COUNT } from "../../../server/protocol/compute/sale.ts";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";

@@ -1,4 +1,4 @@
-import type { IncomeMonth } from "../../../server/protocol/api/compute/income.ts";
+import type { IncomeMonth } from "../../../server/schemas/compute/income.ts";
 import { INCOME_CATEGORIES } from "../../../server/protocol/leasing/incomeCategories.ts";
 import { hrefOf, useList, type ListAnswer } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";

@@ -1,6 +1,6 @@
 import { SegmentedControl } from "@mantine/core";
 import { useState } from "react";
-import type { CurvePoint, ForwardPoint } from "../../../server/protocol/api/compute/curves.ts";
+import type { CurvePoint, ForwardPoint } from "../../../server/schemas/compute/curves.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { Bar } from "../../components/Bar.tsx";
 import { Chart } from "../../components/Chart.tsx";

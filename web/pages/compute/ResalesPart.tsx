@@ -1,6 +1,6 @@
 import { Button, Group } from "@mantine/core";
 import { BUY, BUYING_TITLES } from "../../../server/actions/compute/buying.ts";
-import type { Listing } from "../../../server/protocol/api/compute/holdings.ts";
+import type { Listing } from "../../../server/schemas/compute/holdings.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { useList } from "../../api/api.tsx";

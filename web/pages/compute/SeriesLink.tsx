@@ -1,6 +1,6 @@
 import { Anchor } from "@mantine/core";
 import { Link } from "wouter";
-import type { SeriesName } from "../../../server/protocol/api/compute/series.ts";
+import type { SeriesName } from "../../../server/schemas/compute/series.ts";
 import { seriesName } from "../../../server/protocol/compute/book.ts";
 import { useWords } from "../../language.tsx";
 import { computeWords } from "./computeWords.ts";

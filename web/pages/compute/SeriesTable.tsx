@@ -1,6 +1,6 @@
 import { Button } from "@mantine/core";
 import type { ReactNode } from "react";
-import type { Series } from "../../../server/protocol/api/compute/series.ts";
+import type { Series } from "../../../server/schemas/compute/series.ts";
 import type { ListAnswer } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Answered } from "../../components/States.tsx";

@@ -1,4 +1,4 @@
-import { counted } from "../../../server/protocol/wording/plural.ts";
+import { counted } from "../../../server/protocol/plural.ts";
 import { inBoth } from "../../language.tsx";
 
 /** Texts of the compute market's first page, and those that all its pages use. */

@@ -1,6 +1,6 @@
 import type { RightFacts, SeriesFacts } from "../../../server/actions/compute/book.ts";
-import type { HeldRight } from "../../../server/protocol/api/compute/holdings.ts";
-import type { Series } from "../../../server/protocol/api/compute/series.ts";
+import type { HeldRight } from "../../../server/schemas/compute/holdings.ts";
+import type { Series } from "../../../server/schemas/compute/series.ts";
 
 // The API's answers as the inputs of the market's actions.
 

@@ -1,4 +1,4 @@
-import type { LotRecord } from "../../../server/protocol/api/compute/series.ts";
+import type { LotRecord } from "../../../server/schemas/compute/series.ts";
 import type { Column } from "../../components/DataTable.tsx";
 import { countText, percentText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";

@@ -1,5 +1,5 @@
-import type { Facility } from "../../../server/protocol/api/api.ts";
-import type { Bond } from "../../../server/protocol/api/registry.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
+import type { Bond } from "../../../server/schemas/registry.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Dollars } from "../../components/Money.tsx";

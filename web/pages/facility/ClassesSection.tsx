@@ -1,7 +1,7 @@
-import type { Facility } from "../../../server/protocol/api/api.ts";
-import type { FacilityClass } from "../../../server/protocol/api/facilities.ts";
-import type { ClassValue } from "../../../server/protocol/api/values.ts";
-import { DEBT_WORDS, rateBpsOf } from "../../../server/protocol/wording/debtTerms.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
+import type { FacilityClass } from "../../../server/schemas/facilities.ts";
+import type { ClassValue } from "../../../server/schemas/values.ts";
+import { DEBT_WORDS, rateBpsOf } from "../../../server/wording/debtTerms.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Bar } from "../../components/Bar.tsx";

@@ -1,6 +1,6 @@
-import type { Facility, LotDetail } from "../../../server/protocol/api/api.ts";
-import type { Lease, Receivable } from "../../../server/protocol/api/leases.ts";
-import { TERM_WORDS } from "../../../server/protocol/leasing/termLines.ts";
+import type { Facility, LotDetail } from "../../../server/schemas/api.ts";
+import type { Lease, Receivable } from "../../../server/schemas/leases.ts";
+import { TERM_WORDS } from "../../../server/wording/termLines.ts";
 import { hrefOf, useAnswer, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { EvidenceText } from "../../components/Badges.tsx";

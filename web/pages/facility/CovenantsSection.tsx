@@ -1,4 +1,4 @@
-import type { Facility } from "../../../server/protocol/api/api.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";

@@ -1,6 +1,6 @@
 import { Stack, Text } from "@mantine/core";
-import type { Facility } from "../../../server/protocol/api/api.ts";
-import { DEBT_WORDS, debtLines } from "../../../server/protocol/wording/debtTerms.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
+import { DEBT_WORDS, debtLines } from "../../../server/wording/debtTerms.ts";
 import { Section } from "../../components/Section.tsx";
 import { useLanguage } from "../../language.tsx";
 import { useFormatter } from "../operator/useFormatter.ts";

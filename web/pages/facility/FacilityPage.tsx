@@ -1,7 +1,7 @@
 import { Alert, Anchor, Group, Tabs, Text } from "@mantine/core";
 import { useParams } from "wouter";
 import { useHashLocation } from "wouter/use-hash-location";
-import type { Facility } from "../../../server/protocol/api/api.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { ArrearsAlert } from "../../components/Arrears.tsx";

@@ -1,5 +1,5 @@
-import type { Facility } from "../../../server/protocol/api/api.ts";
-import type { FacilityClass, Holder } from "../../../server/protocol/api/facilities.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
+import type { FacilityClass, Holder } from "../../../server/schemas/facilities.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";

@@ -1,5 +1,5 @@
 import { Skeleton } from "@mantine/core";
-import type { Facility } from "../../../server/protocol/api/api.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { EvidenceText } from "../../components/Badges.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";

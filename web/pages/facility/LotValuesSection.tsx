@@ -1,5 +1,5 @@
-import type { Facility } from "../../../server/protocol/api/api.ts";
-import type { LotValue } from "../../../server/protocol/api/values.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
+import type { LotValue } from "../../../server/schemas/values.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Money } from "../../components/Money.tsx";

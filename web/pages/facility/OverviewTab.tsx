@@ -1,4 +1,4 @@
-import type { Facility } from "../../../server/protocol/api/api.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
 import { IncomeSection } from "../compute/IncomeSection.tsx";
 import { ClassesSection } from "./ClassesSection.tsx";
 import { CovenantsSection } from "./CovenantsSection.tsx";

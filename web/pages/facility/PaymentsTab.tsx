@@ -1,8 +1,8 @@
 import { Accordion, Group, Table, Text } from "@mantine/core";
 import { useMemo, useState } from "react";
 import { Link } from "wouter";
-import type { Facility } from "../../../server/protocol/api/api.ts";
-import type { CalendarDate, ClassDate, Payment } from "../../../server/protocol/api/facilities.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
+import type { CalendarDate, ClassDate, Payment } from "../../../server/schemas/facilities.ts";
 import { hrefOf, useAnswer, useList } from "../../api/api.tsx";
 import { Chart } from "../../components/Chart.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";

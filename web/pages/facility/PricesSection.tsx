@@ -1,7 +1,7 @@
 import { SimpleGrid, Text } from "@mantine/core";
 import { useMemo } from "react";
-import type { Facility } from "../../../server/protocol/api/api.ts";
-import type { Appraisal } from "../../../server/protocol/api/values.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
+import type { Appraisal } from "../../../server/schemas/values.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { Chart } from "../../components/Chart.tsx";
 import { useMoney } from "../../components/Money.tsx";

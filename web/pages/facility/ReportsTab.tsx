@@ -1,6 +1,6 @@
 import { Anchor, Group } from "@mantine/core";
-import type { Facility } from "../../../server/protocol/api/api.ts";
-import type { ReportListItem } from "../../../server/protocol/api/reports.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
+import type { ReportListItem } from "../../../server/schemas/reports.ts";
 import { hrefOf, useAnswer } from "../../api/api.tsx";
 import { ArrearsAmount } from "../../components/Arrears.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";

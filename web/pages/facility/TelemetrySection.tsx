@@ -1,7 +1,7 @@
 import { SegmentedControl, SimpleGrid, Stack, Text } from "@mantine/core";
 import { useMemo, useState } from "react";
-import type { Facility } from "../../../server/protocol/api/api.ts";
-import type { FacilityTelemetry } from "../../../server/protocol/api/values.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
+import type { FacilityTelemetry } from "../../../server/schemas/values.ts";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { Chart } from "../../components/Chart.tsx";

@@ -1,7 +1,7 @@
 import { Group, Stack, Table, Text } from "@mantine/core";
 import type { ReactNode } from "react";
-import type { Facility } from "../../../server/protocol/api/api.ts";
-import type { FacilityValue } from "../../../server/protocol/api/values.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
+import type { FacilityValue } from "../../../server/schemas/values.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { Parts } from "../../components/Bar.tsx";
 import { Money } from "../../components/Money.tsx";

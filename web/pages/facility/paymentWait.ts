@@ -1,4 +1,4 @@
-import type { Facility } from "../../../server/protocol/api/api.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { deadlineText, epochText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";

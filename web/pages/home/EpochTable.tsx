@@ -1,4 +1,4 @@
-import type { Epoch } from "../../../server/protocol/api/api.ts";
+import type { Epoch } from "../../../server/schemas/api.ts";
 import { hrefOf, useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";

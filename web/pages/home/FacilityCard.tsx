@@ -1,8 +1,8 @@
 import { Group, SimpleGrid, Stack, Text } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
-import type { Facility } from "../../../server/protocol/api/api.ts";
-import { rateBpsOf } from "../../../server/protocol/wording/debtTerms.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
+import { rateBpsOf } from "../../../server/wording/debtTerms.ts";
 import { ArrearsAmount } from "../../components/Arrears.tsx";
 import { StateBadge } from "../../components/Badges.tsx";
 import { InMoney, Money } from "../../components/Money.tsx";

@@ -1,6 +1,6 @@
 import { Button, SimpleGrid } from "@mantine/core";
 import { Link } from "wouter";
-import type { Summary } from "../../../server/protocol/api/api.ts";
+import type { Summary } from "../../../server/schemas/api.ts";
 import { useAnswer, useWholeList } from "../../api/api.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { InMoney, Money } from "../../components/Money.tsx";

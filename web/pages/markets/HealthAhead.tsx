@@ -2,7 +2,7 @@ import { Text } from "@mantine/core";
 import { toneOf } from "../../../server/actions/markets.ts";
 import { healthOf, type MarketPosition, type MarketTotals } from "../../../server/model/market.ts";
 import { healthsAhead, type HealthAhead as Ahead } from "../../../server/model/quote.ts";
-import type { Market } from "../../../server/protocol/api/markets.ts";
+import type { Market } from "../../../server/schemas/markets.ts";
 import { WAD } from "../../../server/protocol/units.ts";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { When } from "../../components/When.tsx";

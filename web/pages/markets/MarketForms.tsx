@@ -9,9 +9,9 @@ import {
   type MarketEffect,
   type MarketVerb,
 } from "../../../server/model/market.ts";
-import type { Market } from "../../../server/protocol/api/markets.ts";
+import type { Market } from "../../../server/schemas/markets.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
-import { assetFacts } from "../../../server/protocol/refusals/telling.ts";
+import { assetFacts } from "../../../server/wording/refusals/telling.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { AmountField, type AmountInput } from "../../components/AmountField.tsx";
 import { clearing } from "../../components/clearing.ts";

@@ -1,5 +1,5 @@
 import { SimpleGrid } from "@mantine/core";
-import type { Market } from "../../../server/protocol/api/markets.ts";
+import type { Market } from "../../../server/schemas/markets.ts";
 import { useAnswer, useList } from "../../api/api.tsx";
 import { Chart } from "../../components/Chart.tsx";
 import { Section } from "../../components/Section.tsx";

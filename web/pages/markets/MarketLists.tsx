@@ -1,5 +1,5 @@
 import { toneOf } from "../../../server/actions/markets.ts";
-import type { Liquidation, Market, Position } from "../../../server/protocol/api/markets.ts";
+import type { Liquidation, Market, Position } from "../../../server/schemas/markets.ts";
 import { WAD } from "../../../server/protocol/units.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";

@@ -2,7 +2,7 @@ import { Alert, Grid, Group, Stack, Text } from "@mantine/core";
 import { useState } from "react";
 import { Link, useParams } from "wouter";
 import { liquidAssets, type MarketVerb } from "../../../server/model/market.ts";
-import type { Market } from "../../../server/protocol/api/markets.ts";
+import type { Market } from "../../../server/schemas/markets.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { useAnswer } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";

@@ -1,7 +1,7 @@
 import { Group, Stack } from "@mantine/core";
 import type { ActionContext } from "../../../server/actions/action.ts";
 import { bidForCollateral, flagLoan } from "../../../server/actions/liquidation.ts";
-import type { Market, Position } from "../../../server/protocol/api/markets.ts";
+import type { Market, Position } from "../../../server/schemas/markets.ts";
 import { demand } from "../../../server/protocol/refusal.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";

@@ -1,6 +1,6 @@
 import { Text } from "@mantine/core";
 import { Link } from "wouter";
-import type { Market } from "../../../server/protocol/api/markets.ts";
+import type { Market } from "../../../server/schemas/markets.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 import { Amount } from "../../components/Amount.tsx";

@@ -2,7 +2,7 @@ import { chainTimeAt } from "../../../server/actions/action.ts";
 import type { MarketPlace } from "../../../server/actions/marketNow.ts";
 import { isUnhealthy, rangeOf, saleOf, type Sale } from "../../../server/model/liquidation.ts";
 import type { MarketPosition, MarketPrice, MarketTotals } from "../../../server/model/market.ts";
-import type { Market } from "../../../server/protocol/api/markets.ts";
+import type { Market } from "../../../server/schemas/markets.ts";
 import { collateralPrices, flagOf } from "../../../server/protocol/financing/collateralSale.ts";
 import type { Chain } from "../../wallet/chain.ts";
 

@@ -1,4 +1,4 @@
-import type { Market, MarketPoint } from "../../../server/protocol/api/markets.ts";
+import type { Market, MarketPoint } from "../../../server/schemas/markets.ts";
 
 /** A rate and a utilization, which hold from `at` until the next step. */
 export type RateStep = Pick<Market, "borrowRateBps" | "utilizationBps"> & { readonly at: number };

@@ -1,8 +1,8 @@
 import { Button, Group, Select, Text } from "@mantine/core";
 import { useState } from "react";
 import { Link, useSearchParams } from "wouter";
-import type { LotDetail } from "../../../server/protocol/api/api.ts";
-import type { NodeRecord } from "../../../server/protocol/api/registry.ts";
+import type { LotDetail } from "../../../server/schemas/api.ts";
+import type { NodeRecord } from "../../../server/schemas/registry.ts";
 import { useList, useWholeList } from "../../api/api.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";

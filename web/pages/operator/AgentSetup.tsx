@@ -1,7 +1,7 @@
 import { Alert, Button, Checkbox, Group, Select, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
 import { AGENT_PLACES, AGENT_UNIT, agentEnvironment } from "../../../server/protocol/agentSettings.ts";
-import type { LotDetail } from "../../../server/protocol/api/api.ts";
+import type { LotDetail } from "../../../server/schemas/api.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { Section } from "../../components/Section.tsx";

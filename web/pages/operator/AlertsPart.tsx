@@ -1,6 +1,6 @@
 import { Group, Stack, Text } from "@mantine/core";
 import { Link } from "wouter";
-import type { Alert } from "../../../server/protocol/api/registry.ts";
+import type { Alert } from "../../../server/schemas/registry.ts";
 import type { Answer, ListAnswer } from "../../api/api.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { Glyph } from "../../components/Glyph.tsx";

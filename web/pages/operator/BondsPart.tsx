@@ -1,4 +1,4 @@
-import type { Bond } from "../../../server/protocol/api/registry.ts";
+import type { Bond } from "../../../server/schemas/registry.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { hrefOf, type ListAnswer } from "../../api/api.tsx";

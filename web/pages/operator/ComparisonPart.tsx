@@ -1,7 +1,7 @@
 import { SegmentedControl, Text } from "@mantine/core";
 import { useState } from "react";
-import type { ComparedLot } from "../../../server/protocol/api/operators.ts";
-import { countryName } from "../../../server/protocol/wording/countries.ts";
+import type { ComparedLot } from "../../../server/schemas/operators.ts";
+import { countryName } from "../../../server/wording/countries.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";

@@ -1,7 +1,7 @@
 import { Button, Select, Text } from "@mantine/core";
 import { useQueries } from "@tanstack/react-query";
 import { Link, useSearchParams } from "wouter";
-import type { LotDetail } from "../../../server/protocol/api/api.ts";
+import type { LotDetail } from "../../../server/schemas/api.ts";
 import { API_KEY, ask, useWholeList } from "../../api/api.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";

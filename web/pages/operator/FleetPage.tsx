@@ -1,7 +1,7 @@
 import { Button, SegmentedControl } from "@mantine/core";
 import { Fragment, useState } from "react";
 import { Link } from "wouter";
-import type { NodeRecord } from "../../../server/protocol/api/registry.ts";
+import type { NodeRecord } from "../../../server/schemas/registry.ts";
 import { useAnswer, useWholeList, type ListAnswer } from "../../api/api.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { PageHead } from "../../components/PageHead.tsx";

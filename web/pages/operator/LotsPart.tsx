@@ -1,7 +1,7 @@
 import { Anchor, UnstyledButton } from "@mantine/core";
 import { Link } from "wouter";
-import type { LotDetail } from "../../../server/protocol/api/api.ts";
-import { countryName } from "../../../server/protocol/wording/countries.ts";
+import type { LotDetail } from "../../../server/schemas/api.ts";
+import { countryName } from "../../../server/wording/countries.ts";
 import { hrefOf, type ListAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";

@@ -1,6 +1,6 @@
 import { Switch } from "@mantine/core";
 import { useState } from "react";
-import type { NodeRecord } from "../../../server/protocol/api/registry.ts";
+import type { NodeRecord } from "../../../server/schemas/registry.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable } from "../../components/DataTable.tsx";

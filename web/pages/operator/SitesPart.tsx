@@ -1,5 +1,5 @@
-import type { Site } from "../../../server/protocol/api/registry.ts";
-import { countryName } from "../../../server/protocol/wording/countries.ts";
+import type { Site } from "../../../server/schemas/registry.ts";
+import { countryName } from "../../../server/wording/countries.ts";
 import { hrefOf, type ListAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable } from "../../components/DataTable.tsx";

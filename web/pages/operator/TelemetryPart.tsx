@@ -1,6 +1,6 @@
 import { Stack } from "@mantine/core";
 import { useMemo } from "react";
-import type { LotMeterRecord } from "../../../server/protocol/api/api.ts";
+import type { LotMeterRecord } from "../../../server/schemas/api.ts";
 import { hrefOf, useAnswer, useList } from "../../api/api.tsx";
 import { Chart } from "../../components/Chart.tsx";
 import { TableLink } from "../../components/TableLink.tsx";

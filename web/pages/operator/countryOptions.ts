@@ -1,4 +1,4 @@
-import { COUNTRY_CODES, countryName } from "../../../server/protocol/wording/countries.ts";
+import { COUNTRY_CODES, countryName } from "../../../server/wording/countries.ts";
 import type { Language } from "../../language.tsx";
 
 /** All countries for a list to choose from, sorted by name. The label has the code too, so that either finds one. */

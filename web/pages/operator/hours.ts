@@ -1,4 +1,4 @@
-import type { LotMeterRecord } from "../../../server/protocol/api/api.ts";
+import type { LotMeterRecord } from "../../../server/schemas/api.ts";
 
 /** A lot's figures for one epoch, for a chart. */
 export interface MeteredHour {

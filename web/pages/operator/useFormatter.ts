@@ -1,6 +1,6 @@
-import { exactSpan } from "../../../server/protocol/leasing/termLines.ts";
+import { exactSpan } from "../../../server/wording/termLines.ts";
 import { formatAssets } from "../../../server/protocol/units.ts";
-import { countryName } from "../../../server/protocol/wording/countries.ts";
+import { countryName } from "../../../server/wording/countries.ts";
 import { amountText, deadlineText, withSigns } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
 import { useSigns } from "../../signs.tsx";

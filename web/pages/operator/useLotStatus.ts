@@ -1,5 +1,5 @@
-import type { LotDetail } from "../../../server/protocol/api/api.ts";
-import { LOT_STATUS_WORDS, lotStatus, reportingCounts } from "../../../server/protocol/wording/lotStatus.ts";
+import type { LotDetail } from "../../../server/schemas/api.ts";
+import { LOT_STATUS_WORDS, lotStatus, reportingCounts } from "../../../server/wording/lotStatus.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { countText } from "../../format.ts";
 import { inBoth, useLanguage, useWords } from "../../language.tsx";

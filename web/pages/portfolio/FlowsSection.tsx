@@ -1,4 +1,4 @@
-import type { BasisMethod, Flow, Portfolio } from "../../../server/protocol/api/money.ts";
+import type { BasisMethod, Flow, Portfolio } from "../../../server/schemas/money.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";

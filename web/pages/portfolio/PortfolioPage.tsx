@@ -1,6 +1,6 @@
 import { SegmentedControl } from "@mantine/core";
 import { useState } from "react";
-import type { BasisMethod, Portfolio } from "../../../server/protocol/api/money.ts";
+import type { BasisMethod, Portfolio } from "../../../server/schemas/money.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";

@@ -1,6 +1,6 @@
 import { Group } from "@mantine/core";
 import { Link } from "wouter";
-import type { Portfolio, Position } from "../../../server/protocol/api/money.ts";
+import type { Portfolio, Position } from "../../../server/schemas/money.ts";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";

@@ -1,8 +1,8 @@
 import { Group, Select } from "@mantine/core";
 import { useState } from "react";
 import { Link } from "wouter";
-import type { BasisMethod, Portfolio, TaxYear } from "../../../server/protocol/api/money.ts";
-import { TAX_FORMS, taxFilePath, type TaxForm } from "../../../server/protocol/api/taxForms.ts";
+import type { BasisMethod, Portfolio, TaxYear } from "../../../server/schemas/money.ts";
+import { TAX_FORMS, taxFilePath, type TaxForm } from "../../../server/schemas/taxForms.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { FileLink } from "../../components/TableLink.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";

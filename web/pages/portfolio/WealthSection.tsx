@@ -1,6 +1,6 @@
 import { Box } from "@mantine/core";
 import { Link } from "wouter";
-import type { Portfolio } from "../../../server/protocol/api/money.ts";
+import type { Portfolio } from "../../../server/schemas/money.ts";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";

@@ -2,7 +2,7 @@ import { Button, Group, TextInput } from "@mantine/core";
 import { useState } from "react";
 import { Link, useParams } from "wouter";
 import { APPLYING, planClosing } from "../../../server/actions/sponsor/applying.ts";
-import { MAX_REASON_LENGTH, type Application } from "../../../server/protocol/api/applications.ts";
+import { MAX_REASON_LENGTH, type Application } from "../../../server/schemas/applications.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { useAnswer } from "../../api/api.tsx";

@@ -11,7 +11,7 @@ import {
   TextInput,
 } from "@mantine/core";
 import { useMemo, useRef, useState } from "react";
-import { MAX_DEAL_LENGTH } from "../../../server/protocol/api/applications.ts";
+import { MAX_DEAL_LENGTH } from "../../../server/schemas/applications.ts";
 import { decodeText } from "../../../server/protocol/files/text.ts";
 import { GPU_MODELS } from "../../../server/protocol/hardware/gpuModels.ts";
 import { Section } from "../../components/Section.tsx";

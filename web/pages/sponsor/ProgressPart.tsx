@@ -5,7 +5,7 @@ import { Link } from "wouter";
 import { APPLYING, planDrafting } from "../../../server/actions/sponsor/applying.ts";
 import { dossierOf } from "../../../server/actions/sponsor/dossier.ts";
 import { progressOf, STAGE_TITLES, type Move, type Stage } from "../../../server/actions/sponsor/progress.ts";
-import type { Application } from "../../../server/protocol/api/applications.ts";
+import type { Application } from "../../../server/schemas/applications.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import { ActionButton, useChain } from "../../action/action.tsx";
 import { contextOf, planned } from "../../action/planned.tsx";

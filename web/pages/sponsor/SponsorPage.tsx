@@ -1,5 +1,5 @@
 import { Link } from "wouter";
-import type { ApplicationHead } from "../../../server/protocol/api/applications.ts";
+import type { ApplicationHead } from "../../../server/schemas/applications.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import { useAnswer, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";

@@ -21,7 +21,7 @@ async function answer(text: string): Promise<void> {
   const { parseDeal } = await import("../../../server/model/dealFile.ts");
   const { creditReport } = await import("../../../server/model/risk/report.ts");
   const { reportBooklet } = await import("../../../server/model/risk/reportBooklet.ts");
-  const { bookletHtml } = await import("../../../server/protocol/papers/booklet.ts");
+  const { bookletHtml } = await import("../../../server/wording/papers/booklet.ts");
   const deal = parseDeal("deal", JSON.parse(text));
   const report = creditReport(deal.content);
   scope.postMessage({ report, html: bookletHtml(reportBooklet(deal, report)) });

@@ -1,4 +1,4 @@
-import { counted } from "../../../server/protocol/wording/plural.ts";
+import { counted } from "../../../server/protocol/plural.ts";
 import { inBoth } from "../../language.tsx";
 
 export const sponsorWords = inBoth({

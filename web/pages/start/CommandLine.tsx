@@ -1,4 +1,4 @@
-import type { DemoRole } from "../../../server/protocol/api/demo.ts";
+import type { DemoRole } from "../../../server/schemas/demo.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { Section } from "../../components/Section.tsx";
 import { keptWallet } from "../../demo/keptWallet.ts";

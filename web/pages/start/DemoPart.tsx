@@ -1,6 +1,6 @@
 import { Button, Group, SimpleGrid, Stack, Text, Title } from "@mantine/core";
 import { useState, type ReactNode } from "react";
-import { DEMO_ROLES, type DemoRole } from "../../../server/protocol/api/demo.ts";
+import { DEMO_ROLES, type DemoRole } from "../../../server/schemas/demo.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";

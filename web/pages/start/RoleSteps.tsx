@@ -1,7 +1,7 @@
 import { List, Stack, Text } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
-import type { Demo, DemoNote, DemoRole } from "../../../server/protocol/api/demo.ts";
+import type { Demo, DemoNote, DemoRole } from "../../../server/schemas/demo.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Opened } from "../../components/Opened.tsx";

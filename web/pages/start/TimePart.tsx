@@ -1,5 +1,5 @@
 import { Button, Group, Stack, Text } from "@mantine/core";
-import { DEMO_SKIPS, type DemoTime } from "../../../server/protocol/api/demo.ts";
+import { DEMO_SKIPS, type DemoTime } from "../../../server/schemas/demo.ts";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { tell } from "../../api/api.tsx";
 import { Section } from "../../components/Section.tsx";

@@ -1,7 +1,7 @@
 import { Text } from "@mantine/core";
 import { cancelAllPlan, cancelPlan } from "../../../server/actions/orders.ts";
 import { priceWad } from "../../../server/model/book.ts";
-import type { OrderRecord } from "../../../server/protocol/api/exchange.ts";
+import type { OrderRecord } from "../../../server/schemas/exchange.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { hrefOf, useList } from "../../api/api.tsx";

@@ -1,5 +1,5 @@
 import { priceWad } from "../../../server/model/book.ts";
-import type { FillRecord } from "../../../server/protocol/api/exchange.ts";
+import type { FillRecord } from "../../../server/schemas/exchange.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";

@@ -1,5 +1,5 @@
-import type { ORDER_STATUSES } from "../../../server/protocol/api/exchange.ts";
-import { counted } from "../../../server/protocol/wording/plural.ts";
+import type { ORDER_STATUSES } from "../../../server/schemas/exchange.ts";
+import { counted } from "../../../server/protocol/plural.ts";
 import { inBoth } from "../../language.tsx";
 import { JAPANESE_STATUSES } from "../../words/refusals.ts";
 

@@ -1,4 +1,4 @@
-import type { VaultHolding, VaultRequest } from "../../../server/protocol/api/exchange.ts";
+import type { VaultHolding, VaultRequest } from "../../../server/schemas/exchange.ts";
 import { Link } from "wouter";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { Amount } from "../../components/Amount.tsx";

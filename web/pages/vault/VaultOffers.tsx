@@ -1,5 +1,5 @@
 import { buyClaim } from "../../../server/actions/vaultClaim.ts";
-import type { VaultHolding } from "../../../server/protocol/api/exchange.ts";
+import type { VaultHolding } from "../../../server/schemas/exchange.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";

@@ -1,5 +1,5 @@
 import { Stack, Text } from "@mantine/core";
-import type { VaultOutlook } from "../../../server/protocol/api/vaultOutlook.ts";
+import type { VaultOutlook } from "../../../server/schemas/vaultOutlook.ts";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Section } from "../../components/Section.tsx";

@@ -1,13 +1,13 @@
-import { BeforeQuerySchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../../protocol/api/api.ts";
+import { BeforeQuerySchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../../schemas/api.ts";
 import {
   AllocationDetailSchema,
   AllocationHourParamsSchema,
   AllocationHourSchema,
   AllocationParamsSchema,
   HourProofSchema,
-} from "../../../protocol/api/compute/allocation.ts";
-import { AllocationSchema, type Allocation } from "../../../protocol/api/compute/holdings.ts";
-import { SeriesParamsSchema } from "../../../protocol/api/compute/series.ts";
+} from "../../../schemas/compute/allocation.ts";
+import { AllocationSchema, type Allocation } from "../../../schemas/compute/holdings.ts";
+import { SeriesParamsSchema } from "../../../schemas/compute/series.ts";
 import type { ComputeSources } from "../../../readmodel/compute/sources.ts";
 import type { Api } from "../../http.ts";
 import { answers } from "../../openapi.ts";

@@ -1,13 +1,13 @@
 import type { FastifyRequest } from "fastify";
 import type { Static, TSchema } from "typebox";
-import { BeforeQuerySchema, FacilityParamsSchema, pageOf as pageSchemaOf } from "../../../protocol/api/api.ts";
+import { BeforeQuerySchema, FacilityParamsSchema, pageOf as pageSchemaOf } from "../../../schemas/api.ts";
 import {
   AllocationSchema,
   HeldRightSchema,
   OwnBidSchema,
   PaidRefundSchema,
   StandingOrderSchema,
-} from "../../../protocol/api/compute/holdings.ts";
+} from "../../../schemas/compute/holdings.ts";
 import type { ComputeSources } from "../../../readmodel/compute/sources.ts";
 import type { PageBefore } from "../../../readmodel/pages.ts";
 import type { Api } from "../../http.ts";

@@ -3,8 +3,8 @@ import {
   FacilityParamsSchema,
   LotParamsSchema,
   pageOf as pageSchemaOf,
-} from "../../../protocol/api/api.ts";
-import { IncomeMonthSchema } from "../../../protocol/api/compute/income.ts";
+} from "../../../schemas/api.ts";
+import { IncomeMonthSchema } from "../../../schemas/compute/income.ts";
 import type { ComputeSources } from "../../../readmodel/compute/sources.ts";
 import type { Api } from "../../http.ts";
 import { answers } from "../../openapi.ts";

@@ -1,4 +1,4 @@
-import { pageOf as pageSchemaOf } from "../../../protocol/api/api.ts";
+import { pageOf as pageSchemaOf } from "../../../schemas/api.ts";
 import {
   CurvePointSchema,
   CurvesQuerySchema,
@@ -6,8 +6,8 @@ import {
   ForwardsQuerySchema,
   SpotPriceSchema,
   SpotPricesQuerySchema,
-} from "../../../protocol/api/compute/curves.ts";
-import { MatchQuerySchema, MatchSchema } from "../../../protocol/api/compute/match.ts";
+} from "../../../schemas/compute/curves.ts";
+import { MatchQuerySchema, MatchSchema } from "../../../schemas/compute/match.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../protocol/units.ts";
 import type { ComputeSources } from "../../../readmodel/compute/sources.ts";
 import type { Api } from "../../http.ts";

@@ -1,5 +1,5 @@
-import { BeforeQuerySchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../../protocol/api/api.ts";
-import { ListingSchema, ListingsQuerySchema } from "../../../protocol/api/compute/holdings.ts";
+import { BeforeQuerySchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../../schemas/api.ts";
+import { ListingSchema, ListingsQuerySchema } from "../../../schemas/compute/holdings.ts";
 import {
   SeriesDaySchema,
   SeriesHourSchema,
@@ -7,7 +7,7 @@ import {
   SeriesParamsSchema,
   SeriesQuerySchema,
   SeriesSchema,
-} from "../../../protocol/api/compute/series.ts";
+} from "../../../schemas/compute/series.ts";
 import type { ComputeSources } from "../../../readmodel/compute/sources.ts";
 import type { Api } from "../../http.ts";
 import { answers } from "../../openapi.ts";

@@ -1,4 +1,4 @@
-import { pageOf as pageSchemaOf } from "../../../protocol/api/api.ts";
+import { pageOf as pageSchemaOf } from "../../../schemas/api.ts";
 import {
   AllowanceSchema,
   AllowancesQuerySchema,
@@ -8,7 +8,7 @@ import {
   PowerEventsQuerySchema,
   ProgrammeSchema,
   ProgrammesQuerySchema,
-} from "../../../protocol/api/power.ts";
+} from "../../../schemas/power.ts";
 import type { PowerSources } from "../../../readmodel/power/sources.ts";
 import type { Api } from "../../http.ts";
 import { answers } from "../../openapi.ts";

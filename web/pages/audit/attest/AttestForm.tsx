@@ -1,7 +1,7 @@
 import { Button, Group, Stack, TextInput } from "@mantine/core";
 import { useState } from "react";
-import type { LotDetail } from "../../../../server/protocol/api/api.ts";
-import { INVENTORY_DAYS, MAX_INVENTORY_DAYS, type SeenBoard } from "../../../../server/protocol/audit/inventory.ts";
+import type { LotDetail } from "../../../../server/schemas/api.ts";
+import { INVENTORY_DAYS, MAX_INVENTORY_DAYS, type SeenBoard } from "../../../../server/audit/inventory.ts";
 import type { NamedDevice } from "../../../../server/protocol/telemetry/identityTree.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";

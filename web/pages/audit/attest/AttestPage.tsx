@@ -1,10 +1,10 @@
 import { Button, FileButton, Group, Select, Stack, Text } from "@mantine/core";
 import { useState } from "react";
-import type { LotDetail } from "../../../../server/protocol/api/api.ts";
-import { MAX_INVENTORY_BYTES, readInventory, type SeenBoard } from "../../../../server/protocol/audit/inventory.ts";
+import type { LotDetail } from "../../../../server/schemas/api.ts";
+import { MAX_INVENTORY_BYTES, readInventory, type SeenBoard } from "../../../../server/audit/inventory.ts";
 import { someOf } from "../../../../server/protocol/files/records.ts";
 import { FileFault } from "../../../../server/protocol/files/text.ts";
-import { counted } from "../../../../server/protocol/wording/plural.ts";
+import { counted } from "../../../../server/protocol/plural.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";

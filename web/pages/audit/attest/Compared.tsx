@@ -1,8 +1,8 @@
 import { Text } from "@mantine/core";
 import { useId } from "react";
-import type { LotDetail } from "../../../../server/protocol/api/api.ts";
-import { compareInventory, type BoardDifference, type SeenBoard } from "../../../../server/protocol/audit/inventory.ts";
-import { otherAttestedLots, servedBoards } from "../../../../server/protocol/audit/servedLots.ts";
+import type { LotDetail } from "../../../../server/schemas/api.ts";
+import { compareInventory, type BoardDifference, type SeenBoard } from "../../../../server/audit/inventory.ts";
+import { otherAttestedLots, servedBoards } from "../../../../server/audit/servedLots.ts";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Answered } from "../../../components/States.tsx";
 import { countText } from "../../../format.ts";

@@ -1,6 +1,6 @@
 import { Stack, Text } from "@mantine/core";
-import type { LotDetail } from "../../../../server/protocol/api/api.ts";
-import { doubledBoards, withBoards, type DoubledBoard } from "../../../../server/protocol/audit/servedLots.ts";
+import type { LotDetail } from "../../../../server/schemas/api.ts";
+import { doubledBoards, withBoards, type DoubledBoard } from "../../../../server/audit/servedLots.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";

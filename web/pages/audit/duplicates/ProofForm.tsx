@@ -1,6 +1,6 @@
 import { Checkbox, Stack } from "@mantine/core";
 import { useState } from "react";
-import type { DoubledBoard } from "../../../../server/protocol/audit/servedLots.ts";
+import type { DoubledBoard } from "../../../../server/audit/servedLots.ts";
 import { ActionButton, useChain } from "../../../action/action.tsx";
 import { API_KEY } from "../../../api/api.tsx";
 import type { Chain } from "../../../wallet/chain.ts";

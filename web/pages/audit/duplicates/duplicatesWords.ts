@@ -1,4 +1,4 @@
-import { counted, plural } from "../../../../server/protocol/wording/plural.ts";
+import { counted, plural } from "../../../../server/protocol/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 /** Texts of the page that finds and proves double registrations. */

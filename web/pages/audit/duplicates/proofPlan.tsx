@@ -7,10 +7,10 @@ import {
   type DevicesOf,
   type Slash,
   type Stay,
-} from "../../../../server/protocol/audit/duplicateProof.ts";
-import { exactDigitCount } from "../../../../server/protocol/audit/exactAmounts.ts";
-import { devicesUnder, nodeKeyHashes, rootsOfLot } from "../../../../server/protocol/audit/lotRecord.ts";
-import type { BoardPlace, DoubledBoard } from "../../../../server/protocol/audit/servedLots.ts";
+} from "../../../../server/audit/duplicateProof.ts";
+import { exactDigitCount } from "../../../../server/audit/exactAmounts.ts";
+import { devicesUnder, nodeKeyHashes, rootsOfLot } from "../../../../server/audit/lotRecord.ts";
+import type { BoardPlace, DoubledBoard } from "../../../../server/audit/servedLots.ts";
 import type { Hex } from "../../../../server/protocol/bytes.ts";
 import { Refusal } from "../../../../server/protocol/refusal.ts";
 import { identifiedLeaf } from "../../../../server/protocol/telemetry/identityTree.ts";

@@ -1,7 +1,7 @@
 import { Button, Group, List, Select, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
-import type { Facility } from "../../../../server/protocol/api/api.ts";
-import { MAX_SAMPLE_COUNT, SAMPLE_COUNT, SEED_PATTERN } from "../../../../server/protocol/api/papers.ts";
+import type { Facility } from "../../../../server/schemas/api.ts";
+import { MAX_SAMPLE_COUNT, SAMPLE_COUNT, SEED_PATTERN } from "../../../../server/schemas/papers.ts";
 import { askFile, useAnswer } from "../../../api/api.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";

@@ -1,6 +1,6 @@
 import { Button } from "@mantine/core";
 import { useState } from "react";
-import { OPENED_COLUMNS, openedRows } from "../../../../server/protocol/audit/openedFigures.ts";
+import { OPENED_COLUMNS, openedRows } from "../../../../server/audit/openedFigures.ts";
 import { FLAG_SM_FROM_ENGINE, type DeviceHour } from "../../../../server/protocol/telemetry/reading.ts";
 import { MILLI, MJ_PER_WH } from "../../../../server/protocol/units.ts";
 import { AddressText } from "../../../components/AddressText.tsx";

@@ -2,7 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import { Button, Radio, Select, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
 import { useSearchParams } from "wouter";
-import type { LotDetail } from "../../../../server/protocol/api/api.ts";
+import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { ViewingKeys } from "../../../../server/protocol/sealed/keys.ts";
 import { useAnswer, useWholeList } from "../../../api/api.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";

@@ -1,4 +1,4 @@
-import type { EpochDetail, LotDetail } from "../../../../server/protocol/api/api.ts";
+import type { EpochDetail, LotDetail } from "../../../../server/schemas/api.ts";
 import type { ViewingKeys } from "../../../../server/protocol/sealed/keys.ts";
 import { readingDomain } from "../../../../server/protocol/telemetry/reading.ts";
 import { ask } from "../../../api/api.tsx";

@@ -1,6 +1,6 @@
-import type { Problem } from "../../../../server/protocol/api/api.ts";
-import type { NodeRecord } from "../../../../server/protocol/api/registry.ts";
-import type { LotHourEvidence, LotHourStepName, ProvenLotHour } from "../../../../server/protocol/audit/lotHour.ts";
+import type { Problem } from "../../../../server/schemas/api.ts";
+import type { NodeRecord } from "../../../../server/schemas/registry.ts";
+import type { LotHourEvidence, LotHourStepName, ProvenLotHour } from "../../../../server/audit/lotHour.ts";
 import type { Hex } from "../../../../server/protocol/bytes.ts";
 import type { PlainStep } from "../CheckedStep.tsx";
 
@@ -29,7 +29,7 @@ scope.onmessage = ({ data }) => {
 
 async function answer({ nodeKeys, ...evidence }: MeterQuestion): Promise<void> {
   // At the top of the file, an import that waits for WebAssembly would make the worker miss the message.
-  const { proveLotHour } = await import("../../../../server/protocol/audit/lotHour.ts");
+  const { proveLotHour } = await import("../../../../server/audit/lotHour.ts");
   const proven = await proveLotHour({
     ...evidence,
     file: (kind, hash) => chunksAt(`/v1/files/${kind}/${hash}`),

@@ -1,6 +1,6 @@
 import { Alert, Anchor, Group, Stack, Text } from "@mantine/core";
 import { Link, useParams } from "wouter";
-import type { AllocationDetail } from "../../../../server/protocol/api/compute/allocation.ts";
+import type { AllocationDetail } from "../../../../server/schemas/compute/allocation.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";

@@ -1,7 +1,7 @@
 import { Checkbox, Group, Stack, Text } from "@mantine/core";
 import { useState } from "react";
 import { EXTEND, STOP } from "../../../../server/actions/compute/renting.ts";
-import type { AllocationDetail } from "../../../../server/protocol/api/compute/allocation.ts";
+import type { AllocationDetail } from "../../../../server/schemas/compute/allocation.ts";
 import { AHEAD_HOUR_COUNT } from "../../../../server/protocol/compute/sale.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";

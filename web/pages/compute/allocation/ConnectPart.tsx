@@ -1,6 +1,6 @@
 import { Alert, Stack, Text, Textarea } from "@mantine/core";
 import { useState } from "react";
-import type { AllocationDetail } from "../../../../server/protocol/api/compute/allocation.ts";
+import type { AllocationDetail } from "../../../../server/schemas/compute/allocation.ts";
 import { bastionIn, sshLine, ticketsIn, ticketsLine, type Login } from "../../../../server/protocol/compute/ssh.ts";
 import { Section } from "../../../components/Section.tsx";
 import { useDemo } from "../../../demo/useDemo.ts";

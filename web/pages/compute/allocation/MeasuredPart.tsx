@@ -1,5 +1,5 @@
 import { PROVE } from "../../../../server/actions/compute/proving.ts";
-import type { AllocationDetail, AllocationHour } from "../../../../server/protocol/api/compute/allocation.ts";
+import type { AllocationDetail, AllocationHour } from "../../../../server/schemas/compute/allocation.ts";
 import { BPS, HOUR_SEC } from "../../../../server/protocol/units.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";

@@ -1,4 +1,4 @@
-import type { Allocation } from "../../../../server/protocol/api/compute/holdings.ts";
+import type { Allocation } from "../../../../server/schemas/compute/holdings.ts";
 import { hrefOf, useList } from "../../../api/api.tsx";
 import { DataTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";

@@ -2,7 +2,7 @@ import { Group, Stack, Tabs, TextInput } from "@mantine/core";
 import { ZeroAddress, isAddress } from "ethers";
 import { useState, type ReactNode } from "react";
 import { REFUND, refundPlan, RESELL, SPLIT, TRANSFER, USE } from "../../../../server/actions/compute/holding.ts";
-import type { HeldRight } from "../../../../server/protocol/api/compute/holdings.ts";
+import type { HeldRight } from "../../../../server/schemas/compute/holdings.ts";
 import { rightOf } from "../../../../server/protocol/compute/rights.ts";
 import { HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import { BPS } from "../../../../server/protocol/units.ts";

@@ -1,5 +1,5 @@
 import { Button } from "@mantine/core";
-import type { HeldRight } from "../../../../server/protocol/api/compute/holdings.ts";
+import type { HeldRight } from "../../../../server/schemas/compute/holdings.ts";
 import { useList } from "../../../api/api.tsx";
 import { DataTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";

@@ -1,7 +1,7 @@
 import { Anchor } from "@mantine/core";
 import { Link } from "wouter";
 import { REFUND, refundPlan } from "../../../../server/actions/compute/holding.ts";
-import type { Allocation, HeldRight, Refund } from "../../../../server/protocol/api/compute/holdings.ts";
+import type { Allocation, HeldRight, Refund } from "../../../../server/schemas/compute/holdings.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import type { Column } from "../../../components/DataTable.tsx";

@@ -1,6 +1,6 @@
 import { Alert, Anchor, Stack } from "@mantine/core";
 import { Link, useParams } from "wouter";
-import type { Series } from "../../../../server/protocol/api/compute/series.ts";
+import type { Series } from "../../../../server/schemas/compute/series.ts";
 import { seriesName } from "../../../../server/protocol/compute/book.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";

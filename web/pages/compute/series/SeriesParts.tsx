@@ -1,7 +1,7 @@
 import { Stack } from "@mantine/core";
 import { Fragment, type ReactNode } from "react";
 import { REASON_NAMES } from "../../../../server/actions/compute/selling.ts";
-import type { Bid, Series, SeriesDay } from "../../../../server/protocol/api/compute/series.ts";
+import type { Bid, Series, SeriesDay } from "../../../../server/schemas/compute/series.ts";
 import { hrefOf, useList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { EvidenceText } from "../../../components/Badges.tsx";

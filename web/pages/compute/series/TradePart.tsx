@@ -1,7 +1,7 @@
 import { Checkbox, Group, Stack, Tabs, Text } from "@mantine/core";
 import { useState } from "react";
 import { BID, ORDER } from "../../../../server/actions/compute/buying.ts";
-import type { Series } from "../../../../server/protocol/api/compute/series.ts";
+import type { Series } from "../../../../server/schemas/compute/series.ts";
 import { AHEAD_HOUR_COUNT } from "../../../../server/protocol/compute/sale.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import { ActionButton } from "../../../action/action.tsx";

@@ -1,5 +1,5 @@
 import { Link } from "wouter";
-import type { Facility } from "../../../../server/protocol/api/api.ts";
+import type { Facility } from "../../../../server/schemas/api.ts";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useOwn } from "../../../own.ts";

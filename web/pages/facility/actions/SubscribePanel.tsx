@@ -1,7 +1,7 @@
 import { Select, Stack, Text } from "@mantine/core";
 import { useState } from "react";
 import { refundPlan, subscribe } from "../../../../server/actions/shares.ts";
-import type { Facility } from "../../../../server/protocol/api/api.ts";
+import type { Facility } from "../../../../server/schemas/api.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";

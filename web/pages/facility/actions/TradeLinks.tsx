@@ -1,6 +1,6 @@
 import { Button, Group } from "@mantine/core";
 import { Link } from "wouter";
-import type { Facility } from "../../../../server/protocol/api/api.ts";
+import type { Facility } from "../../../../server/schemas/api.ts";
 import { useWords } from "../../../language.tsx";
 import { dealWords } from "../../../words/deal.ts";
 import { tradeWords } from "../../trade/tradeWords.ts";

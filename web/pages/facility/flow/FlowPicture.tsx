@@ -1,8 +1,8 @@
 import { Group, Text } from "@mantine/core";
 import { useState } from "react";
 import { Link } from "wouter";
-import type { Facility } from "../../../../server/protocol/api/api.ts";
-import type { FlowSource, FlowUse, PaymentFlow } from "../../../../server/protocol/api/paymentFlow.ts";
+import type { Facility } from "../../../../server/schemas/api.ts";
+import type { FlowSource, FlowUse, PaymentFlow } from "../../../../server/schemas/paymentFlow.ts";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Money } from "../../../components/Money.tsx";
 import { percentText } from "../../../format.ts";

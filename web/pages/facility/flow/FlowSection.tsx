@@ -1,6 +1,6 @@
 import { Button } from "@mantine/core";
 import { useState, type ReactNode } from "react";
-import type { Facility } from "../../../../server/protocol/api/api.ts";
+import type { Facility } from "../../../../server/schemas/api.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { InMoney } from "../../../components/Money.tsx";
 import { Section } from "../../../components/Section.tsx";

@@ -1,6 +1,6 @@
 import { Text } from "@mantine/core";
 import type { ReactNode } from "react";
-import type { Facility } from "../../../../server/protocol/api/api.ts";
+import type { Facility } from "../../../../server/schemas/api.ts";
 import { HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { Money } from "../../../components/Money.tsx";

@@ -1,4 +1,4 @@
-import type { FlowSource, FlowUse, PaymentFlow } from "../../../../server/protocol/api/paymentFlow.ts";
+import type { FlowSource, FlowUse, PaymentFlow } from "../../../../server/schemas/paymentFlow.ts";
 
 // The bands of a payment date's picture, and where they are drawn.
 

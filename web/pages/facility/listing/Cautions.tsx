@@ -1,5 +1,5 @@
 import { Alert, Text } from "@mantine/core";
-import type { Facility } from "../../../../server/protocol/api/api.ts";
+import type { Facility } from "../../../../server/schemas/api.ts";
 import { CAUTION_WORDS } from "../../../../server/protocol/financing/cautions.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { listingWords } from "./listingWords.ts";

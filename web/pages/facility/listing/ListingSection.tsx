@@ -1,8 +1,8 @@
 import { Stack, Text, Title } from "@mantine/core";
-import type { Facility } from "../../../../server/protocol/api/api.ts";
-import type { Lease } from "../../../../server/protocol/api/leases.ts";
-import type { FacilityListing } from "../../../../server/protocol/api/listing.ts";
-import { countryName } from "../../../../server/protocol/wording/countries.ts";
+import type { Facility } from "../../../../server/schemas/api.ts";
+import type { Lease } from "../../../../server/schemas/leases.ts";
+import type { FacilityListing } from "../../../../server/schemas/listing.ts";
+import { countryName } from "../../../../server/wording/countries.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { EvidenceText } from "../../../components/Badges.tsx";

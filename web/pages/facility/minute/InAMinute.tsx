@@ -1,6 +1,6 @@
 import { Grid, List, Stack, Text, Title } from "@mantine/core";
 import type { ReactNode } from "react";
-import type { Facility } from "../../../../server/protocol/api/api.ts";
+import type { Facility } from "../../../../server/schemas/api.ts";
 import { useAnswer, useWholeList } from "../../../api/api.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Answered } from "../../../components/States.tsx";

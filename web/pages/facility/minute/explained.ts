@@ -1,8 +1,8 @@
-import type { Facility } from "../../../../server/protocol/api/api.ts";
-import type { CalendarDate } from "../../../../server/protocol/api/facilities.ts";
-import type { FacilityValue } from "../../../../server/protocol/api/values.ts";
+import type { Facility } from "../../../../server/schemas/api.ts";
+import type { CalendarDate } from "../../../../server/schemas/facilities.ts";
+import type { FacilityValue } from "../../../../server/schemas/values.ts";
 import { BPS } from "../../../../server/protocol/units.ts";
-import { rateBpsOf } from "../../../../server/protocol/wording/debtTerms.ts";
+import { rateBpsOf } from "../../../../server/wording/debtTerms.ts";
 import {
   amountShort,
   amountText,

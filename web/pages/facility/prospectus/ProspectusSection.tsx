@@ -1,8 +1,8 @@
 import { NativeSelect, SimpleGrid, Stack, Text, Title } from "@mantine/core";
 import { Fragment, useState, type ReactNode } from "react";
-import type { Facility } from "../../../../server/protocol/api/api.ts";
-import type { Prospectus } from "../../../../server/protocol/api/prospectus.ts";
-import { countryName } from "../../../../server/protocol/wording/countries.ts";
+import type { Facility } from "../../../../server/schemas/api.ts";
+import type { Prospectus } from "../../../../server/schemas/prospectus.ts";
+import { countryName } from "../../../../server/wording/countries.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Money } from "../../../components/Money.tsx";

@@ -1,6 +1,6 @@
 import { FileInput, Group } from "@mantine/core";
 import { useState } from "react";
-import type { Facility } from "../../../../server/protocol/api/api.ts";
+import type { Facility } from "../../../../server/schemas/api.ts";
 import { ActionButton, type Action } from "../../../action/action.tsx";
 import { tell } from "../../../api/api.tsx";
 import { useWords } from "../../../language.tsx";
@@ -14,8 +14,8 @@ export function PublishForm({ facility, version }: { facility: Facility; version
     title: words.publish,
     async plan({ chainId }) {
       const [{ signProspectus }, { MAX_PROSPECTUS_BYTES, readProspectus }] = await Promise.all([
-        import("../../../../server/protocol/papers/prospectus.ts"),
-        import("../../../../server/protocol/papers/prospectusFile.ts"),
+        import("../../../../server/wording/papers/prospectus.ts"),
+        import("../../../../server/wording/papers/prospectusFile.ts"),
       ]);
       const bytes = new Uint8Array(await file!.slice(0, MAX_PROSPECTUS_BYTES + 1).arrayBuffer());
       const prospectus = readProspectus(bytes, facility, version);

@@ -1,5 +1,5 @@
 import { WAIVE } from "../../../../server/actions/compute/hosting.ts";
-import type { Allocation } from "../../../../server/protocol/api/compute/holdings.ts";
+import type { Allocation } from "../../../../server/schemas/compute/holdings.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { hrefOf, useList } from "../../../api/api.tsx";

@@ -1,6 +1,6 @@
 import { Group, Stack, Text } from "@mantine/core";
 import { BASTION, LIST_BUYERS, PAUSE, RESUME } from "../../../../server/actions/compute/hosting.ts";
-import type { Series } from "../../../../server/protocol/api/compute/series.ts";
+import type { Series } from "../../../../server/schemas/compute/series.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { useLanguage, useWords } from "../../../language.tsx";

@@ -9,7 +9,7 @@ import {
   RECLAIM,
   takeBackPlan,
 } from "../../../../server/actions/compute/selling.ts";
-import type { Series } from "../../../../server/protocol/api/compute/series.ts";
+import type { Series } from "../../../../server/schemas/compute/series.ts";
 import { seriesName } from "../../../../server/protocol/compute/book.ts";
 import { MAINTENANCE_REASONS } from "../../../../server/protocol/leasing/maintenance.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";

@@ -2,7 +2,7 @@ import { Alert, Checkbox, Group, NativeSelect, Stack, Text, TextInput } from "@m
 import { useState } from "react";
 import { HOSTING } from "../../../../server/actions/compute/hosting.ts";
 import { OFFER, PARTS } from "../../../../server/actions/compute/offer.ts";
-import type { LotDetail } from "../../../../server/protocol/api/api.ts";
+import type { LotDetail } from "../../../../server/schemas/api.ts";
 import { INTERCONNECTS } from "../../../../server/protocol/compute/names.ts";
 import { WAD } from "../../../../server/protocol/units.ts";
 import { ActionButton } from "../../../action/action.tsx";

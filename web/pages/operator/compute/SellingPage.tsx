@@ -1,5 +1,5 @@
 import { Button } from "@mantine/core";
-import type { Series } from "../../../../server/protocol/api/compute/series.ts";
+import type { Series } from "../../../../server/schemas/compute/series.ts";
 import { useList } from "../../../api/api.tsx";
 import type { Column } from "../../../components/DataTable.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";

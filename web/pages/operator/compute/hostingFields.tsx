@@ -2,7 +2,7 @@ import { TextInput } from "@mantine/core";
 import { isAddress, getAddress, ZeroAddress } from "ethers";
 import { useState } from "react";
 import { HOSTING } from "../../../../server/actions/compute/hosting.ts";
-import type { Hosting } from "../../../../server/protocol/api/compute/series.ts";
+import type { Hosting } from "../../../../server/schemas/compute/series.ts";
 import { bastionIn } from "../../../../server/protocol/compute/ssh.ts";
 import { sshKeyIn } from "../../../../server/protocol/compute/sshKey.ts";
 import { useLanguage, useWords } from "../../../language.tsx";

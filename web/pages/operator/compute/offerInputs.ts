@@ -1,7 +1,7 @@
 import { useState } from "react";
 import { hasHandOver } from "../../../../server/actions/compute/book.ts";
 import { bondOf, limitsFor, PARTS, type Offer } from "../../../../server/actions/compute/offer.ts";
-import type { LotDetail } from "../../../../server/protocol/api/api.ts";
+import type { LotDetail } from "../../../../server/schemas/api.ts";
 import { INTERCONNECTS } from "../../../../server/protocol/compute/names.ts";
 import { AHEAD_HOUR_COUNT } from "../../../../server/protocol/compute/sale.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";

@@ -1,5 +1,5 @@
-import type { LotDetail } from "../../../../server/protocol/api/api.ts";
-import type { Financing } from "../../../../server/protocol/api/operators.ts";
+import type { LotDetail } from "../../../../server/schemas/api.ts";
+import type { Financing } from "../../../../server/schemas/operators.ts";
 import { useAnswer, useWholeList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";

@@ -1,13 +1,13 @@
 import { Group, List, Stack, Text } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
-import type { Advance } from "../../../../server/protocol/api/operators.ts";
-import { RENT_USES, type Price } from "../../../../server/protocol/api/price.ts";
+import type { Advance } from "../../../../server/schemas/operators.ts";
+import { RENT_USES, type Price } from "../../../../server/schemas/price.ts";
 import {
   PRICE_WORDS,
   priceAssumptions,
   priceWarnings,
   type PriceFormatter,
-} from "../../../../server/protocol/financing/priceWords.ts";
+} from "../../../../server/wording/priceWords.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";

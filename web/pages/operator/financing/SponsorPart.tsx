@@ -1,7 +1,7 @@
 import { Anchor, Group, Stack, Text } from "@mantine/core";
 import { Link } from "wouter";
 import { planDrawnWithdrawal, planStart, type Start } from "../../../../server/actions/operator/financing.ts";
-import type { Facility, LotDetail } from "../../../../server/protocol/api/api.ts";
+import type { Facility, LotDetail } from "../../../../server/schemas/api.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { StateBadge } from "../../../components/Badges.tsx";

@@ -6,8 +6,8 @@ import {
   planRelease,
 } from "../../../../server/actions/operator/financing.ts";
 import { lenderOf } from "../../../../server/actions/operator/lenders.ts";
-import type { LotDetail } from "../../../../server/protocol/api/api.ts";
-import type { Advance } from "../../../../server/protocol/api/operators.ts";
+import type { LotDetail } from "../../../../server/schemas/api.ts";
+import type { Advance } from "../../../../server/schemas/operators.ts";
 import { planned } from "../../../action/planned.tsx";
 import type { financingWords } from "./financingWords.ts";
 

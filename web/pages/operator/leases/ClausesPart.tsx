@@ -12,7 +12,7 @@ import {
   TextInput,
 } from "@mantine/core";
 import { EFFICIENCY_METRICS } from "../../../../server/protocol/lease.ts";
-import type { StepFields } from "../../../../server/protocol/leasing/draftFields.ts";
+import type { StepFields } from "../../../../server/wording/draftFields.ts";
 import { keccakHex } from "../../../../server/protocol/keccak.ts";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { Section } from "../../../components/Section.tsx";

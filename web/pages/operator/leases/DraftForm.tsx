@@ -1,7 +1,7 @@
 import { Alert, Button, Group, Select, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
 import { useQueryClient } from "@tanstack/react-query";
 import { useState } from "react";
-import type { LotDetail } from "../../../../server/protocol/api/api.ts";
+import type { LotDetail } from "../../../../server/schemas/api.ts";
 import { PRICINGS } from "../../../../server/protocol/lease.ts";
 import { openingAssets, termsFaults } from "../../../../server/protocol/leaseTerms.ts";
 import {
@@ -10,7 +10,7 @@ import {
   termsFromFields,
   type DraftFields,
   type DraftField,
-} from "../../../../server/protocol/leasing/draftFields.ts";
+} from "../../../../server/wording/draftFields.ts";
 import { API_KEY, tell, useAnswer } from "../../../api/api.tsx";
 import { useCoins } from "../../../api/coins.ts";
 import { AddressText } from "../../../components/AddressText.tsx";

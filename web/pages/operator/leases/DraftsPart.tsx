@@ -7,7 +7,7 @@ import {
   planOpening,
   planSigning,
 } from "../../../../server/actions/operator/drafts.ts";
-import type { LeaseDraft } from "../../../../server/protocol/api/drafts.ts";
+import type { LeaseDraft } from "../../../../server/protocol/leasing/drafts.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { API_KEY, tell, useList } from "../../../api/api.tsx";

@@ -1,6 +1,6 @@
 import { TextInput } from "@mantine/core";
-import type { DraftFields, DraftField } from "../../../../server/protocol/leasing/draftFields.ts";
-import { amountWords } from "../../../../server/protocol/wording/amountWords.ts";
+import type { DraftFields, DraftField } from "../../../../server/wording/draftFields.ts";
+import { amountWords } from "../../../../server/wording/amountWords.ts";
 import { typedAmount } from "../../../amount.ts";
 import { useLanguage } from "../../../language.tsx";
 import { useUnitText } from "../../../signs.tsx";

@@ -1,7 +1,7 @@
 import { Group } from "@mantine/core";
 import { addMonths } from "../../../../server/protocol/calendar.ts";
 import { payInvoice, settleLease, terminateLease } from "../../../../server/actions/operator/leases.ts";
-import type { Invoice, Lease } from "../../../../server/protocol/api/leases.ts";
+import type { Invoice, Lease } from "../../../../server/schemas/leases.ts";
 import { downGpuSecOf } from "../../../../server/protocol/leasing/maintenance.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";

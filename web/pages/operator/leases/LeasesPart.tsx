@@ -1,5 +1,5 @@
 import { UnstyledButton } from "@mantine/core";
-import type { Lease } from "../../../../server/protocol/api/leases.ts";
+import type { Lease } from "../../../../server/schemas/leases.ts";
 import { hrefOf, useList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";

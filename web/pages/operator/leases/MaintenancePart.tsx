@@ -1,8 +1,8 @@
 import { Group, NativeSelect, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
 import { agreeToMaintenance, announceMaintenance } from "../../../../server/actions/operator/leases.ts";
-import type { Lease } from "../../../../server/protocol/api/leases.ts";
-import type { Maintenance } from "../../../../server/protocol/api/operators.ts";
+import type { Lease } from "../../../../server/schemas/leases.ts";
+import type { Maintenance } from "../../../../server/schemas/operators.ts";
 import {
   MAINTENANCE_REASON_WORDS,
   MAINTENANCE_REASONS,

@@ -1,5 +1,5 @@
-import type { Lease } from "../../../../server/protocol/api/leases.ts";
-import { TERM_WORDS } from "../../../../server/protocol/leasing/termLines.ts";
+import type { Lease } from "../../../../server/schemas/leases.ts";
+import { TERM_WORDS } from "../../../../server/wording/termLines.ts";
 import { Amount } from "../../../components/Amount.tsx";
 import { percentText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";

@@ -1,5 +1,5 @@
 import { SimpleGrid, Stack, Text } from "@mantine/core";
-import { TERM_WORDS, termLines, type ShownTerms } from "../../../../server/protocol/leasing/termLines.ts";
+import { TERM_WORDS, termLines, type ShownTerms } from "../../../../server/wording/termLines.ts";
 import { useLanguage } from "../../../language.tsx";
 import { useMoneyOf } from "../money.ts";
 import { useFormatter } from "../useFormatter.ts";

@@ -1,5 +1,5 @@
-import { DRAFT_FAULT_WORDS } from "../../../../server/protocol/leasing/draftFaultWords.ts";
-import { counted } from "../../../../server/protocol/wording/plural.ts";
+import { DRAFT_FAULT_WORDS } from "../../../../server/wording/draftFaultWords.ts";
+import { counted } from "../../../../server/protocol/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 /** Texts of the form that drafts a lease. */

@@ -1,7 +1,7 @@
 import { Button, NativeSelect, Stack, Text } from "@mantine/core";
 import { useState } from "react";
 import { COMMIT } from "../../../../server/actions/power/delivering.ts";
-import type { PowerEvent } from "../../../../server/protocol/api/power.ts";
+import type { PowerEvent } from "../../../../server/schemas/power.ts";
 import { KWH_DECIMAL_COUNT, mostOfferedWh } from "../../../../server/protocol/power/amounts.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";

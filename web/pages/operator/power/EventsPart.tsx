@@ -1,6 +1,6 @@
 import { Button } from "@mantine/core";
 import { useState } from "react";
-import type { PowerEvent } from "../../../../server/protocol/api/power.ts";
+import type { PowerEvent } from "../../../../server/schemas/power.ts";
 import { hrefOf, useList } from "../../../api/api.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";

@@ -1,5 +1,5 @@
 import { JOIN, LEAVE } from "../../../../server/actions/power/delivering.ts";
-import type { Programme } from "../../../../server/protocol/api/power.ts";
+import type { Programme } from "../../../../server/schemas/power.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { hrefOf, useList } from "../../../api/api.tsx";

@@ -1,6 +1,6 @@
 import { Stack, Text } from "@mantine/core";
 import { UNCOMMIT } from "../../../../server/actions/power/delivering.ts";
-import type { Commitment } from "../../../../server/protocol/api/power.ts";
+import type { Commitment } from "../../../../server/schemas/power.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { hrefOf, useList, useWholeList } from "../../../api/api.tsx";

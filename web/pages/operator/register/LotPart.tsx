@@ -1,5 +1,5 @@
 import { Alert, Select, SimpleGrid, TextInput, type InputWrapperProps } from "@mantine/core";
-import type { Model } from "../../../../server/protocol/api/registry.ts";
+import type { Model } from "../../../../server/schemas/registry.ts";
 import { useAnswer, type ListAnswer } from "../../../api/api.tsx";
 import { AmountField, type AmountInput } from "../../../components/AmountField.tsx";
 import { Section } from "../../../components/Section.tsx";

@@ -1,7 +1,7 @@
 import { Button, Group, Select, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
-import type { Site } from "../../../../server/protocol/api/registry.ts";
-import { countryName } from "../../../../server/protocol/wording/countries.ts";
+import type { Site } from "../../../../server/schemas/registry.ts";
+import { countryName } from "../../../../server/wording/countries.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import type { ListAnswer } from "../../../api/api.tsx";

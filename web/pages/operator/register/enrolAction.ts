@@ -2,8 +2,8 @@ import type { ActionContext, LateStep, Plan } from "../../../../server/actions/a
 import { planEnrolment } from "../../../../server/actions/operator/enrolment.ts";
 import { registeredId } from "../../../../server/actions/operator/events.ts";
 import { PUBLISH } from "../../../../server/actions/operator/lots.ts";
-import type { LotDetail } from "../../../../server/protocol/api/api.ts";
-import type { NodeRecord } from "../../../../server/protocol/api/registry.ts";
+import type { LotDetail } from "../../../../server/schemas/api.ts";
+import type { NodeRecord } from "../../../../server/schemas/registry.ts";
 import type { Hex } from "../../../../server/protocol/bytes.ts";
 import type { DeviceList } from "../../../../server/protocol/telemetry/deviceList.ts";
 import {

@@ -7,7 +7,7 @@ import {
   type ListOptions,
 } from "../../../../server/protocol/telemetry/deviceList.ts";
 import { headOfTable, readDeviceRows } from "../../../../server/protocol/telemetry/deviceTable.ts";
-import { counted } from "../../../../server/protocol/wording/plural.ts";
+import { counted } from "../../../../server/protocol/plural.ts";
 
 // Makes one list of several files. Those with keys, as `rackbond-agent enrol` prints them, are the list. Those without,
 // such as exports of nvidia-smi, are compared with it, so that no host is forgotten.

@@ -1,6 +1,6 @@
 import { Button, SimpleGrid, Stack, Text } from "@mantine/core";
 import { useState } from "react";
-import type { LotDetail } from "../../../../server/protocol/api/api.ts";
+import type { LotDetail } from "../../../../server/schemas/api.ts";
 import { keyFileText } from "../../../../server/protocol/sealed/keyFile.ts";
 import { newSecret, type ViewingKeys } from "../../../../server/protocol/sealed/keys.ts";
 import { useAnswer, useWholeList } from "../../../api/api.tsx";

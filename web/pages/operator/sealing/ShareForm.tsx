@@ -1,7 +1,7 @@
 import { useMutation } from "@tanstack/react-query";
 import { Button, MultiSelect, Radio, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
-import type { NodeRecord } from "../../../../server/protocol/api/registry.ts";
+import type { NodeRecord } from "../../../../server/schemas/registry.ts";
 import { Refusal } from "../../../../server/protocol/refusal.ts";
 import { keyFileText, MAX_KEY_FILE_BYTES } from "../../../../server/protocol/sealed/keyFile.ts";
 import { monthOf, type ViewingKeys } from "../../../../server/protocol/sealed/keys.ts";

@@ -1,4 +1,4 @@
-import { counted } from "../../../../server/protocol/wording/plural.ts";
+import { counted } from "../../../../server/protocol/plural.ts";
 import { inBoth } from "../../../language.tsx";
 import { MAX_MONTH_COUNT } from "./months.ts";
 

@@ -1,8 +1,8 @@
 import { Alert, Button, Group, Stack, Text } from "@mantine/core";
 import { useEffect } from "react";
 import { Link } from "wouter";
-import type { LotDetail } from "../../../../server/protocol/api/api.ts";
-import type { Bond, NodeRecord } from "../../../../server/protocol/api/registry.ts";
+import type { LotDetail } from "../../../../server/schemas/api.ts";
+import type { Bond, NodeRecord } from "../../../../server/schemas/registry.ts";
 import { useAnswer, useList, useWholeList } from "../../../api/api.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";

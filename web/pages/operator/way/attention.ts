@@ -1,5 +1,5 @@
-import type { LotDetail } from "../../../../server/protocol/api/api.ts";
-import type { Alert, Bond, NodeRecord } from "../../../../server/protocol/api/registry.ts";
+import type { LotDetail } from "../../../../server/schemas/api.ts";
+import type { Alert, Bond, NodeRecord } from "../../../../server/schemas/registry.ts";
 
 /** A step of a lot that is not done. */
 export interface OpenStep {

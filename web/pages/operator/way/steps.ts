@@ -1,5 +1,5 @@
-import type { LotDetail } from "../../../../server/protocol/api/api.ts";
-import type { Bond, NodeRecord } from "../../../../server/protocol/api/registry.ts";
+import type { LotDetail } from "../../../../server/schemas/api.ts";
+import type { Bond, NodeRecord } from "../../../../server/schemas/registry.ts";
 
 // The steps from hardware to its first reading. Their states follow from facts, and are stored nowhere.
 

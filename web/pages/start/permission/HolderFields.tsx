@@ -1,7 +1,7 @@
 import { NativeSelect } from "@mantine/core";
 import { useMemo } from "react";
-import { HOLDER_CATEGORIES, type GateFacts, type HolderCategory } from "../../../../server/protocol/api/credentials.ts";
-import { COUNTRY_CODES, countryName } from "../../../../server/protocol/wording/countries.ts";
+import { HOLDER_CATEGORIES, type GateFacts, type HolderCategory } from "../../../../server/schemas/credentials.ts";
+import { COUNTRY_CODES, countryName } from "../../../../server/wording/countries.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { dealWords } from "../../../words/deal.ts";
 import { permissionWords } from "./permissionWords.ts";

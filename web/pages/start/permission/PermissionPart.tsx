@@ -1,5 +1,5 @@
 import { Group, Stack, Text } from "@mantine/core";
-import type { CredentialRequest, GateFacts, Permission } from "../../../../server/protocol/api/credentials.ts";
+import type { CredentialRequest, GateFacts, Permission } from "../../../../server/schemas/credentials.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { useAnswer } from "../../../api/api.tsx";

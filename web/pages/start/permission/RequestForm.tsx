@@ -1,6 +1,6 @@
 import { Button, Group, NativeSelect, SimpleGrid, Stack, TextInput } from "@mantine/core";
 import { useState } from "react";
-import { MAX_NOTE_LENGTH, type GateFacts } from "../../../../server/protocol/api/credentials.ts";
+import { MAX_NOTE_LENGTH, type GateFacts } from "../../../../server/schemas/credentials.ts";
 import { ApiProblem, tell } from "../../../api/api.tsx";
 import { WalletFailure } from "../../../components/WalletFailure.tsx";
 import { useWords } from "../../../language.tsx";

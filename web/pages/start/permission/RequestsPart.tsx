@@ -1,12 +1,8 @@
 import { Button, Group, NativeSelect, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
-import {
-  MAX_NOTE_LENGTH,
-  type CredentialRequest,
-  type GateFacts,
-} from "../../../../server/protocol/api/credentials.ts";
+import { MAX_NOTE_LENGTH, type CredentialRequest, type GateFacts } from "../../../../server/schemas/credentials.ts";
 import { addMonths } from "../../../../server/protocol/calendar.ts";
-import { countryName } from "../../../../server/protocol/wording/countries.ts";
+import { countryName } from "../../../../server/wording/countries.ts";
 import { ActionButton, type Action } from "../../../action/action.tsx";
 import { ask, tell, useAnswer, useList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
@@ -59,7 +55,7 @@ function Request({ gate, request }: { gate: GateFacts; request: CredentialReques
   const action: Action = {
     title: words.sign,
     async plan({ contracts }) {
-      const { signCredential } = await import("../../../../server/protocol/papers/credential.ts");
+      const { signCredential } = await import("../../../../server/wording/papers/credential.ts");
       // The API checks the credential at its own newest block.
       const issuedAt = (await ask("/v1/summary")).chainTimeAt;
       const expiresAt = String(addMonths(BigInt(issuedAt), monthCount));

@@ -1,0 +1,47 @@
+import { Type, type Static } from "typebox";
+import { Compile } from "typebox/compile";
+
+import { Address, strict } from "../protocol/schemaTypes.ts";
+import type { DeviceProof } from "../protocol/telemetry/proof.ts";
+import { Refusal } from "../protocol/refusal.ts";
+
+// A file with the proof of one device's hour, and the chain and contracts that it is about. The file itself names
+// these, so a verifier must compare them with the ones it knows.
+
+const KIND = "rackbond-device-hour";
+
+const OriginSchema = Type.Object(
+  { chainId: Type.Integer({ minimum: 1 }), telemetry: Address, registry: Address },
+  strict,
+);
+const ProofFileSchema = Type.Object(
+  { kind: Type.Literal(KIND), ...OriginSchema.properties, proof: Type.Unknown() },
+  strict,
+);
+
+/** The chain and the contracts that a proof is about. */
+export type ProofOrigin = Static<typeof OriginSchema>;
+
+const validator = Compile(ProofFileSchema);
+
+/** The text of a proof file. */
+export function proofFileText({ chainId, telemetry, registry }: ProofOrigin, proof: DeviceProof): string {
+  return JSON.stringify({ kind: KIND, chainId, telemetry, registry, proof }, null, 2);
+}
+
+/** Reads a proof file, or a proof from the API, which does not name its contracts: `origin` is undefined then. */
+export function readProofFile(text: string): { origin: ProofOrigin | undefined; proof: unknown } {
+  let json: unknown;
+  try {
+    json = JSON.parse(text);
+  } catch {
+    throw new Refusal("Proof_NotJson", { text: text.slice(0, 80) });
+  }
+  if (typeof json !== "object" || json === null || !("kind" in json)) return { origin: undefined, proof: json };
+  if (!validator.Check(json)) {
+    const [first] = validator.Errors(json);
+    throw new Refusal("Proof_OtherFile", { at: first?.instancePath ?? "", rule: first?.message ?? "" });
+  }
+  const { chainId, telemetry, registry, proof } = json;
+  return { origin: { chainId, telemetry, registry }, proof };
+}

@@ -1,0 +1,311 @@
+import { Type, type Static } from "typebox";
+import {
+  Address,
+  Amount,
+  Bps,
+  Count,
+  Hash,
+  PageLimit,
+  Signature,
+  U64,
+  UnixTime,
+  Wad,
+  oneOf,
+  orNull,
+  strict,
+  queryChoice,
+} from "../protocol/schemaTypes.ts";
+import { HeldUntilAt } from "./values.ts";
+
+// The REST API's requests and answers about the exchange, the vault and prices.
+
+/** The states of an order, as in `ShareExchange`. */
+export const ORDER_STATUSES = [
+  "Open",
+  "Expired",
+  "OtherTaker",
+  "FeeAboveLimit",
+  "NonceVoid",
+  "Cancelled",
+  "Filled",
+  "BadSignature",
+  "NoClass",
+  "MakerShort",
+  "MayNotTransfer",
+  "Repaid",
+] as const;
+
+/** An order as its maker signs it. */
+export const OrderTermsSchema = Type.Object(
+  {
+    maker: Address,
+    taker: Address,
+    shareToken: Address,
+    asset: Address,
+    isSell: Type.Boolean(),
+    shares: Amount,
+    assets: Amount,
+    maxAccruedAssets: Amount,
+    maxFeeBps: Type.Integer({ minimum: 0, maximum: 65_535 }),
+    expiresAt: U64,
+    nonce: Amount,
+    salt: Hash,
+  },
+  strict,
+);
+
+/** A signed order, which its maker sends. */
+export const SignedOrderSchema = Type.Object({ order: OrderTermsSchema, signature: Signature }, strict);
+
+/** An order that was received, with its state on the exchange at the block of the answer. `Held` occurs only on older contracts. */
+export const OrderSchema = Type.Object(
+  {
+    orderHash: Hash,
+    orderId: Type.String({ pattern: "^[0-9]{1,20}$", description: "number of the order, in the order of arrival" }),
+    order: OrderTermsSchema,
+    signature: Signature,
+    facility: orNull(Address),
+    classIndex: orNull(Count),
+    symbol: Type.String(),
+    priceWad: Type.String({
+      pattern: "^[0-9]+$",
+      description: "assets per share without accrued interest; divide by 10^18",
+    }),
+    status: oneOf(ORDER_STATUSES),
+    filledShares: Amount,
+    fillableShares: Amount,
+    accruedAssets: Type.String({ ...Amount, description: "interest that has accrued on all shares of the order" }),
+    feeBps: Type.Integer({
+      minimum: 0,
+      maximum: 65_535,
+      description: "current fee of the exchange, in hundredths of a percent of the price",
+    }),
+    receivedAt: UnixTime,
+  },
+  strict,
+);
+export const OrderParamsSchema = Type.Object({ orderHash: Hash }, strict);
+/**
+ * A page of orders, the newest first. Without `status=all` it has only orders that can be filled, so it may be short
+ * although there is a next page.
+ */
+export const OrdersQuerySchema = Type.Object(
+  {
+    limit: PageLimit,
+    before: Type.Optional(U64),
+    shareToken: Type.Optional(Address),
+    maker: Type.Optional(Address),
+    side: Type.Optional(queryChoice(["sell", "buy"])),
+    status: Type.Optional(queryChoice(["open", "all"])),
+  },
+  strict,
+);
+
+/**
+ * A trade: one order that was filled, or two that were matched. Only the parties themselves and auditors see who the
+ * parties are. The same applies to `orderHashes`, because an order shows its maker: for others the list is empty.
+ */
+export const FillSchema = Type.Object(
+  {
+    eventId: U64,
+    filledAt: UnixTime,
+    shareToken: Address,
+    facility: orNull(Address),
+    classIndex: orNull(Count),
+    symbol: Type.String(),
+    orderHashes: Type.Array(Hash),
+    seller: orNull(Address),
+    buyer: orNull(Address),
+    asset: Address,
+    shares: Amount,
+    priceAssets: Amount,
+    accruedAssets: Amount,
+    feeAssets: Amount,
+    transactionHash: Hash,
+  },
+  strict,
+);
+/**
+ * A page of trades, the newest first. With `account` it has the account's own trades, with their parties. Only auditors
+ * may use `orderHash` alone.
+ */
+export const FillsQuerySchema = Type.Object(
+  {
+    limit: PageLimit,
+    before: Type.Optional(U64),
+    shareToken: Type.Optional(Address),
+    orderHash: Type.Optional(Hash),
+    account: Type.Optional(Address),
+  },
+  strict,
+);
+
+export const PRICE_STATES = ["Usable", "Stale", "Held", "None"] as const;
+
+/**
+ * The two prices of a class in whole settlement tokens per whole share, or the compute rate of a model in dollars per
+ * GPU-hour (then both prices are that rate). `Usable`: contracts may act on the price at the block of the answer. `Held` occurs only on older contracts.
+ */
+export const PriceSchema = Type.Object(
+  {
+    priceId: Type.String({ description: "address of the class token, or id of the GPU model" }),
+    kind: oneOf(["class", "index"]),
+    name: Type.String({ description: "symbol of the class, or name of the GPU model" }),
+    facility: orNull(Address),
+    classIndex: orNull(Count),
+    exitWad: orNull(Wad),
+    entryWad: orNull(Wad),
+    computedAt: orNull(UnixTime),
+    maxAgeSec: Count,
+    heldUntilAt: HeldUntilAt,
+    state: oneOf(PRICE_STATES),
+    feed: orNull(Address),
+  },
+  strict,
+);
+/** A page of prices: classes by token, then indexes by model. */
+export const PricesQuerySchema = Type.Object(
+  {
+    limit: PageLimit,
+    after: Type.Optional(Type.String({ pattern: "^0x([0-9a-fA-F]{40}|[0-9a-f]{64})$" })),
+    kind: Type.Optional(queryChoice(["class", "index"])),
+    facility: Type.Optional(Address),
+  },
+  strict,
+);
+
+export const IndexParamsSchema = Type.Object(
+  { model: Type.String({ pattern: "^[0-9A-Za-z ._-]{1,66}$", description: "name or id of the GPU model" }) },
+  strict,
+);
+/** The rate that was fixed for one day. */
+export const IndexDaySchema = Type.Object(
+  {
+    dayAt: UnixTime,
+    rateWad: Wad,
+    lowestWad: Wad,
+    highestWad: Wad,
+    quoteCount: Count,
+    fixedAt: UnixTime,
+    transactionHash: Hash,
+  },
+  strict,
+);
+
+/**
+ * The income vault. Prices are in whole assets per whole share: the exit price for redeemers, the entry price for
+ * depositors.
+ */
+export const VaultSchema = Type.Object(
+  {
+    address: Address,
+    asset: Address,
+    name: Type.String(),
+    symbol: Type.String(),
+    shareDecimalCount: Type.Integer({ minimum: 0, maximum: 24 }),
+    totalShares: Amount,
+    exitAssets: Amount,
+    entryAssets: Amount,
+    exitWad: Wad,
+    entryWad: Wad,
+    isUsable: Type.Boolean({ description: "true if the vault has a current value for deposits and redemptions" }),
+    isPaused: Type.Boolean(),
+    cashAssets: Amount,
+    setAsideAssets: Amount,
+    freeAssets: Amount,
+    pendingShares: Amount,
+    maxDiscountBps: Bps,
+    maxDailyLossBps: Bps,
+    openRequestId: U64,
+    fillableAt: orNull(UnixTime),
+    steps: Type.Optional(
+      Type.Object(
+        {
+          leastWad: Wad,
+          stepCount: Count,
+          neededStepCount: Type.Integer({
+            minimum: 0,
+            description: "steps that a batch needs in all before it is paid, at the present values",
+          }),
+          nextStepAt: orNull(UnixTime),
+        },
+        {
+          ...strict,
+          description: "the least exit price at which the oldest batch is paid, and its steps; older contracts lack it",
+        },
+      ),
+    ),
+    isSeniorOnly: Type.Optional(Type.Boolean({ description: "the contract can never hold a residual class" })),
+    shortAssets: Type.Optional(
+      Type.String({
+        ...Amount,
+        description:
+          "what senior classes lack of their claims at exit; deposits stop above maxDiscountBps of entryAssets; older contracts lack it",
+      }),
+    ),
+  },
+  strict,
+);
+
+/** A class that the vault may hold. */
+export const VaultHoldingSchema = Type.Object(
+  {
+    classToken: Address,
+    facility: Address,
+    classIndex: Count,
+    symbol: Type.String(),
+    shares: Amount,
+    exitAssets: Amount,
+    entryAssets: Amount,
+    incomeAssets: Amount,
+    facilityCapAssets: Amount,
+    facilityEntryAssets: Amount,
+    computedAt: UnixTime,
+    maxAgeSec: Count,
+    heldUntilAt: Type.String({ ...UnixTime, description: "0; on older contracts the end of a hold" }),
+    isUsable: Type.Boolean(),
+    offeredAssets: Type.Union([Amount, Type.Null()], {
+      description: "the falling price of all these shares, if the vault offers its claim on a closed facility",
+    }),
+  },
+  strict,
+);
+const currency = Type.Optional(
+  Type.String({ pattern: "^[A-Z]{3}$", description: "currency of the vault; default: USD" }),
+);
+export const VaultQuerySchema = Type.Object({ currency }, strict);
+export const VaultHoldingsQuerySchema = Type.Object(
+  { limit: PageLimit, after: Type.Optional(Address), currency },
+  strict,
+);
+
+/** Redemptions that are not finished: a whole batch, or one account's part of it. */
+export const VaultRequestSchema = Type.Object(
+  {
+    requestId: U64,
+    controller: orNull(Address),
+    openedAt: UnixTime,
+    fillableAt: UnixTime,
+    pendingShares: Amount,
+    claimableShares: Amount,
+    claimableAssets: Amount,
+    cancelledShares: Amount,
+    filledBps: Bps,
+  },
+  strict,
+);
+/** A page of batches. With `controller` it has an account's own requests. */
+export const VaultRequestsQuerySchema = Type.Object(
+  { limit: PageLimit, after: Type.Optional(U64), controller: Type.Optional(Address), currency },
+  strict,
+);
+
+export type OrderTerms = Static<typeof OrderTermsSchema>;
+export type SignedOrder = Static<typeof SignedOrderSchema>;
+export type OrderRecord = Static<typeof OrderSchema>;
+export type FillRecord = Static<typeof FillSchema>;
+export type Price = Static<typeof PriceSchema>;
+export type IndexDay = Static<typeof IndexDaySchema>;
+export type Vault = Static<typeof VaultSchema>;
+export type VaultHolding = Static<typeof VaultHoldingSchema>;
+export type VaultRequest = Static<typeof VaultRequestSchema>;

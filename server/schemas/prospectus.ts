@@ -1,0 +1,43 @@
+import { Type, type Static, type TSchema } from "typebox";
+import { Address, Amount, CountryCode, Hash, Signature, UnixTime, strict } from "../protocol/schemaTypes.ts";
+
+// What a sponsor says about its facility. The target and the terms are not in it, because the chain has them.
+
+export const MAX_VERSION_COUNT = 50;
+const MAX_ROW_COUNT = 20;
+
+const textUpTo = (maxLength: number) => Type.String({ minLength: 1, maxLength });
+const rowsOf = <T extends Record<string, TSchema>>(fields: T, minItems: number) =>
+  Type.Array(Type.Object(fields, strict), { minItems, maxItems: MAX_ROW_COUNT });
+
+export const ProspectusSchema = Type.Object(
+  {
+    version: Type.Integer({ minimum: 1, maximum: MAX_VERSION_COUNT, description: "one more than the last one" }),
+    summary: textUpTo(1_000),
+    gpus: rowsOf(
+      { model: textUpTo(80), gpuCount: Type.Integer({ minimum: 1, maximum: 10_000_000 }), country: CountryCode },
+      1,
+    ),
+    uses: rowsOf({ purpose: textUpTo(200), assets: Amount }, 1),
+    risks: rowsOf({ title: textUpTo(100), text: textUpTo(600) }, 1),
+    dates: rowsOf({ what: textUpTo(200), at: Type.String({ ...UnixTime, pattern: "^(0|[1-9][0-9]{0,9})$" }) }, 0),
+  },
+  strict,
+);
+
+export const SignedProspectusSchema = Type.Object({ prospectus: ProspectusSchema, signature: Signature }, strict);
+
+export const PublishedProspectusSchema = Type.Object(
+  {
+    ...SignedProspectusSchema.properties,
+    sponsor: Address,
+    /** The EIP-712 digest that the sponsor signed. */
+    digest: Hash,
+    receivedAt: UnixTime,
+  },
+  strict,
+);
+
+export type Prospectus = Static<typeof ProspectusSchema>;
+export type SignedProspectus = Static<typeof SignedProspectusSchema>;
+export type PublishedProspectus = Static<typeof PublishedProspectusSchema>;

@@ -1,0 +1,31 @@
+import { Type, type Static } from "typebox";
+import { Address, Amount, Count, orNull, SignedBps, strict, UnixTime, Wad } from "../protocol/schemaTypes.ts";
+
+// The REST API's answer about what the vault earned and what it expects.
+
+/** The change of a share's exit price since an earlier one. It is net of all losses, and the vault has no fee. */
+const EarnedSchema = Type.Object(
+  { fromAt: UnixTime, fromWad: Wad, gainBps: SignedBps, yearlyBps: orNull(SignedBps) },
+  strict,
+);
+
+/** An account with an office, and how long its calls must be announced. */
+const OfficerSchema = Type.Object({ account: Address, delaySec: Count }, strict);
+
+export const VaultOutlookSchema = Type.Object(
+  {
+    asOfAt: UnixTime,
+    earnings: Type.Array(Type.Object({ dayCount: Count, earned: orNull(EarnedSchema) }, strict), {
+      description: "over 7 and 30 days; `earned` is null if the price then or now is not known",
+    }),
+    allocators: Type.Array(OfficerSchema, { description: "who buys and sells classes for the vault" }),
+    curators: Type.Array(OfficerSchema, { description: "who decides which classes it may hold, and how much" }),
+    incomeAssets: Type.String({ ...Amount, description: "money that its classes have set aside for the vault" }),
+    inflows: Type.Array(Type.Object({ dueAt: UnixTime, assets: Amount }, strict), {
+      description: "what its classes pay it on coming payment dates, if they follow their schedules",
+    }),
+  },
+  strict,
+);
+
+export type VaultOutlook = Static<typeof VaultOutlookSchema>;

@@ -1,0 +1,254 @@
+import type { LeaseTermsJson } from "../protocol/leasing/drafts.ts";
+import { DAY_SEC } from "../protocol/seconds.ts";
+import { countryCodeOf } from "./countries.ts";
+import { amountIn } from "./typedAmount.ts";
+
+// Converts the fields of the lease form, or the options of the command, to the terms of a lease.
+
+/** One step of the service levels, in percent. */
+export interface StepFields {
+  readonly availability: string;
+  readonly credit: string;
+}
+
+/** The form's fields as text. The form uses days and percent; terms have seconds and basis points. */
+export interface DraftFields {
+  readonly lotId: string;
+  readonly lessee: string;
+  readonly pricing: LeaseTermsJson["pricing"];
+  readonly startDay: string;
+  readonly months: string;
+  readonly baseRent: string;
+  /** Pairs such as 13:90: from this month on, counted from 1, so many percent of the rent. */
+  readonly rentSteps: string;
+  readonly gpuHourRate: string;
+  readonly indexShare: string;
+  readonly indexFloor: string;
+  readonly indexCap: string;
+  readonly metric: LeaseTermsJson["efficiency"]["metric"];
+  readonly target: string;
+  readonly sharedSaving: string;
+  readonly maxSaving: string;
+  readonly kWhRate: string;
+  readonly dueDays: string;
+  readonly lateFee: string;
+  readonly cureDays: string;
+  readonly prepaidMonths: string;
+  readonly deposit: string;
+  readonly minMonths: string;
+  readonly noticeDays: string;
+  readonly renewalMonths: string;
+  readonly renewalRent: string;
+  readonly terminationFee: string;
+  readonly purchase: string;
+  readonly isTripleNet: boolean;
+  readonly isRelated: boolean;
+  readonly bucket: string;
+  /** Names or codes, separated by commas. */
+  readonly countries: string;
+  readonly sla: readonly StepFields[];
+  readonly documentHash: string;
+}
+
+export type DraftField = keyof DraftFields;
+
+/** The parts of the terms that are not in the form. */
+export interface DraftPlace {
+  readonly payee: string;
+  readonly asset: string;
+  readonly assetDecimalCount: number;
+  /** The source of an index-linked rate. */
+  readonly indexSource: string;
+  readonly salt: string;
+}
+
+/** A field whose text cannot be read as the required type. */
+export interface FieldFault {
+  readonly at: DraftField;
+  readonly what: "number" | "whole" | "address" | "day" | "country" | "hash" | "steps";
+  /** The two amounts that the text can mean. */
+  readonly meanings?: readonly [string, string];
+}
+
+const NOBODY = `0x${"0".repeat(40)}`;
+const NO_HASH = `0x${"0".repeat(64)}`;
+const MAX_U32 = 0xffff_ffff;
+const MAX_BPS = 65_535;
+const BPS_DIGITS = 2;
+const PUE_DIGITS = 4;
+
+/** The usual terms: take-or-pay for three years, a month in advance, service levels of 99 and 95 percent. */
+export const USUAL: DraftFields = {
+  lotId: "",
+  lessee: "",
+  pricing: "TakeOrPay",
+  startDay: "",
+  months: "36",
+  baseRent: "",
+  rentSteps: "",
+  gpuHourRate: "",
+  indexShare: "90",
+  indexFloor: "",
+  indexCap: "",
+  metric: "None",
+  target: "",
+  sharedSaving: "50",
+  maxSaving: "10",
+  kWhRate: "",
+  dueDays: "10",
+  lateFee: "12",
+  cureDays: "30",
+  prepaidMonths: "1",
+  deposit: "0",
+  minMonths: "12",
+  noticeDays: "30",
+  renewalMonths: "0",
+  renewalRent: "",
+  terminationFee: "0",
+  purchase: "0",
+  isTripleNet: false,
+  isRelated: false,
+  bucket: "2",
+  countries: "",
+  sla: [
+    { availability: "99", credit: "10" },
+    { availability: "95", credit: "25" },
+  ],
+  documentHash: "",
+};
+
+/** The terms from the form, or the list of fields that cannot be read. `locale` decides about decimal marks. */
+export function termsFromFields(
+  fields: DraftFields,
+  place: DraftPlace,
+  locale?: string,
+): LeaseTermsJson | FieldFault[] {
+  const faults: FieldFault[] = [];
+  const refuse = (at: DraftField, what: FieldFault["what"]) => void faults.push({ at, what });
+  /** A decimal number in units of its last digit. */
+  const units = (at: DraftField, digitCount: number, what: "number" | "whole", text = fields[at] as string): bigint => {
+    const typed = amountIn(text, digitCount, locale);
+    if (typed.kind === "amount") return typed.units;
+    faults.push({ at, what, ...(typed.kind === "two" ? { meanings: typed.meanings } : {}) });
+    return 0n;
+  };
+  const atMost = (max: number, at: DraftField, what: "number" | "whole", value: bigint): number => {
+    if (value <= BigInt(max)) return Number(value);
+    refuse(at, what);
+    return 0;
+  };
+  const assets = (at: DraftField): string => String(units(at, place.assetDecimalCount, "number"));
+  const whole = (at: DraftField, factor = 1, max = MAX_U32): number =>
+    atMost(max, at, "whole", units(at, 0, "whole") * BigInt(factor));
+  const bps = (at: DraftField, text = fields[at] as string): number =>
+    atMost(MAX_BPS, at, "number", units(at, BPS_DIGITS, "number", text));
+  const target = (): number =>
+    atMost(MAX_U32, "target", "number", units("target", fields.metric === "Pue" ? PUE_DIGITS : 0, "number"));
+  const isLinked = fields.pricing === "IndexLinked";
+  const isMeasured = fields.metric !== "None";
+  const startMs = Date.parse(`${fields.startDay}T00:00:00Z`);
+  if (!/^\d{4}-\d{2}-\d{2}$/.test(fields.startDay) || !(startMs > 0)) refuse("startDay", "day");
+  if (!/^0x[0-9a-fA-F]{40}$/.test(fields.lessee.trim())) refuse("lessee", "address");
+  if (fields.lotId === "") refuse("lotId", "whole");
+  const named = fields.countries.split(",").filter((name) => name.trim() !== "");
+  const countries = named.flatMap((name) => countryCodeOf(name) ?? []);
+  if (countries.length < named.length) refuse("countries", "country");
+  const documentHash = fields.documentHash.trim().toLowerCase() || NO_HASH;
+  if (!/^0x[0-9a-f]{64}$/.test(documentHash)) refuse("documentHash", "hash");
+  const renewalPeriodCount = whole("renewalMonths");
+  const rentSteps = rentStepsIn(fields.rentSteps);
+  if (rentSteps === null) refuse("rentSteps", "steps");
+  const terms: LeaseTermsJson = {
+    lotId: fields.lotId,
+    lessee: fields.lessee.trim(),
+    payee: place.payee,
+    asset: place.asset,
+    pricing: fields.pricing,
+    startAt: String(startMs > 0 ? startMs / 1000 : 0),
+    periodCount: whole("months"),
+    baseRentAssets: fields.pricing === "TakeOrPay" ? assets("baseRent") : "0",
+    gpuHourRateAssets: fields.pricing === "Metered" ? assets("gpuHourRate") : "0",
+    index: {
+      source: isLinked ? place.indexSource : NOBODY,
+      participationBps: isLinked ? bps("indexShare") : 0,
+      floorAssets: isLinked ? assets("indexFloor") : "0",
+      capAssets: isLinked ? assets("indexCap") : "0",
+    },
+    efficiency: {
+      metric: fields.metric,
+      targetUnits: isMeasured ? target() : 0,
+      sharedBps: isMeasured ? bps("sharedSaving") : 0,
+      maxBps: isMeasured ? bps("maxSaving") : 0,
+      kWhRateAssets: isMeasured ? assets("kWhRate") : "0",
+    },
+    payment: {
+      dueSec: whole("dueDays", DAY_SEC),
+      lateFeeBps: bps("lateFee"),
+      cureSec: whole("cureDays", DAY_SEC),
+      prepaidMonthCount: fields.pricing === "TakeOrPay" ? whole("prepaidMonths") : 0,
+      depositAssets: assets("deposit"),
+    },
+    exit: {
+      minPeriodCount: whole("minMonths"),
+      noticeSec: whole("noticeDays", DAY_SEC),
+      renewalPeriodCount,
+      renewalRentBps: renewalPeriodCount > 0 ? bps("renewalRent") : 0,
+      terminationFeeAssets: assets("terminationFee"),
+      purchaseAssets: assets("purchase"),
+    },
+    tripleNet: fields.isTripleNet,
+    relatedParty: fields.isRelated,
+    lesseeBucket: whole("bucket", 1, 255),
+    countries,
+    sla: fields.isTripleNet
+      ? []
+      : fields.sla.map(({ availability, credit }) => ({
+          availabilityBps: bps("sla", availability),
+          creditBps: bps("sla", credit),
+        })),
+    documentHash,
+    salt: place.salt,
+    ...(rentSteps && { rentSteps }),
+  };
+  return faults.length > 0 ? faults : terms;
+}
+
+/** Undefined for no steps, null for a text that cannot be read. A comma ends a pair only before the next month. */
+function rentStepsIn(text: string): LeaseTermsJson["rentSteps"] | null {
+  const plain = text.normalize("NFKC").trim();
+  if (plain === "") return undefined;
+  const steps = [];
+  for (const pair of plain.split(/[,;、\s]+(?=\d+\s*:)/)) {
+    const [, month, percent = ""] = /^([1-9]\d{0,3})\s*:\s*([\d.,]+)\s*%?$/.exec(pair) ?? [];
+    const typed = amountIn(percent, BPS_DIGITS, undefined);
+    if (typed.kind !== "amount" || typed.units > MAX_BPS) return null;
+    steps.push({ fromPeriodIndex: Number(month) - 1, rentBps: Number(typed.units) });
+  }
+  return steps;
+}
+
+const FIELDS: readonly (readonly [at: string, field: DraftField])[] = [
+  ["payee", "lotId"],
+  ["lotId", "lotId"],
+  ["asset", "lotId"],
+  ["periodCount", "months"],
+  ["startAt", "startDay"],
+  ["baseRentAssets", "baseRent"],
+  ["gpuHourRateAssets", "gpuHourRate"],
+  ["rentSteps", "rentSteps"],
+  ["index", "indexCap"],
+  ["efficiency.kWhRateAssets", "kWhRate"],
+  ["efficiency", "target"],
+  ["payment.depositAssets", "deposit"],
+  ["payment", "prepaidMonths"],
+  ["exit.terminationFeeAssets", "terminationFee"],
+  ["exit.purchaseAssets", "purchase"],
+  ["exit", "renewalRent"],
+  ["tripleNet", "isTripleNet"],
+  ["countries", "countries"],
+];
+
+/** The form's field for a part of the terms. */
+export function fieldOf(at: string): DraftField {
+  return FIELDS.find(([part]) => part === at)?.[1] ?? (at.startsWith("sla") ? "sla" : "lotId");
+}

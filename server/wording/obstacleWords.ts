@@ -1,0 +1,101 @@
+import type { Advance } from "../schemas/operators.ts";
+import { counted } from "../protocol/plural.ts";
+
+// Why a facility cannot draw on a lot or release it, and what to do about it.
+
+export type AnyObstacle = Advance["obstacles"][number] | Advance["releaseObstacles"][number];
+export type ObstacleWords = Record<AnyObstacle["code"], (found: string, needed: string) => string>;
+
+export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
+  en: {
+    Retired: () => "The lot is retired.",
+    Frozen: () => "The lot is frozen because one of its boards is in another lot. Replace that board.",
+    OtherLien: () => "Another lender holds the lien on the lot. It has to release the lot first.",
+    StillRaising: () => "The facility is still raising money. It can draw when the raise has ended.",
+    FundingOver: () => "The facility no longer draws on lots.",
+    Paused: () => "Draws are paused for all facilities.",
+    NoMoney: () => "The facility has drawn all the money that it may draw.",
+    Full: (_found, needed) =>
+      `The facility is full. It takes ${counted(needed, "lot")}, and one with a rent in steps counts as three.`,
+    WeakEvidence: (found, needed) =>
+      `The lot has evidence class ${found}, and the facility needs ${needed}. Ask an auditor to attest it.`,
+    AllDrawn: (_found, needed) => `All ${needed} that the facility may draw on this lot are drawn.`,
+    HoursIssued: () =>
+      "Hours of the lot are on the compute market for more than 31 days ahead. Wait until they are nearer.",
+    Bought: () => "The lessee has bought the lot.",
+    RentElsewhere: () => "The rent of the lot goes to a third party. That party has to assign it to the operator.",
+    RentInOther: () => "The lot's rent is paid in another token than the facility's.",
+    RentTooLow: (found, needed) => `The lease brings ${found} a year at worst, and the facility needs ${needed}.`,
+    OptionTooLow: (found, needed) =>
+      `The lessee may buy the lot for ${found}, and the facility needs at least ${needed}.`,
+    LeaseTooLong: (found, needed) => `The lease can last until ${found}, and the facility allows only until ${needed}.`,
+    UnpaidTooLong: (found, needed) =>
+      `The lessee may leave an invoice unpaid for ${found}, and the facility allows ${needed}.`,
+    NotListed: () => "The facility draws only on the lots that it lists, and this lot is not among them.",
+    ListedLeaseEnded: (found) =>
+      `The facility lists the lot with lease ${found}, which has ended, is in default or ends early.`,
+    ListedLeaseOwes: (found) => `The lot's listed lease has unpaid invoices of ${found}. They have to be paid first.`,
+    NotBonded: (found, needed) => `The lot's bond holds ${found}, and the facility needs ${needed}. Post the rest.`,
+    StaleRate: () => "The exchange rate of the facility's token is stale. Draws wait until its feed has a new price.",
+    NotPaying: () => "The facility has not begun to pay its investors.",
+    SeniorsOwed: (found) => `The senior classes are still owed ${found}.`,
+    ResidualOwed: (found) => `The residual class is still owed ${found}.`,
+    HoursUnsettled: () => "Hours of the lot are on the compute market and not settled yet.",
+    Leased: (found) => `Lease ${found} of the lot has not ended.`,
+  },
+  ja: {
+    Retired: () => "ロットは除却済みです。",
+    Frozen: () => "ボードの1つが別のロットにもあるため、ロットは凍結されています。そのボードを交換してください。",
+    OtherLien: () => "別の貸し手がロットの担保権を持っています。先に担保の解除が必要です。",
+    StillRaising: () => "ファシリティは募集中です。募集が終了すると引き出せます。",
+    FundingOver: () => "ファシリティは引き出しを終了しています。",
+    Paused: () => "すべてのファシリティで引き出しが一時停止されています。",
+    NoMoney: () => "ファシリティの資金はすべて引き出し済みです。",
+    Full: (_found, needed) =>
+      `ファシリティのロットは上限の ${needed} 件に達しています。段階賃料のロットは3件と数えます。`,
+    WeakEvidence: (found, needed) =>
+      `ロットの証拠レベルは ${found} ですが、${needed} が必要です。監査人に証明を依頼してください。`,
+    AllDrawn: (_found, needed) => `このロットの限度額 ${needed} はすべて引き出し済みです。`,
+    HoursIssued: () => "ロットの時間が31日より先まで計算市場に出ています。期日が近づくまでお待ちください。",
+    Bought: () => "賃借人がロットを購入済みです。",
+    RentElsewhere: () => "ロットの賃料は第三者に支払われています。その第三者からGPU事業者への譲渡が必要です。",
+    RentInOther: () => "ロットの賃料は、ファシリティとは別のトークンで支払われています。",
+    RentTooLow: (found, needed) => `リースの年間賃料は最低で ${found} ですが、${needed} が必要です。`,
+    OptionTooLow: (found, needed) => `賃借人は ${found} でロットを購入できますが、${needed} 以上が必要です。`,
+    LeaseTooLong: (found, needed) =>
+      `リースは ${found} まで続く可能性がありますが、認められるのは ${needed} までです。`,
+    UnpaidTooLong: (found, needed) => `賃借人は請求を ${found} 未払いにできますが、認められるのは ${needed} までです。`,
+    NotListed: () => "ファシリティは掲載したロットに対してのみ引き出せますが、このロットは掲載されていません。",
+    ListedLeaseEnded: (found) =>
+      `ロットとともに掲載されたリース ${found} は、終了、債務不履行、または中途終了となっています。`,
+    ListedLeaseOwes: (found) =>
+      `ロットとともに掲載されたリースには ${found} の未払請求があります。先に支払いが必要です。`,
+    NotBonded: (found, needed) =>
+      `ロットの保証金は ${found} ですが、${needed} が必要です。不足額を差し入れてください。`,
+    StaleRate: () => "ファシリティのトークンの為替レートは更新待ちです。価格フィードが更新されると引き出せます。",
+    NotPaying: () => "ファシリティは投資家への支払いをまだ開始していません。",
+    SeniorsOwed: (found) => `シニアノートへの未返済額が ${found} あります。`,
+    ResidualOwed: (found) => `劣後持分への未返済額が ${found} あります。`,
+    HoursUnsettled: () => "計算市場に出ているロットの時間が、まだ精算されていません。",
+    Leased: (found) => `ロットのリース ${found} はまだ終了していません。`,
+  },
+};
+
+/** How the figures of an obstacle are written. */
+export interface ObstacleFormatter {
+  readonly words: ObstacleWords;
+  amount(assets: string): string;
+  time(at: string): string;
+  span(sec: number): string;
+}
+
+/** An obstacle as a sentence, its figures with their units. */
+export function obstacleText({ code, found, needed }: AnyObstacle, formatter: ObstacleFormatter): string {
+  const shown = (figure: string | null) => {
+    if (figure === null) return "";
+    if (["Full", "WeakEvidence", "Leased", "ListedLeaseEnded"].includes(code)) return figure;
+    if (code === "LeaseTooLong" || code === "StaleRate") return formatter.time(figure);
+    return code === "UnpaidTooLong" ? formatter.span(Number(figure)) : formatter.amount(figure);
+  };
+  return formatter.words[code](shown(found), shown(needed));
+}

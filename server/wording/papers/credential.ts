@@ -1,0 +1,59 @@
+import { Gate__factory } from "../../../types/factories/compliance/Gate__factory.ts";
+import {
+  MAX_NOTE_LENGTH,
+  type Credential,
+  type GateFacts,
+  type NewRequest,
+  type SignedCredential,
+} from "../../schemas/credentials.ts";
+import type { Contracts } from "../../protocol/contracts.ts";
+import { INVESTOR_CATEGORIES } from "../../protocol/deal.ts";
+import { countryBytes } from "../../protocol/leaseTerms.ts";
+import type { TypedSigner } from "../../protocol/order.ts";
+import { demand } from "../../protocol/refusal.ts";
+import { domainOf, structOf } from "../../protocol/typed.ts";
+import { demandPlainText } from "./plainText.ts";
+
+const CREDENTIAL = structOf(Gate__factory.abi, "present", "credential");
+
+/** A credential as `Gate.present` takes it. */
+export function gateCredential(credential: Credential) {
+  const { country, category } = credential;
+  return { ...credential, country: countryBytes(country), category: INVESTOR_CATEGORIES.indexOf(category) };
+}
+
+/** A KYC provider's signature of a credential. */
+export async function signCredential(
+  signer: TypedSigner,
+  gate: Contracts["gate"],
+  credential: Credential,
+): Promise<SignedCredential> {
+  const domain = domainOf(await gate.eip712Domain());
+  return { credential, signature: await signer.signTypedData(domain, CREDENTIAL.types, gateCredential(credential)) };
+}
+
+/** Refuses a request for a credential that would not let its holder receive shares. */
+export async function checkRequest(
+  { contact, country, category }: NewRequest,
+  gate: Contracts["gate"],
+  minCategory: GateFacts["minCategory"],
+): Promise<void> {
+  demandNote(contact, "contact");
+  demandCategory(category, minCategory);
+  const remedy = "residents of this country may not hold shares here";
+  demand(!(await gate.isBlockedCountry(countryBytes(country))), "Credential_CountryBlocked", { country, remedy });
+}
+
+export function demandCategory(category: Credential["category"], minCategory: GateFacts["minCategory"]): void {
+  const isEnough = INVESTOR_CATEGORIES.indexOf(category) >= INVESTOR_CATEGORIES.indexOf(minCategory);
+  demand(isEnough, "Credential_CategoryTooLow", { category, remedy: `only ${minCategory} or above may hold shares` });
+}
+
+/** Refuses a contact or a reason that is too long, or is no plain text. */
+export function demandNote(text: string, at: string): void {
+  demand(Array.from(text).length <= MAX_NOTE_LENGTH, "Text_TooLong", {
+    at,
+    remedy: `write at most ${MAX_NOTE_LENGTH} characters`,
+  });
+  demandPlainText(text, at);
+}

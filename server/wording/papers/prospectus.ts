@@ -1,0 +1,73 @@
+import type { Facility } from "../../schemas/api.ts";
+import type { Prospectus, SignedProspectus } from "../../schemas/prospectus.ts";
+import type { Hex } from "../../protocol/bytes.ts";
+import type { TypedSigner } from "../../protocol/order.ts";
+import { demand } from "../../protocol/refusal.ts";
+import { structDigest, typedStruct, type Domain } from "../../protocol/typed.ts";
+import { formatAssets } from "../../protocol/units.ts";
+import { demandPlainText } from "./plainText.ts";
+
+// The sponsor signs a prospectus as typed data, so a wallet shows its words, and anyone can check who wrote them.
+
+const members = (fields: Record<string, string>) => Object.entries(fields).map(([name, type]) => ({ name, type }));
+
+const PROSPECTUS = typedStruct("Prospectus", {
+  Prospectus: members({
+    version: "uint32",
+    summary: "string",
+    gpus: "PlannedGpus[]",
+    uses: "UseOfMoney[]",
+    risks: "Risk[]",
+    dates: "PlannedDate[]",
+  }),
+  PlannedGpus: members({ model: "string", gpuCount: "uint32", country: "string" }),
+  UseOfMoney: members({ purpose: "string", assets: "uint256" }),
+  Risk: members({ title: "string", text: "string" }),
+  PlannedDate: members({ what: "string", at: "uint64" }),
+});
+
+/** The facility that a prospectus is of. */
+export interface ProspectusPlace {
+  readonly chainId: number;
+  readonly facility: string;
+}
+
+function prospectusDomain({ chainId, facility }: ProspectusPlace): Domain {
+  return { name: "Rackbond Prospectus", version: "1", chainId: BigInt(chainId), verifyingContract: facility };
+}
+
+export function prospectusDigest(place: ProspectusPlace, prospectus: Prospectus): Hex {
+  return structDigest(PROSPECTUS, prospectusDomain(place), prospectus);
+}
+
+export async function signProspectus(
+  signer: TypedSigner,
+  place: ProspectusPlace,
+  prospectus: Prospectus,
+): Promise<SignedProspectus> {
+  return { prospectus, signature: await signer.signTypedData(prospectusDomain(place), PROSPECTUS.types, prospectus) };
+}
+
+/** What all classes of a facility are to raise. */
+export function targetAssetsOf({ classes }: Pick<Facility, "classes">): bigint {
+  return classes.reduce((sum, { targetAssets }) => sum + BigInt(targetAssets), 0n);
+}
+
+/** Refuses a prospectus whose texts are not plain, or that does not say where all the money goes. */
+export function checkProspectus(
+  { summary, gpus, uses, risks, dates }: Prospectus,
+  facility: Pick<Facility, "classes" | "assetDecimalCount">,
+): void {
+  demandPlainText(summary, "summary");
+  for (const [part, rows] of Object.entries({ gpus, uses, risks, dates }))
+    for (const [index, row] of rows.entries())
+      for (const [name, value] of Object.entries(row))
+        if (typeof value === "string") demandPlainText(value, `${part}/${index}/${name}`);
+  const usedAssets = uses.reduce((sum, { assets }) => sum + BigInt(assets), 0n);
+  const targetAssets = targetAssetsOf(facility);
+  demand(usedAssets === targetAssets, "Prospectus_UsesNotTarget", {
+    uses: formatAssets(usedAssets, facility.assetDecimalCount),
+    target: formatAssets(targetAssets, facility.assetDecimalCount),
+    remedy: "let the uses of money add up to the target of all classes",
+  });
+}

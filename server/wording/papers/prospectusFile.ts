@@ -1,0 +1,61 @@
+import { parseUnits } from "ethers";
+import { Type } from "typebox";
+import { Compile } from "typebox/compile";
+
+import type { Facility } from "../../schemas/api.ts";
+import { ProspectusSchema, type Prospectus } from "../../schemas/prospectus.ts";
+import { jsonOf } from "../../protocol/files/json.ts";
+import { FileFault } from "../../protocol/files/text.ts";
+import { strict } from "../../protocol/schemaTypes.ts";
+import { checkProspectus } from "./prospectus.ts";
+
+// A prospectus as its sponsor writes it: JSON, with amounts in whole tokens and dates as in a calendar.
+
+export const MAX_PROSPECTUS_BYTES = 256 * 1024;
+
+const { summary, gpus, uses, risks, dates } = ProspectusSchema.properties;
+const UseSchema = Type.Object({ purpose: uses.items.properties.purpose, amount: Type.String() }, strict);
+const DateSchema = Type.Object({ what: dates.items.properties.what, date: Type.String() }, strict);
+const FileSchema = Type.Object(
+  { summary, gpus, risks, uses: Type.Array(UseSchema, { minItems: 1 }), dates: Type.Array(DateSchema) },
+  strict,
+);
+const [file, whole] = [Compile(FileSchema), Compile(ProspectusSchema)];
+
+/** Reads a version of a facility's prospectus. Throws a `FileFault` or a `Refusal` that names the place. */
+export function readProspectus(
+  bytes: Uint8Array,
+  facility: Pick<Facility, "classes" | "assetDecimalCount">,
+  version: number,
+): Prospectus {
+  if (bytes.length > MAX_PROSPECTUS_BYTES)
+    throw new FileFault(`a prospectus has at most ${MAX_PROSPECTUS_BYTES} bytes`);
+  const json = jsonOf(bytes);
+  if (!file.Check(json)) throw faultOf(file.Errors(json));
+  const prospectus = {
+    ...json,
+    version,
+    uses: json.uses.map(({ purpose, amount }) => ({ purpose, assets: assetsOf(amount, facility.assetDecimalCount) })),
+    dates: json.dates.map(({ what, date }) => ({ what, at: timeOf(date) })),
+  };
+  const errors = whole.Errors(prospectus);
+  if (errors.length > 0) throw faultOf(errors);
+  checkProspectus(prospectus, facility);
+  return prospectus;
+}
+
+function faultOf([first]: readonly { instancePath: string; message: string }[]): FileFault {
+  const at = first?.instancePath.slice(1, 80) ?? "";
+  return new FileFault(`${at === "" ? "the prospectus" : at} ${first?.message ?? ""}`);
+}
+
+function assetsOf(amount: string, decimalCount: number): string {
+  if (/^\d{1,30}(\.\d{1,2})?$/.test(amount)) return String(parseUnits(amount, decimalCount));
+  throw new FileFault(`${JSON.stringify(amount.slice(0, 40))} is no amount; write it like "1250000" or "1250000.50"`);
+}
+
+function timeOf(date: string): string {
+  const ms = /^2[01]\d\d-\d\d-\d\d$/.test(date) ? Date.parse(date) : NaN;
+  if (!Number.isNaN(ms) && new Date(ms).toISOString().startsWith(date)) return String(ms / 1000);
+  throw new FileFault(`${JSON.stringify(date.slice(0, 40))} is no date; write it like "2027-03-31"`);
+}

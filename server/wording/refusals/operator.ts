@@ -1,0 +1,89 @@
+import { counted } from "../../protocol/plural.ts";
+import type { Sentences } from "./telling.ts";
+
+/** The refusals that operators, sponsors and lessees meet, in English, for the portal and the command line. */
+export const OPERATOR_REFUSALS = {
+  Registry_UnknownLot: (f) => `There is no lot ${f.text("lotId")}.`,
+  Registry_NotOperator: (f) =>
+    `${f.text("caller")} is not the operator of this site or lot. Use the operator's account.`,
+  Registry_Retired: (f) => `Lot ${f.text("lotId")} is retired.`,
+  Registry_LienHeld: (f) => `Lot ${f.text("lotId")} is pledged to ${f.text("holder")}, which has to release it first.`,
+  Registry_LienOffered: (f) =>
+    `Lot ${f.text("lotId")} is offered to ${f.text("offeredTo")}. Take the offer back first.`,
+  Registry_LienNotOffered: (f) =>
+    `Lot ${f.text("lotId")} is not offered to this facility. Its operator has to offer it.`,
+  Facility_NotSponsor: (f) => `${f.text("caller")} is not the facility's sponsor. Use the sponsor's account.`,
+  Facility_OverAdvance: (f) =>
+    `At most ${f.amount("limitAssets", "down")} can be drawn on lot ${f.text("lotId")} in all.`,
+  Facility_OverEscrow: (f) => `The facility has only ${f.amount("escrowAssets", "down")} left.`,
+  Facility_NotListed: (f) =>
+    `The facility lends only on the lots that it lists, and lot ${f.text("lotId")} is not one of them.`,
+  Facility_ListedLeaseEnded: (f) =>
+    `Lot ${f.text("lotId")} is listed with lease ${f.text("leaseId")}, which is over, in default or ends early. The facility needs every listed lot, so cancel it if this one was never drawn on.`,
+  Facility_ListedLeaseOwes: (f) =>
+    `Lease ${f.text("leaseId")} of lot ${f.text("lotId")} has unpaid invoices of ${f.amount("owedAssets", "up")}. Draw when they are paid.`,
+  Facility_PoolIncomplete: (f) =>
+    `Listed lots are not pledged yet: ${f.text("missingLotCount")}. Draw on each of them first.`,
+  Facility_NotBonded: (f) =>
+    `Lot ${f.text("lotId")} lacks the bond that the facility requires. Have any proven duplicate slashed, then post the bond.`,
+  Facility_NoConsent: (f) =>
+    `The operator of lot ${f.text("lotId")} has not agreed to this successor. Ask it to agree first.`,
+  Facility_LeaseNotListed: (f) =>
+    `The old facility lists lease ${f.text("leaseId")} of lot ${f.text("lotId")}. Refinance with a facility that lists it too.`,
+  Facility_RentSuffices: (f) =>
+    `The lots earned ${f.amount("rentAssets", "down")} in 180 days, at least a tenth of their book value of ${f.amount("bookAssets", "down")}. The residual class cannot enforce.`,
+  Facilities_BadListing: (f) =>
+    `Lot ${f.text("lotId")} cannot be listed. List at most 100 lots in rising order, each with no lease or with its open take-or-pay lease in the facility's token.`,
+  Facilities_BadDate: (f) =>
+    `Payment date ${f.text("dateIndex")} does not fit. Give at most 600 dates from the first payment date on, on rising days at most 372 days apart, and one a month for level payments or 30/360.`,
+  Facility_ClassShort: (f) =>
+    `A class has raised ${f.amount("raisedAssets", "down")} of the ${f.amount("neededAssets", "up")} that it needs.`,
+  Facility_CannotPerform: (f) =>
+    `The draws can end only after the first draw, and before ${f.time("firstPaymentAt")} only by the sponsor.`,
+  Lease_Unknown: (f) => `There is no lease ${f.text("leaseId")}.`,
+  Lease_NotOperator: (f) => `Only the operator of lot ${f.text("lotId")} can open its lease. Use that account.`,
+  Lease_NotLessee: (f) => `${f.text("caller")} is not the lessee. Use the lessee's account.`,
+  Lease_LotLeased: (f) => `Lot ${f.text("lotId")} has lease ${f.text("leaseId")}, which has to end first.`,
+  Lease_WrongPayee: (f) => `The rent has to go to ${f.text("expected")} now. Draft the lease again.`,
+  Lease_StartPassed: (f) => `The start, ${f.time("startAt")}, has passed. Draft the lease again.`,
+  Lease_TermsWithdrawn: () => "The lessee has voided its signature of these terms.",
+  Lease_Ended: (f) => `Lease ${f.text("leaseId")} has ended, or notice was given.`,
+  Lease_NotDue: (f) => `The month ends ${f.time("untilAt")}. It can be invoiced when its last hour is final.`,
+  Lease_NotOwed: (f) => `Lease ${f.text("leaseId")} owes nothing for that month.`,
+  Lease_CureOpen: (f) => `The lessee may still pay until ${f.time("untilAt")}.`,
+  Lease_EscrowPays: (f) => `The escrow of lease ${f.text("leaseId")} covers that invoice, so there is no default.`,
+  Lease_DepositSecures: (f) =>
+    `Lease ${f.text("leaseId")} owes at most a hundredth of its deposit, so there is no default before its end.`,
+  Lease_SmallRest: (f) =>
+    `Lease ${f.text("leaseId")} owes at most a hundredth of a month's rent, so there is no default before its end.`,
+  Lease_InDefault: (f) => `Lease ${f.text("leaseId")} is in default already.`,
+  Lease_TooEarly: (f) => `This is possible from ${f.time("earliestAt")} on.`,
+  Facility_StaleRate: () => "The facility's token has no fresh exchange rate. Draw when its feed has a new price.",
+  Facilities_BadFloating: (f) =>
+    `The floating coupon of class ${f.text("classIndex")} does not fit. Have a rate of its index published first, give it a cap above 0, not below its floor and at most 100 % with the spread, and no level payments.`,
+  Facilities_BadShrinking: () =>
+    "A shrinking reserve needs a part of the debt of at most 100 %, and a floor of at most its target.",
+  Lease_BadSteps: () =>
+    "Rent in steps needs a take-or-pay lease and 1 to 10 steps in rising months of its term. Only the first six months can be free, and a step can change the rent by 2.5 % for each month since the one before.",
+  Lease_StepsUnderLien: (f) =>
+    `Lot ${f.text("lotId")} is pledged. Open a lease with rent in steps before the pledge, or draft one without steps.`,
+  Currencies_NotListed: (f) =>
+    `The token ${f.text("token")} is not listed for this. Use a listed token, or ask the risk office to list it.`,
+  Currencies_BadToken: (f) =>
+    `The token ${f.text("token")} cannot be listed like this. It needs 6 to 18 decimals and keeps its currency, and the first token must be a dollar.`,
+  Currencies_BadFeed: () =>
+    "A dollar token has no feed, age or base rate. Give any other a feed of at most 18 decimals, an age of at most a week and a base rate of at most 100 %.",
+  Currencies_NotFixable: (f) =>
+    `The feed of ${f.text("token")} has no fresh price, or today's is fixed already. Check the feed and its greatest age.`,
+  Currencies_NoAnswer: (f) => `The price feed ${f.text("feed")} did not answer. Try again with more gas.`,
+  Rates_BadRate: () => "A reference rate needs a name, and must lie between −100 % and 100 %.",
+  Maintenance_NotLessee: (f) =>
+    `Only the lessee of lease ${f.text("leaseId")} can agree to maintenance or curtailment.`,
+  Maintenance_NotOperator: (f) =>
+    `Only the operator of the lot of lease ${f.text("leaseId")} can announce maintenance.`,
+  Maintenance_BadHours: (f) => `The hours must be above ${f.text("agreedCount")}, and at most ${f.text("maxCount")}.`,
+  Maintenance_BadWindow: (f) => `The window must lie between ${f.time("earliestAt")} and ${f.time("latestAt")}.`,
+  Maintenance_Overlap: (f) => `The window overlaps the one from ${f.time("fromAt")} to ${f.time("untilAt")}.`,
+  Maintenance_TooManyWindows: (f) => `A month can have at most ${counted(f.text("maxCount"), "window")}.`,
+  Bonds_UnderRequired: (f) => `The bond has to hold ${f.amount("requiredAssets", "up")} while it is relied on.`,
+} satisfies Sentences;
