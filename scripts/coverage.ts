@@ -6,7 +6,7 @@ import { join } from "node:path";
 
 process.env["HARDHAT_COVERAGE"] = "true"; // read when Hardhat is imported
 const { default: hre } = await import("hardhat");
-const patterns = ["test/contracts/**/*.ts", "test/findings/{telemetry,claim-for}.ts", "test/invariants/**/*.t.sol"];
+const patterns = ["test/contracts/**/*.ts", "test/findings/*/{telemetry,claim-for}.ts", "test/invariants/**/*.t.sol"];
 const testFiles = globSync(patterns, { cwd: join(import.meta.dirname, "..") }).sort();
 const result: unknown = await hre.tasks.getTask("test").run({ testFiles });
 const success = typeof result === "object" && result !== null && "success" in result && result.success === true;

@@ -144,11 +144,11 @@ export async function shorten(game: Game, found: Break, { isFunding }: Setting):
 const linesOf = (moves: readonly Move[]) =>
   moves.map((move) => `      [${move.map((word) => JSON.stringify(word)).join(", ")}],\n`).join("");
 
-/** Returns the source of a test for test/findings that reproduces a violation. */
+/** Returns the source of a test for a folder of test/findings that reproduces a violation. */
 export function testOf({ message, moves }: Break, setting: Setting): string {
   // A line that begins with "describe" would make this file count as a file of tests.
   return `import { expect } from "chai";
-import { playOnce } from "../coalition/coalition.ts";
+import { playOnce } from "../../coalition/coalition.ts";
 
 // ${message}\n\ndescribe("Finding: WHAT THE GROUP DID", () => {
   it("takes nothing from anyone", async () => {
