@@ -4,7 +4,7 @@ import { codeDirections, importCycles } from "./rules/imports.ts";
 import { codeModule, starExports } from "./rules/typescript.ts";
 
 describe("TypeScript", () => {
-  const files = read("", ".ts", ".tsx").filter(({ path }) => path !== "eslint.config.js");
+  const files = read("", ".ts", ".tsx");
 
   describe("imports", () => {
     const modules = files.map(codeModule);
