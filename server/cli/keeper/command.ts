@@ -36,7 +36,7 @@ export function keeperCommand(): Command {
     .addOption(
       wholeOption(
         "--errands <count>",
-        "most orders to fill in a day; and as many to close, allocations to assign and refunds to pay",
+        "daily limit for each of the compute market's order fills, order closures, GPU assignments and refunds",
         BigInt(DAY_ERRAND_COUNT),
       ),
     )
