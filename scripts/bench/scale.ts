@@ -1,17 +1,17 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { openClosing, toldToEnd, type Closing } from "../../server/base/closing.ts";
+import { freePort } from "../../server/base/freePort.ts";
 import { readingDomain } from "../../server/protocol/telemetry/reading.ts";
 import { epochEndAt } from "../../server/protocol/units.ts";
+import { launch } from "../../world/launch.ts";
+import { until } from "../../world/until.ts";
 import { diceOf } from "../chaos/dice.ts";
 import { readingOf, signed, simulateFleet } from "../chaos/fleet.ts";
 import { layGround, publishIdentities, type Ground } from "../chaos/ground.ts";
-import { seatPort } from "../chaos/oracles.ts";
 import { askChain } from "../chaos/pace.ts";
 import { ORACLE_HOST, postLine, sendAsAgents } from "./agents.ts";
 import { rowOf, type Row } from "./rows.ts";
@@ -62,18 +62,18 @@ export async function scaleRows(log: Log, sizes = [GIB_GPUS], givenGraceSec?: nu
 async function measureHour(gpus: number, graceSec: number, closing: Closing, log: Log) {
   const { ground, lines } = await layFleet(gpus, closing);
   log(`${lines.length} hosts are registered`);
-  const ports = await Promise.all(ground.reportKeys.map(() => seatPort()));
+  const ports = await Promise.all(ground.reportKeys.map(() => freePort()));
   const oracles = ports.map((_, index) => startOracle(ground, index, ports, graceSec, closing));
+  await Promise.all(oracles.map(({ ready }) => ready(undefined, PATIENCE_MS)));
   /** Waits until a query has a row at every oracle, and returns each one's `value`. */
   const fromAll = async (query: string): Promise<number[]> => {
-    const untilMs = Date.now() + PATIENCE_MS;
-    while (Date.now() < untilMs) {
-      await sleep(1000);
-      if (oracles.some((child) => (child.exitCode ?? child.signalCode) !== null)) throw new Error("an oracle ended");
+    const values = async () => {
+      if (oracles.some(({ child }) => (child.exitCode ?? child.signalCode) !== null))
+        throw new Error("an oracle ended");
       const all = await Promise.all(oracles.map((_, index) => ground.postgres.run(index, query).catch(() => [])));
-      if (all.every((rows) => rows.length > 0)) return all.map(([row]) => Number(row!["value"]));
-    }
-    throw new Error(`not every oracle has a row for: ${query}`);
+      return all.every((rows) => rows.length > 0) && all.map(([row]) => Number(row!["value"]));
+    };
+    return await until(values, `a row at every oracle from ${query}`, { limitMs: PATIENCE_MS, everyMs: 1000 });
   };
   const mine = (at: number) => askChain(ground.chain.url, "evm_mine", [at]);
   const endAt = Number(epochEndAt(ground.startEpoch));
@@ -81,7 +81,7 @@ async function measureHour(gpus: number, graceSec: number, closing: Closing, log
   await fromAll(`select 1 as value from blocks where time >= ${endAt}`);
   // An oracle loads the registry once after its start. That is no part of a usual hour.
   await Promise.all(ports.map((port) => postLine(port, lines[0]!, PATIENCE_MS)));
-  const usedSec = () => oracles.reduce((sum, child) => sum + cpuSecOf(child.pid!), 0) / oracles.length;
+  const usedSec = () => oracles.reduce((sum, { child }) => sum + cpuSecOf(child.pid!), 0) / oracles.length;
   for (let last = 0; usedSec() - last > 0.2;) {
     last = usedSec();
     await sleep(2000);
@@ -108,7 +108,7 @@ async function measureHour(gpus: number, graceSec: number, closing: Closing, log
     notedAfterSec: (Date.now() - cutOffMs) / 1000,
     ingestCpuSec: Number((sentSec - idleSec).toFixed(1)),
     cpuSec: Number((usedSec() - idleSec).toFixed(1)),
-    peakMiB: Math.max(...oracles.map((child) => peakMiBOf(child.pid!))),
+    peakMiB: Math.max(...oracles.map(({ child }) => peakMiBOf(child.pid!))),
   };
 }
 
@@ -133,7 +133,7 @@ async function layFleet(gpus: number, closing: Closing): Promise<{ ground: Groun
 function startOracle(ground: Ground, index: number, ports: readonly number[], graceSec: number, closing: Closing) {
   const data = join(ground.folder, `oracle${index}`);
   cpSync(join(ground.folder, "files"), join(data, "files"), { recursive: true });
-  const env = {
+  const variables = {
     RACKBOND_CLOCK: "chain",
     RACKBOND_GRACE_SEC: String(graceSec),
     RACKBOND_DEPLOYMENT: ground.deploymentFile,
@@ -146,13 +146,10 @@ function startOracle(ground: Ground, index: number, ports: readonly number[], gr
     RACKBOND_HOST: ORACLE_HOST,
     RACKBOND_PORT: String(ports[index]),
   };
-  const child = spawn(process.execPath, [PROGRAM, "oracle"], { env, stdio: ["ignore", "ignore", "inherit"] });
-  const ended = once(child, "exit");
-  closing.add(async () => {
-    child.kill("SIGKILL");
-    await ended;
-  });
-  return child;
+  const oracle = launch([process.execPath, PROGRAM, "oracle"], { variables });
+  oracle.child.stderr!.pipe(process.stderr);
+  closing.add(() => oracle.stop("SIGKILL"));
+  return oracle;
 }
 
 function cpuSecOf(pid: number): number {

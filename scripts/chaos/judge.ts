@@ -1,5 +1,3 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { zstdDecompressSync } from "node:zlib";
@@ -8,6 +6,7 @@ import type { Hex } from "../../server/protocol/bytes.ts";
 import { linesOf } from "../../server/protocol/lines.ts";
 import { checkReadingSet, FILE_LIMITS } from "../../server/protocol/telemetry/publication.ts";
 import { epochEndAt } from "../../server/protocol/units.ts";
+import { launch } from "../../world/launch.ts";
 import { keepAccount, type PublishedEpoch } from "./account.ts";
 import { CHAOS_FACTORS, type Ground } from "./ground.ts";
 import { FAULTS } from "./plan.ts";
@@ -131,20 +130,17 @@ const RACKBOND = join(import.meta.dirname, "../../server/cli/rackbond.ts");
 /** Runs `rackbond audit` as an outsider would, with the files that the oracles serve. */
 async function auditOf({ ground, oracles }: Aftermath): Promise<Check> {
   const args = ["audit", "--deployment", ground.deploymentFile, "--rpc", ground.chain.url, "--allow-private", "--json"];
-  const child = spawn(process.execPath, [RACKBOND, ...args, "--continue", "--files", ...oracles.urls]);
-  let [stdout, stderr] = ["", ""];
-  child.stdout.on("data", (bytes: Buffer) => (stdout += bytes.toString()));
-  child.stderr.on("data", (bytes: Buffer) => (stderr += bytes.toString()));
-  const [code] = (await once(child, "close")) as [number | null];
+  const audit = launch([process.execPath, RACKBOND, ...args, "--continue", "--files", ...oracles.urls]);
+  const { code, out, said } = await audit.ended;
   const rule = "rackbond audit finds no difference";
   try {
-    const { differences, reportCount } = JSON.parse(stdout) as { differences: object[]; reportCount: number };
+    const { differences, reportCount } = JSON.parse(out) as { differences: object[]; reportCount: number };
     return { rule, seen: `${reportCount} reports`, violations: differences.map((one) => JSON.stringify(one)) };
   } catch {
     return {
       rule,
       seen: "nothing",
-      violations: [`rackbond audit ended with ${code}: ${stderr.trim().split("\n").at(-1) ?? ""}`],
+      violations: [`rackbond audit ended with ${code}: ${said.trim().split("\n").at(-1) ?? ""}`],
     };
   }
 }

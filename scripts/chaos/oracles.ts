@@ -1,9 +1,8 @@
-import { spawn, type ChildProcess } from "node:child_process";
-import { mkdirSync, openSync, closeSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 
 import { freePort } from "../../server/base/freePort.ts";
+import { launch, type Running } from "../../world/launch.ts";
 import type { Ground } from "./ground.ts";
 import { openWire, type Tap, type Wire } from "./wire.ts";
 
@@ -18,6 +17,8 @@ export interface Oracles {
   readonly folders: readonly string[];
   /** Starts a process if none runs: the oracle, or a program that replaces it. */
   start(oracle: number, overrides?: Overrides): void;
+  /** Waits until the four processes that were just started listen. */
+  ready(): Promise<unknown>;
   signal(oracle: number, signal: "SIGKILL" | "SIGSTOP" | "SIGCONT" | "SIGTERM"): Promise<void>;
   /** The processes that ended although nobody ended them. */
   endings(): readonly string[];
@@ -42,12 +43,9 @@ const PROJECT = join(import.meta.dirname, "../..");
 const RACKBOND = join(PROJECT, "server/cli/rackbond.ts");
 const AGAIN_MS = 500;
 
-/** A port that stays free while its oracle is dead. */
-export const seatPort = freePort;
-
 interface Seat {
   readonly env: Record<string, string>;
-  child: ChildProcess | undefined;
+  running: Running | undefined;
   isWanted: boolean;
   overrides: Overrides;
 }
@@ -56,7 +54,7 @@ interface Seat {
 export async function seatOracles({ ground, settings, tap, chooseByte }: OraclesOptions): Promise<Oracles> {
   const { reportKeys, gasKeys, postgres, chain, folder, deploymentFile } = ground;
   const indices = reportKeys.map((_, index) => index);
-  const ports = await Promise.all(indices.map(() => seatPort()));
+  const ports = await Promise.all(indices.map(() => freePort()));
   const chainPort = Number(new URL(chain.url).port);
   const chains = await Promise.all(indices.map(() => openWire({ port: chainPort, chooseByte })));
   const databases = await Promise.all(indices.map(() => openWire({ port: postgres.port })));
@@ -72,7 +70,7 @@ export async function seatOracles({ ground, settings, tap, chooseByte }: Oracles
     const through = (wire: Wire | undefined) => (wire === undefined ? urls[index]! : `http://127.0.0.1:${wire.port}`);
     mkdirSync(folders[index]!, { recursive: true });
     return {
-      child: undefined,
+      running: undefined,
       isWanted: false,
       overrides: {},
       env: {
@@ -90,41 +88,31 @@ export async function seatOracles({ ground, settings, tap, chooseByte }: Oracles
     };
   });
 
-  const launch = (index: number) => {
+  const run = (index: number) => {
     const seat = seats[index]!;
     const { script, clockOffsetSec = 0 } = seat.overrides;
-    const log = openSync(join(folder, `oracle${index}.log`), "a");
-    const child = spawn(process.execPath, script === undefined ? [RACKBOND, "oracle"] : [script], {
-      cwd: PROJECT,
-      stdio: ["ignore", log, log],
-      env: {
-        PATH: process.env["PATH"],
-        ...seat.env,
-        RACKBOND_CLOCK_OFFSET_SEC: String(clockOffsetSec),
-        CHAOS_ORACLE: String(index),
-      },
+    const running = launch([process.execPath, ...(script === undefined ? [RACKBOND, "oracle"] : [script])], {
+      folder: PROJECT,
+      variables: { ...seat.env, RACKBOND_CLOCK_OFFSET_SEC: String(clockOffsetSec), CHAOS_ORACLE: String(index) },
+      logFile: join(folder, `oracle${index}.log`),
     });
-    closeSync(log);
-    seat.child = child;
-    child.once("exit", (code, signal) => {
-      if (seat.child === child) seat.child = undefined;
+    seat.running = running;
+    running.child.once("exit", (code, signal) => {
+      seat.running = undefined;
       if (!seat.isWanted || isClosed) return;
       // Starts it again, as a service manager would.
       endings.push(`oracle ${index} ended unexpectedly (${signal ?? code})`);
       setTimeout(() => {
-        if (seat.isWanted && seat.child === undefined && !isClosed) launch(index);
+        if (seat.isWanted && seat.running === undefined && !isClosed) run(index);
       }, AGAIN_MS);
     });
   };
 
   const signal: Oracles["signal"] = async (index, name) => {
     const seat = seats[index]!;
-    const { child } = seat;
-    if (name === "SIGKILL" || name === "SIGTERM") seat.isWanted = false;
-    if (child === undefined) return;
-    child.kill(name);
-    if (name === "SIGSTOP" || name === "SIGCONT") return;
-    while (seat.child === child) await sleep(10);
+    if (name === "SIGSTOP" || name === "SIGCONT") return void seat.running?.child.kill(name);
+    seat.isWanted = false;
+    await seat.running?.stop(name);
   };
   return {
     urls,
@@ -137,8 +125,9 @@ export async function seatOracles({ ground, settings, tap, chooseByte }: Oracles
       const seat = seats[index]!;
       seat.isWanted = true;
       seat.overrides = overrides;
-      if (seat.child === undefined) launch(index);
+      if (seat.running === undefined) run(index);
     },
+    ready: () => Promise.all(seats.map((seat) => seat.running!.ready())),
     endings: () => endings,
     async close() {
       isClosed = true;

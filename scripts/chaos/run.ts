@@ -61,7 +61,6 @@ const BEATS_PER_EPOCH = 3600 / BLOCK_SEC;
 export const GRACE_SEC = 1_500;
 /** How many epochs may be over but not yet on-chain before the chain's clock is held. */
 const MAX_LAG = 4;
-const START_MS = 150_000;
 const SETTLE_MS = 75_000;
 /** A run has stalled if, for this long, no fault began or ended and no epoch was filed. */
 const STALL_MS = 60_000;
@@ -99,7 +98,7 @@ export async function runChaos<T>(options: ChaosOptions, judge: (aftermath: Afte
     const oracles = await seatOracles({ ground, settings: SETTINGS, tap: signatures.tap, chooseByte });
     closing.add(() => oracles.close());
     for (const oracle of oracles.urls.keys()) oracles.start(oracle);
-    await Promise.all(oracles.urls.map(untilAnswering));
+    await oracles.ready();
     log(`four oracles are running; chain ${chain.url}, ${fleet.flatMap(({ nodes }) => nodes).length} nodes`);
 
     const pace = await startPace({ chain, blockMs: BLOCK_MS, blockSec: BLOCK_SEC });
@@ -128,19 +127,6 @@ export async function runChaos<T>(options: ChaosOptions, judge: (aftermath: Afte
   } finally {
     await closing.close();
   }
-}
-
-async function untilAnswering(url: string): Promise<void> {
-  const untilMs = Date.now() + START_MS;
-  while (Date.now() < untilMs) {
-    try {
-      await fetch(url, { signal: AbortSignal.timeout(1_000) });
-      return;
-    } catch {
-      await sleep(100); // not ready yet
-    }
-  }
-  throw new Error(`the oracle at ${url} did not start in ${START_MS / 1000} s`);
 }
 
 interface Game {

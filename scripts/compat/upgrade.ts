@@ -11,6 +11,7 @@ import { send } from "../../server/protocol/contracts.ts";
 import type { Deployment } from "../../server/protocol/deployment.ts";
 import { identityAnchor } from "../../server/protocol/telemetry/identity.ts";
 import { TestStable__factory } from "../../types/factories/mocks/TestStable__factory.ts";
+import type { Running } from "../../world/launch.ts";
 import { readPaths } from "../bench/api.ts";
 import { ROOT } from "../packages/files.ts";
 import { operationsOf, type Description } from "../packages/operations.ts";
@@ -19,7 +20,7 @@ import { startChain } from "../../world/chain.ts";
 import { startJob } from "../../world/job.ts";
 import { readOptions } from "../../world/options.ts";
 import { answersAt, descriptionAt, differences, misfits, operationAt, post, signIn } from "./answers.ts";
-import { startChild, type Child } from "./child.ts";
+import { startChild } from "./child.ts";
 import { rowCounts } from "./rows.ts";
 import { breaks, routeParts } from "./surface.ts";
 
@@ -60,7 +61,7 @@ export async function compareAtRest(upgrade: Upgrade): Promise<OlderClient> {
 
   await rackbond(older, SELL).output();
   const olderApi = rackbond(older, "api");
-  const olderUrl = await olderApi.waitForOutput(/api at (\S+)\s/);
+  const olderUrl = await olderApi.ready();
   await postOrder(olderUrl, data); // data that only the database has
   const cookie = await signIn(olderUrl, auditor);
   const { description, paths } = await clientOf(olderUrl, cookie, deployment);
@@ -69,7 +70,7 @@ export async function compareAtRest(upgrade: Upgrade): Promise<OlderClient> {
   const rowsBefore = await rowCounts(data);
 
   const api = rackbond(ROOT, "api");
-  const url = await api.waitForOutput(/api at (\S+)\s/);
+  const url = await api.ready();
   const routes = breaks(routeParts(description), routeParts(await descriptionAt(url)));
   report(`${operationsOf(description).length} routes keep their parameters and fields`, routes);
   const after = await answersAt(url, paths, await signIn(url, auditor));
@@ -160,7 +161,7 @@ async function postOrder(url: string, data: string): Promise<void> {
 
 /** Starts a build's `rackbond` in the data folder. */
 function commandsOn({ data, closing }: Upgrade, rpcUrl: string) {
-  return (build: string, line: string, account = seller): Child => {
+  return (build: string, line: string, account = seller): Running => {
     const child = startChild(data, [process.execPath, join(build, "server/cli/rackbond.ts"), ...line.split(" ")], {
       RACKBOND_DATA: data,
       RACKBOND_DEPLOYMENT: "deployment.json",
@@ -173,4 +174,4 @@ function commandsOn({ data, closing }: Upgrade, rpcUrl: string) {
 }
 
 const faultOf = (error: unknown) => [messageOf(error)];
-const faultsOf = (child: Child) => child.output().then(() => [], faultOf);
+const faultsOf = (child: Running) => child.output().then(() => [], faultOf);

@@ -1,10 +1,8 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 
 import type { Closing } from "../../server/base/closing.ts";
-import { seatPort } from "../chaos/oracles.ts";
+import { freePort } from "../../server/base/freePort.ts";
+import { launch } from "../../world/launch.ts";
 import { startProvider, type Plan, type Provider } from "./provider.ts";
 import { API_DATABASE, PROGRAM, type Stage } from "./stage.ts";
 
@@ -28,12 +26,11 @@ const STOP_MS = 20_000;
 /** Starts the services, and gives the oracles the lot's identities. Their logs are in the stage's folder. */
 export async function startServices(stage: Stage, timing: Timing, closing: Closing): Promise<Services> {
   const { cast, folder, postgres, keyOf } = stage;
-  const ports = new Set<number>();
-  while (ports.size <= API_DATABASE) ports.add(await seatPort());
-  const urls = [...ports].map((port) => `http://127.0.0.1:${port}`);
+  const ports = await Promise.all(Array.from({ length: API_DATABASE + 1 }, freePort));
+  const urls = ports.map((port) => `http://127.0.0.1:${port}`);
   const oracleUrls = urls.slice(0, API_DATABASE);
   const placeOf = (index: number) => ({
-    RACKBOND_PORT: String([...ports][index]),
+    RACKBOND_PORT: String(ports[index]),
     DATABASE_URL: postgres.urlOf(index, postgres.port),
   });
   const programs = [
@@ -62,28 +59,13 @@ export async function startServices(stage: Stage, timing: Timing, closing: Closi
     closing.add(() => account.close());
     accounts.set(name, account);
   }
-  const running = new Set<string>();
   const started = programs.map(({ name, args, env }) => {
-    const own = { ...stage.env, ...env, RACKBOND_DATA: name, RACKBOND_RPC_URL: accounts.get(name)!.url };
-    const child = spawn(process.execPath, [PROGRAM, ...args], { cwd: folder, env: own });
-    for (const stream of [child.stdout, child.stderr])
-      stream.on("data", (chunk: Buffer) => {
-        appendFileSync(join(folder, `${name}.log`), chunk);
-        if (/^rackbond: (\w+ at http|keeper 0x)/m.test(chunk.toString())) running.add(name);
-      });
-    return { name, child, ended: once(child, "close") };
+    const variables = { ...stage.env, ...env, RACKBOND_DATA: name, RACKBOND_RPC_URL: accounts.get(name)!.url };
+    const logFile = join(folder, `${name}.log`);
+    return launch([process.execPath, PROGRAM, ...args], { folder, variables, logFile, stopMs: STOP_MS });
   });
-  closing.add(async () => {
-    for (const { child } of started) child.kill("SIGTERM");
-    const timer = setTimeout(() => started.forEach(({ child }) => child.kill("SIGKILL")), STOP_MS);
-    await Promise.all(started.map(({ ended }) => ended));
-    clearTimeout(timer);
-  });
-  await stage.until("all services run", () => {
-    const failed = started.find(({ child }) => child.exitCode !== null);
-    if (failed !== undefined) throw new Error(`${failed.name} did not start; see ${failed.name}.log`);
-    return running.size === programs.length;
-  });
+  closing.add(() => Promise.all(started.map(({ stop }) => stop())));
+  await Promise.all(started.map(({ ready }) => ready()));
   await stage.run(cast.operator, "operator publish", { lot: 1, oracles: oracleUrls.join(","), "allow-private": true });
   return { oracleUrls, apiUrl: urls[API_DATABASE]!, accounts };
 }

@@ -2,7 +2,6 @@ import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 
 import { encryptKeystoreJsonSync, parseEther, toQuantity, type JsonRpcProvider, type Wallet } from "ethers";
@@ -10,6 +9,8 @@ import { encryptKeystoreJsonSync, parseEther, toQuantity, type JsonRpcProvider, 
 import { connectChain } from "../../server/chain/provider.ts";
 import type { Closing } from "../../server/base/closing.ts";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
+import { environmentWith } from "../../world/launch.ts";
+import { until } from "../../world/until.ts";
 import { simulateFleet, type SimNode } from "../chaos/fleet.ts";
 import { seatPostgres, type PostgresSeat } from "../chaos/ground.ts";
 import { askChain } from "../chaos/pace.ts";
@@ -48,7 +49,7 @@ export interface Stage extends StageOptions {
   /** Runs `rackbond` with a party's key to its end. Each flag is an option. */
   readonly run: (wallet: Wallet, verbs: string, flags?: Record<string, string | number | true>) => Promise<void>;
   /** Waits until a condition holds. Throws after five minutes, or when the rehearsal is stopped. */
-  readonly until: (what: string, isSo: () => boolean | Promise<boolean>, everyMs?: number) => Promise<void>;
+  readonly until: (what: string, isSo: () => boolean | Promise<boolean>, everyMs?: number) => Promise<unknown>;
 }
 
 export async function setStage(options: StageOptions, closing: Closing): Promise<Stage> {
@@ -77,7 +78,6 @@ export async function setStage(options: StageOptions, closing: Closing): Promise
     return `keystore:${address}.json?password-file=password`;
   };
   const env = {
-    PATH: process.env["PATH"],
     RACKBOND_MODE: "production",
     RACKBOND_DEPLOYMENT: "deployment.json",
     RACKBOND_RPC_URL: account.url,
@@ -99,16 +99,10 @@ export async function setStage(options: StageOptions, closing: Closing): Promise
       const own = { ...env, RACKBOND_GAS_KEY: keyOf(wallet) };
       await promisify(execFile)(process.execPath, [PROGRAM, ...verbs.split(" "), ...args], {
         cwd: folder,
-        env: own,
+        env: environmentWith(own),
         signal,
       });
     },
-    async until(what, isSo, everyMs = 250) {
-      const untilMs = Date.now() + WAIT_MS;
-      while (!(await isSo())) {
-        if (Date.now() > untilMs) throw new Error(`this did not happen in five minutes: ${what}`);
-        await sleep(everyMs, undefined, { signal });
-      }
-    },
+    until: (what, isSo, everyMs = 250) => until(isSo, what, { limitMs: WAIT_MS, everyMs, signal }),
   };
 }

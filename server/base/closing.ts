@@ -23,13 +23,13 @@ export function closesInTime(app: Closable): void {
 /** A stack of open resources, which closes them in reverse order. */
 export interface Closing {
   /** Adds the function that closes what was just opened. */
-  add(close: () => Promise<void> | void): void;
+  add(close: () => unknown): void;
   /** Closes everything that was added, the newest first and each once. Then it throws the first error, if there was one. */
   close(): Promise<void>;
 }
 
 export function openClosing(): Closing {
-  const added: (() => Promise<void> | void)[] = [];
+  const added: (() => unknown)[] = [];
   return {
     add(close) {
       added.push(close);

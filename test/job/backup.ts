@@ -9,27 +9,21 @@ import { markedSigner } from "../../server/keys/marks.ts";
 import { memorySigner } from "../../server/keys/signer.ts";
 import { epochEndAt } from "../../server/protocol/units.ts";
 import { copyFiles, hasBackup, restoreRows, saveRows } from "../../server/store/backup.ts";
-import { PROGRAM, runHere } from "../worlds/commands.ts";
+import { runHere, startService, untilReady } from "../worlds/commands.ts";
 import { FIRST_EPOCH, readingOf, startStage, wire, type Stage } from "../worlds/withOracles.ts";
-import { startService, untilReady } from "./service.ts";
 
 describe("rackbond backup", function () {
   this.timeout(600_000);
   let stage: Stage;
   const at = (...names: string[]) => join(stage.folder, ...names);
-  const optionsOf = (data: string) => ({
-    cwd: stage.folder,
-    env: {
-      PATH: process.env["PATH"],
-      RACKBOND_DEPLOYMENT: "deployment.json",
-      RACKBOND_RPC_URL: stage.provider._getConnection().url,
-      RACKBOND_GAS_KEY: `plain:${stage.world.cast.investors[0]!.privateKey}`,
-      RACKBOND_PORT: "0",
-      RACKBOND_DATA: data,
-    },
+  const variablesOf = (data: string) => ({
+    RACKBOND_DEPLOYMENT: "deployment.json",
+    RACKBOND_RPC_URL: stage.provider._getConnection().url,
+    RACKBOND_GAS_KEY: `plain:${stage.world.cast.investors[0]!.privateKey}`,
+    RACKBOND_DATA: data,
   });
   const run = async (data: string, line: string): Promise<unknown> => {
-    const { code, out, said } = await runHere(stage.folder, optionsOf(data).env, [...line.split(" "), "--json"]);
+    const { code, out, said } = await runHere(stage.folder, variablesOf(data), [...line.split(" "), "--json"]);
     if (code !== 0) throw new Error(said);
     return JSON.parse(out);
   };
@@ -42,9 +36,8 @@ describe("rackbond backup", function () {
 
   /** The API's answers that the chain alone cannot give. */
   async function answersOf(data: string, order?: string): Promise<unknown[]> {
-    const api = startService(process.execPath, [PROGRAM, "api"], optionsOf(data));
+    const { url, stop } = await startService(stage.folder, variablesOf(data), "api");
     try {
-      const url = await api.started;
       await untilReady(url);
       const ask = async (path: string, request?: RequestInit): Promise<unknown> => {
         const answer = await fetch(`${url}/v1/${path}`, request);
@@ -56,7 +49,7 @@ describe("rackbond backup", function () {
         await ask("orders", { method: "POST", headers: { "content-type": "application/json" }, body: order });
       return [await ask("orders"), await ask(`epochs/${FIRST_EPOCH}/lots/1/proof`)];
     } finally {
-      await api.stop();
+      await stop();
     }
   }
 

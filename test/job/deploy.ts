@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { Wallet, id } from "ethers";
 import { diceOf } from "../../scripts/chaos/dice.ts";
 import { freePort } from "../../server/base/freePort.ts";
 import { contractsAt } from "../../server/protocol/contracts.ts";
 import { parseDeployment, type Deployment } from "../../server/protocol/deployment.ts";
+import { until } from "../../world/until.ts";
 import {
   DEPLOYER,
   ORACLES,
@@ -79,8 +79,8 @@ describe("a deployment to a network", function () {
     expect(await provider.getTransactionCount(DEPLOYER.address)).to.equal(STEP_COUNT);
   });
 
-  /** Starts a service as its own process, and waits until it serves. */
-  async function serve(name: string, verb: string, settings: Record<string, string>): Promise<void> {
+  /** Starts a service as its own process, and returns its URL once it serves. */
+  async function serve(name: string, verb: string, settings: Record<string, string>): Promise<string> {
     const env = {
       RACKBOND_RPC_URL: stage.chain.url,
       RACKBOND_DEPLOYMENT: "deployment.json",
@@ -89,22 +89,16 @@ describe("a deployment to a network", function () {
       RACKBOND_CONFIRMATIONS: "1",
       ...settings,
     };
-    services.push(await startService(stage.folder, env, verb));
-  }
-
-  async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
-    const startMs = Date.now();
-    while (!(await isSo())) {
-      if (Date.now() - startMs > WAIT_MS) throw new Error(`it did not happen: ${what}`);
-      await sleep(250);
-    }
+    const service = await startService(stage.folder, env, verb);
+    services.push(service);
+    return service.url;
   }
 
   it("is all that the API and the oracles need to report an hour", async () => {
     const { provider } = stage;
     const { telemetry } = contractsAt(deploymentIn("deployment.json").addresses, provider);
     const startEpoch = await telemetry.startEpoch();
-    const ports = await Promise.all([...ORACLES, undefined].map(() => freePort()));
+    const ports = await Promise.all(ORACLES.map(() => freePort()));
     const peers = ORACLES.map((_, index) => `http://127.0.0.1:${ports[index]}`).join(",");
     // Three of four are a quorum.
     for (const [index, { privateKey }] of ORACLES.slice(0, 3).entries()) {
@@ -120,13 +114,13 @@ describe("a deployment to a network", function () {
         RACKBOND_TURN_SEC: "1",
       });
     }
-    const apiPort = String(ports.at(-1));
-    await serve("api", "api", { RACKBOND_PORT: apiPort });
+    const apiUrl = await serve("api", "api", {});
     const { timestamp } = (await provider.getBlock("latest"))!;
     const endAt = Number(startEpoch + 1n) * 3600;
     if (timestamp < endAt) await provider.send("evm_setNextBlockTimestamp", [endAt]);
-    await until("the hour is on the chain", async () => (await telemetry.lastEpoch()) >= startEpoch);
-    const url = `http://127.0.0.1:${apiPort}/v1/epochs/${startEpoch}`;
-    await until("the API shows it", async () => (await fetch(url)).status === 200);
+    const polling = { limitMs: WAIT_MS, everyMs: 250 };
+    await until(async () => (await telemetry.lastEpoch()) >= startEpoch, "the hour on the chain", polling);
+    const url = `${apiUrl}/v1/epochs/${startEpoch}`;
+    await until(async () => (await fetch(url)).status === 200, "the hour in the API", polling);
   });
 });

@@ -11,9 +11,10 @@ import { loadConfig } from "../../server/base/config.ts";
 import { messageOf } from "../../server/base/failure.ts";
 import { methodologyText } from "../../server/protocol/telemetry/methodology.ts";
 import { openStore } from "../../server/store/store.ts";
+import { launch, type Running } from "../../world/launch.ts";
 import { needs } from "../needs.ts";
 import { startWorld, type RunningWorld } from "../worlds/withProgram.ts";
-import { PROGRAM } from "../worlds/commands.ts";
+import { PROGRAM, untilReady } from "../worlds/commands.ts";
 import {
   CHART,
   HOSTING,
@@ -23,7 +24,6 @@ import {
   manifestsOf,
   type Container,
 } from "./containers.ts";
-import { startService, untilReady, type Service } from "./service.ts";
 
 const SECRETS = "/run/secrets/rackbond";
 
@@ -42,7 +42,7 @@ describe("hosting", function () {
   after(() => closing.close());
 
   /** Makes a container's mounts below a folder, and returns what starts its entry point there, with addresses on loopback. */
-  function unpack({ args, env, mounts }: Container): () => Service {
+  function unpack({ args, env, mounts }: Container): () => Running {
     const root = mkdtempSync(join(world.folder, "root-"));
     const below = (text: string) =>
       text.replace(/\/(etc|dev\/shm|var\/lib|run\/secrets)\/rackbond/g, (path) => root + path);
@@ -67,15 +67,10 @@ describe("hosting", function () {
       DATABASE_URL: database.href,
     };
     const own = Object.fromEntries(Object.entries(env).map(([name, value]) => [name, local[name] ?? below(value)]));
-    const options = {
-      cwd: root,
-      env: { ...own, RACKBOND_PORT: "0", PATH: [root, process.env["PATH"]].join(delimiter) },
-    };
+    const variables = { ...own, RACKBOND_PORT: "0", PATH: [root, process.env["PATH"]].join(delimiter) };
     return () => {
-      const service = startService("sh", ["entrypoint.sh", ...args], options);
-      closing.add(async () => {
-        await service.stop();
-      });
+      const service = launch(["sh", "entrypoint.sh", ...args], { folder: root, variables });
+      closing.add(service.stop);
       return service;
     };
   }
@@ -112,10 +107,10 @@ describe("hosting", function () {
         it(`starts the ${verb}, but not twice, and stops it in order`, async () => {
           const start = unpack(running(verb)[0]!);
           const first = start();
-          const place = await first.started;
+          const place = await first.ready();
           if (verb !== "keeper") await untilReady(place);
-          expect(await start().started.catch(messageOf)).to.contain("another container uses the volume");
-          expect(await first.stop()).to.equal(0);
+          expect(await start().ready().catch(messageOf)).to.contain("another container uses the volume");
+          expect((await first.stop()).code).to.equal(0);
         });
     });
 

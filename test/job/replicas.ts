@@ -1,7 +1,5 @@
-import { spawn } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect } from "chai";
 
@@ -9,8 +7,10 @@ import { CHAOS_FACTORS } from "../../scripts/chaos/ground.ts";
 import { openClosing } from "../../server/base/closing.ts";
 import { freePort } from "../../server/base/freePort.ts";
 import { methodologyText } from "../../server/protocol/telemetry/methodology.ts";
+import { launch } from "../../world/launch.ts";
+import { until } from "../../world/until.ts";
 import { needs } from "../needs.ts";
-import { runHere, startService } from "../worlds/commands.ts";
+import { runHere, startService, untilReady } from "../worlds/commands.ts";
 import { databaseOf } from "../worlds/database.ts";
 import { HOUR_SEC, START_AT, advanceTo, outsideReading, startWorld, type RunningWorld } from "../worlds/withProgram.ts";
 
@@ -19,14 +19,8 @@ const HAPROXY = "/usr/sbin/haproxy";
 const post = (url: string, body: unknown) =>
   fetch(url, { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) });
 
-async function until(status: number, ask: () => Promise<Response>): Promise<void> {
-  for (let count = 0; ; count++) {
-    const answer = await ask().catch(() => undefined);
-    if (answer?.status === status) return;
-    expect(count, await answer?.text()).to.be.below(100);
-    await sleep(200);
-  }
-}
+const answered = (status: number, ask: () => Promise<Response>) =>
+  until(async () => (await ask().catch(() => undefined))?.status === status, `status ${status}`, { everyMs: 200 });
 
 describe("replicas behind a balancer", function () {
   this.timeout(300_000);
@@ -48,14 +42,13 @@ describe("replicas behind a balancer", function () {
   const settingsOf = async (database: string) => ({
     DATABASE_URL: await databaseOf(join(world.folder, database)),
     RACKBOND_DATA: database,
-    RACKBOND_PORT: "0",
     RACKBOND_DEPLOYMENT: "deployment.json",
     RACKBOND_RPC_URL: world.rpcUrl,
   });
 
   async function start(verb: string, variables: Record<string, string>) {
     const service = await startService(world.folder, variables, verb);
-    closing.add(() => service.stop().then(() => undefined));
+    closing.add(service.stop);
     return service;
   }
 
@@ -66,10 +59,10 @@ describe("replicas behind a balancer", function () {
     const [defaults] = readFileSync("packages/hosting/haproxy.cfg", "utf8").split("\nresolvers");
     const servers = both.map(({ url }, n) => `server s${n} ${new URL(url).host} check\n`).join("");
     writeFileSync(file, `${defaults}\nlisten all\nbind ${address}\n${servers}`);
-    for (const { url } of both) await until(200, () => fetch(`${url}/ready`));
-    const balancer = spawn(HAPROXY, ["-db", "-n", "100", "-f", file], { stdio: "ignore" });
-    closing.add(() => void balancer.kill());
-    await until(200, () => fetch(`http://${address}/ready`));
+    for (const { url } of both) await untilReady(url);
+    const balancer = launch([HAPROXY, "-db", "-n", "100", "-f", file]);
+    closing.add(balancer.stop);
+    await balancer.ready(async () => (await fetch(`http://${address}/ready`)).ok);
     return { one: both[0]!, other: both[1]!, url: `http://${address}` };
   }
 
@@ -105,14 +98,13 @@ describe("replicas behind a balancer", function () {
     const send = (to: string) => post(`${to}/v1/readings`, outsideReading(world, BigInt(START_AT / HOUR_SEC)));
     expect((await send(url)).ok).to.equal(false);
     await advanceTo(world.provider, START_AT + HOUR_SEC);
-    await until(202, () => send(one.url));
+    await answered(202, () => send(one.url));
     await post(`${one.url}/v1/readings`, {});
     expect(await (await fetch(`${one.url}/metrics`)).text())
       .to.contain('rackbond_http_refusals_total{route="/v1/readings",status="4')
       .and.contain('_count{method="POST",route="/v1/readings",status="202"} 1\n')
       .and.match(/^rackbond_http_requests_open [12]$/m);
-    one.child.kill("SIGKILL");
-    await one.ended;
-    for (const to of [url, url, oracle.url]) await until(200, () => send(to));
+    await one.stop("SIGKILL");
+    for (const to of [url, url, oracle.url]) await answered(200, () => send(to));
   });
 });

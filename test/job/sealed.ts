@@ -1,7 +1,6 @@
 import { globSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { zstdDecompressSync } from "node:zlib";
 
 import { expect } from "chai";
@@ -9,10 +8,10 @@ import { expect } from "chai";
 import { diceOf } from "../../scripts/chaos/dice.ts";
 import { readingOf, remember, signed, simulateFleet, type SimLot, type SimNode } from "../../scripts/chaos/fleet.ts";
 import { layGround } from "../../scripts/chaos/ground.ts";
-import { seatPort } from "../../scripts/chaos/oracles.ts";
 import { askChain } from "../../scripts/chaos/pace.ts";
 import { openClosing } from "../../server/base/closing.ts";
 import { replaceFileSync } from "../../server/base/disk.ts";
+import { freePort } from "../../server/base/freePort.ts";
 import { audit } from "../../server/cli/audit/command.ts";
 import { newSecret } from "../../server/protocol/sealed/keys.ts";
 import { sealReading } from "../../server/protocol/sealed/seal.ts";
@@ -23,6 +22,7 @@ import { reportFrom } from "../../server/protocol/telemetry/report.ts";
 import { epochEndAt } from "../../server/protocol/units.ts";
 import { startJob } from "../../world/job.ts";
 import { readOptions } from "../../world/options.ts";
+import { until } from "../../world/until.ts";
 import { serve } from "../server/agent/places.ts";
 import { runHere, startProcess, startService } from "../worlds/commands.ts";
 
@@ -53,7 +53,7 @@ describe("sealed lots", function () {
     const ground = await layGround(folder, "planted", fleet);
     closing.add(() => ground.close());
     const { chain } = ground;
-    const urls = await Promise.all(ground.reportKeys.map(async () => `http://127.0.0.1:${await seatPort()}`));
+    const urls = await Promise.all(ground.reportKeys.map(async () => `http://127.0.0.1:${await freePort()}`));
     const start = async (url: string, index: number) => {
       const settings = {
         RACKBOND_LOG: "debug",
@@ -69,7 +69,7 @@ describe("sealed lots", function () {
         DATABASE_URL: ground.postgres.urlOf(index, ground.postgres.port),
       };
       const oracle = await startService(folder, settings, "oracle");
-      closing.add(() => oracle.stop().then(() => undefined));
+      closing.add(oracle.stop);
       return oracle;
     };
     const oracles = await Promise.all(urls.map(start));
@@ -84,13 +84,16 @@ describe("sealed lots", function () {
     const domain = readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
     const [secret, dice] = [newSecret(1n), diceOf("planted", "hours")];
     const [seen, hidden, shown]: [string[], string[], string[]] = [[], [], []];
-    const until = async (ask: () => Promise<Response>): Promise<string> => {
-      const answer = await ask();
-      if ([404, 425, 503].includes(answer.status)) return await sleep(300).then(() => until(ask));
+    const answerTo = async (ask: () => Promise<Response>): Promise<string> => {
+      const final = () => ask().then((one) => ![404, 425, 503].includes(one.status) && one);
+      const answer = await until(final, "an oracle's answer", { limitMs: 300_000, everyMs: 300 });
       seen.push(await answer.text());
       return seen.at(-1)!;
     };
-    expect(JSON.parse(await until(() => fetch(`${url}/v1/sealing`)))).to.deep.equal({ isAccepted: true, reason: null });
+    expect(JSON.parse(await answerTo(() => fetch(`${url}/v1/sealing`)))).to.deep.equal({
+      isAccepted: true,
+      reason: null,
+    });
     /** Sends a reading to the first oracle alone, so that the others have to ask it for the key. Lot 2 is open. */
     const send = async (node: SimNode, epoch: bigint, change = {}) => {
       const usual = readingOf(node, epoch, dice);
@@ -100,7 +103,7 @@ describe("sealed lots", function () {
       const key = reading.seal?.key;
       if (key === undefined) shown.push(String(whole.devices[0]!.energyEndMJ), String(whole.devices[0]!.workUnits));
       else hidden.push(...plantedIn(whole), key.slice(2), readingHash(domain, whole).slice(2));
-      const answer = await until(() => post(`${url}/v1/readings`, { ...json, key }));
+      const answer = await answerTo(() => post(`${url}/v1/readings`, { ...json, key }));
       if (answer.includes("inserted")) remember(node, { reading: whole, hash, json });
       seen.push(await textOf(post(`${url}/peer/v1/readings`, { epoch: String(epoch), hashes: [hash] })));
       return answer;
@@ -114,7 +117,7 @@ describe("sealed lots", function () {
       if (epoch > startEpoch) expect(await send(host, epoch, fallen)).to.contain("Reading_CounterFell");
       for (const node of fleet.flatMap(({ nodes }) => nodes)) expect(await send(node, epoch)).to.contain("inserted");
       await askChain(chain.url, "evm_mine", [Number(epochEndAt(epoch)) + 120]);
-      expect(await until(() => fetch(`${url}/v1/epochs/${epoch}`))).to.match(/"devicesReportingCount":"?32\b/);
+      expect(await answerTo(() => fetch(`${url}/v1/epochs/${epoch}`))).to.match(/"devicesReportingCount":"?32\b/);
     }
 
     const { paths } = (await (await fetch(`${url}/openapi.json`)).json()) as { paths: object };
@@ -175,17 +178,14 @@ describe("sealed lots", function () {
     await askChain(chain.url, "evm_mine", [endAt]);
     const flags = `agent --seal seal.keys --node-id 1 --lot-id 1 --devices devices --key pem:node.pem --data agent --chain-id ${deployment.chainId} --telemetry ${deployment.addresses.telemetry} --oracle ${urls.join()} --allow-private yes --exporter ${exporter.url} --interval-sec 1 --metrics-port 0`;
     const agent = startProcess(folder, { NODE_OPTIONS: "--import ./clock.mjs" }, flags.split(" "));
-    closing.add(() => agent.stop().then(() => undefined));
-    const found = async (pattern: RegExp, read: () => string | Promise<string>) => {
-      for (let count = 0; ; count++) {
-        const text = await read();
-        const match = pattern.exec(text);
-        if (match !== null) return match[1]!;
-        expect(count, text + agent.printed.said).to.be.below(200);
-        await sleep(200);
-      }
-    };
-    const metricsUrl = await found(/served at (\S+)\n/, () => agent.printed.said);
+    closing.add(agent.stop);
+    const found = (pattern: RegExp, read: () => Promise<string>) =>
+      until(
+        async () => pattern.exec(await read())?.[1],
+        () => `${pattern.source}\n${agent.printed.said}`,
+        { everyMs: 200 },
+      );
+    const metricsUrl = await agent.ready(/served at (\S+)\n/);
     await found(/(true)/, async () =>
       String(nowAt > endAt + 4 && !/^\w+unsent_readings\S* [1-9]/m.test(await textOf(fetch(metricsUrl)))),
     );

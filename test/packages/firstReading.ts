@@ -1,4 +1,4 @@
-import { execFileSync, spawn } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -8,8 +8,9 @@ import { isSignedBy, keyOf } from "../../server/attestation/nodekey.ts";
 import { canonicalDeviceName } from "../../server/protocol/telemetry/identity.ts";
 import { pointOfText } from "../../server/protocol/telemetry/nodePoint.ts";
 import { parseReading, readingHash } from "../../server/protocol/telemetry/reading.ts";
+import { launch } from "../../world/launch.ts";
 import { DOMAIN, UUIDS } from "../server/agent/bench.ts";
-import { end, exporterText, serve, startOracle, until } from "../server/agent/places.ts";
+import { exporterText, serve, startOracle, until } from "../server/agent/places.ts";
 
 const HOUR_MS = 3_600_000;
 /** The agent's clock starts this long before an hour ends, which allows a few scrapes on a busy machine. */
@@ -46,10 +47,7 @@ export async function firstReading(program: readonly [string, ...string[]], fold
     RACKBOND_AGENT_INTERVAL_SEC: "1",
     RACKBOND_AGENT_METRICS_PORT: "0",
   };
-  const enrol = spawn(command, [...before, "enrol"], { env, stdio: ["ignore", "pipe", "inherit"] });
-  let list = "";
-  enrol.stdout.on("data", (chunk: Buffer) => (list += chunk.toString()));
-  await new Promise((resolve) => enrol.once("close", resolve));
+  const list = await launch([command, ...before, "enrol"], { variables: env }).output();
   const [, ...rows] = list.trimEnd().split("\n");
   expect(rows.map((row) => row.split(",").slice(0, 3))).to.have.deep.members(
     UUIDS.map((uuid) => [canonicalDeviceName(uuid), "", "gpu-a-01"]),
@@ -58,7 +56,8 @@ export async function firstReading(program: readonly [string, ...string[]], fold
   writeFileSync(env.RACKBOND_AGENT_DEVICES, identities.join(""));
 
   begunMs = Date.now();
-  const agent = spawn(command, before, { env, stdio: ["ignore", "ignore", "inherit"] });
+  const agent = launch([command, ...before], { variables: env });
+  agent.child.stderr!.pipe(process.stderr);
   try {
     await until(() => oracle.taken.size > 0, "the first reading", 30_000);
     const [{ reading, signature }] = [...oracle.taken.values()] as [{ reading: never; signature: `0x${string}` }];
@@ -66,9 +65,9 @@ export async function firstReading(program: readonly [string, ...string[]], fold
     expect([parsed.nodeId, parsed.devices.length]).to.deep.equal([3n, UUIDS.length]);
     const key = keyOf(pointOfText(rows[0]!.split(",")[3]!));
     expect(isSignedBy(key, readingHash(DOMAIN, parsed), signature)).to.equal(true);
-    expect(await end(agent, "SIGTERM")).to.equal(0);
+    expect((await agent.stop()).code).to.equal(0);
   } finally {
-    await end(agent, "SIGKILL");
+    await agent.stop("SIGKILL");
     await exporter.close();
     await oracle.close();
   }

@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 
 import { expect } from "chai";
 
-import { isSetting } from "../../scripts/compat/child.ts";
+import { environmentWith } from "../../world/launch.ts";
 import { serve, until } from "../server/agent/places.ts";
 
 // Follows the page of the trial network word for word. Its programs get a clock that the test can put forward.
@@ -45,15 +45,13 @@ export async function followTrial(folder: string, PATH: string): Promise<void> {
     const rows = [1, 2].map((n) => `DCGM_FI_DEV_POWER_USAGE{UUID="GPU-3b3b3b3b-1111-4222-8333-00000000000${n}"} 500\n`);
     response.end(rows.join(""));
   });
-  const env = {
-    ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !isSetting(name))),
+  const env = environmentWith({
     PATH,
     NODE_OPTIONS: `--import ${pathToFileURL(join(folder, "clock.mjs")).href}`,
-    RACKBOND_MAX_DELAY_MS: "60000",
     RACKBOND_AGENT_EXPORTER: exporter.url,
     RACKBOND_AGENT_INTERVAL_SEC: "1",
     RACKBOND_AGENT_METRICS_PORT: "0",
-  };
+  });
   // The page's day is that of the true clock, which may be a day later.
   const head = `staying=; trap 'kill $staying; wait' EXIT; date() { echo ${new Date(endMs - HOUR_MS).toISOString().slice(0, 10)}; }`;
   const tail = 'echo "followed to the end: $PORTAL"; read -r _ || true';

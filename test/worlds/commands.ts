@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
@@ -10,25 +10,22 @@ import type { Command } from "commander";
 import { openQueue } from "../../server/base/queue.ts";
 import { program } from "../../server/cli/program.ts";
 import { runProgram } from "../../server/cli/runProgram.ts";
+import {
+  environmentWith,
+  launch,
+  type Outcome,
+  type Printed,
+  type Running,
+  type Variables,
+} from "../../world/launch.ts";
+import { until } from "../../world/until.ts";
 
 // Runs `rackbond` for tests. A command runs inside the test's process, because starting Node takes longer than most
 // commands do. Only a test of a signal, a kill or a service starts a process.
 
 export const PROGRAM = join(import.meta.dirname, "../../server/cli/rackbond.ts");
 
-/** The variables that a command gets. It has no others, except PATH. */
-export type Variables = Readonly<Record<string, string | undefined>>;
-
-/** What a command printed on standard output and on standard error. */
-interface Printed {
-  out: string;
-  said: string;
-}
-
-export interface Outcome extends Readonly<Printed> {
-  /** The exit code; null if a signal ended the process. */
-  readonly code: number | null;
-}
+export type { Outcome, Running, Variables };
 
 /** Folder, environment and exit code belong to the whole process, so one command runs at a time. */
 const turns = openQueue();
@@ -47,7 +44,7 @@ export function runHere(
     const [folderBefore, { env, argv, exitCode }] = [process.cwd(), process];
     process.chdir(folder);
     const releases = [capture(process.stdout, "out"), capture(process.stderr, "said")];
-    process.env = environmentOf(variables);
+    process.env = environmentWith(variables);
     process.argv = [process.execPath, PROGRAM, ...args];
     process.exitCode = 0;
     try {
@@ -76,11 +73,6 @@ function capture(stream: NodeJS.WriteStream, name: keyof Printed): () => void {
   return () => void Object.assign(stream, before);
 }
 
-function environmentOf(variables: Variables): NodeJS.ProcessEnv {
-  const all = Object.entries({ PATH: process.env["PATH"], ...variables });
-  return Object.fromEntries(all.filter(([, value]) => value !== undefined));
-}
-
 /**
  * Defines `rackbond` and `npm run rackbond --` for bash. A call writes its folder, arguments and environment to file
  * descriptor 3, and reads the outcome from it. Each field ends with a zero byte, and an empty field ends the call.
@@ -106,7 +98,7 @@ npm() {
 export async function runShell(folder: string, variables: Variables, script: string): Promise<Outcome> {
   const shell = spawn("bash", ["--norc", "-euo", "pipefail", "-c", `${SHELL_FUNCTIONS}\n${script}`], {
     cwd: folder,
-    env: environmentOf(variables),
+    env: environmentWith(variables),
     stdio: ["ignore", "pipe", "pipe", "pipe"],
   });
   const calls = answerCalls(shell.stdio[3] as Duplex);
@@ -128,27 +120,9 @@ async function answerCalls(shell: Duplex): Promise<void> {
   }
 }
 
-export interface Running {
-  readonly child: ChildProcessWithoutNullStreams;
-  /** What the process has printed so far. */
-  readonly printed: Readonly<Printed>;
-  readonly ended: Promise<Outcome>;
-  /** Sends SIGTERM, and waits for the end. */
-  readonly stop: () => Promise<Outcome>;
-}
-
 /** Starts a command as a process of its own. */
 export function startProcess(folder: string, variables: Variables, args: readonly string[]): Running {
-  const child = spawn(process.execPath, [PROGRAM, ...args], { cwd: folder, env: environmentOf(variables) });
-  const printed = { out: "", said: "" };
-  child.stdout.setEncoding("utf8").on("data", (chunk: string) => (printed.out += chunk));
-  child.stderr.setEncoding("utf8").on("data", (chunk: string) => (printed.said += chunk));
-  const ended = once(child, "close").then(() => ({ code: child.exitCode, ...printed }));
-  const stop = () => {
-    child.kill("SIGTERM");
-    return ended;
-  };
-  return { child, printed, ended, stop };
+  return launch([process.execPath, PROGRAM, ...args], { folder, variables });
 }
 
 /** Starts a service such as `api` or `oracle` as a process, and waits until it says where it serves. */
@@ -158,12 +132,9 @@ export async function startService(
   name: string,
 ): Promise<Running & { readonly url: string }> {
   const running = startProcess(folder, variables, [name]);
-  const url = await new Promise<string>((resolve, reject) => {
-    running.child.stderr.on("data", () => {
-      const found = new RegExp(`${name} at (\\S+)\\s`).exec(running.printed.said)?.[1];
-      if (found !== undefined) resolve(found);
-    });
-    running.ended.then(({ said }) => reject(new Error(`${name} ended: ${said}`)), reject);
-  });
-  return { ...running, url };
+  return { ...running, url: await running.ready() };
 }
+
+/** Waits until a server that listens also passes its own readiness check. */
+export const untilReady = (url: string) =>
+  until(async () => (await fetch(`${url}/ready`)).ok, `${url}/ready`, { everyMs: 200 });

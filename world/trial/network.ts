@@ -1,6 +1,4 @@
-import { spawn, type ChildProcess } from "node:child_process";
-import { once } from "node:events";
-import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { JsonRpcProvider } from "ethers";
@@ -10,6 +8,7 @@ import { Failure } from "../../server/base/failure.ts";
 import { takeLock } from "../../server/base/lock.ts";
 import { connectChain } from "../../server/local.ts";
 import { startChain } from "../chain.ts";
+import { launch } from "../launch.ts";
 import { urlOf, type Trial } from "./folder.ts";
 
 // The processes of a trial network: its chain, and commands of `rackbond` with their logs.
@@ -18,8 +17,8 @@ import { urlOf, type Trial } from "./folder.ts";
 export interface Started {
   /** Rejects, with the end of the log, unless the command ends with 0. */
   readonly ended: Promise<void>;
-  /** What the command has written since it was started. */
-  said(): string;
+  /** Waits until the service listens, however long that takes. Returns false if it ends first. */
+  listens(): Promise<boolean>;
 }
 
 const BLOCK_MS = 2000;
@@ -66,29 +65,19 @@ export function startCommand(
 ): Started {
   mkdirSync(trial.at("logs"), { recursive: true });
   const file = trial.at("logs", `${name}.log`);
-  const log = openSync(file, "a");
-  const startByte = readFileSync(file).length;
-  const inherited = Object.entries(process.env).filter(
-    ([one]) => !/^(?:RACKBOND_(?!POSTGRES$|MAX_DELAY_MS$)|DATABASE_URL$)/.test(one),
-  );
   const place = { RACKBOND_DEPLOYMENT: trial.at("deployment.json"), RACKBOND_RPC_URL: urlOf(trial.chainPort) };
-  const child = spawn(process.execPath, [process.argv[1]!, ...args], {
-    cwd: trial.at(),
-    env: { ...Object.fromEntries(inherited), ...place, ...settings },
-    stdio: ["ignore", log, log],
+  const { ended, ready, stop, transcript } = launch([process.execPath, process.argv[1]!, ...args], {
+    folder: trial.at(),
+    variables: { ...place, ...settings },
+    logFile: file,
   });
-  closeSync(log);
-  const said = () => readFileSync(file).subarray(startByte).toString();
-  const ended = once(child, "exit").then(() => {
-    if (child.exitCode === 0) return;
-    const last = said().trimEnd().split("\n").slice(-3).join("\n");
-    throw new Failure("Trial_ServiceEnded", `${name} has ended; ${file} says:\n${last}`);
-  });
-  closing.add(() => stop(child, ended));
-  return { ended, said };
-}
-
-async function stop(child: ChildProcess, ended: Promise<void>): Promise<void> {
-  child.kill("SIGTERM");
-  await ended.catch(() => undefined);
+  closing.add(stop);
+  return {
+    ended: ended.then(({ code }) => {
+      if (code === 0) return;
+      const last = transcript().trimEnd().split("\n").slice(-3).join("\n");
+      throw new Failure("Trial_ServiceEnded", `${name} has ended; ${file} says:\n${last}`);
+    }),
+    listens: () => ready(undefined, Infinity).then(Boolean, () => false),
+  };
 }

@@ -1,8 +1,6 @@
-import { setTimeout as sleep } from "node:timers/promises";
-
 import { openClosing, toldToEnd } from "../../server/base/closing.ts";
 import { openTrial, urlOf } from "./folder.ts";
-import { keepTime, startCommand, startTrialChain, type Started } from "./network.ts";
+import { keepTime, startCommand, startTrialChain } from "./network.ts";
 
 /** Runs a trial's chain, oracles, keeper and API, each as a process, until this one is stopped or one of them ends. */
 export async function runTrial(folder: string, say: (line: string) => void): Promise<void> {
@@ -28,23 +26,12 @@ export async function runTrial(folder: string, say: (line: string) => void): Pro
       }),
     ];
     const keeper = startCommand(trial, closing, "keeper", ["keeper"], { RACKBOND_GAS_KEY: `plain:${keys.keeper}` });
-    const ending = new AbortController();
-    const ended = Promise.race([stopped, ...[...services, keeper].map((one) => one.ended)]).finally(() =>
-      ending.abort(),
-    );
-    const announced = untilListening(services, ending.signal).then((isListening) => {
-      if (isListening) say(`the trial runs; its portal is ${urlOf(apiPort)}, and its logs are in ${trial.at("logs")}`);
-    });
-    await Promise.all([ended, announced]);
+    const ended = Promise.race([stopped, ...[...services, keeper].map((one) => one.ended)]);
+    const listening = Promise.all(services.map((one) => one.listens())).then((all) => all.every(Boolean));
+    if ((await Promise.race([ended, listening])) === true)
+      say(`the trial runs; its portal is ${urlOf(apiPort)}, and its logs are in ${trial.at("logs")}`);
+    await ended;
   } finally {
     await closing.close();
   }
-}
-
-async function untilListening(services: readonly Started[], signal: AbortSignal): Promise<boolean> {
-  while (!signal.aborted) {
-    if (services.every((one) => /^rackbond: \w+ at http/m.test(one.said()))) return true;
-    await sleep(250);
-  }
-  return false;
 }

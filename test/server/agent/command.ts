@@ -1,6 +1,4 @@
-import { spawn } from "node:child_process";
 import { createPrivateKey, generateKeyPairSync } from "node:crypto";
-import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -8,8 +6,9 @@ import { expect } from "chai";
 
 import { AGENT_SETTINGS, AGENT_UNIT, agentEnvironment } from "../../../server/protocol/agentSettings.ts";
 import { canonicalDeviceName } from "../../../server/protocol/telemetry/identity.ts";
+import { launch } from "../../../world/launch.ts";
 import { UUIDS, newFolder } from "./bench.ts";
-import { end, exporterText, serve, startOracle, until } from "./places.ts";
+import { exporterText, serve, startOracle, until } from "./places.ts";
 
 const closing: (() => Promise<unknown>)[] = [];
 const fetchText = async (url: string) => await (await fetch(url)).text();
@@ -45,14 +44,9 @@ describe("rackbond agent", () => {
   }
 
   function start(env: Record<string, string>, ...args: string[]) {
-    const child = spawn(process.execPath, [command, "agent", ...args], {
-      env: { PATH: process.env["PATH"] ?? "", ...env },
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-    closing.push(() => end(child, "SIGKILL"));
-    let output = "";
-    for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk: Buffer) => (output += String(chunk)));
-    return { child, output: () => output };
+    const agent = launch([process.execPath, command, "agent", ...args], { variables: env });
+    closing.push(() => agent.stop("SIGKILL"));
+    return agent;
   }
 
   afterEach(async () => {
@@ -61,25 +55,24 @@ describe("rackbond agent", () => {
 
   it("runs by its environment, refuses a second one on its folder, ends on SIGTERM, and shows no key", async function () {
     const { env, pem, folder, oracle, key } = await place();
-    const { child, output } = start(env, "--allow-private", "yes");
-    await until(() => output().includes("metrics are served"), "its start");
-    const url = /served at (\S+)\/metrics/.exec(output())![1]!;
+    const { child, transcript, ready, stop } = start(env, "--allow-private", "yes");
+    const url = await ready(/served at (\S+)\/metrics/);
     await until(async () => (await fetch(`${url}/healthz`)).status === 200, "a scrape");
     const metrics = await fetchText(`${url}/metrics`);
     expect(metrics).to.match(/scrapes_total\{result="taken"\} [1-9]/);
     const second = start(env, "--allow-private", "yes");
-    await once(second.child, "exit");
-    expect([second.child.exitCode, second.output()]).to.deep.equal([
+    await second.ended;
+    expect([second.child.exitCode, second.transcript()]).to.deep.equal([
       1,
       `rackbond: the agent's folder ${env.RACKBOND_AGENT_DATA} is in use by process ${child.pid}; stop that process, or choose another folder with --data\n`,
     ]);
     // The current hour is not over, so it is not closed. An earlier hour in the journal would be.
     expect(oracle.taken.size).to.equal(0);
-    expect(await end(child, "SIGTERM")).to.equal(0);
+    expect((await stop()).code).to.equal(0);
     expect(existsSync(join(folder, "data", "agent.lock"))).to.equal(false);
     const d = key.export({ format: "jwk" }).d!;
     for (const secret of [d, Buffer.from(d, "base64url").toString("hex"), pem.split("\n")[1]!])
-      expect(output() + metrics).to.not.contain(secret);
+      expect(transcript() + metrics).to.not.contain(secret);
   });
 
   it("refuses wrong settings before it does anything, by their names", async function () {
@@ -99,9 +92,9 @@ describe("rackbond agent", () => {
       ],
     ];
     const ends = wrong.map(async ([changed, name]) => {
-      const { child, output } = start({ ...env, ...changed });
-      await once(child, "exit");
-      expect([child.exitCode, output()], name).to.satisfy(
+      const { child, transcript, ended } = start({ ...env, ...changed });
+      await ended;
+      expect([child.exitCode, transcript()], name).to.satisfy(
         ([code, text]: [number, string]) => code === 2 && text.includes(name),
       );
     });

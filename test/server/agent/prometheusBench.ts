@@ -1,12 +1,12 @@
-import { spawn, spawnSync, type ChildProcess } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 
 import { freePort } from "../../../server/base/freePort.ts";
+import { launch } from "../../../world/launch.ts";
 import type { RawSeries } from "./prometheusSum.ts";
 
 // A stock Prometheus server, and exporters that serve it recorded texts, either unchanged or with real exporters'
@@ -141,7 +141,7 @@ export async function startExporters(targets: readonly Target[]): Promise<Export
 export interface Prometheus {
   /** Every sample it kept of the last minutes. */
   samples(): Promise<RawSeries[]>;
-  stop(): Promise<void>;
+  stop(): Promise<unknown>;
 }
 
 /** Starts Prometheus with one job a target, writing to a gateway. */
@@ -169,36 +169,15 @@ export async function startPrometheus(
   ];
   writeFileSync(join(folder, "prometheus.yml"), config.join("\n"));
   const port = await freePort();
-  const child: ChildProcess = spawn(
+  const { ready, stop } = launch([
     BINARY,
-    [
-      `--config.file=${join(folder, "prometheus.yml")}`,
-      `--storage.tsdb.path=${join(folder, "tsdb")}`,
-      `--web.listen-address=127.0.0.1:${port}`,
-      "--log.level=warn",
-    ],
-    { stdio: ["ignore", "ignore", "pipe"] },
-  );
-  let log = "";
-  child.stderr!.on("data", (chunk: Buffer) => (log += chunk.toString()));
-  const exit = once(child, "exit");
-  const stop = async () => {
-    if (child.exitCode === null) child.kill("SIGTERM");
-    await exit;
-  };
+    `--config.file=${join(folder, "prometheus.yml")}`,
+    `--storage.tsdb.path=${join(folder, "tsdb")}`,
+    `--web.listen-address=127.0.0.1:${port}`,
+    "--log.level=warn",
+  ]);
   const base = `http://127.0.0.1:${port}`;
-  for (let turn = 0; ; turn++) {
-    const isUp = await fetch(`${base}/-/ready`).then(
-      ({ ok }) => ok,
-      () => false,
-    );
-    if (isUp) break;
-    if (turn === 200 || child.exitCode !== null) {
-      await stop();
-      throw new Error(`Prometheus did not start: ${log.slice(-2000)}`);
-    }
-    await sleep(50);
-  }
+  await ready(async () => (await fetch(`${base}/-/ready`)).ok);
   return {
     stop,
     async samples() {

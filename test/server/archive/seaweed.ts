@@ -1,18 +1,17 @@
-import { spawn, type ChildProcess } from "node:child_process";
-import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 
-import retry from "p-retry";
-
 import { freePort } from "../../../server/base/freePort.ts";
 import { objectsAt, type Bucket } from "../../../server/store/archive/bucket.ts";
+import { launch, type Running } from "../../../world/launch.ts";
 
 export const HAS_SEAWEED = (process.env["PATH"] ?? "").split(delimiter).some((one) => existsSync(join(one, "weed")));
 
 /** Without these flags, SeaweedFS listens on the machine's outer address and reports to its makers. */
 const LOOPBACK = ["-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false", "-s3.port.iceberg=0"];
+/** SeaweedFS would take the caller's AWS keys for an account of its own. */
+const NO_ACCOUNT = { AWS_ACCESS_KEY_ID: undefined, AWS_SECRET_ACCESS_KEY: undefined };
 const COMPOSE = readFileSync(new URL("../../../packages/hosting/compose.yaml", import.meta.url), "utf8");
 const VOLUME_FLAGS = COMPOSE.match(/-(master\.)?volume\S+=\S+/g) ?? [];
 
@@ -39,25 +38,20 @@ export async function seaweedIn(folder: string) {
     accessKeyId: credentials[0].accessKey,
     secretAccessKey: credentials[0].secretKey,
   };
-  let child: ChildProcess | undefined;
-  let ended: Promise<unknown> | undefined;
+  let weed: Running | undefined;
   return {
     bucket,
     async start() {
-      const env = { PATH: process.env["PATH"], AWS_EC2_METADATA_DISABLED: "true" };
       const args = [`-logdir=${folder}`, "server", `-dir=${folder}`, "-s3", "-s3.config=s3.json", ...flags];
-      child = spawn("weed", args, { cwd: folder, env, stdio: "ignore" });
-      ended = once(child, "exit");
-      await retry(() => objectsAt(bucket).put("ready", Buffer.from("yes")), {
-        retries: 300,
-        factor: 1,
-        minTimeout: 250,
+      weed = launch(["weed", ...args], { folder, variables: { ...NO_ACCOUNT, AWS_EC2_METADATA_DISABLED: "true" } });
+      await weed.ready(async () => {
+        await objectsAt(bucket).put("ready", Buffer.from("yes"));
+        return true;
       });
     },
-    freeze: (isFrozen: boolean) => child?.kill(isFrozen ? "SIGSTOP" : "SIGCONT"),
+    freeze: (isFrozen: boolean) => weed?.child.kill(isFrozen ? "SIGSTOP" : "SIGCONT"),
     async stop() {
-      child?.kill("SIGKILL");
-      await ended;
+      await weed?.stop("SIGKILL");
       // It leaves a socket for each port.
       for (const [at, name] of names.entries())
         rmSync(join(tmpdir(), `seaweedfs-${name.replace(".port", "").replace(".", "-")}-${ports[at]}.sock`), {

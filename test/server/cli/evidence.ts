@@ -1,4 +1,3 @@
-import { spawn } from "node:child_process";
 import { mkdirSync, readFileSync, readdirSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 
@@ -24,8 +23,9 @@ import { send } from "../../../server/protocol/contracts.ts";
 import { identityLines } from "../../../server/protocol/telemetry/identityTree.ts";
 import { openFiles } from "../../../server/store/files.ts";
 import { nodeKeyOf } from "../../../world/cast.ts";
+import { launch } from "../../../world/launch.ts";
 import { collected, startNvattest } from "../agent/nvattest.ts";
-import { end, until } from "../agent/places.ts";
+import { until } from "../agent/places.ts";
 import { sampleSources } from "../api/sample.ts";
 import { gpuMaker, type TestGpu } from "../gpuBench.ts";
 import { keyFolder } from "../keys/bench.ts";
@@ -137,15 +137,10 @@ describe("evidence that agents collect", function () {
   const auditorKey = () => ({ RACKBOND_AUDITOR_KEY: `plain:${stage.world.cast.auditor.privateKey}` });
   const start = (...more: string[]) => {
     const program = join(import.meta.dirname, "attestChild.ts");
-    const child = spawn(process.execPath, [program, maker.rootFingerprint, ...argsWith(more)], {
-      cwd: folder.path,
-      env: { ...process.env, ...auditorKey() },
-    });
-    closing.push(() => end(child, "SIGKILL"));
-    const said = { stdout: "", stderr: "" };
-    child.stdout.on("data", (chunk: Buffer) => (said.stdout += String(chunk)));
-    child.stderr.on("data", (chunk: Buffer) => (said.stderr += String(chunk)));
-    return { child, said };
+    const command = [process.execPath, program, maker.rootFingerprint, ...argsWith(more)];
+    const running = launch(command, { folder: folder.path, variables: auditorKey() });
+    closing.push(() => running.stop("SIGKILL"));
+    return running;
   };
   const attest = async (...more: string[]) => {
     const { code, out, said } = await runHere(
@@ -187,11 +182,11 @@ describe("evidence that agents collect", function () {
     await settle(16n);
     aheadDays += 16;
     await collect();
-    const { child, said } = start("--every", "24");
-    await until(() => said.stdout.includes("txHash") || said.stderr.includes("trying again"), "the renewal", 200_000);
-    expect(said.stderr).not.to.contain("trying again");
+    const { printed, ready, stop } = start("--every", "24");
+    await ready(/txHash|trying again/);
+    expect(printed.said).not.to.contain("trying again");
     expect(await attestedUntil()).to.be.greaterThan(before + 15n * DAY_SEC);
-    expect(await end(child, "SIGTERM")).to.equal(0);
+    expect((await stop()).code).to.equal(0);
   });
 
   it("attests nothing if another GPU took a board's place, and names the host; the other host is checked too", async () => {

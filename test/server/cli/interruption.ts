@@ -225,7 +225,7 @@ describe("an interrupted command", function () {
 
   it("is stopped if nobody could read its result", async () => {
     const running = startProcess(world.folder, variablesOf(world, investor), argsOf(`${transfer} --json`));
-    running.child.stdout.destroy();
+    running.child.stdout!.destroy();
     expect((await running.ended).code).to.equal(1);
     expectStopped(await runIn(world, investor, transfer));
     expect(await receivedShares()).to.equal(10n);

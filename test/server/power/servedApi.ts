@@ -12,10 +12,8 @@ export async function serveApi({ folder, rpcUrl, provider }: MarketStage, deploy
   const env = {
     RACKBOND_DEPLOYMENT: deployment,
     RACKBOND_RPC_URL: rpcUrl,
-    RACKBOND_PORT: "0",
     RACKBOND_DATA: `${deployment}.data`,
     DATABASE_URL: await databaseOf(join(folder, `${deployment}.data`)),
-    RACKBOND_MAX_DELAY_MS: "60000",
     RACKBOND_REQUESTS_PER_MINUTE: "1000000",
   };
   const { url, stop } = await startService(folder, env, "api");
