@@ -1,5 +1,4 @@
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 
 import { SigningKey, Wallet, type Block, type JsonRpcProvider } from "ethers";
 
@@ -36,6 +35,7 @@ import { gpuModel } from "../../world/catalogue.ts";
 import type { LocalChain } from "../../world/chain.ts";
 import { generateHost } from "../../world/exporter.ts";
 import type { FleetLot } from "../../world/fleet.ts";
+import { until } from "../../world/until.ts";
 import type { World } from "../../world/world.ts";
 import { startLeased } from "./leased.ts";
 import { storeIn } from "./database.ts";
@@ -213,14 +213,14 @@ export async function startStage(startEpoch?: bigint): Promise<Stage> {
       return { ...newest!, refusals: stage.refusals() };
     },
     async until(oracles, isSo) {
-      const deadlineMs = Date.now() + UNTIL_MS;
-      for (;;) {
+      const probe = async () => {
         const head = await stage.head();
         if (await isSo(head)) return head;
-        if (Date.now() > deadlineMs) throw new Error(`nothing came: ${stage.refusals().map(String).join("; ")}`);
         for (const oracle of oracles) oracle.wake();
-        await sleep(10);
-      }
+        return undefined;
+      };
+      const what = () => `the oracles, which refused: ${stage.refusals().map(String).join("; ")}`;
+      return await until(probe, what, { limitMs: UNTIL_MS, everyMs: 10 });
     },
     async head() {
       await follower.catchUp();

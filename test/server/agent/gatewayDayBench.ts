@@ -3,6 +3,7 @@ import { createServer } from "node:http";
 
 import { runGateway, type GatewaySettings, type RunningGateway } from "../../../server/agent/gateway.ts";
 import { parseReading, type Reading, type SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
+import { until } from "../../../world/until.ts";
 import { DOMAIN, EPOCH, newFolder } from "./bench.ts";
 import { compressed, writeRequest, writeRequestV2, type WrittenSeries } from "./remoteWriteBench.ts";
 
@@ -72,13 +73,12 @@ export async function playDay(nodes: GatewaySettings["nodes"], servers: readonly
       },
       { nowMs: () => nowMs, tickMs: 2 },
     );
-  const until = async (isDone: () => boolean, what: string) => {
-    for (let turn = 0; !isDone(); turn++) {
-      if (turn === 6000)
-        throw new Error(`waited in vain for ${what}: ${readings.length} readings; ${lines.join("\n")}`);
-      await new Promise((resolve) => setTimeout(resolve, 5));
-    }
-  };
+  const delivered = (count: number, what: string) =>
+    until(
+      () => readings.length === count,
+      () => `${what}: ${readings.length} readings; ${lines.join("\n")}`,
+      { everyMs: 5 },
+    );
 
   /** Each server writes what it scraped until now: the newest part first, a part of it twice, a bad series with it. */
   const write = async (gateway: RunningGateway) => {
@@ -117,7 +117,7 @@ export async function playDay(nodes: GatewaySettings["nodes"], servers: readonly
         if (nowMs === at(6, 40) || nowMs === at(12, 20)) {
           nowMs += 26_000;
           const count = nodes.length * (nowMs > at(12) ? 12 : 6);
-          await until(() => readings.length === count, "the hours that were missed");
+          await delivered(count, "the hours that were missed");
         }
       }
       const isOpen = hour < 3 || hour > 5;
@@ -127,7 +127,7 @@ export async function playDay(nodes: GatewaySettings["nodes"], servers: readonly
       if (!isCut) await write(gateway);
       nowMs = at(hour + 1, 1, 10);
       // No samples arrived for the hours in which the servers were cut off.
-      if (hour !== 10 && hour !== 11) await until(() => readings.length === nodes.length * (hour + 1), `hour ${hour}`);
+      if (hour !== 10 && hour !== 11) await delivered(nodes.length * (hour + 1), `hour ${hour}`);
     }
     const metrics = await (await fetch(`${gateway.url}/metrics`)).text();
     return { readings, lines, statuses, metrics };

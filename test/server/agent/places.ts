@@ -6,6 +6,7 @@ import type { AddressInfo } from "node:net";
 import type { AgentSettings } from "../../../server/agent/run.ts";
 import { signReading } from "../../../server/attestation/nodekey.ts";
 import { parseReading, readingHash, type SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
+import { until as poll } from "../../../world/until.ts";
 import { AT, DOMAIN, KEY, NODE, UUIDS } from "./bench.ts";
 
 /** A server on loopback, with its address. */
@@ -120,14 +121,9 @@ export function agentSettings(folder: string): AgentSettings {
   };
 }
 
-/** Waits until something holds. */
-export async function until(holds: () => boolean | Promise<boolean>, what: string, patienceMs = 15_000): Promise<void> {
-  for (const endMs = Date.now() + patienceMs; Date.now() < endMs;) {
-    if (await holds()) return;
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-  throw new Error(`it did not come: ${what}`);
-}
+/** Polls at short intervals, because the clocks of agents in tests run fast. */
+export const until = (holds: () => boolean | Promise<boolean>, what: string, limitMs = 15_000) =>
+  poll(holds, what, { limitMs, everyMs: 5 });
 
 /** Signals a process, waits for its end, and returns its exit code. */
 export async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<number | null> {

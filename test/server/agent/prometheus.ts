@@ -22,6 +22,7 @@ import { reportFrom } from "../../../server/protocol/telemetry/report.ts";
 import { gpuModel, SITE_FACTORS } from "../../../world/catalogue.ts";
 import { nodeKeyOf } from "../../../world/cast.ts";
 import type { FleetLot } from "../../../world/fleet.ts";
+import { until } from "../../../world/until.ts";
 import {
   missing,
   moving,
@@ -166,14 +167,6 @@ describe("a stock Prometheus server", function () {
     const text = await (await fetch(program.apiUrl + detail.readings!.path)).text();
     const lines = text.trimEnd().split("\n").slice(1);
     readings = lines.map((line) => (JSON.parse(line) as SignedReadingJson).reading);
-  }
-
-  async function until(isDone: () => boolean | Promise<boolean>, what: string): Promise<void> {
-    for (let turn = 0; turn < 600; turn++) {
-      if (await isDone()) return;
-      await sleep(100);
-    }
-    throw new Error(`waited in vain until ${what}: ${JSON.stringify(gateway.receiver.counts())}`);
   }
 
   const boardOf = (uuid: string) => {

@@ -12,6 +12,8 @@ import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { BlockMark } from "../../../server/readmodel/asOf.ts";
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
 import type { OrderRecord } from "../../../server/schemas/exchange.ts";
+import { VERSION } from "../../../server/base/version.ts";
+import { until } from "../../../world/until.ts";
 import { ADDRESS, HASH, refusalOf, sampleSources } from "./sample.ts";
 import { testConfig } from "../testConfig.ts";
 
@@ -153,6 +155,7 @@ describe("around the API's routes", () => {
       expect(body).to.include('refusals_total{route="/v1/lots/:lotId",status="404"} 1\n');
       expect(body).to.not.include("nowhere");
       for (const line of [
+        `rackbond_info{version="${VERSION}"} 1`,
         "rackbond_ready 1",
         "rackbond_head_block 99",
         "rackbond_epoch_final 490001",
@@ -225,28 +228,28 @@ describe("around the API's routes", () => {
       };
       return { chain, open, app };
     };
-    const until = async (client: { text: string }, part: string) => {
-      for (let waitedMs = 0; !client.text.includes(part); waitedMs += 10) {
-        if (waitedMs > 5_000) throw new Error(`not told: ${part} in ${client.text}`);
-        await sleep(10);
-      }
-    };
+    const received = (client: { text: string }, part: string) =>
+      until(
+        () => client.text.includes(part),
+        () => `${part} in ${client.text}`,
+        { limitMs: 5_000, everyMs: 10 },
+      );
     const kinds = (text: string) => [...text.matchAll(/^event: (\w+)$/gm)].map(([, kind]) => kind);
 
     it("tells of each block as it comes, and who comes back of what it missed", async () => {
       const { chain, open, app } = await stream();
       const first = await open();
       expect([first.status, first.type]).to.deep.equal([200, "text/event-stream; charset=utf-8"]);
-      await until(first, '"blockNumber":"5"');
+      await received(first, '"blockNumber":"5"');
       expect(kinds(first.text)).to.deep.equal(["head"]);
       chain.items.push(happening(6, "payment"));
       chain.head = block(6);
-      await until(first, "event: payment");
-      await until(first, `"blockHash":"${block(6).hash}"}`);
+      await received(first, "event: payment");
+      await received(first, `"blockHash":"${block(6).hash}"}`);
       expect(first.text).to.include(`id: 6-0-${block(6).hash}\nevent: payment\n`);
       const back = await open(`4-0-${block(4).hash}`);
-      await until(back, '"blockNumber":"6"');
-      await until(back, "event: head");
+      await received(back, '"blockNumber":"6"');
+      await received(back, "event: head");
       expect(kinds(back.text)).to.deep.equal(["lease", "payment", "head"]);
       expect(back.text).to.not.include("readAgain");
       for (const client of [first, back]) client.ending.abort();
@@ -256,12 +259,12 @@ describe("around the API's routes", () => {
     it("tells who saw a block that the chain has left to read all again", async () => {
       const { chain, open, app } = await stream();
       const client = await open();
-      await until(client, "event: head");
+      await received(client, "event: head");
       chain.left.add(block(5).hash);
       chain.head = block(5, 1);
-      await until(client, '"readAgain":"true"');
+      await received(client, '"readAgain":"true"');
       const back = await open(`5-0-${block(5).hash}`);
-      await until(back, '"readAgain":"true"');
+      await received(back, '"readAgain":"true"');
       expect(kinds(back.text)).to.deep.equal(["head"]);
       await app.close(); // ends both
     });
@@ -307,15 +310,15 @@ describe("around the API's routes", () => {
       };
       const { open, app } = await stream({}, { putOrder, newestOrder: () => Promise.resolve(place) });
       const client = await open();
-      await until(client, "event: head");
+      await received(client, "event: head");
       const post = async () => (await app.inject({ method: "POST", url: "/v1/orders", payload: signed })).statusCode;
       expect(await post()).to.equal(201);
-      await until(client, "event: order");
+      await received(client, "event: order");
       isNew = false;
       expect(await post()).to.equal(200);
       isNew = true;
       expect(await post()).to.equal(201);
-      await until(client, 'Offered"}\n\nevent: order');
+      await received(client, 'Offered"}\n\nevent: order');
       expect(kinds(client.text)).to.deep.equal(["head", "order", "order"]);
       await app.close();
     });

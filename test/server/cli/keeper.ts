@@ -60,15 +60,11 @@ describe("rackbond keeper", function () {
   });
 
   it("says it once while it goes on, and again when it changes", async () => {
-    const { printed, stop } = startProcess(stage.folder, variables(), ["keeper", "--every", "1"]);
-    const until = async (text: string) => {
-      for (let waitedMs = 0; !printed.out.includes(text) && waitedMs < 60_000; waitedMs += 50) await sleep(50);
-      expect(printed.out, printed.said).to.include(text);
-    };
-    await until("lease 2, period 0");
+    const { printed, ready, stop } = startProcess(stage.folder, variables(), ["keeper", "--every", "1"]);
+    await ready(/lease 2, period 0/);
     await sleep(2_500); // two turns more
     await stage.advanceTo(FEBRUARY_AT + DAY_SEC + 60);
-    await until("it is due at 2026-02-03 00:00 UTC");
+    await ready(/it is due at 2026-02-03 00:00 UTC/);
     expect((await stop()).code).to.equal(0);
     const waits = printed.out.split("\n").filter((line) => line.startsWith(`waits: payment 0 of ${facility}`));
     expect(waits).to.have.length(3);

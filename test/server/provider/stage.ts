@@ -1,6 +1,5 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect } from "chai";
 import type { Wallet } from "ethers";
@@ -12,6 +11,7 @@ import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { TestStable__factory } from "../../../types/factories/mocks/TestStable__factory.ts";
 import { gpuModel } from "../../../world/catalogue.ts";
 import { generateHost } from "../../../world/exporter.ts";
+import { until as poll } from "../../../world/until.ts";
 import { runHere, startProcess, type Running } from "../../worlds/commands.ts";
 import { advanceTo, HOUR_SEC, SEED, START_AT, startRunning, startWorld } from "../../worlds/withProgram.ts";
 import { startGround } from "./ground.ts";
@@ -23,13 +23,8 @@ export const USD = 10n ** 6n;
 const DAY_AT = START_AT - 24 * HOUR_SEC;
 
 /** Waits until something is so. */
-export async function until(what: string, isSo: () => boolean | Promise<boolean>, told = () => ""): Promise<void> {
-  const endMs = Date.now() + 60_000;
-  while (!(await isSo())) {
-    if (Date.now() > endMs) throw new Error(`it did not come: ${what}\n${told()}`);
-    await sleep(50);
-  }
-}
+export const until = (what: string, isSo: () => boolean | Promise<boolean>, told = () => "") =>
+  poll(isSo, () => `${what}\n${told()}`);
 
 export async function startSeller() {
   const closing = openClosing();

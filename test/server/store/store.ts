@@ -13,6 +13,7 @@ import { isPostgresOf } from "../../../server/store/processes.ts";
 import { findPrograms } from "../../../server/store/programs.ts";
 import { type ReadingRow, insertReadings, markOf, readingsOf, setMark } from "../../../server/store/queries.ts";
 import { type Store, type StoreOptions, openStore } from "../../../server/store/store.ts";
+import { until } from "../../../world/until.ts";
 import { needs } from "../../needs.ts";
 
 const hash = (n: number): `0x${string}` => `0x${n.toString(16).padStart(64, "0")}`;
@@ -202,7 +203,8 @@ describe("store", () => {
         await setMark(tx, "other half", "1");
       });
       expect(await refusal(work)).to.be.a("string");
-      await eventually(() => store.ping());
+      const isBack = async () => (await Promise.allSettled([store.ping()]))[0].status === "fulfilled";
+      await until(isBack, "the restart of PostgreSQL");
       expect(store.embedded?.pid()).not.to.equal(before);
       expect(await markOf(store.db, "half")).to.equal(undefined);
       await setMark(store.db, "whole", "1");
@@ -279,17 +281,6 @@ async function runAndKill(dataDir: string, oracleId: number): Promise<{ acknowle
 
 async function gone(pid: number, folder: string): Promise<void> {
   while (isPostgresOf(pid, folder)) await sleep(5);
-}
-
-async function eventually(work: () => Promise<void>): Promise<void> {
-  for (let attempt = 0; ; attempt++)
-    try {
-      await work();
-      return;
-    } catch (error) {
-      if (attempt === 200) throw error;
-      await sleep(50);
-    }
 }
 
 function takesConnections(host: string, port: number): Promise<boolean> {
