@@ -29,6 +29,8 @@ export interface IngestOptions {
   readonly storedAt?: () => bigint | Promise<bigint>;
   readonly isSealingAllowed?: () => boolean;
   readonly budget?: BudgetLimits;
+  /** The monotonic clock that refills the budget and ends the pause after a database failure. */
+  readonly clockMs?: () => number;
   readonly queue?: QueueLimits;
   readonly log?: (line: string) => void;
 }
@@ -80,9 +82,9 @@ interface Waiting {
 }
 
 export function startIngest(options: IngestOptions): Ingest {
-  const { oracleId, store, verifiers, now, log = () => {} } = options;
+  const { oracleId, store, verifiers, now, clockMs = () => performance.now(), log = () => {} } = options;
   const limits = options.queue ?? QUEUE_LIMITS;
-  const budget = new Budget(options.budget ?? BUDGET_LIMITS, performance.now());
+  const budget = new Budget(options.budget ?? BUDGET_LIMITS, clockMs());
   const chains: Chains = openChains(store, oracleId);
   const gather = openGathering();
   const inTurns = openTimeShares();
@@ -125,7 +127,7 @@ export function startIngest(options: IngestOptions): Ingest {
         log(`cannot store readings, their senders will try again: ${messageOf(error)}`);
         downCount++;
         const retryMs = Math.min(LONGEST_RETRY_MS, RETRY_MS * 2 ** Math.min(downCount - 1, 8));
-        downUntilMs = performance.now() + retryMs;
+        downUntilMs = clockMs() + retryMs;
         const failure = new RetryLater(
           "Ingest_NoDatabase",
           "the database is not available; try again later",
@@ -148,7 +150,7 @@ export function startIngest(options: IngestOptions): Ingest {
         });
 
   const admit = (from: string, byteCount: number) => {
-    const nowMs = performance.now();
+    const nowMs = clockMs();
     const downMs = downUntilMs - nowMs;
     if (downMs > 0)
       throw new RetryLater("Ingest_NoDatabase", "the database is not available; try again later", false, downMs);
@@ -197,7 +199,7 @@ export function startIngest(options: IngestOptions): Ingest {
       });
       const nowAt = now();
       await gather(bytes.length, nodeIds.length);
-      const lease = budget.lease(from, performance.now(), bytes.length / MIN_READING_BYTES);
+      const lease = budget.lease(from, clockMs(), bytes.length / MIN_READING_BYTES);
       const { domain, window } = options;
       const isSealingAllowed = options.isSealingAllowed?.() === true;
       const sender = { address: from, nodeCount: budget.trustedCount(from) };
@@ -213,7 +215,7 @@ export function startIngest(options: IngestOptions): Ingest {
           );
         });
       const { failedCount, falseNodes } = answer;
-      budget.settle(from, { readingCount: answer.nodes.length, failedCount, falseNodes }, performance.now());
+      budget.settle(from, { readingCount: answer.nodes.length, failedCount, falseNodes }, clockMs());
       figures.failedSignatureCount += failedCount;
       if (answer.whole !== null) throw new Refusal(answer.whole.code, answer.whole.facts);
       return await keep(answer, from);
@@ -238,7 +240,7 @@ export function startIngest(options: IngestOptions): Ingest {
         const refused = answer.refused.get(place);
         if (refused !== undefined) throw new Refusal(refused.code, refused.facts);
         const row = rowOf(answer, passed++);
-        const [earlierCount, nowMs] = [counts.get(node) ?? 0, performance.now()];
+        const [earlierCount, nowMs] = [counts.get(node) ?? 0, clockMs()];
         if (!budget.admit(from, node, nowMs, earlierCount))
           throw new Refusal("Reading_TooOften", { nodeId: row.nodeId, epoch: row.epoch });
         counts.set(node, earlierCount + 1);
@@ -264,7 +266,7 @@ export function startIngest(options: IngestOptions): Ingest {
       const { nodeId, epoch, readingHash } = rows[i]!;
       results[places[i]!] = { outcome, nodeId, epoch, readingHash: hexOf(readingHash) };
       if (outcome !== "inserted") return;
-      budget.charge(answer.nodes[places[i]!]!, 1, performance.now());
+      budget.charge(answer.nodes[places[i]!]!, 1, clockMs());
       chains.follow(rows[i]!);
       budget.noteNew(from, nodeId);
     });

@@ -1,4 +1,4 @@
-import { setImmediate, setTimeout as sleep } from "node:timers/promises";
+import { setImmediate } from "node:timers/promises";
 
 import { expect } from "chai";
 
@@ -28,6 +28,9 @@ import { equivocationsOf } from "../store/equivocations.ts";
 describe("ingest", () => {
   let bench: IngestBench;
   let ingest: Ingest;
+  /** Budgets refill only when a test moves this clock. */
+  let nowMs = 0;
+  const start = (budget = BUDGET_LIMITS) => bench.start({ budget, clockMs: () => nowMs });
 
   before(async () => {
     bench = await startIngestBench();
@@ -36,7 +39,7 @@ describe("ingest", () => {
   beforeEach(async () => {
     await bench.store.db.query("truncate readings, equivocations");
     bench.clockAt = NOW;
-    ingest = bench.start();
+    ingest = start();
   });
 
   const kept = (epoch = EPOCH) => readingsOf(bench.store.db, 0, epoch);
@@ -241,8 +244,7 @@ describe("ingest", () => {
 
     it("of many addresses cost what all may cost and one try each, and keep no other sender out", async () => {
       bench.clockAt = NOW + 3600n;
-      const startedMs = performance.now();
-      const few = bench.start({ budget: { ...BUDGET_LIMITS, failuresPerSec: 5 } });
+      const few = start({ ...BUDGET_LIMITS, failuresPerSec: 5 });
       await takeLines(few, [bench.line(0)]);
       for (let address = 0; address < 10; address++)
         await takeLines(
@@ -250,8 +252,7 @@ describe("ingest", () => {
           flood(10, (n) => n + 5),
           `203.0.113.${address}`,
         );
-      const refilledCount = Math.ceil((5 * (performance.now() - startedMs)) / 1000);
-      expect(few.figures().failedSignatureCount).to.be.within(28, 28 + refilledCount);
+      expect(few.figures().failedSignatureCount).to.equal(28);
       expect(outcomesOf(await takeLines(few, [bench.line(7)], "203.0.113.99"))).to.deep.equal(["inserted"]);
       expect(outcomesOf(await takeLines(few, [bench.line(0, EPOCH + 1n, next(0, 1n))]))).to.deep.equal(["inserted"]);
     });
@@ -260,7 +261,7 @@ describe("ingest", () => {
   describe("too much", () => {
     it("of one node is refused by reading, of one address by batch, until time has passed", async () => {
       const budget = { ...BUDGET_LIMITS, nodeBurstCount: 2, nodeRefillMs: 50, readingsPerMinute: 1200 };
-      const narrow = bench.start({ budget });
+      const narrow = start(budget);
       const repeated = outcomesOf(
         await takeLines(
           narrow,
@@ -268,15 +269,17 @@ describe("ingest", () => {
         ),
       );
       expect(repeated).to.deep.equal(["inserted", "duplicate", "Reading_TooOften"]);
-      await sleep(60);
+      nowMs += 60;
       expect(outcomesOf(await takeLines(narrow, [bench.line(0)]))).to.deep.equal(["duplicate"]);
       await takeLines(narrow, Array<string>(1220).fill("{}"));
       expect(await codeOfFailure(() => takeLines(narrow, [bench.line(1)]))).to.equal("Ingest_TooMany");
       expect(outcomesOf(await takeLines(narrow, [bench.line(1)], STRANGER))).to.deep.equal(["inserted"]);
+      nowMs += 60_000;
+      expect(outcomesOf(await takeLines(narrow, [bench.line(2)]))).to.deep.equal(["inserted"]);
     });
 
     it("of an hour that is already stored costs its node nothing", async () => {
-      const narrow = bench.start({ budget: { ...BUDGET_LIMITS, nodeBurstCount: 2 } });
+      const narrow = start({ ...BUDGET_LIMITS, nodeBurstCount: 2 });
       const second = bench.line(0, EPOCH, undefined, { itEnergyStartMJ: "0", itEnergyEndMJ: "3800000000" });
       const outcomes = [];
       for (const line of [bench.line(0), bench.line(0), bench.line(0), second, second])
