@@ -1,26 +1,34 @@
 import { randomInt } from "node:crypto";
+import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { createServer } from "node:net";
 
 /** Kubernetes gives out ports from 30,000 on, and operating systems from 32,768 on. */
 const [FIRST_PORT, PORT_COUNT] = [20_000, 10_000];
+/** A program that starts its database again and again must not run out of sockets, so older reservations lapse. */
+const MAX_RESERVED_COUNT = 256;
 
-/** Each process counts on from a random place, so it does not repeat a port whose program is still starting. */
+const reservations: Socket[] = [];
 let place = randomInt(PORT_COUNT);
 
 /**
- * A loopback port that is free at the moment. The system does not give it to another server or to an outgoing
- * connection while its program starts or restarts.
+ * Reserves a free TCP port on loopback, for a program that cannot take port 0. The reservation is a UDP socket with the
+ * same number: only one process can bind it, it leaves the TCP port free, and it ends with this process. So no other
+ * caller on this machine gets the port while its program starts or restarts.
  */
 export async function freePort(): Promise<number> {
   for (let tryCount = 1; ; tryCount++) {
     const port = FIRST_PORT + (place++ % PORT_COUNT);
-    const probe = createServer().listen(port, "127.0.0.1");
+    const reservation = createSocket("udp4").unref();
     try {
+      await new Promise<void>((resolve, reject) => reservation.on("error", reject).bind(port, "127.0.0.1", resolve));
+      const probe = createServer().listen(port, "127.0.0.1");
       await once(probe, "listening");
       await once(probe.close(), "close");
+      if (reservations.push(reservation) > MAX_RESERVED_COUNT) reservations.shift()!.close();
       return port;
     } catch (error) {
+      reservation.close();
       if (tryCount === PORT_COUNT) throw error;
     }
   }
