@@ -29,7 +29,7 @@ if (script !== undefined) await script.run();
 else if (process.argv[2] === "--version")
   process.stdout.write(`${VERSION}\n`); // without loading every command
 else {
-  const all = (await program(process.argv[2])).version(VERSION, "--version").enablePositionalOptions();
+  const all = (await program(process.argv[2])).commandsGroup("For trying it on a local chain:");
   for (const [name, { description }] of Object.entries(SCRIPTS)) all.command(name).description(description);
   await runProgram(all);
 }

@@ -1,44 +1,62 @@
 import { Command } from "commander";
 
-/** The commands by name. Each loads only its own parts, so that a start does not take longer than the command needs. */
-const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
-  agent: async () => (await import("./agent/command.ts")).agentCommand(),
-  api: async () => (await import("./api/command.ts")).apiCommand(),
-  attest: async () => (await import("./attest/command.ts")).attestCommand(),
-  audit: async () => (await import("./audit/command.ts")).auditCommand(),
-  auditor: async () => (await import("./auditor/command.ts")).auditorCommand(),
-  backup: async () => (await import("./backup/command.ts")).backupCommand(),
-  compute: async () => (await import("./compute/command.ts")).computeCommand(),
-  credential: async () => (await import("./papers/credential.ts")).credentialCommand(),
-  deal: async () => (await import("./deal/command.ts")).dealCommand(),
-  deploy: async () => (await import("./deploy/command.ts")).deployCommand(),
-  dispute: async () => (await import("./dispute/command.ts")).disputeCommand(),
-  exit: async () => (await import("./exit/command.ts")).exitCommand(),
-  facility: async () => (await import("./deploy/command.ts")).facilityCommand(),
-  gateway: async () => (await import("./gateway/command.ts")).gatewayCommand(),
-  govern: async () => (await import("./govern/command.ts")).governCommand(),
-  intake: async () => (await import("./intake/command.ts")).intakeCommand(),
-  invest: async () => (await import("./invest/command.ts")).investCommand(),
-  keeper: async () => (await import("./keeper/command.ts")).keeperCommand(),
-  measure: async () => (await import("./measure/command.ts")).measureCommand(),
-  notify: async () => (await import("./notify/command.ts")).notifyCommand(),
-  operator: async () => (await import("./operator/command.ts")).operatorCommand(),
-  oracle: async () => (await import("./oracle/command.ts")).oracleCommand(),
-  power: async () => (await import("./power/command.ts")).powerCommand(),
-  profile: async () => (await import("./invest/profile.ts")).profileCommand(),
-  prospectus: async () => (await import("./papers/prospectus.ts")).prospectusCommand(),
-  prove: async () => (await import("./prove/command.ts")).proveCommand(),
-  provider: async () => (await import("./provider/command.ts")).providerCommand(),
-  seal: async () => (await import("./seal/command.ts")).sealCommand(),
-  sponsor: async () => (await import("./sponsor/command.ts")).sponsorCommand(),
+import { VERSION } from "../base/version.ts";
+
+/**
+ * The commands by name, under their headings in `--help`. Each loads only its own parts, so that a start does not take
+ * longer than the command needs.
+ */
+const GROUPS: Readonly<Record<string, Record<string, () => Promise<Command>>>> = {
+  "For investors:": {
+    invest: async () => (await import("./invest/command.ts")).investCommand(),
+    credential: async () => (await import("./papers/credential.ts")).credentialCommand(),
+    profile: async () => (await import("./invest/profile.ts")).profileCommand(),
+    exit: async () => (await import("./exit/command.ts")).exitCommand(),
+  },
+  "For sponsors and issuers:": {
+    deal: async () => (await import("./deal/command.ts")).dealCommand(),
+    sponsor: async () => (await import("./sponsor/command.ts")).sponsorCommand(),
+    prospectus: async () => (await import("./papers/prospectus.ts")).prospectusCommand(),
+    facility: async () => (await import("./deploy/command.ts")).facilityCommand(),
+  },
+  "For GPU operators and their customers:": {
+    operator: async () => (await import("./operator/command.ts")).operatorCommand(),
+    compute: async () => (await import("./compute/command.ts")).computeCommand(),
+    power: async () => (await import("./power/command.ts")).powerCommand(),
+    agent: async () => (await import("./agent/command.ts")).agentCommand(),
+    gateway: async () => (await import("./gateway/command.ts")).gatewayCommand(),
+    provider: async () => (await import("./provider/command.ts")).providerCommand(),
+    seal: async () => (await import("./seal/command.ts")).sealCommand(),
+  },
+  "For auditors:": {
+    auditor: async () => (await import("./auditor/command.ts")).auditorCommand(),
+    audit: async () => (await import("./audit/command.ts")).auditCommand(),
+    attest: async () => (await import("./attest/command.ts")).attestCommand(),
+    prove: async () => (await import("./prove/command.ts")).proveCommand(),
+    dispute: async () => (await import("./dispute/command.ts")).disputeCommand(),
+  },
+  "For those who run the platform:": {
+    deploy: async () => (await import("./deploy/command.ts")).deployCommand(),
+    govern: async () => (await import("./govern/command.ts")).governCommand(),
+    oracle: async () => (await import("./oracle/command.ts")).oracleCommand(),
+    intake: async () => (await import("./intake/command.ts")).intakeCommand(),
+    keeper: async () => (await import("./keeper/command.ts")).keeperCommand(),
+    api: async () => (await import("./api/command.ts")).apiCommand(),
+    notify: async () => (await import("./notify/command.ts")).notifyCommand(),
+    backup: async () => (await import("./backup/command.ts")).backupCommand(),
+    measure: async () => (await import("./measure/command.ts")).measureCommand(),
+  },
 };
 
 /** The `rackbond` command line: one folder here for each command. Given the name of a command, it has only that one. */
 export async function program(name = ""): Promise<Command> {
-  const names = Object.hasOwn(COMMANDS, name) ? [name] : Object.keys(COMMANDS);
-  const all = new Command("rackbond").description(
-    "run and check GPU leases: telemetry, rent and payments to investors",
-  );
-  for (const one of names) all.addCommand(await COMMANDS[one]!());
-  return all;
+  const isKnown = Object.values(GROUPS).some((commands) => Object.hasOwn(commands, name));
+  const all = new Command("rackbond")
+    .description("run and check GPU leases: telemetry, rent and payments to investors")
+    .version(VERSION, "--version")
+    .enablePositionalOptions();
+  for (const [heading, commands] of Object.entries(GROUPS))
+    for (const [one, load] of Object.entries(commands))
+      if (!isKnown || one === name) all.addCommand((await load()).helpGroup(heading));
+  return all.commandsGroup("Help:").helpCommand(true);
 }

@@ -140,7 +140,7 @@ interface Given {
 /** `rackbond prove`. */
 export function proveCommand(): Command {
   return new Command("prove")
-    .description("find faults that the chain can punish; with a gas key, send the proofs")
+    .description("find slashable faults and build fraud proofs; with a gas key, send them")
     .addOption(new Option("--deployment <file>", "deployment file").env("RACKBOND_DEPLOYMENT").makeOptionMandatory())
     .addOption(
       new Option("--rpc <url>", "JSON-RPC address of a node of the chain that you trust")
