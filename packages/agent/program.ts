@@ -2,6 +2,7 @@ import "./node20.ts";
 
 import { Command } from "commander";
 
+import { VERSION } from "../../server/base/version.ts";
 import { agentCommand } from "../../server/cli/agent/command.ts";
 import { gatewayCommand } from "../../server/cli/gateway/command.ts";
 import { runProgram } from "../../server/cli/runProgram.ts";
@@ -13,7 +14,7 @@ import manifest from "./package.json" with { type: "json" };
 await runProgram(
   new Command("rackbond-agent")
     .description(manifest.description)
-    .version(manifest.version)
+    .version(VERSION)
     .addCommand(agentCommand(), { isDefault: true })
     .addCommand(gatewayCommand()),
 );

@@ -3,6 +3,7 @@ import { copyFileSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSy
 import { join } from "node:path";
 import { promisify } from "node:util";
 
+import { VERSION } from "../../server/base/version.ts";
 import { selfContained } from "./page.ts";
 import { bundle } from "./bundle.ts";
 import { ROOT } from "./files.ts";
@@ -13,13 +14,13 @@ const run = promisify(execFile);
 export const PACKAGES = {
   agent: {
     program: "program.ts",
-    files: ["package.json", "README.md", "Containerfile", "kubernetes.yaml", "rackbond-agent.service"],
+    files: ["README.md", "Containerfile", "kubernetes.yaml", "rackbond-agent.service"],
     /** Packages that the program loads only when they are needed, and that are not shipped. */
     optional: ["pkcs11js"],
   },
   exit: {
     program: "program.ts",
-    files: ["package.json", "README.md"],
+    files: ["README.md"],
     optional: ["pkcs11js"],
     page: "web/exit/page.html",
   },
@@ -64,6 +65,7 @@ export async function makePackage(name: keyof typeof PACKAGES, to: string): Prom
   const manifest = JSON.parse(readFileSync(join(from, "package.json"), "utf8")) as Manifest;
   const program = join(folder, manifest.bin);
   writeFileSync(program, code, { mode: 0o755 });
+  writeFileSync(join(folder, "package.json"), JSON.stringify({ ...manifest, version: VERSION }, null, 2));
   for (const file of plan.files) copyFileSync(join(from, file), join(folder, file));
   writeFileSync(join(folder, "THIRD-PARTY-LICENSES.txt"), licencesOf(packages));
   return { archive: await pack(folder, to), program, bundled: [...packages.keys()] };

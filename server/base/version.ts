@@ -1,5 +1,4 @@
-import { readFileSync } from "node:fs";
+import manifest from "../../package.json" with { type: "json" };
 
-const manifest: unknown = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8"));
-
-export const VERSION = (manifest as { version: string }).version;
+/** The version of every program and package. */
+export const VERSION = manifest.version;

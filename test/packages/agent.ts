@@ -45,6 +45,7 @@ describe("the package rackbond-agent", () => {
     const { version } = JSON.parse(readFileSync("package.json", "utf8")) as { version: string };
     const bin = join(made.modules, ".bin", "rackbond-agent");
     expect(execFileSync(bin, ["--version"], { encoding: "utf8" })).to.equal(`${version}\n`);
+    expect(JSON.parse(readFileSync(join(made.modules, "rackbond-agent/package.json"), "utf8"))).to.include({ version });
   });
 
   it("has the gateway too, and says what a key in a token needs", () => {

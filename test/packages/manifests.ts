@@ -4,6 +4,7 @@ import { expect } from "chai";
 import { parseAllDocuments } from "yaml";
 
 import { AGENT_SETTINGS } from "../../server/protocol/agentSettings.ts";
+import { VERSION } from "../../server/base/version.ts";
 
 interface Container {
   readonly name: string;
@@ -59,7 +60,7 @@ describe("the agent's manifest for Kubernetes", () => {
   const settings = only("ConfigMap");
   const recipe = shipped("Containerfile");
   const inRecipe = (pattern: RegExp) => pattern.exec(recipe)?.[1];
-  const { version, bin } = JSON.parse(shipped("package.json")) as { version: string; bin: string };
+  const { bin } = JSON.parse(shipped("package.json")) as { bin: string };
 
   it("is valid YAML", () => expect(documents.flatMap(({ errors, warnings }) => [...errors, ...warnings])).to.be.empty);
 
@@ -77,8 +78,8 @@ describe("the agent's manifest for Kubernetes", () => {
   });
 
   it("runs the image of the container recipe as its user, with its folder and port", () => {
-    for (const { image } of containers) expect(image).to.match(new RegExp(`/rackbond-agent:${version}$`));
-    expect(recipe).to.contain(`rackbond-agent:${version} `);
+    for (const { image } of containers) expect(image).to.match(new RegExp(`/rackbond-agent:${VERSION}$`));
+    expect(recipe).to.contain(`rackbond-agent:${VERSION} `);
     expect(recipe).to.contain(`COPY ${bin} /usr/local/bin/rackbond-agent\n`);
     expect(inRecipe(/^ENTRYPOINT \["(.+)"\]$/m)).to.equal("rackbond-agent");
     const { runAsUser, runAsGroup } = pod.securityContext;

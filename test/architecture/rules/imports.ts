@@ -56,9 +56,10 @@ const TYPESCRIPT: Record<string, string[]> = {
   "server/model": CORE,
   // Rules that only older deployments follow. Pure too.
   "server/older": [...CORE, "server/model"],
-  // What an account can do, defined once for the command line, the portal and the exit.
+  // What an account can do, defined once for the command line, the portal and the exit, and which calls are due.
   "server/actions": [...CORE, "server/model", "server/older", "types"],
-  "server/base": [...CORE, "types"],
+  "package.json": [],
+  "server/base": [...CORE, "types", "package.json"],
   "server/attestation": [...CORE, "server/base", "types"],
   "server/store": BASE,
   // Report and node keys, wherever they are kept: a key never leaves this folder.
@@ -66,7 +67,7 @@ const TYPESCRIPT: Record<string, string[]> = {
   "server/agent": BASE,
   "server/chain": [...BASE, "server/store", "server/older"],
   // The keeper reckons what a liquidation costs as the model does. It never touches the store.
-  "server/keeper": [...BASE, "server/chain", "server/model", "server/older"],
+  "server/keeper": [...BASE, "server/chain", "server/model", "server/older", "server/actions"],
   // It asks an API like any other client, and the chain for what the API keeps private.
   "server/notify": [...BASE, "server/chain", "server/keys"],
   // It runs beside a seller's bastion, and reads the chain by itself.
@@ -76,7 +77,7 @@ const TYPESCRIPT: Record<string, string[]> = {
   "server/ingest": [...BASE, "server/store", "server/chain"],
   "server/oracle": [...BASE, "server/store", "server/chain", "server/keys"],
   // The read model computes what is to come as the model does.
-  "server/readmodel": [...BASE, "server/store", "server/chain", "server/model", "server/older"],
+  "server/readmodel": [...BASE, "server/store", "server/chain", "server/model", "server/older", "server/actions"],
   "server/api": [...BASE, "server/readmodel", "server/ingest", "server/oracle", "server/store", "server/keys"],
   // Deploys the contracts, for the command and for the local chains. Nobody else loads their bytecode.
   "server/deploy": [...BASE, "server/model"],
@@ -104,7 +105,7 @@ const TYPESCRIPT: Record<string, string[]> = {
   "scripts/test.ts": ["scripts", "test"],
   // The main job composes the whole program; it enters the server by this door, and deploys as the command does.
   world: [...BASE, "server/model", "server/actions", "server/local.ts", "server/deploy"],
-  simulate: [...BASE, "server/model", "server/local.ts", "server/deploy", "world"],
+  simulate: [...BASE, "server/model", "server/actions", "server/local.ts", "server/deploy", "world"],
   scripts: [
     ...BASE,
     "world",
@@ -120,7 +121,7 @@ const TYPESCRIPT: Record<string, string[]> = {
   // The installed command: those of the server, the main job and the simulation.
   "packages/rackbond": ["server/base", "server/cli", "scripts"],
   // What is shipped by itself: a few commands of the whole program.
-  packages: ["server/cli"],
+  packages: ["server/base", "server/cli"],
   // The page that needs no server reads the chain by itself.
   "web/exit": [...BASE, "web", "server/exit", "server/actions", "server/chain"],
   web: [...CORE, "server/model", "server/older", "server/actions", "types"],

@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { buildApp } from "../../../server/api/app.ts";
 import { WORKBOOK_TYPE } from "../../../server/api/tables/workbook.ts";
+import { VERSION } from "../../../server/base/version.ts";
 import { sampleSources } from "./sample.ts";
 import { testConfig } from "../testConfig.ts";
 
@@ -64,7 +65,7 @@ describe("openapi", () => {
 
   it("is version 3.1", () => {
     expect(document.openapi).to.equal("3.1.0");
-    expect(document.info.version).to.match(/^\d+\.\d+\.\d+$/);
+    expect(document.info.version).to.equal(VERSION);
   });
 
   it("names each operation once, with a summary and a known tag", () => {
