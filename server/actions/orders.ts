@@ -40,8 +40,8 @@ const WORDS = {
     ja: "署名しても資金は移動しません。注文は、期限が切れるか取り消すまで、一部でも約定することがあります。それまでトークンをウォレットに残しておいてください。",
   },
   boundNote: {
-    en: "A buy order also ends when the class repays principal, because each share is then worth less. Except on older contracts, a payment of income ends it too.",
-    ja: "買い注文は、クラスの元本が返済された時点でも終了します。返済により1口あたりの価値が下がるためです。旧版のコントラクトを除き、収益の支払いでも終了します。",
+    en: "A buy order also ends when the class repays principal, because each share is then worth less. Except on contracts from before version 0.3.0, a payment of income ends it too.",
+    ja: "買い注文は、クラスの元本が返済された時点でも終了します。返済により1口あたりの価値が下がるためです。バージョン0.3.0より前のコントラクトを除き、収益の支払いでも終了します。",
   },
   cancel: { en: "Cancel", ja: "取り消す" },
   cancelAll: { en: "Cancel all", ja: "すべて取り消す" },

@@ -3,11 +3,11 @@ import { id, type BaseContract } from "ethers";
 import { answerOr } from "../protocol/contracts.ts";
 import { demand } from "../protocol/refusal.ts";
 
-// Deployed contracts never change, so the server must go on serving those of earlier versions. This folder holds the
+// Deployed contracts never change, so the server must go on serving those of 0.1.0 and 0.2.0. This folder holds the
 // rules that only they follow, and nothing else. Those rules are frozen with their known errors, because they must give
 // what the contracts give. Today's rules are in server/model, which never imports from here.
 
-/** For each kind of contract, a view that its older versions lack. It must not fail without a reason. */
+/** For each kind of contract, a view that it lacks before 0.3.0. It must not fail without a reason. */
 const MARKS = {
   facility: "principalAssets()",
   markets: "lastStep(bytes32,address)",
@@ -23,7 +23,7 @@ const MARKS = {
 /** Each argument of a mark is 0. A contract ignores the words that it does not need. */
 const ARGUMENTS = "00".repeat(4 * 32);
 
-/** Whether a contract is of an older version. A node that fails gives no answer: its error is thrown. */
+/** Whether a contract is from before 0.3.0. A node that fails gives no answer: its error is thrown. */
 export async function isOlder(
   kind: keyof typeof MARKS,
   contract: Pick<BaseContract, "runner" | "getAddress">,

@@ -111,7 +111,7 @@ export function factSources(options: FactsOptions) {
       const place = { nowAt: head.time, assetDecimalCount: Number(await asset.decimals()) };
       // Leases have had steps for as long as deployments have had reference rates.
       demand(terms.rentSteps === undefined || deployment.addresses.referenceRates !== undefined, "Draft_NoSteps", {
-        remedy: "the leases of this older deployment have one rent for all months; leave out the steps",
+        remedy: "leases from before version 0.3.0 have one rent for all months; leave out the steps",
       });
       const draftId = checkedDraft(at, terms, by, lot, place);
       const isNew =

@@ -57,7 +57,7 @@ export const OrderTermsSchema = Type.Object(
 /** A signed order, which its maker sends. */
 export const SignedOrderSchema = Type.Object({ order: OrderTermsSchema, signature: Signature }, strict);
 
-/** An order that was received, with its state on the exchange at the block of the answer. `Held` occurs only on older contracts. */
+/** An order that was received, with its state on the exchange at the block of the answer. `Held` occurs only on contracts from before version 0.3.0. */
 export const OrderSchema = Type.Object(
   {
     orderHash: Hash,
@@ -144,7 +144,7 @@ export const PRICE_STATES = ["Usable", "Stale", "Held", "None"] as const;
 
 /**
  * The two prices of a class in whole settlement tokens per whole share, or the compute rate of a model in dollars per
- * GPU-hour (then both prices are that rate). `Usable`: contracts may act on the price at the block of the answer. `Held` occurs only on older contracts.
+ * GPU-hour (then both prices are that rate). `Usable`: contracts may act on the price at the block of the answer. `Held` occurs only on contracts from before version 0.3.0.
  */
 export const PriceSchema = Type.Object(
   {
@@ -231,7 +231,8 @@ export const VaultSchema = Type.Object(
         },
         {
           ...strict,
-          description: "the least exit price at which the oldest batch is paid, and its steps; older contracts lack it",
+          description:
+            "the least exit price at which the oldest batch is paid, and its steps; contracts from before version 0.3.0 lack it",
         },
       ),
     ),
@@ -240,7 +241,7 @@ export const VaultSchema = Type.Object(
       Type.String({
         ...Amount,
         description:
-          "what senior classes lack of their claims at exit; deposits stop above maxDiscountBps of entryAssets; older contracts lack it",
+          "what senior classes lack of their claims at exit; deposits stop above maxDiscountBps of entryAssets; contracts from before version 0.3.0 lack it",
       }),
     ),
   },
@@ -262,7 +263,10 @@ export const VaultHoldingSchema = Type.Object(
     facilityEntryAssets: Amount,
     computedAt: UnixTime,
     maxAgeSec: Count,
-    heldUntilAt: Type.String({ ...UnixTime, description: "0; on older contracts the end of a hold" }),
+    heldUntilAt: Type.String({
+      ...UnixTime,
+      description: "0; on contracts from before version 0.3.0 the end of a hold",
+    }),
     isUsable: Type.Boolean(),
     offeredAssets: Type.Union([Amount, Type.Null()], {
       description: "the falling price of all these shares, if the vault offers its claim on a closed facility",

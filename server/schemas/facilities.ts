@@ -130,7 +130,9 @@ export const FacilitySchema = Type.Object(
       description: "the words that all its class names start with; if there are none, the name of the first class",
     }),
     state: oneOf(FACILITY_STATES),
-    isOlder: Type.Boolean({ description: "it runs on older contracts, which keep their rules and known errors" }),
+    isOlder: Type.Boolean({
+      description: "it runs on contracts from before version 0.3.0, which keep their rules and known errors",
+    }),
     cautions: Type.Array(Type.Object({ code: oneOf(CAUTIONS), text: Type.String() }, strict), {
       description: "the protections that it lacks, each with what that means for a holder",
     }),

@@ -64,7 +64,8 @@ export const MarketSchema = Type.Object(
     borrowerCount: Count,
     badDebtAssets: Amount,
     takesBids: Type.Boolean({
-      description: "false on older contracts, where a forced price falls with time, also while nobody can buy",
+      description:
+        "false on contracts from before version 0.3.0, where a forced price falls with time, also while nobody can buy",
     }),
   },
   strict,

@@ -6,7 +6,8 @@ import { Address, Amount, Bps, Count, Hash, orNull, strict, U64, UnixTime, Wad }
 // Value
 
 export const HeldUntilAt = Type.Union([UnixTime, Type.Null()], {
-  description: "only on older contracts: the time until which a value that jumped may not be acted on",
+  description:
+    "only on contracts from before version 0.3.0: the time until which a value that jumped may not be acted on",
 });
 
 /**
@@ -63,7 +64,10 @@ export const FacilityValueSchema = Type.Object(
         reserveAssets: Amount,
         trappedAssets: Amount,
         collectionsExitAssets: Type.String({ ...Amount, description: "part of the collections that counts on exit" }),
-        trappedExitAssets: Type.String({ ...Amount, description: "0; on older contracts all trapped cash" }),
+        trappedExitAssets: Type.String({
+          ...Amount,
+          description: "0; on contracts from before version 0.3.0 all trapped cash",
+        }),
         receivableExitAssets: Amount,
         receivableEntryAssets: Amount,
         lotExitAssets: Amount,

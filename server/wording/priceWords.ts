@@ -24,7 +24,8 @@ const en = {
     otherLotsAssets: "For other lots",
   } satisfies Record<RentUse, string>,
   gaps: {
-    OlderContracts: "No price is computed for a facility on older contracts. Ask its sponsor for one.",
+    OlderContracts:
+      "No price is computed for a facility on contracts from before version 0.3.0. Ask its sponsor for one.",
     Pledged: "The lot is pledged already. The facility's page shows its payments.",
     CannotDraw: "There is no price, because the facility cannot draw on this lot. See what is in the way.",
     OverLimit: "The facility cannot draw that much on this lot. Name a smaller amount, or none.",
@@ -78,7 +79,8 @@ const ja: typeof en = {
     otherLotsAssets: "他のロットの負担分",
   },
   gaps: {
-    OlderContracts: "旧版のコントラクトのファシリティではコストを計算しません。スポンサーにお問い合わせください。",
+    OlderContracts:
+      "バージョン0.3.0より前のコントラクトのファシリティではコストを計算しません。スポンサーにお問い合わせください。",
     Pledged: "ロットは担保提供済みです。支払いはファシリティのページで確認できます。",
     CannotDraw: "このロットでは引き出せないため、コストを計算できません。満たされていない条件を確認してください。",
     OverLimit: "このロットではその額を引き出せません。より少ない額を指定するか、指定を外してください。",

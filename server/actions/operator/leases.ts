@@ -57,8 +57,8 @@ const WORDS = {
     ja: "リースは終了し、元に戻せません。敷金と前払残高を超える額の回収には裁判が必要です。",
   },
   olderWarning: {
-    en: "These contracts are of an older version: a default frees the lessee from its firm months.",
-    ja: "このコントラクトは旧バージョンです。債務不履行により、賃借人は最短契約期間の賃料を免れます。",
+    en: "These contracts are from before version 0.3.0: a default frees the lessee from its firm months.",
+    ja: "このコントラクトはバージョン0.3.0より前のものです。債務不履行により、賃借人は最短契約期間の賃料を免れます。",
   },
   terminate: { en: "Give notice", ja: "解約を予告" },
   endsAt: { en: "Ends", ja: "終了日" },

@@ -39,8 +39,8 @@ export async function planSubmission(
     ja: `案件ファイルは ${MAX_DEAL_LENGTH} 文字までです。説明文を短くしてください。`,
   });
   demand(!(await hasOlderFactory(context)), "Deploy_OlderContracts", {
-    en: "The contracts of this deployment are of an older version, and list no lots. Ask its issuer for `rackbond facility`.",
-    ja: "このデプロイのコントラクトは旧版で、ロットを掲載できません。発行者に `rackbond facility` を依頼してください。",
+    en: "The contracts of this deployment are from before version 0.3.0, and list no lots. Ask its issuer for `rackbond facility`.",
+    ja: "このデプロイのコントラクトはバージョン0.3.0より前のもので、ロットを掲載できません。発行者に `rackbond facility` を依頼してください。",
   });
   const body = { ...given, asset: await tokenOfDeal(context, dealIn(given.deal), currency) };
   const deal = checkApplication(body, await chainTimeAt(context));

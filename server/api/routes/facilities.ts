@@ -207,7 +207,7 @@ export function facilityRoutes(app: Api, sources: Sources): void {
       schema: {
         operationId: "listLotValues",
         summary: "Value of each pledged lot now, with its book value, working share and haircut",
-        description: "The list is empty for a facility on older contracts.",
+        description: "The list is empty for a facility on contracts from before version 0.3.0.",
         tags: ["facilities"],
         params: FacilityParamsSchema,
         querystring: AfterQuerySchema,

@@ -100,7 +100,7 @@ export function deployCommand(): Command {
     });
   withNetwork(withKey(command.command("faults"), "deployer", "rackbond-faults.json"))
     .description(
-      "replace an older contract Faults by one that knows sealed readings, once all oracles run this version. Run the same command again after an interruption, a delay, or the administrator's signature",
+      "replace a contract Faults from before version 0.3.0 by one that knows sealed readings, once all oracles run 0.3.0 or later. Run the same command again after an interruption, a delay, or the administrator's signature",
     )
     .option("--seats <file>", "JSON file with the account of each office; default: the holders that the events show")
     .action(async (flags: OfficeFlags, own: Command) => {

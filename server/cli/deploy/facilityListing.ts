@@ -26,7 +26,7 @@ export async function chooseListings(
     if ((namedIds ?? []).length === 0 && deal.paymentDates === undefined) return [];
     throw new Failure(
       "Deploy_OlderContracts",
-      "the contracts of this deployment are of an older version, and take neither --lots nor a deal's paymentDates; leave them out, or make a new deployment",
+      "the contracts of this deployment are from before version 0.3.0, and take neither --lots nor a deal's paymentDates; leave them out, or make a new deployment",
     );
   }
   const lotCount = await contracts.registry.lotCount();

@@ -18,7 +18,7 @@ export async function deployVersion(flags: SendingOptions, command: Command): Pr
     if ((await answerOr(facilities.currencies(), undefined)) === undefined)
       throw new Failure(
         "Deploy_NoVersions",
-        "the contracts of this deployment are too old for this version's facilities; those that exist run to their end, and new code needs a new deployment",
+        "the contracts of this deployment are from before version 0.3.0, and too old for this version's facilities; those that exist run to their end, and new code needs a new deployment",
       );
     const place = { purpose: "version", chainId, deployer: run.signer.address } as const;
     // The state file of an earlier build must not pass its code off as this one's.

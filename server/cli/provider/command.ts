@@ -93,7 +93,7 @@ async function run(options: Options): Promise<void> {
       if (!(await hasHandOver({ contracts })))
         throw new Failure(
           "Config_Deployment",
-          'this older market has no hosts; use "compute allocations --authorized-keys"',
+          'this market of version 0.2.0 has no hosts; use "compute allocations --authorized-keys"',
         );
       if ((await chain.getBalance(key.address)) === 0n)
         telling.alert(`${key.address} cannot pay for gas, so it can neither pause sales nor waive a fee; send it some`);

@@ -5,7 +5,7 @@ import { ledgerOf, type FacilityEvent } from "../../../server/model/replay.ts";
 import { sum } from "../../../server/model/waterfall.ts";
 import { replayFor } from "../../../server/older/replay.ts";
 
-// Random lives of facilities, as the contracts of commit e6c15ad3 played them. The events carry what each step was due
+// Random lives of facilities, as the contracts of version 0.2.0 played them. The events carry what each step was due
 // and was paid, and `ledgerAssets` is the contract's own figure at the end.
 
 interface Recorded {

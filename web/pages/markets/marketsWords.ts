@@ -37,7 +37,7 @@ export const marketsWords = inBoth({
     offered: "Your collateral is for sale, and its price falls by a step each hour until it reaches the exit price.",
     recovered: "This position is healthy again, but still has its flag. Remove it, so that a later fall starts afresh.",
     older:
-      "This market runs on older contracts. The price of a flagged loan's collateral falls with time, also while nobody can buy it, so lenders and borrowers can lose money to an operator who lowers the price for a moment.",
+      "This market runs on contracts from before version 0.3.0. The price of a flagged loan's collateral falls with time, also while nobody can buy it, so lenders and borrowers can lose money to an operator who lowers the price for a moment.",
     sales: "Collateral for sale",
     salesLead:
       "The collateral of a loan that owes too much is first offered at the greatest of its entry price, what its class is owed, and the debt per share. Each hour anyone can lower that by a 24th, down to the exit price. A buyer pays the asked price less the bonus, and must be allowed to hold the shares.",
@@ -140,7 +140,7 @@ export const marketsWords = inBoth({
     recovered:
       "このポジションは健全に戻りましたが、清算対象の記録が残っています。解除すると、次に下落しても最初からやり直しになります。",
     older:
-      "この市場は旧版のコントラクトです。清算対象の担保の価格は、誰も購入できない間も時間とともに下がります。GPU事業者が価格を一時的に下げると、貸し手と借り手が損失を被るおそれがあります。",
+      "この市場はバージョン0.3.0より前のコントラクトです。清算対象の担保の価格は、誰も購入できない間も時間とともに下がります。GPU事業者が価格を一時的に下げると、貸し手と借り手が損失を被るおそれがあります。",
     sales: "売りに出ている担保",
     salesLead:
       "基準を下回った借入の担保は、エントリー価格、クラスの未払額、1口あたりの債務のうち最も高い価格で提示されます。誰でも1時間ごとに24分の1ずつ、エグジット価格まで引き下げられます。購入者は提示価格から割増を控除した額を支払い、持分の保有資格が必要です。",

@@ -51,7 +51,7 @@ export const vaultWords = inBoth({
     stepsOf: (taken: number, needed: number) => `${taken} of ${needed}`,
     nextStep: "Next step from",
     older:
-      "This vault runs on older contracts. It pays requests at the exit price of the moment, however low, and an operator can lower that price.",
+      "This vault runs on contracts from before version 0.3.0. It pays requests at the exit price of the moment, however low, and an operator can lower that price.",
     deposit: "Deposit",
     in: "Deposit",
     redeem: "Request redemption",
@@ -148,7 +148,7 @@ export const vaultWords = inBoth({
     stepsOf: (taken: number, needed: number) => `${needed}回中 ${taken}回`,
     nextStep: "次の引き下げ",
     older:
-      "このボールトは旧版のコントラクトです。申請はその時点のエグジット価格がどれほど低くても支払われ、GPU事業者はその価格を下げることができます。",
+      "このボールトはバージョン0.3.0より前のコントラクトです。申請はその時点のエグジット価格がどれほど低くても支払われ、GPU事業者はその価格を下げることができます。",
     deposit: "預け入れる",
     in: "預入",
     redeem: "償還を申請",

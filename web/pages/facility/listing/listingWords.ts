@@ -3,7 +3,7 @@ import { inBoth } from "../../../language.tsx";
 /** Texts about what a facility lists, and the protections that it lacks. */
 export const listingWords = inBoth({
   en: {
-    OlderContracts: "Older contracts",
+    OlderContracts: "Contracts before 0.3.0",
     NothingListed: "Nothing is listed",
     NoReserve: "No funded reserve",
     NoLtvCovenant: "No loan-to-value covenant",
@@ -25,7 +25,7 @@ export const listingWords = inBoth({
     subordinateMark: "subordinate",
   },
   ja: {
-    OlderContracts: "旧版のコントラクト",
+    OlderContracts: "バージョン0.3.0より前のコントラクト",
     NothingListed: "掲載なし",
     NoReserve: "積立済みの準備金なし",
     NoLtvCovenant: "LTV コベナンツなし",

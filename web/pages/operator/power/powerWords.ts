@@ -9,7 +9,7 @@ export const powerWords = inBoth({
     mine: "This account",
     everyone: "All operators",
     noContract: "This deployment has no power programmes",
-    noContractHint: "An older version made it. Power programmes need a deployment of this version.",
+    noContractHint: "Version 0.1.0 made it. Power programmes need a deployment of this version.",
     kinds: { DemandResponse: "Demand response", EnergySale: "Energy sale", Mining: "Mining" },
     site: "Site",
     lot: "Lot",
@@ -85,7 +85,8 @@ export const powerWords = inBoth({
     mine: "このアカウント",
     everyone: "全GPU事業者",
     noContract: "この環境には電力プログラムがありません",
-    noContractHint: "旧バージョンで構築された環境です。電力プログラムには、現在のバージョンで構築した環境が必要です。",
+    noContractHint:
+      "バージョン0.1.0で構築された環境です。電力プログラムには、現在のバージョンで構築した環境が必要です。",
     kinds: { DemandResponse: "デマンドレスポンス", EnergySale: "売電", Mining: "マイニング" },
     site: "拠点",
     lot: "ロット",
