@@ -4,7 +4,8 @@ import { Command } from "commander";
 
 import { openClosing, toldToEnd } from "../server/base/closing.ts";
 import { messageOf } from "../server/base/failure.ts";
-import { TRIAL_SETTINGS, isSetting } from "./compat/child.ts";
+import { isSetting } from "../world/launch.ts";
+import { TRIAL_SETTINGS } from "./compat/child.ts";
 import { commandsOf, contractsOf } from "./compat/offered.ts";
 import { buildOf, dataFolder, fillWithMonth } from "./compat/older.ts";
 import { breaks } from "./compat/surface.ts";
@@ -12,13 +13,13 @@ import { compareAtRest, goOn } from "./compat/upgrade.ts";
 import { ROOT } from "./packages/files.ts";
 import { whole } from "../world/options.ts";
 
-// `npm run compat -- COMMIT`: checks that this version still serves the users and the data of an older main.
+// `npm run compat -- VERSION`: checks that this version still serves the users and the data of an earlier one.
 
 const SHOWN_FAULTS = 40;
 
 const command = new Command("npm run compat --")
-  .description("Starts the data of an older main with this version, and runs the older clients against it.")
-  .argument("<commit>", "the older main")
+  .description("Starts the data of an earlier version with this version, and runs the older clients against it.")
+  .argument("<version>", "a version number such as 0.3.0, or a commit")
   .option("--hours <n>", "hours for which this version goes on; 700 reach the next payment date", whole(1, 2000), 48)
   .showHelpAfterError()
   .parse();
@@ -33,8 +34,8 @@ function report(check: string, faults: readonly string[]): void {
   if (faults.length > SHOWN_FAULTS) console.log(`         and ${faults.length - SHOWN_FAULTS} more`);
 }
 
-async function check(commit: string, hourCount: number): Promise<void> {
-  const older = buildOf(commit);
+async function check(version: string, hourCount: number): Promise<void> {
+  const older = buildOf(version);
   report("commands, flags and settings are still there", breaks(await commandsOf(older), await commandsOf(ROOT)));
   report("functions and events are still there", breaks(contractsOf(older), contractsOf(ROOT)));
   const data = dataFolder();

@@ -15,7 +15,7 @@ import { abiParts, commandParts, type AbiItem, type Part } from "./surface.ts";
 export async function commandsOf(build: string): Promise<Part[]> {
   const load = (path: string): Promise<unknown> => import(pathToFileURL(join(build, path)).href);
   const { program } = (await load("server/cli/program.ts")) as { program: () => Command | Promise<Command> };
-  // The released builds have their settings in the server's root.
+  // Versions before 0.3.0 have their settings in the server's root.
   const settings = ["server/base/settings.ts", "server/settings.ts"].find((path) => existsSync(join(build, path)))!;
   const { SETTINGS } = (await load(settings)) as { SETTINGS: Record<string, { env: string }> };
   const { scripts } = readJsonFile(join(build, "package.json")) as { scripts: object };

@@ -4,13 +4,26 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import type { Closing } from "../../server/base/closing.ts";
-import { ROOT } from "../packages/files.ts";
+import { ROOT, fileText } from "../packages/files.ts";
 import { startChild } from "./child.ts";
 
 // An older main, built from its own lock file. It is kept in cache/compat with the data that it made.
 
-/** The folder of a commit's build. */
-export function buildOf(commit: string): string {
+const VERSIONS_PAGE = "docs/guide/running/install.md";
+
+/** The commit of a version number, from the manual's table of versions. Any other name is left for git to resolve. */
+export function commitOf(version: string): string {
+  if (!/^\d+\.\d+\.\d+$/.test(version)) return version;
+  const rows = [...fileText(VERSIONS_PAGE).matchAll(/^\| ([\d.]+) +\| `([0-9a-f]+)` /gm)];
+  const commit = rows.find((row) => row[1] === version)?.[2];
+  if (commit !== undefined) return commit;
+  const known = rows.map((row) => row[1]).join(", ");
+  throw new Error(`${VERSIONS_PAGE} has no commit for version ${version}; name one of ${known}, or a commit`);
+}
+
+/** The folder with the build of a version or a commit. */
+export function buildOf(version: string): string {
+  const commit = commitOf(version);
   const revision = ["rev-parse", "--verify", "--quiet", "--end-of-options", `${commit}^{commit}`];
   const { status, stdout } = spawnSync("git", revision, { cwd: ROOT, encoding: "utf8" });
   if (status !== 0) throw new Error(`git finds no commit ${JSON.stringify(commit)} here; fetch it, or name another`);

@@ -4,6 +4,7 @@ import { Interface } from "ethers";
 import { Type, type TProperties } from "typebox";
 
 import { differences, misfits } from "../../scripts/compat/answers.ts";
+import { commitOf } from "../../scripts/compat/older.ts";
 import { abiParts, breaks, commandParts, routeParts, type AbiItem } from "../../scripts/compat/surface.ts";
 import type { Description } from "../../scripts/packages/operations.ts";
 import { strict } from "../../server/protocol/schemaTypes.ts";
@@ -16,6 +17,12 @@ function api(answer: TProperties, body: TProperties = {}): Description {
 
 describe("the check against an older main", () => {
   const text = Type.String();
+
+  it("takes a version number or a commit, and names the versions that it knows", () => {
+    const names = ["0.1.0", "0.2.0", "0.3.0", "1234567", "HEAD~1"];
+    expect(names.map(commitOf)).to.deep.equal(["e68f365", "e6c15ad3", "4c1225a6", "1234567", "HEAD~1"]);
+    expect(() => commitOf("0.0.9")).to.throw("no commit for version 0.0.9; name one of 0.1.0, 0.2.0, 0.3.0");
+  });
 
   it("finds a flag that is gone or has become required, and lets a new command require its own", () => {
     const older = new Command("r").option("--a").option("--b <n>");
