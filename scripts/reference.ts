@@ -51,7 +51,7 @@ export function functionsTable(): string {
 export function referencePages(): Record<string, string> {
   return {
     "settings.md": settingsPage(),
-    "errors.md": errorsPage(table),
+    "errors.md": errorsPage(),
     "events.md": eventsPage(table),
     "routes.md": routesPage(table),
     "deal-fields.md": dealFieldsPage(table),

@@ -18,7 +18,7 @@ export const JAPANESE_STATUSES: Record<OrderStatus, string> = {
   Repaid: "保有者への支払いにより終了",
 };
 
-const statusText = (f: FactFormatter) => JAPANESE_STATUSES[statusIn(f)];
+const statusText = (f: FactFormatter) => statusIn(f, JAPANESE_STATUSES);
 
 export const JAPANESE_REFUSALS = withSynonyms({
   // Wallets and permission
@@ -140,9 +140,10 @@ export const JAPANESE_REFUSALS = withSynonyms({
     "価格の確認後にこのクラスの支払いがあり、持分の価値が下がりました。価格をもう一度ご確認ください。",
   Market_PriceAbove: () =>
     "担保の価格が上限(指定がない場合はエグジット価格)を超えています。上限を上げるか、次の引き下げをお待ちください。",
-  Lease_CurtailmentNotCapped: () => "旧コントラクトでは出力抑制の時間に上限がないため、同意は不要です。",
+  Lease_CurtailmentNotCapped: () =>
+    "バージョン0.3.0より前のコントラクトでは出力抑制の時間に上限がないため、同意は不要です。",
   Market_TakesNoBids: () =>
-    "この市場は旧版のコントラクトのため、段階的な引き下げも上限付きの入札もできません。清算はキーパーが行います。",
+    "この市場はバージョン0.3.0より前のコントラクトのため、段階的な引き下げも上限付きの入札もできません。清算はキーパーが行います。",
   Market_NoBorrower: () => "ウォレットのノードに、借り手を示すイベントがありません。しばらくしてからお試しください。",
   Market_MayNotHold: (f) =>
     `${f.text("account")} はこの持分を保有できません。有効な資格証明と、保有者数に上限がある場合は名簿の枠が必要です。`,

@@ -32,7 +32,7 @@ export const COMPUTE_REFUSALS: Sentences = {
       ? `${f.amount("freeAssets", "down")} of it are free; the rest stays until its hours are settled and refunded.`
       : "Ask for less, or have the bond raised."),
   Compute_BadHour: (f) =>
-    BigInt(f.text("earliestAt")) > BigInt(f.text("latestAt"))
+    Number(f.text("earliestAt")) > Number(f.text("latestAt"))
       ? "No hour is possible for this now: it is too late, or more than 168 hours ahead."
       : `${f.time("timeAt")} is not possible. Choose a full hour from ${f.time("earliestAt")} to ${f.time("latestAt")}.`,
   Compute_BadGpuCount: (f) => `The number of GPUs must be from ${f.text("minCount")} to ${f.text("maxCount")}.`,

@@ -22,13 +22,14 @@ const STATUSES: Record<OrderStatus, string> = {
   Repaid: "principal or income was paid since it was signed",
 };
 
-/** The fact `status` by its name. The contract gives a number, and the API the name. */
-export function statusIn(f: FactFormatter): OrderStatus {
+/** The fact `status` in words, or as it is if it is unknown. The contract gives a number, and the API the name. */
+export function statusIn(f: FactFormatter, words: Record<OrderStatus, string>): string {
   const names = Object.keys(STATUSES) as OrderStatus[];
-  return names.find((name, place) => [name, String(place)].includes(f.text("status"))) ?? "Open";
+  const status = names.find((name, place) => [name, String(place)].includes(f.text("status")));
+  return status === undefined ? f.text("status") : words[status];
 }
 
-const statusText = (f: FactFormatter) => STATUSES[statusIn(f)];
+const statusText = (f: FactFormatter) => statusIn(f, STATUSES);
 
 const OWN = {
   // What was typed
@@ -154,9 +155,9 @@ const OWN = {
   Market_PriceAbove: () =>
     "The collateral costs more than your limit, or without one more than its exit price. Raise the limit, or wait for the next step.",
   Lease_CurtailmentNotCapped: () =>
-    "This deployment runs on older contracts, which excuse all curtailed time. There is nothing to agree to.",
+    "This deployment runs on contracts from before version 0.3.0, which excuse all curtailed time. There is nothing to agree to.",
   Market_TakesNoBids: () =>
-    "This market runs on older contracts, which have no steps and no limit for a bid. Its keeper flags and liquidates loans.",
+    "This market runs on contracts from before version 0.3.0, which have no steps and no limit for a bid. Its keeper flags and liquidates loans.",
   Market_NoBorrower: () =>
     "Your wallet's node does not have the event that names this borrower. Try again in a moment.",
   Market_MayNotHold: (f) =>
