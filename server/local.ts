@@ -52,7 +52,7 @@ export type { PastScrape } from "./bulk/readingsThread.ts";
 export { connectChain } from "./chain/provider.ts";
 export { sealingObstacle } from "./chain/sealing.ts";
 export { readViewingKeys } from "./keys/viewingKeys.ts";
-export { startDemoBastion, type DemoBastion } from "./provider/demo.ts";
+export { startDemoBastion } from "./provider/demo.ts";
 
 /** A GPU host whose agent runs in this program. */
 export interface LocalHost {

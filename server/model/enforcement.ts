@@ -1,4 +1,4 @@
-import { BPS, DAY_SEC, YEAR_SEC } from "../protocol/units.ts";
+import { BPS, YEAR_SEC } from "../protocol/units.ts";
 import { areAllCovered, bookValueOf, converted, releasePrice, voidAuctions, type Surroundings } from "./collateral.ts";
 import {
   accruedAssets,
@@ -25,13 +25,11 @@ import { max, min, minus } from "./waterfall.ts";
 
 // Sales of lots, the close of a facility, and its redemption (docs/rules/deal.md §6).
 
-const VACANT_SEC = 60n * DAY_SEC;
-
 /** Puts a lot without a live lease up for auction, for the first time or again. Returns whether that is allowed. */
 export function startAuction(facility: Facility, nowAt: bigint, lotId: string, around: Surroundings = {}): boolean {
   const lot = facility.lots.get(lotId);
   const { durationSec, startBps, floorBps } = facility.terms.auction;
-  if (lot === undefined || !isForSale(facility, nowAt, lot) || areAllCovered(facility, nowAt, around)) return false;
+  if (lot === undefined || !isForSale(facility, lot) || areAllCovered(facility, nowAt, around)) return false;
   if (lot.startedAt > 0n && nowAt < lot.startedAt + durationSec) return false;
   const isAgain = lot.startedAt > 0n;
   const baseAssets = isAgain ? lot.floorAssets : max((converted(lot.costAssets, around) * startBps) / BPS, 1n);
@@ -69,21 +67,12 @@ export function bookMoney(
     voidAuctions(facility);
 }
 
-/** Notes that a lot is vacant: its lessee defaulted, and nobody has let it since. A facility with terms refuses. */
-export function declareVacant(facility: Facility, nowAt: bigint, lotId: string): boolean {
-  const lot = facility.lots.get(lotId);
-  if (lot === undefined || facility.terms.paysSurplus === true) return false;
-  lot.vacantAt = nowAt;
-  return true;
-}
-
 /**
- * Whether a lot may be sold: in enforcement, when only the residual class is left, or 60 days after a defaulted lessee
- * left it vacant. In all cases only if its lessee has not bought it.
+ * Whether a lot may be sold: in enforcement or when only the residual class is left, unless its lessee has bought it.
+ * The sale of a vacant lot, which only a facility without terms allows, is not modelled.
  */
-function isForSale(facility: Facility, nowAt: bigint, { vacantAt, isBought }: LotBook): boolean {
-  const isVacant = vacantAt > 0n && nowAt >= vacantAt + VACANT_SEC;
-  const maySell = facility.state === "Enforcement" || areSeniorsWhole(facility) || isVacant;
+function isForSale(facility: Facility, { isBought }: LotBook): boolean {
+  const maySell = facility.state === "Enforcement" || areSeniorsWhole(facility);
   return isRunning(facility) && maySell && !isBought;
 }
 
@@ -100,7 +89,7 @@ export function buyLot(
   operator = "operator",
 ): bigint | undefined {
   const assets = auctionPrice(facility, nowAt, lotId, around);
-  if (assets === undefined || !isForSale(facility, nowAt, facility.lots.get(lotId)!)) return undefined;
+  if (assets === undefined || !isForSale(facility, facility.lots.get(lotId)!)) return undefined;
   if (facility.state !== "Enforcement" && areAllCovered(facility, nowAt, around)) return undefined;
   bookMoney(facility, nowAt, [{ dayIndex: dayOf(nowAt), kind: "price", assets }], around);
   const recourse = { operator, assets: assets - (around.firmRents?.get(lotId) ?? 0n) };

@@ -1,4 +1,4 @@
-import { BPS, DAY_SEC, RAY, WAD } from "../protocol/units.ts";
+import { BPS, DAY_SEC, RAY } from "../protocol/units.ts";
 import { dateAt, interestSince, periodRateE7, type Fixing, type Period } from "./dates.ts";
 import { scheduleOf, type Schedule } from "./schedule.ts";
 import { accrue, mint, openShares, type ShareBook } from "./shares.ts";
@@ -41,8 +41,6 @@ export interface LotBook {
   startedAt: bigint;
   /** Its lessee has bought it, and it is not handed over yet. */
   isBought: boolean;
-  /** When it was proven that the lot's lessee defaulted; 0 if it was not. */
-  vacantAt: bigint;
 }
 
 /** The part of a sold lot's price that its operator has not got back. */
@@ -210,7 +208,6 @@ export function draw(facility: Facility, lotId: string, costAssets: bigint, asse
       floorAssets: 0n,
       startedAt: 0n,
       isBought: false,
-      vacantAt: 0n,
     });
 }
 
@@ -433,11 +430,6 @@ export function payClass(facility: Facility, classIndex: number, interest: bigin
 }
 
 // Ratios
-
-/** Outstanding ÷ raised. */
-export function poolFactorWad({ outstandingAssets, raisedAssets }: ClassBook): bigint {
-  return raisedAssets === 0n ? 0n : (outstandingAssets * WAD) / raisedAssets;
-}
 
 /** Everything that is owed to the senior classes, with the interest until now. */
 export function seniorOwedAssets(facility: Facility, nowAt: bigint): bigint {

@@ -43,10 +43,6 @@ export function mint(book: ShareBook, holder: string, shares: bigint): void {
   book.supply += shares;
 }
 
-export function burn(book: ShareBook, holder: string, shares: bigint): void {
-  mint(book, holder, -shares);
-}
-
 export function transfer(book: ShareBook, from: string, to: string, shares: bigint): void {
   move(book, from, -shares);
   move(book, to, shares);

@@ -41,5 +41,3 @@ export const NewFindingsSchema = Type.Object(
   strict,
 );
 export const FindingsSchema = Type.Object({ findingsHash: Hash, text: Type.String() }, strict);
-
-export type Findings = Static<typeof FindingsSchema>;

@@ -193,15 +193,6 @@ export async function newestEpochOf(db: Db, oracleId: number): Promise<bigint | 
   return rows[0]?.epoch ?? undefined;
 }
 
-/** An oracle's newest reading of each node. */
-export async function newestReadings(db: Db, oracleId: number): Promise<ReadingRow[]> {
-  const { rows } = await db.query<Omit<ReadingRow, "body"> & { body: Hex }>(
-    `select distinct on (node_id) ${READING} from readings where oracle_id = $1 order by node_id, epoch desc`,
-    [oracleId],
-  );
-  return withBody(rows);
-}
-
 // Progress
 
 export async function markOf(db: Db, name: string): Promise<string | undefined> {

@@ -91,5 +91,4 @@ export const MatchSchema = Type.Object(
   strict,
 );
 
-export type MatchQuery = Static<typeof MatchQuerySchema>;
 export type Match = Static<typeof MatchSchema>;
