@@ -60,12 +60,16 @@ describe("Findings: a sale took more from the operator than the classes were pro
       if (isNoticeFirst) await w.leases.connect(w.carol).terminate(w.leaseId);
       await f.connect(w.bob).buy(LOT_1, 600_000n * USD);
       if (!isNoticeFirst) await w.leases.connect(w.carol).terminate(w.leaseId);
+      // Only the rent of the one day of March that has passed is kept from the price.
+      expect((await f.principalAssets()) - (await f.recourseAssets())).to.be.closeTo((20_000n * USD) / 31n, USD);
       await w.runDate(f);
       await w.runDate(f);
       return f.claimableAssets(w.sponsor);
     };
+    // The price of about 591,400 first repays the 300,000 that were drawn, and the classes' interest.
     const first = await gets(true);
-    expect(await gets(false)).to.be.at.least(first - 1_000n * USD); // the rent of the day that has passed
+    expect(first).to.be.within(280_000n * USD, 291_400n * USD);
+    expect(await gets(false)).to.be.closeTo(first, 10n * USD); // the price falls by the second
   });
 
   it("takes the firm months, the notice and the fees from the recourse", async () => {
