@@ -1,5 +1,7 @@
 import {
   Contract,
+  ErrorFragment,
+  Interface,
   isError,
   type ContractRunner,
   type ContractTransactionResponse,
@@ -166,15 +168,23 @@ export function explainRevert(error: unknown): Refusal | undefined {
   }
 }
 
+/** The contracts' errors by selector. ethers hashes every signature again in each search, which takes milliseconds. */
+let errors: Map<string, ErrorFragment> | undefined;
+
 function refusalIn(data: string): Refusal | undefined {
-  for (const contract of Object.values(INTERFACES)) {
-    const parsed = contract.parseError(data);
-    if (parsed === null) continue;
-    const facts = parsed.fragment.inputs.map((input, index) => [
-      input.name === "" ? `argument${index}` : input.name,
-      String(parsed.args[index]),
-    ]);
-    return new Refusal(parsed.name, Object.fromEntries(facts) as Record<string, string>);
-  }
-  return undefined;
+  errors ??= new Map(
+    Object.values(INTERFACES)
+      .flatMap(({ fragments }) => fragments.filter((one) => ErrorFragment.isFragment(one)))
+      .reverse()
+      .map((error) => [error.selector, error]),
+  );
+  const error = errors.get(data.slice(0, 10).toLowerCase());
+  // Even an empty interface knows Solidity's own `Error` and `Panic`.
+  const parsed = new Interface(error === undefined ? [] : [error]).parseError(data);
+  if (parsed === null) return undefined;
+  const facts = parsed.fragment.inputs.map((input, index) => [
+    input.name === "" ? `argument${index}` : input.name,
+    String(parsed.args[index]),
+  ]);
+  return new Refusal(parsed.name, Object.fromEntries(facts) as Record<string, string>);
 }
