@@ -20,12 +20,12 @@ const OF_CLASSES = new Set(["Interest", "Principal", "Turbo", "Residual"]);
 /** The state of a facility after a payment date, for the wardens. */
 export interface Standing {
   seniorAssets: bigint;
-  valueAssets: bigint;
   /** Whether the date left interest or principal unpaid. */
   isShort: boolean;
 }
 
 interface Worth extends Omit<Standing, "isShort"> {
+  valueAssets: bigint;
   bookAssets: bigint;
   perDollar?: string;
 }
@@ -33,8 +33,6 @@ interface Worth extends Omit<Standing, "isShort"> {
 /** Runs payment dates, claims what they pay, and records and checks the results. */
 export interface Books {
   state(): Promise<string>;
-  /** Whether the next payment date still waits for rent. */
-  isAwaiting(): Promise<boolean>;
   payDate(invoicedAssets: bigint): Promise<{ period: PeriodResult; standing: Standing }>;
   result(
     figures: Figure[],
@@ -178,12 +176,10 @@ export async function openBooks(stage: Stage): Promise<Books> {
 
   return {
     state: stateOf,
-    isAwaiting: async () => (await facility.awaitedUntilAt()) > 0n,
     async payDate(invoiced) {
       const coupons = await Promise.all(
         deal.classes.map(async ({ floating }, index) => floating && (await facility.couponE7(index))),
       );
-      await chain.send(() => facility.collect());
       await chain.send(() => facility.distribute());
       await claim();
       const worth = await value();

@@ -66,7 +66,7 @@ export async function play(
     /** Runs the payment dates that have come, unless they wait for rent. `month` is the last one that is over. */
     const payDates = async (month: number) => {
       while (paymentAtOf(deal, paidCount) <= chain.nowAt()) {
-        if ((await books.state()) === "Closed" || (await books.isAwaiting())) return;
+        if (!(await wardens.preparePayment())) return;
         const { period, standing } = await books.payDate(tenants.takeInvoiced());
         await wardens.afterPayment(standing);
         listener(period, ++paidCount, periodCount);

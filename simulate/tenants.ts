@@ -1,4 +1,6 @@
 import { MaxUint256 } from "ethers";
+import { keepLease } from "../server/actions/due/duties.ts";
+import { duePeriods } from "../server/actions/due/periods.ts";
 import { FACILITY_STATES } from "../server/protocol/deal.ts";
 import { SPREAD_BPS } from "../server/deploy/parameters.ts";
 import { DAY_SEC } from "../server/protocol/seconds.ts";
@@ -6,6 +8,7 @@ import type { Scenario } from "./scenario.ts";
 import { conductOf, exchangeBps, monthAt } from "./scenario.ts";
 import { amountOf } from "../server/model/dealFile.ts";
 import { isWorthBuying } from "../server/model/risk/value.ts";
+import { callerOf } from "./caller.ts";
 import { openLease } from "./letting.ts";
 import { withSign } from "./prices.ts";
 import { fund, POCKET_ASSETS, type Scene, type Stage } from "./stage.ts";
@@ -27,8 +30,6 @@ interface Tenancy {
   /** Periods that are invoiced, and that the lessee does not pay. */
   unpaid: Set<number>;
   isDefaulted: boolean;
-  /** The early end; otherwise `Infinity`. */
-  endAt: number;
 }
 
 /** Acts for the lessees, and for the keeper that invoices them. */
@@ -92,7 +93,8 @@ export function tenantsOf(
 ): Tenants {
   const { deal, chain, asset, lotIds, parties, as, story, facility: payee } = stage;
   const { startAt } = calendarOf(deal);
-  const keeper = as(parties.keeper);
+  const caller = callerOf(stage, reporter);
+  const keeper = caller.contracts;
   const tenancies: Tenancy[] = [];
   let invoiced = 0n;
   const nameOf = (leaseIndex: number) => deal.leases[leaseIndex]!.lessee;
@@ -101,10 +103,10 @@ export function tenantsOf(
   const isOver = (one: Tenancy) => one.settled >= one.months;
 
   /** A default ends a lease early. So does the sale of its lot, unless the lease is listed. */
-  const readEnd = async (one: Tenancy) => {
-    const { status } = await keeper.leases.lease(one.leaseId);
-    one.months = Number(status.endCount);
-    if (status.endAt > 0n) one.endAt = Number(status.endAt);
+  const readLease = async (one: Tenancy) => {
+    const lease = await keeper.leases.lease(one.leaseId);
+    one.months = Number(lease.status.endCount);
+    return lease;
   };
 
   const pay = async (one: Tenancy, period: number) => {
@@ -157,7 +159,6 @@ export function tenantsOf(
       deferred: new Set(),
       unpaid: new Set(),
       isDefaulted: false,
-      endAt: Infinity,
     };
     tenancies.push(one);
     chain.at(periodAt(one, one.months) - BUY_BEFORE_SEC, () => weighOption(one));
@@ -172,12 +173,11 @@ export function tenantsOf(
       await chain.send(() => maintenance.agreeCurtailment(leaseId, hourCount));
   };
 
-  const invoice = async (one: Tenancy, month: number) => {
+  const invoice = async (one: Tenancy, month: number, meterTimesAt: readonly bigint[]) => {
     const period = one.settled++;
     await agreeToCurtailment(one, month);
-    await reporter.record(periodAt(one, period));
+    for (const timeAt of meterTimesAt) await reporter.record(Number(timeAt));
     await rates?.fix(month, periodAt(one, period));
-    await reporter.record(Math.min(periodAt(one, period + 1), one.endAt));
     const receipt = await chain.send(() => keeper.leases.settle(one.leaseId, period));
     const event = receipt.logs
       .map((log) => keeper.leases.interface.parseLog(log))
@@ -202,26 +202,24 @@ export function tenantsOf(
   return {
     async settle(month) {
       if (month % 12 === 11) await rateLessees(stage);
-      for (const one of tenancies) if (!isOver(one)) await readEnd(one);
-      const due = tenancies.filter((one) => !isOver(one) && month >= one.startMonth + one.settled);
+      const endAt = BigInt(later(startAt, month + 1));
+      const due = [];
+      for (const one of tenancies.filter((tenancy) => !isOver(tenancy)))
+        for await (const period of duePeriods(keeper, one.leaseId, await readLease(one), endAt))
+          due.push({ ...period, one });
       // The index is fixed in the order of its days.
-      due.sort((one, other) => periodAt(one, one.settled) - periodAt(other, other.settled));
-      for (const one of due) await invoice(one, month);
+      due.sort((one, other) => Number(one.fromAt - other.fromAt));
+      for (const { one, meterTimesAt } of due) await invoice(one, month, meterTimesAt);
     },
     async payEarly() {
       for (const one of tenancies) await payEarly(one);
     },
     async watch(month) {
       for (const one of tenancies) {
-        const [first] = one.unpaid;
-        if (first === undefined || one.isDefaulted) continue;
-        const { dueAt } = await keeper.leases.receivable(one.leaseId, first);
-        const ripeAt = Number(dueAt) + deal.leases[one.leaseIndex]!.cureDays * 86_400;
-        if (chain.nowAt() < ripeAt) continue;
-        await chain.send(() => keeper.leases.declareDefault(one.leaseId, first));
-        one.isDefaulted = true;
-        await readEnd(one);
-        story.push(`${nameOf(one.leaseIndex)} is in default, and its lease ends`);
+        if (one.unpaid.size === 0 || one.isDefaulted) continue;
+        await keepLease(caller, one.leaseId, () => true);
+        one.isDefaulted = (await readLease(one)).status.isInDefault;
+        if (one.isDefaulted) story.push(`${nameOf(one.leaseIndex)} is in default, and its lease ends`);
       }
       // No lot is let in enforcement.
       const state = FACILITY_STATES[Number(await keeper.facility(payee).state())];

@@ -1,8 +1,7 @@
 import { answerOr, answerOrRefusal, type Contracts } from "../protocol/contracts.ts";
-import { FACILITY_STATES, PAYING_STATES } from "../protocol/deal.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { DAY_SEC } from "../protocol/units.ts";
-import { causeOf, type DateCause, type RentCause, type Wait } from "../protocol/waits.ts";
+import { causeOf, type RentCause, type Wait } from "../protocol/waits.ts";
 
 // Says why a facility's next payment date cannot run yet (docs/rules/deal.md §4). The contracts are asked: their errors
 // name the cause.
@@ -15,53 +14,10 @@ export interface EventFacts {
   filedAt(epoch: bigint): Promise<bigint>;
 }
 
-/** The next payment date. It can run if there is neither a `cause` nor an `awaited` lot. */
-export interface NextPayment {
-  readonly paymentIndex: bigint;
-  readonly dueAt: bigint;
-  readonly cause?: DateCause | RentCause;
-  /** The first lot whose rent is still to come. */
-  readonly awaited?: AwaitedLot;
-  /** Whether the facility itself waits for rent. Older deployments run a date even if rent is still to come. */
-  readonly waitsForRent: boolean;
-}
-
-/** A lot whose rent a payment date waits for, and until when it waits at most. */
-export interface AwaitedLot {
-  readonly lotId: bigint;
-  readonly untilAt: bigint;
-}
-
-/** The next payment date of a facility; undefined if there will be none. */
-export async function nextPaymentOf(
-  contracts: Contracts,
-  address: string,
-  nowAt: bigint,
-): Promise<NextPayment | undefined> {
-  const facility = contracts.facility(address);
-  const [stateIndex, dueAt, paymentIndex, awaitedUntilAt] = await Promise.all([
-    facility.state(),
-    facility.nextPaymentAt(),
-    facility.paymentCount(),
-    answerOr(facility.awaitedUntilAt(), undefined),
-  ]);
-  const state = FACILITY_STATES[Number(stateIndex)]!;
-  if (state === "Closed" || state === "Refunding") return undefined;
-  const next = { paymentIndex, dueAt, waitsForRent: awaitedUntilAt !== undefined };
-  if (!PAYING_STATES.includes(state)) return { ...next, cause: { kind: "NotPaying", state } };
-  if (nowAt < dueAt) return { ...next, cause: { kind: "DateToCome", untilAt: dueAt } };
-  if ((awaitedUntilAt ?? 0n) === 0n) return next;
-  const refusal = await answerOrRefusal(facility.distribute.staticCall());
-  if (!(refusal instanceof Refusal)) return next; // the rent came meanwhile
-  const { lotId, untilAt } = refusal.facts;
-  if (refusal.code !== "Facility_RentAwaited") return { ...next, cause: causeOf(refusal) };
-  return { ...next, awaited: { lotId: BigInt(lotId!), untilAt: BigInt(untilAt!) } };
-}
-
 /** Which rent of a lot a payment date waits for, and what delays it. */
 export async function rentWaitOf(
   contracts: Contracts,
-  { facility, dueAt, lotId, untilAt }: AwaitedLot & { readonly facility: string; readonly dueAt: bigint },
+  { facility, dueAt, lotId, untilAt }: Readonly<{ facility: string; dueAt: bigint; lotId: bigint; untilAt: bigint }>,
   nowAt: bigint,
   eventFacts: EventFacts,
 ): Promise<Pick<Wait, "rent" | "subject"> & { readonly cause: RentCause }> {

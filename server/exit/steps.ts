@@ -1,6 +1,7 @@
 import { formatUnits, isError, type Provider } from "ethers";
 
 import { callsOf, type ActionContext, type Call, type Plan } from "../actions/action.ts";
+import type { Caller } from "../actions/due/call.ts";
 import { figureText } from "../actions/figures.ts";
 import { approvalSteps, isApproval, unitOf } from "../actions/wallet.ts";
 import { answerOrRefusal, contractsAt, explainRevert } from "../protocol/contracts.ts";
@@ -89,10 +90,18 @@ export async function attempt(
   return false;
 }
 
-/** Like `attempt`, for a step that is usually not due. A refusal is not noted. */
-export async function attemptIfDue(exit: Exit, text: string, call: Promise<Call>): Promise<boolean> {
-  const { to, data } = await call;
-  return (await refusalOf(exit, { to, data })) === undefined && (await exit.offer({ text, to, data }));
+/** Offers due calls as steps. The refusal of a call that is usually not due is not noted. */
+export async function callerOf(exit: Exit): Promise<Caller> {
+  const offer: Caller["attempt"] = async ({ method, args, verb, text, notDue }) => {
+    const { to, data } = await method.populateTransaction(...args);
+    const refusal = await refusalOf(exit, { to, data });
+    if (refusal === undefined) return (await exit.offer({ text, to, data })) ? undefined : "NotSent";
+    // The close is what a holder winds up for, so the holder is told what delays it.
+    if (notDue === undefined || verb === "close") exit.note(`Cannot ${text}: ${reasonOf(refusal)}`);
+    return refusal.code;
+  };
+  const { contracts, amount } = exit;
+  return { contracts, amount, nowAt: await timeOf(exit), dustAssets: () => Promise.resolve(1n), attempt: offer };
 }
 
 /** Like `attempt`, for a step that takes up to `units` of the account's money. It is allowed that much first. */

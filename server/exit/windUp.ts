@@ -1,12 +1,13 @@
+import { keepFacility, keepLease } from "../actions/due/duties.ts";
 import { LEASE_FATES, saleOf } from "../actions/operator/sales.ts";
 import { Failure } from "../base/failure.ts";
 import { answerOrRefusal } from "../protocol/contracts.ts";
 import { PAYING_STATES } from "../protocol/deal.ts";
 import { hasStake, postedTokens } from "./classes.ts";
-import { invoice, unpaidOf } from "./leases.ts";
-import { facilitiesOf, leasesOf, lotsOf, stateOf, type Choice, type FacilityPlace } from "./places.ts";
-import { attempt, attemptIfDue, attemptPaying, type Exit } from "./steps.ts";
-import { catchUp } from "./upkeep.ts";
+import { invoice } from "./leases.ts";
+import { facilitiesOf, leasesOf, lotsOf, stateOf, type Choice } from "./places.ts";
+import { attemptPaying, callerOf, type Exit } from "./steps.ts";
+import { catchUp, watchedOf } from "./upkeep.ts";
 import { inEachVault, waitingShares } from "./vault.ts";
 
 /** Ends the account's facilities as far as their rules allow: shows defaults, puts lots up for sale, and closes. */
@@ -21,17 +22,7 @@ export async function windUp(exit: Exit, choice: Choice): Promise<void> {
     const { address } = place;
     if (choice.facility === undefined && !(await hasStake(exit, place, indirect))) continue;
     await catchUp(exit, address);
-    if (!PAYING_STATES.includes(await stateOf(exit, address))) continue;
-    await declareDefaults(exit, place);
-    for (const lotId of await lotsOf(exit, address)) await letGo(exit, address, lotId);
-    const facility = exit.contracts.facility(address);
-    if ((await facility.lotCount()) > 0n) exit.note(`${address} stays open while lots are pledged to it`);
-    else
-      await attempt(
-        exit,
-        `close ${address} for good; what it cannot repay is lost`,
-        facility.close.populateTransaction(),
-      );
+    if (PAYING_STATES.includes(await stateOf(exit, address))) await windUpFacility(exit, address);
   }
 }
 
@@ -50,43 +41,22 @@ export async function buyLot(exit: Exit, lotId: bigint, keepsLease = false): Pro
   await attemptPaying(exit, text, Promise.resolve(call), { token, units });
 }
 
-async function declareDefaults(exit: Exit, { address, classTokens }: FacilityPlace): Promise<void> {
-  const { leases } = exit.contracts;
-  const facility = exit.contracts.facility(address);
+async function windUpFacility(exit: Exit, address: string): Promise<void> {
+  const { leases, facility } = exit.contracts;
+  const caller = await callerOf(exit);
+  const leaseIds = new Map<bigint, bigint[]>();
+  const leaseIdsOf = (lotId: bigint) => leaseIds.get(lotId) ?? [];
   for (const leaseId of await leasesOf(exit, address, {})) {
     const lotId = await leases.lotOf(leaseId);
+    leaseIds.set(lotId, [...leaseIdsOf(lotId), leaseId]);
     if ((await leases.leaseOf(lotId)) !== leaseId) await invoice(exit, leaseId); // the live one is invoiced already
-    const [oldest] = await unpaidOf(exit, leaseId);
-    if (oldest !== undefined) {
-      const text = `declare lease ${leaseId} in default, which ends it for good`;
-      await attemptIfDue(exit, text, leases.declareDefault.populateTransaction(leaseId, oldest.period));
-    }
-    await attemptIfDue(exit, `declare lot ${lotId} vacant`, facility.declareVacant.populateTransaction(lotId, leaseId));
+    await keepLease(caller, leaseId, ({ name }) => name === "default");
   }
-  for (const classIndex of classTokens.slice(0, -1).keys()) {
-    const text = `start the enforcement of ${address} for good, because class ${classIndex} missed its`;
-    await attemptIfDue(exit, `${text} interest`, facility.declareInterestDefault.populateTransaction(classIndex));
-    await attemptIfDue(exit, `${text} maturity`, facility.declareMaturityDefault.populateTransaction(classIndex));
+  await keepFacility(caller, { ...(await watchedOf(exit, address)), leaseIdsOf }, ({ kind }) => kind === "windUp");
+  const lotIds = await lotsOf(exit, address);
+  for (const lotId of lotIds) {
+    const assets = await answerOrRefusal(facility(address).auctionPriceAssets(lotId));
+    if (typeof assets === "bigint") exit.note(`Lot ${lotId} waits for a buyer, now at ${exit.amount(assets, address)}`);
   }
-  await attemptIfDue(
-    exit,
-    `start the enforcement of ${address} for good, because its lots are idle and the residual class is not repaid`,
-    facility.declareMaturityDefault.populateTransaction(classTokens.length - 1),
-  );
-}
-
-/** Takes the way out of the facility that is open to a lot, if there is one. */
-async function letGo(exit: Exit, address: string, lotId: bigint): Promise<void> {
-  const facility = exit.contracts.facility(address);
-  const priceOf = () => answerOrRefusal(facility.auctionPriceAssets(lotId));
-  await attemptIfDue(exit, `hand lot ${lotId} to its buyer`, facility.completePurchase.populateTransaction(lotId));
-  await attemptIfDue(exit, `release lot ${lotId}`, facility.release.populateTransaction(lotId));
-  const again = typeof (await priceOf()) === "bigint" ? " again, so that its price falls further" : "";
-  await attemptIfDue(
-    exit,
-    `start the auction of lot ${lotId}${again}`,
-    facility.startAuction.populateTransaction(lotId),
-  );
-  const assets = await priceOf();
-  if (typeof assets === "bigint") exit.note(`Lot ${lotId} waits for a buyer, now at ${exit.amount(assets, address)}`);
+  if (lotIds.length > 0) exit.note(`${address} stays open while lots are pledged to it`);
 }

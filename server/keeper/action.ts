@@ -1,12 +1,11 @@
+import type { DueCall } from "../actions/due/call.ts";
 import type { Cause, Wait } from "../protocol/waits.ts";
 
 type BondVerb = "slash" | "meet";
-type LeaseVerb = "pay" | "default";
 type MarketVerb = "clear" | "count" | "doubt" | "trust" | "reprice" | "void" | "assign" | "fill" | "close" | "refund";
 type Verb =
   | "record"
   | "settle"
-  | "collect"
   | "distribute"
   | "observe"
   | "appraise"
@@ -17,21 +16,9 @@ type Verb =
   | "unflag"
   | "liquidate";
 
-/** The functions of a facility that the warden calls. */
-export type WardenVerb =
-  | `${"declare" | "cure"}${"Ltv" | "Coverage" | "Country"}`
-  | `declare${"Failed" | "Amortisation" | "InterestDefault" | "MaturityDefault" | "Vacant"}`
-  | "startPerforming"
-  | "release"
-  | "ratchet"
-  | "completePurchase"
-  | "startAuction"
-  | "collect"
-  | "close";
-
 /** One thing the keeper did. */
 export interface KeeperAction {
-  readonly verb: Verb | LeaseVerb | MarketVerb | BondVerb | WardenVerb | "sync" | "fix" | "convert";
+  readonly verb: Verb | MarketVerb | BondVerb | DueCall["verb"] | "fix" | "convert";
   readonly subject: string;
 }
 

@@ -1,22 +1,23 @@
 import { isError } from "ethers";
 
+import { keepFacility, keepLease } from "../actions/due/duties.ts";
+import { nextPaymentOf } from "../actions/due/nextPayment.ts";
+import { duePeriods } from "../actions/due/periods.ts";
 import { isOlder } from "../older/marks.ts";
 import { answerOrRefusal, explainRevert, send, type Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { causeOf, waitText, type RentCause, type Wait } from "../protocol/waits.ts";
-import { nextPaymentOf, rentWaitOf, type EventFacts } from "../chain/paymentWait.ts";
-import { meteredPartOf, meterTimesOf } from "../chain/periodMeters.ts";
+import { rentWaitOf, type EventFacts } from "../chain/paymentWait.ts";
 import { convertedAssets, rateRayOf, vaultsOf } from "../protocol/currencies.ts";
 import type { Act, Isolate, KeeperAction, KeeperResult, LotWait, Turn } from "./action.ts";
 import { bondsKeeper } from "./bonds.ts";
-import { arrearsKeeper } from "./arrears.ts";
+import { callerOf } from "./caller.ts";
 import { keepVault, marketKeeper } from "./capital.ts";
 import { DAY_ERRAND_COUNT } from "./compute/errands.ts";
 import { computeKeeper } from "./compute/market.ts";
 import { currencyKeeper } from "./currencies.ts";
 import { openRecorder } from "./meters.ts";
-import { moneyKeeper } from "./money.ts";
 import { pledgedLots } from "./pledgedLots.ts";
 import { powerKeeper } from "./power.ts";
 import { valueKeeper } from "./values.ts";
@@ -72,7 +73,6 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
   };
   const keepCurrencies = currencyKeeper(contracts, deployment);
   const keepCompute = computeKeeper(contracts, deployment, { recorder, dustAssets, dayErrandCount });
-  const keepArrears = arrearsKeeper(contracts, dustAssets);
   const keepValue = valueKeeper(contracts, recorder, vaultsOf(deployment));
   const keepPower = powerKeeper(contracts, recorder, dustAssets);
   const keepBonds = bondsKeeper(contracts, deployment, dustAssets);
@@ -82,8 +82,19 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
     if (!older.has(address)) older.set(address, await isOlder("facility", contracts.facility(address)));
     return older.get(address)!;
   };
-  const bookMoney = moneyKeeper(contracts, dustAssets);
-  const review = facilityWarden(contracts, { recorder, pledgedTo });
+  const parts = { recorder, dustAssets, pledgedTo };
+  const review = facilityWarden(contracts, parts);
+
+  let hasOlderLeases: boolean | undefined;
+  /**
+   * The keeper declares a default only for a facility, which cannot decide for itself. It declares none on older
+   * leases, where a default frees the lessee from its firm months.
+   */
+  const keepArrears = async (leaseId: bigint, payee: string, turn: Turn): Promise<void> => {
+    hasOlderLeases ??= await isOlder("leases", leases);
+    const mayDefault = !hasOlderLeases && (await contracts.facilities.isFacility(payee));
+    await keepLease(callerOf(contracts, parts, turn), leaseId, ({ name }) => mayDefault || name !== "default");
+  };
 
   const isolate: Isolate = async (subject, keep) => {
     try {
@@ -121,7 +132,8 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
     const rents: Rents = { waiting: new Map(), leaseIds: new Map(), owingLotIds: new Set() };
     const leaseCount = await leases.leaseCount();
     for (let leaseId = 1n; leaseId <= leaseCount; leaseId++) {
-      const { terms, status } = await leases.lease(leaseId);
+      const lease = await leases.lease(leaseId);
+      const { terms, status } = lease;
       const { lotId } = terms;
       rents.leaseIds.set(lotId, [leaseId, ...(rents.leaseIds.get(lotId) ?? [])]);
       if (status.owedAssets > 0n) rents.owingLotIds.add(lotId);
@@ -129,14 +141,10 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
       const open: { periodIndex?: bigint; endedAt?: bigint; cause?: RentCause } = {};
       const doneCount = turn.actions.length;
       const failure = await turn.isolate(`lease ${leaseId}`, async () => {
-        for (let period = status.settledCount; period < status.endCount; period++) {
-          const { fromAt, untilAt } = await leases.periodAt(leaseId, period);
-          if (untilAt > turn.nowAt) break;
+        for await (const { period, untilAt, meterTimesAt } of duePeriods(contracts, leaseId, lease, turn.nowAt)) {
           open.periodIndex = period;
           open.endedAt = untilAt;
-          const metered = await meteredPartOf(contracts, terms, { fromAt, untilAt }, turn.nowAt);
-          const timesAt = await meterTimesOf(contracts, { leaseId, periodIndex: period }, metered);
-          open.cause = (await recorder.record(lotId, timesAt, turn)) ?? (await settle(leaseId, period, turn));
+          open.cause = (await recorder.record(lotId, meterTimesAt, turn)) ?? (await settle(leaseId, period, turn));
           if (open.cause !== undefined) break;
           open.periodIndex = undefined;
           rents.owingLotIds.add(lotId);
@@ -145,7 +153,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
       // The lease's last period may have been settled just now.
       const isEnding = status.settledCount === status.endCount || turn.actions.length > doneCount;
       if (status.owedAssets > 0n || (isEnding && status.prepaidAssets + status.depositAssets > 0n))
-        await turn.isolate(`arrears of lease ${leaseId}`, () => keepArrears(leaseId, turn));
+        await turn.isolate(`arrears of lease ${leaseId}`, () => keepArrears(leaseId, status.payee, turn));
       const { periodIndex, endedAt, cause } = open;
       if (periodIndex === undefined || endedAt === undefined) continue;
       const payee = await leases.payeeOf(leaseId);
@@ -227,7 +235,8 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
       await keepBonds(turn);
       for (const { address } of deployment.facilities) {
         await isolate(`payments of ${address}`, async () => {
-          await bookMoney(address, await isOlderFacility(address), turn);
+          const watched = { address, isOlder: await isOlderFacility(address), lotIds: () => pledgedTo(address) };
+          await keepFacility(callerOf(contracts, parts, turn), watched, ({ kind }) => kind === "money");
           await distribute(address, rents, incomes, turn);
         });
         await keepValue(address, turn);

@@ -1,7 +1,6 @@
-import { isHexString } from "ethers";
-
 import { HOUR_SEC } from "../../server/protocol/seconds.ts";
 import { demandContract } from "../../server/protocol/systemContracts.ts";
+import { expectedRefusal } from "../caller.ts";
 import { wantedGpus } from "./demand.ts";
 import type { MarketInputs } from "./inputs.ts";
 import type { HourResult, MarketResult } from "./result.ts";
@@ -34,12 +33,7 @@ export function buyersOf(stage: MarketStage, seriesId: bigint, { demand, rents }
 
   const attempt = async (sent: Promise<unknown>, reasons: readonly string[]) => {
     ++attempts.made;
-    await sent.catch((error: unknown) => {
-      // Hardhat's network in this process gives the data of a revert, but not its name.
-      const { data } = error as { data?: unknown };
-      if (!isHexString(data) || !reasons.includes(market.interface.parseError(data)?.name ?? "")) throw error;
-      ++attempts.refused;
-    });
+    if ((await expectedRefusal(sent, reasons)) !== undefined) ++attempts.refused;
   };
 
   return {

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { isFundingOver } from "../../../server/chain/fundingEnd.ts";
+import { isFundingOver } from "../../../server/actions/due/fundingEnd.ts";
 import { enforcementWorld, LOT_1, LOT_2 } from "../../contracts/enforcement-world.ts";
 import { at, DAY, USD } from "../../contracts/facility-world.ts";
 

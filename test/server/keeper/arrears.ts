@@ -4,6 +4,8 @@ import { id, toQuantity } from "ethers";
 import { payInvoice } from "../../../server/actions/operator/leases.ts";
 import { callsOf, type ActionContext } from "../../../server/actions/action.ts";
 import { seriesName } from "../../../server/protocol/compute/book.ts";
+import { openHolder, type Step } from "../../../server/exit/steps.ts";
+import { windUp } from "../../../server/exit/windUp.ts";
 import { send } from "../../../server/protocol/contracts.ts";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { domainOf, structOf } from "../../../server/protocol/typed.ts";
@@ -69,6 +71,23 @@ describe("the keeper and unpaid rent", function () {
     const dueAt = await owing(PLEDGED, { cureSec: 0n });
     expect(await turnAt(dueAt + DAY - 60)).to.deep.equal([]);
     expect(await turnAt(dueAt + DAY)).to.have.length(1);
+  });
+
+  it("has the same patience as a holder who winds the facility up", async () => {
+    const dueAt = await owing(PLEDGED, { cureSec: 0n });
+    const holder = await openHolder(s.deployment, s.provider, s.alice.address);
+    const offeredAt = async (at: number) => {
+      await s.reach(at);
+      const texts: string[] = [];
+      const offer = ({ text }: Step) => {
+        texts.push(text);
+        return Promise.resolve(false);
+      };
+      await windUp({ ...holder, offer, note: () => undefined }, { facility: s.facility });
+      return texts.filter((text) => text.includes("lease 2"));
+    };
+    expect(await offeredAt(dueAt + DAY - 60)).to.deep.equal([]);
+    expect(await offeredAt(dueAt + DAY)).to.deep.equal(["declare lease 2 in default, which ends it for good"]);
   });
 
   it("ends no lease for less than a day's rent, and none that pays an operator", async () => {

@@ -1,9 +1,13 @@
 import { expect } from "chai";
 import { ZeroHash } from "ethers";
 
+import { keepFacility } from "../../../server/actions/due/duties.ts";
+import type { Turn } from "../../../server/keeper/action.ts";
+import { callerOf, type CallerParts } from "../../../server/keeper/caller.ts";
 import { startKeeper, type Keeper } from "../../../server/keeper/keeper.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { FACILITY_STATES } from "../../../server/protocol/deal.ts";
+import { waitText, type Wait } from "../../../server/protocol/waits.ts";
 import { TestStable__factory } from "../../../types/factories/mocks/TestStable__factory.ts";
 import { createdIn, facilitySettings } from "../../../world/facility.ts";
 import { FIRST_EPOCH, FIRST_PAYMENT_AT, readingOf, startStage, wire, type Stage } from "../../worlds/withOracles.ts";
@@ -36,7 +40,9 @@ describe("the keeper and a facility", function () {
   const warden = (deployment = stage.world.deployment) => startKeeper(stage.contracts, deployment, { isWarden: true });
   const verbs = async (keeper: Keeper, at: number) => {
     await stage.advanceTo(at);
-    return (await keeper.run(BigInt(at))).actions.map(({ verb }) => verb);
+    const { actions, waiting } = await keeper.run(BigInt(at));
+    expect(waiting.map(waitText).join("\n"), "an unexpected refusal").not.to.include("Facility_");
+    return actions.map(({ verb }) => verb);
   };
   const state = async (of = address) => FACILITY_STATES[Number(await stage.contracts.facility(of).state())];
   const coin = () =>
@@ -108,6 +114,17 @@ describe("the keeper and a facility", function () {
     expect(await state()).to.equal("Closed");
     await send(coin().mint(address, 1_000_000n));
     expect(await verbs(keeper, at + 60)).to.include("sync");
+  });
+
+  it("reports a refusal that does not mean that the call is not due, and goes on with the next lot", async () => {
+    const waits: Wait[] = [];
+    const turn = { defer: (wait: Wait) => void waits.push(wait) } as unknown as Turn;
+    const watched = { address, isOlder: false, lotIds: () => Promise.resolve([98n, 1n, 99n]) };
+    await keepFacility(callerOf(stage.contracts, {} as CallerParts, turn), watched, ({ name }) => name === "auctions");
+    expect(waits.map(({ subject }) => subject)).to.deep.equal(
+      [98, 99].map((id) => `startAuction lot ${id} of ${address}`),
+    );
+    expect(waitText(waits[0]!)).to.include("Facility_NotPledged");
   });
 
   it("ends a raise whose time is over", async () => {

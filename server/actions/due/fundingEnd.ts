@@ -1,5 +1,5 @@
-import { answerOr, type Contracts } from "../protocol/contracts.ts";
-import { DAY_SEC } from "../protocol/units.ts";
+import { answerOr, type Contracts } from "../../protocol/contracts.ts";
+import { DAY_SEC } from "../../protocol/units.ts";
 
 /** A facility with terms gives its sponsor so long to draw. */
 const FUNDING_SEC = 31n * DAY_SEC;

@@ -1,0 +1,65 @@
+import { answerOrRefusal } from "../../protocol/contracts.ts";
+import { Refusal } from "../../protocol/refusal.ts";
+import type { Review } from "./call.ts";
+
+const CURABLE = ["Facility_CureRuns", "Facility_CashCovers"];
+const NO_INTEREST_DEFAULT = [...CURABLE, "Facility_NotMostSenior", "Facility_NothingMissed"];
+const NO_MATURITY_DEFAULT = [...CURABLE, "Facility_NotMatured", "Facility_NotSenior", "Facility_RentSuffices"];
+const LOT_STAYS = ["Facility_SeniorsOwed", "Facility_LotLeased", "Facility_LotBought"];
+
+/** Starts enforcement for the first default that a class has. */
+export async function declareDefaults({ address, facility, call }: Review): Promise<void> {
+  const classCount = await facility.classCount();
+  const start = `start the enforcement of ${address} for good, because`;
+  for (let index = 0n; index < classCount; index++) {
+    const about = `class ${index}`;
+    const interest = { about, text: `${start} ${about} missed its interest`, notDue: NO_INTEREST_DEFAULT };
+    const isMissed = (await facility.missedAt(index)) > 0n;
+    if (isMissed && (await call("declareInterestDefault", [index], interest)) === undefined) return;
+    const isSenior = index < classCount - 1n;
+    const cause = isSenior ? `${about} missed its maturity` : "its lots are idle and the residual class is not repaid";
+    const maturity = { about, text: `${start} ${cause}`, notDue: NO_MATURITY_DEFAULT };
+    if ((await call("declareMaturityDefault", [index], maturity)) === undefined) return;
+  }
+}
+
+export async function completePurchases({ lotIds, call }: Review): Promise<void> {
+  const notDue = ["Facility_NotBought", "Facility_LeaseUnsettled"];
+  for (const lotId of await lotIds())
+    await call("completePurchase", [lotId], { about: `lot ${lotId}`, text: `hand lot ${lotId} to its buyer`, notDue });
+}
+
+export async function declareVacancies({ lotIds, leaseIdsOf, call }: Review): Promise<void> {
+  const notDue = ["Facility_NoVacancies", "Facility_NotVacant", "Facility_VacancyShown"];
+  for (const lotId of await lotIds()) {
+    const details = { about: `lot ${lotId}`, text: `declare lot ${lotId} vacant`, notDue };
+    for (const leaseId of leaseIdsOf?.(lotId) ?? []) await call("declareVacant", [lotId, leaseId], details);
+  }
+}
+
+export async function releaseLots({ lotIds, call }: Review): Promise<void> {
+  const notDue = [...LOT_STAYS, "Facility_ResidualOwed", "Compute_HoursIssued"];
+  for (const lotId of await lotIds())
+    await call("release", [lotId], { about: `lot ${lotId}`, text: `release lot ${lotId}`, notDue });
+}
+
+export async function startAuctions({ address, facility, isOlder, state, lotIds, call }: Review): Promise<void> {
+  const notDue = [...LOT_STAYS, "Facility_ClassesCovered", "Facility_AuctionRunning"];
+  for (const lotId of await lotIds()) {
+    const price = await answerOrRefusal(facility.auctionPriceAssets(lotId));
+    const isOffered = !(price instanceof Refusal && price.code === "Facility_NoAuction");
+    // Outside enforcement, another start lowers the price only in an older facility.
+    if (isOffered && state !== "Enforcement" && !isOlder) continue;
+    const text = `start the auction of lot ${lotId}${isOffered ? " again, so that its price falls further" : ""}`;
+    const obstacle = await call("startAuction", [lotId], { about: `lot ${lotId}`, text, notDue });
+    // A price that is held for a hand-over can cover the classes. It voids the auctions once anybody collects.
+    if (isOffered && !isOlder && obstacle === "Facility_ClassesCovered")
+      await call("collect", [], { text: `end the auctions of ${address}, because its cash covers all classes` });
+  }
+}
+
+export async function close({ address, facility, call }: Review): Promise<void> {
+  if ((await facility.lotCount()) > 0n) return;
+  const notDue = ["Facility_SeniorsOwed", "Facility_PaymentDue", "Facility_RentOutstanding", "Facility_RentAwaited"];
+  await call("close", [], { text: `close ${address} for good; what it cannot repay is lost`, notDue });
+}
