@@ -1,9 +1,11 @@
+import { createRequire } from "node:module";
 import { expect } from "chai";
 import { config } from "hardhat";
 import type { CompilerInput, CompilerOutput } from "hardhat/types/solidity";
 import { compile } from "../../scripts/compiler/hooks.ts";
 import { shared } from "../../scripts/compiler/jobs.ts";
 import { compileOwn } from "../../scripts/compiler/ownCode.ts";
+import { compileJson } from "../../scripts/compiler/solc.ts";
 
 const HEAD = "// SPDX-License-Identifier: MIT\npragma solidity 0.8.37;\n";
 const SOURCES = {
@@ -20,6 +22,23 @@ const INPUT: CompilerInput = {
     outputSelection: { "*": { "": ["ast"], "*": ["abi", "evm.bytecode.object", "evm.methodIdentifiers"] } },
   },
 };
+
+describe("the compiler with its calls in WebAssembly", () => {
+  it("answers as the plain package does, also where it throws inside or asks for a file", () => {
+    const plain = createRequire(import.meta.url)("solc") as { compile(input: string, callbacks: object): string };
+    const read = (path: string) => ({ contents: INPUT.sources[path]!.content });
+    for (const [text, expected] of [
+      ["contract Till { function ( }", "ParserError"],
+      ["contract Till { Unknown a; }", "DeclarationError"],
+      [SOURCES["Till.sol"], "coinCount()"],
+    ] as const) {
+      const input = { ...INPUT, sources: { "Till.sol": { content: HEAD + text } } };
+      expect(compileJson(input, read))
+        .to.equal(plain.compile(JSON.stringify(input), { import: read }))
+        .and.contain(expected);
+    }
+  });
+});
 
 describe("the jobs of the compiler", () => {
   const { overrides } = config.solidity.profiles["default"]!;
