@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { read } from "./project.ts";
 import { codeDirections, importCycles } from "./rules/imports.ts";
-import { codeModule, starExports } from "./rules/typescript.ts";
+import { codeModule, spreadLiterals, starExports } from "./rules/typescript.ts";
 
 describe("TypeScript", () => {
   const files = read("", ".ts", ".tsx");
@@ -90,6 +90,15 @@ describe("TypeScript", () => {
         { path: "server/b.ts", text: 'import type { A } from "./a.ts";' },
       ];
       expect(importCycles(pair.map(codeModule))).to.deep.equal(["server/a.ts → server/b.ts → server/a.ts"]);
+    });
+  });
+
+  describe("literals", () => {
+    it("are not spread into literals", () => expect(spreadLiterals(files)).to.deep.equal([]));
+
+    it("fails on an object or an array, not on the result of a call", () => {
+      const found = (text: string) => spreadLiterals([{ path: "a.ts", text }]).length;
+      expect(["f({...{a}})", "f([...[1]])", "f([...[1].map(g)])"].map(found)).to.deep.equal([1, 1, 0]);
     });
   });
 

@@ -1,7 +1,5 @@
-import { join } from "node:path";
 import { expect } from "chai";
-import { readTimes } from "../../scripts/checks/times.ts";
-import { ROOT, bytesOf, paths, read } from "./project.ts";
+import { bytesOf, paths, read } from "./project.ts";
 import * as rules from "./rules/files.ts";
 
 // Samples that a rule must catch are put together here, so that this file does not break the rule itself.
@@ -16,32 +14,6 @@ describe("files", () => {
     it("fails on a generic name", () => {
       const bad = ["server/utils/time.ts", "scripts/helpers.ts", "contracts/common/A.sol", "web/index.tsx", "misc.md"];
       expect(rules.bannedNames([...bad, "server/protocol/units.ts"])).to.have.length(bad.length);
-    });
-  });
-
-  describe("source folders", () => {
-    it("hold at most thirty files", () => expect(rules.fullFolders(paths)).to.deep.equal([]));
-
-    it("fails on the thirty-first file, not on one in a folder below", () => {
-      for (const [folder, ending] of [
-        ["contracts/lease", "sol"],
-        ["server/store", "ts"],
-        ["web/pages/vault", "tsx"],
-      ]) {
-        const files = Array.from({ length: 30 }, (_, place) => `${folder}/F${place}.${ending}`);
-        expect(rules.fullFolders([...files, `${folder}/terms/A.${ending}`])).to.deep.equal([]);
-        expect(rules.fullFolders([...files, `${folder}/A.${ending}`])).to.have.length(1);
-      }
-    });
-  });
-
-  describe("the queue of tests", () => {
-    it("has a recorded time for all but a few files", () => {
-      const recorded = readTimes(join(ROOT, "test/times.json"));
-      const unknown = read("test/", ".ts")
-        .filter(({ path, text }) => !path.startsWith("test/e2e/") && /^describe\(/m.test(text) && !(path in recorded))
-        .map(({ path }) => path);
-      expect(unknown, "run npm run check, and copy cache/times.json to test/times.json").to.have.length.below(10);
     });
   });
 

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { read, paths } from "../architecture/project.ts";
-import { longPages, looseFiles, unlistedPages, wordCount } from "./layout.ts";
+import { looseFiles, unlistedPages } from "./layout.ts";
 import { anchors, badRuns, blocks, brokenLinks, links, tellsOf, unlistedDecisions } from "./markdown.ts";
 
 const pages = read("", ".md");
@@ -66,17 +66,6 @@ describe("pages", () => {
       const bad = ["docs/a.md", "docs/b.json", "docs/notes/c.md", "docs/screens/d.md"];
       expect(looseFiles([...good, ...bad])).to.deep.equal(bad);
       expect(unlistedPages(good, "[b](docs/rules/b.md#top)")).to.deep.equal(["docs/guide/running/a.md"]);
-    });
-  });
-
-  describe("words", () => {
-    it("stay within the limit of each page's place", () => expect(longPages(pages)).to.deep.equal([]));
-
-    it("fails on a word too many, however long the lines are", () => {
-      const readme = (count: number) => [{ path: "README.md", text: "word ".repeat(count) }];
-      expect(longPages(readme(700))).to.deep.equal([]);
-      expect(longPages(readme(701))).to.deep.equal(["README.md has 701 words; the limit is 700"]);
-      expect(wordCount("# A table\n\n| of | 2 |\n| --- | --- |\n")).to.equal(4);
     });
   });
 

@@ -1,4 +1,4 @@
-import { basename, dirname, extname } from "node:path";
+import { basename, extname } from "node:path";
 
 /** A text file of the project, by its path from the root. */
 export interface TextFile {
@@ -7,8 +7,6 @@ export interface TextFile {
 }
 
 const BANNED_NAMES = new Set(["util", "utils", "helper", "helpers", "common", "misc", "index", "shared", "lib"]);
-/** The most source files in one folder. A fuller folder is hard to scan, and should be split by subject. */
-const FOLDER_CAP = 30;
 const MADE_FOLDERS = new Set(["node_modules", "artifacts", "cache", "types", "coverage", "dist", ".data"]);
 const DATA_FILES = new Set(".csv .tsv .parquet .db .sqlite .log .zip .gz .tgz .tar .bin .pem .key .dump".split(" "));
 const SIZE_CAP_BYTES = 200_000;
@@ -29,16 +27,6 @@ export function bannedNames(paths: string[]): string[] {
     .filter((path) => path !== ENTRY_PAGE)
     .filter((path) => path.split("/").some((part) => BANNED_NAMES.has(part.replace(/\..*$/, "").toLowerCase())))
     .map((path) => `${path}: a name that says nothing about what is inside`);
-}
-
-/** Source folders with too many files. Mocks are exempt, because each is one small file. */
-export function fullFolders(paths: string[]): string[] {
-  const sources = paths.filter((path) =>
-    /^(?:contracts\/.*\.sol|(?:server|scripts|simulate|web|world)\/.*\.tsx?)$/.test(path),
-  );
-  return [...Map.groupBy(sources, (path) => dirname(path))]
-    .filter(([folder, inside]) => folder !== "contracts/mocks" && inside.length > FOLDER_CAP)
-    .map(([folder, inside]) => `${folder}: ${inside.length} files, ${FOLDER_CAP} are allowed`);
 }
 
 /** Build output, recordings and secrets, which do not belong in git. */

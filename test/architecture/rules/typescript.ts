@@ -35,3 +35,15 @@ export function starExports(files: TextFile[]): string[] {
     )
     .map(({ path }) => `${path}: export *`);
 }
+
+/** Literals that are spread into a literal of their own kind. The linter has no rule for this. */
+export function spreadLiterals(files: TextFile[]): string[] {
+  const hasOne = (node: ts.Node): boolean | undefined =>
+    (ts.isSpreadAssignment(node) && ts.isObjectLiteralExpression(node.expression)) ||
+    (ts.isArrayLiteralExpression(node) &&
+      node.elements.some((one) => ts.isSpreadElement(one) && ts.isArrayLiteralExpression(one.expression))) ||
+    ts.forEachChild(node, hasOne);
+  return files
+    .filter((file) => /\.\.\.[[{]/.test(file.text) && hasOne(parse(file)))
+    .map(({ path }) => `${path}: a literal is spread into a literal; write its fields where they belong`);
+}
