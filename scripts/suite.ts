@@ -2,11 +2,14 @@
 // set, the contracts are not compiled before; the Solidity tests always are. If SUITE_TIMES names a file, each
 // test file's time is written there. It exits when the runner is done, even if a test left something open.
 import { setTimeout as sleep } from "node:timers/promises";
+import fc from "fast-check";
 import hre from "hardhat";
 import { timingReporter } from "./checks/timingReporter.ts";
 
 // A busy machine is no reason for a server in a test to refuse requests.
 process.env["RACKBOND_MAX_DELAY_MS"] ??= "60000";
+// A property test without a seed of its own tries the same cases in each run.
+fc.configureGlobal({ seed: Number(process.env["SUITE_SEED"] ?? 1) });
 
 const [runner = "mocha", ...testFiles] = process.argv.slice(2);
 const noCompile = process.env["SUITE_BUILT"] === "true";

@@ -73,8 +73,8 @@ export interface RunOptions {
   root?: string;
   /** The runner is killed after this time. */
   limitMs?: number;
-  /** Show the output in one piece at the end, for when several run at a time. */
-  isWhole?: boolean;
+  /** Show the output only if the run fails, in one piece. Otherwise only skipped tests are named. */
+  isQuiet?: boolean;
   /** The stream for the output; by default standard output. */
   shown?: NodeJS.WritableStream;
 }
@@ -99,11 +99,11 @@ export async function runScript(name: string, options: RunOptions = {}): Promise
 }
 
 async function runNode(what: string, args: string[], options: RunOptions) {
-  const { env = {}, root, limitMs = LIMIT_MS, isWhole = false, shown = process.stdout } = options;
+  const { env = {}, root, limitMs = LIMIT_MS, isQuiet = false, shown = process.stdout } = options;
   const child = spawn(process.execPath, args, {
     cwd: root,
     env: { ...process.env, ...env },
-    stdio: ["ignore", "pipe", isWhole ? "pipe" : "inherit"],
+    stdio: ["ignore", "pipe", isQuiet ? "pipe" : "inherit"],
   });
   const streams = [child.stdout, child.stderr].filter((stream) => stream !== null);
   const limit = new AbortController();
@@ -114,7 +114,7 @@ async function runNode(what: string, args: string[], options: RunOptions) {
   let output = "";
   for (const stream of streams) {
     stream.setEncoding("utf8").on("data", (text: string) => {
-      if (!isWhole) shown.write(text);
+      if (!isQuiet) shown.write(text);
       output += text;
     });
   }
@@ -126,7 +126,7 @@ async function runNode(what: string, args: string[], options: RunOptions) {
   clearTimeout(timer);
   const isLate = limit.signal.aborted;
   for (const stream of streams) stream.destroy();
-  if (isWhole) shown.write(output);
+  if (isQuiet) shown.write(code === 0 ? (output.match(/^ {2}not run: .*\n/gm) ?? []).join("") : output);
   if (isLate) console.error(`${what} took more than ${limitMs / 60_000} minutes and was stopped.`);
   return { output, code, isLate };
 }

@@ -2,51 +2,47 @@ import { dirname } from "node:path/posix";
 
 import type { Times } from "./times.ts";
 
-// Decides by the recorded times which files `npm test` runs, which share a process, and what starts first.
+// Paths decide which tests run and which share a process. Recorded times decide only what starts first.
 
-/**
- * The recorded seconds of the files of `npm test`. Four run at a time, so that this leaves room for the compiler within
- * eight minutes on a machine that is half as fast.
- */
-export const SHORT_SEC = 480;
-/** Files share a process up to this time, because starting one takes some seconds. */
-const GROUP_SEC = 60;
+/** The folders and files of `npm test`. */
+export const SHORT_PATHS = [
+  "test/architecture",
+  "test/contracts",
+  "test/docs",
+  "test/job/payout.ts",
+  "test/server/model",
+  "test/server/protocol",
+  "test/snapshots",
+  "test/web",
+];
+/** Their oracles vote in short rounds of real time, which a busy machine would miss. So nothing runs beside them. */
+export const ALONE_PATHS = ["test/findings/server/oracles.ts", "test/job/chaos.ts", "test/server/oracle"];
+/** Their files run whole programs, for a minute or more each. */
+const SLOW_PATHS = ["test/job", "test/packages"];
+/** How many files share a process, because starting one takes some seconds. */
+const [GROUP_COUNT, SLOW_GROUP_COUNT] = [30, 3];
 /** What a file without a record is assumed to take. */
 const UNKNOWN_SEC = 5;
 
-const secOf = (times: Times, name: string) => times[name]?.elapsedSec ?? UNKNOWN_SEC;
-
-/** The recorded time of files or checks together. */
-export function totalSec(names: readonly string[], times: Times): number {
-  return names.reduce((sum, name) => sum + secOf(times, name), 0);
-}
-
-/** The files of `npm test`: new ones, and as many tests as fit into its time, the quickest first. */
-export function shortFilesOf(files: readonly string[], times: Times): string[] {
-  const secPerTest = (file: string) => times[file]!.elapsedSec / Math.max(1, times[file]!.testCount);
-  const recorded = files.filter((file) => file in times).sort((a, b) => secPerTest(a) - secPerTest(b));
-  let sumSec = 0;
-  const fitting = new Set(recorded.filter((file) => (sumSec += secOf(times, file)) <= SHORT_SEC));
-  return files.filter((file) => fitting.has(file) || !(file in times));
+/** Whether a file is one of the paths, or lies below one. */
+export function isWithin(paths: readonly string[], file: string): boolean {
+  return paths.some((path) => file === path || file.startsWith(`${path}/`));
 }
 
 /**
  * Divides test files into groups, one for each process. A group has files of one folder only: they share their set-up,
  * and a simulated chain changes how chai compares numbers in its process.
  */
-export function groupsOf(files: readonly string[], times: Times): string[][] {
-  return [...Map.groupBy(files.toSorted(), dirname).values()].flatMap((inside) => {
-    const groups: string[][] = [];
-    for (const file of inside) {
-      const group = groups.find((one) => totalSec([...one, file], times) <= GROUP_SEC);
-      if (group === undefined) groups.push([file]);
-      else group.push(file);
-    }
-    return groups;
+export function groupsOf(files: readonly string[]): string[][] {
+  const kindOf = (file: string) => `${dirname(file)} ${isWithin(ALONE_PATHS, file)} ${isWithin(SHORT_PATHS, file)}`;
+  return [...Map.groupBy(files.toSorted(), kindOf).values()].flatMap((inside) => {
+    const count = Math.ceil(inside.length / (isWithin(SLOW_PATHS, inside[0]!) ? SLOW_GROUP_COUNT : GROUP_COUNT));
+    return [...Map.groupBy(inside, (_, index) => Math.floor((index * count) / inside.length)).values()];
   });
 }
 
 /** The jobs with the longest first, so that none is still running when the others have ended. */
 export function longestFirst<Job extends { readonly names: readonly string[] }>(jobs: Job[], times: Times): Job[] {
-  return jobs.toSorted((a, b) => totalSec(b.names, times) - totalSec(a.names, times));
+  const secOf = ({ names }: Job) => names.reduce((sum, name) => sum + (times[name]?.elapsedSec ?? UNKNOWN_SEC), 0);
+  return jobs.toSorted((a, b) => secOf(b) - secOf(a));
 }

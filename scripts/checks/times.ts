@@ -1,7 +1,7 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 
-// How long each test file and each check takes. The times decide what runs first and what `npm test` has room for.
+// How long each test file and each check takes. The times decide only what runs first.
 
 /** What a test file or a check took, beside the other processes of its run. */
 export interface Time {
@@ -16,7 +16,9 @@ export type Times = Readonly<Record<string, Time>>;
 
 type Row = [elapsedSec: number, processorSec: number, testCount: number];
 
+/** The times in a file; none if it does not exist. */
 export function readTimes(file: string): Times {
+  if (!existsSync(file)) return {};
   const rows = Object.entries(JSON.parse(readFileSync(file, "utf8")) as Record<string, Row>);
   return Object.fromEntries(
     rows.map(([name, [elapsedSec, processorSec, testCount]]) => [name, { elapsedSec, processorSec, testCount }]),

@@ -17,7 +17,7 @@ import { domainOf } from "../../server/protocol/typed.ts";
 import { startJob, type Hour, type Job } from "../../world/job.ts";
 import { readOptions } from "../../world/options.ts";
 import { getJson } from "../worlds/withProgram.ts";
-import { IS_DEEP } from "./mainJob.ts";
+import { IS_DEEP } from "../deep.ts";
 
 // The same hours twice: in one world all are live, in the other most are written in bulk.
 

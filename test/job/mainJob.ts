@@ -8,9 +8,6 @@ import type { Deployment } from "../../server/protocol/deployment.ts";
 
 // The main job as people run it, in a process of its own.
 
-/** Whether every hour runs through the live oracles. Otherwise most are written in bulk. */
-export const IS_DEEP = process.env["SUITE_DEEP"] === "true";
-
 /** How a run of the main job ended, and what it printed. */
 export interface Outcome {
   code: number | null;

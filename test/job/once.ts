@@ -9,7 +9,8 @@ import { audit } from "../../server/cli/audit/command.ts";
 import { contractsAt } from "../../server/protocol/contracts.ts";
 import { parseDeployment } from "../../server/protocol/deployment.ts";
 import { LOCAL_CHAIN_ID, startChain, type LocalChain } from "../../world/chain.ts";
-import { IS_DEEP, epochsFromStart, reportedEpochs, runJob, type Outcome } from "./mainJob.ts";
+import { IS_DEEP } from "../deep.ts";
+import { epochsFromStart, reportedEpochs, runJob, type Outcome } from "./mainJob.ts";
 import { readLedger, readTransfers, type Ledger } from "./ledger.ts";
 
 // A month of the main job, of which the two days from the month's end to its payment date are live. A second reader of

@@ -8,7 +8,8 @@ import { JsonRpcProvider } from "ethers";
 import { audit } from "../../server/cli/audit/command.ts";
 import { parseDeployment } from "../../server/protocol/deployment.ts";
 import { LOCAL_CHAIN_ID, startChain, type LocalChain } from "../../world/chain.ts";
-import { IS_DEEP, epochsFromStart, reportedEpochs, runJob, type Outcome } from "./mainJob.ts";
+import { IS_DEEP } from "../deep.ts";
+import { epochsFromStart, reportedEpochs, runJob, type Outcome } from "./mainJob.ts";
 
 // The first days of the main job. test/job/once.ts runs a whole month.
 

@@ -1,30 +1,39 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { expect } from "chai";
 import { runScript, runTests } from "../../scripts/checks/runner.ts";
-import { SHORT_SEC, groupsOf, longestFirst, shortFilesOf } from "../../scripts/checks/schedule.ts";
+import { ALONE_PATHS, SHORT_PATHS, groupsOf, isWithin, longestFirst } from "../../scripts/checks/schedule.ts";
 import { readTimes, slowestLines, writeTimes } from "../../scripts/checks/times.ts";
 import { put } from "../../scripts/packages/files.ts";
 
 const time = (elapsedSec: number, testCount = 1) => ({ elapsedSec, processorSec: elapsedSec / 2, testCount });
 
 describe("the queue of tests", () => {
-  it("gives npm test new files, and the quickest tests that fit into its time", () => {
-    const times = { slow: time(30), many: time(SHORT_SEC - 20, 1000), quick: time(10, 100), middle: time(10, 2) };
-    const short = shortFilesOf(["slow", "many", "new", "quick", "middle"], times);
-    expect(short).to.deep.equal(["many", "new", "quick", "middle"]);
+  it("chooses files by their folder or whole name, and names only paths that exist", () => {
+    const files = ["test/web/a.ts", "test/web/b/c.ts", "test/webhooks/a.ts", "test/job/payout.ts", "test/job/once.ts"];
+    expect(files.filter((file) => isWithin(SHORT_PATHS, file))).to.deep.equal([files[0], files[1], files[3]]);
+    expect([...SHORT_PATHS, ...ALONE_PATHS].filter((path) => !existsSync(path))).to.deep.equal([]);
   });
 
-  it("has each file once, in groups of one folder and at most a minute, and a longer file alone", () => {
-    const times = { "a/1": time(40), "a/2": time(100), "a/3": time(30), "a/4": time(20), "b/1": time(1) };
-    expect(groupsOf(["b/1", "a/4", "a/3", "a/2", "a/1", "a/new"], times)).to.deep.equal([
-      ["a/1", "a/4"],
-      ["a/2"],
-      ["a/3", "a/new"],
+  it("groups files by folder and name, and keeps apart those that run alone", () => {
+    const jobs = (...names: string[]) => names.map((name) => `test/job/${name}.ts`);
+    expect(groupsOf([...jobs("e", "d", "chaos", "b", "a"), "b/1", "a/2", "a/1"])).to.deep.equal([
+      ["a/1", "a/2"],
       ["b/1"],
+      jobs("a", "b"),
+      jobs("d", "e"),
+      jobs("chaos"),
     ]);
+  });
+
+  it("refuses a folder without tests before it runs anything", () => {
+    const args = ["scripts/test.ts", "all", "./test/web/", "test/finding"];
+    const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
+    expect([status, stdout]).to.deep.equal([1, ""]);
+    expect(stderr).to.match(/^test\/finding has no tests/);
   });
 
   it("begins with the longest job", () => {
@@ -76,6 +85,26 @@ describe("the times of a run", () => {
     const options = { env: { SUITE_BUILT: "true" }, shown: new PassThrough().resume() };
     const outcome = await runTests("mocha", [join(folder, "fails.mjs")], options);
     expect(outcome).to.include({ failed: 2, firstFailure: "a till adds up: Error: one short" });
+  });
+
+  it("may be missing", () => expect(readTimes(join(folder, "none.json"))).to.deep.equal({}));
+
+  it("come with nothing but the skipped tests, or with the failures in full", async () => {
+    const shownFor = async (body: string) => {
+      const tests = `it("opens", () => {}); it("prints"); it("adds up", () => { ${body} });`;
+      put(
+        folder,
+        "quiet.mjs",
+        `import fc from "${import.meta.resolve("fast-check")}"; describe("a till", () => { ${tests} });`,
+      );
+      const shown = new PassThrough();
+      const env = { SUITE_BUILT: "true", SUITE_TIMES: join(folder, "quiet.json"), SUITE_SEED: "77" };
+      await runTests("mocha", [join(folder, "quiet.mjs")], { env, shown, isQuiet: true });
+      return String(shown.read());
+    };
+    expect(await shownFor(`console.log("noise");`)).to.equal("  not run: a till prints\n");
+    const failed = await shownFor("fc.assert(fc.property(fc.nat(), () => false));");
+    expect(failed).to.contain("seed: 77,").and.contain("quiet.mjs:1:").and.not.contain("opens");
   });
 
   it("count a check as one test, which fails by its exit code", async () => {

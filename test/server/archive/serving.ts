@@ -3,15 +3,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import retry from "p-retry";
 
 import type { EpochDetail } from "../../../server/schemas/api.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { openArchive } from "../../../server/store/archive/archive.ts";
 import { filesIn } from "../../../server/store/files.ts";
 import { startJob, type Job } from "../../../world/job.ts";
+import { until } from "../../../world/until.ts";
 import { runHere } from "../../worlds/commands.ts";
-import { copyMonth, optionsIn } from "../../worlds/month.ts";
+import { optionsIn } from "../../worlds/month.ts";
 import { all, damage, filesBelow } from "./hours.ts";
 
 describe("the main job with an archive", function () {
@@ -24,7 +24,10 @@ describe("the main job with an archive", function () {
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-serving-"));
-    await copyMonth(folder);
+    // Ten days: a report is Final after one, and its readings are kept for eight more.
+    job = await startJob(optionsIn(folder), () => undefined);
+    for (let day = 0; day < 10; day++) await job.passInBulk(Infinity);
+    await job.stop();
     process.env["RACKBOND_ARCHIVE_SEC"] = "1";
     job = await startJob(optionsIn(folder), () => undefined).finally(() => delete process.env["RACKBOND_ARCHIVE_SEC"]);
   });
@@ -41,8 +44,9 @@ describe("the main job with an archive", function () {
     const [dataHash, unread, files] = [await hashOf(epoch), await hashOf(epoch - 1n), filesIn(at("files"))];
     const text = `${(await all(files.open("readings", dataHash))).join("\n")}\n`;
     const detail: unknown = await (await get(`/v1/epochs/${epoch}`)).json();
-    const isPruned = async () => expect(await files.has("readings", dataHash)).to.equal(false);
-    await retry(isPruned, { retries: 3_000, factor: 1, minTimeout: 100 });
+    const isWaiting = async () => /^rackbond_unarchived_epochs [1-9]/m.test(await (await get("/metrics")).text());
+    await until(isWaiting, "hours that are not archived yet");
+    await until(async () => !(await files.has("readings", dataHash)), "the hour's pruning", { limitMs: 300_000 });
 
     await job!.passHour();
     expect(await (await get(`/v1/epochs/${epoch}`)).json()).to.deep.equal(detail);
@@ -53,7 +57,6 @@ describe("the main job with an archive", function () {
     const deviceId = /"deviceId":"(\w+)"/.exec(text)![1]!;
     for (const path of [`devices/${deviceId}/proof`, "lots/1/proof"])
       expect(await (await get(`/v1/epochs/${epoch}/${path}`)).text()).to.contain(deviceId);
-    expect(await (await get("/metrics")).text()).to.match(/^rackbond_unarchived_epochs [1-9]/m);
 
     rmSync(filesBelow(at("files/archive/devices")).find((path) => path.includes(unread))!);
     const { status, headers } = await get(`/v1/files/readings/${unread}`, "zstd");
