@@ -1,5 +1,5 @@
 // Brings what a clean clone lacks, before `npm start` and `npm test`: the locked packages, the compiled contracts, then
-// the built portal.
+// the built portal. With --no-mocks, the first build leaves out the contracts that only tests use.
 // Plain JavaScript without packages, for Node 20, 22 and 24. What it says goes to standard error.
 
 import { spawn, spawnSync } from "node:child_process";
@@ -17,6 +17,7 @@ const bin = at("node_modules", ".bin");
 const installedMarker = at("node_modules", ".rackbond-installed");
 const builtMarker = at("cache", "rackbond-built");
 const portalMarker = at("cache", "rackbond-portal");
+const addressedLock = at("npm-shrinkwrap.json");
 const lockFile = at(".data", "setup.lock");
 
 class SetupError extends Error {}
@@ -145,6 +146,24 @@ function packagesWanted() {
 
 const packagesThere = () => contentOf(installedMarker) === packagesWanted() && existsSync(join(bin, "node"));
 
+/**
+ * Writes a copy of the lock file with the address of each archive in the user's registry; npm prefers a file of that
+ * name. Without addresses, npm spends half of its time on reading each package's list of versions. The checksums stay.
+ */
+async function writeAddressedLock() {
+  const locked = JSON.parse(readFileSync(at("package-lock.json"), "utf8"));
+  const archives = Object.entries(locked.packages ?? {}).filter(([, { integrity }]) => integrity !== undefined);
+  if (archives.length === 0) return;
+  const { output } = await run("npm", ["config", "get", "registry"], outerPath);
+  const registry = /^(https?:\S+?)\/?$/m.exec(output)?.[1];
+  if (registry === undefined) return;
+  for (const [path, entry] of archives) {
+    const name = entry.name ?? path.split("node_modules/").at(-1);
+    entry.resolved ??= `${registry}/${name}/-/${name.split("/").at(-1)}-${entry.version}.tgz`;
+  }
+  writeFileSync(addressedLock, JSON.stringify(locked));
+}
+
 async function installPackages() {
   const { dependencies } = JSON.parse(readFileSync(at("package.json"), "utf8"));
   const ci = ["ci", "--include=dev", "--include=optional", "--no-audit", "--no-fund", "--no-progress"];
@@ -156,7 +175,12 @@ async function installPackages() {
   rmSync(installedMarker, { force: true });
   const what = `installing packages${borrowed ? ` through Node ${dependencies.node}` : ""}`;
   await timed(what, async () => {
-    const { ok, output, missing } = await run(command, args, outerPath);
+    await writeAddressedLock();
+    let result = await run(command, args, outerPath);
+    rmSync(addressedLock, { force: true });
+    // A registry may keep its archives at other addresses.
+    if (!result.ok && /\bE4\d\d\b/.test(result.output)) result = await run(command, args, outerPath);
+    const { ok, output, missing } = result;
     if (missing) throw new SetupError(`${command} was not found.\n  Remedy: install npm (it comes with Node.js).`);
     if (!ok) throw explain("the packages could not be installed", output);
   });
@@ -176,23 +200,34 @@ async function installPackages() {
 
 // Contracts
 
+const hasMocks = !process.argv.includes("--no-mocks");
+const WITHOUT_MOCKS = " without mocks";
+/** The demo and the simulations need test money and its exchange rate. Only tests use the other mocks. */
+const TEST_MOCK = /^mocks[\\/](?!(?:TestStable|MockCoin|MockFeed)\.sol$)/;
+const contractFiles = () => readdirSync(at("contracts"), { recursive: true }).filter((file) => file.endsWith(".sol"));
+
 function sourcesNow() {
   const hash = createHash("sha256");
-  const files = readdirSync(at("contracts"), { recursive: true }).filter((file) => file.endsWith(".sol"));
-  for (const file of files.sort()) hash.update(`${file}\0`).update(readFileSync(at("contracts", file)));
+  for (const file of contractFiles().sort()) hash.update(`${file}\0`).update(readFileSync(at("contracts", file)));
   return hash
     .update(readFileSync(at("hardhat.config.ts")))
     .update(packagesWanted())
     .digest("hex");
 }
 
-const contractsBuilt = () =>
-  existsSync(at("artifacts")) && existsSync(at("types")) && contentOf(builtMarker) === sourcesNow();
+function contractsBuilt() {
+  const built = existsSync(at("artifacts")) && existsSync(at("types")) ? contentOf(builtMarker) : undefined;
+  return (hasMocks ? built : built?.replace(WITHOUT_MOCKS, "")) === sourcesNow();
+}
 
 async function buildContracts() {
-  const sources = sourcesNow();
+  // Only a whole build removes what an earlier one has left.
+  const isWhole = hasMocks || existsSync(at("artifacts"));
+  const sources = sourcesNow() + (isWhole ? "" : WITHOUT_MOCKS);
+  const files = isWhole ? [] : contractFiles().filter((file) => !TEST_MOCK.test(file));
+  const args = ["build", "--no-tests", ...files.map((file) => join("contracts", file))];
   await timed("compiling the contracts", async () => {
-    const { ok, output } = await run("hardhat", ["build", "--no-tests"], innerPath);
+    const { ok, output } = await run("hardhat", args, innerPath);
     if (!ok) throw explain("the contracts could not be compiled", output);
   });
   mkdirSync(at("cache"), { recursive: true });
@@ -264,7 +299,7 @@ async function takeLock() {
   mkdirSync(at(".data"), { recursive: true, mode: 0o700 });
   const mine = processMark(process.pid);
   const aside = `${lockFile}.${process.pid}`;
-  for (let waited = false; ;) {
+  for (let waitCount = 0; ;) {
     writeFileSync(aside, mine);
     try {
       linkSync(aside, lockFile); // whole or not at all
@@ -278,8 +313,7 @@ async function takeLock() {
     if (holder === undefined) continue;
     const alive = holder.split(" ").find((mark) => processMark(Number(mark.split("@")[0])) === mark);
     if (alive !== undefined) {
-      if (!waited) say(`another setup is running (process ${alive.split("@")[0]}); waiting for it`);
-      waited = true;
+      if (waitCount++ === 0) say(`another setup is running (process ${alive.split("@")[0]}); waiting for it`);
       await sleep(200);
       continue;
     }
@@ -305,6 +339,7 @@ async function main() {
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"])
     process.once(signal, async () => {
       if (running?.kill(signal)) await once(running, "exit");
+      rmSync(addressedLock, { force: true });
       freeLock();
       process.exit(130);
     });

@@ -12,6 +12,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 // npm and npx: note how they were called; then fail as told, or lay the packages down as told.
 const NPM = `#!/bin/sh
 echo "$(basename "$0") $*" >> "$PROJECT/calls"
+if [ "$1" = config ]; then echo "https://packages.example/npm/"; exit; fi
+if [ -f npm-shrinkwrap.json ]; then
+  cp npm-shrinkwrap.json seen.json
+  if [ -n "$OTHER_ADDRESSES" ]; then echo "npm error code E404" >&2; exit 1; fi
+fi
 mkdir -p node_modules/.bin
 touch node_modules/begun
 if [ -n "$NPM_SLEEP" ]; then sleep "$NPM_SLEEP"; echo slept >> "$PROJECT/calls"; fi
@@ -68,7 +73,7 @@ describe("setup", () => {
 
   function start(settings: Record<string, string> = {}): { child: ChildProcess; said: () => string } {
     const path = `${join(project, "tools")}:/usr/bin:/bin`;
-    const child = spawn("/bin/sh", ["-c", `exec "$REAL_NODE" scripts/setup.mjs <&-`], {
+    const child = spawn("/bin/sh", ["-c", `exec "$REAL_NODE" scripts/setup.mjs $FLAGS <&-`], {
       cwd: project,
       env: { PATH: path, PROJECT: project, REAL_NODE: process.execPath, CI: "true", ...settings },
       stdio: ["ignore", "pipe", "pipe"],
@@ -126,6 +131,32 @@ describe("setup", () => {
       expect((await setup()).code).to.equal(0);
       expect(calls()).to.deep.equal(["vite build"]);
     }
+  });
+
+  it("compiles the mocks of tests only when they are asked for", async () => {
+    mkdirSync(join(project, "contracts/mocks"));
+    for (const name of ["MockBomb", "TestStable"]) write(`contracts/mocks/${name}.sol`, "");
+    const callsWith = (FLAGS: string) => setup({ FLAGS }).then(calls);
+    const files = (await callsWith("--no-mocks"))[1]!.split(" ").slice(3);
+    expect(files).to.have.members(["contracts/a/A.sol", "contracts/mocks/TestStable.sol"]);
+    expect(await callsWith("--no-mocks")).to.deep.equal([]);
+    expect(await callsWith("")).to.deep.equal([BUILD]);
+    expect(await callsWith("--no-mocks")).to.deep.equal([]);
+  });
+
+  it("tells npm where the archives are, and installs without that if the registry has them elsewhere", async () => {
+    const entry = { version: "1.0.0", integrity: "sha512-a" };
+    const packages = { "": {}, "node_modules/a/node_modules/@b/c": entry, "node_modules/d": { ...entry, name: "e" } };
+    write("package-lock.json", JSON.stringify({ packages }));
+    expect((await setup({ OTHER_ADDRESSES: "1" })).code).to.equal(0);
+    expect(calls().slice(1, 3)).to.deep.equal([`npm ${CI}`, `npm ${CI}`]);
+    const seen = JSON.parse(readFileSync(join(project, "seen.json"), "utf8")) as { packages: object };
+    expect(Object.values(seen.packages)).to.deep.equal([
+      {},
+      { ...entry, resolved: "https://packages.example/npm/@b/c/-/c-1.0.0.tgz" },
+      { ...entry, name: "e", resolved: "https://packages.example/npm/e/-/e-1.0.0.tgz" },
+    ]);
+    expect(existsSync(join(project, "npm-shrinkwrap.json"))).to.equal(false);
   });
 
   it("borrows Node 24 for npm when the Node outside is older than 22", async () => {
