@@ -1,12 +1,25 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { FetchRequest, JsonRpcProvider, type FetchResponse, type JsonRpcPayload, type JsonRpcResult } from "ethers";
+import {
+  FetchRequest,
+  JsonRpcProvider,
+  Transaction,
+  makeError,
+  type Network,
+  type TransactionResponse,
+  type TransactionResponseParams,
+  type JsonRpcError,
+  type FetchResponse,
+  type JsonRpcPayload,
+  type JsonRpcResult,
+} from "ethers";
 
 import { Failure } from "../base/failure.ts";
 import { keccakHex } from "../protocol/keccak.ts";
 import { bytesOf } from "../protocol/bytes.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { openQueue } from "../base/queue.ts";
+import { recoverSigner } from "../base/secp256k1.ts";
 import { openLogs, type AskNode, type LogReader, type LogRequest, type RpcAnswer, type RpcHeader } from "./logs.ts";
 import { isLocalChain } from "./pace.ts";
 import { backoffMsOf, isLateNode, isLimit, type RpcError } from "./rpcError.ts";
@@ -115,6 +128,7 @@ export class SwitchingProvider extends JsonRpcProvider {
   /** Requests that were refused because there were too many are sent again one by one. */
   readonly #refused = openQueue();
   #current: Service | undefined;
+  #lastId = 0;
   #comparedAtMs = 0;
   #compared: { readonly head: number; readonly atMs: number } | undefined;
   /** The new blocks that come in `LAG_MS`. */
@@ -154,11 +168,29 @@ export class SwitchingProvider extends JsonRpcProvider {
     if (method === "eth_call") return await this.#call(params);
     if (method === "eth_sendRawTransaction") return await this.#sendTransaction(first as string);
     if (method === "eth_getLogs" && !this.destroyed) return await this.#logs.read(first as LogRequest);
-    const answer: unknown = await super.send(method, params);
+    const answer: unknown = await this.#request(method, params);
     if (method !== "eth_getBlockByNumber") return answer;
     if (first === "latest" && answer !== null) this.#logs.see(answer as RpcHeader);
     const isMissing = answer === null && /^0x/.test(String(first)) && !isLocalChain(this.#chainId);
     return isMissing ? await this.#logs.headerAgain(first as string) : answer;
+  }
+
+  /** Sends one request at once. ethers would wait for a timer first, which takes longer than a local node's answer. */
+  async #request(method: string, params: JsonRpcPayload["params"]): Promise<unknown> {
+    const payload = { method, params, id: ++this.#lastId, jsonrpc: "2.0" as const };
+    const answers: (JsonRpcResult | JsonRpcError)[] = this.destroyed ? [] : await this._send(payload);
+    if (this.destroyed) return await super.send(method, params); // refuses it
+    const answer = answers.find(({ id }) => id === payload.id);
+    if (answer === undefined) throw makeError("missing response for request", "BAD_DATA", { value: answers });
+    if ("error" in answer) throw this.getRpcError(payload, answer);
+    return answer.result;
+  }
+
+  /** Does what ethers does, but finds the sender with libsecp256k1. */
+  override _wrapTransactionResponse(sent: TransactionResponseParams, network: Network): TransactionResponse {
+    if (sent instanceof Transaction)
+      Object.defineProperty(sent, "from", { value: recoverSigner(sent.unsignedHash, sent.signature) });
+    return super._wrapTransactionResponse(sent, network);
   }
 
   /** Calls a contract. A node that lacks the block is asked again, since others behind its address may have it. */
@@ -181,10 +213,10 @@ export class SwitchingProvider extends JsonRpcProvider {
    */
   async #sendTransaction(raw: string): Promise<unknown> {
     try {
-      return await super.send("eth_sendRawTransaction", [raw]);
+      return await this.#request("eth_sendRawTransaction", [raw]);
     } catch (error) {
       const hash = keccakHex(bytesOf(raw));
-      if (!KNOWN.test(String(error)) || (await super.send("eth_getTransactionByHash", [hash])) === null) throw error;
+      if (!KNOWN.test(String(error)) || (await this.#request("eth_getTransactionByHash", [hash])) === null) throw error;
       return hash;
     }
   }
@@ -370,7 +402,7 @@ export class SwitchingProvider extends JsonRpcProvider {
       this.#requestCounts.set(method, (this.#requestCounts.get(method) ?? 0) + 1);
     const request = new FetchRequest(service.url);
     request.timeout = this.#options.timeoutMs;
-    request.body = JSON.stringify(payload);
+    request.body = new TextEncoder().encode(JSON.stringify(payload));
     request.setHeader("content-type", "application/json");
     request.retryFunc = () => Promise.resolve(false);
     let response: FetchResponse;

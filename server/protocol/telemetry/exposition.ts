@@ -47,6 +47,7 @@ function unescape(text: string): string {
 }
 
 function escape(text: string): string {
+  if (!/[\\"\n]/.test(text)) return text;
   return text.replace(/[\\"\n]/g, (letter) => (letter === "\n" ? "\\n" : `\\${letter}`));
 }
 
