@@ -1,4 +1,3 @@
-import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 
 import { InvalidArgumentError, Option, type Command } from "commander";
@@ -12,9 +11,10 @@ import { FINAL_TAGS, finalityOf, type Finality, type FinalTag } from "../chain/f
 import { connectFirst } from "../chain/provider.ts";
 import { contractsAt, type Contracts } from "../protocol/contracts.ts";
 import { parseDeployment, type Deployment } from "../protocol/deployment.ts";
+import { accountIndex } from "./accountIndex.ts";
 import { feeRules, openGasKey } from "./gasKey.ts";
-import { guardedSender, invocationOf, noteOf, type VerbSender } from "./interruption.ts";
-import { hasUnfinished, openSender, type RecordingSender } from "./sender.ts";
+import { guardedSender, invocationOf, isInDoubt, openOwn, type Attempt, type VerbSender } from "./interruption.ts";
+import type { RecordingSender } from "./sender.ts";
 
 // Shared by the commands of a person with a key: their options, and what is opened for a verb.
 
@@ -40,8 +40,15 @@ export interface CommandContext {
   readonly provider: JsonRpcProvider;
   readonly contracts: Contracts;
   readonly signer: GasSigner;
-  /** Opens the sender. A verb is repeatable if it reads from the chain what is still to do. */
-  readonly sender: (isRepeatable?: boolean) => VerbSender;
+  /** Settles what interrupted commands left, and opens the sender. */
+  readonly sender: (style: SendingStyle) => Promise<VerbSender>;
+}
+
+export interface SendingStyle {
+  /** The verb reads from the chain what is still to do, so it goes on after it was interrupted. */
+  readonly isRepeatable?: boolean | undefined;
+  /** The verb runs for hours beside other commands, so it does not lock the account. It must not pay anything but gas. */
+  readonly isService?: boolean;
 }
 
 /** The options of a verb that reads the chain. */
@@ -97,8 +104,7 @@ export async function withContext(
   const tellEffects = (lead: string) => {
     const effects = opened.flatMap((own) => [...own.unreported().effects, ...own.unsettled()]);
     if (effects.length === 0) return;
-    const where = `This is kept in ${stateFile}. A command with another state file, as in another folder, does not know of it.`;
-    process.stderr.write(`${[lead, ...effects].join("\n  ")}\n${where}\n`);
+    process.stderr.write(`${[lead, ...effects].join("\n  ")}\nThis is kept in ${stateFile}.\n`);
   };
   const onInterrupt = () => {
     tellEffects("The command was stopped after this:");
@@ -112,22 +118,27 @@ export async function withContext(
     closing.add(() => provider.destroy());
     const signer = new GasSigner(key, provider);
     const { chainId } = deployment;
-    const invocation = invocationOf(command, deployment.id, signer.address);
-    const isInDoubt = hasUnfinished(stateFile, chainId, signer.address) || existsSync(noteOf(stateFile, invocation));
-    if (options.dryRun === true && isInDoubt)
+    const byDefault = command.options.find(({ long }) => long === "--state")?.defaultValue as string | undefined;
+    const attemptOf = async (isService = false): Promise<Attempt> => ({
+      rules: { provider, signer, chainId, ...finalityAsked(options), ...feeRules() },
+      own: invocationOf(command, deployment.id, signer.address),
+      stateFile,
+      defaultFile: resolve(byDefault ?? stateFile),
+      index: isService ? undefined : await accountIndex(provider, chainId, signer.address),
+    });
+    if (options.dryRun === true && isInDoubt(await attemptOf()))
       process.stderr.write("An interrupted command may have taken effect. Without --dry-run you are told more.\n");
-    const sender = (isRepeatable = false) => {
-      const rules = { ...finalityAsked(options), ...feeRules() };
-      const own = openSender({ provider, signer, chainId, stateFile, isRecording: true, ...rules });
-      closing.add(() => own.close());
+    const sender = async ({ isRepeatable = false, isService }: SendingStyle) => {
+      const attempt = await attemptOf(isService);
+      const own = openOwn(attempt, closing);
       opened.push(own);
       process.once("SIGINT", onInterrupt);
-      return guardedSender(own, stateFile, invocation, isRepeatable);
+      return await guardedSender(own, attempt, isRepeatable);
     };
     const contracts = contractsAt(deployment.addresses, provider);
     print(await work({ deployment, provider, signer, contracts, sender }), options.json === true);
     await flushed(process.stdout);
-    for (const own of opened) if (own.isBegun()) own.reported();
+    for (const own of opened) own.reported();
   } catch (error) {
     tellEffects("The command failed after this:");
     throw error;

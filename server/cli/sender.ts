@@ -82,7 +82,6 @@ export interface RecordingSender extends Sender {
   unsettled(): string[];
   /** From now on, what is sent belongs to this command. */
   begin(command: Invocation): void;
-  isBegun(): boolean;
   /** Records `effect`, and takes it back if `work` only returns a call that is still to be sent, or is clearly refused. */
   during<T>(effect: string, work: () => Promise<T>): Promise<T>;
   /** Forgets the effects, because the user has been told them. */
@@ -103,6 +102,8 @@ export interface SenderOptions extends SendingRules {
   readonly stateFile: string;
   /** Keeps what has taken effect in the state file, until `reported` is called. */
   readonly isRecording?: boolean;
+  /** A second file that gets all that is written to the state file. */
+  readonly copyFile?: string | undefined;
 }
 
 /** How often a run sends an unmined transaction again, before it leaves that to the next run. */
@@ -119,7 +120,7 @@ const CAP = SETTINGS.maxFeeGwei.env;
 
 /** Opens the sender; refuses while another process uses its state file. */
 export function openSender(options: SenderOptions): RecordingSender {
-  const { chainId, stateFile, signer, isRecording = false } = options;
+  const { chainId, stateFile, copyFile, signer, isRecording = false } = options;
   const unlock = lockState(stateFile);
   let state: State;
   try {
@@ -128,12 +129,13 @@ export function openSender(options: SenderOptions): RecordingSender {
     unlock();
     throw error;
   }
-  let isBegun = false;
   const store = (changed: Partial<State>) => {
     const { signed, command, effects } = { ...state, ...changed };
     // A file without unfinished work has the fields that older versions know.
     const kept = signed.length + effects.length === 0 ? {} : { command, effects };
-    replaceFileSync(stateFile, JSON.stringify({ version: 1, chainId, sender: signer.address, signed, ...kept }));
+    const text = JSON.stringify({ version: 1, chainId, sender: signer.address, signed, ...kept });
+    replaceFileSync(stateFile, text);
+    if (copyFile !== undefined) replaceFileSync(copyFile, text);
     state = { signed, command, effects };
   };
   const journal: Journal = {
@@ -148,7 +150,6 @@ export function openSender(options: SenderOptions): RecordingSender {
     ...startSender(options, journal),
     close: unlock,
     unreported: () => state,
-    isBegun: () => isBegun,
     unsettled: () =>
       state.signed
         .slice(-1)
@@ -157,7 +158,6 @@ export function openSender(options: SenderOptions): RecordingSender {
         .map(({ hash }) => `transaction ${hash!} was signed, and may take effect; the next command will see to it`),
     begin(command) {
       state = { ...state, command };
-      isBegun = true;
     },
     async during(effect, work) {
       const { effects } = state;
@@ -185,13 +185,13 @@ function effectOf(sent: Transaction, receipt: TransactionReceipt | undefined): s
   ];
 }
 
-/** Whether a state file holds work of this key that no command has reported. */
-export function hasUnfinished(stateFile: string, chainId: number, sender: string): boolean {
+/** The work of this key in a state file that no command has reported, if there is any. */
+export function unfinishedIn(stateFile: string, chainId: number, sender: string): Unreported | undefined {
   try {
-    const { signed, effects } = readState(stateFile, chainId, sender);
-    return signed.length + effects.length > 0;
+    const state = readState(stateFile, chainId, sender);
+    return state === FINISHED ? undefined : state;
   } catch {
-    return false; // the command that sends with this file refuses it
+    return undefined; // the command that sends with this file refuses it
   }
 }
 
@@ -321,7 +321,7 @@ export function startSender(options: SendingRules, journal: Journal): Omit<Sende
       if (pendingNonce !== nonce)
         throw new Failure(
           "Send_NonceTaken",
-          `another program sends transactions from ${signer.address} (nonce ${nonce}); wait until it has ended, or use another key`,
+          `another program sends transactions from ${signer.address} (nonce ${nonce}); wait until it has ended, and check what it did before you run the command again`,
         );
       const fees = await affordableFees(provider, maxFeePerGasWei);
       const request = { type: 2, chainId, to, data, nonce, ...eip1559(fees) };

@@ -21,7 +21,15 @@ import { POWER_REFUSALS } from "../wording/refusals/power.ts";
 import { ENGLISH_REFUSALS } from "../wording/refusals/sentences.ts";
 import { sentenceOf, type Sentences } from "../wording/refusals/telling.ts";
 import { agrees } from "./asking.ts";
-import { readDeployment, withContext, withKey, type PlaceOptions, type SendingOptions } from "./commandContext.ts";
+import {
+  readDeployment,
+  withContext,
+  withKey,
+  type CommandContext,
+  type PlaceOptions,
+  type SendingOptions,
+  type SendingStyle,
+} from "./commandContext.ts";
 import { feeRules } from "./gasKey.ts";
 import type { VerbSender } from "./interruption.ts";
 import { fieldLines, jsonText, plainLines, planLines, warningLines, type Titles } from "./printer.ts";
@@ -30,7 +38,7 @@ import { affordableFees } from "./sender.ts";
 // The one path of every verb: settle what an interrupted command left, plan, try, show, send, print.
 
 /** What the verbs of one command have in common. */
-export interface VerbStyle {
+export interface VerbStyle extends SendingStyle {
   /** The key's owner, such as "investor". It names the state file. */
   readonly whose: string;
   /** The state file, if it has another name. */
@@ -40,8 +48,6 @@ export interface VerbStyle {
   readonly titles?: Titles;
   /** The code for a key that cannot pay for gas. */
   readonly noGasCode?: string;
-  /** The verb reads from the chain what is still to do, so it goes on after it was interrupted. */
-  readonly isRepeatable?: boolean | undefined;
   /** The verb shows its plan, and sends it only if the person at the terminal agrees. */
   readonly isAsking?: boolean;
   /** Gives the JSON of a plan that was carried out the form that the command promises. `asset` is the plan's. */
@@ -178,8 +184,7 @@ export function runSending(
   work: Work<VerbContext>,
 ): Promise<void> {
   return withKeyContext(options, command, async (keyed, openSender) => {
-    const sender = keyed.isDryRun ? undefined : openSender(style.isRepeatable);
-    await sender?.resume();
+    const sender = keyed.isDryRun ? undefined : await openSender(style);
     const context: VerbContext = { ...keyed, sender, carryOut: (plan) => carryOut(context, style, plan, options) };
     await printed(context, style, work);
   });
@@ -188,7 +193,7 @@ export function runSending(
 async function withKeyContext(
   options: SendingOptions,
   command: Command,
-  work: (context: KeyContext, openSender: (isRepeatable?: boolean) => VerbSender) => Promise<void>,
+  work: (context: KeyContext, openSender: CommandContext["sender"]) => Promise<void>,
 ): Promise<void> {
   await withContext(
     options,

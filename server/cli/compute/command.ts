@@ -155,7 +155,7 @@ function addHostVerbs(parent: Command): void {
   watching.requiredOption("--api <url>", "address of the portal, which has the measured hours");
   watching.option("--alert <program>", "program that gets each alert as a line on standard input");
   const run = (options: SendingOptions & WatchOptions, alerts: Alerts): Promise<void> =>
-    runSending(options, watching, { ...STYLE, isRepeatable: true }, async (context) =>
+    runSending(options, watching, { ...STYLE, isRepeatable: true, isService: true }, async (context) =>
       watch(context, await readFields(WATCH_FIELDS, context, textsOf(options, WATCH_FIELDS)), options, alerts),
     ).catch((error: unknown) => {
       // A start sees an earlier transaction to its end.

@@ -19,8 +19,7 @@ export async function handOverOffices(flags: HandOverFlags, command: Command): P
     const shown = Object.fromEntries(
       OFFICES.map((office) => [office, `${seats[office]}, delay: ${delayText(ROLES[office].delaySec)}`]),
     );
-    const sender = flags.dryRun === true ? undefined : open(true);
-    await sender?.resume();
+    const sender = flags.dryRun === true ? undefined : await open({ isRepeatable: true });
     if (!(await holds(contracts, "ADMIN", signer.address))) {
       const areSeated = (await Promise.all(OFFICES.map((office) => holds(contracts, office, seats[office])))).every(
         Boolean,

@@ -1,5 +1,4 @@
-import { tmpdir, userInfo } from "node:os";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { Command } from "commander";
@@ -13,13 +12,13 @@ import { costOf, type Cost } from "../../deploy/cost.ts";
 import { planSteps, type PlannedStep } from "../../deploy/plan.ts";
 import { Failure, codeOf, messageOf } from "../../base/failure.ts";
 import { GasSigner } from "../../keys/gasSigner.ts";
-import { takeLock } from "../../base/lock.ts";
 import { explainRevert } from "../../protocol/contracts.ts";
+import { accountIndex, type AccountIndex } from "../accountIndex.ts";
 import { finalityAsked, type SendingOptions } from "../commandContext.ts";
 import { feeRules, openGasKey } from "../gasKey.ts";
 import { printOutline } from "../govern/outline.ts";
 import { affordableFees, lockState, startSender, type Sender } from "../sender.ts";
-import { nextNonceOf, type StepRecord, type StepState } from "./state.ts";
+import { isSameDeployment, nextNonceOf, unfinishedState, type StepRecord, type StepState } from "./state.ts";
 
 // Carries out the steps of a deployment. Each is sent once, whatever interrupts the command.
 
@@ -35,6 +34,7 @@ export interface Run {
   readonly signer: GasSigner;
   readonly chainId: number;
   readonly stateFile: string;
+  readonly index: AccountIndex;
 }
 
 /** Opens the key and the chain and locks the state file and the key, does the work, and closes everything. */
@@ -53,20 +53,30 @@ export async function withRun(
     const signer = new GasSigner(key, provider);
     const stateFile = resolve(flags.state);
     closing.add(lockState(stateFile));
-    closing.add(lockKey(chainId, signer.address));
-    await work({ provider, signer, chainId, stateFile });
+    const index = await accountIndex(provider, chainId, signer.address);
+    closing.add(index.lock());
+    closing.add(() => {
+      for (const entry of index.entries("deployment"))
+        if (unfinishedState(entry.stateFile) === undefined) entry.remove();
+    });
+    await work({ provider, signer, chainId, stateFile, index });
   } finally {
     await closing.close();
   }
 }
 
-/** Only one deployment at a time sends with a key. Two state files do not help: both would use the same nonces. */
-function lockKey(chainId: number, address: string): () => void {
-  return takeLock(join(tmpdir(), `rackbond-${userInfo().uid}-${chainId}-${address}.lock`), {
-    code: "Send_Locked",
-    what: `the key of ${address}`,
-    remedy: "wait until that command has ended, or use another key",
-  });
+/** Lists the state file in the account's index. Refuses to begin what the account has begun with another one. */
+function enterInIndex({ index, stateFile: ownFile }: Run, state: StepState): void {
+  const own = index.add("deployment", ownFile);
+  if (state.steps.length + state.signed.length > 0) return;
+  for (const { stateFile } of index.entries("deployment")) {
+    const other = unfinishedState(stateFile);
+    if (stateFile !== own?.stateFile && other !== undefined && isSameDeployment(other, state))
+      throw new Failure(
+        "Deploy_State",
+        `this account has begun the same deployment with another state file, so nothing was sent; go on with --state ${stateFile}, or delete that file to give it up`,
+      );
+  }
 }
 
 /** The steps that are still to be sent, with the gas that this chain counts. */
@@ -171,6 +181,7 @@ export async function carryOut<T>(
 ): Promise<T> {
   const { provider, signer, chainId } = run;
   const state = record.state();
+  enterInIndex(run, state);
   await putBackLost(run, state);
   const sender = startSender(
     {

@@ -91,6 +91,25 @@ export function stateToResume(
   return kept;
 }
 
+/** The state in a file, if its deployment is not complete. */
+export function unfinishedState(file: string): StepState | undefined {
+  try {
+    const state = readState(file);
+    return state?.isComplete === false ? state : undefined;
+  } catch {
+    return undefined; // no run can go on with this file
+  }
+}
+
+/** The options that a first run takes from the chain, so that a later one may find other values. */
+const FROM_CHAIN = ["listings", "number", "startEpoch"];
+
+/** Whether two runs were asked to deploy the same thing. */
+export function isSameDeployment(one: StepState, other: StepState): boolean {
+  const names = Object.keys({ ...one.options, ...other.options }).filter((name) => !FROM_CHAIN.includes(name));
+  return one.purpose === other.purpose && names.every((name) => one.options[name] === other.options[name]);
+}
+
 /** Whether a step is done, or its transaction may be on its way. */
 export function hasBegun({ steps, openStep }: StepState, name: string): boolean {
   return openStep === name || steps.some((step) => step.name === name);

@@ -115,6 +115,7 @@ describe("rackbond deploy", function () {
     expect(killed.code, killed.said).to.equal(null);
     expect(await stage.provider.getTransactionCount(DEPLOYER.address)).to.equal(9);
     expect(await refusalOf(deployArgs("--treasury", AUDITOR))).to.contain("was begun with another treasury");
+    expect(await refusalOf(deployArgs(), "elsewhere.json")).to.match(/go on with --state \S+rackbond-deployment.json/);
     const { code, said, result } = await stage.run(deployArgs());
     expect(code, said).to.equal(0);
     expect(result).to.include({ transactionCount: STEP_COUNT, contractCount: CONTRACT_COUNT });
