@@ -7,6 +7,9 @@ import { epochEndAt } from "../server/protocol/units.ts";
 import type { System } from "./parties.ts";
 import type { Reporter } from "./reporter.ts";
 
+/** The time from the last transaction to the close. Interest accrues by the second, so the deals' results depend on it. */
+const CLOSE_AFTER_SEC = 2;
+
 /** Returns a contract's refusal if its code is expected, and undefined if the call succeeds. All else is thrown. */
 export async function expectedRefusal(call: Promise<unknown>, codes: readonly string[]): Promise<Refusal | undefined> {
   try {
@@ -38,9 +41,13 @@ export function callerOf(
       return BigInt(chain.nowAt());
     },
     dustAssets: () => Promise.resolve(1n),
-    async attempt({ method, args, notDue = [] }) {
-      // The transaction comes a second after its trial, so it can still be refused.
-      const send = () => method.staticCall(...args).then(() => chain.send(() => method(...args)));
+    async attempt({ method, args, verb, notDue = [] }) {
+      // The transaction comes later than its trial, so it can still be refused.
+      const send = async () => {
+        await method.staticCall(...args);
+        if (verb === "close") chain.moveTo(chain.nowAt() + CLOSE_AFTER_SEC);
+        await chain.send(() => method(...args));
+      };
       for (let recordedEpoch; ;) {
         const refusal = await expectedRefusal(send(), [...notDue, "Telemetry_NotRecorded"]);
         if (refusal?.code !== "Telemetry_NotRecorded") return refusal?.code;
