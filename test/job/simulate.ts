@@ -4,21 +4,37 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
+import { creditReport } from "../../server/model/risk/report.ts";
 import { DEAL_NAMES, readDeal } from "../../simulate/deal.ts";
 import type { PathsResult } from "../../simulate/montecarlo.ts";
 import type { SimulationResult } from "../../simulate/result.ts";
 import { SCENARIO_NAMES } from "../../simulate/scenario.ts";
+import { IS_DEEP } from "../deep.ts";
 import { openCalmChain } from "./calmDeal.ts";
 import { run, type Outcome } from "./simulating.ts";
 import { recompute, SMALL_DEAL, type Recomputed } from "./smallDeal.ts";
 
-// Runs the command in its own process, on a small deal in every scenario. An independent reader then recomputes every
+// Runs the command in its own process, on a small deal under stress. An independent reader then recomputes every
 // step of every date from the deal's terms and docs/rules/deal.md, without any of the program's code.
 
 /** `rates` changes nothing in a dollar deal with fixed coupons. The tests of ./deals run it. */
 const SCENARIOS = SCENARIO_NAMES.filter((name) => name !== "rates");
+/** The other scenarios run only with `--deep`. These two have a breach and its cure, a purchase, and enforcement. */
+const USUAL_SCENARIOS = ["default", "outage"] as const;
 
 const sum = (amounts: readonly string[]) => amounts.reduce((total, units) => total + BigInt(units), 0n);
+
+/** Compares each class's loss in a run of the contracts with the report's, to 0.05 % of what the class paid in. */
+function expectReportedLosses(deal: string, { scenario, classes }: SimulationResult): void {
+  const reported = creditReport(readDeal(deal).content, { paths: 1 }).scenarios.find(({ name }) => name === scenario)!;
+  const losses = classes.map(({ loss, raised }) => Number(loss) / Number(raised));
+  expect(
+    losses.some((loss) => loss > 0.01 && loss < 0.99),
+    "a class loses a part of its money",
+  ).to.equal(true);
+  for (const [index, loss] of losses.entries())
+    expect(reported.classes[index]!.loss, `class ${classes[index]!.name}`).to.be.closeTo(loss, 0.0005);
+}
 
 describe("npm run simulate", function () {
   this.timeout(1_200_000);
@@ -27,7 +43,7 @@ describe("npm run simulate", function () {
   before(() => writeFileSync(file, JSON.stringify(SMALL_DEAL)));
   after(() => rmSync(folder, { recursive: true, force: true }));
 
-  for (const scenario of SCENARIOS) {
+  for (const scenario of IS_DEEP ? SCENARIOS : USUAL_SCENARIOS) {
     context(`scenario ${scenario}`, () => {
       const [csv, html] = [join(folder, `${scenario}.csv`), join(folder, `${scenario}.html`)];
       let outcome: Outcome;
@@ -90,6 +106,9 @@ describe("npm run simulate", function () {
         expect(readFileSync(html, "utf8")).to.contain("</svg>").and.contain(`Scenario ${scenario}.`);
       });
 
+      if (scenario === "default")
+        it("has the losses that the credit report predicts", () => expectReportedLosses(file, result));
+
       it("tells the story of the scenario", () => {
         const story = [...result.periods.flatMap(({ events }) => events), ...(result.closing?.events ?? [])];
         for (const words of STORIES[scenario]) expect(story.join("\n")).to.contain(words);
@@ -98,6 +117,13 @@ describe("npm run simulate", function () {
       });
     });
   }
+
+  if (IS_DEEP)
+    it("gives the six classes of equipment-abs the losses that the credit report predicts for a default", async () => {
+      const { code, stdout, stderr } = await run(["--deal", "equipment-abs", "--scenario", "default", "--json"]);
+      expect(code, stderr).to.equal(0);
+      expectReportedLosses("equipment-abs", JSON.parse(stdout) as SimulationResult);
+    });
 
   context("a deal with a table of quarterly dates", () => {
     const paymentDates = ["2028-04-03", "2028-07-03"];

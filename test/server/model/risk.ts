@@ -190,19 +190,6 @@ describe("the risk of a deal", () => {
       expect(stop!.course.stopMonths).to.deep.equal([monthAt(xai, readScenario("default").content.stops[0]!.at)]);
     });
 
-    it("has the losses that the contracts give with --scenario default", () => {
-      const recorded = {
-        "xai-2026": [0.274, 0.5011],
-        ddtl: [0.1342, 0.0103],
-        "equipment-abs": [0, 0, 0, 0.4058, 1, 1],
-      };
-      for (const [name, losses] of Object.entries(recorded)) {
-        const start = startOf(dealOf(name));
-        const path = runPath(start, stressesOf(start)[2]!.course);
-        losses.forEach((loss, index) => isNear(lossOf(path, index), loss, 0.0005));
-      }
-    });
-
     it("follows its definitions", () => {
       const lots = crusoe.lots.map((lot) => ({ ...lot, evidenceClass: 1 }));
       const deal = { ...crusoe, lots, covenants: { ...crusoe.covenants, maxLtvBps: 0 } };
