@@ -6,13 +6,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { Wallet, toQuantity } from "ethers";
 
-import { startChild, type Child } from "../../scripts/compat/child.ts";
+import { startChild } from "../../scripts/compat/child.ts";
 import { ROOT } from "../../scripts/packages/files.ts";
 import { LOCAL_CHAIN_ID, startChain } from "../../world/chain.ts";
 import { openClosing } from "../../server/base/closing.ts";
 import { freePort } from "../../server/base/freePort.ts";
 import { connectChain } from "../../server/local.ts";
 import { VERSION } from "../../server/base/version.ts";
+import type { Running } from "../../world/launch.ts";
 import { followTrial } from "./trial.ts";
 
 // Installs the archive of `npm pack` into an empty folder, and uses it there with the machine's own Node.
@@ -30,7 +31,7 @@ describe("the installed package rackbond", function () {
   let modules: string;
   let installedMs: number;
 
-  function rackbond(line: string, settings: Record<string, string> = {}): Child {
+  function rackbond(line: string, settings: Record<string, string> = {}): Running {
     const child = startChild(folder, [join(modules, ".bin", "rackbond"), ...line.split(" ")], { PATH, ...settings });
     closing.add(() => child.stop());
     return child;
@@ -65,13 +66,14 @@ describe("the installed package rackbond", function () {
 
   it("has its version, passes exit codes on, and brings no tool of the build", async () => {
     expect(await rackbond("--version").output()).to.equal(`${VERSION}\n`);
+    expect(await rackbond("--help").output()).to.contain("\nFor investors:\n  invest ");
     expect(await rackbond("audit").output().catch(String)).to.contain("ended with 2");
     expect(globSync("{solc,vite,react,typescript,mocha}", { cwd: modules })).to.deep.equal([]);
   });
 
   it("runs the main job, whose hours pass the audit, and stops in order", async () => {
     const job = rackbond("start --data world --factor 1800 --port 0 --rpc-port 0");
-    const [rpc, api] = [await job.waitForOutput(/chain \d+ at (\S+)\s/), await job.waitForOutput(/portal (\S+)\s/)];
+    const [rpc, api] = [await job.ready(/chain \d+ at (\S+)\s/), await job.ready(/portal (\S+)\s/)];
     while (!(await textAt(`${api}/v1/epochs`)).includes("reportHash")) await sleep(500);
     const audit = await rackbond(
       `audit --deployment world/world.json --rpc ${rpc} --files ${api} --allow-private --json`,
@@ -101,7 +103,7 @@ describe("the installed package rackbond", function () {
     const { id } = JSON.parse(readFileSync(join(folder, "deployment.json"), "utf8")) as { id: string };
 
     const api = rackbond("api", settings);
-    const url = await api.waitForOutput(/api at (\S+)\s/);
+    const url = await api.ready();
     expect(await textAt(`${url}/v1/deployment`)).to.contain(id);
     await textAt(url + /src="(\/[^"]+\.js)"/.exec(await textAt(url))![1]!);
     await textAt(`${url}/docs`);
@@ -114,7 +116,7 @@ describe("the installed package rackbond", function () {
       RACKBOND_PORT: String(port),
       RACKBOND_REPORT_KEY: `plain:${oracles[0]!.privateKey}`,
       RACKBOND_PEERS: oracles.map(() => own).join(),
-    }).waitForOutput(/oracle at/);
+    }).ready();
     expect(await textAt(`${own}/ready`)).to.contain("ready");
   });
 
