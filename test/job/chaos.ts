@@ -1,10 +1,11 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { join } from "node:path";
 
 import { expect } from "chai";
 
-// A short chaos run, started as a user would: four oracle processes, every kind of fault, and all rules checked.
+import { launch } from "../../world/launch.ts";
+import { IS_DEEP } from "../deep.ts";
+
+// Chaos runs, started as a user would: four oracle processes, faults, and all rules checked.
 
 interface ResultJson {
   epochCount: number;
@@ -15,32 +16,31 @@ interface ResultJson {
 
 const SCRIPT = join(import.meta.dirname, "../../scripts/chaos.ts");
 
-describe("npm run chaos -- --seed 5 --epochs 3", function () {
+/** Runs the script, and expects that every rule held. */
+async function survived(epochCount: number, faults: string): Promise<ResultJson> {
+  const args = ["--seed", "5", "--epochs", String(epochCount), "--nodes", "12", "--faults", faults, "--json"];
+  const { code, out, said } = await launch([process.execPath, SCRIPT, ...args]).ended;
+  expect(code, said + out).to.equal(0);
+  const result = JSON.parse(out) as ResultJson;
+  expect(result.checks.filter(({ violations }) => violations.length > 0)).to.deep.equal([]);
+  expect(result.checks.length).to.be.greaterThan(8);
+  expect(result.epochCount).to.be.at.least(epochCount);
+  expect(result.readingCount).to.be.greaterThan(20 * epochCount);
+  return result;
+}
+
+describe("npm run chaos", function () {
   this.timeout(1_200_000);
-  let code: unknown;
-  let stderr = "";
-  let result: ResultJson;
 
-  before(async () => {
-    const args = ["--seed", "5", "--epochs", "3", "--nodes", "12", "--json"];
-    const faults = ["kill", "killTwo", "cut", "dbDrop", "reorg", "reorgReplay", "liar"];
-    const child = spawn(process.execPath, [SCRIPT, ...args, "--faults", faults.join(",")]);
-    let stdout = "";
-    child.stdout.on("data", (bytes: Buffer) => (stdout += bytes.toString()));
-    child.stderr.on("data", (bytes: Buffer) => (stderr += bytes.toString()));
-    [code] = (await once(child, "close")) as [number | null];
-    result = JSON.parse(stdout) as ResultJson;
+  // Two epochs have five faults, so each kind comes once. Starts of oracles take most of the processor time.
+  it("holds every rule through a kill, a cut, a database reset, an RPC outage and a re-org", async () => {
+    const { faults } = await survived(2, "kill,cut,dbDrop,rpcOut,reorg");
+    expect(faults).to.have.keys("kill", "cut", "dbDrop", "rpcOut", "reorg");
   });
 
-  it("kills, cuts, resets, re-orgs and a liar leave every rule held", () => {
-    expect(result.checks.filter(({ violations }) => violations.length > 0)).to.deep.equal([]);
-    expect(code, stderr).to.equal(0);
-    expect(result.checks.length).to.be.greaterThan(8);
-  });
-
-  it("did what it says", () => {
-    expect(Object.keys(result.faults)).to.include.members(["kill", "cut", "reorg", "liar"]);
-    expect(result.epochCount).to.be.at.least(3);
-    expect(result.readingCount).to.be.greaterThan(60);
-  });
+  if (IS_DEEP)
+    it("holds every rule through a longer run with a liar", async () => {
+      const { faults } = await survived(3, "kill,killTwo,cut,dbDrop,reorg,reorgReplay,liar");
+      expect(faults).to.include.keys("kill", "cut", "reorg", "liar");
+    });
 });
