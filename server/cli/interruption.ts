@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 
 import type { Command } from "commander";
-import { id } from "ethers";
+import { id, type TransactionResponse } from "ethers";
 
 import type { Closing } from "../base/closing.ts";
 import { replaceFileSync } from "../base/disk.ts";
@@ -19,12 +19,12 @@ import {
   type SendingRules,
 } from "./sender.ts";
 
-// The rule for commands that did not end well. What a command does is recorded in its state file until it has printed its
-// result. The next command of the account finds that record through the account's index, says what has taken effect,
-// and sends nothing, whatever it was asked: it cannot know whether it is meant as a repetition. It moves the record to a
-// note beside that state file. The interrupted command itself stays refused until a person deletes that note, so a
-// script that retries never pays twice. Only a verb that reads from the chain what is still to do goes on by itself.
-// Approvals are not recorded, because sending one twice does no harm.
+// The rule for commands that did not end well. What a command does is recorded in its state file until it has printed
+// its result. The next command of the account finds that record through the account's index, says what has taken
+// effect, and sends nothing, whatever it was asked: it cannot know whether it is meant as a repetition. It moves the
+// record to a note. The interrupted command itself stays refused until a person deletes that note, so a script that
+// retries never pays twice. Only a verb that reads from the chain what is still to do goes on by itself. Approvals are
+// not recorded, because sending one twice does no harm.
 
 /** The sender of a verb. What interrupted commands left is settled before the verb gets it. */
 export type VerbSender = Sender & Pick<RecordingSender, "during">;
@@ -55,7 +55,7 @@ const CODES: Readonly<Record<string, string>> = {
 /** The options that say how a command runs. With other values it is still the same command. */
 const MANNER = ["api", "confirmations", "deployment", "dryRun", "gasKey", "json", "rpc", "state", "yes"];
 /** Further such options, which are part of the literal digest. */
-const FURTHER_MANNER = ["acceptPrice", "folder", "wait"];
+const FURTHER_MANNER = ["acceptPrice", "folder", "out", "wait"];
 
 /** Identifies what a command asks of one account in one deployment. */
 export function invocationOf(command: Command, deploymentId: string, account: string): Asked {
@@ -141,7 +141,12 @@ export function openOwn(attempt: Attempt, closing: Closing): RecordingSender {
     closing.add(index.lock());
     closing.add(() => {
       const isNeeded = (file: string) => workIn(attempt, file) !== undefined || notesBeside(file).length > 0;
-      for (const entry of index.entries("verb")) if (![entry.stateFile, entry.copyFile].some(isNeeded)) entry.remove();
+      try {
+        for (const entry of index.entries("verb"))
+          if (![entry.stateFile, entry.copyFile].some(isNeeded)) entry.remove();
+      } catch {
+        // An entry that stays does no harm, but a command that fails after it has paid would be repeated.
+      }
     });
   }
   const sender = openListed(attempt, attempt.stateFile);
@@ -149,10 +154,14 @@ export function openOwn(attempt: Attempt, closing: Closing): RecordingSender {
   return sender;
 }
 
-function openListed({ rules, index }: Attempt, stateFile: string): RecordingSender {
+/** Lists a state file in the index, and returns the place of its copy. A copy has none. */
+function copyOf({ index }: Attempt, stateFile: string): string | undefined {
   const isCopy = index?.entries("verb").some(({ copyFile }) => copyFile === stateFile);
-  const copyFile = isCopy ? undefined : index?.add("verb", stateFile)?.copyFile;
-  return openSender({ ...rules, stateFile, copyFile, isRecording: true });
+  return isCopy ? undefined : index?.add("verb", stateFile)?.copyFile;
+}
+
+function openListed(attempt: Attempt, stateFile: string): RecordingSender {
+  return openSender({ ...attempt.rules, stateFile, copyFile: copyOf(attempt, stateFile), isRecording: true });
 }
 
 /** Applies the rule above. Throws if the command must not go on, and otherwise returns its sender. */
@@ -170,19 +179,22 @@ export async function guardedSender(
     if (isRepeatable) rmSync(note, { force: true });
     else refuse(own, note);
   }
-  if (!isRepeatable) await demandNonePending(attempt);
   sender.begin({ verb: own.verb, digest: own.digest });
   return {
     ...sender,
     async send(call) {
-      if (!isRepeatable) await demandNotNoted(attempt, call);
-      return await sender.send(call);
+      if (isRepeatable) return await sender.send(call);
+      await demandNotNoted(attempt, call);
+      return await sender.send(call).catch(async (error: unknown) => {
+        if (codeOf(error) === "Send_NonceTaken") await noteIfPending(attempt, call);
+        throw error;
+      });
     },
     during: (what, work) => sender.during(`the step "${what}" was begun, and may have taken effect`, work),
   };
 }
 
-/** Sees the work in a state file to its end, and reports it. Returns whether the command may go on. */
+/** Sees a sender's work to its end, reports it, and notes it beside `file`. Returns whether the command may go on. */
 async function settle(sender: RecordingSender, file: string, own: Invocation, isRepeatable: boolean): Promise<boolean> {
   await sender.resume().catch((error: unknown) => {
     if (codeOf(error) !== "Transaction_Reverted") throw error;
@@ -193,7 +205,7 @@ async function settle(sender: RecordingSender, file: string, own: Invocation, is
   if (effects.length === 0) return true;
   const report = plainLines([`${nameOf(earlier)} did not come to its end. This has happened:`, ...indented(effects)]);
   const goesOn = isRepeatable && (earlier ?? own).verb === own.verb;
-  if (earlier !== undefined && !goesOn) replaceFileSync(noteOf(file, earlier.digest), report);
+  if (earlier !== undefined) replaceFileSync(noteOf(file, earlier.digest), report);
   process.stderr.write(goesOn ? `${report}Going on with what is left.\n` : report);
   sender.reported();
   return goesOn;
@@ -215,37 +227,36 @@ async function settleOther(attempt: Attempt, file: string, isRepeatable: boolean
     );
   }
   process.stderr.write(`This account has unfinished work in ${file}.\n`);
-  return await settle(other, file, attempt.own, isRepeatable).finally(() => other.close());
+  // The note lies in the index, because whoever clears the other folder has not been told of it.
+  return await settle(other, copyOf(attempt, file) ?? file, attempt.own, isRepeatable).finally(() => other.close());
 }
 
-/**
- * Refuses if the chain has a pending transaction that no state file explains. It may be the same command on another
- * machine, so a note keeps the command refused after that transaction is mined.
- */
-async function demandNonePending({ rules: { provider, signer }, stateFile, own }: Attempt): Promise<void> {
-  const pendingNonce = await provider.getTransactionCount(signer.address, "pending");
-  const nonce = await provider.getTransactionCount(signer.address, "latest");
-  if (pendingNonce <= nonce) return;
-  const note = noteOf(stateFile, own.digest);
-  replaceFileSync(note, `Another program sent the transaction with nonce ${nonce} of ${signer.address}.\n`);
-  throw new Failure(
-    "Send_NonceTaken",
-    `another program sends transactions from ${signer.address} (nonce ${nonce}), perhaps this command on another machine. ` +
-      `Nothing was sent. Check what that transaction does. To have this command carried out as well, delete ${note} first`,
-  );
+/** If this very call is pending, another machine has sent it. A note keeps the command refused after it is mined. */
+async function noteIfPending(attempt: Attempt, call: Call): Promise<void> {
+  const { rules, stateFile, own } = attempt;
+  const block = await rules.provider.getBlock("pending", true).catch(() => null); // not every node has one
+  const sent = block?.prefetchedTransactions.find((one) => isSameCall(attempt, one, call));
+  if (sent !== undefined)
+    replaceFileSync(
+      noteOf(stateFile, own.digest),
+      `${nameOf(own)} was sent from elsewhere, as transaction ${sent.hash}.\n`,
+    );
 }
 
 /** Refuses a call that a note of the same verb lists. Options with different digests can mean the same call. */
-async function demandNotNoted(attempt: Attempt, { to, data }: Call): Promise<void> {
+async function demandNotNoted(attempt: Attempt, call: Call): Promise<void> {
   for (const note of filesOf(attempt).flatMap(notesBeside)) {
     const report = readFileSync(note, "utf8");
     if (!report.startsWith(nameOf(attempt.own))) continue;
     for (const [hash] of report.matchAll(/0x[0-9a-f]{64}/g)) {
       const sent = await attempt.rules.provider.getTransaction(hash);
-      const isSame = sent?.data === data && sent.to?.toLowerCase() === to?.toLowerCase();
-      if (isSame && sent.from === attempt.rules.signer.address) refuse(attempt.own, note, "It was not sent again");
+      if (sent !== null && isSameCall(attempt, sent, call)) refuse(attempt.own, note, "It was not sent again");
     }
   }
+}
+
+function isSameCall({ rules }: Attempt, sent: TransactionResponse, { to, data }: Call): boolean {
+  return sent.from === rules.signer.address && sent.data === data && sent.to?.toLowerCase() === to?.toLowerCase();
 }
 
 function nameOf(command: Invocation | undefined): string {

@@ -200,7 +200,7 @@ export function lockState(stateFile: string): () => void {
   return takeLock(`${stateFile}.lock`, {
     code: "Send_Locked",
     what: `the state file ${stateFile}`,
-    remedy: "wait until that command has ended, or name another file with --state",
+    remedy: "wait until that command has ended, and check what it did before you run this one again",
   });
 }
 

@@ -148,8 +148,7 @@ async function conclude({ flags, record, disclosed }: Job, plan: Plan): Promise<
   const { round, built, assignments, turns } = plan;
   addFacility(flags.deployment, built);
   const isComplete = assignments.length === 0;
-  if (isComplete) record.complete();
-  else record.save();
+  record.save();
   const result = {
     toSign: await handOut(round.governance, flags.state, turns),
     open: openSteps(round.governance, assignments),
@@ -168,7 +167,10 @@ async function conclude({ flags, record, disclosed }: Job, plan: Plan): Promise<
     `isComplete: ${isComplete}`,
   ];
   printVerbResult({ json: result, lines }, flags.json === true);
-  if (isComplete) return;
+  if (isComplete) {
+    record.complete();
+    return;
+  }
   process.stderr.write(
     `The facility is not complete. Keep ${flags.state}, and run the same command again when a holder has sent its transaction or a delay is over.\n`,
   );

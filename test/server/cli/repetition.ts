@@ -142,6 +142,21 @@ describe("a command that is repeated elsewhere", function () {
     expect(await receivedShares()).to.equal(120n);
   });
 
+  it("is refused if another command has found the work, and the first folder is then removed", async () => {
+    const folder = await interrupt(transfer);
+    expect((await run(`${transfer}0`)).code).to.equal(1);
+    rmSync(folder, { recursive: true });
+    expectRefused(await run(transfer));
+    expect(await receivedShares()).to.equal(10n);
+  });
+
+  it("is refused after a form of its verb has run that goes on by itself", async () => {
+    const site = "operator site --country Japan --grid-zone Tokyo";
+    await interrupt(`${site} --another`);
+    expect((await run(site)).said).to.include("Going on");
+    expectRefused(await run(`${site} --another`));
+  });
+
   it("is refused in other words that lead to the same transaction", async () => {
     await interrupt(transfer);
     expectRefused(await run(`invest transfer --shares 10.00 --to ${receiver.toLowerCase()} --class 0`));
@@ -181,18 +196,19 @@ describe("a command that is repeated elsewhere", function () {
     expect(await receivedShares()).to.equal(10n);
   });
 
-  it("stays refused on another machine that saw the transaction pending", async () => {
+  it("stays refused on another machine that saw the transaction pending, while other commands only wait", async () => {
     await world.provider.send("evm_setAutomine", [false]);
     try {
       await interrupt(transfer);
       machine = newMachine();
-      expect((await run(transfer)).said).to.include("another program sends");
+      for (const line of [transfer, `${transfer}0`]) expect((await run(line)).said).to.include("another program sends");
     } finally {
       await world.provider.send("evm_mine", []);
       await world.provider.send("evm_setAutomine", [true]);
     }
     expectRefused(await run(transfer));
-    expect(await receivedShares()).to.equal(10n);
+    await expectDone(`${transfer}0`);
+    expect(await receivedShares()).to.equal(110n);
   });
 
   it("is refused without a home folder, and warns of what it cannot keep", async () => {
