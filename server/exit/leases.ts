@@ -13,6 +13,11 @@ export async function settle(exit: Exit, choice: Choice): Promise<void> {
     const { terms } = await leases.lease(leaseId);
     if (terms.lessee === exit.account) await payInvoices(exit, leaseId, terms.asset);
     await keepLease(await callerOf(exit), leaseId, ({ name }) => name === "refund");
+    const { status } = await leases.lease(leaseId);
+    if (status.settledCount === status.endCount && status.depositAssets > 0n && status.owedAssets > 0n)
+      exit.note(
+        `Cannot free the deposit of lease ${leaseId}: its lessee owes ${exit.amount(status.owedAssets, terms.asset)}`,
+      );
     await collect(exit, terms.asset);
   }
 }

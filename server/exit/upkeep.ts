@@ -3,16 +3,13 @@ import { keepFacility } from "../actions/due/duties.ts";
 import { nextPaymentOf } from "../actions/due/nextPayment.ts";
 import { isOlder } from "../older/marks.ts";
 import { PAYING_STATES } from "../protocol/deal.ts";
-import { DAY_SEC } from "../protocol/units.ts";
+import { RENT_WAIT_SEC } from "../model/lease.ts";
 import { invoice } from "./leases.ts";
 import { lotsOf, stateOf } from "./places.ts";
 import { dateText } from "./reasons.ts";
 import { attempt, callerOf, timeOf, type Exit } from "./steps.ts";
 
 // The keeper's work, for one facility only: a holder pays the gas.
-
-/** How long a payment date waits for rent (docs/rules/deal.md §4). */
-const RENT_WAIT_SEC = 15n * DAY_SEC;
 
 /** Brings a facility up to date: ends a raise or a funding that is over, invoices rent, and runs the payment dates. */
 export async function catchUp(exit: Exit, address: string): Promise<void> {

@@ -1,3 +1,4 @@
+import type { Caller, DueCall } from "../actions/due/call.ts";
 import { keepFacility, keepLease } from "../actions/due/duties.ts";
 import { LEASE_FATES, saleOf } from "../actions/operator/sales.ts";
 import { Failure } from "../base/failure.ts";
@@ -50,7 +51,7 @@ async function windUpFacility(exit: Exit, address: string): Promise<void> {
     const lotId = await leases.lotOf(leaseId);
     leaseIds.set(lotId, [...leaseIdsOf(lotId), leaseId]);
     if ((await leases.leaseOf(lotId)) !== leaseId) await invoice(exit, leaseId); // the live one is invoiced already
-    await keepLease(caller, leaseId, ({ name }) => name === "default");
+    await offerDefault(exit, caller, leaseId);
   }
   await keepFacility(caller, { ...(await watchedOf(exit, address)), leaseIdsOf }, ({ kind }) => kind === "windUp");
   const lotIds = await lotsOf(exit, address);
@@ -59,4 +60,19 @@ async function windUpFacility(exit: Exit, address: string): Promise<void> {
     if (typeof assets === "bigint") exit.note(`Lot ${lotId} waits for a buyer, now at ${exit.amount(assets, address)}`);
   }
   if (lotIds.length > 0) exit.note(`${address} stays open while lots are pledged to it`);
+}
+
+/** Offers a lessee's default if it is due, and otherwise says what the lessee owes. */
+async function offerDefault(exit: Exit, caller: Caller, leaseId: bigint): Promise<void> {
+  const offered: DueCall[] = [];
+  const attempt = (call: DueCall) => {
+    offered.push(call);
+    return caller.attempt(call);
+  };
+  await keepLease({ ...caller, attempt }, leaseId, ({ name }) => name === "default");
+  const { terms, status } = await exit.contracts.leases.lease(leaseId);
+  if (offered.length === 0 && status.owedAssets > 0n && !status.isInDefault)
+    exit.note(
+      `The lessee of lease ${leaseId} owes ${exit.amount(status.owedAssets, terms.asset)}, but no default is due yet`,
+    );
 }

@@ -154,8 +154,9 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
       const isEnding = status.settledCount === status.endCount || turn.actions.length > doneCount;
       if (status.owedAssets > 0n || (isEnding && status.prepaidAssets + status.depositAssets > 0n))
         await turn.isolate(`arrears of lease ${leaseId}`, () => keepArrears(leaseId, status.payee, turn));
-      const { periodIndex, endedAt, cause } = open;
-      if (periodIndex === undefined || endedAt === undefined) continue;
+      if (open.periodIndex === undefined && failure === undefined) continue;
+      // If the failure came before a period was known, one may still be due.
+      const { periodIndex = status.settledCount, endedAt = turn.nowAt, cause } = open;
       const payee = await leases.payeeOf(leaseId);
       const wait = { rent: { leaseId, periodIndex }, cause: cause ?? causeOfFailure(failure), endedAt };
       rents.waiting.set(payee, [...(rents.waiting.get(payee) ?? []), wait]);

@@ -13,7 +13,7 @@ const WEEK_SEC = 604_800n;
 const YEAR_SEC = 360n * 86_400n;
 const HAND_OVER_SEC = 30n * 86_400n;
 const SUBORDINATE_SEC = 30n * 86_400n;
-const RENT_WAIT_SEC = 15n * 86_400n;
+export const RENT_WAIT_SEC = 15n * 86_400n;
 const SECURED_COUNT = 100n;
 const MONTH_HOUR_COUNT = 720n;
 

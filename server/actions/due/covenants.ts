@@ -37,7 +37,7 @@ export async function showMargin({ address, facility, lotIds, call }: Review): P
   const periodStartAt = await facility.periodStartAt();
   await call("ratchet", [await lotIds()], {
     text: `set the margin of ${address} by its measured PUE`,
-    notDue: ["Facility_NoMargin", "Facility_MarginShown", "Facility_PeriodOver"],
+    notDue: ["Facility_NoMargin", "Facility_MarginShown", "Facility_PeriodOver", "Valuation_NoEnergy"],
     lastMeterAt: periodStartAt - (periodStartAt % HOUR_SEC),
   });
 }

@@ -1,11 +1,12 @@
 import { expect } from "chai";
-import { id, toQuantity } from "ethers";
+import { id, makeError, toQuantity } from "ethers";
 
 import { payInvoice } from "../../../server/actions/operator/leases.ts";
 import { callsOf, type ActionContext } from "../../../server/actions/action.ts";
 import { seriesName } from "../../../server/protocol/compute/book.ts";
 import { openHolder, type Step } from "../../../server/exit/steps.ts";
 import { windUp } from "../../../server/exit/windUp.ts";
+import { startKeeper } from "../../../server/keeper/keeper.ts";
 import { send } from "../../../server/protocol/contracts.ts";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { domainOf, structOf } from "../../../server/protocol/typed.ts";
@@ -83,10 +84,12 @@ describe("the keeper and unpaid rent", function () {
         texts.push(text);
         return Promise.resolve(false);
       };
-      await windUp({ ...holder, offer, note: () => undefined }, { facility: s.facility });
+      await windUp({ ...holder, offer, note: (text) => void texts.push(text) }, { facility: s.facility });
       return texts.filter((text) => text.includes("lease 2"));
     };
-    expect(await offeredAt(dueAt + DAY - 60)).to.deep.equal([]);
+    expect((await offeredAt(dueAt + DAY - 60)).join()).to.match(
+      /^The lessee of lease 2 owes 12,?000.*no default is due yet$/,
+    );
     expect(await offeredAt(dueAt + DAY)).to.deep.equal(["declare lease 2 in default, which ends it for good"]);
   });
 
@@ -97,6 +100,18 @@ describe("the keeper and unpaid rent", function () {
     await owing(PLEDGED);
     await send(s.as(s.bob).leases.pay(2, 1, 12n * FEE - RENT / 30n + 1n));
     expect(await turnAt(hour(24))).to.deep.equal([]);
+  });
+
+  it("counts rent as awaited if the node fails before the period's meters are known", async () => {
+    await owing(FREE);
+    await s.reach(hour(24 * 95));
+    const maintenance = {
+      windowsOf: () => Promise.reject(makeError("too many requests", "CALL_EXCEPTION", { data: null } as never)),
+    };
+    const contracts = { ...s.contracts, maintenance: maintenance as never };
+    const keeper = startKeeper(contracts, s.deployment, { isDryRun: true, onFailure: () => undefined });
+    const { waiting } = await keeper.run(BigInt(hour(24 * 95)));
+    expect(waiting.map(({ rent }) => rent)).to.deep.include({ leaseId: 2n, periodIndex: 0n });
   });
 
   it("lets the escrow pay instead", async () => {
