@@ -299,7 +299,7 @@ async function takeLock() {
   mkdirSync(at(".data"), { recursive: true, mode: 0o700 });
   const mine = processMark(process.pid);
   const aside = `${lockFile}.${process.pid}`;
-  for (let waitCount = 0; ;) {
+  for (let waited = false; ;) {
     writeFileSync(aside, mine);
     try {
       linkSync(aside, lockFile); // whole or not at all
@@ -313,7 +313,9 @@ async function takeLock() {
     if (holder === undefined) continue;
     const alive = holder.split(" ").find((mark) => processMark(Number(mark.split("@")[0])) === mark);
     if (alive !== undefined) {
-      if (waitCount++ === 0) say(`another setup is running (process ${alive.split("@")[0]}); waiting for it`);
+      if (!waited) say(`another setup is running (process ${alive.split("@")[0]}); waiting for it`);
+      // oxlint-disable-next-line no-useless-assignment -- the next round reads it
+      waited = true;
       await sleep(200);
       continue;
     }

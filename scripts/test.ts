@@ -10,7 +10,7 @@ import hre from "hardhat";
 import { startDatabaseServer } from "../test/worlds/database.ts";
 import { endedChildrenSec } from "./checks/processorTime.ts";
 import { runScript, runTests, sumLine, type Outcome, type RunOptions } from "./checks/runner.ts";
-import { ALONE_PATHS, SHORT_PATHS, groupsOf, isWithin, longestFirst } from "./checks/schedule.ts";
+import { ALONE_PATHS, DEEP_FILES, SHORT_PATHS, groupsOf, isWithin, longestFirst } from "./checks/schedule.ts";
 import { readTimes, slowestLines, writeTimes, type Time } from "./checks/times.ts";
 
 const ROOT = join(import.meta.dirname, "..");
@@ -64,7 +64,7 @@ keepTimes();
 if (set !== "short") console.log(["", ...slowestLines(measured, SLOWEST_COUNT)].join("\n"));
 const took = `${Math.round(process.uptime())} s, and ${Math.round(endedChildrenSec())} s of processor time`;
 console.log(["", took, ...failures, sumLine(sum)].join("\n"));
-process.exitCode = sum.failed === 0 && sum.passed + sum.skipped > 0 ? 0 : 1;
+process.exitCode = sum.failed === 0 ? 0 : 1;
 
 /** All files with tests, but those of test/e2e, which `npm run e2e` runs. */
 function testFiles(): string[] {
@@ -84,6 +84,7 @@ function testPathOf(given: string): string {
 }
 
 function isChosen(path: string): boolean {
+  if (DEEP_FILES.includes(path) && !isDeep) return paths.includes(path);
   const isShort = isWithin(SHORT_PATHS, path);
   if (isShort && (set === "long" || !hasShort)) return false;
   return paths.length > 0 ? isWithin(paths, path) : isShort || set !== "short";
@@ -99,6 +100,8 @@ async function runTestJobs(): Promise<void> {
   if (isChosen(SOLIDITY_TESTS))
     jobs.push({ names: [SOLIDITY_TESTS], run: (options) => runTests("solidity", [], options) });
   if (isChosen(PROOFS) && set !== "long") jobs.push(...(isDeep ? PROOF_CHECKS : ["prove"]).map(checkJob));
+  if (jobs.length === 0)
+    command.error("These options leave no test to run. Leave out --no-short, or use npm run check.");
   const { alone = [], together = [] } = Object.groupBy(jobs, ({ names }) =>
     isWithin(ALONE_PATHS, names[0]!) ? "alone" : "together",
   );

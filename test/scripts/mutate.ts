@@ -6,7 +6,6 @@ import { expect } from "chai";
 import type { FolderReport } from "../../scripts/mutate/report.ts";
 import { makeSchemata } from "../../scripts/mutate/schemata.ts";
 import { ROOT } from "../architecture/project.ts";
-import { IS_DEEP } from "../deep.ts";
 
 // A project with one contract. Its test notices what happens to the fee, and never asks for 1,000 itself.
 const FILES = {
@@ -101,16 +100,6 @@ describe("mutate", () => {
   });
   afterEach(() => rmSync(root, { recursive: true }));
 
-  it("leaves the assignment of a reference to storage in place, in a tuple too", () => {
-    put("contracts/till/Drawers.sol", DRAWERS);
-    const { faults } = makeSchemata(root, ["contracts/till/Drawers.sol"]);
-    expect(faults.filter(({ kind }) => kind === "statement").map(({ subject }) => subject)).to.deep.equal([
-      "Drawers.fill",
-    ]);
-  });
-
-  if (!IS_DEEP) return; // each of the others compiles and tests a project
-
   it("names the test that notices a fault, the faults that none does, and an accepted line that is stale", async () => {
     put("test/mutation/accepted.json", JSON.stringify([line(CONSTANT), line("assets / 3 → 3 / assets")]));
     const { code, rounding, others, survivors, stale } = await mutate();
@@ -119,6 +108,14 @@ describe("mutate", () => {
     expect(survivors.map(({ change }) => change)).to.deep.equal([BOUNDARY]);
     expect(stale.map(({ change }) => change)).to.deep.equal(["assets / 3 → 3 / assets"]);
     expect(code).to.equal(1);
+  });
+
+  it("leaves the assignment of a reference to storage in place, in a tuple too", () => {
+    put("contracts/till/Drawers.sol", DRAWERS);
+    const { faults } = makeSchemata(root, ["contracts/till/Drawers.sol"]);
+    expect(faults.filter(({ kind }) => kind === "statement").map(({ subject }) => subject)).to.deep.equal([
+      "Drawers.fill",
+    ]);
   });
 
   it("names a test that fails by itself, and does not count what it notices", async () => {

@@ -5,7 +5,14 @@ import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { expect } from "chai";
 import { runScript, runTests } from "../../scripts/checks/runner.ts";
-import { ALONE_PATHS, SHORT_PATHS, groupsOf, isWithin, longestFirst } from "../../scripts/checks/schedule.ts";
+import {
+  ALONE_PATHS,
+  DEEP_FILES,
+  SHORT_PATHS,
+  groupsOf,
+  isWithin,
+  longestFirst,
+} from "../../scripts/checks/schedule.ts";
 import { readTimes, slowestLines, writeTimes } from "../../scripts/checks/times.ts";
 import { put } from "../../scripts/packages/files.ts";
 
@@ -15,7 +22,7 @@ describe("the queue of tests", () => {
   it("chooses files by their folder or whole name, and names only paths that exist", () => {
     const files = ["test/web/a.ts", "test/web/b/c.ts", "test/webhooks/a.ts", "test/job/payout.ts", "test/job/once.ts"];
     expect(files.filter((file) => isWithin(SHORT_PATHS, file))).to.deep.equal([files[0], files[1], files[3]]);
-    expect([...SHORT_PATHS, ...ALONE_PATHS].filter((path) => !existsSync(path))).to.deep.equal([]);
+    expect([...SHORT_PATHS, ...ALONE_PATHS, ...DEEP_FILES].filter((path) => !existsSync(path))).to.deep.equal([]);
   });
 
   it("groups files by folder and name, and keeps apart those that run alone", () => {

@@ -231,6 +231,8 @@ describe("setup", () => {
   it("takes over from a setup that was killed, when the npm it left has ended, and installs from the start", async () => {
     const { child } = start({ NPM_SLEEP: "0.5" });
     while (!existsSync(join(project, "node_modules", "begun"))) await sleep(10);
+    // The lock names npm's process a moment after that has started.
+    while (!readFileSync(join(project, ".data", "setup.lock"), "utf8").includes(" ")) await sleep(10);
     child.kill("SIGKILL");
     await once(child, "exit");
     const { code, said } = await setup();
