@@ -18,7 +18,12 @@ export const SHORT_PATHS = [
 /** These run only with `--deep`, or if they are named. */
 export const DEEP_FILES = ["test/job/rehearse.ts", "test/scripts/mutate.ts"];
 /** Their oracles vote in short rounds of real time, which a busy machine would miss. So nothing runs beside them. */
-export const ALONE_PATHS = ["test/findings/server/oracles.ts", "test/job/chaos.ts", "test/server/oracle"];
+export const ALONE_PATHS = [
+  "test/findings/server/jobs.ts",
+  "test/findings/server/oracles.ts",
+  "test/job/chaos.ts",
+  "test/server/oracle",
+];
 /** Their files run whole programs, for a minute or more each. */
 const SLOW_PATHS = ["test/job", "test/packages"];
 /** How many files share a process, because starting one takes some seconds. */

@@ -210,6 +210,7 @@ export function openJournal({ folder, maxBytes, dropped = [] }: JournalOptions):
       let offset = SEGMENT_MAGIC.length;
       for (let record = decodeRecord(bytes, offset); record !== undefined; record = decodeRecord(bytes, offset)) {
         yield record;
+        // oxlint-disable-next-line no-useless-assignment -- the next round reads it
         offset = record.offset + record.length;
       }
     },

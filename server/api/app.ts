@@ -125,6 +125,7 @@ function newApp(options: Pick<AppOptions, "config" | "logTo"> & { readonly sourc
   closesInTime(app);
   app.removeContentTypeParser("text/plain");
 
+  // oxlint-disable-next-line typescript/require-await -- a hook without a callback must return a promise
   app.addHook("onRequest", async (request, reply) => {
     reply.header("x-request-id", request.id);
     const nodeCount = sources.readings?.nodeCount?.();

@@ -42,7 +42,7 @@ describe("portal: a wallet's failure, where the visitor clicked", () => {
         },
       ],
       ssr: { noExternal: true },
-      build: { ssr: true, outDir, emptyOutDir: true, rollupOptions: { input: { failure: ENTRY } } },
+      build: { ssr: true, outDir, emptyOutDir: true, rolldownOptions: { input: { failure: ENTRY } } },
     });
     Object.defineProperty(globalThis, "localStorage", { configurable: true, value: { getItem: () => language } });
     ({ draw } = (await import(join(outDir, "failure.js"))) as { draw: typeof draw });

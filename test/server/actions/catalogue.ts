@@ -108,7 +108,7 @@ describe("an action that is defined once", function () {
       ssr: { noExternal: true },
       build: {
         ssr: true,
-        rollupOptions: { input: "portal", output: { entryFileNames: "portal.mjs", chunkFileNames: "[hash].mjs" } },
+        rolldownOptions: { input: "portal", output: { entryFileNames: "portal.mjs", chunkFileNames: "[hash].mjs" } },
         outDir,
         emptyOutDir: true,
       },

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { id, makeError, toQuantity } from "ethers";
+import { id, toQuantity } from "ethers";
 
 import { payInvoice } from "../../../server/actions/operator/leases.ts";
 import { callsOf, type ActionContext } from "../../../server/actions/action.ts";
@@ -106,7 +106,8 @@ describe("the keeper and unpaid rent", function () {
     await owing(FREE);
     await s.reach(hour(24 * 95));
     const maintenance = {
-      windowsOf: () => Promise.reject(makeError("too many requests", "CALL_EXCEPTION", { data: null } as never)),
+      windowsOf: () =>
+        Promise.reject(Object.assign(new Error("too many requests"), { code: "CALL_EXCEPTION", data: null })),
     };
     const contracts = { ...s.contracts, maintenance: maintenance as never };
     const keeper = startKeeper(contracts, s.deployment, { isDryRun: true, onFailure: () => undefined });
