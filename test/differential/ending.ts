@@ -157,7 +157,8 @@ export async function refinance(player: FacilityPlayer, old: Both): Promise<Both
       player,
     ),
   );
-  const limit = sum(limits);
+  // After a move of the exchange rate, the lots can carry more than was raised.
+  const limit = min(sum(limits), next.facility.escrowAssets - next.facility.terms.initialReserveAssets);
   const [hardware, letAssets] = [random.part(limit), random.part(limit)];
   const capital =
     old.facility.reserveAssets + model.principalAssets(old.facility) + model.moneyOf(old.waiting, "price");

@@ -397,6 +397,8 @@ export class LeaseHistory {
       player.count("handOver");
       return;
     }
+    // All calls of a step run at its last time, so a purchase of this step would move with the clock.
+    if (lease.heldPrice.untilAt === player.nowAt + 30n * DAY) return;
     player.nowAt = max(player.nowAt, lease.heldPrice.untilAt - random.big(0, 1));
     const { assets } = lease.heldPrice;
     const done = model.endPurchase(lease, player.nowAt, one.isPassed);
