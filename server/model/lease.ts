@@ -12,6 +12,7 @@ const INDEX_WAIT_SEC = 864_000n;
 const WEEK_SEC = 604_800n;
 const YEAR_SEC = 360n * 86_400n;
 const HAND_OVER_SEC = 30n * 86_400n;
+const UNSETTLED_SEC = 365n * 86_400n;
 const SUBORDINATE_SEC = 30n * 86_400n;
 export const RENT_WAIT_SEC = 15n * 86_400n;
 const SECURED_COUNT = 100n;
@@ -395,6 +396,9 @@ export function handOver(lease: Lease): HeldPrice | undefined {
 export function endPurchase(lease: Lease, nowAt: bigint, isPassed: boolean): HeldPrice | "none" | undefined {
   const held = lease.heldPrice;
   if (held === undefined || nowAt < held.untilAt) return "none";
+  // The model's payees are contracts. One that still holds the lien has a year to get the last period settled.
+  const isUnsettled = lease.settledCount < lease.periodCount && nowAt < leaseEndAt(lease) + UNSETTLED_SEC;
+  if (isUnsettled && held.payee === lease.payee) return "none";
   lease.heldPrice = undefined;
   if (isPassed) return held;
   lease.isBought = false;
