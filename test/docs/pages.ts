@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { read, paths } from "../architecture/project.ts";
-import { looseFiles, unlistedPages } from "./layout.ts";
+import { INDEX, looseFiles, unlistedPages } from "./layout.ts";
 import { anchors, badRuns, blocks, brokenLinks, links, tellsOf, unlistedDecisions } from "./markdown.ts";
 
 const pages = read("", ".md");
@@ -58,14 +58,14 @@ describe("pages", () => {
   describe("places", () => {
     it("no file lies loose in docs", () => expect(looseFiles(paths)).to.deep.equal([]));
 
-    it("README.md links to every page of the manual", () =>
-      expect(unlistedPages(paths, page("README.md"))).to.deep.equal([]));
+    it("the index links to every page of the manual", () =>
+      expect(unlistedPages(paths, page(INDEX))).to.deep.equal([]));
 
-    it("fails on a loose file, a page in another folder, and a page that README.md lacks", () => {
-      const good = ["README.md", "docs/guide/running/a.md", "docs/rules/b.md", "docs/screens/c.png"];
+    it("fails on a loose file, a page in another folder, and a page that the index lacks", () => {
+      const good = ["README.md", INDEX, "docs/guide/running/a.md", "docs/rules/b.md", "docs/screens/c.png"];
       const bad = ["docs/a.md", "docs/b.json", "docs/notes/c.md", "docs/screens/d.md"];
       expect(looseFiles([...good, ...bad])).to.deep.equal(bad);
-      expect(unlistedPages(good, "[b](docs/rules/b.md#top)")).to.deep.equal(["docs/guide/running/a.md"]);
+      expect(unlistedPages(good, "[b](rules/b.md#top)")).to.deep.equal(["docs/guide/running/a.md"]);
     });
   });
 
