@@ -30,11 +30,11 @@ const WORDS = {
   flaggedSince: { en: "Flagged since", ja: "清算対象の記録日時" },
   asked: { en: "Asked price", ja: "提示価格" },
   paid: { en: "Price after the bonus", ja: "割増控除後の価格" },
-  exit: { en: "Exit price", ja: "エグジット価格" },
+  exit: { en: "Mark after haircuts", ja: "掛目後の評価単価" },
   debt: { en: "Borrower's debt", ja: "借り手の債務" },
   aboveExit: {
-    en: "You pay more than the exit price, which is what the shares count for today.",
-    ja: "現在の評価であるエグジット価格より高い価格を支払います。",
+    en: "You pay more than the mark after haircuts, which is what the shares count for today.",
+    ja: "現在の評価である掛目後の評価単価より高い価格を支払います。",
   },
   noSeat: {
     en: "The class has no room for another holder. Your shares stay in the market as your collateral, and earn their income there.",

@@ -25,11 +25,11 @@ const WORDS = {
   deposit: { en: "Deposit", ja: "預け入れる" },
   ownWorth: { en: "Value of your shares", ja: "自分の持分の評価額" },
   lossNote: {
-    en: "If you redeemed right away, you would get less than you deposit, because the exit price is lower than the entry price.",
-    ja: "すぐに償還すると、エグジット価格がエントリー価格より低いため、受取額は預入額を下回ります。",
+    en: "If you redeemed right away, you would get less than you deposit, because the redemption price is lower than the deposit price.",
+    ja: "すぐに償還すると、償還価格が預入価格より低いため、受取額は預入額を下回ります。",
   },
   residuals: {
-    en: "This vault may hold residual classes, whose value has no upper bound. Others can gain at your cost by depositing just before money arrives, and its allocator can sell them too cheaply.",
+    en: "This vault may hold equity, whose value has no upper bound. Others can gain at your cost by depositing just before money arrives, and its allocator can sell them too cheaply.",
     ja: "このボールトは、価値に上限のない劣後持分を保有できます。入金の直前に預け入れた人があなたの負担で利益を得たり、アロケーターが不当に安く売却したりするおそれがあります。",
   },
   redeem: { en: "Request redemption", ja: "償還を申請" },
@@ -44,8 +44,8 @@ const WORDS = {
     ja: "価格は現在ではなく、バッチの支払時に確定します。",
   },
   lowExit: {
-    en: "The exit price is far below the entry price, so the batch waits a day for each per cent beyond the allowed discount. With a valid credential you can cancel until it is paid; if you do not, you get the low price.",
-    ja: "エグジット価格がエントリー価格を大きく下回るため、バッチは許容幅を超える差の1%につき1日待機します。有効な資格証明があれば、支払いまでは取り消せます。取り消さない場合は、低い価格で支払われます。",
+    en: "The redemption price is far below the deposit price, so the batch waits a day for each per cent beyond the allowed discount. With a valid credential you can cancel until it is paid; if you do not, you get the low price.",
+    ja: "償還価格が預入価格を大きく下回るため、バッチは許容幅を超える差の1%につき1日待機します。有効な資格証明があれば、支払いまでは取り消せます。取り消さない場合は、低い価格で支払われます。",
   },
   claim: { en: "Claim", ja: "受け取る" },
   claimable: { en: "Ready to claim", ja: "受取可能" },

@@ -48,7 +48,7 @@ const en = {
   lossSettled: (lotId: string, price: string, at: string) =>
     `The operator replaced the lost lot ${lotId} with ${price} of cash collateral at ${at}. That did not release the rent of its lease.`,
   paidOff: (at: string) =>
-    `The sponsor paid the facility off at ${at}, and its lots went back to their operators. Senior holders can claim their money and earn no more interest. The residual class gets the rest when the facility closes, at the latest.`,
+    `The sponsor paid the facility off at ${at}, and its lots went back to their operators. Senior holders can claim their money and earn no more interest. The equity gets the rest when the facility closes, at the latest.`,
   unwindable: (at: string) =>
     `The administrator has scheduled an unwinding, which releases all lots and leases without a payment. It is possible from ${at}, if the sponsor then holds every share. Cancel your buy orders, and part with your shares only on terms that you accept.`,
   unwound: (at: string) =>

@@ -36,11 +36,11 @@ const en = {
   evidence: (day: string | null) =>
     `${day === null ? "" : `The lot's evidence expires on ${day}. `}An auditor must keep renewing the evidence, usually every 30 to 90 days. A lapse can take the lot's value to zero, which traps your spare rent and can lead to early amortisation.`,
   proposal:
-    "The coupon is your offer. The issuer has to approve the loan, and investors have to subscribe all of it. You need a credential, because you hold the facility's residual class.",
+    "The coupon is your offer. The issuer has to approve the loan, and investors have to subscribe all of it. You need a credential, because you hold the facility's equity.",
   costs: (power: string, space: string) =>
     `Operating costs assume ${power} for a kWh and ${space} for a kW-month of colocation, with staff, spares and insurance. You bear any difference.`,
   punctual:
-    "The lessee pays in full when due, and gets no service credits. Taxes, gas, the auditor's fees and the lot's bond are left out.",
+    "The lessee pays in full when due, and gets no service credits. Taxes, gas, the auditor's fees and the lot's performance deposit are left out.",
   covenants: (cover: string, ltv: string, coverage: string) =>
     `You get only the operating costs while the cover is below ${cover}, the debt is above ${ltv} of the value after haircuts, under ${coverage} of the GPUs report, or the lot is in another country. A falling rent index or a lapsed attestation lowers that value. If a breach lasts, all spare rent can go to repay the loan. If the loan is not paid, the lot can be sold.`,
   mayLeave: (day: string) =>

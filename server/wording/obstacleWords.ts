@@ -35,7 +35,8 @@ export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
     ListedLeaseEnded: (found) =>
       `The facility lists the lot with lease ${found}, which has ended, is in default or ends early.`,
     ListedLeaseOwes: (found) => `The lot's listed lease has unpaid invoices of ${found}. They have to be paid first.`,
-    NotBonded: (found, needed) => `The lot's bond holds ${found}, and the facility needs ${needed}. Post the rest.`,
+    NotBonded: (found, needed) =>
+      `The lot's performance deposit holds ${found}, and the facility needs ${needed}. Post the rest.`,
     StaleRate: () => "The exchange rate of the facility's token is stale. Draws wait until its feed has a new price.",
     OtherCountry: () =>
       "The lot is in a country that the facility or the lease does not allow, which breaks a covenant.",
@@ -49,7 +50,7 @@ export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
       `The lot counts for ${found} after haircuts. For the whole advance, the covenant on loan to value needs ${needed}. Get better evidence, or draw less.`,
     NotPaying: () => "The facility has not begun to pay its investors.",
     SeniorsOwed: (found) => `The senior classes are still owed ${found}.`,
-    ResidualOwed: (found) => `The residual class is still owed ${found}.`,
+    ResidualOwed: (found) => `The equity is still owed ${found}.`,
     Sold: () => "The lot is sold to the facility's investors. To have it back, buy it in its auction.",
     HoursUnsettled: () => "Hours of the lot are on the compute market and not settled yet.",
     Leased: (found) => `Lease ${found} of the lot has not ended.`,

@@ -7,8 +7,8 @@ const en = {
   draw: "Assumed draw",
   rate: "Effective yearly rate",
   cost: "Total cost",
-  free: "The lot is free again",
-  notFree: "not by this rent",
+  free: "Lien released",
+  notFree: "not within the lease",
   date: "Payment date",
   owed: "Still owed",
   total: "Total",
@@ -19,7 +19,7 @@ const en = {
     interestAssets: "Interest",
     principalAssets: "Principal",
     reserveAssets: "Reserve",
-    residualAssets: "Residual class",
+    residualAssets: "Equity",
     backAssets: "Back to the operator",
     otherLotsAssets: "For other lots",
   } satisfies Record<RentUse, string>,
@@ -35,17 +35,17 @@ const en = {
       "The price is the rent that the facility takes, and no lease fixes this lot's rent. Name the monthly rent that you expect.",
   } satisfies Record<PriceGap, string>,
   noneBack: (rent: string) =>
-    `The facility takes all rent, ${rent}. What fees and senior classes leave goes to the residual class. The operator holds none of that class, so nothing comes back to pay for power and staff.`,
+    `The facility takes all rent, ${rent}. What fees and senior classes leave goes to the equity. The operator holds none of it, so nothing comes back to pay for power and staff.`,
   feesBack: (rent: string, back: string) =>
     `The facility takes all rent, ${rent}. The operator gets only its fees back, ${back}.`,
   someBack: (rent: string, back: string, stake: string) =>
-    `The facility takes all rent, ${rent}. The operator gets ${back} back if it keeps its shares of the residual class. The lot's part of them is ${stake} at par, and counts as not borrowed.`,
+    `The facility takes all rent, ${rent}. The operator gets ${back} back if it keeps its shares of the equity. The lot's part of them is ${stake} at par, and counts as not borrowed.`,
   unpaid: (day: string, pool: string, own: string) =>
     `The rent does not repay the facility. On ${day} it still lacks ${pool}, and the lot can be sold for that. The cost includes the lot's part, ${own}, but no later interest or fees and no loss in a sale.`,
   defaults: (day: string) =>
     `The facility misses a payment. By ${day} anyone can start an enforcement, which sells the lot. The figures assume that nobody does.`,
   atCap: (cost: string, rate: string, free: string) =>
-    `With the index at its cap, the cost is ${cost} and the rate ${rate}. The lot is then free: ${free}.`,
+    `With the index at its cap, the cost is ${cost} and the rate ${rate}. The lien is then released: ${free}.`,
   defaultsAtCap: (day: string) => `With the index at its cap, anyone can start an enforcement by ${day}.`,
   drawn: (draw: string) =>
     `The sponsor draws ${draw} now and passes all of it on. It may draw less, and the facility still takes all rent.`,
@@ -59,7 +59,8 @@ const en = {
   assumed: (rent: string) => `The lot earns ${rent} in each month for which no lease fixes its rent.`,
   fixed: (name: string, rate: string) => `${name} earns ${rate} a year.`,
   floating: (name: string, rate: string) => `${name} earns ${rate} a year while its index stays as last published.`,
-  covenants: "Of the covenants only the debt service cover is tested. Taxes, gas and the lot's bond are left out.",
+  covenants:
+    "Of the covenants only the debt service cover is tested. Taxes, gas and the lot's performance deposit are left out.",
 };
 
 const ja: typeof en = {
@@ -67,7 +68,7 @@ const ja: typeof en = {
   rate: "実質年率",
   cost: "総コスト",
   free: "担保を解除できる日",
-  notFree: "この賃料では解除不可",
+  notFree: "リース期間内には解除不可",
   date: "支払日",
   owed: "残債務",
   total: "合計",

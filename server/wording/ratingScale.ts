@@ -28,8 +28,14 @@ export const GRADE_MEANINGS: readonly Text[] = [
   { en: "pays late, or is restructuring", ja: "延滞中、または債務再編中" },
 ];
 
-/** A bucket with its name, such as "good (2)". The contracts treat a higher number than 7 as the worst. */
-export function gradeText(bucket: number | bigint): Text {
+/** The name of a bucket. The contracts treat a higher number than 7 as the worst. */
+export function gradeName(bucket: number | bigint): Text {
   const place = Math.min(Number(bucket), GRADES.length - 1);
-  return { en: `${GRADES[place]!} (${bucket})`, ja: `${JAPANESE[place]!}（${bucket}）` };
+  return { en: GRADES[place]!, ja: JAPANESE[place]! };
+}
+
+/** A bucket with its name, such as "good (2)". */
+export function gradeText(bucket: number | bigint): Text {
+  const { en, ja } = gradeName(bucket);
+  return { en: `${en} (${bucket})`, ja: `${ja}（${bucket}）` };
 }

@@ -101,7 +101,7 @@ describe("an auditor", function () {
     const effect = (name: string) =>
       page.getByRole("dialog").getByRole("row", { name }).innerText({ timeout: SHOWN_MS });
     expect(await effect(`Lot ${copyId}, the copy`)).to.contain("frozen");
-    expect(await effect("Slashed from its bond")).to.contain("4,000.00");
+    expect(await effect("Slashed from its performance deposit")).to.contain("4,000.00");
     expect(await effect("Bounty")).to.contain("to the treasury");
     await confirmAll(page);
     const { registry, bonds } = program.contracts;

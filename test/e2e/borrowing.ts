@@ -73,12 +73,11 @@ export async function raiseLoan(stage: Stage, page: Page): Promise<void> {
   await confirm(page);
   await page.getByTestId("issuer-open").waitFor();
   await stage.answer();
-  for (const name of ["Publish the prospectus", "Subscribe to the residual class", /^Pledge lot/])
-    await act(page, name);
+  for (const name of ["Publish the prospectus", "Subscribe to the equity", /^Pledge lot/]) await act(page, name);
   await stage.answer();
 }
 
 export async function drawLoan(page: Page): Promise<void> {
-  for (const name of ["End the raise", /^Draw on lot/, "End the draws"]) await act(page, name);
+  for (const name of ["End the raise", /^Draw on lot/, "Close the availability period"]) await act(page, name);
   await page.getByTestId("draw-done").waitFor();
 }

@@ -110,7 +110,7 @@ describe("the guide for operators", function () {
       "limit: 168,000.00 tUSD, which is 70% of the cost of 240,000.00 tUSD",
       "in the way: The facility is still raising money",
       "The facility takes all rent, 302,400.00 tUSD",
-      "The lot is free again: not by this rent",
+      "Lien released: not within the lease",
       "The lien ends by: 2029-",
       "[done] The sponsor draws",
     ])
@@ -218,7 +218,7 @@ describe("the guide for operators", function () {
         lotId: financed,
         code: "OtherCountry",
       });
-      await refused(`draw --lot ${financed} --dry-run`, sponsor, "The lot's bond holds");
+      await refused(`draw --lot ${financed} --dry-run`, sponsor, "The lot's performance deposit holds");
       await done(`bond --lot ${financed}`, own);
       expect((await operator(`draw --lot ${financed} --dry-run`, sponsor)).out).to.contain("has never reported");
       await refused(`draw --lot ${financed} --amount 7001 --dry-run`, sponsor, "Facility_OverAdvance");

@@ -103,7 +103,11 @@ describe("an operator with hardware of its own", function () {
     await page.goto("/operator");
     for (const row of ["too small", "not reported yet"]) await page.getByText(row, { exact: true }).waitFor();
     const alerts = page.getByTestId("alerts");
-    for (const line of ["No auditor has attested", "The bond is too small", "Not all nodes are reporting"])
+    for (const line of [
+      "No auditor has attested",
+      "The performance deposit is too small",
+      "Not all nodes are reporting",
+    ])
       await alerts.getByText(line).waitFor();
     expect(await page.locator("main").innerText())
       .to.contain("no reading for")
@@ -117,7 +121,7 @@ describe("an operator with hardware of its own", function () {
     await page.locator("[data-testid=next-step][href*='lot=']").getByText("Finish the set-up").waitFor();
     await send("Add what is missing");
     await state("bond", "done");
-    await page.getByTestId("next-step").getByText("Let your GPUs").waitFor();
+    await page.getByTestId("next-step").getByText("Lease out your GPUs").waitFor();
     await state("reading", "your turn");
     const downloading = page.waitForEvent("download");
     await page.locator("a[download='identities.ndjson']").click();

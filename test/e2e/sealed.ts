@@ -76,7 +76,7 @@ describe("a sealed lot", function () {
   it("shows a GPU's hidden figures as sealed, and proves the meter without a key", async () => {
     await page.goto(`/audit?lot=${LOT}&epoch=${epoch}`);
     await page.locator("[data-tone=good]").waitFor({ timeout: SHOWN_MS });
-    for (const label of ["Allocated", "SM active", "Energy", "Work units"])
+    for (const label of ["Allocated", "Compute activity", "Energy", "Work reported by the host"])
       expect(await figure(label)).to.equal("sealed");
     await page.getByRole("link", { name: "Verify the lot's meter" }).click();
     await shown("The meter is proven");

@@ -134,7 +134,7 @@ describe("a sponsor", function () {
     await stage.answer();
     const coin = contracts.classToken(deployment.addresses.asset);
     const heldAssets = await coin.balanceOf(cast.operator.address);
-    for (const name of ["End the raise", /^Draw on lot/, "End the draws"]) {
+    for (const name of ["End the raise", /^Draw on lot/, "Close the availability period"]) {
       await press(page, name);
       await confirmAll(page);
     }

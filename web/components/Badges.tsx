@@ -59,7 +59,9 @@ export function EvidenceText({
   return (
     <>
       {evidenceClass}
-      <span className="unit">{words.evidence[key]}</span>
+      <span className="unit" style={{ whiteSpace: "normal" }}>
+        {words.evidence[key]}
+      </span>
     </>
   );
 }

@@ -16,7 +16,7 @@ const stepWords = inBoth({
     hold: "Follow your holdings",
     register: "Bring in your GPUs",
     finish: "Finish the set-up",
-    lease: "Let your GPUs",
+    lease: "Lease out your GPUs",
     finance: "Get financing",
     watch: "Watch your fleet",
     attest: "Check a lot's inventory",

@@ -8,26 +8,26 @@ import { assetsField, coveringHolding, exact, finalEffect, strangerWarnings } fr
 import { lotField } from "./lots.ts";
 
 const WORDS = {
-  bonds: { en: "the bond contract", ja: "保証金コントラクト" },
+  bonds: { en: "the performance deposit contract", ja: "保証金コントラクト" },
   post: { en: "Add what is missing", ja: "不足分を追加する" },
-  pay: { en: "Pay into the bond", ja: "保証金を預託する" },
+  pay: { en: "Pay into the performance deposit", ja: "保証金を預託する" },
   standing: { en: "Deposited", ja: "預託額" },
-  Notice: { en: "Give notice for the bond", ja: "保証金の引き出しを予告" },
-  Withdraw: { en: "Withdraw the bond", ja: "保証金を引き出す" },
+  Notice: { en: "Give notice for the performance deposit", ja: "保証金の引き出しを予告" },
+  Withdraw: { en: "Withdraw the performance deposit", ja: "保証金を引き出す" },
   noticeWarning: {
-    en: "The bond stays liable for a waiting time. Do this again afterwards to withdraw it.",
+    en: "The performance deposit stays liable for a waiting time. Do this again afterwards to withdraw it.",
     ja: "待機期間中も保証金は没収の対象です。期間が過ぎたら、もう一度実行して引き出してください。",
   },
-  waits: { en: "Notice was given. The bond can be withdrawn from", ja: "予告済みです。引き出せる日時" },
-  keep: { en: "Cancel the notice for the bond", ja: "保証金の引き出し予告を取り消す" },
-  empty: { en: "The bond of this lot is empty.", ja: "このロットの保証金はありません。" },
+  waits: { en: "Notice was given. The performance deposit can be withdrawn from", ja: "予告済みです。引き出せる日時" },
+  keep: { en: "Cancel the notice for the performance deposit", ja: "保証金の引き出し予告を取り消す" },
+  empty: { en: "The performance deposit of this lot is empty.", ja: "このロットの保証金はありません。" },
 };
 
 export const postBond = defineAction({
   group: "operator",
   name: "bond",
   title: WORDS.pay,
-  about: "pay into the bond of a lot; default: what is missing of the required amount",
+  about: "pay into the performance deposit of a lot; default: what is missing of the required amount",
   fields: {
     lot: lotField,
     amount: optional(assetsField({ en: "Amount", ja: "金額" }, "amount to pay, in the settlement asset")),
@@ -63,8 +63,9 @@ export const postBond = defineAction({
 export const takeBondBack = defineAction({
   group: "operator",
   name: "unbond",
-  title: { en: "Take the bond back", ja: "保証金を取り戻す" },
-  about: "take back the bond of a lot that no longer needs it: the first run gives notice, a later one withdraws",
+  title: { en: "Take the performance deposit back", ja: "保証金を取り戻す" },
+  about:
+    "take back the performance deposit of a lot that no longer needs it: the first run gives notice, a later one withdraws",
   fields: { lot: lotField },
   async plan({ contracts, account, asset }, { lot: lotId }) {
     const { registry, bonds } = contracts;
@@ -92,13 +93,13 @@ export const keepBond = defineAction({
   group: "operator",
   name: "rebond",
   title: WORDS.keep,
-  about: "cancel the notice that unbond gave, so that the money counts as the lot's bond again",
+  about: "cancel the notice that unbond gave, so that the money counts as the lot's performance deposit again",
   fields: { lot: lotField },
   async plan({ contracts: { bonds }, account, asset }, { lot: lotId }) {
     const bondId = await bonds.lotBondId(lotId);
     const { unbondingAssets: assets } = await bonds.stakeOf(bondId, account);
     demand(assets > 0n, "Bonds_NotUnbonding", {
-      en: `This account has given no notice for the present bond of lot ${lotId}.`,
+      en: `This account has given no notice for the present performance deposit of lot ${lotId}.`,
       ja: `このアカウントは、ロット ${lotId} の現在の保証金について引き出しを予告していません。`,
     });
     return {

@@ -343,7 +343,7 @@ const STARTS = {
   },
   startPerforming: {
     name: "start-performing",
-    title: { en: "End the draws", ja: "引き出しを終了" },
+    title: { en: "Close the availability period", ja: "引出期間を終了" },
     about: "end a facility's draws; what is not drawn goes back to its investors",
     before: WORDS.Funding,
     after: WORDS.Performing,

@@ -37,7 +37,7 @@ const WORDS = {
   newLot: { en: "a new id", ja: "新しい ID" },
   register: { en: "Register the lot again", ja: "ロットを登録し直す" },
   correctWarning: {
-    en: "The new lot needs its own attestation and bond, and its agents need its id. You can take the bond of the old lot back.",
+    en: "The new lot needs its own attestation and performance deposit, and its agents need its id. You can take the performance deposit of the old lot back.",
     ja: "新しいロットには改めて証明と保証金が必要で、エージェントには新しい ID が必要です。古いロットの保証金は取り戻せます。",
   },
   pledged: {

@@ -31,7 +31,7 @@ const WORDS = {
     ja: "未発行の請求は、終了した月の分も新しいGPU事業者のものになります。ご自身の分は先に精算してください。",
   },
   bond: (bond: string) => ({
-    en: `The bond of ${bond} does not pass. The new operator posts its own, and you take yours back with rackbond operator unbond.`,
+    en: `The performance deposit of ${bond} does not pass. The new operator posts its own, and you take yours back with rackbond operator unbond.`,
     ja: `保証金 ${bond} は引き継がれません。新しいGPU事業者が改めて預託し、あなたの分は rackbond operator unbond で取り戻せます。`,
   }),
 };

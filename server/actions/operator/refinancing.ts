@@ -27,7 +27,7 @@ const WORDS = {
 /** What an operator gives up with its consent. */
 export const MOVE_WARNINGS = [
   {
-    en: "The old residual class gets what your lots are worth beyond the debt, and you get nothing unless you hold it.",
+    en: "The old equity gets what your lots are worth beyond the debt, and you get nothing unless you hold it.",
     ja: "ロットの価値のうち債務を超える分は現在の劣後持分に支払われ、それを保有していなければあなたには支払われません。",
   },
   {

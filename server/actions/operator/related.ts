@@ -19,7 +19,7 @@ export const declareRelated = defineAction({
   group: "lease",
   name: "declare-related",
   title: WORDS.declare,
-  about: "show that a lessee holds residual shares of the facility that gets its rent; anyone may do this",
+  about: "show that a lessee holds equity of the facility that gets its rent; anyone may do this",
   fields: { lease: wholeField(LEASE, "id of the lease", "id") },
   isRepeatable: true,
   async plan(context, { lease: leaseId }) {
@@ -31,7 +31,7 @@ export const declareRelated = defineAction({
       (await facilities.isFacility(status.payee)) &&
       !((await answerOrRefusal(facility.declareRelated.staticCall(leaseId))) instanceof Refusal);
     demand(isRelated || (await isShown()), "Facility_NotRelated", {
-      en: `The lessee of lease ${leaseId} holds no residual shares of a facility that gets its rent.`,
+      en: `The lessee of lease ${leaseId} holds no equity of a facility that gets its rent.`,
       ja: `リース ${leaseId} の賃借人は、賃料を受け取るファシリティの劣後持分を保有していません。`,
     });
     return {

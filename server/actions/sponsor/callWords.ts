@@ -152,8 +152,8 @@ async function creationClauses(
       listings.length === 0 &&
         both("No lot is listed: the sponsor chooses them later.", "ロットの掲載はなく、スポンサーが後で選びます。"),
       (terms?.bonds ?? ZeroAddress) === ZeroAddress
-        ? both("A lot needs no bond.", "保証金は不要です。")
-        : both("A lot needs its bond.", "保証金が必要です。"),
+        ? both("A lot needs no performance deposit.", "保証金は不要です。")
+        : both("A lot needs its performance deposit.", "保証金が必要です。"),
       ...(terms === undefined ? [] : lettingSentences(terms.letting)),
     ),
     reserveClause(settings, debt, money),
@@ -254,7 +254,7 @@ const STEPS = [
   both("faster repayment of class #", "クラス # の加速返済"),
   both("cash trap", "資金留保"),
   both("excess of fee #", "手数料 # の超過分"),
-  both("the residual class", "劣後持分"),
+  both("the equity", "劣後持分"),
 ];
 
 function classClause(

@@ -189,7 +189,7 @@ async function facilityStages(
   const isPublished = (await versionCountOf(context, address)) > 0;
   const names = [
     ...deal.classes.map(({ name }) => ({ en: `Class ${name}`, ja: `クラス ${name}` })),
-    { en: "Residual", ja: "劣後持分" },
+    { en: "Equity", ja: "劣後持分" },
   ];
   const classes = await Promise.all(names.map((_, index) => facility.classAt(index)));
   const raised = classes.map(({ raisedAssets, terms: { targetAssets } }, index) => ({
@@ -267,12 +267,12 @@ async function borrowerTurn(
   if (deal.ownership !== "loan" || amount === 0n) return { lines: [], moves: [] };
   const token = await contracts.facility(facility).classToken(classIndex);
   const line = {
-    en: `Only the borrower ${operator} can subscribe to the residual class. It needs a credential, like any holder.`,
+    en: `Only the borrower ${operator} can subscribe to the equity. It needs a credential, like any holder.`,
     ja: `劣後持分に申し込めるのは借り手 ${operator} だけです。他の保有者と同じく、資格証明が必要です。`,
   };
   const move: Move = {
     by: "operator",
-    title: { en: "Subscribe to the residual class", ja: "劣後持分に申し込む" },
+    title: { en: "Subscribe to the equity", ja: "劣後持分に申し込む" },
     command: `invest subscribe --facility ${facility} --class ${classIndex} --amount ${formatAssets(amount, unit.decimalCount)}`,
     plan: (own) => subscribe.plan(own, { facility, class: { facility, classIndex, token }, amount }),
   };

@@ -95,7 +95,7 @@ function prospectusOf(dossier: Dossier): Prospectus {
     version: 1,
     summary: fitted(
       `${deal.title} finances ${counted(gpuCount, "leased GPU")}. Their rent pays fees, and the interest and principal of class ` +
-        `${deal.classes.map(({ name }) => name).join(", then ")}, on ${counted(periodCount, "date")}. The residual class gets the rest and takes the first loss.` +
+        `${deal.classes.map(({ name }) => name).join(", then ")}, on ${counted(periodCount, "date")}. The equity gets the rest and takes the first loss.` +
         (deal.ownership === undefined ? "" : ` ${OWNERSHIP_WORDS[deal.ownership].en}`) +
         (isLoan ? ` ${deal.about}` : ""),
     ),
@@ -143,7 +143,7 @@ function risksOf({ deal, lessees, sponsor, operator }: Dossier): Prospectus["ris
     deal.ownership === "purchase" &&
       deal.callableMonth !== undefined && {
         title: "The sponsor may buy you out",
-        text: `From month ${deal.callableMonth} it can end the deal at the appraised value. The residual class may then get far less than by holding on.`,
+        text: `From month ${deal.callableMonth} it can end the deal at the appraised value. The equity may then get far less than by holding on.`,
       },
     deal.callableMonth === undefined && { title: "There is no call date", text: NO_CALL.en },
     deal.leases.some(({ pricing }) => pricing === "Metered") && {

@@ -33,7 +33,7 @@ const WORDS = {
     ja: "後継のファシリティによる借り換え（rackbond exit move）のみ可能です。",
   },
   after: {
-    en: "The senior classes can claim at once. The residual class gets the rest and the facility's cash, after fees, on the next payment date or at the close. Each lease pays its lot's operator from the next invoice on.",
+    en: "The senior classes can claim at once. The equity gets the rest and the facility's cash, after fees, on the next payment date or at the close. Each lease pays its lot's operator from the next invoice on.",
     ja: "シニアノートは直ちに受け取れます。残額とファシリティの現金は、手数料を控除して、次の支払日または終了時に劣後持分へ支払われます。各リースの賃料は、次の請求からGPU事業者に支払われます。",
   },
   others: {

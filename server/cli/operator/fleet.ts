@@ -69,7 +69,16 @@ async function compare(options: SendingOptions & { lot: bigint; days: string }, 
       lot.whPerGpuHour ?? "-",
       lot.gpuHourAssets === null ? "-" : format.amount(lot.gpuHourAssets),
     ]);
-    const head = ["lot", "GPUs", "available", "allocated", "SM active", "PUE", "Wh/GPU-hour", "earnings/GPU-hour"];
+    const head = [
+      "lot",
+      "GPUs",
+      "available",
+      "allocated",
+      "compute activity",
+      "PUE",
+      "Wh/GPU-hour",
+      "earnings/GPU-hour",
+    ];
     const isReported = comparison.lots.some(({ lotId }) => lotId === comparison.lotId);
     return {
       json: comparison,

@@ -1,3 +1,4 @@
+import { gradeName } from "../../wording/ratingScale.ts";
 import { MONTH_HOURS } from "../../protocol/hardware/gpuModels.ts";
 import { counted } from "../../protocol/plural.ts";
 import { assetsOf } from "../dealFigures.ts";
@@ -90,7 +91,7 @@ function leaseTexts(deal: Deal, lease: DealLease): string[] {
   );
   const lastRent = optionRentOf(deal, lease);
   return applying(
-    `${lessee} (${lease.unrated ? "unrated" : `credit bucket ${lease.bucket}`}) pays ${price} for ${counted(months, "month")} from ${dayIn(0)}`,
+    `${lessee} (${lease.unrated ? "unrated" : `grade ${lease.bucket}, ${gradeName(lease.bucket).en}`}) pays ${price} for ${counted(months, "month")} from ${dayIn(0)}`,
     steps &&
       `Steps of the rent: ${steps.map((step) => `${percent(step.rentBps)} from ${dayIn(step.fromMonth)}`).join(", ")}`,
     `Rent is due within ${counted(lease.dueDays, "day")}; late rent costs ${percent(lease.lateFeeBps)} a year, and is a default after ${counted(lease.cureDays, "day")}`,

@@ -1,3 +1,4 @@
+import { gradeName } from "../../wording/ratingScale.ts";
 import { counted } from "../../protocol/plural.ts";
 import { periodCountOf, type Deal, type DealClass, type DealLease } from "../dealFile.ts";
 import { paymentAtOf } from "../dealTerms.ts";
@@ -85,7 +86,7 @@ function leaseText(deal: Deal, lease: DealLease): string {
   const money = moneyOf(deal);
   const { steps = [], purchase = "0" } = lease;
   return clausesOf(
-    `${lease.lessee} (${lease.unrated ? "unrated" : `credit bucket ${lease.bucket}`}), ${counted(lease.months, "month")} from month ${lease.startMonth + 1}`,
+    `${lease.lessee} (${lease.unrated ? "unrated" : `grade ${lease.bucket}, ${gradeName(lease.bucket).en}`}), ${counted(lease.months, "month")} from month ${lease.startMonth + 1}`,
     lease.pricing === "TakeOrPay"
       ? `take-or-pay, ${money(lease.rent!)} a month`
       : `${signOf(deal.currency?.code)}${lease.gpuHourRate!} for each GPU-hour that is used, with no minimum`,

@@ -25,13 +25,13 @@ export const OPERATOR_REFUSALS = {
   Facility_PoolIncomplete: (f) =>
     `Listed lots are not pledged yet: ${f.text("missingLotCount")}. Draw on each of them first.`,
   Facility_NotBonded: (f) =>
-    `Lot ${f.text("lotId")} lacks the bond that the facility requires. Have any proven duplicate slashed, then post the bond.`,
+    `Lot ${f.text("lotId")} lacks the performance deposit that the facility requires. Have any proven duplicate slashed, then post the performance deposit.`,
   Facility_NoConsent: (f) =>
     `The operator of lot ${f.text("lotId")} has not agreed to this successor. Ask it to agree first.`,
   Facility_LeaseNotListed: (f) =>
     `The old facility lists lease ${f.text("leaseId")} of lot ${f.text("lotId")}. Refinance with a facility that lists it too.`,
   Facility_RentSuffices: (f) =>
-    `The lots earned ${f.amount("rentAssets", "down")} in 180 days, at least a tenth of their book value of ${f.amount("bookAssets", "down")}. The residual class cannot enforce.`,
+    `The lots earned ${f.amount("rentAssets", "down")} in 180 days, at least a tenth of their book value of ${f.amount("bookAssets", "down")}. The equity cannot enforce.`,
   Facilities_BadListing: (f) =>
     `Lot ${f.text("lotId")} cannot be listed. List at most 100 lots in rising order, each with no lease or with its open take-or-pay lease in the facility's token.`,
   Facilities_BadDate: (f) =>
@@ -117,5 +117,6 @@ export const OPERATOR_REFUSALS = {
   Maintenance_BadWindow: (f) => `The window must lie between ${f.time("earliestAt")} and ${f.time("latestAt")}.`,
   Maintenance_Overlap: (f) => `The window overlaps the one from ${f.time("fromAt")} to ${f.time("untilAt")}.`,
   Maintenance_TooManyWindows: (f) => `A month can have at most ${counted(f.text("maxCount"), "window")}.`,
-  Bonds_UnderRequired: (f) => `The bond has to hold ${f.amount("requiredAssets", "up")} while it is relied on.`,
+  Bonds_UnderRequired: (f) =>
+    `The performance deposit has to hold ${f.amount("requiredAssets", "up")} while it is relied on.`,
 } satisfies Sentences;

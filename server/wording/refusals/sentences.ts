@@ -83,7 +83,7 @@ const OWN = {
   Facility_OverTarget: (f) =>
     `Only ${f.amount("openAssets", "down")} of this class are still open. Subscribe that much or less.`,
   Facility_Reserved: (f) =>
-    `This facility is a loan, so only its borrower ${f.text("borrower")} can subscribe to the residual class. Choose a senior class.`,
+    `This facility is a loan, so only its borrower ${f.text("borrower")} can subscribe to the equity. Choose a senior class.`,
   Facility_NothingToRefund: () => "This account has no subscription to take back.",
   // Values
   Valuation_Stale: () => "The facility has no valid value now. Try again after its next appraisal.",
@@ -136,13 +136,14 @@ const OWN = {
     `The vault holds the class ${f.text("classToken")} at par. Try again when its facility has ended its draws.`,
   Vault_NoShares: () => "The amount is too small for any part of a vault share.",
   Vault_OverLimit: () => "The vault cannot hold this much. Deposit less.",
-  Vault_TooFewShares: () => "The vault's entry price has risen since you saw it. Check the price, then deposit again.",
+  Vault_TooFewShares: () =>
+    "The vault's deposit price has risen since you saw it. Check the price, then deposit again.",
   Vault_SeniorsShort: () =>
     "The vault's senior classes are worth much less than they are owed, so it takes no deposit. Try again when they have recovered.",
-  Vault_ResidualClass: () => "A vault for senior classes cannot list a residual class. Choose a senior class.",
+  Vault_ResidualClass: () => "A vault for senior classes cannot list equity. Choose a senior class.",
   Vault_Worthless: () => "The vault is worth nothing at the moment, so its shares have no price.",
   Vault_ExitTooLow: (f) =>
-    `The vault's exit value is too far below its entry value to pay this batch. The next step is possible from ${f.time("nextStepAt")}; redeemers can cancel.`,
+    `The vault's redemption price is too far below its deposit price to pay this batch. The next step is possible from ${f.time("nextStepAt")}; redeemers can cancel.`,
   Vault_NotApproved: (f) => `You may not act for ${f.text("account")} in the vault. Use that account.`,
   Vault_TooManyRequests: () => "You have too many open requests. Claim those that were paid, then ask again.",
   Vault_NothingPending: () => "None of your shares wait in the queue. If they were paid, claim the money.",
@@ -158,12 +159,12 @@ const OWN = {
   Market_Healthy: () =>
     "This loan owes no more than its collateral allows, so it can be neither flagged nor liquidated.",
   Market_AlreadyFlagged: () =>
-    "This loan is flagged. Its asked price can be lowered once an hour. At the exit price, the flag can be renewed after twelve hours, unless the sale started there.",
+    "This loan is flagged. Its asked price can be lowered once an hour. At the mark after haircuts, the flag can be renewed after twelve hours, unless the sale started there.",
   Market_NotFlagged: () => "This loan has no flag to remove.",
   Shares_PaidSince: () =>
     "The class has paid its holders since you saw the price, so the shares are worth less. Look at the price again.",
   Market_PriceAbove: () =>
-    "The collateral costs more than your limit, or without one more than its exit price. Raise the limit, or wait for the next step.",
+    "The collateral costs more than your limit, or without one more than its mark after haircuts. Raise the limit, or wait for the next step.",
   Lease_CurtailmentNotCapped: () =>
     "This deployment runs on contracts from before version 0.3.0, which excuse all curtailed time. There is nothing to agree to.",
   Market_TakesNoBids: () =>

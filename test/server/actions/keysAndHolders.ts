@@ -107,7 +107,7 @@ describe("a key is stolen or lost, or a holder's standing changes", () => {
     const { leases } = as(keeper);
     const [lessee, api] = [lessees[0]!, `--api ${program.apiUrl}`];
     const words = "operator lease declare-related --lease 1";
-    expect(await run(keeper, words, 1)).to.include("holds no residual shares");
+    expect(await run(keeper, words, 1)).to.include("holds no equity");
     await run(kycProvider, `credential sign --holder ${lessee.address} --country US --category Institutional ${api}`);
     await run(lessee, `credential present ${api}`);
     await send(as(equity).classToken(classTokens[1]!).transfer(lessee, 1));

@@ -145,7 +145,7 @@ describe("forced prices, as the actions, the keeper and the API have them", () =
     expect(gotShares).to.equal(1_000n * USD);
     expect(paidAssets).to.be.closeTo((gotShares * BigInt(sale!.paidScaled)) / PRICE_SCALE, USD / 100n);
     expect(hadAssets - (await cash.balanceOf(bidder.address))).to.be.closeTo(paidAssets, USD / 10n);
-    expect(warnings![0]!.en).to.include("more than the exit price");
+    expect(warnings![0]!.en).to.include("more than the mark after haircuts");
   });
 
   it("tells a bidder without a seat that its shares stay in the market", async () => {

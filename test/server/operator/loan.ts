@@ -163,7 +163,9 @@ describe("operator borrow", function () {
   });
 
   it("takes no application until the lot is bonded and enough of its GPUs report", async () => {
-    expect(await borrow("", true)).to.match(/In the way: The lot's bond.*\nIn the way: The lot has never reported/);
+    expect(await borrow("", true)).to.match(
+      /In the way: The lot's performance deposit.*\nIn the way: The lot has never reported/,
+    );
     await run(`operator bond --lot ${LEASED}`);
     expect(await borrow(applying(), true)).to.contain("The lot has never reported");
     await report(6);
@@ -246,7 +248,8 @@ describe("operator borrow", function () {
       await give(lender, facility, BigInt(loan.principalAssets));
       await send(as(lender).facility(facility).subscribe(0, loan.principalAssets));
       await advanceTo(world.provider, Number(loan.closingAt));
-      for (const step of ["End the raise", "Draw", "End the draws"]) expect(await next()).to.contain(`Step 1: ${step}`);
+      for (const step of ["End the raise", "Draw", "Close the availability period"])
+        expect(await next()).to.contain(`Step 1: ${step}`);
       expect((await balance()) - before).to.equal(BigInt(loan.receivedAssets));
     });
 

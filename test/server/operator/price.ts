@@ -252,7 +252,7 @@ describe("the price of financing", () => {
       await program.stop();
     }
     const said = await run("pledge", SHORT, inDollars, "--dry-run");
-    for (const words of ["Effective yearly rate", "not by this rent", "nothing comes back", "the lot can be sold"])
+    for (const words of ["Effective yearly rate", "not within the lease", "nothing comes back", "the lot can be sold"])
       expect(said).to.contain(words);
   });
 

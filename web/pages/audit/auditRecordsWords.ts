@@ -23,7 +23,7 @@ export const recordsWords = inBoth({
       "They registered it under different names, so the chain cannot prove it. Only names that operators published link the lots, and these names may be false: neither lot is at fault yet. An auditor should ask both operators for new attestation tokens of this GPU or look at it on site. For the lot that does not have it, the auditor can refuse the attestation, or revoke level 1 or 2.",
     twice: (count: string) => `Registered in ${counted(count, "active lot")} at once`,
     twiceHint:
-      "Anyone can prove this on the chain. The copy is then frozen, and its operator loses money from the bond.",
+      "Anyone can prove this on the chain. The copy is then frozen, and its operator loses money from the performance deposit.",
     toProof: "See what a proof would do",
     nowhere: "Not registered",
     nowhereHint: "This GPU is not in any published list.",

@@ -1,8 +1,6 @@
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { FacilityClass } from "../../../server/schemas/facilities.ts";
-import type { ClassValue } from "../../../server/schemas/values.ts";
 import { DEBT_WORDS, rateBpsOf } from "../../../server/wording/debtTerms.ts";
-import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Bar } from "../../components/Bar.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
@@ -13,27 +11,17 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { dealWords } from "../../words/deal.ts";
 import { facilityWords } from "./facilityWords.ts";
 
-interface Row {
-  of: FacilityClass;
-  value: ClassValue | undefined;
-}
-
 /** The classes in the order in which they are paid. */
 export function ClassesSection({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const deal = useWords(dealWords);
   const { language } = useLanguage();
-  const value = useAnswer("/v1/facilities/:address/value", { params: { address: facility.address } }).data;
-  const rows = facility.classes.map((of): Row => ({
-    of,
-    value: value?.classes.find(({ classIndex }) => classIndex === of.classIndex),
-  }));
-  const percent = (bps: number | null = null) => (bps === null ? "—" : percentText(bps, language));
-  const columns: Column<Row>[] = [
+  const percent = (bps: number) => percentText(bps, language);
+  const columns: Column<FacilityClass>[] = [
     {
       key: "class",
       title: words.className,
-      cell: ({ of }) => (
+      cell: (of) => (
         <>
           <strong>{of.symbol}</strong>
           <span className="unit">
@@ -47,7 +35,7 @@ export function ClassesSection({ facility }: { facility: Facility }) {
       key: "coupon",
       title: words.coupon,
       isFigure: true,
-      cell: ({ of }) =>
+      cell: (of) =>
         of.kind === "Senior" ? (
           <>
             {percent(rateBpsOf(of, facility.marginBps))}
@@ -61,18 +49,17 @@ export function ClassesSection({ facility }: { facility: Facility }) {
           "—"
         ),
     },
-    { key: "scheduled", title: words.scheduled, isFigure: true, cell: (row) => percent(row.value?.scheduledYieldBps) },
     {
       key: "outstanding",
       title: words.outstanding,
       isFigure: true,
-      cell: ({ of }) => <Money assets={of.outstandingAssets} />,
+      cell: (of) => <Money assets={of.outstandingAssets} />,
     },
     {
       key: "pool",
       title: words.poolFactor,
       isFigure: true,
-      cell: ({ of }) => (
+      cell: (of) => (
         <>
           {percentText(bpsOfWad(of.poolFactorWad), language)}
           <Bar partBps={bpsOfWad(of.poolFactorWad)} />
@@ -83,13 +70,13 @@ export function ClassesSection({ facility }: { facility: Facility }) {
       key: "claimable",
       title: words.claimable,
       isFigure: true,
-      cell: ({ of }) => <Money assets={of.claimableAssets} />,
+      cell: (of) => <Money assets={of.claimableAssets} />,
     },
-    { key: "token", title: words.token, cell: ({ of }) => <AddressText value={of.token} /> },
+    { key: "token", title: words.token, cell: (of) => <AddressText value={of.token} /> },
   ];
   return (
     <Section title={words.classes} lead={words.classesLead}>
-      <DataTable caption={words.classes} columns={columns} rows={rows} rowKey={({ of }) => of.token} />
+      <DataTable caption={words.classes} columns={columns} rows={facility.classes} rowKey={(of) => of.token} />
     </Section>
   );
 }

@@ -35,9 +35,9 @@ export const collateralWords = inBoth({
     idle: "Not leased",
     noLots: "No lots are pledged",
     grace: (evidenceClass: number) => `valued as class ${evidenceClass} for up to 14 days`,
-    bonds: "Operators' bonds",
+    bonds: "Operators' performance deposits",
     bondsLead:
-      "A bond pays the facility if its lot's GPUs are registered twice. A draw requires one only if the facility's terms say so, and the required sum is locked only from the draw on.",
+      "A performance deposit pays the facility if its lot's GPUs are registered twice. A draw requires one only if the facility's terms say so, and the required sum is locked only from the draw on.",
     noBonds: "No lots are listed or pledged",
     bondPosted: "Posted",
     bondLeaving: "Being withdrawn",

@@ -3,7 +3,7 @@ import { inBoth } from "../../language.tsx";
 /** Texts of the actions on shares of a class: subscribe, claim, transfer, refund. */
 export const sharesWords = inBoth({
   en: {
-    reserved: "This is a loan, so only the borrower can subscribe to the residual class.",
+    reserved: "This is a loan, so only the borrower can subscribe to the equity.",
     subscribe: "Subscribe",
     subscribeTitle: (symbol: string) => `Subscribe · ${symbol}`,
     subscribeLead:

@@ -4,7 +4,7 @@ import { Link } from "wouter";
 import type { Facility } from "../../../server/schemas/api.ts";
 import { rateBpsOf } from "../../../server/wording/debtTerms.ts";
 import { ArrearsAmount } from "../../components/Arrears.tsx";
-import { StateBadge } from "../../components/Badges.tsx";
+import { EvidenceText, StateBadge } from "../../components/Badges.tsx";
 import { DealKind } from "../../components/DealKind.tsx";
 import { InMoney, Money } from "../../components/Money.tsx";
 import { When } from "../../components/When.tsx";
@@ -99,7 +99,9 @@ function RunningFacts({ facility }: { facility: Facility }) {
       <Fact label={words.dscr} tone={isTight ? "bad" : undefined}>
         {coverBps === null ? "—" : timesText(coverBps, language)}
       </Fact>
-      <Fact label={words.evidence}>{facility.evidenceClass ?? "—"}</Fact>
+      <Fact label={words.evidence}>
+        <EvidenceText evidenceClass={facility.evidenceClass} />
+      </Fact>
       <Fact label={words.related}>{percentText(facility.relatedPartyBps, language, 1)}</Fact>
       <Fact label={words.nextPayment}>
         {nextPaymentAt === null ? words.noneDue : <When at={nextPaymentAt} isDateOnly />}

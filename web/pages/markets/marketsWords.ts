@@ -23,8 +23,8 @@ export const marketsWords = inBoth({
     lltv: "Liquidation at",
     lltvNote: "of the collateral's value",
     price: "Price per share",
-    priceNote: "current exit price",
-    noPriceNote: "no new loans; collateral is sold only if its exit value is known to be 0",
+    priceNote: "current mark after haircuts",
+    noPriceNote: "no new loans; collateral is sold only if its value after haircuts is known to be 0",
     health: "Health",
     noDebt: "no debt",
     noPrice: "no price",
@@ -34,17 +34,18 @@ export const marketsWords = inBoth({
       "The collateral has no valid price at the moment. You can lend, repay and add collateral. Borrowing, and withdrawing collateral while you have debt, must wait for a new price.",
     flagged:
       "This position fell below its limit, and the bonus for liquidating it rises with time. Repay or add collateral.",
-    offered: "Your collateral is for sale, and its price falls by a step each hour until it reaches the exit price.",
+    offered:
+      "Your collateral is for sale, and its price falls by a step each hour until it reaches the mark after haircuts.",
     recovered: "This position is healthy again, but still has its flag. Remove it, so that a later fall starts afresh.",
     older:
       "This market runs on contracts from before version 0.3.0. The price of a flagged loan's collateral falls with time, also while nobody can buy it, so lenders and borrowers can lose money to an operator who lowers the price for a moment.",
     sales: "Collateral for sale",
     salesLead:
-      "The collateral of a loan that owes too much is first offered at the greatest of its entry price, what its class is owed, and the debt per share. Each hour anyone can lower that by a 24th, down to the exit price. A buyer pays the asked price less the bonus, and must be allowed to hold the shares.",
+      "The collateral of a loan that owes too much is first offered at the greatest of its mark before haircuts, what its class is owed, and the debt per share. Each hour anyone can lower that by a 24th, down to the mark after haircuts. A buyer pays the asked price less the bonus, and must be allowed to hold the shares.",
     noSales: "No collateral is for sale",
     asked: "Asked price",
     paidPrice: "Price after the bonus",
-    leftSteps: "Steps to the exit price",
+    leftSteps: "Steps to the mark after haircuts",
     nextStep: "Next step from",
     limitPrice: "Most to pay for a share",
     mostShares: "Most shares to buy",
@@ -125,8 +126,8 @@ export const marketsWords = inBoth({
     lltv: "清算水準",
     lltvNote: "担保価値に対する割合",
     price: "1口あたりの価格",
-    priceNote: "現在のエグジット価格",
-    noPriceNote: "新規借入は停止中。担保はエグジット評価額が 0 と確定した場合のみ売却",
+    priceNote: "現在の掛目後の評価単価",
+    noPriceNote: "新規借入は停止中。担保は掛目後の評価額が 0 と確定した場合のみ売却",
     health: "健全度",
     noDebt: "債務なし",
     noPrice: "価格なし",
@@ -136,14 +137,14 @@ export const marketsWords = inBoth({
       "現在、担保の有効な価格がありません。貸出・返済・担保の追加は可能です。借入と、債務がある場合の担保の引き出しは、価格が更新されるまでお待ちください。",
     flagged:
       "このポジションは基準を下回りました。清算者への割増は時間とともに上昇します。返済するか、担保を追加してください。",
-    offered: "担保が売りに出されています。価格はエグジット価格に達するまで、1時間ごとに引き下げられます。",
+    offered: "担保が売りに出されています。価格は掛目後の評価単価に達するまで、1時間ごとに引き下げられます。",
     recovered:
       "このポジションは健全に戻りましたが、清算対象の記録が残っています。解除すると、次に下落しても最初からやり直しになります。",
     older:
       "この市場はバージョン0.3.0より前のコントラクトです。清算対象の担保の価格は、誰も購入できない間も時間とともに下がります。GPU事業者が価格を一時的に下げると、貸し手と借り手が損失を被るおそれがあります。",
     sales: "売りに出ている担保",
     salesLead:
-      "基準を下回った借入の担保は、エントリー価格、クラスの未払額、1口あたりの債務のうち最も高い価格で提示されます。誰でも1時間ごとに24分の1ずつ、エグジット価格まで引き下げられます。購入者は提示価格から割増を控除した額を支払い、持分の保有資格が必要です。",
+      "基準を下回った借入の担保は、掛目前の評価単価、クラスの未払額、1口あたりの債務のうち最も高い価格で提示されます。誰でも1時間ごとに24分の1ずつ、掛目後の評価単価まで引き下げられます。購入者は提示価格から割増を控除した額を支払い、持分の保有資格が必要です。",
     noSales: "売りに出ている担保はありません",
     asked: "提示価格",
     paidPrice: "割増控除後の価格",

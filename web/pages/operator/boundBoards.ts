@@ -11,7 +11,7 @@ import { ask } from "../../api/api.tsx";
 const SEARCH_COUNT = 16;
 
 const NO_EVENTS = {
-  en: "Your wallet's node gives no events, so the boards were not compared with those of pledged lots. A used board from one of them can cost you your bond.",
+  en: "Your wallet's node gives no events, so the boards were not compared with those of pledged lots. A used board from one of them can cost you your performance deposit.",
   ja: "ウォレットのノードからイベントを取得できないため、担保ロットのボードとは照合していません。そこで使われたボードを取り込むと、保証金を失うおそれがあります。",
 };
 

@@ -23,7 +23,8 @@ export const fleetWords = inBoth({
     // alerts
     alertsTitle: "Needs attention",
     noAlerts: "Nothing needs attention",
-    noAlertsHint: "There are no duplicates, disputes, frozen lots, missing nodes or bonds that are too small.",
+    noAlertsHint:
+      "There are no duplicates, disputes, frozen lots, missing nodes or performance deposits that are too small.",
     since: "Since",
     until: "Until",
     critical: "critical",
@@ -33,7 +34,7 @@ export const fleetWords = inBoth({
     Frozen: "The lot is frozen",
     Dispute: "A dispute needs your answer",
     MissingNode: "A node did not report",
-    BondShort: "The bond is too small",
+    BondShort: "The performance deposit is too small",
     EvidenceExpiring: "Evidence expires soon",
     Halted: "Telemetry is halted",
     NotAttested: "No auditor has attested the lot",
@@ -62,7 +63,7 @@ export const fleetWords = inBoth({
     reporting: "Reporting",
     reportingOf: (some: string, all: string) => `${some} of ${all}`,
     allocated: "Allocated",
-    smActive: "SM active",
+    smActive: "Compute activity",
     engineBusy: (share: string, count: string) =>
       `${share} of it is engine-busy time (GPUs whose SM activity is not measured: ${count})`,
     engineBusySealed: (count: string) =>
@@ -105,7 +106,7 @@ export const fleetWords = inBoth({
     operator: "Operator",
     registeredAt: "Registered",
     // bonds
-    bondsTitle: "Bonds",
+    bondsTitle: "Performance deposits",
     bondsLead:
       "Money that the operator of a lot deposits as security. It is taken if a fault is proven or a dispute is lost, and goes to the lot's lender, or else to the treasury. Whoever showed the fault gets a part.",
     standing: "Deposited",
@@ -116,8 +117,8 @@ export const fleetWords = inBoth({
     met: "met",
     short: "too small",
     post: "Add what is missing",
-    postTitle: (id: string) => `Add to the bond of lot ${id}`,
-    noBonds: "There are no lots that need a bond",
+    postTitle: (id: string) => `Add to the performance deposit of lot ${id}`,
+    noBonds: "There are no lots that need a performance deposit",
     finance: "Finance it",
     host: "Host",
     waits: "not reported yet",
@@ -190,7 +191,7 @@ export const fleetWords = inBoth({
     reporting: "報告したGPU",
     reportingOf: (some: string, all: string) => `${some} / ${all}`,
     allocated: "割当",
-    smActive: "SM 稼働",
+    smActive: "演算稼働",
     engineBusy: (share: string, count: string) => `うち ${share} はエンジン稼働時間（GPU ${count} 基は SM 未計測）`,
     engineBusySealed: (count: string) =>
       `一部はエンジン稼働時間で、割合は封印されています（GPU ${count} 基は SM 未計測）`,
@@ -206,7 +207,7 @@ export const fleetWords = inBoth({
     noMeterHint:
       "監査人がデバイスを証明する(レベル 1)と、ロットの報告が始まります。エージェントの最初の計測値は1時間以内にここに表示され、その1日後に確定します。",
     utilization: "稼働率",
-    utilizationChart: (id: string) => `ロット ${id} の割当時間と SM 稼働時間`,
+    utilizationChart: (id: string) => `ロット ${id} の割当時間と 演算稼働時間`,
     powerChart: (id: string) => `ロット ${id} の電力`,
     facilityPower: "施設電力",
     gpuPower: "GPU 電力",

@@ -69,7 +69,7 @@ export const sponsorWords = inBoth({
     class: "Class",
     amount: "Amount",
     never: "no loss",
-    residual: "Residual",
+    residual: "Equity",
     years: (count: string) => counted(count, "year"),
     aYear: (part: string) => `${part} a year`,
     definitions: "What the figures mean",

@@ -6,7 +6,7 @@ export const startWords = inBoth({
     lead: "Everybody can read all public figures without a wallet. This page says who lets you do more, and how.",
     operators: "For operators",
     operatorsHow:
-      "You need no permission to register a site and its GPUs, only a wallet with gas and money for the lot's bond. Before a facility finances a lot, an auditor has to attest it.",
+      "You need no permission to register a site and its GPUs, only a wallet with gas and money for the lot's performance deposit. Before a facility finances a lot, an auditor has to attest it.",
     auditors: "For auditors",
     auditorsHow:
       "Anyone can check proofs and payments. To attest lots and see private data you need the auditor's role, which the administrator grants after a delay. This page shows who that is:",
@@ -99,7 +99,7 @@ export const startWords = inBoth({
       devices:
         "It names eight simulated GPUs on one host. They report each hour once the lot is attested. With GPUs of your own, begin with the next step.",
       register:
-        "Use the list, a site in the United States, the H100, and a cost such as 240,000. The auditor then attests the lot, and you post its bond.",
+        "Use the list, a site in the United States, the H100, and a cost such as 240,000. The auditor then attests the lot, and you post its performance deposit.",
       lease: "Draft a lease with a rent such as 8,400 a month, and open it when it is signed. The lessee is",
       finance:
         "Skip to the next report, so that the lot has reported. Then apply for the proposed loan and follow its steps. The issuer and the investors are simulated.",
@@ -115,7 +115,7 @@ export const startWords = inBoth({
       submit:
         "Your application shows how the risk office and the issuer approve, and the GPUs are registered and leased.",
       publish: "It is made from your deal. The investors then subscribe.",
-      draw: "End the raise, pay the operator for the GPUs, and end the draws.",
+      draw: "End the raise, pay the operator for the GPUs, and close the availability period.",
       offer: "It shows the hardware and your total commitment. The operator opens the lease once you have signed.",
       invoice: "A simulated lessee pays its rent to Rackbond One. Save one of its invoices as a PDF.",
       prepay: "Open your lease by its number. Its escrow pays each invoice as it is issued.",
@@ -268,7 +268,7 @@ export const startWords = inBoth({
       describe: "例を書き換えるかファイルを読み込み、試算します。",
       submit: "リスク担当と発行者の承認と、GPU の登録・リースの進み具合が申請のページに表示されます。",
       publish: "目論見書は案件から作成されます。公開すると投資家が申し込みます。",
-      draw: "募集を終了し、GPU の代金をGPU事業者に支払い、引き出しを終了します。",
+      draw: "募集を終了し、GPU の代金をGPU事業者に支払い、引出期間を終了します。",
       offer: "ハードウェアと支払総額が表示されます。署名するとGPU事業者がリースを開始します。",
       invoice: "シミュレーションの賃借人が Rackbond One に賃料を支払っています。その請求書をPDFで保存できます。",
       prepay: "番号を押してリースを開きます。請求書は発行と同時に前払残高から支払われます。",

@@ -9,7 +9,7 @@ export const vaultWords = inBoth({
     lead: "One share gives you a part of several facilities. You get shares at once when you deposit. When you redeem, you wait in a queue until the vault has the cash.",
     earned: (days: number) => `Earned in ${counted(days, "day")}`,
     earnedNote: (yearly: string, price: string, date: string) =>
-      `${yearly} a year, net of losses; there is no fee. The exit price was ${price} on ${date}.`,
+      `${yearly} a year, net of losses; there is no fee. The redemption price was ${price} on ${date}.`,
     earnedUnknown: "not known: the vault has no valid price for that day, or for today",
     invested: "Invested in classes",
     investedNote: "listed under Holdings; the rest is cash",
@@ -20,18 +20,18 @@ export const vaultWords = inBoth({
     offices: "Who decides",
     allocator: "Allocator:",
     allocatorNote: (discount: string, loss: string) =>
-      `buys and sells classes for the vault. It may sell at most ${discount} below the exit price, and its trades may cost the vault at most ${loss} a day.`,
+      `buys and sells classes for the vault. It may sell at most ${discount} below the mark after haircuts, and its trades may cost the vault at most ${loss} a day.`,
     curator: "Curator:",
     curatorNote: "decides which classes the vault may hold, and the limit for each facility.",
     announces: (span: string) => `must announce each decision ${span} ahead`,
     nobody: "Nobody has this office.",
-    exitPrice: "Exit price",
+    exitPrice: "Redemption price",
     exitNote: "price when you redeem",
-    entryPrice: "Entry price",
+    entryPrice: "Deposit price",
     entryNote: "price when you deposit",
     gap: "Difference",
     gapNote: "stays in the vault for its holders",
-    worth: "Assets at exit prices",
+    worth: "Assets after haircuts",
     cash: "Cash",
     freeNote: (amount: string) => `${amount} not needed for redemptions in the queue`,
     waiting: "Shares in the queue",
@@ -45,9 +45,9 @@ export const vaultWords = inBoth({
     notUsable:
       "A class in the vault has no valid value at the moment. Deposits and payments to the queue must wait. You can still request redemptions and claim.",
     lowExit:
-      "The exit price is far below the entry price, so a batch is not paid at once. Each day its least price falls by a step of one per cent. With a valid credential you can cancel a request until it is paid; if you do not, you get the low price in the end.",
+      "The redemption price is far below the deposit price, so a batch is not paid at once. Each day its least price falls by a step of one per cent. With a valid credential you can cancel a request until it is paid; if you do not, you get the low price in the end.",
     residuals:
-      "This vault may hold residual classes, whose value has no upper bound. Others can gain at your cost by depositing just before money arrives, and its allocator can sell them too cheaply. You trust its curator to list none.",
+      "This vault may hold equity, whose value has no upper bound. Others can gain at your cost by depositing just before money arrives, and its allocator can sell them too cheaply. You trust its curator to list none.",
     short:
       "The senior classes in the vault are worth much less than they are owed, so it takes no deposits. You can still request redemptions and claim.",
     seniorsOnly: "Its contract lets it hold only senior classes.",
@@ -56,7 +56,7 @@ export const vaultWords = inBoth({
     stepsOf: (taken: number, needed: number) => `${taken} of ${needed}`,
     nextStep: "Next step from",
     older:
-      "This vault runs on contracts from before version 0.3.0. It pays requests at the exit price of the moment, however low, and an operator can lower that price.",
+      "This vault runs on contracts from before version 0.3.0. It pays requests at the redemption price of the moment, however low, and an operator can lower that price.",
     deposit: "Deposit",
     in: "Deposit",
     redeem: "Request redemption",
@@ -66,7 +66,7 @@ export const vaultWords = inBoth({
     shares: "shares",
     redeemLead:
       "Your shares join the open batch and keep gaining or losing value until it is paid. This takes at least an hour. If cash is short, everyone in the batch gets the same part.",
-    depositLead: "You get the shares at once, at the entry price.",
+    depositLead: "You get the shares at once, at the deposit price.",
     ownWorth: "Value of your shares",
     fillableFrom: "Paid at the earliest",
     own: "Your shares",
@@ -97,8 +97,8 @@ export const vaultWords = inBoth({
     noHoldings: "The vault has no classes yet",
     class: "Class",
     held: "Shares held",
-    atExit: "Value at exit price",
-    atEntry: "Value at entry price",
+    atExit: "Value after haircuts",
+    atEntry: "Value before haircuts",
     income: "Income to claim",
     cap: "Limit for the facility",
     valued: "Valued",
@@ -111,7 +111,7 @@ export const vaultWords = inBoth({
     lead: "一つの持分で複数のファシリティに投資できます。預け入れると、すぐに持分が発行されます。償還は申請順に待機し、ボールトに現金が用意できしだい支払われます。",
     earned: (days: number) => `過去${days}日の収益率`,
     earnedNote: (yearly: string, price: string, date: string) =>
-      `年率 ${yearly}(損失控除後、手数料なし)。${date} のエグジット価格は ${price} でした。`,
+      `年率 ${yearly}(損失控除後、手数料なし)。${date} の償還価格は ${price} でした。`,
     earnedUnknown: "不明(その日または現在の有効な価格がありません)",
     invested: "クラスへの投資割合",
     investedNote: "内訳は保有資産を参照。残りは現金です",
@@ -122,18 +122,18 @@ export const vaultWords = inBoth({
     offices: "運用の決定者",
     allocator: "アロケーター:",
     allocatorNote: (discount: string, loss: string) =>
-      `ボールトのためにクラスを売買します。売却はエグジット価格から最大 ${discount} 安まで、売買による損失は1日あたり最大 ${loss} です。`,
+      `ボールトのためにクラスを売買します。売却は掛目後の評価単価から最大 ${discount} 安まで、売買による損失は1日あたり最大 ${loss} です。`,
     curator: "キュレーター:",
     curatorNote: "ボールトが保有できるクラスと、ファシリティごとの上限を決めます。",
     announces: (span: string) => `決定は ${span} 前に予告が必要`,
     nobody: "担当者はいません。",
-    exitPrice: "エグジット価格",
+    exitPrice: "償還価格",
     exitNote: "償還時の価格",
-    entryPrice: "エントリー価格",
+    entryPrice: "預入価格",
     entryNote: "預入時の価格",
     gap: "差額",
     gapNote: "ボールトに残り、保有者のものになります",
-    worth: "資産(エグジット価格)",
+    worth: "資産(掛目後)",
     cash: "現金",
     freeNote: (amount: string) => `うち待機中の償還に必要のない額 ${amount}`,
     waiting: "待機中の口数",
@@ -147,7 +147,7 @@ export const vaultWords = inBoth({
     notUsable:
       "ボールト内のクラスに有効な評価額がないため、預入と償還の支払いは現在お待ちいただいています。償還の申請と受取は可能です。",
     lowExit:
-      "エグジット価格がエントリー価格を大きく下回るため、バッチはすぐには支払われません。下限価格は1日に1%ずつ引き下げられます。有効な資格証明があれば、申請は支払いまで取り消せます。取り消さない場合、最終的に低い価格で支払われます。",
+      "償還価格が預入価格を大きく下回るため、バッチはすぐには支払われません。下限価格は1日に1%ずつ引き下げられます。有効な資格証明があれば、申請は支払いまで取り消せます。取り消さない場合、最終的に低い価格で支払われます。",
     residuals:
       "このボールトは、価値に上限のない劣後持分を保有できます。入金の直前に預け入れた人があなたの負担で利益を得たり、アロケーターが不当に安く売却したりするおそれがあります。登録しないかどうかはキュレーター次第です。",
     short:
@@ -158,7 +158,7 @@ export const vaultWords = inBoth({
     stepsOf: (taken: number, needed: number) => `${needed}回中 ${taken}回`,
     nextStep: "次の引き下げ",
     older:
-      "このボールトはバージョン0.3.0より前のコントラクトです。申請はその時点のエグジット価格がどれほど低くても支払われ、GPU事業者はその価格を下げることができます。",
+      "このボールトはバージョン0.3.0より前のコントラクトです。申請はその時点の償還価格がどれほど低くても支払われ、GPU事業者はその価格を下げることができます。",
     deposit: "預け入れる",
     in: "預入",
     redeem: "償還を申請",
@@ -168,7 +168,7 @@ export const vaultWords = inBoth({
     shares: "口",
     redeemLead:
       "持分は受付中のバッチに入り、支払われるまで価値が変動します。支払いは、早くても1時間後です。現金が足りない場合は、全員に同じ割合で支払われます。",
-    depositLead: "エントリー価格で、すぐに持分が発行されます。",
+    depositLead: "預入価格で、すぐに持分が発行されます。",
     ownWorth: "自分の持分の評価額",
     fillableFrom: "最も早い支払日時",
     own: "自分の持分",
@@ -199,8 +199,8 @@ export const vaultWords = inBoth({
     noHoldings: "ボールトにはまだクラスがありません",
     class: "クラス",
     held: "保有口数",
-    atExit: "評価額(エグジット価格)",
-    atEntry: "評価額(エントリー価格)",
+    atExit: "評価額(掛目後)",
+    atEntry: "評価額(掛目前)",
     income: "未受取収益",
     cap: "ファシリティごとの上限",
     valued: "評価日時",

@@ -1,5 +1,6 @@
 import { Button, FileButton, Group, Select, Stack, Text } from "@mantine/core";
 import { useState } from "react";
+import { EvidenceText } from "../../../components/Badges.tsx";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import { MAX_INVENTORY_BYTES, readInventory, type SeenBoard } from "../../../../server/audit/inventory.ts";
 import { someOf } from "../../../../server/protocol/files/records.ts";
@@ -65,7 +66,9 @@ function Inventory({ lots }: { lots: readonly LotDetail[] }) {
           allowDeselect={false}
         />
         <Figures>
-          <Figure label={words.evidence}>{lot.evidenceClass}</Figure>
+          <Figure label={words.evidence}>
+            <EvidenceText evidenceClass={lot.evidenceClass} />
+          </Figure>
           <Figure label={words.site}>{`${lot.siteId} · ${lot.country}`}</Figure>
         </Figures>
         <Text size="sm" c="dimmed" component="div">

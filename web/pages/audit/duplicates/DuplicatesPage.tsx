@@ -1,4 +1,5 @@
 import { Stack, Text } from "@mantine/core";
+import { EvidenceText } from "../../../components/Badges.tsx";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import { doubledBoards, withBoards, type DoubledBoard } from "../../../../server/audit/servedLots.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
@@ -95,7 +96,11 @@ function Pair({ name, boardCount, places }: DoubledBoard) {
             { key: "lot", title: words.lot, cell: ({ lot }) => lot.lotId },
             { key: "place", title: words.place, cell: ({ deviceIndex }) => countText(deviceIndex, language) },
             { key: "operator", title: words.operator, cell: ({ lot }) => <AddressText value={lot.operator} /> },
-            { key: "evidence", title: words.evidence, cell: ({ lot }) => lot.evidenceClass },
+            {
+              key: "evidence",
+              title: words.evidence,
+              cell: ({ lot }) => <EvidenceText evidenceClass={lot.evidenceClass} />,
+            },
             {
               key: "lien",
               title: words.lien,

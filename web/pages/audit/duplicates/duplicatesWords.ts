@@ -32,7 +32,7 @@ export const duplicatesWords = inBoth({
     proveTitle: "Prove a double registration",
     atFault: (lot: string) => `Lot ${lot}, the copy`,
     itsOperator: "Its operator",
-    taken: "Slashed from its bond",
+    taken: "Slashed from its performance deposit",
     toInjured: "To the lien holder",
     toTreasury: "To the treasury",
     bountyToTreasury: "Bounty, to the treasury",
@@ -40,7 +40,7 @@ export const duplicatesWords = inBoth({
     bountyToOther: "Bounty, to the account that the proof named",
     final: "This cannot be undone. The frozen lot loses its evidence, and its readings no longer count.",
     freeze: "Send the proof and freeze the lot",
-    slash: "Slash its bond",
+    slash: "Slash its performance deposit",
     unreadable: "The GPUs of one of the two lots are not published here any more. Load the page again.",
     refusals: {
       Registry_Unattested:

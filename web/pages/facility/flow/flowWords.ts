@@ -4,13 +4,14 @@ import { inBoth } from "../../../language.tsx";
 export const flowWords = inBoth({
   en: {
     title: "From rent to payout",
-    lead: (date: string) => `The payment date of ${date}. Choose a band to see its figures and to check it.`,
+    lead: (date: string) =>
+      `The payment due on ${date}, with the rent earned until then, which can arrive some days later. Choose a band to see its figures and to check it.`,
     notYet: "No payment date has been run yet",
     notYetHint: "After the first one, a picture shows how each lot's rent reached each class.",
     nothing: "No money came in or was due on this date.",
     earlier: "Earlier date",
     later: "Later date",
-    column: { source: "Came in", use: "Steps, in order", payee: "Went to" },
+    column: { source: "Came in", use: "Waterfall", payee: "Went to" },
     lot: (lotId: string) => `Rent of lot ${lotId}`,
     moreLots: (count: number) => counted(count, "more lot"),
     source: {
@@ -32,13 +33,14 @@ export const flowWords = inBoth({
     amount: "Amount",
     utilization: "Utilization",
     energy: "Energy per GPU-hour",
-    income: "Income by month",
+    income: "Income by month of receipt",
     hours: (count: number) => `last ${counted(count, "hour")}`,
     trendTable: "Table",
   },
   ja: {
     title: "賃料から分配まで",
-    lead: (date: string) => `${date} の支払いです。帯を選ぶと、その金額と検証方法が表示されます。`,
+    lead: (date: string) =>
+      `${date} 期日の支払いです。期日までの賃料が対象で、入金は数日後になることがあります。帯を選ぶと、その金額と検証方法が表示されます。`,
     notYet: "支払いはまだ行われていません",
     notYetHint: "最初の支払日の後、各ロットの賃料が各クラスに届くまでを図で表示します。",
     nothing: "この支払日には入金も支払義務もありませんでした。",
@@ -61,7 +63,7 @@ export const flowWords = inBoth({
     amount: "金額",
     utilization: "利用率",
     energy: "GPU時間あたりの電力量",
-    income: "月別の収入",
+    income: "入金月別の収入",
     hours: (count: number) => `直近${count}時間`,
     trendTable: "表",
   },

@@ -9,7 +9,7 @@ export const listingWords = inBoth({
     NothingListed: "Nothing is listed",
     NoReserve: "No funded reserve",
     NoLtvCovenant: "No loan-to-value covenant",
-    NoBonds: "No bond required",
+    NoBonds: "No performance deposit required",
     title: "Listed lots and leases",
     lead: "The facility's money can be drawn only on these lots. A listed lease binds the holders on the terms shown here, also after the lot is sold. The list cannot be changed.",
     lot: (lotId: string, count: string, model: string) => `Lot ${lotId}: ${count} × ${model}`,

@@ -5,12 +5,12 @@ import { inBoth } from "../../../language.tsx";
 export const minuteWords = inBoth({
   en: {
     kind: {
-      loan: "Investors lend against GPUs, and lessees pay rent for them. The operator keeps the GPUs once the loan is repaid, and the residual class is the borrower's own stake.",
+      loan: "Investors lend against GPUs, and lessees pay rent for them. The operator keeps the GPUs once the loan is repaid, and the equity is the borrower's own stake.",
       purchase:
         "Investors buy GPUs, and lessees pay rent for them. In the end the GPUs are auctioned, and the price goes to the investors.",
       undeclared: "Investors' money pays for GPUs, and lessees pay rent for them.",
     },
-    how: "On each payment date the rent pays fees, then interest and principal of the senior class. The residual class gets what is left, and loses first.",
+    how: "On each payment date the rent pays fees, then interest and principal of the senior class. The equity gets what is left, and loses first.",
     yield: "Senior yield",
     coupon: "Senior coupon",
     yieldBought: (price: string, coupon: string, until: string) =>
@@ -19,7 +19,7 @@ export const minuteWords = inBoth({
       `Your yearly return if you subscribe at 1.00 a share, and get ${coupon} interest and all principal on schedule until ${until}.`,
     couponOnly:
       "The yearly interest on the principal that is not repaid yet. A yield needs a valid value and a schedule that still holds.",
-    nav: "Net asset value",
+    nav: "Collateral value",
     navParts: (lots: string, cash: string, invoices: string, owed: string) =>
       `GPU lots with their future rent (${lots}), cash (${cash}) and unpaid invoices (${invoices}). The senior class is owed ${owed} of it.`,
     navRaising: (raised: string, target: string) =>
@@ -30,21 +30,21 @@ export const minuteWords = inBoth({
     reserveCovers: (target: string, count: string, service: string) =>
       `Cash that pays the senior class when rent is short. It covers ${counted(count, "payment")} of ${service}; its target is ${target}.`,
     reserveTarget: (target: string) =>
-      `Cash that pays the senior class when rent is short. It is filled up to ${target} before the residual class gets anything.`,
+      `Cash that pays the senior class when rent is short. It is filled up to ${target} before the equity gets anything.`,
     reserveNone: "This facility keeps no reserve: when rent is short, the senior class gets less at once.",
     dscr: "Debt service coverage",
     dscrParts: (net: string, service: string, count: number) =>
       `Rent after fees (${net}) divided by the senior interest and principal due (${service}), over the last ${plural(count, "payment date", counted(count, "payment date"))}.`,
     dscrNone:
       "Rent after fees divided by the senior interest and principal due. It is known after the first payment date.",
-    dscrTrap: (trap: string) => `Below ${trap}, the residual class gets nothing.`,
+    dscrTrap: (trap: string) => `Below ${trap}, the equity gets nothing.`,
     dscrLater: (count: number) =>
       `The covenant is tested once there ${plural(count, "is", "are")} ${counted(count, "date")}.`,
     risks: "What can go wrong",
     rentRisk:
       "A lessee stops paying. The reserve pays for a while. Then payments are missed, and the GPUs can be sold.",
     valueRisk: (room: string, hardware: string) =>
-      `GPUs lose value. The net asset value can fall by ${room} before it is less than the senior debt. Without leases, the hardware covers ${hardware} of that debt.`,
+      `GPUs lose value. The collateral value can fall by ${room} before it is less than the senior debt. Without leases, the hardware covers ${hardware} of that debt.`,
     valueRiskPlain:
       "GPUs lose value. If rent and a sale of the hardware bring less than the debt, holders lose the difference.",
     relatedRisk: (part: string) =>
@@ -52,7 +52,7 @@ export const minuteWords = inBoth({
     evidenceRisk: (evidence: string) =>
       `The GPUs may not be what their operator says. The weakest evidence for a lot is: ${evidence}.`,
     bondRisk: (count: number) =>
-      `Lots whose operator's bond is too small or missing: ${count}. If their GPUs are registered twice, little or nothing is paid.`,
+      `Lots whose operator's performance deposit is too small or missing: ${count}. If their GPUs are registered twice, little or nothing is paid.`,
     rateRisk:
       "The coupon floats. A lower index lowers your interest; a higher one raises the payments, but not the rent that pays them.",
     bidderRisk:
@@ -81,9 +81,9 @@ export const minuteWords = inBoth({
     yieldSubscribed: (coupon: string, until: string) =>
       `1口 1.00 で申し込み、${until} まで利率 ${coupon} の利息と元本を予定どおり受け取った場合の年率リターンです。`,
     couponOnly: "未返済の元本に対する年利です。利回りの計算には、有効な評価額と返済予定が必要です。",
-    nav: "純資産価額 (NAV)",
+    nav: "担保価値",
     navParts: (lots: string, cash: string, invoices: string, owed: string) =>
-      `将来賃料を含む GPU ロット(${lots})、現金(${cash})、未払い請求(${invoices})の合計です。うち ${owed} はシニアクラスへの債務です。`,
+      `将来賃料を含む GPU ロット(${lots})、現金(${cash})、未収賃料(${invoices})の合計です。うち ${owed} はシニアクラスへの債務です。`,
     navRaising: (raised: string, target: string) =>
       `現在は申込金のみで、目標 ${target} のうち ${raised} です。募集が不成立の場合は返金されます。`,
     navNone: "有効な評価がありません。評価は誰でも開始できます。",
@@ -104,7 +104,7 @@ export const minuteWords = inBoth({
     rentRisk:
       "賃借人が支払いを止める。しばらくは準備金から支払われますが、その後は不払いとなり、GPU が売却されることがあります。",
     valueRisk: (room: string, hardware: string) =>
-      `GPU の価値が下がる。純資産価額が ${room} 下落すると、シニアクラスへの債務を下回ります。リースがない場合、ハードウェアはその債務の ${hardware} にあたります。`,
+      `GPU の価値が下がる。担保価値が ${room} 下落すると、シニアクラスへの債務を下回ります。リースがない場合、ハードウェアはその債務の ${hardware} にあたります。`,
     valueRiskPlain:
       "GPU の価値が下がる。賃料とハードウェアの売却代金が債務に満たない場合、差額は保有者の損失になります。",
     relatedRisk: (part: string) =>

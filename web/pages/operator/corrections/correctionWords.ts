@@ -27,7 +27,7 @@ export const correctionWords = inBoth({
     leased: "The lot is leased, so it cannot be corrected or retired until its lease is over.",
     // retire and unbond
     retire: "Retire the lot",
-    unbond: "Take the bond back",
+    unbond: "Take the performance deposit back",
   },
   ja: {
     title: (id: string) => `ロット ${id} の変更`,

@@ -24,7 +24,7 @@ export const registerWords = inBoth({
     // lot
     lotTitle: "3 · Register: the lot",
     lotLead:
-      "The cost and the first day of service determine depreciation and the size of the bond. You can correct them only until the lot is leased or pledged.",
+      "The cost and the first day of service determine depreciation and the size of the performance deposit. You can correct them only until the lot is leased or pledged.",
     model: "GPU model",
     modelHint: (tdp: string) => `Thermal design power ${tdp} W`,
     noModels: "No GPU models have been registered yet",

@@ -9,7 +9,7 @@ export const wayWords = inBoth({
       upload: "2 · Upload",
       register: "3 · Register",
       attest: "4 · Attest",
-      bond: "5 · Bond",
+      bond: "5 · Performance deposit",
       reading: "6 · First reading",
     },
     states: { done: "done", open: "your turn", waiting: "the auditor's turn", later: "later" },
