@@ -1,6 +1,7 @@
+import { decimalText } from "../server/wording/shownAmounts.ts";
 import { signOf } from "../server/model/risk/figureWords.ts";
 import type { Currency } from "../server/schemas/money.ts";
-import { BPS, WAD, formatAssets } from "../server/protocol/units.ts";
+import { BPS, WAD } from "../server/protocol/units.ts";
 
 // Numbers and times in the form that people read. Amounts stay exact: they are cut, never rounded up, and never become
 // floats.
@@ -23,15 +24,9 @@ function kept<Options, Formatter>(Make: new (locale: string, options?: Options) 
 export const numberFormat = kept<Intl.NumberFormatOptions, Intl.NumberFormat>(Intl.NumberFormat);
 const dateFormat = kept<Intl.DateTimeFormatOptions, Intl.DateTimeFormat>(Intl.DateTimeFormat);
 
-/** An amount in base units as a decimal number with separators, cut after `digitCount` places. */
-export function amountText(assets: bigint | string, decimalCount: number, spoken: Spoken, digitCount = 2): string {
-  const value = BigInt(assets);
-  const [whole = "0", fraction = ""] = formatAssets(value < 0n ? -value : value, decimalCount).split(".");
-  const grouped = numberFormat(spoken).format(BigInt(whole));
-  const places = Math.min(digitCount, decimalCount);
-  const cut = fraction.slice(0, places).padEnd(places, "0");
-  const sign = value < 0n && /[1-9]/.test(whole + cut) ? "−" : "";
-  return `${sign}${grouped}${cut === "" ? "" : `.${cut}`}`;
+/** An amount in base units as a decimal number with separators, cut after `digitCount` places. Both languages agree. */
+export function amountText(assets: bigint | string, decimalCount: number, _spoken: Spoken, digitCount = 2): string {
+  return decimalText(BigInt(assets), decimalCount, digitCount).replace("-", "−");
 }
 
 /**

@@ -1,6 +1,6 @@
 import { utcText } from "../protocol/calendar.ts";
 import type { Unit } from "../wording/refusals/telling.ts";
-import { formatAssets } from "../protocol/units.ts";
+import { decimalText } from "../wording/shownAmounts.ts";
 
 // The texts and figures of a plan. A figure carries its unit, so that each front end can format it.
 
@@ -21,7 +21,7 @@ export type Figure =
   | { readonly kind: "percent"; readonly bps: bigint; readonly digitCount: number }
   | { readonly kind: "time"; readonly at: bigint };
 
-/** An amount in base units. Without `digitCount` a terminal shows all its decimals, and the portal two. */
+/** An amount in base units. Without `digitCount` it is shown in cents. */
 export function amount(units: bigint, unit: Unit, digitCount?: number): Figure {
   return digitCount === undefined ? { kind: "amount", units, unit } : { kind: "amount", units, unit, digitCount };
 }
@@ -66,10 +66,3 @@ export function figureText(figure: Figure): string {
 }
 
 const YEAR_10000_AT = 253_402_300_800n;
-
-function decimalText(units: bigint, decimalCount: number, digitCount: number | undefined): string {
-  const [whole = "0", fraction = ""] = formatAssets(units < 0n ? -units : units, decimalCount).split(".");
-  const digits = fraction.slice(0, digitCount).padEnd(Math.min(digitCount ?? 2, decimalCount), "0");
-  const sign = units < 0n && /[1-9]/.test(whole + digits) ? "-" : "";
-  return `${sign}${BigInt(whole).toLocaleString("en-US")}${digits === "" ? "" : `.${digits}`}`;
-}

@@ -1,3 +1,4 @@
+import { roundedParts } from "../wording/shownAmounts.ts";
 import { bookOf, planOf, priceWad, type Book } from "../model/book.ts";
 import { offerOf, type SignedOffer } from "../model/offers.ts";
 import type { Quote } from "../model/quote.ts";
@@ -98,6 +99,7 @@ export async function fillsPlan(context: ActionContext, fills: readonly Fill[], 
   const pricesWad = quotes.map((one) => priceWad({ assets: one.priceAssets + one.accruedAssets, shares: one.shares }));
   const expiresAt = fills.map(({ offer }) => offer.order.expiresAt).reduce((first, at) => (at < first ? at : first));
   const warnings = await signingWarnings(context, "order", () => expiresAt);
+  const parts = roundedParts([priceAssets, accruedAssets, isBuying ? 0n : -feeAssets], cash.decimalCount);
   return {
     ...(await priceCheck(context, { shareToken, asset, isBuying, pricesWad }, warnings)),
     steps: [
@@ -109,10 +111,10 @@ export async function fillsPlan(context: ActionContext, fills: readonly Fill[], 
       walletEffect(cash, isBuying ? -totalAssets : totalAssets),
       { label: WORDS.averagePrice, after: price(pricePerShareWad, cash) },
       ...quoteEffects(quoter?.(pricePerShareWad, priceWad({ assets: accruedAssets, shares })), cash),
-      { label: WORDS.priceAssets, after: amount(priceAssets, cash) },
-      { label: WORDS.accruedAssets, after: amount(accruedAssets, cash) },
-      { label: isBuying ? WORDS.feeBySeller : FEE, after: amount(feeAssets, cash) },
-      { label: isBuying ? WORDS.pays : WORDS.gets, after: amount(totalAssets, cash) },
+      { label: WORDS.priceAssets, after: amount(parts[0]!, cash) },
+      { label: WORDS.accruedAssets, after: amount(parts[1]!, cash) },
+      { label: isBuying ? WORDS.feeBySeller : FEE, after: amount(isBuying ? feeAssets : -parts[2]!, cash, 2) },
+      { label: isBuying ? WORDS.pays : WORDS.gets, after: amount(totalAssets, cash, 2) },
       ...(limitAssets > totalAssets ? [{ label: WORDS.atMost, after: amount(limitAssets, cash) }] : []),
     ],
     preview: {

@@ -1,3 +1,4 @@
+import { centOf } from "../wording/shownAmounts.ts";
 import { BATCH_STEP_SEC, neededStepCount } from "../model/batch.ts";
 import { max } from "../model/waterfall.ts";
 import { isOlder } from "../older/marks.ts";
@@ -9,7 +10,7 @@ import { demandEligible } from "../wording/papers/credential.ts";
 import { chainTimeAt, defineAction, stepOf, type ActionContext, type Plan, type Step } from "./action.ts";
 import { AMOUNT, SHARES } from "./classes.ts";
 import { amountField, optional, wholeField } from "./fields.ts";
-import { amount, change, time } from "./figures.ts";
+import { amount, change, figureText, time } from "./figures.ts";
 import { holdsOf } from "./vaultHolds.ts";
 import { approvalSteps, demandHeld, holdingOf, sharesEffect, unitOf, walletEffect } from "./wallet.ts";
 
@@ -24,10 +25,10 @@ const WORDS = {
   vault: { en: "the vault", ja: "ボールト" },
   deposit: { en: "Deposit", ja: "預け入れる" },
   ownWorth: { en: "Value of your shares", ja: "自分の持分の評価額" },
-  lossNote: {
-    en: "If you redeemed right away, you would get less than you deposit, because the redemption price is lower than the deposit price.",
-    ja: "すぐに償還すると、償還価格が預入価格より低いため、受取額は預入額を下回ります。",
-  },
+  lossNote: (loss: string) => ({
+    en: `If you redeemed right away, you would get ${loss} less than you deposit, because redemptions are valued after haircuts.`,
+    ja: `償還は掛目後の評価額で行われるため、すぐに償還すると、受取額は預入額を ${loss} 下回ります。`,
+  }),
   residuals: {
     en: "This vault may hold equity, whose value has no upper bound. Others can gain at your cost by depositing just before money arrives, and its allocator can sell them too cheaply.",
     ja: "このボールトは、価値に上限のない劣後持分を保有できます。入金の直前に預け入れた人があなたの負担で利益を得たり、アロケーターが不当に安く売却したりするおそれがあります。",
@@ -149,6 +150,9 @@ export const deposit = defineAction({
       ? vault.deposit.populateTransaction(assets, account)
       : vault.depositAtLeast.populateTransaction(assets, account, (gotShares * (BPS - SLIPPAGE_BPS)) / BPS);
     const step = await stepOf(WORDS.deposit, transaction);
+    // Rounding alone loses a few base units. Prices have four decimals, and so show a loss from one basis point on.
+    const lossAssets = assets - exitAssets;
+    const isLoss = lossAssets >= centOf(cash.decimalCount) && lossAssets * BPS >= assets;
     return {
       steps: [...(await approvalSteps(context, cash, assets, shares.token, WORDS.vault)), step],
       effects: [
@@ -157,7 +161,7 @@ export const deposit = defineAction({
         { label: WORDS.ownWorth, ...change(wasAssets, isAssets - wasAssets, cash) },
       ],
       warnings: [
-        ...(isAssets - wasAssets < assets ? [WORDS.lossNote] : []),
+        ...(isLoss ? [WORDS.lossNote(figureText(amount(lossAssets, cash, 2)))] : []),
         ...(isSeniorOnly ? [] : [WORDS.residuals]),
       ],
       preview: { paidAssets: assets, gotVaultShares: gotShares, exitAssets },

@@ -1,5 +1,6 @@
 import PDFDocument from "pdfkit";
 
+import { decimalText, roundedColumns, roundedParts } from "../wording/shownAmounts.ts";
 import type { MonthlyReport } from "../schemas/reports.ts";
 import { utcText } from "../protocol/calendar.ts";
 import { sectionsOf, type ReportSection } from "./reportTable.ts";
@@ -43,10 +44,53 @@ export async function reportPdf(report: MonthlyReport): Promise<Buffer> {
     paper.on("error", reject);
   });
   writeHead(paper, report);
-  writeColumns(paper, sectionsOf(report));
+  writeColumns(paper, printedSections(report));
   writeFeet(paper, report);
   paper.end();
   return await done;
+}
+
+/** The figures as they are printed, with amounts in cents. The CSV and the workbook have every digit. */
+function printedSections(report: MonthlyReport): ReportSection[] {
+  return sectionsOf(withRoundedParts(report)).map((section) => ({
+    ...section,
+    lines: section.lines.map(({ item, label = item, value, unit, assets = null }) => ({
+      item: label,
+      value: assets === null ? grouped(value) : decimalText(BigInt(assets), report.assetDecimalCount),
+      unit,
+    })),
+  }));
+}
+
+/** A report in which the movements of each balance, and the parts of the arrears, add up in cents. */
+function withRoundedParts(report: MonthlyReport): MonthlyReport {
+  const { assetDecimalCount, cash, classes, arrears, energy } = report;
+  const moved = <Name extends string, Part extends Record<Name, string>>(
+    part: Part,
+    opening: string,
+    signs: Record<Name, bigint>,
+  ): Part => {
+    const names = Object.keys(signs) as Name[];
+    const changes = roundedParts(
+      names.map((name) => BigInt(part[name]) * signs[name]),
+      assetDecimalCount,
+      BigInt(opening),
+    );
+    return {
+      ...part,
+      ...Object.fromEntries(names.map((name, place) => [name, String(changes[place]! * signs[name])])),
+    };
+  };
+  const variances = { loadVarianceAssets: 1n, pueVarianceAssets: 1n };
+  return {
+    ...report,
+    cash: moved(cash, cash.startAssets, { rentAssets: 1n, otherAssets: 1n, feesAssets: -1n, classesAssets: -1n }),
+    classes: classes.map((one) => moved(one, one.startAssets, { principalPaidAssets: -1n, lossAssets: -1n })),
+    arrears: arrears && { ...arrears, parts: roundedColumns(arrears.parts, ["assets"], assetDecimalCount) },
+    ...(energy?.comparison && {
+      energy: { ...energy, comparison: moved(energy.comparison, energy.comparison.budgeted.powerAssets, variances) },
+    }),
+  };
 }
 
 function writeHead(paper: Paper, report: MonthlyReport): void {
@@ -107,9 +151,7 @@ function writeSection(paper: Paper, section: ReportSection, x: number, top: numb
     .strokeColor(accent)
     .stroke();
   for (const { item, value, unit } of lines) {
-    // With 18 decimals the token's symbol would have no room. The CSV has every digit.
-    const digits = grouped(value).replace(/(?<=^-?[\d,]+\.\d\d)\d{5,}$/, "...");
-    const figure = latin(unit === "" ? digits : `${digits} ${unit}`);
+    const figure = latin(unit === "" ? value : `${value} ${unit}`);
     paper
       .font("Helvetica")
       .fontSize(9)

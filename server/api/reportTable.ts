@@ -18,6 +18,10 @@ export interface ReportLine {
   readonly item: string;
   readonly value: string;
   readonly unit: string;
+  /** The base units, if the figure is an amount. */
+  readonly assets?: string | null;
+  /** The name in the PDF, if that is another. Programs look up the items of the CSV, so those never change. */
+  readonly label?: string;
 }
 
 export interface ReportSection {
@@ -32,6 +36,7 @@ export function sectionsOf(report: MonthlyReport): ReportSection[] {
   const { assetSymbol, assetDecimalCount, arrears, cover, cash, invoices, telemetry, value, marginBps = 0 } = report;
   const money = (item: string, assets: string | null): ReportLine => ({
     item,
+    assets,
     unit: assets === null ? "" : assetSymbol,
     value: assets === null ? "none" : formatSigned(assets, assetDecimalCount),
   });
@@ -78,15 +83,15 @@ export function sectionsOf(report: MonthlyReport): ReportSection[] {
           ? plain("Debt service cover", "none")
           : plain("Debt service cover", (Math.round(cover.ratioBps / 100) / 100).toFixed(2), "×"),
         plain("Payment dates in the cover", String(cover?.paymentCount ?? 0)),
-        percent("Loan to value (exit)", report.ltvBps),
+        { ...percent("Loan to value (exit)", report.ltvBps), label: "Loan to value" },
         percent("Rent from related parties", report.relatedPartyBps),
         plain("Covenants in breach", breachesText(report)),
         ...(report.energy?.comparison?.isOverFee ? [plain("Operating costs", "above the fee")] : []),
         money("Reserve", report.reserveAssets),
         money("Reserve target", report.reserveTargetAssets),
         money("Trapped", report.trappedAssets),
-        money("Net asset value (exit)", value.exitAssets),
-        money("Net asset value (entry)", value.entryAssets),
+        { ...money("Net asset value (exit)", value.exitAssets), label: "Collateral value" },
+        { ...money("Net asset value (entry)", value.entryAssets), label: "The same before haircuts" },
         plain("Valued", value.computedAt === null ? "none" : utcText(value.computedAt), ""),
       ],
     },
@@ -118,7 +123,10 @@ export function sectionsOf(report: MonthlyReport): ReportSection[] {
         money("Written off", each.lossAssets),
         money("Outstanding at the end", each.endAssets),
         plain("Pool factor", ratioText(each.endPoolFactorWad)),
-        plain("Price (exit)", each.exitPriceWad === null ? "none" : ratioText(each.exitPriceWad)),
+        {
+          ...plain("Price (exit)", each.exitPriceWad === null ? "none" : ratioText(each.exitPriceWad)),
+          label: "Mark after haircuts",
+        },
         money("Claimed by holders", each.claimedAssets),
       ],
     })),
@@ -150,7 +158,7 @@ function meteredSection(telemetry: NonNullable<MonthlyReport["telemetry"]>): Rep
       { item: "GPUs", value: telemetry.gpuCount, unit: "" },
       { item: "GPU-hours available", value: hours(telemetry.availableGpuSec), unit: "h" },
       percent("Allocated", telemetry.allocationBps),
-      percent("SM active", telemetry.smActiveBps),
+      { ...percent("SM active", telemetry.smActiveBps), label: "Compute activity" },
       { item: "Energy of the site", value: (Number(telemetry.facilityEnergyWh) / 1e6).toFixed(3), unit: "MWh" },
       { item: "Average power", value: (Number(telemetry.averagePowerW) / 1e3).toFixed(2), unit: "kW" },
       { item: "PUE", value: (telemetry.pueE4 / 1e4).toFixed(3), unit: "" },

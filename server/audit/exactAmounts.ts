@@ -1,4 +1,5 @@
-import { formatAssets } from "../protocol/units.ts";
+import { decimalText } from "../wording/shownAmounts.ts";
+import { formatSigned } from "../protocol/units.ts";
 
 // Amounts for people who add them up. No digit is cut off, because cut amounts do not give their cut sum.
 
@@ -17,7 +18,6 @@ export function exactText(
   decimalCount: number,
   digitCount = Math.min(LEAST_DIGITS, decimalCount),
 ): string {
-  const [whole = "0", fraction = ""] = formatAssets(assets < 0n ? -assets : assets, decimalCount).split(".");
-  const places = fraction.padEnd(digitCount, "0");
-  return `${assets < 0n ? "-" : ""}${whole.replace(/\B(?=(\d{3})+$)/g, ",")}${places === "" ? "" : `.${places}`}`;
+  const [, fraction = ""] = formatSigned(String(assets), decimalCount).split(".");
+  return decimalText(assets, decimalCount, Math.max(digitCount, fraction.length));
 }

@@ -1,3 +1,4 @@
+import { decimalText } from "../wording/shownAmounts.ts";
 import { printable } from "../base/apiClient.ts";
 import type { Facility, LotDetail, LotMeterRecord } from "../schemas/api.ts";
 import type { EnergyMonth } from "../schemas/energy.ts";
@@ -8,7 +9,7 @@ import { addMonths, utcText } from "../protocol/calendar.ts";
 import { DOLLAR } from "../protocol/currencies.ts";
 import { invoiceNumber } from "../protocol/leasing/invoiceNumber.ts";
 import { HOUR_SEC } from "../protocol/seconds.ts";
-import { DAY_SEC, formatAssets } from "../protocol/units.ts";
+import { DAY_SEC } from "../protocol/units.ts";
 import { BUDGET_WORDS } from "../wording/budgetWords.ts";
 import { HOLDER_WORDS, holderNotesOf, type HolderFacts, type HolderNote } from "../wording/holderNotes.ts";
 import { runText, type Notice } from "./notice.ts";
@@ -259,8 +260,7 @@ export function suspensionNotice(untilAt: bigint, code: string): Notice {
 }
 
 export function moneyOf(decimalCount: number, symbol = "dollars"): Money {
-  const grouped = (whole: string) => BigInt(whole).toLocaleString("en-US");
-  return (assets) => `${formatAssets(BigInt(assets), decimalCount).replace(/^\d+/, grouped)} ${printable(symbol)}`;
+  return (assets) => `${decimalText(BigInt(assets), decimalCount).replace(/\.00$/, "")} ${printable(symbol)}`;
 }
 
 export function nameOf({ name, address }: Facility): string {

@@ -282,6 +282,10 @@ export const TaxYearSchema = Type.Object(
           vaultGainAssets: SignedAmount,
           lendingInterestAssets: SignedAmount,
           loanInterestAssets: Type.String({ ...SignedAmount, description: "interest that was paid on loans" }),
+          claimedAssets: Type.String({
+            ...Amount,
+            description: "cash claimed from classes; income counts on its payment date instead",
+          }),
         },
         strict,
       ),

@@ -86,6 +86,10 @@ export const FacilityValueSchema = Type.Object(
         }),
         receivableExitAssets: Amount,
         receivableEntryAssets: Amount,
+        uncollectedAssets: Type.String({
+          ...Amount,
+          description: "paid by lessees and waiting in the lease contract; `receivableEntryAssets` includes it",
+        }),
         lotExitAssets: Type.String({ ...Amount, description: "from version 0.4.0 on, net of senior fees" }),
         lotEntryAssets: Amount,
         hardwareAssets: Type.String({ ...Amount, description: "value of the lots' hardware without leases" }),

@@ -25,8 +25,10 @@ export function energySections(
   { assetSymbol, assetDecimalCount }: Pick<Facility, "assetSymbol" | "assetDecimalCount">,
 ) {
   const plain = (item: string, value: string | number | bigint, unit = "") => ({ item, value: String(value), unit });
-  const money = (item: string, assets: string | bigint) =>
-    plain(item, formatSigned(String(assets), assetDecimalCount), assetSymbol);
+  const money = (item: string, assets: string | bigint) => ({
+    ...plain(item, formatSigned(String(assets), assetDecimalCount), assetSymbol),
+    assets: String(assets),
+  });
   const kWh = (item: string, energyWh: string) => plain(item, (Number(tenthsOfKWh(energyWh)) / 10).toFixed(1), "kWh");
   const pue = (item: string, pueE4: number | null) => plain(item, pueE4 === null ? "none" : pueText(pueE4));
   const lotLines = Object.entries(LOT_ITEMS).flatMap(([basis, item]) => {

@@ -23,14 +23,21 @@ import { runHere } from "../worlds/commands.ts";
 // its newest report covers all the rent.
 
 const DECIMAL_COUNT = 6;
+const CENT = 10_000n;
 
 const unitsIn = (text: unknown) => parseUnits(/[\d,.]+/.exec(String(text))![0].replaceAll(",", ""), DECIMAL_COUNT);
 const sumOf = (amounts: (bigint | string)[]) => amounts.reduce<bigint>((sum, one) => sum + BigInt(one), 0n);
 
+/** The PDF and notices show whole cents, and all other places every digit. */
 function agree(places: Record<string, bigint | string>): void {
-  const [first] = Object.values(places).map(String);
+  const { PDF, notice, ...exact } = places;
+  const [first] = Object.values(exact).map(String);
   expect(first).to.match(/[1-9]/);
-  for (const [place, figure] of Object.entries(places)) expect(String(figure), place).to.equal(first);
+  for (const [place, figure] of Object.entries(exact)) expect(String(figure), place).to.equal(first);
+  for (const cents of [PDF, notice].filter((one) => one !== undefined).map(BigInt)) {
+    expect(cents % CENT).to.equal(0n);
+    expect(cents - BigInt(first!)).to.be.within(1n - CENT, CENT - 1n);
+  }
 }
 
 /** The exact amounts, which are in the titles. */
@@ -106,7 +113,7 @@ describe("a figure that is shown in several places", function () {
     agree({ paid, ...inReport("Rent collected"), income: sumOf(await amounts("Income by category", "Total")) });
     await open("/");
     const received = sumOf(await amountsIn(await figure("Money received")));
-    agree({ API: (await get("/v1/summary")).cash.received, received, parts: paid + inReport("At the start").PDF });
+    agree({ API: (await get("/v1/summary")).cash.received, received, parts: paid + inReport("At the start").workbook });
   });
 
   it("is the same rent in each column of the first page's picture, which leads to its checks by one click", async () => {
@@ -136,8 +143,8 @@ describe("a figure that is shown in several places", function () {
     const [outstanding] = await amounts("Classes of shares", "Outstanding");
     const coupon = unitsIn(await (await column("Classes of shares", "Coupon")).first().innerText());
     agree({ coupon, ...inReport("Coupon") });
-    const [exit] = await amountsIn(table("Net asset value").locator("tfoot"));
-    const parts = sumOf(await amounts("Net asset value", "Exit"));
+    const [exit] = await amountsIn(table("Collateral value").locator("tfoot"));
+    const parts = sumOf(await amounts("Collateral value", "After haircuts"));
     agree({ API: (await get("/v1/facilities/:address/value")).exitAssets, page: exit!, parts });
 
     await openTab("payments");

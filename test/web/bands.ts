@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import type { FlowUse, PaymentFlow } from "../../server/schemas/paymentFlow.ts";
-import { bandsOf, layOut } from "../../web/pages/facility/flow/bands.ts";
+import { bandsOf, layOut, roundingOf } from "../../web/pages/facility/flow/bands.ts";
 
 const use = (kind: FlowUse["kind"], classIndex: number | null, assets: string, unpaidAssets = "0") => ({
   kind,
@@ -19,6 +19,12 @@ describe("the bands of a payment date", () => {
     const assetsIn = (name: string) => bandsOf(flow).flatMap(({ column, assets }) => (column === name ? [assets] : []));
     expect(assetsIn("source")).to.deep.equal([10n, 10n, 10n, 10n, 960n, 700n]);
     expect(assetsIn("payee")).to.deep.equal([1n, 1699n, 0n]);
+  });
+
+  it("add up to the same cents in each column", () => {
+    const rounded = roundingOf(flow, 4);
+    for (const bands of Map.groupBy(bandsOf(flow), ({ column }) => column).values())
+      expect(bands.reduce((sum, { sources, uses }) => sum + rounded(...sources, ...uses) / 100n, 0n)).to.equal(17n);
   });
 
   it("are as thick as their money, and leave each label its room", () => {

@@ -1,17 +1,17 @@
 import { Alert, Text } from "@mantine/core";
+import { roundedColumns, shownDigitCount } from "../../server/wording/shownAmounts.ts";
 import type { Facility } from "../../server/schemas/api.ts";
 import type { Arrears } from "../../server/schemas/facilities.ts";
-import { exactDigitCount } from "../../server/audit/exactAmounts.ts";
 import { timeText } from "../format.ts";
 import { useLanguage, useWords } from "../language.tsx";
 import { arrearsWords } from "../words/arrears.ts";
 import { Money, useMoney } from "./Money.tsx";
 
-/** An amount in arrears, with every digit as in reports and papers, and the payment date since which it is. */
+/** An amount in arrears, and the payment date since which it is. */
 export function ArrearsAmount({ assets, sinceAt }: { assets: string; sinceAt: string }) {
   const words = useWords(arrearsWords);
   const { language } = useLanguage();
-  const digitCount = exactDigitCount([BigInt(assets)], useMoney().decimalCount);
+  const digitCount = shownDigitCount(BigInt(assets), useMoney().decimalCount);
   return (
     <>
       <Money assets={assets} digitCount={digitCount} /> {words.since(timeText(sinceAt, language, true))}
@@ -22,6 +22,7 @@ export function ArrearsAmount({ assets, sinceAt }: { assets: string; sinceAt: st
 /** A facility's arrears in all, then each of them. */
 export function ArrearsAlert({ arrears, classes }: { arrears: Arrears; classes: Facility["classes"] }) {
   const words = useWords(arrearsWords);
+  const { decimalCount } = useMoney();
   const title = (
     <>
       {words.title}: <ArrearsAmount assets={arrears.totalAssets} sinceAt={arrears.sinceAt} />
@@ -29,7 +30,7 @@ export function ArrearsAlert({ arrears, classes }: { arrears: Arrears; classes: 
   );
   return (
     <Alert color="red" variant="light" mb="sm" title={title}>
-      {arrears.parts.map(({ kind, subjectIndex, assets, sinceAt }) => (
+      {roundedColumns(arrears.parts, ["assets"], decimalCount).map(({ kind, subjectIndex, assets, sinceAt }) => (
         <Text key={`${kind} ${subjectIndex}`} size="sm">
           {words[kind](kind === "Fee" ? String(subjectIndex + 1) : (classes[subjectIndex]?.symbol ?? ""))}:{" "}
           <ArrearsAmount assets={assets} sinceAt={sinceAt} />

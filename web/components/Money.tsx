@@ -27,6 +27,7 @@ interface MoneyProps {
   assets: bigint | string | null;
   isShort?: boolean;
   digitCount?: number;
+  rounded?: bigint | undefined;
 }
 
 /** An amount in the token of this part of the page. */

@@ -5,7 +5,7 @@ import { demand } from "../../protocol/refusal.ts";
 import { BPS } from "../../protocol/units.ts";
 import { chainTimeAt, defineAction, stepOf } from "../action.ts";
 import { percent, time } from "../figures.ts";
-import { exact, finalEffect, namedUnitOf } from "../operator/amounts.ts";
+import { inCents, finalEffect, namedUnitOf } from "../operator/amounts.ts";
 import { leaseField } from "../operator/leases.ts";
 import { signingWarnings } from "../signingDelay.ts";
 
@@ -34,8 +34,8 @@ export const renewLease = defineAction({
     const { renewalPeriodCount, renewalRentBps } = terms.exit;
     const endAt = addMonths(terms.startAt, Number(status.periodCount));
     demand(status.periodCount === terms.periodCount, "Config_NoRenewal", {
-      en: `Lease ${leaseId} has been renewed already, until ${utcText(endAt)}.`,
-      ja: `リース ${leaseId} は ${utcText(endAt)} まで更新済みです。`,
+      en: `Lease ${leaseId} has been renewed already, until ${utcText(endAt)}. For more time, ask the operator for a new lease.`,
+      ja: `リース ${leaseId} は ${utcText(endAt)} まで更新済みです。さらに延長するには、GPU事業者に新しいリースを依頼してください。`,
     });
     demand(renewalPeriodCount > 0n, "Config_NoRenewal", {
       en: `Lease ${leaseId} has no option to renew. Ask its operator for a new lease.`,
@@ -55,7 +55,7 @@ export const renewLease = defineAction({
       lastAssets === 0n
         ? [{ label: WORDS.rate, after: percent(renewalRentBps) }]
         : [
-            { label: WORDS.rent, before: exact(lastAssets, unit), after: exact(rentAssets, unit) },
+            { label: WORDS.rent, before: inCents(lastAssets, unit), after: inCents(rentAssets, unit) },
             finalEffect(WORDS.added, rentAssets * renewalPeriodCount, unit),
           ];
     return {

@@ -1,3 +1,4 @@
+import { shownDigitCount, shownUnits } from "../../wording/shownAmounts.ts";
 import { exactSpan } from "../../wording/termLines.ts";
 import { listingOf } from "../../protocol/currencies.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
@@ -9,32 +10,38 @@ import { amountOf } from "../fields.ts";
 import { amount, figureText, time, type Figure, type Language, type Text } from "../figures.ts";
 import { demandHeld, holdingOf, unitOf, type Holding } from "../wallet.ts";
 
-// An operator's amounts are large and often final. They are read without guessing, and shown with every digit.
+// An operator's amounts are large and often final. They are read without guessing.
 
 /** A text that is made in the same way for both languages. */
 export function bothLanguages(make: (language: Language) => string): Text {
   return { en: make("en"), ja: make("ja") };
 }
 
-/** An amount with all its decimals, and at least two. */
+/** An amount with all its decimals, for terms that are signed and sums that an auditor compares. */
 export function exact(assets: bigint, unit: Unit): Figure {
   const [, fraction = ""] = formatAssets(assets, unit.decimalCount).split(".");
   return amount(assets, unit, Math.max(2, fraction.length));
 }
 
+/** An amount in cents, which the portal too shows in full if it is a rate or less than a cent. */
+export function inCents(assets: bigint, unit: Unit): Figure {
+  return amount(assets, unit, shownDigitCount(assets, unit.decimalCount));
+}
+
 /** An amount that is final once it is sent: in digits, and beside them in words. */
 export function finalEffect(label: Text, assets: bigint, unit: Unit): Effect {
-  const inWords = (language: Language) => `${amountWords(assets, unit.decimalCount, language)} ${unit.symbol}`;
+  const shown = shownUnits(assets, unit.decimalCount);
+  const inWords = (language: Language) => `${amountWords(shown, unit.decimalCount, language)} ${unit.symbol}`;
   return {
     label: bothLanguages((language) => `${label[language]} (${inWords(language)})`),
-    after: exact(assets, unit),
+    after: inCents(assets, unit),
   };
 }
 
 /** Writes the figures within a sentence. */
-export function formatterOf(unit: Unit, language: Language = "en") {
+export function formatterOf(unit: Unit, language: Language = "en", figureOf = inCents) {
   return {
-    amount: (assets: bigint | string) => figureText(exact(BigInt(assets), unit)),
+    amount: (assets: bigint | string) => figureText(figureOf(BigInt(assets), unit)),
     time: (at: bigint | string) => figureText(time(BigInt(at))),
     span: (sec: number) => exactSpan(sec, language),
     country: (code: string) => countryName(code, language),

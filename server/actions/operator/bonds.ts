@@ -4,7 +4,7 @@ import { defineAction, stepOf } from "../action.ts";
 import { optional } from "../fields.ts";
 import { change, time } from "../figures.ts";
 import { approvalSteps, walletEffect } from "../wallet.ts";
-import { assetsField, coveringHolding, exact, finalEffect, strangerWarnings } from "./amounts.ts";
+import { assetsField, coveringHolding, inCents, finalEffect, strangerWarnings } from "./amounts.ts";
 import { lotField } from "./lots.ts";
 
 const WORDS = {
@@ -82,7 +82,7 @@ export const takeBondBack = defineAction({
         : bonds.withdraw.populateTransaction(bondId, account);
     return {
       steps: [await stepOf(WORDS[step], call)],
-      effects: [{ label: WORDS[step], after: exact(assets, asset) }],
+      effects: [{ label: WORDS[step], after: inCents(assets, asset) }],
       warnings: step === "Notice" ? [WORDS.noticeWarning] : [],
       preview: { ...preview, assets },
     };

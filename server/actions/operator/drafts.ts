@@ -13,7 +13,7 @@ import { payeeText } from "../lessee/payee.ts";
 import { indexWarnings } from "../marketData/status.ts";
 import { signingWarnings } from "../signingDelay.ts";
 import { approvalSteps, holdingOf } from "../wallet.ts";
-import { finalEffect, formatterOf, namedUnitOf } from "./amounts.ts";
+import { exact, finalEffect, formatterOf, namedUnitOf } from "./amounts.ts";
 import { LEASE, LEASE_CONTRACT } from "./leases.ts";
 
 // A lease before it is on the chain: its lessee signs the draft, and the operator opens it. The portal's server keeps the
@@ -53,7 +53,7 @@ export function termEffects(terms: ShownTerms, unit: Unit, payee?: Text): Effect
   const linesIn = (language: Language) =>
     termLines(
       { ...terms, payee: payee?.[language] ?? terms.payee },
-      { ...formatterOf(unit, language), words: TERM_WORDS[language] },
+      { ...formatterOf(unit, language, exact), words: TERM_WORDS[language] },
     );
   const japanese = linesIn("ja");
   return linesIn("en").map(({ label, text }, at) => ({

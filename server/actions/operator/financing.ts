@@ -13,7 +13,7 @@ import { countryName } from "../../wording/countries.ts";
 import { defineAction, stepOf, type ActionContext, type Plan } from "../action.ts";
 import { optional, switchField, textField } from "../fields.ts";
 import type { Text } from "../figures.ts";
-import { bothLanguages, exact, finalEffect, formatterOf, namedUnitOf, typedAssets } from "./amounts.ts";
+import { bothLanguages, inCents, finalEffect, formatterOf, namedUnitOf, typedAssets } from "./amounts.ts";
 import { advanceNow, lenderNamed, lienOf } from "./lenders.ts";
 import { earlyWarnings, lateWarnings } from "./loanTiming.ts";
 import { lotField } from "./lots.ts";
@@ -267,7 +267,7 @@ export async function planDraw(
   const paid =
     paidAssets === assets || paidAssets === 0n
       ? { label: WORDS.paidTo, after: paidAssets > 0n ? operator : account }
-      : { label: DRAW_STEPS.pay, after: exact(paidAssets, unit) };
+      : { label: DRAW_STEPS.pay, after: inCents(paidAssets, unit) };
   return {
     steps: [
       ...(assets > 0n ? [await stepOf(DRAW_STEPS.draw, facility.draw.populateTransaction(lotId, assets))] : []),
@@ -278,9 +278,9 @@ export async function planDraw(
     ],
     effects: [
       finalEffect(WORDS.drawAmount, assets, unit),
-      { label: WORDS.drawn, before: exact(drawnAssets, unit), after: exact(drawnAssets + assets, unit) },
-      { label: WORDS.escrow, before: exact(escrowAssets, unit), after: exact(escrowAssets - assets, unit) },
-      ...(assets === 0n || isHeld ? [{ label: WORDS.claim, after: exact(claimedAssets + assets, unit) }] : []),
+      { label: WORDS.drawn, before: inCents(drawnAssets, unit), after: inCents(drawnAssets + assets, unit) },
+      { label: WORDS.escrow, before: inCents(escrowAssets, unit), after: inCents(escrowAssets - assets, unit) },
+      ...(assets === 0n || isHeld ? [{ label: WORDS.claim, after: inCents(claimedAssets + assets, unit) }] : []),
       ...(isHeld ? [] : [paid]),
     ],
     warnings: [
@@ -314,7 +314,7 @@ export async function planDrawnWithdrawal(context: ActionContext, address: strin
       ...(claimAssets > 0n ? [await stepOf(WORDS.withdrawClaim, facility.withdraw.populateTransaction(account))] : []),
       ...(incomeAssets > 0n ? [await stepOf(WORDS.claimIncome, residual.claim.populateTransaction(account))] : []),
     ],
-    effects: [{ label: WORDS.claim, after: exact(assets, await namedUnitOf(context, asset)) }],
+    effects: [{ label: WORDS.claim, after: inCents(assets, await namedUnitOf(context, asset)) }],
     preview: { facility: address, assets },
   };
 }

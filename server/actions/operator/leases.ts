@@ -23,7 +23,7 @@ import { chainTimeAt, defineAction, stepOf, type Field } from "../action.ts";
 import { choiceField, optional, textField, wholeField } from "../fields.ts";
 import { change, time } from "../figures.ts";
 import { walletEffect } from "../wallet.ts";
-import { bothLanguages, coveringHolding, exact, formatterOf, namedUnitOf } from "./amounts.ts";
+import { bothLanguages, coveringHolding, inCents, formatterOf, namedUnitOf } from "./amounts.ts";
 
 // What the two parties do in a lease that is on the chain: invoices, rent, notice and maintenance.
 
@@ -78,8 +78,8 @@ export const monthField = wholeField({ en: "Month", ja: "月" }, "month of the l
 /** The index of the period that people call by this number. */
 export function periodOf(month: bigint): bigint {
   demand(month > 0n, "Config_Month", {
-    en: "The months of a lease count from 1.",
-    ja: "リースの月は 1 から数えます。",
+    en: "The months of a lease count from 1. Give 1 for the first month.",
+    ja: "リースの月は 1 から数えます。最初の月は 1 と指定してください。",
   });
   return month - 1n;
 }
@@ -112,8 +112,8 @@ export const terminateLease = defineAction({
     const { terms, status } = await leases.lease(leaseId);
     const { exit, asset } = terms;
     demand(exit.noticeSec < NO_NOTICE_SEC, "Config_NoNotice", {
-      en: `The terms of lease ${leaseId} allow no notice. It runs to its end, unless you use an option to buy the lot.`,
-      ja: `リース ${leaseId} の条件では解約できません。購入オプションを行使しない限り、満了まで続きます。`,
+      en: `The terms of lease ${leaseId} allow no notice. It runs to its end, unless you use an option to buy the lot. Check its terms for such an option.`,
+      ja: `リース ${leaseId} の条件では解約できません。購入オプションを行使しない限り、満了まで続きます。購入オプションの有無は契約条件で確認してください。`,
     });
     const endAt = epochEndAt(epochOf((await chainTimeAt(context)) + exit.noticeSec));
     const starts = Array.from({ length: Number(status.endCount) }, (_, index) => addMonths(terms.startAt, index));
@@ -123,8 +123,8 @@ export const terminateLease = defineAction({
       steps: [await stepOf(WORDS.terminate, leases.terminate.populateTransaction(leaseId))],
       effects: [
         { label: WORDS.endsAt, before: null, after: time(endAt) },
-        { label: WORDS.exitFee, after: exact(exit.terminationFeeAssets, unit) },
-        { label: WORDS.wholeFee, after: exact(cutCount * exit.terminationFeeAssets, unit) },
+        { label: WORDS.exitFee, after: inCents(exit.terminationFeeAssets, unit) },
+        { label: WORDS.wholeFee, after: inCents(cutCount * exit.terminationFeeAssets, unit) },
       ],
       preview: { leaseId, terminated: false },
       outcome: () => ({ terminated: true }),
@@ -144,7 +144,9 @@ export const defaultLease = defineAction({
     const { terms, status } = await leases.lease(leaseId);
     return {
       steps: [await stepOf(WORDS.declare, leases.declareDefault.populateTransaction(leaseId, period))],
-      effects: [{ label: WORDS.deposit, after: exact(status.depositAssets, await namedUnitOf(context, terms.asset)) }],
+      effects: [
+        { label: WORDS.deposit, after: inCents(status.depositAssets, await namedUnitOf(context, terms.asset)) },
+      ],
       warnings: [WORDS.declareWarning, ...((await isOlder("leases", leases)) ? [WORDS.olderWarning] : [])],
       preview: { leaseId, defaulted: false },
       outcome: () => ({ defaulted: true }),

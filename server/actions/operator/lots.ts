@@ -11,7 +11,7 @@ import { typedDayStart } from "../../wording/typedTime.ts";
 import { chainTimeAt, defineAction, stepOf, type ActionContext, type Field, type Plan } from "../action.ts";
 import { optional, wholeField } from "../fields.ts";
 import { time } from "../figures.ts";
-import { assetsField, bothLanguages, exact, finalEffect } from "./amounts.ts";
+import { assetsField, bothLanguages, inCents, finalEffect } from "./amounts.ts";
 import { liveLotWith, registeredId } from "./events.ts";
 
 // What an operator can change about a registered lot: a board, a wrong cost or day, or its end.
@@ -154,7 +154,7 @@ export async function planCorrection(
   const liveId = isRetired ? await findLive() : lotId;
   const live = liveId === undefined ? undefined : await registry.lot(liveId);
   const effects = [
-    { ...finalEffect(WORDS.cost, costAssets, context.asset), before: exact(lot.costAssets, context.asset) },
+    { ...finalEffect(WORDS.cost, costAssets, context.asset), before: inCents(lot.costAssets, context.asset) },
     { label: WORDS.day, before: time(lot.commissionedAt), after: time(commissionedAt) },
   ];
   if (live?.costAssets === costAssets && live.commissionedAt === commissionedAt) {

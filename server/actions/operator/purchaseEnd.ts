@@ -6,7 +6,7 @@ import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import { defineAction, stepOf, type ActionContext } from "../action.ts";
 import { wholeField } from "../fields.ts";
-import { exact, namedUnitOf } from "./amounts.ts";
+import { inCents, namedUnitOf } from "./amounts.ts";
 import { LEASE } from "./leases.ts";
 import { LOT } from "./lots.ts";
 import { demandPassable } from "./passing.ts";
@@ -40,8 +40,8 @@ export const handLotOver = defineAction({
     const { registry, leases } = context.contracts;
     const { lotId, purchaser, payee, operator, isPassed, effects } = await openPurchase(context, leaseId);
     demand(payee.toLowerCase() === context.account.toLowerCase(), "Lease_NotPayee", {
-      en: `Only ${payee}, the payee of lease ${leaseId}, can hand the lot over. For a facility, the keeper does that.`,
-      ja: `引き渡しができるのは、リース ${leaseId} の受取人 ${payee} だけです。ファシリティの場合はキーパーが行います。`,
+      en: `Only ${payee}, the payee of lease ${leaseId}, can hand the lot over. For a facility, the keeper does that. Otherwise, use the payee's account.`,
+      ja: `引き渡しができるのは、リース ${leaseId} の受取人 ${payee} だけです。ファシリティの場合はキーパーが行います。それ以外の場合は、受取人のアカウントを使ってください。`,
     });
     if (!isPassed) await demandPassable(context, lotId);
     // By way of the lease contract, the buyer cannot resell the lot between the two steps and claim the price back. Some
@@ -93,14 +93,14 @@ async function openPurchase(context: ActionContext, leaseId: bigint) {
   const { registry, leases } = context.contracts;
   const [{ terms, status }, purchaser] = await Promise.all([leases.lease(leaseId), leases.purchaserOf(leaseId)]);
   demand(purchaser !== ZeroAddress, "Lease_NotBought", {
-    en: `No purchase waits under lease ${leaseId}: its lessee has not bought the lot, or has it already.`,
-    ja: `リース ${leaseId} に引き渡し待ちの購入はありません。賃借人が購入していないか、引き渡し済みです。`,
+    en: `No purchase waits under lease ${leaseId}: its lessee has not bought the lot, or has it already. Check the lease's number.`,
+    ja: `リース ${leaseId} に引き渡し待ちの購入はありません。賃借人が購入していないか、引き渡し済みです。リース番号を確認してください。`,
   });
   const { lotId } = terms;
   const { operator } = await registry.lot(lotId);
   const effects = [
     { label: LOT, after: String(lotId) },
-    { label: WORDS.price, after: exact(terms.exit.purchaseAssets, await namedUnitOf(context, terms.asset)) },
+    { label: WORDS.price, after: inCents(terms.exit.purchaseAssets, await namedUnitOf(context, terms.asset)) },
   ];
   const isPassed = operator === purchaser || operator === context.deployment.addresses.leases;
   return { lotId, purchaser, payee: status.payee, operator, isPassed, effects };

@@ -2,7 +2,7 @@ import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import { defineAction, stepOf } from "../action.ts";
 import { wholeField } from "../fields.ts";
-import { exact, namedUnitOf } from "./amounts.ts";
+import { inCents, namedUnitOf } from "./amounts.ts";
 import { LEASE } from "./leases.ts";
 
 const WORDS = {
@@ -38,7 +38,7 @@ export const declareRelated = defineAction({
       steps: isRelated ? [] : [await stepOf(WORDS.declare, facility.declareRelated.populateTransaction(leaseId))],
       effects: [
         { label: WORDS.lessee, after: terms.lessee },
-        { label: WORDS.paid, after: exact(assets, await namedUnitOf(context, terms.asset)) },
+        { label: WORDS.paid, after: inCents(assets, await namedUnitOf(context, terms.asset)) },
       ],
       warnings: [WORDS.isFinal],
       needsConsent: !isRelated,

@@ -8,7 +8,7 @@ import { demand } from "../../protocol/refusal.ts";
 import { defineAction, stepOf, type ActionContext } from "../action.ts";
 import { optional, switchField, textField, wholeField } from "../fields.ts";
 import { approvalSteps, walletEffect } from "../wallet.ts";
-import { coveringHolding, exact, finalEffect, formatterOf, namedUnitOf, typedAssets } from "./amounts.ts";
+import { coveringHolding, inCents, finalEffect, formatterOf, namedUnitOf, typedAssets } from "./amounts.ts";
 import { LEASE, LEASE_CONTRACT } from "./leases.ts";
 import { lotField } from "./lots.ts";
 
@@ -84,16 +84,16 @@ export const buyPledgedLot = defineAction({
     await registry.lot(lotId); // refuses an unknown lot
     const address = await registry.lienHolder(lotId);
     demand(await facilities.isFacility(address), "Operator_NotForSale", {
-      en: `Lot ${lotId} is not pledged to a facility, so none can sell it.`,
-      ja: `ロット ${lotId} はファシリティの担保ではないため、ファシリティからは購入できません。`,
+      en: `Lot ${lotId} is not pledged to a facility, so none can sell it. Choose a lot that is on auction.`,
+      ja: `ロット ${lotId} はファシリティの担保ではないため、ファシリティからは購入できません。競売中のロットを選んでください。`,
     });
     const [priceAssets, token] = [await facility(address).auctionPriceAssets(lotId), await facility(address).asset()];
     const unit = await namedUnitOf(context, token);
     const maxAssets = maxPrice === undefined ? priceAssets : typedAssets(maxPrice, unit);
     const price = formatterOf(unit).amount(priceAssets);
     demand(priceAssets <= maxAssets, "Operator_PriceAbove", {
-      en: `Lot ${lotId} costs ${price} now, which is above your limit.`,
-      ja: `ロット ${lotId} の現在の価格は ${price} で、上限を超えています。`,
+      en: `Lot ${lotId} costs ${price} now, which is above your limit. Raise the limit, or wait for the price to fall.`,
+      ja: `ロット ${lotId} の現在の価格は ${price} で、上限を超えています。上限を上げるか、価格が下がるのを待ってください。`,
     });
     const held = await coveringHolding(context, token, priceAssets);
     const { call, leaseId, fate } = await saleOf(context, address, { lotId, maxAssets, keepsLease: keepLease });
@@ -106,9 +106,9 @@ export const buyPledgedLot = defineAction({
       ],
       effects: [
         finalEffect(WORDS.price, priceAssets, unit),
-        { label: WORDS.limit, after: exact(maxAssets, unit) },
+        { label: WORDS.limit, after: inCents(maxAssets, unit) },
         { label: LEASE, after: LEASE_FATES[fate] },
-        ...(status === undefined ? [] : [{ label: WORDS.escrow, after: exact(escrowAssets, unit) }]),
+        ...(status === undefined ? [] : [{ label: WORDS.escrow, after: inCents(escrowAssets, unit) }]),
         walletEffect(held, -priceAssets),
       ],
       preview: { lotId, facility: address, priceAssets, maxAssets, leaseId, endsLease: fate === "Ends", bought: false },
@@ -133,8 +133,8 @@ export const purchaseLeasedLot = defineAction({
     const releaseAssets = isPledged ? await facility(holder).releaseAssets(lotId, asset) : null;
     const unit = await namedUnitOf(context, asset);
     demand(priceAssets > 0n && lessee.toLowerCase() === context.account.toLowerCase(), "Lease_NoPurchase", {
-      en: `Lease ${leaseId} gives this account no option to buy its lot.`,
-      ja: `リース ${leaseId} には、このアカウントがロットを購入できる権利がありません。`,
+      en: `Lease ${leaseId} gives this account no option to buy its lot. Check its terms, and use the lessee's account.`,
+      ja: `リース ${leaseId} には、このアカウントがロットを購入できる権利がありません。契約条件を確認し、賃借人のアカウントを使ってください。`,
     });
     demand(releaseAssets !== MaxUint256, "Lease_BelowRelease", {
       en: `The facility that holds lot ${lotId} accepts only an option that it has listed. Ask the operator to sell you the lot after its release.`,
@@ -142,8 +142,8 @@ export const purchaseLeasedLot = defineAction({
     });
     const [price, least] = [priceAssets, releaseAssets ?? 0n].map(formatterOf(unit).amount);
     demand(priceAssets >= (releaseAssets ?? 0n), "Lease_BelowRelease", {
-      en: `The option's price is ${price}, but the facility releases lot ${lotId} only for ${least} or more. That price falls as its debt is repaid.`,
-      ja: `購入価格は ${price} ですが、ファシリティは ${least} 以上でなければロット ${lotId} の担保を解除しません。この価格は返済が進むと下がります。`,
+      en: `The option's price is ${price}, but the facility releases lot ${lotId} only for ${least} or more. That price falls as its debt is repaid. Try again after a later payment date.`,
+      ja: `購入価格は ${price} ですが、ファシリティは ${least} 以上でなければロット ${lotId} の担保を解除しません。この価格は返済が進むと下がります。今後の支払日の後にもう一度お試しください。`,
     });
     const held = await coveringHolding(context, asset, priceAssets);
     const approvals = await approvalSteps(
@@ -157,7 +157,7 @@ export const purchaseLeasedLot = defineAction({
       steps: [...approvals, await stepOf(WORDS.purchase, leases.purchase.populateTransaction(leaseId))],
       effects: [
         finalEffect(WORDS.price, priceAssets, unit),
-        ...(releaseAssets === null ? [] : [{ label: WORDS.release, after: exact(releaseAssets, unit) }]),
+        ...(releaseAssets === null ? [] : [{ label: WORDS.release, after: inCents(releaseAssets, unit) }]),
         walletEffect(held, -priceAssets),
       ],
       warnings: [WORDS.held],

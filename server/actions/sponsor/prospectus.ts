@@ -16,7 +16,7 @@ import { printable } from "../../protocol/printable.ts";
 import { counted } from "../../protocol/plural.ts";
 import type { ActionContext, LateStep, Plan } from "../action.ts";
 import { time } from "../figures.ts";
-import { exact, formatterOf } from "../operator/amounts.ts";
+import { inCents, formatterOf } from "../operator/amounts.ts";
 import { documentEffects, listedDocuments } from "./documents.ts";
 import { differencesOf, inToken, type Dossier } from "./dossier.ts";
 
@@ -64,7 +64,7 @@ export async function planProspectus(
     effects: [
       { label: { en: "Summary", ja: "概要" }, after: summary },
       ...gpus.map(({ model, gpuCount, country }) => ({ label: asSigned(model), after: `${gpuCount}, ${country}` })),
-      ...uses.map(({ purpose, assets }) => ({ label: asSigned(purpose), after: exact(BigInt(assets), unit) })),
+      ...uses.map(({ purpose, assets }) => ({ label: asSigned(purpose), after: inCents(BigInt(assets), unit) })),
       ...risks.map(({ title, text }) => ({ label: asSigned(title), after: text })),
       ...dates.map(({ what, at }) => ({ label: asSigned(what), after: time(BigInt(at)) })),
       ...budgets.map((row) => ({

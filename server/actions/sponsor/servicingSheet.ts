@@ -1,3 +1,4 @@
+import { roundedParts } from "../../wording/shownAmounts.ts";
 import { minus, sum } from "../../model/waterfall.ts";
 import { PAYING_STATES } from "../../protocol/deal.ts";
 import { invoiceNumber } from "../../protocol/leasing/invoiceNumber.ts";
@@ -38,8 +39,6 @@ interface Sheet {
   readonly servicing: Servicing;
   readonly language: Language;
   readonly words: (typeof SERVICING_WORDS)[Language];
-  /** The smallest amount that is shown. */
-  readonly centAssets: bigint;
   readonly money: (assets: bigint | string) => string;
 }
 
@@ -56,7 +55,6 @@ export function servicingSheet(facility: Facility, servicing: Servicing, languag
     servicing,
     language,
     words: SERVICING_WORDS[language],
-    centAssets: 10n ** BigInt(Math.max(0, unit.decimalCount - 2)),
     money: (assets) => figureText(amount(BigInt(assets), unit, 2)),
   };
   return [forecastPart(sheet), rentPart(sheet), covenantPart(sheet)];
@@ -106,17 +104,14 @@ function forecastPart(sheet: Sheet): SheetPart {
   };
 }
 
-/** The rows add up to their total: the cents that cutting loses go to the amounts with the largest remainders. */
-function flowTable({ words, money, centAssets }: Sheet, heads: readonly string[], flows: readonly Flow[]): SheetTable {
+function flowTable({ words, money, facility }: Sheet, heads: readonly string[], flows: readonly Flow[]): SheetTable {
   const shown = flows.filter(({ assets, unpaidAssets = 0n }) => assets + unpaidAssets > 0n);
-  const remainder = ({ assets }: Flow) => assets % centAssets;
-  const raised = shown
-    .toSorted((a, b) => Number(remainder(b) - remainder(a)))
-    .slice(0, Number(sum(shown.map(remainder)) / centAssets));
-  const rows = shown.map((flow) => {
-    const { label, assets, account = null, unpaidAssets = 0n } = flow;
-    const figure = money(raised.includes(flow) ? assets + centAssets : assets);
-    const cells = [label, figure, unpaidAssets > 0n ? money(unpaidAssets) : ""].slice(0, heads.length);
+  const rounded = roundedParts(
+    shown.map(({ assets }) => assets),
+    facility.assetDecimalCount,
+  );
+  const rows = shown.map(({ label, account = null, unpaidAssets = 0n }, place) => {
+    const cells = [label, money(rounded[place]!), unpaidAssets > 0n ? money(unpaidAssets) : ""].slice(0, heads.length);
     return { cells, account, isAmiss: unpaidAssets > 0n };
   });
   const total = [words.total, money(sum(shown.map(({ assets }) => assets))), ""].slice(0, heads.length);
@@ -175,7 +170,7 @@ function breachedAt({ breaches }: Facility, trigger: string, lotId = "0"): strin
 }
 
 /** The distance from a limit. What is needed is rounded up, so that paying the shown amount is enough. */
-function roomText({ words, money, centAssets }: Sheet, of: "rent" | "value", assets: bigint, leastAssets: bigint) {
+function roomText({ words, money, facility }: Sheet, of: "rent" | "value", assets: bigint, leastAssets: bigint) {
   const needed = (exact: bigint) => money(exact + centAssets - 1n);
   return assets >= leastAssets
     ? words[`${of}Room`](money(assets - leastAssets), needed(leastAssets))

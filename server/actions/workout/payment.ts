@@ -2,7 +2,7 @@ import { demand } from "../../protocol/refusal.ts";
 import { min } from "../../model/waterfall.ts";
 import type { ActionContext } from "../action.ts";
 import { optional, textField } from "../fields.ts";
-import { coveringHolding, exact, formatterOf, typedAssets } from "../operator/amounts.ts";
+import { coveringHolding, inCents, formatterOf, typedAssets } from "../operator/amounts.ts";
 import { approvalSteps, walletEffect } from "../wallet.ts";
 import { signingMarginAssets } from "../signingDelay.ts";
 
@@ -36,8 +36,8 @@ export async function paymentOf(context: ActionContext, address: string, priceAs
   const maxAssets = maxPrice === undefined ? min(priceAssets + marginAssets, held.units) : typedAssets(maxPrice, held);
   const price = formatterOf(held).amount(priceAssets);
   demand(priceAssets <= maxAssets, "Operator_PriceAbove", {
-    en: `The price is ${price} now, which is above your limit.`,
-    ja: `現在の価格は ${price} で、上限を超えています。`,
+    en: `The price is ${price} now, which is above your limit. Raise the limit if you accept that price.`,
+    ja: `現在の価格は ${price} で、上限を超えています。この価格でよければ、上限を上げてください。`,
   });
   return {
     unit: held,
@@ -45,8 +45,8 @@ export async function paymentOf(context: ActionContext, address: string, priceAs
     warnings: context.signingDelaySec !== undefined && maxAssets < priceAssets + marginAssets ? [WORDS.tight] : [],
     approvals: await approvalSteps(context, held, maxAssets, address, WORDS.facility),
     effects: [
-      { label: WORDS.price, after: exact(priceAssets, held) },
-      { label: WORDS.limit, after: exact(maxAssets, held) },
+      { label: WORDS.price, after: inCents(priceAssets, held) },
+      { label: WORDS.limit, after: inCents(maxAssets, held) },
       walletEffect(held, -priceAssets),
     ],
   };

@@ -1,12 +1,13 @@
 import { ZeroAddress } from "ethers";
 
+import { roundedParts } from "../../wording/shownAmounts.ts";
 import { max, min, minus, sum } from "../../model/waterfall.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { lotValueOf } from "../../protocol/lotValue.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import { chainTimeAt, defineAction, stepOf, type ActionContext, type CallStep, type Effect } from "../action.ts";
 import { figureText, time } from "../figures.ts";
-import { exact } from "../operator/amounts.ts";
+import { inCents } from "../operator/amounts.ts";
 import { FACILITY, facilityField, ONLY_ONE } from "../operator/financing.ts";
 import { lenderNamed } from "../operator/lenders.ts";
 import { lotsOf } from "../pledged.ts";
@@ -66,17 +67,17 @@ export const payOff = defineAction({
     const lotIds = await lotsOf(context, address);
     const { classAssets, needsAppraisal } = await priceOf(context, address, lotIds);
     demand(lotIds.length > 0 || sum(classAssets.slice(0, -1)) > 0n, "Workout_PaidOff", {
-      en: `${name} has no lots and owes its senior classes nothing, so there is nothing to pay off.`,
-      ja: `${name} にはロットもシニアノートへの債務もないため、返済するものがありません。`,
+      en: `${name} has no lots and owes its senior classes nothing, so there is nothing to pay off. No action is needed.`,
+      ja: `${name} にはロットもシニアノートへの債務もないため、返済するものがありません。対応は不要です。`,
     });
     const priceAssets = sum(classAssets);
     const operators = await lotsByOperator(context, lotIds);
     const { unit, maxAssets, approvals, effects, warnings } = await paymentOf(context, address, priceAssets, maxPrice);
-    const classEffects = classAssets.map(async (assets, index): Promise<Effect> => {
+    const classEffects = roundedParts(classAssets, unit.decimalCount).map(async (assets, index): Promise<Effect> => {
       const { symbol } = await unitOf(context, await facility.classToken(index));
       return {
         label: WORDS[index < classAssets.length - 1 ? "senior" : "residual"](symbol),
-        after: exact(assets, unit),
+        after: inCents(assets, unit),
       };
     });
     const dates = await dateSteps(context, address);

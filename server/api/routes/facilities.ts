@@ -210,7 +210,7 @@ export function facilityRoutes(app: Api, sources: Sources): void {
     {
       schema: {
         operationId: "getFacilityValue",
-        summary: "Net asset value with its parts, and price and yield of each class",
+        summary: "Collateral value with its parts, and price and yield of each class",
         tags: ["facilities"],
         params: FacilityParamsSchema,
         querystring: NoQuerySchema,

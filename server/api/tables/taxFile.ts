@@ -1,4 +1,5 @@
 import { create } from "content-disposition";
+import { TAX_NOTES } from "../../wording/portfolioFigures.ts";
 import type { TaxYear } from "../../schemas/money.ts";
 import type { TaxForm } from "../../schemas/taxForms.ts";
 import { formatSigned } from "../../protocol/units.ts";
@@ -67,6 +68,7 @@ const SUMS: readonly (readonly [title: string, field: keyof Total & `${string}As
   ["Gain on the vault", "vaultGainAssets"],
   ["Interest on money lent", "lendingInterestAssets"],
   ["Interest paid on loans", "loanInterestAssets"],
+  ["Cash claimed from classes", "claimedAssets"],
 ];
 
 /** The file of a year in one of its forms. Its name has the account and the year. */
@@ -113,6 +115,7 @@ function workbookOf({ sums, entries }: TaxBooks): Buffer {
       workbook.add(1, [title, amountCell(total[field], total.assetDecimalCount), total.assetSymbol]);
   workbook.add(1, ["Account", sums.account]);
   workbook.add(1, ["Cost basis", sums.method === "fifo" ? "First in, first out" : "Average cost"]);
+  for (const { en } of Object.values(TAX_NOTES)) workbook.add(1, ["Note", en]);
   return workbook.end();
 }
 

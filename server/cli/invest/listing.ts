@@ -1,4 +1,4 @@
-import { formatterOf } from "../../actions/operator/amounts.ts";
+import { exact, formatterOf } from "../../actions/operator/amounts.ts";
 import type { ApiClient } from "../../base/apiClient.ts";
 import type { Facility } from "../../schemas/api.ts";
 import type { FacilityListing } from "../../schemas/listing.ts";
@@ -14,7 +14,10 @@ export async function listingOf(api: ApiClient, address: string): Promise<VerbRe
   const { cautions, assetSymbol, assetDecimalCount } = facility;
   const { ruleCautions = [] } = facility as Partial<Facility>; // the API of an older version lacks them
   const listing = await api.request<FacilityListing>("GET", `v1/facilities/${address}/listing`);
-  const format = { ...formatterOf({ symbol: assetSymbol, decimalCount: assetDecimalCount }), words: TERM_WORDS.en };
+  const format = {
+    ...formatterOf({ symbol: assetSymbol, decimalCount: assetDecimalCount }, "en", exact),
+    words: TERM_WORDS.en,
+  };
   const dollars = formatterOf(await unitAt(api));
   const lotLines = ({ lot, lease }: FacilityListing["lots"][number]) => [
     `Lot ${lot.lotId}: ${lot.gpuCount} × ${lot.modelName} in ${format.country(lot.country)}`,

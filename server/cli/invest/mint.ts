@@ -2,7 +2,7 @@ import { Interface } from "ethers";
 
 import { defineAction, stepOf } from "../../actions/action.ts";
 import { amountOf, optional, textField } from "../../actions/fields.ts";
-import { exact } from "../../actions/operator/amounts.ts";
+import { inCents } from "../../actions/operator/amounts.ts";
 import { receiverField } from "../../actions/quantities.ts";
 import { demand } from "../../protocol/refusal.ts";
 
@@ -32,7 +32,7 @@ export const mint = defineAction({
     const call = { to: token, data: MINTING.encodeFunctionData("mint", [to, assets]) };
     return {
       steps: [await stepOf(TITLE, Promise.resolve(call))],
-      effects: [{ label: BALANCE, before: exact(heldAssets, asset), after: exact(heldAssets + assets, asset) }],
+      effects: [{ label: BALANCE, before: inCents(heldAssets, asset), after: inCents(heldAssets + assets, asset) }],
       preview: { to, assets },
     };
   },

@@ -1,3 +1,4 @@
+import { roundedWealth } from "../../wording/portfolioFigures.ts";
 import type { Portfolio } from "../../schemas/money.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
 import { health, moment, money, number, rate, section } from "./statement.ts";
@@ -41,11 +42,13 @@ export function portfolioLines(portfolio: Portfolio, usual: Unit): string[] {
     ...section(
       "In all",
       ["net worth", "classes", "vault", "lent", "to claim", "debt"],
-      wealth.map((one) =>
-        [one.netAssets, one.classAssets, one.vaultAssets, one.lentAssets, one.claimableAssets, one.debtAssets].map(
-          (assets) => money(assets, unitIn(one)),
+      wealth
+        .map(roundedWealth)
+        .map((one) =>
+          [one.netAssets, one.classAssets, one.vaultAssets, one.lentAssets, one.claimableAssets, one.debtAssets].map(
+            (assets) => money(assets, unitIn(one)),
+          ),
         ),
-      ),
     ),
     ...section(
       "Classes",

@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 
 import { InvalidArgumentError, Option, type Command } from "commander";
 
+import { TAX_NOTES } from "../../wording/portfolioFigures.ts";
 import { amount, figureText } from "../../actions/figures.ts";
 import { apiAt, type ApiClient } from "../../base/apiClient.ts";
 import type { Facility } from "../../schemas/api.ts";
@@ -129,7 +130,7 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
         ...[...cautions, ...ruleCautions].map(({ text }) => `WARNING: ${text}`),
         `state: ${state}`,
         `listed lots: ${listedLotIds.join(", ") || "none"}`,
-        `net value: ${money(netAssets, unit)}`,
+        `collateral value: ${money(netAssets, unit)}`,
         `reserve: ${money(reserveAssets, unit)}`,
         `debt service cover: ${coverBps === null ? "-" : `${number(coverBps, 4)} times`}`,
         `next payment: ${moment(nextPaymentAt)}`,
@@ -265,10 +266,11 @@ async function tax({ signer, isDryRun }: KeyContext, { year, form, method, ...op
   const sums = totals.flatMap(({ assetSymbol: symbol, assetDecimalCount: decimalCount, ...own }) => [
     "",
     `Totals in ${symbol}`,
-    ...indented(fieldLines(own, { symbol, decimalCount }, { asset: null })),
+    ...indented(fieldLines(own, { symbol, decimalCount }, { asset: null, claimedAssets: "cash claimed" })),
   ]);
+  const notes = totals.length === 0 ? [] : ["", ...Object.values(TAX_NOTES).map(({ en }) => `Note: ${en}`)];
   return {
     json: { dryRun: isDryRun, file, year, totals },
-    lines: [`The year ${year} ${isDryRun ? "would be" : "is"} saved in ${file}.`, ...sums],
+    lines: [`The year ${year} ${isDryRun ? "would be" : "is"} saved in ${file}.`, ...sums, ...notes],
   };
 }

@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 
+import { roundedColumns } from "../../wording/shownAmounts.ts";
 import { figureText } from "../../actions/figures.ts";
 import { typedAssets } from "../../actions/operator/amounts.ts";
 import { lenderNamed } from "../../actions/operator/lenders.ts";
@@ -64,7 +65,11 @@ function priceLines(price: Price, unit: Unit): string[] {
   const { words, day, amount: digits } = priceFormatter({ ...unit, symbol: "" });
   const uses = RENT_USES.filter((use) => use !== "otherLotsAssets" || price.lotCount > 1);
   const cellsOf = (row: Price["totals"]) => uses.map((use) => digits(row[use]));
-  const rows = price.dates.map((date) => [day(date.dueAt), ...cellsOf(date), digits(date.owedAssets)]);
+  const rows = roundedColumns(price.dates, uses, unit.decimalCount).map((date) => [
+    day(date.dueAt),
+    ...cellsOf(date),
+    digits(date.owedAssets),
+  ]);
   const header = [words.date, ...uses.map((use) => words.uses[use]), words.owed];
   return [
     ...tableLines(header, [...rows, [words.total, ...cellsOf(price.totals), ""]], 1),

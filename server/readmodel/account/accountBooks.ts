@@ -59,6 +59,7 @@ export function taxYearOf(
       vaultGainAssets: sum("Vault", ({ gainAssets }) => gainAssets),
       lendingInterestAssets: sum("Market", ({ incomeAssets }) => incomeAssets, ["Withdrawn"]),
       loanInterestAssets: sum("Market", ({ incomeAssets }) => -incomeAssets, ["Repaid", "Liquidated"]),
+      claimedAssets: sum("Class", ({ assets }) => assets, ["Claimed"]),
     };
   });
   return { account, year, method, totals };

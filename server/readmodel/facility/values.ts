@@ -43,10 +43,11 @@ export async function valueOf(contracts: Contracts, { facility, standings, head 
   const { valuation } = contracts;
   const { address } = facility;
   const whole = valuation.facilityValue(address);
-  const [value, appraisal, exitPartsOf, classes] = await Promise.all([
+  const [value, appraisal, exitPartsOf, uncollectedAssets, classes] = await Promise.all([
     whole,
     valuation.appraisal(address),
     readExitParts(contracts, facility),
+    contracts.leases.collectableAssets(address, facility.asset),
     Promise.all(
       facility.classes.map(async (each) => {
         const [worth, accrued] = await Promise.all([
@@ -91,6 +92,7 @@ export async function valueOf(contracts: Contracts, { facility, standings, head 
       trappedExitAssets: String(exit.trappedExitAssets),
       receivableExitAssets: String(exit.receivableExitAssets),
       receivableEntryAssets: String(value.entryAssets - appraisal.entryAssets - cash),
+      uncollectedAssets: String(uncollectedAssets),
       lotExitAssets: String(appraisal.exitAssets),
       lotEntryAssets: String(appraisal.entryAssets),
       hardwareAssets: String(appraisal.hardwareAssets),

@@ -58,18 +58,18 @@ describe("a monthly report", () => {
     expect(pdf.subarray(0, 5).toString()).to.equal("%PDF-");
     expect(pdf.equals(await reportPdf(sampleReport))).to.equal(true);
     const words = wordsOf(pdf);
-    expect(words).to.include("Rackbond One").and.include("1,368,123.456789 USDX").and.include("-5 USDX");
+    expect(words).to.include("Rackbond One").and.include("1,368,123.46 USDX").and.include("-5.00 USDX");
     expect(words).to.include(`up to block 1234, ${sampleReport.blockHash}`);
     for (const { title, lines } of sectionsOf(sampleReport)) {
       expect(words).to.include(title);
-      for (const { item } of lines) expect(words, item).to.include(item);
+      for (const { item, label = item } of lines) expect(words, item).to.include(label);
     }
   });
 
   it("keeps the symbol beside an amount with 18 decimals", async () => {
     const arrears = { totalAssets: "1140490835319377326509201", sinceAt: sampleReport.fromAt, parts: [] };
     const report = { ...sampleReport, assetSymbol: "JPYX", assetDecimalCount: 18, arrears };
-    expect(wordsOf(await reportPdf(report))).to.include("1,140,490.83... JPYX");
+    expect(wordsOf(await reportPdf(report))).to.include("1,140,490.83 JPYX");
     expect(reportCsv(report)).to.include("1140490.835319377326509201,JPYX");
   });
 

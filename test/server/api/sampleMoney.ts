@@ -34,6 +34,7 @@ const value: FacilityValue = {
     hardwareAssets: "70",
     receivableExitAssets: "5",
     receivableEntryAssets: "6",
+    uncollectedAssets: "1",
     lotExitAssets: "80",
     lotEntryAssets: "99",
     contractedAssets: "20",

@@ -196,7 +196,7 @@ function AllDates({ replayed, facility }: DateProps) {
             key: "cash",
             title: words.cash,
             isFigure: true,
-            cell: ({ cashAssets }) => <Amount assets={cashAssets} {...money} digitCount={money.decimalCount} />,
+            cell: ({ cashAssets }) => <Amount assets={cashAssets} {...money} />,
           },
           { key: "state", title: words.state, cell: ({ state }) => states[state.onChain] },
           {

@@ -1,8 +1,9 @@
+import { roundedParts } from "../../../server/wording/shownAmounts.ts";
 import type { IncomeMonth } from "../../../server/schemas/compute/income.ts";
 import { INCOME_CATEGORIES } from "../../../server/protocol/leasing/incomeCategories.ts";
 import { hrefOf, useList, type ListAnswer } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
-import { Money } from "../../components/Money.tsx";
+import { Money, useMoney } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { inBoth, useWords } from "../../language.tsx";
@@ -66,13 +67,19 @@ export function LotIncomeSection({ lotId, asset }: { lotId: string; asset: strin
 function IncomeTable({ of: months, listHref }: { of: ListAnswer<IncomeMonth>; listHref: string }) {
   const words = useWords(incomeWords);
   const earned = INCOME_CATEGORIES.filter((name) => months.data?.some((row) => row[`${name}Assets`] !== "0"));
+  const { decimalCount } = useMoney();
+  const partsOf = (row: IncomeMonth) =>
+    roundedParts(
+      earned.map((name) => row[`${name}Assets`]),
+      decimalCount,
+    );
   const columns: Column<IncomeMonth>[] = [
     { key: "month", title: words.month, cell: ({ month }) => month },
-    ...[...earned, "total" as const].map((name) => ({
+    ...[...earned, "total" as const].map((name, place) => ({
       key: name,
       title: words[name],
       isFigure: true,
-      cell: (row: IncomeMonth) => <Money assets={row[`${name}Assets`]} />,
+      cell: (row: IncomeMonth) => <Money assets={row[`${name}Assets`]} rounded={partsOf(row)[place]} />,
     })),
   ];
   return (

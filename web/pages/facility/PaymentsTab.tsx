@@ -1,6 +1,7 @@
 import { Accordion, Group, Table, Text } from "@mantine/core";
 import { useMemo, useState } from "react";
 import { Link } from "wouter";
+import { roundedParts } from "../../../server/wording/shownAmounts.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { CalendarDate, ClassDate, Payment } from "../../../server/schemas/facilities.ts";
 import { hrefOf, useAnswer, useList } from "../../api/api.tsx";
@@ -97,6 +98,10 @@ function PaymentItem({ payment, facility }: { payment: Payment; facility: Facili
     const isOfClass = kind === "Interest" || kind === "Principal" || kind === "Turbo" || kind === "Residual";
     return isOfClass ? facility.classes[subjectIndex]?.symbol : undefined;
   };
+  const paid = roundedParts(
+    payment.steps.map(({ paidAssets }) => paidAssets),
+    facility.assetDecimalCount,
+  );
   return (
     <Accordion.Item value={payment.paymentIndex}>
       <Accordion.Control>
@@ -133,16 +138,19 @@ function PaymentItem({ payment, facility }: { payment: Payment; facility: Facili
               </Table.Tr>
             </Table.Thead>
             <Table.Tbody>
-              {payment.steps.map((step) => (
+              {payment.steps.map((step, place) => (
                 <Table.Tr key={step.stepIndex}>
                   <Table.Td>
                     {deal.step[step.kind]} <span className="unit">{subjectOf(step)}</span>
                   </Table.Td>
                   <Table.Td className="end">
-                    <Money assets={step.dueAssets} />
+                    <Money
+                      assets={step.dueAssets}
+                      rounded={step.dueAssets === step.paidAssets ? paid[place] : undefined}
+                    />
                   </Table.Td>
                   <Table.Td className={`end ${BigInt(step.paidAssets) < BigInt(step.dueAssets) ? "warn" : ""}`}>
-                    <Money assets={step.paidAssets} />
+                    <Money assets={step.paidAssets} rounded={paid[place]} />
                   </Table.Td>
                 </Table.Tr>
               ))}

@@ -1,5 +1,7 @@
 import { Group, Stack, Table, Text } from "@mantine/core";
 import type { ReactNode } from "react";
+import { max, min } from "../../../server/model/waterfall.ts";
+import { roundedParts } from "../../../server/wording/shownAmounts.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { FacilityValue } from "../../../server/schemas/values.ts";
 import { useAnswer } from "../../api/api.tsx";
@@ -12,11 +14,11 @@ import { TableFrame } from "../../components/TableFrame.tsx";
 import { useWords } from "../../language.tsx";
 import { facilityWords } from "./facilityWords.ts";
 
-const COLORS = ["rack-7", "rack-5", "rack-3", "yellow-5", "indigo-4", "gray-5"].map(
+const COLORS = ["rack-7", "rack-5", "rack-3", "yellow-5", "indigo-4", "indigo-2", "gray-5"].map(
   (color) => `var(--mantine-color-${color})`,
 );
 
-/** The net asset value and its parts. */
+/** The collateral value and its parts. */
 export function ValueSection({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const value = useAnswer("/v1/facilities/:address/value", { params: { address: facility.address } });
@@ -36,23 +38,46 @@ interface Line {
 function ValueTable({ facility, value }: { facility: Facility; value: FacilityValue }) {
   const words = useWords(facilityWords);
   const { parts } = value;
-  const line = (label: string, exit: string, entry = exit): Line => ({
+  const line = (label: string, exit: bigint | string, entry = exit): Line => ({
     label,
     exit: BigInt(exit),
     entry: BigInt(entry),
   });
+  // Only contracts from before 0.3.0 count uncollected rent after haircuts.
+  const [uncollected, receivable] = [BigInt(parts.uncollectedAssets), BigInt(parts.receivableExitAssets)];
+  const counted = facility.isOlder ? min(uncollected, receivable) : 0n;
+  // This is negative if rent was paid that the last appraisal still has as future rent.
+  const unpaid = BigInt(parts.receivableEntryAssets) - uncollected;
   const lines = [
     line(facility.hasWorkout ? words.lotsNetPart : words.lotsPart, parts.lotExitAssets, parts.lotEntryAssets),
-    line(words.receivables, parts.receivableExitAssets, parts.receivableEntryAssets),
+    line(words.receivables, receivable - counted, max(unpaid, 0n)),
     line(words.reserve, parts.reserveAssets),
     line(words.trappedPart, parts.trappedExitAssets, parts.trappedAssets),
     line(words.collections, parts.collectionsExitAssets, parts.collectionsAssets),
+    line(words.uncollected, counted, uncollected),
     line(words.escrow, parts.escrowAssets),
+    line(words.moved, -BigInt(parts.movedAssets), min(unpaid, 0n)),
   ];
-  const colored = lines.map((one, place) => ({ ...one, color: COLORS[place]! }));
+  const colored = lines
+    .map((one, place) => ({ ...one, color: COLORS[place] ?? "none" }))
+    .filter(({ exit, entry }) => exit !== 0n || entry !== 0n);
+  const [exits, entries] = (["exit", "entry"] as const).map((side) =>
+    roundedParts(
+      colored.map((one) => one[side]),
+      facility.assetDecimalCount,
+    ),
+  );
+  const isAppraised = value.computedAt !== null || facility.lotIds.length === 0;
   return (
     <Stack gap="md">
-      <Parts parts={colored.map(({ label, exit, color }) => ({ label, size: exit, color }))} />
+      {!isAppraised && (
+        <Text size="sm" className="warn">
+          {words.notAppraised}
+        </Text>
+      )}
+      <Parts
+        parts={colored.filter(({ exit }) => exit > 0n).map(({ label, exit, color }) => ({ label, size: exit, color }))}
+      />
       <TableFrame label={words.value}>
         <Table className="table figures" verticalSpacing={6}>
           <Table.Thead>
@@ -67,45 +92,29 @@ function ValueTable({ facility, value }: { facility: Facility; value: FacilityVa
             </Table.Tr>
           </Table.Thead>
           <Table.Tbody>
-            {colored
-              .filter(({ exit, entry }) => exit > 0n || entry > 0n)
-              .map(({ label, exit, entry, color }) => (
-                <Table.Tr key={label}>
-                  <Table.Td className="wraps" style={{ minWidth: 0 }}>
-                    <span className="swatch" style={{ background: color }} aria-hidden="true" />
-                    {label}
-                  </Table.Td>
-                  <Table.Td className="end">
-                    <Money assets={exit} />
-                  </Table.Td>
-                  <Table.Td className="end">
-                    <Money assets={entry} />
-                  </Table.Td>
-                </Table.Tr>
-              ))}
-            {parts.movedAssets !== "0" && (
-              <Table.Tr>
+            {colored.map(({ label, exit, entry, color }, place) => (
+              <Table.Tr key={label}>
                 <Table.Td className="wraps" style={{ minWidth: 0 }}>
-                  <span className="swatch" aria-hidden="true" />
-                  {words.moved}
+                  <span className="swatch" style={{ background: color }} aria-hidden="true" />
+                  {label}
                 </Table.Td>
                 <Table.Td className="end">
-                  <Money assets={-BigInt(parts.movedAssets)} />
+                  <Money assets={exit} rounded={exits![place]} />
                 </Table.Td>
                 <Table.Td className="end">
-                  <Money assets={0n} />
+                  <Money assets={entry} rounded={entries![place]} />
                 </Table.Td>
               </Table.Tr>
-            )}
+            ))}
           </Table.Tbody>
           <Table.Tfoot>
             <Table.Tr style={{ borderTop: "1px solid var(--portal-line)" }}>
               <Table.Td fw={600}>{words.sum}</Table.Td>
               <Table.Td className="end" fw={600}>
-                <Money assets={value.exitAssets} />
+                <Money assets={isAppraised ? value.exitAssets : null} />
               </Table.Td>
               <Table.Td className="end" fw={600}>
-                <Money assets={value.entryAssets} />
+                <Money assets={isAppraised ? value.entryAssets : null} />
               </Table.Td>
             </Table.Tr>
           </Table.Tfoot>

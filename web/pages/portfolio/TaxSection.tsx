@@ -1,6 +1,7 @@
-import { Group, Select } from "@mantine/core";
+import { Group, Select, Text } from "@mantine/core";
 import { useState } from "react";
 import { Link } from "wouter";
+import { TAX_NOTES } from "../../../server/wording/portfolioFigures.ts";
 import type { BasisMethod, Portfolio, TaxYear } from "../../../server/schemas/money.ts";
 import { TAX_FORMS, taxFilePath, type TaxForm } from "../../../server/schemas/taxForms.ts";
 import { useAnswer } from "../../api/api.tsx";
@@ -9,7 +10,7 @@ import { Figure, Figures } from "../../components/Figure.tsx";
 import { InMoney, Money } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
-import { useWords } from "../../language.tsx";
+import { useLanguage, useWords } from "../../language.tsx";
 import { portfolioWords } from "./portfolioWords.ts";
 
 const YEARS = 5;
@@ -25,6 +26,7 @@ interface TaxProps {
  */
 export function TaxSection({ account, method, portfolio }: TaxProps) {
   const words = useWords(portfolioWords);
+  const { language } = useLanguage();
   const thisYear = new Date(Number(portfolio.asOfAt) * 1000).getUTCFullYear();
   const [year, setYear] = useState(String(thisYear));
   const tax = useAnswer("/v1/accounts/:address/tax/:year", { params: { address: account, year }, query: { method } });
@@ -59,6 +61,9 @@ export function TaxSection({ account, method, portfolio }: TaxProps) {
             ))
           }
         </Answered>
+        <Text size="sm" c="dimmed" mt="sm">
+          {TAX_NOTES.interest[language]} {TAX_NOTES.claimed[language]}
+        </Text>
       </Section>
       {facilities.length > 0 && (
         <Section title={words.reports} lead={words.reportsLead}>
@@ -78,7 +83,7 @@ export function TaxSection({ account, method, portfolio }: TaxProps) {
 function TaxFigures({ total }: { total: TaxYear["totals"][number] }) {
   const words = useWords(portfolioWords);
   return (
-    <Figures perRow={4}>
+    <Figures perRow={3}>
       <Figure label={words.taxInterest}>
         <Money assets={total.interestAssets} />
       </Figure>
@@ -102,6 +107,9 @@ function TaxFigures({ total }: { total: TaxYear["totals"][number] }) {
       </Figure>
       <Figure label={words.loanInterest}>
         <Money assets={total.loanInterestAssets} />
+      </Figure>
+      <Figure label={words.taxClaimed}>
+        <Money assets={total.claimedAssets} />
       </Figure>
     </Figures>
   );

@@ -1,5 +1,6 @@
 import { Box } from "@mantine/core";
 import { Link } from "wouter";
+import { roundedWealth } from "../../../server/wording/portfolioFigures.ts";
 import type { Portfolio } from "../../../server/schemas/money.ts";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
@@ -15,7 +16,7 @@ import { portfolioWords } from "./portfolioWords.ts";
 /** All that the account has, less what it owes, for each token. */
 export function WealthFigures({ portfolio }: { portfolio: Portfolio }) {
   const words = useWords(portfolioWords);
-  return portfolio.wealth.map((wealth) => (
+  return portfolio.wealth.map(roundedWealth).map((wealth) => (
     <InMoney key={wealth.asset} of={{ decimalCount: wealth.assetDecimalCount, unit: wealth.assetSymbol }}>
       <Box mb="xl">
         <Figures perRow={3}>

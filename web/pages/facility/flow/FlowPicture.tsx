@@ -8,7 +8,7 @@ import { Money } from "../../../components/Money.tsx";
 import { percentText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { dealWords } from "../../../words/deal.ts";
-import { bandsOf, layOut, payeeOf, type Band, type Ribbon } from "./bands.ts";
+import { bandsOf, layOut, payeeOf, roundingOf, type Band, type Ribbon } from "./bands.ts";
 import { flowWords } from "./flowWords.ts";
 
 interface FlowProps {
@@ -26,6 +26,7 @@ const unpaidOf = ({ uses }: Band) => uses.reduce((sum, { unpaidAssets }) => sum 
 export function FlowPicture({ facility, flow }: FlowProps) {
   const words = useWords(flowWords);
   const names = useNames(facility);
+  const rounded = roundingOf(flow, facility.assetDecimalCount);
   const [key, choose] = useState("payee 0");
   const { allAssets, height, placed, ribbons } = layOut(bandsOf(flow));
   const chosen = placed.find((band) => band.key === key) ?? placed[0];
@@ -62,7 +63,7 @@ export function FlowPicture({ facility, flow }: FlowProps) {
             <i style={{ height: band.height }} />
             <span>{names.band(band)}</span>{" "}
             <b className={unpaidOf(band) > 0n ? "bad" : ""}>
-              <Money assets={band.assets} />
+              <Money assets={band.assets} rounded={rounded(...band.sources, ...band.uses)} />
             </b>
           </button>
         ))}
@@ -79,7 +80,12 @@ export function FlowPicture({ facility, flow }: FlowProps) {
           columns={[
             { key: "band", title: words.band, cell: names.band },
             { key: "part", title: words.part, cell: ({ column }) => words.column[column] },
-            { key: "amount", title: words.amount, isFigure: true, cell: ({ assets }) => <Money assets={assets} /> },
+            {
+              key: "amount",
+              title: words.amount,
+              isFigure: true,
+              cell: (band) => <Money assets={band.assets} rounded={rounded(...band.sources, ...band.uses)} />,
+            },
             { key: "unpaid", title: words.unpaid, isFigure: true, cell: (band) => <Money assets={unpaidOf(band)} /> },
           ]}
         />
@@ -92,25 +98,26 @@ export function FlowPicture({ facility, flow }: FlowProps) {
 function Chosen({ facility, flow, band, allAssets }: FlowProps & { band: Band; allAssets: bigint }) {
   const words = useWords(flowWords);
   const names = useNames(facility);
+  const rounded = roundingOf(flow, facility.assetDecimalCount);
   const { language } = useLanguage();
   const lot = [...band.sources, ...flow.sources].find(({ kind }) => kind === "Lot");
   const parts = [
-    ...band.sources.map((source) => ({ name: names.source(source), assets: source.assets })),
-    ...band.uses.map((use) => ({ name: names.step(use), assets: use.assets })),
+    ...band.sources.map((source) => ({ name: names.source(source), part: source })),
+    ...band.uses.map((use) => ({ name: names.step(use), part: use })),
   ];
   return (
     <div className="flow-chosen" aria-live="polite">
       <Group gap="2px 16px">
         <b>
-          {names.band(band)}: <Money assets={band.assets} />
+          {names.band(band)}: <Money assets={band.assets} rounded={rounded(...band.sources, ...band.uses)} />
         </b>
         {allAssets > 0n && words.share(percentText((band.assets * 10_000n) / allAssets, language, 1))}
       </Group>
       <Group gap="2px 16px">
         {parts.length > 1 &&
-          parts.map(({ name, assets }) => (
+          parts.map(({ name, part }) => (
             <span key={name}>
-              {name}: <Money assets={assets} />
+              {name}: <Money assets={part.assets} rounded={rounded(part)} />
             </span>
           ))}
         {unpaidOf(band) > 0n && (

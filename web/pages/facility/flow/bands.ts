@@ -1,3 +1,4 @@
+import { roundedParts } from "../../../../server/wording/shownAmounts.ts";
 import type { FlowSource, FlowUse, PaymentFlow } from "../../../../server/schemas/paymentFlow.ts";
 
 // The bands of a payment date's picture, and where they are drawn.
@@ -59,6 +60,17 @@ export function bandsOf({ sources, uses }: PaymentFlow, mostLots = MOST_LOTS): B
     ...uses.map((use, place) => band("use", place, [], [use])),
     ...[...new Set(uses.map(payeeOf))].map((payee) => band("payee", payee, [], to(payee))),
   ];
+}
+
+/** Gives the amount to show for some sources or uses of a flow, so that each column adds up to the same total. */
+export function roundingOf({ sources, uses }: PaymentFlow, decimalCount: number) {
+  const rounded = new Map<FlowSource | FlowUse, bigint>();
+  for (const parts of [sources, uses])
+    roundedParts(
+      parts.map(({ assets }) => assets),
+      decimalCount,
+    ).forEach((assets, place) => rounded.set(parts[place]!, assets));
+  return (...parts: (FlowSource | FlowUse)[]) => parts.reduce((sum, part) => sum + rounded.get(part)!, 0n);
 }
 
 /** Thickness is in proportion to money. Sources meet in one pool, because no step is paid by a certain lot. */

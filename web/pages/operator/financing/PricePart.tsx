@@ -1,5 +1,6 @@
 import { Group, List, Stack, Text } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
+import { roundedColumns } from "../../../../server/wording/shownAmounts.ts";
 import type { Advance } from "../../../../server/schemas/operators.ts";
 import { RENT_USES, type Price } from "../../../../server/schemas/price.ts";
 import { PRICE_WORDS, priceAssumptions, priceWarnings } from "../../../../server/wording/priceWords.ts";
@@ -62,7 +63,10 @@ function Forecast({ name, price, money }: { name: string; price: Price; money: M
   const digits = (assets: string) => amountText(assets, money.decimalCount, language);
   const format = usePriceFormatter(money);
   const uses = RENT_USES.filter((use) => use !== "otherLotsAssets" || price.lotCount > 1);
-  const rows = price.dates.map((date) => ({ ...date, title: format.day(date.dueAt) }));
+  const rows = roundedColumns(price.dates, uses, money.decimalCount).map((date) => ({
+    ...date,
+    title: format.day(date.dueAt),
+  }));
   return (
     <>
       <Figures perRow={2}>

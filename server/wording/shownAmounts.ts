@@ -1,0 +1,73 @@
+import { formatAssets } from "../protocol/units.ts";
+
+// Amounts as people read them, in the portal, in commands, in notices and on paper. They are cut to cents, so that nobody
+// sees more than they have. Files for programs, terms that are signed, invoices and audit papers keep every digit.
+
+const CENT_DIGITS = 2;
+/** A rate for an hour or a kWh is below this many tokens, and has at most this many decimals. */
+const RATE = { limit: 100n, digitCount: 4 };
+
+const sumOf = (amounts: readonly bigint[]) => amounts.reduce((sum, one) => sum + one, 0n);
+const sizeOf = (units: bigint) => (units < 0n ? -units : units);
+
+/** A hundredth of a token in base units, or the base unit if that is larger. */
+export function centOf(decimalCount: number): bigint {
+  return 10n ** BigInt(Math.max(0, decimalCount - CENT_DIGITS));
+}
+
+/** Two decimals, but all those of a rate such as 0.085, and of an amount that would look like nothing. */
+export function shownDigitCount(units: bigint, decimalCount: number): number {
+  const [whole = "0", fraction = ""] = formatAssets(sizeOf(units), decimalCount).split(".");
+  const isRate = BigInt(whole) < RATE.limit && fraction.length <= RATE.digitCount;
+  return isRate || sizeOf(units) < centOf(decimalCount) ? Math.max(CENT_DIGITS, fraction.length) : CENT_DIGITS;
+}
+
+/** An amount without the digits that are not shown. */
+export function shownUnits(units: bigint, decimalCount: number): bigint {
+  return shownDigitCount(units, decimalCount) > CENT_DIGITS ? units : units - (units % centOf(decimalCount));
+}
+
+/** An amount in whole tokens with commas between its thousands, cut after `digitCount` decimals. */
+export function decimalText(
+  units: bigint,
+  decimalCount: number,
+  digitCount = shownDigitCount(units, decimalCount),
+): string {
+  const [whole = "0", fraction = ""] = formatAssets(sizeOf(units), decimalCount).split(".");
+  const digits = fraction.slice(0, digitCount).padEnd(Math.min(digitCount, decimalCount), "0");
+  const sign = units < 0n && /[1-9]/.test(whole + digits) ? "-" : "";
+  return `${sign}${whole.replace(/\B(?=(\d{3})+$)/g, ",")}${digits === "" ? "" : `.${digits}`}`;
+}
+
+/**
+ * Rounds parts to cents so that they add up to their total as it is shown. The parts with the largest remainders are
+ * rounded up, and the others down. With `openingUnits` they are the changes of a balance, and lead from its shown
+ * opening to its shown close.
+ */
+export function roundedParts(amounts: readonly (bigint | string)[], decimalCount: number, openingUnits = 0n): bigint[] {
+  const [parts, cent] = [amounts.map(BigInt), centOf(decimalCount)];
+  const rests = parts.map((units) => ((units % cent) + cent) % cent);
+  const floors = parts.map((units, place) => units - rests[place]!);
+  const lackingCount = (openingUnits + sumOf(parts)) / cent - openingUnits / cent - sumOf(floors) / cent;
+  const byRest = [...parts.keys()].sort((one, other) => Number(rests[other]! - rests[one]!));
+  const raised = new Set(byRest.slice(0, Number(lackingCount)));
+  return floors.map((units, place) => (raised.has(place) ? units + cent : units));
+}
+
+/** Rows in which each named column adds up to its shown total. */
+export function roundedColumns<Name extends string, Row extends Record<Name, string>>(
+  rows: readonly Row[],
+  names: readonly Name[],
+  decimalCount: number,
+): Row[] {
+  const columns = names.map((name) =>
+    roundedParts(
+      rows.map((row) => row[name]),
+      decimalCount,
+    ),
+  );
+  return rows.map((row, place) => ({
+    ...row,
+    ...Object.fromEntries(names.map((name, column) => [name, String(columns[column]![place])])),
+  }));
+}

@@ -1,0 +1,43 @@
+import { expect } from "chai";
+import fc from "fast-check";
+
+import { amount, figureText } from "../../../server/actions/figures.ts";
+import { formatterOf } from "../../../server/actions/operator/amounts.ts";
+import { fieldLines } from "../../../server/cli/printer.ts";
+import { sum } from "../../../server/model/waterfall.ts";
+import { decimalText, roundedParts } from "../../../server/wording/shownAmounts.ts";
+
+const CENT = 10_000n;
+
+describe("an amount that people read", () => {
+  it("is in cents in previews, sentences and results", () => {
+    const [assets, unit] = [323_124_999_996n, { symbol: "tUSD", decimalCount: 6 }];
+    expect(figureText(amount(assets, unit))).to.equal("323,124.99 tUSD");
+    expect(formatterOf(unit).amount(assets)).to.equal("323,124.99 tUSD");
+    expect(fieldLines({ interestAssets: "-5096760" }, unit)).to.deep.equal(["interest: -5.09 tUSD"]);
+  });
+
+  it("keeps the digits of a rate, and of what would look like nothing", () => {
+    const texts = [85_000n, 2_437_500n, 102_437_500n, 7n, 0n].map((units) => decimalText(units, 6));
+    expect(texts).to.deep.equal(["0.085", "2.4375", "102.43", "0.000007", "0.00"]);
+  });
+
+  it("is rounded up as a part if its remainder is the largest", () => {
+    expect(roundedParts([12_000n, 17_000n, 0n, 11_000n], 6)).to.deep.equal([CENT, 2n * CENT, 0n, CENT]);
+  });
+
+  it("adds up with the other parts to their total, and moves by less than a cent", () => {
+    const units = fc.bigInt(-(10n ** 7n), 10n ** 7n);
+    fc.assert(
+      fc.property(
+        fc.array(units, { maxLength: 12 }),
+        fc.oneof(fc.constant(0n), fc.bigInt(10n ** 9n, 10n ** 10n)),
+        (parts, opening) => {
+          const rounded = roundedParts(parts, 6, opening);
+          expect(opening / CENT + sum(rounded.map((one) => one / CENT))).to.equal((opening + sum(parts)) / CENT);
+          rounded.forEach((one, place) => expect(Math.abs(Number(one - parts[place]!))).to.be.below(Number(CENT)));
+        },
+      ),
+    );
+  });
+});
