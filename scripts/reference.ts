@@ -3,7 +3,8 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { settingsTable } from "../server/base/config.ts";
 import { dealFieldsPage } from "./checks/dealFieldsPage.ts";
-import { errorsPage, eventsPage, gasPage, routesPage } from "./checks/referencePages.ts";
+import { errorsPage } from "./checks/errorsPage.ts";
+import { eventsPage, gasPage, routesPage } from "./checks/referencePages.ts";
 import { CONTRACT_ROLES, delayText, RESTRICTIONS, ROLES, type RoleName } from "../server/deploy/governance.ts";
 
 const INTRODUCTION = `# Settings

@@ -79,7 +79,10 @@ export async function sealingRefusal(
   if (answer.status === 404) return "its version does not know sealed readings";
   const { isAccepted, reason } = jsonOf(answer);
   if (answer.status !== 200 || typeof isAccepted !== "boolean")
-    throw new Failure("Url_NoAnswer", `${url.href} answered neither yes nor no (status ${answer.status})`);
+    throw new Failure(
+      "Url_NoAnswer",
+      `${url.href} answered neither yes nor no (status ${answer.status}); check that this is an oracle's address`,
+    );
   if (isAccepted) return undefined;
   return typeof reason === "string" ? printable(reason.slice(0, DETAIL_CHARS)) : "it takes no sealed readings";
 }

@@ -161,14 +161,21 @@ async function outputOf(command: string, nonce: string, signal: AbortSignal | un
     // If a GPU gives no evidence, the program fails, and its output has the reason.
     output = (error as { stdout?: string }).stdout ?? "";
     if (!output.trimStart().startsWith("{"))
-      throw new Failure("Evidence_CommandFailed", `the program ${command} failed: ${messageOf(error)}`, {
-        cause: error,
-      });
+      throw new Failure(
+        "Evidence_CommandFailed",
+        `the program ${command} failed: ${messageOf(error)}; run it by hand as the agent's user`,
+        {
+          cause: error,
+        },
+      );
   }
   try {
     return JSON.parse(output);
   } catch {
-    throw new Failure("Evidence_CommandFailed", `the program ${command} did not print JSON`);
+    throw new Failure(
+      "Evidence_CommandFailed",
+      `the program ${command} did not print JSON; let it print only the evidence`,
+    );
   }
 }
 
@@ -182,7 +189,10 @@ async function handOver({ node, isPrivateAllowed }: EvidencePlace, oracle: strin
     isPrivateAllowed,
   });
   if (status !== 200)
-    throw new Failure("Evidence_NotTaken", `status ${status}, ${body.toString("utf8").slice(0, 300)}`);
+    throw new Failure(
+      "Evidence_NotTaken",
+      `status ${status}, ${body.toString("utf8").slice(0, 300)}; check the agent with: rackbond agent check`,
+    );
 }
 
 function placeAt(oracle: string, path: string): URL {

@@ -31,7 +31,10 @@ export async function recentBlock(oracles: readonly string[], ask: AskOracle): P
   const named = await Promise.all(oracles.map((oracle) => blockOf(oracle, "")));
   const numbers = named.flatMap((block) => (block === undefined ? [] : [BigInt(block.blockNumber)]));
   if (numbers.length === 0)
-    throw new Failure("Evidence_NoBlock", `no oracle named a recent block: ${failures.join("; ")}`);
+    throw new Failure(
+      "Evidence_NoBlock",
+      `no oracle named a recent block: ${failures.join("; ")}; check --oracle and the network`,
+    );
   const number = String(numbers.sort((a, b) => (a < b ? -1 : 1))[(numbers.length - 1) >> 1]);
   const answers = await Promise.all(
     oracles.map(async (oracle, i) =>
@@ -42,6 +45,10 @@ export async function recentBlock(oracles: readonly string[], ask: AskOracle): P
   const countOf = (one: EvidenceBlock) =>
     votes.filter(({ blockHash, blockAt }) => blockHash === one.blockHash && blockAt === one.blockAt).length;
   const block = votes.find((one) => 2 * countOf(one) > votes.length);
-  if (block === undefined) throw new Failure("Evidence_NoBlock", `the oracles disagree about the block ${number}`);
+  if (block === undefined)
+    throw new Failure(
+      "Evidence_NoBlock",
+      `the oracles disagree about the block ${number}; check that all of --oracle serve the same chain`,
+    );
   return block;
 }

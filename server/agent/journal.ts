@@ -154,7 +154,11 @@ export function openJournal({ folder, maxBytes, dropped = [] }: JournalOptions):
       }
       const isFull = ["ENOSPC", "EDQUOT", "EFBIG"].includes(codeOf(error) ?? "");
       const code = isFull ? "Journal_DiskFull" : "Journal_Failed";
-      const failure = new Failure(code, `cannot write to the journal: ${messageOf(error)}`, { cause: error });
+      const failure = new Failure(
+        code,
+        `cannot write to the journal: ${messageOf(error)}; check the disk's free space and the folder's permissions`,
+        { cause: error },
+      );
       for (const { reject } of batch) reject(failure);
     }
   };
@@ -177,14 +181,17 @@ export function openJournal({ folder, maxBytes, dropped = [] }: JournalOptions):
     append(record) {
       const bytes = encodeRecord(record);
       const refused = (code: string, why: string) => Promise.reject(new Failure(code, `the journal ${why}`));
-      if (isClosed) return refused("Journal_Closed", "is closed because the agent is stopping");
+      if (isClosed) return refused("Journal_Closed", "is closed because the agent is stopping; no action is needed");
       if (bytes.length > MAX_RECORD_BYTES)
         return refused(
           "Journal_RecordTooLarge",
-          `cannot store a scrape of ${bytes.length} bytes; the limit is ${MAX_RECORD_BYTES}`,
+          `cannot store a scrape of ${bytes.length} bytes; the limit is ${MAX_RECORD_BYTES}; export fewer metrics`,
         );
       if (waitingByteCount + bytes.length > MAX_WAITING_BYTES)
-        return refused("Journal_Busy", "is waiting for a slow disk; the next scrape tries again");
+        return refused(
+          "Journal_Busy",
+          "is waiting for a slow disk; the next scrape tries again; if this repeats, move --data to a faster disk",
+        );
       if (byteCount + waitingByteCount + bytes.length > maxBytes)
         return refused(
           "Journal_Full",
@@ -227,7 +234,7 @@ export function openJournal({ folder, maxBytes, dropped = [] }: JournalOptions):
       if (record === undefined)
         throw new Failure(
           "Journal_Damaged",
-          `the journal file ${name} is damaged, or was changed while it was read, at byte ${offset}`,
+          `the journal file ${name} is damaged, or was changed while it was read, at byte ${offset}; check the disk, and that nothing else writes to the folder`,
         );
       return record;
     },

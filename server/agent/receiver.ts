@@ -12,6 +12,7 @@ import { Refusal, demand } from "../protocol/refusal.ts";
 import type { AgentHost } from "./host.ts";
 import { readWrite, type IsOpen, type WriteCounts, type WriteLabels, type WriteMessage } from "./remoteWrite.ts";
 import { uncompress } from "./snappy.ts";
+import { explained } from "../wording/refusals/explain.ts";
 
 export interface ReceiverOptions {
   readonly host: string;
@@ -219,7 +220,8 @@ export async function startReceiver(options: ReceiverOptions): Promise<Receiver>
     if (isRefused) {
       counts.refusedRequests++;
       const isOther = error instanceof Refusal && OTHER_CONTENT.has(error.code);
-      void reply.code(isOther ? 415 : error instanceof Refusal ? 400 : (status ?? 400)).send(`${messageOf(error)}\n`);
+      const text = error instanceof Refusal ? explained(error) : messageOf(error);
+      void reply.code(isOther ? 415 : error instanceof Refusal ? 400 : (status ?? 400)).send(`${text}\n`);
       return;
     }
     counts.busy++;

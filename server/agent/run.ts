@@ -154,7 +154,10 @@ export async function runAgent(settings: AgentSettings, clock: AgentClock = SYST
       lastTakenMs: () => scraper.lastTakenMs(),
       close: async (epoch) => {
         if (!(await steady.confirm()))
-          throw new Failure("Agent_ClockAhead", "this host's clock has jumped, and no oracle answers to confirm it");
+          throw new Failure(
+            "Agent_ClockAhead",
+            "this host's clock has jumped, and no oracle answers to confirm it; check its time service and the network",
+          );
         if (BigInt(Math.floor(steady.knownMs() / 1000)) < epochEndAt(epoch))
           throw new Failure("Agent_ClockAhead", steady.fault() ?? "this host's clock was put back");
         const readings = await host.closeEpoch(epoch);

@@ -57,7 +57,11 @@ export function openSource(place: string, timeoutMs: number, access: ExporterAcc
           "Scrape_Refused",
           `${url.href} answered with status ${status}; check the exporter's user and password, or its token`,
         );
-      if (status !== 200) throw new Failure("Scrape_NoAnswer", `${url.href} answered with status ${status}`);
+      if (status !== 200)
+        throw new Failure(
+          "Scrape_NoAnswer",
+          `${url.href} answered with status ${status}; check the exporter's address and credentials`,
+        );
       return body.toString("utf8");
     },
   };
@@ -89,7 +93,10 @@ async function runNvidiaSmi(program: string, timeoutMs: number): Promise<string>
     rows = (await Promise.all(indexes.map((index) => outputOf("-i", index)))).map(expositionOf).join("");
   }
   if (rows !== "" || output.trim() === "") return rows;
-  throw new Failure("Scrape_NoAnswer", `${program} failed: ${printable(output.trim().split("\n")[0]!.slice(0, 200))}`);
+  throw new Failure(
+    "Scrape_NoAnswer",
+    `${program} failed: ${printable(output.trim().split("\n")[0]!.slice(0, 200))}; run it by hand as the agent's user`,
+  );
 }
 
 /** The boards' rows as dcgm-exporter would write them. A value in brackets, such as [N/A], is none. */

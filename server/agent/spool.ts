@@ -147,7 +147,7 @@ function parseLine(line: string, file: string): SignedReadingJson {
 }
 
 function damaged(file: string, error: unknown): Failure {
-  const message = `cannot read the agent's file ${file}: ${messageOf(error)}`;
+  const message = `cannot read the agent's file ${file}: ${messageOf(error)}; check the disk and the file's permissions`;
   return new Failure("Spool_Damaged", message, { cause: error });
 }
 

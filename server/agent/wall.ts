@@ -72,7 +72,10 @@ export function wallReader(meter: WallMeter, timeoutMs: number): () => Promise<W
     const unit = meter.unit ?? named ?? "J";
     const { isPower, micros } = UNITS[unit];
     const bad = (why: string) =>
-      new Failure("Wall_BadValue", `the wall meter returned ${JSON.stringify(texts.join(" + ").slice(0, 80))}${why}`);
+      new Failure(
+        "Wall_BadValue",
+        `the wall meter returned ${JSON.stringify(texts.join(" + ").slice(0, 80))}${why}; check --wall-metric and --wall-unit`,
+      );
     let sum = 0n;
     for (const text of texts) {
       const value = parseScaled(text, 6);
@@ -136,9 +139,13 @@ async function fromCommand(command: string, timeoutMs: number): Promise<Shown> {
   try {
     printed = (await promisify(execFile)(command, [], { timeout: timeoutMs, maxBuffer: 65_536 })).stdout.trim();
   } catch (error) {
-    throw new Failure("Wall_NoAnswer", `the wall meter's program ${command} failed: ${messageOf(error)}`, {
-      cause: error,
-    });
+    throw new Failure(
+      "Wall_NoAnswer",
+      `the wall meter's program ${command} failed: ${messageOf(error)}; run it by hand as the agent's user`,
+      {
+        cause: error,
+      },
+    );
   }
   const [, number = "", word = ""] = /^(.*\d)\s*([a-z]+)$/i.exec(printed) ?? [];
   const named =

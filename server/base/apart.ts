@@ -24,7 +24,11 @@ export interface Apart<Own extends Jobs> {
 export const SMALL_NURSERY = { maxYoungGenerationSizeMb: 24 };
 
 const IDLE_MS = 60_000;
-const ENDED: Answer = { code: "Thread_Ended", message: "a worker thread ended before its answer", facts: undefined };
+const ENDED: Answer = {
+  code: "Thread_Ended",
+  message: "a worker thread ended before its answer; check the machine's free memory, and try again",
+  facts: undefined,
+};
 
 /** For a thread that keeps state: it stays until it is stopped, and a call does not wait for earlier ones. */
 export interface Resident {

@@ -87,7 +87,10 @@ export function apiAt(address: string, limits = LIMITS, what = "--api", cookie?:
         if (page.next === null) return items;
         search.set(pages, page.next);
       }
-      throw new Failure("Api_TooLong", `${base.host}: the list ${path} has more than ${items.length} items`);
+      throw new Failure(
+        "Api_TooLong",
+        `${base.host}: the list ${path} has more than ${items.length} items; ask for a part of it`,
+      );
     },
 
     async signIn(signer) {

@@ -61,7 +61,7 @@ export function takeLock(file: string, { code, what, remedy }: Locked): () => vo
     const holder = readLock(file);
     const pid = Number(holder?.split("@")[0]);
     if (holder !== undefined && processMark(pid) === holder)
-      throw new Failure(code, `${what} is in use by process ${pid}; ${remedy}`);
+      throw new Failure(code, inUseText(what, String(pid), remedy));
     if (renamed(() => renameSync(file, aside), "ENOENT") && readLock(aside) !== holder)
       renamed(() => linkSync(aside, file), "EEXIST");
     rmSync(aside, { force: true });
@@ -104,4 +104,9 @@ function readLock(file: string): string | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** The message for a lock that another process holds. */
+export function inUseText(what: string, pid: string, remedy: string): string {
+  return `${what} is in use by process ${pid}; ${remedy}`;
 }

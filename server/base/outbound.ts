@@ -74,13 +74,13 @@ export function isPrivate(address: string): boolean {
  */
 export function outboundUrl(text: string, what: string, isPrivateHttpAllowed = false): URL {
   const url = URL.parse(text);
-  if (url === null) throw new Failure("Url_Bad", `${what} is not a URL`);
+  if (url === null) throw new Failure("Url_Bad", `${what} is not a URL; give one such as https://example.org`);
   if (url.username !== "" || url.password !== "")
     throw new Failure("Url_Bad", `${what} contains a user or password; remove them from the URL`);
   if (url.protocol !== "https:" && !(url.protocol === "http:" && (isPrivateHttpAllowed || isOwnHost(hostOf(url)))))
     throw new Failure(
       "Url_NotSecure",
-      `${what}: ${url.protocol}//${url.host} does not use https; plain http is allowed only to this machine (127.0.0.1)`,
+      `${what}: ${url.protocol}//${url.host} does not use https; plain http is allowed only to this machine (127.0.0.1); use an https address`,
     );
   return url;
 }
@@ -92,7 +92,10 @@ export async function ask(url: URL, outbound: Outbound): Promise<OutboundAnswer>
   const host = hostOf(url);
   const refuse = (address: string) => {
     if (!outbound.isPrivateAllowed && isPrivate(address))
-      return failed("Url_Private", `${address} is in a private network, which is not allowed here`);
+      return failed(
+        "Url_Private",
+        `${address} is in a private network, which is not allowed here; use a public address, or --allow-private if the command has it`,
+      );
     // Where plain http is allowed, the name must lead there too.
     const isPlainAllowed = outbound.isPrivateHttpAllowed === true ? isPrivate : isLoopback;
     if (url.protocol === "http:" && !isPlainAllowed(address))
@@ -135,13 +138,18 @@ export async function ask(url: URL, outbound: Outbound): Promise<OutboundAnswer>
             chunks.push(chunk);
             return;
           }
-          fail(failed("Url_TooLong", `the answer is longer than the allowed ${outbound.limitBytes} bytes`));
+          fail(
+            failed(
+              "Url_TooLong",
+              `the answer is longer than the allowed ${outbound.limitBytes} bytes; check the address`,
+            ),
+          );
           request.destroy();
         });
         response.on("error", fail);
         response.on("end", () => {
           if (!response.complete)
-            fail(failed("Url_NoAnswer", "the connection was closed before the answer was complete"));
+            fail(failed("Url_NoAnswer", "the connection was closed before the answer was complete; try again"));
           else done({ status: response.statusCode ?? 0, headers: response.headers, body: Buffer.concat(chunks) });
         });
       }
@@ -150,7 +158,11 @@ export async function ask(url: URL, outbound: Outbound): Promise<OutboundAnswer>
     });
   } catch (error) {
     if (error instanceof Failure) throw error;
-    if (abort.aborted) throw failed("Url_NoAnswer", `no complete answer within ${outbound.timeoutMs} ms`);
+    if (abort.aborted)
+      throw failed(
+        "Url_NoAnswer",
+        `no complete answer within ${outbound.timeoutMs} ms; check the server and the network`,
+      );
     throw failed("Url_NoAnswer", codeOf(error) ?? messageOf(error));
   }
 }

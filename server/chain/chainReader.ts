@@ -70,7 +70,10 @@ interface Header {
 }
 
 function failureOf(method: string, error: NonNullable<RpcAnswer["error"]>): Failure {
-  return new Failure("Audit_RpcError", `${method}: ${String(error.message ?? error.code).slice(0, 200)}`);
+  return new Failure(
+    "Audit_RpcError",
+    `${method}: ${String(error.message ?? error.code).slice(0, 200)}; try again, or use another node`,
+  );
 }
 
 export function chainReader(options: ChainReaderOptions): ChainReader {
@@ -94,7 +97,10 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
       json = JSON.parse(answer.body.toString()) as RpcAnswer;
     } catch {
       if (isLimit(limited.error)) return limited;
-      throw new Failure("Audit_BadRpc", `${method} answers ${answer.status} with no JSON`);
+      throw new Failure(
+        "Audit_BadRpc",
+        `${method} answers ${answer.status} with no JSON; check that --rpc is a JSON-RPC endpoint`,
+      );
     }
     if (answer.status === 429) return limited;
     const hasResult = json.error !== undefined || json.result !== undefined;
@@ -241,7 +247,10 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
       > | null;
       // The node has returned an event of this transaction, so it must have the transaction too.
       if (tx === null || tx.hash !== one.txHash)
-        throw new Failure("Audit_NoTransaction", `the node does not give the transaction ${one.txHash}`);
+        throw new Failure(
+          "Audit_NoTransaction",
+          `the node does not give the transaction ${one.txHash}; use a node that keeps old transactions`,
+        );
       const name = one.report === undefined ? "skip" : "submit";
       if (typeof tx.to === "string" && getAddress(tx.to) === getAddress(telemetry)) {
         const call = callIn(name, tx.input);

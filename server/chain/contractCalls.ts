@@ -114,7 +114,11 @@ export function openCalls(provider: CallProvider): ContractCalls {
     try {
       await ask({ blockHash, call: { to: ZeroAddress, data: "0x" } });
     } catch (error) {
-      throw new Failure("Chain_NoState", `the chain node does not have the block ${blockHash}`, { cause: error });
+      throw new Failure(
+        "Chain_NoState",
+        `the chain node does not have the block ${blockHash}; try again, or use a node that is up to date`,
+        { cause: error },
+      );
     }
   };
 

@@ -28,7 +28,7 @@ export async function suggestedFees(provider: JsonRpcProvider): Promise<{ fees: 
     provider.getBlock("latest"),
   ]);
   if (maxFeePerGas === null || maxPriorityFeePerGas === null)
-    throw new Failure("Send_NoFees", "the chain names no EIP-1559 fees");
+    throw new Failure("Send_NoFees", "the chain names no EIP-1559 fees; use a chain and a node that support them");
   const fees = { maxFeePerGasWei: maxFeePerGas, priorityFeePerGasWei: maxPriorityFeePerGas };
   return { fees, baseFeeWei: block?.baseFeePerGas ?? 0n };
 }

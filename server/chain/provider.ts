@@ -29,7 +29,9 @@ export async function connectChain(
   } catch (error) {
     provider.destroy();
     if (error instanceof Refusal || error instanceof Failure) throw error;
-    throw new Failure("Chain_Unreachable", `no chain answers: ${messageOf(error)}`, { cause: error });
+    throw new Failure("Chain_Unreachable", `no chain answers: ${messageOf(error)}; check the node and its address`, {
+      cause: error,
+    });
   }
 }
 

@@ -79,7 +79,10 @@ class LimitReached extends Failure {
   readonly retryMs: number | undefined;
 
   constructor(where: string, retryMs: number | undefined) {
-    super("Chain_Unreachable", `no chain answers at ${where}: its limit of requests is exceeded`);
+    super(
+      "Chain_Unreachable",
+      `no chain answers at ${where}: its limit of requests is exceeded; wait, or use another node`,
+    );
     this.retryMs = retryMs;
   }
 }
@@ -397,7 +400,8 @@ export class SwitchingProvider extends JsonRpcProvider {
 
   /** The results of a request, or of a batch; none if the service refuses the batch. */
   async #ask(service: Service, payload: JsonRpcPayload | JsonRpcPayload[]): Promise<JsonRpcResult[]> {
-    const failed = (why: string) => new Failure("Chain_Unreachable", `no chain answers at ${service.where}: ${why}`);
+    const failed = (why: string) =>
+      new Failure("Chain_Unreachable", `no chain answers at ${service.where}: ${why}; check the node and its address`);
     for (const { method } of [payload].flat())
       this.#requestCounts.set(method, (this.#requestCounts.get(method) ?? 0) + 1);
     const request = new FetchRequest(service.url);

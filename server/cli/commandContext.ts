@@ -176,7 +176,10 @@ export function readDeployment(file: string): Deployment {
   try {
     json = readJsonFile(file);
   } catch (error) {
-    throw new Failure("Config_Deployment", `cannot read the deployment file ${file}: ${messageOf(error)}`);
+    throw new Failure(
+      "Config_Deployment",
+      `cannot read the deployment file ${file}: ${messageOf(error)}; give the file that the platform publishes`,
+    );
   }
   return parseDeployment(json);
 }

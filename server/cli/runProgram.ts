@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 
 import { Failure, codeOf, messageOf } from "../base/failure.ts";
+import { Refusal } from "../protocol/refusal.ts";
 
 /**
  * The documented exit codes: 0 done · 1 a difference or a refusal was found · 2 the command or its settings are wrong.
@@ -19,6 +20,7 @@ export async function runProgram(program: Command): Promise<void> {
     await throwing(program).parseAsync(process.argv);
   } catch (error) {
     process.exitCode = exitCodeOf(error);
+    if (error instanceof Refusal) await explain(error);
   }
 }
 
@@ -32,4 +34,11 @@ function exitCodeOf(error: unknown): number {
   if (error instanceof Error && "exitCode" in error) return error.exitCode === 0 ? 0 : EXIT.wrongUse; // commander said why
   process.stderr.write(`rackbond: ${messageOf(error)}\n`);
   return error instanceof Failure && error.code.startsWith("Config_") ? EXIT.wrongUse : EXIT.refused;
+}
+
+/** Prints a refusal's cause and remedy. The texts load only now, so that commands start quickly. */
+async function explain(refusal: Refusal): Promise<void> {
+  const { explanationOf } = await import("../wording/refusals/explain.ts");
+  const explanation = explanationOf(refusal);
+  if (explanation !== undefined) process.stderr.write(`  ${explanation}\n`);
 }

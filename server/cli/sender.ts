@@ -354,7 +354,10 @@ function readState(file: string, chainId: number, sender: string): State {
     text = readFileSync(file, "utf8");
   } catch (error) {
     if (codeOf(error) === "ENOENT") return FINISHED;
-    throw new Failure("Send_State", `cannot read the state file ${file}: ${messageOf(error)}`);
+    throw new Failure(
+      "Send_State",
+      `cannot read the state file ${file}: ${messageOf(error)}; check its permissions, or restore it from a copy`,
+    );
   }
   let state: unknown;
   try {

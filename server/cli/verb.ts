@@ -24,10 +24,7 @@ import { contractsAt, explainRevert } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { demand, Refusal } from "../protocol/refusal.ts";
 import { DAY_SEC } from "../protocol/units.ts";
-import { COMPUTE_REFUSALS } from "../wording/refusals/compute.ts";
-import { OPERATOR_REFUSALS } from "../wording/refusals/operator.ts";
-import { POWER_REFUSALS } from "../wording/refusals/power.ts";
-import { ENGLISH_REFUSALS } from "../wording/refusals/sentences.ts";
+import { ALL_REFUSALS } from "../wording/refusals/explain.ts";
 import { sentenceOf, type Sentences } from "../wording/refusals/telling.ts";
 import { agrees } from "./asking.ts";
 import {
@@ -349,7 +346,11 @@ async function carryOut(
     (style.isAsking === true || (plan.needsConsent === true && process.stdin.isTTY && process.stderr.isTTY))
   ) {
     if (context.isJson) process.stderr.write(plainLines(planLines({ ...plan, warnings: [] })));
-    if (!(await agrees())) throw new Failure("Send_Declined", "you did not agree, so nothing was sent");
+    if (!(await agrees()))
+      throw new Failure(
+        "Send_Declined",
+        "you did not agree, so nothing was sent; run the command again to be asked again",
+      );
   }
   const receipts = await (context.saveBatch === undefined
     ? sendSteps(context, sender, plan)
@@ -404,18 +405,6 @@ export async function demandGas(
   demandUnits(await provider.estimateGas({ from: account, to, data }));
 }
 
-const noGas: Sentences[string] = (f) =>
-  `${f.text("account")} has too little of the chain's own coin to pay for gas. Send it some.`;
-
-const SENTENCES: Sentences = {
-  ...OPERATOR_REFUSALS,
-  ...COMPUTE_REFUSALS,
-  ...POWER_REFUSALS,
-  ...ENGLISH_REFUSALS,
-  Invest_NoGas: noGas,
-  Operator_NoGas: noGas,
-};
-
 /** A refusal as a failure with the same code: a sentence first, and below it the code with its numbers. */
 async function inWords(error: unknown, context: ChainContext, own: Sentences = {}): Promise<unknown> {
   const refusal = error instanceof Refusal ? error : explainRevert(error);
@@ -424,7 +413,7 @@ async function inWords(error: unknown, context: ChainContext, own: Sentences = {
   if ("en" in facts) return new Failure(code, printable(`${facts["en"]} (${code})`), { cause: refusal });
   const named = facts["token"];
   const token = typeof named === "string" ? await unitOf(context, named).catch(() => undefined) : undefined;
-  const sentence = sentenceOf({ ...SENTENCES, ...own }, refusal, { asset: context.asset, token });
+  const sentence = sentenceOf({ ...ALL_REFUSALS, ...own }, refusal, { asset: context.asset, token });
   const lines = sentence === undefined ? [reasonOf(refusal)] : [sentence, `  ${refusal.message.replace(/: $/, "")}`];
   return new Failure(code, lines.map(printable).join("\n"), { cause: refusal });
 }

@@ -23,7 +23,10 @@ export async function move(exit: Exit, from: string, to: string): Promise<void> 
     await facilitiesOf(exit, { facility });
     const sponsor = await exit.contracts.facility(facility).sponsor();
     if (sponsor !== exit.account)
-      throw new Failure("Exit_NotSponsor", `the sponsor of ${facility} is ${sponsor}; only its key can make the move`);
+      throw new Failure(
+        "Exit_NotSponsor",
+        `the sponsor of ${facility} is ${sponsor}; only its key can make the move; use that key`,
+      );
   }
   if ((await old.lotCount()) > 0n && !(await redeem(exit, from, to))) return;
   if ((await stateOf(exit, to)) === "Funding")

@@ -65,7 +65,10 @@ export async function leasesOf({ contracts }: ActionContext, party: string, { le
   const leaseCount = await leases.leaseCount();
   if (lease !== undefined) {
     if (lease >= 1n && lease <= leaseCount) return [lease];
-    throw new Failure("Exit_UnknownLease", `there is no lease ${lease}; the newest has the number ${leaseCount}`);
+    throw new Failure(
+      "Exit_UnknownLease",
+      `there is no lease ${lease}; the newest has the number ${leaseCount}; check --lease`,
+    );
   }
   const leaseIds: bigint[] = [];
   for (let leaseId = 1n; leaseId <= leaseCount; leaseId++) {
@@ -82,7 +85,7 @@ export async function marketsOf({ deployment, contracts }: ActionContext, { mark
   if (market === undefined) return marketsIn(deployment);
   const params = /^0x[0-9a-f]{64}$/i.test(market) ? await contracts.markets.idToMarketParams(market) : undefined;
   if (params === undefined || params.loanToken === ZeroAddress)
-    throw new Failure("Exit_UnknownMarket", "no market has this id; it is 0x and 64 hex digits");
+    throw new Failure("Exit_UnknownMarket", "no market has this id; it is 0x and 64 hex digits; check --market");
   const { loanToken, collateralToken, oracle, irm, lltv } = params;
   return [{ id: market, params: { loanToken, collateralToken, oracle, irm, lltv } }];
 }

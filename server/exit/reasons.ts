@@ -1,4 +1,5 @@
 import type { Refusal, RefusalFacts } from "../protocol/refusal.ts";
+import { explanationOf } from "../wording/refusals/explain.ts";
 
 /** What the refusals that a holder meets on its way out mean, and what helps. */
 const REASONS: Readonly<Record<string, (facts: RefusalFacts) => string>> = {
@@ -33,7 +34,9 @@ const REASONS: Readonly<Record<string, (facts: RefusalFacts) => string>> = {
 /** A contract's refusal in plain words, with its code. */
 export function reasonOf({ code, facts, message }: Refusal): string {
   const reason = REASONS[code]?.(facts);
-  return reason === undefined ? plainText(message) : `${reason} (${code})`;
+  if (reason !== undefined) return `${reason} (${code})`;
+  const explanation = explanationOf({ code, facts });
+  return explanation === undefined ? plainText(message) : `${plainText(message)}. ${plainText(explanation)}`;
 }
 
 /** Unix seconds as a date and time. */

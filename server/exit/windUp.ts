@@ -38,7 +38,10 @@ export async function buyLot(exit: Exit, lotId: bigint, keepsLease = false): Pro
   const facility = exit.contracts.facility(address);
   const units = (await facilities.isFacility(address)) && (await answerOrRefusal(facility.auctionPriceAssets(lotId)));
   if (typeof units !== "bigint")
-    throw new Failure("Exit_NoAuction", `lot ${lotId} is not for sale; wind-up starts the auctions that are due`);
+    throw new Failure(
+      "Exit_NoAuction",
+      `lot ${lotId} is not for sale; wind-up starts the auctions that are due; run that first`,
+    );
   const token = await facility.asset();
   const sale = await answerOrRefusal(saleOf(exit, address, { lotId, maxAssets: units, keepsLease }));
   if (sale instanceof Refusal) throw new Failure(sale.code, String(sale.facts["en"] ?? sale.message));

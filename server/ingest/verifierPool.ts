@@ -180,7 +180,7 @@ export function openVerifierPool(threadCount: number): VerifierPool {
     thread.worker.on("exit", () => {
       const failure = new Failure(
         "Ingest_ThreadLost",
-        `a thread that verifies readings ended and is started again: ${messageOf(reason ?? "no error was reported")}`,
+        `a thread that verifies readings ended and is started again: ${messageOf(reason ?? "no error was reported")}; if this repeats, check the machine's memory`,
       );
       for (const { reject } of thread.jobs.values()) reject(failure);
       thread.jobs.clear();

@@ -48,7 +48,8 @@ export function externalSigner(source: DigestSource, what: string): KeySigner {
 export async function moduleSigner(file: string): Promise<KeySigner> {
   const what = `the key module ${file}`;
   const found = statSync(file, { throwIfNoEntry: false });
-  if (found === undefined || !found.isFile()) throw new Failure("Key_Unreadable", `${what} is not a file`);
+  if (found === undefined || !found.isFile())
+    throw new Failure("Key_Unreadable", `${what} is not a file; check the path`);
   if (process.getuid !== undefined && (found.mode & 0o022) !== 0)
     throw new Failure("Key_FileOpen", `other users can change ${what}; run: chmod go-w ${file}`);
   try {
@@ -61,7 +62,7 @@ export async function moduleSigner(file: string): Promise<KeySigner> {
     // The error message of a foreign module may contain its credentials.
     throw new Failure(
       "Key_Module",
-      `${what} could not be opened: ${codeOf(error) ?? (error as Error | null)?.name ?? "unknown"}`,
+      `${what} could not be opened: ${codeOf(error) ?? (error as Error | null)?.name ?? "unknown"}; check the module and its settings`,
     );
   }
 }
@@ -73,7 +74,10 @@ export function addressOf(publicKey: Uint8Array, what: string): string {
     return computeAddress(hexOf(isPoint ? publicKey : pointOfSpki(publicKey, "secp256k1", what)));
   } catch (error) {
     if (error instanceof Failure) throw error;
-    throw new Failure("Key_BadPublicKey", `${what}: the public key is not on the curve secp256k1`);
+    throw new Failure(
+      "Key_BadPublicKey",
+      `${what}: the public key is not on the curve secp256k1; create a key on that curve`,
+    );
   }
 }
 
@@ -88,12 +92,19 @@ export function pointOfSpki(der: Uint8Array, curve: "secp256k1" | "P-256", what:
   } catch {
     // The error is thrown below.
   }
-  throw new Failure("Key_BadPublicKey", `${what}: the public key is not a SubjectPublicKeyInfo on the curve ${curve}`);
+  throw new Failure(
+    "Key_BadPublicKey",
+    `${what}: the public key is not a SubjectPublicKeyInfo on the curve ${curve}; create a key on that curve`,
+  );
 }
 
 /** r and s of an ECDSA signature in DER or of 64 bytes. A high s is converted to the lower half. */
 export function parseEcdsa(signature: Uint8Array, order: bigint, what: string): { r: bigint; s: bigint } {
-  const bad = () => new Failure("Key_BadSignature", `${what}: the answer is not an ECDSA signature`);
+  const bad = () =>
+    new Failure(
+      "Key_BadSignature",
+      `${what}: the answer is not an ECDSA signature; let the signer return r and s, or DER`,
+    );
   const [r, s] =
     signature.length === 64
       ? [BigInt(hexOf(signature.subarray(0, 32))), BigInt(hexOf(signature.subarray(32)))]
@@ -134,5 +145,8 @@ export function compactOf(digest: Uint8Array, r: bigint, s: bigint, address: str
       // No point has this r.
     }
   }
-  throw new Failure("Key_WrongSignature", `${what}: the signature was not made by the key of ${address}`);
+  throw new Failure(
+    "Key_WrongSignature",
+    `${what}: the signature was not made by the key of ${address}; check which key the signer uses`,
+  );
 }

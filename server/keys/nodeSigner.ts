@@ -48,7 +48,10 @@ export function makeNodeKey(uri: string, rules: KeyRules, what = "the node key's
     mkdirSync(dirname(place), { recursive: true, mode: 0o700 });
     replaceFileSync(place, privateKey.export({ type: "pkcs8", format: "pem", ...cipher }) as string);
   } catch (error) {
-    throw new Failure("Key_Unwritable", `cannot write the node key ${place}: ${codeOf(error) ?? messageOf(error)}`);
+    throw new Failure(
+      "Key_Unwritable",
+      `cannot write the node key ${place}: ${codeOf(error) ?? messageOf(error)}; check the folder and its permissions`,
+    );
   }
 }
 
@@ -78,7 +81,10 @@ function pemSigner({ place, options }: KeyUri, rules: KeyRules): NodeSigner {
     const fault = isEncrypted
       ? `the password in ${passwordFile} is wrong`
       : "the file is damaged or has another format";
-    throw new Failure("Key_BadPem", `cannot read the private key ${place} (PEM): ${fault}`);
+    throw new Failure(
+      "Key_BadPem",
+      `cannot read the private key ${place} (PEM): ${fault}; check the key file and its password`,
+    );
   }
   const curve = key.asymmetricKeyDetails?.namedCurve;
   if (key.asymmetricKeyType !== "ec" || curve !== "prime256v1")
@@ -100,7 +106,10 @@ async function tokenSigner(uri: KeyUri, rules: KeyRules): Promise<NodeSigner> {
       const { r, s } = parseEcdsa(await token.sign(digest), P256_ORDER, "the token");
       const signature: Hex = `0x${[r, s].map((value) => value.toString(16).padStart(64, "0")).join("")}`;
       if (!isSignedBy(key, readingHash, signature))
-        throw new Failure("Key_WrongSignature", "the token signed with another key than the one that was opened");
+        throw new Failure(
+          "Key_WrongSignature",
+          "the token signed with another key than the one that was opened; check which key the signer uses",
+        );
       return signature;
     },
     close: () => token.close(),

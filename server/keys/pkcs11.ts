@@ -44,12 +44,15 @@ export async function openTokenKey(uri: KeyUri, rules: KeyRules, curve: Curve): 
   const wanted = attributesOf(uri.place);
   const modulePath = uri.options.get("module-path");
   if (modulePath === undefined)
-    throw new Failure("Config_Key", "a pkcs11: URI needs ?module-path=FILE, the library of the token");
+    throw new Failure(
+      "Config_Key",
+      "a pkcs11: URI needs ?module-path=FILE, the library of the token; add that to the URI",
+    );
   const pinFile = uri.options.get("pin-source")?.replace(/^file:(\/\/)?/, "") ?? rules.passwordFile;
   if (pinFile === undefined)
     throw new Failure(
       "Config_Key",
-      "a pkcs11: URI needs a file with the PIN: &pin-source=file:FILE, or RACKBOND_PASSWORD_FILE",
+      "a pkcs11: URI needs a file with the PIN: &pin-source=file:FILE, or RACKBOND_PASSWORD_FILE; add that to the URI",
     );
   const name = [...wanted].map(([key, value]) => `${key}=${value}`).join(";");
   const what = `the key pkcs11:${name}`;
@@ -158,7 +161,7 @@ function attributesOf(place: string): Map<string, string> {
   if (!(found.has("token") || found.has("serial")) || !(found.has("object") || found.has("id")))
     throw new Failure(
       "Config_Key",
-      "a pkcs11: URI needs token= or serial= for the token, and object= or id= for the key",
+      "a pkcs11: URI needs token= or serial= for the token, and object= or id= for the key; add that to the URI",
     );
   return found;
 }
@@ -188,7 +191,10 @@ async function useModule(path: string, what: string): Promise<Module> {
         api.load(path);
         initialise(api, library);
       } catch (error) {
-        throw new Failure("Key_NoModule", `${what}: cannot use the library ${path}: ${messageOf(error)}`);
+        throw new Failure(
+          "Key_NoModule",
+          `${what}: cannot use the library ${path}: ${messageOf(error)}; check module-path`,
+        );
       }
       module = { library, api, userCount: 0 };
       modules.set(path, module);
@@ -224,7 +230,8 @@ function slotOf(api: PKCS11, wanted: Map<string, string>, what: string): Handle 
     const is = (name: string, text: string) => !wanted.has(name) || wanted.get(name) === text.replace(/[ \0]+$/, "");
     return is("token", label) && is("serial", serialNumber);
   });
-  if (slots[0] === undefined) throw new Failure("Key_NoToken", `${what}: no such token is connected`);
+  if (slots[0] === undefined)
+    throw new Failure("Key_NoToken", `${what}: no such token is connected; connect it, or check token= and serial=`);
   if (slots.length > 1)
     throw new Failure("Key_Ambiguous", `${what}: ${slots.length} tokens match; add serial= to name one`);
   return slots[0];
@@ -249,7 +256,8 @@ function findKey(
     api.C_FindObjectsInit(session, template);
     const found = api.C_FindObjects(session, 3);
     api.C_FindObjectsFinal(session);
-    if (found[0] === undefined) throw new Failure("Key_NotFound", `${what}: the token has no such ${kind} key`);
+    if (found[0] === undefined)
+      throw new Failure("Key_NotFound", `${what}: the token has no such ${kind} key; check object= and id=`);
     if (found.length > 1)
       throw new Failure("Key_Ambiguous", `${what}: several ${kind} keys match; add id= or object= to name one`);
     return found[0];
@@ -266,11 +274,14 @@ function findKey(
   );
   const [parameters, encoded] = valuesOf(api, session, twin, CKA_EC_PARAMS, CKA_EC_POINT);
   if (parameters.toString("hex") !== CURVE_OID[curve])
-    throw new Failure("Key_WrongCurve", `${what} is not on the curve ${curve}`);
+    throw new Failure("Key_WrongCurve", `${what} is not on the curve ${curve}; create a key on that curve`);
   // By the standard, the point is inside an OCTET STRING. Some modules return the bare point.
   const point = encoded.length === 67 && encoded[0] === 4 && encoded[1] === 65 ? encoded.subarray(2) : encoded;
   if (point.length !== 65 || point[0] !== 4)
-    throw new Failure("Key_BadPublicKey", `${what}: the token does not return its public key`);
+    throw new Failure(
+      "Key_BadPublicKey",
+      `${what}: the token does not return its public key; store the public key on it under the same id`,
+    );
   return { key, point: new Uint8Array(point) };
 }
 
@@ -296,5 +307,8 @@ function codeName(error: unknown): string {
 }
 
 function away(what: string, error: unknown): Failure {
-  return new Failure("Key_TokenAway", `${what}: the token does not answer correctly (${codeName(error)})`);
+  return new Failure(
+    "Key_TokenAway",
+    `${what}: the token does not answer correctly (${codeName(error)}); check its connection`,
+  );
 }

@@ -21,12 +21,15 @@ export function readPrivateFile(file: string, what: string, limitBytes: number, 
   try {
     descriptor = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
   } catch (error) {
-    throw new Failure("Key_Unreadable", `cannot read ${what} ${file}: ${codeOf(error) ?? "unknown reason"}`);
+    throw new Failure(
+      "Key_Unreadable",
+      `cannot read ${what} ${file}: ${codeOf(error) ?? "unknown reason"}; check the path and its permissions`,
+    );
   }
   try {
     const { mode, uid, size } = fstatSync(descriptor);
     if ((mode & constants.S_IFMT) !== constants.S_IFREG)
-      throw new Failure("Key_Unreadable", `${what} ${file} is not a regular file`);
+      throw new Failure("Key_Unreadable", `${what} ${file} is not a regular file; check the path`);
     const user = isShared ? undefined : process.getuid?.();
     if (user !== undefined && (mode & 0o077) !== 0) {
       const shown = (mode & 0o777).toString(8).padStart(4, "0");
@@ -62,6 +65,6 @@ export function readSecret(file: string, what: string): string {
   const text = readPrivateFile(file, what, SECRET_LIMIT_BYTES)
     .toString("utf8")
     .replace(/\r?\n$/, "");
-  if (text === "") throw new Failure("Key_Unreadable", `${what} ${file} is empty`);
+  if (text === "") throw new Failure("Key_Unreadable", `${what} ${file} is empty; restore its contents`);
   return text;
 }

@@ -95,14 +95,19 @@ async function keystoreSigner({ place, options }: KeyUri, rules: KeyRules): Prom
     privateKey = (await decryptKeystoreJson(json, password)).privateKey;
   } catch (error) {
     if (String(error).includes("incorrect password"))
-      throw new Failure("Key_WrongPassword", `the password in ${passwordFile} is wrong for the keystore ${place}`);
+      throw new Failure(
+        "Key_WrongPassword",
+        `the password in ${passwordFile} is wrong for the keystore ${place}; correct that file`,
+      );
     throw new Failure("Key_BadKeystore", `the keystore ${place} is damaged; restore it from a backup`);
   }
-  const signer = memorySigner(signingKeyOf(privateKey, `the keystore ${place} contains no valid private key`));
+  const signer = memorySigner(
+    signingKeyOf(privateKey, `the keystore ${place} contains no valid private key; restore it from a backup`),
+  );
   if (address !== undefined && signer.address.toLowerCase() !== address)
     throw new Failure(
       "Key_BadKeystore",
-      `the keystore ${place} names the address ${address}, but contains the key of ${signer.address}`,
+      `the keystore ${place} names the address ${address}, but contains the key of ${signer.address}; restore it from a backup`,
     );
   return signer;
 }
@@ -111,7 +116,8 @@ async function keystoreSigner({ place, options }: KeyUri, rules: KeyRules): Prom
  * The address in a V3 keystore. Refuses a file that would take more memory or time to open than normal keystores do.
  */
 function checkKeystore(json: string, file: string): string | undefined {
-  const bad = (why: string) => new Failure("Key_BadKeystore", `${file} is not a valid keystore (V3): ${why}`);
+  const bad = (why: string) =>
+    new Failure("Key_BadKeystore", `${file} is not a valid keystore (V3): ${why}; restore it from a backup`);
   let store: unknown;
   try {
     store = lowerKeys(JSON.parse(json));

@@ -78,7 +78,10 @@ export async function web3signer({ place, options }: KeyUri, patience = PATIENCE
       });
       const [, digits] = /^"?0x([0-9a-fA-F]{130})"?\s*$/.exec(text) ?? [];
       if (digits === undefined)
-        throw new Failure("Key_BadSignature", `${what}: the answer is not a signature of 65 bytes`);
+        throw new Failure(
+          "Key_BadSignature",
+          `${what}: the answer is not a signature of 65 bytes; check that the address is a Web3Signer in eth1 mode`,
+        );
       const { r, s } = parseEcdsa(Buffer.from(digits.slice(0, 128), "hex"), SECP256K1_ORDER, what);
       return compactOf(keccak256(preimage), r, s, address, what);
     },
@@ -93,7 +96,7 @@ class Unanswered extends Failure {
   readonly isPassing: boolean;
 
   constructor(what: string, { status }: OutboundAnswer) {
-    super("Key_NoSignature", `${what} answered with status ${status}`);
+    super("Key_NoSignature", `${what} answered with status ${status}; look at its log`);
     this.isPassing = status === 408 || status === 429 || status >= 500;
   }
 }
@@ -106,7 +109,11 @@ function keyOf(text: string, address: string, what: string): Hex {
   } catch {
     // The error is thrown below.
   }
-  if (!Array.isArray(list)) throw new Failure("Key_BadAnswer", `${what}: the answer is not a list of public keys`);
+  if (!Array.isArray(list))
+    throw new Failure(
+      "Key_BadAnswer",
+      `${what}: the answer is not a list of public keys; check that the address is a Web3Signer in eth1 mode`,
+    );
   const keys = list.filter((entry): entry is Hex => {
     if (typeof entry !== "string" || !/^0x([0-9a-fA-F]{66}|(04)?[0-9a-fA-F]{128})$/.test(entry)) return false;
     try {

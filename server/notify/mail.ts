@@ -27,7 +27,7 @@ export function mailRecipient(to: string, server: MailServer): Channel {
     if (!ADDRESS.test(address))
       throw new Failure(
         "Config_Invalid",
-        `${JSON.stringify(address)} is not one e-mail address, like name@example.org`,
+        `${JSON.stringify(address)} is not one e-mail address, like name@example.org; give each address by itself`,
       );
   const domain = from.split("@")[1]!;
   const transport = createTransport({

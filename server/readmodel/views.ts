@@ -12,7 +12,8 @@ export function viewsOf(store: Pick<Store, "transaction">): InView {
     store.transaction(async (db) => {
       await db.query("set transaction isolation level repeatable read, read only");
       const head = await headBlock(db);
-      if (head === undefined) throw new Failure("ReadModel_Empty", "no block has been read from the chain yet");
+      if (head === undefined)
+        throw new Failure("ReadModel_Empty", "no block has been read from the chain yet; try again later");
       noteBlock(head);
       return await work({ db, head });
     });

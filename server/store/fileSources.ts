@@ -51,11 +51,13 @@ export async function fileSources(options: FileSourcesOptions): Promise<FileSour
       });
       byteCount += answer.body.length;
       if (answer.status === 404) return undefined;
-      if (answer.status !== 200) throw new Failure("Audit_BadAnswer", `${base.host} answers ${answer.status}`);
+      if (answer.status !== 200)
+        throw new Failure("Audit_BadAnswer", `${base.host} answers ${answer.status}; try another source`);
       const coding = answer.headers["content-encoding"] ?? "identity";
       const body = Readable.from([answer.body]);
       if (coding === "identity") return linesOf(body, FILE_LIMITS[kind]);
-      if (coding !== "zstd") throw new Failure("Audit_BadAnswer", `${base.host} answers in ${coding.slice(0, 40)}`);
+      if (coding !== "zstd")
+        throw new Failure("Audit_BadAnswer", `${base.host} answers in ${coding.slice(0, 40)}; try another source`);
       return linesOf(
         pipeline(body, createZstdDecompress(), () => undefined),
         FILE_LIMITS[kind],
@@ -68,7 +70,7 @@ export async function fileSources(options: FileSourcesOptions): Promise<FileSour
       (found) => found.isDirectory(),
       () => false,
     );
-    if (!isFolder) throw new Failure("Config_NoFolder", `${folder} is neither an address nor a folder`);
+    if (!isFolder) throw new Failure("Config_NoFolder", `${folder} is neither an address nor a folder; check --files`);
     const files = withArchive(filesIn(folder), openArchive({ filesFolder: folder }));
     return async (kind, hash) => {
       const file = await files.find(kind, hash);

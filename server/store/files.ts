@@ -80,13 +80,20 @@ export function filesIn(folder: string): Omit<Files, "put"> {
     async *open(kind, hash) {
       const file = await find(kind, hash);
       if (file === undefined && !(await stampOf(kind, hash)))
-        throw new Failure("Files_Missing", `${kind} ${hash} is not below ${folder}`);
+        throw new Failure(
+          "Files_Missing",
+          `${kind} ${hash} is not below ${folder}; copy it from another oracle or the archive`,
+        );
       try {
         const plain = file?.plain() ?? createReadStream(uncompressed(pathOf(folder, kind, hash)));
         yield* linesOf(inSlices(plain), FILE_LIMITS[kind]);
       } catch (error) {
         if (!/^Z(STD)?_/.test(codeOf(error) ?? "")) throw error;
-        throw new Failure("Files_Corrupt", `${kind} ${hash} below ${folder} is damaged`, { cause: error });
+        throw new Failure(
+          "Files_Corrupt",
+          `${kind} ${hash} below ${folder} is damaged; restore it from another oracle or the archive`,
+          { cause: error },
+        );
       }
     },
   };

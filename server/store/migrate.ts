@@ -33,7 +33,11 @@ export async function migrate(transaction: Transact, folder: URL): Promise<void>
       try {
         await tx.query(migration.sql);
       } catch (error) {
-        throw new Failure("Migration_Failed", `migration ${migration.name}: ${messageOf(error)}`, { cause: error });
+        throw new Failure(
+          "Migration_Failed",
+          `migration ${migration.name}: ${messageOf(error)}; correct that in the database, and start again`,
+          { cause: error },
+        );
       }
       await tx.query("insert into schema_migrations (number, name, checksum) values ($1, $2, $3)", [
         migration.number,
@@ -65,7 +69,7 @@ async function appliedCount(db: Db, known: Migration[]): Promise<number> {
       throw new Failure(
         "Migration_Changed",
         `migration ${applied.number} was applied as ${applied.name} with checksum ${applied.checksum}; ` +
-          `this program has ${migration.name} with ${migration.checksum}`,
+          `this program has ${migration.name} with ${migration.checksum}; run the version that made this database, or a later release`,
       );
   }
   return rows.length;

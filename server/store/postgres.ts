@@ -174,7 +174,11 @@ async function initialise(cluster: Omit<Cluster, "password">, passwordFile: stri
     initdb.once("error", (error) => resolve(error.message));
     initdb.once("exit", (code) => resolve(code === 0 ? undefined : tailOf(cluster.logFile, from)));
   });
-  if (failure !== undefined) throw new Failure("Postgres_NotCreated", `the database cannot be created: ${failure}`);
+  if (failure !== undefined)
+    throw new Failure(
+      "Postgres_NotCreated",
+      `the database cannot be created: ${failure}; check the data folder's space and permissions`,
+    );
   renameSync(fresh, cluster.folder);
 }
 
@@ -222,7 +226,10 @@ async function launch(cluster: Cluster, fixedPort: number | undefined, log: (lin
     if (failure === undefined) return { server, port };
     const reason = `${failure} ${tailOf(cluster.logFile, from)}`;
     if (!TRANSIENT.test(reason) || waitedMs >= TRANSIENT_MS)
-      throw new Failure("Postgres_NotStarted", `PostgreSQL did not start: ${reason}`);
+      throw new Failure(
+        "Postgres_NotStarted",
+        `PostgreSQL did not start: ${reason}; correct that, or set DATABASE_URL to use another server`,
+      );
     if (waitedMs === 0) log(`PostgreSQL waits for what an earlier run left: ${reason}`);
     await sleep(200);
   }

@@ -22,7 +22,7 @@ export async function connectionOf(databaseUrl: string): Promise<pg.ClientConfig
   const refused = (why: string) => new Failure("Store_BadUrl", `${VARIABLE}: ${why}`);
   const url = () => (parameters.size === 0 ? place : `${place}?${parameters.toString()}`);
   if (mode !== null && !MODES.includes(mode))
-    throw refused(`sslmode=${mode.slice(0, 40)} is none of ${MODES.join(", ")}`);
+    throw refused(`sslmode=${mode.slice(0, 40)} is none of ${MODES.join(", ")}; choose one of them`);
   if (mode === "verify-ca" && (authorities ?? "system") === "system")
     throw refused("sslmode=verify-ca needs sslrootcert=FILE with the authority's certificate; or use verify-full");
   if (authorities === "system") {
@@ -32,7 +32,7 @@ export async function connectionOf(databaseUrl: string): Promise<pg.ClientConfig
     try {
       readFileSync(authorities);
     } catch (error) {
-      throw refused(`the file of sslrootcert cannot be read: ${messageOf(error)}`);
+      throw refused(`the file of sslrootcert cannot be read: ${messageOf(error)}; check the path`);
     }
   }
   if (mode === null || mode === "no-verify") return { connectionString: url() };

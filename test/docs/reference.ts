@@ -13,13 +13,6 @@ describe("reference", () => {
     });
   }
 
-  it("gives errors their messages, and lists no other constants", () => {
-    const page = pages.get("errors.md");
-    expect(page).to.contain("| `Registry_UnknownLot` | There is no lot {lotId}. | `0x");
-    expect(page).to.contain("| `Order_NotFillable` | The order book does not take this order: {status}. |");
-    expect(page).not.to.match(/^\| `[A-Z_]+`/m);
-  });
-
   it("has one row of five cells for each setting", () => {
     const rows = settingsPage()
       .split("\n")

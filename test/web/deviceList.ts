@@ -40,7 +40,7 @@ describe("portal: a dropped list of devices", () => {
     const list = readListFile(bytesOf(text), new Map([["a.pem", pem]]));
     expect(list.faults.map(({ line, code, what }) => [line, code, what])).to.deep.equal([
       [3, "DeviceList_BadKey", "b: the key file b.pem is missing; drop it together with the list"],
-      [3, "DeviceList_NoKey", "no line has a valid key for the host b"],
+      [3, "DeviceList_NoKey", "no line has a valid key for the host b; add the key from: rackbond agent enrol"],
     ]);
     const whole = readListFile(bytesOf("uuid,hostname,node_key\nGPU-12345678-1234-1234-1234-123456789abc,a,a.pem\n"), new Map([["a.pem", pem]])); // prettier-ignore
     expect(whole.hosts).to.deep.include({ hostname: "a", point: { x, y }, keyHash: whole.hosts[0]!.keyHash });

@@ -4,6 +4,7 @@ import { useWords } from "../language.tsx";
 import type { FailedAction } from "../wallet/chain.ts";
 import { partsWords } from "../words/parts.ts";
 import { walletWords } from "../words/wallet.ts";
+import { useExplanation } from "./explanation.ts";
 import { useRefusalSentence } from "./refusal.ts";
 import { slowWords } from "./slowWords.ts";
 
@@ -11,20 +12,26 @@ import { slowWords } from "./slowWords.ts";
 export function Failure({ failure }: { failure: FailedAction }) {
   const words = useWords(partsWords);
   const wallet = useWords(walletWords);
-  const { failedInside } = useWords(slowWords);
+  const slow = useWords(slowWords);
   const sentences: Partial<Record<string, string>> = {
     ...words.failures,
     ...wallet.faults,
-    Transaction_FailedInside: failedInside,
+    Transaction_FailedInside: slow.Transaction_FailedInside,
   };
   const sentence = sentences[failure.code];
   const told = useRefusalSentence(failure);
+  const explanation = useExplanation((sentence ?? told) === undefined ? failure : undefined);
   const facts = told === undefined ? Object.entries(failure.facts) : [];
   return (
     <Alert color="red" variant="light" title={words.actionFailed} role="alert">
       {sentence ?? (
         <Stack gap={4}>
           {told !== undefined && <Text style={{ overflowWrap: "anywhere" }}>{told}</Text>}
+          {explanation !== undefined && (
+            <Text lang="en" style={{ overflowWrap: "anywhere" }}>
+              {explanation}
+            </Text>
+          )}
           {["ERC7943CannotReceive", "Invest_NoCredential", "Credential_CategoryTooLow"].includes(failure.code) && (
             <Link href="/start">{wallet.toPermission}</Link>
           )}

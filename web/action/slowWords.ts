@@ -13,7 +13,8 @@ export const slowWords = inBoth({
     acceptRepeat: "This is another action, and I want both",
     waitsForOwners:
       "Waiting for the account's owners to sign and execute it. It stays in their queue if you close this page, so do not send it again. Later steps need this page to stay open.",
-    failedInside: "The account executed the transaction, but the call inside it failed and had no effect.",
+    Transaction_FailedInside:
+      "The account executed the transaction, but the call inside it failed and had no effect. Preview it again to see why.",
   },
   ja: {
     save: "署名用に保存",
@@ -25,6 +26,7 @@ export const slowWords = inBoth({
     acceptRepeat: "別の操作であり、両方を実行します",
     waitsForOwners:
       "アカウントのオーナーによる署名と実行を待っています。ページを閉じてもキューに残るため、再送信しないでください。後続のステップには、このページを開いたままにする必要があります。",
-    failedInside: "アカウントはトランザクションを実行しましたが、内部の呼び出しは失敗し、反映されていません。",
+    Transaction_FailedInside:
+      "アカウントはトランザクションを実行しましたが、内部の呼び出しは失敗し、反映されていません。もう一度プレビューして理由を確認してください。",
   },
 });

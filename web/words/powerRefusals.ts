@@ -11,16 +11,16 @@ export const JAPANESE_POWER_REFUSALS: Sentences<keyof typeof POWER_REFUSALS> = {
     `名称が ${f.text("byteCount")} バイトあります。${f.text("maxCount")} バイト以内にしてください。`,
   Power_NotJoined: (f) =>
     `拠点はプログラム ${f.text("programmeId")} に参加していません。先にGPU事業者の参加が必要です。`,
-  Power_Joined: (f) => `拠点はすでにプログラム ${f.text("programmeId")} に参加しています。`,
+  Power_Joined: (f) => `拠点はすでにプログラム ${f.text("programmeId")} に参加しています。対応は不要です。`,
   Power_BadHours: (f) =>
-    `イベントは正時から始まる 1〜24 時間とし、開始を現在から ${f.time("latestAt")} までの間にしてください。`,
+    `イベントは正時から始まる 1〜24 時間とし、開始を現在から ${f.time("latestAt")} までの間にしてください。別の時間を選んでください。`,
   Power_BadPrice: (f) => `単価は 0 より大きく、MWh あたり ${f.amount("capAssetsPerMWh", "down")} 以下にしてください。`,
   Power_BadEnergy: (f) =>
     f.text("maxWh") === "0"
       ? "このイベントの募集は終了しました。次のイベントをお待ちください。"
       : `電力量は 0 より大きく、${f.text("maxWh")} Wh 以下にしてください。`,
   Power_OtherSite: (f) =>
-    `ロット ${f.text("lotId")} は拠点 ${f.text("siteId")} にありません。対象はその拠点のロットだけです。`,
+    `ロット ${f.text("lotId")} は拠点 ${f.text("siteId")} にありません。対象はその拠点のロットだけです。その中から選んでください。`,
   Power_EvidenceLow: (f) =>
     `ロット ${f.text("lotId")} の証拠レベルは ${f.text("evidenceClass")} ですが、${f.text("minEvidenceClass")} が必要です。監査人に証明を依頼してください。`,
   Power_HoursNotAllowed: (f) =>
@@ -30,10 +30,10 @@ export const JAPANESE_POWER_REFUSALS: Sentences<keyof typeof POWER_REFUSALS> = {
   Power_NothingIdle: (f) =>
     `ロット ${f.text("lotId")} はリース中か完売のため、供出できる電力がありません。別のロットを選んでください。`,
   Power_TooEarly: (f) => `計測の対象時間は ${f.time("earliestAt")} に終わります。確定した後にお試しください。`,
-  Power_TooLate: (f) => `実行できたのは ${f.time("latestAt")} より前までです。`,
-  Power_NotOpen: (f) => `応募 ${f.text("commitmentId")} は精算済みか、取り消されています。`,
+  Power_TooLate: (f) => `実行できたのは ${f.time("latestAt")} より前までです。開始前のイベントを選んでください。`,
+  Power_NotOpen: (f) => `応募 ${f.text("commitmentId")} は精算済みか、取り消されています。対応は不要です。`,
   Power_SettleFirst: (f) =>
     `応募 ${f.text("commitmentId")} の支払対象量がベースラインに含まれます。先にその応募を精算してください。`,
   Power_NothingLeft: (f) =>
-    `イベント ${f.text("eventId")} に取り戻せる資金はありません。応募済みの分は精算を待っています。`,
+    `イベント ${f.text("eventId")} に取り戻せる資金はありません。応募済みの分は精算を待っています。未精算のものがあれば、先に精算してください。`,
 };

@@ -11,7 +11,8 @@ export const walletWords = inBoth({
   },
   ja: {
     faults: {
-      Wallet_Declined: "ウォレットで拒否されました。何も送信されていません。",
+      Wallet_Declined:
+        "ウォレットで拒否されました。何も送信されていません。続けるには、もう一度実行して承認してください。",
       Wallet_Busy:
         "ウォレットに未回答のリクエストが残っています。ウォレットを開いて回答してから、もう一度お試しください。",
       Wallet_Locked:

@@ -1,6 +1,6 @@
 /** The faults of wallets in English. The exit page shows them too, and has no React. */
 export const ENGLISH_FAULTS = {
-  Wallet_Declined: "You rejected it in the wallet. Nothing was sent.",
+  Wallet_Declined: "You rejected it in the wallet. Nothing was sent. To go ahead, try again and confirm it.",
   Wallet_Busy: "Your wallet has an older request that waits for you. Open the wallet and answer it, then try again.",
   Wallet_Locked:
     "Your wallet is locked, or does not let this page use the account. Unlock the wallet, then connect it again.",

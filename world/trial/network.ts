@@ -76,7 +76,10 @@ export function startCommand(
     ended: ended.then(({ code }) => {
       if (code === 0) return;
       const last = transcript().trimEnd().split("\n").slice(-3).join("\n");
-      throw new Failure("Trial_ServiceEnded", `${name} has ended; ${file} says:\n${last}`);
+      throw new Failure(
+        "Trial_ServiceEnded",
+        `${name} has ended; correct the cause and start the trial again. ${file} says:\n${last}`,
+      );
     }),
     listens: () => ready(undefined, Infinity).then(Boolean, () => false),
   };

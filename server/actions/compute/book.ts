@@ -64,8 +64,8 @@ export async function hasHandOver(context: Pick<Place, "contracts">): Promise<bo
 /** The market, if it has hosted series, stops and proofs. */
 export async function handOverOf(context: Pick<Place, "contracts">) {
   demand(await hasHandOver(context), "Compute_OlderMarket", {
-    en: "Version 0.2.0 made this market. It has no hosts, and an allocation cannot be stopped, extended or proven.",
-    ja: "この市場はバージョン0.2.0で作成されたため、ホストの提供や、割り当ての停止・延長・証明はできません。",
+    en: "Version 0.2.0 made this market. It has no hosts, and an allocation cannot be stopped, extended or proven. Use a newer deployment for this.",
+    ja: "この市場はバージョン0.2.0で作成されたため、ホストの提供や、割り当ての停止・延長・証明はできません。この操作には新しいデプロイメントを使ってください。",
   });
   return marketOf(context);
 }

@@ -106,8 +106,8 @@ async function resalePlan(context: ActionContext, listing: ListingFacts, gpuCoun
   // The market moves the right after the money, so a trial without an allowance would not find this.
   const heldCount = (await market.balanceOf(seller, rightId)) / unitsOf(listing, 1n);
   demand(heldCount >= min(gpuCount, listedCount), "Compute_NotEnough", {
-    en: `The seller of listing ${listingId} has only ${heldCount} of its GPUs left.`,
-    ja: `出品 ${listingId} の売り手に残っているGPUは ${heldCount} 基だけです。`,
+    en: `The seller of listing ${listingId} has only ${heldCount} of its GPUs left. Buy that many or fewer.`,
+    ja: `出品 ${listingId} の売り手に残っているGPUは ${heldCount} 基だけです。その数以下で購入してください。`,
   });
   const paidAssets = unitsOf(listing, gpuCount) * priceAssets;
   const premiumAssets = unitsOf(listing, gpuCount) * max(priceAssets - firstPriceAssets, 0n);

@@ -23,7 +23,13 @@ const MAX_ASSETS = 2n ** 128n - 1n;
 /** Whole tokens as base units. */
 export function assetsIn(text: string, { decimalCount, symbol }: Unit, most = MAX_ASSETS): bigint {
   const assets = amountOf(text, decimalCount, symbol, "Config_NoAmount");
-  if (assets > most) throw badValue(text, "It is too large.", "大きすぎます。", "Config_NoAmount");
+  if (assets > most)
+    throw badValue(
+      text,
+      "It is too large. Give a smaller amount.",
+      "大きすぎます。金額を減らしてください。",
+      "Config_NoAmount",
+    );
   return assets;
 }
 

@@ -24,8 +24,8 @@ const HELD = { right: RIGHT, gpus: optional(gpusField("number of its GPUs; defau
 function partOf({ right, gpus: gpuCount = right.gpuCount }: Input<typeof HELD>) {
   const { rightId, fromAt, untilAt } = right;
   demand(gpuCount <= right.gpuCount, "Compute_NotEnough", {
-    en: `The account has ${counted(right.gpuCount, "GPU")} of this right, not ${gpuCount}.`,
-    ja: `保有しているGPUは ${right.gpuCount} 基です。`,
+    en: `The account has ${counted(right.gpuCount, "GPU")} of this right, not ${gpuCount}. Choose fewer GPUs.`,
+    ja: `保有しているGPUは ${right.gpuCount} 基です。GPU の数を減らしてください。`,
   });
   return { right: rightName(rightId), rightId, fromAt, untilAt, gpuCount };
 }
@@ -229,8 +229,8 @@ export const REFUND = defineAction({
         due.push(claim);
     }
     demand(due.length > 0, "Compute_NoRefund", {
-      en: `No refund is due: ${owed.length === 0 ? "nothing is owed for missed hours" : "a right is refunded once all its hours are settled"}.`,
-      ja: "受け取れる返金はありません。返金は、すべての時間が精算された後に支払われます。",
+      en: `No refund is due: ${owed.length === 0 ? "nothing is owed for missed hours" : "a right is refunded once all its hours are settled"}. Check again after the next settlement.`,
+      ja: "受け取れる返金はありません。返金は、すべての時間が精算された後に支払われます。次の精算後にもう一度確認してください。",
     });
     return await refundPlan(context, due);
   },
@@ -250,8 +250,8 @@ export const COLLECT = defineAction({
     // The leases pay only the account itself.
     const incomeAssets = to === account ? await contracts.leases.collectableAssets(account, asset) : 0n;
     demand(keptAssets + incomeAssets > 0n, "Compute_NothingHeld", {
-      en: `Nothing waits for ${account}.`,
-      ja: `${account} が受け取れるものはありません。`,
+      en: `Nothing waits for ${account}. Check that this is the account that bought or sold.`,
+      ja: `${account} が受け取れるものはありません。売買に使ったアカウントか確認してください。`,
     });
     const calls = [];
     if (keptAssets > 0n) calls.push(await marketOf(context).collect.populateTransaction(to));

@@ -90,8 +90,8 @@ export const PROVE = defineAction({
     const hours = (await measuredHoursOf(context, allocationId)).filter(({ canProve }) => canProve);
     const plan = await provePlan(context, allocationId, hours);
     demand(plan.steps.length > 0, "Compute_NothingMissing", {
-      en: `No missing time of allocation ${allocationId} is left to prove. An hour can be proven from its report until its day is settled.`,
-      ja: "証明できる未提供の時間はありません。証明できるのは、報告からその日の精算までの間です。",
+      en: `No missing time of allocation ${allocationId} is left to prove. An hour can be proven from its report until its day is settled. If the hour is not reported yet, try again later.`,
+      ja: "証明できる未提供の時間はありません。証明できるのは、報告からその日の精算までの間です。未報告の時間については、後でもう一度お試しください。",
     });
     return plan;
   },

@@ -143,8 +143,8 @@ async function tokenOfLoan(context: ActionContext, lotId: bigint) {
   const { modelId } = await registry.lot(lotId);
   demand(await takesOwnership(context), "Deploy_OlderContracts", NO_OWNERSHIP);
   demand((await registry.lienHolder(lotId)) === ZeroAddress, "Loan_Obstacles", {
-    en: `Lot ${lotId} is pledged already. It can secure a new loan once its facility has released it.`,
-    ja: `ロット ${lotId} はすでに担保提供されています。新しい融資は、担保の解除後に申し込めます。`,
+    en: `Lot ${lotId} is pledged already. It can secure a new loan once its facility has released it. Wait for that, or choose another lot.`,
+    ja: `ロット ${lotId} はすでに担保提供されています。新しい融資は、担保の解除後に申し込めます。解除を待つか、別のロットを選んでください。`,
   });
   const leaseId = await leases.leaseOf(lotId);
   const asset = leaseId === 0n ? undefined : (await leases.lease(leaseId)).terms.asset;
@@ -154,8 +154,8 @@ async function tokenOfLoan(context: ActionContext, lotId: bigint) {
   });
   const token = await listingOf(contracts, deployment, asset);
   demand(token !== undefined && DEAL_CURRENCIES.includes(token.code) && token.decimalCount >= 6, "Loan_NoLease", {
-    en: `The rent is paid in ${asset}. A loan needs a lease in a token that is listed for dollars, euros or yen.`,
-    ja: `賃料は ${asset} で支払われています。融資には、ドル、ユーロ、円の登録トークン建てのリースが必要です。`,
+    en: `The rent is paid in ${asset}. A loan needs a lease in a token that is listed for dollars, euros or yen. Ask the platform to list the token.`,
+    ja: `賃料は ${asset} で支払われています。融資には、ドル、ユーロ、円の登録トークン建てのリースが必要です。プラットフォームにトークンの登録を依頼してください。`,
   });
   demand((await valuation.curve(modelId)).residualBps.length > 0, "Loan_TooSmall", {
     en: "The lot's model has no value curve, so the lot counts for nothing. Ask the risk office to set one.",

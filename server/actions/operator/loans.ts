@@ -36,10 +36,13 @@ export async function planLoanApplication(context: ActionContext, proposal: Prop
   const { lotId, clauses } = leased;
   const { operator } = await context.contracts.registry.lot(lotId);
   demand(operator.toLowerCase() === context.account.toLowerCase(), "Application_NotOperator", {
-    en: `Only its operator ${operator} can borrow on lot ${lotId}.`,
-    ja: `ロット ${lotId} で借り入れできるのはGPU事業者 ${operator} だけです。`,
+    en: `Only its operator ${operator} can borrow on lot ${lotId}. Use that account.`,
+    ja: `ロット ${lotId} で借り入れできるのはGPU事業者 ${operator} だけです。そのアカウントを使ってください。`,
   });
-  const lead = { en: "The lot is not ready for a loan.", ja: "このロットはまだ融資を申し込めません。" };
+  const lead = {
+    en: "The lot is not ready for a loan. Resolve the following first.",
+    ja: "このロットはまだ融資を申し込めません。先に次の点を解消してください。",
+  };
   demandNoObstacle("Loan_Obstacles", lead, obstacles, context.asset);
   const openId = await openApplicationOf(context, lotId);
   demand(openId === null, "Loan_Applied", {

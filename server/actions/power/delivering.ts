@@ -163,8 +163,8 @@ export const UNCOMMIT = defineAction({
     const power = powerOf(context);
     const { commitmentId, eventId, lotId, fromAt, untilAt, offeredWh } = commitment;
     demand(!(await isOlder("power", power)), "Power_NoUncommit", {
-      en: "Version 0.2.0 made this deployment, and its commitments cannot be withdrawn. Delivering less costs no penalty.",
-      ja: "バージョン0.2.0で構築された環境のため、応募は取り消せません。供出量が応募量に届かなくても違約金はありません。",
+      en: "Version 0.2.0 made this deployment, and its commitments cannot be withdrawn. Delivering less costs no penalty. Deliver what you can.",
+      ja: "バージョン0.2.0で構築された環境のため、応募は取り消せません。供出量が応募量に届かなくても違約金はありません。可能な範囲で削減してください。",
     });
     const warning = {
       en: `Hours that a lessee allowed are not given back. Renew the agents' file of committed hours: rackbond power windows --lots ${lotId}`,

@@ -104,8 +104,8 @@ export async function planDrafting(context: ActionContext, known: Dossier, lotId
   const { applicationId, operator, deal, unit } = known;
   demandOpen(known);
   demand(operator.toLowerCase() === context.account.toLowerCase(), "Application_NotOperator", {
-    en: `Only the operator ${operator} can name the lots.`,
-    ja: `ロットを指定できるのはGPU事業者 ${operator} だけです。`,
+    en: `Only the operator ${operator} can name the lots. Use that account.`,
+    ja: `ロットを指定できるのはGPU事業者 ${operator} だけです。そのアカウントを使ってください。`,
   });
   demand(
     lotIds.length === deal.lots.length && lotIds.every((one) => /^[1-9]\d{0,17}$/.test(one)),

@@ -111,14 +111,14 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
   demandOpen(dossier);
   const request = await requestOf(context, dossier);
   demand(request !== undefined, "Application_NotReady", {
-    en: "There is nothing to approve until the operator has named the lots and opened their leases.",
-    ja: "GPU事業者がロットを指定してリースを開始するまで、承認するものはありません。",
+    en: "There is nothing to approve until the operator has named the lots and opened their leases. Ask the operator to do that.",
+    ja: "GPU事業者がロットを指定してリースを開始するまで、承認するものはありません。GPU事業者に依頼してください。",
   });
   const { office, calls } = request;
   const { isMember, executionDelay } = await contracts.authority.hasRole(AUTHORITY_ROLES.indexOf(office), account);
   demand(isMember, "Application_OtherOffice", {
-    en: `The next approval needs the role ${office.toUpperCase()}, which ${account} does not have.`,
-    ja: `次の承認には役割 ${office.toUpperCase()} が必要ですが、${account} にはありません。`,
+    en: `The next approval needs the role ${office.toUpperCase()}, which ${account} does not have. Ask a holder of that role.`,
+    ja: `次の承認には役割 ${office.toUpperCase()} が必要ですが、${account} にはありません。その役割の保有者に依頼してください。`,
   });
   if (office === "issuer") {
     demandOpen({ ...dossier, facility: await facilityOnChain(context, dossier) });

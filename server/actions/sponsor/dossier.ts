@@ -50,8 +50,8 @@ async function codeOf({ contracts, deployment }: ActionContext, asset: string): 
 
 export function demandOpen({ closing, facility }: Dossier): void {
   demand(closing === null && facility === null, "Application_NotOpen", {
-    en: "This application is closed, or its facility exists already.",
-    ja: "この申請は終了しているか、ファシリティが作成済みです。",
+    en: "This application is closed, or its facility exists already. Submit a new one for another facility.",
+    ja: "この申請は終了しているか、ファシリティが作成済みです。別のファシリティには新しく申請してください。",
   });
 }
 

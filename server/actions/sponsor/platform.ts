@@ -17,8 +17,8 @@ import type { Text } from "../figures.ts";
 type Platform = Pick<ActionContext, "contracts" | "deployment" | "provider">;
 
 export const NO_OWNERSHIP = {
-  en: "The contracts of this deployment are from before version 0.4.0, and create neither loans nor purchases. Those need a new deployment.",
-  ja: "このデプロイのコントラクトはバージョン0.4.0より前のもので、融資も買取も作成できません。これらには新しいデプロイが必要です。",
+  en: "The contracts of this deployment are from before version 0.4.0, and create neither loans nor purchases. Those need a new deployment. Ask the platform for one.",
+  ja: "このデプロイのコントラクトはバージョン0.4.0より前のもので、融資も買取も作成できません。これらには新しいデプロイが必要です。プラットフォームにお問い合わせください。",
 };
 
 /** Whether the factory creates facilities of the older contracts. They take no listing and no table of dates. */

@@ -140,12 +140,12 @@ export const executeProposal = defineAction({
       ja: `格付けや価値曲線の提案ではありません。rackbond govern execute ${proposalId} を使ってください。`,
     });
     demand(proposer === getAddress(context.account), "Staff_NotProposer", {
-      en: `Only ${proposer}, which made this proposal, can execute it.`,
-      ja: `実行できるのは提案者 ${proposer} だけです。`,
+      en: `Only ${proposer}, which made this proposal, can execute it. Use that account.`,
+      ja: `実行できるのは提案者 ${proposer} だけです。そのアカウントを使ってください。`,
     });
     demand(readyAt <= (await chainTimeAt(context)), "Staff_TooEarly", {
-      en: `This proposal can be executed from ${when(readyAt)} on.`,
-      ja: `この提案は ${when(readyAt)} から実行できます。`,
+      en: `This proposal can be executed from ${when(readyAt)} on. Try again then.`,
+      ja: `この提案は ${when(readyAt)} から実行できます。その時刻以降にもう一度お試しください。`,
     });
     await delaySecOf(context, proposal);
     const { execute } = context.contracts.authority;

@@ -41,18 +41,18 @@ export const ruleOnDispute = defineAction({
   async plan(context, { dispute: disputeId, winner }) {
     const { disputes } = context.contracts;
     demand(disputeId > 0n && disputeId <= (await disputes.disputeCount()), "Dispute_Unknown", {
-      en: `There is no dispute ${disputeId}. The queue lists those that wait for a ruling.`,
-      ja: `異議 ${disputeId} はありません。裁定待ちの異議は対応一覧に表示されます。`,
+      en: `There is no dispute ${disputeId}. The queue lists those that wait for a ruling. Choose one of them.`,
+      ja: `異議 ${disputeId} はありません。裁定待ちの異議は対応一覧に表示されます。その中から選んでください。`,
     });
     const { lotId, epoch, state, deadlineAt, disputer, operator } = await disputeOf(context, disputeId);
     const deadline = figureText(time(deadlineAt));
     demand(state !== "Open", "Staff_NotAnswered", {
-      en: `The operator has not answered. Without an answer by ${deadline} it loses, and no ruling is needed.`,
-      ja: `GPU事業者は未回答です。${deadline} までに回答がなければ、裁定なしで申立人の勝ちとなります。`,
+      en: `The operator has not answered. Without an answer by ${deadline} it loses, and no ruling is needed. Wait for the answer.`,
+      ja: `GPU事業者は未回答です。${deadline} までに回答がなければ、裁定なしで申立人の勝ちとなります。回答をお待ちください。`,
     });
     demand(state === "Answered" && (await chainTimeAt(context)) < deadlineAt, "Staff_DisputeOver", {
-      en: `Dispute ${disputeId} is decided already, or its time for a ruling is over.`,
-      ja: `異議 ${disputeId} は確定済みか、裁定期限を過ぎています。`,
+      en: `Dispute ${disputeId} is decided already, or its time for a ruling is over. Choose another from the queue.`,
+      ja: `異議 ${disputeId} は確定済みか、裁定期限を過ぎています。キューから別の案件を選んでください。`,
     });
     const isUpheld = winner === "disputer";
     const step = await stepOf(WORDS.title, disputes.rule.populateTransaction(disputeId, isUpheld));

@@ -28,8 +28,8 @@ export async function demandState(
 ): Promise<void> {
   const state = FACILITY_STATES[Number(await contracts.facility(address).state())]!;
   demand(states.includes(state), "Facility_WrongState", {
-    en: `The facility is in the state ${state}. This is possible only in these states: ${states.join(", ")}.`,
-    ja: `ファシリティの状態は ${state} です。この操作ができるのは ${states.join("、")} の場合だけです。`,
+    en: `The facility is in the state ${state}. This is possible only in these states: ${states.join(", ")}. Check that you chose the right facility.`,
+    ja: `ファシリティの状態は ${state} です。この操作ができるのは ${states.join("、")} の場合だけです。ファシリティの選択が正しいか確認してください。`,
   });
 }
 

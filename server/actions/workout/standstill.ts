@@ -68,8 +68,8 @@ export const standstill = defineAction({
       ja: `${MAX_STANDSTILL_DAYS}日の猶予のうち、残りは ${unused} 日です。それ以下の日数を指定してください。`,
     });
     demand(!isEnding || runningSec > 0n, "Workout_NoStandstill", {
-      en: `${name} is not in a standstill, so there is none to end.`,
-      ja: `${name} は猶予中ではないため、終了できません。`,
+      en: `${name} is not in a standstill, so there is none to end. No action is needed.`,
+      ja: `${name} は猶予中ではないため、終了できません。対応は不要です。`,
     });
     const [untilAt, leftSec] = [nowAt + durationSec, unusedSec - durationSec];
     return {

@@ -47,10 +47,13 @@ export function chainReadRoutes(
     ({ body }) => {
       if (chainReadsPerMinute === 0)
         throw refused("this server does not read the chain for visitors; connect a wallet, or use the command line");
-      if (!validator.Check(body)) throw refused("this server passes on only the reads that the portal needs");
+      if (!validator.Check(body))
+        throw refused("this server passes on only the reads that the portal needs; use your own node for others");
       if (body.method !== "eth_getLogs") return passSingle(body);
       if (isOwnSearch(body.params[0], sources.deployment().addresses)) return inTurn(() => pass(body));
-      throw refused("this server searches only the events of its contracts, and the executions of a Safe");
+      throw refused(
+        "this server searches only the events of its contracts, and the executions of a Safe; use your own node for others",
+      );
     },
   );
 }

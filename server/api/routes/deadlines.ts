@@ -25,7 +25,12 @@ const FEED = { content: { "text/calendar": { schema: Type.String() } }, descript
 export function deadlineRoutes(app: Api, sources: Sources, { publicUrl }: Pick<Config, "publicUrl">): void {
   const portalOf = ({ protocol, host }: FastifyRequest): string => {
     const portal = publicUrl?.replace(/\/$/, "") ?? URL.parse(`${protocol}://${host}`)?.origin;
-    if (portal === undefined) throw new HttpProblem(400, "Request_Invalid", "the Host header is not a host name");
+    if (portal === undefined)
+      throw new HttpProblem(
+        400,
+        "Request_Invalid",
+        "the Host header is not a host name; send the server's name and port in it",
+      );
     return portal;
   };
   const listed = async (query: DeadlineFeedQuery, portal: string, viewer?: string): Promise<Deadline[]> => {

@@ -79,7 +79,11 @@ export function demoRoutes(app: Api, demo: DemoContext): void {
     { ...own, config: { rateLimit: false }, schema: { ...hidden, body: RelayedSchema } },
     ({ body }) => {
       if (RELAYED_METHODS.has(body.method)) return demo.relay(body);
-      throw new HttpProblem(403, "Demo_MethodRefused", "the demo passes on only what a wallet asks of a public node");
+      throw new HttpProblem(
+        403,
+        "Demo_MethodRefused",
+        "the demo passes on only what a wallet asks of a public node; use the demo's own controls for the rest",
+      );
     },
   );
 
@@ -105,7 +109,9 @@ function refuseOtherSites({ headers }: FastifyRequest, _reply: FastifyReply, don
   const { host = "", origin = `http://${host}`, "sec-fetch-site": site = "none" } = headers;
   const isOwn = LOOPBACK.test(host) && origin === `http://${host}` && (site === "none" || site === "same-origin");
   done(
-    isOwn ? undefined : new HttpProblem(403, "Demo_OtherSite", "the demo answers only its own portal, at 127.0.0.1"),
+    isOwn
+      ? undefined
+      : new HttpProblem(403, "Demo_OtherSite", "the demo answers only its own portal, at 127.0.0.1; open it there"),
   );
 }
 

@@ -72,9 +72,14 @@ export function historyRoutes(app: Api, sources: Sources): void {
         async (limit) => {
           const reserves = await sources.reserves({ limit, after });
           if (reserves !== undefined) return reserves;
-          throw new HttpProblem(400, "Request_Invalid", `after ${after} is not a contract in this list`, {
-            after: String(after),
-          });
+          throw new HttpProblem(
+            400,
+            "Request_Invalid",
+            `after ${after} is not a contract in this list; give the value of next from the page before`,
+            {
+              after: String(after),
+            },
+          );
         },
         (reserve) => reserveKey(reserve, sources.deployment().addresses),
       );

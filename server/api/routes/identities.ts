@@ -68,7 +68,8 @@ async function taken(sink: FileSink | undefined, identityRoot: string, body: unk
       "Request_Invalid",
       "params/identityRoot must be 0x and 64 lower-case hexadecimal digits",
     );
-  if (!(body instanceof Readable)) throw new HttpProblem(400, "Request_Malformed", "the body is missing");
+  if (!(body instanceof Readable))
+    throw new HttpProblem(400, "Request_Malformed", "the body is missing; send the file as the body");
   // If the file is refused before its end, the socket has to stay open, because the answer is sent over it.
   const pieces = body.iterator({ destroyOnReturn: false }) as AsyncIterable<Uint8Array>;
   try {

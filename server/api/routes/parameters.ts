@@ -8,7 +8,8 @@ const INT8_MAX = 2n ** 63n - 1n; // no id, epoch or index is larger
 /** The number in a decimal text that has passed its schema. Refuses a number that is out of range. */
 export function numberOf(text: string, name: string): bigint {
   const value = BigInt(text);
-  if (value > INT8_MAX) throw new HttpProblem(400, "Request_Invalid", `${name} ${text} is too large`, { [name]: text });
+  if (value > INT8_MAX)
+    throw new HttpProblem(400, "Request_Invalid", `${name} ${text} is too large; check the number`, { [name]: text });
   return value;
 }
 
@@ -24,9 +25,14 @@ export function addressOf(text: string, name: string): string {
   try {
     return getAddress(text);
   } catch {
-    throw new HttpProblem(400, "Request_Invalid", `${name} ${text} is not a valid address: its checksum is wrong`, {
-      [name]: text,
-    });
+    throw new HttpProblem(
+      400,
+      "Request_Invalid",
+      `${name} ${text} is not a valid address: its checksum is wrong; copy it again`,
+      {
+        [name]: text,
+      },
+    );
   }
 }
 

@@ -21,9 +21,14 @@ function vaultOf(sources: Pick<Sources, "deployment">, { currency }: { currency?
   if (currency === undefined) return undefined;
   const found = vaultsOf(sources.deployment()).find(({ code }) => code === currency);
   if (found !== undefined) return found;
-  throw new HttpProblem(404, "Vault_Unknown", `there is no vault in ${currency}; /v1/deployment lists the vaults`, {
-    currency,
-  });
+  throw new HttpProblem(
+    404,
+    "Vault_Unknown",
+    `there is no vault in ${currency}; /v1/deployment lists the vaults; choose one of them`,
+    {
+      currency,
+    },
+  );
 }
 
 /** The income vaults. */

@@ -355,7 +355,10 @@ function readCertificates(file: string): Buffer {
   try {
     return readAtMost(file, MAX_CERTIFICATES_BYTES);
   } catch (error) {
-    throw new Failure("Config_Invalid", `cannot read the exporter's authorities ${file}: ${messageOf(error)}`);
+    throw new Failure(
+      "Config_Invalid",
+      `cannot read the exporter's authorities ${file}: ${messageOf(error)}; check the path and its permissions`,
+    );
   }
 }
 

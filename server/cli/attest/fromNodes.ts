@@ -198,7 +198,7 @@ async function evidenceAt(
   const url = new URL(`v1/nodes/${nodeId}/evidence`, base);
   const { status, body } = await ask(url, { timeoutMs: TIMEOUT_MS, limitBytes, isPrivateAllowed });
   if (status === 404) return undefined;
-  if (status !== 200) throw new Failure("Evidence_BadAnswer", `it answered with status ${status}`);
+  if (status !== 200) throw new Failure("Evidence_BadAnswer", `it answered with status ${status}; try another oracle`);
   return signedIn(body.toString("utf8"));
 }
 
@@ -206,7 +206,7 @@ function signedIn(content: string): SignedEvidence {
   requireModestJson(content);
   const { text, signature } = JSON.parse(content) as Partial<SignedEvidence>;
   if (typeof text !== "string" || typeof signature !== "string")
-    throw new Failure("Evidence_BadAnswer", "what it has is not evidence that a node signed");
+    throw new Failure("Evidence_BadAnswer", "what it has is not evidence that a node signed; try another oracle");
   return { text, signature };
 }
 

@@ -140,6 +140,10 @@ export function nonceAtOf({ nonceAt }: AttestOptions, nowAt: bigint): bigint {
   const seconds = /^\d{9,11}$/.test(nonceAt) ? Number(nonceAt) : hasZone ? typedTime(nonceAt).value : undefined;
   if (seconds === undefined)
     throw new Failure("Config_NonceAt", `--nonce-at must be a time with its zone, ${example}, or unix seconds`);
-  if (BigInt(seconds) > nowAt) throw new Failure("Config_NonceAt", "--nonce-at is in the future");
+  if (BigInt(seconds) > nowAt)
+    throw new Failure(
+      "Config_NonceAt",
+      "--nonce-at is in the future; give the time in UTC at which you made the nonce",
+    );
   return BigInt(seconds);
 }

@@ -111,6 +111,9 @@ async function readJwks({ jwks, allowPrivate }: AttestOptions): Promise<string> 
   const bounds = { timeoutMs: 10_000, limitBytes: JWKS_LIMIT_BYTES, isPrivateAllowed: allowPrivate };
   const { status, body } = await ask(outboundUrl(jwks, "--jwks"), bounds);
   if (status !== 200)
-    throw new Failure("Jwks_Unreachable", `the address of the service's keys answered with status ${status}`);
+    throw new Failure(
+      "Jwks_Unreachable",
+      `the address of the service's keys answered with status ${status}; try again, or give --jwks a saved file`,
+    );
   return body.toString("utf8");
 }

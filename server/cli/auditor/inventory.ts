@@ -83,7 +83,9 @@ function inventoryIn(file: string): SeenBoard[] {
   } catch (error) {
     throw new Failure(
       "File_Unreadable",
-      error instanceof FileFault ? error.in(file) : `cannot read ${file}: ${messageOf(error)}`,
+      error instanceof FileFault
+        ? error.in(file)
+        : `cannot read ${file}: ${messageOf(error)}; check the path and its permissions`,
     );
   }
 }

@@ -10,11 +10,17 @@ export async function invoiceFilesAt(names: readonly string[]): Promise<InvoiceF
   let byteCount = 0;
   for (const name of names) {
     const unreadable = (error: unknown) => {
-      throw new Failure("File_Unreadable", `cannot read ${name}: ${messageOf(error)}`);
+      throw new Failure(
+        "File_Unreadable",
+        `cannot read ${name}: ${messageOf(error)}; check the path and its permissions`,
+      );
     };
     byteCount += (await stat(name).catch(unreadable)).size;
     if (byteCount > MAX_INVOICES_BYTES)
-      throw new Failure("File_TooLong", `with ${name}, the invoices have more than ${MAX_INVOICES_BYTES} bytes`);
+      throw new Failure(
+        "File_TooLong",
+        `with ${name}, the invoices have more than ${MAX_INVOICES_BYTES} bytes; leave out files that do not concern this lot`,
+      );
     try {
       files.push({ name, bytes: readAtMost(name, MAX_INVOICES_BYTES) });
     } catch (error) {

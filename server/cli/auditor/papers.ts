@@ -40,7 +40,7 @@ export async function savePapers(options: PapersOptions): Promise<VerbResult> {
       if (PATH.test(path) && byteCount <= MAX_UNPACKED_BYTES) return true;
       throw new Failure(
         "Papers_BadArchive",
-        `the API sent an archive that is no set of working papers (${JSON.stringify(path.slice(0, 80))}); nothing was saved`,
+        `the API sent an archive that is no set of working papers (${JSON.stringify(path.slice(0, 80))}); nothing was saved; try another server`,
       );
     },
   });

@@ -56,7 +56,7 @@ function check(file: string, isJson: boolean): void {
   try {
     json = readDealJson(file);
   } catch (error) {
-    throw new Failure("Config_Deal", `cannot read ${file}: ${messageOf(error)}`);
+    throw new Failure("Config_Deal", `cannot read ${file}: ${messageOf(error)}; check the path and its permissions`);
   }
   const { faults, deal, summary, notes } = reviewOf(json);
   const isSound = faults.length === 0;

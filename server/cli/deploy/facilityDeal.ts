@@ -36,6 +36,6 @@ function parsed(file: string, change: typeof asWritten, rules?: ReadingRules) {
   try {
     return parseDeal(basename(file), change(readDealJson(file, rules)), rules);
   } catch (error) {
-    throw new Failure("Config_Deal", `cannot use the deal ${file}: ${messageOf(error)}`);
+    throw new Failure("Config_Deal", `cannot use the deal ${file}: ${messageOf(error)}; see: rackbond deal --check`);
   }
 }

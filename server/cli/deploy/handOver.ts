@@ -17,7 +17,10 @@ export async function handOverOffices(flags: HandOverFlags, command: Command): P
   await withContext(flags, command, async ({ deployment, provider, contracts, signer, sender: open }) => {
     const own = OFFICES.find((office) => seats[office] === signer.address);
     if (own !== undefined)
-      throw new Failure("Deploy_BadSeats", `${flags.seats}: ${own} is the deployer itself, which keeps no office`);
+      throw new Failure(
+        "Deploy_BadSeats",
+        `${flags.seats}: ${own} is the deployer itself, which keeps no office; name another account`,
+      );
     if (seats.AGENT === undefined && !(await lacksWorkout("vault", contracts.vault)))
       process.stderr.write(
         `Warning: ${flags.seats} names no AGENT. Nobody can grant a standstill until the administrator has appointed one with \`rackbond govern grant AGENT ADDRESS\`, which takes ${delayText(ROLES.ADMIN.delaySec)}.\n`,
@@ -34,7 +37,7 @@ export async function handOverOffices(flags: HandOverFlags, command: Command): P
       if (areSeated) return { handedOver: true, ...shown };
       throw new Failure(
         "Deploy_NoAdministrator",
-        `${signer.address} is not the administrator of this deployment, so it cannot hand the offices over`,
+        `${signer.address} is not the administrator of this deployment, so it cannot hand the offices over; use the administrator's key`,
       );
     }
     if ((await contracts.authority.hasRole(ROLES.ADMIN.roleId, signer.address)).executionDelay > 0n)
@@ -63,7 +66,7 @@ export function readSeats(file: string): Seats {
   try {
     json = readJsonFile(file);
   } catch (error) {
-    throw new Failure("Config_Seats", `cannot read ${file}: ${messageOf(error)}`);
+    throw new Failure("Config_Seats", `cannot read ${file}: ${messageOf(error)}; check the path and its permissions`);
   }
   const given = Object(json) as Record<string, unknown>;
   const named = OFFICES.filter((office) => office !== "AGENT" || office in given);
@@ -77,7 +80,10 @@ export function readSeats(file: string): Seats {
       .map((name) => `${name} is no office`),
   ];
   if (faults.length > 0)
-    throw new Failure("Config_Seats", `${file}: ${faults.join("; ")}. The offices are ${OFFICES.join(", ")}`);
+    throw new Failure(
+      "Config_Seats",
+      `${file}: ${faults.join("; ")}. Correct the file; the offices are ${OFFICES.join(", ")}`,
+    );
   return Object.fromEntries(accounts) as Seats;
 }
 

@@ -19,6 +19,7 @@ import { feeRules, openGasKey } from "../gasKey.ts";
 import { printOutline } from "../govern/outline.ts";
 import { affordableFees, lockState, startSender, type Sender } from "../sender.ts";
 import { isSameDeployment, nextNonceOf, unfinishedState, type StepRecord, type StepState } from "./state.ts";
+import { explained } from "../../wording/refusals/explain.ts";
 
 // Carries out the steps of a deployment. Each is sent once, whatever interrupts the command.
 
@@ -245,7 +246,7 @@ function recordingBuilder(sender: Omit<Sender, "close">, record: StepRecord, onS
 /** Errors of ethers repeat the whole transaction, with all its code. This keeps the reason only. */
 export function plain(error: unknown, what: string): unknown {
   const known = explainRevert(error);
-  if (known !== undefined) return new Failure("Deploy_Refused", `${what}: ${known.message}`, { cause: error });
+  if (known !== undefined) return new Failure("Deploy_Refused", `${what}: ${explained(known)}`, { cause: error });
   const reason = error instanceof Error && "shortMessage" in error ? String(error.shortMessage) : undefined;
   if (reason === undefined) return error;
   const remedy = isError(error, "INSUFFICIENT_FUNDS") ? "; send coins to the deployer and run the command again" : "";

@@ -62,7 +62,10 @@ export function readState(file: string): StepState | undefined {
     text = readFileSync(file, "utf8");
   } catch (error) {
     if (codeOf(error) === "ENOENT") return undefined;
-    throw new Failure("Deploy_State", `cannot read the state file ${file}: ${messageOf(error)}`);
+    throw new Failure(
+      "Deploy_State",
+      `cannot read the state file ${file}: ${messageOf(error)}; check its permissions, or restore it from a copy`,
+    );
   }
   let state: unknown;
   try {

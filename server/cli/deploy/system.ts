@@ -115,7 +115,10 @@ function checkFolder(file: string): void {
 
 function checkOracles(oracles: readonly string[]): void {
   if (new Set(oracles).size !== oracles.length)
-    throw new Failure("Config_Oracles", "--oracles names an address twice; each oracle needs a key of its own");
+    throw new Failure(
+      "Config_Oracles",
+      "--oracles names an address twice; each oracle needs a key of its own; list each once",
+    );
   if (oracles.length < 4 || oracles.length > 256 || oracles.length % 3 !== 1)
     throw new Failure(
       "Config_Oracles",
@@ -215,10 +218,10 @@ async function tokenDecimals(provider: JsonRpcProvider, token: string): Promise<
     throw refused("there is no contract at this address on this chain; look up the token's address for this chain");
   const decimalCount = await decimalCountOf(provider, token).catch((error: unknown) => {
     if (error instanceof Failure) throw error;
-    throw refused("this contract does not say how many decimals it has, so it is no ERC-20 token");
+    throw refused("this contract does not say how many decimals it has, so it is no ERC-20 token; check the address");
   });
   if (!(decimalCount >= 6 && decimalCount <= 18))
-    throw refused(`the token has ${decimalCount} decimals; the contracts need 6 to 18`);
+    throw refused(`the token has ${decimalCount} decimals; the contracts need 6 to 18, so choose another token`);
   return decimalCount;
 }
 

@@ -19,7 +19,7 @@ export async function deployVersion(flags: SendingOptions, command: Command): Pr
     if ((await answerOr(facilities.currencies(), undefined)) === undefined)
       throw new Failure(
         "Deploy_NoVersions",
-        "the contracts of this deployment are from before version 0.3.0, and too old for this version's facilities; those that exist run to their end, and new code needs a new deployment",
+        "the contracts of this deployment are from before version 0.3.0, and too old for this version's facilities; those that exist run to their end, and new code needs a new deployment; make one with: rackbond deploy system",
       );
     if (await lacksWorkout("vault", vault))
       process.stderr.write(

@@ -24,15 +24,10 @@ interface Options extends SendingOptions {
 }
 
 const SENTENCES: Sentences = {
-  Dispute_Unknown: (f) => `There is no dispute ${f.text("disputeId")}. See: rackbond dispute list`,
-  Disputes_Final: (f) => `The time to dispute this hour ended at ${f.time("finalAt")}.`,
-  Disputes_Late: (f) => `The time to answer ended at ${f.time("deadlineAt")}, so the operator loses.`,
-  Disputes_NotDue: (f) => `This dispute cannot be closed before ${f.time("deadlineAt")}.`,
-  Disputes_NothingToClaim: (f) =>
-    `${f.text("account")} has nothing to collect. A dispute pays only after a ruling, or after: rackbond dispute close`,
-  Disputes_NotOperator: (f) => `Only ${f.text("operator")}, the lot's operator in that hour, can answer. Use its key.`,
+  Disputes_Late: (f) =>
+    `The time to answer ended at ${f.time("deadlineAt")}, so the operator loses. Close it with: rackbond dispute close`,
   Disputes_WrongState: (f) =>
-    `Dispute ${f.text("disputeId")} is already in the state ${STATES[Number(f.text("state"))]!}.`,
+    `Dispute ${f.text("disputeId")} is already in the state ${STATES[Number(f.text("state"))]!}. See: rackbond dispute show`,
   Proof_LotNotReported: (f) =>
     `Lot ${f.text("lotId")} has no figures in epoch ${f.text("epoch")}. Check --lot and --hour.`,
   Telemetry_NotFiled: (f) =>

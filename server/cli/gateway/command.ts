@@ -99,7 +99,7 @@ async function settingsOf(
     throw new Failure("Config_Invalid", `${file}: telemetry must be the address of a contract`);
   const hostnames = new Set(given.hosts.map(({ hostname }) => hostname));
   if (hostnames.size !== given.hosts.length)
-    throw new Failure("Config_Invalid", `${file}: the same host is listed twice`);
+    throw new Failure("Config_Invalid", `${file}: the same host is listed twice; remove one entry`);
   const committed = given.windowsFile === undefined ? {} : { isCommitted: followWindows(at(given.windowsFile), log) };
   const sealing = sealingOf(seal === "" && given.sealFile !== undefined ? at(given.sealFile) : seal);
   const signers: NodeSigner[] = [];

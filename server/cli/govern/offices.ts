@@ -28,7 +28,11 @@ export async function listOffices(governance: Governance): Promise<object> {
 /** Gives an office to one account and takes it from another. An administrator with a delay proposes that. */
 export function seating(office: Office, { coming, leaving }: { coming?: string; leaving?: string }): Intent {
   return async (governance, from) => {
-    if (coming === leaving) throw new Failure("Config_Argument", "the old and the new holder are the same account");
+    if (coming === leaving)
+      throw new Failure(
+        "Config_Argument",
+        "the old and the new holder are the same account; name another account as the new holder",
+      );
     const { roleId, delaySec } = ROLES[office];
     const changes: string[] = [];
     if (coming !== undefined) changes.push(AUTHORITY.encodeFunctionData("grantRole", [roleId, coming, delaySec]));

@@ -137,7 +137,10 @@ function rateInFile({ file, average }: PublishingFlags, index: string, nowAt: nu
     process.stderr.write(`The newest rate in ${file} is ${formatUnits(rateE7, 5)} %, of ${dayText(dayAt)}.\n`);
     return rateE7;
   } catch (error) {
-    const cause = error instanceof FileFault ? error.in(file) : `cannot read ${file}: ${messageOf(error)}`;
+    const cause =
+      error instanceof FileFault
+        ? error.in(file)
+        : `cannot read ${file}: ${messageOf(error)}; check the path and its permissions`;
     throw new Failure("Config_RateFile", visible(cause));
   }
 }

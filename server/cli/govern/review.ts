@@ -110,7 +110,7 @@ async function checkAct(governance: Governance, from: string, act: Act): Promise
   if (isWorkoutFunction(found.fragment.name) && (await isBeforeWorkout(governance, contract)))
     throw new Failure(
       "Govern_OlderContracts",
-      `${contract.name} is from before version 0.4.0 and has no function ${found.fragment.name}; its code cannot be changed, so that needs a new deployment`,
+      `${contract.name} is from before version 0.4.0 and has no function ${found.fragment.name}; its code cannot be changed, so that needs a new deployment; make one with: rackbond deploy system`,
     );
   const { roleId, isMember, delaySec } = await accessOf(governance, from, act);
   if (!isMember)
@@ -124,7 +124,10 @@ async function checkAct(governance: Governance, from: string, act: Act): Promise
   if (act.verb === "call") {
     if (delaySec > 0 && readyAt === 0) throw new Failure("Govern_Delayed", `${delay}; use \`rackbond govern propose\``);
     if (delaySec > 0 && readyAt > nowAt)
-      throw new Failure("Govern_TooEarly", `the proposal ${id} can be executed from ${timeText(readyAt)} on`);
+      throw new Failure(
+        "Govern_TooEarly",
+        `the proposal ${id} can be executed from ${timeText(readyAt)} on; try again then`,
+      );
     return;
   }
   if (delaySec === 0)

@@ -53,11 +53,17 @@ export function readBatchFile(file: string, chainId: number): Batch {
   try {
     json = readJsonFile(file);
   } catch (error) {
-    throw new Failure("Config_SafeFile", `cannot read ${file}: ${messageOf(error)}`);
+    throw new Failure(
+      "Config_SafeFile",
+      `cannot read ${file}: ${messageOf(error)}; check the path and its permissions`,
+    );
   }
   if (!validator.Check(json)) throw misshapen(file);
   if (json.chainId !== String(chainId))
-    throw new Failure("Config_SafeFile", `${file} is for chain ${json.chainId}, but the deployment is on ${chainId}`);
+    throw new Failure(
+      "Config_SafeFile",
+      `${file} is for chain ${json.chainId}, but the deployment is on ${chainId}; use the deployment file of that chain`,
+    );
   return {
     from: getAddress(json.meta.createdFromSafeAddress.toLowerCase()),
     chainId,

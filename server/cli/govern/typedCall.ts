@@ -26,7 +26,7 @@ export function typedCall(deployment: Deployment, name: string, texts: readonly 
   if (texts.length !== inputs.length)
     throw new Failure(
       "Config_Argument",
-      `${name} takes ${inputs.length} arguments, not ${texts.length}: (${parametersText(inputs)})`,
+      `${name} takes ${inputs.length} arguments, not ${texts.length}: (${parametersText(inputs)}); give one value for each`,
     );
   const values = inputs.map((input, index) =>
     valueOf(deployment, input, givenIn(deployment, input, texts[index]!), input.name),

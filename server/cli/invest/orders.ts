@@ -200,7 +200,10 @@ async function place(context: VerbContext, options: Options): Promise<VerbResult
   const file = options.out;
   demandWritable(file);
   if (api !== undefined && (await api.request<{ id: string }>("GET", "v1/deployment")).id !== deployment.id)
-    throw new Failure("Config_OtherDeployment", "the portal at --api serves another deployment than the file");
+    throw new Failure(
+      "Config_OtherDeployment",
+      "the portal at --api serves another deployment than the file; use the portal and the file of the same deployment",
+    );
   const plan = await orderPlan(
     context,
     { shareToken: input.class.token, asset, isSell, shares, assets, maxAccruedAssets, dayCount: input.days },
@@ -261,6 +264,9 @@ function orderIn(file: string): { order: Order; signature: string } {
     const signed = readJsonFile(file) as SignedOrder;
     return { order: orderOfTerms(signed.order), signature: signed.signature };
   } catch (error) {
-    throw new Failure("Config_NoOrder", `${file} is not a signed order: ${printable(messageOf(error))}`);
+    throw new Failure(
+      "Config_NoOrder",
+      `${file} is not a signed order: ${printable(messageOf(error))}; ask its maker for the file again`,
+    );
   }
 }

@@ -14,8 +14,6 @@ export const INVEST: VerbStyle = {
       `There are ${f.text("facilityCount")} facilities. Name a class by its symbol with --class, or give --facility; invest facilities lists them.`,
     Invest_UnknownFacility: () =>
       "The deployment file has no such facility. Check the address, or fetch the file again.",
-    Invest_UnknownToken: () =>
-      "This order would give you a token that does not belong to this deployment, and may be an imitation. Check the order and the deployment file.",
     Invest_WhichClass: (f) =>
       f.text("classCount") === "0"
         ? `No class has the symbol ${f.text("symbol")}; invest facilities lists them.`

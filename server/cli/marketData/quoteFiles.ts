@@ -67,7 +67,10 @@ export function quoteFilesIn(folder: string, fromAt: bigint): string[] {
   try {
     names = readdirSync(folder, { recursive: true, encoding: "utf8" });
   } catch (error) {
-    throw new Failure("Index_Folder", `cannot read the folder ${folder}: ${messageOf(error)}`);
+    throw new Failure(
+      "Index_Folder",
+      `cannot read the folder ${folder}: ${messageOf(error)}; check the path and its permissions`,
+    );
   }
   const firstDay = dayText(fromAt);
   const recent = names.filter(

@@ -42,7 +42,10 @@ export async function quoteDay(context: KeyContext, flags: QuotingFlags): Promis
   const nowAt = await chainTimeAt(context);
   const dayAt = flags.day ?? pinned(context, "dayAt", nowAt - (nowAt % DAY_SEC) - DAY_SEC);
   if (dayAt > nowAt)
-    throw new Failure("Config_Argument", `--day has not begun; on the chain it is ${dayText(nowAt)} (UTC)`);
+    throw new Failure(
+      "Config_Argument",
+      `--day has not begun; on the chain it is ${dayText(nowAt)} (UTC); choose an earlier day`,
+    );
   const models = spellingsOf(await modelNames(context), flags.model);
   const prices = readPrices(flags, dayAt, models);
   const [limits, domain] = [await limitsOf(computeIndex), domainOf(await computeIndex.eip712Domain())];
@@ -113,7 +116,10 @@ function readPrices(flags: QuotingFlags, dayAt: bigint, models: PriceQuery["mode
     if (prices.length > 0) return prices;
     throw new FileFault('no row has a price of a registered model; name one with --model "MODEL=name in the file"');
   } catch (error) {
-    const cause = error instanceof FileFault ? error.in(file) : `cannot read ${file}: ${messageOf(error)}`;
+    const cause =
+      error instanceof FileFault
+        ? error.in(file)
+        : `cannot read ${file}: ${messageOf(error)}; check the path and its permissions`;
     throw new Failure("Index_PriceFile", visible(cause));
   }
 }

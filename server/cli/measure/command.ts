@@ -260,7 +260,7 @@ export async function measureReplicas(options: MeasureOptions, print: Print): Pr
     if (two.lostCount > 0 || two.reportHash !== one.reportHash || sent.seconds > GRACE_SEC)
       throw new Failure(
         "Measure_ReplicasMissed",
-        `a target is missed: all readings within ${GRACE_SEC} s, and equal hashes`,
+        `a target is missed: all readings within ${GRACE_SEC} s, and equal hashes; try again on an idle or a larger machine`,
       );
   });
 }
@@ -346,7 +346,10 @@ async function takeAll(
   const seconds = secondsSince(fromMs);
   if (pool === undefined) await verifiers.stop();
   if (takenCount !== nodes)
-    throw new Failure("Measure_NotTaken", `only ${takenCount} of ${nodes} readings were accepted`);
+    throw new Failure(
+      "Measure_NotTaken",
+      `only ${takenCount} of ${nodes} readings were accepted; try again on an idle machine, or with fewer --nodes`,
+    );
   return { count: takenCount, seconds };
 }
 

@@ -30,7 +30,11 @@ export async function sendToReplicas(fleet: Fleet, folder: string, databaseUrl: 
         for (let attempt = 0; ; attempt++) {
           const answer = await post(agent, urls[(node + attempt) % urls.length]!, node, line);
           if (answer === 200 || answer === 202) break;
-          if (attempt === ATTEMPTS) throw new Failure("Measure_NotTaken", `a reading was not accepted: ${answer}`);
+          if (attempt === ATTEMPTS)
+            throw new Failure(
+              "Measure_NotTaken",
+              `a reading was not accepted: ${answer}; try again on an idle machine, or with fewer --nodes`,
+            );
           repeatedCount++;
           await sleep(100 * attempt);
         }
@@ -48,7 +52,11 @@ export async function sendToReplicas(fleet: Fleet, folder: string, databaseUrl: 
 function addressOf(child: ChildProcess): Promise<string> {
   return new Promise((resolve, reject) => {
     child.once("message", (url) => resolve(url as string));
-    child.once("exit", () => reject(new Failure("Measure_NotTaken", "an intake did not start; its error is above")));
+    child.once("exit", () =>
+      reject(
+        new Failure("Measure_NotTaken", "an intake did not start; its error is above; correct that, and measure again"),
+      ),
+    );
   });
 }
 

@@ -61,7 +61,7 @@ export async function absentSigner(
     if (!waiting.some(isHere))
       throw new Failure(
         "Multisig_NoMessage",
-        "no message of this command waits for a signature: it was used already, or the options or --session differ from the first run",
+        "no message of this command waits for a signature: it was used already, or the options or --session differ from the first run; repeat the first run's options exactly",
       );
     throw new Failure(
       "Multisig_BadSignature",

@@ -46,7 +46,10 @@ export function withKeyless(command: Command): Command {
     // Otherwise the key in the environment would send what was meant for a file.
     const stray = options.find((option) => command.getOptionValue(option.attributeName()) !== undefined);
     if (stray !== undefined && command.getOptionValue("as") === undefined)
-      throw new Failure("Config_SafeFile", `${stray.long!} needs the Safe's address in ${accountFlagOf(command)}`);
+      throw new Failure(
+        "Config_SafeFile",
+        `${stray.long!} needs the Safe's address in ${accountFlagOf(command)}; add that option`,
+      );
     removeOwnPrefix(command);
   });
 }

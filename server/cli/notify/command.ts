@@ -97,7 +97,11 @@ async function sendTests({ recipients, watched }: NotifySettings): Promise<void>
       (error: unknown) => failures.push(`cannot reach ${recipient.name}: ${messageOf(error)}`),
     );
   }
-  if (failures.length > 0) throw new Failure("Notify_NotDelivered", failures.join("; "));
+  if (failures.length > 0)
+    throw new Failure(
+      "Notify_NotDelivered",
+      `${failures.join("; ")}; check these targets in --config, and try them with --test`,
+    );
 }
 
 function intervalOf(text: string): number {

@@ -290,7 +290,10 @@ async function signedNames(
   identityRoot: Hex,
 ): Promise<Buffer> {
   if (gasKey === undefined)
-    throw new Failure("Config_Missing", "--names needs the operator's key: --gas-key or RACKBOND_GAS_KEY");
+    throw new Failure(
+      "Config_Missing",
+      "--names needs the operator's key: --gas-key or RACKBOND_GAS_KEY; give one of them",
+    );
   const key = await openGasKey(gasKey, command);
   try {
     const signedAt = await chainTimeAt(context);
@@ -316,7 +319,7 @@ async function addNames(
     if (known === undefined)
       throw new Failure(
         "Operator_NoIdentities",
-        `the identities of lot ${lotId} (${identityRoot}) are not below ${folder}`,
+        `the identities of lot ${lotId} (${identityRoot}) are not below ${folder}; give --publish the folder that was used to register it`,
       );
     const boards = withNames(known, list, lotId);
     const file = await keepBoards(folder, identityRoot, boards);
@@ -350,7 +353,10 @@ async function readList(
   try {
     list = await readDeviceList(createReadStream(file), options);
   } catch (error) {
-    throw new Failure("Operator_Unreadable", `cannot read ${file}: ${messageOf(error)}`);
+    throw new Failure(
+      "Operator_Unreadable",
+      `cannot read ${file}: ${messageOf(error)}; check the path and its permissions`,
+    );
   }
   if (list.unusedColumns.length > 0)
     process.stderr.write(plainLines([`${file}: these columns are not used: ${someOf(list.unusedColumns)}`]));

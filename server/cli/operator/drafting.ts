@@ -259,7 +259,11 @@ async function list(options: SendingOptions, command: Command): Promise<void> {
 async function planCoveredSigning(context: KeyContext, signed: LeaseDraft, { contract }: ChoiceOptions): Promise<Plan> {
   if (contract !== undefined) {
     const { isMatch, en } = leaseVerdict((await readDocument(contract)).hash, signed.terms.documentHash);
-    if (!isMatch) throw new Failure("Document_Differs", `${contract}: ${en} Nothing was signed.`);
+    if (!isMatch)
+      throw new Failure(
+        "Document_Differs",
+        `${contract}: ${en} Nothing was signed. Ask the operator for the document that the draft names.`,
+      );
   }
   const plan = await planSigning(context, signed);
   await coveringHolding(context, signed.terms.asset, openingAssets(signed.terms));

@@ -124,7 +124,10 @@ const present: Verb<VerbContext> = async (_options, context, portal) => {
 /** The requests that wait. Refuses a key that is no provider's, which would only see an empty list. */
 async function waiting({ contracts, signer }: KeyContext, portal: ApiClient): Promise<CredentialRequest[]> {
   if (!(await contracts.gate.isProvider(signer.address)))
-    throw new Failure("Credential_NotProvider", `the gate does not list ${signer.address} as a KYC provider`);
+    throw new Failure(
+      "Credential_NotProvider",
+      `the gate does not list ${signer.address} as a KYC provider; use a listed provider's key`,
+    );
   return await portal.list<CredentialRequest>("v1/credential-requests", "before", { state: "Requested" });
 }
 
@@ -153,7 +156,7 @@ const sign: Verb = async (options, context, portal) => {
 const decline: Verb = async ({ holder, reason, dryRun }, context, portal) => {
   demandNote(reason, "reason");
   if (!(await waiting(context, portal)).some((one) => one.holder === holder))
-    throw new Failure("Credential_NoRequest", `no request of ${holder} waits`);
+    throw new Failure("Credential_NoRequest", `no request of ${holder} waits; see: rackbond credential list`);
   if (dryRun === true) return { json: { holder, reason } };
   return resultOf([
     await portal.request<CredentialRequest>("POST", "v1/credential-requests/decline", { holder, reason }),

@@ -48,7 +48,10 @@ async function publish(options: Options, { contracts, deployment, signer, api }:
   const place = { chainId: deployment.chainId, facility: getAddress(options.facility) };
   const sponsor = await contracts.facility(place.facility).sponsor();
   if (sponsor !== signer.address)
-    throw new Failure("Prospectus_NotSponsor", `the sponsor is ${sponsor}, and this is the key of ${signer.address}`);
+    throw new Failure(
+      "Prospectus_NotSponsor",
+      `the sponsor is ${sponsor}, and this is the key of ${signer.address}; use the sponsor's key`,
+    );
   const path = `v1/facilities/${place.facility}`;
   const facility = await portal.request<Facility>("GET", path);
   const { versions } = await portal.request<{ versions: PublishedProspectus[] }>("GET", `${path}/prospectus`);
@@ -85,7 +88,10 @@ function prospectusIn(file: string, facility: Facility, version: number, beside:
     }
   } catch (error) {
     if (error instanceof Refusal && "en" in error.facts) throw error;
-    const message = error instanceof FileFault ? error.in(file) : `${file}: ${messageOf(error)}`;
+    const message =
+      error instanceof FileFault
+        ? error.in(file)
+        : `${file}: ${messageOf(error)}; correct the file, and publish it again`;
     throw new Failure("Prospectus_BadFile", message, { cause: error });
   }
 }

@@ -114,8 +114,9 @@ function isSame(known: PowerEvent, one: Announcement): boolean {
 export async function settledReport(book: Programmes, ven: Ven, chainId: number, eventId: bigint, clientName: string) {
   const event = itemOf(book.events, EVENT.label, eventId);
   const refuse = (why: string) => new Failure("Power_NoReport", `event ${eventId} cannot be reported: ${why}`);
-  if (event.kind === "Mining") throw refuse("mining has no baseline");
-  if (!Value.Check(ObjectIdSchema, event.name)) throw refuse("its name is not the id of an OpenADR event");
+  if (event.kind === "Mining") throw refuse("mining has no baseline; choose a curtailment event");
+  if (!Value.Check(ObjectIdSchema, event.name))
+    throw refuse("its name is not the id of an OpenADR event; choose one that was announced with --vtn");
   const all = book.commitments.filter((one) => one.eventId === event.eventId);
   const waiting = all.find(({ state }) => state === "Committed");
   if (waiting !== undefined) throw refuse(`commitment ${waiting.commitmentId} is not settled; settle it first`);
@@ -125,7 +126,7 @@ export async function settledReport(book: Programmes, ven: Ven, chainId: number,
       const [oneWh, otherWh] = [BigInt(sameDayWh!), BigInt(likeDaysWh!)];
       return { lotId: BigInt(lotId), baselineWh: oneWh < otherWh ? oneWh : otherWh, usedWh: BigInt(usedWh!) };
     });
-  if (lots.length === 0) throw refuse("no lot was settled for it");
+  if (lots.length === 0) throw refuse("no lot was settled for it; choose an event to which a lot was committed");
   const { startEpoch, endEpoch } = epochsOf(event);
   const reportName = `rackbond-${chainId}-event-${eventId}`;
   const hours = { startAt: Number(event.fromAt), hourCount: Number(endEpoch - startEpoch) };

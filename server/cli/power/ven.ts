@@ -153,7 +153,7 @@ export function openVen(settings: VenSettings): Ven {
       const names = programs.slice(0, 10).map(({ programName }) => quoted(programName));
       throw new Failure(
         "OpenAdr_NoProgram",
-        `${base.origin} shows this client no program ${quoted(idOrName)}; it shows ${names.join(", ") || "none"}`,
+        `${base.origin} shows this client no program ${quoted(idOrName)}; it shows ${names.join(", ") || "none"}; give one of them with --program`,
       );
     },
 

@@ -251,7 +251,11 @@ function inputIn(file: string): string {
   try {
     return decodeText(readAtMost(file, MAX_INPUT_BYTES)).trim().toLowerCase();
   } catch (error) {
-    throw new Failure("Config_NoInput", `cannot read ${file}: ${messageOf(error)}`, { cause: error });
+    throw new Failure(
+      "Config_NoInput",
+      `cannot read ${file}: ${messageOf(error)}; check the path and its permissions`,
+      { cause: error },
+    );
   }
 }
 

@@ -88,7 +88,8 @@ async function shareReading(given: Files & { gpu: string; hour: bigint; api: str
   const keys = readViewingKeys(given.keys);
   const reading = await readingOfGpu(given.api, given.gpu, given.hour);
   const what = `the reading of node ${reading.nodeId} in epoch ${reading.epoch}`;
-  if (reading.seal === undefined) throw new Failure("Seal_NotSealed", `${what} is open, and needs no key`);
+  if (reading.seal === undefined)
+    throw new Failure("Seal_NotSealed", `${what} is open, and needs no key; check it with: rackbond auditor hour`);
   const shared = derivedFrom(given.keys, () => keysFor(keys, [scopeOf(reading)]));
   try {
     withKey(reading, [...shared.values()][0]!);

@@ -61,7 +61,10 @@ async function keyHashesIn(file: string | undefined): Promise<Map<string, string
     throw new Failure("Config_Missing", "hostnames are in the lot's list of devices: set --devices, or give node ids");
   const { hosts, faults } = await readDeviceList(createReadStream(file), { folder: dirname(resolve(file)) }).catch(
     (error: unknown) => {
-      throw new Failure("Config_Devices", `cannot read ${file}: ${messageOf(error)}`);
+      throw new Failure(
+        "Config_Devices",
+        `cannot read ${file}: ${messageOf(error)}; check the path and its permissions`,
+      );
     },
   );
   const [fault] = faults;

@@ -133,7 +133,7 @@ async function submission(context: KeyContext, flags: Flags): Promise<Plan> {
   if (contracts.length !== leases.length)
     throw new Failure(
       "Config_Document",
-      `--contracts needs one file, or the word none, for each lease (${leases.length}), with spaces between them`,
+      `--contracts needs one file, or the word none, for each lease (${leases.length}), with spaces between them; give them in the order of the leases`,
     );
   const files = {
     contracts: await Promise.all(

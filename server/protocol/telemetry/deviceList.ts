@@ -136,7 +136,11 @@ export class DeviceListReader {
     if (this.#columns === undefined) return this.#takeHeader(row, line);
     if (row.length === 1 && row[0] === "") return true; // an empty line
     if (this.#names.length === MAX_LIST_DEVICES) {
-      this.fault(line, "DeviceList_TooMany", `the list has more than ${MAX_LIST_DEVICES} devices`);
+      this.fault(
+        line,
+        "DeviceList_TooMany",
+        `the list has more than ${MAX_LIST_DEVICES} devices; split it into several lots`,
+      );
       return false;
     }
     this.#takeDevice(row, line, this.#columns);
@@ -151,10 +155,15 @@ export class DeviceListReader {
         "DeviceList_Empty",
         this.#columns === undefined
           ? "the file is empty; it needs a header and one line per device"
-          : "there are no devices after the header",
+          : "there are no devices after the header; add one line for each",
       );
     for (const { hostname, line, key } of this.#hosts) {
-      if (key === undefined) this.fault(line, "DeviceList_NoKey", `no line has a valid key for the host ${hostname}`);
+      if (key === undefined)
+        this.fault(
+          line,
+          "DeviceList_NoKey",
+          `no line has a valid key for the host ${hostname}; add the key from: rackbond agent enrol`,
+        );
     }
     const isUsable = this.#faultCount === 0;
     return {
@@ -215,7 +224,11 @@ export class DeviceListReader {
 
   #takeDevice(row: string[], line: number, columns: Columns): void {
     if (row.length !== columns.count) {
-      this.fault(line, "DeviceList_BadRow", `the line has ${row.length} fields, but the header has ${columns.count}`);
+      this.fault(
+        line,
+        "DeviceList_BadRow",
+        `the line has ${row.length} fields, but the header has ${columns.count}; check its separators and quotes`,
+      );
       return;
     }
     const hostIndex = this.#hostOf(row[columns.hostname]!, line);
@@ -234,7 +247,11 @@ export class DeviceListReader {
     if (before !== undefined) {
       const isSerial = before.name === names.serial && this.#boards[before.index]?.serial === before.name;
       const rule = isSerial ? "; GPUs may share a serial only in one host, and each with its own UUID" : "";
-      this.fault(line, "DeviceList_Doubled", `${before.name} is already in line ${this.#lines[before.index]}${rule}`);
+      this.fault(
+        line,
+        "DeviceList_Doubled",
+        `${before.name} is already in line ${this.#lines[before.index]}${rule}; list each GPU once`,
+      );
       return;
     }
     if (columns.names.length > 1) this.#boards.push(names);
@@ -243,7 +260,7 @@ export class DeviceListReader {
       this.fault(
         line,
         "DeviceList_HostTooLarge",
-        `the host ${host.hostname} has more than ${MAX_HOST_DEVICES} devices`,
+        `the host ${host.hostname} has more than ${MAX_HOST_DEVICES} devices; check the column of host names`,
       );
     this.#names.push(name);
     this.#lines[index] = line;
@@ -288,7 +305,11 @@ export class DeviceListReader {
     if (text === "" || text === host.keyText) return;
     const { hostname } = host;
     if (host.keyText !== "") {
-      this.fault(line, "DeviceList_OtherKey", `${hostname} has a different key in an earlier line`);
+      this.fault(
+        line,
+        "DeviceList_OtherKey",
+        `${hostname} has a different key in an earlier line; give each host one key`,
+      );
       return;
     }
     host.keyText = text;
@@ -300,7 +321,7 @@ export class DeviceListReader {
         this.fault(
           line,
           "DeviceList_SharedKey",
-          `${hostname} has the same key as ${owner.hostname}; each host needs its own`,
+          `${hostname} has the same key as ${owner.hostname}; each host needs its own; enrol each host separately`,
         );
         return;
       }

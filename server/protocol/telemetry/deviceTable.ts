@@ -96,12 +96,16 @@ function takeChosen(reader: DeviceListReader, columns: ColumnChoice, onHeader: O
           places.map((place) => row[place]!),
           line,
         );
-      reader.fault(line, "DeviceList_BadRow", `the line has ${row.length} fields, but the header has ${width}`);
+      reader.fault(
+        line,
+        "DeviceList_BadRow",
+        `the line has ${row.length} fields, but the header has ${width}; check its separators and quotes`,
+      );
       return true;
     }
     const wrong = Object.values(columns).find((name) => name !== "" && placeIn(row, name) === -1);
     if (wrong !== undefined) {
-      const what = `the file has no column ${JSON.stringify(wrong)}; it has ${JSON.stringify(row.slice(0, 40))}`;
+      const what = `the file has no column ${JSON.stringify(wrong)}; it has ${JSON.stringify(row.slice(0, 40))}; name one of those`;
       reader.fault(line, "DeviceList_BadHeader", what);
       return false;
     }

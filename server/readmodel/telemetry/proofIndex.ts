@@ -102,7 +102,7 @@ export async function buildProofIndex(domain: Hex, dataHash: Hex, lines: AsyncIt
   if (rootOf(dataTree) !== dataHash) {
     throw new Failure(
       "Files_Corrupt",
-      `the reading set stored as ${dataHash} is damaged: its hash is ${rootOf(dataTree)}`,
+      `the reading set stored as ${dataHash} is damaged: its hash is ${rootOf(dataTree)}; restore it from another oracle or the archive`,
     );
   }
   return { epoch, dataTree, chunks, activities, ...placed(leaves.bytes(), readingOf) };

@@ -111,7 +111,12 @@ function buildApart(folder: string, domain: Hex, dataHash: Hex): Promise<ProofIn
     });
     worker.once("error", reject);
     worker.once("exit", () =>
-      reject(new Failure("Proofs_Failed", `the thread that prepares the proofs for ${dataHash} ended unexpectedly`)),
+      reject(
+        new Failure(
+          "Proofs_Failed",
+          `the thread that prepares the proofs for ${dataHash} ended unexpectedly; check the machine's free memory, and try again`,
+        ),
+      ),
     );
   });
 }

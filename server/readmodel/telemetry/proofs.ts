@@ -25,7 +25,7 @@ export async function indexFor(proofs: Proofs, { args }: PlacedReport): Promise<
   if (index === undefined) return undefined;
   const found = rootOf(index.tree);
   if (found === readingsRoot && index.epoch === BigInt(epoch)) return index;
-  const message = `the readings of epoch ${index.epoch} give the root ${found}, but the report on the chain has ${readingsRoot} for epoch ${epoch}`;
+  const message = `the readings of epoch ${index.epoch} give the root ${found}, but the report on the chain has ${readingsRoot} for epoch ${epoch}; check that hour with: rackbond audit`;
   throw new Failure("Epoch_NotReproduced", message);
 }
 

@@ -85,7 +85,7 @@ function archivedHour(set: ArchivedSet, domain: Hex, { args, reportHash, transac
   const differs = () =>
     new Failure(
       "Epoch_NotReproduced",
-      `the archived readings do not give the roots of epoch ${args.epoch} on the chain`,
+      `the archived readings do not give the roots of epoch ${args.epoch} on the chain; check that hour with: rackbond audit`,
     );
   if (tree.root !== args.readingsRoot || dataTree.root !== args.dataHash || top.epoch !== args.epoch) throw differs();
   const anchor = { leafCount, root: args.readingsRoot, reportHash, transactionHash };

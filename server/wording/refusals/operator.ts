@@ -3,10 +3,10 @@ import type { Sentences } from "./telling.ts";
 
 /** The refusals that operators, sponsors and lessees meet, in English, for the portal and the command line. */
 export const OPERATOR_REFUSALS = {
-  Registry_UnknownLot: (f) => `There is no lot ${f.text("lotId")}.`,
+  Registry_UnknownLot: (f) => `There is no lot ${f.text("lotId")}. Check the number.`,
   Registry_NotOperator: (f) =>
     `${f.text("caller")} is not the operator of this site or lot. Use the operator's account.`,
-  Registry_Retired: (f) => `Lot ${f.text("lotId")} is retired.`,
+  Registry_Retired: (f) => `Lot ${f.text("lotId")} is retired. Choose a lot that is in service.`,
   Registry_LienHeld: (f) => `Lot ${f.text("lotId")} is pledged to ${f.text("holder")}, which has to release it first.`,
   Registry_LienOffered: (f) =>
     `Lot ${f.text("lotId")} is offered to ${f.text("offeredTo")}. Take the offer back first.`,
@@ -14,10 +14,10 @@ export const OPERATOR_REFUSALS = {
     `Lot ${f.text("lotId")} is not offered to this facility. Its operator has to offer it.`,
   Facility_NotSponsor: (f) => `${f.text("caller")} is not the facility's sponsor. Use the sponsor's account.`,
   Facility_OverAdvance: (f) =>
-    `At most ${f.amount("limitAssets", "down")} can be drawn on lot ${f.text("lotId")} in all.`,
-  Facility_OverEscrow: (f) => `The facility has only ${f.amount("escrowAssets", "down")} left.`,
+    `At most ${f.amount("limitAssets", "down")} can be drawn on lot ${f.text("lotId")} in all. Draw less.`,
+  Facility_OverEscrow: (f) => `The facility has only ${f.amount("escrowAssets", "down")} left. Draw less.`,
   Facility_NotListed: (f) =>
-    `The facility lends only on the lots that it lists, and lot ${f.text("lotId")} is not one of them.`,
+    `The facility lends only on the lots that it lists, and lot ${f.text("lotId")} is not one of them. Choose a listed lot.`,
   Facility_ListedLeaseEnded: (f) =>
     `Lot ${f.text("lotId")} is listed with lease ${f.text("leaseId")}, which is over, in default or ends early. The facility needs every listed lot, so cancel it if this one was never drawn on.`,
   Facility_ListedLeaseOwes: (f) =>
@@ -31,15 +31,15 @@ export const OPERATOR_REFUSALS = {
   Facility_LeaseNotListed: (f) =>
     `The old facility lists lease ${f.text("leaseId")} of lot ${f.text("lotId")}. Refinance with a facility that lists it too.`,
   Facility_RentSuffices: (f) =>
-    `The lots earned ${f.amount("rentAssets", "down")} in 180 days, at least a tenth of their book value of ${f.amount("bookAssets", "down")}. The equity cannot enforce.`,
+    `The lots earned ${f.amount("rentAssets", "down")} in 180 days, at least a tenth of their book value of ${f.amount("bookAssets", "down")}. The equity cannot enforce. Wait for the rent to repay it.`,
   Facilities_BadListing: (f) =>
     `Lot ${f.text("lotId")} cannot be listed. List at most 100 lots in rising order, each with no lease or with its open take-or-pay lease in the facility's token.`,
   Facilities_BadDate: (f) =>
     `Payment date ${f.text("dateIndex")} does not fit. Give at most 600 dates from the first payment date on, on rising days at most 372 days apart, and one a month for level payments or 30/360.`,
   Facility_ClassShort: (f) =>
-    `A class has raised ${f.amount("raisedAssets", "down")} of the ${f.amount("neededAssets", "up")} that it needs.`,
+    `A class has raised ${f.amount("raisedAssets", "down")} of the ${f.amount("neededAssets", "up")} that it needs. Wait for more subscriptions.`,
   Facility_CannotPerform: (f) =>
-    `The draws can end only after the first draw, and before ${f.time("firstPaymentAt")} only by the sponsor.`,
+    `The draws can end only after the first draw, and before ${f.time("firstPaymentAt")} only by the sponsor. Draw first, and use the sponsor's account.`,
   Facility_LotOwned: (f) =>
     `Lot ${f.text("lotId")} belongs to the facility's investors, so it is not released. Buy it in its auction.`,
   Facility_LotOptioned: (f) =>
@@ -58,10 +58,10 @@ export const OPERATOR_REFUSALS = {
     `Operators still have a recourse of ${f.amount("assets", "up")} for lots that were sold. The payment dates have to pay it first.`,
   Facility_NotCallable: (f) =>
     f.text("callableAt") === "0"
-      ? "The facility's terms allow no early repayment. It can be unwound if the sponsor acquires every share."
-      : `The facility can be repaid early from ${f.time("callableAt")} on.`,
+      ? "The facility's terms allow no early repayment. It can be unwound if the sponsor acquires every share. Keep to the scheduled payments until then."
+      : `The facility can be repaid early from ${f.time("callableAt")} on. Keep to the scheduled payments until then.`,
   Facility_StaleValue: () =>
-    "The lots have no fresh value. That needs recent reports from the oracles, a valid curve, and then an appraisal.",
+    "The lots have no fresh value. That needs recent reports from the oracles, a valid curve, and then an appraisal. Try again after that.",
   Facility_RentAwaited: (f) =>
     `A payment date waits for the rent of lot ${f.text("lotId")}, until ${f.time("untilAt")} at the latest. Have that rent invoiced and paid, or try again then.`,
   Facility_WrongPrice: (f) =>
@@ -71,30 +71,32 @@ export const OPERATOR_REFUSALS = {
   Facilities_BadOwnership: () =>
     "A purchase has to list its lots and have no borrower, and a loan needs a borrower. List the lots, or correct the borrower.",
   Lease_Standstill: (f) =>
-    `Lease ${f.text("leaseId")} pays a facility that is in a standstill. Its default can be declared from ${f.time("untilAt")} on.`,
-  Lease_Unknown: (f) => `There is no lease ${f.text("leaseId")}.`,
+    `Lease ${f.text("leaseId")} pays a facility that is in a standstill. Its default can be declared from ${f.time("untilAt")} on. Try again then.`,
+  Lease_Unknown: (f) => `There is no lease ${f.text("leaseId")}. Check the number.`,
   Lease_NotOperator: (f) => `Only the operator of lot ${f.text("lotId")} can open its lease. Use that account.`,
   Lease_NotLessee: (f) => `${f.text("caller")} is not the lessee. Use the lessee's account.`,
   Lease_LotLeased: (f) => `Lot ${f.text("lotId")} has lease ${f.text("leaseId")}, which has to end first.`,
   Lease_WrongPayee: (f) => `The rent has to go to ${f.text("expected")} now. Draft the lease again.`,
   Lease_StartPassed: (f) => `The start, ${f.time("startAt")}, has passed. Draft the lease again.`,
-  Lease_TermsWithdrawn: () => "The lessee has voided its signature of these terms.",
-  Lease_Ended: (f) => `Lease ${f.text("leaseId")} has ended, or notice was given.`,
-  Lease_NotDue: (f) => `The month ends ${f.time("untilAt")}. It can be invoiced when its last hour is final.`,
-  Lease_NotOwed: (f) => `Lease ${f.text("leaseId")} owes nothing for that month.`,
-  Lease_CureOpen: (f) => `The lessee may still pay until ${f.time("untilAt")}.`,
-  Lease_EscrowPays: (f) => `The escrow of lease ${f.text("leaseId")} covers that invoice, so there is no default.`,
+  Lease_TermsWithdrawn: () => "The lessee has voided its signature of these terms. Draft the lease again.",
+  Lease_Ended: (f) => `Lease ${f.text("leaseId")} has ended, or notice was given. No action is needed.`,
+  Lease_NotDue: (f) =>
+    `The month ends ${f.time("untilAt")}. It can be invoiced when its last hour is final. Try again then.`,
+  Lease_NotOwed: (f) => `Lease ${f.text("leaseId")} owes nothing for that month. Check the month against its invoices.`,
+  Lease_CureOpen: (f) => `The lessee may still pay until ${f.time("untilAt")}. Declare the default after that.`,
+  Lease_EscrowPays: (f) =>
+    `The escrow of lease ${f.text("leaseId")} covers that invoice, so there is no default. Have it paid from the escrow.`,
   Lease_DepositSecures: (f) =>
-    `Lease ${f.text("leaseId")} owes at most a hundredth of its deposit beyond the cure period, so there is no default before its end.`,
+    `Lease ${f.text("leaseId")} owes at most a hundredth of its deposit beyond the cure period, so there is no default before its end. Ask the lessee to pay the rest.`,
   Lease_SmallRest: (f) =>
-    `Lease ${f.text("leaseId")} owes at most a hundredth of a month's rent beyond the cure period, so there is no default before its end.`,
-  Lease_InDefault: (f) => `Lease ${f.text("leaseId")} is in default already.`,
-  Lease_TooEarly: (f) => `This is possible from ${f.time("earliestAt")} on.`,
+    `Lease ${f.text("leaseId")} owes at most a hundredth of a month's rent beyond the cure period, so there is no default before its end. Ask the lessee to pay the rest.`,
+  Lease_InDefault: (f) => `Lease ${f.text("leaseId")} is in default already. No action is needed.`,
+  Lease_TooEarly: (f) => `This is possible from ${f.time("earliestAt")} on. Try again then.`,
   Facility_StaleRate: () => "The facility's token has no fresh exchange rate. Draw when its feed has a new price.",
   Facilities_BadFloating: (f) =>
     `The floating coupon of class ${f.text("classIndex")} does not fit. Have a rate of its index published first, give it a cap above 0, not below its floor and at most 100 % with the spread, and no level payments.`,
   Facilities_BadShrinking: () =>
-    "A shrinking reserve needs a part of the debt of at most 100 %, and a floor of at most its target.",
+    "A shrinking reserve needs a part of the debt of at most 100 %, and a floor of at most its target. Correct these in the deal file.",
   Lease_BadSteps: () =>
     "Rent in steps needs a take-or-pay lease and 1 to 10 steps in rising months of its term. Only the first six months can be free, and a step can change the rent by 2.5 % for each month since the one before.",
   Lease_StepsUnderLien: (f) =>
@@ -110,13 +112,15 @@ export const OPERATOR_REFUSALS = {
   Currencies_NoAnswer: (f) => `The price feed ${f.text("feed")} did not answer. Try again with more gas.`,
   Rates_BadRate: () => "A reference rate needs a name, and must lie between −100 % and 100 %.",
   Maintenance_NotLessee: (f) =>
-    `Only the lessee of lease ${f.text("leaseId")} can agree to maintenance or curtailment.`,
+    `Only the lessee of lease ${f.text("leaseId")} can agree to maintenance or curtailment. Use that account.`,
   Maintenance_NotOperator: (f) =>
-    `Only the operator of the lot of lease ${f.text("leaseId")} can announce maintenance.`,
+    `Only the operator of the lot of lease ${f.text("leaseId")} can announce maintenance. Use that account.`,
   Maintenance_BadHours: (f) => `The hours must be above ${f.text("agreedCount")}, and at most ${f.text("maxCount")}.`,
   Maintenance_BadWindow: (f) => `The window must lie between ${f.time("earliestAt")} and ${f.time("latestAt")}.`,
-  Maintenance_Overlap: (f) => `The window overlaps the one from ${f.time("fromAt")} to ${f.time("untilAt")}.`,
-  Maintenance_TooManyWindows: (f) => `A month can have at most ${counted(f.text("maxCount"), "window")}.`,
+  Maintenance_Overlap: (f) =>
+    `The window overlaps the one from ${f.time("fromAt")} to ${f.time("untilAt")}. Choose other hours.`,
+  Maintenance_TooManyWindows: (f) =>
+    `A month can have at most ${counted(f.text("maxCount"), "window")}. Move the work to another month.`,
   Bonds_UnderRequired: (f) =>
     `The performance deposit has to hold ${f.amount("requiredAssets", "up")} while it is relied on.`,
 } satisfies Sentences;

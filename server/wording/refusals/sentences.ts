@@ -34,20 +34,22 @@ const statusText = (f: FactFormatter) => statusIn(f, STATUSES);
 
 const OWN = {
   // What was typed
-  Config_NoNumber: (f) => `"${f.text("text")}" is not a whole number.`,
-  Config_NoChoice: (f) => `"${f.text("text")}" is none of these: ${f.text("choices")}.`,
+  Config_NoNumber: (f) => `"${f.text("text")}" is not a whole number. Write only digits.`,
+  Config_NoChoice: (f) => `"${f.text("text")}" is none of these: ${f.text("choices")}. Choose one of them.`,
   Config_NoValue: (f) => `Give a value for "${f.text("name")}".`,
   Invest_WhichFacility: (f) =>
     `There are ${counted(f.text("facilityCount"), "facility", "facilities")}. Name the class by its symbol.`,
   Invest_UnknownFacility: () => "The deployment has no such facility. Check the address.",
-  Invest_UnknownClass: (f) => `The facility has ${counted(f.text("classCount"), "class", "classes")}, counted from 0.`,
+  Invest_UnknownClass: (f) =>
+    `The facility has ${counted(f.text("classCount"), "class", "classes")}, counted from 0. Choose one of them.`,
   Invest_WhichClass: (f) =>
     f.text("classCount") === "0"
       ? `No class has the symbol ${f.text("symbol")}.`
       : `Several classes have the symbol ${f.text("symbol")}. Name the facility too.`,
   Invest_WhichMarket: () => "This does not name one lending market. Give the class of its collateral, or its id.",
   // Wallets and permission
-  Wallet_NotEnough: (f) => `You need ${f.amount("askedUnits", "up")}; you have ${f.number("heldUnits", "down")}.`,
+  Wallet_NotEnough: (f) =>
+    `You need ${f.amount("askedUnits", "up")}; you have ${f.number("heldUnits", "down")}. Add the difference, or choose a lower amount.`,
   ERC20InsufficientBalance: () => "The account has less of the token than this takes. Choose a lower amount.",
   ERC20InsufficientAllowance: () =>
     "The contract may not take this much of your token. Begin again, so that the approval comes first.",
@@ -55,13 +57,13 @@ const OWN = {
   SafeERC20FailedOperation: () =>
     "The token refused the payment. Check your balance, and whether its issuer blocks your account.",
   ERC7943CannotReceive: (f) =>
-    `${f.text("account")} has no permission to hold shares. It needs a valid credential from a KYC provider.`,
+    `${f.text("account")} has no permission to hold shares. It needs a valid credential from a KYC provider. Request one first.`,
   ERC7943CannotSend: (f) =>
     `${f.text("account")} may not move its shares: it is frozen, or its credential is no longer valid. Ask the KYC provider.`,
   ERC7943CannotTransfer: () =>
     "The rules of the class do not allow this transfer. Both accounts need a valid credential, and the shares must not be frozen or locked.",
   ERC7943InsufficientUnfrozenBalance: (f) =>
-    `You need ${f.number("amount", "up", "asset")} shares that are not frozen; you have ${f.number("unfrozen", "down", "asset")}.`,
+    `You need ${f.number("amount", "up", "asset")} shares that are not frozen; you have ${f.number("unfrozen", "down", "asset")}. Move fewer, or ask the platform about the freeze.`,
   // Names
   Profile_BadName: () =>
     "This name would not be shown. Use letters of one alphabet, digits and plain punctuation, and nothing that looks like an address.",
@@ -69,13 +71,15 @@ const OWN = {
   Profile_TooLong: (f) =>
     `The text has ${counted(f.text("byteCount"), "byte")}; at most ${f.text("maxCount")} fit. Shorten it.`,
   // Classes
-  ClassToken_NothingToClaim: () => "There is nothing to claim. Interest and principal come on the next payment date.",
-  ClassToken_LockedUp: (f) => `These shares are locked until ${f.time("unlockAt")}.`,
+  ClassToken_NothingToClaim: () =>
+    "There is nothing to claim. Interest and principal come on the next payment date. Try again then.",
+  ClassToken_LockedUp: (f) => `These shares are locked until ${f.time("unlockAt")}. Try again then.`,
   ClassToken_TooManyHolders: (f) =>
-    `The class has its ${counted(f.text("maxHolderCount"), "holder")}. A new one can join only when another leaves.`,
-  ClassToken_NoSeatKept: () => "The class keeps no seat for this account, so there is none to free.",
+    `The class has its ${counted(f.text("maxHolderCount"), "holder")}. A new one can join only when another leaves. Wait for that, or choose another class.`,
+  ClassToken_NoSeatKept: () =>
+    "The class keeps no seat for this account, so there is none to free. No action is needed.",
   Facility_WrongState: () =>
-    "The facility does not allow this in its present state. It takes subscriptions only while it raises money, and refunds only after a raise failed.",
+    "The facility does not allow this in its present state. It takes subscriptions only while it raises money, and refunds only after a raise failed. Check its state on its page.",
   Facility_Paused: () => "The facility is paused. Try again when it is resumed.",
   Facility_NoAmount: () => "The amount must be more than zero.",
   Facility_RaiseOver: (f) =>
@@ -84,7 +88,8 @@ const OWN = {
     `Only ${f.amount("openAssets", "down")} of this class are still open. Subscribe that much or less.`,
   Facility_Reserved: (f) =>
     `This facility is a loan, so only its borrower ${f.text("borrower")} can subscribe to the equity. Choose a senior class.`,
-  Facility_NothingToRefund: () => "This account has no subscription to take back.",
+  Facility_NothingToRefund: () =>
+    "This account has no subscription to take back. Use the account that holds the shares.",
   // Values
   Valuation_Stale: () => "The facility has no valid value now. Try again after its next appraisal.",
   Valuation_DrawsOpen: () => "This class has no price while its sponsor draws. Try again when the facility performs.",
@@ -96,14 +101,17 @@ const OWN = {
   Valuation_Held: (f) =>
     `The value of the facility jumped, so it is on hold until ${f.time("heldUntilAt")}. Try again then.`,
   Valuation_BadPrice: () => "These shares have no price that a loan can be based on. You can still repay.",
-  ClassPrice_NotDrawn: () => "Nobody can borrow on these shares until their facility has ended its draws.",
+  ClassPrice_NotDrawn: () =>
+    "Nobody can borrow on these shares until their facility has ended its draws. Try again then.",
   Facility_NotAsSeen: () => "The lot or its lease has changed since you looked. Check its escrow, and bid again.",
   ClassPrice_SequencerDown: () =>
     "The chain was down a short while ago, so its prices are not used yet. Try again later.",
   // The exchange
   ShareExchange_NotFillable: (f) => `This order cannot be filled: ${statusText(f)}. Choose another one.`,
-  Order_NotFillable: (f) => `The order book does not take this order: ${statusText(f)}.`,
-  ShareExchange_WrongShares: (f) => `Only ${f.number("openShares", "down", "asset")} shares of this order are left.`,
+  Order_NotFillable: (f) =>
+    `The order book does not take this order: ${statusText(f)}. Correct that, and sign a new order.`,
+  ShareExchange_WrongShares: (f) =>
+    `Only ${f.number("openShares", "down", "asset")} shares of this order are left. Take that many or fewer.`,
   ShareExchange_OtherAsset: (f) =>
     `An order with accrued interest must be in the token of its class, ${f.text("classAsset")}. Ask for a new order.`,
   ShareExchange_OverLimit: (f) =>
@@ -111,76 +119,80 @@ const OWN = {
   ShareExchange_UnderLimit: (f) =>
     `The trade now brings ${f.amount("assets", "down")}, less than your limit of ${f.number("limitAssets", "up")}. Begin again for a new quote.`,
   ShareExchange_SameAccount: () => "This is your own order. Cancel it instead.",
-  ShareExchange_NotMaker: (f) => `Only ${f.text("maker")}, who signed this order, can cancel it.`,
-  ShareExchange_NonceNotAbove: () => "These orders are cancelled already.",
+  ShareExchange_NotMaker: (f) => `Only ${f.text("maker")}, who signed this order, can cancel it. Use that account.`,
+  ShareExchange_NonceNotAbove: () => "These orders are cancelled already. No action is needed.",
   Order_NoPrice: () => "At this price the whole order is worth nothing. Raise the price or the number of shares.",
   Order_TooMany: (f) =>
     `The order book takes ${counted(f.text("maxCount"), "open order")} of one account. Cancel some first.`,
   Order_TooShort: () => "An order in the book must be valid for at least five minutes.",
   Order_LoanEquity: () => TRADE_REFUSAL_WORDS.Order_LoanEquity.en,
   Order_Unwound: () => TRADE_REFUSAL_WORDS.Order_Unwound.en,
-  Order_TooLong: () => "An order in the book can be valid for at most ninety days.",
+  Order_TooLong: () => "An order in the book can be valid for at most ninety days. Choose an earlier expiry.",
   Config_NoOrder: () => "Give the hash of one order, or choose all orders.",
   Invest_BookTooThin: (f) =>
     `The order book has ${f.amount("offeredShares", "down")} within your limit price. Trade fewer, change the limit, or place an order.`,
   // The vault
-  Invest_NoVaultShares: () => "There is nothing to redeem: you have no shares of the vault, or asked for none.",
+  Invest_NoVaultShares: () =>
+    "There is nothing to redeem: you have no shares of the vault, or asked for none. Check the account and the number of shares.",
   Vault_Paused: () => "The vault takes no deposits at the moment. You can still redeem and claim.",
   Invest_OverDeposit: (f) =>
-    `The vault takes at most ${f.amount("maxAssets", "down")} from you now. It takes nothing while a class in it has no valid value.`,
+    `The vault takes at most ${f.amount("maxAssets", "down")} from you now. It takes nothing while a class in it has no valid value. Deposit less, or try again later.`,
   Vault_Suspended: (f) =>
-    `The guardian has suspended redemptions until ${f.time("untilAt")}. Requests keep their places until then.`,
+    `The guardian has suspended redemptions until ${f.time("untilAt")}. Requests keep their places until then. Try again after that time.`,
   Vault_SuspensionTooSoon: (f) =>
     `Redemptions must be open for three days between two suspensions. Try again from ${f.time("nextAt")} on.`,
   Vault_NotDrawn: (f) =>
     `The vault holds the class ${f.text("classToken")} at par. Try again when its facility has ended its draws.`,
-  Vault_NoShares: () => "The amount is too small for any part of a vault share.",
+  Vault_NoShares: () => "The amount is too small for any part of a vault share. Choose a larger amount.",
   Vault_OverLimit: () => "The vault cannot hold this much. Deposit less.",
   Vault_TooFewShares: () =>
     "The vault's deposit price has risen since you saw it. Check the price, then deposit again.",
   Vault_SeniorsShort: () =>
     "The vault's senior classes are worth much less than they are owed, so it takes no deposit. Try again when they have recovered.",
   Vault_ResidualClass: () => "A vault for senior classes cannot list equity. Choose a senior class.",
-  Vault_Worthless: () => "The vault is worth nothing at the moment, so its shares have no price.",
+  Vault_Worthless: () =>
+    "The vault is worth nothing at the moment, so its shares have no price. Wait until its holdings have a value again.",
   Vault_ExitTooLow: (f) =>
-    `The vault's redemption price is too far below its deposit price to pay this batch. The next step is possible from ${f.time("nextStepAt")}; redeemers can cancel.`,
+    `The vault's redemption price is too far below its deposit price to pay this batch. The next step is possible from ${f.time("nextStepAt")}. Wait for that step, or cancel your request.`,
   Vault_NotApproved: (f) => `You may not act for ${f.text("account")} in the vault. Use that account.`,
   Vault_TooManyRequests: () => "You have too many open requests. Claim those that were paid, then ask again.",
   Vault_NothingPending: () => "None of your shares wait in the queue. If they were paid, claim the money.",
-  Vault_NotOffered: () => "The vault does not offer this class, or has sold it already.",
-  Vault_PriceAbove: (f) => `The shares cost ${f.amount("paidAssets", "up")}, which is above the limit.`,
-  Vault_NothingCancelled: () => "There are no cancelled shares to take back.",
+  Vault_NotOffered: () => "The vault does not offer this class, or has sold it already. Check the vault's holdings.",
+  Vault_PriceAbove: (f) =>
+    `The shares cost ${f.amount("paidAssets", "up")}, which is above the limit. Raise the limit, or wait for a lower price.`,
+  Vault_NothingCancelled: () => "There are no cancelled shares to take back. Cancel a waiting request first.",
   Invest_NothingReady: () =>
-    "The vault has paid nothing that you could claim. A request is paid when its batch is an hour old and the vault has cash.",
+    "The vault has paid nothing that you could claim. A request is paid when its batch is an hour old and the vault has cash. Try again then.",
   // Lending markets
-  Invest_NoIncome: () => "Your collateral has no income to claim. It comes on the next payment date.",
+  Invest_NoIncome: () => "Your collateral has no income to claim. It comes on the next payment date. Try again then.",
   Market_Unhealthy: (f) =>
     `You would owe ${f.amount("owedAssets", "up")}, and your collateral allows ${f.number("maxAssets", "down")}. Borrow less, repay, or post more collateral.`,
   Market_Healthy: () =>
-    "This loan owes no more than its collateral allows, so it can be neither flagged nor liquidated.",
+    "This loan owes no more than its collateral allows, so it can be neither flagged nor liquidated. Choose a loan that is above its limit.",
   Market_AlreadyFlagged: () =>
-    "This loan is flagged. Its asked price can be lowered once an hour. At the mark after haircuts, the flag can be renewed after twelve hours, unless the sale started there.",
-  Market_NotFlagged: () => "This loan has no flag to remove.",
+    "This loan is flagged. Its asked price can be lowered once an hour. At the mark after haircuts, the flag can be renewed after twelve hours, unless the sale started there. Bid now, or wait for the next step.",
+  Market_NotFlagged: () => "This loan has no flag to remove. No action is needed.",
   Shares_PaidSince: () =>
     "The class has paid its holders since you saw the price, so the shares are worth less. Look at the price again.",
   Market_PriceAbove: () =>
     "The collateral costs more than your limit, or without one more than its mark after haircuts. Raise the limit, or wait for the next step.",
   Lease_CurtailmentNotCapped: () =>
-    "This deployment runs on contracts from before version 0.3.0, which excuse all curtailed time. There is nothing to agree to.",
+    "This deployment runs on contracts from before version 0.3.0, which excuse all curtailed time. There is nothing to agree to. No action is needed.",
   Market_TakesNoBids: () =>
-    "This market runs on contracts from before version 0.3.0, which have no steps and no limit for a bid. Its keeper flags and liquidates loans.",
+    "This market runs on contracts from before version 0.3.0, which have no steps and no limit for a bid. Its keeper flags and liquidates loans. Leave this loan to the keeper.",
   Market_NoBorrower: () =>
     "Your wallet's node does not have the event that names this borrower. Try again in a moment.",
   Market_MayNotHold: (f) =>
-    `${f.text("account")} cannot own these shares. It needs a valid credential, and a seat if the class limits its holders.`,
+    `${f.text("account")} cannot own these shares. It needs a valid credential, and a seat if the class limits its holders. Check its credential first.`,
   Market_NotEnoughLiquidity: () =>
     "The market has less money available than this. Choose a lower amount, or wait until borrowers repay.",
   Market_NotEnoughShares: () =>
     "This is more than you have posted, lent or borrowed in this market. Choose a lower amount, or all.",
-  Market_NotOneAmount: () => "There is nothing to move: the amount, your debt or your loan in this market is zero.",
+  Market_NotOneAmount: () =>
+    "There is nothing to move: the amount, your debt or your loan in this market is zero. Check the amount and your position.",
   Market_TooMuchCollateral: () => "The market cannot hold this much collateral. Post less.",
   Market_BorrowingPaused: () => "New loans are stopped in this market. You can still repay and withdraw.",
-  Market_NoIncome: () => "The collateral of this market pays no income.",
+  Market_NoIncome: () => "The collateral of this market pays no income. Check that you chose the right market.",
   Market_IncomeNotLoanToken: () => "The income is in another token than the debt. Pay it out instead.",
   Market_NotAuthorized: (f) => `You may not act for ${f.text("onBehalf")} in this market. Use that account.`,
 } satisfies Sentences;

@@ -183,7 +183,7 @@ describe("rackbond invest", function () {
   it("a refusal is a sentence first, with amounts in whole tokens", async () => {
     const { code, said } = await run("npm run rackbond -- invest supply --amount 103.02", stage.world.cast.trustee);
     expect(code).to.equal(1);
-    expect(said).to.match(/^rackbond: You need 103\.02 tUSD; you have [\d.]+\.\n {2}Invest_NotEnough: /);
+    expect(said).to.match(/^rackbond: You need 103\.02 tUSD; you have [\d.]+\. Add .*\n {2}Invest_NotEnough: /);
   });
 
   it("a dry run refuses what the run refuses, also behind an approval that is not given yet", async () => {

@@ -67,12 +67,12 @@ describe("operator: the list of devices", () => {
     const rule = "GPUs may share a serial only in one host, and each with its own UUID";
     const { faults } = await read(["uuid,serial,ueid,hostname,node_point", ...rows].join("\n"));
     expect(faults.map(({ line, code, what }) => `${line} ${code} ${what}`)).to.deep.equal([
-      `3 DeviceList_Doubled 1654923000101 is already in line 2; ${rule}`,
-      `4 DeviceList_Doubled 1654923000101 is already in line 2; ${rule}`,
-      `5 DeviceList_Doubled ${ueid} is already in line 2`,
-      `6 DeviceList_Doubled ${uuid("1")} is already in line 2`,
+      `3 DeviceList_Doubled 1654923000101 is already in line 2; ${rule}; list each GPU once`,
+      `4 DeviceList_Doubled 1654923000101 is already in line 2; ${rule}; list each GPU once`,
+      `5 DeviceList_Doubled ${ueid} is already in line 2; list each GPU once`,
+      `6 DeviceList_Doubled ${uuid("1")} is already in line 2; list each GPU once`,
       "7 Device_BadName 1.65492E+12 is what a spreadsheet left of a serial number; make the column's format text and enter the number again",
-      `8 DeviceList_Doubled ${ueid} is already in line 2`,
+      `8 DeviceList_Doubled ${ueid} is already in line 2; list each GPU once`,
     ]);
   });
 
@@ -112,8 +112,8 @@ describe("operator: the list of devices", () => {
     const rows = [`1654923000101,one,${ONE}`, "1654923000101.0,one,", "1.654923000101E12,one,", "1.65E+12,one,"];
     const { faults } = await read(["serial,hostname,node_point", ...rows].join("\n"));
     expect(faults.map(({ line, what }) => `${line}: ${what}`)).to.deep.equal([
-      "3: 1654923000101 is already in line 2",
-      "4: 1654923000101 is already in line 2",
+      "3: 1654923000101 is already in line 2; list each GPU once",
+      "4: 1654923000101 is already in line 2; list each GPU once",
       "5: 1.65E+12 is what a spreadsheet left of a serial number; make the column's format text and enter the number again",
     ]);
   });
@@ -155,7 +155,7 @@ describe("operator: the list of devices", () => {
     const list = await read(["serial,hostname,node_point", ...rows].join("\n"), 10);
     expect(list.faults).to.have.length(10);
     expect(list.faultCount).to.equal(4999);
-    expect(list.faults[0]?.what).to.equal("ABC-001 is already in line 2");
+    expect(list.faults[0]?.what).to.equal("ABC-001 is already in line 2; list each GPU once");
   });
 
   it("refuses more devices of one host than a reading can hold", async () => {

@@ -67,7 +67,7 @@ describe("rackbond compute", function () {
       [s.bob, `buy --series ${series} ${hours} --price 1.99`, /at 2 \w+ is above the limit of 1.99 /],
       [s.bob, `buy --series ${series} ${hours} --gpus 3 --price 2`, /Only 2 GPUs are free/],
       [s.bob, `buy --series ${series} --hours 1 --price 2`, /Choose a full hour from 2026-01-01 00:00 UTC/],
-      [saver, `buy --series ${series} ${hours} --price 2`, /You need 4 \w+; you have 0\.\s+Compute_NoMoney/],
+      [saver, `buy --series ${series} ${hours} --price 2`, /You need 4 \w+; you have 0\. Add .*\s+Compute_NoMoney/],
       [s.bob, `buy --series abcdef ${hours} --price 2`, /"abcdef": There is no such series/],
       [s.bob, `bid --series ${series} --price 2`, /no auction that is open/],
       [s.bob, `order --series ${series} --hours 2 --price 0.5 --key ${file("key.pub")}`, /must be at least 1 /],

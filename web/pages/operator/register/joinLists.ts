@@ -50,14 +50,18 @@ export function joinLists(given: readonly ListFile[], options: ListOptions): Joi
     starts.push({ file: name, line: start });
     try {
       if (!NAME_COLUMNS.some((column) => header.includes(column))) {
-        reader.fault(lastLine, "DeviceList_BadHeader", "the file needs a header with the column uuid or serial");
+        reader.fault(
+          lastLine,
+          "DeviceList_BadHeader",
+          "the file needs a header with the column uuid or serial; add one",
+        );
         return;
       }
       readDeviceRows(bytes, (row, line, titles) => {
         lastLine = start + line;
         if (titles !== undefined) return true;
         if (row.length === header.length) return take((column) => row[header.indexOf(column)] ?? "", lastLine);
-        const what = `the line has ${counted(row.length, "field")}, but the header has ${header.length}`;
+        const what = `the line has ${counted(row.length, "field")}, but the header has ${header.length}; check its separators and quotes`;
         reader.fault(lastLine, "DeviceList_BadRow", what);
         return true;
       });
