@@ -196,7 +196,7 @@ describe("an auditor", function () {
 
   it("sees on a facility's page that each lot has its bond", async () => {
     await page.goto(`/facilities/${stage.performing}#/collateral`);
-    const bonds = page.getByRole("region", { name: "Operators' bonds" }).locator("tbody tr");
+    const bonds = page.getByRole("region", { name: "Operators' performance deposits" }).locator("tbody tr");
     await bonds.first().waitFor({ timeout: SHOWN_MS });
     for (const row of await bonds.allInnerTexts()) expect(row).to.contain("Enough");
   });

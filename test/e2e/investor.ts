@@ -65,20 +65,37 @@ describe("investor's story", function () {
     return said;
   };
 
-  it("reads how a facility's four figures come about, what can go wrong, and who its sponsor says it is", async () => {
+  it("reads how a facility's figures come about, what can go wrong, and who its sponsor says it is", async () => {
     await page.goto(`/facilities/${stage.performing}`);
     await shown("(self-declared)");
     await shown("Without accrued interest");
     const text = await shown("This is a local test chain.");
-    expect(text).to.match(/Senior yield\s+\d{1,2}\.\d\d%\s+Your yearly return if you pay [01]\.\d{4} a share/);
     expect(text).to.match(
-      /Net asset value\s+\S+ tUSD\s+GPU lots with their future rent \(.+\), cash \(.+\) and unpaid/,
+      /Collateral value\s+\S+ tUSD\s+GPU lots with their future rent \(.+\), cash \(.+\) and unpaid/,
     );
     expect(text).to.match(/Reserve\s+\S+ tUSD\s+Cash that pays the senior class when rent is short/);
     expect(text).to.match(/Debt service coverage\s+\d\.\d\d×\s+Rent after fees \(.+\) divided by/);
     expect(text).to.contain("Purchase: the investors own the hardware");
-    expect(text).to.match(/What can go wrong[^]+The net asset value can fall by \d+%/);
+    expect(text).to.match(/What can go wrong[^]+The collateral value can fall by \d+%/);
     expect(text).to.match(/Demo Sponsor\s*\(self-declared\)\s+0x\w{4}…\w{4}/);
+  });
+
+  it("finds the yield of the best ask, the ratios and the main risk on a phone's first screen", async () => {
+    await page.goto("/trade");
+    const asks = page.getByRole("region", { name: "Asks" }).getByText(/^\d+\.\d\d%$/);
+    await asks.first().waitFor();
+    const best = Math.max(...(await asks.allInnerTexts()).map(parseFloat));
+    const phone = await stage.visit(`/facilities/${stage.performing}`, { width: 390, height: 844 });
+    const offer = phone.page.getByRole("region", { name: "RB1A", exact: true });
+    const risk = (await offer.locator("p", { hasText: "Main risk" }).boundingBox())!;
+    expect(risk.y + risk.height).to.be.below(844);
+    const text = await offer.innerText();
+    expect(/Yield at the ask\s+([\d.]+)%/.exec(text)![1]).to.equal(best.toFixed(2));
+    expect(text).to.match(/% of par\s+100\.\d\d%[^]+Maturity\s+\w+ \d+, 20\d\d[^]+Loan to value\s+\d[^]+DSCR\s+\d/);
+    const equity = phone.page.getByRole("region", { name: "RB1R", exact: true });
+    await equity.getByRole("link", { name: "Buy" }).waitFor();
+    expect(await equity.innerText()).to.match(/% a year[^]+Total loss[^]+Buy/);
+    await phone.context.close();
   });
 
   it("is offered a loan's senior class, and not its equity", async () => {
@@ -86,6 +103,7 @@ describe("investor's story", function () {
     await stage.job.demo!.admit(new Wallet(id("an operator")).address, "operator");
     await page.goto(`/facilities/${stage.funding}`);
     await shown("Loan: the operator owns the hardware");
+    await shown("Main risk");
     expect(await page.getByRole("main").getByRole("link", { name: "Buy", exact: true }).count()).to.equal(1);
     await page.goto(`/trade?class=${await contracts().facility(stage.funding).classToken(1)}`);
     expect(await shown("is not traded here")).to.not.contain("Order book");
@@ -93,7 +111,7 @@ describe("investor's story", function () {
 
   it("is told in words what it lacks, then subscribes to a facility that raises", async () => {
     await page.goto(`/facilities/${stage.raising}`);
-    expect(await shown("if you subscribe at 1.00 a share")).to.match(/Senior yield\s+\d{1,2}\.\d\d%/);
+    expect(await shown("Yield at par")).to.match(/Yield at par\s+\d{1,2}\.\d\d%/);
     await field("Amount").fill("1000103.02");
     const { dialog, failed } = await open("Subscribe");
     expect(await failed.innerText()).to.include("You need 1,000,103.02 tUSD; you have 1,000,000.");

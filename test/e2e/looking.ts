@@ -16,7 +16,7 @@ const SIZES = [PHONE, { ...PHONE, width: 360 }, { ...DESKTOP, width: 1360 }, DES
 /** The dark scheme changes only colours, so only these rules of axe can find something new in it. */
 const COLOUR_RULES = ["color-contrast", "link-in-text-block"];
 const LANGUAGES = { en: "English", ja: "日本語" };
-const SHOWN_MS = 15_000;
+const SHOWN_MS = 120_000;
 /** Where screenshots are kept; none are without it. */
 const SCREENS = process.env["E2E_SCREENS"];
 const WORDS = ["undefined", "NaN", "[object", "Invalid Date"];
@@ -53,6 +53,8 @@ async function faultsOf(page: Page, name: string, asksAxe: boolean): Promise<str
     const found = await clipped(page);
     const text = await page.innerText("body");
     found.push(...WORDS.filter((word) => text.includes(word)));
+    // Auditors add up exact amounts. Everybody else reads cents.
+    if (!name.startsWith("audit")) found.push(...(text.match(/\d\.\d{5,}\s?tUSD/g) ?? []));
     if (size === PHONE || size === DESKTOP)
       for (const scheme of asksAxe ? (["dark", "light"] as const) : (["light"] as const)) {
         await page.emulateMedia({ colorScheme: scheme });

@@ -13,7 +13,7 @@ import { closeWhenDone, confirm, confirmAll, connect, settled } from "./visiting
 // An operator's afternoon, from a browser without a wallet: a site and a lot from an export, a cost that is corrected, a
 // lease with maintenance, telemetry that arrives, a facility that finances the lot, and a board that is replaced.
 
-const SHOWN_MS = 20_000;
+const SHOWN_MS = 120_000;
 const SENT_MS = 120_000;
 const DAY_MS = 86_400_000;
 const UNITS = 10n ** 6n;

@@ -72,6 +72,7 @@ import type {
   MaintenanceSchema,
   WaitingRentSchema,
 } from "../../server/schemas/operators.ts";
+import type { EquityOutcomesSchema } from "../../server/schemas/outcomes.ts";
 import type { FindingsSchema } from "../../server/schemas/papers.ts";
 import type { PaymentFlowSchema } from "../../server/schemas/paymentFlow.ts";
 import type {
@@ -173,6 +174,7 @@ export interface Answers {
   "/v1/facilities/:address/listing": Static<typeof FacilityListingSchema>;
   "/v1/facilities/:address/lot-values": Page<Static<typeof LotValueSchema>>;
   "/v1/facilities/:address/next-payment": Static<typeof NextPaymentSchema>;
+  "/v1/facilities/:address/outcomes": Static<typeof EquityOutcomesSchema>;
   "/v1/facilities/:address/payments": Page<Static<typeof PaymentSchema>>;
   "/v1/facilities/:address/payments/:paymentIndex/flow": Static<typeof PaymentFlowSchema>;
   "/v1/facilities/:address/prospectus": { versions: Static<typeof PublishedProspectusSchema>[] };

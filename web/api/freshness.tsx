@@ -22,11 +22,11 @@ const ASK_MS = 5000;
 const SETTLE_MS = 1500;
 const KINDS = ["head", "epoch", "payment", "facility", "lease", "dispute", "order"];
 
-/** The API limits the prices of financing more tightly, and a page has one for each facility. */
+/** The API limits the prices of financing more tightly, and a page has one for each facility. Scenarios cost as much. */
 const PRICE_MS = 10_000;
 
 function isDue({ queryKey, state }: Query): boolean {
-  return !String(queryKey[1]).includes("/financing/") || Date.now() - state.dataUpdatedAt > PRICE_MS;
+  return !/\/financing\/|\/outcomes/.test(String(queryKey[1])) || Date.now() - state.dataUpdatedAt > PRICE_MS;
 }
 
 /** Follows the API's stream, and requests the answers on the page again when a block arrives. */

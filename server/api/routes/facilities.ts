@@ -17,6 +17,7 @@ import {
 import { FacilityReceivablesQuerySchema, ReceivableSchema } from "../../schemas/leases.ts";
 import { FacilityListingSchema } from "../../schemas/listing.ts";
 import { PaymentFlowSchema, PaymentParamsSchema } from "../../schemas/paymentFlow.ts";
+import { EquityOutcomesSchema } from "../../schemas/outcomes.ts";
 import { ServicingSchema } from "../../schemas/servicing.ts";
 import {
   AppraisalSchema,
@@ -166,6 +167,24 @@ export function facilityRoutes(app: Api, sources: Sources): void {
     async ({ params }) => {
       const address = addressOf(params.address, "address");
       return known(await sources.nextPayment(address), address);
+    },
+  );
+
+  app.get(
+    "/v1/facilities/:address/outcomes",
+    {
+      schema: {
+        operationId: "getEquityOutcomes",
+        summary: "What the residual class would still be paid in four scenarios",
+        tags: ["facilities"],
+        params: FacilityParamsSchema,
+        querystring: NoQuerySchema,
+        response: answers({ 200: EquityOutcomesSchema }, 404),
+      },
+    },
+    async ({ params }) => {
+      const address = addressOf(params.address, "address");
+      return known(await sources.equityOutcomes(address), address);
     },
   );
 

@@ -2,11 +2,13 @@ import { writeFileSync } from "node:fs";
 
 import { InvalidArgumentError, Option, type Command } from "commander";
 
+import { buyingQuote, maturityOf } from "../../model/buying.ts";
 import { TAX_NOTES } from "../../wording/portfolioFigures.ts";
 import { amount, figureText } from "../../actions/figures.ts";
 import { apiAt, type ApiClient } from "../../base/apiClient.ts";
 import type { Facility } from "../../schemas/api.ts";
-import type { Vault, VaultHolding } from "../../schemas/exchange.ts";
+import type { OrderRecord, Vault, VaultHolding } from "../../schemas/exchange.ts";
+import type { CalendarDate } from "../../schemas/facilities.ts";
 import { BASIS_METHODS, type BasisMethod, type Portfolio, type TaxYear } from "../../schemas/money.ts";
 import { TAX_FORMS, taxFilePath, type TaxForm } from "../../schemas/taxForms.ts";
 import type { FacilityValue } from "../../schemas/values.ts";
@@ -113,11 +115,21 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
     // The API of an older version does not tell of these.
     const { arrears = null, cautions = [], ruleCautions = [], listedLotIds = [] } = facility as Partial<Facility>;
     const unit = { symbol: assetSymbol, decimalCount: assetDecimalCount };
-    const rows = classes.map((one) => [
+    const calendar = (await api.request<{ items: CalendarDate[] }>("GET", `v1/facilities/${address}/calendar`)).items;
+    const quotes = await Promise.all(
+      facility.classes.map(async (one) => {
+        const asks = await api.list<OrderRecord>("v1/orders", "before", { shareToken: one.token, side: "sell" });
+        return buyingQuote({ facility, value, calendar }, one, asks);
+      }),
+    );
+    const rows = classes.map((one, place) => [
       one.symbol,
       one.kind,
       `${one.floating ? `${one.floating.index} + ` : ""}${rate(one.couponBps)}`,
-      rate(one.yieldBps),
+      quotes[place]?.basis ?? "-",
+      rate(quotes[place]?.ofParBps ?? null),
+      rate(quotes[place]?.yieldBps ?? null),
+      moment(maturityOf(calendar, place) ?? null).slice(0, 10),
       money(one.openAssets, unit),
     ]);
     lines.push(
@@ -131,10 +143,11 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
         `state: ${state}`,
         `listed lots: ${listedLotIds.join(", ") || "none"}`,
         `collateral value: ${money(netAssets, unit)}`,
+        `loan to value: ${rate(netAssets === null ? null : value.ltvBps)}`,
         `reserve: ${money(reserveAssets, unit)}`,
         `debt service cover: ${coverBps === null ? "-" : `${number(coverBps, 4)} times`}`,
         `next payment: ${moment(nextPaymentAt)}`,
-        ...tableLines(["class", "kind", "coupon", "yield", "still open"], rows),
+        ...tableLines(["class", "kind", "coupon", "price", "of par", "yield", "maturity", "still open"], rows),
       ]),
     );
     shown.push({

@@ -67,7 +67,11 @@ function periodOf({ startAt, endAt }: Lease, index: number) {
 }
 
 /** A period's invoice by the meters so far, if the lot has no more downtime and is used as it was recently. */
-async function estimateOf({ contracts, facility, meters }: RentFacts, lease: Lease, index: number): Promise<bigint> {
+export async function estimateOf(
+  { contracts, facility, meters }: RentFacts,
+  lease: Lease,
+  index: number,
+): Promise<bigint> {
   const period = periodOf(lease, index);
   const lotId = BigInt(lease.lotId);
   const knownAt = max(period.fromAt, min(period.endAt, meters.untilAt));

@@ -55,7 +55,8 @@ export async function servicingAt(
   };
 }
 
-async function storedFactsOf(now: View, tokens: Tokens, payee: string) {
+/** A facility with its leases and unpaid invoices, and with its events if it is in one of these states. */
+export async function storedFactsOf(now: View, tokens: Tokens, payee: string, states = PAYING_STATES) {
   const facility = await facilityAt(now, tokens, payee, false);
   if (facility === undefined) return undefined;
   const receivables = await receivablesAfter(now, ALL, { payee });
@@ -63,7 +64,7 @@ async function storedFactsOf(now: View, tokens: Tokens, payee: string) {
   const paying = (await leasesAfter(now, ALL, { payee })).filter(({ asset }) => asset === facility.asset);
   // An invoice stays with the facility when its lease passes to another payee.
   const owing = await leasesAfter(now, ALL, { leaseIds: unpaid.map(({ leaseId }) => leaseId) });
-  const hasForecast = !facility.isOlder && PAYING_STATES.includes(facility.state);
+  const hasForecast = !facility.isOlder && states.includes(facility.state);
   return {
     head: now.head,
     lastEpoch: (await newestEpochs(now)).lastEpoch,

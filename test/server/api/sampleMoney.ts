@@ -388,6 +388,7 @@ export function sampleMoney(): MoneySources {
           stoppedUntilAt: null,
         },
       ]),
+    equityOutcomes: (address) => of(address, { address, asOfAt: "1764000000", outcomes: [] }),
     servicing: (address) =>
       of(address, {
         address,

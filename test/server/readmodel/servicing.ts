@@ -11,6 +11,8 @@ import { openReadModel } from "../../../server/readmodel/readmodel.ts";
 import { contractsAt, send, sendAppraisal } from "../../../server/protocol/contracts.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { Payment } from "../../../server/schemas/facilities.ts";
+import type { EquityOutcomes } from "../../../server/schemas/outcomes.ts";
+import type { FacilityValue } from "../../../server/schemas/values.ts";
 import type { DateForecast, Servicing } from "../../../server/schemas/servicing.ts";
 import { startKeeper } from "../../../server/keeper/keeper.ts";
 import { headAt } from "../../../world/blockTime.ts";
@@ -76,6 +78,12 @@ describe("a running facility, as its sponsor sees it", () => {
     return await apiAt(program.apiUrl).request<T>("GET", `v1/facilities/${address}${path}`);
   };
   const servicing = () => get<Servicing>("/servicing");
+  /** In whole dollars: what each scenario leaves to the equity, less what the senior class loses. */
+  const outcomes = async () =>
+    (await get<EquityOutcomes>("/outcomes")).outcomes.map(
+      ({ payments, seniorLossAssets }) =>
+        payments.reduce((sum, { assets }) => sum + BigInt(assets), -BigInt(seniorLossAssets)) / USD,
+    );
   const forecast = async () => (await servicing()).forecast!;
   const keep = async () =>
     startKeeper(as(world.cast.sponsor), world.deployment).run(BigInt(await headAt(world.provider)));
@@ -185,8 +193,15 @@ describe("a running facility, as its sponsor sees it", () => {
       expect(invoiced.forecast).to.include({ invoicedRentAssets: assets, paidRentAssets: "0" });
       const paid = await servicing();
       expect(paid).to.deep.include({ unpaid: [], uncollectedAssets: assets, collectedAssets: "0" });
+      expect((await get<FacilityValue>("/value")).parts.uncollectedAssets).to.equal(assets);
+      const waiting = await outcomes();
       await send(facility().collect());
       expect(await servicing()).to.include({ uncollectedAssets: "0", collectedAssets: assets });
+      const moves = (await outcomes()).map((dollars, place) => Math.abs(Number(dollars - waiting[place]!)));
+      expect(
+        moves.map((dollars) => dollars < 10),
+        "rent counts once, wherever it is",
+      ).to.deep.equal([true, true, true, true]);
       await goTo("03-17");
       await expectPaid(invoiced.forecast!, paid.forecast!);
     });

@@ -19,7 +19,6 @@ import { facilityWords } from "./facilityWords.ts";
 import { homeWords } from "../../words/home.ts";
 import { OwnShares } from "./actions/OwnShares.tsx";
 import { SubscribePanel } from "./actions/SubscribePanel.tsx";
-import { TradeLinks } from "./actions/TradeLinks.tsx";
 import { CollateralTab } from "./CollateralTab.tsx";
 import { DebtTermsSection } from "./DebtTermsSection.tsx";
 import { CostAlert } from "./energy/CostAlert.tsx";
@@ -29,6 +28,8 @@ import { KeyFigures } from "./KeyFigures.tsx";
 import { Cautions } from "./listing/Cautions.tsx";
 import { ListingSection } from "./listing/ListingSection.tsx";
 import { InAMinute } from "./minute/InAMinute.tsx";
+import { WithFacts } from "./minute/WithFacts.tsx";
+import { Offer } from "./offer/Offer.tsx";
 import { OverviewTab } from "./OverviewTab.tsx";
 import { PaymentsTab } from "./PaymentsTab.tsx";
 import { ProspectusSection } from "./prospectus/ProspectusSection.tsx";
@@ -74,7 +75,6 @@ function Shown({ facility }: { facility: Facility }) {
             isUnwound={facility.unwoundAt !== null}
           />
         }
-        actions={<TradeLinks facility={facility} />}
         lead={
           <Group gap="xs" style={{ rowGap: 0 }}>
             <DealKind facility={facility} />
@@ -83,17 +83,6 @@ function Shown({ facility }: { facility: Facility }) {
                 ? noLots
                 : words.lots(facility.lotIds.length, countText(facility.gpuCount, language))}
             </span>
-            <span>
-              · {words.address} <AddressText value={facility.address} />
-            </span>
-            <span>
-              · {words.sponsor} <AddressText value={facility.sponsor} />
-            </span>
-            {facility.borrower !== null && (
-              <span>
-                · {words.borrower} <AddressText value={facility.borrower} />
-              </span>
-            )}
           </Group>
         }
       />
@@ -102,12 +91,29 @@ function Shown({ facility }: { facility: Facility }) {
       <CostAlert facility={facility} />
       <Breaches facility={facility} />
       <Cautions facility={facility} />
+      {facility.state !== "Closed" && facility.state !== "Refunding" && (
+        <WithFacts facility={facility}>{(facts) => <Offer facts={facts} />}</WithFacts>
+      )}
       <FlowSection key={facility.address} facility={facility} />
       {facility.unwoundAt === null && (
         <InAMinute facility={facility}>
           <KeyFigures facility={facility} />
         </InAMinute>
       )}
+      <Group gap="0 24px" mb="xl" c="dimmed">
+        {" "}
+        <span>
+          {words.address} <AddressText value={facility.address} />
+        </span>
+        <span>
+          {words.sponsor} <AddressText value={facility.sponsor} />
+        </span>
+        {facility.borrower !== null && (
+          <span>
+            {words.borrower} <AddressText value={facility.borrower} />
+          </span>
+        )}
+      </Group>
       <DebtTermsSection facility={facility} />
       <ProspectusSection facility={facility} />
       {facility.state === "Raising" && <ListingSection facility={facility} />}

@@ -1,6 +1,4 @@
-import { Skeleton } from "@mantine/core";
 import type { Facility } from "../../../server/schemas/api.ts";
-import { useAnswer } from "../../api/api.tsx";
 import { EvidenceText } from "../../components/Badges.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Money } from "../../components/Money.tsx";
@@ -10,25 +8,14 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { facilityWords } from "./facilityWords.ts";
 import { usePaymentWait } from "./paymentWait.ts";
 
-/** The figures that follow the four explained ones. */
+/** The figures that follow the explained ones. */
 export function KeyFigures({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const { language } = useLanguage();
-  const { data: value, isLoading } = useAnswer("/v1/facilities/:address/value", {
-    params: { address: facility.address },
-  });
   const { covenants, coverageBps, nextPaymentAt, paymentCount } = facility;
   const paymentWait = usePaymentWait(facility);
-  const ltvBps = value?.computedAt === null ? null : (value?.ltvBps ?? null);
   return (
-    <Figures perRow={5}>
-      <Figure
-        label={words.ltv}
-        note={covenants.maxLtvBps === 0 ? words.untested : words.ltvNote(percentText(covenants.maxLtvBps, language, 0))}
-        tone={covenants.maxLtvBps > 0 && ltvBps !== null && ltvBps > covenants.maxLtvBps ? "bad" : undefined}
-      >
-        {isLoading ? <Pending /> : ltvBps === null ? "—" : percentText(ltvBps, language, 1)}
-      </Figure>
+    <Figures perRow={4}>
       <Figure
         label={words.coverage}
         note={
@@ -61,11 +48,6 @@ export function KeyFigures({ facility }: { facility: Facility }) {
       )}
     </Figures>
   );
-}
-
-/** A grey line that is shown while a figure is loading. */
-function Pending() {
-  return <Skeleton component="span" display="inline-block" height={18} width={72} aria-busy="true" />;
 }
 
 function EvidenceNote({ evidenceClass }: { evidenceClass: number | null }) {

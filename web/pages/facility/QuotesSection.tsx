@@ -1,3 +1,4 @@
+import { ofParBps } from "../../../server/model/buying.ts";
 import { quoteOfDirty, type Quote } from "../../../server/model/quote.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import { useAnswer } from "../../api/api.tsx";
@@ -10,10 +11,11 @@ import { facilityWords } from "./facilityWords.ts";
 
 interface Row extends Quote {
   symbol: string;
+  parBps: number | null;
   side: "entryPrice" | "exitPrice";
 }
 
-/** The two prices of each class, with and without accrued interest, and the yield at each. */
+/** The two marks of each class, with and without accrued interest, and the yield at each. */
 export function QuotesSection({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const { language } = useLanguage();
@@ -24,13 +26,22 @@ export function QuotesSection({ facility }: { facility: Facility }) {
     (["entryPrice", "exitPrice"] as const).flatMap((side): Row[] => {
       const [plan, priceWad] = [plans.get(one.token), one[`${side}Wad`]];
       if (plan === undefined || priceWad === null) return [];
-      return [{ ...quoteOfDirty(plan, BigInt(priceWad)), symbol: one.symbol, side }];
+      const quote = quoteOfDirty(plan, BigInt(priceWad));
+      return [
+        { ...quote, parBps: ofParBps(quote.cleanWad, facility.classes[one.classIndex]!), symbol: one.symbol, side },
+      ];
     }),
   );
   if (rows.length === 0) return null;
   const columns: Column<Row>[] = [
     { key: "class", title: words.className, cell: ({ symbol }) => <strong>{symbol}</strong> },
     { key: "side", title: words.price, cell: ({ side }) => words[side] },
+    {
+      key: "par",
+      title: words.ofPar,
+      isFigure: true,
+      cell: ({ parBps }) => (parBps === null ? "—" : percentText(parBps, language)),
+    },
     { key: "clean", title: words.clean, isFigure: true, cell: ({ cleanWad }) => priceText(cleanWad, language) },
     { key: "dirty", title: words.dirty, isFigure: true, cell: ({ dirtyWad }) => priceText(dirtyWad, language) },
     {

@@ -13,6 +13,7 @@ import { When } from "../../components/When.tsx";
 import { TableFrame } from "../../components/TableFrame.tsx";
 import { useWords } from "../../language.tsx";
 import { facilityWords } from "./facilityWords.ts";
+import { hasValue } from "./minute/explained.ts";
 
 const COLORS = ["rack-7", "rack-5", "rack-3", "yellow-5", "indigo-4", "indigo-2", "gray-5"].map(
   (color) => `var(--mantine-color-${color})`,
@@ -67,7 +68,7 @@ function ValueTable({ facility, value }: { facility: Facility; value: FacilityVa
       facility.assetDecimalCount,
     ),
   );
-  const isAppraised = value.computedAt !== null || facility.lotIds.length === 0;
+  const isAppraised = hasValue(facility, value);
   return (
     <Stack gap="md">
       {!isAppraised && (

@@ -1,6 +1,7 @@
 import { Alert, Grid, Select } from "@mantine/core";
 import { useEffect, useMemo } from "react";
 import { useSearchParams } from "wouter";
+import { ofParBps } from "../../../server/model/buying.ts";
 import { bookOf, priceWad } from "../../../server/model/book.ts";
 import { quoteOfDirty, type Quote } from "../../../server/model/quote.ts";
 import { TRADE_REFUSAL_WORDS, tradeRefusalOf, type TradeRefusal } from "../../../server/protocol/financing/offering.ts";
@@ -13,6 +14,8 @@ import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { priceText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
+import { WithFacts } from "../facility/minute/WithFacts.tsx";
+import { EquityOutcomes } from "../facility/offer/EquityOutcomes.tsx";
 import { tradeWords } from "./tradeWords.ts";
 import { BookTables } from "./BookTables.tsx";
 import { offerOf } from "../../../server/model/offers.ts";
@@ -98,6 +101,7 @@ const BOOK_COUNT = 200;
 function TradedPlace({ of }: { of: TradedClass }) {
   const formatter = useTradeFormatter(of);
   const { words } = formatter;
+  const facility = useCoins().facilityOf(of.token);
   const hasDemo = useAnswer("/v1/chain").data?.hasDemo === true;
   const orders = useList("/v1/orders", "before", { query: { shareToken: of.token, limit: BOOK_COUNT } });
   // A page of the list may be short or empty if many of its orders cannot be filled. So more pages are read until the
@@ -116,6 +120,9 @@ function TradedPlace({ of }: { of: TradedClass }) {
         bestAsk={bestAsk && priceWad(bestAsk.order)}
         bestBid={bestBid && priceWad(bestBid.order)}
       />
+      {facility?.classes.at(-1)?.token === of.token && (
+        <WithFacts facility={facility}>{(facts) => <EquityOutcomes facts={facts} />}</WithFacts>
+      )}
       <Grid gap="md" mb="xl">
         <Grid.Col span={{ base: 12, md: 5 }}>
           <Section title={`${words.buy} / ${words.sell}`} lead={hasDemo ? words.dealer : undefined}>
@@ -156,6 +163,13 @@ function Prices({ formatter, bestAsk, bestBid }: PricesProps) {
     wad === null ? undefined : formatter.plan ? quoteOfDirty(formatter.plan, BigInt(wad)) : flatQuote(BigInt(wad));
   const [exit, entry] = [quoted(value?.exitWad), quoted(value?.entryWad)];
   const shown = (quote: Quote | undefined) => (quote === undefined ? "—" : price(quote.cleanWad));
+  const held = useCoins()
+    .facilityOf(of.token)
+    ?.classes.find(({ token }) => token === of.token);
+  const ofPar = (cleanWad: bigint | undefined) => {
+    const bps = held === undefined || cleanWad === undefined ? null : ofParBps(cleanWad, held);
+    return bps === null ? undefined : <div>{words.ofPar(formatter.percent(BigInt(bps)))}</div>;
+  };
   const both = (quote: Quote | undefined) =>
     quote && <div>{words.bothPrices(priceText(quote.dirtyWad, language), formatter.yieldOf(quote))}</div>;
   const age = value && (
@@ -175,6 +189,7 @@ function Prices({ formatter, bestAsk, bestBid }: PricesProps) {
           label={words.exit}
           note={
             <>
+              {ofPar(exit?.cleanWad)}
               {both(exit)}
               {age ?? words.exitNote}
             </>
@@ -187,6 +202,7 @@ function Prices({ formatter, bestAsk, bestBid }: PricesProps) {
           label={words.entry}
           note={
             <>
+              {ofPar(entry?.cleanWad)}
               {both(entry)}
               {words.entryNote}
             </>
@@ -194,8 +210,12 @@ function Prices({ formatter, bestAsk, bestBid }: PricesProps) {
         >
           {shown(entry)}
         </Figure>
-        <Figure label={words.bid}>{bestBid === undefined ? words.none : price(bestBid)}</Figure>
-        <Figure label={words.ask}>{bestAsk === undefined ? words.none : price(bestAsk)}</Figure>
+        <Figure label={words.bid} note={ofPar(bestBid)}>
+          {bestBid === undefined ? words.none : price(bestBid)}
+        </Figure>
+        <Figure label={words.ask} note={ofPar(bestAsk)}>
+          {bestAsk === undefined ? words.none : price(bestAsk)}
+        </Figure>
         <Figure label={words.last} note={last && <When at={last.filledAt} />}>
           {last === undefined
             ? words.none

@@ -1,40 +1,26 @@
 import { Grid, List, Stack, Text, Title } from "@mantine/core";
 import type { ReactNode } from "react";
 import type { Facility } from "../../../../server/schemas/api.ts";
-import { useAnswer, useWholeList } from "../../../api/api.tsx";
+import { useWholeList } from "../../../api/api.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
-import { Answered } from "../../../components/States.tsx";
 import { useDemo } from "../../../demo/useDemo.ts";
-import { useLanguage, useWords } from "../../../language.tsx";
-import { useSigns } from "../../../signs.tsx";
+import { useWords } from "../../../language.tsx";
 import { explainedOf, risksOf, type Facts } from "./explained.ts";
 import { minuteWords } from "./minuteWords.ts";
+import { WithFacts } from "./WithFacts.tsx";
 
 /**
- * A facility for a newcomer: how it works, its four main figures with their sentences, what can go wrong, and what is
+ * A facility for a newcomer: how it works, its main figures with their sentences, what can go wrong, and what is
  * simulated. `children` are further figures.
  */
 export function InAMinute({ facility, children }: { facility: Facility; children: ReactNode }) {
   const words = useWords(minuteWords);
-  const { language } = useLanguage();
-  const signs = useSigns();
-  const asked = { params: { address: facility.address } };
-  const value = useAnswer("/v1/facilities/:address/value", asked);
-  const calendar = useAnswer("/v1/facilities/:address/calendar", asked);
   return (
     <Stack gap="md" mb="xl">
       <Text maw={860}>
         {words.kind[facility.ownership ?? "undeclared"]} {words.how}
       </Text>
-      <Answered of={value}>
-        {(worth) => (
-          <Answered of={calendar}>
-            {({ items }) => (
-              <Explanation facts={{ facility, value: worth, calendar: items, language, signs }}>{children}</Explanation>
-            )}
-          </Answered>
-        )}
-      </Answered>
+      <WithFacts facility={facility}>{(facts) => <Explanation facts={facts}>{children}</Explanation>}</WithFacts>
     </Stack>
   );
 }
@@ -46,7 +32,7 @@ function Explanation({ facts, children }: { facts: Facts; children: ReactNode })
     useWholeList("/v1/bonds", "after", { query: { facility: facts.facility.address, limit: 200 } }).data ?? [];
   return (
     <>
-      <Figures perRow={4}>
+      <Figures perRow={3}>
         {explainedOf(facts).map(({ label, figure, sentence, tone }) => (
           <Figure key={label} label={label} note={sentence} tone={tone}>
             {figure}

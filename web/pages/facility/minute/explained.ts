@@ -1,23 +1,14 @@
+import { roundedParts } from "../../../../server/wording/shownAmounts.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import type { CalendarDate } from "../../../../server/schemas/facilities.ts";
 import type { FacilityValue } from "../../../../server/schemas/values.ts";
 import { BPS } from "../../../../server/protocol/units.ts";
-import { rateBpsOf } from "../../../../server/wording/debtTerms.ts";
-import {
-  amountShort,
-  amountText,
-  percentText,
-  priceText,
-  timesText,
-  timeText,
-  withSigns,
-  type Signs,
-} from "../../../format.ts";
+import { amountShort, amountText, percentText, timesText, withSigns, type Signs } from "../../../format.ts";
 import type { Language } from "../../../language.tsx";
 import { dealWords } from "../../../words/deal.ts";
 import { minuteWords } from "./minuteWords.ts";
 
-// The four figures of a facility that a newcomer needs, each with the sentence that says how its parts make it, and
+// The figures of a facility that a newcomer needs, each with the sentence that says how its parts make it, and
 // what can go wrong.
 
 export interface Facts {
@@ -35,39 +26,22 @@ export interface Explained {
   readonly tone?: "bad" | "warn" | undefined;
 }
 
-/** Yield, net asset value, reserve and coverage. */
+/** Collateral value, reserve and coverage. */
 export function explainedOf(facts: Facts): Explained[] {
-  return [yieldOf(facts), navOf(facts), reserveOf(facts), coverageOf(facts)];
+  return [navOf(facts), reserveOf(facts), coverageOf(facts)];
 }
 
-function moneyOf({ facility, language, signs }: Facts): (assets: bigint | string) => string {
-  return (assets) =>
-    withSigns(`${amountShort(assets, facility.assetDecimalCount, language)} ${facility.assetSymbol}`, signs);
+function moneyOf({ facility, language, signs }: Facts, write = amountShort): (assets: bigint | string) => string {
+  return (assets) => withSigns(`${write(assets, facility.assetDecimalCount, language)} ${facility.assetSymbol}`, signs);
 }
 
 function sumOf(amounts: readonly (string | null)[]): bigint {
   return amounts.reduce((sum, assets) => sum + BigInt(assets ?? 0), 0n);
 }
 
-function yieldOf({ facility, value, calendar, language }: Facts): Explained {
-  const words = minuteWords[language];
-  const senior = facility.classes.find(({ kind }) => kind === "Senior");
-  const coupon = senior === undefined ? "—" : percentText(rateBpsOf(senior, facility.marginBps), language);
-  const worth = senior && value.classes[senior.classIndex];
-  const last = calendar.findLast(
-    ({ classes }) => BigInt(classes[senior?.classIndex ?? 0]?.principalDueAssets ?? 0) > 0n,
-  );
-  if (worth === undefined || worth.scheduledYieldBps === null || last === undefined)
-    return { label: words.coupon, figure: coupon, sentence: words.couponOnly };
-  const until = timeText(last.dueAt, language, true);
-  return {
-    label: words.yield,
-    figure: percentText(worth.scheduledYieldBps, language),
-    sentence:
-      facility.state === "Raising"
-        ? words.yieldSubscribed(coupon, until)
-        : words.yieldBought(priceText(worth.entryPriceWad ?? 0n, language), coupon, until),
-  };
+/** Lots need a valid appraisal. A facility without any is worth its cash. */
+export function hasValue({ lotIds }: Facility, { computedAt }: FacilityValue): boolean {
+  return computedAt !== null || lotIds.length === 0;
 }
 
 function navOf(facts: Facts): Explained {
@@ -77,19 +51,30 @@ function navOf(facts: Facts): Explained {
     const [raised, target] = [money(facility.escrowAssets), sumOf(facility.classes.map((one) => one.targetAssets))];
     return { label: words.nav, figure: raised, sentence: words.navRaising(raised, money(target)) };
   }
-  if (value.computedAt === null) return { label: words.nav, figure: "—", sentence: words.navNone };
+  if (!hasValue(facility, value)) return { label: words.nav, figure: "—", sentence: words.navNone };
   const { parts } = value;
-  const sentence = words.navParts(
-    money(BigInt(parts.lotExitAssets) - BigInt(parts.movedAssets)),
-    money(sumOf([parts.escrowAssets, parts.collectionsExitAssets, parts.reserveAssets, parts.trappedExitAssets])),
-    money(parts.receivableExitAssets),
-    money(value.seniorOwedAssets),
-  );
+  // Short forms such as 1.95M would not add up, so these amounts are written in full.
+  const full = moneyOf(facts, amountText);
+  const cashAssets = sumOf([
+    parts.escrowAssets,
+    parts.collectionsExitAssets,
+    parts.reserveAssets,
+    parts.trappedExitAssets,
+  ]);
+  const [lots = "", cash = "", invoices = ""] = roundedParts(
+    [BigInt(parts.lotExitAssets) - BigInt(parts.movedAssets), cashAssets, parts.receivableExitAssets],
+    facility.assetDecimalCount,
+  ).map(full);
+  const waitingAssets = sumOf([parts.uncollectedAssets, parts.collectionsAssets]) - BigInt(parts.collectionsExitAssets);
+  const sentence = [
+    words.navParts(lots, cash, invoices, full(value.seniorOwedAssets)),
+    ...(waitingAssets > 0n && !facility.isOlder ? [words.navWaiting(full(waitingAssets))] : []),
+  ].join(" ");
   return {
     label: words.nav,
-    figure: money(value.exitAssets),
-    sentence: value.isUsable ? sentence : `${sentence} ${words.navStale}`,
-    tone: value.isUsable ? undefined : "warn",
+    figure: full(value.exitAssets),
+    sentence: value.isUsable || value.computedAt === null ? sentence : `${sentence} ${words.navStale}`,
+    tone: value.isUsable || value.computedAt === null ? undefined : "warn",
   };
 }
 
@@ -107,7 +92,7 @@ function reserveOf(facts: Facts): Explained {
   return explained(words.reserveCovers(money(reserveTargetAssets), count, money(serviceAssets)));
 }
 
-function coverageOf(facts: Facts): Explained {
+export function coverageOf(facts: Facts): Explained {
   const { facility, language } = facts;
   const [words, money] = [minuteWords[language], moneyOf(facts)];
   const { cover, covenants } = facility;

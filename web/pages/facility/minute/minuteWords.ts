@@ -11,19 +11,12 @@ export const minuteWords = inBoth({
       undeclared: "Investors' money pays for GPUs, and lessees pay rent for them.",
     },
     how: "On each payment date the rent pays fees, then interest and principal of the senior class. The equity gets what is left, and loses first.",
-    yield: "Senior yield",
-    coupon: "Senior coupon",
-    yieldBought: (price: string, coupon: string, until: string) =>
-      `Your yearly return if you pay ${price} a share, the entry price, and get ${coupon} interest and all principal on schedule until ${until}.`,
-    yieldSubscribed: (coupon: string, until: string) =>
-      `Your yearly return if you subscribe at 1.00 a share, and get ${coupon} interest and all principal on schedule until ${until}.`,
-    couponOnly:
-      "The yearly interest on the principal that is not repaid yet. A yield needs a valid value and a schedule that still holds.",
     nav: "Collateral value",
     navParts: (lots: string, cash: string, invoices: string, owed: string) =>
       `GPU lots with their future rent (${lots}), cash (${cash}) and unpaid invoices (${invoices}). The senior class is owed ${owed} of it.`,
     navRaising: (raised: string, target: string) =>
       `So far only the money subscribed: ${raised} of ${target}. Subscribers get it back if the raise fails.`,
+    navWaiting: (paid: string) => `Lessees have also paid ${paid} that waits for a payment date.`,
     navNone: "There is no valid appraisal. Anyone can start a new one.",
     navStale: "This value is not usable now, so no loan or deposit is based on it.",
     reserve: "Reserve",
@@ -74,18 +67,12 @@ export const minuteWords = inBoth({
       undeclared: "投資家の資金で GPU を購入し、賃借人がその賃料を支払います。",
     },
     how: "賃料は支払日ごとに、費用、シニアクラスの利息と元本の順に充てられます。劣後持分は残りを受け取り、損失を最初に負担します。",
-    yield: "シニア利回り",
-    coupon: "シニア利率",
-    yieldBought: (price: string, coupon: string, until: string) =>
-      `1口をエントリー価格 ${price} で購入し、${until} まで利率 ${coupon} の利息と元本を予定どおり受け取った場合の年率リターンです。`,
-    yieldSubscribed: (coupon: string, until: string) =>
-      `1口 1.00 で申し込み、${until} まで利率 ${coupon} の利息と元本を予定どおり受け取った場合の年率リターンです。`,
-    couponOnly: "未返済の元本に対する年利です。利回りの計算には、有効な評価額と返済予定が必要です。",
     nav: "担保価値",
     navParts: (lots: string, cash: string, invoices: string, owed: string) =>
       `将来賃料を含む GPU ロット(${lots})、現金(${cash})、未収賃料(${invoices})の合計です。うち ${owed} はシニアクラスへの債務です。`,
     navRaising: (raised: string, target: string) =>
       `現在は申込金のみで、目標 ${target} のうち ${raised} です。募集が不成立の場合は返金されます。`,
+    navWaiting: (paid: string) => `このほか、賃借人が支払済みの ${paid} が支払日を待っています。`,
     navNone: "有効な評価がありません。評価は誰でも開始できます。",
     navStale: "この評価額は現在利用できないため、借入や預入に使われません。",
     reserve: "準備金",

@@ -1,0 +1,120 @@
+import { DAY_SEC } from "../protocol/units.ts";
+import { EQUITY_SCENARIOS, type EquityOutcome } from "../schemas/outcomes.ts";
+import { leave, payLast, releaseLot } from "./enforcement.ts";
+import * as model from "./facility.ts";
+import type { Rent } from "./financing/rents.ts";
+import { distribute } from "./payment.ts";
+import { BID_SHARE, OPERATOR } from "./risk/sales.ts";
+import { declareInterestDefault, declareMaturityDefault } from "./triggers.ts";
+import { max, min, sum } from "./waterfall.ts";
+
+// Runs a facility from its present state to its end, and notes what its equity gets (docs/reference/portal.md).
+
+/** A pledged lot with the rent that it is still to bring. */
+export interface LotAhead {
+  readonly lotId: string;
+  readonly lessee: string | undefined;
+  readonly rents: readonly Rent[];
+  /** The end of its lease; now if it has none. */
+  readonly leasedUntilAt: bigint;
+  /** The price of the lessee's purchase option; 0 if there is none. */
+  readonly optionAssets: bigint;
+  /** Its book value at a time, in base units. */
+  readonly bookAt: (timeAt: bigint) => number;
+}
+
+type Scenario = EquityOutcome["scenario"];
+
+/** Which lessees stop paying now, and the part of their book value that the lots sell for. */
+const PREMISES: Record<Scenario, { stopping: "none" | "largest" | "all"; resale: number }> = {
+  Strong: { stopping: "none", resale: 1 },
+  Base: { stopping: "none", resale: BID_SHARE },
+  Default: { stopping: "largest", resale: BID_SHARE },
+  Downturn: { stopping: "all", resale: BID_SHARE / 2 },
+};
+
+/** The time from a lessee's or the facility's default to a sale. */
+const SALE_SEC = 90n * DAY_SEC;
+/** More than the longest table of dates, and the longest lease after it. */
+const MAX_DATE_COUNT = 900;
+
+/** `paidAssets` is what the equity has really been paid so far. A facility that was started for the forecast has paid more. */
+export function equityOutcomes(
+  facility: model.Facility,
+  lots: readonly LotAhead[],
+  nowAt: bigint,
+  paidAssets = paidToEquity(facility),
+): EquityOutcome[] {
+  const rentOf = ({ lessee }: LotAhead) =>
+    sum(lots.filter((lot) => lot.lessee === lessee).flatMap(({ rents }) => rents.map(({ assets }) => assets)));
+  const rents = lots.map(rentOf);
+  const largest = lots[rents.indexOf(rents.reduce(max, 0n))]?.lessee;
+  return EQUITY_SCENARIOS.map((scenario) => {
+    const { stopping, resale } = PREMISES[scenario];
+    const stressed = lots.map((lot) => ({
+      ...lot,
+      bookAt: (timeAt: bigint) => lot.bookAt(timeAt) * resale,
+      ...((stopping === "all" || (stopping === "largest" && lot.lessee === largest)) && {
+        rents: [],
+        optionAssets: 0n,
+        leasedUntilAt: min(lot.leasedUntilAt, nowAt + SALE_SEC),
+      }),
+    }));
+    return { scenario, ...runOff(model.cloneFacility(facility), stressed, nowAt, paidAssets) };
+  });
+}
+
+export function paidToEquity(facility: model.Facility): bigint {
+  const { interestPaidAssets, principalPaidAssets } = model.residualOf(facility);
+  return interestPaidAssets + principalPaidAssets;
+}
+
+function runOff(facility: model.Facility, lots: readonly LotAhead[], nowAt: bigint, earlierAssets: bigint) {
+  const payments: EquityOutcome["payments"] = [];
+  let coming = lots.flatMap(({ lotId, rents }) => rents.map((rent) => ({ ...rent, lotId })));
+  let paidAssets = earlierAssets;
+  let forcedAt = facility.state === "Enforcement" ? nowAt + SALE_SEC : undefined;
+  for (let count = 1, isOver = false; !isOver; count++) {
+    const dueAt = model.paymentAt(facility, facility.nextIndex);
+    const [runAt, lastDay] = [max(nowAt, dueAt), model.dayOf(model.cutOffAt(facility))];
+    if (declaresDefault(facility, runAt - 1n)) forcedAt = runAt + SALE_SEC;
+    for (const { belongsAt, assets } of coming) if (model.dayOf(belongsAt) <= lastDay) model.collect(facility, assets);
+    coming = coming.filter(({ belongsAt }) => model.dayOf(belongsAt) > lastDay);
+    for (const lot of lots.filter(({ lotId }) => facility.lots.has(lotId))) {
+      const isFree = lot.leasedUntilAt <= dueAt;
+      const bidAssets = BigInt(Math.floor(lot.bookAt(runAt)));
+      const isBought = isFree && lot.optionAssets > 0n && lot.optionAssets <= bidAssets;
+      const isForSale = (isFree && model.areSeniorsWhole(facility)) || (forcedAt !== undefined && forcedAt <= dueAt);
+      if (!isBought && !isForSale) continue;
+      if (!releaseLot(facility, runAt, lot.lotId))
+        sell(facility, lot.lotId, isBought ? lot.optionAssets : bidAssets, runAt);
+      if (!isFree) coming = coming.filter(({ lotId }) => lotId !== lot.lotId);
+    }
+    distribute(facility, runAt);
+    isOver = (facility.lots.size === 0 && coming.length === 0) || count === MAX_DATE_COUNT;
+    if (isOver) {
+      if (!model.areSeniorsWhole(facility)) facility.state = "Enforcement";
+      payLast(facility, runAt);
+    }
+    const assets = paidToEquity(facility) - paidAssets;
+    if (assets > 0n) payments.push({ dueAt: String(runAt), assets: String(assets) });
+    paidAssets += assets;
+  }
+  const unpaid = facility.classes.slice(0, -1).map((book) => book.outstandingAssets + book.interestDueAssets);
+  return { payments, seniorLossAssets: String(sum(unpaid)) };
+}
+
+function declaresDefault(facility: model.Facility, timeAt: bigint): boolean {
+  return facility.classes
+    .slice(0, -1)
+    .some(
+      (_, index) => declareInterestDefault(facility, timeAt, index) || declareMaturityDefault(facility, timeAt, index),
+    );
+}
+
+function sell(facility: model.Facility, lotId: string, assets: bigint, timeAt: bigint): void {
+  model.bookSale(facility, assets);
+  if (facility.terms.paysSurplus === true && !model.isPurchase(facility))
+    facility.recourses.push({ operator: OPERATOR, assets });
+  leave(facility, timeAt, lotId);
+}

@@ -1,0 +1,113 @@
+import { ZeroAddress } from "ethers";
+
+import { atMost } from "../../chain/atMost.ts";
+import type { BlockRow } from "../../chain/events.ts";
+import { equityOutcomes, paidToEquity, type LotAhead } from "../../model/equityOutcomes.ts";
+import * as model from "../../model/facility.ts";
+import { limitOf } from "../../model/financing/advance.ts";
+import { residualAt } from "../../model/financing/loanValue.ts";
+import { lettingOf } from "../../model/financing/price.ts";
+import { leaseRents } from "../../model/financing/rents.ts";
+import { leaseEndAt } from "../../model/lease.ts";
+import { max, min, minus } from "../../model/waterfall.ts";
+import { replayFor } from "../../older/replay.ts";
+import { answerOr, type Contracts } from "../../protocol/contracts.ts";
+import { convertedAssets, rateRayOf } from "../../protocol/currencies.ts";
+import { PAYING_STATES } from "../../protocol/deal.ts";
+import type { EventArgs } from "../../protocol/eventJson.ts";
+import type { Lease } from "../../schemas/leases.ts";
+import type { EquityOutcomes } from "../../schemas/outcomes.ts";
+import { pastMetersOf } from "../telemetry/pastMeters.ts";
+import type { Tokens } from "../tokens.ts";
+import type { InView } from "../views.ts";
+import { estimateOf, type RentFacts } from "./expectedRent.ts";
+import { storedFactsOf } from "./servicing.ts";
+
+// Puts a facility, its leases and its hardware into the model as the chain has them, for the scenarios of its equity.
+
+const AT_ONCE = 8;
+
+/** Undefined for an address that is no facility. */
+export async function equityOutcomesAt(
+  view: InView,
+  tokens: Tokens,
+  contractsAfter: (block: Pick<BlockRow, "hash">) => Contracts,
+  address: string,
+): Promise<EquityOutcomes | undefined> {
+  const stored = await view((now) => storedFactsOf(now, tokens, address, ["Raising", "Funding", ...PAYING_STATES]));
+  if (stored === undefined) return undefined;
+  const { head, lastEpoch, facility, unpaid, leases, events } = stored;
+  const none = { address, asOfAt: String(head.time), outcomes: [] };
+  const isStarted = PAYING_STATES.includes(facility.state);
+  if (events === undefined || facility.ownership === "loan" || facility.unwoundAt !== null) return none;
+  if (!isStarted && (facility.listedLotIds.length === 0 || head.time >= BigInt(facility.firstPaymentAt))) return none;
+
+  const contracts = contractsAfter(head);
+  const facts = { contracts, facility, unpaid, meters: pastMetersOf(view, lastEpoch), nowAt: head.time };
+  const books = replayFor(facility)(events).facility;
+  const { settings } = events[0]!.args as EventArgs<"facilities", "FacilityCreated">;
+  const paidAssets = paidToEquity(books);
+  if (!isStarted) await start(facts, books, BigInt(settings.advanceBps));
+  const [waiting, rateRay] = await Promise.all([
+    contracts.leases.collectableOf(address, facility.asset),
+    rateRayOf(contracts, facility.asset),
+  ]);
+  // A replay does not know the days of the money that no date has paid yet, so the next date gets it all.
+  books.receipts = books.receipts.map((receipt) => ({ ...receipt, dayIndex: 0n }));
+  model.collect(books, waiting.rentAssets);
+  model.bookSale(books, waiting.priceAssets);
+  const lots = await atMost(AT_ONCE, [...books.lots.keys()], (lotId) => lotAhead(facts, leases, lotId, rateRay));
+  return { ...none, outcomes: equityOutcomes(books, lots, head.time, paidAssets) };
+}
+
+/** Completes the raise now, and draws as much as the listed lots allow. */
+async function start({ contracts, facility, nowAt }: RentFacts, books: model.Facility, advanceBps: bigint) {
+  if (facility.state === "Raising") {
+    books.classes.forEach(({ terms, raisedAssets }, index) =>
+      model.subscribe(books, index, ZeroAddress, minus(terms.targetAssets, raisedAssets)),
+    );
+    model.startFunding(books, nowAt);
+  }
+  const lender = { address: facility.address, advanceBps, isOlder: false };
+  const undrawn = facility.listedLotIds.filter((lotId) => !books.lots.has(lotId));
+  const limits = await atMost(AT_ONCE, undrawn, (lotId) => limitOf(contracts, lender, BigInt(lotId)));
+  undrawn.forEach((lotId, place) => {
+    const freeAssets = minus(books.escrowAssets, books.terms.initialReserveAssets);
+    model.draw(books, lotId, 0n, min(limits[place]!.limitAssets, freeAssets)); // no date reads a cost
+  });
+  model.startPerforming(books, nowAt);
+}
+
+async function lotAhead(facts: RentFacts, leases: Lease[], lotId: string, rateRay: bigint): Promise<LotAhead> {
+  const { contracts, facility, unpaid, nowAt } = facts;
+  const [letting, leaseId, lot, bookAssets] = await Promise.all([
+    lettingOf(contracts, BigInt(lotId), facility.asset),
+    contracts.leases.leaseOf(lotId),
+    contracts.registry.lot(lotId),
+    answerOr(contracts.valuation.bookAssets(lotId), 0n),
+  ]);
+  const { residualBps } = await contracts.valuation.curve(lot.modelId);
+  const curve = { commissionedAt: Number(lot.commissionedAt), residualBps: [...residualBps].map(Number) };
+  const book = Number(convertedAssets(bookAssets, rateRay));
+  const bookAt = (timeAt: bigint) =>
+    book === 0 ? 0 : (book * residualAt(curve, Number(timeAt))) / residualAt(curve, Number(nowAt));
+  if (letting === undefined)
+    return { lotId, lessee: undefined, rents: [], leasedUntilAt: nowAt, optionAssets: 0n, bookAt };
+
+  const lease = leases.find((one) => one.leaseId === String(leaseId));
+  const isMetered = lease !== undefined && !letting.isFixed && lease.settledCount < lease.endCount;
+  const invoiced = unpaid
+    .filter((one) => one.leaseId === String(leaseId) && one.state === "Open")
+    .map(({ leftAssets }) => ({ belongsAt: 0n, paidAt: nowAt, assets: BigInt(leftAssets) }));
+  return {
+    lotId,
+    lessee: lease?.lessee ?? (await contracts.leases.standing(leaseId)).lessee,
+    rents: [
+      ...invoiced,
+      ...leaseRents(letting, nowAt, isMetered ? await estimateOf(facts, lease, lease.settledCount) : 0n),
+    ],
+    leasedUntilAt: max(nowAt, leaseEndAt(letting)),
+    optionAssets: letting.terms.exit.purchaseAssets,
+    bookAt,
+  };
+}

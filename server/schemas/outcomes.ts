@@ -1,0 +1,35 @@
+import { Type, type Static } from "typebox";
+import { Address, Amount, oneOf, strict, UnixTime } from "../protocol/schemaTypes.ts";
+
+// What a facility's equity would still get in a few scenarios. docs/reference/portal.md defines them.
+
+export const EQUITY_SCENARIOS = ["Strong", "Base", "Default", "Downturn"] as const;
+
+const OutcomeSchema = Type.Object(
+  {
+    scenario: oneOf(EQUITY_SCENARIOS),
+    payments: Type.Array(Type.Object({ dueAt: UnixTime, assets: Amount }, strict), {
+      description: "to the whole residual class",
+    }),
+    seniorLossAssets: Type.String({
+      ...Amount,
+      description: "principal and interest that the senior classes never get",
+    }),
+  },
+  strict,
+);
+
+export const EquityOutcomesSchema = Type.Object(
+  {
+    address: Address,
+    asOfAt: UnixTime,
+    outcomes: Type.Array(OutcomeSchema, {
+      description:
+        "empty for a loan, while the lots are not known, after the end, and on contracts from before version 0.3.0",
+    }),
+  },
+  strict,
+);
+
+export type EquityOutcome = Static<typeof OutcomeSchema>;
+export type EquityOutcomes = Static<typeof EquityOutcomesSchema>;
