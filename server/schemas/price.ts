@@ -12,7 +12,7 @@ import {
   strict,
 } from "../protocol/schemaTypes.ts";
 
-// The REST API's answer on what it costs an operator to pledge a lot to a facility (docs/guide/operator.md).
+// The REST API's answer on what it costs an operator to pledge a lot to a facility (docs/reference/methods.md).
 
 /** Why no price can be computed. */
 export const PRICE_GAPS = ["OlderContracts", "Pledged", "CannotDraw", "OverLimit", "NoFixedRent", "Purchase"] as const;

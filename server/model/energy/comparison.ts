@@ -20,7 +20,7 @@ import {
   type Span,
 } from "./facts.ts";
 
-// A month of a facility's operating budget beside its meters and its fee. docs/guide/energy.md has the rules.
+// A month of a facility's operating budget beside its meters and its fee. docs/reference/methods.md has the rules.
 
 /** Load follows the days of the week, so a shorter time says little about a month. */
 const TELLING_SEC = 7n * DAY_SEC;

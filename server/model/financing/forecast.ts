@@ -10,7 +10,7 @@ import { HIGHEST } from "../yields.ts";
 import { WAIT_SEC, type Rent } from "./rents.ts";
 
 // Runs a facility's payment dates on expected rents, and says what they cost the operator of one lot.
-// docs/guide/operator.md defines the figures.
+// docs/reference/methods.md defines the figures.
 
 /** The longest table of dates, and the monthly dates of a long lease after it. */
 const MAX_DATE_COUNT = 900;

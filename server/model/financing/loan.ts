@@ -10,7 +10,7 @@ import { LOAN_TERMS, loanFileOf, type Closing, type LeasedLot, type LoanChoices 
 import { bookValueAt, leastValueOf } from "./loanValue.ts";
 import { INVOICE_SEC, leaseRents, WAIT_SEC, type Letting } from "./rents.ts";
 
-// Sizes a loan on one leased lot, and runs it on the model with the lease's real months (docs/guide/operator.md).
+// Sizes a loan on one leased lot, and runs it on the model with the lease's real months (docs/reference/methods.md).
 
 const OPERATOR = "operator";
 /** A loan is a multiple of this many tokens. The smallest one is run to find the largest. */
