@@ -28,6 +28,23 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations: { summary: "{{ $labels.instance }} is behind with its archive, so its disk fills. Read its log." }
+      - alert: RackbondArchiveIncomplete
+        expr: rackbond_archive_missing_epochs > 0 or rackbond_archive_damaged_epochs > 0
+        for: 10m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.instance }} has lost the readings of reported hours. Its log names them." }
+      - alert: RackbondArchiveRepaired
+        expr: rackbond_archive_repaired_epochs > 0
+        labels: { severity: warning }
+        annotations: { summary: "{{ $labels.instance }} has repaired lost hours. Find out why its storage lost them." }
+      - alert: RackbondArchiveUnchecked
+        expr: time() - (rackbond_archive_checked_time_seconds != 0) > 6 * 3600
+        labels: { severity: warning }
+        annotations: { summary: "{{ $labels.instance }} has not checked its archive for six hours. Read its log." }
+      - alert: RackbondArchiveShared
+        expr: rackbond_archive_shared > 0
+        labels: { severity: warning }
+        annotations: { summary: "{{ $labels.instance }} shares its archive with another oracle. Give each its own." }
       - alert: RackbondServerErrors
         expr: increase(rackbond_http_server_errors_total[10m]) > 0
         labels: { severity: warning }

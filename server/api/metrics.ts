@@ -1,5 +1,5 @@
 import { Counter, Gauge, Histogram, Registry, collectDefaultMetrics } from "prom-client";
-import type { PlatformSources } from "../readmodel/platformSources.ts";
+import type { PlatformSources, Standing } from "../readmodel/platformSources.ts";
 import type { AnswerCounts } from "./answering.ts";
 import type { Api } from "./http.ts";
 import type { Streams } from "./stream.ts";
@@ -8,6 +8,14 @@ import type { Streams } from "./stream.ts";
 // requested path, so that nobody can create series with requests.
 
 const BUCKETS_SEC = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10];
+
+const ARCHIVE_GAUGES = [
+  ["rackbond_archive_missing_epochs", "missingCount", "reported epochs whose readings this oracle lacks"],
+  ["rackbond_archive_damaged_epochs", "damagedCount", "reported epochs whose copy was found damaged"],
+  ["rackbond_archive_repaired_epochs", "repairedCount", "missing or damaged epochs that were repaired within a day"],
+  ["rackbond_archive_checked_time_seconds", "checkedAt", "time of the archive's last check; 0 if none is made here"],
+  ["rackbond_archive_shared", "isShared", "1 if another oracle writes to the same archive, otherwise 0"],
+] as const;
 
 export interface MetricsOptions {
   readonly sources: Pick<PlatformSources, "standing" | "chainRequests">;
@@ -175,6 +183,8 @@ export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type
       registers,
     }),
   };
+  let archive: Standing["archive"];
+  for (const [name, field, help] of ARCHIVE_GAUGES) gauge(name, help, () => Number(archive?.[field] ?? 0));
   const stand = async () => {
     try {
       const now = await sources.standing();
@@ -183,7 +193,8 @@ export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type
       standing.time.set(Number(now.headAt));
       if (now.lastEpoch !== null) standing.last.set(Number(now.lastEpoch));
       if (now.finalEpoch !== null) standing.final.set(Number(now.finalEpoch));
-      standing.unarchived.set(Math.max(0, Number(now.finalEpoch) - Number(now.archivedEpoch ?? now.finalEpoch)));
+      archive = now.archive;
+      standing.unarchived.set(Math.max(0, Number(now.finalEpoch) - Number(archive?.archivedEpoch ?? now.finalEpoch)));
       standing.events.set(Number(now.eventCount));
       standing.rollbacks.set(now.rollbackCount);
     } catch {

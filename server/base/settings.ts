@@ -57,15 +57,16 @@ export const SETTINGS = {
       "folder or S3 bucket for the readings of Final hours, the same for an oracle and its API; default: archive in the folder of the published files",
     type: {
       kind: "text",
-      pattern: /^(https?:\/\/[^\s/@?#]+(\/[\w.-]+)+\/?|(?!\w+:\/\/)[^\0]{1,4096})$/,
-      form: "path, or http(s)://host[:port]/bucket[/prefix]",
+      pattern: /^(https?:\/\/[^\s/@?#]+(\/[\w.-]+)*\/?|(?!\w+:\/\/)[^\0]{1,4096})$/,
+      form: "path, http(s)://host[:port]/bucket[/prefix] or http(s)://bucket.host[/prefix]",
     },
     default: undefined,
     secret: true,
   },
   archiveKeyFile: {
     env: "RACKBOND_ARCHIVE_KEY_FILE",
-    description: "file (mode 0600) with the key of the archive's bucket, as ACCESS_KEY_ID:SECRET",
+    description:
+      "file (mode 0600) with the key of the archive's bucket, as ACCESS_KEY_ID:SECRET or as JSON with AccessKeyId, SecretAccessKey and SessionToken",
     type: { kind: "text", pattern: /^[^\0]{1,4096}$/, form: "path" },
     default: undefined,
     secret: false,
@@ -79,14 +80,15 @@ export const SETTINGS = {
   },
   archiveSec: {
     env: "RACKBOND_ARCHIVE_SEC",
-    description: "seconds between two looks for hours to archive; 0 archives nothing and deletes nothing",
+    description: "seconds between two looks for hours to archive or repair; 0 archives, checks and deletes nothing",
     type: integer(0, 86_400),
     default: 300,
     secret: false,
   },
   retentionDays: {
     env: "RACKBOND_RETENTION_DAYS",
-    description: "days for which archived readings also stay in the database and among the published files",
+    description:
+      "days after their archiving for which readings also stay in the database and among the published files",
     type: integer(8, 36_500),
     default: 8,
     secret: false,
@@ -182,9 +184,31 @@ export const SETTINGS = {
   peerUrls: {
     env: "RACKBOND_PEERS",
     description:
-      "addresses of all oracles, including this one, comma-separated and in the order of the signers on-chain",
+      "addresses of the peer ports of all oracles, including this one, comma-separated and in the order of the signers on-chain; public addresses for an intake, and for an oracle without a peer port",
     type: { kind: "text", pattern: /^https?:\/\/[^\s,]+(,https?:\/\/[^\s,]+)*$/, form: "http(s)://host:port,…" },
     default: undefined,
+    secret: false,
+  },
+  peerPort: {
+    env: "RACKBOND_PEER_PORT",
+    description: "port at which an oracle answers the other oracles; without it, they come through the public port",
+    type: integer(1, 65_535),
+    default: undefined,
+    secret: false,
+  },
+  peerHost: {
+    env: "RACKBOND_PEER_HOST",
+    description: "address that the peer port listens on; default: RACKBOND_HOST",
+    type: { kind: "text", pattern: /^[0-9A-Za-z.:-]{1,253}$/, form: "host name or IP address" },
+    default: undefined,
+    secret: false,
+  },
+  peerRelay: {
+    env: "RACKBOND_PEER_RELAY",
+    description:
+      "whether an oracle with a peer port also passes on votes from its public port, which peers of version 0.3.0 need",
+    type: { kind: "choice", of: ["on", "off"] },
+    default: "off",
     secret: false,
   },
   graceSec: {
@@ -425,7 +449,7 @@ export const SETTINGS = {
   proxyCount: {
     env: "RACKBOND_PROXIES",
     description:
-      "number of trusted proxies in front of the API; the client's address is then taken from X-Forwarded-For",
+      "number of trusted proxies in front of the API; the client's address is then taken from X-Forwarded-For; Google's load balancer counts as two",
     type: integer(0, 8),
     default: 0,
     secret: false,

@@ -63,7 +63,7 @@ type Labelled<Label extends HeadRow["label"]> = Extract<HeadRow, { label: Label 
 /** A report, or the notice that an epoch has none. */
 type FilingRow = EventRow<"Submitted"> | EventRow<"Skipped">;
 
-/** Reads the head; throws if the telemetry's events have not been followed yet. */
+/** Reads the head; throws if the telemetry's events have not been followed yet; try again later. */
 export async function telemetryHead(db: Db): Promise<TelemetryHead> {
   const block = await headBlock(db);
   const resolved = eventSql("telemetry", "Resolved", "n");
@@ -82,7 +82,7 @@ export async function telemetryHead(db: Db): Promise<TelemetryHead> {
       .reduce<Labelled<Label> | undefined>(later, undefined);
   const opened = newestOf("Opened");
   if (block === undefined || opened === undefined) {
-    throw new Failure("Head_Empty", "the telemetry's events have not been followed yet");
+    throw new Failure("Head_Empty", "the telemetry's events have not been followed yet; try again later");
   }
   const firstEpoch = BigInt(opened.args.epoch);
   const last = newestOf("Submitted", "Skipped", "RolledBack");
@@ -145,6 +145,14 @@ export async function filedReports(db: Db, fromEpoch: bigint, toEpoch: bigint): 
     [fromEpoch, toEpoch],
   );
   return rows.filter((row) => row.name === "Submitted").map(filedReport);
+}
+
+/** The same for a long range, a few days at a time, because each report has the meters of all lots. */
+export async function* filedPages(db: Db, fromEpoch: bigint, toEpoch: bigint) {
+  for (let from = fromEpoch; from <= toEpoch; from += 100n) {
+    const to = from + 99n < toEpoch ? from + 99n : toEpoch;
+    yield { from, to, filed: await filedReports(db, from, to) };
+  }
 }
 
 function filedReport({ args, txHash }: EventRow<"Submitted">): FiledReport {

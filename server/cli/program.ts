@@ -53,6 +53,7 @@ const GROUPS: Readonly<Record<string, Record<string, () => Promise<Command>>>> =
     keeper: async () => (await import("./keeper/command.ts")).keeperCommand(),
     api: async () => (await import("./api/command.ts")).apiCommand(),
     notify: async () => (await import("./notify/command.ts")).notifyCommand(),
+    archive: async () => (await import("./archive/command.ts")).archiveCommand(),
     backup: async () => (await import("./backup/command.ts")).backupCommand(),
     measure: async () => (await import("./measure/command.ts")).measureCommand(),
   },

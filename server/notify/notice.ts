@@ -42,6 +42,7 @@ export const SUBJECTS = [
   "Maturity",
   "CredentialExpiring",
   "CredentialRequests",
+  "Archive",
   "Unwatched",
 ] as const;
 

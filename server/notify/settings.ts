@@ -30,6 +30,7 @@ const NotifyFile = Type.Object(
     rpc: Type.Optional(Text),
     sessionFile: Type.Optional(Text),
     agents: listOf(10_000),
+    oracles: listOf(100),
     covenantMarginPercent: Type.Optional(Type.Number({ minimum: 0, maximum: 100 })),
     remindHours: Type.Optional(Type.Integer({ minimum: 1, maximum: 8760 })),
     recipients: Type.Array(
@@ -79,6 +80,8 @@ export interface Watched {
   /** The file in which commands with `--as` keep the account's sign-in. */
   readonly sessionFile?: string | undefined;
   readonly agents: readonly URL[];
+  /** Oracles whose archives are watched. */
+  readonly oracles?: readonly URL[];
   readonly marginBps: number;
 }
 
@@ -102,17 +105,23 @@ export function readNotifySettings(file: string): NotifySettings {
   const subjectOf = (text: string): Subject => {
     const subject = SUBJECTS.find((name) => name.toLowerCase() === text.toLowerCase());
     if (subject !== undefined) return subject;
-    throw invalid(`${JSON.stringify(text)} is not a subject; the subjects are ${SUBJECTS.join(", ")}`);
+    throw invalid(
+      `${JSON.stringify(text)} is not a subject; the subjects are ${SUBJECTS.join(", ")}; choose one of them`,
+    );
   };
   const roleOf = (text: string): RoleFilter => {
     const role = ROLE_FILTERS.find((name) => name === text.toLowerCase());
     if (role !== undefined) return role;
-    throw invalid(`${JSON.stringify(text)} is not a role; the roles are ${ROLE_FILTERS.join(", ")}`);
+    throw invalid(
+      `${JSON.stringify(text)} is not a role; the roles are ${ROLE_FILTERS.join(", ")}; choose one of them`,
+    );
   };
   const serviceOf = (text: string): Service => {
     const service = SERVICES.find((name) => name.toLowerCase() === text.toLowerCase().replace(/[ _-]/g, ""));
     if (service !== undefined) return service;
-    throw invalid(`${JSON.stringify(text)} is not a service; the services are ${SERVICES.join(", ")}`);
+    throw invalid(
+      `${JSON.stringify(text)} is not a service; the services are ${SERVICES.join(", ")}; choose one of them`,
+    );
   };
   const recipientOf = (recipient: NotifyFile["recipients"][number]): Recipient => {
     const { webhook, service, secretFile, routingKeyFile, email, subjects, except = [] } = recipient;
@@ -129,8 +138,10 @@ export function readNotifySettings(file: string): NotifySettings {
       });
       return { ...channel, subjects: wanted };
     }
-    if (email === undefined || webhook !== undefined) throw invalid('each recipient has either "webhook" or "email"');
-    if (given.smtp === undefined) throw invalid('e-mail needs "smtp", with the "host" of a mail server and "from"');
+    if (email === undefined || webhook !== undefined)
+      throw invalid('each recipient has either "webhook" or "email"; give exactly one');
+    if (given.smtp === undefined)
+      throw invalid('e-mail needs "smtp", with the "host" of a mail server and "from"; add it');
     const { user, passwordFile, dkim, ...server } = given.smtp;
     if ((user === undefined) !== (passwordFile === undefined))
       throw invalid('"smtp" needs both "user" and "passwordFile", or neither');
@@ -139,9 +150,9 @@ export function readNotifySettings(file: string): NotifySettings {
     return { ...mailRecipient(email, { ...server, login, signing }), subjects: wanted };
   };
 
-  const { account, facilities = [], roles = [], agents = [] } = given;
-  if (account === undefined && facilities.length + roles.length + agents.length === 0)
-    throw invalid('nothing is watched; give an "account", "facilities", "roles" or "agents"');
+  const { account, facilities = [], roles = [], agents = [], oracles = [] } = given;
+  if (account === undefined && facilities.length + roles.length + agents.length + oracles.length === 0)
+    throw invalid('nothing is watched; give an "account", "facilities", "roles", "agents" or "oracles"');
   const recipients = given.recipients.map(recipientOf);
   if (new Set(recipients.map(({ key }) => key)).size < recipients.length)
     throw invalid("a recipient is listed twice; list it once, with all its subjects");
@@ -160,6 +171,7 @@ export function readNotifySettings(file: string): NotifySettings {
       rpc: given.rpc,
       sessionFile: given.sessionFile && resolve(dirname(file), given.sessionFile),
       agents: agents.map((url) => outboundUrl(url, `${file}: an agent's address`, true)),
+      oracles: oracles.map((url) => outboundUrl(url.replace(/\/?$/, "/"), `${file}: an oracle's address`, true)),
       marginBps: Math.round((given.covenantMarginPercent ?? 10) * 100),
     },
     remindHours: given.remindHours ?? 12,

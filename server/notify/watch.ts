@@ -19,6 +19,7 @@ import { parseDeployment } from "../protocol/deployment.ts";
 import { claimNotices } from "./claims.ts";
 import { deadlineNotices } from "./deadlines.ts";
 import type { Notice } from "./notice.ts";
+import { archiveNotices } from "./oracles.ts";
 import type { Findings } from "./outbox.ts";
 import { SIGNED_OUT, signedInApi } from "./session.ts";
 import type { Watched } from "./settings.ts";
@@ -221,6 +222,9 @@ export function startWatch(watched: Watched, patienceCount: number): () => Promi
       await check("api", ofApi, unwatched("The API"));
     if (account !== undefined && rpc !== undefined)
       await check("vault", () => ofChain(rpc, account), unwatched("The chain"));
+    await atMost(AGENTS_AT_ONCE, watched.oracles ?? [], (url) =>
+      check(`oracle/${url.href}`, () => archiveNotices(url), unwatched(`The oracle at ${url.href}`)),
+    );
     await atMost(AGENTS_AT_ONCE, agents, async (url) => {
       let subject: Notice["subject"] = "NodeMissing";
       const find = async () => {

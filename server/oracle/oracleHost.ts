@@ -66,7 +66,7 @@ export interface OracleHost extends Followed {
   startOracle(own: HostedOracleOptions): Oracle;
   /** Opens the archiving and pruning for the oracles of this process. */
   openRetention(
-    own: Pick<RetentionOptions, "oracleIds" | "retentionDays" | "log">,
+    own: Pick<RetentionOptions, "oracleIds" | "retentionDays" | "clock" | "log">,
     finalEpoch: () => Promise<bigint | null>,
   ): Retention;
 }
@@ -158,7 +158,8 @@ export async function openOracleHost(options: OracleHostOptions): Promise<Oracle
           place: followed.archive.place,
           domain: readingDomain(BigInt(chainId), addresses.telemetry),
           maxDelaySec,
-          epochs: async () => ({ firstEpoch: (await head()).firstEpoch, finalEpoch: await finalEpoch() }),
+          peers: options.peers,
+          epochs: async () => ({ ...(await head()), finalEpoch: await finalEpoch() }),
         }),
       startOracle: (own) =>
         startOracle({

@@ -15,7 +15,7 @@ import { headBlock, type View } from "../chain/events.ts";
 import type { Follower } from "../chain/follow.ts";
 import { isEnded, keepEnded, useUp } from "../store/sessions.ts";
 import type { Store } from "../store/store.ts";
-import { archivedEpochOf } from "../store/archive/pruning.ts";
+import { archiveStatusOf, type ArchiveStatus } from "../store/archive/ledger.ts";
 import type { InView } from "./views.ts";
 
 /** A provider that counts what it asks. */
@@ -41,8 +41,8 @@ export interface Standing {
   /** Whether the follower reached the chain's head at its newest attempt. */
   readonly isCurrent: boolean;
   readonly rollbackCount: number;
-  /** How far the oracle of this database has archived; undefined if there is none. */
-  readonly archivedEpoch?: string | undefined;
+  /** Undefined if no oracle archives from this database. */
+  readonly archive?: ArchiveStatus | undefined;
 }
 
 export type PlatformSources = ReturnType<typeof platformSources>;
@@ -104,7 +104,7 @@ export function platformSources({ store, follower, deployment, provider, view }:
         isCurrent: follower.isCurrent(),
         ...(await newestEpochs(now)),
         ...(await countsOf(now)),
-        archivedEpoch: await archivedEpochOf(now.db),
+        archive: await archiveStatusOf(now.db),
       })),
 
     deployment(): PublicDeployment {

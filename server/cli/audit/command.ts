@@ -197,7 +197,7 @@ export function auditCommand(): Command {
         ...(given.from === undefined ? {} : { fromEpoch: epochIn(given.from) }),
         ...(given.to === undefined ? {} : { toEpoch: epochIn(given.to) }),
         maxDifferences: countIn(given.continue),
-        onProgress: progress(),
+        onProgress: progress("audit"),
         viewingKeys: given.viewingKey === undefined ? undefined : readViewingKeys(given.viewingKey),
       };
       const result =
@@ -214,7 +214,7 @@ export function deploymentIn(file: string): Deployment {
     const json = readJsonFile(file) as { deployment?: unknown };
     return parseDeployment(json.deployment ?? json);
   } catch (error) {
-    const message = `${file} is not a deployment file: ${codeOf(error) ?? ""} ${messageOf(error)}`;
+    const message = `${file} is not a deployment file: ${codeOf(error) ?? ""} ${messageOf(error)}; give the file that the platform publishes`;
     throw new Failure("Config_NoDeployment", message, { cause: error });
   }
 }
@@ -231,17 +231,18 @@ export function epochIn(text: string): bigint {
 function countIn(given: string | true | undefined): number {
   if (given === undefined) return 1;
   if (given === true) return LISTED_COUNT;
-  if (!/^[1-9][0-9]{0,5}$/.test(given)) throw new Failure("Config_NoCount", `--continue ${given.slice(0, 40)}`);
+  if (!/^[1-9][0-9]{0,5}$/.test(given))
+    throw new Failure("Config_NoCount", `--continue ${given.slice(0, 40)}; give a whole number above 0`);
   return Number(given);
 }
 
 /** Reports the progress on standard error, about once a second. */
-function progress(): (text: string) => void {
+export function progress(name: string): (text: string) => void {
   let lastMs = Date.now();
   return (text) => {
     if (Date.now() < lastMs + PROGRESS_MS) return;
     lastMs = Date.now();
-    process.stderr.write(`audit: ${text}\n`);
+    process.stderr.write(`${name}: ${text}\n`);
   };
 }
 

@@ -5,12 +5,15 @@ import { Command } from "commander";
 
 import { loadConfig, type Config } from "../../base/config.ts";
 import { replaceFileSync } from "../../base/disk.ts";
-import { Failure } from "../../base/failure.ts";
+import { Failure, codeOf, messageOf } from "../../base/failure.ts";
+import { filedPages, telemetryHead } from "../../chain/telemetryHead.ts";
 import { claimStore } from "../../oracle/oracleHost.ts";
 import { archiveOf } from "../../oracle/retention.ts";
+import type { Report } from "../../protocol/telemetry/report.ts";
 import type { ArchivePlace } from "../../store/archive/archive.ts";
+import { hoursText, lackedHours } from "../../store/archive/checking.ts";
 import { copyArchive } from "../../store/archive/copying.ts";
-import { setProgress } from "../../store/archive/pruning.ts";
+import { forgetHours } from "../../store/archive/ledger.ts";
 import { copyFiles, hasBackup, restoreRows, saveRows } from "../../store/backup.ts";
 import { markOf } from "../../store/queries.ts";
 import { openStore, type Store } from "../../store/store.ts";
@@ -21,9 +24,12 @@ import { MARK_FILE, deploymentOf, filesFolderOf, storeOf } from "../service.ts";
 // that says that there was a mark, so that an oracle that lost its mark refuses to start.
 
 const MADE_FILE = `${MARK_FILE}.made`;
+/** An oracle that did not sign a report fetches its set within this time. */
+const FETCHING_SEC = 600n;
 
 interface Flags {
   readonly json?: boolean;
+  readonly allowMissing?: boolean;
 }
 
 /** `rackbond backup` and its verbs. They take the settings of the oracle or the API. */
@@ -33,7 +39,8 @@ export function backupCommand(): Command {
   );
   command
     .command("save <folder>")
-    .description("write a backup, or bring the one in this folder up to date")
+    .description("write a backup, or bring the one in this folder up to date; fails if it lacks a reported hour")
+    .option("--allow-missing", "only warn of missing hours, as for an API that has no published files")
     .action(save);
   command
     .command("restore <folder>")
@@ -43,21 +50,46 @@ export function backupCommand(): Command {
   return command;
 }
 
-async function save(folder: string, { json = false }: Flags): Promise<void> {
+async function save(folder: string, { json = false, allowMissing = false }: Flags): Promise<void> {
   const config = loadConfig(process.env);
   const { id } = deploymentOf(config);
   const isUpdate = await hasBackup(folder, id);
-  const rowCount = await withStore(config, async (store) => {
+  const [rowCount, hours] = await withStore(config, async (store) => {
     if ((await markOf(store.db, "deployment")) !== id)
       throw new Failure(
         "Backup_NoData",
         `the database has nothing of deployment ${id}; set DATABASE_URL or RACKBOND_DATA as the service has them`,
       );
-    return await saveRows(store, folder, id);
+    return [await saveRows(store, folder, id), await reportedHours(store)] as const;
   });
   copyMade(config.dataDir, folder);
-  const fileCount = await copyAll(placeOf(config), { filesFolder: join(folder, "files") }, false);
-  printResult({ folder, isUpdate, rowCount, fileCount }, json);
+  const backup = { filesFolder: join(folder, "files") };
+  const copying = copyAll(placeOf(config), backup, false);
+  const [copied] = await Promise.allSettled([copying]);
+  const lacked = await lackedHours(backup, hours);
+  if (lacked.length > 0) {
+    const failure = new Failure(
+      "Backup_Incomplete",
+      `the backup lacks the readings of ${hoursText(lacked)}; set RACKBOND_FILES and RACKBOND_ARCHIVE as the oracle has them, or save again once it has fetched these hours from its peers`,
+    );
+    if (copied.status === "fulfilled" && !allowMissing) throw failure;
+    process.stderr.write(`rackbond: ${messageOf(failure)}\n`);
+  }
+  printResult({ folder, isUpdate, rowCount, fileCount: await copying, hourCount: hours.length - lacked.length }, json);
+}
+
+/** The hours that a backup must have, by the reports that the database has read from the chain. */
+async function reportedHours({ db }: Store): Promise<Pick<Report, "epoch" | "dataHash">[]> {
+  const head = await telemetryHead(db).catch((error: unknown) => {
+    if (codeOf(error) !== "Head_Empty") throw error;
+    process.stderr.write("rackbond: the database has not read the chain yet, so the backup's hours are not checked\n");
+  });
+  if (head === undefined) return [];
+  const hours = [];
+  for await (const { filed } of filedPages(db, head.firstEpoch, head.lastEpoch))
+    for (const { report, submittedAt } of filed)
+      if (submittedAt + FETCHING_SEC <= head.block.time) hours.push({ epoch: report.epoch, dataHash: report.dataHash });
+  return hours;
 }
 
 async function restore(folder: string, { json = false }: Flags): Promise<void> {
@@ -69,7 +101,7 @@ async function restore(folder: string, { json = false }: Flags): Promise<void> {
   const rowCount = await withStore(config, async (store) => {
     await claimStore(store, deployment);
     copyMade(folder, dataDir);
-    await setProgress(store.db, {}); // restored sets are archived and pruned like the others
+    await forgetHours(store.db); // restored sets are archived and pruned like the others
     return await restoreRows(store, folder);
   });
   const fileCount = await copyAll({ filesFolder: join(folder, "files") }, placeOf(config), true);

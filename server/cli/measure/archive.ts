@@ -14,7 +14,7 @@ import { aggregate, initialState, type VerifiedReading } from "../../protocol/te
 import { readingSetLines } from "../../protocol/telemetry/publication.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { reportFrom } from "../../protocol/telemetry/report.ts";
-import { DAY_SEC } from "../../protocol/units.ts";
+import { DAY_SEC, epochEndAt } from "../../protocol/units.ts";
 import { openProofs } from "../../readmodel/telemetry/proofIndexes.ts";
 import type { PlacedReport } from "../../readmodel/telemetry/proofs.ts";
 import { proveIn } from "../../readmodel/telemetry/provenHour.ts";
@@ -66,7 +66,9 @@ export async function measureArchive({ gpus, days }: ArchiveSize, print: Print):
       oracleIds: [0],
       retentionDays: RETENTION_DAYS,
       maxDelaySec: 3n * DAY_SEC,
-      epochs: () => Promise.resolve({ firstEpoch: FIRST_EPOCH, finalEpoch: state.epoch }),
+      clock: { now: () => epochEndAt(state.epoch) },
+      peers: () => [],
+      epochs: () => Promise.resolve({ firstEpoch: FIRST_EPOCH, lastEpoch: state.epoch, finalEpoch: state.epoch }),
       log: { info: () => undefined, warn: (warning) => print({ measure: "archive", warning }) },
     });
     closing.add(() => retention.stop());
@@ -180,7 +182,7 @@ async function whileAway(folder: string, work: () => Promise<unknown>): Promise<
 
 /** The size of the whole database after a plain vacuum. Autovacuum cannot keep pace with days that pass in seconds. */
 async function vacuumedMiB(db: Db): Promise<number> {
-  await db.query("vacuum (truncate false) readings, reports, kv");
+  await db.query("vacuum (truncate false) readings, reports, kv, archived_hours");
   const { rows } = await db.query<{ size: bigint }>("select pg_database_size(current_database()) size");
   return mibOf(Number(rows[0]!.size));
 }
@@ -195,7 +197,8 @@ const mibOf = (byteCount: number) => rounded(byteCount / 2 ** 20);
 
 function requireTargets(targets: Readonly<Record<string, boolean>>): void {
   const missed = Object.keys(targets).filter((name) => !targets[name]);
-  if (missed.length > 0) throw new Failure("Measure_Missed", `not met: ${missed.join("; ")}`);
+  if (missed.length > 0)
+    throw new Failure("Measure_Missed", `not met: ${missed.join("; ")}; try again on an idle or a larger machine`);
 }
 
 async function inFolder(work: (files: Files, closing: Closing) => Promise<void>): Promise<void> {

@@ -3,14 +3,15 @@ import type { Hex } from "../../protocol/bytes.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
 import { dataTreeOf } from "../../protocol/telemetry/aggregate.ts";
 import { deviceLeafHash } from "../../protocol/telemetry/leaf.ts";
-import { readingHash } from "../../protocol/telemetry/reading.ts";
-import type { Report } from "../../protocol/telemetry/report.ts";
+import { checkReadingSet } from "../../protocol/telemetry/publication.ts";
+import { readingHash, type Reading } from "../../protocol/telemetry/reading.ts";
 import { buildTree, rootOf } from "../../protocol/telemetry/tree.ts";
 import { filesIn } from "../files.ts";
-import { findTop, storesOf, type ArchivePlace } from "./archive.ts";
-import { archivedSetOf, readingLeafHashIn } from "./archivedSet.ts";
-import { HINT_BYTES, idsIn, idsKey, partsOf, rollIn, tableKey, topIn, topKey, zipped, type Top } from "./layout.ts";
-import { getChecked, putChecked, sha256Of, unlessDamaged, type ObjectSource, type Objects } from "./objects.ts";
+import { storesOf, type ArchivePlace } from "./archive.ts";
+import { archivedSetOf, readingLeafHashIn, type ArchivedSet } from "./archivedSet.ts";
+import { readHour, type ReportedSet } from "./checking.ts";
+import { HINT_BYTES, idsIn, idsKey, rollIn, tableKey, topIn, topKey, zipped, type Top } from "./layout.ts";
+import { damaged, putChecked, sha256Of, unlessDamaged, type ObjectSource, type Objects } from "./objects.ts";
 import { tabulate } from "./tabulate.ts";
 import { levelOf } from "./treeTop.ts";
 
@@ -19,7 +20,9 @@ import { levelOf } from "./treeTop.ts";
 export interface ArchiveJob {
   readonly place: ArchivePlace;
   readonly domain: Hex;
-  readonly report: Pick<Report, "epoch" | "dataHash" | "readingsRoot" | "devicesReportingCount">;
+  readonly report: ReportedSet;
+  /** The folder of files that has the set, if that is not the published one. */
+  readonly setFolder?: string;
   /** An archived hour whose pages of ids are used again. */
   readonly formerHash?: Hex | undefined;
 }
@@ -38,29 +41,54 @@ export async function archiveSet(job: ArchiveJob): Promise<string | undefined> {
   try {
     made = await objectsOf(job, former.pages);
   } catch (error) {
-    const isOfContent = error instanceof Refusal || /^(Files_|ERR_OUT_OF_RANGE|$)/.test(codeOf(error) ?? "");
-    if (!isOfContent) throw error;
-    return messageOf(error);
+    return reasonOf(error);
   }
   for (const [key, bytes] of made) if (!former.keys.has(key)) await putChecked(objects, key, bytes);
   return undefined;
 }
 
-/** Reads all of an archived hour, and returns the hashes of its readings; undefined if any part is not whole. */
-export async function archivedHashes({ place, domain, report }: ArchiveJob): Promise<Hex[] | undefined> {
-  const read = async () => {
-    const found = await findTop(storesOf(place), report.dataHash);
-    if (found === undefined) return undefined;
-    const { objects, top } = found;
-    const parts = new Map<string, Buffer>();
-    for (const { key, sha256 } of await partsOf(objects, top)) parts.set(key, await getChecked(objects, key, sha256));
-    const set = archivedSetOf(inMemory(parts), top);
-    const hashes: Hex[] = [];
-    while (hashes.length < top.readings.rowCount)
-      hashes.push(readingHash(domain, (await set.signedAt(hashes.length)).reading));
-    return hashes;
-  };
-  return await read().catch(unlessDamaged);
+/** Why a set is not the one that its report names; undefined if it is. */
+export async function faultOfSet({ place, domain, report, setFolder }: ArchiveJob): Promise<string | undefined> {
+  const lines = filesIn(setFolder ?? place.filesFolder).open("readings", report.dataHash);
+  const withoutDevices = (reading: Reading) => ({ ...reading, devices: [] });
+  const checking = checkReadingSet(
+    domain,
+    report.dataHash,
+    lines,
+    Number(report.devicesReportingCount),
+    withoutDevices,
+  );
+  return await checking.then(() => undefined, reasonOf);
+}
+
+/** The message of an error that a set's content has caused. Throws any other. */
+function reasonOf(error: unknown): string {
+  const isOfContent =
+    error instanceof Refusal || /^(Files_|ERR_OUT_OF_RANGE|ERR_INVALID_ARG|EIO|$)/.test(codeOf(error) ?? "");
+  if (!isOfContent) throw error;
+  return messageOf(error);
+}
+
+/** Reads all of an archived hour into memory. Throws if any part is missing or damaged. */
+async function wholeSet({ place, report }: ArchiveJob): Promise<ArchivedSet> {
+  const stores = storesOf(place);
+  const read = await readHour(stores, report);
+  if (read === undefined) throw damaged(stores[0], topKey(report.dataHash));
+  return archivedSetOf(inMemory(read.parts), read.top);
+}
+
+/** The hashes of an archived hour's readings. Throws if any part of the hour is missing or damaged. */
+export async function archivedHashes(job: ArchiveJob): Promise<Hex[]> {
+  const set = await wholeSet(job);
+  const hashes: Hex[] = [];
+  while (hashes.length < set.top.readings.rowCount)
+    hashes.push(readingHash(job.domain, (await set.signedAt(hashes.length)).reading));
+  return hashes;
+}
+
+/** Computes both roots from an archived hour's tables. Returns why they are not the report's; undefined if they are. */
+export async function recomputeHour(job: ArchiveJob): Promise<string | undefined> {
+  return await levelsOf(await wholeSet(job), job).then(() => undefined, reasonOf);
 }
 
 /** The pages of an archived hour, and the keys of its objects of ids, as far as they are whole. */
@@ -79,9 +107,10 @@ async function formerIds(objects: Objects, dataHash: Hex | undefined) {
 }
 
 /** The objects of an hour, the top last. Both roots are computed from them and must be the report's. */
-async function objectsOf({ place, domain, report }: ArchiveJob, formerPages: ReadonlyMap<string, Buffer>) {
+async function objectsOf(job: ArchiveJob, formerPages: ReadonlyMap<string, Buffer>) {
+  const { place, report, setFolder } = job;
   const { epoch, dataHash } = report;
-  const files = filesIn(place.filesFolder);
+  const files = filesIn(setFolder ?? place.filesFolder);
   const deviceCount = Number(report.devicesReportingCount);
   const tables = await tabulate(files.open("readings", dataHash), deviceCount, formerPages);
   const name = { epoch: String(epoch), dataHash };
@@ -109,14 +138,19 @@ async function objectsOf({ place, domain, report }: ArchiveJob, formerPages: Rea
     dataTree: "",
   };
 
-  const set = archivedSetOf(inMemory(made), top);
-  const readingHashes = await hashesOf(tables.readingCount, (row) => readingLeafHashIn(set, domain, row));
+  const levels = await levelsOf(archivedSetOf(inMemory(made), top), job);
+  return made.set(topKey(dataHash), zipped(JSON.stringify({ ...top, ...levels })));
+}
+
+/** One level of each of a set's trees. Throws unless their roots are the report's. */
+async function levelsOf(set: ArchivedSet, { domain, report }: ArchiveJob) {
+  const [{ top }, { epoch, dataHash }] = [set, report];
+  const readingHashes = await hashesOf(top.readings.rowCount, (row) => readingLeafHashIn(set, domain, row));
   const dataTree = dataTreeOf(epoch, readingHashes, top.stateLine);
   demand(rootOf(dataTree) === dataHash, "ReadingSet_WrongHash", { epoch, dataHash, found: rootOf(dataTree) });
-  const tree = buildTree(await hashesOf(deviceCount, async (row) => deviceLeafHash(await set.leafAt(row))));
+  const tree = buildTree(await hashesOf(top.devices.rowCount, async (row) => deviceLeafHash(await set.leafAt(row))));
   demand(rootOf(tree) === report.readingsRoot, "Archive_OtherRoot", { epoch, found: rootOf(tree) });
-  const levels = { tree: levelOf(tree, SUBTREE_DEVICES), dataTree: levelOf(dataTree, SUBTREE_READINGS) };
-  return made.set(topKey(dataHash), zipped(JSON.stringify({ ...top, ...levels })));
+  return { tree: levelOf(tree, SUBTREE_DEVICES), dataTree: levelOf(dataTree, SUBTREE_READINGS) };
 }
 
 function hintsOf(ids: Buffer): string {

@@ -1,7 +1,7 @@
 import { serveApart } from "../../base/apart.ts";
-import { archiveSet, archivedHashes } from "./archiving.ts";
+import { archiveSet, archivedHashes, faultOfSet } from "./archiving.ts";
 
-const jobs = { archiveSet, archivedHashes };
+const jobs = { archiveSet, archivedHashes, faultOfSet };
 export type ArchivingJobs = typeof jobs;
 
 serveApart(jobs);

@@ -1,6 +1,7 @@
 import { Failure } from "../../base/failure.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { storesOf, type ArchivePlace } from "./archive.ts";
+import { damageOf, listedSets } from "./checking.ts";
 import { partsOf, topIn, topKey, zipped } from "./layout.ts";
 import { getChecked, putChecked, unlessDamaged, type Objects } from "./objects.ts";
 import { unreportedIn } from "./unreported.ts";
@@ -15,7 +16,8 @@ export async function copyArchive(
   { repairs }: { repairs: boolean },
 ): Promise<number> {
   const [target] = storesOf(to);
-  const done = new Set(repairs ? [] : [...(await target.keysIn("tops")), ...(await target.keysIn("unreported"))]);
+  const held = async () => [...[...(await listedSets([target]))].map(topKey), ...(await target.keysIn("unreported"))];
+  const done = new Set(repairs ? [] : await held());
   const damaged: string[] = [];
   let count = 0;
 
@@ -40,10 +42,7 @@ export async function copyArchive(
   };
 
   for (const source of storesOf(from)) {
-    const note = (key: string) => (error: unknown) => {
-      unlessDamaged(error);
-      damaged.push(`${source.name}/${key}`);
-    };
+    const note = (key: string) => (error: unknown) => damaged.push(`${key}: ${damageOf(error)}`);
     for (const key of await source.keysIn("tops")) {
       const dataHash = /0x[0-9a-f]{64}/.exec(key)?.[0] as Hex | undefined;
       if (dataHash !== undefined && !done.has(key)) await copyHour(source, dataHash).catch(note(key));
@@ -53,6 +52,6 @@ export async function copyArchive(
   if (damaged.length === 0) return count;
   throw new Failure(
     "Backup_Damaged",
-    `all is copied but these damaged hours of the archive; take them from another oracle: ${damaged.join(", ")}`,
+    `all is copied but these damaged hours of the archive; repair them and run this again:\n${damaged.join("\n")}`,
   );
 }

@@ -1,7 +1,7 @@
 import { createHash, randomUUID } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join, relative, resolve, sep } from "node:path";
 
 import { syncFolder } from "../../base/disk.ts";
 import { Failure, codeOf, messageOf } from "../../base/failure.ts";
@@ -12,9 +12,9 @@ export interface Objects {
   readonly name: string;
   /** An object, or its bytes from `start` to before `end`; undefined if it is not there. */
   get(key: string, range?: readonly [start: number, end: number]): Promise<Buffer | undefined>;
-  /** Stores or replaces an object; it is durable when the promise resolves. */
+  /** Stores or replaces an object; it can be read when the promise resolves. Some stores flush it only later. */
   put(key: string, bytes: Uint8Array): Promise<void>;
-  /** The keys of the objects directly in a folder. */
+  /** The keys of the objects anywhere below a folder. */
   keysIn(folder: string): Promise<string[]>;
 }
 
@@ -24,8 +24,8 @@ export function sha256Of(bytes: Uint8Array): string {
   return createHash("sha256").update(bytes).digest("hex");
 }
 
-export function damaged({ name }: ObjectSource, key: string, cause?: unknown): Failure {
-  const message = `${key} is missing or damaged in the archive ${name}; run \`rackbond backup restore\``;
+export function damaged({ name }: Pick<Objects, "name">, key: string, cause?: unknown): Failure {
+  const message = `${key} is missing or damaged in the archive ${name}; let the oracle fetch it from its peers, or run \`rackbond backup restore\``;
   return new Failure("Files_Corrupt", message, { cause });
 }
 
@@ -40,7 +40,10 @@ export async function getChecked(objects: ObjectSource, key: string, sha256: str
 export async function putChecked(objects: Objects, key: string, bytes: Uint8Array): Promise<void> {
   await objects.put(key, bytes);
   if ((await objects.get(key))?.equals(bytes) !== true)
-    throw new Failure("Files_NotWritten", `the archive ${objects.name} accepted ${key}, but does not return it`);
+    throw new Failure(
+      "Files_NotWritten",
+      `the archive ${objects.name} accepted ${key}, but does not return it; check that its key may read objects`,
+    );
 }
 
 /** The files below a folder, which is created by the first `put`. */
@@ -54,7 +57,12 @@ export function objectsIn(folder: string): Objects {
 
     async get(key, [start, end] = [0, Infinity]) {
       const file = createReadStream(join(folder, key), { start, end: end - 1 });
-      const pieces = (await file.toArray().catch(unlessMissing)) as Buffer[] | undefined;
+      const pieces = (await file
+        .toArray()
+        .catch(unlessMissing)
+        .catch((error: unknown) => {
+          throw codeOf(error) === "EIO" ? damaged({ name: folder }, key, error) : error;
+        })) as Buffer[] | undefined;
       return pieces && Buffer.concat(pieces);
     },
 
@@ -68,20 +76,22 @@ export function objectsIn(folder: string): Objects {
         for (let made = path; made.startsWith(firstNew); made = dirname(made)) await syncFolder(dirname(made));
       } catch (error) {
         await rm(temporary, { force: true }).catch(() => undefined);
-        const message = `${key} could not be written below ${folder} (${messageOf(error)})`;
+        const message = `${key} could not be written below ${folder} (${messageOf(error)}); check the disk's space and permissions`;
         throw new Failure("Files_NotWritten", message, { cause: error });
       }
     },
 
     async keysIn(inner) {
-      const names = (await readdir(join(folder, inner)).catch(unlessMissing)) ?? [];
-      return names.filter((name) => !name.startsWith(".")).map((name) => `${inner}/${name}`);
+      const entries = await readdir(join(folder, inner), { recursive: true, withFileTypes: true }).catch(unlessMissing);
+      return (entries ?? [])
+        .filter((entry) => !entry.isDirectory() && !entry.name.startsWith("."))
+        .map(({ parentPath, name }) => `${relative(folder, parentPath).replaceAll(sep, "/")}/${name}`);
     },
   };
 }
 
-/** For `catch`: treats what is damaged as missing. */
+/** For `catch`: treats what is damaged or offline as missing. */
 export function unlessDamaged(error: unknown): undefined {
-  if (codeOf(error) !== "Files_Corrupt") throw error;
+  if (codeOf(error) !== "Files_Corrupt" && codeOf(error) !== "Archive_Offline") throw error;
   return undefined;
 }

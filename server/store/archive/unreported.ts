@@ -2,16 +2,24 @@ import { readingOfBody } from "../../protocol/telemetry/packed.ts";
 import { readingJson } from "../../protocol/telemetry/reading.ts";
 import type { ReadingRow } from "../queries.ts";
 import { zipped } from "./layout.ts";
-import { putChecked, sha256Of, type Objects } from "./objects.ts";
+import { putChecked, sha256Of, unlessDamaged, type Objects } from "./objects.ts";
 
 // Readings that are in no archived set: late ones, and those of skipped hours. They may exist nowhere else.
 
-export async function archiveUnreported(objects: Objects, epoch: bigint, rows: readonly ReadingRow[]): Promise<void> {
+/** Stores readings, unless exactly these are there already. Returns whether it wrote. */
+export async function archiveUnreported(
+  objects: Objects,
+  epoch: bigint,
+  rows: readonly ReadingRow[],
+): Promise<boolean> {
   const lines = rows.map(({ body, signature, receivedAt }) =>
     JSON.stringify({ reading: readingJson(readingOfBody(body)), signature, receivedAt: String(receivedAt) }),
   );
   const bytes = zipped(`${lines.join("\n")}\n`);
-  await putChecked(objects, `unreported/${epoch}-${sha256Of(bytes)}.ndjson.zst`, bytes);
+  const key = `unreported/${epoch}-${sha256Of(bytes)}.ndjson.zst`;
+  if ((await objects.get(key).catch(unlessDamaged))?.equals(bytes) === true) return false;
+  await putChecked(objects, key, bytes);
+  return true;
 }
 
 /** The files of such readings. Each has its checksum in its name. */

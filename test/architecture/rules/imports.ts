@@ -61,7 +61,8 @@ const TYPESCRIPT: Record<string, string[]> = {
   "package.json": [],
   "server/base": [...CORE, "types", "package.json"],
   "server/attestation": [...CORE, "server/base", "types"],
-  "server/store": BASE,
+  // It reads the file of a bucket's key again when that is renewed.
+  "server/store": [...BASE, "server/keys"],
   // Report and node keys, wherever they are kept: a key never leaves this folder.
   "server/keys": BASE,
   "server/agent": BASE,
@@ -93,8 +94,8 @@ const TYPESCRIPT: Record<string, string[]> = {
     "server/actions",
     "server/deploy",
   ],
-  // Its faults need a database of their own.
-  "scripts/chaos": [...BASE, "server/store", "server/local.ts", "server/deploy", "world", "scripts"],
+  // Its faults need a database of their own, and its liar signs tokens.
+  "scripts/chaos": [...BASE, "server/store", "server/oracle", "server/local.ts", "server/deploy", "world", "scripts"],
   // The client's types come from the API's own description.
   "scripts/packages": [...BASE, "server/api"],
   // It counts the rows of an older version's database.

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { globSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
@@ -22,14 +22,20 @@ describe("the main job with an archive", function () {
   const get = (path: string, coding = "identity") =>
     fetch(`${job!.program.apiUrl}${path}`, { headers: { "accept-encoding": coding } });
 
+  async function restart(archiveSec: string): Promise<void> {
+    await job?.stop();
+    process.env["RACKBOND_ARCHIVE_SEC"] = archiveSec;
+    job = await startJob(optionsIn(folder), () => undefined).finally(() => delete process.env["RACKBOND_ARCHIVE_SEC"]);
+  }
+
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-serving-"));
-    // Ten days: a report is Final after one, and its readings are kept for eight more.
-    job = await startJob(optionsIn(folder), () => undefined);
-    for (let day = 0; day < 10; day++) await job.passInBulk(Infinity);
-    await job.stop();
-    process.env["RACKBOND_ARCHIVE_SEC"] = "1";
-    job = await startJob(optionsIn(folder), () => undefined).finally(() => delete process.env["RACKBOND_ARCHIVE_SEC"]);
+    // A report is Final after a day. Its readings are kept until eight days after they were archived.
+    await restart("1");
+    for (let day = 0; day < 2; day++) await job!.passInBulk(Infinity);
+    await until(() => globSync(at("files/archive/tops/*")).length > 6, "the first hours", { limitMs: 300_000 });
+    await restart("0");
+    for (let day = 0; day < 9; day++) await job!.passInBulk(Infinity);
   });
   after(async () => {
     await job?.stop();
@@ -46,6 +52,7 @@ describe("the main job with an archive", function () {
     const detail: unknown = await (await get(`/v1/epochs/${epoch}`)).json();
     const isWaiting = async () => /^rackbond_unarchived_epochs [1-9]/m.test(await (await get("/metrics")).text());
     await until(isWaiting, "hours that are not archived yet");
+    await restart("1");
     await until(async () => !(await files.has("readings", dataHash)), "the hour's pruning", { limitMs: 300_000 });
 
     await job!.passHour();
