@@ -19,8 +19,31 @@ describe("the compute market's forms", () => {
     expect(accessKeyIn(` ${KEY} somebody@example.com\n`)).to.deep.equal({ key: KEY });
     expect(accessKeyIn("-----BEGIN OPENSSH PRIVATE KEY-----\nb3Bl")).to.deep.equal({ fault: "Private" });
     expect(accessKeyIn(`ssh-rsa AAAA${"B".repeat(1024)}`)).to.deep.equal({ fault: "TooLong" });
-    for (const text of [`0x${"1".repeat(64)}`, `command="sh" ${KEY}`, `${KEY}\n${KEY}`, ""])
+    for (const text of [`0x${"1".repeat(64)}`, `command="sh" ${KEY}`, ""])
       expect(accessKeyIn(text), text).to.deep.equal({ fault: "Malformed" });
+  });
+
+  it("read a key with a tab, one that is broken into lines, and the file that PuTTYgen saves", () => {
+    const [type, data] = KEY.split(" ") as [string, string];
+    const pieces = [data.slice(0, 56), data.slice(56)];
+    const header = ["---- BEGIN SSH2 PUBLIC KEY ----", 'Comment: "work \\', 'laptop"'];
+    const texts = [
+      `\ufeff${type}\t${data}\twork`,
+      `${type}\n${pieces.join("\r\n")} work`,
+      `${type} ${pieces.join(" ")} work`,
+      [...header, ...pieces, "---- END SSH2 PUBLIC KEY ----"].join("\r\n"),
+    ];
+    for (const text of texts) expect(accessKeyIn(text), text).to.deep.equal({ key: KEY });
+  });
+
+  it("name the true cause for a key that cannot be used", () => {
+    const texts = {
+      Several: `${KEY} work\n${KEY}`,
+      Damaged: KEY.slice(0, -4),
+      OtherType: KEY.replace(" ", "-cert-v01@openssh.com "),
+      Pem: "-----BEGIN PUBLIC KEY-----",
+    };
+    for (const [fault, text] of Object.entries(texts)) expect(accessKeyIn(text)).to.deep.equal({ fault });
   });
 
   it("tell each refusal in Japanese too, from the facts that its error has", () => {

@@ -1,4 +1,4 @@
-import { sshKeyIn } from "../../protocol/compute/sshKey.ts";
+import { isWholeKey, sshKeyIn } from "../../protocol/compute/sshKey.ts";
 import type { Text } from "../figures.ts";
 
 // The public SSH keys with which buyers reach their devices. A key is on the chain for good, where anybody can write
@@ -8,6 +8,9 @@ const TYPE =
   /^(?:ssh-(?:ed25519|rsa)|ecdsa-sha2-nistp(?:256|384|521)|sk-(?:ssh-ed25519|ecdsa-sha2-nistp256)@openssh\.com)$/;
 /** The most that the market takes. */
 const MAX_KEY_BYTES = 1_024;
+const MAX_TEXT_LENGTH = 16_384;
+/** The file that PuTTYgen saves. */
+const RFC_4716 = /---- BEGIN SSH2 PUBLIC KEY ----([^]*?)---- END SSH2 PUBLIC KEY ----/g;
 
 export const KEY_FAULTS = {
   Private: {
@@ -17,6 +20,22 @@ export const KEY_FAULTS = {
   Malformed: {
     en: "This is not a public SSH key. It must begin with its type, such as ssh-ed25519.",
     ja: "SSH公開鍵ではありません。ssh-ed25519 などの種類で始まる必要があります。",
+  },
+  Several: {
+    en: "This text has more than one key. Give only the one that you will log in with.",
+    ja: "複数の鍵が含まれています。ログインに使う鍵を1つだけ入力してください。",
+  },
+  Damaged: {
+    en: "This key is incomplete or was changed. Copy the whole .pub file again.",
+    ja: "この鍵は途中で切れているか、変更されています。.pub ファイルの全体をもう一度コピーしてください。",
+  },
+  OtherType: {
+    en: "Hosts take neither DSA keys nor certificates. Use an Ed25519 key.",
+    ja: "DSA 鍵と証明書は使用できません。Ed25519 の鍵を使用してください。",
+  },
+  Pem: {
+    en: "This public key is in PEM format. Print it in SSH's format with ssh-keygen -y -f and your private key's file.",
+    ja: "PEM 形式の公開鍵です。ssh-keygen -y -f に秘密鍵のファイルを指定して、SSH 形式で出力してください。",
   },
   Weak: {
     en: "No bastion takes this key: it is damaged, or an RSA key of fewer than 2,048 bits. Use an Ed25519 key.",
@@ -31,11 +50,38 @@ export const KEY_FAULTS = {
 /** One public SSH key without its comment, which is often a mail address. All else is refused: it would be published. */
 export function accessKeyIn(text: string): { key?: string; fault?: keyof typeof KEY_FAULTS } {
   if (/PRIVATE KEY|PuTTY-User-Key-File/.test(text)) return { fault: "Private" };
-  const [, type = "", data = ""] = /^(\S+) +([A-Za-z0-9+/]{52,}={0,2})(?: [^\r\n]*)?$/.exec(text.trim()) ?? [];
-  const key = `${type} ${data}`;
-  if (key.length > MAX_KEY_BYTES) return { fault: "TooLong" };
+  if (/BEGIN (RSA )?PUBLIC KEY/.test(text)) return { fault: "Pem" };
+  if (text.length > MAX_TEXT_LENGTH) return { fault: "TooLong" };
+  const words = text
+    .replace(RFC_4716, (_, body: string) => lineOf(body))
+    .trim()
+    .split(/\s+/);
+  const [type = "", ...pieces] = words;
+  if (/^ssh-dss$|-cert-v01@openssh\.com$/.test(type)) return { fault: "OtherType" };
+  if (!TYPE.test(type)) return { fault: "Malformed" };
+  if (words.filter((word, at) => TYPE.test(word) && words[at + 1]?.startsWith("AAAA")).length > 1)
+    return { fault: "Several" };
+  // A mail program may have broken the data into lines. Only the lengths in it tell where the comment begins.
+  let data = "";
+  for (const piece of pieces) {
+    data += piece;
+    const key = `${type} ${data}`;
+    if (key.length > MAX_KEY_BYTES) return { fault: "TooLong" };
+    if (isWholeKey(type, data)) return { key };
+  }
+  return { fault: "Damaged" };
+}
+
+/** The type and the data of a key in the format of RFC 4716. A header has a colon, and goes on after a backslash. */
+function lineOf(body: string): string {
+  const lines = body.replace(/\\(\r\n?|\n)/g, "").split(/[\r\n]+/);
+  const data = lines
+    .filter((line) => !line.includes(":"))
+    .join("")
+    .replace(/\s/g, "");
   // The data begins with the length of the type's name, and that name.
-  return TYPE.test(type) && atob(data.slice(0, 52)).startsWith(type, 4) ? { key } : { fault: "Malformed" };
+  const head = atob(/^[A-Za-z0-9+/]{52}/.exec(data)?.[0] ?? "");
+  return `${head.slice(4, 4 + head.charCodeAt(3))} ${data} `;
 }
 
 /** A seller without a bastion may take a key that `rackbond provider` does not. */

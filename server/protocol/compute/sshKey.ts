@@ -41,6 +41,13 @@ export function sshKeyIn(text: string): string | undefined {
   return isWhole && encodeBase64(bytes) === data ? `${type} ${data}` : undefined;
 }
 
+/** Whether base64 data has all the fields of a key of this type, whatever their values. */
+export function isWholeKey(type: string, data: string): boolean {
+  if (!/^[A-Za-z0-9+/]+={0,2}$/.test(data) || data.length % 4 !== 0) return false;
+  const [name, ...fields] = fieldsOf(decodeBase64(data));
+  return name === type && fields.length === RULES.get(type)?.length;
+}
+
 /** The fields of a key, each of which follows its length. There are none if the lengths do not add up. */
 function fieldsOf(bytes: Uint8Array): string[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
