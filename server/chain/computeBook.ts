@@ -24,6 +24,8 @@ export interface BookAt {
   readonly nowAt: bigint;
   /** For each extension, the allocation with which its chain began. The book forgets that one when it is refunded. */
   readonly origins: ReadonlyMap<bigint, Allocation>;
+  /** What the extensions of each rental have cost, by its first allocation. */
+  readonly extendedAssets: ReadonlyMap<bigint, bigint>;
   /** By allocation. They outlast its refund, which anyone can ask for. */
   readonly cuts: ReadonlyMap<bigint, Cut>;
 }
@@ -57,6 +59,7 @@ interface Ending {
 export function openReplay(lots?: ReadonlySet<number>) {
   const book = openBook();
   const origins = new Map<bigint, Allocation>();
+  const extendedAssets = new Map<bigint, bigint>();
   const open = new Map<bigint, Placed>();
   const endings = new Map<Series, Ending>();
   const cuts = new Map<Series, Cut[]>();
@@ -76,8 +79,14 @@ export function openReplay(lots?: ReadonlySet<number>) {
         endings.set(series, { taken: args.shortfall, lost: endings.get(series)?.lost ?? [], closed: [] });
       return series;
     }
-    if (name === "Extended")
-      origins.set(args.nextId, origins.get(args.allocationId) ?? open.get(args.allocationId)!.allocation);
+    if (name === "Extended") {
+      const origin = origins.get(args.allocationId) ?? open.get(args.allocationId)!.allocation;
+      origins.set(args.nextId, origin);
+      const { series, allocation } = open.get(args.nextId)!;
+      const { hourCount, priceAssets } = hoursOf(series, allocation.rightId);
+      const earlierAssets = extendedAssets.get(origin.allocationId) ?? 0n;
+      extendedAssets.set(origin.allocationId, earlierAssets + hourCount * allocation.gpuCount * priceAssets);
+    }
     if (name === "RightRefunded" && open.has(args.allocationId)) {
       const { series, allocation } = open.get(args.allocationId)!;
       const isLost = allocation.stop === undefined && hoursOf(series, allocation.rightId).untilAt > series.endAt;
@@ -99,7 +108,12 @@ export function openReplay(lots?: ReadonlySet<number>) {
       all.sort((a, b) => Number(a.allocationId - b.allocationId));
       cuts.set(series, cutsOf(series, all, taken));
     });
-    return { book, origins, cuts: new Map([...cuts.values()].flat().map((cut) => [cut.allocation.allocationId, cut])) };
+    return {
+      book,
+      origins,
+      extendedAssets,
+      cuts: new Map([...cuts.values()].flat().map((cut) => [cut.allocation.allocationId, cut])),
+    };
   };
 }
 

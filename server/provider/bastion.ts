@@ -4,9 +4,10 @@ import { join } from "node:path";
 
 import { replaceFileSync } from "../base/disk.ts";
 import { Failure } from "../base/failure.ts";
+import { isSignal } from "../protocol/compute/signals.ts";
 import { addressOf, ticketsText, type Ticket } from "../protocol/compute/ssh.ts";
 
-// The files that the bastion's sshd reads: one line for each key, and the tickets that the key's forced command prints.
+// The files that the bastion's sshd reads: an entry for each key, and the tickets that the key's forced command prints.
 
 /** A key that the bastion knows until a time. It has no ticket while its host is not open. */
 export interface Pass {
@@ -19,13 +20,15 @@ export interface Pass {
 
 export const KEYS_FILE = "authorized_keys";
 
-/** A time as `expiry-time` takes it. OpenSSH reads the Z for UTC since version 9.1. */
-function expiryOf(untilAt: number): string {
-  return `${new Date(untilAt * 1000).toISOString().slice(0, 19).replace(/\D/g, "")}Z`;
+/** The lines of a key. OpenSSH before 9.1 skips the one with a time in UTC, and takes the one in this machine's zone. */
+function entryOf(key: string, options: readonly string[], untilAt: number): string {
+  const digitsOf = (at: number) => new Date(at * 1000).toISOString().slice(0, 19).replace(/\D/g, "");
+  const times = [`${digitsOf(untilAt)}Z`, digitsOf(untilAt - 60 * new Date(untilAt * 1000).getTimezoneOffset())];
+  return times.map((time) => `restrict,${options.join(",")},expiry-time="${time}" ${key}\n`).join("");
 }
 
-/** Returns a function that makes the files in a folder say exactly these passes. */
-export function openBastion(folder: string): (passes: readonly Pass[]) => void {
+/** Returns a function that makes the files in a folder say exactly these passes and signals. */
+export function openBastion(folder: string): (passes: readonly Pass[], signals?: readonly string[]) => void {
   if (!/^\/[\w./-]+$/.test(folder))
     throw new Failure("Config_Invalid", `a shell reads the path ${folder}; choose one of letters, digits and / . _ -`);
   const ticketsFolder = join(folder, "tickets");
@@ -34,19 +37,22 @@ export function openBastion(folder: string): (passes: readonly Pass[]) => void {
   chmodSync(ticketsFolder, 0o711);
   let written: Map<string, string> | undefined;
 
-  return (passes) => {
+  return (passes, signals = []) => {
+    // A buyer who allocates to the key of a signal must not set it.
+    const buyers = passes.filter(({ accessKey }) => !isSignal(accessKey));
     const files = new Map<string, string>();
     // sshd takes the first line with a key, and anyone can allocate with another's key. So one line has all its hosts.
-    const lines = [...Map.groupBy(passes, ({ accessKey }) => accessKey)].map(([accessKey, own]) => {
+    const lines = [...Map.groupBy(buyers, ({ accessKey }) => accessKey)].map(([accessKey, own]) => {
       const tickets = own.flatMap((pass) => pass.tickets);
       const file = join(ticketsFolder, createHash("sha256").update(accessKey).digest("hex"));
       files.set(file, ticketsText(tickets));
       const targets = [...new Set(tickets.map(({ login }) => `permitopen="${addressOf(login)}"`))];
       // Without a `permitopen`, `port-forwarding` would allow every target.
       const forwarding = targets.length === 0 ? [] : ["port-forwarding", ...targets];
-      const expiry = `expiry-time="${expiryOf(own.reduce((lastAt, { untilAt }) => Math.max(lastAt, untilAt), 0))}"`;
-      return `${["restrict", ...forwarding, expiry, `command="cat ${file}"`].join(",")} ${accessKey}\n`;
+      const lastAt = own.reduce((at, { untilAt }) => Math.max(at, untilAt), 0);
+      return entryOf(accessKey, [...forwarding, `command="cat ${file}"`], lastAt);
     });
+    lines.push(...signals.map((key) => `restrict,command="false" ${key}\n`));
     files.set(join(folder, KEYS_FILE), lines.join(""));
     const changed = [...files].filter(([file, text]) => written?.get(file) !== text);
     if (changed.length === 0) return;

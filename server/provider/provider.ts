@@ -11,6 +11,7 @@ import { followBook, type BookAt } from "../chain/computeBook.ts";
 import { isLocalChain } from "../chain/pace.ts";
 import { utcText } from "../protocol/calendar.ts";
 import { firstDevicesOf } from "../protocol/compute/allocations.ts";
+import { SIGNALS } from "../protocol/compute/signals.ts";
 import { answerOr, contractsAt } from "../protocol/contracts.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import { forEachYielding } from "../protocol/systemEvents.ts";
@@ -19,8 +20,10 @@ import { openBastion, type Pass } from "./bastion.ts";
 import { openDuties, type Cause, type Daemon, type Duties } from "./duties.ts";
 import type { Hook } from "./hook.ts";
 import { demandUnmoved, openHosts, type Telling } from "./hosts.ts";
+import { readinessOf } from "./readiness.ts";
 import type { Host, ProviderSettings } from "./settings.ts";
 import { bookingsOf, isHostOf, tenantOf, type Booking, type Tenant } from "./tenants.ts";
+import { testLoginIn, type TestLogin } from "./testLogin.ts";
 import { measuredSilences, mismatchesOf, provenSilences } from "./warnings.ts";
 
 // The provider compares the market's confirmed blocks with a seller's hosts, and lets each buyer in and out. Hours begin
@@ -39,6 +42,8 @@ export interface ProviderOptions extends Pick<ProviderSettings, "data" | "hosts"
   readonly deployment: PublicDeployment;
   readonly confirmationCount: number;
   readonly hook: Hook;
+  /** By default, OpenSSH's client logs in. */
+  readonly testLogin?: TestLogin;
   readonly telling: Telling;
 }
 
@@ -51,6 +56,8 @@ export interface HostProvider {
 
 /** A node whose newest confirmed block is older than this may not know a host's buyer. */
 const STALE_SEC = 600;
+/** Buyers are told that the provider runs for so long after it has last followed the chain. */
+const RUNNING_MS = 120_000;
 const TEND_EVERY_MS = 2_000;
 const MEASURE_EVERY_MS = 300_000;
 const MAX_SAID_COUNT = 10_000;
@@ -90,6 +97,7 @@ export function startProvider(options: ProviderOptions): HostProvider {
   const seenFile = join(data, "seen-at");
   const seenAt = existsSync(seenFile) ? Number(readFileSync(seenFile, "utf8")) : 0;
   let read: ReturnType<typeof followBook> | undefined;
+  let followed: { readonly market: BookAt; readonly atMs: number } | undefined;
   let connection: Connection | undefined;
   let duties: Duties | undefined;
   let measuring: Promise<void> | undefined;
@@ -127,6 +135,25 @@ export function startProvider(options: ProviderOptions): HostProvider {
     return [...passes, ...admitted];
   };
 
+  const offersIn = (market: BookAt) => readinessOf(market, options.hosts, (host) => hosts.healthOf(host));
+
+  const signalsOf = (): string[] => {
+    if (isStopped || followed === undefined || performance.now() - followed.atMs > RUNNING_MS) return [];
+    return [
+      // A buyer's clock may be a minute off.
+      ...[-60, 0, 60].map((sec) => SIGNALS.running(Date.now() / 1000 + sec)),
+      ...offersIn(followed.market).flatMap(({ series, isReady }) => (isReady ? SIGNALS.ready(series.seriesId) : [])),
+    ];
+  };
+
+  const publish = () => {
+    try {
+      writeBastion(passesOf(), [SIGNALS.installed(), ...signalsOf()]);
+    } catch (error) {
+      alertOnce(`the bastion's files were not written: ${messageOf(error)}`);
+    }
+  };
+
   const reconcile = () => {
     if (isStopped) return;
     if (tenants.size === 0) {
@@ -134,11 +161,7 @@ export function startProvider(options: ProviderOptions): HostProvider {
       for (const host of hosts.inTurn(options.hosts)) hosts.renew(host);
       return;
     }
-    try {
-      writeBastion(passesOf());
-    } catch (error) {
-      alertOnce(`the bastion's files were not written: ${messageOf(error)}`);
-    }
+    publish();
     for (const host of hosts.inTurn(options.hosts)) {
       const tenant = tenants.get(host);
       const opening = tenant && {
@@ -151,7 +174,7 @@ export function startProvider(options: ProviderOptions): HostProvider {
       hosts.tend(host, opening);
     }
   };
-  const hosts = openHosts(data, options.hook, telling, reconcile);
+  const hosts = openHosts(data, options.hook, options.testLogin ?? testLoginIn(data), telling, reconcile);
   reconcile();
   const timer = setInterval(() => {
     reconcile();
@@ -180,10 +203,11 @@ export function startProvider(options: ProviderOptions): HostProvider {
       if (host === undefined) return booking.fromAt <= nowAt ? ["seller"] : [];
       const [tenant, lastUser] = [tenants.get(host), lastUsers.get(host)];
       if (tenant?.bookings[0] !== booking || hosts.wasOpened(host, tenant.tenancy)) return [];
-      if (host.isClosed === true || lastUser === undefined || hosts.refuses(host, tenant.tenancy)) return ["seller"];
+      if (hosts.refuses(host, tenant.tenancy)) return ["refused"];
+      if (host.isClosed === true || lastUser === undefined) return ["seller"];
       return lastUser === booking.allocation.user ? [] : ["earlierBuyer"];
     });
-    return causes.includes("seller") ? "seller" : causes[0];
+    return causes.find((cause) => cause !== "earlierBuyer") ?? causes[0];
   };
 
   const warn = (market: BookAt, daemon?: Daemon) => {
@@ -224,18 +248,20 @@ export function startProvider(options: ProviderOptions): HostProvider {
       );
       if ([...next].some(([host, tenant]) => tenant?.untilAt !== tenants.get(host)?.untilAt)) noteSeen(nowAt);
       tenants = next;
+      followed = { market, atMs: performance.now() };
       reconcile();
       const shutOut = new Map<Booking, Cause>();
       for (const booking of bookings) {
         const cause = causeOf(booking, nowAt);
         if (cause !== undefined) shutOut.set(booking, cause);
       }
-      duties?.tend(bookings, shutOut, nowAt);
+      duties?.tend(bookings, shutOut, nowAt, offersIn(market));
       warn(market, daemon);
     },
     async stop() {
       isStopped = true;
       clearInterval(timer);
+      if (followed !== undefined) publish();
       await Promise.all([hosts.settled(), duties?.settled(), measuring]);
       unlock();
     },

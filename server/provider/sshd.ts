@@ -21,7 +21,12 @@ export interface LocalSshd {
 }
 
 /** `options` come before those of the shipped configuration, such as `AllowUsers=someone`. */
-export async function startSshd(folder: string, role: "bastion" | "host", options: string[]): Promise<LocalSshd> {
+export async function startSshd(
+  folder: string,
+  role: "bastion" | "host",
+  options: string[],
+  program = SSHD,
+): Promise<LocalSshd> {
   const keyFile = join(folder, `${role}-key`);
   if (!existsSync(keyFile)) await promisify(execFile)("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", keyFile]);
   // An sshd of root needs this folder, which otherwise the system's own sshd makes.
@@ -35,7 +40,7 @@ export async function startSshd(folder: string, role: "bastion" | "host", option
     .filter((line) => /^(?!HostKey |AllowUsers |AuthorizedKeys)\w/.test(line))
     .flatMap((line) => ["-o", line]);
   const args = ["-D", "-e", "-f", "/dev/null", "-h", keyFile, ...own, ...shipped];
-  const child = spawn(SSHD, args, { stdio: ["ignore", "ignore", "pipe"] });
+  const child = spawn(program, args, { stdio: ["ignore", "ignore", "pipe"] });
   const ended = once(child, "exit");
   const kill = () => void child.kill();
   process.once("exit", kill);

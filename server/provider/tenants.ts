@@ -38,6 +38,10 @@ export interface Tenant {
 /** With the prefix `rb-`, a tenancy fills the 32 characters of an account's name. */
 const TENANCY_LENGTH = 29;
 
+export function tenancyOf(buyer: string, { lot, firstDevice }: Host): string {
+  return hashOf(`${buyer} ${lot} ${firstDevice}`).slice(2, 2 + TENANCY_LENGTH);
+}
+
 /** The bookings of some lots, the earliest first. */
 export function bookingsOf({ book, origins, cuts, nowAt }: BookAt, lots: ReadonlySet<number>): Booking[] {
   const own = [...book.series.values()].filter(({ terms }) => lots.has(Number(terms.lotId)));
@@ -82,7 +86,7 @@ export function tenantOf(host: Host, all: readonly Booking[], nowAt: bigint, isE
   // A buyer whose fee is waived could work early, and then stop for nothing.
   if (first.fromAt > (isEarly && first.allocation.isWaived !== true ? nowAt + HOUR_SEC : nowAt)) return undefined;
   const { buyer, accessKey } = first;
-  const tenancy = hashOf(`${buyer} ${host.lot} ${host.firstDevice}`).slice(2, 2 + TENANCY_LENGTH);
+  const tenancy = tenancyOf(buyer, host);
   const bookings = [first];
   for (const next of later) {
     const follows = next.fromAt === bookings.at(-1)!.untilAt && next.buyer === buyer;

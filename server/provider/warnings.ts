@@ -3,6 +3,7 @@ import type { BookAt } from "../chain/computeBook.ts";
 import type { AllocationHour } from "../schemas/compute/allocation.ts";
 import { utcText } from "../protocol/calendar.ts";
 import { seriesName } from "../protocol/compute/book.ts";
+import { firstDevicesIn } from "./readiness.ts";
 import type { Host } from "./settings.ts";
 import type { Booking } from "./tenants.ts";
 
@@ -10,16 +11,14 @@ import type { Booking } from "./tenants.ts";
 
 /** The series that name this provider and have devices that no listed host has, or the other way round. */
 export function mismatchesOf({ book, nowAt }: BookAt, hosts: readonly Host[], address: string): string[] {
-  return [...book.series.values()].flatMap(({ seriesId, terms, hosting, endAt }) => {
+  return [...book.series.values()].flatMap((series) => {
+    const { seriesId, terms, hosting, endAt } = series;
     // Anybody can name this provider in a series of another lot.
     const own = hosts.filter(({ lot }) => BigInt(lot) === terms.lotId);
     if (hosting === undefined || endAt <= nowAt || own.length === 0) return [];
     const gpuCount = Number(hosting.hostGpuCount);
     const firsts = new Set(own.filter(({ gpus }) => gpus === gpuCount).map(({ firstDevice }) => firstDevice));
-    const all = Array.from(
-      { length: Number(terms.gpuCount) / gpuCount },
-      (_, at) => Number(terms.firstDeviceIndex) + at * gpuCount,
-    );
+    const all = firstDevicesIn(series);
     const lacking = all.filter((first) => !firsts.has(first));
     const name = `series ${seriesName(seriesId)}`;
     if (hosting.bastion.daemon !== address)

@@ -228,6 +228,7 @@ describe("the compute market", function () {
     await offer.getByText("Write it like bastion.example.com:2222").waitFor();
     await field(offer, "Bastion").fill("bastion.example.com");
     await field(offer, "GPUs per host").fill("4");
+    await field(offer, "Memory of each host").fill("2 TB");
     await act(seller.page, "Offer these hours");
     await press(rowsOf(seller.page, "Series").filter({ hasText: "In auction" }), "Manage");
     await tab(seller.page, "Bastion");
@@ -240,6 +241,7 @@ describe("the compute market", function () {
     });
     const { page } = second;
     await page.goto(`/compute/series/${(await allSeries())[1]!.seriesId}`);
+    await page.getByText("Memory 2 TB").first().waitFor();
     await field(page, "Price per GPU-hour").fill("1.75");
     await act(page, "Place the bid");
     await page.goto("/compute");
@@ -252,10 +254,12 @@ describe("the compute market", function () {
     await press(page, "Ask for 2 GPUs");
     await field(page, "Hours").fill("12");
     await field(page, "Public SSH key").fill(KEY);
+    await page.getByText("CUDA 12.8").waitFor();
     await press(page, "Rent these hosts");
     await confirm(page);
     await page.waitForURL("/compute/allocations/2");
     await page.getByRole("group", { name: "Buyer" }).getByText("Open your rental").waitFor();
+    await page.getByText("your files are deleted at").waitFor();
     await page.getByText("With ssh alone").click();
     const ticket = { allocationId: "2", firstDevice: 0, address: "10.0.0.11:2222", user: "rb-2", hostKey: KEY };
     const paste = (one: object) => field(page, "2. Paste what it printed").fill(JSON.stringify({ tickets: [one] }));

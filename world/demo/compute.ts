@@ -1,5 +1,6 @@
 import { id, ZeroAddress } from "ethers";
 
+import { withMachine } from "../../server/protocol/compute/machine.ts";
 import { answerOr, INTERFACES, send } from "../../server/protocol/contracts.ts";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import { headAt } from "../blockTime.ts";
@@ -25,6 +26,7 @@ const SERVICE = {
   maintenanceCount: 2,
   maintenanceSec: 4 * HOUR_SEC,
 };
+const MACHINE = { cpu: "28 cores (simulated)", memory: "512 GB", disk: "7 TB NVMe", driver: "570.86.15", cuda: "12.8" };
 /** Power costs $45 a MWh, and $90 in the late afternoon of Texas. */
 const CENTS_PER_MWH = Array.from({ length: 24 }, (_, hour) => (hour >= 21 ? 9_000 : 4_500));
 
@@ -41,8 +43,10 @@ export async function moveBastion(scene: Scene, { lotId }: SeenLot, { endpoint, 
   for (const { args } of await compute.queryFilter(compute.filters.SeriesIssued(undefined, lotId))) {
     if (args.terms.untilAt <= nowAt) continue;
     const named = (await compute.queryFilter(compute.filters.BastionSet(args.seriesId))).at(-1)?.args.bastion;
-    if (named !== undefined && named.hostKey !== hostKey)
-      await send(compute.setBastion(args.seriesId, { endpoint, hostKey, daemon: ZeroAddress }));
+    if (named !== undefined && !named.hostKey.startsWith(hostKey))
+      await send(
+        compute.setBastion(args.seriesId, { endpoint, hostKey: withMachine(hostKey, MACHINE), daemon: ZeroAddress }),
+      );
   }
 }
 
@@ -75,7 +79,7 @@ export async function offerHours(scene: Scene, { lotId, gpuCount }: SeenLot, bas
   };
   const floor = { minAssets: listAssets, centsPerMWh: CENTS_PER_MWH };
   if (bastion !== undefined) {
-    const named = { endpoint: bastion.endpoint, hostKey: bastion.hostKey, daemon: ZeroAddress };
+    const named = { endpoint: bastion.endpoint, hostKey: withMachine(bastion.hostKey, MACHINE), daemon: ZeroAddress };
     await send(
       compute.issueHosted(terms, floor, 0, {
         hostGpuCount: HOST_GPU_COUNT,

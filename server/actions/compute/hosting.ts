@@ -1,5 +1,6 @@
 import { ZeroAddress } from "ethers";
 
+import { byPart, MACHINE_PARTS, machineIn, withMachine, type Machine } from "../../protocol/compute/machine.ts";
 import { addressOf, bastionIn } from "../../protocol/compute/ssh.ts";
 import { sshKeyIn } from "../../protocol/compute/sshKey.ts";
 import { demand } from "../../protocol/refusal.ts";
@@ -8,8 +9,9 @@ import { addressTexts } from "../../wording/typedAddress.ts";
 import { defineAction, type ActionContext, type Effect, type Field, type Input, type Plan } from "../action.ts";
 import { addressField, addressIn, optional, textField } from "../fields.ts";
 import { countField } from "../quantities.ts";
-import { handOverOf, headOf } from "./book.ts";
+import { bookOf, handOverOf, headOf, seriesOf } from "./book.ts";
 import { ALLOCATION, gpusField, SERIES } from "./fields.ts";
+import { MACHINE_FIELDS, machineEffects } from "./machine.ts";
 import { LABELS, marketPlan } from "./plan.ts";
 
 // The seller of a hosted series names its bastion and its buyers, pauses its sales, marks devices and waives fees.
@@ -40,6 +42,7 @@ const BASTION_FIELDS = {
   ),
   hostKey: HOST_KEY,
   daemon: addressField({ en: "Provider's account", ja: "プロバイダーのアカウント" }, 'account of "rackbond provider"'),
+  ...MACHINE_FIELDS,
 };
 
 function accountsField(label: Field["label"], about: string): Field<string[]> {
@@ -61,11 +64,14 @@ export const HOSTING = {
     ),
   ),
   buyers: optional(accountsField(BUYERS, "the only accounts that may buy, with commas between them")),
+  ...MACHINE_FIELDS,
 };
 
-function bastionOf({ bastion, hostKey, daemon }: Input<typeof BASTION_FIELDS>) {
+function bastionOf({ bastion, hostKey, daemon, ...stated }: Input<typeof BASTION_FIELDS>, before?: Machine) {
+  const machine = byPart((part) => stated[part] ?? before?.[part] ?? null);
   const login = bastionIn(bastion, hostKey);
-  if (login !== undefined) return { endpoint: `${login.user}@${addressOf(login)}`, hostKey: login.hostKey, daemon };
+  if (login !== undefined)
+    return { endpoint: `${login.user}@${addressOf(login)}`, hostKey: withMachine(login.hostKey, machine), daemon };
   const example = "bastion.example.com:2222";
   throw badValue(bastion, `Write the bastion like ${example}.`, `${example} の形で入力してください。`);
 }
@@ -73,7 +79,8 @@ function bastionOf({ bastion, hostKey, daemon }: Input<typeof BASTION_FIELDS>) {
 /** The last argument of `issueHosted`; undefined for an offer without a bastion. */
 export async function hostingOf(context: ActionContext, input: Input<typeof HOSTING>) {
   const { bastion, hostKey, daemon, gpusPerHost, buyers } = input;
-  if ((bastion ?? hostKey ?? daemon ?? gpusPerHost ?? buyers) === undefined) return undefined;
+  const stated = MACHINE_PARTS.find((part) => input[part] !== undefined);
+  if ((bastion ?? hostKey ?? daemon ?? gpusPerHost ?? buyers ?? stated) === undefined) return undefined;
   demand(bastion !== undefined && hostKey !== undefined, "Config_NoBastion", {
     en: "A hosted series needs both --bastion and --host-key.",
     ja: "ホストを提供するシリーズには、踏み台サーバーとそのホスト鍵が必要です。",
@@ -82,7 +89,7 @@ export async function hostingOf(context: ActionContext, input: Input<typeof HOST
   return {
     hostGpuCount: gpusPerHost ?? HOST_GPU_COUNT,
     hasBuyerList: buyers !== undefined,
-    bastion: bastionOf({ bastion, hostKey, daemon: daemon ?? ZeroAddress }),
+    bastion: bastionOf({ ...input, bastion, hostKey, daemon: daemon ?? ZeroAddress }),
     buyers: buyers ?? [],
   };
 }
@@ -91,8 +98,9 @@ function bastionEffects({ endpoint, hostKey, daemon }: ReturnType<typeof bastion
   const nobody = { en: "none: nobody pauses sales if a host fails", ja: "なし(ホストの障害時も販売は止まりません)" };
   return [
     { label: BASTION_FIELDS.bastion.label, after: endpoint },
-    { label: HOST_KEY.label, after: `…${hostKey.slice(-12)}` },
+    { label: HOST_KEY.label, after: `…${sshKeyIn(hostKey)!.slice(-12)}` },
     { label: BASTION_FIELDS.daemon.label, after: daemon === ZeroAddress ? nobody : daemon },
+    ...machineEffects(machineIn(hostKey)),
   ];
 }
 
@@ -108,14 +116,15 @@ export const BASTION = defineAction({
   group: "compute",
   name: "bastion",
   title: { en: "Set the bastion", ja: "踏み台サーバーを設定" },
-  about: "change the bastion of your hosted series",
+  about: "change the bastion of your hosted series, or what you state about its hosts",
   fields: { series: SERIES, ...BASTION_FIELDS },
   async plan(context, { series, ...input }): Promise<Plan> {
-    const bastion = bastionOf(input);
+    const { hosting } = seriesOf(await bookOf(context), series.seriesId);
+    const bastion = bastionOf(input, hosting && machineIn(hosting.bastion.hostKey));
     return await marketPlan(context, BASTION.title, {
       calls: [await (await handOverOf(context)).setBastion.populateTransaction(series.seriesId, bastion)],
       effects: bastionEffects(bastion),
-      preview: { ...headOf(series), ...bastion },
+      preview: { ...headOf(series), ...bastion, hostKey: input.hostKey, machine: machineIn(bastion.hostKey) },
     });
   },
 });

@@ -31,6 +31,7 @@ const LEAD_SEC = 60n;
 const LEAD_PER_HOST_SEC = 15n;
 const MAX_HOST_COUNT = 128n;
 
+const DELETED = { en: "Your files are deleted", ja: "ファイルの削除日時" };
 const ALLOCATE = { en: "Allocate a host to your key", ja: "ホストを鍵に割り当てる" };
 const STOP_FEE = { en: "Fee", ja: "停止手数料" };
 const MUST_WATCH = {
@@ -97,7 +98,11 @@ export async function rentPlan(context: ActionContext, purchases: readonly Purch
   return {
     ...bought,
     steps: [...bought.steps, ...allocating],
-    effects: [...bought.effects, { label: LABELS.accessKey, after: `…${accessKey.slice(-12)}` }],
+    effects: [
+      ...bought.effects,
+      { label: LABELS.accessKey, after: `…${accessKey.slice(-12)}` },
+      ...purchases.map(({ untilAt }, at) => ({ label: numbered(DELETED, at, purchases), after: time(untilAt) })),
+    ],
     warnings: [MUST_WATCH, ...(await signingWarnings(context, "hour", () => purchases[0]!.fromAt))],
     preview: { ...bought.preview, hostCount: hosts.length, accessKey },
     outcome: (receipts) => ({ allocationIds: allocatedIn(context, receipts) }),
@@ -209,8 +214,8 @@ function demandFollowing({ series, allocation }: Placed, right: RightFacts): voi
   const { fromAt } = hoursOf(series, right.rightId);
   demand(fromAt === allocation.untilAt, "Compute_NotFollowing", { rightId: right.rightId, fromAt: allocation.untilAt });
   demand(right.gpuCount >= allocation.gpuCount, "Compute_NotEnough", {
-    en: `The account has ${counted(right.gpuCount, "GPU")} of this right, and the allocation has ${allocation.gpuCount}.`,
-    ja: `保有しているGPUは ${right.gpuCount} 基で、割り当ては ${allocation.gpuCount} 基です。`,
+    en: `The account has ${counted(right.gpuCount, "GPU")} of this right, and the allocation has ${allocation.gpuCount}. Buy the missing GPUs first.`,
+    ja: `保有しているGPUは ${right.gpuCount} 基で、割り当ては ${allocation.gpuCount} 基です。先に不足分の GPU を購入してください。`,
   });
 }
 

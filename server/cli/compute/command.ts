@@ -53,6 +53,11 @@ const STYLE: VerbStyle = {
     maintenanceCount: "maintenance windows",
     maintenanceSec: "longest maintenance",
     keptAssets: "refused payments",
+    machine: "each host, as stated by the seller",
+    machines: "each host, as stated by its seller",
+    cpu: "CPU",
+    cuda: "CUDA",
+    isInterruptible: "interruptible by power events",
     hasBastion: "bastion",
     premiumAssets: "premium at your risk",
     weekAvailabilityBps: "available, 7 days",
@@ -150,7 +155,7 @@ function addHostVerbs(parent: Command): void {
     );
 
   // It runs for days, so it has a state file of its own: other verbs can send meanwhile.
-  const about = "prove missing hours, alert when a login fails, and leave a host that is never opened";
+  const about = "prove missing hours, alert when a login fails or the end is near, and extend within a budget";
   const refusal = "a watch sends by itself, so it needs --gas-key. A multisig uses compute prove and compute stop";
   const watching = withOwn(
     withOwnKey(parent.command("watch").description(about), refusal, STYLE.whose, WATCH_FILE),

@@ -4,10 +4,22 @@ import { replaceFileSync } from "../../base/disk.ts";
 import { Failure } from "../../base/failure.ts";
 import { runToEnd } from "../../base/subprocess.ts";
 import { atMost } from "../../chain/atMost.ts";
-import { firstDevicesOf, type Placed } from "../../protocol/compute/allocations.ts";
+import { isLocalChain } from "../../chain/pace.ts";
+import { utcText } from "../../protocol/calendar.ts";
+import { accessOf, chainOf, firstDevicesOf, type Placed } from "../../protocol/compute/allocations.ts";
 import { seriesName, type Series } from "../../protocol/compute/book.ts";
-import { addressOf, bastionIn, shellWord, STRICT_OPTIONS, ticketsIn, type Login } from "../../protocol/compute/ssh.ts";
+import {
+  addressOf,
+  bastionIn,
+  causeIn,
+  shellWord,
+  STRICT_OPTIONS,
+  ticketsIn,
+  UNATTENDED,
+  type Login,
+} from "../../protocol/compute/ssh.ts";
 import type { PublicDeployment } from "../../protocol/deployment.ts";
+import { HOUR_SEC } from "../../protocol/units.ts";
 
 // Reaches the hosts of an allocation with OpenSSH's own client. Each allocation gets an ssh configuration, which also
 // serves scp, rsync and editors. It pins the bastion's key from the chain, and each host's key from its ticket.
@@ -25,7 +37,21 @@ export interface Reached {
 
 const LIMIT_SEC = 45;
 const LOGINS_AT_ONCE = 8;
-const UNATTENDED = ["-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=15"];
+
+export const SIMULATED = "the host is simulated, because this demo has no SSH server; there is nothing to log in to";
+
+/** Whether a series is that of a demo without sshd. On a public chain, such a bastion is simply one that is down. */
+export function isSimulated({ chainId }: PublicDeployment, { hosting }: Series): boolean {
+  const bastion = hosting && bastionIn(hosting.bastion.endpoint, hosting.bastion.hostKey);
+  return isLocalChain(chainId) && bastion?.host === "bastion.invalid";
+}
+
+/** Says when the files of a rental are deleted. In its last hour, that is an alert. */
+export function deadlineText(placed: Placed, nowAt: bigint): string {
+  const { untilAt } = accessOf(chainOf(placed).at(-1)!);
+  const text = `your files are deleted at ${utcText(untilAt)}`;
+  return untilAt - nowAt > HOUR_SEC ? text : `ALERT: ${text}, within an hour; fetch them, or use "compute extend"`;
+}
 
 /** The bastion of a series. Refuses if it has none, or a malformed one. */
 export function bastionOf({ seriesId, hosting }: Series): Login {
@@ -56,7 +82,7 @@ interface Server extends Login {
 }
 
 /** Writes a configuration for these servers, and the file of their keys. Returns the name of the first. */
-function configure(stem: string, identityFile: string, servers: readonly Server[]): string {
+export function configure(stem: string, identityFile: string, servers: readonly Server[]): string {
   const blocks = servers.map(({ name, host, port, user, options }) =>
     [
       `Host ${name}`,
@@ -81,21 +107,6 @@ function configure(stem: string, identityFile: string, servers: readonly Server[
 
 function put(file: string, text: string): void {
   if (!existsSync(file) || readFileSync(file, "utf8") !== text) replaceFileSync(file, text);
-}
-
-/** Refuses a bastion that does not answer with the host key that the chain has. It sends no key. */
-export async function demandAnswer(scratch: string, bastion: Login): Promise<void> {
-  const file = configure(`${scratch}/bastion`, "none", [{ ...bastion, name: "bastion", options: [] }]);
-  const words = ["ssh", "-F", file, ...UNATTENDED, "-o", "PreferredAuthentications=none", "bastion", "true"];
-  const { fault } = await runToEnd(words, { limitSec: LIMIT_SEC });
-  // ssh asks to be let in only after it has checked the host key.
-  if (fault === undefined || /Permission denied \([^)]*publickey[^)]*\)\. \(exit code 255\)$/.test(fault)) return;
-  const cause = `the bastion ${addressOf(bastion)} does not answer as its series says: ${causeIn(fault)}`;
-  throw new Failure("Compute_BastionSilent", `${cause}. Nothing was paid; choose another series, or try later`);
-}
-
-function causeIn(fault: string): string {
-  return fault.includes("Host key verification failed") ? "its host key is not the pinned one" : fault;
 }
 
 /** The files and the key with which an allocation is reached. */

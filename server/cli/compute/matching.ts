@@ -11,7 +11,8 @@ import { countField } from "../../actions/quantities.ts";
 import { Failure } from "../../base/failure.ts";
 import { MatchSchema } from "../../schemas/compute/match.ts";
 import type { LotRecord } from "../../schemas/compute/series.ts";
-import type { Series } from "../../protocol/compute/book.ts";
+import { seriesName, type Series } from "../../protocol/compute/book.ts";
+import { machineIn } from "../../protocol/compute/machine.ts";
 import { INTERCONNECTS } from "../../protocol/compute/names.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";
 import { AHEAD_HOUR_COUNT } from "../../protocol/compute/sale.ts";
@@ -121,7 +122,15 @@ export async function shownMatch(context: ActionContext, { buyer, ...request }: 
       hasBastion: hasBastion(seriesOf(market, one.seriesId)),
     })),
     lots: [...lots].flatMap(([lotId, record]) => (record === undefined ? [] : recordRow(lotId, record))),
+    machines: machineRows(purchases.map(({ series }) => seriesOf(market, series.seriesId))),
   };
+}
+
+/** What the sellers of these series state about their hosts. */
+export function machineRows(all: readonly Series[]): object[] {
+  return [...new Set(all)].flatMap(({ seriesId, hosting }) =>
+    hosting === undefined ? [] : [{ series: seriesName(seriesId), ...machineIn(hosting.bastion.hostKey) }],
+  );
 }
 
 function recordRow(lotId: string, { isSilent, week, fourWeeks, complaintCount, burnedAssets }: LotRecord) {
@@ -170,7 +179,11 @@ export async function matched(
     isHosted: request.hosted === true || undefined,
     buyer: isListed ? buyer : undefined,
   });
-  if (!match.isMatched) throw new Failure("Compute_NoMatch", `nothing meets this request: ${lackOf(match)}`);
+  if (!match.isMatched)
+    throw new Failure(
+      "Compute_NoMatch",
+      `nothing meets this request: ${lackOf(match)}; change the hours, the price or the other conditions`,
+    );
   const wanted = match.purchases.map(({ seriesId, fromAt, untilAt, gpuCount, lotRecord }) => ({
     lotRecord,
     seriesId: BigInt(seriesId),

@@ -3,11 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { Input } from "../../actions/action.ts";
+import type { Input, Plan } from "../../actions/action.ts";
 import { bookOf, handOverOf, seriesOf } from "../../actions/compute/book.ts";
 import type { Purchase } from "../../actions/compute/buying.ts";
 import { SERIES } from "../../actions/compute/fields.ts";
-import { firstHourAt, RENTED, rentedOf, rentPlan } from "../../actions/compute/renting.ts";
+import { AS_STATED, machineText } from "../../actions/compute/machine.ts";
+import { numbered } from "../../actions/compute/plan.ts";
+import { firstHourAt, RENTED, rentedOf, rentPlan, STOP } from "../../actions/compute/renting.ts";
 import { optional } from "../../actions/fields.ts";
 import { countField } from "../../actions/quantities.ts";
 import { tryPlan } from "../../actions/trial.ts";
@@ -16,14 +18,17 @@ import { atMost } from "../../chain/atMost.ts";
 import { followBook, type BookAt } from "../../chain/computeBook.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { accessOf, allocationIn, unfinishedIn, type Placed } from "../../protocol/compute/allocations.ts";
+import { seriesName, type Series } from "../../protocol/compute/book.ts";
+import { machineIn } from "../../protocol/compute/machine.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import { plainLines } from "../printer.ts";
 import type { VerbContext, VerbResult } from "../verb.ts";
-import { bastionOf, demandAnswer, lineOf, reach, stemOf } from "./connection.ts";
+import { isSimulated, lineOf, reach, SIMULATED, stemOf } from "./connection.ts";
 import { folderOf, freshIdentity, identityIn, kept, plainPath, type Identity, type KeyOptions } from "./identities.ts";
 import { CONDITIONS, matched, MODEL } from "./matching.ts";
+import { checkSeller } from "./seller.ts";
 
-// `compute rent`: checks the bastion, makes a key, pays, and waits until a login works.
+// `compute rent`: checks the seller, makes a key, pays, and waits until a login works.
 
 export const RENT_FIELDS = {
   ...RENTED,
@@ -43,6 +48,8 @@ const RETRY_MS = 3_000;
 const ALLOCATIONS_AT_ONCE = 4;
 /** Just before a full hour, `rent` begins with the hour after it. That host can open in a moment too. */
 const NEARLY_SEC = 120n;
+/** The time that a stop may need to get into a block. */
+const STOP_SEC = 30n;
 
 export async function rent(context: VerbContext, request: Request, options: KeyOptions): Promise<VerbResult> {
   await handOverOf(context);
@@ -54,8 +61,13 @@ export async function rent(context: VerbContext, request: Request, options: KeyO
   try {
     identity = options.identity === undefined ? await freshIdentity(scratch) : await identityIn(options.identity);
     const market = await bookOf(context);
-    for (const { series } of purchases) await demandAnswer(scratch, bastionOf(seriesOf(market, series.seriesId)));
-    const plan = await rentPlan(context, purchases, identity.accessKey);
+    const offers = purchases.map(({ series }) => seriesOf(market, series.seriesId));
+    for (const series of new Set(offers)) {
+      const note = (text: string) => process.stderr.write(`Note on series ${seriesName(series.seriesId)}: ${text}.\n`);
+      if (isSimulated(context.deployment, series)) note(SIMULATED);
+      else if (!(await checkSeller(scratch, series))) note("its provider is too old to tell whether it is running");
+    }
+    const plan = withMachines(await rentPlan(context, purchases, identity.accessKey), offers);
     await tryPlan(context, plan);
     if (context.isDryRun) return await context.carryOut(plan);
     if (options.identity === undefined) identity = kept(options, identity);
@@ -72,12 +84,29 @@ export async function rent(context: VerbContext, request: Request, options: KeyO
     options.folder === undefined ? [] : ["--folder", folder],
     options.identity === undefined ? [] : ["--identity", identity.file],
   ];
-  const lines = hosts.flatMap(({ allocationId, ssh, waits }) => {
+  const lines = hosts.flatMap(({ allocationId, ssh, waits, isRefunded }) => {
+    if (isRefunded === true)
+      return `The host of allocation ${allocationId} did not open, so it was stopped and refunded in full.`;
+    if (waits === SIMULATED) return `Allocation ${allocationId} is paid, but ${waits}.`;
     const later = lineOf(["rackbond", "compute", "ssh", "--allocation", String(allocationId), ...own.flat()]);
     return ssh ?? [`Allocation ${allocationId} is paid, but ${waits}. Then log in with:`, later];
   });
-  // The exit code stays 0, because a script that repeated the command would pay twice.
-  return { json: { ...paid.json, identityFile: identity.file, hosts }, lines: [...(paid.lines ?? []), ...lines] };
+  // While anything is paid the exit code stays 0, because a script that repeated the command would pay twice.
+  return {
+    json: { ...paid.json, identityFile: identity.file, hosts },
+    lines: [...(paid.lines ?? []), ...lines],
+    isAmiss: hosts.every(({ isRefunded }) => isRefunded),
+  };
+}
+
+function withMachines(plan: Plan, offers: readonly Series[]): Plan {
+  const machines = offers.map(({ hosting }) => machineIn(hosting!.bastion.hostKey));
+  // As notes, because they are too long for the table of effects.
+  const notes = machines.map((machine, at) => {
+    const [label, text] = [numbered(AS_STATED, at, machines), machineText(machine)];
+    return { en: `${label.en}: ${text.en}`, ja: `${label.ja}: ${text.ja}` };
+  });
+  return { ...plan, warnings: [...notes, ...(plan.warnings ?? [])], preview: { ...plan.preview, machines } };
 }
 
 async function purchasesOf(context: VerbContext, { series, model, ...request }: Request): Promise<Purchase[]> {
@@ -95,15 +124,17 @@ interface Host {
   /** A line that has logged in. */
   readonly ssh: string | null;
   readonly waits: string | null;
+  readonly isRefunded?: true;
 }
 
 /** Tries to log in until that works, cannot work yet, or the time is up. It never throws, because the hours are paid. */
 async function awaited(
-  { provider, deployment }: VerbContext,
+  context: VerbContext,
   allocationIds: readonly bigint[],
   { folder, identityFile }: { readonly folder: string; readonly identityFile: string },
   waitSec: number,
 ): Promise<Host[]> {
+  const { provider, deployment } = context;
   const read = followBook(provider, deployment, 1);
   const untilMs = performance.now() + waitSec * 1_000;
   const found = new Map<bigint, Host>();
@@ -112,6 +143,10 @@ async function awaited(
     const placed = allocationIn(market.book, allocationId);
     if (placed === undefined) return;
     const { fromAt } = accessOf(placed);
+    if (isSimulated(deployment, placed.series)) {
+      found.set(allocationId, { allocationId, ssh: null, waits: SIMULATED });
+      return;
+    }
     if (fromAt > market.nowAt + BigInt(waitSec) && !mayBeIdle(market, placed)) {
       found.set(allocationId, { allocationId, ssh: null, waits: `its host opens at ${utcText(fromAt)}` });
       return;
@@ -125,11 +160,21 @@ async function awaited(
     }
     found.set(allocationId, { allocationId, ssh: lineOf(host.words), waits: null });
   };
+  /** A provider waives the fee when it cannot open a host. Before the first hour, a stop then refunds everything. */
+  const leave = async ({ book, nowAt }: BookAt, allocationId: bigint) => {
+    const { allocation } = allocationIn(book, allocationId) ?? {};
+    if (found.has(allocationId) || allocation?.isWaived !== true || nowAt + STOP_SEC >= allocation.fromAt) return;
+    await context.carryOut(await STOP.plan(context, { allocation: allocationId, complain: true }));
+    found.set(allocationId, { allocationId, ssh: null, waits: "its host did not open", isRefunded: true });
+  };
   for (;;) {
     const left = allocationIds.filter((id) => !found.has(id));
     try {
       const market = await read();
-      if (market !== undefined) await atMost(ALLOCATIONS_AT_ONCE, left, (id) => attempt(market, id));
+      if (market !== undefined) {
+        await atMost(ALLOCATIONS_AT_ONCE, left, (id) => attempt(market, id));
+        for (const id of left) await leave(market, id);
+      }
     } catch (error) {
       for (const id of left) faults.set(id, `no login could be tried (${messageOf(error)})`);
     }

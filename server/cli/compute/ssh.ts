@@ -15,7 +15,7 @@ import { utcText } from "../../protocol/calendar.ts";
 import { accessOf, unfinishedFrom, type Placed } from "../../protocol/compute/allocations.ts";
 import { cutText, hasGrace } from "../../protocol/compute/cuts.ts";
 import type { ChainContext, VerbResult } from "../verb.ts";
-import { bastionOf, lineOf, reach, stemOf } from "./connection.ts";
+import { bastionOf, deadlineText, isSimulated, lineOf, reach, SIMULATED, stemOf } from "./connection.ts";
 import { folderOf, openIdentities, type KeyOptions } from "./identities.ts";
 
 // `compute ssh`: logs in on a rented host. It needs the SSH key, but not the account's.
@@ -58,9 +58,11 @@ export async function ssh(
     const placed = runningOf(market, input.allocation);
     const { allocationId, accessKey, gpuCount } = placed.allocation;
     bastionOf(placed.series);
+    if (isSimulated(deployment, placed.series))
+      throw new Failure("Compute_NoLogin", `${SIMULATED}. Install openssh-server, and start the demo without root`);
     const hostCount = gpuCount / placed.series.hosting!.hostGpuCount;
     if (input.host > hostCount)
-      throw new Failure("Config_BadValue", `--host: allocation ${allocationId} has ${hostCount}`);
+      throw new Failure("Config_BadValue", `--host: allocation ${allocationId} has ${hostCount}; choose one of them`);
     const identityFile = identityOf(accessKey);
     if (identityFile === undefined)
       throw new Failure(
@@ -71,6 +73,8 @@ export async function ssh(
     const hosts = await reach(placed, { stem, identityFile });
     const host = hosts[Number(input.host) - 1];
     if (host !== undefined && host.fault === undefined) {
+      if (cuts.length === 0)
+        process.stderr.write(`allocation ${input.allocation}: ${deadlineText(placed, market.nowAt)}\n`);
       // Without `--`, ssh would take a command that begins with a dash for its own options.
       const words = command.length === 0 ? host.words : [...host.words, "--", ...command];
       const json = { allocationId, ssh: lineOf(words) };

@@ -5,6 +5,7 @@ import { accessKeyIn } from "../../actions/compute/accessKey.ts";
 import {
   bookOf,
   factsOf,
+  hasHandOver,
   headOf,
   marketOf,
   seriesOf,
@@ -13,20 +14,22 @@ import {
 } from "../../actions/compute/book.ts";
 import { quoted } from "../../actions/compute/buying.ts";
 import { idField, SERIES, spanOf, type SPAN } from "../../actions/compute/fields.ts";
+import { machineText } from "../../actions/compute/machine.ts";
 import { optional, switchField } from "../../actions/fields.ts";
 import { countField } from "../../actions/quantities.ts";
 import { Failure } from "../../base/failure.ts";
 import { owedOf } from "../../model/compute/claims.ts";
 import { min } from "../../model/waterfall.ts";
 import { hoursOf, rightName, seriesName, type Allocation, type Series } from "../../protocol/compute/book.ts";
+import { machineIn } from "../../protocol/compute/machine.ts";
 import { INTERCONNECTS } from "../../protocol/compute/names.ts";
 import { nextHourAt } from "../../protocol/compute/sale.ts";
 import { printable } from "../../protocol/printable.ts";
-import { MODEL } from "./matching.ts";
+import { machineRows, MODEL } from "./matching.ts";
 
 // What the verbs show that only read.
 
-export type MarketContext = ActionContext & MarketBook & { readonly nowAt: bigint };
+export type MarketContext = ActionContext & MarketBook & { readonly nowAt: bigint; readonly isJson?: boolean };
 
 export async function withMarket(chain: Omit<ActionContext, "account">, account: string): Promise<MarketContext> {
   const context = { ...chain, account, nowAt: await chainTimeAt(chain) };
@@ -38,7 +41,22 @@ export async function quote(
   { series, gpus, ...hours }: Input<typeof SPAN> & { series: SeriesFacts; gpus: bigint },
 ): Promise<object> {
   const { purchases } = await quoted(context, [{ series, ...(await spanOf(context, hours)), gpuCount: gpus }]);
-  return { ...purchases[0], ...seriesOf(context, series.seriesId).terms.service };
+  const {
+    terms: { service },
+    hosting,
+  } = seriesOf(context, series.seriesId);
+  const machine = hosting && machineIn(hosting.bastion.hostKey);
+  // Programs keep all terms of the series. In a market of version 0.2.0, they all apply to spot hours too.
+  if (context.isJson === true || !(await hasHandOver(context))) return { ...purchases[0], ...service, machine };
+  const { noticeSec, maintenanceCount, maintenanceSec, flexibilityBps } = service;
+  return {
+    ...purchases[0],
+    machine: machine && machineText(machine).en,
+    missingTime: "refunded at its price",
+    isInterruptible: flexibilityBps > 0n,
+    noticeSec,
+    ...(maintenanceCount > 0n && { maintenanceCount, maintenanceSec }),
+  };
 }
 
 export const LIST = {
@@ -80,7 +98,7 @@ export async function list(context: MarketContext, { model, all }: Input<typeof 
       bidGpuCount: bids.reduce((sum, { gpuCount }) => sum + gpuCount, 0n),
     }));
   const listings = listingsOf(context).filter(({ rightId }) => isOfModel(seriesOf(context, rightId)));
-  return { series, auctions, listings };
+  return { series, machines: machineRows(chosen), auctions, listings };
 }
 
 /** The listings that can be bought. A listed right stays with its seller, who may have given it away since. */

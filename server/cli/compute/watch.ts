@@ -2,10 +2,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import type { Input } from "../../actions/action.ts";
 import { handOverOf } from "../../actions/compute/book.ts";
-import { ALLOCATION } from "../../actions/compute/fields.ts";
+import { ALLOCATION, LIMIT } from "../../actions/compute/fields.ts";
 import { measuredHoursOf, provableGpuSec, provePlan } from "../../actions/compute/proving.ts";
 import { STOP } from "../../actions/compute/renting.ts";
-import { optional } from "../../actions/fields.ts";
+import { amountField, optional } from "../../actions/fields.ts";
 import { countField } from "../../actions/quantities.ts";
 import { codeOf, Failure, messageOf } from "../../base/failure.ts";
 import { atMost } from "../../chain/atMost.ts";
@@ -13,12 +13,13 @@ import { continues, followBook, isOfRental, rentalIdOf, type BookAt } from "../.
 import { isLocalChain } from "../../chain/pace.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { accessOf, type Placed } from "../../protocol/compute/allocations.ts";
-import { cutText } from "../../protocol/compute/cuts.ts";
+import { cutText, hasGrace } from "../../protocol/compute/cuts.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import { plainLines } from "../printer.ts";
 import type { VerbContext, VerbResult } from "../verb.ts";
 import type { Alerts } from "./alerts.ts";
-import { reach, stemOf } from "./connection.ts";
+import { deadlineText, isSimulated, reach, SIMULATED, stemOf } from "./connection.ts";
+import { outlookOf } from "./extending.ts";
 import { folderOf, identityIn, openIdentities, type KeyOptions } from "./identities.ts";
 import {
   complaintOf,
@@ -30,8 +31,8 @@ import {
   type Logins,
 } from "./logins.ts";
 
-// `compute watch`: stands in for a buyer. It proves missing hours, alerts when a login fails or a series ends
-// early, and leaves a seller who never opens the host. It ends when no hour is left to run or to prove.
+// `compute watch`: stands in for a buyer. It proves missing hours, alerts when a login fails or the end is near, extends
+// within a budget, and leaves a seller who never opens the host. It ends when no hour is left to run or to prove.
 
 export const WATCH_FIELDS = {
   allocation: optional({
@@ -42,6 +43,13 @@ export const WATCH_FIELDS = {
     ...countField({ en: "Every", ja: "間隔" }, "seconds between two checks", 1, 120, "seconds"),
     byDefault: "30",
   },
+  extendBudget: optional(
+    amountField(
+      { en: "Budget for extensions", ja: "延長の予算" },
+      "extend --allocation hour by hour, until all its extensions together have cost this much",
+    ),
+  ),
+  extendPrice: optional({ ...LIMIT, about: "most to pay for one GPU-hour of an extension" }),
   stopAndDeleteAfter: optional(
     countField(
       { en: "Stop and delete after", ja: "停止して削除するまでの時間" },
@@ -71,6 +79,9 @@ export async function watch(
   alerts: Alerts,
 ): Promise<VerbResult> {
   const { provider, deployment, account, isDryRun } = context;
+  const { extendBudget: totalAssets, extendPrice: maxPriceAssets } = input;
+  if (totalAssets === undefined ? maxPriceAssets !== undefined : input.allocation === undefined)
+    throw new Failure("Config_BadValue", "to extend, give both --extend-budget and --allocation");
   const compute = await handOverOf(context);
   const [folder, identityOf] = [folderOf(options), await openIdentities(options)];
   const read = followBook(provider, deployment, 1);
@@ -144,10 +155,20 @@ export async function watch(
 
   /** Checks an allocation whose hours run. Returns why it should be stopped, if it should. */
   const check = async (placed: Placed, market: BookAt, own: readonly Placed[]): Promise<Complaint | undefined> => {
-    const { allocationId, stop } = placed.allocation;
+    const { allocationId, previousId, isWaived, stop } = placed.allocation;
     const [{ fromAt, untilAt }, { nowAt }] = [accessOf(placed), market];
+    if (isWaived === true && previousId === undefined && stop === undefined && nowAt < fromAt && !isAuctioned(placed))
+      say(
+        "check",
+        allocationId,
+        `ALERT: its fee is waived, so its host may be broken; a stop before ${utcText(fromAt)} is free`,
+      );
     if (placed.series.hosting === undefined || stop !== undefined || nowAt < fromAt || nowAt >= untilAt)
       return undefined;
+    if (isSimulated(deployment, placed.series)) {
+      say("check", allocationId, SIMULATED);
+      return undefined;
+    }
     const attempts = await tryLogins(placed);
     const fault = attempts.length === 0 ? "no host is named" : attempts.find((one) => one.fault !== undefined)?.fault;
     say("check", allocationId, fault === undefined ? "logged in" : `ALERT: no login: ${fault}`);
@@ -209,6 +230,36 @@ export async function watch(
     say("complaint", allocationId, `ALERT: stopped with a complaint: ${why}`);
   };
 
+  /** Extends a rental if that is due, and says what stands in the way. Returns whether it has extended. */
+  const extend = async (last: Placed, market: BookAt): Promise<boolean> => {
+    if (totalAssets === undefined) return false;
+    const rentalId = rentalIdOf(market, last.allocation.allocationId);
+    const { plan, obstacle } = await outlookOf(context, market, last, { totalAssets, maxPriceAssets });
+    if (obstacle !== undefined) say("outlook", rentalId, `ALERT: ${obstacle}`);
+    else say("outlook", rentalId, "it will be extended within the budget");
+    // More hours are not bought for a host that may never open.
+    const { fromAt } = market.origins.get(last.allocation.allocationId) ?? last.allocation;
+    if (plan === undefined || market.nowAt < fromAt || logins.get(rentalId)?.isUnopened === true) return false;
+    if (!isDryRun) await context.carryOut(plan);
+    const untilText = utcText(last.allocation.untilAt + HOUR_SEC);
+    say("extension", rentalId, `${isDryRun ? "would extend" : "extended"} until ${untilText}`);
+    return !isDryRun;
+  };
+
+  /** Looks after the end of a rental, if this is its last allocation. */
+  const tendEnd = async (placed: Placed, market: BookAt) => {
+    const { allocationId, stop, nextId = 0n } = placed.allocation;
+    const rentalId = rentalIdOf(market, allocationId);
+    const isLeft = stop !== undefined || complaints.some((id) => isOfRental(market, placed, id));
+    if (isLeft || placed.series.allocations.has(nextId) || accessOf(placed).untilAt <= market.nowAt) return;
+    if ((await guarded("extension", placed, extend(placed, market))) === true) return;
+    // After a void, the alert of the early end has named the end of the grace.
+    const isGraced = [...market.cuts.values()].some(
+      (cut) => hasGrace(cut, market.nowAt) && isOfRental(market, cut, rentalId),
+    );
+    if (placed.series.hosting !== undefined && !isGraced) say("files", rentalId, deadlineText(placed, market.nowAt));
+  };
+
   /** One failure must not end the watch over the other allocations, or over later hours. */
   const guarded = async <T>(topic: string, { allocation }: Placed, work: Promise<T>): Promise<T | undefined> => {
     try {
@@ -228,6 +279,7 @@ export async function watch(
       const why = whys[at];
       if (why !== undefined) await guarded("complaint", one, complain(one, why));
     }
+    for (const one of all) await tendEnd(one, market);
     for (const one of all) await guarded("proof", one, prove(one, nowAt));
     return watchedIn(market).length;
   };
@@ -247,7 +299,10 @@ export async function watch(
     startAt ??= market.nowAt;
     tellCuts(market, startAt);
     if (isFirst && cutShort.size === 0 && watchedIn(market).length === 0)
-      throw new Failure("Compute_NothingHeld", `${account} has no such allocation; "compute positions" shows its own`);
+      throw new Failure(
+        "Compute_NothingHeld",
+        `${account} has no such allocation; "compute positions" shows its own; choose one of them`,
+      );
     if ((await turn(market)) === 0) break;
     busySec = BigInt(Math.floor((performance.now() - beganMs) / 1_000));
   }

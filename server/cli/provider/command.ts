@@ -57,7 +57,7 @@ export function providerCommand(): Command {
     .action(run);
   command
     .command("status")
-    .description("show what the provider last knew of each host; end with 1 if a call of the hook fails")
+    .description("show what the provider last knew of each host; end with 1 if the hook or a test login fails")
     .requiredOption(...SETTINGS_FILE)
     .option("--json", "print the result as one line of JSON")
     .action(status);
@@ -139,7 +139,8 @@ function status(options: Options): void {
   const states = readHostStates(settings.data);
   const hosts = settings.hosts.map(({ name }) => {
     const { phase = "unknown", ticket, opening, fault = null } = states.get(name) ?? {};
-    return { name, phase, user: ticket?.user ?? null, untilAt: opening?.untilAt ?? null, fault };
+    const shown = phase === "open" && ticket === undefined ? "opening" : phase;
+    return { name, phase: shown, user: ticket?.user ?? null, untilAt: opening?.untilAt ?? null, fault };
   });
   const rows = hosts.map(({ name, phase, user, untilAt, fault }) => [
     name,

@@ -1,3 +1,4 @@
+import { printable } from "../printable.ts";
 import { sshKeyIn } from "./sshKey.ts";
 
 // How a buyer reaches a host: through the seller's bastion, with both host keys pinned. A seller can write anything
@@ -76,7 +77,8 @@ export function openedIn(text: string): Login | undefined {
   return loginIn(address, user, hostKey);
 }
 
-function fieldsIn(text: string): Readonly<Record<string, unknown>> {
+/** The fields of a JSON object. Any other text has none. */
+export function fieldsIn(text: string): Readonly<Record<string, unknown>> {
   try {
     return fieldsOf(JSON.parse(text));
   } catch {
@@ -97,6 +99,13 @@ export const STRICT_OPTIONS = [
   "PreferredAuthentications=publickey",
 ];
 
+export const UNATTENDED = ["-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=15"];
+
+/** Why ssh has failed, from what it printed. */
+export function causeIn(fault: string): string {
+  return fault.includes("Host key verification failed") ? "its host key is not the pinned one" : printable(fault);
+}
+
 const USUAL_IDENTITY = "~/.ssh/id_ed25519";
 
 /** A word for a POSIX shell. */
@@ -115,7 +124,19 @@ export function sshLine(bastion: Login, host: Login, identityFile = USUAL_IDENTI
   return lineOf(host, "host", identityFile, ["-o", `ProxyCommand=${jump.replaceAll("%", "%%")}`]);
 }
 
-function lineOf({ user, host, port, hostKey }: Login, name: string, identityFile: string, others: string[]): string {
+function lineOf(...parts: Parameters<typeof sshWords>): string {
+  return sshWords(...parts)
+    .map(shellWord)
+    .join(" ");
+}
+
+/** An ssh command with a pinned host key, to which a remote command can be added. */
+export function sshWords(
+  { user, host, port, hostKey }: Login,
+  name: string,
+  identityFile: string,
+  others: string[],
+): string[] {
   const options = [
     ...STRICT_OPTIONS,
     "UserKnownHostsFile=none",
@@ -123,6 +144,5 @@ function lineOf({ user, host, port, hostKey }: Login, name: string, identityFile
     `KnownHostsCommand=/bin/echo ${name} ${hostKey}`,
   ].flatMap((option) => ["-o", option]);
   // Without the user's own configuration, nothing forwards the agent.
-  const words = ["ssh", "-F", "none", "-i", identityFile, ...options, ...others, "-p", String(port), `${user}@${host}`];
-  return words.map(shellWord).join(" ");
+  return ["ssh", "-F", "none", "-i", identityFile, ...options, ...others, "-p", String(port), `${user}@${host}`];
 }

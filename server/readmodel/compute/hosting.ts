@@ -1,11 +1,12 @@
 import type { Hosting } from "../../schemas/compute/series.ts";
+import { machineIn } from "../../protocol/compute/machine.ts";
 import { addressOf, bastionIn } from "../../protocol/compute/ssh.ts";
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 
 // The hosts, bastions and buyer lists of hosted series.
 
-interface HostingRow extends Omit<Hosting, "bastion" | "daemon"> {
+interface HostingRow extends Omit<Hosting, "bastion" | "machine" | "daemon"> {
   seriesId: string;
   bastion: EventArgs<"compute", "BastionSet">["bastion"];
 }
@@ -34,7 +35,7 @@ export async function hostingsOf({ db }: View, seriesIds: readonly string[]): Pr
       // The seller's texts end up in a buyer's shell, so only their checked form is passed on.
       const login = bastionIn(endpoint, hostKey);
       const bastion = login && { endpoint: `${login.user}@${addressOf(login)}`, hostKey: login.hostKey };
-      return [seriesId, { ...hosting, bastion: bastion ?? null, daemon }];
+      return [seriesId, { ...hosting, bastion: bastion ?? null, machine: machineIn(hostKey), daemon }];
     }),
   );
 }

@@ -1,4 +1,5 @@
 import { Type, type Static } from "typebox";
+import { byPart } from "../../protocol/compute/machine.ts";
 import { INTERCONNECTS } from "../../protocol/compute/names.ts";
 import { MAINTENANCE_REASONS } from "../../protocol/leasing/maintenance.ts";
 import {
@@ -60,6 +61,10 @@ export const HostingSchema = Type.Object(
     bastion: Type.Union([Type.Object({ endpoint: Type.String(), hostKey: Type.String() }, strict), Type.Null()], {
       description: "its address as user@host:port, and its SSH host key; null if the seller's texts are malformed",
     }),
+    machine: Type.Object(
+      byPart(() => orNull(Type.String())),
+      { ...strict, description: "what the seller states about each host; nobody verifies it" },
+    ),
     daemon: Type.String({ ...Address, description: "the account that may pause sales and waive fees" }),
     isPaused: Type.Boolean(),
     hasBuyerList: Type.Boolean(),

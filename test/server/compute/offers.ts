@@ -48,6 +48,7 @@ describe("an offer of GPU-hours in the API", function () {
     expect((await seriesAt(seriesId)).hosting).to.deep.equal({
       hostGpuCount: 4,
       bastion: { endpoint: "rackbond-jump@bastion.example.com:22", hostKey: SSH_KEY },
+      machine: { cpu: null, memory: null, disk: null, driver: null, cuda: null },
       daemon: ZeroAddress,
       isPaused: false,
       hasBuyerList: true,

@@ -12,7 +12,7 @@ import { utcText } from "../../../server/protocol/calendar.ts";
 import { send } from "../../../server/protocol/contracts.ts";
 import { bookingsOf, tenantOf } from "../../../server/provider/tenants.ts";
 import { runHere, startProcess, type Running } from "../../worlds/commands.ts";
-import { FREE, hour, startMarket, type MarketStage } from "../../worlds/market.ts";
+import { FREE, hour, startMarket, USD, type MarketStage } from "../../worlds/market.ts";
 import { SSH_KEY } from "../cli/compute/keys.ts";
 import { until } from "./stage.ts";
 
@@ -40,8 +40,12 @@ describe("a rental that does not go as it was paid", function () {
   const reclaim = (index: number) => send(s.marketOf(s.cast.operator).reclaim(seriesId, hour(index)));
 
   /** Returns a function that waits until the watch has said a text. */
-  function startWatch(variables = {}) {
-    watching = startProcess(s.folder, { ...variablesOf(), ...variables }, ["compute", ...watchLine().split(" ")]);
+  function startWatch(variables = {}, ...flags: string[]) {
+    watching = startProcess(s.folder, { ...variablesOf(), ...variables }, [
+      "compute",
+      ...watchLine().split(" "),
+      ...flags,
+    ]);
     const { printed } = watching;
     return (text: string) =>
       until(
@@ -187,6 +191,35 @@ describe("a rental that does not go as it was paid", function () {
         const { code, said } = await run(line);
         expect(code, said).to.equal(0);
       }
+    });
+
+    it("extends within its budget, also after a restart, and warns an hour before the files are deleted", async () => {
+      await rent(3);
+      const before = await s.coinOf(s.alice).balanceOf(s.alice);
+      // An interrupted extension has left this hour.
+      await s.buy(s.alice, seriesId, 3, 4, 8);
+      let said = startWatch({}, "--extend-budget", "40");
+      await said(`1: your files are deleted at ${textOf(3)}`);
+      await s.reach(hour(1));
+      await said(`1: your files are deleted at ${textOf(4)}`);
+      await watching!.stop();
+      await s.reach(hour(2));
+      said = startWatch({}, "--extend-budget", "40");
+      await said(`ALERT: it cannot be extended past ${textOf(5)}: the budget does not cover another hour`);
+      expect(watching!.printed.said).not.to.contain("within an hour");
+      await s.reach(hour(4));
+      await said(`ALERT: your files are deleted at ${textOf(5)}, within an hour`);
+      expect(before - (await s.coinOf(s.alice).balanceOf(s.alice))).to.equal(32n * USD);
+    });
+
+    it("says days ahead that another buyer's hour will end its extensions", async () => {
+      await rent(50);
+      await s.buy(s.bob, seriesId, 57, 58, 8);
+      await startWatch(
+        {},
+        "--extend-budget",
+        "1000",
+      )(`ALERT: it cannot be extended past ${textOf(57)}: the next hour is sold out`);
     });
 
     it("passes on a void and its own failed start, although each first try fails", async () => {

@@ -47,7 +47,7 @@ done
 rm -rf --one-file-system "$2"
 ! getent passwd | grep "^$1"`;
 
-export async function startGround() {
+export async function startGround(program = SSHD) {
   const folder = mkdtempSync(join(tmpdir(), "rb-"));
   const prefix = `rbtest${randomBytes(3).toString("hex")}-`;
   const firstUid = 1_000_000_000 + 1_000 * randomInt(100_000);
@@ -105,13 +105,14 @@ export async function startGround() {
 
   try {
     chmodSync(folder, 0o755);
-    for (const name of ["homes", "scratch", "state"]) mkdirSync(at(name));
+    for (const name of ["homes", "scratch", "state", "skeleton"]) mkdirSync(at(name));
+    writeFileSync(at("skeleton/.bashrc"), "");
     chmodSync(at("scratch"), 0o1777);
     const jump = ground.addAccount("jump");
     const start = async (role: "bastion" | "host", users: string, ...keys: string[]) => {
       // The default key exchange takes most of the time of a login.
       const options = [`AllowUsers=${users}`, ...keys, "KexAlgorithms=curve25519-sha256"];
-      const sshd = await startSshd(folder, role, options);
+      const sshd = await startSshd(folder, role, options, program);
       ground.own(sshd.pid, () => sshd.stop());
       return sshd;
     };
@@ -123,7 +124,7 @@ export async function startGround() {
     // This machine has neither systemd nor GPUs. The reset fails while the file `broken` exists.
     const settings = `
       ADDRESS=127.0.0.1:${host.port} HOST_KEY=${host.hostKeyFile} PREFIX=${prefix} FIRST_UID=${firstUid}
-      HOMES=${at("homes")} STATE=${at("state")} WIPE_FOLDERS=(${at("scratch")})
+      HOMES=${at("homes")} SKELETON=${at("skeleton")} STATE=${at("state")} WIPE_FOLDERS=(${at("scratch")})
       systemctl() { echo "systemctl $*" >>${at("calls")}; }
       reset_gpus() { [[ ! -e ${at("broken")} ]] && echo reset >>${at("calls")}; }\n`;
     writeFileSync(at("host.conf"), settings);

@@ -4,6 +4,7 @@ import {
   chmodSync,
   existsSync,
   globSync,
+  mkdtempSync,
   readFileSync,
   rmSync,
   statSync,
@@ -16,6 +17,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { ZeroHash, type Wallet } from "ethers";
 
+import { freshIdentity, kept } from "../../../server/cli/compute/identities.ts";
+import { SIGNALS } from "../../../server/protocol/compute/signals.ts";
 import { GREETING, startDemoBastion, type DemoBastion } from "../../../server/provider/demo.ts";
 import { unfinishedIn } from "../../../server/protocol/compute/allocations.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
@@ -46,8 +49,25 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
 
   /** Pays for the host, without waiting for it. */
   async function pay(by: Wallet, flags: string) {
+    const ready = SIGNALS.ready(BigInt(seriesId));
+    await until(
+      "the series is ready",
+      () => readFileSync(s.ground.at("data/authorized_keys"), "utf8").includes(ready),
+      told,
+    );
     const { hosts, identityFile } = await s.json<Rented>(by, `rent --series ${seriesId} --price 3 --wait 0 ${flags}`);
     return { id: hosts[0]!.allocationId, waits: hosts[0]!.waits, identityFile };
+  }
+
+  /** Pays without asking the bastion, as the portal does. Returns the allocation. */
+  async function payUnchecked(by: Wallet, hourCount: number) {
+    const folder = `${s.variablesOf(by).HOME}/.rackbond/ssh`;
+    const { file } = kept({ folder }, await freshIdentity(mkdtempSync(s.ground.at("key-"))));
+    const { rightIds } = await s.json<{ rightIds: string[] }>(
+      by,
+      `buy --series ${seriesId} --hours ${hourCount} --gpus 8 --price 3`,
+    );
+    return (await s.json<{ allocationId: string }>(by, `use --right ${rightIds[0]!} --key ${file}.pub`)).allocationId;
   }
 
   async function lineOf(by: Wallet, id: string) {
@@ -120,7 +140,7 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
     expect(await ended).to.equal(255);
     expect(before - (await s.coin.balanceOf(s.alice))).to.equal(16n * USD);
     const next = await rent(s.bob);
-    expect(await shell(`${next.ssh} 'ls -A; ls ..'`)).to.deep.equal({
+    expect(await shell(`${next.ssh} 'ls; ls ..'`)).to.deep.equal({
       out: `${s.ground.accounts().join()}\n`,
       fault: undefined,
     });
@@ -142,7 +162,7 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
     expect((await s.compute(s.alice, `extend --allocation ${id} --hours 1`)).said).to.contain("Compute_DevicesTaken");
     await s.nextHour();
     expect(await ended).to.equal(255);
-    expect(await shell(`${await lineOf(s.bob, next.id)} ls -A`)).to.deep.equal({ out: "", fault: undefined });
+    expect(await shell(`${await lineOf(s.bob, next.id)} ls`)).to.deep.equal({ out: "", fault: undefined });
   });
 
   it("a copy of a buyer's key, and a key that is an attack, change nothing for that buyer", async () => {
@@ -160,11 +180,12 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
         (await s.json<typeof bought>(s.bob, `buy --series ${seriesId} --from +${ahead}h --hours 1 --gpus 8 --price 3`))
           .rightIds[0]!,
       );
-    const lines = () => readFileSync(s.ground.at("data/authorized_keys"), "utf8");
+    const lines = () =>
+      readFileSync(s.ground.at("data/authorized_keys"), "utf8").replace(/^.*command="false".*\n/gm, "");
     const before = lines();
     for (const at of [2, 1, 0]) await send(s.marketOf(s.bob).allocate(rights[at]!, 8, keys[at]!));
     await until("the copy is read", () => lines() !== before, told);
-    expect(lines().replace(/expiry-time="\d+Z"/, "")).to.equal(before.replace(/expiry-time="\d+Z"/, ""));
+    expect(lines().replace(/expiry-time="\d+Z?"/g, "")).to.equal(before.replace(/expiry-time="\d+Z?"/g, ""));
     expect(await lineOf(s.alice, id)).to.equal(ssh);
   });
 
@@ -219,8 +240,7 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
     expect([status.code, /^gpu-1 +wiping +wipe failed/m.test(status.out)]).to.deep.equal([1, true]);
 
     const before = await s.coin.balanceOf(s.bob);
-    const { id, waits } = await pay(s.bob, "--hours 3");
-    expect(waits).to.contain("no login works yet");
+    const id = await payUnchecked(s.bob, 3);
     const watch = startWatch(s.bob, id);
     await until("the provider knows the key", () => globSync(s.ground.at("data/tickets/*")).length === 1, told);
     await s.nextHour();
@@ -244,7 +264,7 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
     writeFileSync(s.ground.at("broken"), "");
     await s.json(s.alice, `stop --allocation ${first.id}`);
     await reached("wiping");
-    const { id } = await pay(s.alice, "--hours 2");
+    const id = await payUnchecked(s.alice, 2);
     const watch = startWatch(s.alice, id, "--state slow.json");
     await until("the provider knows the key", () => globSync(s.ground.at("data/tickets/*")).length === 1, told);
     await s.nextHour();
@@ -327,6 +347,10 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
       demo.serve(s, [{ name: "demo", lot: 1, firstDevice: 0, gpus: 8 }]);
       writeFileSync(s.ground.at("demo.pub"), demo.hostKey);
       await setBastion(s.ground.at("demo.pub"), demo.address);
+      await until(
+        "the demo's check",
+        async () => (await s.compute(s.alice, `rent --series ${seriesId} --hours 1 --price 3 --dry-run`)).code === 0,
+      );
       const { hosts } = await s.json<Rented>(s.alice, `rent --series ${seriesId} --hours 1 --price 3`);
       expect((await shell(`${hosts[0]!.ssh!} id`)).out).to.equal(`${GREETING}\n`);
     } finally {

@@ -11,6 +11,7 @@ import { hookOf } from "../../../server/provider/hook.ts";
 import { SHIPPED_FOLDER } from "../../../server/provider/shipped.ts";
 import { startSshd } from "../../../server/provider/sshd.ts";
 import { addressOf, sshLine, ticketsIn, ticketsLine, type Login } from "../../../server/protocol/compute/ssh.ts";
+import { until } from "../../../world/until.ts";
 import { HOOK, needsSshd, openSession, shell, startGround, type Ground } from "./ground.ts";
 
 const HOST = { name: "gpu-1", lot: 1, firstDevice: 0, gpus: 8 };
@@ -63,15 +64,43 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
       expect(ticketsIn((await shell(jump)).out)).to.deep.equal([ticketOf(login)]);
       const user = (g.prefix + ALICE).slice(0, 32);
       expect(await shell(`${ssh} 'id -un; id -Gn; stat -c %a .; ls -A; touch mine'`)).to.deep.equal({
-        out: `${user}\n${user}\n700\n`,
+        out: `${user}\n${user}\n700\n.bashrc\n.profile\n`,
         fault: undefined,
       });
       expect((await admit(ALICE)).login).to.deep.equal(login);
-      expect(readdirSync(g.at("homes", user))).to.deep.equal(["mine"]);
+      expect(readdirSync(g.at("homes", user))).to.deep.equal([".bashrc", ".profile", "mine"]);
       expect(g.calls().slice(-2)).to.deep.equal([
         `systemctl set-property --runtime user-${uidOf(user)}.slice MemoryMax=5% TasksMax=512`,
         "systemctl start rackbond-host.service",
       ]);
+    });
+
+    it("gives commands and login shells a locale and CUDA's programs", async () => {
+      const { ssh } = await admit(ALICE);
+      for (const { out } of [await shell(`${ssh} 'echo $LANG $PATH'`), await shell(ssh, "echo $LANG $PATH")])
+        expect(out).to.match(/^C\.UTF-8 .*\/usr\/local\/cuda\/bin:/m);
+    });
+
+    it("tells a terminal when its files are deleted, and warns it once in the last hour", async () => {
+      const untilAt = inAnHour() + 3_600;
+      const { ssh } = await admit(ALICE, untilAt);
+      const child = spawn("sh", ["-c", ssh.replace(/^ssh /, "exec ssh -tt ")]);
+      const ended = once(child, "close");
+      let out = "";
+      child.stdout.on("data", (chunk: Buffer) => (out += chunk.toString()));
+      const time = new Date(untilAt * 1000).toISOString().slice(0, 16).replace("T", " ");
+      await until(
+        () => out.includes(`This rental ends at ${time} UTC`),
+        () => out,
+      );
+      const expire = () => runToEnd([...g.hook, "expire"], { limitSec: 30 });
+      await expire();
+      await admit(ALICE, inAnHour() - 60);
+      await expire();
+      await expire();
+      child.stdin.end("exit\n");
+      await ended;
+      expect(out.match(/Less than an hour is left/g)).to.have.length(1);
     });
 
     it("refuses a second buyer until the host is wiped", async () => {
@@ -257,7 +286,7 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
       expect(readFileSync("/proc/sysvipc/shm", "utf8")).not.to.match(new RegExp(` ${id!} .* ${uid} `));
       expect(g.calls().at(-1)).to.equal("reset");
       const next = await admit(BOB);
-      expect((await shell(`${next.ssh} 'ls -A; id -u'`)).out).to.equal(`${uid + 1}\n`);
+      expect((await shell(`${next.ssh} 'ls; id -u'`)).out).to.equal(`${uid + 1}\n`);
     });
 
     it("that fails leaves a host that opens for nobody, until a wipe succeeds", async () => {

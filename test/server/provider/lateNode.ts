@@ -35,6 +35,7 @@ describe("a provider that restarts on a node that is behind", function () {
       deployment: s.deployment,
       confirmationCount: 1,
       hook,
+      testLogin: () => Promise.resolve(),
       telling: { note: () => undefined, alert: () => undefined },
     });
     await provider.turn();

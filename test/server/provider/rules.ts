@@ -9,7 +9,8 @@ import { runToEnd } from "../../../server/base/subprocess.ts";
 import { complaintOf, isAuctioned, uncheckedOf, withCheck, type Attempt } from "../../../server/cli/compute/logins.ts";
 import { openDuties, type Daemon } from "../../../server/provider/duties.ts";
 import type { Hook, Opening } from "../../../server/provider/hook.ts";
-import { demandUnmoved, openHosts } from "../../../server/provider/hosts.ts";
+import { demandUnmoved, openHosts, type Health } from "../../../server/provider/hosts.ts";
+import { readinessOf } from "../../../server/provider/readiness.ts";
 import { bookingsOf, tenantOf } from "../../../server/provider/tenants.ts";
 import { openBook, type Allocation, type Series } from "../../../server/protocol/compute/book.ts";
 import { bastionIn, ticketsIn } from "../../../server/protocol/compute/ssh.ts";
@@ -47,7 +48,7 @@ function seriesWith(...allocations: (Partial<Allocation> & { hours: [bigint, big
 function bookingsIn(series: Series, nowAt: bigint) {
   const book = openBook();
   book.series.set(1n, series);
-  return bookingsOf({ book, nowAt, origins: new Map(), cuts: new Map() }, new Set([1]));
+  return bookingsOf({ book, nowAt, origins: new Map(), extendedAssets: new Map(), cuts: new Map() }, new Set([1]));
 }
 
 describe("the rules of the hand-over", () => {
@@ -179,7 +180,13 @@ describe("the rules of the hand-over", () => {
         close: (_, keep) => call("close", keep),
         wipe: (_, keep) => call("wipe", keep),
       };
-      const hosts = openHosts(folder, hook, SILENT, () => undefined);
+      const hosts = openHosts(
+        folder,
+        hook,
+        () => call("login"),
+        SILENT,
+        () => undefined,
+      );
       for (let count = 0; count < 5; count++) {
         if (opening === "unread") hosts.renew(host);
         else hosts.tend(host, opening);
@@ -188,22 +195,23 @@ describe("the rules of the hand-over", () => {
       return calls.join(" ");
     }
 
-    it("wipe an idle host at each start, and only open a rented one again", async () => {
-      expect([await callsFor(undefined), await callsFor(undefined)]).to.deep.equal(["close wipe", "close wipe"]);
+    it("wipe and check an idle host at each start, and only open a rented one again", async () => {
+      expect(await callsFor(undefined, "login")).to.equal("close wipe login");
+      for (let count = 0; count < 2; count++) expect(await callsFor(undefined)).to.equal("close wipe login close wipe");
       await callsFor(alice);
       expect(await callsFor(alice)).to.equal("open");
     });
 
     it("keep the present buyer, whatever an old record says", async () => {
       await callsFor(bob);
-      expect(await callsFor(alice)).to.equal("close-but-alice wipe-but-alice open");
+      expect(await callsFor(alice)).to.equal("close-but-alice wipe-but-alice login open");
     });
 
     it("wipe between two buyers, also if the first one's open or the wipe had failed", async () => {
       await callsFor(alice, "open");
       expect(await callsFor(bob, "close")).to.equal("close-but-bob");
       expect(await callsFor(bob, "wipe")).to.equal("close-but-bob wipe-but-bob");
-      expect(await callsFor(alice)).to.equal("wipe-but-alice open");
+      expect(await callsFor(alice)).to.equal("wipe-but-alice login open");
     });
 
     it("renew a lease before the chain is read, but not after its end or a blocked close", async () => {
@@ -252,7 +260,7 @@ describe("the rules of the hand-over", () => {
         0n,
       );
       for (const sec of [0n, 300n, 301n, 302n, 303n]) {
-        duties.tend(bookings, new Map([[bookings[0]!, "seller"]]), sinceAt + sec);
+        duties.tend(bookings, new Map([[bookings[0]!, "seller"]]), sinceAt + sec, []);
         await duties.settled();
       }
       return sent.join(", ");
@@ -268,6 +276,28 @@ describe("the rules of the hand-over", () => {
     });
   });
 
+  it("offers a series if all its unmarked hosts are checked, although a buyer has made one of them fail", () => {
+    const hosts = [{ ...HOST, name: "gpu-0", firstDevice: 0 }, HOST];
+    const judged = (healths: Health[], ...marked: bigint[]) => {
+      const book = openBook();
+      const terms = { lotId: 1n, fromAt: 0n, firstDeviceIndex: 0n, gpuCount: 4n };
+      book.series.set(1n, { ...seriesWith(), terms, markedIndexes: new Set(marked) } as Series);
+      const [offer] = readinessOf(
+        { book, nowAt: 0n },
+        hosts.slice(0, healths.length),
+        (host) => healths[hosts.indexOf(host)]!,
+      );
+      return offer!.broken?.name ?? offer!.isReady;
+    };
+    expect([judged(["good", "stuck"]), judged(["good", "broken"], 2n, 3n)]).to.deep.equal([true, true]);
+    expect([judged(["stuck", "stuck"]), judged(["good", "unchecked"]), judged(["good"])]).to.deep.equal([
+      false,
+      false,
+      false,
+    ]);
+    expect(judged(["good", "broken"])).to.equal("gpu-1");
+  });
+
   it("spends no turn on naming devices for a last hour that has begun", async () => {
     const named: bigint[] = [];
     const assign = (id: bigint) => {
@@ -277,7 +307,7 @@ describe("the rules of the hand-over", () => {
     const duties = openDuties({ address: "daemon", market: { assign } as unknown as Daemon["market"] }, SILENT);
     const series = seriesWith({ hours: [0n, 1n] }, { hours: [0n, 2n] });
     for (const allocation of series.allocations.values()) delete allocation.deviceIndexes;
-    duties.tend(bookingsIn(series, 0n), new Map(), 0n);
+    duties.tend(bookingsIn(series, 0n), new Map(), 0n, []);
     await duties.settled();
     expect(named).to.deep.equal([2n]);
   });
@@ -285,7 +315,7 @@ describe("the rules of the hand-over", () => {
   it("calls first the hosts that found no free slot", async () => {
     const folder = mkdtempSync(join(tmpdir(), "rackbond-turns-"));
     const fail = () => Promise.reject(new Error("no answer"));
-    const hosts = openHosts(folder, { open: fail, close: fail, wipe: fail }, SILENT, () => undefined);
+    const hosts = openHosts(folder, { open: fail, close: fail, wipe: fail }, fail, SILENT, () => undefined);
     const all = Array.from({ length: 130 }, (_, at) => ({ ...HOST, name: `gpu-${at}` }));
     for (const host of hosts.inTurn(all)) hosts.tend(host, undefined);
     await hosts.settled();

@@ -22,9 +22,9 @@ import { startGround } from "./ground.ts";
 export const USD = 10n ** 6n;
 const DAY_AT = START_AT - 24 * HOUR_SEC;
 
-/** Waits until something is so. */
+/** Waits until something is so. A provider may wait half a minute before it tries again. */
 export const until = (what: string, isSo: () => boolean | Promise<boolean>, told = () => "") =>
-  poll(isSo, () => `${what}\n${told()}`);
+  poll(isSo, () => `${what}\n${told()}`, { limitMs: 180_000, everyMs: 200 });
 
 export async function startSeller() {
   const closing = openClosing();

@@ -1,4 +1,4 @@
-import { Alert, Group } from "@mantine/core";
+import { Alert, Group, Text } from "@mantine/core";
 import { useState, type ReactNode } from "react";
 import { Redirect } from "wouter";
 import { BUY, spotPlan, type Purchase } from "../../../server/actions/compute/buying.ts";
@@ -9,6 +9,7 @@ import { useAnswer } from "../../api/api.tsx";
 import { KeyField, useKey } from "./fields.tsx";
 import { useFormatter } from "./formatter.tsx";
 import { AllocationLink } from "./hours/delivery.tsx";
+import { MachineText } from "./MachineText.tsx";
 
 interface BuyingProps {
   /** Empty while nothing can be bought. */
@@ -33,9 +34,14 @@ export function Buying({ purchases, isHosted, children }: BuyingProps) {
   const only = allocationIds.length === 1 ? { params: { allocationId: String(allocationIds[0]) } } : null;
   const rented = useAnswer("/v1/compute/allocations/:allocationId", only).data;
   if (rented !== undefined) return <Redirect to={`/compute/allocations/${rented.allocationId}`} />;
+  const seriesIds = [...new Set(purchases.map(({ series }) => series.seriesId))];
   return (
     <>
+      {seriesIds.map((id) => (
+        <MachineText key={id} seriesId={id} isNamed={seriesIds.length > 1} />
+      ))}
       {isHosted && <KeyField input={key} />}
+      {isHosted && <Text size="sm">{words.uncheckedSeller}</Text>}
       <Group justify="flex-end">
         {children}
         <ActionButton

@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -11,6 +12,7 @@ import { followBook } from "../../../../server/chain/computeBook.ts";
 import { allocationIn } from "../../../../server/protocol/compute/allocations.ts";
 import { rightName } from "../../../../server/protocol/compute/book.ts";
 import { send } from "../../../../server/protocol/contracts.ts";
+import { needs } from "../../../needs.ts";
 import { runHere } from "../../../worlds/commands.ts";
 import { FREE, USD, hour, outage, startMarket, type MarketStage } from "../../../worlds/market.ts";
 import { SSH_KEY } from "./keys.ts";
@@ -68,6 +70,32 @@ describe("rackbond compute, with hosts", () => {
     };
     for (const [flags, words] of Object.entries(cases))
       expect(await run(`${offer.replace("01-01", "01-05")} ${flags}`, s.cast.operator)).to.contain(words);
+  });
+
+  it("shows what the seller states of its hosts, and quotes no term of an auction", async () => {
+    const state = (flags: string) =>
+      run(`bastion --series ${seriesId} ${bastion} --daemon ${s.bob.address} ${flags}`, s.cast.operator);
+    expect(await state("--memory 512")).to.contain('like "2 TB"');
+    await state("--memory 2TB --cuda 12.4");
+    await state("--cuda 12.8");
+    expect(await run("list", s.alice)).to.match(/as stated by its seller:\n.*CUDA\n.* 2TB +12\.8\n/);
+    const quote = `quote --series ${seriesId} --hours 1 --gpus 4`;
+    expect(await run(quote, s.alice))
+      .to.contain("as stated by the seller: Memory 2TB · CUDA 12.8")
+      .and.not.match(/penalty|refund cap/);
+    expect(await run(`${quote} --json`, s.alice)).to.contain("penaltyBps");
+  });
+
+  it("rents the host of a demo without sshd, and says that it is simulated", async function () {
+    needs(this, spawnSync("ssh", ["-V"]).error === undefined, "install Debian's openssh-client");
+    await run(
+      `bastion --series ${seriesId} --bastion bastion.invalid --host-key key.pub --daemon ${s.bob.address}`,
+      s.cast.operator,
+    );
+    expect(await run(`rent --series ${seriesId} --hours 1 --price 2`, s.alice)).to.contain(
+      "is paid, but the host is simulated",
+    );
+    expect(await run("ssh --allocation 1", s.alice)).to.contain("the host is simulated");
   });
 
   it("sells only to the list of buyers, which the operator changes", async () => {

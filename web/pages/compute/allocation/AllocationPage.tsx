@@ -41,9 +41,10 @@ export default function AllocationPage() {
   );
 }
 
-/** Warns if the series ends before the paid hours of an allocation, or of one of its extensions. */
-function EarlyEnd({ allocation: { stop, endAt, untilAt, nextAllocationId } }: { allocation: AllocationDetail }) {
-  const { localTime } = useFormatter();
+/** Says when a rental's files are deleted, after its last extension, or warns that its series ends before that. */
+function RentalEnd({ allocation }: { allocation: AllocationDetail }) {
+  const { stop, endAt, untilAt, nextAllocationId, hosting } = allocation;
+  const { localTime, nextAt } = useFormatter();
   const words = useWords(allocationWords);
   const next = useAnswer(
     "/v1/compute/allocations/:allocationId",
@@ -51,7 +52,15 @@ function EarlyEnd({ allocation: { stop, endAt, untilAt, nextAllocationId } }: { 
   ).data;
   if (stop !== null) return null;
   if (endAt !== untilAt) return <Alert color="yellow">{words.endsEarly(localTime(endAt))}</Alert>;
-  return nextAllocationId === null || next === undefined ? null : <EarlyEnd allocation={next} />;
+  if (nextAllocationId !== null && next === undefined) return null;
+  if (nextAllocationId !== null && next?.stop === null) return <RentalEnd allocation={next} />;
+  if (hosting === null || Number(endAt) < nextAt) return null;
+  const isLastHour = Number(endAt) === nextAt;
+  return (
+    <Alert color={isLastHour ? "red" : "gray"} title={isLastHour && words.lastHour} role="status">
+      {words.deleted(localTime(endAt))}
+    </Alert>
+  );
 }
 
 function OneAllocation({ allocation }: { allocation: AllocationDetail }) {
@@ -94,7 +103,10 @@ function OneAllocation({ allocation }: { allocation: AllocationDetail }) {
             {cash(owedAssets)}
           </Figure>
         </Figures>
-        <EarlyEnd allocation={allocation} />
+        <RentalEnd allocation={allocation} />
+        {state === "Ahead" && stopNow?.feeAssets === "0" && allocation.isWaived && allocation.hosting !== null && (
+          <Alert color="yellow">{words.mayBeBroken}</Alert>
+        )}
         {stop !== null && (
           <Alert color="gray" role="status">
             {words.stopped(cash(stop.refundAssets), cash(stop.feeAssets))} {stop.isComplaint && words.complained}{" "}

@@ -5,6 +5,11 @@ export const allocationWords = inBoth({
   en: {
     endsEarly: (time: string) =>
       `The series was ended early: this rental has no hours from ${time} on. Fetch your files before then. If there was no notice, a hosted rental has a short grace, and "rackbond compute ssh" shows its end.`,
+    deleted: (time: string) =>
+      `Your processes are killed and your files are deleted at ${time}. Fetch the files before then, or extend the rental.`,
+    lastHour: "Less than an hour is left",
+    mayBeBroken:
+      "The seller has waived your fee, which it does when it cannot open a host. If you stop before the start, you get everything back.",
     takenBack: "The later hours were taken back",
     refund: "Refund for missing time",
     refundNote: "of the days that are settled",
@@ -65,6 +70,11 @@ export const allocationWords = inBoth({
   ja: {
     endsEarly: (time: string) =>
       `シリーズの早期終了により、${time} 以降は利用できません。それまでにファイルを取り出してください。予告がなかった場合、ホストには短い猶予があり、期限は「rackbond compute ssh」で確認できます。`,
+    deleted: (time: string) =>
+      `${time} にプロセスが終了し、ファイルが削除されます。それまでにファイルを取り出すか、延長してください。`,
+    lastHour: "残り1時間を切りました",
+    mayBeBroken:
+      "売り手が停止手数料を免除しました。ホストを用意できていない可能性があります。開始前に停止すると全額が返金されます。",
     takenBack: "以降の時間は回収されました",
     refund: "未提供分の返金",
     refundNote: "精算済みの日の分",

@@ -1,5 +1,6 @@
 import { Stack } from "@mantine/core";
 import { Fragment, type ReactNode } from "react";
+import { AS_STATED, machineText } from "../../../../server/actions/compute/machine.ts";
 import { REASON_NAMES } from "../../../../server/actions/compute/selling.ts";
 import type { Bid, Series, SeriesDay } from "../../../../server/schemas/compute/series.ts";
 import { hrefOf, useList } from "../../../api/api.tsx";
@@ -131,6 +132,7 @@ export function TermsPart({ series }: { series: Series }) {
     [words.step, part(pricing.stepBps)],
     [words.escrow, cash(series.funds.escrowAssets)],
   ];
+  if (series.hosting !== null) pairs.unshift([AS_STATED[language], machineText(series.hosting.machine)[language]]);
   return (
     <Section title={words.terms}>
       <dl className="pairs">

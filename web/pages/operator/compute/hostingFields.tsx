@@ -2,6 +2,8 @@ import { TextInput } from "@mantine/core";
 import { ZeroAddress } from "ethers";
 import { useState } from "react";
 import { HOSTING } from "../../../../server/actions/compute/hosting.ts";
+import { MACHINE_WORDS } from "../../../../server/actions/compute/machine.ts";
+import { byPart, isStatement, MACHINE_PARTS } from "../../../../server/protocol/compute/machine.ts";
 import type { Hosting } from "../../../../server/schemas/compute/series.ts";
 import { bastionIn } from "../../../../server/protocol/compute/ssh.ts";
 import { sshKeyIn } from "../../../../server/protocol/compute/sshKey.ts";
@@ -55,8 +57,23 @@ export function useBastion(first?: Hosting) {
   const isReachable = hostKey !== undefined && bastionIn(bastion, hostKey) !== undefined;
   const [daemon = ZeroAddress, ...others] = daemons.accounts ?? [];
   const isWhole = isReachable && daemons.accounts !== undefined && others.length === 0;
-  const value = isWhole ? { bastion, hostKey, daemon } : undefined;
-  return { address, setAddress, keyText, setKeyText, daemons, hostKey, isReachable, value };
+  const [machine, setMachine] = useState(byPart((part) => first?.machine[part] ?? ""));
+  const stated = byPart((part) => machine[part].trim() || undefined);
+  const badParts = MACHINE_PARTS.filter((part) => stated[part] !== undefined && !isStatement(part, stated[part]));
+  const value = isWhole && badParts.length === 0 ? { bastion, hostKey, daemon, ...stated } : undefined;
+  return {
+    address,
+    setAddress,
+    keyText,
+    setKeyText,
+    daemons,
+    hostKey,
+    isReachable,
+    machine,
+    setMachine,
+    badParts,
+    value,
+  };
 }
 
 export function BastionFields({ input }: { input: ReturnType<typeof useBastion> }) {
@@ -81,6 +98,16 @@ export function BastionFields({ input }: { input: ReturnType<typeof useBastion> 
         error={input.keyText !== "" && input.hostKey === undefined && words.badHostKey}
       />
       <AccountsField label={HOSTING.daemon.label[language]} hint={words.daemonHint} input={input.daemons} isOne />
+      {MACHINE_PARTS.map((part) => (
+        <TextInput
+          key={part}
+          label={words.ofEachHost(MACHINE_WORDS[part][language])}
+          placeholder={MACHINE_WORDS[part].example}
+          value={input.machine[part]}
+          onChange={(event) => input.setMachine({ ...input.machine, [part]: event.currentTarget.value })}
+          error={input.badParts.includes(part) && words.badStatement(MACHINE_WORDS[part].example)}
+        />
+      ))}
     </>
   );
 }
