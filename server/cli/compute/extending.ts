@@ -79,8 +79,10 @@ export async function outlookOf(
 
 /** The latest full hour in a span up to which something holds. It holds up to the start of the span. */
 async function latestHour(fromAt: bigint, untilAt: bigint, holds: (at: bigint) => Promise<boolean>): Promise<bigint> {
-  let [goodAt, badAt] = [fromAt, untilAt + HOUR_SEC];
-  for (let at = untilAt; at > goodAt; at = goodAt + ((badAt - goodAt) / HOUR_SEC / 2n) * HOUR_SEC) {
+  if (await holds(untilAt)) return untilAt;
+  let [goodAt, badAt] = [fromAt, untilAt];
+  while (badAt - goodAt > HOUR_SEC) {
+    const at = goodAt + ((badAt - goodAt) / HOUR_SEC / 2n) * HOUR_SEC;
     if (await holds(at)) goodAt = at;
     else badAt = at;
   }
