@@ -1,21 +1,14 @@
 import type { Wealth } from "../schemas/money.ts";
-import { roundedParts } from "./shownAmounts.ts";
+import { shownSum } from "./shownAmounts.ts";
 
 // What the portal, the commands and the tax workbook all say about an account's totals.
 
-/** An account's wealth with parts that add up to its net value as it is shown. */
+/** An account's wealth with the net value that its shown parts add up to. */
 export function roundedWealth(wealth: Wealth): Wealth {
-  if (wealth.classAssets === null) return wealth;
-  const names = ["classAssets", "vaultAssets", "lentAssets", "claimableAssets"] as const;
-  const parts = roundedParts(
-    names.map((name) => wealth[name] ?? 0n).concat(-BigInt(wealth.debtAssets)),
-    wealth.assetDecimalCount,
-  );
-  return {
-    ...wealth,
-    ...Object.fromEntries(names.map((name, place) => [name, String(parts[place])])),
-    debtAssets: String(-parts.at(-1)!),
-  };
+  const { classAssets, vaultAssets, lentAssets, claimableAssets, debtAssets } = wealth;
+  if (classAssets === null) return wealth;
+  const parts = [classAssets, vaultAssets, lentAssets, claimableAssets, -BigInt(debtAssets)];
+  return { ...wealth, netAssets: String(shownSum(parts, wealth.assetDecimalCount)) };
 }
 
 /** Why the totals of a tax year differ from the cash that the account got. */

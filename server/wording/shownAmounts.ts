@@ -54,6 +54,11 @@ export function roundedParts(amounts: readonly (bigint | string)[], decimalCount
   return floors.map((units, place) => (raised.has(place) ? units + cent : units));
 }
 
+/** The sum of amounts as they are shown. It is for parts that stand elsewhere on the page too, and so must not move. */
+export function shownSum(amounts: readonly (bigint | string)[], decimalCount: number): bigint {
+  return sumOf(amounts.map((units) => BigInt(units) - (BigInt(units) % centOf(decimalCount))));
+}
+
 /** Rows in which each named column adds up to its shown total. */
 export function roundedColumns<Name extends string, Row extends Record<Name, string>>(
   rows: readonly Row[],

@@ -105,7 +105,10 @@ export default function Plot({ label, times, series, height = 220, range }: Char
 
 function figureText(value: number | null, language: Language): string {
   if (value === null) return "—";
-  return numberFormat(language, { maximumSignificantDigits: 6 }).format(value);
+  return numberFormat(
+    language,
+    Math.abs(value) < 100 ? { maximumFractionDigits: 4 } : { maximumSignificantDigits: 6 },
+  ).format(value);
 }
 
 /** The range of the time axis. A single point is in the middle of two hours; uPlot would show 1,000 days after it. */

@@ -16,8 +16,10 @@ export function DemoBanner({ demo: { time }, isAtStart }: { demo: Demo; isAtStar
   const dateOf = (at: string) => timeText(at, language, true);
   return (
     <Group component="aside" aria-label={words.demo} gap="xs" mb="md" px="sm" py={6} className="surface no-print">
-      <Badge variant="default">{words.demo}</Badge>
-      <Text size="sm" style={{ flex: "1 1 14rem" }}>
+      <Badge variant="default" visibleFrom="xs">
+        {words.demo}
+      </Badge>
+      <Text size="sm" style={{ flex: "1 1 11rem" }}>
         {demoRole === undefined ? words.simulated : words.inUse(shell[demoRole])}{" "}
         {time.pace === "Racing" && (
           <span className="warn">{words.racing(dateOf(time.nowAt), dateOf(time.untilAt))}</span>

@@ -1,4 +1,4 @@
-import { roundedParts } from "../../wording/shownAmounts.ts";
+import { centOf, roundedParts } from "../../wording/shownAmounts.ts";
 import { minus, sum } from "../../model/waterfall.ts";
 import { PAYING_STATES } from "../../protocol/deal.ts";
 import { invoiceNumber } from "../../protocol/leasing/invoiceNumber.ts";
@@ -171,7 +171,7 @@ function breachedAt({ breaches }: Facility, trigger: string, lotId = "0"): strin
 
 /** The distance from a limit. What is needed is rounded up, so that paying the shown amount is enough. */
 function roomText({ words, money, facility }: Sheet, of: "rent" | "value", assets: bigint, leastAssets: bigint) {
-  const needed = (exact: bigint) => money(exact + centAssets - 1n);
+  const needed = (exact: bigint) => money(exact + centOf(facility.assetDecimalCount) - 1n);
   return assets >= leastAssets
     ? words[`${of}Room`](money(assets - leastAssets), needed(leastAssets))
     : words[`${of}Lack`](needed(leastAssets - assets), needed(leastAssets));

@@ -124,7 +124,7 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
     );
     const rows = classes.map((one, place) => [
       one.symbol,
-      one.kind,
+      one.kind === "Residual" ? "Equity" : one.kind,
       `${one.floating ? `${one.floating.index} + ` : ""}${rate(one.couponBps)}`,
       quotes[place]?.basis ?? "-",
       rate(quotes[place]?.ofParBps ?? null),

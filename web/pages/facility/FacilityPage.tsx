@@ -117,7 +117,9 @@ function Shown({ facility }: { facility: Facility }) {
       <DebtTermsSection facility={facility} />
       <ProspectusSection facility={facility} />
       {facility.state === "Raising" && <ListingSection facility={facility} />}
-      <SubscribePanel facility={facility} />
+      <div id="subscribe" className="takes-focus">
+        <SubscribePanel facility={facility} />
+      </div>
       <OwnShares facility={facility} />
       <WorkoutSection facility={facility} />
       <Tabs value={tab} onChange={(chosen) => navigate(`/${chosen ?? "overview"}`)} keepMounted={false}>

@@ -1,6 +1,6 @@
 import { Group, Stack, Table, Text } from "@mantine/core";
 import type { ReactNode } from "react";
-import { max, min } from "../../../server/model/waterfall.ts";
+import { max, min, sum } from "../../../server/model/waterfall.ts";
 import { roundedParts } from "../../../server/wording/shownAmounts.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { FacilityValue } from "../../../server/schemas/values.ts";
@@ -62,12 +62,20 @@ function ValueTable({ facility, value }: { facility: Facility; value: FacilityVa
   const colored = lines
     .map((one, place) => ({ ...one, color: COLORS[place] ?? "none" }))
     .filter(({ exit, entry }) => exit !== 0n || entry !== 0n);
-  const [exits, entries] = (["exit", "entry"] as const).map((side) =>
-    roundedParts(
-      colored.map((one) => one[side]),
+  // Lines without a haircut are rounded first, so that they read the same in both columns.
+  const [same, other] = [
+    colored.filter((one) => one.exit === one.entry),
+    colored.filter((one) => one.exit !== one.entry),
+  ];
+  const rounded = (of: Line, side: "exit" | "entry") => {
+    const [group, opening]: [Line[], bigint] =
+      of.exit === of.entry ? [same, 0n] : [other, sum(same.map(({ exit }) => exit))];
+    return roundedParts(
+      group.map((one) => one[side]),
       facility.assetDecimalCount,
-    ),
-  );
+      opening,
+    )[group.indexOf(of)];
+  };
   const isAppraised = hasValue(facility, value);
   return (
     <Stack gap="md">
@@ -100,10 +108,10 @@ function ValueTable({ facility, value }: { facility: Facility; value: FacilityVa
                   {label}
                 </Table.Td>
                 <Table.Td className="end">
-                  <Money assets={exit} rounded={exits![place]} />
+                  <Money assets={exit} rounded={rounded(colored[place]!, "exit")} />
                 </Table.Td>
                 <Table.Td className="end">
-                  <Money assets={entry} rounded={entries![place]} />
+                  <Money assets={entry} rounded={rounded(colored[place]!, "entry")} />
                 </Table.Td>
               </Table.Tr>
             ))}

@@ -1,5 +1,6 @@
 import { Code, Group, NativeSelect, Stack, Text } from "@mantine/core";
 import { useState } from "react";
+import { roundedParts, shownSum } from "../../../../server/wording/shownAmounts.ts";
 import { HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import type { EnergyComparison } from "../../../../server/schemas/energy.ts";
@@ -7,7 +8,7 @@ import { pueText, tenthsOfKWh } from "../../../../server/wording/energyLines.ts"
 import { useAnswer } from "../../../api/api.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
-import { Money } from "../../../components/Money.tsx";
+import { Money, useMoney } from "../../../components/Money.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { amountText, countText, percentText, timeText } from "../../../format.ts";
@@ -62,6 +63,7 @@ function Compared({ comparison }: { comparison: EnergyComparison }) {
   const words = useWords(energyWords);
   const { language } = useLanguage();
   const amount = useAmountText();
+  const { decimalCount } = useMoney();
   const { budgeted, metered, feeAssets, feeBps, rentAssets, isInvoiced, fromAt, untilAt } = comparison;
   const unmeasuredHours = Math.round(Number(comparison.unmeasuredGpuSec) / (HOUR_SEC / 10)) / 10;
   const atBudget = Object.entries({
@@ -69,6 +71,16 @@ function Compared({ comparison }: { comparison: EnergyComparison }) {
     [words.colocation]: comparison.colocationAssets,
     [words.other]: comparison.otherAssets,
   }).filter(([, assets]) => assets !== "0");
+  const costs = roundedParts(
+    atBudget.map(([, assets]) => assets),
+    decimalCount,
+    BigInt(metered.powerAssets),
+  );
+  const [load = 0n, pue = 0n] = roundedParts(
+    [comparison.loadVarianceAssets, comparison.pueVarianceAssets],
+    decimalCount,
+    BigInt(budgeted.powerAssets),
+  );
   return (
     <>
       <Figures perRow={4}>
@@ -82,27 +94,22 @@ function Compared({ comparison }: { comparison: EnergyComparison }) {
           <Money assets={feeAssets} />
         </Figure>
         <Figure label={words.left} note={words.leftNote} tone={comparison.isOverFee ? "bad" : undefined}>
-          <Money assets={BigInt(feeAssets) - BigInt(metered.costAssets)} />
+          <Money assets={shownSum([feeAssets, -BigInt(metered.costAssets)], decimalCount)} />
         </Figure>
         <Figure label={words.pueTenth} note={words.pueTenthNote}>
           <Money assets={comparison.pueTenthAssets} />
         </Figure>
       </Figures>
       <SidesTable comparison={comparison} />
-      <Text size="sm">
-        {words.variances(
-          signed(BigInt(comparison.loadVarianceAssets), amount),
-          signed(BigInt(comparison.pueVarianceAssets), amount),
-        )}
-      </Text>
+      <Text size="sm">{words.variances(signed(load, amount), signed(pue, amount))}</Text>
       {atBudget.length > 0 && (
         <Stack gap={4} maw={520}>
           <Text size="sm" fw={600}>
             {words.atBudget}
           </Text>
-          {atBudget.map(([item, assets]) => (
+          {atBudget.map(([item, assets], place) => (
             <Group key={item} justify="space-between" wrap="nowrap" fz="sm">
-              {item} <Money assets={assets} />
+              {item} <Money assets={assets} rounded={costs[place]} />
             </Group>
           ))}
         </Stack>
@@ -120,20 +127,28 @@ function SidesTable({ comparison: { budgeted, metered, mwhPriceAssets } }: { com
   const words = useWords(energyWords);
   const { language } = useLanguage();
   const amount = useAmountText();
-  const kWh = (energyWh: bigint) => `${amountText(tenthsOfKWh(energyWh), 1, language, 1)} kWh`;
-  const rowsOf = (item: string, field: keyof typeof metered, text: (value: bigint) => string) => {
+  const { decimalCount } = useMoney();
+  const kWh = (tenths: bigint) => `${amountText(tenths, 1, language, 1)} kWh`;
+  const rowsOf = (
+    item: string,
+    field: keyof typeof metered,
+    text: (value: bigint) => string,
+    shown = (value: bigint) => value,
+  ) => {
     if (budgeted[field] === null || metered[field] === null) return [];
-    const [planned, found] = [BigInt(budgeted[field]), BigInt(metered[field])];
+    const [planned, found] = [shown(BigInt(budgeted[field])), shown(BigInt(metered[field]))];
     return [{ item, ofBudget: text(planned), metered: text(found), difference: signed(found - planned, text) }];
   };
   return (
     <DataTable
       caption={words.title}
       rows={[
-        ...rowsOf(words.servers, "itEnergyWh", kWh),
+        ...rowsOf(words.servers, "itEnergyWh", kWh, tenthsOfKWh),
         ...rowsOf("PUE", "pueE4", (pueE4) => pueText(Number(pueE4))),
-        ...rowsOf(words.site, "facilityEnergyWh", kWh),
-        ...rowsOf(words.power(amount(mwhPriceAssets)), "powerAssets", amount),
+        ...rowsOf(words.site, "facilityEnergyWh", kWh, tenthsOfKWh),
+        ...rowsOf(words.power(amount(mwhPriceAssets)), "powerAssets", amount, (assets) =>
+          shownSum([assets], decimalCount),
+        ),
       ]}
       rowKey={({ item }) => item}
       columns={(["item", "ofBudget", "metered", "difference"] as const).map((key) => ({

@@ -1,6 +1,7 @@
 import { Stack, Text } from "@mantine/core";
 import type { ReactNode } from "react";
 import { equityReturn } from "../../../../server/model/buying.ts";
+import { min, sum } from "../../../../server/model/waterfall.ts";
 import { BPS } from "../../../../server/protocol/units.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
@@ -19,6 +20,11 @@ export function EquityOutcomes({ facts, children }: { facts: Facts; children?: R
   const { quote, isLoading } = useQuote(facts, equity);
   const answer = useAnswer("/v1/facilities/:address/outcomes", { params: { address: facility.address } });
   const shares = BigInt(facility.state === "Raising" ? equity.targetAssets : equity.totalShares);
+  const debtAssets = sum(
+    facility.classes
+      .slice(0, -1)
+      .map((one) => BigInt(facility.state === "Raising" ? one.targetAssets : one.owedAssets)),
+  );
   if (isLoading) return <Loading lineCount={3} />;
   return (
     <Answered of={answer}>
@@ -31,28 +37,35 @@ export function EquityOutcomes({ facts, children }: { facts: Facts; children?: R
           ) : (
             <>
               <Text size="sm">
-                {words.equityLead} {words.at[quote.basis](priceText(quote.cleanWad, language))}
+                {words.equityLead} {words[`${quote.basis}Outcomes`](priceText(quote.cleanWad, language))}
               </Text>
               <Figures perRow={4}>
                 {outcomes.map((outcome) => {
                   const { scenario, payments, seniorLossAssets } = outcome;
                   const { multipleBps, yieldBps } = equityReturn(outcome, shares, quote.dirtyWad, BigInt(asOfAt));
+                  const lossBps = Number(BPS) - (multipleBps ?? Number(BPS));
+                  const gain = yieldBps === null ? "—" : words.yearly(percentText(yieldBps, language, 1));
                   const notes = [
-                    multipleBps !== null && words.back(timesText(multipleBps, language)),
-                    seniorLossAssets !== "0" && words.seniorLoss,
+                    words.scenarios[scenario],
+                    multipleBps !== null && lossBps <= 0 && words.back(timesText(multipleBps, language)),
+                    seniorLossAssets !== "0" &&
+                      debtAssets > 0n &&
+                      words.seniorLoss(
+                        percentText(min(BPS, (BigInt(seniorLossAssets) * BPS) / debtAssets), language, 1),
+                      ),
                   ];
                   return (
                     <Figure
                       key={scenario}
-                      label={words.scenarios[scenario]}
-                      note={notes.filter(Boolean).join(" · ")}
-                      tone={multipleBps !== null && multipleBps < BPS ? "bad" : undefined}
+                      label={words.names[scenario]}
+                      note={notes.filter(Boolean).join(" ")}
+                      tone={lossBps > 0 ? "bad" : undefined}
                     >
                       {payments.length === 0
                         ? words.totalLoss
-                        : yieldBps === null
-                          ? "—"
-                          : words.yearly(percentText(yieldBps, language, 1))}
+                        : lossBps > 0
+                          ? words.loss(percentText(lossBps, language, 1))
+                          : gain}
                     </Figure>
                   );
                 })}

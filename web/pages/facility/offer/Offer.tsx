@@ -1,6 +1,7 @@
 import { Button, Group, Stack, Text, Title } from "@mantine/core";
 import { Link } from "wouter";
 import { maturityOf } from "../../../../server/model/buying.ts";
+import { sum } from "../../../../server/model/waterfall.ts";
 import { tradeRefusalOf } from "../../../../server/protocol/financing/offering.ts";
 import { BPS } from "../../../../server/protocol/units.ts";
 import type { FacilityClass } from "../../../../server/schemas/facilities.ts";
@@ -101,16 +102,23 @@ function Ratios({ facts }: { facts: Facts }) {
   const ltvBps = gap === undefined ? value.ltvBps : null;
   const most = maxLtvBps === 0 ? named.untested : named.ltvNote(percentText(maxLtvBps, language, 0));
   const least = trapDscrBps === 0 ? named.untested : named.coverageNote(timesText(trapDscrBps, language));
+  const targets = facility.classes.map(({ targetAssets }) => BigInt(targetAssets));
   const dscr = coverageOf(facts);
   return (
     <>
-      <Figure
-        label={named.ltv}
-        note={gap ?? (value.isUsable ? most : words.stale)}
-        tone={maxLtvBps > 0 && (ltvBps ?? 0) > maxLtvBps ? "bad" : undefined}
-      >
-        {ltvBps === null ? "—" : percentText(ltvBps, language, 1)}
-      </Figure>
+      {facility.state === "Raising" ? (
+        <Figure label={words.leverage} note={words.atTargets}>
+          {percentText((sum(targets.slice(0, -1)) * BPS) / sum(targets), language, 1)}
+        </Figure>
+      ) : (
+        <Figure
+          label={named.ltv}
+          note={gap ?? (value.isUsable ? most : words.stale)}
+          tone={maxLtvBps > 0 && (ltvBps ?? 0) > maxLtvBps ? "bad" : undefined}
+        >
+          {ltvBps === null ? "—" : percentText(ltvBps, language, 1)}
+        </Figure>
+      )}
       <Figure label={words.dscr} note={facility.paymentCount === 0 ? words.noDate : least} tone={dscr.tone}>
         {dscr.figure}
       </Figure>
@@ -119,7 +127,7 @@ function Ratios({ facts }: { facts: Facts }) {
 }
 
 function Risk({ facts }: { facts: Facts }) {
-  const { risk, risks } = useWords(offerWords);
+  const words = useWords(offerWords);
   const { facility, value, language } = facts;
   const leases = useWholeList("/v1/leases", "after", {
     query: { payee: facility.address, state: "Running", limit: 200 },
@@ -128,16 +136,16 @@ function Risk({ facts }: { facts: Facts }) {
   const lesseeCount = new Set(leases.data.map(({ lessee }) => lessee)).size;
   const percent = (bps: bigint | number) => percentText(bps, language, 0);
   const sentences = {
-    ...risks,
-    related: risks.related(percent(facility.relatedPartyBps)),
-    lessees: risks.lessees(lesseeCount),
+    ...words.risks,
+    related: words.related(percent(facility.relatedPartyBps)),
+    lessees: words.lessees(lesseeCount),
   };
   const owedAssets = BigInt(value.seniorOwedAssets);
   const isInvested = value.computedAt !== null && owedAssets > 0n && facility.escrowAssets === "0";
   return (
     <Text size="sm">
-      <b>{risk}:</b> {sentences[mainRiskOf(facts, lesseeCount)]}{" "}
-      {isInvested && risks.hardware(percent((BigInt(value.parts.hardwareAssets) * BPS) / owedAssets))}
+      <b>{words.risk}:</b> {sentences[mainRiskOf(facts, lesseeCount)]}{" "}
+      {isInvested && words.hardware(percent((BigInt(value.parts.hardwareAssets) * BPS) / owedAssets))}
     </Text>
   );
 }
@@ -145,7 +153,15 @@ function Risk({ facts }: { facts: Facts }) {
 /** "Buy" and "Sell" open the trading page with the class and the side chosen. During a raise one subscribes instead. */
 function TradeLinks({ facts, of }: ClassProps) {
   const words = useWords(tradeWords);
-  if (facts.facility.state === "Raising") return null;
+  const { toForm } = useWords(offerWords);
+  if (facts.facility.state === "Raising")
+    return (
+      BigInt(of.totalShares) < BigInt(of.targetAssets) && (
+        <Button component="a" href="#subscribe" size="xs" w="fit-content">
+          {toForm}
+        </Button>
+      )
+    );
   return (
     <Group gap="xs" role="group" aria-label={of.symbol}>
       {(["buy", "sell"] as const).map((side) => (
