@@ -7,6 +7,7 @@ import { Command, InvalidArgumentError } from "commander";
 import { judge, type Judgement } from "./chaos/judge.ts";
 import { FAULT_KINDS, FAULTS, type FaultKind } from "./chaos/plan.ts";
 import { runChaos, type FaultPeriod } from "./chaos/run.ts";
+import { buildOf } from "./compat/older.ts";
 import { whole } from "../world/options.ts";
 
 // Runs four oracle processes, a chain and thousands of readings while everything that can fail does. Afterwards every
@@ -21,6 +22,7 @@ interface Given {
   json: boolean;
   keep: boolean;
   data?: string;
+  older?: string;
 }
 
 interface Result extends Judgement {
@@ -51,6 +53,7 @@ function readCommand(args: string[]): Given {
       faultKinds,
       FAULT_KINDS,
     )
+    .option("--older <version>", "run two of the oracles in an earlier version, such as 0.3.0, or at a commit")
     .option("--json", "print only the result on standard output, as JSON", false)
     .option("--keep", "keep the folder even if nothing was found", false)
     .option("--data <dir>", "folder for the run's files; default: a new temporary one")
@@ -88,6 +91,7 @@ async function main(): Promise<void> {
         folder,
         log,
         signal: abort.signal,
+        older: given.older === undefined ? undefined : buildOf(given.older),
         lotCount: LOTS,
         nodesPerLot: given.nodes,
       },

@@ -4,7 +4,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { SigningKey, Wallet, type JsonRpcProvider, type TransactionReceipt } from "ethers";
 
-import { buildApp, listen } from "./api/app.ts";
+import { buildApp } from "./api/app.ts";
+import { listen } from "./api/listen.ts";
 import { demoBar } from "./api/routes/demo.ts";
 import { startAgentHost, type AgentHost } from "./agent/host.ts";
 import type { Allocation, NodeSettings } from "./agent/node.ts";
@@ -293,7 +294,12 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
       app.log.warn({ err: error }, "cannot read new blocks from the chain; trying again"),
     );
     const retention = oracleHost.openRetention(
-      { oracleIds: [...signers.keys()], retentionDays: config.retentionDays, log: app.log },
+      {
+        oracleIds: [...signers.keys()],
+        retentionDays: config.retentionDays,
+        clock: chainClock(openedAt),
+        log: app.log,
+      },
       async () => (await sources.standing()).finalEpoch,
     );
     closing.add(() => retention.stop());

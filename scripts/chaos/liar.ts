@@ -5,6 +5,7 @@ import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
 
 import { JsonRpcProvider, Wallet, keccak256, toUtf8Bytes } from "ethers";
 
+import { tokenSigner } from "../../server/oracle/peerToken.ts";
 import {
   aggregate,
   initialState,
@@ -78,6 +79,20 @@ let lots: Lot[] | undefined;
 let reportDomain: ReturnType<typeof domainOf> | undefined;
 const lies = new Map<string, readonly [Lie, Lie]>();
 
+const signToken = tokenSigner(ballots, (preimage) =>
+  Promise.resolve(wallet.signingKey.sign(keccakHex(preimage)).compactSerialized as Hex),
+);
+
+/** Asks an oracle as the signer that this program is. An older oracle has no challenge. */
+async function ask(url: string, path: string, body?: unknown): Promise<Response> {
+  const signal = AbortSignal.timeout(2_000);
+  const { challenge } = (await (await fetch(`${url}/peer/v1/challenge`, { signal })).json()) as { challenge?: Hex };
+  const authorization = challenge === undefined ? "" : await signToken({ challenge, place: peers.indexOf(url) });
+  const headers = { authorization, "content-type": "application/json" };
+  const posting = body === undefined ? {} : { method: "POST", body: JSON.stringify(body) };
+  return await fetch(`${url}/peer/v1/${path}`, { headers, signal, ...posting });
+}
+
 async function learn(): Promise<void> {
   reportDomain ??= domainOf(await telemetry.eip712Domain());
   lots ??= await Promise.all(
@@ -101,9 +116,7 @@ async function makeLies(configDigest: Hex, epoch: bigint): Promise<readonly [Lie
       peers
         .filter((_, index) => index !== self)
         .map(async (url) => {
-          const response = await fetch(`${url}/peer/v1/files/readings/${dataHash}`, {
-            signal: AbortSignal.timeout(2_000),
-          });
+          const response = await ask(url, `files/readings/${dataHash}`);
           const plain = zstdDecompressSync(Buffer.from(await response.arrayBuffer()));
           return await checkReadingSet(domain, dataHash as Hex, linesOf([plain], FILE_LIMITS.readings));
         }),
@@ -115,7 +128,7 @@ async function makeLies(configDigest: Hex, epoch: bigint): Promise<readonly [Lie
   // Uses only readings that another oracle holds, so they are valid: the false sets have no faults but the intended
   // ones.
   const [witness] = peers.filter((_, index) => index !== self);
-  const answer = await fetch(`${witness}/peer/v1/inventory/${epoch}`, { signal: AbortSignal.timeout(2_000) });
+  const answer = await ask(witness!, `inventory/${epoch}`);
   const sound = new Set((await answer.text()).split(/\s/));
   const all = [...(taken.get(String(epoch))?.values() ?? [])].map(({ reading: json, signature }): VerifiedReading => {
     const reading = parseReading(json);
@@ -204,23 +217,16 @@ async function sendLies(): Promise<void> {
   await Promise.allSettled(
     peers.map(async (url, peer) => {
       if (peer === self) return;
-      const response = await fetch(`${url}${EXCHANGE}`, {
-        method: "POST",
-        headers: { "content-type": "application/json" },
-        body: JSON.stringify(messagesFor(instance, pair, peer, signers.length)),
-        signal: AbortSignal.timeout(2_000),
-      });
+      const response = await ask(url, "messages", messagesFor(instance, pair, peer, signers.length));
       if (response.ok && response.status === 200) hear(await response.json());
     }),
   );
 }
 
-/** The route on which oracles exchange messages. */
-const EXCHANGE = "/peer/v1/messages";
-
 async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
   const chunks: Buffer[] = [];
   for await (const chunk of request) chunks.push(chunk as Buffer);
+  if (request.url === "/peer/v1/challenge") return void response.writeHead(404).end();
   if (request.method === "GET") {
     const file = files.get(request.url?.split("/").at(-1) ?? "");
     if (request.url?.includes("/files/") === true && file === undefined) return; // no answer: the peer has to time out
@@ -242,9 +248,10 @@ async function answer(request: IncomingMessage, response: ServerResponse): Promi
   response.writeHead(202, { "content-type": "application/json" }).end("[]");
 }
 
-createServer((request, response) => {
-  answer(request, response).catch(() => response.destroy());
-}).listen(Number(env("RACKBOND_PORT")), "127.0.0.1");
+for (const port of [env("RACKBOND_PORT"), env("RACKBOND_PEER_PORT")].filter(Boolean))
+  createServer((request, response) => {
+    answer(request, response).catch(() => response.destroy());
+  }).listen(Number(port), "127.0.0.1");
 
 for (;;) {
   await sendLies().catch((error: unknown) => console.error(String(error)));

@@ -27,6 +27,8 @@ export interface ChaosOptions {
   readonly nodesPerLot: number;
   readonly folder: string;
   readonly log: (text: string) => void;
+  /** The build of an older version that two of the oracles run. */
+  readonly older?: string | undefined;
   /** Ends the run early. */
   readonly signal: AbortSignal;
 }
@@ -95,7 +97,13 @@ export async function runChaos<T>(options: ChaosOptions, judge: (aftermath: Afte
     });
     const dice = diceOf(seed, "harm");
     const chooseByte = (length: number) => dice.between(0, length - 1);
-    const oracles = await seatOracles({ ground, settings: SETTINGS, tap: signatures.tap, chooseByte });
+    const oracles = await seatOracles({
+      ground,
+      settings: SETTINGS,
+      tap: signatures.tap,
+      chooseByte,
+      older: options.older,
+    });
     closing.add(() => oracles.close());
     for (const oracle of oracles.urls.keys()) oracles.start(oracle);
     await oracles.ready();

@@ -29,6 +29,7 @@ export async function startServices(stage: Stage, timing: Timing, closing: Closi
   const ports = await Promise.all(Array.from({ length: API_DATABASE + 1 }, freePort));
   const urls = ports.map((port) => `http://127.0.0.1:${port}`);
   const oracleUrls = urls.slice(0, API_DATABASE);
+  const peerPorts = await Promise.all(oracleUrls.map(() => freePort()));
   const placeOf = (index: number) => ({
     RACKBOND_PORT: String(ports[index]),
     DATABASE_URL: postgres.urlOf(index, postgres.port),
@@ -40,7 +41,8 @@ export async function startServices(stage: Stage, timing: Timing, closing: Closi
       env: {
         ...placeOf(index),
         ...timing.oracleEnv,
-        RACKBOND_PEERS: oracleUrls.join(","),
+        RACKBOND_PEER_PORT: String(peerPorts[index]),
+        RACKBOND_PEERS: peerPorts.map((port) => `http://127.0.0.1:${port}`).join(","),
         RACKBOND_REPORT_KEY: keyOf(reportKey),
         RACKBOND_GAS_KEY: keyOf(stage.gasKeys[index]!),
         RACKBOND_INGEST_THREADS: "0",

@@ -13,7 +13,7 @@ import type { Api } from "./http.ts";
 import type { CoinSources } from "./tables/coins.ts";
 import { tableOf, type Table } from "./tables/table.ts";
 import { WORKBOOK_TYPE } from "./tables/workbook.ts";
-import { openTurns, type InTurn } from "./turns.ts";
+import { openTurns } from "./turns.ts";
 
 // Adds to every JSON answer of GET /v1 the block at which it is true, its entity tag, and for lists two other forms: CSV
 // for programs and Excel workbooks for people. Public answers are made once per block and cached. Requests that come
@@ -27,8 +27,6 @@ const MAX_CSV_PAGES = 50;
 /** A workbook has up to 50,000 rows, so they are made one after the other, and few may wait. */
 const MAX_WAITING_WORKBOOKS = 8;
 const WORKBOOKS_BUSY = "the server is making other workbooks; try again in a moment, or ask for format=csv";
-const MAX_WAITING_LOOKUPS = 256;
-const ORACLE_BUSY = "this oracle is busy with other such requests; try again later, or ask the portal's API";
 const GZIP_FROM_BYTES = 1_400;
 const JSON_TYPE = "application/json; charset=utf-8";
 const CSV_TYPE = "text/csv; charset=utf-8; header=present";
@@ -60,12 +58,11 @@ interface Page {
   readonly next: string | null;
 }
 
-/** Handles the JSON answers of all GET routes below /v1 that are added afterwards. An oracle makes one of a route at a time. */
+/** Handles the JSON answers of all GET routes below /v1 that are added afterwards. */
 export function answering(
   app: Api,
   sources: Pick<PlatformSources, "head"> & CoinSources,
   { cacheBytes, staleMs }: Pick<Config, "cacheBytes" | "staleMs">,
-  isOracle = false,
 ): () => AnswerCounts {
   const kept = new LRUCache<string, Answer>({
     maxSize: cacheBytes,
@@ -84,10 +81,6 @@ export function answering(
     if (itemSchema !== undefined) allowFormat(route);
     const inner = route.handler;
     const isKept = route.config?.isPrivate !== true && route.config?.isLive !== true;
-    // An answer is made to its end also if its client has left, so they could pile up beside the vote.
-    const inOwnTurn: InTurn = isOracle
-      ? openTurns(MAX_WAITING_LOOKUPS, () => new RetryLater("Server_Busy", ORACLE_BUSY, false, 5000))
-      : (work) => work();
 
     const make = async (request: FastifyRequest, reply: FastifyReply, form: Form): Promise<Answer | undefined> => {
       const ask = async (): Promise<unknown> => await inner.call(app, request, reply);
@@ -98,7 +91,7 @@ export function answering(
           if (form === "csv") return await gathered(pages(CSV_LIMIT));
           return await tableOf(sources, request, itemSchema!, pages(largestLimit(request)));
         });
-      const { answer, block } = await inOwnTurn(() => (form === "xlsx" ? inTurn(read) : read()));
+      const { answer, block } = await (form === "xlsx" ? inTurn(read) : read());
       if (answer === undefined || answer === reply || reply.sent || reply.statusCode !== 200) return undefined;
       const at = block ?? (isKept ? undefined : await sources.head());
       const { body, headers } = written(form, answer, request, reply);

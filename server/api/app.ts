@@ -11,7 +11,7 @@ import helmet from "helmet";
 import { closesInTime } from "../base/closing.ts";
 import type { Config } from "../base/config.ts";
 import { SETTINGS } from "../base/settings.ts";
-import { Failure, codeOf } from "../base/failure.ts";
+import { Failure } from "../base/failure.ts";
 import { VERSION } from "../base/version.ts";
 import { readSecret } from "../keys/secrets.ts";
 import { answering } from "./answering.ts";
@@ -19,10 +19,11 @@ import { bodyBudget } from "./bodyBudget.ts";
 import { limitConnections } from "./connections.ts";
 import { dealMetrics } from "./dealMetrics.ts";
 import { fleetMetrics } from "./fleetMetrics.ts";
-import type { Api } from "./http.ts";
+import { clientOf, type Api } from "./http.ts";
+import { loggerOf } from "./logger.ts";
 import { metrics, requestMetrics } from "./metrics.ts";
 import { openapi } from "./openapi.ts";
-import { paceAddresses } from "./pacing.ts";
+import { publicPeerRoutes, type PublicPeerSources } from "./peerRelay.ts";
 import { portal } from "./portal.ts";
 import { HttpProblem, onClientError, problems, sendProblem } from "./problems.ts";
 import { lateSerializers } from "./serializers.ts";
@@ -49,7 +50,6 @@ import { marketRoutes } from "./routes/markets.ts";
 import { dealMetricsRoutes, fleetMetricsRoutes, metricsRoutes } from "./routes/metrics.ts";
 import { operatorRoutes } from "./routes/operators.ts";
 import { paperRoutes } from "./routes/papers.ts";
-import { peerRoutes, type PeerSources } from "./routes/peers.ts";
 import { powerRoutes } from "./routes/power/programmes.ts";
 import { proofRoutes } from "./routes/proofs.ts";
 import { prospectusRoutes } from "./routes/prospectuses.ts";
@@ -91,8 +91,8 @@ const HTTPS_ONLY = { upgradeInsecureRequests: [] };
 export interface AppOptions {
   readonly config: Config;
   readonly sources: Sources & Sinks;
-  /** Answers the requests of the other oracles, if the program is one of several. */
-  readonly peers?: PeerSources;
+  /** What an oracle's public port answers below /peer/v1. */
+  readonly peers?: PublicPeerSources;
   /** The failed requests to each oracle, in the order of the signers. */
   readonly peerFailures?: (() => readonly number[]) | undefined;
   /** An oracle has no routes for orders, drafts and the like: what it stored would reach nobody who uses the portal. */
@@ -118,12 +118,7 @@ function newApp(options: Pick<AppOptions, "config" | "logTo"> & { readonly sourc
     genReqId: ({ headers }) => requestIdOf(headers["x-request-id"]),
     clientErrorHandler: (error, socket) => onClientError(error, socket),
     frameworkErrors: (error, request, reply) => sendProblem(error, request, reply),
-    logger: {
-      level: config.logLevel,
-      stream: options.logTo ?? process.stderr,
-      redact: ["*.password", "*.authorization", "*.cookie", "*.privateKey", "*.databaseUrl"],
-      serializers: { err: shownError },
-    },
+    logger: loggerOf(config, options.logTo),
   }).withTypeProvider<TypeBoxTypeProvider>();
   limitConnections(app, config.maxConnections);
   closesInTime(app);
@@ -159,6 +154,7 @@ async function limitLoad(app: Api, config: Config): Promise<void> {
   await app.register(rateLimit, {
     max: config.requestsPerMinute,
     timeWindow: 60_000,
+    keyGenerator: clientOf,
     errorResponseBuilder: (_request, { max, ttl }) => {
       const seconds = Math.ceil(ttl / 1000);
       const detail = `more than ${max} requests in a minute from this address; try again in ${seconds} s`;
@@ -210,12 +206,11 @@ export async function buildApp(options: AppOptions): Promise<Api> {
     maxAge: 600,
   });
   await app.register(compress, { threshold: 1_400, encodings: ["gzip"], globalDecompression: false });
-  if (options.isOracle === true) paceAddresses(app);
   await limitLoad(app, config);
   const pages = await portal(app, config.portalDir ?? PORTAL);
   problems(app, pages);
   await openapi(app, VERSION);
-  const kept = answering(app, sources, config, options.isOracle);
+  const kept = answering(app, sources, config);
   const streams = openStreams(app, {
     sources,
     maxCount: config.maxStreams,
@@ -254,30 +249,13 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   reportRoutes(app, sources);
   paperRoutes(app, sources);
   telemetryRoutes(app, sources);
-  if (options.peers !== undefined) peerRoutes(app, options.peers);
+  if (options.peers !== undefined) await publicPeerRoutes(app, options.peers);
   proofRoutes(app, sources);
   evidenceRoutes(app, sources);
   await identityRoutes(app, sources);
   await readingRoutes(app, sources, config);
   await app.ready();
   return app;
-}
-
-/**
- * The connections that may wait for a server of agents. Behind Node's usual 511, an overloaded one reads only requests
- * whose senders have given up, and each comes again. The kernel puts off the others, which costs the server nothing.
- */
-export const AGENTS_BACKLOG = 128;
-
-/** Starts to listen and returns the address. */
-export async function listen(app: Api, host: string, port: number, backlog = 511): Promise<string> {
-  try {
-    return await app.listen({ host, port, backlog });
-  } catch (error) {
-    if (codeOf(error) !== "EADDRINUSE") throw error;
-    const remedy = "stop the program that uses it, or choose another port with --port (0 takes a free one)";
-    throw new Failure("Api_PortTaken", `port ${port} of ${host} is in use: ${remedy}`, { cause: error });
-  }
 }
 
 /** The secret that seals sessions: from its file, so that sessions outlive the program, or a new one. */
@@ -295,10 +273,4 @@ function sessionSecret({ sessionKeyFile }: Config): Buffer {
 /** A client's own request id if it is harmless, or a new one. */
 function requestIdOf(given: string | string[] | undefined): string {
   return typeof given === "string" && /^[0-9A-Za-z_-]{1,64}$/.test(given) ? given : randomUUID();
-}
-
-/** An error as it is logged: without parameters of queries, and without passwords in addresses. */
-function shownError(error: Error) {
-  const hide = (text: string | undefined) => (text ?? "").replace(/(:\/\/[^\s:/@]*):[^\s@]*@/g, "$1:***@");
-  return { type: error.name, code: codeOf(error), message: hide(error.message), stack: hide(error.stack) };
 }

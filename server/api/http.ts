@@ -6,7 +6,10 @@ import type { FastifyBaseLogger, FastifyInstance } from "fastify";
 /** The application, with routes typed by their schemas. */
 export type Api = FastifyInstance<Server, IncomingMessage, ServerResponse, FastifyBaseLogger, TypeBoxTypeProvider>;
 
+/** Azure's Application Gateway forwards a client's address together with its port. */
+const WITH_PORT = /^(?:([\d.]+):\d+|\[(.+)\](?::\d+)?)$/;
+
 /** The address that limits count a client under. With IPv6 it is the /64 network, because one host can use all of it. */
 export function clientOf({ ip = "" }: { readonly ip: string | undefined }): string {
-  return normalizeIP(ip);
+  return normalizeIP(ip.replace(WITH_PORT, "$1$2"));
 }

@@ -7,6 +7,7 @@ import type { Api } from "./http.ts";
 import type { PageServer } from "./portal.ts";
 import type { Problem } from "../schemas/api.ts";
 import { Refusal, type RefusalFacts } from "../protocol/refusal.ts";
+import { explained, unknownText } from "../wording/refusals/explain.ts";
 
 // Every error is sent as application/problem+json (RFC 9457) with a stable code. Clients learn what they can correct.
 // Internal errors are logged under the request's id.
@@ -30,12 +31,7 @@ export class HttpProblem extends Error {
 /** The problem for something that does not exist. */
 export function unknown(subject: string, facts: RefusalFacts): HttpProblem {
   const named = Object.entries(facts).map(([name, value]) => `${name} ${String(value)}`);
-  return new HttpProblem(
-    404,
-    `${subject}_Unknown`,
-    `there is no ${subject.toLowerCase()} with ${named.join(", ")}`,
-    facts,
-  );
+  return new HttpProblem(404, `${subject}_Unknown`, unknownText(subject, named.join(", ")), facts);
 }
 
 // The refusals whose status is not 422: those about permission, those about the size or form of a body, and those of
@@ -71,7 +67,11 @@ export function refusalStatus({ code }: Refusal): number {
 
 // Fastify's own errors, by their code.
 const FRAMEWORK: Record<string, [number, string, string]> = {
-  FST_ERR_CTP_BODY_TOO_LARGE: [413, "Request_TooLarge", "the body is larger than this server accepts"],
+  FST_ERR_CTP_BODY_TOO_LARGE: [
+    413,
+    "Request_TooLarge",
+    "the body is larger than this server accepts; send less in each request",
+  ],
   FST_ERR_CTP_INVALID_MEDIA_TYPE: [
     415,
     "Request_UnsupportedType",
@@ -81,10 +81,10 @@ const FRAMEWORK: Record<string, [number, string, string]> = {
   FST_ERR_CTP_INVALID_CONTENT_LENGTH: [
     400,
     "Request_Malformed",
-    "the length of the body differs from the content-length header",
+    "the length of the body differs from the content-length header; send the request again, whole",
   ],
-  FST_ERR_BAD_URL: [400, "Request_Malformed", "the address cannot be decoded"],
-  FST_ERR_MAX_PARAM_LENGTH: [414, "Request_TooLong", "a part of the address is too long"],
+  FST_ERR_BAD_URL: [400, "Request_Malformed", "the address cannot be decoded; check its percent-encoding"],
+  FST_ERR_MAX_PARAM_LENGTH: [414, "Request_TooLong", "a part of the address is too long; check the ids in it"],
   FST_UNDER_PRESSURE: [503, "Server_Busy", "the server is overloaded; try again later"],
 };
 
@@ -97,7 +97,7 @@ const RETRY_SEC = 5;
 
 function waitingFor(error: unknown): [code: string, detail: string] | undefined {
   const code = codeOf(error) ?? "";
-  if (NOT_FOLLOWED.test(code)) return [code, `${messageOf(error)}; try again later`];
+  if (NOT_FOLLOWED.test(code)) return [code, messageOf(error)];
   if (!NO_DATABASE.test(code) && (code !== "" || !NO_ANSWER.test(messageOf(error)))) return undefined;
   return ["Store_NoAnswer", "the database does not answer in time; try again later"];
 }
@@ -116,7 +116,7 @@ function problemOf(error: unknown, requestId: string): Problem {
   });
   if (error instanceof HttpProblem) return problem(error.status, error.code, error.message, error.facts);
   if (error instanceof RetryLater) return problem(error.isOwnFault ? 429 : 503, error.code, error.message);
-  if (error instanceof Refusal) return problem(refusalStatus(error), error.code, error.message, error.facts);
+  if (error instanceof Refusal) return problem(refusalStatus(error), error.code, explained(error), error.facts);
   const waiting = waitingFor(error);
   if (waiting !== undefined) return problem(503, ...waiting);
   const code = codeOf(error);
@@ -128,11 +128,16 @@ function problemOf(error: unknown, requestId: string): Problem {
     const first = faults[0];
     return { ...problem(400, "Request_Invalid", `${first?.at} ${first?.rule}`), faults };
   }
-  if (statusCode === 400) return problem(400, "Request_Malformed", "the body is not valid JSON");
+  if (statusCode === 400)
+    return problem(400, "Request_Malformed", "the body is not valid JSON; check its syntax and encoding");
   // From the file server: the path is a folder, or one that it does not serve.
   if (statusCode === 403 || statusCode === 404)
-    return problem(404, "Route_Unknown", "there is nothing at this address");
-  return problem(500, "Server_Failed", "the server failed; its log has the cause under this requestId");
+    return problem(404, "Route_Unknown", "there is nothing at this address; see /docs for the routes");
+  return problem(
+    500,
+    "Server_Failed",
+    "the server failed; its log has the cause under this requestId; try again, or report that id to the platform",
+  );
 }
 
 function faultOf(fault: FastifySchemaValidationError, context = ""): { at: string; rule: string } {
@@ -155,7 +160,7 @@ export function sendProblem(error: unknown, request: FastifyRequest, reply: Fast
   if (error instanceof RetryLater) void reply.header("retry-after", String(error.retrySec));
   if (problem.status === 401) {
     const scheme = /^(Session|Viewer)_/.test(problem.code) ? 'Rackbond-Session realm="viewer"' : READING_SCHEME;
-    void reply.header("www-authenticate", scheme);
+    void reply.header("www-authenticate", problem.code === "Peer_NoToken" ? 'Bearer realm="peers"' : scheme);
   }
   void reply.code(problem.status).type(PROBLEM_TYPE).serializer(JSON.stringify).send(problem);
 }
@@ -166,7 +171,11 @@ export function problems(app: Api, pages?: PageServer): void {
   app.setNotFoundHandler({ preHandler: app.rateLimit() }, (request, reply) => {
     if (pages?.(request, reply) === true) return;
     const route = `${request.method} ${request.url.slice(0, 200)}`;
-    sendProblem(new HttpProblem(404, "Route_Unknown", `there is no ${route}`), request, reply);
+    sendProblem(
+      new HttpProblem(404, "Route_Unknown", `there is no ${route}; see /docs for the routes`),
+      request,
+      reply,
+    );
   });
 }
 
@@ -185,7 +194,7 @@ export function onClientError(error: Error & { code?: string }, socket: Socket):
     status,
     detail: slow
       ? "the request took too long to arrive; send it again"
-      : "this is not a valid HTTP request, or its headers are too long",
+      : "this is not a valid HTTP request, or its headers are too long; check the client and its cookies",
     code,
     requestId: "",
   };

@@ -13,7 +13,7 @@ import type { KeySigner } from "./key.ts";
 // The high-water mark of a report key says what the key signed for the chain last. It has its own file, apart from the
 // database, and is on the disk before a signature is returned. So the key never signs two reports of one epoch,
 // whatever else is lost. FILE holds the mark, FILE.lock names the one process that uses it, and FILE.made shows that
-// there was a mark here before.
+// there was a mark here before. FILE.decision says what the mark's digest stands for.
 
 /** A report (kind 0) or a skip (kind 1) of an epoch. They are ordered by configuration, epoch and kind. */
 export interface Instance {
@@ -32,9 +32,11 @@ export interface MarkedSigner {
   readonly address: string;
   /**
    * Signs a report or a skip, after its mark is stored. Refuses anything below the mark, and another digest at the
-   * mark.
+   * mark. `decision` is stored before the mark.
    */
-  signReport(signing: Instance & { readonly preimage: Uint8Array }): Promise<Hex>;
+  signReport(signing: Instance & { readonly preimage: Uint8Array; readonly decision?: string }): Promise<Hex>;
+  /** The decision that was stored last; undefined if there is none. */
+  decision(): string | undefined;
   /**
    * Signs a message between oracles, which does not change the mark. Refuses bytes that a contract would accept as a
    * report or a skip.
@@ -55,6 +57,7 @@ const DIGEST = /^0x[0-9a-f]{64}$/;
  */
 export function markedSigner(signer: KeySigner, markFile: string, reportSeparator?: Hex): MarkedSigner {
   const made = `${markFile}.made`;
+  const decisionFile = `${markFile}.decision`;
   mkdirSync(dirname(markFile), { recursive: true, mode: 0o700 });
   const release = takeLock(`${markFile}.lock`, {
     code: "Mark_InUse",
@@ -74,7 +77,7 @@ export function markedSigner(signer: KeySigner, markFile: string, reportSeparato
     return mark;
   };
 
-  const raise = async (mark: Mark): Promise<void> => {
+  const raise = async (mark: Mark, decision: string | undefined): Promise<void> => {
     const stands = standing();
     const order = stands === undefined ? 1 : orderOf(mark, stands);
     if (stands !== undefined && (order < 0 || (order === 0 && stands.digest !== mark.digest)))
@@ -91,13 +94,14 @@ export function markedSigner(signer: KeySigner, markFile: string, reportSeparato
       });
     if (order !== 0) {
       try {
+        if (decision !== undefined) await replaceFile(decisionFile, decision);
         await replaceFile(markFile, markText(mark, address));
         if (!exists(made)) await replaceFile(made, `${address}\n`);
       } catch (error) {
         const fault = messageOf(error);
         throw new Failure(
           "Mark_NotDurable",
-          `the mark file ${markFile} cannot be written, so nothing is signed: ${fault}`,
+          `the mark file ${markFile} cannot be written, so nothing is signed: ${fault}; check the disk's space and permissions`,
         );
       }
     }
@@ -117,16 +121,17 @@ export function markedSigner(signer: KeySigner, markFile: string, reportSeparato
   }
   return {
     address: signer.address,
-    signReport: ({ configCount, epoch, kind, preimage }) =>
+    signReport: ({ configCount, epoch, kind, preimage, decision }) =>
       queue.run(async () => {
         if (isForChain(preimage) === false) throw new Refusal("Signer_OtherDomain", { signer: signer.address, epoch });
-        await raise({ configCount, epoch, kind, digest: keccakHex(preimage) });
+        await raise({ configCount, epoch, kind, digest: keccakHex(preimage) }, decision);
         return await signer.sign(preimage);
       }),
     async signMessage(preimage) {
       if (isForChain(preimage) === true) throw new Refusal("Signer_NotAMessage", { signer: signer.address });
       return await signer.sign(preimage);
     },
+    decision: () => (exists(decisionFile) ? readFileSync(decisionFile, "utf8") : undefined),
     mark: () => newest ?? first,
     async close() {
       await queue.ended();
@@ -159,7 +164,10 @@ function readMark(file: string, address: string): Mark | undefined {
     text = readFileSync(file, "utf8");
   } catch (error) {
     if (codeOf(error) === "ENOENT") return undefined;
-    throw new Failure("Mark_Unreadable", `cannot read the mark file ${file}: ${messageOf(error)}`);
+    throw new Failure(
+      "Mark_Unreadable",
+      `cannot read the mark file ${file}: ${messageOf(error)}; check its permissions, and do not delete it`,
+    );
   }
   const [, owner = "", configCount = "", epoch = "", kind = "", digest = ""] = text.split("\n");
   const isMark = DECIMAL.test(configCount) && DECIMAL.test(epoch) && /^[01]$/.test(kind) && DIGEST.test(digest);

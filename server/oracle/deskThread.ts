@@ -10,7 +10,8 @@ import type { Window } from "../protocol/telemetry/rules.ts";
 import { openFiles } from "../store/files.ts";
 import { openStore, type StoreOptions } from "../store/store.ts";
 import { openDesk, type Desk } from "./desk.ts";
-import { peerClient } from "./peerClient.ts";
+import { peerClients } from "./peerClient.ts";
+import type { TokenClaim } from "./peerToken.ts";
 import { startReadings } from "./readings.ts";
 
 // The thread of `openDeskApart`. It reads the database, the files and the peers itself, so no reading is copied.
@@ -32,6 +33,9 @@ export interface DeskNote {
   readonly peerUrl?: string;
 }
 
+/** What the desk asks the report key to sign. */
+export type DeskClaim = KeyClaim | TokenClaim;
+
 const CONNECTION_COUNT = 2;
 const settings = workerData as DeskSettings;
 const note: (note: DeskNote) => void = noteApart;
@@ -43,9 +47,8 @@ async function open() {
   const log = (line: string) => note({ line });
   const files = await openFiles(settings.filesFolder);
   const store = await openStore({ ...settings.store, connectionCount: CONNECTION_COUNT, log });
-  const peers = settings.peerUrls.map((url) =>
-    peerClient({ url, timeoutMs: settings.peerTimeoutMs, onFailure: (line) => note({ line, peerUrl: url }) }),
-  );
+  const signToken = (claim: TokenClaim) => askApart(claim) as Promise<string>;
+  const peers = peerClients(settings.peerUrls, settings.peerTimeoutMs, signToken, note);
   let version = 0; // the follower is in another thread, so the database is asked for changes each time
   const registry = openRegistry({
     ...settings,
@@ -84,6 +87,8 @@ const jobs = {
     await registry.at(head.block.time); // the next vote then finds the identities loaded
   },
   hold: async (report: Report) => await (await opened()).desk.hold(report),
+  deviceCount: async (epoch: bigint) => await (await opened()).desk.deviceCount(epoch),
+  areForeign: async (...args: Parameters<Desk["areForeign"]>) => await (await opened()).desk.areForeign(...args),
   async propose(at: bigint, isAllowed: boolean, ...args: Parameters<Desk["propose"]>) {
     [nowAt, isSealingAllowed] = [at, isAllowed];
     return await (await opened()).desk.propose(...args);

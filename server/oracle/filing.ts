@@ -52,7 +52,7 @@ export interface FilingOptions {
 /** Signs decisions for the chain, and makes the call that files them. */
 export interface Filing {
   /** Signs a decision. The signer's mark is stored first, and refuses a decision below it. */
-  sign(instance: Instance, config: OracleConfig, preimage: Uint8Array): Promise<Hex>;
+  sign(instance: Instance, config: OracleConfig, preimage: Uint8Array, decision: string): Promise<Hex>;
   /** The bytes of a decision that are hashed and signed; undefined while its report has not arrived. */
   preimageOf(instance: Instance, head: TelemetryHead, report: Report | undefined): Uint8Array | undefined;
   isSigned(preimage: Uint8Array, config: OracleConfig, signature: DecisionSignature): boolean;
@@ -78,7 +78,8 @@ export function startFiling({ telemetry, reportDomain, signer }: FilingOptions):
     return known;
   };
   return {
-    sign: ({ epoch, kind }, { configCount }, preimage) => signer.signReport({ configCount, epoch, kind, preimage }),
+    sign: ({ epoch, kind }, { configCount }, preimage, decision) =>
+      signer.signReport({ configCount, epoch, kind, preimage, decision }),
 
     preimageOf(instance, head, report) {
       if (instance.kind === 1) return structPreimage(SKIP_STRUCT, reportDomain, skipOf(head, instance.configDigest));

@@ -4,6 +4,8 @@ import type { Bundle } from "../protocol/telemetry/ballot.ts";
 export interface GossipOptions {
   readonly peers: readonly Peer[];
   readonly everyMs: number;
+  /** Extends the time limit of an exchange. */
+  readonly extraMs: () => number;
   /** All messages, reports and signatures that a peer may need. */
   readonly bundle: () => Bundle;
   readonly receive: (bundle: Bundle) => Promise<void>;
@@ -21,7 +23,7 @@ export interface Gossip {
 export const MAX_SENT_REPORTS = 4;
 const MAX_PAUSE_MS = 30_000;
 
-export function startGossip({ peers, everyMs, bundle, receive }: GossipOptions): Gossip {
+export function startGossip({ peers, everyMs, extraMs, bundle, receive }: GossipOptions): Gossip {
   let isStopped = false;
   const lines = peers.map((peer) => ({
     peer,
@@ -34,7 +36,7 @@ export function startGossip({ peers, everyMs, bundle, receive }: GossipOptions):
   const exchange = async (line: (typeof lines)[number], given: Bundle): Promise<void> => {
     line.isBusy = true;
     try {
-      const answer = await line.peer.exchange(given);
+      const answer = await line.peer.exchange(given, extraMs());
       line.failureCount = 0;
       if (answer !== undefined && !isStopped) await receive(answer);
     } catch {

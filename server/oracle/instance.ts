@@ -45,8 +45,11 @@ export interface InstanceOptions {
   /** The time that each wait allows for making and judging a report, beyond `roundMs`. */
   readonly workMs?: number;
   /** Makes the value that this oracle proposes in its round, for which the others wait `waitMs`. A skip has no report. */
-  readonly propose: (waitMs: number) => Promise<{ readonly value: Hex; readonly report: Report | undefined }>;
-  readonly judge: (value: Hex, report: Report | undefined) => Promise<Judgement>;
+  readonly propose: (
+    waitMs: number,
+    extraMs: number,
+  ) => Promise<{ readonly value: Hex; readonly report: Report | undefined }>;
+  readonly judge: (value: Hex, report: Report | undefined, extraMs: number) => Promise<Judgement>;
   /** Whether this is the signer's signature of the decision, valid on the chain. */
   readonly isChainSignature: (signature: DecisionSignature, report: Report | undefined) => boolean;
   /** Called after a change that the oracle waits for: a decision, a report, a signature. */
@@ -183,6 +186,8 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
 
   // The waits have no ceiling, so that they outgrow whatever time a slow peer or a large set costs.
   const waitMsOf = (round: number) => (options.roundMs + (options.workMs ?? 0)) * (1 + round / 2);
+  // The time limit of a request is `roundMs` at first, and grows at the same rate.
+  const extraMs = () => (options.roundMs * machine.round) / 2;
 
   const scheduleTimeout = (step: Step, round: number) => {
     const expire = () => {
@@ -201,7 +206,7 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
 
   const proposeIn = (round: number) => {
     const run = async () => {
-      const { value, report } = await options.propose(waitMsOf(round));
+      const { value, report } = await options.propose(waitMsOf(round), extraMs());
       if (report !== undefined) {
         reports.set(value, report);
         await saveDraft(db, oracleId, instance.epoch, value, reportJson(report));
@@ -224,7 +229,7 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
       return;
     }
     const run = async () => {
-      const { verdict, reason } = await options.judge(value, report);
+      const { verdict, reason } = await options.judge(value, report, extraMs());
       if (reason !== undefined) options.onRefusal(reason);
       if (report !== undefined && verdict !== "invalid")
         await saveDraft(db, oracleId, instance.epoch, value, reportJson(report));
@@ -325,12 +330,16 @@ export async function startInstance(options: InstanceOptions): Promise<RunningIn
   const gossip = startGossip({
     peers: options.peers,
     everyMs: Math.max(options.roundMs / 2, 50),
+    extraMs,
     bundle,
     receive,
   });
 
-  await apply(() => machine.start());
-  if (decided !== undefined) await apply(() => machine.receive(decided.quorum));
+  await apply(() => {
+    const outputs = [...machine.start(), ...machine.receive(decided?.quorum ?? [])];
+    // The messages that led to a stored decision may be lost, so no new ones are signed.
+    return machine.decision === undefined ? outputs : outputs.filter(({ type }) => type === "decide");
+  });
 
   return {
     instance,

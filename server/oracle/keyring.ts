@@ -22,6 +22,8 @@ export interface KeyringOptions {
   readonly signClaim?: (claim: KeyClaim) => Promise<Hex>;
   readonly log?: (line: string) => void;
   readonly onKeyFailure?: OnKeyFailure | undefined;
+  /** Extends the time limit of each request. */
+  readonly extraMs?: number | undefined;
 }
 
 /**
@@ -58,7 +60,7 @@ async function fromPeers(options: KeyringOptions, epoch: bigint, wanted: readonl
   const ask = async (peer: Peer) => {
     for (let from = 0; from < wanted.length && found.size < wanted.length; from += KEYS_AT_ONCE) {
       const asked = wanted.slice(from, from + KEYS_AT_ONCE);
-      const answer = await peer.keys?.({ ...claim, signature, hashes: hashesOf(asked) });
+      const answer = await peer.keys?.({ ...claim, signature, hashes: hashesOf(asked) }, options.extraMs);
       const keys = answer === undefined ? [] : read(answer);
       for (const [place, { reading, readingHash }] of asked.entries()) {
         const key = keys[place];

@@ -3,7 +3,7 @@ import { getAddress } from "ethers";
 import type { Clock } from "../base/clock.ts";
 import type { MarkedSigner } from "../keys/marks.ts";
 import { saveDecisionSignatures } from "../store/ballots.ts";
-import { reportedLots, type Registry } from "../chain/registry.ts";
+import type { Registry } from "../chain/registry.ts";
 import type { Files } from "../store/files.ts";
 import type { OracleConfig, TelemetryHead } from "../chain/telemetryHead.ts";
 import type { Peer } from "./peers.ts";
@@ -27,7 +27,8 @@ import { openDesk, type Desk } from "./desk.ts";
 import { REPORT_STRUCT, skipHashOf, startFiling } from "./filing.ts";
 import { startInstance, type RunningInstance } from "./instance.ts";
 import { forgetVotes } from "./pastVotes.ts";
-import { foreignDeviceOf, startReadings, type Ingested } from "./readings.ts";
+import { startReadings, type Ingested } from "./readings.ts";
+import { decisionText, restoreDecision } from "./signedDecision.ts";
 import type { Outgoing, Transmitter } from "../chain/transmit.ts";
 
 export interface OracleOptions {
@@ -70,6 +71,8 @@ export interface Oracle {
   catchUp(): Promise<void>;
   /** Signs a request for the keys of sealed readings. */
   signClaim(claim: KeyClaim): Promise<Hex>;
+  /** The signers on-chain, as the last step saw them. */
+  signers(): readonly string[];
   /** Answers the other oracles. */
   readonly peer: Peer;
   /** Does what can be done now. Longer work runs in the background and calls `wake` when it ends. */
@@ -103,6 +106,7 @@ export function startOracle(options: OracleOptions): Oracle {
   let running: RunningInstance | undefined;
   let current: { head: TelemetryHead; config: OracleConfig; selfIndex: number } | undefined;
   const callers = new Set<number>(); // signers that sent messages about an instance that is not running here
+  let knownSigners: readonly string[] = [];
   let isStopped = false;
   let bringing: Promise<void> | undefined;
   let notBeforeMs = 0;
@@ -131,16 +135,13 @@ export function startOracle(options: OracleOptions): Oracle {
     return clock.now() >= endAt + options.graceSec || isCalled ? { configDigest, epoch, kind: 0 } : undefined;
   };
 
-  const deviceCountOf = async (epoch: bigint): Promise<number> => {
-    const endAt = epochEndAt(epoch);
-    const lots = reportedLots(await options.registry.at(endAt), endAt);
-    return lots.reduce((sum, { gpuCount }) => sum + Number(gpuCount), 0);
-  };
-
   const begin = async (instance: Instance): Promise<RunningInstance> => {
     const { config, selfIndex } = current!;
     const { configDigest } = instance;
-    const workMs = instance.kind === 0 ? workMsOf(await deviceCountOf(instance.epoch)) : 0;
+    const workMs = instance.kind === 0 ? workMsOf(await desk.deviceCount(instance.epoch)) : 0;
+    const signed = signer.mark()?.epoch === instance.epoch ? signer.decision() : undefined;
+    if (signed !== undefined && !(await restoreDecision(store.db, oracleId, instance, signed)))
+      options.log?.("the decision beside the mark file is damaged; the database or a peer must supply it");
     const started = await startInstance({
       oracleId,
       store,
@@ -153,14 +154,14 @@ export function startOracle(options: OracleOptions): Oracle {
       peers: peersOf(selfIndex),
       roundMs: options.roundMs,
       workMs,
-      async propose(waitMs) {
+      async propose(waitMs, extraMs) {
         const { head } = current!;
-        if (instance.kind === 0) return await desk.propose(head, configDigest, waitMs / 2);
+        if (instance.kind === 0) return await desk.propose(head, configDigest, waitMs / 2, extraMs);
         return { value: skipHashOf(head, configDigest), report: undefined };
       },
-      async judge(value, report) {
+      async judge(value, report, extraMs) {
         const { head } = current!;
-        if (instance.kind === 0) return await desk.judge(report!, head, configDigest);
+        if (instance.kind === 0) return await desk.judge(report!, head, configDigest, extraMs);
         const own = skipHashOf(head, configDigest);
         if (value === own) return { verdict: "valid" };
         const reason = new Refusal("Oracle_SkipDiffers", { epoch: instance.epoch, own, proposed: value });
@@ -235,7 +236,8 @@ export function startOracle(options: OracleOptions): Oracle {
     const before = kept.find((row) => row.signer === own);
     try {
       if (report !== undefined) await desk.hold(report); // the reading set is published first
-      const signature = before?.signature ?? (await filing.sign(instance, config, preimage));
+      const signature =
+        before?.signature ?? (await filing.sign(instance, config, preimage, decisionText(instance, decision!, report)));
       const whole = { signerIndex: selfIndex, value, signature };
       await saveDecisionSignatures(store.db, oracleId, instance.epoch, config.signers, [whole]);
       done.addSignature(whole);
@@ -249,6 +251,7 @@ export function startOracle(options: OracleOptions): Oracle {
   const step = async (): Promise<void> => {
     const head = await options.head();
     const { config } = head;
+    knownSigners = config?.signers ?? [];
     const selfIndex = config?.signers.findIndex((address) => getAddress(address) === getAddress(signer.address)) ?? -1;
     if (config === undefined || selfIndex === -1 || head.isHalted) {
       halt();
@@ -347,11 +350,14 @@ export function startOracle(options: OracleOptions): Oracle {
       const rows = await readingsWith(store.db, oracleId, epoch, hashes);
       // A late reading is stored whatever boards it names. Invented ones must not use up a proposer's time.
       const isVoted = epoch - 1n === current?.head.lastEpoch;
-      const directory = isVoted ? await options.registry.at(epochEndAt(epoch)) : undefined;
-      return rows.flatMap(({ body, signature }) => {
-        const reading = readingOfBody(body);
-        return directory && foreignDeviceOf(reading, directory) ? [] : [{ reading: readingJson(reading), signature }];
+      const held = rows.map(({ body, signature }) => ({ reading: readingOfBody(body), signature }));
+      const named = held.map(({ reading: { nodeId, lotId, devices } }) => {
+        return { nodeId, lotId, devices: devices.map(({ deviceIndex, deviceId }) => ({ deviceIndex, deviceId })) };
       });
+      const areForeign = isVoted && held.length > 0 ? await desk.areForeign(epoch, named) : [];
+      return held.flatMap(({ reading, signature }, place) =>
+        areForeign[place] === true ? [] : [{ reading: readingJson(reading), signature }],
+      );
     },
     async keys(request) {
       const signers = (await options.head()).config?.signers ?? [];
@@ -375,6 +381,7 @@ export function startOracle(options: OracleOptions): Oracle {
       await desk.follow(await options.head());
     },
     signClaim,
+    signers: () => knownSigners,
     peer,
     step,
     start(everyMs) {

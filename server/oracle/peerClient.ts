@@ -1,4 +1,6 @@
-import { messageOf } from "../base/failure.ts";
+import { once } from "node:events";
+
+import { codeOf, messageOf } from "../base/failure.ts";
 import { bundleJson, parseBundle } from "../protocol/telemetry/ballot.ts";
 import { bytes32, type Hex } from "../protocol/bytes.ts";
 import { requireCheapJson } from "../protocol/files/largeJson.ts";
@@ -8,20 +10,40 @@ import { FILE_LIMITS } from "../protocol/telemetry/publication.ts";
 import type { SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { parseU64 } from "../protocol/units.ts";
-import { askPeer } from "./peerRequest.ts";
-import { HELD_LIMITS, type HeldReading, type Peer } from "./peers.ts";
+import { askPeer, type PeerRequest } from "./peerRequest.ts";
+import { RENEW_MS, type SignToken } from "./peerToken.ts";
+import { FILE_FACTOR, HELD_LIMITS, type HeldReading, type Peer } from "./peers.ts";
 
 export interface PeerClientOptions {
   readonly url: string;
   /** Time limit of a message or an inventory. A file may take `FILE_FACTOR` times as long. */
   readonly timeoutMs: number;
+  /** Answers the peer's challenge. Without it, only a public port answers. */
+  readonly tokenFor?: ((challenge: Hex) => Promise<string>) | undefined;
   /** Called for each request that fails, also in the middle of its answer. */
   readonly onFailure?: (line: string) => void;
 }
 
 const MESSAGE_LIMIT_BYTES = 1 << 22;
 const READINGS_LIMIT_BYTES = 1 << 25;
-const FILE_FACTOR = 30;
+const CHALLENGE_LIMIT_BYTES = 1 << 10;
+
+/** A client for each address of a list of peers. */
+export function peerClients(
+  urls: readonly string[],
+  timeoutMs: number,
+  signToken: SignToken | undefined,
+  onFailure: (failure: { line: string; peerUrl: string }) => void,
+): Peer[] {
+  return urls.map((url, place) =>
+    peerClient({
+      url,
+      timeoutMs,
+      tokenFor: signToken && ((challenge) => signToken({ challenge, place })),
+      onFailure: (line) => onFailure({ line, peerUrl: url }),
+    }),
+  );
+}
 
 /** Another oracle over HTTP. Its answers are limited in time and size; the caller must check their content. */
 export function peerClient(options: PeerClientOptions): Peer {
@@ -38,18 +60,47 @@ export function peerClient(options: PeerClientOptions): Peer {
     }
   }
   return {
-    exchange: (bundle) => peer.exchange(bundle).catch(failed("its votes")),
-    inventory: (epoch, isWanted) => peer.inventory(epoch, isWanted).catch(failed("its inventory")),
-    readings: (epoch, hashes) => peer.readings(epoch, hashes).catch(failed("readings")),
-    keys: (request) => peer.keys(request).catch(failed("keys")),
+    exchange: (...asked) => peer.exchange(...asked).catch(failed("its votes")),
+    inventory: (...asked) => peer.inventory(...asked).catch(failed("its inventory")),
+    readings: (...asked) => peer.readings(...asked).catch(failed("readings")),
+    keys: (...asked) => peer.keys(...asked).catch(failed("keys")),
     file: (...asked) => peer.file(...asked).then((lines) => lines && watched(lines), failed("a file")),
   };
 }
 
-function overHttp({ url, timeoutMs }: PeerClientOptions): Required<Peer> {
+function overHttp({ url, timeoutMs, tokenFor }: PeerClientOptions): Required<Peer> {
   const base = url.replace(/\/+$/, "");
 
-  const ask = (path: string, body?: unknown) => askPeer({ base, path, limitMs: timeoutMs, body });
+  let kept: { readonly token: string | undefined; readonly untilMs: number } | undefined;
+
+  /** Undefined for an older peer, which has no challenge. */
+  const tokenNow = async (signal: AbortSignal): Promise<string | undefined> => {
+    if (tokenFor === undefined) return undefined;
+    if (kept !== undefined && performance.now() < kept.untilMs) return kept.token;
+    const response = await askPeer({ base, path: "challenge", signal });
+    let token: string | undefined;
+    if (response !== undefined) {
+      const json = (await jsonOf(response, CHALLENGE_LIMIT_BYTES)) as { challenge?: unknown } | null;
+      const signing = tokenFor(bytes32(String(json?.challenge), "challenge"));
+      token = await Promise.race([signing, once(signal, "abort").then(() => undefined)]);
+      if (token === undefined) throw new Error("the report key did not sign a token in time");
+    }
+    kept = { token, untilMs: performance.now() + RENEW_MS };
+    return token;
+  };
+
+  /** One time limit covers the token and the request. A peer that has restarted needs a new token. */
+  const ask = async (request: Pick<PeerRequest, "path" | "body" | "isFile">, extraMs = 0) => {
+    const signal = AbortSignal.timeout(Math.ceil(timeoutMs * (request.isFile === true ? FILE_FACTOR : 1) + extraMs));
+    const attempt = async () => await askPeer({ ...request, base, signal, authorization: await tokenNow(signal) });
+    try {
+      return await attempt();
+    } catch (error) {
+      if (codeOf(error) !== "Peer_NoToken" || tokenFor === undefined) throw error;
+      kept = undefined;
+      return await attempt();
+    }
+  };
 
   const jsonOf = async (response: AsyncIterable<Uint8Array> | undefined, limitBytes: number): Promise<unknown> => {
     const pieces: Uint8Array[] = [];
@@ -69,13 +120,13 @@ function overHttp({ url, timeoutMs }: PeerClientOptions): Required<Peer> {
   };
 
   return {
-    async exchange(bundle) {
-      const response = await ask("messages", bundleJson(bundle));
+    async exchange(bundle, extraMs) {
+      const response = await ask({ path: "messages", body: bundleJson(bundle) }, extraMs);
       return response && parseBundle(await jsonOf(response, MESSAGE_LIMIT_BYTES));
     },
 
-    async inventory(epoch, isWanted = () => true) {
-      const body = await ask(`inventory/${epoch}`);
+    async inventory(epoch, isWanted = () => true, extraMs = 0) {
+      const body = await ask({ path: `inventory/${epoch}` }, extraMs);
       const held = new Map<bigint, HeldReading>();
       for await (const line of linesOf(body ?? [], HELD_LIMITS)) {
         const [id = "", hash = ""] = line.split(" ");
@@ -85,25 +136,20 @@ function overHttp({ url, timeoutMs }: PeerClientOptions): Required<Peer> {
       return [...held.values()];
     },
 
-    async readings(epoch, hashes: readonly Hex[]) {
-      const response = await ask("readings", { epoch: String(epoch), hashes });
+    async readings(epoch, hashes: readonly Hex[], extraMs) {
+      const response = await ask({ path: "readings", body: { epoch: String(epoch), hashes } }, extraMs);
       const json = await jsonOf(response, READINGS_LIMIT_BYTES);
       demand(Array.isArray(json), "Peer_NoReadings", { epoch });
       return json as SignedReadingJson[]; // each is checked like any other reading
     },
 
-    async keys(request) {
-      const response = await ask("keys", { ...request, epoch: String(request.epoch) });
+    async keys(request, extraMs) {
+      const response = await ask({ path: "keys", body: { ...request, epoch: String(request.epoch) } }, extraMs);
       return response && ((await jsonOf(response, MESSAGE_LIMIT_BYTES)) as KeyAnswer); // a malformed answer does not decrypt
     },
 
     async file(kind, hash, workMs = 0) {
-      const file = await askPeer({
-        base,
-        path: `files/${kind}/${hash}`,
-        limitMs: timeoutMs * FILE_FACTOR + workMs,
-        isFile: true,
-      });
+      const file = await ask({ path: `files/${kind}/${hash}`, isFile: true }, workMs);
       return file && linesOf(file, FILE_LIMITS[kind]);
     },
   };

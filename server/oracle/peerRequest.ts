@@ -14,7 +14,9 @@ import { inSlices } from "../base/inSlices.ts";
 export interface PeerRequest {
   readonly base: string;
   readonly path: string;
-  readonly limitMs: number;
+  /** Ends the request, also in the middle of its answer. */
+  readonly signal: AbortSignal;
+  readonly authorization?: string | undefined;
   /** Is sent as JSON. */
   readonly body?: unknown;
   /** Whether the answer is a published file, which is compressed. */
@@ -31,12 +33,15 @@ const ignore = () => undefined;
 
 /** The content of the answer; undefined if the peer has nothing. */
 export async function askPeer(asked: PeerRequest): Promise<AsyncIterable<Uint8Array> | undefined> {
-  const { base, path, body } = asked;
-  const signal = AbortSignal.timeout(asked.limitMs);
+  const { base, path, body, signal, authorization } = asked;
   const target = new URL(`${base}/peer/v1/${path}`);
   const request = (target.protocol === "https:" ? https : http).request(target, {
     method: body === undefined ? "GET" : "POST",
-    headers: { "accept-encoding": "identity", ...(body !== undefined && { "content-type": "application/json" }) },
+    headers: {
+      "accept-encoding": "identity",
+      ...(body !== undefined && { "content-type": "application/json" }),
+      ...(authorization !== undefined && { authorization }),
+    },
     signal,
   });
   let spareBytes = AHEAD_BYTES;
@@ -52,7 +57,10 @@ export async function askPeer(asked: PeerRequest): Promise<AsyncIterable<Uint8Ar
   request.on("error", ignore).end(JSON.stringify(body)); // a later error also ends the answer's stream
 
   const [response] = (await once(request, "response", { signal }).catch((error: unknown) => {
-    throw new Failure("Peer_Unreachable", `the oracle ${base} does not answer: ${messageOf(signal.reason ?? error)}`);
+    throw new Failure(
+      "Peer_Unreachable",
+      `the oracle ${base} does not answer: ${messageOf(signal.reason ?? error)}; check that it runs, and its address in RACKBOND_PEERS`,
+    );
   })) as [IncomingMessage];
   const status = response.statusCode;
   if (status !== 200) {
@@ -60,7 +68,20 @@ export async function askPeer(asked: PeerRequest): Promise<AsyncIterable<Uint8Ar
     if (response.complete) response.resume();
     else response.destroy();
     if (status === 404 || status === 204) return undefined;
-    throw new Failure("Peer_Refused", `the oracle ${base} answered ${path} with status ${status}`);
+    if (status === 401)
+      throw new Failure(
+        "Peer_NoToken",
+        `the oracle ${base} answers only the signers on-chain; check that it follows the chain, and give public addresses to a program without a report key`,
+      );
+    if (status === 403)
+      throw new Failure(
+        "Peer_WrongPort",
+        `the oracle ${base} answered ${path} with status 403; put the address of its peer port into RACKBOND_PEERS`,
+      );
+    throw new Failure(
+      "Peer_Refused",
+      `the oracle ${base} answered ${path} with status ${status}; if this lasts, ask its operator to look at its log`,
+    );
   }
   addAbortSignal(signal, response);
   const content = asked.isFile === true ? pipeline(response, createZstdDecompress(DECOMPRESSION), ignore) : response;

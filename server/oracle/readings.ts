@@ -41,6 +41,7 @@ export interface Readings {
     batch: readonly SignedReadingJson[],
     receivedAt: bigint,
     onKeyFailure?: OnKeyFailure,
+    extraMs?: number,
   ): Promise<VerifiedReading[]>;
   /** The valid readings of an epoch that this oracle holds. */
   valid(epoch: bigint): Promise<HeldReading[]>;
@@ -50,7 +51,7 @@ export interface Readings {
    */
   check(verified: VerifiedReading, directory: Directory, isSigned: boolean): void;
   /** The readings of one epoch, with the keys that this oracle has or gets from its peers. */
-  withKeys(readings: readonly VerifiedReading[]): Promise<readonly VerifiedReading[]>;
+  withKeys(readings: readonly VerifiedReading[], extraMs?: number): Promise<readonly VerifiedReading[]>;
   /** Reads the newest reported readings from the database again. */
   reload(): Promise<void>;
   /** Remembers the readings of a reported set. The next readings of their nodes are checked against them. */
@@ -176,7 +177,7 @@ export function startReadings(options: ReadingsOptions): Readings {
     async ingest(batch, receivedAt) {
       return (await take(batch, receivedAt, (reading) => requireOpen(reading, receivedAt))).results;
     },
-    async adopt(batch, receivedAt, onKeyFailure) {
+    async adopt(batch, receivedAt, onKeyFailure, extraMs) {
       // Keys come only through the keyring, which stores them also for a node's second reading.
       const bare = batch.map(({ reading, signature }) => ({ reading, signature }));
       const { results, taken } = await take(bare, receivedAt, () => undefined);
@@ -184,7 +185,7 @@ export function startReadings(options: ReadingsOptions): Readings {
       const isKeyless = (result: Ingested) => result.outcome === "refused" && result.refusal.code === "Seal_NoKey";
       const keyless = bare.filter((_, place) => isKeyless(results[place]!)).map(parse);
       if (keyless.length === 0) return taken;
-      const sought = await withKeys({ ...options, onKeyFailure }, keyless);
+      const sought = await withKeys({ ...options, onKeyFailure, extraMs }, keyless);
       const keyed = sought.map(({ reading, signature }) => sentJson(reading, signature));
       return [...taken, ...(await take(keyed, receivedAt, () => undefined)).taken];
     },
@@ -197,7 +198,7 @@ export function startReadings(options: ReadingsOptions): Readings {
       });
     },
     check,
-    withKeys: (readings) => withKeys(options, readings),
+    withKeys: (readings, extraMs) => withKeys({ ...options, extraMs }, readings),
     async reload() {
       newest = await reportedReadings(store.db, oracleId);
     },
@@ -207,8 +208,13 @@ export function startReadings(options: ReadingsOptions): Readings {
   };
 }
 
+/** The devices that a reading names, without their figures. */
+export interface NamedDevices extends Pick<Reading, "nodeId" | "lotId"> {
+  readonly devices: readonly Pick<DeviceHour, "deviceIndex" | "deviceId">[];
+}
+
 /** The first device of a reading that its lot has not registered at that index for its node. */
-export function foreignDeviceOf({ nodeId, lotId, devices }: Reading, { lots }: Directory): DeviceHour | undefined {
+export function foreignDeviceOf({ nodeId, lotId, devices }: NamedDevices, { lots }: Directory) {
   const places = lots.get(lotId)?.devices ?? [];
   return devices.find(
     ({ deviceIndex: at, deviceId }) => places[at]?.deviceId !== deviceId || places[at].nodeId !== nodeId,

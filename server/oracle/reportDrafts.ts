@@ -5,7 +5,7 @@ import { LRUCache } from "lru-cache";
 import { Failure, messageOf } from "../base/failure.ts";
 import { lacksIdentities, reportedLots, type Directory, type Registry } from "../chain/registry.ts";
 import type { TelemetryHead } from "../chain/telemetryHead.ts";
-import { ASKED_AT_ONCE, type Peer } from "./peers.ts";
+import { ASKED_AT_ONCE, FILE_FACTOR, type Peer } from "./peers.ts";
 import {
   aggregate,
   type AggregateState,
@@ -56,9 +56,9 @@ export interface Drafts {
    * Makes the report of the next epoch from all valid readings that this oracle and its peers hold, and publishes its
    * reading set. Peers are asked, also again after a failure, until `patienceMs` have passed.
    */
-  propose(head: TelemetryHead, configDigest: Hex, patienceMs?: number): Promise<Draft>;
+  propose(head: TelemetryHead, configDigest: Hex, patienceMs?: number, extraMs?: number): Promise<Draft>;
   /** Recomputes a report from its published reading set. Throws if the set, a key or identities cannot be had now. */
-  judge(report: Report, head: TelemetryHead, configDigest: Hex): Promise<Judgement>;
+  judge(report: Report, head: TelemetryHead, configDigest: Hex, extraMs?: number): Promise<Judgement>;
 }
 
 const MAX_TRIES = 4;
@@ -100,7 +100,14 @@ export function startDrafts(options: DraftOptions): Drafts {
   let fetched = { epoch: -1n, found: new Map<bigint, VerifiedReading>(), tried: new Map<Peer, Set<bigint>>() };
 
   /** A valid reading of each node that peers hold one of, and this oracle none. */
-  const fromPeers = async (epoch: bigint, own: readonly HeldReading[], untilMs: number): Promise<VerifiedReading[]> => {
+  const fromPeers = async (
+    epoch: bigint,
+    own: readonly HeldReading[],
+    untilMs: number,
+    extraMs: number,
+  ): Promise<VerifiedReading[]> => {
+    // The extension ends with the patience. Otherwise a silent peer would make the proposal late in every round.
+    const extensionMs = () => Math.max(0, Math.min(extraMs, untilMs - performance.now()));
     const known = new Set(own.map(({ reading }) => reading.nodeId));
     const directory = await registry.at(epochEndAt(epoch));
     const { nodes } = directory;
@@ -116,7 +123,7 @@ export function startDrafts(options: DraftOptions): Drafts {
     fetched.found = found;
     const isWanted = (nodeId: bigint) => nodes.has(nodeId) && !known.has(nodeId) && !found.has(nodeId);
     const ask = async (peer: Peer) => {
-      const listed = new Map((await peer.inventory(epoch, isWanted)).map((one) => [one.nodeId, one]));
+      const listed = new Map((await peer.inventory(epoch, isWanted, extensionMs())).map((one) => [one.nodeId, one]));
       const held = [...listed.values()].filter(({ nodeId }) => isWanted(nodeId));
       const answered = tried.get(peer) ?? new Set();
       tried.set(peer, answered);
@@ -128,10 +135,15 @@ export function startDrafts(options: DraftOptions): Drafts {
         const page = held.slice(from, from + ASKED_AT_ONCE);
         const asked = page.map(({ readingHash }) => readingHash);
         const awaited = new Set(page.map(({ nodeId }) => String(nodeId)));
-        const given = (await peer.readings(epoch, asked)).filter(
+        const given = (await peer.readings(epoch, asked, extensionMs())).filter(
           ({ reading }) => reading.epoch === String(epoch) && awaited.delete(reading.nodeId),
         );
-        const valid = await readings.adopt(given, options.now(), (of, error) => keyErrors.set(of, error));
+        const valid = await readings.adopt(
+          given,
+          options.now(),
+          (of, error) => keyErrors.set(of, error),
+          extensionMs(),
+        );
         for (const { nodeId } of page) answered.add(nodeId);
         for (const one of valid) found.set(one.reading.nodeId, { ...one, reading: compactReading(one.reading) });
         if (valid.length < asked.length) fault = "it did not send valid readings for all that it listed";
@@ -164,31 +176,35 @@ export function startDrafts(options: DraftOptions): Drafts {
     head: TelemetryHead,
     before: AggregateState,
     configDigest: Hex,
+    extraMs: number,
   ): Promise<Judgement> => {
     const epoch = head.lastEpoch + 1n;
     const expected = { configDigest, epoch, prevReportHash: head.prior.reportHash };
     requireSame(report, { ...report, ...expected, methodologyHash: options.methodologyHash });
     const directory = await registry.at(epochEndAt(epoch));
     const boardCount = reportedLots(directory, epochEndAt(epoch)).reduce((sum, { gpuCount }) => sum + gpuCount, 0n);
-    const set = await history.set(report.dataHash, boardCount, "proposed");
+    const set = await history.set(report.dataHash, boardCount, "proposed", FILE_FACTOR * extraMs);
     const lotIds = new Set(set.readings.map(({ reading }) => reading.lotId));
     const unknown = [...lotIds].filter((lotId) => lacksIdentities(directory.lots.get(lotId), epochEndAt(epoch)));
     if (unknown.length > 0) {
       if (!hastened.has(report.dataHash)) registry.hasten?.(directory, unknown);
       hastened.set(report.dataHash, true);
-      throw new Failure("Oracle_NoIdentities", `the identities of lot ${unknown[0]} are missing; the peers are asked`);
+      throw new Failure(
+        "Oracle_NoIdentities",
+        `the identities of lot ${unknown[0]} are missing; the peers are asked; if none has them, ask the operator to run: rackbond operator publish`,
+      );
     }
     const own = await readings.valid(epoch);
     const known = new Map(own.map(({ readingHash, signature }) => [readingHash, signature]));
     for (const one of set.readings) {
       readings.check(one, directory, known.get(one.readingHash) === one.signature);
     }
-    const keyed = await readings.withKeys(set.readings);
+    const keyed = await readings.withKeys(set.readings, extraMs);
     for (const one of keyed.filter(({ reading }) => reading.seal !== undefined)) {
       if (lacksKey(one.reading))
         throw new Failure(
           "Oracle_NoKey",
-          `no oracle gave the key of node ${one.reading.nodeId}; it is asked for again`,
+          `no oracle gave the key of node ${one.reading.nodeId}; it is asked for again; if this lasts, check the connection to the peers`,
         );
       readings.check(one, directory, true);
     }
@@ -210,12 +226,12 @@ export function startDrafts(options: DraftOptions): Drafts {
   };
 
   return {
-    async propose(head, configDigest, patienceMs = 0) {
+    async propose(head, configDigest, patienceMs = 0, extraMs = 0) {
       const untilMs = performance.now() + patienceMs;
       const epoch = head.lastEpoch + 1n;
       const draft = await onHead(head, async (before) => {
         const own = await readings.valid(epoch);
-        const all = distinctReadings<VerifiedReading>([...own, ...(await fromPeers(epoch, own, untilMs))]);
+        const all = distinctReadings<VerifiedReading>([...own, ...(await fromPeers(epoch, own, untilMs, extraMs))]);
         const { report, aggregation } = await compute(head, before, configDigest, all);
         await history.publish(report.dataHash, { epoch, state: aggregation.state, readings: all });
         return { value: reportHashOf(reportStruct, report), report };
@@ -224,9 +240,13 @@ export function startDrafts(options: DraftOptions): Drafts {
       return draft;
     },
 
-    async judge(report, head, configDigest) {
+    async judge(report, head, configDigest, extraMs = 0) {
       try {
-        return (await onHead(head, (before) => judged(report, head, before, configDigest))) ?? { verdict: "invalid" };
+        return (
+          (await onHead(head, (before) => judged(report, head, before, configDigest, extraMs))) ?? {
+            verdict: "invalid",
+          }
+        );
       } catch (error) {
         if (error instanceof Refusal) return { verdict: "invalid", reason: error };
         throw error;

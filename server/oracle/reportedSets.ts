@@ -49,7 +49,7 @@ export interface History {
    * The reading set with this hash, checked against it. It comes from our files, or else from peers and is then stored,
    * unless it is only proposed. A peer's answer is read only up to `maxDeviceCount`.
    */
-  set(dataHash: Hex, maxDeviceCount?: bigint, standing?: "proposed" | "decided"): Promise<CheckedSet>;
+  set(dataHash: Hex, maxDeviceCount?: bigint, standing?: "proposed" | "decided", extraMs?: number): Promise<CheckedSet>;
   /** Publishes a reading set that this oracle made or recomputed. */
   publish(dataHash: Hex, set: CheckedSet): Promise<void>;
   /** Resolves when no state is being computed, so that nothing is written afterwards. */
@@ -105,13 +105,13 @@ export function startHistory(options: HistoryOptions): History {
   const slowestMs = new WeakMap<Peer, number>();
   const slownessOf = (peer: Peer) => slowestMs.get(peer) ?? 0;
 
-  const fromPeers = async (dataHash: Hex, maxDeviceCount?: bigint): Promise<CheckedSet> => {
+  const fromPeers = async (dataHash: Hex, maxDeviceCount?: bigint, extraMs = 0): Promise<CheckedSet> => {
     // The set is checked while it arrives, so the time limit must allow for that work.
     const workMs = workMsOf(Number(maxDeviceCount ?? 0n));
     for (const peer of options.peers().toSorted((a, b) => slownessOf(a) - slownessOf(b))) {
       const startMs = performance.now();
       try {
-        const lines = await peer.file("readings", dataHash, workMs);
+        const lines = await peer.file("readings", dataHash, workMs + extraMs);
         if (lines === undefined) continue;
         const set = await checked(dataHash, lines, maxDeviceCount);
         for (const each of options.peers()) slowestMs.set(each, REMEMBERED_PART * slownessOf(each));
@@ -128,8 +128,9 @@ export function startHistory(options: HistoryOptions): History {
     );
   };
 
-  const set: History["set"] = async (dataHash, maxDeviceCount, standing = "decided") => {
-    const found = sets.get(dataHash) ?? (await fromFiles(dataHash)) ?? (await fromPeers(dataHash, maxDeviceCount));
+  const set: History["set"] = async (dataHash, maxDeviceCount, standing = "decided", extraMs = 0) => {
+    const found =
+      sets.get(dataHash) ?? (await fromFiles(dataHash)) ?? (await fromPeers(dataHash, maxDeviceCount, extraMs));
     if (standing === "decided") await publish(dataHash, found);
     return keep(dataHash, found);
   };

@@ -1,4 +1,5 @@
 import { openClosing, toldToEnd } from "../../server/base/closing.ts";
+import { freePort } from "../../server/base/freePort.ts";
 import { openTrial, urlOf } from "./folder.ts";
 import { keepTime, startCommand, startTrialChain } from "./network.ts";
 
@@ -11,13 +12,20 @@ export async function runTrial(folder: string, say: (line: string) => void): Pro
     keepTime(await startTrialChain(trial, closing), closing);
     const { keys, oracles, apiPort } = trial;
     const served = (name: string, port: number) => ({ RACKBOND_DATA: trial.at(name), RACKBOND_PORT: String(port) });
+    // Nobody else needs the peer ports, so they are not kept in the folder.
+    const peerPorts: number[] = [];
+    while (peerPorts.length < oracles.length) {
+      const free = await freePort();
+      if (free !== apiPort && oracles.every(({ port }) => port !== free)) peerPorts.push(free);
+    }
     const services = [
       ...oracles.map(({ reportKey, gasKey, port }, n) =>
         startCommand(trial, closing, `oracle-${n}`, ["oracle"], {
           ...served(`oracle-${n}`, port),
           RACKBOND_REPORT_KEY: `plain:${reportKey}`,
           RACKBOND_GAS_KEY: `plain:${gasKey}`,
-          RACKBOND_PEERS: oracles.map((peer) => urlOf(peer.port)).join(),
+          RACKBOND_PEER_PORT: String(peerPorts[n]),
+          RACKBOND_PEERS: peerPorts.map(urlOf).join(),
         }),
       ),
       startCommand(trial, closing, "api", ["api"], {

@@ -9,6 +9,7 @@ import { clientOf, type Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { HttpProblem, refusalStatus } from "../problems.ts";
 import type { BatchForm, ReadingSink, Sinks, Taken } from "../../ingest/sinks.ts";
+import { explained } from "../../wording/refusals/explain.ts";
 
 const FORMS: Readonly<Record<string, BatchForm>> = {
   "application/x-ndjson": "lines",
@@ -31,7 +32,7 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
   app.get(
     "/v1/sealing",
     {
-      config: { rateLimit, isUnpaced: true },
+      config: { rateLimit },
       schema: {
         operationId: "getSealing",
         summary: "Says whether this oracle and its contracts take sealed readings",
@@ -62,7 +63,7 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
     scope.post(
       "/v1/readings",
       {
-        config: { rateLimit, isUnpaced: true },
+        config: { rateLimit },
         bodyLimit: config.bodyLimitBytes,
         validatorCompiler: () => () => true, // the intake checks the bytes
         schema: {
@@ -84,7 +85,7 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
           throw new HttpProblem(
             409,
             "Reading_Equivocation",
-            "another reading of this node and epoch is already stored",
+            "another reading of this node and epoch is already stored; run only one agent with each key",
             {
               nodeId,
               epoch,
@@ -99,7 +100,7 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
     scope.post(
       "/v1/readings/batch",
       {
-        config: { rateLimit, isUnpaced: true },
+        config: { rateLimit },
         bodyLimit: config.batchLimitBytes,
         validatorCompiler: () => () => true, // the intake checks the bytes
         schema: {
@@ -139,7 +140,7 @@ const STATUS = { inserted: 202, duplicate: 200, equivocation: 409 } as const;
 function resultOf(taken: Taken): BatchResult {
   if (taken.outcome === "refused") {
     const { refusal } = taken;
-    return { status: refusalStatus(refusal), outcome: "refused", code: refusal.code, detail: refusal.message };
+    return { status: refusalStatus(refusal), outcome: "refused", code: refusal.code, detail: explained(refusal) };
   }
   const { outcome, nodeId, epoch, readingHash } = taken;
   const code = outcome === "equivocation" ? { code: "Reading_Equivocation" } : {};

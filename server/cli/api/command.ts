@@ -1,6 +1,7 @@
 import { Command } from "commander";
 
-import { buildApp, listen } from "../../api/app.ts";
+import { buildApp } from "../../api/app.ts";
+import { listen } from "../../api/listen.ts";
 import { startBar } from "../../base/bar.ts";
 import type { Closing } from "../../base/closing.ts";
 import type { Config } from "../../base/config.ts";

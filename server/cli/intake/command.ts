@@ -1,6 +1,7 @@
 import { Command } from "commander";
 
-import { AGENTS_BACKLOG, buildIntakeApp, listen } from "../../api/app.ts";
+import { buildIntakeApp } from "../../api/app.ts";
+import { AGENTS_BACKLOG, listen } from "../../api/listen.ts";
 import type { Closing } from "../../base/closing.ts";
 import type { Config } from "../../base/config.ts";
 import { Failure } from "../../base/failure.ts";
@@ -32,7 +33,9 @@ export function intakeCommand(): Command {
 
 async function startServing(config: Config, closing: Closing): Promise<string> {
   const deployment = deploymentOf(config);
-  const host = await hostOf(config, deployment);
+  const host = await hostOf(config, deployment, {
+    onNote: ({ line, peerUrl }) => app.log.warn({ peer: peerUrl }, line),
+  });
   closing.add(() => host.close());
   if ((await markOf(host.store.db, ORACLE_MARK)) === undefined)
     throw new Failure(

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 
-import { buildIntakeApp, listen } from "../../api/app.ts";
+import { buildIntakeApp } from "../../api/app.ts";
+import { listen } from "../../api/listen.ts";
 import { loadConfig } from "../../base/config.ts";
 import { openVerifierPool } from "../../ingest/verifierPool.ts";
 import { openStore } from "../../store/store.ts";

@@ -1,9 +1,11 @@
+import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { setFlagsFromString } from "node:v8";
 
 import { Command } from "commander";
 
-import { AGENTS_BACKLOG, buildApp, listen } from "../../api/app.ts";
+import { listen } from "../../api/listen.ts";
+import { buildPeerListener } from "../../api/peerListener.ts";
 import type { Closing } from "../../base/closing.ts";
 import type { Config } from "../../base/config.ts";
 import { SETTINGS } from "../../base/settings.ts";
@@ -12,7 +14,7 @@ import { openDeskApart } from "../../oracle/deskApart.ts";
 import type { DeskNote } from "../../oracle/deskThread.ts";
 import type { Oracle } from "../../oracle/oracle.ts";
 import { urlOfEmbedded } from "../../store/store.ts";
-import { openEvidenceIntake } from "../../ingest/evidenceIntake.ts";
+import { tokenCheck, tokenSigner, type SignToken } from "../../oracle/peerToken.ts";
 import { withArchive } from "../../store/archive/archive.ts";
 import { epochOfCall } from "../../oracle/filing.ts";
 import { feeRulesOf } from "../../chain/fees.ts";
@@ -22,28 +24,37 @@ import { startTransmitter } from "../../chain/transmit.ts";
 import { GasSigner } from "../../keys/gasSigner.ts";
 import { markedSigner } from "../../keys/marks.ts";
 import { openSigner } from "../../keys/signer.ts";
-import { openIdentityIntake } from "../../ingest/identityIntake.ts";
-import { openNameIntake } from "../../ingest/nameIntake.ts";
-import { namesDomain } from "../../audit/signedNames.ts";
-import { openReadModel } from "../../readmodel/readmodel.ts";
+import { newestEpochs } from "../../readmodel/telemetry/epochs.ts";
+import { viewsOf } from "../../readmodel/views.ts";
+import { ballotDomain } from "../../protocol/telemetry/ballot.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { domainOf, domainSeparator } from "../../protocol/typed.ts";
 import { MARK_FILE, deploymentOf, filesFolderOf, required, runningPatiently, settingsHelp } from "../service.ts";
 import { setMark } from "../../store/queries.ts";
-import { ORACLE_ID, ORACLE_MARK, clockOf, hostOf, intakeOf, readMethodology } from "./parts.ts";
+import { HEAP_FLAGS, ORACLE_ID, ORACLE_MARK, clockOf, hostOf, readMethodology } from "./parts.ts";
+import { supervisePublic } from "./supervisor.ts";
 
 const NEEDED = ["deploymentFile", "rpcUrls", "reportKey", "gasKey", "peerUrls"] as const;
-const USUAL = ["passwordFile", "host", "port", "dataDir", "databaseUrl", "methodologyFile", "mode"] as const;
+const USUAL = [
+  "passwordFile",
+  "host",
+  "port",
+  "peerPort",
+  "dataDir",
+  "databaseUrl",
+  "methodologyFile",
+  "mode",
+] as const;
+const RELAY_WARNING =
+  "the public port passes requests on to the voting process, so the public can delay the vote; set RACKBOND_PEER_PORT, " +
+  "and turn RACKBOND_PEER_RELAY off when all peers use that port (docs/guide/running/services.md)";
 const STEP_EVERY_MS = 500;
 /** How often an outbox without open calls looks whether a re-org took an old one back. */
 const IDLE_MS = 600_000;
-/**
- * On a large machine, V8 would let a heap grow to four times what is in use, and keep 128 MiB for short-lived objects.
- * These flags trade some processor time for that memory.
- */
-const HEAP_FLAGS = "--heap-growing-percent=25 --semi-space-growth-factor=1";
+/** With the 2 of the desk and the 8 of the public process, an oracle has 16. */
+const CONNECTION_COUNT = 6;
 
-/** `rackbond oracle`: runs one of the n oracles until the process is stopped. */
+/** `rackbond oracle`: runs one of the n oracles until it is stopped. This process votes, and its child serves the public. */
 export function oracleCommand(): Command {
   return new Command("oracle")
     .description(
@@ -74,7 +85,9 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     app.log.warn({ peer: peerUrl }, line);
   };
   const { dataDir } = config;
-  const oracleHost = await hostOf(config, deployment, onNote);
+  const ballots = ballotDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
+  const signToken: SignToken = tokenSigner(ballots, (preimage) => marked.signMessage(preimage));
+  const oracleHost = await hostOf(config, deployment, { onNote, signToken, connectionCount: CONNECTION_COUNT });
   closing.add(() => oracleHost.close());
   const { store, provider, contracts, follower, files } = oracleHost;
 
@@ -114,7 +127,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
       deskSettings,
       clock,
       onNote,
-      (claim) => oracle.signClaim(claim),
+      (claim) => ("challenge" in claim ? signToken(claim) : oracle.signClaim(claim)),
       () => oracleHost.sealingObstacle() === null,
     ),
     oracleId: ORACLE_ID,
@@ -129,50 +142,63 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     onError: (error) => warn("a step of the oracle failed; trying again")(error),
     log: (line) => app.log.warn(line),
   });
-  // Lookups get a registry of their own, so that they cannot delay or displace the one of the vote.
-  const sources = openReadModel({ ...oracleHost, registry: undefined }, deployment);
-  const identities = openIdentityIntake({ db: store.db, files });
-  const names = openNameIntake({
-    db: store.db,
-    files,
-    domain: namesDomain(deployment.chainId, deployment.addresses.registry),
-  });
-  const evidence = await openEvidenceIntake({
-    db: store.db,
-    provider,
-    folder: join(filesFolderOf(config), "evidence"),
-    formerFolder: join(dataDir, "evidence"),
-    domain,
-  });
-  const intake = intakeOf(config, oracleHost, domain, (line) => app.log.warn(line));
-  closing.add(() => intake.stop());
-  const app = await buildApp({
+  const { peerPort } = config;
+  const relaySecret = peerPort === undefined || config.peerRelay === "on" ? randomUUID() : undefined;
+  const app = await buildPeerListener({
     config,
-    sources: { ...sources, readings: intake, identities, names, evidence },
-    peers: { peer: oracle.peer, files: withArchive(files, oracleHost.archive) },
-    peerFailures: () => [...peerFailures.values()],
-    isOracle: true,
+    peer: oracle.peer,
+    files: withArchive(files, oracleHost.archive),
+    tokens: tokenCheck(ballots, () => oracle.signers()),
+    relaySecret,
   });
   closing.add(() => app.close());
   closing.add(() => transmitter.stop());
   closing.add(() => oracle.stop());
-  const url = await listen(app, config.host, config.port, AGENTS_BACKLOG);
+  const peerUrl = await listen(
+    app,
+    peerPort === undefined ? "127.0.0.1" : (config.peerHost ?? config.host),
+    peerPort ?? 0,
+  );
+  if (relaySecret !== undefined) app.log.warn(RELAY_WARNING);
+  let turnCount = 0;
+  const supervisor = supervisePublic(
+    {
+      config: { ...config, databaseUrl, reportKey: undefined, gasKey: undefined, passwordFile: undefined },
+      relay: relaySecret === undefined ? undefined : { url: peerUrl, secret: relaySecret },
+    },
+    {
+      signToken,
+      log: (line) => app.log.error(line),
+      state: () => ({
+        isCurrent: follower.isCurrent(),
+        version: follower.version(),
+        turnCount,
+        peerFailures: [...peerFailures.values()],
+        chainRequests: [...provider.requestCounts()],
+      }),
+    },
+  );
+  closing.add(() => supervisor.stop());
+  supervisor.url.catch(warn("the public process did not start; the oracle ends when it has read the chain"));
   const follow = () => follower.catchUp().catch(warn("cannot read new blocks from the chain; trying again"));
   await follow();
+  supervisor.tell();
   follower.afterEach(() => {
     oracle.wake();
+    turnCount++;
+    supervisor.tell();
     return Promise.resolve();
   });
   follower.start(pace.followMs, warn("cannot read new blocks from the chain; trying again"));
   transmitter.start(pace.outboxMs);
   oracle.start(STEP_EVERY_MS);
   const retention = oracleHost.openRetention(
-    { oracleIds: [ORACLE_ID], retentionDays: config.retentionDays, log: app.log },
-    async () => (await sources.standing()).finalEpoch,
+    { oracleIds: [ORACLE_ID], retentionDays: config.retentionDays, clock, log: app.log },
+    async () => (await viewsOf(store)(newestEpochs)).finalEpoch,
   );
   closing.add(() => retention.stop());
-  retention.start(config.archiveSec);
-  return url;
+  retention.start(config.archiveSec, 0);
+  return await supervisor.url;
 }
 
 function shown(facts: Readonly<Record<string, unknown>>): Record<string, string> {

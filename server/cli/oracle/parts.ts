@@ -6,7 +6,8 @@ import { openIntake, type Intake } from "../../ingest/intake.ts";
 import { openOracleHost, type OracleHost } from "../../oracle/oracleHost.ts";
 import type { DeskNote } from "../../oracle/deskThread.ts";
 import { archiveOf } from "../../oracle/retention.ts";
-import { peerClient } from "../../oracle/peerClient.ts";
+import { peerClients } from "../../oracle/peerClient.ts";
+import type { SignToken } from "../../oracle/peerToken.ts";
 import { parseMethodology, type Methodology } from "../../protocol/telemetry/methodology.ts";
 import type { Config } from "../../base/config.ts";
 import { Failure } from "../../base/failure.ts";
@@ -21,22 +22,29 @@ import { filesFolderOf, readText, required, storeOf } from "../service.ts";
 export const ORACLE_ID = 0;
 /** An oracle sets this mark in its database. Readings in any other database would reach no report. */
 export const ORACLE_MARK = "oracle";
+/**
+ * On a large machine, V8 would let a heap grow to four times what is in use, and keep 128 MiB for short-lived objects.
+ * These flags trade some processor time for that memory.
+ */
+export const HEAP_FLAGS = "--heap-growing-percent=25 --semi-space-growth-factor=1";
+
+interface HostParts {
+  readonly onNote: (note: DeskNote) => void;
+  readonly signToken?: SignToken;
+  readonly connectionCount?: number;
+}
 
 export async function hostOf(
   config: Config,
   deployment: Deployment,
-  onNote?: (note: DeskNote) => void,
+  { onNote, signToken, connectionCount }: HostParts,
 ): Promise<OracleHost> {
-  const peers = required(config, "peerUrls")
-    .split(",")
-    .map((url) =>
-      peerClient({ url, timeoutMs: config.roundMs, onFailure: (line) => onNote?.({ line, peerUrl: url }) }),
-    );
+  const peers = peerClients(required(config, "peerUrls").split(","), config.roundMs, signToken, onNote);
   const methodology = readMethodology(config);
   return await openOracleHost({
     deployment,
     rpcUrl: required(config, "rpcUrls"),
-    store: storeOf(config),
+    store: { ...storeOf(config), connectionCount },
     filesFolder: filesFolderOf(config),
     archive: archiveOf(config),
     methodology,

@@ -1,7 +1,6 @@
 import { once } from "node:events";
 import { connect, type AddressInfo, type Socket } from "node:net";
 import { PassThrough } from "node:stream";
-import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect } from "chai";
 
@@ -18,7 +17,6 @@ const FILE = `GET /peer/v1/files/readings/${ZERO_BYTES32}`;
 describe("an oracle that an address tries to use up", () => {
   const sockets: Socket[] = [];
   let app: Api;
-  let begun: { epoch: bigint; atMs: number }[];
   let stream: PassThrough;
   let heldCount: number;
   afterEach(async () => {
@@ -26,17 +24,16 @@ describe("an oracle that an address tries to use up", () => {
     await app.close();
   });
 
-  /** An inventory takes as many milliseconds as its epoch says. A file, a batch or a search never ends. */
+  /** A file or a batch never ends. */
   const start = async (settings = {}) => {
-    [begun, heldCount] = [[], 0];
-    const inventory = (epoch: bigint) => begun.push({ epoch, atMs: performance.now() }) && sleep(Number(epoch), []);
+    heldCount = 0;
     const files = { find: () => ({ stored: () => ++heldCount && (stream = new PassThrough()) }) };
     const endless = () => new Promise<never>(() => heldCount++);
     const readings = { admit: () => undefined, take: endless };
     app = await buildApp({
       config: testConfig({ proxyCount: "1", ...settings }),
-      sources: { ...sampleSources({ identity: endless }), readings },
-      peers: { peer: { inventory, readings: () => [] }, files } as never,
+      sources: { ...sampleSources(), readings },
+      peers: { files } as never,
       isOracle: true,
     });
     await app.listen({ host: "127.0.0.1", port: 0 });
@@ -50,8 +47,6 @@ describe("an oracle that an address tries to use up", () => {
     const status = once(socket, "data").then((data) => String(data).split(" ")[1]);
     return Promise.race([status, once(socket, "close").then(() => "closed")]).catch(() => "closed");
   };
-  const inventory = (remoteAddress: string, epoch: number) =>
-    app.inject({ url: `/peer/v1/inventory/${epoch}`, remoteAddress });
 
   it("closes a connection of the client with the most, to take another's", async () => {
     await start({ maxConnections: "4" });
@@ -61,49 +56,17 @@ describe("an oracle that an address tries to use up", () => {
     expect(await Promise.race(held.slice(1))).to.equal("closed");
   });
 
-  it("takes a peer's request while whole bodies wait for their answers", async () => {
+  it("takes another's batch while whole bodies wait for their answers", async () => {
     await start({ ingestBytes: "131072" });
     const held = [GREEDY, OTHER].map((from) => send(from, "POST /v1/readings/batch", " ".repeat(65_536)));
     await until(() => heldCount === 2, "two batches");
-    expect(await send(HONEST, "POST /peer/v1/readings", '{"epoch":"1","hashes":[]}')).to.equal("200");
+    void send(HONEST, "POST /v1/readings/batch", "[]");
+    await until(() => heldCount === 3, "the third batch");
     expect(await Promise.race(held)).to.equal("closed");
-  });
-
-  it("lets an IPv6 network rest as long as its request took, and serves others meanwhile", async () => {
-    await start();
-    await Promise.all([inventory("2001:db8::1", 300), inventory("2001:db8::2", 1), inventory(HONEST, 2)]);
-    expect(begun.map(({ epoch }) => epoch)).to.deep.equal([300n, 2n, 1n]);
-    expect(begun[2]!.atMs - begun[0]!.atMs).to.be.above(500);
-  });
-
-  it("begins an address's next request although the last one takes long", async () => {
-    await start();
-    const slow = inventory(HONEST, 4_000).then(() => begun.length);
-    await inventory(HONEST, 1);
-    expect(await slow).to.equal(2);
-  });
-
-  it("runs one search at a time, also when its client has left, and other lookups beside it", async () => {
-    await start();
-    void send(GREEDY, `GET /v1/search/identity/${ZERO_BYTES32}`);
-    await until(() => heldCount === 1, "a search");
-    sockets[0]!.destroy();
-    void send(OTHER, `GET /v1/search/identity/${ZERO_BYTES32}`);
-    await sleep(200);
-    expect([await send(HONEST, "GET /v1/lots"), heldCount]).to.deep.equal(["200", 1]);
   });
 
   it("does not read a file of which only the head is asked", async () => {
     await start();
     expect([await send(GREEDY, FILE.replace("GET", "HEAD")), stream.destroyed]).to.deep.equal(["200", true]);
-  });
-
-  it("holds at most 64 answers for an address, until it has read or left one", async () => {
-    await start();
-    for (let count = 0; count < 64; count++) void send(GREEDY, FILE);
-    await until(() => heldCount === 64, "64 requests");
-    expect([await send(GREEDY, "GET /health"), await send(GREEDY, "GET /v1/sealing")]).to.deep.equal(["429", "200"]);
-    sockets[0]!.destroy();
-    while ((await send(GREEDY, "GET /health")) !== "200") await sleep(20);
   });
 });

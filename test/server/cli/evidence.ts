@@ -5,7 +5,8 @@ import { expect } from "chai";
 import { concat, id, keccak256 } from "ethers";
 
 import { startEvidence } from "../../../server/agent/evidence.ts";
-import { buildApp, listen } from "../../../server/api/app.ts";
+import { buildApp } from "../../../server/api/app.ts";
+import { listen } from "../../../server/api/listen.ts";
 import type { Api } from "../../../server/api/http.ts";
 import { openEvidenceIntake } from "../../../server/ingest/evidenceIntake.ts";
 import type { EvidenceSink } from "../../../server/ingest/sinks.ts";

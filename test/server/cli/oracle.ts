@@ -9,6 +9,7 @@ import { SITE_FACTORS } from "../../../world/catalogue.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { methodologyText } from "../../../server/protocol/telemetry/methodology.ts";
 import { enqueue } from "../../../server/store/outbox.ts";
+import { until } from "../../../world/until.ts";
 import { startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
 import { startService } from "../../worlds/commands.ts";
 import { databaseOf, openStoreIn } from "../../worlds/database.ts";
@@ -55,7 +56,8 @@ describe("rackbond oracle", function () {
     await provider.send("hardhat_setNextBlockBaseFeePerGas", [`0x${baseFeeWei.toString(16)}`]);
     await provider.send("evm_mine", []);
     await provider.send("evm_setAutomine", [false]);
-    const { printed, stop } = await startOracle();
+    // The voting process sends before the public one listens, so the offers are watched during the start.
+    const starting = startOracle();
     try {
       const offered = new Set<bigint>();
       const look = async () => {
@@ -65,10 +67,11 @@ describe("rackbond oracle", function () {
         for (const { from, maxFeePerGas } of block.transactions) if (from === sender) offered.add(BigInt(maxFeePerGas));
         await sleep(50);
       };
-      for (let count = 0; offered.size < 2 && count < 400; count++) await look();
+      await until(() => look().then(() => offered.size >= 2), "two offers", { limitMs: 300_000, everyMs: 0 });
       for (let count = 0; count < 50; count++) await look();
-      expect([...offered], printed.said).to.deep.equal([27n * 10n ** 8n, 297n * 10n ** 7n]);
+      expect([...offered], (await starting).printed.said).to.deep.equal([27n * 10n ** 8n, 297n * 10n ** 7n]);
     } finally {
+      const { printed, stop } = await starting;
       expect((await stop()).code, printed.said).to.equal(0);
     }
   });
@@ -100,6 +103,29 @@ describe("rackbond oracle", function () {
       await stop();
       for (const relay of relays) relay.close();
     }
+  });
+
+  it("replaces a public process that was killed, and leaves none behind when it is killed itself", async () => {
+    const { url, printed, stop } = await startOracle({ RACKBOND_LOG: "info" });
+    try {
+      const line = printed.said.split("\n").find((one) => one.includes(`listening at ${url}"`))!;
+      process.kill((JSON.parse(line) as { pid: number }).pid, "SIGKILL");
+      await until(() => printed.said.includes("the public process ended (SIGKILL)"), "the line in the log");
+      const isReady = () =>
+        fetch(`${url}/ready`).then(
+          ({ ok }) => ok,
+          () => false,
+        );
+      await until(isReady, "the same port", { limitMs: 300_000 });
+    } finally {
+      await stop("SIGKILL"); // waits for every process that holds its pipes
+    }
+    expect(await fetch(`${url}/health`).catch(() => "closed")).to.equal("closed");
+  });
+
+  it("ends, and says why, if its public port is taken", async () => {
+    const said = await startOracle({ RACKBOND_PORT: new URL(world.rpcUrl).port }).catch(String);
+    expect(said).to.match(/ended with 1:.*rackbond: port \d+ of 127.0.0.1 is in use/s);
   });
 
   it("answers about the registry, and has no routes for orders", async () => {

@@ -1,17 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AddressInfo } from "node:net";
 import { expect } from "chai";
-import rateLimit from "@fastify/rate-limit";
-import Fastify from "fastify";
 import { SigningKey } from "ethers";
 
 import type { Oracle } from "../../../server/oracle/oracle.ts";
 import { memorySigner } from "../../../server/keys/signer.ts";
-import { closesInTime } from "../../../server/base/closing.ts";
 import type { Api } from "../../../server/api/http.ts";
 import { peerClient } from "../../../server/oracle/peerClient.ts";
 import type { Peer } from "../../../server/oracle/peers.ts";
-import { problems } from "../../../server/api/problems.ts";
 import {
   ballotDomain,
   ballotPreimage,
@@ -21,7 +17,7 @@ import {
 } from "../../../server/protocol/telemetry/ballot.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { Message } from "../../../server/protocol/telemetry/rounds.ts";
-import { peerRoutes } from "../../../server/api/routes/peers.ts";
+import { laneForEach, openPeerPort, tokenOf } from "../../worlds/peerPorts.ts";
 import {
   FIRST_EPOCH,
   inOrder,
@@ -61,17 +57,22 @@ describe("oracles over HTTP", function () {
     const peers = async (own: readonly Peer[]) => {
       apps = await Promise.all(
         own.map(async (peer, oracleId) => {
-          const app = Fastify() as unknown as Api;
-          closesInTime(app);
-          await app.register(rateLimit, { global: false });
-          problems(app);
-          peerRoutes(app, { peer: twists.get(oracleId)?.(peer) ?? peer, files: stage.files });
-          await app.listen({ host: "127.0.0.1", port: 0 });
-          return app;
+          return (
+            await openPeerPort({
+              peer: twists.get(oracleId)?.(peer) ?? peer,
+              files: stage.files,
+              tokens: laneForEach(),
+            })
+          ).app;
         }),
       );
       return apps.map((app) =>
-        peerClient({ url: urlOf(app), timeoutMs: ROUND_MS, onFailure: (line) => failures.push(line) }),
+        peerClient({
+          url: urlOf(app),
+          timeoutMs: ROUND_MS,
+          tokenFor: tokenOf,
+          onFailure: (line) => failures.push(line),
+        }),
       );
     };
     oracles = await stage.startOracles({ roundMs: ROUND_MS, ...overrides, peers });
@@ -217,7 +218,7 @@ describe("oracles over HTTP", function () {
 
   describe("a peer's endpoint", () => {
     const post = async (path: string, body: string) =>
-      (await fetch(`${urlOf(apps[0]!)}/peer/v1/${path}`, { method: "POST", headers: { "content-type": "application/json" }, body })).status; // prettier-ignore
+      (await fetch(`${urlOf(apps[0]!)}/peer/v1/${path}`, { method: "POST", headers: { "content-type": "application/json", authorization: "Bearer any" }, body })).status; // prettier-ignore
 
     it("takes no malformed, oversized or wrongly signed message, and stays open", async () => {
       await start();
