@@ -87,8 +87,10 @@ const CLAUSE_START = String.raw`(?:^|[.;:?,/]\]? |\[|\b(?:so|or|then) )`;
 /** What follows a word such as "lease" or "list" when it is the subject and not a verb. */
 const AS_NOUN = String.raw`(?:\{\w+\} )?(?:is|has|was|does|of|\w+s the)\b`;
 const REMEDIES = [
-  new RegExp(`${CLAUSE_START}(?:${IMPERATIVES.replace(/\s+/g, "|")})(?: (?!${AS_NOUN})|[.:,]|$)`, "i"),
-  /\b(must|has to|have to|you can|do not|no action is needed|needs (both |the column|exactly|one |an? "|--|\[|\w+=))|\{remedy\}/i,
+  new RegExp(`${CLAUSE_START}(?:${IMPERATIVES.replace(/\s+/g, "|")}|do not)(?: (?!${AS_NOUN})|[.:,]|$)`, "i"),
+  /\b(must|has to|have to|you can|no action is needed)\b/i,
+  /\bneeds (both |the column|exactly|one |an? "|--|\[|\w+=)/,
+  /\{remedy\}/,
   /\brackbond[ -][a-z]/,
 ];
 

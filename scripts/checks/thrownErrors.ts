@@ -182,7 +182,7 @@ function nameOf(node: ts.Node): string {
   if (ts.isIdentifier(node)) return node.text;
   if (ts.isPropertyAccessExpression(node)) {
     if (/^(length|size)$/.test(node.name.text)) return "count";
-    return node.name.text === "en" ? nameOf(node.expression) : node.name.text.replace("#", "");
+    return /^(en|name)$/.test(node.name.text) ? nameOf(node.expression) : node.name.text.replace("#", "");
   }
   if (ts.isCallExpression(node) || ts.isNewExpression(node)) {
     const { expression: called } = node;

@@ -62,7 +62,7 @@ export function webhookRecipient(address: string, secret: string | undefined, op
         throw new Failure("Notify_NoAnswer", messageOf(error).replace(`${url.origin}${url.pathname}: `, ""));
       });
       if (answer.status >= 200 && answer.status <= 299) return;
-      const why = `it answered with status ${answer.status}${reasonOf(answer.body)}; check the webhook's address and secret`;
+      const why = `it answered with status ${answer.status}${reasonOf(answer.body)}; if this lasts, check the webhook`;
       throw REFUSALS.includes(answer.status) ? new MessageRefused(why) : new Failure("Notify_Refused", why);
     },
   };

@@ -30,7 +30,10 @@ describe("errors", () => {
     for (const [source, gap] of [
       ['demand(isGood, "Lot_New", { lotId })', "Lot_New (new.ts:1) has no message"],
       ['new Failure("Lot_New", `${file}: ${why}`)', "Lot_New (new.ts:1) has no message"],
-      ['new Failure("Lot_New", `lease ${id} is over`)', "Lot_New names no remedy: lease {id} is over"],
+      [
+        'new Failure("Lot_New", `lease ${id} has too few GPUs`)',
+        "Lot_New names no remedy: lease {id} has too few GPUs",
+      ],
       ['demand(isGood, "Registry_Retired", { en: "It is gone." })', "Registry_Retired names no remedy: It is gone."],
     ] as const)
       expect(gapsIn(errorsIn(source))).to.deep.equal([gap]);

@@ -27,7 +27,7 @@ export function Failure({ failure }: { failure: FailedAction }) {
       {sentence ?? (
         <Stack gap={4}>
           {told !== undefined && <Text style={{ overflowWrap: "anywhere" }}>{told}</Text>}
-          {explanation !== undefined && (
+          {explanation !== undefined && !(facts.length === 0 && failure.message.includes(explanation)) && (
             <Text lang="en" style={{ overflowWrap: "anywhere" }}>
               {explanation}
             </Text>

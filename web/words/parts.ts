@@ -46,7 +46,8 @@ export const partsWords = inBoth({
     failures: {
       Account_Changed:
         "Your wallet has switched to another account. Nothing more was sent. Switch back, or close this and begin again.",
-      Transaction_Cancelled: "You cancelled it in the wallet. It had no effect; the wallet paid only for gas.",
+      Transaction_Cancelled:
+        "You cancelled it in the wallet. It had no effect; the wallet paid only for gas. Preview again to repeat it.",
       Transaction_Replaced:
         "Another transaction of this account took its place, so it had no effect. Preview again to repeat it.",
       Transaction_Unseen:
@@ -100,7 +101,8 @@ export const partsWords = inBoth({
     failures: {
       Account_Changed:
         "ウォレットのアカウントが切り替わりました。これ以上は何も送信されていません。元のアカウントに戻すか、この画面を閉じてやり直してください。",
-      Transaction_Cancelled: "ウォレットでキャンセルされました。操作は行われず、ガス代だけが支払われました。",
+      Transaction_Cancelled:
+        "ウォレットでキャンセルされました。操作は行われず、ガス代だけが支払われました。やり直すには、もう一度プレビューしてください。",
       Transaction_Replaced:
         "このアカウントの別のトランザクションに置き換えられたため、操作は行われませんでした。繰り返すには、もう一度プレビューしてください。",
       Transaction_Unseen:

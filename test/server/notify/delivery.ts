@@ -128,7 +128,7 @@ describe("notify: delivery", () => {
     expect(await turn(found(), 90_000)).to.equal(0);
     expect(told()).to.deep.equal(["began a", "began a", "began a", "ended a"]);
     expect(new Set(hook.got.map(({ headers }) => headers["webhook-id"])).size).to.equal(2);
-    expect(logged[0]).to.include("status 500; trying again in 30 s");
+    expect(logged[0]).to.include("status 500; if this lasts, check the webhook; trying again in 30 s");
     expect(logged.join() + readFileSync(join(doubles.folder, "state.json"), "utf8")).to.not.include("private-path");
   });
 

@@ -1,5 +1,5 @@
 const PROVE = "Use `rackbond prove` to find the faults that can be proven.";
-const COLLECT = "Collect it again, and pass on the vendor's output whole and unchanged.";
+const COLLECT = "Collect the evidence again, and pass on the vendor's output whole and unchanged.";
 const DISTRUST = "Collect the evidence again, and do not attest the lot if it fails again.";
 const REFETCH = "Do not rely on it; fetch the proof from another server, or check the hour with `rackbond audit`.";
 

@@ -7,7 +7,7 @@ export const LEASES = {
   Lease_BadIndex:
     "The index terms do not fit the pricing. Give an indexed lease an index, a share above 0 and a cap not below its floor, and other leases none of these.",
   Lease_BadPayment:
-    "The payment terms are out of range. Give at most 91 days to pay, 366 days to cure and a late fee of 100 %, and prepaid months only with a fixed rent.",
+    "The payment terms are out of range. Give at most 91 days to pay and 366 to cure, a late fee of at most 100 %, and prepaid months only within the term of a fixed rent.",
   Lease_BadPeriods: "The term is out of range. Give 1 to 240 months.",
   Lease_BadRent:
     "The rent does not fit the pricing. Give a take-or-pay lease only a monthly rent, a metered lease only an hourly rate, and an indexed lease neither.",
