@@ -38,7 +38,7 @@ describe("a lessee", function () {
     const offer = await page.getByTestId("offer").innerText();
     await lookAt(page, "lessee-offer");
     await button("Sign").click();
-    await page.getByRole("dialog").getByText("A month without service costs").waitFor();
+    await page.getByRole("dialog").getByText("Rent for a month of total outage").waitFor();
     const dialog = await page.getByRole("dialog").innerText();
     await confirmAll(page);
     await stage.answer();

@@ -40,7 +40,7 @@ describe("the way in", function () {
     await page.getByRole("link", { name: "Claim your income" }).click();
     await page.reload();
     await page.getByRole("complementary").getByText("Demo wallet: Investor").waitFor();
-    await nextStep(page, "Claim what is paid");
+    await nextStep(page, "Claim your payments");
     const before = await coin().balanceOf(account);
     await button(page, /^Claim.* RB1A/).click();
     await page.getByRole("dialog").getByText("The demo wallet signs as soon as").waitFor();
@@ -99,7 +99,7 @@ describe("the way in", function () {
     expect(visitor.wallet!.offered).to.deep.equal([stage.job.chainUrl]);
     expect(await coin().balanceOf(wallet.address)).to.equal(1_000_000_000_000n);
     await page.reload();
-    await nextStep(page, "Bring in your GPUs");
+    await nextStep(page, "Register your hardware");
   });
 
   it("takes a holder's request, which the provider declines, then signs, and the holder presents", async () => {

@@ -12,9 +12,9 @@ const stepWords = inBoth({
   en: {
     next: "Next step",
     invest: "Choose a facility",
-    claim: "Claim what is paid",
+    claim: "Claim your payments",
     hold: "Follow your holdings",
-    register: "Bring in your GPUs",
+    register: "Register your hardware",
     finish: "Finish the set-up",
     lease: "Lease out your GPUs",
     finance: "Get financing",

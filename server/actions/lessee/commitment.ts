@@ -75,7 +75,7 @@ const ENGLISH = {
   total: "Total commitment",
   bonus: "Efficiency bonus on top, at most",
   earliest: "With the earliest notice",
-  outage: "A month without service costs",
+  outage: "Rent for a month of total outage",
   gpus: (count: number, model: string, country: string) => `${count} × ${model}, ${country}`,
   forTerm: (amount: string, months: number) => `${amount} for ${counted(months, "month")}`,
   atFullUse: (amount: string) => `up to ${amount} at full use`,

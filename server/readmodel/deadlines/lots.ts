@@ -1,3 +1,4 @@
+import { HOUR_SEC } from "../../protocol/seconds.ts";
 import { blank, days, PORTAL, renewalStages, utc, type Duty } from "./duty.ts";
 import { concerning, dealsWith, type Facts } from "./facts.ts";
 import { callOf, officeDuty } from "./offices.ts";
@@ -77,8 +78,8 @@ export function disputeDuties(facts: Facts): Duty[] {
     const { disputeId, lotId, epoch, operator, disputer } = dispute;
     const [sinceAt, dueAt] = [Number(dispute.disputedAt), Number(dispute.deadlineAt)];
     const name = {
-      en: `dispute ${disputeId} about hour ${epoch} of lot ${lotId}`,
-      ja: `ロット ${lotId} の時間 ${epoch} に関する異議 ${disputeId}`,
+      en: `dispute ${disputeId} about lot ${lotId} in the hour from ${utc(Number(epoch) * HOUR_SEC)}`,
+      ja: `ロット ${lotId} の ${utc(Number(epoch) * HOUR_SEC)} からの1時間に関する異議 ${disputeId}`,
     };
     const shared = {
       deadlineId: `dispute/${disputeId}`,

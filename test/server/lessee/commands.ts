@@ -86,7 +86,7 @@ describe("rackbond lessee", () => {
       "Hardware: 8 × NVIDIA H100 80GB HBM3, United States",
       "Total commitment: 19,200,000.00 MOCK",
       "With the earliest notice: 3,300,000.00 MOCK; ends 2026-03-01 00:00 UTC",
-      "A month without service costs: 1,200,000.00 MOCK of 1,600,000.00 MOCK",
+      "Rent for a month of total outage: 1,200,000.00 MOCK of 1,600,000.00 MOCK",
       "unpaid 40 days after its issue",
     ])
       expect(out.split(line), line).to.have.lengthOf(3); // in `drafts` and in `sign`

@@ -3,7 +3,7 @@ import { inBoth } from "../../language.tsx";
 export const staffWords = inBoth({
   en: {
     title: "Staff queue",
-    lead: "What waits for the platform's offices, with the earliest deadline first. You see the effect of each decision before you sign it.",
+    lead: "What waits for the platform's staff, with the earliest deadline first. You see the effect of each decision before you sign it.",
     connect: "Connect the wallet of an office, or name its Safe",
     public: "Everybody can read the deadlines.",
     signIn: "Admissions and deals are private. Sign in to see them.",

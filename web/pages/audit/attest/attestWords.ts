@@ -59,7 +59,7 @@ export const attestWords = inBoth({
     waits: "未証明",
     operator: "GPU事業者",
     evidence: "証拠レベル",
-    site: "サイト",
+    site: "拠点",
     root: "識別子ルート",
     list: "監査人の一覧",
     listLead:
