@@ -5,7 +5,7 @@ import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
 
 import { JsonRpcProvider, Wallet, keccak256, toUtf8Bytes } from "ethers";
 
-import { tokenSigner } from "../../server/oracle/peerToken.ts";
+import { TOKEN_HEADER, tokenSigner } from "../../server/oracle/peerToken.ts";
 import {
   aggregate,
   initialState,
@@ -87,8 +87,8 @@ const signToken = tokenSigner(ballots, (preimage) =>
 async function ask(url: string, path: string, body?: unknown): Promise<Response> {
   const signal = AbortSignal.timeout(2_000);
   const { challenge } = (await (await fetch(`${url}/peer/v1/challenge`, { signal })).json()) as { challenge?: Hex };
-  const authorization = challenge === undefined ? "" : await signToken({ challenge, place: peers.indexOf(url) });
-  const headers = { authorization, "content-type": "application/json" };
+  const token = challenge === undefined ? "" : await signToken({ challenge, place: peers.indexOf(url) });
+  const headers = { [TOKEN_HEADER]: token, "content-type": "application/json" };
   const posting = body === undefined ? {} : { method: "POST", body: JSON.stringify(body) };
   return await fetch(`${url}/peer/v1/${path}`, { headers, signal, ...posting });
 }

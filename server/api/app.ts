@@ -21,7 +21,7 @@ import { dealMetrics } from "./dealMetrics.ts";
 import { fleetMetrics } from "./fleetMetrics.ts";
 import { clientOf, type Api } from "./http.ts";
 import { loggerOf } from "./logger.ts";
-import { metrics, requestMetrics } from "./metrics.ts";
+import { metrics, requestMetrics, type VoterFigures } from "./metrics.ts";
 import { openapi } from "./openapi.ts";
 import { publicPeerRoutes, type PublicPeerSources } from "./peerRelay.ts";
 import { portal } from "./portal.ts";
@@ -62,6 +62,7 @@ import { streamRoutes } from "./routes/stream.ts";
 import { telemetryRoutes } from "./routes/telemetry.ts";
 import { vaultOutlookRoutes, vaultRoutes } from "./routes/vault.ts";
 import type { ReadingSink, Sinks } from "../ingest/sinks.ts";
+import { PACKED_TYPE } from "../protocol/telemetry/packed.ts";
 import type { DemoContext } from "../schemas/demo.ts";
 import { SPREAD_HEADER, spreadSecOf } from "../base/hourPace.ts";
 import type { Sources } from "../readmodel/readmodel.ts";
@@ -93,8 +94,7 @@ export interface AppOptions {
   readonly sources: Sources & Sinks;
   /** What an oracle's public port answers below /peer/v1. */
   readonly peers?: PublicPeerSources;
-  /** The failed requests to each oracle, in the order of the signers. */
-  readonly peerFailures?: (() => readonly number[]) | undefined;
+  readonly voter?: (() => VoterFigures) | undefined;
   /** An oracle has no routes for orders, drafts and the like: what it stored would reach nobody who uses the portal. */
   readonly isOracle?: boolean;
   /** The demo, which only the main job has. */
@@ -113,7 +113,7 @@ function newApp(options: Pick<AppOptions, "config" | "logTo"> & { readonly sourc
     bodyLimit: config.bodyLimitBytes,
     requestTimeout: config.requestTimeoutMs,
     connectionTimeout: config.requestTimeoutMs * 2,
-    trustProxy: (_address, hop) => hop < config.proxyCount,
+    trustProxy: config.proxyCount > 0 && ((_address, hop) => hop < config.proxyCount),
     routerOptions: { maxParamLength: 128 },
     genReqId: ({ headers }) => requestIdOf(headers["x-request-id"]),
     clientErrorHandler: (error, socket) => onClientError(error, socket),
@@ -190,7 +190,7 @@ export async function buildIntakeApp(
 
 /** Builds the API, ready to listen or to take injected requests. */
 export async function buildApp(options: AppOptions): Promise<Api> {
-  const { config, sources, peerFailures } = options;
+  const { config, sources, voter } = options;
   const app = newApp(options);
   const isSecure = config.publicUrl?.startsWith("https:") === true;
   // Fastify's plugin for helmet would build the headers again for each request.
@@ -198,7 +198,11 @@ export async function buildApp(options: AppOptions): Promise<Api> {
     contentSecurityPolicy: { useDefaults: false, directives: { ...POLICY, ...(isSecure && HTTPS_ONLY) } },
     hsts: isSecure,
   });
-  app.addHook("onRequest", (request, reply, done) => secure(request.raw, reply.raw, () => done()));
+  app.addHook("onRequest", (request, reply, done) => {
+    // A browser never shows the answer to packed readings as a page: no link or form can send that type.
+    if (request.method === "POST" && request.headers["content-type"] === PACKED_TYPE) done();
+    else secure(request.raw, reply.raw, () => done());
+  });
   await app.register(cors, {
     origin: config.corsOrigins === "*" ? "*" : (config.corsOrigins?.split(",") ?? false),
     methods: ["GET", "HEAD"], // private answers and changes are for this site only
@@ -216,7 +220,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
     maxCount: config.maxStreams,
     maxPerClient: Math.ceil(config.maxStreams / 10),
   });
-  metricsRoutes(app, metrics(app, { sources, answers: kept, streams, peerFailures, version: VERSION }));
+  metricsRoutes(app, metrics(app, { sources, answers: kept, streams, voter, version: VERSION }));
   streamRoutes(app, streams);
   sessionRoutes(app, await sessions(app, { config, sources, secret: sessionSecret(config) }));
   serviceRoutes(app, sources, config, options.demo !== undefined);

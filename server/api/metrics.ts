@@ -17,12 +17,19 @@ const ARCHIVE_GAUGES = [
   ["rackbond_archive_shared", "isShared", "1 if another oracle writes to the same archive, otherwise 0"],
 ] as const;
 
+/** The figures of an oracle's voting process. The usual metrics of a process are those of the public one. */
+export interface VoterFigures {
+  /** The failed requests to each oracle, in the order of the signers. */
+  readonly peerFailures: readonly number[];
+  readonly cpuSec: number;
+  readonly residentBytes: number;
+}
+
 export interface MetricsOptions {
   readonly sources: Pick<PlatformSources, "standing" | "chainRequests">;
   readonly answers: () => AnswerCounts;
   readonly streams: Pick<Streams, "count" | "broadcastCount">;
-  /** The failed requests to each oracle, in the order of the signers. */
-  readonly peerFailures?: (() => readonly number[]) | undefined;
+  readonly voter?: (() => VoterFigures) | undefined;
   readonly version: string;
 }
 
@@ -143,8 +150,10 @@ export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type
     },
   });
 
-  const { peerFailures } = options;
-  if (peerFailures !== undefined) {
+  const { voter } = options;
+  if (voter !== undefined) {
+    total("rackbond_voter_cpu_seconds_total", "processor time of the voting process", () => voter().cpuSec);
+    gauge("rackbond_voter_resident_memory_bytes", "memory of the voting process", () => voter().residentBytes);
     new Counter({
       name: "rackbond_peer_failures_total",
       help: "requests to an oracle that failed or timed out, by its index among the signers",
@@ -152,7 +161,7 @@ export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type
       registers,
       collect() {
         this.reset();
-        for (const [peer, count] of peerFailures().entries()) this.inc({ peer }, count);
+        for (const [peer, count] of voter().peerFailures.entries()) this.inc({ peer }, count);
       },
     });
   }

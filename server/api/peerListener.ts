@@ -4,7 +4,7 @@ import Fastify, { type FastifyRequest } from "fastify";
 import { closesInTime } from "../base/closing.ts";
 import type { Config } from "../base/config.ts";
 import { RetryLater } from "../base/retryLater.ts";
-import type { TokenCheck } from "../oracle/peerToken.ts";
+import { TOKEN_HEADER, type TokenCheck } from "../oracle/peerToken.ts";
 import { limitConnections } from "./connections.ts";
 import type { Api } from "./http.ts";
 import { loggerOf } from "./logger.ts";
@@ -51,7 +51,7 @@ export async function buildPeerListener(options: PeerListenerOptions): Promise<A
   app.get("/peer/v1/challenge", () => ({ challenge: tokens.challenge() }));
 
   const callerOf = ({ headers }: FastifyRequest): string | undefined => {
-    if (headers.authorization?.startsWith("Bearer ") === true) return tokens.callerOf(headers.authorization);
+    if (TOKEN_HEADER in headers) return tokens.callerOf(String(headers[TOKEN_HEADER]));
     const [secret, address] = String(headers[RELAY_HEADER]).split(" ");
     return secret === relaySecret ? `relayed ${address}` : undefined;
   };

@@ -4,6 +4,7 @@ import { request as httpRequest, type IncomingMessage } from "node:http";
 import type { FastifyReply, FastifyRequest } from "fastify";
 
 import { RetryLater } from "../base/retryLater.ts";
+import { TOKEN_HEADER } from "../oracle/peerToken.ts";
 import type { Files } from "../store/files.ts";
 import { clientOf, type Api } from "./http.ts";
 import { HttpProblem } from "./problems.ts";
@@ -64,11 +65,11 @@ function refuse(): never {
 }
 
 async function passOn({ url, secret }: Relay, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
-  const { authorization } = request.headers;
+  const token = request.headers[TOKEN_HEADER];
   const headers = {
     "content-type": "application/json",
     [RELAY_HEADER]: `${secret} ${clientOf(request)}`,
-    ...(authorization !== undefined && { authorization }),
+    ...(token !== undefined && { [TOKEN_HEADER]: token }),
   };
   const passed = httpRequest(url, { method: request.method, path: request.url, headers });
   passed.on("error", () => undefined).end(request.body); // a later error also ends the answer's stream

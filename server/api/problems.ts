@@ -160,7 +160,7 @@ export function sendProblem(error: unknown, request: FastifyRequest, reply: Fast
   if (error instanceof RetryLater) void reply.header("retry-after", String(error.retrySec));
   if (problem.status === 401) {
     const scheme = /^(Session|Viewer)_/.test(problem.code) ? 'Rackbond-Session realm="viewer"' : READING_SCHEME;
-    void reply.header("www-authenticate", problem.code === "Peer_NoToken" ? 'Bearer realm="peers"' : scheme);
+    void reply.header("www-authenticate", problem.code === "Peer_NoToken" ? 'Rackbond-Token realm="peers"' : scheme);
   }
   void reply.code(problem.status).type(PROBLEM_TYPE).serializer(JSON.stringify).send(problem);
 }

@@ -92,7 +92,7 @@ function overHttp({ url, timeoutMs, tokenFor }: PeerClientOptions): Required<Pee
   /** One time limit covers the token and the request. A peer that has restarted needs a new token. */
   const ask = async (request: Pick<PeerRequest, "path" | "body" | "isFile">, extraMs = 0) => {
     const signal = AbortSignal.timeout(Math.ceil(timeoutMs * (request.isFile === true ? FILE_FACTOR : 1) + extraMs));
-    const attempt = async () => await askPeer({ ...request, base, signal, authorization: await tokenNow(signal) });
+    const attempt = async () => await askPeer({ ...request, base, signal, token: await tokenNow(signal) });
     try {
       return await attempt();
     } catch (error) {

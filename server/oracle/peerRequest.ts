@@ -7,6 +7,7 @@ import { constants, createZstdDecompress } from "node:zlib";
 
 import { Failure, messageOf } from "../base/failure.ts";
 import { inSlices } from "../base/inSlices.ts";
+import { TOKEN_HEADER } from "./peerToken.ts";
 
 // One request to another oracle, whose answer may cost no more than its content. It does not use `fetch`, which decodes
 // any content encoding that a peer names, without a bound.
@@ -16,7 +17,7 @@ export interface PeerRequest {
   readonly path: string;
   /** Ends the request, also in the middle of its answer. */
   readonly signal: AbortSignal;
-  readonly authorization?: string | undefined;
+  readonly token?: string | undefined;
   /** Is sent as JSON. */
   readonly body?: unknown;
   /** Whether the answer is a published file, which is compressed. */
@@ -33,14 +34,14 @@ const ignore = () => undefined;
 
 /** The content of the answer; undefined if the peer has nothing. */
 export async function askPeer(asked: PeerRequest): Promise<AsyncIterable<Uint8Array> | undefined> {
-  const { base, path, body, signal, authorization } = asked;
+  const { base, path, body, signal, token } = asked;
   const target = new URL(`${base}/peer/v1/${path}`);
   const request = (target.protocol === "https:" ? https : http).request(target, {
     method: body === undefined ? "GET" : "POST",
     headers: {
       "accept-encoding": "identity",
       ...(body !== undefined && { "content-type": "application/json" }),
-      ...(authorization !== undefined && { authorization }),
+      ...(token !== undefined && { [TOKEN_HEADER]: token }),
     },
     signal,
   });

@@ -20,7 +20,9 @@ export interface TokenClaim {
   readonly place: number;
 }
 
-/** Returns the value of the `authorization` header. */
+/** A token has its own header, because a proxy between two parties may use `authorization`. */
+export const TOKEN_HEADER = "rackbond-token";
+
 export type SignToken = (claim: TokenClaim) => Promise<string>;
 
 /** A challenge is handed out for this time, and a sender uses its token for this time. */
@@ -28,7 +30,7 @@ export const RENEW_MS = 300_000;
 const VALID_MS = 3 * RENEW_MS;
 /** A peer that keeps changing its challenge must not keep a slow signing device from the votes. */
 const SIGN_PAUSE_MS = 1_000;
-const TOKEN = /^Bearer (\d{1,3})\.(0x[0-9a-f]{64})\.(0x[0-9a-f]{128})$/;
+const TOKEN = /^(\d{1,3})\.(0x[0-9a-f]{64})\.(0x[0-9a-f]{128})$/;
 const CLAIM = typedStruct("PeerToken", {
   PeerToken: [
     { name: "challenge", type: "bytes32" },
@@ -58,9 +60,7 @@ export function tokenSigner(
         "Peer_NewChallenge",
         `oracle ${place} changed its challenge within a second; check that its address leads to one process`,
       );
-    const token = sign(preimageOf(ballotDomain, claim)).then(
-      (signature) => `Bearer ${place}.${challenge}.${signature}`,
-    );
+    const token = sign(preimageOf(ballotDomain, claim)).then((signature) => `${place}.${challenge}.${signature}`);
     newest.set(place, { challenge, token, atMs: nowMs() });
     token.catch(() => newest.delete(place));
     return await token;
@@ -70,7 +70,7 @@ export function tokenSigner(
 export interface TokenCheck {
   challenge(): Hex;
   /** The name of the lanes that a token opens; undefined unless a present signer has signed a valid challenge. */
-  callerOf(authorization: string): string | undefined;
+  callerOf(token: string): string | undefined;
 }
 
 export function tokenCheck(ballotDomain: Hex, signersNow: () => readonly string[], nowMs = elapsedMs): TokenCheck {
@@ -82,8 +82,8 @@ export function tokenCheck(ballotDomain: Hex, signersNow: () => readonly string[
         issued = [{ challenge: hexOf(randomBytes(32)), atMs: nowMs() }, ...youngerThan(VALID_MS)];
       return issued[0]!.challenge;
     },
-    callerOf(authorization) {
-      const [, place, challenge, signature = ""] = TOKEN.exec(authorization) ?? [];
+    callerOf(token) {
+      const [, place, challenge, signature = ""] = TOKEN.exec(token) ?? [];
       const valid = youngerThan(VALID_MS).find((one) => one.challenge === challenge);
       if (valid === undefined) return undefined;
       const digest = keccakHex(preimageOf(ballotDomain, { challenge: valid.challenge, place: Number(place) }));

@@ -65,7 +65,7 @@ export function oracleCommand(): Command {
 }
 
 async function run(): Promise<void> {
-  setFlagsFromString(HEAP_FLAGS);
+  setFlagsFromString(HEAP_FLAGS.join(" "));
   await runningPatiently("oracle", NEEDED, startServing);
 }
 
@@ -174,6 +174,8 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
         version: follower.version(),
         turnCount,
         peerFailures: [...peerFailures.values()],
+        cpuSec: (process.cpuUsage().user + process.cpuUsage().system) / 1e6,
+        residentBytes: process.memoryUsage.rss(),
         chainRequests: [...provider.requestCounts()],
       }),
     },

@@ -1,6 +1,5 @@
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { setFlagsFromString } from "node:v8";
 
 import { buildApp } from "../../api/app.ts";
 import { AGENTS_BACKLOG, listen } from "../../api/listen.ts";
@@ -16,7 +15,7 @@ import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { openReadModel } from "../../readmodel/readmodel.ts";
 import { withArchive } from "../../store/archive/archive.ts";
 import { deploymentOf, filesFolderOf } from "../service.ts";
-import { HEAP_FLAGS, hostOf, intakeOf } from "./parts.ts";
+import { hostOf, intakeOf } from "./parts.ts";
 import type { FromPublic, Opening, ToPublic, VoterState } from "./supervisor.ts";
 
 // The process behind an oracle's public port: readings, uploads, lookups and metrics. It has no signing key, and finds
@@ -82,7 +81,7 @@ async function serve({ config, relay }: Opening, closing: Closing): Promise<void
     config,
     sources: { ...sources, chainRequests, readings, identities, names, evidence },
     peers: { files: withArchive(files, host.archive), relay },
-    peerFailures: () => voter.peerFailures,
+    voter: () => voter,
     isOracle: true,
   });
   closing.add(() => app.close());
@@ -137,7 +136,6 @@ async function run(opening: Opening): Promise<void> {
   process.exit();
 }
 
-setFlagsFromString(HEAP_FLAGS);
 // Without the voting process this one ends at once, so that a new oracle finds the port free. Agents send again.
 process.on("disconnect", () => process.exit(1));
 if (!process.connected) process.exit(1);

@@ -2,11 +2,13 @@ import { fork, type ChildProcess } from "node:child_process";
 import { getCompileCacheDir } from "node:module";
 import { dirname } from "node:path";
 
+import type { VoterFigures } from "../../api/metrics.ts";
 import type { Relay } from "../../api/peerRelay.ts";
 import type { Config } from "../../base/config.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
 import { environmentForOthers } from "../../base/subprocess.ts";
 import type { SignToken, TokenClaim } from "../../oracle/peerToken.ts";
+import { HEAP_FLAGS } from "./parts.ts";
 
 // The voting process starts the public one, and replaces it if it ends or hangs. It does not end with it, because the
 // public could then stop the vote.
@@ -17,13 +19,12 @@ export interface Opening {
 }
 
 /** What only the voting process knows, and the public one shows. */
-export interface VoterState {
+export interface VoterState extends VoterFigures {
   readonly isCurrent: boolean;
   /** Changes whenever the stored events change. */
   readonly version: number;
   /** How often the follower has caught up with the chain. */
   readonly turnCount: number;
-  readonly peerFailures: readonly number[];
   readonly chainRequests: readonly (readonly [string, number])[];
 }
 
@@ -77,7 +78,10 @@ export function supervisePublic(
 
   const start = () => {
     const cache = getCompileCacheDir();
-    const own = fork(program, { env: { ...environmentForOthers(), NODE_COMPILE_CACHE: cache && dirname(cache) } });
+    const own = fork(program, {
+      execArgv: [...process.execArgv, ...HEAP_FLAGS],
+      env: { ...environmentForOthers(), NODE_COMPILE_CACHE: cache && dirname(cache) },
+    });
     let failure: Error | undefined;
     [child, isListening] = [own.connected ? own : undefined, false];
     own.on("error", (error) => (failure = error));

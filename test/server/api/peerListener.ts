@@ -10,7 +10,7 @@ import { RELAY_HEADER, type Relay } from "../../../server/api/peerRelay.ts";
 import { openClosing } from "../../../server/base/closing.ts";
 import { codeOf, messageOf } from "../../../server/base/failure.ts";
 import { peerClient } from "../../../server/oracle/peerClient.ts";
-import { RENEW_MS, tokenCheck, tokenSigner } from "../../../server/oracle/peerToken.ts";
+import { RENEW_MS, TOKEN_HEADER, tokenCheck, tokenSigner } from "../../../server/oracle/peerToken.ts";
 import { ZERO_BYTES32, type Hex } from "../../../server/protocol/bytes.ts";
 import type { Bundle } from "../../../server/protocol/telemetry/ballot.ts";
 import { until } from "../../../world/until.ts";
@@ -58,7 +58,7 @@ describe("a peer's token", () => {
     const check = tokenCheck(DOMAIN, () => SIGNERS);
     const tokens = await Promise.all([0, 1, 2, 3, 4, 5].map((place) => tokenOf(check.challenge(), CALLERS[0], place)));
     expect(new Set(tokens.map((token) => check.callerOf(token))).size).to.equal(4);
-    expect(check.callerOf(tokens[1]!.replace("Bearer 1", "Bearer 0"))).to.equal(undefined);
+    expect(check.callerOf(tokens[1]!.replace("1.", "0."))).to.equal(undefined);
   });
 
   it("is signed once, again after the key failed, and at most once a second for a peer", async () => {
@@ -71,7 +71,7 @@ describe("a peer's token", () => {
     await Promise.all([sign(DOMAIN), sign(DOMAIN)]);
     expect([await sign(ZERO_BYTES32).catch(codeOf), count]).to.deep.equal(["Peer_NewChallenge", 2]);
     nowMs = 1_000;
-    expect(await sign(ZERO_BYTES32)).to.contain("Bearer");
+    expect(await sign(ZERO_BYTES32)).to.contain(ZERO_BYTES32);
   });
 });
 
@@ -100,7 +100,7 @@ describe("an oracle's ports", () => {
 
   it("refuse a stranger before its body has arrived", async () => {
     for (const { url } of [await start(), await start({ relaySecret: "secret" })])
-      for (const claim of [{}, { authorization: "Bearer 0.0x.0x" }, { [RELAY_HEADER]: "undefined 192.0.2.1" }]) {
+      for (const claim of [{}, { [TOKEN_HEADER]: "0.0x.0x" }, { [RELAY_HEADER]: "undefined 192.0.2.1" }]) {
         const headers = { "content-type": "application/json", "content-length": 1000, ...claim };
         const begun = request(`${url}/peer/v1/messages`, { method: "POST", headers });
         begun.write("{");

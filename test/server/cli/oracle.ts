@@ -10,6 +10,7 @@ import type { Hex } from "../../../server/protocol/bytes.ts";
 import { methodologyText } from "../../../server/protocol/telemetry/methodology.ts";
 import { enqueue } from "../../../server/store/outbox.ts";
 import { until } from "../../../world/until.ts";
+import { serve } from "../agent/places.ts";
 import { startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
 import { startService } from "../../worlds/commands.ts";
 import { databaseOf, openStoreIn } from "../../worlds/database.ts";
@@ -117,10 +118,32 @@ describe("rackbond oracle", function () {
           () => false,
         );
       await until(isReady, "the same port", { limitMs: 300_000 });
+      expect(await (await fetch(`${url}/metrics`)).text()).to.match(/^rackbond_voter_resident_memory_bytes [1-9]/m);
     } finally {
       await stop("SIGKILL"); // waits for every process that holds its pipes
     }
     expect(await fetch(`${url}/health`).catch(() => "closed")).to.equal("closed");
+  });
+
+  it("signs a token for its public process, which asks the peers for identities", async () => {
+    const challenge = `0x${"7".repeat(64)}`;
+    let token: unknown;
+    const peer = await serve(({ url, headers }, response) => {
+      token ??= headers["rackbond-token"];
+      response.writeHead(url!.endsWith("challenge") ? 200 : 404).end(JSON.stringify({ challenge }));
+    });
+    // This key is no signer, so the voting process asks for nothing itself.
+    const key = { RACKBOND_REPORT_KEY: `plain:${challenge}`, RACKBOND_DATA: "standby" };
+    const ahead = { RACKBOND_CLOCK: "chain", RACKBOND_CLOCK_OFFSET_SEC: "7200" };
+    const { url, stop } = await startOracle({ ...key, ...ahead, RACKBOND_PEERS: peer.url });
+    try {
+      const post = { method: "POST", headers: { "content-type": "application/json" }, body: "[{}]" };
+      await until(() => fetch(`${url}/v1/readings/batch`, post).then(() => token), "a token", { everyMs: 500 });
+      expect(token).to.contain(`0.${challenge}.0x`);
+    } finally {
+      await stop();
+      await peer.close();
+    }
   });
 
   it("ends, and says why, if its public port is taken", async () => {

@@ -218,7 +218,7 @@ describe("oracles over HTTP", function () {
 
   describe("a peer's endpoint", () => {
     const post = async (path: string, body: string) =>
-      (await fetch(`${urlOf(apps[0]!)}/peer/v1/${path}`, { method: "POST", headers: { "content-type": "application/json", authorization: "Bearer any" }, body })).status; // prettier-ignore
+      (await fetch(`${urlOf(apps[0]!)}/peer/v1/${path}`, { method: "POST", headers: { "content-type": "application/json", "rackbond-token": "any" }, body })).status; // prettier-ignore
 
     it("takes no malformed, oversized or wrongly signed message, and stays open", async () => {
       await start();
