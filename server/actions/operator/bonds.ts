@@ -99,8 +99,8 @@ export const keepBond = defineAction({
     const bondId = await bonds.lotBondId(lotId);
     const { unbondingAssets: assets } = await bonds.stakeOf(bondId, account);
     demand(assets > 0n, "Bonds_NotUnbonding", {
-      en: `This account has given no notice for the present performance deposit of lot ${lotId}.`,
-      ja: `このアカウントは、ロット ${lotId} の現在の保証金について引き出しを予告していません。`,
+      en: `This account has given no notice for the present performance deposit of lot ${lotId}. Check the lot and the account.`,
+      ja: `このアカウントは、ロット ${lotId} の現在の保証金について引き出しを予告していません。ロットとアカウントを確認してください。`,
     });
     return {
       steps: [await stepOf(WORDS.keep, bonds.cancelUnbonding.populateTransaction(bondId))],

@@ -36,8 +36,8 @@ const WORDS = {
     ja: "残高が開始時の支払額に足りません。ウォレットに入金してください。",
   },
   otherTerms: {
-    en: "The server gave terms that are not those of this draft. Nothing was signed.",
-    ja: "サーバーが返した条件は、この草案のものではありません。署名は行われていません。",
+    en: "The server gave terms that are not those of this draft. Nothing was signed. Ask the operator for the draft again, or use another server.",
+    ja: "サーバーが返した条件は、この草案のものではありません。署名は行われていません。GPU事業者に草案を再度依頼するか、別のサーバーを使ってください。",
   },
 };
 

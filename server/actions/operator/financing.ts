@@ -256,7 +256,10 @@ export async function planDraw(
     facility.claimableAssets(account),
   ]);
   const [drawnAssets, escrowAssets] = [BigInt(advance.drawnAssets), BigInt(advance.escrowAssets)];
-  const lead = { en: "Nothing can be drawn.", ja: "引き出せません。" };
+  const lead = {
+    en: "Nothing can be drawn. Resolve the following first.",
+    ja: "引き出せません。先に次の点を解消してください。",
+  };
   if (assets > 0n || drawnAssets === 0n) demandNoObstacle("Operator_CannotDraw", lead, advance.obstacles, unit);
   const isPledging = assets > 0n && drawnAssets === 0n;
   const isHeld = advance.state === "Funding" && (await answerOr(facility.missingLotCount(), 0n)) > BigInt(isPledging);
@@ -412,8 +415,8 @@ export async function planRelease(context: ActionContext, lotId: bigint, lender:
   const { releaseObstacles } = await advanceNow(context, lender, lotId);
   const isSold = releaseObstacles.some(({ code }) => code === "Sold");
   const lead = {
-    en: `${lender.name} cannot release lot ${lotId}${isSold ? "" : " yet"}.`,
-    ja: `ロット ${lotId} の担保は${isSold ? "" : "まだ"}解除できません。`,
+    en: `${lender.name} cannot release lot ${lotId}${isSold ? "" : " yet"}. Check the reasons that follow.`,
+    ja: `ロット ${lotId} の担保は${isSold ? "" : "まだ"}解除できません。次の理由を確認してください。`,
   };
   demandNoObstacle("Operator_CannotRelease", lead, releaseObstacles, await namedUnitOf(context, lender.asset));
   return {

@@ -41,12 +41,12 @@ const WORDS = {
     ja: "新しいロットには改めて証明と保証金が必要で、エージェントには新しい ID が必要です。古いロットの保証金は取り戻せます。",
   },
   pledged: {
-    en: "The lot cannot be corrected: a lender has advanced money on its cost.",
-    ja: "貸し手がこのロットの取得原価に基づいて資金を出しているため、訂正できません。",
+    en: "The lot cannot be corrected: a lender has advanced money on its cost. Try again when the lot is released.",
+    ja: "貸し手がこのロットの取得原価に基づいて資金を出しているため、訂正できません。担保の解除後にもう一度お試しください。",
   },
   leased: {
-    en: "The lot is leased, so it cannot be corrected until its lease is over.",
-    ja: "リース中のため、リースが終了するまで訂正できません。",
+    en: "The lot is leased, so it cannot be corrected until its lease is over. Try again then.",
+    ja: "リース中のため、リースが終了するまで訂正できません。終了後にもう一度お試しください。",
   },
   frozen: {
     en: "The lot is frozen. Replace the board that is in another lot.",

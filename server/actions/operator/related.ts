@@ -31,8 +31,8 @@ export const declareRelated = defineAction({
       (await facilities.isFacility(status.payee)) &&
       !((await answerOrRefusal(facility.declareRelated.staticCall(leaseId))) instanceof Refusal);
     demand(isRelated || (await isShown()), "Facility_NotRelated", {
-      en: `The lessee of lease ${leaseId} holds no equity of a facility that gets its rent.`,
-      ja: `リース ${leaseId} の賃借人は、賃料を受け取るファシリティの劣後持分を保有していません。`,
+      en: `The lessee of lease ${leaseId} holds no equity of a facility that gets its rent. Check the lease's number.`,
+      ja: `リース ${leaseId} の賃借人は、賃料を受け取るファシリティの劣後持分を保有していません。リース番号を確認してください。`,
     });
     return {
       steps: isRelated ? [] : [await stepOf(WORDS.declare, facility.declareRelated.populateTransaction(leaseId))],
