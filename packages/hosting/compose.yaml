@@ -1,4 +1,5 @@
 # Four oracles, the keeper, the API and their PostgreSQL on one machine (docs/guide/running/hosting.md).
+# All four archives lie on this machine's disk, or in the one store of ARCHIVE_URL. Keep a backup elsewhere.
 name: rackbond
 
 x-program: &program
@@ -17,12 +18,14 @@ x-server: &server
   depends_on:
     databases: { condition: service_completed_successfully }
 
-x-oracle-settings: &oracle-settings
-  RACKBOND_PEERS: &peers http://oracle-0:3000,http://oracle-1:3000,http://oracle-2:3000,http://oracle-3:3000
+x-oracle-settings: &oracle-settings # The peer ports are not published, so only the containers reach them.
+  RACKBOND_PEER_PORT: "3001"
+  RACKBOND_PEERS: http://oracle-0:3001,http://oracle-1:3001,http://oracle-2:3001,http://oracle-3:3001
   RACKBOND_REPORT_KEY: keystore:/dev/shm/rackbond/report.json
   RACKBOND_GAS_KEY: keystore:/dev/shm/rackbond/gas.json
+  RACKBOND_ARCHIVE_REGION: ${ARCHIVE_REGION:-us-east-1}
   RACKBOND_ARCHIVE_KEY_FILE: /dev/shm/rackbond/archive
-  RACKBOND_PROXIES: "1"
+  RACKBOND_PROXIES: ${PROXIES:-1}
 
 x-replica: &replica
   <<: *server
@@ -31,9 +34,9 @@ x-replica: &replica
   tmpfs: [/tmp, "/var/lib/rackbond/data:uid=1000"]
 
 x-intake-settings: &intake-settings
-  RACKBOND_PEERS: *peers
+  RACKBOND_PEERS: http://oracle-0:3000,http://oracle-1:3000,http://oracle-2:3000,http://oracle-3:3000
   RACKBOND_FILES: /var/lib/rackbond/data/files
-  RACKBOND_PROXIES: "1"
+  RACKBOND_PROXIES: ${PROXIES:-1}
 
 services:
   oracle-0:
@@ -119,9 +122,10 @@ services:
       RACKBOND_RPC_URL: ${API_RPC_URL:?set it in .env}
       RACKBOND_PUBLIC_URL: ${PUBLIC_URL:?set it in .env}
       RACKBOND_SESSION_KEY_FILE: /dev/shm/rackbond/session
-      RACKBOND_PROXIES: "1"
+      RACKBOND_PROXIES: ${PROXIES:-1}
       DATABASE_URL: postgres://api@postgres/api
       RACKBOND_ARCHIVE: ${ARCHIVE_URL:-/var/lib/rackbond/files/archive}${ARCHIVE_URL:+-oracle-0}
+      RACKBOND_ARCHIVE_REGION: ${ARCHIVE_REGION:-us-east-1}
       RACKBOND_ARCHIVE_KEY_FILE: /dev/shm/rackbond/archive
     volumes:
       - ./deployment:/etc/rackbond:ro
@@ -190,6 +194,7 @@ services:
     ports: ["127.0.0.1:3020:3020", "127.0.0.1:3030-3033:3030-3033"]
     volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro"]
 
+  # Its one volume holds the archives of all four oracles, so they are lost together.
   # Only its S3 server is open to the other containers.
   # Each bucket takes seven volumes at once, and by default SeaweedFS has eight in all.
   objects:

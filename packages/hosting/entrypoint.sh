@@ -15,4 +15,12 @@ for secret in /run/secrets/rackbond/*; do
   if [ -f "$secret" ]; then install -m 0600 "$secret" /dev/shm/rackbond/; fi
 done
 
+# A temporary key of the archive is renewed in the mounted secret, so its copy follows while the program runs.
+if [ -f /run/secrets/rackbond/archive ]; then
+  while sleep 30 && kill -0 $$; do
+    install -m 0600 /run/secrets/rackbond/archive /dev/shm/rackbond/archive.new &&
+      mv /dev/shm/rackbond/archive.new /dev/shm/rackbond/archive
+  done 9>&- >/dev/null 2>&1 &
+fi
+
 exec rackbond "$@"

@@ -70,6 +70,7 @@ interface Pod {
   containers: [
     {
       args: string[];
+      livenessProbe?: { httpGet: { port: string } };
       env: { name: string; value?: string; valueFrom?: { secretKeyRef: { key: string } } }[];
       volumeMounts: { name: string; mountPath: string; readOnly?: boolean }[];
     },
@@ -84,7 +85,14 @@ interface Pod {
 interface Manifest {
   kind: string;
   metadata: { name: string; annotations?: Record<string, string> };
-  spec: { replicas?: number; accessModes?: string[]; template: { spec: Pod } };
+  spec: {
+    replicas?: number;
+    maxUnavailable?: number;
+    selector?: object;
+    strategy?: { type: string };
+    accessModes?: string[];
+    template: { spec: Pod };
+  };
 }
 
 export function manifestsOf(...args: string[]): Manifest[] {

@@ -9,9 +9,11 @@ import { CHAOS_FACTORS, seatPostgres, type PostgresSeat } from "../../scripts/ch
 import { openClosing } from "../../server/base/closing.ts";
 import { loadConfig } from "../../server/base/config.ts";
 import { messageOf } from "../../server/base/failure.ts";
+import { freePort } from "../../server/base/freePort.ts";
 import { methodologyText } from "../../server/protocol/telemetry/methodology.ts";
 import { openStore } from "../../server/store/store.ts";
 import { launch, type Running } from "../../world/launch.ts";
+import { until } from "../../world/until.ts";
 import { needs } from "../needs.ts";
 import { startWorld, type RunningWorld } from "../worlds/withProgram.ts";
 import { PROGRAM, untilReady } from "../worlds/commands.ts";
@@ -42,7 +44,7 @@ describe("hosting", function () {
   after(() => closing.close());
 
   /** Makes a container's mounts below a folder, and returns what starts its entry point there, with addresses on loopback. */
-  function unpack({ args, env, mounts }: Container): () => Running {
+  function unpack({ args, env, mounts }: Container, peerPort: number): () => Running {
     const root = mkdtempSync(join(world.folder, "root-"));
     const below = (text: string) =>
       text.replace(/\/(etc|dev\/shm|var\/lib|run\/secrets)\/rackbond/g, (path) => root + path);
@@ -63,6 +65,7 @@ describe("hosting", function () {
     database.password = "";
     const local: Record<string, string> = {
       RACKBOND_HOST: "127.0.0.1",
+      RACKBOND_PEER_PORT: String(peerPort),
       RACKBOND_PEERS: world.rpcUrl,
       DATABASE_URL: database.href,
     };
@@ -84,8 +87,9 @@ describe("hosting", function () {
       before(() => (containers = containersOf(world.rpcUrl)));
       const running = (verb: string) => containers.filter(({ args }) => args[0] === verb);
 
-      it("sets production mode, and names the oracles in their order", () => {
-        const peers = running("oracle").map(({ name, env }) => `http://${name}:${loadConfig(env).port}`);
+      it("sets production mode, and names the peer ports in their order", () => {
+        const suffix = title === "the chart" ? "-peers" : "";
+        const peers = running("oracle").map(({ name, env }) => `http://${name}${suffix}:${loadConfig(env).peerPort}`);
         expect(containers.map(({ env }) => loadConfig(env).mode)).to.deep.equal(Array(6).fill("production"));
         for (const { env } of running("oracle")) expect(loadConfig(env).peerUrls).to.equal(peers.join());
         expect(RECIPE).to.contain(`EXPOSE ${loadConfig({}).port}\n`);
@@ -105,10 +109,11 @@ describe("hosting", function () {
 
       for (const verb of ["oracle", "keeper", "api"])
         it(`starts the ${verb}, but not twice, and stops it in order`, async () => {
-          const start = unpack(running(verb)[0]!);
+          const start = unpack(running(verb)[0]!, await freePort());
           const first = start();
           const place = await first.ready();
           if (verb !== "keeper") await untilReady(place);
+          if (verb === "oracle") expect((await fetch(`${place}/peer/v1/inventory/1`)).status).to.equal(403);
           expect(await start().ready().catch(messageOf)).to.contain("another container uses the volume");
           expect((await first.stop()).code).to.equal(0);
         });
@@ -116,19 +121,25 @@ describe("hosting", function () {
 
   it("has replicas and an object store in both forms, and gives intakes no key", () => {
     const url = "https://s3.example/own";
-    const values = ["--set", `intake.replicas=2,api.replicas=3,archive.url=${url}`];
+    const values = ["--set", `intake.replicas=2,api.replicas=3,archive.url=${url},archive.region=eu-west-1,proxies=2`];
     for (const all of [
-      composeContainers(world.rpcUrl, { COMPOSE_PROFILES: "replicas,objects", ARCHIVE_URL: url }),
+      composeContainers(world.rpcUrl, {
+        COMPOSE_PROFILES: "replicas,objects",
+        ARCHIVE_URL: url,
+        ARCHIVE_REGION: "eu-west-1",
+        PROXIES: "2",
+      }),
       chartContainers(world.rpcUrl, ...values),
     ]) {
       const running = (verb: string) => all.filter(({ args }) => args[0] === verb);
       expect(running("intake")).to.have.length(4);
       for (const { env, mounts } of running("intake")) {
         expect(loadConfig(env).reportKey).to.equal(undefined);
+        expect(loadConfig(env).peerUrls).to.match(/^(http:[^,]+:3000,?){4}$/);
         expect((mounts.get(SECRETS) ?? mounts.get(`${SECRETS}/pgpass`))!.source).to.match(/(^|\/)pgpass$/);
       }
       for (const { env } of [running("oracle")[0]!, ...running("api")])
-        expect(env["RACKBOND_ARCHIVE"]).to.equal(`${url}-oracle-0`);
+        expect(loadConfig(env)).to.include({ archive: `${url}-oracle-0`, archiveRegion: "eu-west-1", proxyCount: 2 });
     }
     expect(
       manifestsOf(...values)
@@ -170,6 +181,23 @@ describe("hosting", function () {
     expect(other.stderr).to.contain("permission denied for database");
   });
 
+  it("keeps the private copy of the archive's key up to date", async () => {
+    const root = mkdtempSync(join(world.folder, "root-"));
+    const write = (name: string, text: string) => writeFileSync(join(root, name), text, { mode: 0o700 });
+    mkdirSync(join(root, "secrets"));
+    write("secrets/archive", "first");
+    write("rackbond", "#!/bin/sh\necho started\nexec sleep 600\n");
+    const script = readFileSync(`${HOSTING}/entrypoint.sh`, "utf8").replace("sleep 30", "sleep 0.1");
+    write("entrypoint.sh", script.replaceAll(SECRETS, "secrets").replaceAll("/dev/shm/rackbond", "copies"));
+    const variables = { RACKBOND_DATA: root, PATH: [root, process.env["PATH"]].join(delimiter) };
+    const service = launch(["sh", "entrypoint.sh"], { folder: root, variables });
+    closing.add(service.stop);
+    await service.ready(/started/);
+    write("secrets/archive", "second");
+    await until(() => readFileSync(join(root, "copies/archive"), "utf8") === "second", "the new key");
+    await service.stop();
+  });
+
   describe("the chart's values", () => {
     const oracles = (...list: object[]) => ["--set-json", `oracles=${JSON.stringify(list)}`];
     const other = { url: "https://other.example" };
@@ -200,7 +228,32 @@ describe("hosting", function () {
       const own = { secret: "own", settings: { RACKBOND_INGEST_BYTES: 100_000_000 } };
       const [oracle] = chartContainers(world.rpcUrl, ...oracles(other, own, other, other));
       const { peerUrls, ingestBytes } = loadConfig(oracle!.env);
-      expect([peerUrls!.split(",")[1], ingestBytes]).to.deep.equal(["http://rackbond-own:3000", 100_000_000]);
+      expect([peerUrls!.split(",")[1], ingestBytes]).to.deep.equal(["http://rackbond-own-peers:3001", 100_000_000]);
+    });
+
+    it("keep the relay on only while another party has no peer port, or if told to", () => {
+      const moved = { ...other, peerUrl: "https://peers.other.example" };
+      const configOf = (last: object, ...args: string[]) =>
+        loadConfig(chartContainers(world.rpcUrl, ...oracles({ secret: "own" }, moved, moved, last), ...args)[0]!.env);
+      const configs = [
+        configOf(other),
+        configOf(moved),
+        configOf(moved, "--set", "oracle.settings.RACKBOND_PEER_RELAY=on"),
+      ];
+      expect(configs.map(({ peerRelay }) => peerRelay)).to.deep.equal(["on", "off", "on"]);
+      expect(configs[0]!.peerUrls).to.contain(`${moved.peerUrl},${other.url}`);
+    });
+
+    it("drain one oracle at a time, probe it at its peer port, and roll only programs without a key", () => {
+      const all = manifestsOf();
+      const specOf = (kind: string, name: string) =>
+        all.find((one) => one.kind === kind && one.metadata.name === `rackbond-${name}`)!.spec;
+      const { maxUnavailable, selector } = specOf("PodDisruptionBudget", "oracle-0");
+      expect([maxUnavailable, JSON.stringify(selector).match(/rackbond-oracle-\d/g)!.length]).to.deep.equal([1, 4]);
+      const specs = ["oracle-0", "keeper", "api"].map((name) => specOf("Deployment", name));
+      expect(specs.map(({ strategy }) => strategy!.type)).to.deep.equal(["Recreate", "Recreate", "RollingUpdate"]);
+      const probed = specs.map(({ template }) => template.spec.containers[0].livenessProbe?.httpGet.port);
+      expect(probed).to.deep.equal(["peers", undefined, "http"]);
     });
 
     it("are refused with one key twice, or without all signers", () => {

@@ -7,9 +7,12 @@ imagePullSecrets: []
 deploymentConfigMap: rackbond-deployment
 # A class of a CSI driver; empty for the cluster's default.
 storageClass: ""
+# The addresses that your proxies append to X-Forwarded-For: 1 for most, 2 for Google's load balancer.
+proxies: 1
 
 # All oracles, in the order of the signers on-chain. One with a `secret` runs here, and its volumes are named after that
-# Secret. One with a `url` is somebody else's. Each may have `settings` of its own.
+# Secret. It may have `settings` of its own. Somebody else's has the `url` of its public port and the `peerUrl` of its
+# peer port. While one lacks a `peerUrl`, as version 0.3.0 does, RACKBOND_PEER_RELAY is on.
 oracles:
   - secret: oracle-0
   - secret: oracle-1
@@ -22,11 +25,10 @@ oracle:
   apartBy: kubernetes.io/hostname
   dataSize: 2Gi
   filesSize: 20Gi
-  resources: { requests: { cpu: 250m, memory: 512Mi } }
+  resources: { requests: { cpu: 250m, memory: 768Mi } }
   settings:
     RACKBOND_REPORT_KEY: keystore:/dev/shm/rackbond/report.json
     RACKBOND_GAS_KEY: keystore:/dev/shm/rackbond/gas.json
-    RACKBOND_PROXIES: "1"
 
 # Processes that take readings, for each oracle that runs here. They get its database, and none of its keys.
 intake:
@@ -34,14 +36,14 @@ intake:
   resources: { requests: { cpu: 500m, memory: 512Mi } }
   settings:
     RACKBOND_FILES: /var/lib/rackbond/data/files
-    RACKBOND_PROXIES: "1"
 
 # An S3 store. With https://s3.example/rackbond, the bucket of oracle-0 is rackbond-oracle-0. Empty: the volume of files.
 archive:
   url: ""
   region: us-east-1
 
-# An S3 store in the cluster, instead of archive.url: one SeaweedFS on one volume. Its Secret holds s3.json.
+# An S3 store in the cluster, instead of archive.url: one SeaweedFS, whose Secret holds s3.json. It keeps the archives
+# of all oracles on one volume, so they are one copy and are lost together. That suits a testnet only.
 objects:
   enabled: false
   image: docker.io/chrislusf/seaweedfs:4.18
@@ -66,4 +68,3 @@ api:
   resources: { requests: { cpu: 250m, memory: 512Mi } }
   settings:
     RACKBOND_SESSION_KEY_FILE: /dev/shm/rackbond/session
-    RACKBOND_PROXIES: "1"

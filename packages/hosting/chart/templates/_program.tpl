@@ -14,6 +14,7 @@ mount the data volume. So neither a second release nor a second replica runs the
   {{- $archive = dict "RACKBOND_ARCHIVE" (printf "%s-%s" $archiveUrl .filesOf) "RACKBOND_ARCHIVE_REGION" $values.archive.region "RACKBOND_ARCHIVE_KEY_FILE" "/dev/shm/rackbond/archive" }}
 {{- end }}
 {{- $serves := ne .verb "keeper" }}
+{{- $proxies := ternary (dict "RACKBOND_PROXIES" (dig "proxies" 1 $values.AsMap)) (dict) $serves }}
 {{- if $hasKey }}
   {{- include "rackbond.volume" (dict "root" .root "name" (print $name "-data") "mode" "ReadWriteOncePod" "size" $own.dataSize) }}
 {{- end }}
@@ -30,6 +31,21 @@ spec:
   selector: { app.kubernetes.io/instance: {{ quote $name }} }
   ports: [{ name: http, port: 3000 }]
 {{- end }}
+{{- if eq .verb "oracle" }}
+---
+# A Service of its own, so that publishing the other one does not publish the vote.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ print $name "-peers" | quote }}
+spec:
+  selector: { app.kubernetes.io/instance: {{ quote $name }} }
+  publishNotReadyAddresses: true
+  ports: [{ name: peers, port: 3001 }]
+{{- end }}
+{{- if not $hasKey }}
+  {{- include "rackbond.budget" (dict "names" (list $name) "count" 1) }}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -37,7 +53,7 @@ metadata:
   name: {{ quote $name }}
 spec:
   replicas: {{ ternary 1 $own.replicas $hasKey }}
-  strategy: { type: Recreate }
+  strategy: { type: {{ ternary "Recreate" "RollingUpdate" $hasKey }} }
   selector:
     matchLabels: { app.kubernetes.io/instance: {{ quote $name }} }
   template:
@@ -92,16 +108,31 @@ spec:
             - name: DATABASE_URL
               valueFrom: { secretKeyRef: { name: {{ quote .secret }}, key: database-url } }
             {{- end }}
-            {{- range $setting, $value := merge (dict) .settings $own.settings $archive }}
+            {{- range $setting, $value := merge (dict) .settings $own.settings $archive $proxies }}
             - name: {{ quote $setting }}
               value: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }}
             {{- end }}
           {{- if $serves }}
-          ports: [{ name: http, containerPort: 3000 }]
-          # An oracle that is behind must still hear its peers. No probe restarts a pod: a first start may read for hours.
+          ports:
+            - { name: http, containerPort: 3000 }
+            {{- if $hasKey }}
+            - { name: peers, containerPort: 3001 }
+            {{- end }}
+          {{- $probed := ternary "peers" "http" $hasKey }}
+          # An oracle is probed at its peer port, so that the public cannot have it restarted.
           readinessProbe:
-            httpGet: { port: http, path: {{ ternary "/health" "/ready" $hasKey }} }
+            httpGet: { port: {{ $probed }}, path: {{ ternary "/health" "/ready" $hasKey }} }
             timeoutSeconds: 5
+          # A start may migrate the database, or wait for it, for up to a day.
+          startupProbe:
+            httpGet: { port: {{ $probed }}, path: /health }
+            timeoutSeconds: 5
+            failureThreshold: 8640
+          livenessProbe:
+            httpGet: { port: {{ $probed }}, path: /health }
+            periodSeconds: 30
+            timeoutSeconds: 20
+            failureThreshold: 10
           {{- end }}
           volumeMounts:
             - { name: deployment, mountPath: /etc/rackbond, readOnly: true }

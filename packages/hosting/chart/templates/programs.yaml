@@ -1,9 +1,20 @@
 {{- $peers := list }}
 {{- $secrets := list }}
+{{- $names := list }}
+{{- $publicUrls := list }}
+{{- $relay := "off" }}
 {{- range .Values.oracles }}
-  {{- if eq (empty .secret) (empty .url) }}{{ fail "each of oracles needs either a secret or a url" }}{{ end }}
-  {{- $peers = append $peers (.url | default (printf "http://rackbond-%s:3000" .secret)) }}
-  {{- if .secret }}{{ $secrets = append $secrets .secret }}{{ end }}
+  {{- if eq (empty .secret) (empty (or .url .peerUrl)) }}{{ fail "each of oracles needs either a secret, or a url and a peerUrl" }}{{ end }}
+  {{- if .secret }}
+    {{- $secrets = append $secrets .secret }}
+    {{- $names = append $names (print "rackbond-" .secret) }}
+    {{- $peers = append $peers (printf "http://rackbond-%s-peers:3001" .secret) }}
+    {{- $publicUrls = append $publicUrls (printf "http://rackbond-%s:3000" .secret) }}
+  {{- else }}
+    {{- $peers = append $peers (.peerUrl | default .url) }}
+    {{- $publicUrls = append $publicUrls .url | compact }}
+    {{- if not .peerUrl }}{{ $relay = "on" }}{{ end }}
+  {{- end }}
 {{- end }}
 {{- if ne (mod (len $peers) 3) 1 }}{{ fail "oracles must list all 3f+1 signers: 4, 7, 10 …" }}{{ end }}
 {{- $all := concat $secrets (list .Values.keeper.secret .Values.api.secret) }}
@@ -11,13 +22,17 @@
 
 {{- range .Values.oracles }}
   {{- if .secret }}
-    {{- $settings := merge (dict "RACKBOND_PEERS" (join "," $peers)) (.settings | default dict) }}
+    {{- $settings := merge (dict "RACKBOND_PEERS" (join "," $peers) "RACKBOND_PEER_PORT" "3001") (.settings | default dict) (pick $.Values.oracle.settings "RACKBOND_PEER_RELAY") (dict "RACKBOND_PEER_RELAY" $relay) }}
     {{- include "rackbond.program" (dict "root" $ "verb" "oracle" "secret" .secret "filesOf" .secret "settings" $settings) }}
     {{- if $.Values.intake.replicas }}
-      {{- $shared := omit (merge (dict) $settings $.Values.intake.settings $.Values.oracle.settings) "RACKBOND_REPORT_KEY" "RACKBOND_GAS_KEY" "RACKBOND_FILES" }}
+      {{- $shared := omit (merge (dict "RACKBOND_PEERS" (join "," $publicUrls)) $settings $.Values.intake.settings $.Values.oracle.settings) "RACKBOND_REPORT_KEY" "RACKBOND_GAS_KEY" "RACKBOND_FILES" "RACKBOND_PEER_PORT" "RACKBOND_PEER_RELAY" }}
       {{- include "rackbond.program" (dict "root" $ "verb" "intake" "secret" .secret "settings" $shared) }}
     {{- end }}
   {{- end }}
+{{- end }}
+
+{{- if $names }}
+  {{- include "rackbond.budget" (dict "names" $names "count" (max 1 (div (len $peers) 3))) }}
 {{- end }}
 
 {{- if .Values.keeper.enabled }}
