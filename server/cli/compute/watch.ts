@@ -251,7 +251,8 @@ export async function watch(
     const { allocationId, stop, nextId = 0n } = placed.allocation;
     const rentalId = rentalIdOf(market, allocationId);
     const isLeft = stop !== undefined || complaints.some((id) => isOfRental(market, placed, id));
-    if (isLeft || placed.series.allocations.has(nextId) || accessOf(placed).untilAt <= market.nowAt) return;
+    const [{ fromAt }, { untilAt }] = [market.origins.get(allocationId) ?? placed.allocation, accessOf(placed)];
+    if (isLeft || placed.series.allocations.has(nextId) || untilAt <= market.nowAt || untilAt <= fromAt) return;
     if ((await guarded("extension", placed, extend(placed, market))) === true) return;
     // After a void, the alert of the early end has named the end of the grace.
     const isGraced = [...market.cuts.values()].some(

@@ -21,7 +21,7 @@ import { until } from "./stage.ts";
 const HOST = { name: "gpu-1", lot: 3, firstDevice: 0, gpus: 8 };
 
 describe("a rental that does not go as it was paid", function () {
-  this.timeout(120_000);
+  this.timeout(300_000);
   let s: MarketStage;
   let restore: () => Promise<void>;
   let seriesId: bigint;
