@@ -4,7 +4,7 @@ import type { Clock } from "../base/clock.ts";
 import { SETTINGS } from "../base/settings.ts";
 import { filedPages, filedReports } from "../chain/telemetryHead.ts";
 import { DAY_SEC } from "../protocol/units.ts";
-import { storesOf, findTop, type ArchivePlace } from "../store/archive/archive.ts";
+import { findTop, storesOf, type ArchivePlace } from "../store/archive/archive.ts";
 import { damageOf, hoursText, listedSets, readHour } from "../store/archive/checking.ts";
 import * as ledger from "../store/archive/ledger.ts";
 import type { LedgerHour } from "../store/archive/ledger.ts";
@@ -76,7 +76,8 @@ export function openArchiveWatch({ db, place, oracleIds, clock, log }: WatchOpti
 
     /** Enters new epochs. Each report commits to all before it, so only the newest ones can have been replaced. */
     async follow(firstEpoch: bigint, lastEpoch: bigint): Promise<void> {
-      let newest = await ledger.newestHour(db, lastEpoch);
+      // A restore may have emptied the ledger while the last turn was adding to it.
+      let newest = (await ledger.hasHour(db, firstEpoch)) ? await ledger.newestHour(db, lastEpoch) : undefined;
       while (newest && (await reportOf(newest)) === undefined) newest = await ledger.newestHour(db, newest.epoch - 1n);
       const fromEpoch = newest === undefined ? firstEpoch : newest.epoch + 1n;
       await ledger.forgetHours(db, fromEpoch);

@@ -43,6 +43,10 @@ async function hoursWhere(db: Db, rest: string, values: unknown[] = []): Promise
   return (await db.query<LedgerHour>(`select ${columns} from archived_hours h where ${rest}`, values)).rows;
 }
 
+export async function hasHour(db: Db, epoch: bigint): Promise<boolean> {
+  return (await hoursWhere(db, "epoch = $1", [epoch])).length > 0;
+}
+
 export function reportedHours(db: Db): Promise<LedgerHour[]> {
   return hoursWhere(db, "state <> 'skipped' order by epoch");
 }

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 
 import { expect } from "chai";
+import { toBeHex } from "ethers";
 
 import { loadConfig } from "../../../server/base/config.ts";
 import { codeOf, messageOf } from "../../../server/base/failure.ts";
@@ -17,6 +18,7 @@ import { copyArchive } from "../../../server/store/archive/copying.ts";
 import { tableKey, topIn, topKey, zipped } from "../../../server/store/archive/layout.ts";
 import { archiveStatusOf, forgetHours } from "../../../server/store/archive/ledger.ts";
 import { removeFile } from "../../../server/store/files.ts";
+import { IS_DEEP } from "../../deep.ts";
 import { serve, type Served } from "../../server/agent/places.ts";
 import { KEPT, retentionBench } from "../../server/archive/bench.ts";
 import { EPOCH, all, damage, domain, filesBelow } from "../../server/archive/hours.ts";
@@ -153,6 +155,7 @@ describe("an archive after an ordinary mishap", function () {
   });
 
   describe("in a bucket", () => {
+    const objects = new Map<string, Buffer>();
     let server: Served;
     let refusalOf: (request: IncomingMessage) => false | [status: number, code: string];
     const writeKey = (text: string) => writeFileSync(join(own.root, "key"), text, { mode: 0o600 });
@@ -163,7 +166,7 @@ describe("an archive after an ordinary mishap", function () {
 
     // The host names the bucket, so every path is a key and only `/` lists. As under Object Lock, a write needs its MD5.
     beforeEach(async () => {
-      const objects = new Map<string, Buffer>();
+      objects.clear();
       refusalOf = () => false;
       const answerOf = (request: IncomingMessage, body: Buffer): Buffer | string | [number, string] => {
         const { pathname, searchParams } = new URL(request.url!, server.url);
@@ -175,7 +178,10 @@ describe("an archive after an ordinary mishap", function () {
         }
         if (key !== "") return objects.get(key) ?? [404, "NoSuchKey"];
         const listed = [...objects.keys()].filter((one) => one.startsWith(searchParams.get("prefix")!));
-        return `<ListBucketResult>${listed.map((one) => `<Key>${one}</Key>`).join("")}</ListBucketResult>`;
+        const end = Number(searchParams.get("continuation-token")) + 1_000;
+        const keys = listed.slice(end - 1_000, end).map((one) => `<Key>${one}</Key>`);
+        const next = end < listed.length ? `<NextContinuationToken>${end}</NextContinuationToken>` : "";
+        return `<ListBucketResult>${keys.join("")}${next}</ListBucketResult>`;
       };
       server = await serve((request, reply) => {
         void request.toArray().then((pieces: Buffer[]) => {
@@ -213,6 +219,30 @@ describe("an archive after an ordinary mishap", function () {
         expect(await saving.then(String, messageOf)).to.contain(remedy);
       }
     });
+
+    if (IS_DEEP)
+      it("compares five years of hours in 132 listings, and lists nothing in the next turn", async () => {
+        const count = 5 * 365 * 24;
+        await file(BigInt(count - 1));
+        await own.store.db.query(
+          `insert into events select block, n + 1, tx_hash, address, contract, name,
+             jsonb_set(jsonb_set(args, '{report,dataHash}', to_jsonb('0x' || lpad(to_hex(n), 64, '0'))),
+               '{report,epoch}', to_jsonb(($1::int8 + n)::text)) || jsonb_build_object('epoch', ($1::int8 + n)::text)
+           from events, generate_series(0, $2::int4 - 2) n`,
+          [EPOCH, count],
+        );
+        for (let n = 1; n < count - 1; n++)
+          for (const key of ["tops/#.json.zst", "devices/#.parquet", "readings/#.parquet"])
+            objects.set(`oracle-0/${key.replace("#", toBeHex(n, 32))}`, Buffer.of());
+        let listingCount = 0;
+        refusalOf = ({ url }) => {
+          if (url!.startsWith("/?")) listingCount++;
+          return false;
+        };
+        expect(await turn(BigInt(count))).to.include({ missingCount: 1 });
+        await turn(BigInt(count));
+        expect(listingCount).to.equal(132);
+      });
 
     it("asks again after SlowDown", async () => {
       let count = 0;
