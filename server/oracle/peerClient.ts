@@ -96,6 +96,9 @@ function overHttp({ url, timeoutMs, tokenFor }: PeerClientOptions): Required<Pee
     try {
       return await attempt();
     } catch (error) {
+      // A public port has no challenge, and serves files to anyone, such as an oracle that is not a signer yet.
+      if (codeOf(error) === "Peer_WrongPort" && request.isFile === true)
+        return await askPeer({ ...request, base, signal });
       if (codeOf(error) !== "Peer_NoToken" || tokenFor === undefined) throw error;
       kept = undefined;
       return await attempt();

@@ -83,7 +83,7 @@ export function supervisePublic(
       env: { ...environmentForOthers(), NODE_COMPILE_CACHE: cache && dirname(cache) },
     });
     let failure: Error | undefined;
-    [child, isListening] = [own.connected ? own : undefined, false];
+    [child, isListening, silentCount] = [own.connected ? own : undefined, false, 0];
     own.on("error", (error) => (failure = error));
     send({ type: "open", opening: { config: { ...config, port }, relay }, state: voter.state() });
     own.on("message", (message: FromPublic) => {
@@ -120,7 +120,7 @@ export function supervisePublic(
       } catch (error) {
         voter.log(`the public process cannot be started; trying again: ${messageOf(error)}`);
       }
-    } else if (isListening && ++silentCount === MAX_SILENT_BEATS) {
+    } else if (++silentCount === MAX_SILENT_BEATS) {
       voter.log("the public process hangs, and is killed");
       child.kill("SIGKILL");
     } else tell();

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { request, type IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
+import { zstdCompressSync } from "node:zlib";
 
 import { expect } from "chai";
 
@@ -78,7 +79,7 @@ describe("a peer's token", () => {
 describe("an oracle's ports", () => {
   const closing = openClosing();
   afterEach(() => closing.close());
-  const files = { find: () => ({ stored: () => Readable.from(["a file"]) }) } as never;
+  const files = { find: () => ({ stored: () => Readable.from([zstdCompressSync("a file\n")]) }) } as never;
 
   /** The inventory of epoch 0 waits for the gate. */
   const start = async (options = {}) => {
@@ -164,6 +165,7 @@ describe("an oracle's ports", () => {
     const url = await publicPort();
     for (const client of [clientOf(url), peerClient({ url, timeoutMs })])
       expect(await client.exchange(BUNDLE).catch(codeOf)).to.equal("Peer_WrongPort");
-    expect(await (await fetch(`${url}/peer/v1/files/readings/${DOMAIN}`)).text()).to.equal("a file");
+    for (const client of [clientOf(url), peerClient({ url, timeoutMs })])
+      expect(await Readable.from((await client.file("readings", DOMAIN))!).toArray()).to.deep.equal(["a file"]);
   });
 });
