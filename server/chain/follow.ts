@@ -22,6 +22,7 @@ import {
   type EventRow,
 } from "./events.ts";
 import type { EventArgs } from "./eventFields.ts";
+import { MAX_FILTER_COUNT } from "./filterParts.ts";
 import { mayHaveLogs, newCountOf, bloomShowsLogs, type RpcHeader, type RpcLog } from "./logs.ts";
 import { pagesOf } from "../base/pages.ts";
 import { isLocalChain } from "./pace.ts";
@@ -215,6 +216,8 @@ export function startFollower(options: FollowOptions): Follower {
     const watched = await watchedNow();
     let events: Event[] = [];
     if (mayHaveLogs(next.rpc, { address: [...watched.keys()] })) {
+      // Several requests may reach several nodes. A range checks each empty answer.
+      if (watched.size > MAX_FILTER_COUNT) return await advance(head, number);
       try {
         events = await eventsOf(watched, { from: number, to: number, hash });
       } catch (error) {
@@ -487,6 +490,6 @@ interface Place {
 function lateNode(block: bigint): Failure {
   return new Failure(
     "Follow_NodeLate",
-    `the chain node does not have block ${block}, which was read before; it is asked again`,
+    `the chain node does not have block ${block}, which was read before; it is asked again; if this lasts, use another node`,
   );
 }

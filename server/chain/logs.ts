@@ -5,6 +5,7 @@ import { toQuantity } from "ethers";
 import { Failure, codeOf } from "../base/failure.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { atMost } from "./atMost.ts";
+import { readInParts } from "./filterParts.ts";
 import { isInformative, isWanted, mayHold, type LogFilter } from "./logsBloom.ts";
 import { openRangeSize } from "./rangeSize.ts";
 import { isLateNode, proposedEnd, type RpcError } from "./rpcError.ts";
@@ -114,7 +115,10 @@ export function openLogs({ ask, startBlock = 0, isLocal = false }: LogOptions): 
       // The pause is random, so that requests which were sent together are repeated apart and reach different nodes.
       if (pauseMs !== undefined) await sleep(pauseMs * (0.5 + Math.random()));
     }
-    throw new Failure("Chain_NodeLate", `the chain node does not have the block ${block} yet; it is asked again later`);
+    throw new Failure(
+      "Chain_NodeLate",
+      `the chain node does not have the block ${block} yet; it is asked again later; if this lasts, use another node`,
+    );
   };
 
   const headerOf = (tag: string): Promise<RpcHeader> =>
@@ -198,7 +202,7 @@ export function openLogs({ ask, startBlock = 0, isLocal = false }: LogOptions): 
       return isChain(found) ? found : undefined;
     });
     const read = await atMost(BLOCKS_AT_ONCE, headers, (header) =>
-      mayHaveLogs(header, filter) ? ofBlock(filter, header.hash, header) : Promise.resolve([]),
+      readInParts(filter, async (part) => (mayHaveLogs(header, part) ? await ofBlock(part, header.hash, header) : [])),
     );
     return read.flat();
   };
@@ -258,7 +262,7 @@ export function openLogs({ ask, startBlock = 0, isLocal = false }: LogOptions): 
       }
     },
     async read({ fromBlock = "latest", toBlock = "latest", blockHash, ...filter }) {
-      if (blockHash !== undefined) return await ofBlock(filter, blockHash);
+      if (blockHash !== undefined) return await readInParts(filter, (part) => ofBlock(part, blockHash));
       const last = await newestHeader(fromBlock === "latest" || toBlock === "latest");
       const numberOf = async (tag: string) => {
         if (tag.startsWith("0x")) return BigInt(tag);
@@ -269,7 +273,7 @@ export function openLogs({ ask, startBlock = 0, isLocal = false }: LogOptions): 
       const from = given < BigInt(startBlock) ? BigInt(startBlock) : given;
       if (from > to) return [];
       const newFrom = BigInt(last.number) - BigInt(await newCountNow(last)) + 1n;
-      const old = from < newFrom ? await inRanges(filter, from, to < newFrom ? to : newFrom - 1n) : [];
+      const old = await readInParts(filter, (part) => inRanges(part, from, to < newFrom ? to : newFrom - 1n));
       return to < newFrom ? old : [...old, ...(await oneByOne(filter, from < newFrom ? newFrom : from, to))];
     },
   };
@@ -306,5 +310,8 @@ function isChain(headers: readonly RpcHeader[]): boolean {
 
 function refusal({ code, message }: RpcError): Failure {
   const reason = `${message ?? "no reason"}${code === undefined ? "" : ` (${code})`}`.slice(0, 300);
-  return new Failure("Chain_LogsRefused", `the chain node refuses to give the events of a block: ${reason}`);
+  return new Failure(
+    "Chain_LogsRefused",
+    `the chain node refuses to give the events of a block: ${reason}; use a node with higher limits`,
+  );
 }

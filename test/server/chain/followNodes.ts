@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import { encodeBytes32String, type JsonRpcProvider } from "ethers";
+import { encodeBytes32String, getAddress, toBeHex, type JsonRpcProvider } from "ethers";
 
 import { startFollower } from "../../../server/chain/follow.ts";
 import { connectChain } from "../../../server/chain/provider.ts";
@@ -56,8 +56,8 @@ describe("the follower behind a public service", () => {
     const args = [siteCount, addresses.registry, "0x5553", encodeBytes32String(`site ${siteCount}`)];
     return chain.mine([eventLog(addresses.registry, "registry", "SiteRegistered", args)]);
   };
-  const follower = () => {
-    const deployment = { chainId: chain.chainId, startBlock: START_BLOCK, addresses } as Deployment;
+  const follower = (more: Partial<Deployment> = {}) => {
+    const deployment = { chainId: chain.chainId, startBlock: START_BLOCK, addresses, ...more } as Deployment;
     return startFollower({ store, provider, deployment });
   };
   /** The blocks of the events that are stored, and the newest block that is. */
@@ -67,6 +67,27 @@ describe("the follower behind a public service", () => {
     return { blocks: rows.map(({ block }) => Number(block)), head: Number(head.rows[0]!.number) };
   };
   const onChain = () => chain.blocks.flatMap(({ number, logs }) => logs.map(() => number));
+
+  it("follows more contracts than one filter may name, in ranges and block by block", async () => {
+    await begin(12);
+    const addressOf = (at: number) => getAddress(toBeHex(at, 20));
+    const vaults = Array.from({ length: 1_000 }, (_, at) => ({ address: addressOf(at), startBlock: START_BLOCK }));
+    const following = follower({ vaults } as Deployment);
+    const mineTransfer = () =>
+      chain.mine([eventLog(addressOf(999), "vault", "Transfer", [addressOf(1), addressOf(2), 1])]);
+    mineSite();
+    mineTransfer();
+    chain.mineEmpty(10);
+    for (const mine of [mineSite, mineTransfer, mineSite]) {
+      mine();
+      await following.turn(12_000);
+    }
+    expect((await stored()).blocks).to.deep.equal(onChain());
+    const searches = service.calls.filter(({ method }) => method === "eth_getLogs");
+    expect(Math.max(...searches.map(({ params }) => (params[0] as { address: string[] }).address.length))).to.equal(
+      1_000,
+    );
+  });
 
   for (const isOldClient of [false, true])
     it(`misses no event when a node behind the balancer is late${isOldClient ? " and answers any hash" : ""}`, async () => {

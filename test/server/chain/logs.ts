@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import type { JsonRpcProvider } from "ethers";
+import { toBeHex, type JsonRpcProvider } from "ethers";
 
 import { connectChain } from "../../../server/chain/provider.ts";
 import type { RpcLog } from "../../../server/chain/logs.ts";
@@ -56,6 +56,20 @@ describe("events from a service as they are", () => {
     await read({ fromBlock: first, toBlock: second });
     const isOurs = (block: string) => chain.blocks[Number(block)]!.logs[0]!.address === REGISTRY;
     expect(service.countOf("eth_getLogs")).to.equal([first!, second!].filter(isOurs).length);
+  });
+
+  it("are all there, once and in order, if a filter has more addresses and topics than a node takes", async () => {
+    const unused = (byteCount: number) => Array.from({ length: 1_000 }, (_, at) => toBeHex(at, byteCount));
+    const address = [REGISTRY, ...unused(20), OTHER, REGISTRY];
+    const topics = [[...unused(32), wanted()[0]!.topics[0]]];
+    const [all, last] = [chain.blocks.slice(50).flatMap(({ logs }) => logs), chain.blocks.at(-1)!];
+    expect(await read({ address, topics, fromBlock: "0x0" })).to.deep.equal(places(all));
+    expect(await read({ address, topics, blockHash: last.hash })).to.deep.equal(places(last.logs));
+    const lengths = service.calls
+      .filter(({ method }) => method === "eth_getLogs")
+      .map(({ params }) => params[0] as { address: string[]; topics: [string[]] })
+      .flatMap((filter) => [filter.address.length, filter.topics[0].length]);
+    expect(Math.max(...lengths)).to.equal(1_000);
   });
 
   const late: Record<string, Partial<RpcService["rules"]>> = {
