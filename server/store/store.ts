@@ -1,5 +1,5 @@
 import pg from "pg";
-import { Failure, messageOf } from "../base/failure.ts";
+import { Failure, codeOf, messageOf } from "../base/failure.ts";
 import type { Db, Lock, Transact } from "./db.ts";
 import { migrate } from "./migrate.ts";
 import { type EmbeddedPostgres, startPostgres } from "./postgres.ts";
@@ -44,6 +44,10 @@ export interface Store {
 const ANSWER_MS = 1_000;
 /** A transaction in which nothing happens for this time is undone. */
 const IDLE_MS = 60_000;
+/** The error of a write on a read-only connection. After a failover, only a new connection reaches the new primary. */
+const READ_ONLY = "25006";
+/** A lock on a server that was demoted excludes nobody on the new primary. */
+const IS_WRITABLE = `current_setting('transaction_read_only') = 'off' "isWritable"`;
 
 /** Opens the store: starts the embedded server if no URL is given, connects, and brings the schema up to date. */
 export async function openStore(options: StoreOptions): Promise<Store> {
@@ -79,6 +83,7 @@ export async function openStore(options: StoreOptions): Promise<Store> {
         await client.query("commit");
         return result;
       } catch (error) {
+        if (codeOf(error) === READ_ONLY) dropped = error as Error;
         await client.query("rollback").catch((failure: unknown) => {
           dropped = failure instanceof Error ? failure : new Error(String(failure));
         });
@@ -102,10 +107,11 @@ export async function openStore(options: StoreOptions): Promise<Store> {
       client.release(error);
     };
     try {
-      const { rows } = await client.query<{ isTaken: boolean }>(
-        'select pg_try_advisory_lock(hashtextextended($1, 0)) "isTaken"',
+      const { rows } = await client.query<{ isTaken: boolean; isWritable: boolean }>(
+        `select pg_try_advisory_lock(hashtextextended($1, 0)) "isTaken", ${IS_WRITABLE}`,
         [name],
       );
+      demandWritable(rows);
       if (rows[0]?.isTaken !== true) {
         release();
         return undefined;
@@ -118,10 +124,13 @@ export async function openStore(options: StoreOptions): Promise<Store> {
     const lock: Lock = {
       async isHeld() {
         if (isReleased || dropped !== undefined) return false;
-        return await client.query("select 1").then(
-          () => dropped === undefined,
-          () => false,
-        );
+        return await client
+          .query<{ isWritable: boolean }>(`select ${IS_WRITABLE}`)
+          .then(({ rows }) => demandWritable(rows))
+          .then(
+            () => dropped === undefined,
+            () => false,
+          );
       },
       async release() {
         if (isReleased) return;
@@ -146,7 +155,11 @@ export async function openStore(options: StoreOptions): Promise<Store> {
   };
   try {
     await ping().catch((error: unknown) => {
-      throw new Failure("Store_Unreachable", `the database does not answer: ${messageOf(error)}`, { cause: error });
+      throw new Failure(
+        "Store_Unreachable",
+        `the database does not answer: ${messageOf(error)}; check that it runs, and DATABASE_URL`,
+        { cause: error },
+      );
     });
     if (remote !== undefined) await demandSessions(remote);
     // A migration may take long on a large database.
@@ -162,6 +175,11 @@ export async function openStore(options: StoreOptions): Promise<Store> {
     throw error;
   }
   return { db: pool, transaction, tryLock, embedded, ping, close };
+}
+
+function demandWritable([row]: readonly { isWritable: boolean }[]): void {
+  if (row?.isWritable !== true)
+    throw new Failure("Store_Unreachable", "the database is read-only; its address must lead to the primary server");
 }
 
 /**
