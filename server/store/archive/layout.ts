@@ -111,10 +111,8 @@ export function tableKey(table: "devices" | "readings", { epoch, dataHash }: Pic
 }
 
 /** Compresses with a checksum, so that damage is noticed also when only a part of a file is read. */
-export function zipped(bytes: Uint8Array | string, windowLog = 0): Buffer {
-  return zstdCompressSync(bytes, {
-    params: { [constants.ZSTD_c_checksumFlag]: 1, [constants.ZSTD_c_windowLog]: windowLog },
-  });
+export function zipped(bytes: Uint8Array | string): Buffer {
+  return zstdCompressSync(bytes, { params: { [constants.ZSTD_c_checksumFlag]: 1 } });
 }
 
 export function unzipped(bytes: Uint8Array): Buffer {

@@ -42,9 +42,7 @@ export async function parquetOf<Of extends Table>(table: Of, values: Columns<Of>
   }));
   const writer = new ByteWriter();
   const schema = [{ name: "root", num_children: columns.length }, ...elements];
-  // A block of zstd then has the same byte of all values of a group, and gets a code table of its own.
-  const ZSTD = (bytes: Uint8Array) => zipped(bytes, Math.log2(table.groupCount));
-  const file = new ParquetWriter({ writer, schema, codec: "ZSTD", compressors: { ZSTD } });
+  const file = new ParquetWriter({ writer, schema, codec: "ZSTD", compressors: { ZSTD: zipped } });
   for (let start = 0; start < rows.length; start += table.groupCount) {
     const group = [...rows.subarray(start, start + table.groupCount)];
     const columnData = columns.map(([name, type]) => {
@@ -62,8 +60,9 @@ export async function parquetOf<Of extends Table>(table: Of, values: Columns<Of>
   return Buffer.from(writer.getBuffer());
 }
 
-function encodingOf(type: ColumnType): "PLAIN" | "DELTA_BINARY_PACKED" | "BYTE_STREAM_SPLIT" {
-  return isBytes(type) ? "PLAIN" : type === "rising" ? "DELTA_BINARY_PACKED" : "BYTE_STREAM_SPLIT";
+/** `BYTE_STREAM_SPLIT`, which older archives have, is smaller. But DuckDB 1.x and Spark refuse it for integers. */
+function encodingOf(type: ColumnType): "PLAIN" | "DELTA_BINARY_PACKED" {
+  return isBytes(type) || type === "u32" ? "PLAIN" : "DELTA_BINARY_PACKED";
 }
 
 /** Returns a function that reads one row group of a file. */
