@@ -1,4 +1,4 @@
-import { Transform } from "node:stream";
+import { Transform, type Readable } from "node:stream";
 
 import { RetryLater } from "../base/retryLater.ts";
 import { clientOf, type Api } from "./http.ts";
@@ -20,7 +20,7 @@ type Body = Transform & { receivedEncodedLength: number };
 interface Share {
   bytes: number;
   /** Each body, and what ends its request. */
-  readonly bodies: Map<Body, () => void>;
+  readonly bodies: Map<Readable, () => void>;
 }
 
 /** The memory that a chunk takes, however short it is. */
@@ -49,13 +49,35 @@ export function bodyBudget(app: Api, limitBytes: number): void {
       return;
     }
     const ip = clientOf(request);
-    const share = shares.get(ip) ?? { bytes: 0, bodies: new Map<Body, () => void>() };
+    const share = shares.get(ip) ?? { bytes: 0, bodies: new Map<Readable, () => void>() };
     let [heldBytes, chunkCount] = [0, 0];
     const hold = (bytes: number) => {
       share.bytes += bytes - heldBytes;
       allBytes += bytes - heldBytes;
       heldBytes = bytes;
     };
+    const forget = (held: Readable) => {
+      if (!share.bodies.delete(held)) return false;
+      hold(0);
+      if (share.bodies.size === 0) shares.delete(ip);
+      return true;
+    };
+    shares.set(ip, share);
+
+    // Most bodies arrive whole with their headers. While there is room, they need no stream that counts them.
+    const wholeBytes = Math.max(payload.readableLength, CHUNK_BYTES);
+    const isWhole = payload.readableLength === Number(request.headers["content-length"]);
+    if (isWhole && allBytes + wholeBytes <= limitBytes / 2) {
+      hold(wholeBytes);
+      share.bodies.set(payload, () => {
+        request.socket.destroy();
+        forget(payload);
+      });
+      reply.raw.once("close", () => forget(payload));
+      next(null, payload);
+      return;
+    }
+
     const counting = new Transform({
       transform(chunk: Buffer, _encoding, done) {
         body.receivedEncodedLength += chunk.length;
@@ -67,15 +89,12 @@ export function bodyBudget(app: Api, limitBytes: number): void {
     });
     const body: Body = Object.assign(counting, { receivedEncodedLength: 0 });
     const release = () => {
-      if (!share.bodies.delete(body)) return;
-      hold(0);
-      if (share.bodies.size === 0) shares.delete(ip);
+      if (!forget(body)) return;
       // The rest of a refused body is thrown away, so that the connection can carry the next request.
       payload.unpipe(body);
       payload.resume();
       body.destroy();
     };
-    shares.set(ip, share);
     share.bodies.set(body, () => {
       // Only the parser can still answer for a body.
       if (body.writableEnded) request.socket.destroy();

@@ -8,7 +8,7 @@ const der = new Uint8Array(2 + 2 * (3 + NUMBER_BYTES));
  * Whether 64 bytes r ‖ s are a key's ECDSA signature of a message, with SHA-256. Node gets them as DER, and the key
  * without options: with `dsaEncoding: "ieee-p1363"`, a verification takes about two thirds longer.
  */
-export function verifyP256(key: KeyObject, message: Uint8Array, signature: Uint8Array): boolean {
+export function verifyP256(key: KeyObject | string, message: Uint8Array, signature: Uint8Array): boolean {
   if (signature.length !== 2 * NUMBER_BYTES) return false;
   let end = 2;
   for (const until of [NUMBER_BYTES, 2 * NUMBER_BYTES]) {

@@ -92,11 +92,18 @@ export function lotAt({ lotIds, lotFigures }: Roster, place: number): Lot {
   };
 }
 
-/** The public key of the node at an index of the roster. */
-export function keyAt({ points }: Roster, place: number): KeyObject {
-  const text = (from: number) => Buffer.from(points.subarray(from, from + 32)).toString("base64url");
-  const [x, y] = [text(64 * place), text(64 * place + 32)];
-  return createPublicKey({ format: "jwk", key: { kty: "EC", crv: "P-256", x, y } });
+/** What precedes the coordinates in the SubjectPublicKeyInfo of a P-256 key, in base64 (RFC 5480). */
+const KEY_PREFIX = "MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAE";
+
+/** The public key of the node at an index of the roster, as PEM. Node reads that in half the time of a JWK. */
+export function pemAt({ points }: Roster, place: number): string {
+  const text = KEY_PREFIX + Buffer.from(points.buffer, points.byteOffset + 64 * place, 64).toString("base64");
+  return `-----BEGIN PUBLIC KEY-----\n${text.slice(0, 64)}\n${text.slice(64)}\n-----END PUBLIC KEY-----\n`;
+}
+
+/** The same key as an object, for repeated use. */
+export function keyAt(roster: Roster, place: number): KeyObject {
+  return createPublicKey(pemAt(roster, place));
 }
 
 /** Whether a lot's device at an index belongs to the node and has the id that is in `packed` from `idAt` on. */

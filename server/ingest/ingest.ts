@@ -1,3 +1,5 @@
+import { setTimeout as sleep } from "node:timers/promises";
+
 import { RetryLater } from "../base/retryLater.ts";
 import { messageOf } from "../base/failure.ts";
 import { insertPacked, type Outcome, type UndatedRow } from "../store/queries.ts";
@@ -66,6 +68,8 @@ export interface Ingest {
 export const QUEUE_LIMITS: QueueLimits = { waitingBytes: 64 * 1024 * 1024, batchesPerAddress: 64 };
 /** Waiting batches are stored together, up to this many rows in one transaction. */
 const GROUP_COUNT = 4_000;
+/** A single reading waits this long for the others that are being verified, so that they share its commit. */
+const COMMIT_DELAY_MS = 10;
 /** An address may have one more batch under way for this many nodes behind it. */
 const NODES_PER_BATCH = 4;
 /** A full queue still admits an address that holds at most this part of an equal share. */
@@ -96,6 +100,7 @@ export function startIngest(options: IngestOptions): Ingest {
   // Waiting batches are stored with one commit. While the database does not answer, no readings are accepted, and the
   // pauses between attempts grow.
   const waiting: Waiting[] = [];
+  let openCount = 0;
   let isWriting = false;
   let downUntilMs = 0;
   let downCount = 0;
@@ -103,6 +108,7 @@ export function startIngest(options: IngestOptions): Ingest {
   const write = async (): Promise<void> => {
     if (isWriting) return;
     isWriting = true;
+    if (openCount > 1 && waiting[0]?.rows.length === 1) await sleep(COMMIT_DELAY_MS);
     while (waiting.length > 0) {
       let count = 0;
       const group: Waiting[] = [];
@@ -186,6 +192,7 @@ export function startIngest(options: IngestOptions): Ingest {
     figures.waitingBytes += bytes.length;
     const own = inFlight.get(from) ?? { count: 0, bytes: 0 };
     inFlight.set(from, own);
+    openCount++;
     own.count++;
     own.bytes += bytes.length;
     try {
@@ -221,6 +228,7 @@ export function startIngest(options: IngestOptions): Ingest {
       return await keep(answer, from);
     } finally {
       figures.waitingBytes -= bytes.length;
+      openCount--;
       own.bytes -= bytes.length;
       if (--own.count === 0) inFlight.delete(from);
     }

@@ -6,8 +6,9 @@ import type { Roster } from "../chain/roster.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { Refusal, type RefusalFacts } from "../protocol/refusal.ts";
 import type { BatchForm } from "./sinks.ts";
-import type { Sender } from "./timeShares.ts";
+import { openTimeShares, type Sender } from "./timeShares.ts";
 import { textsOf } from "./batch.ts";
+import { SEALED_FORM } from "../protocol/telemetry/packed.ts";
 import type { Window } from "../protocol/telemetry/rules.ts";
 import { ReadingVerifier } from "./verifyReading.ts";
 
@@ -66,13 +67,7 @@ function attempt<T>(work: () => T): T | RefusedText {
   }
 }
 
-/** Checks all readings of a batch. */
-export function verifyBatch(verifier: ReadingVerifier, roster: Roster, job: BatchJob): BatchAnswer {
-  const steps = verifyInSteps(verifier, roster, job);
-  for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
-}
-
-/** The same, with one reading in each step. */
+/** Checks all readings of a batch, one in each step. */
 export function* verifyInSteps(verifier: ReadingVerifier, roster: Roster, job: BatchJob): Generator<void, BatchAnswer> {
   const { jobId, domain, window, nowAt, failureCount, bytes, isSealingAllowed = false } = job;
   const failed = { count: 0 };
@@ -141,22 +136,36 @@ const KEPT_ROSTERS = 8;
 /** The memory limit of a thread. If it needs more, it got a batch that should not have been accepted. */
 const THREAD_HEAP_MB = 512;
 
+/** The size of a usual host's reading as JSON. */
+const LIGHT_BYTES = 4_096;
+
 interface Thread {
-  worker: Worker;
+  readonly worker: Worker;
   readonly jobs: Map<number, { resolve: (answer: BatchAnswer) => void; reject: (error: Error) => void }>;
 }
 
-/** Starts this many threads. With 0, readings are checked on the caller's thread. */
+/** Whether a job is too small to be worth the way to a thread and back. A sealed reading takes ten times as long. */
+function isLight({ bytes, form }: Pick<BatchJob, "bytes" | "form">): boolean {
+  if (bytes.length > LIGHT_BYTES) return false;
+  return form === "packed" ? bytes[0] !== SEALED_FORM : !Buffer.from(bytes).includes('"seal"');
+}
+
+/**
+ * Starts up to this many threads, each when the others are busy, because one takes 40 MiB. Light jobs are checked on the
+ * caller's thread, and with 0 all are.
+ */
 export function openVerifierPool(threadCount: number): VerifierPool {
   const rosters = new Map<number, Roster>();
   const own = new Map<number, ReadingVerifier>();
   let lastId = 0;
   let isStopping = false;
-  const threads: Thread[] = Array.from({ length: threadCount }, () => startThread());
+  const threads = new Set<Thread>();
+  const inTurns = openTimeShares();
 
   function startThread(): Thread {
     const thread: Thread = { worker: newWorker(), jobs: new Map() };
     watch(thread);
+    threads.add(thread);
     return thread;
   }
 
@@ -183,10 +192,7 @@ export function openVerifierPool(threadCount: number): VerifierPool {
         `a thread that verifies readings ended and is started again: ${messageOf(reason ?? "no error was reported")}; if this repeats, check the machine's memory`,
       );
       for (const { reject } of thread.jobs.values()) reject(failure);
-      thread.jobs.clear();
-      if (isStopping) return;
-      thread.worker = newWorker();
-      watch(thread);
+      threads.delete(thread);
     });
   }
 
@@ -203,13 +209,15 @@ export function openVerifierPool(threadCount: number): VerifierPool {
     },
     verify(job) {
       const jobId = ++lastId;
-      const [thread] = threads.toSorted((a, b) => a.jobs.size - b.jobs.size);
-      if (thread === undefined) {
-        const roster = rosters.get(job.rosterId)!;
+      const roster = rosters.get(job.rosterId);
+      if (roster !== undefined && (threadCount === 0 || isStopping || isLight(job))) {
         const verifier = own.get(job.rosterId) ?? new ReadingVerifier(roster);
         own.set(job.rosterId, verifier);
-        return Promise.resolve(verifyBatch(verifier, roster, { ...job, jobId }));
+        return inTurns(verifyInSteps(verifier, roster, { jobId, ...job }), job.sender);
       }
+      const [idlest] = [...threads].sort((a, b) => a.jobs.size - b.jobs.size);
+      const isEnough = idlest !== undefined && (idlest.jobs.size === 0 || threads.size >= threadCount);
+      const thread = isEnough ? idlest : startThread();
       return new Promise((resolve, reject) => {
         thread.jobs.set(jobId, { resolve, reject });
         const bytes = new Uint8Array(job.bytes); // a copy, because sending a view would send its whole buffer
@@ -218,7 +226,7 @@ export function openVerifierPool(threadCount: number): VerifierPool {
     },
     async stop() {
       isStopping = true;
-      await Promise.all(threads.map(({ worker }) => worker.terminate()));
+      await Promise.all([...threads].map(({ worker }) => worker.terminate()));
     },
   };
 }

@@ -3,7 +3,7 @@ import type { KeyObject } from "node:crypto";
 import { LRUCache } from "lru-cache";
 
 import { verifyP256 } from "../base/p256.ts";
-import { isDeviceOf, keyAt, lotAt, searchId, type Roster } from "../chain/roster.ts";
+import { isDeviceOf, keyAt, lotAt, pemAt, searchId, type Roster } from "../chain/roster.ts";
 import { putHex, type Hex } from "../protocol/bytes.ts";
 import type { Lot } from "../protocol/telemetry/lot.ts";
 import { SIGNATURE_BYTES, packReading, packedIdAt, parsePacked } from "../protocol/telemetry/packed.ts";
@@ -111,13 +111,14 @@ export class ReadingVerifier {
     return { node, body, readingHash: hashBytes, signature };
   }
 
-  #keyOf(node: number, { isAlone }: ReadingContext): KeyObject {
+  #keyOf(node: number, { isAlone }: ReadingContext): KeyObject | string {
     const { buffer, byteOffset } = this.#roster.points;
     const point = Buffer.from(buffer, byteOffset + 64 * node, 64).toString("latin1");
     const known = keys.get(point);
     if (known !== undefined) return known;
+    if (isAlone === true) return pemAt(this.#roster, node);
     const key = keyAt(this.#roster, node);
-    if (isAlone !== true) keys.set(point, key);
+    keys.set(point, key);
     return key;
   }
 }

@@ -344,20 +344,43 @@ describe("ingest", () => {
   describe("threads", () => {
     const verifiers = openVerifierPool(1);
     after(() => verifiers.stop());
+    /** Makes a batch large enough for a thread. */
+    const PADDING = " ".repeat(5_000);
+
+    it("start only for a batch that is worth it, and only as many as are busy at once", async () => {
+      let startCount = 0;
+      const count = () => startCount++;
+      process.on("worker", count);
+      const pool = openVerifierPool(2);
+      try {
+        const own = bench.start({ verifiers: pool });
+        const startsAfter = async (...paddings: string[]) => {
+          await Promise.all(paddings.map((padding) => takeLines(own, [bench.line(0), padding])));
+          return startCount;
+        };
+        expect([await startsAfter("", ""), await startsAfter(PADDING), await startsAfter(PADDING)]).to.deep.equal([
+          0, 1, 1,
+        ]);
+        expect(await startsAfter(PADDING, PADDING, PADDING)).to.equal(2);
+      } finally {
+        process.off("worker", count);
+        await pool.stop();
+      }
+    });
 
     it("answer a reading before the long batch with which another address has filled the queue", async () => {
       const flood = Array<string>(5_000).fill(bench.line(0));
       const waitingBytes = Buffer.byteLength(flood.join("\n")) + 1;
       const threaded = bench.start({ verifiers, queue: { waitingBytes, batchesPerAddress: 64 } });
-      await takeLines(threaded, [bench.line(1)]);
-      const both = [takeLines(threaded, flood, STRANGER), takeLines(threaded, [bench.line(2)])];
+      await takeLines(threaded, [bench.line(1), PADDING]);
+      const both = [takeLines(threaded, flood, STRANGER), takeLines(threaded, [bench.line(2), PADDING])];
       expect((await Promise.race(both)).length).to.equal(1);
       await Promise.all(both);
     });
 
     it("judge as the main one does, and one that dies is replaced", async () => {
       const threaded = bench.start({ verifiers });
-      const taken = await takeLines(threaded, [bench.line(0), forged(bench, 1), "{"]);
+      const taken = await takeLines(threaded, [bench.line(0), forged(bench, 1), "{", PADDING]);
       expect(outcomesOf(taken)).to.deep.equal(["inserted", "Reading_BadSignature", "Reading_NotJson"]);
       const lost = verifiers.verify({
         rosterId: 999,
@@ -370,7 +393,7 @@ describe("ingest", () => {
         trustedNodes: new Int32Array(),
       });
       expect(await codeOfFailure(() => lost)).to.equal("Ingest_ThreadLost");
-      expect(outcomesOf(await takeLines(threaded, [bench.line(3)]))).to.deep.equal(["inserted"]);
+      expect(outcomesOf(await takeLines(threaded, [bench.line(3), PADDING]))).to.deep.equal(["inserted"]);
     });
   });
 });

@@ -28,6 +28,6 @@ describe("the keys of nodes", () => {
       await takeLines(ingest, lines.slice(0, count));
       madeCounts.push(making.callCount());
     }
-    expect(madeCounts).to.deep.equal([1, 1, 2, 0, 0]);
+    expect(madeCounts).to.deep.equal([0, 0, 2, 0, 0]);
   });
 });
