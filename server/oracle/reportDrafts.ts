@@ -68,6 +68,8 @@ export function startDrafts(options: DraftOptions): Drafts {
   const { history, readings, registry, reportStruct } = options;
   /** Each set jumps the peers' lines only once. Otherwise a faulty proposer could keep all other roots waiting. */
   const hastened = new LRUCache<Hex, true>({ max: 100 });
+  /** Our own readings are loaded ahead only at the first try for a set, so that a withheld set stays cheap. */
+  const sought = new LRUCache<Hex, true>({ max: 100 });
 
   /**
    * Does a job on the history at this head. The history is moved only at the start, so a job that a peer delays cannot
@@ -183,7 +185,11 @@ export function startDrafts(options: DraftOptions): Drafts {
     requireSame(report, { ...report, ...expected, methodologyHash: options.methodologyHash });
     const directory = await registry.at(epochEndAt(epoch));
     const boardCount = reportedLots(directory, epochEndAt(epoch)).reduce((sum, { gpuCount }) => sum + gpuCount, 0n);
-    const set = await history.set(report.dataHash, boardCount, "proposed", FILE_FACTOR * extraMs);
+    const early = sought.has(report.dataHash) ? undefined : await readings.valid(epoch);
+    sought.set(report.dataHash, true);
+    // Our sealed readings carry their keys, which must not be stored with the set.
+    const open = early?.filter(({ reading }) => reading.seal === undefined);
+    const set = await history.set(report.dataHash, boardCount, "proposed", FILE_FACTOR * extraMs, open);
     const lotIds = new Set(set.readings.map(({ reading }) => reading.lotId));
     const unknown = [...lotIds].filter((lotId) => lacksIdentities(directory.lots.get(lotId), epochEndAt(epoch)));
     if (unknown.length > 0) {
@@ -194,10 +200,12 @@ export function startDrafts(options: DraftOptions): Drafts {
         `the identities of lot ${unknown[0]} are missing; the peers are asked; if none has them, ask the operator to run: rackbond operator publish`,
       );
     }
-    const own = await readings.valid(epoch);
-    const known = new Map(own.map(({ readingHash, signature }) => [readingHash, signature]));
+    const own = early ?? (await readings.valid(epoch));
+    const known = new Map(own.map((one) => [one.readingHash, one]));
     for (const one of set.readings) {
-      readings.check(one, directory, known.get(one.readingHash) === one.signature);
+      const held = known.get(one.readingHash);
+      // `valid` has just checked the objects that it returned.
+      if (held !== one) readings.check(one, directory, held?.signature === one.signature);
     }
     const keyed = await readings.withKeys(set.readings, extraMs);
     for (const one of keyed.filter(({ reading }) => reading.seal !== undefined)) {

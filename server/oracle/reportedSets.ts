@@ -14,6 +14,7 @@ import {
   stateJson,
   type AggregateState,
   type AggregateStateJson,
+  type VerifiedReading,
 } from "../protocol/telemetry/aggregate.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { packMeter } from "../protocol/telemetry/meter.ts";
@@ -47,9 +48,16 @@ export interface History {
   readonly moveCount?: number;
   /**
    * The reading set with this hash, checked against it. It comes from our files, or else from peers and is then stored,
-   * unless it is only proposed. A peer's answer is read only up to `maxDeviceCount`.
+   * unless it is only proposed. A peer's answer is read only up to `maxDeviceCount`. Its lines of `held` readings are
+   * compared instead of parsed.
    */
-  set(dataHash: Hex, maxDeviceCount?: bigint, standing?: "proposed" | "decided", extraMs?: number): Promise<CheckedSet>;
+  set(
+    dataHash: Hex,
+    maxDeviceCount?: bigint,
+    standing?: "proposed" | "decided",
+    extraMs?: number,
+    held?: readonly VerifiedReading[],
+  ): Promise<CheckedSet>;
   /** Publishes a reading set that this oracle made or recomputed. */
   publish(dataHash: Hex, set: CheckedSet): Promise<void>;
   /** Resolves when no state is being computed, so that nothing is written afterwards. */
@@ -87,8 +95,12 @@ export function startHistory(options: HistoryOptions): History {
     damaged.delete(dataHash);
   };
 
-  const checked = (dataHash: Hex, lines: AsyncIterable<string>, maxDeviceCount?: bigint) =>
-    checkReadingSet(readingDomain, dataHash, lines, Number(maxDeviceCount ?? Infinity), compactReading);
+  const checked = (
+    dataHash: Hex,
+    lines: AsyncIterable<string>,
+    maxDeviceCount?: bigint,
+    held?: readonly VerifiedReading[],
+  ) => checkReadingSet(readingDomain, dataHash, lines, Number(maxDeviceCount ?? Infinity), compactReading, held);
 
   const fromFiles = async (dataHash: Hex): Promise<CheckedSet | undefined> => {
     if (!(await files.has("readings", dataHash))) return undefined;
@@ -105,7 +117,12 @@ export function startHistory(options: HistoryOptions): History {
   const slowestMs = new WeakMap<Peer, number>();
   const slownessOf = (peer: Peer) => slowestMs.get(peer) ?? 0;
 
-  const fromPeers = async (dataHash: Hex, maxDeviceCount?: bigint, extraMs = 0): Promise<CheckedSet> => {
+  const fromPeers = async (
+    dataHash: Hex,
+    maxDeviceCount?: bigint,
+    extraMs = 0,
+    held?: readonly VerifiedReading[],
+  ): Promise<CheckedSet> => {
     // The set is checked while it arrives, so the time limit must allow for that work.
     const workMs = workMsOf(Number(maxDeviceCount ?? 0n));
     for (const peer of options.peers().toSorted((a, b) => slownessOf(a) - slownessOf(b))) {
@@ -113,7 +130,7 @@ export function startHistory(options: HistoryOptions): History {
       try {
         const lines = await peer.file("readings", dataHash, workMs + extraMs);
         if (lines === undefined) continue;
-        const set = await checked(dataHash, lines, maxDeviceCount);
+        const set = await checked(dataHash, lines, maxDeviceCount, held);
         for (const each of options.peers()) slowestMs.set(each, REMEMBERED_PART * slownessOf(each));
         return set;
       } catch {
@@ -128,9 +145,9 @@ export function startHistory(options: HistoryOptions): History {
     );
   };
 
-  const set: History["set"] = async (dataHash, maxDeviceCount, standing = "decided", extraMs = 0) => {
+  const set: History["set"] = async (dataHash, maxDeviceCount, standing = "decided", extraMs = 0, held = []) => {
     const found =
-      sets.get(dataHash) ?? (await fromFiles(dataHash)) ?? (await fromPeers(dataHash, maxDeviceCount, extraMs));
+      sets.get(dataHash) ?? (await fromFiles(dataHash)) ?? (await fromPeers(dataHash, maxDeviceCount, extraMs, held));
     if (standing === "decided") await publish(dataHash, found);
     return keep(dataHash, found);
   };

@@ -127,7 +127,7 @@ function rawBytes(hex: Hex): Buffer {
 
 /** Turns the bodies of rows into bytes. The driver returns bytea columns as 0x strings. */
 function withBody<Row extends { body: Uint8Array }>(rows: (Omit<Row, "body"> & { body: Hex })[]): Row[] {
-  return rows.map((row) => ({ ...row, body: rawBytes(row.body) }) as unknown as Row);
+  return rows.map((row) => ({ ...row, body: Buffer.from(row.body.slice(2), "hex") }) as unknown as Row);
 }
 
 /** An oracle's readings of an epoch, by node. */

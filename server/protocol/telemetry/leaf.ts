@@ -50,9 +50,12 @@ export interface StateLeaf {
 }
 
 const words = new Words(4);
+/** The hasher takes a view of its input. For a new short array, that costs as much as the hash. */
+const inner = new Uint8Array(32);
 
 function hashTwice(): Uint8Array {
-  return keccak256(keccak256(words.bytes));
+  inner.set(keccak256(words.bytes));
+  return keccak256(inner);
 }
 
 // kind u32 | leafIndex u32 | epoch u64 | lotId u64 | nodeId u64

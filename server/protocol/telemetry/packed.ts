@@ -94,6 +94,7 @@ export function packedIdAt(place: number): number {
 
 /** Packs a checked reading. Refuses one whose numbers would be changed by packing. */
 export function packReading(reading: Reading): Uint8Array {
+  if (reading instanceof PackedReading) return reading.copyOfBytes();
   const { nodeId, epoch, itEnergy, drops, devices, seal } = reading;
   const isWhole = reading.periodStartAt === epochStartAt(epoch) && reading.periodEndAt === epochEndAt(epoch);
   demand(isWhole, "Packed_OtherPeriod", { nodeId, epoch });
@@ -178,6 +179,10 @@ class PackedReading implements Reading {
     const count = bytes.length < HEADER_BYTES ? 0 : this.#view.getUint16(2);
     const isWhole = count > 0 && bytes.length === packedBytes(bytes[0], count);
     demand(isWhole, "Packed_Malformed", { length: bytes.length, count });
+  }
+
+  copyOfBytes(): Uint8Array {
+    return new Uint8Array(this.#view.buffer, this.#view.byteOffset, this.#view.byteLength).slice();
   }
 
   get nodeId(): bigint {

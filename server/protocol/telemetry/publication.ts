@@ -52,6 +52,7 @@ export interface CheckedSet {
 }
 
 const SIGNATURE = /^0x[0-9a-f]{128}$/;
+const SIGNATURE_IN_LINE = [-132, -2] as const;
 
 type Lines = AsyncIterable<string> | Iterable<string>;
 
@@ -77,7 +78,7 @@ export function readingLine({ reading, signature }: SignedReading): string {
  * Reads a reading set. Refuses a line that `readingSetLines` would write differently, and readings of another epoch or
  * out of order. Signatures and figures are not checked here.
  */
-export async function parseReadingSet(lines: Lines): Promise<ReadingSet> {
+export async function parseReadingSet(lines: Lines, parseLine = parseReadingLine): Promise<ReadingSet> {
   const rest = (async function* () {
     yield* lines;
   })();
@@ -85,7 +86,7 @@ export async function parseReadingSet(lines: Lines): Promise<ReadingSet> {
   if (first.done === true) throw new Refusal("ReadingSet_Empty", {});
   try {
     const state = parseStateLine(first.value);
-    return { epoch: state.epoch, state, readings: readingsOf(state.epoch, rest) };
+    return { epoch: state.epoch, state, readings: readingsOf(state.epoch, rest, parseLine) };
   } catch (error) {
     await rest.return();
     throw error;
@@ -112,11 +113,12 @@ function parseStateLine(line: string): AggregateState {
 async function* readingsOf(
   epoch: bigint,
   lines: AsyncIterable<string>,
+  parseLine: typeof parseReadingLine,
 ): AsyncGenerator<SignedReading, void, undefined> {
   let above = -1n;
   let lineIndex = 1;
   for await (const line of lines) {
-    const signed = parseReadingLine(line, ++lineIndex);
+    const signed = parseLine(line, ++lineIndex);
     const { nodeId, epoch: readingEpoch } = signed.reading;
     demand(readingEpoch === epoch, "ReadingSet_OtherEpoch", { epoch, readingEpoch, nodeId });
     demand(nodeId > above, "ReadingSet_NodesUnsorted", { epoch, nodeId, above });
@@ -150,7 +152,8 @@ function malformed(line: string, lineIndex: number): Refusal {
 /**
  * Reads a reading set and checks it against the hash that it is published under. Refuses a set that was changed or cut
  * off, and any other set. `domain` is the domain that readings are signed in. A set with more than `maxDeviceCount`
- * devices is refused as soon as that number is exceeded.
+ * devices is refused as soon as that number is exceeded. A line that is, byte for byte, that of a `held` reading is not
+ * parsed and hashed again: the set then has that very object.
  */
 export async function checkReadingSet(
   domain: Hex,
@@ -158,14 +161,24 @@ export async function checkReadingSet(
   lines: Lines,
   maxDeviceCount = Number.POSITIVE_INFINITY,
   keptAs = (reading: Reading) => reading,
+  held: readonly VerifiedReading[] = [],
 ): Promise<CheckedSet> {
-  const { epoch, state, readings } = await parseReadingSet(lines);
+  const bySignature = new Map<string, VerifiedReading>(held.map((one) => [one.signature, one]));
+  const { epoch, state, readings } = await parseReadingSet(lines, (line, lineIndex) => {
+    const own = bySignature.get(line.slice(...SIGNATURE_IN_LINE));
+    return own !== undefined && readingLine(own) === line ? own : parseReadingLine(line, lineIndex);
+  });
   const verified: VerifiedReading[] = [];
   let deviceCount = 0;
-  for await (const { reading, signature } of readings) {
+  for await (const signed of readings) {
+    const { reading, signature } = signed;
     deviceCount += reading.devices.length;
     demand(deviceCount <= maxDeviceCount, "ReadingSet_TooLarge", { epoch, deviceCount, maxDeviceCount });
-    verified.push({ reading: keptAs(reading), signature, readingHash: readingHash(domain, reading) });
+    verified.push(
+      "readingHash" in signed
+        ? (signed as VerifiedReading)
+        : { reading: keptAs(reading), signature, readingHash: readingHash(domain, reading) },
+    );
   }
   const hashes = new Uint8Array(32 * verified.length);
   verified.forEach(({ reading, readingHash: hash, signature }, leafIndex) => {

@@ -198,6 +198,23 @@ export function parseSent({ reading, key }: Partial<SignedReadingJson>): Reading
   return key === undefined ? parseReading(reading) : keyedReading(parseReading(reading), key);
 }
 
+// The fields are written out in the order of DEVICE_FIELDS, because a loop over their names is slower.
+function deviceJson(device: DeviceHour): DeviceHourJson {
+  return {
+    deviceIndex: device.deviceIndex,
+    deviceId: device.deviceId,
+    energyStartMJ: String(device.energyStartMJ),
+    energyEndMJ: String(device.energyEndMJ),
+    availableSec: String(device.availableSec),
+    allocatedSec: String(device.allocatedSec),
+    smActiveMilliSec: String(device.smActiveMilliSec),
+    curtailedSec: String(device.curtailedSec),
+    workUnits: String(device.workUnits),
+    flagsBitmap: device.flagsBitmap,
+    droppedCount: device.droppedCount,
+  };
+}
+
 /** The JSON form of a reading: the inverse of `parseReading`. */
 export function readingJson(reading: Reading): ReadingJson {
   const { itEnergy, drops, devices, seal } = reading;
@@ -207,7 +224,7 @@ export function readingJson(reading: Reading): ReadingJson {
     itEnergyStartMJ: itEnergy === null ? null : String(itEnergy.startMJ),
     itEnergyEndMJ: itEnergy === null ? null : String(itEnergy.endMJ),
     drops: { ...drops },
-    devices: devices.map((device) => jsonOf(DEVICE_FIELDS, device)),
+    devices: devices.map(deviceJson),
     ...(seal && { seal: { nonce: seal.nonce, commitment: seal.commitment, ciphertext: seal.ciphertext } }),
   };
 }

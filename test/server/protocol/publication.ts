@@ -83,6 +83,17 @@ describe("protocol publication", () => {
   const check = (changed: readonly string[], hash = result.dataHash) => checkReadingSet(domain, hash, changed);
 
   describe("a reading set", () => {
+    it("takes a held reading for its exact line, and for no other line with its signature", async () => {
+      const held = verified[0]!;
+      const beside = (given: string[]) => checkReadingSet(domain, result.dataHash, given, Infinity, undefined, [held]);
+      const set = await beside(lines);
+      expect(set).to.deep.equal(await check(lines));
+      expect(set.readings.filter((one) => verified.includes(one))).to.deep.equal([held]);
+      const place = 1 + set.readings.indexOf(held);
+      const changed = lines.with(place, lines[place]!.replace(/"workUnits":"\d+"/, '"workUnits":"123456"'));
+      expect(await refusal(() => beside(changed))).to.equal("ReadingSet_WrongHash");
+    });
+
     it("comes back as it was written, under its data hash, whatever the order it was given in", async () => {
       const set = await check(lines);
       expect(set.epoch).to.equal(result.epoch);
