@@ -1,4 +1,6 @@
 import { once } from "node:events";
+import { flushCompileCache, getCompileCacheDir } from "node:module";
+import { dirname } from "node:path";
 import { MessageChannel, Worker, parentPort, type MessagePort } from "node:worker_threads";
 
 import { Refusal } from "../protocol/refusal.ts";
@@ -61,7 +63,10 @@ export function openApart<Own extends Jobs>(url: URL, resident?: Resident): Apar
   };
 
   const start = () => {
-    const worker = new Worker(url, { workerData: resident?.data, resourceLimits: SMALL_NURSERY });
+    // Without the program's compile cache, the thread would load the tool that strips types, and keep it in memory.
+    const cache = getCompileCacheDir();
+    const env = { ...process.env, ...(cache !== undefined && { NODE_COMPILE_CACHE: dirname(cache) }) };
+    const worker = new Worker(url, { env, workerData: resident?.data, resourceLimits: SMALL_NURSERY });
     worker.on("message", (message: (Answer & { id: number }) | { note: unknown } | Question) => {
       if ("note" in message) resident?.onNote(message.note as never);
       else if ("question" in message) void reply(message);
@@ -92,6 +97,7 @@ export function openApart<Own extends Jobs>(url: URL, resident?: Resident): Apar
 
 /** Answers the calls of `openApart`, in the thread. */
 export function serveApart(jobs: Jobs): void {
+  flushCompileCache();
   parentPort?.on("message", ({ id, name, args }: { id: number; name: string; args: never[] }) => {
     const answer = async () => parentPort?.postMessage({ id, result: await jobs[name]!(...args) });
     answer().catch((error: unknown) => parentPort?.postMessage({ id, ...answerOf(error) }));

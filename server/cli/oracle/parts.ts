@@ -24,9 +24,15 @@ export const ORACLE_ID = 0;
 export const ORACLE_MARK = "oracle";
 /**
  * On a large machine, V8 would let a heap grow to four times what is in use, and keep 128 MiB for short-lived objects.
- * These flags trade some processor time for that memory.
+ * These flags trade some processor time for that memory. Short-lived objects get a fixed space: with V8's initial
+ * 1 MiB, most would outlive it, and to wake further threads for so small a collection costs more than it saves.
  */
-export const HEAP_FLAGS = "--heap-growing-percent=25 --semi-space-growth-factor=1";
+export const HEAP_FLAGS = [
+  "--heap-growing-percent=25",
+  "--min-semi-space-size=8",
+  "--semi-space-growth-factor=1",
+  "--no-parallel-scavenge",
+];
 
 interface HostParts {
   readonly onNote: (note: DeskNote) => void;
