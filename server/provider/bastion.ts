@@ -36,6 +36,7 @@ export function openBastion(folder: string): (passes: readonly Pass[], signals?:
   // The bastion's account may read the file that its command names, but not list the others.
   chmodSync(ticketsFolder, 0o711);
   let written: Map<string, string> | undefined;
+  const granted = new Set<string>();
 
   return (passes, signals = []) => {
     // A buyer who allocates to the key of a signal must not set it.
@@ -47,12 +48,16 @@ export function openBastion(folder: string): (passes: readonly Pass[], signals?:
       const file = join(ticketsFolder, createHash("sha256").update(accessKey).digest("hex"));
       files.set(file, ticketsText(tickets));
       const targets = [...new Set(tickets.map(({ login }) => `permitopen="${addressOf(login)}"`))];
+      for (const target of targets) granted.add(target);
       // Without a `permitopen`, `port-forwarding` would allow every target.
       const forwarding = targets.length === 0 ? [] : ["port-forwarding", ...targets];
       const lastAt = own.reduce((at, { untilAt }) => Math.max(at, untilAt), 0);
       return entryOf(accessKey, [...forwarding, `command="cat ${file}"`], lastAt);
     });
     lines.push(...signals.map((key) => `restrict,command="false" ${key}\n`));
+    // The gate ends a connection only if the file still names the host that it has lost. An earlier buyer could
+    // otherwise keep that host's sshd busy, and fail the test login that comes before the next buyer's ticket.
+    lines.push(...[...granted].map((target) => `# ${target}\n`));
     files.set(join(folder, KEYS_FILE), lines.join(""));
     const changed = [...files].filter(([file, text]) => written?.get(file) !== text);
     if (changed.length === 0) return;

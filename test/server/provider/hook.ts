@@ -167,7 +167,7 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
       expect((await shell(`${ssh} echo in`)).out).to.equal("in\n");
     });
 
-    it("ends a connection whose host has another buyer or whose key is gone, but no session on a host that it keeps", async () => {
+    it("ends a connection that has lost a host or its key, but no session on a host that it keeps", async () => {
       const { ssh, jump, accessKey, login } = await admit(ALICE);
       const [kept, lost] = [ticketOf(login), ticketOf({ ...login, port: g.bastion.port }, "2")];
       const alice = { accessKey, untilAt: inAnHour(), tickets: [kept] };
@@ -187,7 +187,8 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
         hold(`-W ${addressOf(lost.login)}`),
       ]);
       const fromMs = Date.now();
-      writeBastion([alice, bob]);
+      // The next buyer has no ticket until the test login has worked.
+      writeBastion([alice]);
       await Promise.all([idle.ended, using.ended]);
       // The bastion's own limit for a login would end the channel after 20 s.
       expect(Date.now() - fromMs).to.be.below(15_000);
