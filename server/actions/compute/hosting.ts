@@ -100,6 +100,11 @@ function bastionEffects({ endpoint, hostKey, daemon }: ReturnType<typeof bastion
     { label: BASTION_FIELDS.bastion.label, after: endpoint },
     { label: HOST_KEY.label, after: `…${sshKeyIn(hostKey)!.slice(-12)}` },
     { label: BASTION_FIELDS.daemon.label, after: daemon === ZeroAddress ? nobody : daemon },
+    // With a statement, `rent` expects the signals that an older provider does not give.
+    {
+      label: { en: "Provider that you must run", ja: "必要なプロバイダー" },
+      after: { en: "version 0.4.0 or later", ja: "バージョン 0.4.0 以降" },
+    },
     ...machineEffects(machineIn(hostKey)),
   ];
 }

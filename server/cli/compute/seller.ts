@@ -31,7 +31,7 @@ export async function checkSeller(scratch: string, series: Series): Promise<bool
   if (isRunning !== true)
     throw new Failure(
       "Compute_ProviderDown",
-      `the provider of ${name}, which would let you in, is not running (or this machine's clock is wrong). ${REMEDY}`,
+      `the provider of ${name}, which would let you in, is not running or needs an upgrade (or this machine's clock is wrong). ${REMEDY}`,
     );
   if (isReady !== true)
     throw new Failure("Compute_HostsNotReady", `a host of ${name} has not passed its seller's check. ${REMEDY}`);
