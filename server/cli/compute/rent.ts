@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { Input, Plan } from "../../actions/action.ts";
+import { chainTimeAt, type Input, type Plan } from "../../actions/action.ts";
 import { bookOf, handOverOf, seriesOf } from "../../actions/compute/book.ts";
 import type { Purchase } from "../../actions/compute/buying.ts";
 import { SERIES } from "../../actions/compute/fields.ts";
@@ -161,9 +161,11 @@ async function awaited(
     found.set(allocationId, { allocationId, ssh: lineOf(host.words), waits: null });
   };
   /** A provider waives the fee when it cannot open a host. Before the first hour, a stop then refunds everything. */
-  const leave = async ({ book, nowAt }: BookAt, allocationId: bigint) => {
+  const leave = async ({ book }: BookAt, allocationId: bigint) => {
     const { allocation } = allocationIn(book, allocationId) ?? {};
-    if (found.has(allocationId) || allocation?.isWaived !== true || nowAt + STOP_SEC >= allocation.fromAt) return;
+    if (found.has(allocationId) || allocation?.isWaived !== true) return;
+    // Failed logins and the stops of other hosts can have taken minutes since the book was read.
+    if ((await chainTimeAt(context)) + STOP_SEC >= allocation.fromAt) return;
     await context.carryOut(await STOP.plan(context, { allocation: allocationId, complain: true }));
     found.set(allocationId, { allocationId, ssh: null, waits: "its host did not open", isRefunded: true });
   };
