@@ -99,6 +99,8 @@ describe("the guide to renting GPU hosts", function () {
       }
       if (command.includes(" rent --series ")) {
         await setBlockSec(2);
+        const trial = `rent --series ${names["SERIES"]!} --hours 1 --price 3 --dry-run`;
+        await until("the provider sees the offer", async () => (await s.compute(s.alice, trial)).code === 0);
         beganMs = performance.now();
       }
       if (command.includes(" rent --api ")) await setBlockSec(1); // the provider waits for confirmations

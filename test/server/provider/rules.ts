@@ -236,6 +236,44 @@ describe("the rules of the hand-over", () => {
       expect([await callsFor(alice, "", closed), await callsFor(alice)]).to.deep.equal(["close", "open"]);
     });
 
+    it("pause the sales of an idle host after five silent minutes, but not after four", async () => {
+      let [nowMs, isSilent, pauseCount] = [0, false, 0];
+      const answer = () => (isSilent ? Promise.reject(new Error("no answer")) : Promise.resolve());
+      const hook = { open: () => expect.fail("it has no buyer"), close: answer, wipe: answer };
+      const hosts = openHosts(folder, hook, answer, SILENT, () => undefined);
+      const book = openBook();
+      const terms = { lotId: 1n, fromAt: 0n, firstDeviceIndex: 2n, gpuCount: 2n };
+      book.series.set(1n, { ...seriesWith(), terms } as Series);
+      const pause = (seriesId: bigint) => {
+        pauseCount++;
+        book.series.get(seriesId)!.isPaused = true;
+        return Promise.resolve({ wait: () => Promise.resolve({ status: 1 }) });
+      };
+      const duties = openDuties({ address: "daemon", market: { pause } as unknown as Daemon["market"] }, SILENT);
+      const offers = () => readinessOf({ book, nowAt: 0n }, [HOST], (host) => hosts.healthOf(host));
+      const pass = async (minuteCount: number, host: "answers" | "silent") => {
+        isSilent = host === "silent";
+        for (const endMs = nowMs + minuteCount * 60_000; nowMs < endMs; nowMs += 2_000) {
+          hosts.tend(HOST, undefined);
+          await hosts.settled();
+          duties.tend([], new Map(), 0n, offers());
+          await duties.settled();
+        }
+        return { isReady: offers()[0]!.isReady, pauseCount };
+      };
+      Object.defineProperty(performance, "now", { value: () => nowMs, configurable: true });
+      try {
+        expect(await pass(1, "answers")).to.deep.equal({ isReady: true, pauseCount: 0 });
+        for (let count = 0; count < 2; count++) {
+          expect(await pass(4, "silent")).to.deep.equal({ isReady: false, pauseCount: 0 });
+          expect(await pass(1, "answers")).to.deep.equal({ isReady: true, pauseCount: 0 });
+        }
+        expect(await pass(6, "silent")).to.deep.equal({ isReady: false, pauseCount: 1 });
+      } finally {
+        Reflect.deleteProperty(performance, "now");
+      }
+    });
+
     it("are killed at their limit, and get none of the provider's settings", async () => {
       process.env["RACKBOND_GAS_KEY"] = "plain:secret";
       const ended = runToEnd(["sh", "-c", 'echo "[$RACKBOND_GAS_KEY]"; printf "a\\033b" >&2; sleep 60'], {
