@@ -16,7 +16,12 @@ export const SHORT_PATHS = [
   "test/web",
 ];
 /** These run only with `--deep`, or if they are named. */
-export const DEEP_FILES = ["test/job/publicPorts.ts", "test/job/rehearse.ts", "test/scripts/mutate.ts"];
+export const DEEP_FILES = [
+  "test/job/publicPorts.ts",
+  "test/job/rehearse.ts",
+  "test/job/sealedNetwork.ts",
+  "test/scripts/mutate.ts",
+];
 /** Their oracles vote in short rounds of real time, which a busy machine would miss. So nothing runs beside them. */
 export const ALONE_PATHS = [
   "test/findings/server/jobs.ts",
