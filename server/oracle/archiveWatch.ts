@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 
 import type { Clock } from "../base/clock.ts";
+import { codeOf, messageOf } from "../base/failure.ts";
 import { SETTINGS } from "../base/settings.ts";
 import { filedPages, filedReports } from "../chain/telemetryHead.ts";
 import { DAY_SEC } from "../protocol/units.ts";
@@ -32,7 +33,7 @@ export function openArchiveWatch({ db, place, oracleIds, clock, log }: WatchOpti
   const [stores, files] = [storesOf(place), filesIn(place.filesFolder)];
   const [{ name }] = stores;
   const filedAt = async (epoch: bigint) => (await filedReports(db, epoch, epoch)).at(0);
-  let turnsToListing = 0;
+  let [turnsToListing, hasListed] = [0, false];
   /** The objects that were read since the last listing. Hours share their pages of ids. */
   const known = new Set<string>();
   const ownerId = Buffer.from(randomUUID());
@@ -68,7 +69,14 @@ export function openArchiveWatch({ db, place, oracleIds, clock, log }: WatchOpti
     isClaimed = true;
   };
 
+  /** A store that is full or forbids overwriting must still be listed. */
+  const unlessAway = (error: unknown) => {
+    if (codeOf(error) === "Archive_Away") throw error;
+    log.warn(`cannot tell whether the archive is shared: ${messageOf(error)}`);
+  };
+
   return {
+    hasListed: () => hasListed,
     reportOf,
     markMissing,
     markDamaged,
@@ -102,7 +110,7 @@ export function openArchiveWatch({ db, place, oracleIds, clock, log }: WatchOpti
       const newest = await ledger.newestHour(db, finalEpoch, "archived");
       if (newest && !(await findTop(stores, newest.dataHash).catch(unlessDamaged))) turnsToListing = 0;
       if (--turnsToListing > 0) return false;
-      if (place.elsewhere !== undefined) await claim();
+      if (place.elsewhere !== undefined) await claim().catch(unlessAway);
       const listed = await listedSets(stores);
       const [found, lost]: [LedgerHour[], LedgerHour[]] = [[], []];
       for (const hour of await ledger.reportedHours(db)) {
@@ -112,12 +120,14 @@ export function openArchiveWatch({ db, place, oracleIds, clock, log }: WatchOpti
           if (state !== "archived") found.push(hour);
         } else if (state === "archived" || (state !== "missing" && !(await files.has("readings", dataHash))))
           lost.push(hour);
+        // The cause may have been a lack of memory or a bug, so each run tries such an hour again.
+        else if (state === "unfit" && !hasListed) await ledger.updateHours(db, [hour], { state: "waiting" });
       }
       // The age of a copy that turns up is not known, so its retention begins now.
       await ledger.updateHours(db, found, { state: "archived", copiedAt: clock.now(), checkedAt: 0n });
       await markMissing(lost);
       known.clear();
-      turnsToListing = LISTING_TURNS;
+      [turnsToListing, hasListed] = [LISTING_TURNS, true];
       return true;
     },
 

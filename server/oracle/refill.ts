@@ -1,5 +1,6 @@
 import { statfs } from "node:fs/promises";
 import { join } from "node:path";
+import { finished } from "node:stream/promises";
 
 import { checkMethodology } from "../audit/audit.ts";
 import { Failure } from "../base/failure.ts";
@@ -26,12 +27,16 @@ export interface RefillOptions {
 
 /** A refill leaves this much of the disk free. After a wrong setting, it could otherwise fill the disk and stop the vote. */
 const MIN_FREE_BYTES = 2 ** 31;
+/** A peer that has taken this long without sending a valid file is left out until the next turn. */
+const WASTED_MS = 60_000;
 
 export function openRefill({ db, filesFolder, peers, signal }: RefillOptions) {
   const folder = join(filesFolder, "fetched");
   const [published, fetched] = [filesIn(filesFolder), filesIn(folder)];
   /** The longest that each peer has taken. The quickest is asked first, so a slow one delays a refill only once. */
   const slowestMs = new Map<number, number>();
+  const unpacked = new Set<Hex>();
+  const wastedMs = new Map<number, number>();
 
   /** A stop must not wait for a peer's time limit, which is many minutes for a large set. */
   const unlessStopped = <T>(work: Promise<T>) =>
@@ -55,12 +60,29 @@ export function openRefill({ db, filesFolder, peers, signal }: RefillOptions) {
     const slownessOf = (index: number) => slowestMs.get(index) ?? 0;
     for (const [index, peer] of [...peers().entries()].sort(([a], [b]) => slownessOf(a) - slownessOf(b))) {
       signal.throwIfAborted();
+      if ((wastedMs.get(index) ?? 0) > WASTED_MS) continue;
       const startMs = performance.now();
       const hasArrived = await unlessStopped(download(peer).catch(() => false)); // the client logs why
-      slowestMs.set(index, Math.max(slownessOf(index), performance.now() - startMs));
-      if (hasArrived && (await accept().finally(() => removeFile(folder, kind, hash)))) return true;
+      const slowest = Math.max(slownessOf(index), performance.now() - startMs);
+      slowestMs.set(index, Number.MAX_VALUE); // this stays if its answer makes the check throw
+      const isAccepted = hasArrived && (await accept().finally(() => removeFile(folder, kind, hash)));
+      slowestMs.set(index, slowest);
+      if (isAccepted) return true;
+      wastedMs.set(index, (wastedMs.get(index) ?? 0) + performance.now() - startMs);
     }
     return false;
+  };
+
+  /** Whether a file is there. It is unpacked once in a run, which checks its checksum. */
+  const isPublished = async (kind: FileKind, hash: Hex) => {
+    const file = await published.find(kind, hash);
+    if (file === undefined) return false;
+    if (!unpacked.has(hash))
+      await finished(file.plain().resume()).then(
+        () => unpacked.add(hash),
+        () => undefined,
+      );
+    return unpacked.has(hash);
   };
 
   /** Copies a fetched file to the published ones. */
@@ -79,7 +101,7 @@ export function openRefill({ db, filesFolder, peers, signal }: RefillOptions) {
         if (isValid) await publish(kind, hash);
         return isValid;
       };
-      if (!(await published.has(kind, hash)) && (await fetch(kind, hash, 0, accept))) count++;
+      if (!(await isPublished(kind, hash)) && (await fetch(kind, hash, 0, accept))) count++;
     };
     for (const hash of await methodologyHashes(db))
       await restore("methodologies", hash, (lines) => checkMethodology(hash, lines));
@@ -92,7 +114,7 @@ export function openRefill({ db, filesFolder, peers, signal }: RefillOptions) {
     return count;
   };
 
-  return { folder, fetch, publish, fetchAuditFiles };
+  return { folder, fetch, publish, fetchAuditFiles, beginTurn: () => wastedMs.clear() };
 }
 
 async function registryEvents<Name extends RegistryEvent["name"]>(db: Db, ...names: Name[]) {

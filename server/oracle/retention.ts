@@ -171,6 +171,7 @@ export function openRetention(options: RetentionOptions): Retention {
   };
 
   const pruneDue = async (finalEpoch: bigint) => {
+    if (!watch.hasListed()) return; // what cannot be listed cannot be backed up
     // An hour must also lie far behind the newest report: the next vote needs the last sets, however old they are.
     const toEpoch = ((await ledger.newestHour(db, finalEpoch))?.epoch ?? 0n) - keptCount;
     let count = 0;
@@ -188,16 +189,17 @@ export function openRetention(options: RetentionOptions): Retention {
     const epochs = await options.epochs();
     const finalEpoch = epochs.finalEpoch ?? -1n;
     await watch.follow(epochs.firstEpoch, epochs.lastEpoch);
-    let hasListed = false;
+    refill.beginTurn();
+    let isListedNow = false;
     const steps = [
       () => watch.compareRecent(finalEpoch),
-      async () => (hasListed = await watch.compareAll(finalEpoch)),
+      async () => (isListedNow = await watch.compareAll(finalEpoch)),
       () => watch.readSome(),
       () => pruneDue(finalEpoch),
       () => archiveDue(finalEpoch),
       () => repairLost(finalEpoch),
       async () => {
-        const count = hasListed ? await refill.fetchAuditFiles() : 0;
+        const count = isListedNow ? await refill.fetchAuditFiles() : 0;
         if (count > 0) log.warn(`fetched ${counted(count, "missing file")} of identities or methodologies from peers`);
       },
     ];

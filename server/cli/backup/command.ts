@@ -60,7 +60,7 @@ async function save(folder: string, { json = false, allowMissing = false }: Flag
         "Backup_NoData",
         `the database has nothing of deployment ${id}; set DATABASE_URL or RACKBOND_DATA as the service has them`,
       );
-    return [await saveRows(store, folder, id), await reportedHours(store)] as const;
+    return [await saveRows(store, folder, id), await reportedHours(store, allowMissing)] as const;
   });
   copyMade(config.dataDir, folder);
   const backup = { filesFolder: join(folder, "files") };
@@ -79,10 +79,14 @@ async function save(folder: string, { json = false, allowMissing = false }: Flag
 }
 
 /** The hours that a backup must have, by the reports that the database has read from the chain. */
-async function reportedHours({ db }: Store): Promise<Pick<Report, "epoch" | "dataHash">[]> {
+async function reportedHours({ db }: Store, allowMissing: boolean): Promise<Pick<Report, "epoch" | "dataHash">[]> {
   const head = await telemetryHead(db).catch((error: unknown) => {
     if (codeOf(error) !== "Head_Empty") throw error;
-    process.stderr.write("rackbond: the database has not read the chain yet, so the backup's hours are not checked\n");
+    if (!allowMissing)
+      throw new Failure(
+        "Backup_NoData",
+        "the database has not read the chain yet, so the backup cannot be checked; start the service first, or give --allow-missing",
+      );
   });
   if (head === undefined) return [];
   const hours = [];

@@ -137,6 +137,8 @@ export function objectsAt({ url: name, region, keyFile, ...firstKey }: Bucket, l
 
     async get(key, range) {
       const answer = await send(new URL(key, base), undefined, range && `bytes=${range[0]}-${range[1] - 1}`);
+      if (answer.status === 404 && errorCodeOf(answer) === "")
+        throw away(`${name} answers 404, but not as an S3 store`);
       return answer.status === 404 || answer.status === 416 ? undefined : bodyOf(answer, range && 206);
     },
 

@@ -30,7 +30,19 @@ export async function copyArchive(
     done.add(key);
   };
 
+  const isIntactThere = async (dataHash: Hex) => {
+    const top = await topIn(target, dataHash);
+    if (top === undefined) return false;
+    for (const { key, sha256 } of await partsOf(target, top)) {
+      if (!done.has(key)) await getChecked(target, key, sha256);
+      if (key.startsWith("ids/")) done.add(key);
+    }
+    return true;
+  };
+
   const copyHour = async (source: Objects, dataHash: Hex) => {
+    // Two versions write an hour with different bytes under the same keys, so an intact one must be left alone.
+    if (await isIntactThere(dataHash).catch(unlessDamaged)) return;
     const top = await topIn(source, dataHash);
     if (top === undefined) return;
     for (const part of await partsOf(source, top)) await copy(source, part);

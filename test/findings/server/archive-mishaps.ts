@@ -17,6 +17,7 @@ import { lackedHours } from "../../../server/store/archive/checking.ts";
 import { copyArchive } from "../../../server/store/archive/copying.ts";
 import { tableKey, topIn, topKey, zipped } from "../../../server/store/archive/layout.ts";
 import { archiveStatusOf, forgetHours } from "../../../server/store/archive/ledger.ts";
+import { sha256Of } from "../../../server/store/archive/objects.ts";
 import { removeFile } from "../../../server/store/files.ts";
 import { IS_DEEP } from "../../deep.ts";
 import { serve, type Served } from "../../server/agent/places.ts";
@@ -152,6 +153,20 @@ describe("an archive after an ordinary mishap", function () {
     await objects.put(tableKey("devices", top), readFileSync(inArchive(tableKey("devices", other))));
     await objects.put(topKey(top.dataHash), zipped(JSON.stringify({ ...top, devices: other.devices })));
     expect(await recomputeHour({ place, domain, report: reports[0] })).to.contain(top.dataHash);
+  });
+
+  it("keeps an intact hour when a backup that has it with other bytes is restored", async () => {
+    const hour = await file(0n);
+    await turn(0n);
+    const backup = { filesFolder: newFolder() };
+    await copyArchive(own.place, backup, { repairs: false });
+    const [[objects], bytes] = [storesOf(backup), Buffer.from("another encoding")];
+    const top = (await topIn(objects, hour.report.dataHash))!;
+    await objects.put(tableKey("devices", top), bytes);
+    const devices = { ...top.devices, sha256: sha256Of(bytes) };
+    await objects.put(topKey(top.dataHash), zipped(JSON.stringify({ ...top, devices })));
+    expect(await copyArchive(backup, own.place, { repairs: true })).to.equal(0);
+    expect(await whereIs(hour)).to.contain("archive");
   });
 
   describe("in a bucket", () => {
