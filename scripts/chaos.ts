@@ -23,6 +23,7 @@ interface Given {
   keep: boolean;
   data?: string;
   older?: string;
+  slow: number;
 }
 
 interface Result extends Judgement {
@@ -54,6 +55,7 @@ function readCommand(args: string[]): Given {
       FAULT_KINDS,
     )
     .option("--older <version>", "run two of the oracles in an earlier version, such as 0.3.0, or at a commit")
+    .option("--slow <n>", "make blocks, rounds and time limits n times as long, for a busy machine", whole(1, 50), 1)
     .option("--json", "print only the result on standard output, as JSON", false)
     .option("--keep", "keep the folder even if nothing was found", false)
     .option("--data <dir>", "folder for the run's files; default: a new temporary one")
@@ -92,6 +94,7 @@ async function main(): Promise<void> {
         log,
         signal: abort.signal,
         older: given.older === undefined ? undefined : buildOf(given.older),
+        slowFactor: given.slow,
         lotCount: LOTS,
         nodesPerLot: given.nodes,
       },

@@ -29,6 +29,8 @@ export interface ChaosOptions {
   readonly log: (text: string) => void;
   /** The build of an older version that two of the oracles run. */
   readonly older?: string | undefined;
+  /** Multiplies the time of blocks and rounds, and the time limits. */
+  readonly slowFactor: number;
   /** Ends the run early. */
   readonly signal: AbortSignal;
 }
@@ -68,16 +70,16 @@ const SETTLE_MS = 75_000;
 const STALL_MS = 60_000;
 const EARLY_SEC = 1_800;
 
-const SETTINGS = {
+const settingsOf = (slowFactor: number) => ({
   RACKBOND_CLOCK: "chain",
   RACKBOND_GRACE_SEC: String(GRACE_SEC),
-  RACKBOND_ROUND_MS: "400",
+  RACKBOND_ROUND_MS: String(400 * slowFactor),
   RACKBOND_TURN_SEC: "1",
   RACKBOND_CONFIRMATIONS: "4",
   RACKBOND_REQUESTS_PER_MINUTE: "1000000",
   // A connection that lost bytes on a wire stays silent for ever: the oracle has to notice by itself.
-  RACKBOND_STATEMENT_TIMEOUT_MS: "3000",
-};
+  RACKBOND_STATEMENT_TIMEOUT_MS: String(3_000 * slowFactor),
+});
 
 /** Plays the whole run and passes the outcome to `judge`; then everything is stopped. */
 export async function runChaos<T>(options: ChaosOptions, judge: (aftermath: Aftermath) => Promise<T>): Promise<T> {
@@ -99,7 +101,7 @@ export async function runChaos<T>(options: ChaosOptions, judge: (aftermath: Afte
     const chooseByte = (length: number) => dice.between(0, length - 1);
     const oracles = await seatOracles({
       ground,
-      settings: SETTINGS,
+      settings: settingsOf(options.slowFactor),
       tap: signatures.tap,
       chooseByte,
       older: options.older,
@@ -109,7 +111,7 @@ export async function runChaos<T>(options: ChaosOptions, judge: (aftermath: Afte
     await oracles.ready();
     log(`four oracles are running; chain ${chain.url}, ${fleet.flatMap(({ nodes }) => nodes).length} nodes`);
 
-    const pace = await startPace({ chain, blockMs: BLOCK_MS, blockSec: BLOCK_SEC });
+    const pace = await startPace({ chain, blockMs: BLOCK_MS * options.slowFactor, blockSec: BLOCK_SEC });
     closing.add(() => pace.stop());
     const feeder = startFeeder(oracles.urls, pace);
     closing.add(() => feeder.stop());
@@ -197,11 +199,11 @@ async function play(
     const [before, faultCount] = [head, pending.length + healing.length];
     await tick();
     if (head !== before || pending.length + healing.length !== faultCount) movedMs = Date.now();
-    if (Date.now() - movedMs > STALL_MS) {
+    if (Date.now() - movedMs > STALL_MS * options.slowFactor) {
       log(`the run does not continue: epoch ${head} is on the chain, but readings were sent up to ${nextEpoch - 1n}`);
       return { made, faultPeriods, isSettled: false };
     }
-    await sleep(BLOCK_MS / 4);
+    await sleep((BLOCK_MS * options.slowFactor) / 4);
   }
 
   // No more faults: the oracles must now catch up by themselves.
@@ -209,14 +211,14 @@ async function play(
   await pace.until(lastAt);
   pace.hold(lastAt + GRACE_SEC + 10 * BLOCK_SEC);
   log(`all faults have ended; epoch ${head} of ${endEpoch - 1n} is on the chain`);
-  let untilMs = Date.now() + SETTLE_MS;
+  let untilMs = Date.now() + SETTLE_MS * options.slowFactor;
   while (Date.now() < untilMs) {
-    await sleep(250);
+    await sleep(250 * options.slowFactor);
     options.signal.throwIfAborted();
     const before = head;
     head = await headOnChain();
     // A busy machine may take long: the time limit starts anew whenever the head moves.
-    if (head !== before) untilMs = Date.now() + SETTLE_MS;
+    if (head !== before) untilMs = Date.now() + SETTLE_MS * options.slowFactor;
     const heads = await Promise.all(oracles.urls.map(headOf));
     const isSettled = head >= endEpoch - 1n && heads.every((one) => one === head) && feeder.openCount() === 0;
     if (isSettled) return { made, faultPeriods, isSettled };
