@@ -4,6 +4,7 @@ import type { AddressInfo } from "node:net";
 import { Transaction } from "ethers";
 
 import { creditsOf, type RefuseRange, type RpcCall } from "../../scripts/rehearse/limits.ts";
+import { isWanted, type LogFilter } from "../../server/chain/logsBloom.ts";
 import type { SimulatedBlock, SimulatedChain, SimulatedLog } from "./simulatedChain.ts";
 
 // A JSON-RPC service in front of a simulated chain that has the limits of real ones: ranges of blocks, requests a second,
@@ -174,8 +175,7 @@ function logsOf(
   rules: ServiceRules,
   filter: { fromBlock?: string; toBlock?: string; blockHash?: string; address?: string | string[]; topics?: unknown[] },
 ): Answer {
-  const isOurs = ({ address }: SimulatedLog) =>
-    filter.address === undefined || [filter.address].flat().some((one) => one.toLowerCase() === address.toLowerCase());
+  const isOurs = (log: SimulatedLog) => isWanted(log, filter as LogFilter);
   if (filter.blockHash !== undefined) {
     const block = known.find(({ hash }) => hash === filter.blockHash);
     if (block !== undefined) return { result: block.logs.filter(isOurs) };
