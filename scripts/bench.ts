@@ -5,7 +5,7 @@ import { type Row, tableOf } from "./bench/rows.ts";
 
 const log = (line: string) => process.stderr.write(`${line}\n`);
 
-const { only, json, data, gpus, graceSec } = readBenchOptions(process.argv.slice(2));
+const { only, json, data, ...scale } = readBenchOptions(process.argv.slice(2));
 
 // Each group imports its modules only when it is measured.
 const MEASURES: Record<Group, () => Promise<Row[]>> = {
@@ -14,7 +14,7 @@ const MEASURES: Record<Group, () => Promise<Row[]>> = {
   epoch: async () => (await import("./bench/machine.ts")).epochRows(log),
   api: async () => (await import("./bench/api.ts")).apiRows(log, data),
   history: async () => (await import("./bench/history.ts")).historyRows(log, data),
-  scale: async () => (await import("./bench/scale.ts")).scaleRows(log, gpus, graceSec),
+  scale: async () => (await import("./bench/scale.ts")).scaleRows(log, scale),
 };
 
 const rows: Row[] = [];

@@ -14,6 +14,8 @@ export interface BenchOptions {
   /** For `scale`: the sizes of the fleets, and the oracles' grace. */
   gpus?: number[];
   graceSec?: number;
+  /** For `scale`: the version or commit that two of the four oracles run. */
+  beside?: string;
 }
 
 function whole(text: string, step: number): number {
@@ -47,6 +49,7 @@ export function readBenchOptions(args: string[]): BenchOptions {
       "for scale: the oracles' grace (default: 120 for each 100000 GPUs, at least 120)",
       (text) => whole(text, 1),
     )
+    .option("--beside <version>", "for scale: run two of the four oracles at this older version or commit, and compare")
     .showHelpAfterError()
     .parse(args, { from: "user" })
     .opts<BenchOptions>();

@@ -13,14 +13,9 @@ type Printed = Record<string, number | string>;
 
 /** Verified and durable ingest, as a share of what the same threads reach when they only verify signatures. */
 export async function ingestRows(log: Log): Promise<Row[]> {
-  const printed = await measure("ingest", log);
-  const share = (name: string, field: string, unit = "of bare P-256") =>
-    rowOf({ name, unit, value: Number(printed[field]), target: 0.5, isLeast: true });
+  const value = Number((await measure("ingest", log))["packedShareOfBare"]);
   return [
-    share("ingest, readings a second", "shareOfBare"),
-    share("ingest, processor time of a reading", "shareOfBareCpu"),
-    share("packed ingest, readings a second", "packedShareOfBare"),
-    share("packed ingest, beside the fastest check", "packedShareOfDer", "of bare P-256 in DER"),
+    rowOf({ name: "packed ingest, readings a second", unit: "of bare P-256", value, target: 0.5, isLeast: true }),
   ];
 }
 

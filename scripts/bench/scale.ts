@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -13,12 +13,16 @@ import { diceOf } from "../chaos/dice.ts";
 import { readingOf, signed, simulateFleet } from "../chaos/fleet.ts";
 import { layGround, publishIdentities, type Ground } from "../chaos/ground.ts";
 import { askChain } from "../chaos/pace.ts";
+import { buildOf } from "../compat/older.ts";
+import { ROOT } from "../packages/files.ts";
 import { ORACLE_HOST, postLine, sendAsAgents } from "./agents.ts";
+import type { BenchOptions } from "./command.ts";
 import { rowOf, type Row } from "./rows.ts";
+import { cpuSecOf, peakMiBOf } from "./usage.ts";
 
 // One hour of a fleet, from single agents through the vote of four oracle processes to the chain. It needs Linux.
 
-const PROGRAM = join(import.meta.dirname, "../../server/cli/rackbond.ts");
+const PROGRAM = "server/cli/rackbond.ts";
 const SEED = "scale";
 const BOARDS = 8;
 const LOT_GPUS = 10_000;
@@ -26,20 +30,27 @@ const LOT_GPUS = 10_000;
 const GIB_GPUS = 250_000;
 /** Ten times the GPUs may cost twelve times as much. */
 const GROWTH = 1.2;
+/** The goal for an oracle's processor time, as a share of that of 0.3.0. */
+const SHARE_OF_OLDER = 0.6;
 const PATIENCE_MS = 900_000;
 
 type Log = (line: string) => void;
+type Seat = Awaited<ReturnType<typeof seatOf>>;
 type Hour = Awaited<ReturnType<typeof measureHour>>;
 
 /** The rows of each size, and the growth from each size to the next. */
-export async function scaleRows(log: Log, sizes = [GIB_GPUS], givenGraceSec?: number): Promise<Row[]> {
+export async function scaleRows(log: Log, options: Pick<BenchOptions, "gpus" | "graceSec" | "beside">): Promise<Row[]> {
+  const { gpus: sizes = [GIB_GPUS], beside } = options;
+  // Both versions work in the same hour, because a machine's speed drifts between two runs.
+  const other = beside === undefined ? ROOT : buildOf(beside);
+  const builds = [ROOT, other, ROOT, other];
   const rows: Row[] = [];
   const stopped = toldToEnd().then(() => Promise.reject(new Error("the measurement was stopped")));
   let before: Hour | undefined;
   for (const gpus of sizes.toSorted((a, b) => a - b)) {
-    const graceSec = givenGraceSec ?? Math.max(120, (120 * gpus) / 100_000);
+    const graceSec = options.graceSec ?? Math.max(120, (120 * gpus) / 100_000);
     const closing = openClosing();
-    const hour = await Promise.race([measureHour(gpus, graceSec, closing, log), stopped]).finally(() =>
+    const hour = await Promise.race([measureHour(gpus, graceSec, builds, closing, log), stopped]).finally(() =>
       closing.close(),
     );
     log(JSON.stringify(hour));
@@ -49,6 +60,16 @@ export async function scaleRows(log: Log, sizes = [GIB_GPUS], givenGraceSec?: nu
     add("decided in", "round", hour.round, 0);
     add("not counted", "GPUs", gpus - hour.countedGpus, 0);
     add("memory of an oracle", "MiB", hour.peakMiB, 1024 * Math.max(1, gpus / GIB_GPUS));
+    if (beside !== undefined) {
+      // The proposer has other work than the rest, so the higher figure of each version is compared.
+      const ratioOf = (name: "cpuSec" | "peakMiB") => {
+        const most = (isOlder: boolean) =>
+          Math.max(...hour.oracles.filter((one) => one.isOlder === isOlder).map((one) => one[name]));
+        return most(false) / most(true);
+      };
+      add(`processor time beside ${beside}`, "times", ratioOf("cpuSec"), SHARE_OF_OLDER);
+      add(`memory beside ${beside}`, "times", ratioOf("peakMiB"), 1);
+    }
     if (before !== undefined) {
       const most = (GROWTH * gpus) / before.gpus;
       add("growth of processor time", "times", hour.cpuSec / before.cpuSec, most);
@@ -59,11 +80,12 @@ export async function scaleRows(log: Log, sizes = [GIB_GPUS], givenGraceSec?: nu
   return rows;
 }
 
-async function measureHour(gpus: number, graceSec: number, closing: Closing, log: Log) {
+async function measureHour(gpus: number, graceSec: number, builds: readonly string[], closing: Closing, log: Log) {
   const { ground, lines } = await layFleet(gpus, closing);
   log(`${lines.length} hosts are registered`);
-  const ports = await Promise.all(ground.reportKeys.map(() => freePort()));
-  const oracles = ports.map((_, index) => startOracle(ground, index, ports, graceSec, closing));
+  const seats = await Promise.all(builds.map(seatOf));
+  const ports = seats.map(({ port }) => port);
+  const oracles = seats.map((_, index) => startOracle(ground, index, seats, graceSec, closing));
   await Promise.all(oracles.map(({ ready }) => ready(undefined, PATIENCE_MS)));
   /** Waits until a query has a row at every oracle, and returns each one's `value`. */
   const fromAll = async (query: string): Promise<number[]> => {
@@ -81,9 +103,9 @@ async function measureHour(gpus: number, graceSec: number, closing: Closing, log
   await fromAll(`select 1 as value from blocks where time >= ${endAt}`);
   // An oracle loads the registry once after its start. That is no part of a usual hour.
   await Promise.all(ports.map((port) => postLine(port, lines[0]!, PATIENCE_MS)));
-  const usedSec = () => oracles.reduce((sum, { child }) => sum + cpuSecOf(child.pid!), 0) / oracles.length;
-  for (let last = 0; usedSec() - last > 0.2;) {
-    last = usedSec();
+  const usedSec = () => oracles.map(({ child }) => cpuSecOf(child.pid!));
+  for (let last = 0; meanOf(usedSec()) - last > 0.2;) {
+    last = meanOf(usedSec());
     await sleep(2000);
   }
   log("the hour ends");
@@ -98,6 +120,13 @@ async function measureHour(gpus: number, graceSec: number, closing: Closing, log
   const decisions = await Promise.all(
     oracles.map((_, index) => ground.postgres.run(index, "select quorum -> 0 ->> 'round' as round from decisions")),
   );
+  const used = usedSec().map((endSec, index) => ({
+    isOlder: builds[index] !== ROOT,
+    ingestCpuSec: tenths(sentSec[index]! - idleSec[index]!),
+    cpuSec: tenths(endSec - idleSec[index]!),
+    peakMiB: peakMiBOf(oracles[index]!.child.pid!),
+  }));
+  const own = used.filter(({ isOlder }) => !isOlder);
   return {
     gpus,
     graceSec,
@@ -106,10 +135,19 @@ async function measureHour(gpus: number, graceSec: number, closing: Closing, log
     round: Math.max(...decisions.flat().map(({ round }) => Number(round))),
     countedGpus: Math.min(...counted),
     notedAfterSec: (Date.now() - cutOffMs) / 1000,
-    ingestCpuSec: Number((sentSec - idleSec).toFixed(1)),
-    cpuSec: Number((usedSec() - idleSec).toFixed(1)),
-    peakMiB: Math.max(...oracles.map(({ child }) => peakMiBOf(child.pid!))),
+    ingestCpuSec: tenths(meanOf(own.map(({ ingestCpuSec }) => ingestCpuSec))),
+    cpuSec: tenths(meanOf(own.map(({ cpuSec }) => cpuSec))),
+    peakMiB: Math.max(...own.map(({ peakMiB }) => peakMiB)),
+    oracles: used,
   };
+}
+
+const meanOf = (values: readonly number[]) => values.reduce((sum, value) => sum + value, 0) / values.length;
+const tenths = (value: number) => Number(value.toFixed(1));
+
+/** An oracle's build and ports. Peers reach an older version at its public port. */
+async function seatOf(build: string) {
+  return { build, port: await freePort(), peerPort: build === ROOT ? await freePort() : undefined };
 }
 
 /** Registers a fleet, publishes its identities as files, and signs its first hour. */
@@ -130,7 +168,8 @@ async function layFleet(gpus: number, closing: Closing): Promise<{ ground: Groun
   return { ground, lines };
 }
 
-function startOracle(ground: Ground, index: number, ports: readonly number[], graceSec: number, closing: Closing) {
+function startOracle(ground: Ground, index: number, seats: readonly Seat[], graceSec: number, closing: Closing) {
+  const { build, port, peerPort } = seats[index]!;
   const data = join(ground.folder, `oracle${index}`);
   cpSync(join(ground.folder, "files"), join(data, "files"), { recursive: true });
   const variables = {
@@ -140,25 +179,18 @@ function startOracle(ground: Ground, index: number, ports: readonly number[], gr
     RACKBOND_RPC_URL: ground.chain.url,
     RACKBOND_REPORT_KEY: `plain:${ground.reportKeys[index]!.privateKey}`,
     RACKBOND_GAS_KEY: `plain:${ground.gasKeys[index]!.privateKey}`,
-    RACKBOND_PEERS: ports.map((port) => `http://${ORACLE_HOST}:${port}`).join(","),
+    RACKBOND_PEERS: seats
+      .map((seat) => `http://${ORACLE_HOST}:${build === ROOT ? (seat.peerPort ?? seat.port) : seat.port}`)
+      .join(","),
     RACKBOND_DATA: data,
     DATABASE_URL: ground.postgres.urlOf(index, ground.postgres.port),
     RACKBOND_HOST: ORACLE_HOST,
-    RACKBOND_PORT: String(ports[index]),
+    RACKBOND_PORT: String(port),
+    RACKBOND_PEER_PORT: peerPort?.toString(),
+    RACKBOND_PEER_RELAY: build === ROOT && seats.some((seat) => seat.build !== ROOT) ? "on" : undefined,
   };
-  const oracle = launch([process.execPath, PROGRAM, "oracle"], { variables });
+  const oracle = launch([process.execPath, join(build, PROGRAM), "oracle"], { variables });
   oracle.child.stderr!.pipe(process.stderr);
   closing.add(() => oracle.stop("SIGKILL"));
   return oracle;
-}
-
-function cpuSecOf(pid: number): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, "latin1")
-    .replace(/^.*\) /s, "")
-    .split(" ");
-  return (Number(fields[11]) + Number(fields[12])) / 100;
-}
-
-function peakMiBOf(pid: number): number {
-  return Math.round(Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "latin1"))![1]) / 1024);
 }

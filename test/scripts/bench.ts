@@ -10,6 +10,8 @@ import { ORACLE_HOST, sendAsAgents } from "../../scripts/bench/agents.ts";
 import { readBenchOptions } from "../../scripts/bench/command.ts";
 import { snapshotRows } from "../../scripts/bench/gas.ts";
 import { rowOf, tableOf } from "../../scripts/bench/rows.ts";
+import { cpuSecOf, peakMiBOf } from "../../scripts/bench/usage.ts";
+import { launch } from "../../world/launch.ts";
 
 const gas = { name: "supply", unit: "gas" };
 
@@ -125,4 +127,20 @@ describe("npm run bench", () => {
         .and.contain(said);
     });
   }
+});
+
+describe("what a benchmarked program uses", () => {
+  it("includes its children", async function () {
+    if (process.platform !== "linux") this.skip();
+    const work = `Buffer.alloc(2 ** 28, 1); while (process.cpuUsage().user < 4e5); console.log("done"); process.stdin.resume()`;
+    const start = `child_process.spawn(process.execPath, ["-e", '${work}'], { stdio: ["pipe", 1, 2] })`;
+    const parent = launch([process.execPath, "-e", start]);
+    try {
+      await parent.ready(/done/);
+      expect(cpuSecOf(parent.child.pid!)).to.be.above(0.38);
+      expect(peakMiBOf(parent.child.pid!)).to.be.above(256);
+    } finally {
+      await parent.stop();
+    }
+  });
 });
