@@ -63,7 +63,8 @@ library Allocations {
         );
         (Series storage series, ) = book.seriesOf(allocation.rightId);
         uint256 fromIndex = _leftOf(series, allocation.rightId).fromIndex;
-        require(fromIndex == series.nextIndex(), IComputeMarket.Compute_TooEarly(series.timeOf(fromIndex) - EPOCH_SEC));
+        uint256 earliestAt = series.timeOf(fromIndex) - EPOCH_SEC;
+        require(block.timestamp >= earliestAt, IComputeMarket.Compute_TooEarly(earliestAt));
         _give(book, series, allocationId, _freePlaces(series, fromIndex, allocation.gpuCount));
     }
 
@@ -128,7 +129,7 @@ library Allocations {
         book.allocations[allocationId] = allocation;
         (uint256 fromAt, uint256 untilAt) = (series.timeOf(left.fromIndex), series.timeOf(left.untilIndex));
         emit IComputeMarket.Allocated(allocationId, seriesId, allocation, fromAt, untilAt, accessKey);
-        return (allocationId, left.fromIndex == series.nextIndex());
+        return (allocationId, fromAt <= block.timestamp + EPOCH_SEC);
     }
 
     /// @dev Gives an allocation the devices at these places, which are in ascending order.

@@ -14,7 +14,7 @@ import {IRateIndex} from "../lease/IRateIndex.sol";
 import {YEAR_HOURS, askConsent} from "../lease/letting.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {ITelemetry} from "../telemetry/ITelemetry.sol";
-import {BPS, EPOCH_SEC, LotId, WAD, mulDivDown, mulDivUp} from "../units.sol";
+import {BPS, EPOCH_SEC, LeaseId, LotId, WAD, mulDivDown, mulDivUp} from "../units.sol";
 import {
     Allocation,
     Bid,
@@ -24,6 +24,7 @@ import {
     IForwardIncome,
     Listing,
     Order,
+    Premium,
     SeriesTerms,
     Service,
     Shortfall,
@@ -73,11 +74,11 @@ struct Series {
     address operator; // of its lot, when the floor was set last
     uint32 foreclosureCount; // of its lot, at that time
     uint64 floorSetAt;
-    uint64 doubtedAt;
+    LeaseId leaseId; // that its lot had at the issue
     uint16 markedCount; // devices that are out of service
     uint128 firmHourAssets;
     uint128 forwardEscrowAssets; // the part of the escrow for the auction's rights
-    uint128 feeAssets; // the part of the escrow that stops have left
+    uint72 referenceAssets; // the higher of the auction's price and last week's index when it cleared
     address bastionOperator; // who set the bastion
     address daemon;
     uint256 missedScaled; // the exact price of missed time that is not refunded yet …
@@ -93,6 +94,9 @@ struct Series {
     mapping(uint256 hourIndex => Proven) proven;
     mapping(address buyer => bool) isListed;
     uint256[MAX_GPU_COUNT / 256] marks; // a bit for each device that is out of service
+    Shortfall[] provenShortfalls; // one for each settled hour in which the auction's rights have proofs
+    // What a user has proven with the auction's rights, as far as no premium was returned for it yet.
+    mapping(address user => uint32[MAX_HOUR_COUNT]) provenGpuSecs;
 }
 
 /// What the market keeps of an allocation beyond `Allocation`. A place counts from the first device of the series.
@@ -109,6 +113,18 @@ struct Use {
     BitMaps.BitMap provenPlaces; // by hour × MAX_GPU_COUNT + place
 }
 
+/// What all series of a lot have sold in one hour, by the rank in which it gets the lot's available time.
+struct Tally {
+    uint32[6] soldGpuSecs;
+    uint32[6] provenGpuSecs;
+}
+
+/// A day with missing time that several series of a lot have sold. The first to be settled stores it for the others.
+struct SharedDay {
+    bool isTallied;
+    Tally[DAY_HOUR_COUNT] tallies;
+}
+
 /// The unsettled series of a lot, a time that payment dates read at a fixed cost, and what voids and complaints left.
 struct LotHours {
     uint160[] seriesKeys;
@@ -116,6 +132,7 @@ struct LotHours {
     uint64 barredUntilAt; // no hour before it is issued or let …
     uint32 foreclosureCount; // … while the lot has this count
     uint256 burnedAssets;
+    mapping(uint256 dayAt => SharedDay) sharedDays;
 }
 
 struct Book {
@@ -137,6 +154,9 @@ struct Book {
     mapping(uint256 allocationId => Allocation) allocations;
     mapping(uint256 allocationId => Use) uses;
     mapping(address account => uint256) keptAssets;
+    mapping(address holder => mapping(uint256 rightId => uint64[])) listingIds; // the oldest first
+    uint64 premiumCount;
+    mapping(uint256 premiumId => Premium) premiums;
 }
 
 using ComputeBook for Book global;
@@ -245,6 +265,16 @@ library ComputeBook {
             book.registry.country(terms.lotId) == terms.country;
     }
 
+    /// @dev Whether the lot has the evidence of the series, or the registry's grace after a swap or a move still runs.
+    function hasEvidence(Book storage book, Series storage series) internal view returns (bool) {
+        return book.registry.valuedEvidenceClass(series.terms.lotId) >= series.terms.minEvidenceClass;
+    }
+
+    /// @dev From when a fault of the lot frees the buyers: a week before the window, or the notice if that is longer.
+    function dueAt(Series storage series) internal view returns (uint256) {
+        return series.terms.fromAt - Math.max(series.terms.service.noticeSec, WEEK_DAY_COUNT * DAY_SEC);
+    }
+
     function requireBacked(Book storage book, Series storage series) internal view {
         SeriesTerms storage terms = series.terms;
         require(
@@ -286,6 +316,10 @@ library ComputeBook {
         LotHours storage lot = book.lots[lotId];
         untilAt = lot.barredUntilAt;
         if (untilAt <= block.timestamp || lot.foreclosureCount != book.leases.foreclosureCount(lotId)) return 0;
+    }
+
+    function isPledged(Book storage book, Series storage series) internal view returns (bool) {
+        return book.registry.lienHolder(series.terms.lotId) != address(0);
     }
 
     function operatorOf(Book storage book, Series storage series) internal view returns (address) {
@@ -337,6 +371,12 @@ library ComputeBook {
             if (assets != 0) ++dayCount;
         }
         return dayCount == 0 ? 0 : sumAssets / dayCount;
+    }
+
+    /// @dev What a GPU-hour of the auction has lost at an index, up to half of its price; 0 without an index.
+    function fallAssets(Series storage series, uint256 weekAssets) internal view returns (uint256) {
+        if (weekAssets == 0) return 0;
+        return Math.min(Math.saturatingSub(series.referenceAssets, weekAssets), series.forwardAssets / 2);
     }
 
     // Hours

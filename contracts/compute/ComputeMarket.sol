@@ -55,13 +55,13 @@ import {Stops} from "./Stops.sol";
 /// Capacity
 /// - A series has a range of a lot's devices for up to 31 days. No other series and no lease has one of these devices
 ///   in one of these hours, whichever comes first. The lot is attested to the end of the window.
-/// - Nothing is sold while the lot lacks the evidence of the series. If it is retired, frozen or abroad, is sold in
-///   enforcement, or lacks the evidence for a week, anyone can void the hours to come.
+/// - Nothing is sold while the lot lacks the evidence of the series. If it is retired or sold in enforcement, anyone can
+///   void the hours to come. A fault that can be cured voids only a window that is near.
 /// - One unit is one GPU for one hour. A right to n GPUs for h hours is n × h units, and moves in multiples of h.
 ///
 /// Money
-/// - Balance = escrow + refunds + bonds of all series + open bids + open orders + kept payments + burned fees. The
-///   balance is never read as income, so a donation changes nothing.
+/// - Balance = escrow + refunds + bonds of all series + open bids + open orders + premiums + kept payments + what
+///   complaints burned. The balance is never read as income, so a donation changes nothing.
 /// - The payee gets the price of an hour, used or not, but for the time that the lot's meter or the buyer's proof shows
 ///   as missing. That goes back to whoever holds the right, and no second goes back twice.
 /// - A buyer can stop at any time, and gets the hours that have not begun back, less a fee.
@@ -71,7 +71,8 @@ import {Stops} from "./Stops.sol";
 /// Roles and liveness
 /// - There is no admin, and the market takes no fee. Anyone may clear, fill, assign, settle and refund.
 /// - The market calls no holder's code, except in ERC-1155's own transfers. A payment that the token refuses is kept.
-/// - Loops run over the hours of a window (≤ 744), a lot's series (≤ 16), bids (≤ 64) and devices (≤ 4,096).
+/// - Loops run over the hours of a window (≤ 744), a lot's series (≤ 16), bids (≤ 64), devices (≤ 4,096) and a holder's
+///   own listings of a right.
 contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTransient {
     using SafeERC20 for IERC20;
 
@@ -150,7 +151,8 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         Hosts.markDevices(_book, seriesId, firstDeviceIndex, gpuCount, isOutOfService);
     }
 
-    /// @notice Lets the user of an allocation stop it without a fee. The lot's operator or its daemon may call.
+    /// @notice Lets the user of an allocation stop it without a fee, except for the fall of the index on a pledged
+    /// lot's auction. The lot's operator or its daemon may call.
     function waive(uint256 allocationId) external nonReentrant {
         Stops.waive(_book, allocationId);
     }
@@ -182,14 +184,15 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
     }
 
     /// @notice Takes all hours from `endAt` on back. Sold ones need the agreed notice; an auction's are refunded at
-    /// the higher of their price and last week's index. The seller or the lot's operator may call.
+    /// the higher of their price and last week's index. The seller or the lot's operator may call. On a pledged lot
+    /// the caller pays the lien holder the fall of the index on the auction's hours.
     function reclaim(uint256 seriesId, uint256 endAt) external nonReentrant {
         Notices.reclaim(_book, seriesId, endAt);
     }
 
-    /// @notice Notes that a lot does not back its series, or that it does again.
+    /// @notice The same as `reprice`. Older markets need this call a week before a void.
     function doubt(uint256 seriesId) external nonReentrant {
-        Notices.doubt(_book, seriesId);
+        Spot.reprice(_book, seriesId);
     }
 
     /// @notice Stores the posted price, and records whether the series may sell. While it may not, its price stands.
@@ -197,8 +200,8 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         Spot.reprice(_book, seriesId);
     }
 
-    /// @notice Ends a series as not delivered: its lot is retired, frozen or in another country, was sold in
-    /// enforcement since its floor was set, or was doubted a week ago and still does not back it.
+    /// @notice Ends a series as not delivered: its lot is retired, was sold in enforcement, or was bought by the caller
+    /// under an older lease; or its window is near, and the lot is abroad or lacks its evidence beyond the grace.
     function declareVoid(uint256 seriesId) external nonReentrant {
         Notices.declareVoid(_book, seriesId);
     }
@@ -284,7 +287,7 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         Resale.delist(_book, listingId);
     }
 
-    /// @notice Buys GPUs of a listing. A refund goes by the price that the right's first buyer paid.
+    /// @notice Buys GPUs of a listing. The market holds what they cost above the first price, for `settlePremium`.
     function buyListed(uint256 listingId, uint16 gpuCount, uint256 maxPriceAssets) external nonReentrant {
         Resale.buy(_book, listingId, gpuCount, maxPriceAssets);
         Listing storage entry = _book.listings[listingId];
@@ -322,7 +325,7 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
 
     /// @notice Ends the caller's allocation and its extensions at once, and refunds the hours that have not begun, less
     /// a fee.
-    /// @param isComplaint burns the fee, which is the seller's otherwise
+    /// @param isComplaint burns the fee, which is the seller's otherwise, and its gain from a rise of the index
     function stop(
         uint256 allocationId,
         bool isComplaint
@@ -331,7 +334,7 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
     }
 
     /// @notice Shows what the devices of the caller's allocation missed in the hour of a report, until its day is
-    /// settled. That time is refunded with the allocation, at its price.
+    /// settled. That time is refunded with the allocation.
     /// @param leaves in ascending order: those of the devices, and the neighbours of those that have none
     function prove(
         uint256 allocationId,
@@ -369,6 +372,12 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         Refunds.pay(_book, entry.user, entry.rightId, entry.gpuCount, allocationId);
     }
 
+    /// @notice Pays out the premium of a resale whose hours are all settled or taken back: to its buyer for the time
+    /// that was missed, and the rest to its seller.
+    function settlePremium(uint256 premiumId) external nonReentrant {
+        Refunds.settlePremium(_book, premiumId);
+    }
+
     /// @notice Pays what the token once refused to pay to the caller.
     function collect(address to) external nonReentrant returns (uint256 assets) {
         assets = _book.keptAssets[msg.sender];
@@ -397,7 +406,7 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         (s.endAt, s.settledUntilAt) = (series.timeOf(series.endIndex), series.timeOf(series.settled.hourIndex));
         (s.postedAssets, s.gpuHourWh) = (Spot.postedAssets(_book, series), series.gpuHourWh);
         (s.forwardGpuCount, s.forwardAssets) = (series.forwardCount, series.forwardAssets);
-        (s.firmHourAssets, s.doubtedAt) = (series.firmHourAssets, series.doubtedAt);
+        s.firmHourAssets = series.firmHourAssets;
         (s.isAuctionOpen, s.isBacked) = (series.isAuctionOpen, _book.isBacked(series));
     }
 
@@ -442,12 +451,18 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         return Stops.stopOf(_book, allocationId);
     }
 
+    /// @notice The higher of an auction's price and the index when it cleared, and last week's index, which is 0 if there
+    /// is none. Stops and reclaims go by the move from the first to the second.
+    function indexMoveOf(uint256 seriesId) external view returns (uint256 referenceAssets, uint256 weekAssets) {
+        return Stops.indexMoveOf(_book, seriesId);
+    }
+
     /// @notice The time that is proven to be missing in an hour of an allocation.
     function provenGpuSec(uint256 allocationId, uint256 hourAt) external view returns (uint256) {
         return Proofs.provenGpuSec(_book, allocationId, hourAt);
     }
 
-    /// @notice The fees that the complaints of a lot's buyers have burned. They stay in the market for ever.
+    /// @notice What the complaints of a lot's buyers have burned. It stays in the market for ever.
     function burnedAssets(LotId lotId) external view returns (uint256) {
         return _book.lots[lotId].burnedAssets;
     }
@@ -523,6 +538,7 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
             (uint256 rightId, uint256 units) = (ids[i], values[i]);
             uint256 hourCount = hourCountOf(rightId);
             if (units % hourCount != 0) revert Compute_PartOfGpu(rightId, units, hourCount);
+            _trim(from, rightId);
             Series storage series = _book.series[keyOf(rightId)];
             // Only a hosted series has hosts or a list of buyers.
             if (series.hostGpuCount == 0) continue;
@@ -537,6 +553,12 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         (uint256[] memory ids, uint256[] memory values) = (new uint256[](1), new uint256[](1));
         (ids[0], values[0]) = (rightId, gpuCount * hourCountOf(rightId));
         super._update(from, to, ids, values);
+        if (from != address(0)) _trim(from, rightId);
+    }
+
+    function _trim(address holder, uint256 rightId) private {
+        if (_book.listingIds[holder][rightId].length == 0) return;
+        Resale.trim(_book, holder, rightId, _heldCount(holder, rightId));
     }
 
     function _allocate(uint256 rightId, address user, uint16 gpuCount, string memory key) private returns (uint256) {

@@ -5,7 +5,7 @@ import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {DAY_SEC} from "../calendar.sol";
 import {ITelemetry} from "../telemetry/ITelemetry.sol";
 import {BPS, EPOCH_SEC, LotId, WAD, mulDivUp} from "../units.sol";
-import {Book, DAY_HOUR_COUNT, EXACT_SCALE, Proven, Series} from "./ComputeBook.sol";
+import {Book, DAY_HOUR_COUNT, EXACT_SCALE, LotHours, Proven, Series, SharedDay, Tally} from "./ComputeBook.sol";
 import {DayResult, IComputeMarket, Missed, Shortfall, Supply} from "./IComputeMarket.sol";
 import {Income} from "./Income.sol";
 import {Prices} from "./Prices.sol";
@@ -24,10 +24,11 @@ interface ISkips {
 ///
 /// A spot right can be bought when its GPUs are known to be dead, and that must add nothing to the damages. So the
 /// auction's rights have the available time first and are judged as if nothing else were sold, and the spot rights
-/// share the time that is left. For each of these two parts of a run:
+/// share the time that is left. All series of a lot share its one meter in this way: see `_rankOf`. For each of the two
+/// parts of a run:
 ///
 ///   sold    = sold GPUs × seconds − proven                                                [GPU-seconds]
-///   missed  = Σ of its hours: sold − available that is left; all without a report         [GPU-seconds]
+///   missed  = Σ of its hours: sold − its share of the time; all without a report          [GPU-seconds]
 ///             of it, in this order: unmetered, maintenance, curtailed within the day's flexibility, undelivered
 ///   income  = ⌊price of the sold time × (1 − ⌈missed ÷ sold⌉)⌋                            [assets]
 ///
@@ -44,6 +45,8 @@ library Delivery {
         uint256 soldGpuSec; // without the proven ones …
         uint256 soldAssetSec; // … and their price × their seconds
         Missed missed;
+        uint256 provenGpuSec;
+        uint256 faultGpuSec; // the proven seconds that earn damages
     }
 
     struct Run {
@@ -58,6 +61,13 @@ library Delivery {
         uint256 untilAt;
         uint256 upGpuSec;
         uint256 curtailedGpuSec;
+    }
+
+    /// What a part has of the time that the lot's meter counted in an hour.
+    struct Share {
+        uint256 upGpuSec;
+        uint256 curtailedGpuSec;
+        uint256 confirmedGpuSec; // its proven seconds, as far as the meter lacks them too
     }
 
     /// What the auction, or the spot sale, has in a day.
@@ -77,6 +87,7 @@ library Delivery {
         uint256 deliveredGpuSec;
         uint256 indexAssets;
         DayResult result;
+        Tally[] tallies; // of its hours, if time is missing
     }
 
     // The parts of a run, in the order in which they get the available time.
@@ -114,18 +125,20 @@ library Delivery {
         day.dayAt = series.timeOf(dayIndex);
         uint256 endAt = day.dayAt + DAY_SEC;
         require(block.timestamp >= endAt, IComputeMarket.Compute_TooEarly(endAt));
-        _pass(series, day, Math.min(series.endIndex, dayIndex + DAY_HOUR_COUNT));
+        Cursor memory cursor = _pass(series, day, Math.min(series.endIndex, dayIndex + DAY_HOUR_COUNT));
         if (day.runCount != 0 && !_meterDay(book, series, day)) _judge(book, series, day);
+        series.settled = cursor;
         for (uint256 i; i < day.runCount; ++i) {
             day.result.forwardAssets += _divide(series, day, day.runs[i], FORWARD);
             day.result.spotAssets += _divide(series, day, day.runs[i], SPOT);
+            _judgeProofs(series, day, day.runs[i]);
         }
         Income.payDay(book, day.seriesId, dayIndex, day.result, day.deliveredGpuSec);
     }
 
     /// @dev Walks over the hours of a day, lists its sold runs, and lets the hours lapse that were not used.
-    function _pass(Series storage series, Day memory day, uint256 untilIndex) private {
-        Cursor memory cursor = series.settled;
+    function _pass(Series storage series, Day memory day, uint256 untilIndex) private returns (Cursor memory cursor) {
+        cursor = series.settled;
         uint256 allUnits = (untilIndex - cursor.hourIndex) * series.terms.gpuCount;
         uint256 usedUnits;
         while (cursor.hourIndex < untilIndex) {
@@ -144,7 +157,6 @@ library Delivery {
             if (day.runCount == 0) day.runs = new Run[](untilIndex - run.untilIndex + 1);
             day.runs[day.runCount++] = run;
         }
-        series.settled = cursor;
         Supply storage supply = series.supply;
         supply.freeUnits -= uint32(allUnits - day.result.soldUnits);
         supply.heldUnits -= uint32(day.result.soldUnits - usedUnits);
@@ -158,13 +170,14 @@ library Delivery {
         Proven memory proven;
         if (hourCount == 1) proven = series.proven[run.fromIndex];
         (Part memory forward, Part memory spot) = (run.parts[FORWARD], run.parts[SPOT]);
+        (forward.provenGpuSec, spot.provenGpuSec) = (proven.forwardGpuSec, proven.gpuSec - proven.forwardGpuSec);
         forward.soldCount = series.forwardCountAt(cursor);
         forward.paidAssets = hourCount * forward.soldCount * series.forwardAssets;
-        forward.soldGpuSec = hourCount * forward.soldCount * EPOCH_SEC - proven.forwardGpuSec;
+        forward.soldGpuSec = hourCount * forward.soldCount * EPOCH_SEC - forward.provenGpuSec;
         forward.soldAssetSec = forward.soldGpuSec * series.forwardAssets;
         spot.soldCount = cursor.spotCount;
         spot.paidAssets = hourCount * cursor.spotAssets;
-        spot.soldGpuSec = hourCount * spot.soldCount * EPOCH_SEC - (proven.gpuSec - proven.forwardGpuSec);
+        spot.soldGpuSec = hourCount * spot.soldCount * EPOCH_SEC - spot.provenGpuSec;
         spot.soldAssetSec = spot.paidAssets * EPOCH_SEC - proven.spotAssetSec;
     }
 
@@ -206,8 +219,76 @@ library Delivery {
         emit IComputeMarket.HoursMissed(day.seriesId, part.soldCount, part.missed, shortfall);
     }
 
+    /// @dev Stores which part of the seconds that the auction's rights have proven in a run earns damages.
+    function _judgeProofs(Series storage series, Day memory day, Run memory run) private {
+        Part memory part = run.parts[FORWARD];
+        if (part.provenGpuSec == 0) return;
+        Shortfall memory shortfall = _emptyShortfall(series, day, run, FORWARD);
+        shortfall.faultWad = uint64(mulDivUp(part.faultGpuSec, WAD, part.provenGpuSec));
+        shortfall.excusedWad = uint64(WAD) - shortfall.faultWad;
+        series.faultScaled += part.provenGpuSec * series.forwardAssets * shortfall.faultWad;
+        series.provenShortfalls.push(shortfall);
+        emit IComputeMarket.ProofsJudged(day.seriesId, shortfall);
+    }
+
+    /// @dev What all series of a lot have sold in each hour of a day, whichever of them is settled first.
+    function _tally(Book storage book, LotHours storage lot, uint256 dayAt) private returns (Tally[] memory tallies) {
+        SharedDay storage shared = lot.sharedDays[dayAt];
+        tallies = new Tally[](DAY_HOUR_COUNT);
+        if (shared.isTallied) {
+            for (uint256 i; i < DAY_HOUR_COUNT; ++i) tallies[i] = shared.tallies[i];
+            return tallies;
+        }
+        uint256 seriesCount;
+        for (uint256 i; i < lot.seriesKeys.length; ++i) {
+            if (_addSales(book.series[lot.seriesKeys[i]], dayAt, tallies)) ++seriesCount;
+        }
+        if (seriesCount == 1) return tallies;
+        shared.isTallied = true;
+        for (uint256 i; i < DAY_HOUR_COUNT; ++i) shared.tallies[i] = tallies[i];
+    }
+
+    /// @dev Adds the sales of a series to the tallies of a day, and returns whether it has any.
+    function _addSales(
+        Series storage series,
+        uint256 dayAt,
+        Tally[] memory tallies
+    ) private view returns (bool isSold) {
+        if (dayAt < series.terms.fromAt) return false;
+        Cursor memory cursor = series.settled;
+        uint256 index = (dayAt - series.terms.fromAt) / EPOCH_SEC;
+        uint256 untilIndex = Math.min(series.endIndex, index + DAY_HOUR_COUNT);
+        if (index >= untilIndex) return false;
+        series.sales.skip(cursor, index);
+        while (cursor.hourIndex < untilIndex) {
+            Run memory run;
+            run.fromIndex = cursor.hourIndex;
+            run.untilIndex = run.fromIndex + series.sales.advance(cursor, untilIndex);
+            _fill(series, run, cursor);
+            for (uint256 kind = FORWARD; kind <= SPOT; ++kind) {
+                Part memory part = run.parts[kind];
+                if (part.soldCount == 0) continue;
+                isSold = true;
+                uint256 rank = _rankOf(series, run, kind);
+                for (index = run.fromIndex; index < run.untilIndex; ++index) {
+                    Tally memory tally = tallies[index % DAY_HOUR_COUNT];
+                    tally.soldGpuSecs[rank] += uint32(part.soldCount * EPOCH_SEC);
+                    tally.provenGpuSecs[rank] += uint32(part.provenGpuSec);
+                }
+            }
+        }
+    }
+
+    /// @dev The order in which sales get a lot's available time: firm auctions, flexible auctions, firm spot sales,
+    /// flexible spot sales, and then the auctions and spot sales that are in maintenance.
+    function _rankOf(Series storage series, Run memory run, uint256 kind) private view returns (uint256) {
+        if (series.maintenance.isMarked(run.fromIndex)) return 4 + kind;
+        return 2 * kind + (series.terms.service.flexibilityBps == 0 ? 0 : 1);
+    }
+
     /// @dev Finds what each run missed, and the index.
-    function _judge(Book storage book, Series storage series, Day memory day) private view {
+    function _judge(Book storage book, Series storage series, Day memory day) private {
+        day.tallies = _tally(book, book.lots[series.terms.lotId], day.dayAt);
         for (uint256 i; i < day.runCount; ++i) {
             Run memory run = day.runs[i];
             Span memory span = _spanOf(book, series, series.timeOf(run.fromIndex), series.timeOf(run.untilIndex));
@@ -234,8 +315,7 @@ library Delivery {
         Span memory span
     ) private view {
         uint256 hourCount = (span.untilAt - span.fromAt) / EPOCH_SEC;
-        uint256 soldCount = run.parts[FORWARD].soldCount + run.parts[SPOT].soldCount;
-        if (span.upGpuSec >= ((hourCount - 1) * day.lotGpuCount + soldCount) * EPOCH_SEC) return;
+        if (span.upGpuSec >= (hourCount - 1) * day.lotGpuCount * EPOCH_SEC + _mostSoldGpuSec(day, span)) return;
         if (hourCount == 1 || span.upGpuSec + span.curtailedGpuSec == 0) {
             _share(series, day, run, span, span.upGpuSec == 0 ? _unmeteredSec(book, span.fromAt, span.untilAt) : 0);
             return;
@@ -255,32 +335,83 @@ library Delivery {
     ) private view {
         for (uint256 kind = FORWARD; kind <= SPOT; ++kind) {
             Part memory part = run.parts[kind];
+            if (part.soldCount == 0) continue;
             // Only a proven hour, which is a run of its own, has less sold time than its GPUs.
             uint256 soldGpuSec = Math.min(part.soldGpuSec, (span.untilAt - span.fromAt) * part.soldCount);
             uint256 unmeteredGpuSec = Math.min(soldGpuSec, unmeteredSec * part.soldCount);
             part.missed.unmeteredGpuSec += unmeteredGpuSec;
-            uint256 lackingGpuSec = Math.saturatingSub(soldGpuSec - unmeteredGpuSec, span.upGpuSec);
+            Share memory share = _shareOf(_rankOf(series, run, kind), day, part, span);
+            if (kind == SPOT || unmeteredSec != 0) share.confirmedGpuSec = 0;
+            uint256 lackingGpuSec = Math.saturatingSub(soldGpuSec - unmeteredGpuSec, share.upGpuSec);
             if (series.maintenance.isMarked(run.fromIndex)) part.missed.maintenanceGpuSec += lackingGpuSec;
-            else _explain(series, day.totals[kind], part.missed, lackingGpuSec, span.curtailedGpuSec);
-            span.upGpuSec = Math.saturatingSub(span.upGpuSec, soldGpuSec);
-            span.curtailedGpuSec = Math.saturatingSub(span.curtailedGpuSec, lackingGpuSec);
+            else _explain(series, day.totals[kind], part, lackingGpuSec, share);
         }
     }
 
     /// @dev Excuses lacking time as far as it was curtailed and the day's flexibility lasts. The rest is undelivered.
+    /// Proven seconds that the meter confirms are judged with it, so that a proof gives up no damages.
     function _explain(
         Series storage series,
         Total memory total,
-        Missed memory missed,
+        Part memory part,
         uint256 lackingGpuSec,
-        uint256 curtailedGpuSec
+        Share memory share
     ) private view {
+        uint256 allGpuSec = lackingGpuSec + share.confirmedGpuSec;
+        if (allGpuSec == 0) return;
         uint256 flexibleGpuSec = (total.soldGpuSec * series.terms.service.flexibilityBps) / BPS - total.excusedGpuSec;
-        uint256 excusedGpuSec = Math.min(Math.min(lackingGpuSec, curtailedGpuSec), flexibleGpuSec);
-        missed.curtailedGpuSec += excusedGpuSec;
-        missed.undeliveredGpuSec += lackingGpuSec - excusedGpuSec;
-        total.excusedGpuSec += excusedGpuSec;
-        total.undeliveredGpuSec += lackingGpuSec - excusedGpuSec;
+        uint256 faultGpuSec = Math.saturatingSub(allGpuSec, Math.min(share.curtailedGpuSec, flexibleGpuSec));
+        total.excusedGpuSec += allGpuSec - faultGpuSec;
+        total.undeliveredGpuSec += faultGpuSec;
+        part.faultGpuSec = mulDivUp(faultGpuSec, share.confirmedGpuSec, allGpuSec);
+        part.missed.undeliveredGpuSec += faultGpuSec - part.faultGpuSec;
+        part.missed.curtailedGpuSec += lackingGpuSec + part.faultGpuSec - faultGpuSec;
+    }
+
+    /// @dev A part shares pro rata with its rank what the ranks before it leave of a span, which is one hour or has
+    /// counted nothing.
+    function _shareOf(
+        uint256 rank,
+        Day memory day,
+        Part memory part,
+        Span memory span
+    ) private pure returns (Share memory share) {
+        Tally memory tally = day.tallies[(span.fromAt - day.dayAt) / EPOCH_SEC];
+        (uint256 soldGpuSec, uint256 provenGpuSec) = (tally.soldGpuSecs[rank], tally.provenGpuSecs[rank]);
+        (uint256 upGpuSec, uint256 offGpuSec) = _leftFor(rank, tally, span);
+        if (soldGpuSec != provenGpuSec) {
+            share.upGpuSec =
+                ((part.soldCount * EPOCH_SEC - part.provenGpuSec) * upGpuSec) / (soldGpuSec - provenGpuSec);
+        }
+        if (upGpuSec >= soldGpuSec) return share;
+        if (provenGpuSec != 0) {
+            share.confirmedGpuSec = mulDivUp(
+                part.provenGpuSec,
+                Math.min(soldGpuSec - upGpuSec, provenGpuSec),
+                provenGpuSec
+            );
+        }
+        // Curtailed time explains the same part of what each series of the rank lacks.
+        uint256 lackingGpuSec = Math.saturatingSub(part.soldCount * EPOCH_SEC - part.provenGpuSec, share.upGpuSec);
+        share.curtailedGpuSec = ((lackingGpuSec + share.confirmedGpuSec) * offGpuSec) / (soldGpuSec - upGpuSec);
+    }
+
+    /// @dev The available and the curtailed time that is left for a rank. Only flexible GPUs may be curtailed, so all
+    /// firm sales come first in an hour with curtailment.
+    function _leftFor(uint256 rank, Tally memory tally, Span memory span) private pure returns (uint256, uint256) {
+        uint8[6] memory ranks = span.curtailedGpuSec == 0 ? [0, 1, 2, 3, 4, 5] : [0, 2, 1, 3, 4, 5];
+        uint256 gpuSec;
+        for (uint256 i; ranks[i] != rank; ++i) gpuSec += tally.soldGpuSecs[ranks[i]] - tally.provenGpuSecs[ranks[i]];
+        uint256 upGpuSec = Math.saturatingSub(span.upGpuSec, gpuSec);
+        return (upGpuSec, Math.saturatingSub(span.upGpuSec + span.curtailedGpuSec, gpuSec) - upGpuSec);
+    }
+
+    /// @dev The most that the lot has sold in one hour of a span.
+    function _mostSoldGpuSec(Day memory day, Span memory span) private pure returns (uint256 mostGpuSec) {
+        for (uint256 hourAt = span.fromAt; hourAt < span.untilAt; hourAt += EPOCH_SEC) {
+            uint32[6] memory sold = day.tallies[(hourAt - day.dayAt) / EPOCH_SEC].soldGpuSecs;
+            mostGpuSec = Math.max(mostGpuSec, sold[0] + sold[1] + sold[2] + sold[3] + sold[4] + sold[5]);
+        }
     }
 
     function _spanOf(
@@ -319,12 +450,22 @@ library Delivery {
         Run memory run,
         uint256 kind
     ) private view returns (Shortfall memory shortfall) {
-        (Part memory part, Total memory total) = (run.parts[kind], day.totals[kind]);
+        Part memory part = run.parts[kind];
         uint256 missedGpuSec = part.soldGpuSec - _deliveredGpuSec(part);
         if (missedGpuSec == 0) return shortfall;
-        (shortfall.fromIndex, shortfall.untilIndex) = (uint16(run.fromIndex), uint16(run.untilIndex));
+        shortfall = _emptyShortfall(series, day, run, kind);
         shortfall.faultWad = uint64(mulDivUp(part.missed.undeliveredGpuSec, WAD, part.soldGpuSec));
         shortfall.excusedWad = uint64(mulDivUp(missedGpuSec, WAD, part.soldGpuSec)) - shortfall.faultWad;
+    }
+
+    function _emptyShortfall(
+        Series storage series,
+        Day memory day,
+        Run memory run,
+        uint256 kind
+    ) private view returns (Shortfall memory shortfall) {
+        Total memory total = day.totals[kind];
+        (shortfall.fromIndex, shortfall.untilIndex) = (uint16(run.fromIndex), uint16(run.untilIndex));
         shortfall.indexAssets = uint72(day.indexAssets);
         shortfall.isPenalised =
             total.undeliveredGpuSec * BPS >

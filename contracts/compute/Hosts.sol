@@ -87,7 +87,7 @@ library Hosts {
         Series storage series = book.known(seriesId);
         (s.operator, s.daemon, s.isHosted) = (series.operator, series.daemon, series.hostGpuCount != 0);
         s.hostGpuCount = s.isHosted ? series.hostGpuCount : 1;
-        (s.hasBuyerList, s.isPaused, s.feeAssets) = (series.hasBuyerList, series.isPaused, series.feeAssets);
+        (s.hasBuyerList, s.isPaused) = (series.hasBuyerList, series.isPaused);
         (s.isRecordedOpen, s.isOpen) = (!series.isClosed, Prices.isOpen(seriesId));
     }
 

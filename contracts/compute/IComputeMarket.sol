@@ -98,7 +98,7 @@ struct SeriesStatus {
     uint256 forwardGpuCount; // sold by the auction …
     uint256 forwardAssets; // … at this price
     uint256 firmHourAssets; // the part of an hour's forward income that counts as contracted
-    uint256 doubtedAt;
+    uint256 doubtedAt; // 0, except in older markets
     bool isAuctionOpen;
     bool isBacked;
 }
@@ -128,7 +128,7 @@ struct SaleStatus {
     bool isPaused;
     bool isRecordedOpen; // the posted price takes steps
     bool isOpen;
-    uint256 feeAssets; // of stops; in escrow until the next day is settled
+    uint256 feeAssets; // 0, except in older markets, where the fees of stops wait for the next settled day
 }
 
 /// GPUs for some hours of a series, at the spot price.
@@ -167,6 +167,15 @@ struct Listing {
     address seller;
     uint16 gpuCount;
     uint72 priceAssets;
+}
+
+/// What a resale cost above the first price. The market holds it until the hours of the right are settled.
+struct Premium {
+    uint256 rightId;
+    address seller;
+    address buyer;
+    uint16 gpuCount;
+    uint72 hourAssets; // for one GPU-hour
 }
 
 struct Allocation {
@@ -220,7 +229,7 @@ struct Missed {
 /// What a settled day pays out of escrow.
 struct DayResult {
     uint256 soldUnits;
-    uint256 spotAssets; // with the fees of stops
+    uint256 spotAssets;
     uint256 forwardAssets;
     uint256 refundAssets; // with the price of proven seconds
 }
@@ -252,7 +261,7 @@ interface IComputeMarket {
     event BondPosted(uint256 indexed seriesId, uint256 assets);
     event BondWithdrawn(uint256 indexed seriesId, address to, uint256 assets);
     event MaintenanceAnnounced(uint256 indexed seriesId, uint256 fromAt, uint256 untilAt, MaintenanceReason reason);
-    /// `doubtedAt` is 0 if the doubt is over.
+    /// Only older markets emit this. `doubtedAt` is 0 if the doubt is over.
     event Doubted(uint256 indexed seriesId, uint256 doubtedAt);
     event SeriesEnded(
         uint256 indexed seriesId,
@@ -294,6 +303,10 @@ interface IComputeMarket {
     event RightListed(uint256 indexed listingId, uint256 indexed seriesId, Listing listing);
     event RightDelisted(uint256 indexed listingId);
     event RightResold(uint256 indexed listingId, address indexed buyer, uint256 gpuCount, uint256 assets);
+    /// The seller no longer holds all that it listed. The listing has `gpuCount` GPUs left, and ends at 0.
+    event ListingLowered(uint256 indexed listingId, uint256 gpuCount);
+    event PremiumHeld(uint256 indexed premiumId, uint256 indexed seriesId, Premium premium);
+    event PremiumSettled(uint256 indexed premiumId, uint256 sellerAssets, uint256 buyerAssets);
     /// The operator lets the holder of `accessKey` onto the devices. A standing order's key is in `OrderPlaced`.
     event Allocated(
         uint256 indexed allocationId,
@@ -318,6 +331,10 @@ interface IComputeMarket {
         uint256 feeAssets,
         bool isComplaint
     );
+    /// The lot's payee got the fee of a stop, out of escrow, or the fee of a reclaim, from its caller.
+    event FeeRemitted(uint256 indexed seriesId, uint256 assets, bool isFromEscrow);
+    /// A complaint has burned what the seller would have gained from the rise of the index.
+    event BondBurned(uint256 indexed seriesId, uint256 indexed allocationId, uint256 assets);
     /// The next `RightRefunded` is for the other hours of this stopped allocation.
     event RestRefunded(uint256 indexed allocationId);
     /// `missingGpuSec` is what this proof has added to the hour.
@@ -325,6 +342,8 @@ interface IComputeMarket {
     /// The next `HoursMissed` is for the auction's rights alone, or for the spot rights alone.
     event PartMissed(uint256 indexed seriesId, bool isAuctioned);
     event HoursMissed(uint256 indexed seriesId, uint256 soldGpuCount, Missed missed, Shortfall shortfall);
+    /// The shortfall is for the seconds that the auction's rights have proven in one hour.
+    event ProofsJudged(uint256 indexed seriesId, Shortfall shortfall);
     event DaySettled(uint256 indexed seriesId, uint256 dayAt, DayResult result, uint256 gpuHourWh);
     /// `allocationId` is 0 for a right that was never used, and after `RestRefunded`: it names an allocation only once.
     event RightRefunded(
@@ -378,6 +397,7 @@ interface IComputeMarket {
     error Compute_BadOrder(uint256 hourCount, uint256 maxHourCount, uint256 expiresAt);
     error Compute_OrderNotOpen(uint256 orderId);
     error Compute_AllocationNotOpen(uint256 allocationId);
+    error Compute_PremiumNotHeld(uint256 premiumId);
     error Compute_KeyTooLong(uint256 byteCount, uint256 maxCount);
     /// Rights move as whole GPUs: in multiples of their hours.
     error Compute_PartOfGpu(uint256 rightId, uint256 movedUnits, uint256 hourCount);

@@ -12,13 +12,13 @@ import {DayResult, IComputeMarket} from "./IComputeMarket.sol";
 
 /// @title Passes a day's income to the lot's payee, and says how much of it is rent.
 /// @notice A sponsor can pay itself any price. So income is rent only up to twice last week's index for the time that
-/// was delivered, the auction's first. The fees of stops are never rent.
+/// was delivered, the auction's first. Fees are never rent.
 library Income {
     using SafeERC20 for IERC20;
 
     uint256 private constant CREDIBLE_INDEX_COUNT = 2;
 
-    /// @dev Takes the result of the day that has this hour out of escrow, with the fees that wait.
+    /// @dev Takes the result of the day that has this hour out of escrow.
     function payDay(
         Book storage book,
         uint256 seriesId,
@@ -28,19 +28,22 @@ library Income {
     ) internal {
         Series storage series = book.known(seriesId);
         uint256 dayAt = series.timeOf(hourIndex - (hourIndex % DAY_HOUR_COUNT));
-        uint256 rentAssets = result.spotAssets + result.forwardAssets;
-        if (rentAssets != 0) {
-            rentAssets = Math.min(rentAssets, rentLimitAssets(book, series.terms.modelId, deliveredGpuSec, dayAt));
-        }
-        result.spotAssets += series.feeAssets;
-        series.feeAssets = 0;
         uint256 incomeAssets = result.spotAssets + result.forwardAssets;
         series.funds.escrowAssets -= uint128(incomeAssets + result.refundAssets);
         series.funds.refundAssets += uint128(result.refundAssets);
         emit IComputeMarket.DaySettled(seriesId, dayAt, result, series.gpuHourWh);
         if (incomeAssets == 0) return;
+        uint256 rentAssets = rentLimitAssets(book, series.terms.modelId, deliveredGpuSec, dayAt);
         book.asset.forceApprove(address(book.leases), incomeAssets);
         _remit(book, series.terms.lotId, result, rentAssets, dayAt + DAY_SEC + INCOME_DUE_SEC);
+    }
+
+    /// @dev Passes a fee on at once, so that it goes to whoever has lost the sale.
+    function payFee(Book storage book, uint256 seriesId, uint256 assets, bool isFromEscrow) internal {
+        if (assets == 0) return;
+        emit IComputeMarket.FeeRemitted(seriesId, assets, isFromEscrow);
+        book.asset.forceApprove(address(book.leases), assets);
+        _remit(book, book.known(seriesId).terms.lotId, DayResult(0, assets, 0, 0), 0, block.timestamp);
     }
 
     /// @dev The most that GPU time of a model at a time earns as rent; any sum if last week has no index.

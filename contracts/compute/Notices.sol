@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
+import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
-import {EPOCH_SEC, LotId, WAD} from "../units.sol";
+import {Settlement} from "../settlement.sol";
+import {EPOCH_SEC, LeaseId, LotId, WAD} from "../units.sol";
 import {Book, ComputeBook, EXACT_SCALE, LotHours, Series} from "./ComputeBook.sol";
 import {DayResult, IComputeMarket, MaintenanceReason, Service, Shortfall, Supply} from "./IComputeMarket.sol";
 import {Income} from "./Income.sol";
-import {Prices} from "./Prices.sol";
 import {Cursor, Sales, Timeline} from "./Timeline.sol";
 
 /// @title Takes hours out of a series ahead of time: for maintenance, by the operator's notice, or because the lot no
 /// longer backs them.
 /// @notice Runs as a linked library, on the market's own book.
 library Notices {
+    using Settlement for IERC20;
     using Timeline for Sales;
     using Timeline for uint256[3];
 
@@ -25,12 +27,13 @@ library Notices {
     }
 
     uint256 private constant MAINTENANCE_NOTICE_SEC = 1 days;
-    // The time to have a lot attested again, after a board was swapped or an auditor withdrew its word.
-    uint256 private constant CURE_SEC = 7 days;
-    // A doubt is forgotten this long after its cure ended, so that it cannot be kept for a later swap.
-    uint256 private constant VOID_SEC = 2 days;
 
-    // Nothing reverts with it. It stays because the library's ABI is shipped, and older markets do.
+    // Only older markets use these here. They stay because the library's ABI is shipped.
+    event DaySettled(uint256 indexed seriesId, uint256 dayAt, DayResult result, uint256 gpuHourWh);
+    event Doubted(uint256 indexed seriesId, uint256 doubtedAt);
+    event Repriced(uint256 indexed seriesId, uint256 hourAt, uint256 postedAssets);
+    event SaleRecorded(uint256 indexed seriesId, bool isOpen);
+    error Compute_TooLittleGas(uint256 neededGasUnits);
     error Compute_Firm(uint256 seriesId);
 
     /// @notice See `ComputeMarket.announce`.
@@ -63,39 +66,27 @@ library Notices {
     function reclaim(Book storage book, uint256 seriesId, uint256 endAt) external {
         Series storage series = _own(book, seriesId);
         uint256 endIndex = series.indexOf(endAt, series.nextIndex(), series.endIndex);
-        uint256 firstSoldAt = _end(book, seriesId, endIndex, false);
-        if (firstSoldAt != 0) _requireNotice(firstSoldAt, series.terms.service.noticeSec);
-    }
-
-    /// @notice See `ComputeMarket.doubt`.
-    function doubt(Book storage book, uint256 seriesId) external {
-        Series storage series = book.known(seriesId);
-        bool isBacked = book.isBacked(series);
-        if (isBacked) {
-            require(series.doubtedAt != 0, IComputeMarket.Compute_NoDoubt(seriesId));
-        } else {
-            uint256 forgottenAt = series.doubtedAt + CURE_SEC + VOID_SEC;
-            require(block.timestamp >= forgottenAt, IComputeMarket.Compute_TooEarly(forgottenAt));
-        }
-        series.doubtedAt = isBacked ? 0 : uint64(block.timestamp);
-        emit IComputeMarket.Doubted(seriesId, series.doubtedAt);
-        Prices.refresh(book, series, seriesId);
+        Retired memory sold = _end(book, seriesId, endIndex, false);
+        if (sold.firstSoldAt != 0) _requireNotice(sold.firstSoldAt, series.terms.service.noticeSec);
+        if (sold.forwardAssets == 0 || !book.isPledged(series)) return;
+        // A sale above today's index is worth the difference to the lien holder.
+        uint256 fallAssets = series.fallAssets(book.weekIndexAssets(series.terms.modelId, block.timestamp));
+        uint256 feeAssets = (sold.forwardAssets * fallAssets) / series.forwardAssets;
+        if (feeAssets != 0) book.asset.pullExact(msg.sender, feeAssets);
+        Income.payFee(book, seriesId, feeAssets, false);
     }
 
     /// @notice See `ComputeMarket.declareVoid`.
     function declareVoid(Book storage book, uint256 seriesId) external {
         Series storage series = book.known(seriesId);
         LotId lotId = series.terms.lotId;
-        // A lot can be moved home and abroad again in one transaction, so a doubt about its country could never stand.
-        bool isAbroad = book.registry.country(lotId) != series.terms.country;
-        bool isForeclosed = book.leases.foreclosureCount(lotId) != series.foreclosureCount;
-        if (!isAbroad && !isForeclosed && !book.registry.isRetired(lotId) && !book.registry.isFrozen(lotId)) {
-            uint256 curedAt = series.doubtedAt + CURE_SEC;
+        bool isOutranked = _isOutranked(book, series);
+        if (!isOutranked && !book.registry.isRetired(lotId)) {
             require(
-                !book.isBacked(series) && block.timestamp < curedAt + VOID_SEC,
+                !book.hasEvidence(series) || book.registry.country(lotId) != series.terms.country,
                 IComputeMarket.Compute_NoDoubt(seriesId)
             );
-            require(block.timestamp >= curedAt, IComputeMarket.Compute_TooEarly(curedAt));
+            require(block.timestamp >= series.dueAt(), IComputeMarket.Compute_TooEarly(series.dueAt()));
         }
         uint256 nextIndex = series.nextIndex();
         uint256 noticeAt = Math.min(block.timestamp + series.terms.service.noticeSec, series.timeOf(series.endIndex));
@@ -108,8 +99,8 @@ library Notices {
                 if (noticeIndex == nextIndex) return;
             }
         }
-        uint256 firstSoldAt = _end(book, seriesId, nextIndex, true);
-        if (firstSoldAt != 0 && firstSoldAt < noticeAt && !isForeclosed) _bar(book, series, seriesId, noticeAt);
+        uint256 firstSoldAt = _end(book, seriesId, nextIndex, true).firstSoldAt;
+        if (firstSoldAt != 0 && firstSoldAt < noticeAt && !isOutranked) _bar(book, series, seriesId, noticeAt);
     }
 
     /// @dev Keeps the lot from promising the hours of a notice again. Otherwise its operator could void a series at
@@ -122,9 +113,14 @@ library Notices {
         emit IComputeMarket.LotBarred(lotId, seriesId, untilAt);
     }
 
-    /// @dev Retires the hours from `endIndex` on and makes their price refundable. Returns the first of them that was
-    /// sold, or 0. An auction that has closed must be cleared first: it would fail, and its bids would bind nobody.
-    function _end(Book storage book, uint256 seriesId, uint256 endIndex, bool isPenalised) private returns (uint256) {
+    /// @dev Retires the hours from `endIndex` on and makes their price refundable. An auction that has closed must be
+    /// cleared first: it would fail, and its bids would bind nobody.
+    function _end(
+        Book storage book,
+        uint256 seriesId,
+        uint256 endIndex,
+        bool isPenalised
+    ) private returns (Retired memory sold) {
         Series storage series = book.known(seriesId);
         require(
             endIndex < series.endIndex,
@@ -136,7 +132,7 @@ library Notices {
             IComputeMarket.Compute_AuctionOpen(seriesId, closesAt)
         );
         Shortfall memory shortfall = Shortfall(uint16(endIndex), series.endIndex, 0, uint64(WAD), 0, isPenalised);
-        Retired memory sold = _retire(series, endIndex);
+        sold = _retire(series, endIndex);
         series.endIndex = uint16(endIndex);
         if (sold.assets != 0) {
             shortfall.indexAssets = uint72(book.weekIndexAssets(series.terms.modelId, block.timestamp));
@@ -149,12 +145,7 @@ library Notices {
             series.faultScaled += sold.forwardAssets * EXACT_SCALE;
         }
         emit IComputeMarket.SeriesEnded(seriesId, series.timeOf(endIndex), sold.soldUnits, sold.assets, shortfall);
-        // No day is left that could take the fees of stops along.
-        if (series.settled.hourIndex == endIndex && series.feeAssets != 0) {
-            Income.payDay(book, seriesId, endIndex, DayResult(0, 0, 0, 0), 0);
-        }
         book.sumLot(series.terms.lotId);
-        return sold.firstSoldAt;
     }
 
     function _retire(Series storage series, uint256 fromIndex) private returns (Retired memory sold) {
@@ -181,10 +172,20 @@ library Notices {
         supply.retiredUnits += uint32(allUnits);
     }
 
-    /// @dev A series that the caller sold, or whose lot it operates now.
+    /// @dev Whether the lot went to a buyer whom the series does not bind, and who has not taken it over: one in
+    /// enforcement, or the caller by the option of a lease that is older than the series.
+    function _isOutranked(Book storage book, Series storage series) private view returns (bool) {
+        if (book.leases.foreclosureCount(series.terms.lotId) != series.foreclosureCount) return true;
+        if (series.leaseId == LeaseId.wrap(0) || msg.sender == series.operator) return false;
+        return msg.sender == book.operatorOf(series) && msg.sender == book.leases.standing(series.leaseId).purchaser;
+    }
+
+    /// @dev A series whose lot the caller operates, or that it sold. Once the lot's buyer has taken the series over,
+    /// the seller has a say only while its bond answers for unsettled hours.
     function _own(Book storage book, uint256 seriesId) private view returns (Series storage series) {
         series = book.known(seriesId);
-        if (msg.sender != series.terms.seller) ComputeBook.requireCaller(book.operatorOf(series));
+        bool hasSay = msg.sender == series.operator || (series.forwardEscrowAssets != 0 && series.lockedAssets() != 0);
+        if (msg.sender != series.terms.seller || !hasSay) ComputeBook.requireCaller(book.operatorOf(series));
     }
 
     function _requireNotice(uint256 timeAt, uint256 noticeSec) private view {

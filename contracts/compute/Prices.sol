@@ -100,7 +100,7 @@ library Prices {
         uint256 untilIndex
     ) internal view returns (uint256 assets) {
         assets = _sellerAssets(book, series, fromIndex, untilIndex);
-        if (book.registry.lienHolder(series.terms.lotId) == address(0)) return assets;
+        if (!book.isPledged(series)) return assets;
         return Math.max(assets, book.weekIndexAssets(series.terms.modelId, block.timestamp) / 2);
     }
 

@@ -5,6 +5,7 @@ import {Bytes} from "@openzeppelin/contracts/utils/Bytes.sol";
 import {MerkleProof} from "@openzeppelin/contracts/utils/cryptography/MerkleProof.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {BitMaps} from "@openzeppelin/contracts/utils/structs/BitMaps.sol";
+import {DAY_SEC} from "../calendar.sol";
 import {EPOCH_SEC, LotId} from "../units.sol";
 import {Book, ComputeBook, MAX_GPU_COUNT, Proven, Series, Use} from "./ComputeBook.sol";
 import {Allocation, DeviceLeaf, IComputeMarket, ReportHeader} from "./IComputeMarket.sol";
@@ -86,8 +87,12 @@ library Proofs {
         Proven storage proven = series.proven[hourIndex];
         proven.gpuSec += gpuSec;
         uint256 priceAssets = rightOf(rightId).priceAssets;
-        if (priceAssets == 0) proven.forwardGpuSec += gpuSec;
-        else proven.spotAssetSec += uint128(priceAssets * gpuSec);
+        if (priceAssets == 0) {
+            proven.forwardGpuSec += gpuSec;
+            series.provenGpuSecs[msg.sender][hourIndex] += gpuSec;
+        } else {
+            proven.spotAssetSec += uint128(priceAssets * gpuSec);
+        }
         series.sales.edges.mark(hourIndex);
         series.sales.edges.mark(hourIndex + 1);
         emit IComputeMarket.HourProven(allocationId, seriesId, series.timeOf(hourIndex), gpuSec);
@@ -102,6 +107,10 @@ library Proofs {
         (, uint256 untilIndex) = series.hoursOf(allocation.rightId);
         if (use.isStopped) untilIndex = Math.min(untilIndex, use.stoppedFromIndex);
         uint256 fromAt = series.timeOf(Math.max(use.assignedIndex, series.settled.hourIndex));
+        // Another series of the lot was settled with the proofs of that moment, so a later one would count twice.
+        if (book.lots[series.terms.lotId].sharedDays[hourAt - (hourAt % DAY_SEC)].isTallied) {
+            fromAt = Math.max(fromAt, hourAt - (hourAt % DAY_SEC) + DAY_SEC);
+        }
         uint256 lastAt = series.timeOf(untilIndex) - EPOCH_SEC;
         require(fromAt <= hourAt && hourAt <= lastAt, IComputeMarket.Compute_BadHour(hourAt, fromAt, lastAt));
         return (hourAt - series.terms.fromAt) / EPOCH_SEC;

@@ -3,9 +3,9 @@ pragma solidity 0.8.37;
 
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {BPS, EPOCH_SEC, WAD, mulDivDown} from "../units.sol";
-import {Book, EXACT_SCALE, Series, Use} from "./ComputeBook.sol";
-import {Allocation, IComputeMarket, Refund, Shortfall} from "./IComputeMarket.sol";
-import {Right, rightOf} from "./rights.sol";
+import {Book, EXACT_SCALE, MAX_HOUR_COUNT, Series, Use} from "./ComputeBook.sol";
+import {Allocation, IComputeMarket, Premium, Refund, Shortfall} from "./IComputeMarket.sol";
+import {Right, hourCountOf, rightOf} from "./rights.sol";
 
 /// @title Pays the holder of a right, used or not, for its time that was missed.
 /// @notice Sums run over the GPU time of the right, without hours that a stop returned, and are rounded down once. The
@@ -41,6 +41,20 @@ library Refunds {
         book.pay(holder, refund.paidAssets + refund.indexAssets + refund.penaltyAssets);
     }
 
+    /// @notice See `ComputeMarket.settlePremium`.
+    function settlePremium(Book storage book, uint256 premiumId) external {
+        Premium memory premium = book.premiums[premiumId];
+        require(premium.gpuCount != 0, IComputeMarket.Compute_PremiumNotHeld(premiumId));
+        (Series storage series, uint256 seriesId) = book.seriesOf(premium.rightId);
+        _requireSettled(series, seriesId, premium.rightId, book.uses[0]);
+        delete book.premiums[premiumId];
+        uint256 buyerAssets = _takeMissed(series, premium) / EXACT_SCALE;
+        uint256 sellerAssets = hourCountOf(premium.rightId) * premium.gpuCount * premium.hourAssets - buyerAssets;
+        emit IComputeMarket.PremiumSettled(premiumId, sellerAssets, buyerAssets);
+        book.pay(premium.seller, sellerAssets);
+        book.pay(premium.buyer, buyerAssets);
+    }
+
     /// @notice See `ComputeMarket.refundOf`.
     function refundOf(Book storage book, uint256 rightId, uint256 gpuCount) external view returns (Refund memory) {
         (Series storage series, ) = book.seriesOf(rightId);
@@ -64,6 +78,39 @@ library Refunds {
         series.funds.bondAssets -= uint128(refund.indexAssets + refund.penaltyAssets);
     }
 
+    /// @dev The exact part of a premium that goes back. It uses its buyer's proven seconds up, so each counts once.
+    function _takeMissed(Series storage series, Premium memory premium) private returns (uint256 scaled) {
+        Right memory right = rightOf(premium.rightId);
+        uint256 hourGpuSec = uint256(premium.gpuCount) * EPOCH_SEC;
+        uint32[MAX_HOUR_COUNT] storage provenGpuSecs = series.provenGpuSecs[premium.buyer];
+        uint256[] memory takenGpuSecs = new uint256[](right.untilIndex);
+        for (uint256 i; i < series.provenShortfalls.length; ++i) {
+            Shortfall memory one = series.provenShortfalls[i];
+            if (_sharedCount(one, right.fromIndex, right.untilIndex) == 0) continue;
+            uint256 gpuSec = takenGpuSecs[one.fromIndex] = Math.min(provenGpuSecs[one.fromIndex], hourGpuSec);
+            provenGpuSecs[one.fromIndex] -= uint32(gpuSec);
+            scaled += _returnedWad(series, one, premium.hourAssets) * gpuSec;
+        }
+        for (uint256 i; i < series.forwardShortfalls.length; ++i) {
+            Shortfall memory one = series.forwardShortfalls[i];
+            uint256 gpuSec = _sharedCount(one, right.fromIndex, right.untilIndex) * hourGpuSec;
+            if (gpuSec == 0) continue;
+            scaled += _returnedWad(series, one, premium.hourAssets) * (gpuSec - takenGpuSecs[one.fromIndex]);
+        }
+    }
+
+    /// @dev What a shortfall returns of a GPU-hour's premium. The reseller keeps as much as the bond pays for the index.
+    /// Otherwise a seller could buy a right back at any premium, take its hours back, and owe the damages to itself.
+    function _returnedWad(Series storage series, Shortfall memory one, uint256 assets) private view returns (uint256) {
+        return one.excusedWad * assets + one.faultWad * Math.saturatingSub(assets, _aboveAssets(series, one));
+    }
+
+    /// @dev What the index of a shortfall is above the auction's price, up to the cap.
+    function _aboveAssets(Series storage series, Shortfall memory one) private view returns (uint256) {
+        uint256 capAssets = mulDivDown(series.forwardAssets, series.terms.service.refundCapBps, BPS);
+        return Math.saturatingSub(Math.min(one.indexAssets, capAssets), series.forwardAssets);
+    }
+
     function _requireSettled(Series storage series, uint256 seriesId, uint256 rightId, Use storage use) private view {
         (uint256 fromIndex, uint256 untilIndex) = series.hoursOf(rightId);
         if (use.isStopped) untilIndex = Math.min(untilIndex, use.stoppedFromIndex);
@@ -81,19 +128,26 @@ library Refunds {
         Use storage use
     ) private view returns (Sums memory sums) {
         uint256 priceAssets = series.paidAssets(right);
-        uint256 capAssets = series.refundCapAssets(right);
         sums.missedScaled = _provenGpuSec(series, right, use) * WAD * priceAssets;
         Shortfall[] storage shortfalls = right.priceAssets == 0 ? series.forwardShortfalls : series.spotShortfalls;
         for (uint256 i; i < shortfalls.length; ++i) {
             Shortfall memory one = shortfalls[i];
             uint256 gpuSec = _gpuSecIn(one, right, gpuCount, use);
             sums.missedScaled += gpuSec * (one.excusedWad + one.faultWad) * priceAssets;
-            if (right.priceAssets != 0) continue;
-            uint256 faultWad = gpuSec * one.faultWad;
-            sums.faultScaled += faultWad * priceAssets;
-            sums.indexScaled += Math.saturatingSub(Math.min(one.indexAssets, capAssets), priceAssets) * faultWad;
-            if (one.isPenalised) sums.penalisedScaled += faultWad * priceAssets;
+            if (right.priceAssets == 0) _addDamages(series, sums, one, gpuSec);
         }
+        if (right.priceAssets != 0 || !use.hasProofs) return sums;
+        for (uint256 i; i < series.provenShortfalls.length; ++i) {
+            Shortfall memory one = series.provenShortfalls[i];
+            _addDamages(series, sums, one, use.provenGpuSecs[one.fromIndex]);
+        }
+    }
+
+    function _addDamages(Series storage series, Sums memory sums, Shortfall memory one, uint256 gpuSec) private view {
+        uint256 faultWad = gpuSec * one.faultWad;
+        sums.faultScaled += faultWad * series.forwardAssets;
+        sums.indexScaled += faultWad * _aboveAssets(series, one);
+        if (one.isPenalised) sums.penalisedScaled += faultWad * series.forwardAssets;
     }
 
     /// @dev The time of a right in the hours of a shortfall that was neither returned nor proven.

@@ -4,14 +4,17 @@ pragma solidity 0.8.37;
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {Book, ComputeBook, Series, Use} from "./ComputeBook.sol";
 import {Allocation, IComputeMarket, Refund} from "./IComputeMarket.sol";
+import {Income} from "./Income.sol";
 import {Right, rightOf} from "./rights.sol";
 import {Sales, Step, Timeline} from "./Timeline.sol";
 
 /// @title Lets a buyer leave an allocation, and returns its hours to come to the spot sale.
 /// @notice No chain can see whether a buyer was let in, so a lie must pay neither side. The buyer gets the same with or
-/// without a complaint, and never from the bond. A complaint only burns the fee that the seller would have earned.
+/// without a complaint, and never from the bond. A complaint burns what the seller would gain from the stop: the fee,
+/// and for an auction's right the rise of the index, out of the bond.
 ///
-///   fee    = ⌈hours ÷ 10⌉ × GPUs × price, or ⌈hours ÷ 2⌉ × … for an auction's right   [assets]
+///   fee    = ⌈hours ÷ 10⌉ × GPUs × price                                              [assets]
+///            for an auction's right at least hours × GPUs × the fall of the index
 ///   refund = hours × GPUs × price − fee                                               [assets]
 ///
 /// Runs as a linked library, on the market's own book and money.
@@ -24,11 +27,13 @@ library Stops {
         uint256 untilIndex;
         uint256 refundAssets;
         uint256 feeAssets;
+        uint256 riseAssets; // what a complaint burns of the bond
+        uint256 chargedCount; // its hours that cost a fee, with those of the allocations that it extends
     }
 
-    // One of so many hours is the fee. A forward sale has to bind more than a spot sale.
-    uint256 private constant SPOT_HOUR_COUNT = 10;
-    uint256 private constant FORWARD_HOUR_COUNT = 2;
+    // One of so many hours is the fee. Without an index the seller's loss is unknown, and a forward sale must still bind.
+    uint256 private constant FEE_HOUR_COUNT = 10;
+    uint256 private constant UNINDEXED_HOUR_COUNT = 2;
 
     /// @notice See `ComputeMarket.stop`.
     function stop(
@@ -36,14 +41,19 @@ library Stops {
         uint256 allocationId,
         bool isComplaint
     ) external returns (uint256 refundAssets, uint256 feeAssets) {
-        (Allocation storage allocation, Series storage series, ) = book.running(allocationId);
+        (Allocation storage allocation, Series storage series, uint256 seriesId) = book.running(allocationId);
         ComputeBook.requireCaller(allocation.user);
-        bool hasEvidence = _hasEvidence(book, series);
         uint256 freeIndex = type(uint256).max;
+        Stop memory one;
         for (uint256 id = allocationId; id != 0; id = _nextOf(book, series, id)) {
-            Stop memory one = _stopOf(book, series, id, hasEvidence);
+            one = _stopOf(book, series, id, one.chargedCount);
             _return(book, series, id, one);
             _announce(book, id, one, isComplaint);
+            if (isComplaint && one.riseAssets != 0) {
+                series.funds.bondAssets -= uint128(one.riseAssets);
+                book.lots[series.terms.lotId].burnedAssets += one.riseAssets;
+                emit IComputeMarket.BondBurned(seriesId, id, one.riseAssets);
+            }
             refundAssets += one.refundAssets;
             feeAssets += one.feeAssets;
             // In an allocation's last hour its devices may be named for somebody else already.
@@ -51,9 +61,9 @@ library Stops {
         }
         if (freeIndex != type(uint256).max) _free(series, book.placesOf(allocationId), freeIndex);
 
-        series.funds.escrowAssets -= uint128(isComplaint ? refundAssets + feeAssets : refundAssets);
+        series.funds.escrowAssets -= uint128(refundAssets + feeAssets);
         if (isComplaint) book.lots[series.terms.lotId].burnedAssets += feeAssets;
-        else series.feeAssets += uint128(feeAssets);
+        else Income.payFee(book, seriesId, feeAssets, true);
         if (series.funds.escrowAssets == 0) book.sumLot(series.terms.lotId);
         book.pay(msg.sender, refundAssets);
     }
@@ -73,12 +83,18 @@ library Stops {
         uint256 allocationId
     ) external view returns (uint256 refundAssets, uint256 feeAssets) {
         (, Series storage series, ) = book.running(allocationId);
-        bool hasEvidence = _hasEvidence(book, series);
+        Stop memory one;
         for (uint256 id = allocationId; id != 0; id = _nextOf(book, series, id)) {
-            Stop memory one = _stopOf(book, series, id, hasEvidence);
+            one = _stopOf(book, series, id, one.chargedCount);
             refundAssets += one.refundAssets;
             feeAssets += one.feeAssets;
         }
+    }
+
+    /// @notice See `ComputeMarket.indexMoveOf`.
+    function indexMoveOf(Book storage book, uint256 seriesId) external view returns (uint256, uint256) {
+        Series storage series = book.known(seriesId);
+        return (series.referenceAssets, book.weekIndexAssets(series.terms.modelId, block.timestamp));
     }
 
     /// @dev Takes the hours out of the sales. An allocation that has no other hours is closed with that.
@@ -121,23 +137,34 @@ library Stops {
         for (uint256 i; i < places.length; ++i) series.busyUntilIndexes[places[i]] = uint16(fromIndex);
     }
 
+    /// @param earlierCount the charged hours of the allocations that it extends, so that a rental is rounded up once
     function _stopOf(
         Book storage book,
         Series storage series,
         uint256 allocationId,
-        bool hasEvidence
+        uint256 earlierCount
     ) private view returns (Stop memory one) {
         Allocation storage allocation = book.allocations[allocationId];
         Right memory right = rightOf(allocation.rightId);
         (one.fromIndex, one.untilIndex) = series.hoursOf(allocation.rightId);
         one.fromIndex = Math.max(one.fromIndex, series.nextIndex());
-        uint256 hourCount = one.untilIndex - one.fromIndex;
-        uint256 hourAssets = allocation.gpuCount * series.paidAssets(right);
-        if (hasEvidence && !book.uses[allocationId].isWaived) {
-            uint256 feeCount = Math.ceilDiv(hourCount, right.priceAssets == 0 ? FORWARD_HOUR_COUNT : SPOT_HOUR_COUNT);
-            one.feeAssets = feeCount * hourAssets;
+        uint256 units = (one.untilIndex - one.fromIndex) * allocation.gpuCount;
+        bool isBinding = book.hasEvidence(series) || block.timestamp < series.dueAt();
+        one.chargedCount = earlierCount;
+        if (isBinding && !book.uses[allocationId].isWaived) one.chargedCount += one.untilIndex - one.fromIndex;
+        uint256 feeCount = Math.ceilDiv(one.chargedCount, FEE_HOUR_COUNT) - Math.ceilDiv(earlierCount, FEE_HOUR_COUNT);
+        if (right.priceAssets == 0) {
+            uint256 weekAssets = book.weekIndexAssets(series.terms.modelId, block.timestamp);
+            if (weekAssets == 0) feeCount = Math.ceilDiv(one.chargedCount - earlierCount, UNINDEXED_HOUR_COUNT);
+            // On a pledged lot the fall is the lien holder's, so the operator cannot waive it.
+            if (one.chargedCount != earlierCount || (isBinding && book.isPledged(series))) {
+                one.feeAssets = series.fallAssets(weekAssets) * units;
+            }
+            // Nobody can be locked out before it has devices.
+            if (allocation.isAssigned) one.riseAssets = _riseAssets(series, right, weekAssets) * units;
         }
-        one.refundAssets = hourCount * hourAssets - one.feeAssets;
+        one.feeAssets = Math.max(series.paidAssets(right) * feeCount * allocation.gpuCount, one.feeAssets);
+        one.refundAssets = series.paidAssets(right) * units - one.feeAssets;
     }
 
     /// @dev The extension of an allocation, or 0 if it has none that still has hours. It is stopped too,
@@ -148,8 +175,9 @@ library Stops {
         if (rightOf(book.allocations[id].rightId).fromIndex >= series.endIndex) return 0;
     }
 
-    /// @dev A swap keeps the evidence for 14 days, so a board that is replaced frees no buyer.
-    function _hasEvidence(Book storage book, Series storage series) private view returns (bool) {
-        return book.registry.valuedEvidenceClass(series.terms.lotId) >= series.terms.minEvidenceClass;
+    /// @dev What a GPU-hour of the auction has gained at an index, as far as the bond answers for it.
+    function _riseAssets(Series storage series, Right memory right, uint256 weekAssets) private view returns (uint256) {
+        uint256 mostAssets = series.refundCapAssets(right) - series.forwardAssets;
+        return Math.min(Math.saturatingSub(weekAssets, series.referenceAssets), mostAssets);
     }
 }

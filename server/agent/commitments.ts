@@ -13,13 +13,13 @@ export function readWindows(file: string): CommittedWindow[] {
 }
 
 /**
- * Says whether a lot is committed in an hour. The file is read again for every question, so a new commitment needs no
- * restart. A bad file is refused at the start. Later it must not hold up a reading, so the last good one counts.
+ * Says whether a device is committed in an hour. The file is read again for every question, so a new commitment needs
+ * no restart. A bad file is refused at the start. Later it must not hold up a reading, so the last good one counts.
  */
-export function followWindows(file: string, log: (line: string) => void): (lotId: bigint, epoch: bigint) => boolean {
+export function followWindows(file: string, log: (line: string) => void) {
   let windows = readWindows(file);
   let fault: string | undefined;
-  return (lotId, epoch) => {
+  return (lotId: bigint, epoch: bigint, deviceIndex = 0): boolean => {
     try {
       windows = readWindows(file);
       fault = undefined;
@@ -27,6 +27,12 @@ export function followWindows(file: string, log: (line: string) => void): (lotId
       if (fault !== messageOf(error)) log(`${messageOf(error)}; until then, the hours that it had before count`);
       fault = messageOf(error);
     }
-    return windows.some((one) => one.lotId === lotId && one.startEpoch <= epoch && epoch < one.endEpoch);
+    return windows.some(
+      (one) =>
+        one.lotId === lotId &&
+        one.startEpoch <= epoch &&
+        epoch < one.endEpoch &&
+        !one.firmDevices?.some(([first, last]) => first <= deviceIndex && deviceIndex <= last),
+    );
   };
 }

@@ -34,8 +34,8 @@ export interface NodeSettings {
   readonly allocation: Allocation;
   /** If there is no scrape for longer than this, the time in between does not count as available. */
   readonly maxGapSec: number;
-  /** Whether the lot is committed to use less power in an hour. It is asked when the hour is closed. */
-  readonly isCommitted?: (lotId: bigint, epoch: bigint) => boolean;
+  /** Whether a device is committed to use less power in an hour. It is asked when the hour is closed. */
+  readonly isCommitted?: (lotId: bigint, epoch: bigint, deviceIndex: number) => boolean;
   /** With keys that cover this node, its readings are sealed. */
   readonly sealKeys?: ViewingKeys | undefined;
   /** Whether the operator has said that the readings are open. Without that, a host that sealed them does not stop. */
@@ -270,12 +270,11 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
       const hour = hours.get(epoch);
       if (epoch <= state.epoch || hour === undefined || hour.boards.size === 0) return undefined;
       const lateCount = [...lateCounts.values()].reduce((sum, count) => sum + count, 0);
-      const isCommitted = settings.isCommitted?.(settings.lotId, epoch) === true;
       const devices = [...hour.boards]
         .map(([name, span]) => {
           const droppedCount = (hour.droppedCounts.get(name) ?? 0) + (lateCounts.get(name) ?? 0);
           const device = deviceHour(name, places.get(name) as number, span, droppedCount);
-          return isCommitted ? withIdleCurtailed(device) : device;
+          return settings.isCommitted?.(settings.lotId, epoch, device.deviceIndex) ? withIdleCurtailed(device) : device;
         })
         .sort((a, b) => a.deviceIndex - b.deviceIndex);
       const itEnergy = itEnergyOf(hour);

@@ -23,6 +23,7 @@ import { withDispatch } from "./dispatch.ts";
 import { countFrom, numberFrom } from "./numbers.ts";
 import { fetchedPlan, settledReport } from "./openAdr.ts";
 import { openVen, type Ven } from "./ven.ts";
+import { readBook } from "../../protocol/systemEvents.ts";
 import { checkWindows, writeWindows } from "./windows.ts";
 
 // `rackbond power`: the verbs of payers, operators and lessees in power programmes (docs/guide/power.md). Those that send
@@ -186,16 +187,20 @@ function withWindows(context: VerbContext, plan: Plan, windowsFile: string, lotI
   return {
     ...plan,
     async outcome(receipts) {
-      writeWindows(await readProgrammes(context), windowsFile, [lotId]);
+      writeWindows(await readProgrammes(context), await seriesIn(context), windowsFile, [lotId]);
       return { ...(await plan.outcome?.(receipts)), windowsFile };
     },
   };
 }
 
+async function seriesIn({ provider, deployment }: Pick<ChainContext, "provider" | "deployment">) {
+  return deployment.addresses.compute === undefined ? [] : [...(await readBook(provider, deployment)).series.values()];
+}
+
 async function windows(book: Programmes, { lots, windows: file }: Options, chain: ChainContext): Promise<object> {
   for (const lotId of lots) await lotIn(chain, lotId);
   checkWindows(file);
-  return { windowsFile: file, windowCount: writeWindows(book, file, lots).length };
+  return { windowsFile: file, windowCount: writeWindows(book, await seriesIn(chain), file, lots).length };
 }
 
 async function report(book: Programmes, options: Options, { deployment }: ChainContext): Promise<object> {

@@ -5,6 +5,7 @@ import type { Programmes } from "../../actions/power/book.ts";
 import { readWindows } from "../../agent/commitments.ts";
 import { replaceFileSync } from "../../base/disk.ts";
 import { Failure, codeOf } from "../../base/failure.ts";
+import { claimsOf, hoursOf, type Series } from "../../protocol/compute/book.ts";
 import { windowsText, type CommittedWindow } from "../../protocol/power/windows.ts";
 import { DAY_SEC, EPOCH_SEC, epochOf } from "../../protocol/units.ts";
 
@@ -27,16 +28,36 @@ export function checkWindows(file: string): void {
  */
 export function writeWindows(
   { commitments, nowAt }: Programmes,
+  series: readonly Series[],
   file: string,
   lotIds: readonly bigint[],
 ): CommittedWindow[] {
   const own = commitments
     .filter(({ kind, state, lotId }) => kind !== "Mining" && state !== "Withdrawn" && lotIds.includes(BigInt(lotId)))
-    .map((one) => ({ lotId: BigInt(one.lotId), ...epochsOf(one) }));
+    .map((one) => ({ lotId: BigInt(one.lotId), ...epochsOf(one), firmDevices: firmDevicesOf(series, one) }));
   const others = readWindows(file).filter(({ lotId }) => !lotIds.includes(lotId));
   const windows = [...others, ...own].filter(({ endEpoch }) => endEpoch > epochOf(nowAt - KEPT_SEC));
   replaceFileSync(file, windowsText(windows), 0o644);
   return windows;
+}
+
+/**
+ * The devices that an agent must not report as curtailed, because their buyers would be refunded for idle time. A whole
+ * series counts, since devices are named late. It can sell no more of these hours once they are committed.
+ */
+function firmDevicesOf(all: readonly Series[], { lotId, fromAt, untilAt }: Programmes["commitments"][number]) {
+  const overlaps = (hours: Record<"fromAt" | "untilAt", bigint>) =>
+    hours.fromAt < BigInt(untilAt) && BigInt(fromAt) < hours.untilAt;
+  const ranges = all
+    .filter(({ terms }) => terms.lotId === BigInt(lotId) && terms.service.flexibilityBps === 0n)
+    .filter(({ terms, endAt }) => overlaps({ fromAt: terms.fromAt, untilAt: endAt }))
+    .filter(
+      (series) =>
+        series.isAuctionOpen ||
+        [...claimsOf(series), ...series.stopped.values()].some(({ rightId }) => overlaps(hoursOf(series, rightId))),
+    )
+    .map(({ terms }) => [Number(terms.firstDeviceIndex), Number(terms.firstDeviceIndex + terms.gpuCount) - 1] as const);
+  return ranges.length === 0 ? undefined : ranges;
 }
 
 /** The hours of a commitment or an event. */

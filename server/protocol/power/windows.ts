@@ -12,6 +12,8 @@ export interface CommittedWindow {
   readonly lotId: bigint;
   readonly startEpoch: bigint;
   readonly endEpoch: bigint;
+  /** The first and the last device of each series that has sold one of these hours without flexibility. */
+  readonly firmDevices?: readonly (readonly [number, number])[] | undefined;
 }
 
 const MAX_WINDOW_COUNT = 10_000;
@@ -20,11 +22,20 @@ const MAX_WINDOW_HOURS = 24n;
 
 const strict = { additionalProperties: false };
 const Hour = Type.String({ pattern: "^2\\d{3}-\\d\\d-\\d\\dT\\d\\d:00:00Z$" });
+const Devices = Type.Array(Type.Tuple([Type.Integer({ minimum: 0 }), Type.Integer({ minimum: 0 })]));
 const WindowsFile = Type.Object(
   {
     version: Type.Literal(1),
     windows: Type.Array(
-      Type.Object({ lotId: Type.String({ pattern: "^\\d{1,19}$" }), from: Hour, until: Hour }, strict),
+      Type.Object(
+        {
+          lotId: Type.String({ pattern: "^\\d{1,19}$" }),
+          from: Hour,
+          until: Hour,
+          firmDevices: Type.Optional(Devices),
+        },
+        strict,
+      ),
       {
         maxItems: MAX_WINDOW_COUNT,
       },
@@ -40,11 +51,11 @@ export function parseWindows(json: unknown): CommittedWindow[] {
     const [first] = Value.Errors(WindowsFile, json);
     throw new FileFault(`not a list of committed hours (${first?.instancePath || "/"} ${first?.message}); ${REMEDY}`);
   }
-  return json.windows.map(({ lotId, from, until }) => {
+  return json.windows.map(({ lotId, from, until, ...spared }) => {
     const [startEpoch, endEpoch] = [epochIn(from), epochIn(until)];
     if (endEpoch <= startEpoch || endEpoch - startEpoch > MAX_WINDOW_HOURS)
       throw new FileFault(`the window from ${from} must last 1 to ${MAX_WINDOW_HOURS} hours; ${REMEDY}`);
-    return { lotId: BigInt(lotId), startEpoch, endEpoch };
+    return { lotId: BigInt(lotId), startEpoch, endEpoch, ...spared };
   });
 }
 
@@ -53,7 +64,12 @@ export function windowsText(all: readonly CommittedWindow[]): string {
   const windows = all
     .toSorted((a, b) => Number(a.startEpoch - b.startEpoch || a.lotId - b.lotId))
     .slice(-MAX_WINDOW_COUNT)
-    .map((one) => ({ lotId: String(one.lotId), from: hourText(one.startEpoch), until: hourText(one.endEpoch) }));
+    .map((one) => ({
+      lotId: String(one.lotId),
+      from: hourText(one.startEpoch),
+      until: hourText(one.endEpoch),
+      firmDevices: one.firmDevices,
+    }));
   return `${JSON.stringify({ version: 1, windows }, null, 2)}\n`;
 }
 

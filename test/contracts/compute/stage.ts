@@ -2,7 +2,9 @@ import { expect } from "chai";
 import { MaxUint256, ZeroAddress, id, type ContractTransactionResponse } from "ethers";
 import { directBuilder } from "../../../server/deploy/builder.ts";
 import { placeCompute } from "../../../server/deploy/compute.ts";
+import { openBook } from "../../../server/protocol/compute/book.ts";
 import { rightIdOf, rightOf } from "../../../server/protocol/compute/rights.ts";
+import { plainEvent } from "../../../server/protocol/plainEvent.ts";
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { deployValuation, type Signer } from "../capital-values.ts";
 import { enforcementWorld, LOT_1 } from "../enforcement-world.ts";
@@ -186,4 +188,12 @@ export async function computeStage(): Promise<Stage> {
   const stage = await (built ??= build());
   await stage.start.restore();
   return stage;
+}
+
+/** The market by its events. */
+export async function bookOf({ ethers, market }: Pick<Stage, "ethers" | "market">) {
+  const book = openBook();
+  for (const log of await ethers.provider.getLogs({ address: market.target, fromBlock: 0 }))
+    book.add(plainEvent("compute", log)!);
+  return book;
 }
