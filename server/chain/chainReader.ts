@@ -5,7 +5,7 @@ import { AbiCoder, getAddress, toQuantity, type TransactionRequest } from "ether
 import { Telemetry__factory } from "../../types/factories/telemetry/Telemetry__factory.ts";
 import { Failure } from "../base/failure.ts";
 import { ask, outboundUrl } from "../base/outbound.ts";
-import { isOlder } from "../older/marks.ts";
+import { isOlder, lacksPremiums } from "../older/marks.ts";
 import type { FiledCall, FiledEpoch } from "../audit/auditHistory.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { INTERFACES } from "../protocol/contracts.ts";
@@ -36,6 +36,8 @@ export interface ChainReader {
   hasOlderLeases(): Promise<boolean>;
   /** Whether it has a compute market of an older version. */
   hasOlderMarket(): Promise<boolean>;
+  /** Whether it has a compute market from before 0.4.0. */
+  lacksPremiums(): Promise<boolean>;
   /** Whether the deployment has power programmes of an older version. */
   hasOlderPower(): Promise<boolean>;
   readonly byteCount: () => number;
@@ -234,6 +236,11 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
       return isOlder("leases", { runner, getAddress: () => Promise.resolve(deployment.addresses.leases) });
     },
 
+    async lacksPremiums() {
+      const { compute } = deployment.addresses;
+      if (compute === undefined) return false;
+      return await lacksPremiums({ runner: { provider: null, call }, getAddress: () => Promise.resolve(compute) });
+    },
     async hasOlderMarket() {
       const { compute } = deployment.addresses;
       if (compute === undefined) return false;

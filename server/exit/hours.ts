@@ -1,7 +1,7 @@
 import { lotsOf } from "../actions/pledged.ts";
 import { readBook } from "../protocol/systemEvents.ts";
 import { owedOf } from "../model/compute/claims.ts";
-import { hoursOf, rightName, seriesName, type Series } from "../protocol/compute/book.ts";
+import { hoursOf, premiumsOf, rightName, seriesName, type Series } from "../protocol/compute/book.ts";
 import { answerOrRefusal, type Contracts } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { DAY_SEC, epochEndAt } from "../protocol/units.ts";
@@ -23,9 +23,12 @@ export async function leaveMarket(exit: Exit, choice: Choice): Promise<void> {
   if (market === undefined) return;
   const [facility] = choice.facility === undefined ? [] : await facilitiesOf(exit, choice);
   const lotIds = facility === undefined ? [] : await lotsOf(exit, facility.address);
+  const ownPremiums = (series: Series) =>
+    premiumsOf(series).filter(({ seller, buyer }) => seller === account || buyer === account);
   const isOwn = (series: Series) =>
     series.terms.seller === account ||
     series.bids.some(({ buyer }) => buyer === account) ||
+    ownPremiums(series).length > 0 ||
     owedOf(series).some(({ holder }) => holder === account);
   for (const series of (await readBook(provider, deployment)).series.values())
     if (facility === undefined ? isOwn(series) : lotIds.includes(series.terms.lotId))
@@ -36,6 +39,11 @@ export async function leaveMarket(exit: Exit, choice: Choice): Promise<void> {
   for (const series of book.series.values()) {
     const isSeller = series.terms.seller === account;
     await takeRefunds(exit, market, series, isSeller);
+    for (const { premiumId, heldAssets, isOver } of ownPremiums(series)) {
+      const what = `premium ${premiumId} of ${amount(heldAssets)}`;
+      if (isOver) await attempt(exit, `have ${what} paid out`, market.settlePremium.populateTransaction(premiumId));
+      else exit.note(`The market holds ${what} until the hours of its resale are settled`);
+    }
     if (isSeller) await takeBond(exit, market, series);
   }
   for (const { orderId, buyer, terms, openGpuCount } of book.orders.values()) {

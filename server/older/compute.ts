@@ -1,15 +1,25 @@
 import { runsOf, type Day, type Run, type SettledDay } from "../model/compute/days.ts";
-import type { MarketRules } from "../model/income/market.ts";
+import { MARKET_RULES, type MarketRules } from "../model/income/market.ts";
 import { ceilDiv } from "../model/schedule.ts";
 import { min, minus } from "../model/waterfall.ts";
 import type { Shortfall } from "../protocol/compute/book.ts";
-import { BPS, HOUR_SEC, WAD } from "../protocol/units.ts";
+import { BPS, DAY_SEC, HOUR_SEC, WAD } from "../protocol/units.ts";
+
+/** Version 0.3.0 gives each series its lot's whole meter, pays no damages for proofs, and knows no fall of the index. */
+export const SEPARATE_SERIES_RULES: MarketRules = {
+  ...MARKET_RULES,
+  settleDay: (day) => MARKET_RULES.settleDay({ ...day, othersAt: () => [], isProofPriceOnly: true }),
+  stopCostOf: (stop, nowAt) => MARKET_RULES.stopCostOf({ ...stop, fallAssets: undefined, earlierCount: 0n }, nowAt),
+};
+
+/** Before 0.4.0, a call of `doubt` allows a void after `CURE_SEC`, and expires after `FORGET_SEC`. */
+export const [CURE_SEC, FORGET_SEC] = [7n * DAY_SEC, 9n * DAY_SEC];
 
 /**
- * The settlement of older compute markets. Every sold GPU shares the downtime of all the lot's GPUs, sold or not. A
+ * The settlement of markets before 0.3.0. Every sold GPU shares the downtime of all the lot's GPUs, sold or not. A
  * spot right earns damages like an auction's, and all income is rent.
  */
-export const OLDER_MARKET_RULES: MarketRules = { settleDay, isPriceOnly: () => false };
+export const OLDER_MARKET_RULES: MarketRules = { ...MARKET_RULES, settleDay, isPriceOnly: () => false };
 
 function settleDay(day: Day): SettledDay {
   const { service, lotGpuCount } = day;

@@ -41,6 +41,11 @@ export function lacksWorkout(kind: keyof typeof WORKOUT_MARKS, contract: Asked):
   return lacks(WORKOUT_MARKS[kind], contract);
 }
 
+/** Whether a compute market is from before 0.4.0, which holds premiums and prices a stop by the index. */
+export function lacksPremiums(market: Asked): Promise<boolean> {
+  return lacks("indexMoveOf(uint256)", market);
+}
+
 async function lacks(view: string, contract: Asked): Promise<boolean> {
   const data = id(view).slice(0, 10) + ARGUMENTS;
   const to = await contract.getAddress();

@@ -1,7 +1,9 @@
 import { max, min } from "../../model/waterfall.ts";
+import { lacksPremiums } from "../../older/marks.ts";
 import type { SeriesName } from "../../schemas/compute/series.ts";
 import { rightName } from "../../protocol/compute/book.ts";
 import { AHEAD_HOUR_COUNT, nextHourAt } from "../../protocol/compute/sale.ts";
+import { stopCostOf } from "../../protocol/compute/stop.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { DAY_SEC, HOUR_SEC } from "../../protocol/units.ts";
 import { chainTimeAt, defineAction, type ActionContext, type Plan } from "../action.ts";
@@ -9,7 +11,7 @@ import { optional, switchField } from "../fields.ts";
 import { amount, figureText, time } from "../figures.ts";
 import { countField, hourField } from "../quantities.ts";
 import { keyWarnings } from "./accessKey.ts";
-import { bookOf, factsOf, headOf, marketOf, seriesOf, type ListingFacts } from "./book.ts";
+import { bookOf, factsOf, hasHandOver, headOf, marketOf, seriesOf, type ListingFacts } from "./book.ts";
 import { GPUS, idField, KEY, LIMIT, LISTING, LISTING_ID, notListed, SERIES, SPAN, spanOf } from "./fields.ts";
 import { eventsIn, hourPrice, hoursEffect, LABELS, marketPlan, numbered, unitsOf } from "./plan.ts";
 import { signingWarnings } from "../signingDelay.ts";
@@ -112,13 +114,18 @@ async function resalePlan(context: ActionContext, listing: ListingFacts, gpuCoun
   const paidAssets = unitsOf(listing, gpuCount) * priceAssets;
   const premiumAssets = unitsOf(listing, gpuCount) * max(priceAssets - firstPriceAssets, 0n);
   const premium = {
-    label: { en: "Premium, at your risk", ja: "上乗せ分(返金対象外)" },
+    label: { en: "Premium, at your risk", ja: "上乗せ分(停止時は返金対象外)" },
     after: amount(premiumAssets, context.asset),
   };
-  const dearer = {
-    en: "You pay more than the first price. If hours are not delivered, you may get back less than you paid.",
-    ja: "当初価格より高い価格です。提供されなかった場合、返金額が支払額を下回ることがあります。",
-  };
+  const dearer = (await lacksPremiums(market))
+    ? {
+        en: "You pay more than the first price. If hours are not delivered, you may get back less than you paid.",
+        ja: "当初価格より高い価格です。提供されなかった場合、返金額が支払額を下回ることがあります。",
+      }
+    : {
+        en: "You pay more than the first price. The premium comes back for hours that the meter or your proof shows as missed, but not if you are locked out or stop.",
+        ja: "当初価格より高い価格です。メーターまたは証明で未提供と確認された時間の上乗せ分は戻りますが、アクセスを拒否された場合や停止した場合は戻りません。",
+      };
   return await marketPlan(context, BUYING_TITLES.buyListed, {
     calls: [await market.buyListed.populateTransaction(listingId, gpuCount, maxPriceAssets)],
     paidAssets,
@@ -285,6 +292,26 @@ export const CANCEL = defineAction({
   },
 });
 
+/** What the winner of an auction loses if it is not let in and stops at once. */
+async function lockoutWarning(
+  context: ActionContext,
+  won: Record<"fromAt" | "untilAt" | "gpuCount" | "priceAssets", bigint>,
+) {
+  const text = (assets: bigint) => figureText(amount(assets, context.asset));
+  const feeOf = (fallAssets?: bigint) =>
+    text(stopCostOf({ ...won, isAuctioned: true, isFree: false, fallAssets }, 0n).feeAssets);
+  if (!(await lacksPremiums(marketOf(context))))
+    return {
+      en: `If the seller does not let you in, you get no damages, and a stop costs ${feeOf(0n)}. It costs up to ${feeOf()} if the index has fallen or there is none.`,
+      ja: `売り手にアクセスを拒否されても損害賠償はなく、停止には ${feeOf(0n)} かかります。指数が下落した場合や指数がない場合は最大 ${feeOf()} です。`,
+    };
+  const lost = (await hasHandOver(context)) ? feeOf() : text(unitsOf(won, won.gpuCount) * won.priceAssets);
+  return {
+    en: `If the seller does not let you in, you lose ${lost}.`,
+    ja: `売り手にアクセスを拒否された場合、${lost} を失います。`,
+  };
+}
+
 export const BID = defineAction({
   group: "compute",
   name: "bid",
@@ -306,6 +333,7 @@ export const BID = defineAction({
           en: "A bid cannot be withdrawn. What it does not need comes back when the auction is cleared.",
           ja: "入札は取り消せません。不要になった分はオークションの確定時に戻ります。",
         },
+        await lockoutWarning(context, { fromAt, untilAt, gpuCount, priceAssets }),
       ],
       preview: { ...headOf(series), fromAt, untilAt, gpuCount, priceAssets, paidAssets, closesAt },
     });

@@ -1,6 +1,7 @@
 import { owedOf } from "../../model/compute/claims.ts";
 import { max } from "../../model/waterfall.ts";
-import { rightName, type Claim } from "../../protocol/compute/book.ts";
+import { lacksPremiums } from "../../older/marks.ts";
+import { premiumsOf, rightName, type Claim } from "../../protocol/compute/book.ts";
 import { rightIdOf, rightOf } from "../../protocol/compute/rights.ts";
 import { nextHourAt } from "../../protocol/compute/sale.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
@@ -78,13 +79,20 @@ export const RESELL = defineAction({
       en: `This is less than half of the first price of ${first}. Anyone can buy at once.`,
       ja: `当初価格 ${first} の半額未満です。誰でもすぐに購入できます。`,
     };
+    const premiumAssets = totalAssets - unitsOf(part, part.gpuCount) * input.right.priceAssets;
+    const premium = figureText(amount(premiumAssets, context.asset));
+    const held = {
+      en: `Of this, ${premium} is above the first price. You get it when the hours are settled, less what goes back for missed hours.`,
+      ja: `このうち ${premium} は当初価格への上乗せ分です。すべての時間の精算後に、未提供分を差し引いて支払われます。`,
+    };
+    const isHeld = premiumAssets > 0n && !(await lacksPremiums(marketOf(context)));
     return await marketPlan(context, RESELL.title, {
       calls: [await marketOf(context).list.populateTransaction(part.rightId, part.gpuCount, priceAssets)],
       effects: [
         hoursEffect(context, part, part.gpuCount, priceAssets),
         { label: { en: "You get, if all is sold", ja: "完売時の受取額" }, after: amount(totalAssets, context.asset) },
       ],
-      warnings: 2n * priceAssets < input.right.priceAssets ? [cheap] : [],
+      warnings: 2n * priceAssets < input.right.priceAssets ? [cheap] : isHeld ? [held] : [],
       preview: { ...part, priceAssets, totalAssets },
       outcome: (receipts) => ({ listingId: eventsIn(context, receipts, "RightListed")[0]!.listingId }),
     });
@@ -171,8 +179,12 @@ function refundCall(context: ActionContext, { holder, rightId, allocationId }: C
     : marketOf(context).refundAllocation.populateTransaction(allocationId);
 }
 
-/** Has the refunds of these rights and allocations paid to their holders. */
-export async function refundPlan(context: ActionContext, claims: readonly Claim[]): Promise<Plan> {
+/** Has the refunds of these rights and allocations paid to their holders, and these premiums paid out. */
+export async function refundPlan(
+  context: ActionContext,
+  claims: readonly Claim[],
+  premiums: ReturnType<typeof premiumsOf> = [],
+): Promise<Plan> {
   const [market, hasProofs] = [marketOf(context), await hasHandOver(context)];
   const parts = await Promise.all(
     claims.map(({ rightId, gpuCount, allocationId }) =>
@@ -193,14 +205,30 @@ export async function refundPlan(context: ActionContext, claims: readonly Claim[
   });
   const totalOf = (some: typeof refunds) => some.reduce((total, { refundAssets }) => total + refundAssets, 0n);
   return await marketPlan(context, REFUND.title, {
-    calls: await Promise.all(claims.map((claim) => refundCall(context, claim))),
+    calls: await Promise.all([
+      ...claims.map((claim) => refundCall(context, claim)),
+      ...premiums.map(({ premiumId }) => market.settlePremium.populateTransaction(premiumId)),
+    ]),
     paidAssets: -totalOf(refunds.filter(({ holder }) => holder === context.account)),
     effects: [
       { label: { en: "Of the price paid", ja: "支払価格の分" }, after: sum("paidAssets") },
       { label: { en: "Index above that price", ja: "指数が価格を上回った分" }, after: sum("indexAssets") },
       { label: LABELS.penalty, after: sum("penaltyAssets") },
+      ...premiums.map(({ premiumId, heldAssets }) => ({
+        label: {
+          en: `Premium ${premiumId}, divided between reseller and buyer`,
+          ja: `上乗せ分 ${premiumId}(出品者と買い手に配分)`,
+        },
+        after: amount(heldAssets, context.asset),
+      })),
     ],
-    preview: { refunds, totalAssets: totalOf(refunds) },
+    preview: {
+      refunds,
+      totalAssets: totalOf(refunds),
+      ...(premiums.length > 0 && {
+        premiums: premiums.map(({ premiumId, heldAssets }) => ({ premiumId, heldAssets })),
+      }),
+    },
   });
 }
 
@@ -208,7 +236,7 @@ export const REFUND = defineAction({
   group: "compute",
   name: "refund",
   title: { en: "Get the refund", ja: "返金を受け取る" },
-  about: "have your refunds for missed hours paid",
+  about: "have your refunds for missed hours paid, and the premiums of your resales",
   fields: {
     series: optional({ ...SERIES, about: "have the refunds of all holders of this series paid, which frees its bond" }),
   },
@@ -228,11 +256,14 @@ export const REFUND = defineAction({
       if (claim.holder === account || !((await answerOrRefusal(provider.call(call))) instanceof Refusal))
         due.push(claim);
     }
-    demand(due.length > 0, "Compute_NoRefund", {
+    const premiums = (series === undefined ? [...market.book.series.values()] : [seriesOf(market, series.seriesId)])
+      .flatMap(premiumsOf)
+      .filter(({ isOver, seller, buyer }) => isOver && (series !== undefined || [seller, buyer].includes(account)));
+    demand(due.length + premiums.length > 0, "Compute_NoRefund", {
       en: `No refund is due: ${owed.length === 0 ? "nothing is owed for missed hours" : "a right is refunded once all its hours are settled"}. Check again after the next settlement.`,
       ja: "受け取れる返金はありません。返金は、すべての時間が精算された後に支払われます。次の精算後にもう一度確認してください。",
     });
-    return await refundPlan(context, due);
+    return await refundPlan(context, due, premiums);
   },
 });
 

@@ -1,12 +1,16 @@
+import { ZeroAddress } from "ethers";
+
 import { max, min } from "../../model/waterfall.ts";
-import { claimsOf, hoursOf } from "../../protocol/compute/book.ts";
+import { lacksPremiums } from "../../older/marks.ts";
+import { claimsOf, hoursOf, type Series } from "../../protocol/compute/book.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";
+import { fallOf } from "../../protocol/compute/stop.ts";
 import { MAINTENANCE_REASONS, type MaintenanceReason } from "../../protocol/leasing/maintenance.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { BPS, HOUR_SEC, formatAssets } from "../../protocol/units.ts";
 import { defineAction, type ActionContext, type Plan } from "../action.ts";
 import { optional, orAll } from "../fields.ts";
-import { amount, change, time, type Text } from "../figures.ts";
+import { amount, change, figureText, time, type Text } from "../figures.ts";
 import { hourField, period } from "../quantities.ts";
 import { bookOf, hasHandOver, headOf, marketOf, seriesOf, type SeriesFacts } from "./book.ts";
 import { assetsField, placeField, priceField, SERIES, SPAN, spanOf } from "./fields.ts";
@@ -118,9 +122,36 @@ export const MAINTENANCE = defineAction({
   },
 });
 
+/** What a reclaim pays the holder of the lot's lien: the fall of the index on the auction's hours. */
+async function reclaimFeeOf(context: ActionContext, { seriesId, lotId }: SeriesFacts, endAt: bigint): Promise<bigint> {
+  const market = marketOf(context);
+  if ((await context.contracts.registry.lienHolder(lotId)) === ZeroAddress || (await lacksPremiums(market))) return 0n;
+  const [referenceAssets, weekAssets] = await market.indexMoveOf(seriesId);
+  const fallAssets = fallOf((await market.statusOf(seriesId)).forwardAssets, referenceAssets, weekAssets) ?? 0n;
+  if (fallAssets === 0n) return 0n;
+  const taken = takenFrom(seriesOf(await bookOf(context), seriesId), endAt);
+  return taken.reduce((sum, { units, isAuctioned }) => (isAuctioned ? sum + units * fallAssets : sum), 0n);
+}
+
+/** The GPU-hours that each holder loses if a series ends at a time. */
+function takenFrom(series: Series, endAt: bigint) {
+  return claimsOf(series).map(({ rightId, gpuCount }) => {
+    const { fromAt, untilAt, priceAssets } = hoursOf(series, rightId);
+    const units = (gpuCount * max(min(untilAt, series.endAt) - max(fromAt, endAt), 0n)) / HOUR_SEC;
+    return { units, priceAssets, isAuctioned: rightOf(rightId).priceAssets === 0n };
+  });
+}
+
 /** Takes back all hours from `endAt` on, of which so many GPU-hours are sold. */
 export async function takeBackPlan(context: ActionContext, series: SeriesFacts, endAt: bigint, soldUnits: bigint) {
+  const feeAssets = await reclaimFeeOf(context, series, endAt);
+  const fee = figureText(amount(feeAssets, context.asset));
+  const fallen = {
+    en: `The lot is pledged and the index has fallen, so you pay ${fee} to the holder of its lien.`,
+    ja: `ロットは担保に入っており、指数が下落しているため、担保権者に ${fee} を支払います。`,
+  };
   return await marketPlan(context, RECLAIM.title, {
+    paidAssets: feeAssets,
     calls: [await marketOf(context).reclaim.populateTransaction(series.seriesId, endAt)],
     effects: [
       { label: LABELS.end, before: time(series.endAt), after: time(endAt) },
@@ -131,6 +162,7 @@ export async function takeBackPlan(context: ActionContext, series: SeriesFacts, 
         en: "This cannot be undone. Buyers get their price back. Where your bond covers the hours, it pays what last week's index is above that.",
         ja: "この操作は取り消せません。買い手には支払価格が返金されます。保証金の対象となる時間では、先週の指数が価格を上回った分を保証金から支払います。",
       },
+      ...(feeAssets > 0n ? [fallen] : []),
     ],
   });
 }
@@ -148,12 +180,10 @@ export const RECLAIM = defineAction({
     const sold = seriesOf(await bookOf(context), series.seriesId);
     const bondsSpot = !(await hasHandOver(context));
     let [soldGpuHourCount, refundAssets, bondedAssets] = [0n, 0n, 0n];
-    for (const { rightId, gpuCount } of claimsOf(sold)) {
-      const { fromAt, untilAt, priceAssets } = hoursOf(sold, rightId);
-      const units = (gpuCount * max(min(untilAt, sold.endAt) - max(fromAt, endAt), 0n)) / HOUR_SEC;
+    for (const { units, priceAssets, isAuctioned } of takenFrom(sold, endAt)) {
       soldGpuHourCount += units;
       refundAssets += units * priceAssets;
-      if (bondsSpot || rightOf(rightId).priceAssets === 0n) bondedAssets += units * priceAssets;
+      if (bondsSpot || isAuctioned) bondedAssets += units * priceAssets;
     }
     // The bond pays what last week's index is above an auction's price, up to the cap. Older markets do so for all hours.
     const mostFromBondAssets = (bondedAssets * (sold.terms.service.refundCapBps - BPS)) / BPS;

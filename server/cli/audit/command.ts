@@ -7,7 +7,7 @@ import { isSignedBy, keyOf } from "../../attestation/nodekey.ts";
 import { chainReader } from "../../chain/chainReader.ts";
 import { auditIncome, type Income, type IncomeTotals } from "../../model/income/audit.ts";
 import { INCOME_CONTRACTS, type IncomeEvent } from "../../model/income/facts.ts";
-import { OLDER_MARKET_RULES } from "../../older/compute.ts";
+import { OLDER_MARKET_RULES, SEPARATE_SERIES_RULES } from "../../older/compute.ts";
 import { OLDER_POWER_RULES } from "../../older/power.ts";
 import { OLDER_RENT_RULES } from "../../older/rent.ts";
 import { fileSources } from "../../store/fileSources.ts";
@@ -116,7 +116,11 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
       money: { asset, computeIndex, oneAssets: 10n ** BigInt(decimalCount) },
       facilities: deployment.facilities.map(({ address }) => address),
       rentRules: (await chain.hasOlderLeases()) ? OLDER_RENT_RULES : undefined,
-      marketRules: (await chain.hasOlderMarket()) ? OLDER_MARKET_RULES : undefined,
+      marketRules: (await chain.hasOlderMarket())
+        ? OLDER_MARKET_RULES
+        : (await chain.lacksPremiums())
+          ? SEPARATE_SERIES_RULES
+          : undefined,
       powerRules: (await chain.hasOlderPower()) ? OLDER_POWER_RULES : undefined,
       onDifference,
     });

@@ -105,7 +105,7 @@ export function computeCommand(): Command {
   addBuy(command);
   addActions(command, STYLE, CATALOGUE.map(withKeyFiles));
   const fields = { series: SERIES };
-  const about = "clear, doubt or void a series, record its meters and settle its days, as the keeper does";
+  const about = "clear or void a series, record its meters and settle its days, as the keeper does";
   withFields(keyed(command, "settle", about), fields).action((options: SendingOptions, own: Command) =>
     runSending(options, own, { ...STYLE, isRepeatable: true }, async (context) => {
       const { series } = await readFields(fields, context, textsOf(options, fields));

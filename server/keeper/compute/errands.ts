@@ -31,7 +31,13 @@ const TOLD_COUNT = 10;
 /** A refused errand is not tried again for this long, so that the others get their turn. */
 const REST_SEC = 600n;
 /** Refusals which mean that somebody else has already done it. */
-const DONE = ["Compute_OrderNotOpen", "Compute_AllocationNotOpen", "Compute_NothingHeld", "Compute_AuctionClosed"];
+const DONE = [
+  "Compute_OrderNotOpen",
+  "Compute_AllocationNotOpen",
+  "Compute_NothingHeld",
+  "Compute_AuctionClosed",
+  "Compute_PremiumNotHeld",
+];
 
 interface Rest {
   readonly untilAt: bigint;

@@ -1,5 +1,5 @@
 import { owedOf, type Owed } from "../../model/compute/claims.ts";
-import { hoursOf, rightName, type Book, type Order, type Series } from "../../protocol/compute/book.ts";
+import { hoursOf, premiumsOf, rightName, type Book, type Order, type Series } from "../../protocol/compute/book.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";
 import { send, trial, type Contracts } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
@@ -87,6 +87,18 @@ export function refunds(market: Market, series: Series): Errand[] {
   return owedOf(series)
     .filter(({ isOver }) => isOver)
     .map(errandOf);
+}
+
+/** Premiums of resales whose hours have ended. */
+export function premiums(market: Market, series: Series): Errand[] {
+  return premiumsOf(series)
+    .filter(({ isOver }) => isOver)
+    .map(({ premiumId, heldAssets }) => ({
+      subject: `premium ${premiumId}`,
+      assets: heldAssets,
+      ask: () => market.settlePremium.staticCall(premiumId),
+      send: () => send(market.settlePremium(premiumId)),
+    }));
 }
 
 function heldAssetsOf({ terms, openGpuCount }: Order): bigint {

@@ -6,7 +6,7 @@ import type { LotWait, Turn } from "../action.ts";
 import { follower } from "../follower.ts";
 import type { Recorder } from "../meters.ts";
 import { openErrands, type Errand } from "./errands.ts";
-import { assignments, closings, fillings, refunds } from "./holders.ts";
+import { assignments, closings, fillings, premiums, refunds } from "./holders.ts";
 import { seriesKeeper } from "./series.ts";
 
 /** The keeper's parts that its work for the compute market uses. */
@@ -69,7 +69,7 @@ export function computeKeeper(contracts: Contracts, deployment: Deployment, part
     if (turn.actions.length > 0) book = await follow(nowAt, isQuiet);
     const all = unfinished(book);
     const unassigned = all.flatMap((series) => assignments(market, series, nowAt));
-    const owed = all.map((series) => worthy(refunds(market, series)));
+    const owed = all.map((series) => worthy([...refunds(market, series), ...premiums(market, series)]));
     await runErrands("assign", worthy(unassigned), turn);
     await runErrands("clear", worthy(failedAuctions(all)), turn);
     await runErrands("fill", worthy(fillings(market, book, nowAt)), turn);

@@ -1,6 +1,8 @@
 import { ZeroAddress } from "ethers";
 
 import { min } from "../../model/waterfall.ts";
+import { CURE_SEC, FORGET_SEC } from "../../older/compute.ts";
+import { lacksPremiums } from "../../older/marks.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { seriesName, type Series } from "../../protocol/compute/book.ts";
 import { nextHourAt } from "../../protocol/compute/sale.ts";
@@ -18,7 +20,7 @@ type Market = NonNullable<Contracts["compute"]>;
 
 export interface SeriesKeeper {
   clear(series: Series, turn: Turn): Promise<void>;
-  /** Clears the series' auction. Voids it after a sale in enforcement. If its lot no longer backs it, raises a doubt or voids it. */
+  /** Clears the series' auction. Voids it after a sale in enforcement, or once its lot no longer backs it. */
   watch(series: Series, turn: Turn): Promise<void>;
   /** Records that it may sell again, or may not, so that its price falls only while somebody may buy. */
   reprice(series: Series, turn: Turn): Promise<void>;
@@ -27,8 +29,6 @@ export interface SeriesKeeper {
   count(series: Series, turn: Turn): Promise<void>;
 }
 
-/** A doubt allows a void after `CURE_SEC`, and expires after `FORGET_SEC`. */
-const [CURE_SEC, FORGET_SEC] = [7n * DAY_SEC, 9n * DAY_SEC];
 /** Forward sales are counted again if that changes their value by more than one part in this many. */
 const COUNT_PARTS = 100n;
 
@@ -46,27 +46,12 @@ export function seriesKeeper(contracts: Contracts, market: Market, recorder: Rec
     else await act({ verb: "clear", subject }, () => send(market.clear(seriesId)));
   };
 
-  /** Starts the week in which a lot can be attested again, and voids the hours to come after it. */
-  const doubt = async ({ seriesId, terms }: Series, doubtedAt: bigint, { nowAt, act, defer }: Turn) => {
+  /** In an older market, starts the week in which a lot can be attested again. */
+  const doubt = async ({ seriesId }: Series, doubtedAt: bigint, { nowAt, act, defer }: Turn) => {
     const subject = `series ${seriesName(seriesId)}`;
-    const { lotId, country } = terms;
-    const isGone =
-      (await registry.isRetired(lotId)) ||
-      (await registry.isFrozen(lotId)) ||
-      (await registry.country(lotId)) !== country;
-    const isDoubted = nowAt < doubtedAt + FORGET_SEC;
-    if (isGone || (isDoubted && nowAt >= doubtedAt + CURE_SEC)) {
-      await act({ verb: "void", subject }, () => send(market.declareVoid(seriesId)));
-      return;
-    }
-    if (isDoubted) defer({ subject, cause: { kind: "NotBacked", untilAt: doubtedAt + CURE_SEC } });
+    if (nowAt < doubtedAt + FORGET_SEC) defer({ subject, cause: { kind: "NotBacked", untilAt: doubtedAt + CURE_SEC } });
     else await act({ verb: "doubt", subject }, () => send(market.doubt(seriesId)));
   };
-
-  /** Whether the lot was sold in enforcement since the series' floor was set. Older leases know no such sale. */
-  const isForeclosed = async ({ seriesId, terms }: Series) =>
-    (await answerOr(leases.foreclosureCount(terms.lotId), 0n)) > 0n &&
-    !((await trial(market.declareVoid.staticCall(seriesId))) instanceof Refusal);
 
   const settleDay = async (series: Series, dayAt: bigint, turn: Turn): Promise<Cause | undefined> => {
     const known = unfinal.get(series);
@@ -92,17 +77,18 @@ export function seriesKeeper(contracts: Contracts, market: Market, recorder: Rec
       const { isBacked, doubtedAt, endAt, funds } = await market.statusOf(seriesId);
       const hasHoursLeft = nextHourAt(nowAt) < endAt;
       if (!hasHoursLeft) return;
-      if (await isForeclosed(series)) {
-        const subject = `series ${seriesName(seriesId)}`;
+      const isUnbacked = !isBacked && funds.escrowAssets > 0n;
+      // Older leases know no sale in enforcement.
+      const mayBeVoid = isUnbacked || (await answerOr(leases.foreclosureCount(terms.lotId), 0n)) > 0n;
+      const subject = `series ${seriesName(seriesId)}`;
+      if (mayBeVoid && !((await trial(market.declareVoid.staticCall(seriesId))) instanceof Refusal)) {
         await turn.act({ verb: "void", subject }, () => send(market.declareVoid(seriesId)));
         return;
       }
-      if (!isBacked && funds.escrowAssets > 0n) await doubt(series, doubtedAt, turn);
+      if (isUnbacked && (await lacksPremiums(market))) await doubt(series, doubtedAt, turn);
       // Clear the doubt. If it stayed, it would shorten the operator's week to cure a later swap.
       if (isBacked && nowAt < doubtedAt + FORGET_SEC)
-        await turn.act({ verb: "trust", subject: `series ${seriesName(seriesId)}` }, () =>
-          send(market.doubt(seriesId)),
-        );
+        await turn.act({ verb: "trust", subject }, () => send(market.doubt(seriesId)));
     },
 
     async reprice(series, { nowAt, act }) {

@@ -30,6 +30,15 @@ export interface Proven {
 
 export const NONE_PROVEN: Proven = { gpuSec: 0n, spotAssetSec: 0n, forwardAssetSec: 0n };
 
+/** What the auction, or the spot sale, of a series has in one hour. */
+export interface Sale {
+  readonly isAuctioned: boolean;
+  readonly isFlexible: boolean;
+  readonly isMaintenance: boolean;
+  readonly soldGpuSec: bigint;
+  readonly provenGpuSec: bigint;
+}
+
 export interface Day {
   readonly service: SeriesTerms["service"];
   readonly lotGpuCount: bigint;
@@ -39,6 +48,10 @@ export interface Day {
   /** The day's index, or else the mean of the week before; 0 without either. */
   readonly indexAssets: bigint;
   hourAt(index: bigint): SoldHour;
+  /** What the lot's other series have sold for an hour. */
+  othersAt?(index: bigint): readonly Sale[];
+  /** Whether proven seconds earn no damages, as in older markets. */
+  readonly isProofPriceOnly?: boolean;
   /** The lot's meter at the start of an hour. */
   meterAt(index: bigint): Pick<Meter, "availableGpuSec" | "curtailedGpuSec">;
   isReported(index: bigint): boolean;
@@ -72,6 +85,8 @@ interface Part extends Hours {
   /** The missed time that neither the oracles nor maintenance explain, and the curtailed part of it. */
   readonly unexplainedGpuSec: bigint;
   readonly curtailedGpuSec: bigint;
+  /** The proven seconds among the unexplained ones. */
+  readonly confirmedGpuSec: bigint;
 }
 
 const sumOf = <T>(all: readonly T[], pick: (one: T) => bigint) => all.reduce((sum, one) => sum + pick(one), 0n);
@@ -85,10 +100,16 @@ export function settleDay(day: Day): SettledDay {
   const shortfalls = parts
     .filter(({ missedWad }) => missedWad > 0n)
     .map(({ fromIndex, untilIndex, missedWad, isPenalised, isAuctioned, ...part }): Shortfall => {
-      const faultWad = ceilDiv(part.undeliveredGpuSec * WAD, part.soldGpuSec);
+      const faultWad = ceilDiv((part.undeliveredGpuSec - part.provenFaultGpuSec) * WAD, part.soldGpuSec);
       const excusedWad = missedWad - faultWad;
       return { fromIndex, untilIndex, excusedWad, faultWad, indexAssets, isPenalised, isAuctioned };
     });
+  for (const { fromIndex, untilIndex, isPenalised, provenGpuSec, provenFaultGpuSec } of forward) {
+    if (provenGpuSec === 0n) continue;
+    const faultWad = ceilDiv(provenFaultGpuSec * WAD, provenGpuSec);
+    const shortfall = { fromIndex, untilIndex, excusedWad: WAD - faultWad, faultWad, indexAssets, isPenalised };
+    shortfalls.push({ ...shortfall, isAuctioned: true, isProven: true });
+  }
   return {
     soldUnits: sumOf(runs, (run) => (run.untilIndex - run.fromIndex) * run.sold.gpuCount),
     spotAssets: sumOf(spot, (part) => part.incomeAssets),
@@ -110,7 +131,9 @@ function judged({ service }: Day, all: readonly Part[], isAuctioned: boolean) {
     const missedGpuSec = part.soldGpuSec - part.deliveredGpuSec;
     const missedWad = missedGpuSec === 0n ? 0n : ceilDiv(missedGpuSec * WAD, part.soldGpuSec);
     const incomeAssets = (part.soldAssetSec * (WAD - missedWad)) / EXACT_SCALE;
-    return { ...part, undeliveredGpuSec: part.unexplainedGpuSec - excusedGpuSec, missedWad, incomeAssets };
+    const undeliveredGpuSec = part.unexplainedGpuSec - excusedGpuSec;
+    const provenFaultGpuSec = ceilDiv(undeliveredGpuSec * part.confirmedGpuSec, part.unexplainedGpuSec || 1n);
+    return { ...part, undeliveredGpuSec, provenFaultGpuSec, missedWad, incomeAssets };
   });
   const undeliveredGpuSec = sumOf(parts, (part) => part.undeliveredGpuSec);
   const isPenalised = (dayGpuSec - undeliveredGpuSec) * BPS < dayGpuSec * service.availabilityBps;
@@ -133,45 +156,62 @@ export function runsOf(day: Day): Run[] {
   return runs.filter(({ sold }) => sold.gpuCount > 0n);
 }
 
-/** In each hour the auction's rights have the lot's available time first, and the spot rights what is left. */
-function partsOf(day: Day, { fromIndex, untilIndex, sold }: Run): Part[] {
-  const reported: { upGpuSec: bigint; offGpuSec: bigint }[] = [];
-  for (let index = fromIndex; index < untilIndex; index++) {
-    if (!day.isReported(index)) continue;
-    const [from, to] = [day.meterAt(index), day.meterAt(index + 1n)];
-    reported.push({
-      upGpuSec: to.availableGpuSec - from.availableGpuSec,
-      offGpuSec: to.curtailedGpuSec - from.curtailedGpuSec,
-    });
-  }
-  const { forwardCount = 0n, proven = NONE_PROVEN } = sold;
+/** The auction and the spot sale of a series in an hour. */
+export function salesOf({ flexibilityBps }: Day["service"], sold: SoldHour): Sale[] {
+  const { gpuCount, isMaintenance, forwardCount = 0n, proven = NONE_PROVEN } = sold;
   const forwardGpuSec = forwardCount === 0n ? 0n : (proven.forwardAssetSec * forwardCount) / sold.forwardAssets;
+  return [true, false].map((isAuctioned) => ({
+    isAuctioned,
+    isFlexible: flexibilityBps > 0n,
+    isMaintenance,
+    soldGpuSec: (isAuctioned ? forwardCount : gpuCount - forwardCount) * HOUR_SEC,
+    provenGpuSec: isAuctioned ? forwardGpuSec : proven.gpuSec - forwardGpuSec,
+  }));
+}
+
+function partsOf(day: Day, { fromIndex, untilIndex, sold }: Run): Part[] {
+  const { proven = NONE_PROVEN } = sold;
   const hourCount = untilIndex - fromIndex;
-  return [true, false].map((isAuctioned) => {
-    const [gpuCount, hourAssets, provenGpuSec, provenAssetSec] = isAuctioned
-      ? [forwardCount, sold.forwardAssets, forwardGpuSec, proven.forwardAssetSec]
-      : [sold.gpuCount - forwardCount, sold.spotAssets, proven.gpuSec - forwardGpuSec, proven.spotAssetSec];
-    const hourGpuSec = gpuCount * HOUR_SEC - provenGpuSec;
-    let [deliveredGpuSec, unexplainedGpuSec, curtailedGpuSec] = [0n, 0n, 0n];
-    for (const left of reported) {
-      const lackingGpuSec = sold.isMaintenance ? 0n : minus(hourGpuSec, left.upGpuSec);
-      deliveredGpuSec += min(hourGpuSec, left.upGpuSec);
-      unexplainedGpuSec += lackingGpuSec;
-      curtailedGpuSec += min(lackingGpuSec, left.offGpuSec);
-      left.upGpuSec = minus(left.upGpuSec, hourGpuSec);
-      left.offGpuSec = minus(left.offGpuSec, lackingGpuSec);
+  const sales = salesOf(day.service, sold);
+  return sales.map((sale) => {
+    const { isAuctioned, provenGpuSec } = sale;
+    const sums = { deliveredGpuSec: 0n, unexplainedGpuSec: 0n, curtailedGpuSec: 0n, confirmedGpuSec: 0n };
+    for (let index = fromIndex; index < untilIndex; index++) {
+      if (!day.isReported(index)) continue;
+      const share = shareOf(day, index, sale, [...sales, ...(day.othersAt?.(index) ?? [])]);
+      sums.deliveredGpuSec += unprovenOf(sale) - share.lackingGpuSec;
+      if (sale.isMaintenance) continue;
+      const confirmedGpuSec = isAuctioned && !day.isProofPriceOnly ? share.confirmedGpuSec : 0n;
+      sums.confirmedGpuSec += confirmedGpuSec;
+      sums.unexplainedGpuSec += share.lackingGpuSec + confirmedGpuSec;
+      sums.curtailedGpuSec += min(share.lackingGpuSec + confirmedGpuSec, share.curtailedGpuSec);
     }
-    return {
-      fromIndex,
-      untilIndex,
-      isAuctioned,
-      paidAssets: hourCount * hourAssets,
-      soldGpuSec: hourCount * hourGpuSec,
-      provenGpuSec,
-      soldAssetSec: hourCount * hourAssets * HOUR_SEC - provenAssetSec,
-      deliveredGpuSec,
-      unexplainedGpuSec,
-      curtailedGpuSec,
-    };
+    const paidAssets = hourCount * (isAuctioned ? sold.forwardAssets : sold.spotAssets);
+    const soldAssetSec = paidAssets * HOUR_SEC - (isAuctioned ? proven.forwardAssetSec : proven.spotAssetSec);
+    const soldGpuSec = hourCount * unprovenOf(sale);
+    return { fromIndex, untilIndex, isAuctioned, paidAssets, soldGpuSec, provenGpuSec, soldAssetSec, ...sums };
   });
+}
+
+const unprovenOf = ({ soldGpuSec, provenGpuSec }: Sale) => soldGpuSec - provenGpuSec;
+
+/** All sales of a lot get its time in an hour by rank, and those of one rank pro rata. */
+function shareOf(day: Day, index: bigint, own: Sale, all: readonly Sale[]) {
+  const [from, to] = [day.meterAt(index), day.meterAt(index + 1n)];
+  const [upGpuSec, offGpuSec] = [to.availableGpuSec - from.availableGpuSec, to.curtailedGpuSec - from.curtailedGpuSec];
+  const rankOf = ({ isAuctioned, isFlexible, isMaintenance }: Sale) => {
+    const [spot, flexible] = [Number(!isAuctioned), Number(isFlexible)];
+    if (isMaintenance) return 4 + spot;
+    return offGpuSec > 0n ? 2 * flexible + spot : 2 * spot + flexible;
+  };
+  const ahead = all.filter((sale) => rankOf(sale) < rankOf(own));
+  const peers = all.filter((sale) => rankOf(sale) === rankOf(own));
+  const leftGpuSec = minus(upGpuSec, sumOf(ahead, unprovenOf));
+  const leftOffGpuSec = minus(upGpuSec + offGpuSec, sumOf(ahead, unprovenOf)) - leftGpuSec;
+  const [unprovenGpuSec, provenGpuSec] = [sumOf(peers, unprovenOf), sumOf(peers, (sale) => sale.provenGpuSec)];
+  const shortGpuSec = minus(unprovenGpuSec + provenGpuSec, leftGpuSec);
+  const lackingGpuSec = minus(unprovenOf(own), (unprovenOf(own) * leftGpuSec) / (unprovenGpuSec || 1n));
+  const confirmedGpuSec = ceilDiv(own.provenGpuSec * min(shortGpuSec, provenGpuSec), provenGpuSec || 1n);
+  const curtailedGpuSec = ((lackingGpuSec + confirmedGpuSec) * leftOffGpuSec) / (shortGpuSec || 1n);
+  return { lackingGpuSec, confirmedGpuSec, curtailedGpuSec };
 }

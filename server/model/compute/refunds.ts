@@ -53,8 +53,8 @@ export function refundOf(
     if (shortfall.isAuctioned === isPriceOnly) continue;
     const hourCount =
       sharedCount(holding, shortfall) - (returned === undefined ? 0n : sharedCount(returned, shortfall));
-    const gpuSec = hourCount * gpuCount * HOUR_SEC - provenIn(shortfall);
-    missedScaled += gpuSec * (shortfall.excusedWad + shortfall.faultWad) * priceAssets;
+    const gpuSec = shortfall.isProven ? provenIn(shortfall) : hourCount * gpuCount * HOUR_SEC - provenIn(shortfall);
+    if (!shortfall.isProven) missedScaled += gpuSec * (shortfall.excusedWad + shortfall.faultWad) * priceAssets;
     if (isPriceOnly) continue;
     const undeliveredWad = gpuSec * shortfall.faultWad;
     aboveScaled += undeliveredWad * minus(min(shortfall.indexAssets, capAssets), priceAssets);
@@ -66,6 +66,26 @@ export function refundOf(
     penaltyAssets: (penalisedScaled * penaltyBps) / (BPS * EXACT_SCALE),
     missedScaled,
   };
+}
+
+/** What goes back to the buyer of a resale that cost so much above the first price for each GPU-hour. */
+export function returnedPremiumOf(
+  { refundCapBps }: SeriesTerms["service"],
+  shortfalls: readonly Shortfall[],
+  holding: Holding,
+  premiumAssets: bigint,
+): bigint {
+  const { gpuCount, priceAssets, provenGpuSec } = holding;
+  let scaled = 0n;
+  for (const shortfall of shortfalls) {
+    const allGpuSec = sharedCount(holding, shortfall) * gpuCount * HOUR_SEC;
+    if (shortfall.isAuctioned === false || allGpuSec === 0n) continue;
+    const ownGpuSec = provenGpuSec?.get(shortfall.fromIndex) ?? 0n;
+    const aboveAssets = minus(min(shortfall.indexAssets, (priceAssets * refundCapBps) / BPS), priceAssets);
+    const wad = shortfall.excusedWad * premiumAssets + shortfall.faultWad * minus(premiumAssets, aboveAssets);
+    scaled += (shortfall.isProven ? ownGpuSec : allGpuSec - ownGpuSec) * wad;
+  }
+  return scaled / EXACT_SCALE;
 }
 
 export function totalOf({ paidAssets, indexAssets, penaltyAssets }: Omit<Refund, "missedScaled">): bigint {

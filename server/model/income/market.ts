@@ -1,11 +1,11 @@
 import { utcText } from "../../protocol/calendar.ts";
-import { rightName, seriesName, type SeriesTerms, type Shortfall } from "../../protocol/compute/book.ts";
+import { rightName, seriesName, type Premium, type SeriesTerms, type Shortfall } from "../../protocol/compute/book.ts";
 import { rightOf, type Right } from "../../protocol/compute/rights.ts";
-import { stopCostOf } from "../../protocol/compute/stop.ts";
+import { fallOf, stopCostOf } from "../../protocol/compute/stop.ts";
 import type { ArgsOf } from "../../protocol/plainEvent.ts";
-import { DAY_SEC, HOUR_SEC, WAD } from "../../protocol/units.ts";
-import { NONE_PROVEN, rentLimitAssets, settleDay, type SoldHour } from "../compute/days.ts";
-import { refundOf, type Hours } from "../compute/refunds.ts";
+import { BPS, DAY_SEC, HOUR_SEC, WAD } from "../../protocol/units.ts";
+import { NONE_PROVEN, rentLimitAssets, salesOf, settleDay, type SoldHour } from "../compute/days.ts";
+import { refundOf, returnedPremiumOf, type Hours } from "../compute/refunds.ts";
 import { max, min, minus } from "../waterfall.ts";
 import type { Facts, Findings, IncomeEvent } from "./facts.ts";
 
@@ -25,27 +25,40 @@ interface Series {
   /** What the market keeps for refunds, and their exact sum. */
   keptAssets: bigint;
   owedScaled: bigint;
-  /** The fees of stops that wait for the next day. */
+  /** The fees of stops that are not remitted yet. In older markets they wait for the next day. */
   feeAssets: bigint;
+  /** What its last end cost, if that was a reclaim on a pledged lot. */
+  reclaimFeeAssets: bigint;
+  referenceAssets: bigint;
+  /** By user and hour: what is proven with the auction's rights and has not counted for a premium. */
+  readonly provenGpuSec: Map<string, bigint>;
 }
 
 interface Allocation {
   readonly rightId: bigint;
   readonly gpuCount: bigint;
   readonly provenGpuSec: Map<bigint, bigint>;
+  readonly user: string;
   isWaived: boolean;
-  /** The hours that its stop gave back, and their refund. */
-  stop?: Hours & { readonly refundAssets: bigint };
+  /** The allocation that it extends. */
+  previous?: Allocation;
+  /** The hours that its stop gave back, their refund, and the hours of its rental so far that cost a fee. */
+  stop?: Hours & { readonly refundAssets: bigint; readonly chargedCount: bigint };
 }
 
 /** The rules in which versions of the market differ. */
 export interface MarketRules {
   readonly settleDay: typeof settleDay;
+  readonly stopCostOf: typeof stopCostOf;
   /** Whether a right earns nothing from the bond. */
   isPriceOnly(right: Right): boolean;
 }
 
-const MARKET_RULES: MarketRules = { settleDay, isPriceOnly: ({ priceAssets }) => priceAssets !== 0n };
+export const MARKET_RULES: MarketRules = {
+  settleDay,
+  stopCostOf,
+  isPriceOnly: ({ priceAssets }) => priceAssets !== 0n,
+};
 
 /** A day's income is dated no later than this long after the day's end. */
 const DUE_SEC = 4n * DAY_SEC;
@@ -54,6 +67,7 @@ const DUE_SEC = 4n * DAY_SEC;
 export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_RULES): (event: IncomeEvent) => void {
   const all = new Map<bigint, Series>();
   const allocations = new Map<bigint, Allocation>();
+  const premiums = new Map<bigint, Premium & { readonly series: Series }>();
   /** The stopped allocation whose other hours the next refund is for. */
   let resting: Allocation | undefined;
   const indexOf = ({ terms }: Series, at: bigint) => (at - terms.fromAt) / HOUR_SEC;
@@ -77,6 +91,7 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     series.keptAssets += assets;
     for (const shortfall of shortfalls) {
       series.shortfalls.push(shortfall);
+      if (shortfall.isProven) continue;
       const { paidAssets, provenAssetSec } = soldIn(
         series,
         shortfall.fromIndex,
@@ -93,6 +108,7 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     const timeOf = (index: bigint) => fromAt + index * HOUR_SEC;
     const nextAt = timeOf(series.settledIndex - (series.settledIndex % 24n));
     const untilIndex = min(series.endIndex, indexOf(series, nextAt + DAY_SEC));
+    const others = [...all.values()].filter((other) => other !== series && other.terms.lotId === lotId);
     const { shortfalls, deliveredGpuSec, ...earned } = rules.settleDay({
       service,
       lotGpuCount: facts.lot(lotId).gpuCount,
@@ -100,6 +116,11 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
       untilIndex,
       indexAssets: facts.indexAssets(modelId, nextAt) || facts.weekAssets(modelId, nextAt),
       hourAt: (index) => series.hours[Number(index)]!,
+      othersAt: (index) =>
+        others.flatMap((other) => {
+          const place = indexOf(other, timeOf(index));
+          return place >= 0n && place < other.endIndex ? salesOf(other.terms.service, other.hours[Number(place)]!) : [];
+        }),
       meterAt: (index) => facts.meterAt(lotId, timeOf(index)),
       isReported: (index) => facts.isReported(timeOf(index)),
     });
@@ -127,6 +148,8 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     series.endIndex = fromIndex;
     if (paidAssets === 0n) return;
     const indexAssets = facts.weekAssets(series.terms.modelId, nowAt);
+    const forwardUnits = soldIn(series, fromIndex, untilIndex, true).paidAssets / (series.forwardAssets || 1n);
+    series.reclaimFeeAssets = forwardUnits * (fallOf(series.forwardAssets, series.referenceAssets, indexAssets) ?? 0n);
     const { isPenalised } = args.shortfall;
     const shortfall = { fromIndex, untilIndex, excusedWad: 0n, faultWad: WAD, indexAssets, isPenalised };
     findings.compare(subject, shortfall, args.shortfall);
@@ -140,14 +163,19 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     const timeOf = (index: bigint) => series.terms.fromAt + index * HOUR_SEC;
     const [fromAt, untilAt] = [timeOf(right.fromIndex), timeOf(min(right.untilIndex, series.endIndex))];
     const [isAuctioned, priceAssets] = [right.priceAssets === 0n, right.priceAssets || series.forwardAssets];
-    const isFree = allocation.isWaived || args.feeAssets === 0n;
-    const cost = stopCostOf({ fromAt, untilAt, gpuCount, priceAssets, isAuctioned, isFree }, nowAt);
+    const fallAssets = fallOf(priceAssets, series.referenceAssets, facts.weekAssets(series.terms.modelId, nowAt));
+    const earlierCount = allocation.previous?.stop?.chargedCount ?? 0n;
+    const stop = { fromAt, untilAt, gpuCount, priceAssets, isAuctioned, earlierCount, isFree: allocation.isWaived };
+    const isFree =
+      args.feeAssets === 0n || (allocation.isWaived && facts.lot(series.terms.lotId).lienHolder === undefined);
+    const cost = rules.stopCostOf(isFree ? { ...stop, isFree } : { ...stop, fallAssets }, nowAt);
     findings.compare(`stop of allocation ${args.allocationId}`, cost, args);
     const { refundAssets, feeAssets } = cost;
     allocation.stop = {
       fromIndex: indexOf(series, cost.fromAt),
       untilIndex: indexOf(series, cost.untilAt),
       refundAssets,
+      chargedCount: earlierCount + (allocation.isWaived ? 0n : (cost.untilAt - cost.fromAt) / HOUR_SEC),
     };
     if (!args.isComplaint) series.feeAssets += feeAssets;
     if (cost.fromAt === cost.untilAt) return;
@@ -164,6 +192,8 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     const [hour, index] = [mark(seriesId, hourAt, hourAt + HOUR_SEC)[0]!, indexOf(series, hourAt)];
     allocation.provenGpuSec.set(index, (allocation.provenGpuSec.get(index) ?? 0n) + missingGpuSec);
     const { priceAssets } = rightOf(allocation.rightId);
+    const key = `${allocation.user} ${index}`;
+    if (priceAssets === 0n) series.provenGpuSec.set(key, (series.provenGpuSec.get(key) ?? 0n) + missingGpuSec);
     const before = hour.proven ?? NONE_PROVEN;
     const gpuSec = before.gpuSec + missingGpuSec;
     hour.proven = {
@@ -207,6 +237,39 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     findings.compare(subject, { ...expected, paidAssets }, refund);
   };
 
+  const feeRemitted = (args: ArgsOf<"compute", "FeeRemitted">, nowAt: bigint) => {
+    const series = all.get(args.seriesId)!;
+    const field = args.isFromEscrow ? "feeAssets" : "reclaimFeeAssets";
+    findings.compare(`series ${seriesName(args.seriesId)}, a fee`, { assets: series[field] }, args);
+    findings.earn(series.terms.lotId, "spot", series[field], nowAt, 0n);
+    series[field] = 0n;
+  };
+
+  const bondBurned = (args: ArgsOf<"compute", "BondBurned">, nowAt: bigint) => {
+    const { terms, forwardAssets, referenceAssets } = all.get(args.seriesId)!;
+    const { stop, gpuCount } = allocations.get(args.allocationId)!;
+    const mostAssets = (forwardAssets * terms.service.refundCapBps) / BPS - forwardAssets;
+    const riseAssets = min(minus(facts.weekAssets(terms.modelId, nowAt), referenceAssets), mostAssets);
+    const assets = (stop!.untilIndex - stop!.fromIndex) * gpuCount * riseAssets;
+    findings.compare(`complaint of allocation ${args.allocationId}`, { assets }, args);
+  };
+
+  const premiumSettled = (args: ArgsOf<"compute", "PremiumSettled">) => {
+    const { series, rightId, buyer, gpuCount, hourAssets } = premiums.get(args.premiumId)!;
+    const right = rightOf(rightId);
+    const provenGpuSec = new Map<bigint, bigint>();
+    for (let index = right.fromIndex; index < right.untilIndex; index++) {
+      const gpuSec = series.provenGpuSec.get(`${buyer} ${index}`);
+      if (gpuSec === undefined) continue;
+      provenGpuSec.set(index, min(gpuSec, gpuCount * HOUR_SEC));
+      series.provenGpuSec.set(`${buyer} ${index}`, minus(gpuSec, gpuCount * HOUR_SEC));
+    }
+    const holding = { ...right, gpuCount, priceAssets: series.forwardAssets, provenGpuSec };
+    const buyerAssets = returnedPremiumOf(series.terms.service, series.shortfalls, holding, hourAssets);
+    const sellerAssets = (right.untilIndex - right.fromIndex) * gpuCount * hourAssets - buyerAssets;
+    findings.compare(`premium ${args.premiumId}`, { sellerAssets, buyerAssets }, args);
+  };
+
   return (event) => {
     if (event.contract !== "compute") return;
     const { name, args } = event;
@@ -215,6 +278,7 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     else if (name === "AuctionCleared") {
       const series = all.get(args.seriesId)!;
       series.forwardAssets = args.priceAssets;
+      series.referenceAssets = max(args.priceAssets, facts.weekAssets(series.terms.modelId, event.blockAt));
       for (const hour of series.hours) {
         hour.gpuCount += args.gpuCount;
         hour.forwardCount = args.gpuCount;
@@ -233,6 +297,11 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     else if (name === "SeriesEnded") ended(args, event.blockAt);
     else if (name === "FeeWaived") allocations.get(args.allocationId)!.isWaived = true;
     else if (name === "Stopped") stopped(args, event.blockAt);
+    else if (name === "Extended") allocations.get(args.nextId)!.previous = allocations.get(args.allocationId)!;
+    else if (name === "FeeRemitted") feeRemitted(args, event.blockAt);
+    else if (name === "BondBurned") bondBurned(args, event.blockAt);
+    else if (name === "PremiumHeld") premiums.set(args.premiumId, { ...args.premium, series: all.get(args.seriesId)! });
+    else if (name === "PremiumSettled") premiumSettled(args);
     else if (name === "HourProven") proven(args);
     else if (name === "RestRefunded") resting = allocations.get(args.allocationId);
     else if (name === "RightRefunded") refunded(args);
@@ -259,6 +328,9 @@ function issued({ terms, issuedUnits }: ArgsOf<"compute", "SeriesIssued">): Seri
     keptAssets: 0n,
     owedScaled: 0n,
     feeAssets: 0n,
+    reclaimFeeAssets: 0n,
+    referenceAssets: 0n,
+    provenGpuSec: new Map(),
   };
 }
 

@@ -10,7 +10,12 @@ type Args<Event extends PlainEvent<"compute">["name"]> = ArgsOf<"compute", Event
 export type SeriesTerms = Args<"SeriesIssued">["terms"];
 export type Floor = Args<"FloorSet">["floor"];
 /** Without `isAuctioned` it is for all rights, as at the end of a series and in older markets. */
-export type Shortfall = Args<"HoursMissed">["shortfall"] & { readonly isAuctioned?: boolean };
+export type Shortfall = Args<"HoursMissed">["shortfall"] & {
+  readonly isAuctioned?: boolean;
+  /** It is for the proven seconds of its hour, and not for the others. */
+  readonly isProven?: boolean;
+};
+export type Premium = Args<"PremiumHeld">["premium"];
 export type Bastion = Args<"BastionSet">["bastion"];
 
 export interface Hosting {
@@ -41,6 +46,8 @@ export interface Series {
   readonly allocations: Map<bigint, Allocation>;
   /** The stopped allocations whose other hours were not refunded. */
   readonly stopped: Map<bigint, Allocation>;
+  /** The premiums of resales that the market still holds. */
+  premiums?: Map<bigint, Premium>;
   hosting?: Hosting;
   isPaused: boolean;
   /** The devices that are out of service. */
@@ -109,6 +116,7 @@ export function openBook(): Book {
   let filled: { readonly allocationId: bigint; readonly accessKey: string } | undefined;
   /** The rights that the next `HoursMissed` is for. */
   let part: Pick<Shortfall, "isAuctioned"> = {};
+  const premiumSeries = new Map<bigint, Series>();
   const seriesOf = (rightId: bigint) => all.get(rightOf(rightId).seriesKey)!;
 
   const move = (from: string, to: string, rightId: bigint, units: bigint) => {
@@ -128,6 +136,8 @@ export function openBook(): Book {
     else if (name === "MaintenanceAnnounced") seriesOf(args.seriesId).maintenance.push(args);
     else if (name === "PartMissed") part = { isAuctioned: args.isAuctioned };
     else if (name === "HoursMissed") seriesOf(args.seriesId).shortfalls.push({ ...args.shortfall, ...part });
+    else if (name === "ProofsJudged")
+      seriesOf(args.seriesId).shortfalls.push({ ...args.shortfall, isAuctioned: true, isProven: true });
     else if (name === "BidPlaced") seriesOf(args.seriesId).bids.push(args);
     else if (name === "BidClosed") dropBid(seriesOf(args.seriesId), args.bid);
     else if (name === "AuctionCleared") {
@@ -148,7 +158,15 @@ export function openBook(): Book {
     else if (name === "TransferBatch") args.ids.forEach((id, at) => move(args.from, args.to, id, args.values[at]!));
     else if (name === "RightListed") listings.set(args.listingId, { listingId: args.listingId, ...args.listing });
     else if (name === "RightDelisted") listings.delete(args.listingId);
-    else if (name === "RightResold") {
+    else if (name === "ListingLowered") {
+      if ((listings.get(args.listingId)!.gpuCount = args.gpuCount) === 0n) listings.delete(args.listingId);
+    } else if (name === "PremiumHeld") {
+      (seriesOf(args.seriesId).premiums ??= new Map()).set(args.premiumId, args.premium);
+      premiumSeries.set(args.premiumId, seriesOf(args.seriesId));
+    } else if (name === "PremiumSettled") {
+      premiumSeries.get(args.premiumId)!.premiums!.delete(args.premiumId);
+      premiumSeries.delete(args.premiumId);
+    } else if (name === "RightResold") {
       if ((listings.get(args.listingId)!.gpuCount -= args.gpuCount) === 0n) listings.delete(args.listingId);
     } else if (name === "RightRefunded") seriesOf(args.seriesId).allocations.delete(args.allocationId);
   };
@@ -276,6 +294,16 @@ export function claimsOf({ balances, allocations }: Series): Claim[] {
     allocationId,
   }));
   return [...held, ...used];
+}
+
+/** The premiums that the market holds for a series, each with its sum and whether it can be paid out. */
+export function premiumsOf(series: Series) {
+  return [...(series.premiums ?? [])].map(([premiumId, premium]) => ({
+    ...premium,
+    premiumId,
+    heldAssets: hoursOf(series, premium.rightId).hourCount * premium.gpuCount * premium.hourAssets,
+    isOver: isOver(series, premium.rightId),
+  }));
 }
 
 /** The hours of a right of a series, and what was paid for a GPU-hour of it. */

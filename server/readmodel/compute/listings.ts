@@ -29,6 +29,7 @@ interface ListingRow {
 const listed = eventSql("compute", "RightListed", "e");
 const resold = eventSql("compute", "RightResold", "r");
 const delisted = eventSql("compute", "RightDelisted", "d");
+const lowered = eventSql("compute", "ListingLowered", "d");
 const ID = listed.text("listingId");
 // Bits 84 to 95 of a right's id are its first hour.
 const FROM_INDEX = `mod(div(${listed.text("listing.rightId")}::numeric, ${1n << 84n}), 4096)`;
@@ -47,7 +48,9 @@ export async function listingsBefore(view: View, page: PageBefore<bigint>, { ser
        from open join events e on ${listed.is} and ${listed.text("seriesId")} = open.id
        where open.from_at + ${FROM_INDEX} * 3600 > $1 and ($3::text is null or ${listed.text("listing.seller")} = $3)
          and ($4::int8 is null or ${EVENT_ID} < $4)
-         and not exists (select from events d where ${delisted.is} and ${delisted.text("listingId")} = ${ID})) l
+         and not exists (select from events d where ${delisted.is} and ${delisted.text("listingId")} = ${ID})
+         and not exists (select from events d where ${lowered.is} and ${lowered.text("listingId")} = ${ID}
+           and ${lowered.text("gpuCount")} = '0')) l
      where "gpuCount" > 0 order by "eventId"::int8 desc limit $5`,
     [view.head.time, seriesId ?? null, seller ?? null, page.before ?? null, page.limit],
   );
@@ -65,14 +68,15 @@ export async function shownListing(
   stored: ListingRow & StoredRight & Pick<Listing, "lotRecord">,
 ): Promise<Listing> {
   const { listingId, eventId, seller, askedAssets, lotRecord } = stored;
-  const [hours, status, heldUnits] = await Promise.all([
+  const [hours, status, heldUnits, listing] = await Promise.all([
     shownHours(now, stored),
     now.market.statusOf(stored.series.seriesId),
     now.market.balanceOf(seller, stored.rightId),
+    now.market.listingOf(listingId),
   ]);
   const { fromAt, untilAt } = timesOf(stored);
   const heldCount = Number((heldUnits * HOUR_SEC) / (untilAt - fromAt));
-  const gpuCount = status.isBacked && untilAt <= status.endAt ? Math.min(stored.gpuCount, heldCount) : 0;
+  const gpuCount = status.isBacked && untilAt <= status.endAt ? Math.min(Number(listing.gpuCount), heldCount) : 0;
   const premiumAssets = String(largest(0n, BigInt(askedAssets) - BigInt(hours.priceAssets)));
   return { listingId, eventId, seller, ...hours, gpuCount, askedAssets, premiumAssets, lotRecord };
 }

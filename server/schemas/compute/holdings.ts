@@ -123,7 +123,7 @@ export const ListingSchema = Type.Object(
     premiumAssets: Type.String({
       ...Amount,
       description:
-        "what that is above the first price; the buyer's risk, because a stop and a refund go by the first price",
+        "what that is above the first price; it goes back for missed hours since 0.4.0, but never after a stop",
     }),
     lotRecord: LotRecordSchema,
   },

@@ -49,7 +49,10 @@ export const LotRecordSchema = Type.Object(
     week: MeasuredSchema,
     fourWeeks: MeasuredSchema,
     complaintCount: Count,
-    burnedAssets: Type.String({ ...Amount, description: "the fees that its buyers burned with their complaints" }),
+    burnedAssets: Type.String({
+      ...Amount,
+      description: "the fees and bonds that its buyers burned with their complaints",
+    }),
   },
   strict,
 );

@@ -36,13 +36,13 @@ describe("ComputeMarket: events, from which outsiders recompute its money", () =
     await tells(s.seller.reclaim(seriesId, hour(40)), "SeriesEnded", seriesId, hour(40), 8, 8n * PRICE, shortfall);
     await s.registry.revokeAttestation(LOT_1, 1);
     await s.time.setNextBlockTimestamp(hour(-50));
-    await tells(s.market.doubt(seriesId), "Doubted", seriesId, hour(-50));
+    await tells(s.market.doubt(seriesId), "SaleRecorded", seriesId, false);
     const { endAt, settledUntilAt, gpuHourWh, doubtedAt, isAuctionOpen, isBacked } = await s.market.statusOf(seriesId);
     expect({ endAt, settledUntilAt, gpuHourWh, doubtedAt, isAuctionOpen, isBacked }).to.deep.equal({
       endAt: BigInt(hour(40)),
       settledUntilAt: BigInt(hour(0)),
       gpuHourWh: 1_050n,
-      doubtedAt: BigInt(hour(-50)),
+      doubtedAt: 0n,
       isAuctionOpen: false,
       isBacked: false,
     });

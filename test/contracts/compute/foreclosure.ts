@@ -60,9 +60,7 @@ describe("ComputeMarket: hours of a pledged lot", () => {
     const [fromAt, untilAt] = [at("2027-01-30"), at("2027-03-02")];
     const seriesId = await s.auction(s.bob, 1, { fromAt, untilAt, service: { ...SERVICE, noticeSec: 30 * DAY } });
     await s.registry.revokeAttestation(LOT_1, 2);
-    await s.reach(fromAt - 7 * DAY);
-    await s.market.doubt(seriesId);
-    await s.time.increase(7 * DAY);
+    await s.reach(fromAt);
     await s.market.declareVoid(seriesId);
     await offer();
     const ask = async () => s.market.requireLettable(LOT_1, await s.time.latest(), untilAt);

@@ -4,16 +4,17 @@ import { owedOf } from "../../../server/model/compute/claims.ts";
 import { auditIncome } from "../../../server/model/income/audit.ts";
 import type { IncomeEvent } from "../../../server/model/income/facts.ts";
 import type { FiledEpoch } from "../../../server/audit/auditHistory.ts";
-import { hoursOf, openBook, type Allocation } from "../../../server/protocol/compute/book.ts";
+import { hoursOf, openBook, premiumsOf, type Allocation } from "../../../server/protocol/compute/book.ts";
 import { rightOf } from "../../../server/protocol/compute/rights.ts";
 import { plainEvent } from "../../../server/protocol/plainEvent.ts";
 import { randomOf } from "../../../world/random.ts";
 import { USD } from "../facility-world.ts";
 import { MODEL } from "../reports.ts";
 import { hour, LOT_ID, reportedStage, type ReportedStage } from "./reported-stage.ts";
-import { BOND } from "./stage.ts";
+import { BOND, floorOf, SERVICE } from "./stage.ts";
 
-// Two buyers rent, extend, stop and prove at random for two days, while hosts fail. The invariants of the market hold
+// Two buyers rent, extend, stop and prove at random for two days, while hosts fail. One has its host from a resale, and a
+// second series shares the meter. The invariants of the market hold
 // after every hour, and the audit recomputes every stop, day and refund from the events.
 
 const SEED_COUNT = process.env["SUITE_DEEP"] === "true" ? 20 : 3;
@@ -57,6 +58,17 @@ describe("ComputeMarket: random histories", () => {
         await move().catch((error: unknown) => expect(String(error)).to.contain("Compute_"));
         await follow();
       };
+      const fix = async (dayAt: number, rateWad: bigint) => {
+        await s.index.setRate(id(MODEL), dayAt, rateWad);
+        const fixed = { contract: "computeIndex", name: "Fixed", args: { modelId: id(MODEL), dayAt, rateWad } };
+        events.push({ ...fixed, blockAt: events.at(-1)!.blockAt, txHash: "" } as unknown as IncomeEvent);
+      };
+      const service = { ...SERVICE, flexibilityBps: seed % 3 === 0 ? 1_000 : 0 };
+      const other = { ...s.terms, firstDeviceIndex: 0, gpuCount: 8, service, forward: { gpuCount: 0, closesAt: 0 } };
+      await market.connect(s.operator).issue(other, floorOf(USD), 0);
+      const otherId = await market.seriesIdOf(other);
+      const hours = { fromAt: hour(below(12)), untilAt: hour(30 + below(12)) };
+      await market.connect(s.bob).buy([{ seriesId: otherId, ...hours, gpuCount: 7, maxPriceAssets: 5n * USD }]);
       await follow();
       const series = book.series.get(rightOf(seriesId).seriesKey)!;
       const all = new Map<bigint, Allocation>();
@@ -65,7 +77,12 @@ describe("ComputeMarket: random histories", () => {
         const { supply, funds, lockedAssets } = await market.statusOf(seriesId);
         const { issuedUnits, freeUnits, heldUnits, usedUnits, retiredUnits, lapsedUnits } = supply;
         expect(freeUnits + heldUnits + usedUnits + retiredUnits + lapsedUnits).to.equal(issuedUnits);
-        const heldAssets = funds.escrowAssets + funds.refundAssets + funds.bondAssets;
+        const sums = [
+          ...funds,
+          ...(await market.statusOf(otherId)).funds,
+          ...premiumsOf(series).map((one) => one.heldAssets),
+        ];
+        const heldAssets = sums.reduce((sum, assets) => sum + assets);
         expect(await s.asset.balanceOf(market)).to.equal(heldAssets + (await market.burnedAssets(LOT_ID)));
         expect(funds.bondAssets).to.be.at.least(lockedAssets);
       };
@@ -88,7 +105,10 @@ describe("ComputeMarket: random histories", () => {
         await own.stop(one.allocationId, below(2) === 0);
       };
 
-      await market.connect(s.bob).allocate(seriesId, 8, "");
+      await fix(hour(-24), [0n, INDEX_WAD, INDEX_WAD / 2n][seed % 3]!);
+      await market.connect(s.bob).list(seriesId, 8, 3n * USD);
+      await market.connect(s.alice).buyListed(1, 8, 3n * USD);
+      await market.connect(s.alice).allocate(seriesId, 8, "");
       const reclaimedIndex = 30 + below(10);
       for (let now = -1; now < 48; now++) {
         await attempt(() => rent(now + 1 + below(3)));
@@ -118,16 +138,10 @@ describe("ComputeMarket: random histories", () => {
         await expectBalanced();
       }
 
-      for (const dayAt of [hour(0), hour(24)]) {
-        await s.index.setRate(id(MODEL), dayAt, INDEX_WAD);
-        const fixed = {
-          contract: "computeIndex",
-          name: "Fixed",
-          args: { modelId: id(MODEL), dayAt, rateWad: INDEX_WAD },
-        };
-        events.push({ ...fixed, blockAt: BigInt(hour(48)), txHash: "" } as unknown as IncomeEvent);
-      }
+      for (const dayAt of [hour(0), hour(24)]) await fix(dayAt, INDEX_WAD);
       await s.settle(2);
+      await market.settle(otherId, 2);
+      await market.settlePremium(1);
       await follow();
       for (const { holder, rightId, gpuCount, allocationId, refundAssets, isOver } of owedOf(series)) {
         expect(isOver).to.equal(true);

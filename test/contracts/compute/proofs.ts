@@ -99,7 +99,7 @@ describe("ComputeMarket: proofs", () => {
     await refuses(shown(1), "BadHour");
   });
 
-  it("take their time out of the meter's refund, and earn an auction's right no damages", async () => {
+  it("take their time out of the meter's refund, and keep the damages that the meter shows", async () => {
     await s.index.setRate(id(MODEL), hour(0), 3n * 10n ** 18n);
     // In the first hour the lot has four GPUs left, all Alice's. In the second it has none.
     await s.report((...device) => (only(16, 17, 18, 19)(...device) ? 3600 : undefined));
@@ -109,7 +109,7 @@ describe("ComputeMarket: proofs", () => {
     await alice.prove(2, ...s.proof(1));
     await s.settle(1);
     const refundOf = async (allocationId: number) => [...(await s.market.allocationRefundOf(allocationId))];
-    expect(await refundOf(1)).to.deep.equal([16n * (PRICE + 1n), 8n * (USD - 1n), (8n * PRICE) / 10n]);
+    expect(await refundOf(1)).to.deep.equal([16n * (PRICE + 1n), 12n * (USD - 1n), (12n * (PRICE + 1n)) / 10n]);
     expect(await refundOf(2)).to.deep.equal([12n * PRICE, 0n, 0n]);
   });
 });

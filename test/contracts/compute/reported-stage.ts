@@ -148,7 +148,22 @@ async function build() {
     [now.filed, now.readings, pen.prior, pen.epoch] = [[...kept.filed], kept.readings, kept.prior, kept.epoch];
   };
   const contracts = { registry, asset, index, leases, market };
-  return { ethers, ...contracts, operator, alice, bob, seriesId, now, restore, report, skip, proof, settle, buy };
+  return {
+    ethers,
+    ...contracts,
+    operator,
+    alice,
+    bob,
+    terms,
+    seriesId,
+    now,
+    restore,
+    report,
+    skip,
+    proof,
+    settle,
+    buy,
+  };
 }
 
 function deviceOf(deviceIndex: number, availableSec: number): DeviceLeaf["device"] {

@@ -59,7 +59,7 @@ describe("ComputeMarket: rights", () => {
     expect(await s.market.balanceOf(s.bob, rightId)).to.equal(10);
     await s.refuses(bob.buyListed(1, 2, PRICE), "BadGpuCount");
     await alice.allocate(rightId, 2, "");
-    await lacks(bob.buyListed(1, 1, PRICE));
+    await s.refuses(bob.buyListed(1, 1, PRICE), "BadGpuCount");
     await s.refuses(bob.delist(1), "NotAllowed");
     await alice.delist(1);
     await s.refuses(bob.buyListed(1, 1, PRICE), "BadGpuCount");
@@ -143,6 +143,7 @@ describe("ComputeMarket: rights", () => {
     await s.refuses(alice.allocate(rightId, 0, "key"), "BadGpuCount");
     await s.refuses(bob.allocate(earlyId, 1, "k".repeat(1025)), "KeyTooLong");
     await s.refuses(s.market.assign(1), "TooEarly").withArgs(hour(1));
+    await s.reach(hour(-1));
     expect(await devicesOf(bob.allocate(earlyId, 1, "key"))).to.deep.equal([4]);
     await s.reach(hour(1));
     expect(await devicesOf(s.market.assign(1))).to.deep.equal([5, 6, 7]);
@@ -170,6 +171,7 @@ describe("ComputeMarket: rights", () => {
     const largeSeriesId = await s.issue({ lotId: 3n, gpuCount: 4_096 });
     const largeId = await s.buy(s.bob, largeSeriesId, 0, 1, 4_096);
     await s.seller.markDevices(largeSeriesId, 0, 1, true); // all devices are then gone through twice
+    await s.reach(hour(-1));
     expect(await devicesOf(bob.allocate(largeId, 4_096, ""))).to.deep.equal([...Array(4_096).keys()]);
   });
 });

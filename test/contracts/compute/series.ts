@@ -330,28 +330,13 @@ describe("ComputeMarket: series", () => {
       await s.market.requireLettable(LOT_1, hour(24), hour(48));
     });
 
-    it("gives a week to attest a swapped board, and forgets an old doubt", async () => {
+    it("gives the registry's grace to attest a swapped board", async () => {
       const seriesId = await s.issue(MARCH);
-      await s.refuses(s.market.doubt(seriesId), "NoDoubt");
-      await s.registry.revokeAttestation(LOT_1, 1);
-      await s.market.doubt(seriesId);
-      await s.time.increase(7 * DAY);
-      await s.registry.renew(LOT_1, 1, 2n ** 40n, id("report"));
-      await s.refuses(s.market.declareVoid(seriesId), "NoDoubt");
-      await s.market.doubt(seriesId);
+      await s.reach(MARCH.fromAt - 15 * DAY);
       await s.registry.connect(s.sponsor).swapDevices(LOT_1, id("other"));
+      await s.time.setNextBlockTimestamp((await s.time.latest()) + 14 * DAY - 1);
       await s.refuses(s.market.declareVoid(seriesId), "NoDoubt");
-      await s.market.doubt(seriesId);
-      const doubtedAt = await s.time.latest();
-      await s.refuses(s.market.declareVoid(seriesId), "TooEarly").withArgs(doubtedAt + 7 * DAY);
-      await s.refuses(s.market.doubt(seriesId), "TooEarly").withArgs(doubtedAt + 9 * DAY);
-      const doubted = await s.networkHelpers.takeSnapshot();
-      await s.time.setNextBlockTimestamp(doubtedAt + 9 * DAY);
-      await s.refuses(s.market.declareVoid(seriesId), "NoDoubt");
-      await doubted.restore();
-      await s.time.setNextBlockTimestamp(doubtedAt + 9 * DAY);
-      await s.market.doubt(seriesId);
-      await s.time.setNextBlockTimestamp((await s.time.latest()) + 7 * DAY);
+      await s.time.increase(1);
       await s.market.declareVoid(seriesId);
       expect(await s.supplyOf(seriesId)).to.deep.equal([5952, 0, 0, 0, 5952, 0]);
     });

@@ -92,11 +92,10 @@ describe("ComputeMarket: stops", () => {
       await s.refuses(s.market.allocationRefundOf(1), "AllocationNotOpen");
     });
 
-    it("closes an allocation that has not begun, and passes its fee on if no day is left", async () => {
-      const { seriesId } = await rented();
+    it("closes an allocation that has not begun, and passes its fee on at once", async () => {
+      await rented();
       await alice.stop(1, false);
       await s.refuses(s.market.refundAllocation(1), "AllocationNotOpen");
-      await s.seller.reclaim(seriesId, hour(0));
       expect(await s.income()).to.equal(3n * HOUR_ASSETS);
       expect(await s.asset.balanceOf(s.market)).to.equal(BOND);
     });
@@ -213,6 +212,12 @@ describe("ComputeMarket: stops", () => {
       await s.refuses(alice.stop(3, false), "AllocationNotOpen");
       const allocated = s.market.connect(s.bob).allocate(await s.buy(s.bob, seriesId, 1, 48, 4), 4, "");
       expect(await devicesOf(allocated, "DevicesAssigned")).to.deep.equal([4, 5, 6, 7]);
+    });
+
+    it("costs no second rounding of the fee", async () => {
+      const { seriesId } = await rented(1);
+      await alice.extend(1, await s.buy(s.alice, seriesId, 1, 10, 8), "key");
+      expect(await costOf(1)).to.deep.equal([9n, 1n]);
     });
 
     it("can be stopped alone, and made again", async () => {

@@ -152,23 +152,28 @@ describe("the keeper in the compute market", function () {
     expect(await turn(hour(-48))).to.deep.equal({ did: ["close order 5"], waits: [] });
   });
 
-  it("doubts a series that is not backed, ends the doubt after a cure, and voids it after a week", async () => {
+  it("voids a series whose swapped board is not attested when the registry's grace ends", async () => {
     const seriesId = await s.issue({ lotId: FREE, fromAt: hour(96), untilAt: hour(96 + 240) });
-    const name = `series ${seriesName(seriesId)}`;
-    const rightId = await s.buy(s.bob, seriesId, 96, 98, 1);
-    const { registry } = s.as(s.cast.auditor);
-    await send(registry.revokeAttestation(FREE, 2));
+    await s.buy(s.bob, seriesId, 96, 98, 1);
+    await send(s.as(s.cast.operator).registry.swapDevices(FREE, id("one new board")));
     const turn = s.keeper();
-    expect((await turn()).did).to.deep.equal([`doubt ${name}`]);
-    expect((await turn()).waits[0]).to.match(/its lot lacks the evidence .* voided at 2026-01-05 12:01 UTC$/);
-    const [{ identityRoot, siteId }, changeCount] = [await registry.lot(FREE), await registry.changeCount(FREE)];
-    const revoked = await s.mark();
-    await send(registry.attestSeen(FREE, 3, hour(24 * 365), id("again"), { identityRoot, siteId, changeCount }));
-    expect((await turn()).did).to.deep.equal([`trust ${name}`]);
     expect((await turn()).did).to.deep.equal([]);
-    await revoked();
-    const { did } = await turn(hour(-60 + 7 * 24) + 60);
-    expect(did, `${rightName(rightId)} waits for its meters`).to.deep.equal([`void ${name}`]);
+    const voided = `void series ${seriesName(seriesId)}`;
+    expect((await turn(hour(-60 + 13 * 24))).did).not.to.include(voided);
+    expect((await turn(hour(-59 + 14 * 24))).did).to.include(voided);
+  });
+
+  it("pays out the premium of a resale once its hours are over", async () => {
+    const seriesId = await s.issue({ lotId: FREE, forward: { gpuCount: 1, closesAt: hour(-48) } });
+    await send(s.marketOf(s.alice).bid(seriesId, 1, 2n * USD));
+    const turn = s.keeper();
+    await turn(hour(-48));
+    await send(s.marketOf(s.alice).list(seriesId, 1, 3n * USD));
+    await send(s.marketOf(s.bob).buyListed(1, 1, 3n * USD));
+    expect((await turn()).did).to.deep.equal([]);
+    await send(s.marketOf(s.cast.operator).reclaim(seriesId, hour(0)));
+    expect((await turn()).did).to.include("refund premium 1");
+    expect(await turn()).to.deep.equal({ did: [], waits: [] });
   });
 
   it("voids the series of a retired lot at once, and pays its refunds in the same turn", async () => {

@@ -85,8 +85,7 @@ export const computeWords = inBoth({
     },
 
     resales: "Resales",
-    resalesLead:
-      "Hours that their holders offer. A stop and a refund go by the first price, so a premium is at your own risk.",
+    resalesLead: "Hours that their holders offer. A stop goes by the first price, so you lose the premium if you stop.",
     noResales: "No hours are listed for resale",
     firstPrice: "First price",
     premium: "Premium, at your risk",
@@ -199,10 +198,10 @@ export const computeWords = inBoth({
 
     resales: "転売",
     resalesLead:
-      "保有者が出品しているGPU時間です。停止時の返金も未提供分の返金も当初価格に基づくため、上乗せ分は買い手のリスクです。",
+      "保有者が出品しているGPU時間です。停止時の返金は当初価格に基づくため、停止すると上乗せ分は戻りません。",
     noResales: "転売の出品はありません",
     firstPrice: "当初価格",
-    premium: "上乗せ分(返金対象外)",
+    premium: "上乗せ分(停止時は返金対象外)",
     choose: "購入…",
     gone: "このGPU時間はもうありません。",
 
