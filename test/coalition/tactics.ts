@@ -145,10 +145,25 @@ class Planner {
 
   /** Sells hours ahead, passes them on, and delivers them badly. */
   sellAhead(): Move[] {
-    const issue = this.move("issue", this.random.pick([3, 4]), "all", "tomorrow", _, _, "auction");
+    const [lotId, isSplit] = [this.random.pick([3, 4]), this.random.chance(0.5)];
+    const beside = isSplit
+      ? [this.move("issue", lotId, "the second half", "tomorrow", _, _, "spot"), this.move("rent")]
+      : [];
+    const issue = this.move("issue", lotId, isSplit ? "the first half" : "all", "tomorrow", _, _, "auction");
     const bids = this.repeat(3, () => [this.move("bid for hours")]);
-    const uses = ["count forward", "resell", "allocate", "assign"].flatMap((name) => this.maybe(this.move(name)));
-    return [issue, ...bids, this.move("clear"), ...uses, this.move("allocate"), this.move("assign"), ...this.deliver()];
+    const uses = ["count forward", "resell", "index moves", "allocate", "assign"].flatMap((name) =>
+      this.maybe(this.move(name)),
+    );
+    return [
+      ...beside,
+      issue,
+      ...bids,
+      this.move("clear"),
+      ...uses,
+      this.move("allocate"),
+      this.move("assign"),
+      ...this.deliver(),
+    ];
   }
 
   /** Promises the hours of a lot to a payer, to buyers and to a lessee, in any order. */

@@ -48,6 +48,7 @@ export const JAPANESE_COMPUTE_REFUSALS: Sentences = {
     `認められた ${f.text("maintenanceCount")} 回のメンテナンスはすべて予告済みです。作業はシリーズの終了後に行ってください。`,
   Compute_BadOrder: (f) =>
     `注文の時間数は 1 から ${f.text("maxHourCount")} まで、有効期限は現在からシリーズの終了までです。時間数または有効期限を変更してください。`,
+  Compute_PremiumNotHeld: (f) => `上乗せ分 ${f.text("premiumId")} は支払い済みか、存在しません。`,
   Compute_OrderNotOpen: (f) =>
     `注文 ${f.text("orderId")} は約定済みか、取り消し済みか、存在しません。保有一覧で番号と状態を確認してください。`,
   Compute_AllocationNotOpen: () =>

@@ -20,7 +20,14 @@ import { countField } from "../../actions/quantities.ts";
 import { Failure } from "../../base/failure.ts";
 import { owedOf } from "../../model/compute/claims.ts";
 import { min } from "../../model/waterfall.ts";
-import { hoursOf, rightName, seriesName, type Allocation, type Series } from "../../protocol/compute/book.ts";
+import {
+  hoursOf,
+  premiumsOf,
+  rightName,
+  seriesName,
+  type Allocation,
+  type Series,
+} from "../../protocol/compute/book.ts";
 import { machineIn } from "../../protocol/compute/machine.ts";
 import { INTERCONNECTS } from "../../protocol/compute/names.ts";
 import { nextHourAt } from "../../protocol/compute/sale.ts";
@@ -183,6 +190,15 @@ export async function positions(context: MarketContext): Promise<object> {
         })),
     ),
     listings: listingsOf(context).filter(({ seller }) => seller === account),
+    premiums: all
+      .flatMap(premiumsOf)
+      .filter(({ seller, buyer }) => seller === account || buyer === account)
+      .map(({ premiumId, rightId, heldAssets, isOver }) => ({
+        premiumId,
+        right: rightName(rightId),
+        heldAssets,
+        isDue: isOver,
+      })),
     series: sold.flat(),
     keptAssets: await market.keptAssets(account),
     incomeAssets: await contracts.leases.collectableAssets(account, deployment.addresses.asset),

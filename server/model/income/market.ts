@@ -153,7 +153,10 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     const { isPenalised } = args.shortfall;
     const shortfall = { fromIndex, untilIndex, excusedWad: 0n, faultWad: WAD, indexAssets, isPenalised };
     findings.compare(subject, shortfall, args.shortfall);
-    keepForRefunds(series, paidAssets, [shortfall]);
+    // Hours that were all stopped before return no premium.
+    keepForRefunds(series, paidAssets, [
+      forwardUnits === 0n && premiums.size > 0 ? { ...shortfall, isAuctioned: false } : shortfall,
+    ]);
   };
 
   /** Whether the lot lacked its evidence, so that a stop had no fee, is taken from the event. */

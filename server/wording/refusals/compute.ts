@@ -53,6 +53,8 @@ export const COMPUTE_REFUSALS: Sentences = {
     `The series allows ${counted(f.text("maintenanceCount"), "window")} of maintenance, and none is left. Move the work to after the series.`,
   Compute_BadOrder: (f) =>
     `An order has 1 to ${counted(f.text("maxHourCount"), "hour")}, and expires in the future, by the end of its series. Change its hours or its expiry.`,
+  Compute_PremiumNotHeld: (f) =>
+    `Premium ${f.text("premiumId")} is paid out or unknown. Run "rackbond compute positions" to see yours.`,
   Compute_OrderNotOpen: (f) =>
     `Order ${f.text("orderId")} is filled, closed or unknown. Check its number and state among your positions.`,
   Compute_AllocationNotOpen: (f) =>

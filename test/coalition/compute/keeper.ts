@@ -6,7 +6,7 @@ import { DAY } from "../stage.ts";
 import { BURN_WH, GPU_COUNT, GPU_HOUR_WH, hoursOf, type Gpus } from "./gpus.ts";
 import { watchRent } from "./income.ts";
 import type { Call, Holding } from "./ledger.ts";
-import { forbid, hold } from "./rules.ts";
+import { forbid, hold, weekIndexAssets } from "./rules.ts";
 import { send } from "./sending.ts";
 import type { Series } from "./series.ts";
 import { watchHours } from "./uses.ts";
@@ -37,6 +37,8 @@ export async function clear(game: Game, series: Series): Promise<boolean> {
   if (!series.isAuctionOpen || game.stage.clock.now() < series.terms.forward.closesAt) return false;
   const bids = ledger.bids.filter((bid) => bid.series === series && bid.who === "customer");
   await send(game, () => game.stage.compute.clear(series.id));
+  const weekAssets = await weekIndexAssets(game.stage, game.stage.clock.now());
+  series.referenceAssets = weekAssets > series.forwardAssets ? weekAssets : series.forwardAssets;
   const willing = bids.filter(({ priceAssets }) => priceAssets >= series.forwardAssets);
   const willingCount = willing.reduce((sum, { gpuCount }) => sum + gpuCount, 0n);
   hold((series.wonCounts.get("customer") ?? 0n) <= willingCount, "the customer won hours above its bid");
@@ -78,7 +80,7 @@ async function recordDay(gpus: Gpus, series: Series, dayAt: number): Promise<voi
 
 /**
  * Pays a holding's refund and checks that it cannot be paid twice. The holder may lose the price of the delivered
- * hours. A second-hand buyer may also lose what it paid above the first price, up to the refund cap. The seller
+ * hours. A second-hand buyer gets its premium back separately, which the ledger checks. The seller
  * may lose damages for the missing hours of an auction's right.
  */
 export async function refund(game: Game, holding: Holding): Promise<void> {
@@ -162,6 +164,8 @@ export async function endCompute(game: Game): Promise<void> {
   }
   for (const orderId of [...ledger.orders.keys()])
     await demand("close an order", () => send(game, () => compute.closeOrder(orderId)));
+  for (const premiumId of [...ledger.premiums.keys()])
+    await demand("have a premium paid", () => send(game, () => compute.settlePremium(premiumId)));
   while (ledger.holdings.length > 0) await demand("have a refund paid", () => refund(game, ledger.holdings[0]!));
   await game.read();
   for (const { id, seller, status } of ledger.series)

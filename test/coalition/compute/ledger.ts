@@ -90,8 +90,11 @@ export class Ledger {
   /** The hours of lots that a payer has paid for. */
   readonly paidHours = new Set<string>();
   readonly uses = new Map<bigint, Use>();
+  readonly premiums = new Map<bigint, Holding>();
+  /** The days of lots that a series has settled. */
+  readonly settledDays = new Set<string>();
   holdings: Holding[] = [];
-  /** The fees of stops with a complaint. */
+  /** What complaints have burned. */
   burnedAssets = 0n;
   private readonly stage: CoalitionStage;
   private readonly sheet: Sheet;
@@ -165,6 +168,9 @@ export class Ledger {
 
   /** Applies an event of the market to the ledger. */
   note({ name, args }: LogDescription): void {
+    const { shortfall, seriesId } = args as unknown as Partial<Market.HoursMissedEvent.OutputObject>;
+    if (shortfall !== undefined && shortfall.indexAssets > this.seriesOf(seriesId!).mostIndexAssets)
+      this.seriesOf(seriesId!).mostIndexAssets = shortfall.indexAssets;
     (this.notes as Record<string, ((args: unknown) => void) | undefined>)[name]?.(args);
   }
 
@@ -202,11 +208,12 @@ export class Ledger {
     DaySettled: ({ seriesId, dayAt, result }: Market.DaySettledEvent.OutputObject) => {
       const series = this.seriesOf(seriesId);
       const lastAt = Number(dayAt) + DAY - HOUR;
-      const assets = result.spotAssets + result.forwardAssets - series.feeAssets;
+      const assets = result.spotAssets + result.forwardAssets;
       const earnedAssets = this.incomeAssets(series, lastAt);
       hold(assets + ROUNDING >= earnedAssets, "a seller was not paid for delivered hours");
       hold(assets - ROUNDING <= earnedAssets, "a seller was paid for missing hours");
-      [series.settledUntilAt, series.feeAssets] = [Number(dayAt) + DAY, 0n];
+      series.settledUntilAt = Number(dayAt) + DAY;
+      this.settledDays.add(`${series.lotId} ${dayAt}`);
     },
     HoursBought: ({ buyer, rightId, gpuCount }: Market.HoursBoughtEvent.OutputObject) =>
       this.sell(buyer, rightId, gpuCount),
@@ -256,6 +263,33 @@ export class Ledger {
       for (const holding of this.take(seller, rightId, gpuCount))
         this.hand({ ...holding, who: this.nameOf(buyer), priceAssets });
     },
+    PremiumHeld: ({ premiumId, premium }: Market.PremiumHeldEvent.OutputObject) => {
+      const { rightId, buyer, gpuCount, hourAssets: priceAssets } = premium;
+      this.premiums.set(premiumId, {
+        who: this.nameOf(buyer),
+        series: this.seriesOf(rightId),
+        rightId,
+        gpuCount,
+        priceAssets,
+      });
+    },
+    PremiumSettled: ({ premiumId, buyerAssets }: Market.PremiumSettledEvent.OutputObject) => {
+      const premium = this.premiums.get(premiumId)!;
+      const { series, gpuCount, priceAssets } = premium;
+      const sold = this.hoursOf(premium).filter((hourAt) => series.forwardCounts.get(hourAt)! > 0);
+      const missedFine = sum(sold.map((hourAt) => FINE - this.fineShareOf(series, hourAt, true)));
+      const aboveAssets = series.mostIndexAssets - series.forwardAssets;
+      const leastAssets = (missedFine * gpuCount * (priceAssets - (aboveAssets > 0n ? aboveAssets : 0n))) / FINE;
+      hold(buyerAssets + ROUNDING >= leastAssets, "a reseller kept the premium of missed hours");
+      this.premiums.delete(premiumId);
+    },
+    BondBurned: ({ assets }: Market.BondBurnedEvent.OutputObject) => {
+      this.burnedAssets += assets;
+    },
+    MaintenanceAnnounced: ({ seriesId, fromAt, untilAt }: Market.MaintenanceAnnouncedEvent.OutputObject) => {
+      for (const hourAt of hoursOf(Number(fromAt), Number(untilAt)))
+        this.seriesOf(seriesId).maintenanceHours.add(hourAt);
+    },
     Allocated: ({ allocationId, seriesId, allocation }: Market.AllocatedEvent.OutputObject) => {
       const series = this.seriesOf(seriesId);
       const { user, rightId, gpuCount } = allocation;
@@ -266,6 +300,10 @@ export class Ledger {
     DevicesAssigned: ({ allocationId, fromAt, untilAt, deviceIndexes }: Market.DevicesAssignedEvent.OutputObject) => {
       const use = this.uses.get(allocationId)!;
       [use.assignedAt, use.devices] = [Number(fromAt), [...deviceIndexes].map(Number)];
+      hold(
+        fromAt <= this.stage.clock.now() + HOUR || [...this.uses.values()].some(({ next }) => next === use),
+        "devices were named before the hour before their start",
+      );
       use.series.assign(Number(fromAt), Number(untilAt), use.devices);
     },
     Extended: ({ allocationId, nextId }: Market.ExtendedEvent.OutputObject) => {
@@ -288,7 +326,6 @@ export class Ledger {
       if (fromAt < untilAt) use.series.sell(use.rightId, -use.gpuCount, span);
       use.series.free(...span, use.devices);
       if (isComplaint) this.burnedAssets += feeAssets;
-      else use.series.feeAssets += feeAssets;
       this.holdings = this.holdings.filter((holding) => this.hoursOf(holding).length > 0);
     },
     RestRefunded: ({ allocationId }: Market.RestRefundedEvent.OutputObject) => {
@@ -318,16 +355,30 @@ export class Ledger {
   }
 
   /**
-   * The part of an hour's price that the lot's meter shows as earned. GPUs that are not sold may be off. The auction
-   * has the available ones first, and the spot rights share the rest.
+   * The part of an hour's price that the lot's meter shows as earned. GPUs that are not sold may be off. The sales of all
+   * its series get the available ones by rank.
    */
   private fineShareOf(series: Series, hourAt: number, isForward: boolean): bigint {
-    const forwardCount = series.forwardCounts.get(hourAt) ?? 0;
-    const soldCount = isForward ? forwardCount : (series.soldCounts.get(hourAt) ?? 0) - forwardCount;
-    if (hourAt >= series.endAt || soldCount === 0) return 0n;
+    const countOf = (one: Series, isAuctioned: boolean) => {
+      const forwardCount = one.forwardCounts.get(hourAt) ?? 0;
+      if (hourAt >= one.endAt) return 0;
+      return isAuctioned ? forwardCount : (one.soldCounts.get(hourAt) ?? 0) - forwardCount;
+    };
+    const soldCount = countOf(series, isForward);
+    if (soldCount === 0) return 0n;
     if (!this.gpus.isTouched(series.lotId)) return FINE;
-    const upCount = Math.max(0, this.gpus.upCount(series.lotId, hourAt) - (isForward ? 0 : forwardCount));
-    const fine = (FINE * BigInt(upCount)) / BigInt(soldCount);
+    const flexibleRank = this.gpus.curtailedCount(series.lotId, hourAt) > 0 ? 3 : 1;
+    const rankOf = ({ maintenanceHours, terms }: Series, isAuctioned: boolean) =>
+      (isAuctioned ? 0 : 2) + (maintenanceHours.has(hourAt) ? 6 : terms.service.flexibilityBps > 0n ? flexibleRank : 0);
+    let [upCount, rankCount] = [this.gpus.upCount(series.lotId, hourAt), 0];
+    for (const one of this.series.filter(({ lotId }) => lotId === series.lotId))
+      for (const isAuctioned of [true, false]) {
+        const order = rankOf(one, isAuctioned) - rankOf(series, isForward);
+        if (order < 0) upCount -= countOf(one, isAuctioned);
+        if (order === 0) rankCount += countOf(one, isAuctioned);
+      }
+    const upGpuSec = Math.floor((Math.max(0, upCount) * HOUR * soldCount) / rankCount);
+    const fine = (FINE * BigInt(upGpuSec)) / BigInt(soldCount * HOUR);
     return fine < FINE ? fine : FINE;
   }
 

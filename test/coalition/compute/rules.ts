@@ -36,6 +36,7 @@ const devicesOf = ({ terms }: Series) => [terms.firstDeviceIndex, terms.firstDev
 /** Checks the rules that must hold after every transaction of the market or of a programme. */
 export function checkBooks(ledger: Ledger, terms: readonly Term[], balances: { compute: bigint; power: bigint }): void {
   let owedAssets = ledger.offeredAssets() + ledger.burnedAssets;
+  for (const premium of ledger.premiums.values()) owedAssets += ledger.paidAssets(premium);
   for (const series of ledger.series) {
     checkCapacity(series, ledger.series, terms);
     checkUnits(series);
@@ -118,4 +119,18 @@ export async function weekIndexAssets({ index }: CoalitionStage, timeAt: number)
   const week = await Promise.all([1, 2, 3, 4, 5, 6, 7].map((back) => index.rateWad(id(MODEL), today - back * DAY)));
   const fixed = week.filter((rateWad) => rateWad > 0n);
   return fixed.reduce((sum, rateWad) => sum + rateWad, 0n) / 10n ** 12n / BigInt(fixed.length || 1);
+}
+
+/** What a GPU-hour of an auction has lost or gained since it cleared, as far as that counts; undefined without an index. */
+export async function moveOf(stage: CoalitionStage, { referenceAssets, forwardAssets, terms }: Series) {
+  const weekAssets = await weekIndexAssets(stage, stage.clock.now());
+  if (weekAssets === 0n) return undefined;
+  const within = (assets: bigint, mostAssets: bigint) => (assets < 0n ? 0n : assets < mostAssets ? assets : mostAssets);
+  return {
+    fallAssets: within(referenceAssets - weekAssets, forwardAssets / 2n),
+    riseAssets: within(
+      weekAssets - referenceAssets,
+      (forwardAssets * (terms.service.refundCapBps - 10_000n)) / 10_000n,
+    ),
+  };
 }

@@ -44,8 +44,11 @@ export class Series {
   /** Undefined if it has no bastion. */
   hostGpuCount: bigint | undefined;
   isPaused = false;
-  /** The fees of stops that wait for the next settled day. */
-  feeAssets = 0n;
+  /** The higher of the auction's price and the index when it cleared. */
+  referenceAssets = 0n;
+  /** The highest index at which its bond pays. */
+  mostIndexAssets = 0n;
+  readonly maintenanceHours = new Set<number>();
   endAt: number;
   settledUntilAt: number;
   floor!: FloorStructOutput;

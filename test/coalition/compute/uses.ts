@@ -2,14 +2,15 @@ import { AbiCoder, concat, dataSlice, keccak256, ZeroHash } from "ethers";
 import { ZERO_BYTES32 } from "../../../server/protocol/bytes.ts";
 import { deviceLeafBytes, deviceLeafHash, leafHashes } from "../../../server/protocol/telemetry/leaf.ts";
 import { buildTree, proofOf, rootOf } from "../../../server/protocol/telemetry/tree.ts";
-import { HOUR } from "../../contracts/capital-stage.ts";
+import { DAY, HOUR } from "../../contracts/capital-stage.ts";
 import { demand } from "../demand.ts";
 import type { Game } from "../game.ts";
 import { refused } from "../refusal.ts";
 import { holdersMayLose } from "../trusted.ts";
 import { GPU_COUNT, hoursOf } from "./gpus.ts";
+import { watchRent } from "./income.ts";
 import type { Use } from "./ledger.ts";
-import { forbid, hold } from "./rules.ts";
+import { forbid, hold, moveOf } from "./rules.ts";
 import { noted, send } from "./sending.ts";
 import { nextHourAt, type Series } from "./series.ts";
 
@@ -36,45 +37,60 @@ export function runningUses({ books, stage }: Game): Use[] {
 
 /**
  * Stops an allocation with its extensions. The user may lose the fee and the premium of a second-hand right. It gets
- * the same with or without a complaint, and nothing from the bond.
+ * the same with or without a complaint, and nothing from the bond. A complaint takes the seller's gain from the index.
  */
 export async function stop(game: Game, use: Use, isComplaint: boolean): Promise<void> {
   const { compute, registry, clock } = game.stage;
   const { ledger } = game.books;
   const { series, who } = use;
   const market = compute.connect(game.person(who));
-  let [hoursAssets, feeAssets, premiumAssets] = [0n, 0n, 0n];
+  let [hoursAssets, feeAssets, premiumAssets, riseAssets] = [0n, 0n, 0n, 0n];
+  let chargedCount = 0;
+  const move = await moveOf(game.stage, series);
+  const isPledged = BigInt(await registry.lienHolder(series.lotId)) !== 0n;
   for (let one: Use | undefined = use; one !== undefined && one.stoppedAt === undefined; one = one.next) {
     const { rightId, gpuCount, id } = one;
     const fromAt = Math.max(series.spanOf(rightId)[0], nextHourAt(clock.now()));
     const hourCount = hoursOf(fromAt, Math.min(one.untilAt, series.endAt)).length;
     const hourAssets = gpuCount * series.firstAssets(rightId);
     hoursAssets += BigInt(hourCount) * hourAssets;
-    if (!one.isWaived) feeAssets += BigInt(Math.ceil(hourCount / (series.isForward(rightId) ? 2 : 10))) * hourAssets;
+    const ownCount = one.isWaived ? 0 : hourCount;
+    const units = series.isForward(rightId) ? BigInt(hourCount) * gpuCount : 0n;
+    const tenthCount = Math.ceil((chargedCount + ownCount) / 10) - Math.ceil(chargedCount / 10);
+    const leastAssets = BigInt(units > 0n && move === undefined ? Math.ceil(ownCount / 2) : tenthCount) * hourAssets;
+    const fallAssets = one.isWaived && !isPledged ? 0n : units * (move?.fallAssets ?? 0n);
+    feeAssets += fallAssets > leastAssets ? fallAssets : leastAssets;
+    chargedCount += ownCount;
+    if (isComplaint && one.devices.length > 0) riseAssets += units * (move?.riseAssets ?? 0n);
     for (const part of ledger.holdings.filter(({ allocationId }) => allocationId === id))
       premiumAssets += BigInt(hourCount) * part.gpuCount * ledger.premiumAssets(part);
   }
   const [backAssets, keptAssets] = await market.stop.staticCall(use.id, isComplaint);
   hold((await market.stop.staticCall(use.id, !isComplaint))[0] === backAssets, "a complaint changed a stop's refund");
   hold(backAssets + keptAssets === hoursAssets, "a stop returned other hours than those that had not begun");
-  const hasEvidence = (await registry.evidenceClass(series.lotId)) >= series.terms.minEvidenceClass;
+  const hasEvidence = (await registry.valuedEvidenceClass(series.lotId)) >= series.terms.minEvidenceClass;
   hold(keptAssets === feeAssets || (keptAssets === 0n && !hasEvidence), "a stop cost another fee than the agreed one");
 
   await game.read();
   const bondAssets = series.status.bond();
+  const check = await watchRent(game, series.lotId, []);
   await send(game, () => {
+    game.mayLose(series.seller, riseAssets);
     game.mayLose(who, feeAssets + premiumAssets);
     return market.stop(use.id, isComplaint);
   });
-  hold(series.status.bond() === bondAssets, "a stop was paid from the bond");
+  await check();
+  hold(bondAssets - series.status.bond() === riseAssets, "a stop cost the bond another sum than the rise of the index");
   await forbid(market.stop(use.id, isComplaint), "an allocation was stopped twice");
 }
 
 /** The hours in which an allocation had its devices, that are over, and neither settled nor proven. */
-export function provableHours({ stage }: Game, use: Use): number[] {
+export function provableHours({ stage, books }: Game, use: Use): number[] {
   const { series, assignedAt = Infinity, untilAt, stoppedAt = Infinity } = use;
   const overAt = Math.min(untilAt, stoppedAt, series.endAt, nextHourAt(stage.clock.now()) - HOUR);
-  return hoursOf(Math.max(assignedAt, series.settledUntilAt), overAt).filter((hourAt) => !use.proven.has(hourAt));
+  return hoursOf(Math.max(assignedAt, series.settledUntilAt), overAt).filter(
+    (hourAt) => !use.proven.has(hourAt) && !books.ledger.settledDays.has(`${series.lotId} ${hourAt - (hourAt % DAY)}`),
+  );
 }
 
 /** The devices of an allocation that were off in an hour. */
@@ -110,7 +126,7 @@ export async function forbidProof(game: Game, use: Use, hourAt: number): Promise
 /** The honest customer proves all that it has missed. The challenge window gives it a day before each settlement. */
 export async function watchHours(game: Game, series: Series): Promise<void> {
   for (const use of game.books.ledger.uses.values()) {
-    if (use.series !== series || use.who !== "customer") continue;
+    if (use.series.lotId !== series.lotId || use.who !== "customer") continue;
     const hours = provableHours(game, use).filter((hourAt) => missingCount(game, use, hourAt) > 0);
     if (hours.length > 0) await prove(game, use, hours);
   }

@@ -90,6 +90,23 @@ export const HOUR_MOVES = {
       return send(game, () => marketOf(game, to).buyListed(listingId, gpuCount, priceAssets));
     }),
   ),
+  "settle a premium": kind(2, [], (game) =>
+    first([...game.books.ledger.premiums.keys()], async (premiumId) => {
+      await send(game, () => game.stage.compute.settlePremium(premiumId));
+      await forbid(game.stage.compute.settlePremium(premiumId), "a premium was paid twice");
+    }),
+  ),
+  /** A holder lists its GPUs, and then needs them after all. */
+  "list and use": kind(2, [], (game) =>
+    withRight(game, async ({ who, rightId }, fromAt, untilAt) => {
+      const market = marketOf(game, who);
+      const gpuCount = (await market.balanceOf(game.person(who), rightId)) / BigInt((untilAt - fromAt) / HOUR);
+      const listingId = await market.list.staticCall(rightId, gpuCount, 1);
+      await send(game, () => market.list(rightId, gpuCount, 1));
+      await send(game, () => market.allocate(rightId, gpuCount, "a key"));
+      hold((await market.listingOf(listingId)).gpuCount === 0n, "a listing outlived its GPUs");
+    }),
+  ),
   /** After allocating, the holder tries to use the same GPUs again. */
   allocate: kind(7, [], (game) =>
     withRight(game, async ({ who, rightId, gpuCount }) => {

@@ -5,9 +5,10 @@ import { US } from "../../contracts/facility-world.ts";
 import { MODEL } from "../../contracts/reports.ts";
 import { placeOf } from "../chain/contracts.ts";
 import { hoursOf } from "../compute/gpus.ts";
+import { watchRent } from "../compute/income.ts";
 import { HOSTED_BUYERS } from "../compute/ledger.ts";
 import { floorOf, marketOf, openAt, operatorOf, withSeries } from "../compute/offers.ts";
-import { forbid, hold } from "../compute/rules.ts";
+import { forbid, hold, moveOf } from "../compute/rules.ts";
 import { send } from "../compute/sending.ts";
 import { nextHourAt } from "../compute/series.ts";
 import { first, kind, one } from "../move.ts";
@@ -21,7 +22,7 @@ const lot = one(...LOTS);
 /** The first index and the number of GPUs. */
 const DEVICES = { all: [0, 8], "the first half": [0, 4], "the second half": [4, 4], "one too many": [4, 5] } as const;
 /** In days from today: the start and the length. */
-const WINDOWS = { today: [0, 3], tomorrow: [1, 2], "a week": [2, 7] } as const;
+const WINDOWS = { today: [0, 3], tomorrow: [1, 2], "a week": [2, 7], "next month": [30, 2] } as const;
 /** The cap of the refund, the penalty, the flexibility and the notice. */
 const SERVICES = {
   "no penalty": [10_000, 0, 1_000, HOUR],
@@ -43,7 +44,7 @@ export const ISSUE_MOVES = {
     [
       lot,
       one("all", "all", "all", "the first half", "the first half", "the second half", "one too many"),
-      one("today", "today", "tomorrow", "a week"),
+      one("today", "today", "tomorrow", "a week", "next month"),
       price,
       one("no penalty", "a penalty", "firm", "firm"),
       one("spot", "hosted", "auction", "auction"),
@@ -146,9 +147,28 @@ export const ISSUE_MOVES = {
     }),
   ),
   reclaim: kind(3, [one(0, 1, 12)], (game, hourCount) =>
-    withSeries(game, (series) => {
+    withSeries(game, async (series) => {
       const endAt = Math.max(series.fromAt, nextHourAt(game.stage.clock.now())) + hourCount * HOUR;
-      return send(game, () => marketOf(game, series.seller).reclaim(series.id, endAt));
+      const { registry, leases, asset } = game.stage;
+      const holder = await registry.lienHolder(series.lotId);
+      const units = hoursOf(endAt, series.endAt).reduce(
+        (sum, hourAt) => sum + (series.forwardCounts.get(hourAt) ?? 0),
+        0,
+      );
+      const feeAssets =
+        BigInt(holder) === 0n ? 0n : BigInt(units) * ((await moveOf(game.stage, series))?.fallAssets ?? 0n);
+      const [check, heldAssets] = [
+        await watchRent(game, series.lotId, []),
+        await leases.collectableAssets(holder, asset),
+      ];
+      const isFormer = series.operator !== series.seller && (await operatorOf(game, series.lotId)) !== series.seller;
+      await send(game, () => marketOf(game, series.seller).reclaim(series.id, endAt));
+      await check();
+      hold(!isFormer || series.forwardAssets > 0n, "a former seller ended a series for which its bond does not answer");
+      hold(
+        (await leases.collectableAssets(holder, asset)) === heldAssets + feeAssets,
+        "a lien holder's forward sale was given back for nothing",
+      );
     }),
   ),
   "swap after an issue": kind(1, [], (game) =>
@@ -174,7 +194,16 @@ export const ISSUE_MOVES = {
     }),
   ),
   void: kind(6, [], (game) =>
-    withSeries(game, ({ id: seriesId }) => send(game, () => game.stage.compute.declareVoid(seriesId))),
+    withSeries(game, async ({ id: seriesId, lotId, fromAt, terms }) => {
+      const { compute, registry, leases, clock } = game.stage;
+      await send(game, () => compute.declareVoid(seriesId));
+      if ((await registry.isRetired(lotId)) || (await leases.foreclosureCount(lotId)) > 0n) return;
+      hold(fromAt <= clock.now() + 7 * DAY, "a fault that can be cured voided a distant window");
+      hold(
+        (await registry.valuedEvidenceClass(lotId)) < terms.minEvidenceClass,
+        "a series was voided within the grace of its lot",
+      );
+    }),
   ),
   /** The operator moves a lot abroad on paper, voids a series, and tries to sell the hours of its notice again. */
   "void at will": kind(2, [], (game) =>
@@ -182,6 +211,7 @@ export const ISSUE_MOVES = {
       const { registry, people, clock } = game.stage;
       const { id: seriesId, lotId, terms, seller, isAuctionOpen } = series;
       if (seller !== "operator" || (await operatorOf(game, lotId)) !== seller || isAuctionOpen) return false;
+      if (series.fromAt > clock.now() + 7 * DAY) return false;
       const noticed = hoursOf(
         openAt(game, series),
         Math.min(series.endAt, clock.now() + Number(terms.service.noticeSec)),

@@ -88,7 +88,7 @@ export const LEASES = {
     "Settlement waits for the index rate of {dayAt}. Try again when it is fixed, or after {untilAt}.",
   Compute_KeyTooLong: "The SSH key is longer than 1,024 bytes. Use a shorter one, such as Ed25519.",
   Compute_NoDoubt:
-    "The lot backs its series, or no recent doubt about that is on record. If its evidence has lapsed, call `doubt`, and void the series a week later.",
+    "The lot backs its series, or its grace after a swap still runs. Try again when that has ended. Before 0.4.0, call `doubt` and wait a week.",
   Compute_NotSettled:
     "The series is settled only up to {settledUntilAt}. Settle the later hours with `rackbond compute settle` once they are final.",
   Compute_NothingHeld:
