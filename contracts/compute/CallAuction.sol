@@ -99,8 +99,6 @@ library CallAuction {
             series.forwardAssets = one.priceAssets;
         }
         series.forwardCount = uint16(gpuCount);
-        uint256 weekAssets = book.weekIndexAssets(series.terms.modelId, block.timestamp);
-        series.referenceAssets = uint72(Math.max(series.forwardAssets, weekAssets));
         series.forwardEscrowAssets = uint128(series.hourCount() * gpuCount * series.forwardAssets);
         book.bookSale(series, series.hourCount() * gpuCount, series.forwardAssets);
     }

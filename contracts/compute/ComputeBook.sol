@@ -78,7 +78,6 @@ struct Series {
     uint16 markedCount; // devices that are out of service
     uint128 firmHourAssets;
     uint128 forwardEscrowAssets; // the part of the escrow for the auction's rights
-    uint72 referenceAssets; // the higher of the auction's price and last week's index when it cleared
     address bastionOperator; // who set the bastion
     address daemon;
     uint256 missedScaled; // the exact price of missed time that is not refunded yet …
@@ -95,8 +94,9 @@ struct Series {
     mapping(address buyer => bool) isListed;
     uint256[MAX_GPU_COUNT / 256] marks; // a bit for each device that is out of service
     Shortfall[] provenShortfalls; // one for each settled hour in which the auction's rights have proofs
-    // What a user has proven with the auction's rights, as far as no premium was returned for it yet.
+    // What a user has proven with the auction's rights, and got back for stopping them, until a premium counts it.
     mapping(address user => uint32[MAX_HOUR_COUNT]) provenGpuSecs;
+    mapping(address user => uint256) stoppedAssets;
 }
 
 /// What the market keeps of an allocation beyond `Allocation`. A place counts from the first device of the series.
@@ -270,11 +270,6 @@ library ComputeBook {
         return book.registry.valuedEvidenceClass(series.terms.lotId) >= series.terms.minEvidenceClass;
     }
 
-    /// @dev From when a fault of the lot frees the buyers: a week before the window, or the notice if that is longer.
-    function dueAt(Series storage series) internal view returns (uint256) {
-        return series.terms.fromAt - Math.max(series.terms.service.noticeSec, WEEK_DAY_COUNT * DAY_SEC);
-    }
-
     function requireBacked(Book storage book, Series storage series) internal view {
         SeriesTerms storage terms = series.terms;
         require(
@@ -373,10 +368,18 @@ library ComputeBook {
         return dayCount == 0 ? 0 : sumAssets / dayCount;
     }
 
-    /// @dev What a GPU-hour of the auction has lost at an index, up to half of its price; 0 without an index.
-    function fallAssets(Series storage series, uint256 weekAssets) internal view returns (uint256) {
-        if (weekAssets == 0) return 0;
-        return Math.min(Math.saturatingSub(series.referenceAssets, weekAssets), series.forwardAssets / 2);
+    /// @dev What the index is below the auction's price, up to half of that price; 0 if last week has no index.
+    /// The newest fixed day counts if it is below the mean, or a buyer could leave before the mean shows a crash.
+    function fallOf(Book storage book, Series storage series) internal view returns (uint256 assets, bool hasIndex) {
+        bytes32 modelId = series.terms.modelId;
+        uint256 weekAssets = weekIndexAssets(book, modelId, block.timestamp);
+        if (weekAssets == 0) return (0, false);
+        uint256 dayAssets;
+        for (uint256 i = 1; dayAssets == 0; ++i) {
+            dayAssets = indexAssets(book, modelId, (block.timestamp / DAY_SEC - i) * DAY_SEC);
+        }
+        assets = Math.saturatingSub(series.forwardAssets, Math.min(weekAssets, dayAssets));
+        return (Math.min(assets, series.forwardAssets / 2), true);
     }
 
     // Hours

@@ -151,8 +151,8 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         Hosts.markDevices(_book, seriesId, firstDeviceIndex, gpuCount, isOutOfService);
     }
 
-    /// @notice Lets the user of an allocation stop it without a fee, except for the fall of the index on a pledged
-    /// lot's auction. The lot's operator or its daemon may call.
+    /// @notice Lets the user of an allocation stop it without a fee: an auction's right on a pledged lot once it
+    /// has devices. The lot's operator or its daemon may call.
     function waive(uint256 allocationId) external nonReentrant {
         Stops.waive(_book, allocationId);
     }
@@ -325,7 +325,7 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
 
     /// @notice Ends the caller's allocation and its extensions at once, and refunds the hours that have not begun, less
     /// a fee.
-    /// @param isComplaint burns the fee, which is the seller's otherwise, and its gain from a rise of the index
+    /// @param isComplaint burns the fee, which is the seller's otherwise
     function stop(
         uint256 allocationId,
         bool isComplaint
@@ -373,7 +373,7 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
     }
 
     /// @notice Pays out the premium of a resale whose hours are all settled or taken back: to its buyer for the time
-    /// that was missed, and the rest to its seller.
+    /// that was missed or stopped, and the rest to its seller.
     function settlePremium(uint256 premiumId) external nonReentrant {
         Refunds.settlePremium(_book, premiumId);
     }
@@ -451,10 +451,9 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         return Stops.stopOf(_book, allocationId);
     }
 
-    /// @notice The higher of an auction's price and the index when it cleared, and last week's index, which is 0 if there
-    /// is none. Stops and reclaims go by the move from the first to the second.
-    function indexMoveOf(uint256 seriesId) external view returns (uint256 referenceAssets, uint256 weekAssets) {
-        return Stops.indexMoveOf(_book, seriesId);
+    /// @notice What the index is below the price of a series' auction, for a GPU-hour; 0 for an unknown series.
+    function fallAssets(uint256 seriesId) external view returns (uint256) {
+        return Stops.fallAssets(_book, seriesId);
     }
 
     /// @notice The time that is proven to be missing in an hour of an allocation.

@@ -396,14 +396,19 @@ library Delivery {
         share.curtailedGpuSec = ((lackingGpuSec + share.confirmedGpuSec) * offGpuSec) / (soldGpuSec - upGpuSec);
     }
 
-    /// @dev The available and the curtailed time that is left for a rank. Only flexible GPUs may be curtailed, so all
-    /// firm sales come first in an hour with curtailment.
+    /// @dev The available and the curtailed time that is left for a rank. Only flexible GPUs may be curtailed, so firm
+    /// spot sales come before flexible auctions for as many seconds as were curtailed.
     function _leftFor(uint256 rank, Tally memory tally, Span memory span) private pure returns (uint256, uint256) {
-        uint8[6] memory ranks = span.curtailedGpuSec == 0 ? [0, 1, 2, 3, 4, 5] : [0, 2, 1, 3, 4, 5];
         uint256 gpuSec;
-        for (uint256 i; ranks[i] != rank; ++i) gpuSec += tally.soldGpuSecs[ranks[i]] - tally.provenGpuSecs[ranks[i]];
-        uint256 upGpuSec = Math.saturatingSub(span.upGpuSec, gpuSec);
-        return (upGpuSec, Math.saturatingSub(span.upGpuSec + span.curtailedGpuSec, gpuSec) - upGpuSec);
+        for (uint256 i; i < rank; ++i) gpuSec += tally.soldGpuSecs[i] - tally.provenGpuSecs[i];
+        uint256 passedGpuSec = Math.min(span.curtailedGpuSec, tally.soldGpuSecs[2] - tally.provenGpuSecs[2]);
+        passedGpuSec = Math.min(
+            passedGpuSec,
+            Math.saturatingSub(span.upGpuSec, tally.soldGpuSecs[0] - tally.provenGpuSecs[0])
+        );
+        if (rank == 1) gpuSec += passedGpuSec;
+        uint256 upGpuSec = Math.max(Math.saturatingSub(span.upGpuSec, gpuSec), rank == 2 ? passedGpuSec : 0);
+        return (upGpuSec, Math.saturatingSub(span.upGpuSec + span.curtailedGpuSec, gpuSec + upGpuSec));
     }
 
     /// @dev The most that the lot has sold in one hour of a span.

@@ -333,8 +333,6 @@ interface IComputeMarket {
     );
     /// The lot's payee got the fee of a stop, out of escrow, or the fee of a reclaim, from its caller.
     event FeeRemitted(uint256 indexed seriesId, uint256 assets, bool isFromEscrow);
-    /// A complaint has burned what the seller would have gained from the rise of the index.
-    event BondBurned(uint256 indexed seriesId, uint256 indexed allocationId, uint256 assets);
     /// The next `RightRefunded` is for the other hours of this stopped allocation.
     event RestRefunded(uint256 indexed allocationId);
     /// `missingGpuSec` is what this proof has added to the hour.

@@ -27,6 +27,8 @@ library Notices {
     }
 
     uint256 private constant MAINTENANCE_NOTICE_SEC = 1 days;
+    // A fault that can be cured voids a window only from this long before it, or from its notice if that is longer.
+    uint256 private constant NEAR_SEC = 7 days;
 
     // Only older markets use these here. They stay because the library's ABI is shipped.
     event DaySettled(uint256 indexed seriesId, uint256 dayAt, DayResult result, uint256 gpuHourWh);
@@ -70,7 +72,7 @@ library Notices {
         if (sold.firstSoldAt != 0) _requireNotice(sold.firstSoldAt, series.terms.service.noticeSec);
         if (sold.forwardAssets == 0 || !book.isPledged(series)) return;
         // A sale above today's index is worth the difference to the lien holder.
-        uint256 fallAssets = series.fallAssets(book.weekIndexAssets(series.terms.modelId, block.timestamp));
+        (uint256 fallAssets, ) = book.fallOf(series);
         uint256 feeAssets = (sold.forwardAssets * fallAssets) / series.forwardAssets;
         if (feeAssets != 0) book.asset.pullExact(msg.sender, feeAssets);
         Income.payFee(book, seriesId, feeAssets, false);
@@ -86,7 +88,8 @@ library Notices {
                 !book.hasEvidence(series) || book.registry.country(lotId) != series.terms.country,
                 IComputeMarket.Compute_NoDoubt(seriesId)
             );
-            require(block.timestamp >= series.dueAt(), IComputeMarket.Compute_TooEarly(series.dueAt()));
+            uint256 earliestAt = series.terms.fromAt - Math.max(series.terms.service.noticeSec, NEAR_SEC);
+            require(block.timestamp >= earliestAt, IComputeMarket.Compute_TooEarly(earliestAt));
         }
         uint256 nextIndex = series.nextIndex();
         uint256 noticeAt = Math.min(block.timestamp + series.terms.service.noticeSec, series.timeOf(series.endIndex));

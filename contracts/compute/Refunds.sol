@@ -48,8 +48,13 @@ library Refunds {
         (Series storage series, uint256 seriesId) = book.seriesOf(premium.rightId);
         _requireSettled(series, seriesId, premium.rightId, book.uses[0]);
         delete book.premiums[premiumId];
-        uint256 buyerAssets = _takeMissed(series, premium) / EXACT_SCALE;
-        uint256 sellerAssets = hourCountOf(premium.rightId) * premium.gpuCount * premium.hourAssets - buyerAssets;
+        uint256 units = hourCountOf(premium.rightId) * premium.gpuCount;
+        // A stop returns the same part of the premium as of the price, or a seller could keep it by a lockout.
+        uint256 stoppedAssets = Math.min(series.stoppedAssets[premium.buyer], units * series.forwardAssets);
+        series.stoppedAssets[premium.buyer] -= stoppedAssets;
+        uint256 buyerAssets = mulDivDown(stoppedAssets, premium.hourAssets, series.forwardAssets);
+        buyerAssets = Math.min(buyerAssets + _takeMissed(series, premium) / EXACT_SCALE, units * premium.hourAssets);
+        uint256 sellerAssets = units * premium.hourAssets - buyerAssets;
         emit IComputeMarket.PremiumSettled(premiumId, sellerAssets, buyerAssets);
         book.pay(premium.seller, sellerAssets);
         book.pay(premium.buyer, buyerAssets);
@@ -78,7 +83,7 @@ library Refunds {
         series.funds.bondAssets -= uint128(refund.indexAssets + refund.penaltyAssets);
     }
 
-    /// @dev The exact part of a premium that goes back. It uses its buyer's proven seconds up, so each counts once.
+    /// @dev The exact part of a premium that goes back for missed time. It uses its buyer's proven seconds up.
     function _takeMissed(Series storage series, Premium memory premium) private returns (uint256 scaled) {
         Right memory right = rightOf(premium.rightId);
         uint256 hourGpuSec = uint256(premium.gpuCount) * EPOCH_SEC;
@@ -87,8 +92,12 @@ library Refunds {
         for (uint256 i; i < series.provenShortfalls.length; ++i) {
             Shortfall memory one = series.provenShortfalls[i];
             if (_sharedCount(one, right.fromIndex, right.untilIndex) == 0) continue;
-            uint256 gpuSec = takenGpuSecs[one.fromIndex] = Math.min(provenGpuSecs[one.fromIndex], hourGpuSec);
+            uint256 gpuSec = Math.min(provenGpuSecs[one.fromIndex], hourGpuSec);
             provenGpuSecs[one.fromIndex] -= uint32(gpuSec);
+            // The buyer may have passed the right on, so it has at least its share of what all have proven.
+            uint256 allGpuSec = series.proven[one.fromIndex].forwardGpuSec;
+            gpuSec = Math.max((allGpuSec * premium.gpuCount) / series.forwardCount, gpuSec);
+            takenGpuSecs[one.fromIndex] = gpuSec;
             scaled += _returnedWad(series, one, premium.hourAssets) * gpuSec;
         }
         for (uint256 i; i < series.forwardShortfalls.length; ++i) {

@@ -5,16 +5,16 @@ import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {Book, ComputeBook, Series, Use} from "./ComputeBook.sol";
 import {Allocation, IComputeMarket, Refund} from "./IComputeMarket.sol";
 import {Income} from "./Income.sol";
-import {Right, rightOf} from "./rights.sol";
+import {Right, keyOf, rightOf} from "./rights.sol";
 import {Sales, Step, Timeline} from "./Timeline.sol";
 
 /// @title Lets a buyer leave an allocation, and returns its hours to come to the spot sale.
 /// @notice No chain can see whether a buyer was let in, so a lie must pay neither side. The buyer gets the same with or
-/// without a complaint, and never from the bond. A complaint burns what the seller would gain from the stop: the fee,
-/// and for an auction's right the rise of the index, out of the bond.
+/// without a complaint, and never from the bond. A complaint only burns the fee that the seller would have earned.
 ///
 ///   fee    = ⌈hours ÷ 10⌉ × GPUs × price                                              [assets]
-///            for an auction's right at least hours × GPUs × the fall of the index
+///            for an auction's right at least hours × GPUs × the fall of the index,
+///            and ⌈hours ÷ 2⌉ × … before it has devices, or without an index
 ///   refund = hours × GPUs × price − fee                                               [assets]
 ///
 /// Runs as a linked library, on the market's own book and money.
@@ -27,13 +27,12 @@ library Stops {
         uint256 untilIndex;
         uint256 refundAssets;
         uint256 feeAssets;
-        uint256 riseAssets; // what a complaint burns of the bond
         uint256 chargedCount; // its hours that cost a fee, with those of the allocations that it extends
     }
 
-    // One of so many hours is the fee. Without an index the seller's loss is unknown, and a forward sale must still bind.
+    // One of so many hours is the fee. A forward sale has to bind more while the loss from leaving it is unknown.
     uint256 private constant FEE_HOUR_COUNT = 10;
-    uint256 private constant UNINDEXED_HOUR_COUNT = 2;
+    uint256 private constant FORWARD_HOUR_COUNT = 2;
 
     /// @notice See `ComputeMarket.stop`.
     function stop(
@@ -41,19 +40,14 @@ library Stops {
         uint256 allocationId,
         bool isComplaint
     ) external returns (uint256 refundAssets, uint256 feeAssets) {
-        (Allocation storage allocation, Series storage series, uint256 seriesId) = book.running(allocationId);
-        ComputeBook.requireCaller(allocation.user);
+        (, Series storage series, uint256 seriesId) = book.running(allocationId);
+        ComputeBook.requireCaller(book.allocations[allocationId].user);
         uint256 freeIndex = type(uint256).max;
         Stop memory one;
         for (uint256 id = allocationId; id != 0; id = _nextOf(book, series, id)) {
             one = _stopOf(book, series, id, one.chargedCount);
             _return(book, series, id, one);
             _announce(book, id, one, isComplaint);
-            if (isComplaint && one.riseAssets != 0) {
-                series.funds.bondAssets -= uint128(one.riseAssets);
-                book.lots[series.terms.lotId].burnedAssets += one.riseAssets;
-                emit IComputeMarket.BondBurned(seriesId, id, one.riseAssets);
-            }
             refundAssets += one.refundAssets;
             feeAssets += one.feeAssets;
             // In an allocation's last hour its devices may be named for somebody else already.
@@ -91,10 +85,9 @@ library Stops {
         }
     }
 
-    /// @notice See `ComputeMarket.indexMoveOf`.
-    function indexMoveOf(Book storage book, uint256 seriesId) external view returns (uint256, uint256) {
-        Series storage series = book.known(seriesId);
-        return (series.referenceAssets, book.weekIndexAssets(series.terms.modelId, block.timestamp));
+    /// @notice See `ComputeMarket.fallAssets`.
+    function fallAssets(Book storage book, uint256 seriesId) external view returns (uint256 assets) {
+        (assets, ) = book.fallOf(book.series[keyOf(seriesId)]);
     }
 
     /// @dev Takes the hours out of the sales. An allocation that has no other hours is closed with that.
@@ -111,6 +104,7 @@ library Stops {
         if (right.priceAssets == 0) {
             (step.spotCount, step.returnedCount) = (0, count);
             series.forwardEscrowAssets -= uint128(one.refundAssets + one.feeAssets);
+            series.stoppedAssets[allocation.user] += one.refundAssets;
         }
         series.sales.add(one.fromIndex, one.untilIndex, step);
         uint32 returnedUnits = uint32(one.untilIndex - one.fromIndex) * allocation.gpuCount;
@@ -145,26 +139,28 @@ library Stops {
         uint256 earlierCount
     ) private view returns (Stop memory one) {
         Allocation storage allocation = book.allocations[allocationId];
-        Right memory right = rightOf(allocation.rightId);
         (one.fromIndex, one.untilIndex) = series.hoursOf(allocation.rightId);
         one.fromIndex = Math.max(one.fromIndex, series.nextIndex());
-        uint256 units = (one.untilIndex - one.fromIndex) * allocation.gpuCount;
-        bool isBinding = book.hasEvidence(series) || block.timestamp < series.dueAt();
-        one.chargedCount = earlierCount;
-        if (isBinding && !book.uses[allocationId].isWaived) one.chargedCount += one.untilIndex - one.fromIndex;
+        uint256 hourAssets = allocation.gpuCount * series.paidAssets(rightOf(allocation.rightId));
+        uint256 hourCount = _isFree(book, series, allocationId) ? 0 : one.untilIndex - one.fromIndex;
+        one.chargedCount = earlierCount + hourCount;
         uint256 feeCount = Math.ceilDiv(one.chargedCount, FEE_HOUR_COUNT) - Math.ceilDiv(earlierCount, FEE_HOUR_COUNT);
-        if (right.priceAssets == 0) {
-            uint256 weekAssets = book.weekIndexAssets(series.terms.modelId, block.timestamp);
-            if (weekAssets == 0) feeCount = Math.ceilDiv(one.chargedCount - earlierCount, UNINDEXED_HOUR_COUNT);
-            // On a pledged lot the fall is the lien holder's, so the operator cannot waive it.
-            if (one.chargedCount != earlierCount || (isBinding && book.isPledged(series))) {
-                one.feeAssets = series.fallAssets(weekAssets) * units;
-            }
-            // Nobody can be locked out before it has devices.
-            if (allocation.isAssigned) one.riseAssets = _riseAssets(series, right, weekAssets) * units;
+        if (rightOf(allocation.rightId).priceAssets == 0) {
+            (uint256 assets, bool hasIndex) = book.fallOf(series);
+            one.feeAssets = assets * hourCount * allocation.gpuCount;
+            // Nobody can be locked out before it has devices, and today's index says little about a later month.
+            if (!hasIndex || !allocation.isAssigned) feeCount = Math.ceilDiv(hourCount, FORWARD_HOUR_COUNT);
         }
-        one.feeAssets = Math.max(series.paidAssets(right) * feeCount * allocation.gpuCount, one.feeAssets);
-        one.refundAssets = series.paidAssets(right) * units - one.feeAssets;
+        one.feeAssets = Math.max(feeCount * hourAssets, one.feeAssets);
+        one.refundAssets = (one.untilIndex - one.fromIndex) * hourAssets - one.feeAssets;
+    }
+
+    /// @dev A waiver is for a host that does not work. Before there is one, it cannot undo a lien holder's forward sale.
+    function _isFree(Book storage book, Series storage series, uint256 allocationId) private view returns (bool) {
+        if (!book.hasEvidence(series)) return true;
+        if (!book.uses[allocationId].isWaived) return false;
+        Allocation storage allocation = book.allocations[allocationId];
+        return allocation.isAssigned || rightOf(allocation.rightId).priceAssets != 0 || !book.isPledged(series);
     }
 
     /// @dev The extension of an allocation, or 0 if it has none that still has hours. It is stopped too,
@@ -173,11 +169,5 @@ library Stops {
         id = book.uses[allocationId].nextId;
         if (id == 0 || book.uses[id].isStopped) return 0;
         if (rightOf(book.allocations[id].rightId).fromIndex >= series.endIndex) return 0;
-    }
-
-    /// @dev What a GPU-hour of the auction has gained at an index, as far as the bond answers for it.
-    function _riseAssets(Series storage series, Right memory right, uint256 weekAssets) private view returns (uint256) {
-        uint256 mostAssets = series.refundCapAssets(right) - series.forwardAssets;
-        return Math.min(Math.saturatingSub(weekAssets, series.referenceAssets), mostAssets);
     }
 }

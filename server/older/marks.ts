@@ -43,7 +43,7 @@ export function lacksWorkout(kind: keyof typeof WORKOUT_MARKS, contract: Asked):
 
 /** Whether a compute market is from before 0.4.0, which holds premiums and prices a stop by the index. */
 export function lacksPremiums(market: Asked): Promise<boolean> {
-  return lacks("indexMoveOf(uint256)", market);
+  return lacks("fallAssets(uint256)", market);
 }
 
 async function lacks(view: string, contract: Asked): Promise<boolean> {

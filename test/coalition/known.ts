@@ -248,8 +248,9 @@ export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
   "a buyer is locked out after a rise": [
     ["keep", 1],
     ["issue", 4, "all", "a week", "low", "firm", "auction"],
-    ["bid for hours", "customer", "low", 5],
+    ["bid for hours", "trader", "low", 5],
     ["clear"],
+    ["resell", "customer", 150],
     ["index moves", 8],
     ["index moves", 8],
     ["keep", 2],

@@ -114,7 +114,7 @@ async function resalePlan(context: ActionContext, listing: ListingFacts, gpuCoun
   const paidAssets = unitsOf(listing, gpuCount) * priceAssets;
   const premiumAssets = unitsOf(listing, gpuCount) * max(priceAssets - firstPriceAssets, 0n);
   const premium = {
-    label: { en: "Premium, at your risk", ja: "上乗せ分(停止時は返金対象外)" },
+    label: { en: "Premium", ja: "上乗せ分" },
     after: amount(premiumAssets, context.asset),
   };
   const dearer = (await lacksPremiums(market))
@@ -123,8 +123,8 @@ async function resalePlan(context: ActionContext, listing: ListingFacts, gpuCoun
         ja: "当初価格より高い価格です。提供されなかった場合、返金額が支払額を下回ることがあります。",
       }
     : {
-        en: "You pay more than the first price. The premium comes back for hours that the meter or your proof shows as missed, but not if you are locked out or stop.",
-        ja: "当初価格より高い価格です。メーターまたは証明で未提供と確認された時間の上乗せ分は戻りますが、アクセスを拒否された場合や停止した場合は戻りません。",
+        en: "You pay more than the first price. The premium comes back for hours that the meter or your proof shows as missed, and for hours that you stop from this account, less the fee's share. It is paid after the last hour is settled.",
+        ja: "当初価格より高い価格です。メーターまたは証明で未提供と確認された時間の上乗せ分は戻ります。このアカウントで停止した時間の分も、手数料相当を除いて戻ります。支払いは最後の時間の精算後です。",
       };
   return await marketPlan(context, BUYING_TITLES.buyListed, {
     calls: [await market.buyListed.populateTransaction(listingId, gpuCount, maxPriceAssets)],
@@ -302,8 +302,8 @@ async function lockoutWarning(
     text(stopCostOf({ ...won, isAuctioned: true, isFree: false, fallAssets }, 0n).feeAssets);
   if (!(await lacksPremiums(marketOf(context))))
     return {
-      en: `If the seller does not let you in, you get no damages, and a stop costs ${feeOf(0n)}. It costs up to ${feeOf()} if the index has fallen or there is none.`,
-      ja: `売り手にアクセスを拒否されても損害賠償はなく、停止には ${feeOf(0n)} かかります。指数が下落した場合や指数がない場合は最大 ${feeOf()} です。`,
+      en: `If the seller does not let you in, you get no damages, and a stop costs ${feeOf(0n)}. It costs up to ${feeOf()} if the index is below your price or missing, and before you have devices.`,
+      ja: `売り手にアクセスを拒否されても損害賠償はなく、停止には ${feeOf(0n)} かかります。指数が価格を下回る場合、指数がない場合、デバイスの指定前は最大 ${feeOf()} です。`,
     };
   const lost = (await hasHandOver(context)) ? feeOf() : text(unitsOf(won, won.gpuCount) * won.priceAssets);
   return {

@@ -253,8 +253,8 @@ export const WAIVE = defineAction({
       effects: [{ label: LABELS.allocation, after: String(allocationId) }],
       warnings: [
         {
-          en: "Its buyer can then stop it at any time, and gets back the whole price of the hours that have not begun. On a pledged lot, an auction's buyer still pays any fall of the index.",
-          ja: "買い手はいつでも停止でき、未開始の時間の代金が全額返金されます。担保に入っているロットのオークション分では、指数の下落分は免除されません。",
+          en: "Its buyer can then stop it at any time, and gets back the whole price of the hours that have not begun. On a pledged lot, an auction's buyer can do so only once it has devices.",
+          ja: "買い手はいつでも停止でき、未開始の時間の代金が全額返金されます。担保に入っているロットのオークション分では、デバイスの指定後に限ります。",
         },
       ],
       preview: { allocationId },

@@ -149,7 +149,7 @@ export const STOP = defineAction({
     allocation: ALLOCATION,
     complain: switchField(
       { en: "I was not served", ja: "提供を受けられなかった" },
-      "burn the fee, and the seller's gain from a rise of the index; you pay the same",
+      "burn the fee, which the seller then does not get; you pay the same",
     ),
   },
   async plan(context, { allocation: givenId, complain }): Promise<Plan> {

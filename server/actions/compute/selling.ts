@@ -4,7 +4,6 @@ import { max, min } from "../../model/waterfall.ts";
 import { lacksPremiums } from "../../older/marks.ts";
 import { claimsOf, hoursOf, type Series } from "../../protocol/compute/book.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";
-import { fallOf } from "../../protocol/compute/stop.ts";
 import { MAINTENANCE_REASONS, type MaintenanceReason } from "../../protocol/leasing/maintenance.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { BPS, HOUR_SEC, formatAssets } from "../../protocol/units.ts";
@@ -126,8 +125,7 @@ export const MAINTENANCE = defineAction({
 async function reclaimFeeOf(context: ActionContext, { seriesId, lotId }: SeriesFacts, endAt: bigint): Promise<bigint> {
   const market = marketOf(context);
   if ((await context.contracts.registry.lienHolder(lotId)) === ZeroAddress || (await lacksPremiums(market))) return 0n;
-  const [referenceAssets, weekAssets] = await market.indexMoveOf(seriesId);
-  const fallAssets = fallOf((await market.statusOf(seriesId)).forwardAssets, referenceAssets, weekAssets) ?? 0n;
+  const fallAssets = await market.fallAssets(seriesId);
   if (fallAssets === 0n) return 0n;
   const taken = takenFrom(seriesOf(await bookOf(context), seriesId), endAt);
   return taken.reduce((sum, { units, isAuctioned }) => (isAuctioned ? sum + units * fallAssets : sum), 0n);

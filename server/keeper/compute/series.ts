@@ -32,10 +32,15 @@ export interface SeriesKeeper {
 /** Forward sales are counted again if that changes their value by more than one part in this many. */
 const COUNT_PARTS = 100n;
 
-export function seriesKeeper(contracts: Contracts, market: Market, recorder: Recorder): SeriesKeeper {
+/**
+ * A withdrawn attestation has no grace, and may be back within hours. So a void for lack of evidence alone waits until
+ * this keeper has seen the lack for `patienceSec`. Buyers can stop without a fee meanwhile.
+ */
+export function seriesKeeper(contracts: Contracts, market: Market, recorder: Recorder, patienceSec = 0n): SeriesKeeper {
   const { registry, leases } = contracts;
   /** The day that waits for its last meter to be Final. Nothing can change that sooner. */
   const unfinal = new WeakMap<Series, { readonly dayAt: bigint; readonly cause: Cause & { untilAt: bigint } }>();
+  const unbackedAt = new WeakMap<Series, bigint>();
   const repricedAt = new WeakMap<Series, bigint>();
   const countedAt = new WeakMap<Series, bigint>();
 
@@ -52,6 +57,11 @@ export function seriesKeeper(contracts: Contracts, market: Market, recorder: Rec
     if (nowAt < doubtedAt + FORGET_SEC) defer({ subject, cause: { kind: "NotBacked", untilAt: doubtedAt + CURE_SEC } });
     else await act({ verb: "doubt", subject }, () => send(market.doubt(seriesId)));
   };
+
+  const isGone = async ({ terms: { lotId, country } }: Series) =>
+    (await registry.isRetired(lotId)) ||
+    (await registry.isFrozen(lotId)) ||
+    (await registry.country(lotId)) !== country;
 
   const settleDay = async (series: Series, dayAt: bigint, turn: Turn): Promise<Cause | undefined> => {
     const known = unfinal.get(series);
@@ -78,8 +88,12 @@ export function seriesKeeper(contracts: Contracts, market: Market, recorder: Rec
       const hasHoursLeft = nextHourAt(nowAt) < endAt;
       if (!hasHoursLeft) return;
       const isUnbacked = !isBacked && funds.escrowAssets > 0n;
+      if (!isUnbacked) unbackedAt.delete(series);
+      else if (!unbackedAt.has(series)) unbackedAt.set(series, nowAt);
+      const isOverdue =
+        isUnbacked && (doubtedAt > 0n || nowAt >= unbackedAt.get(series)! + patienceSec || (await isGone(series)));
       // Older leases know no sale in enforcement.
-      const mayBeVoid = isUnbacked || (await answerOr(leases.foreclosureCount(terms.lotId), 0n)) > 0n;
+      const mayBeVoid = isOverdue || (await answerOr(leases.foreclosureCount(terms.lotId), 0n)) > 0n;
       const subject = `series ${seriesName(seriesId)}`;
       if (mayBeVoid && !((await trial(market.declareVoid.staticCall(seriesId))) instanceof Refusal)) {
         await turn.act({ verb: "void", subject }, () => send(market.declareVoid(seriesId)));

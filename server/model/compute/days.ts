@@ -2,7 +2,7 @@ import type { SeriesTerms, Shortfall } from "../../protocol/compute/book.ts";
 import type { Meter } from "../../protocol/telemetry/meter.ts";
 import { BPS, HOUR_SEC, WAD } from "../../protocol/units.ts";
 import { ceilDiv } from "../schedule.ts";
-import { min, minus } from "../waterfall.ts";
+import { max, min, minus } from "../waterfall.ts";
 import { EXACT_SCALE, type Hours } from "./refunds.ts";
 
 // Settles one day of a series from its lot's meters (docs/rules/delivery.md, "Settlement"). Every rounding is against the
@@ -202,12 +202,20 @@ function shareOf(day: Day, index: bigint, own: Sale, all: readonly Sale[]) {
   const rankOf = ({ isAuctioned, isFlexible, isMaintenance }: Sale) => {
     const [spot, flexible] = [Number(!isAuctioned), Number(isFlexible)];
     if (isMaintenance) return 4 + spot;
-    return offGpuSec > 0n ? 2 * flexible + spot : 2 * spot + flexible;
+    return 2 * spot + flexible;
   };
-  const ahead = all.filter((sale) => rankOf(sale) < rankOf(own));
-  const peers = all.filter((sale) => rankOf(sale) === rankOf(own));
-  const leftGpuSec = minus(upGpuSec, sumOf(ahead, unprovenOf));
-  const leftOffGpuSec = minus(upGpuSec + offGpuSec, sumOf(ahead, unprovenOf)) - leftGpuSec;
+  const rank = rankOf(own);
+  const before = (next: number) =>
+    sumOf(
+      all.filter((sale) => rankOf(sale) < next),
+      unprovenOf,
+    );
+  const peers = all.filter((sale) => rankOf(sale) === rank);
+  // Firm spot sales come before flexible auctions for as many seconds as were curtailed.
+  const passedGpuSec = min(min(offGpuSec, before(3) - before(2)), minus(upGpuSec, before(1)));
+  const aheadGpuSec = before(rank) + (rank === 1 ? passedGpuSec : 0n);
+  const leftGpuSec = max(minus(upGpuSec, aheadGpuSec), rank === 2 ? passedGpuSec : 0n);
+  const leftOffGpuSec = minus(upGpuSec + offGpuSec, aheadGpuSec + leftGpuSec);
   const [unprovenGpuSec, provenGpuSec] = [sumOf(peers, unprovenOf), sumOf(peers, (sale) => sale.provenGpuSec)];
   const shortGpuSec = minus(unprovenGpuSec + provenGpuSec, leftGpuSec);
   const lackingGpuSec = minus(unprovenOf(own), (unprovenOf(own) * leftGpuSec) / (unprovenGpuSec || 1n));

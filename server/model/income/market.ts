@@ -1,9 +1,9 @@
 import { utcText } from "../../protocol/calendar.ts";
 import { rightName, seriesName, type Premium, type SeriesTerms, type Shortfall } from "../../protocol/compute/book.ts";
 import { rightOf, type Right } from "../../protocol/compute/rights.ts";
-import { fallOf, stopCostOf } from "../../protocol/compute/stop.ts";
+import { stopCostOf } from "../../protocol/compute/stop.ts";
 import type { ArgsOf } from "../../protocol/plainEvent.ts";
-import { BPS, DAY_SEC, HOUR_SEC, WAD } from "../../protocol/units.ts";
+import { DAY_SEC, HOUR_SEC, WAD } from "../../protocol/units.ts";
 import { NONE_PROVEN, rentLimitAssets, salesOf, settleDay, type SoldHour } from "../compute/days.ts";
 import { refundOf, returnedPremiumOf, type Hours } from "../compute/refunds.ts";
 import { max, min, minus } from "../waterfall.ts";
@@ -29,9 +29,11 @@ interface Series {
   feeAssets: bigint;
   /** What its last end cost, if that was a reclaim on a pledged lot. */
   reclaimFeeAssets: bigint;
-  referenceAssets: bigint;
   /** By user and hour: what is proven with the auction's rights and has not counted for a premium. */
   readonly provenGpuSec: Map<string, bigint>;
+  /** The same for the refunds of stops, by user. */
+  readonly stoppedAssets: Map<string, bigint>;
+  forwardCount: bigint;
 }
 
 interface Allocation {
@@ -39,6 +41,7 @@ interface Allocation {
   readonly gpuCount: bigint;
   readonly provenGpuSec: Map<bigint, bigint>;
   readonly user: string;
+  isAssigned: boolean;
   isWaived: boolean;
   /** The allocation that it extends. */
   previous?: Allocation;
@@ -78,6 +81,16 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     const [from, until] = [Number(indexOf(series, fromAt)), Number(indexOf(series, untilAt))];
     for (const hour of [series.hours[from], series.hours[until]]) if (hour !== undefined) hour.isEdge = true;
     return series.hours.slice(from, until);
+  };
+
+  /** What the index is below an auction's price, up to half of that price; undefined if last week has no index. */
+  const fallOf = ({ terms: { modelId }, forwardAssets }: Series, nowAt: bigint) => {
+    const days = [1n, 2n, 3n, 4n, 5n, 6n, 7n].map((back) =>
+      facts.indexAssets(modelId, (nowAt / DAY_SEC - back) * DAY_SEC),
+    );
+    const newestAssets = days.find((assets) => assets > 0n);
+    if (newestAssets === undefined) return undefined;
+    return min(minus(forwardAssets, min(newestAssets, facts.weekAssets(modelId, nowAt))), forwardAssets / 2n);
   };
 
   const bought = ({ seriesId, fromAt, untilAt, gpuCount, priceAssets }: ArgsOf<"compute", "HoursBought">) => {
@@ -149,11 +162,11 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     if (paidAssets === 0n) return;
     const indexAssets = facts.weekAssets(series.terms.modelId, nowAt);
     const forwardUnits = soldIn(series, fromIndex, untilIndex, true).paidAssets / (series.forwardAssets || 1n);
-    series.reclaimFeeAssets = forwardUnits * (fallOf(series.forwardAssets, series.referenceAssets, indexAssets) ?? 0n);
+    series.reclaimFeeAssets = forwardUnits * (fallOf(series, nowAt) ?? 0n);
     const { isPenalised } = args.shortfall;
     const shortfall = { fromIndex, untilIndex, excusedWad: 0n, faultWad: WAD, indexAssets, isPenalised };
     findings.compare(subject, shortfall, args.shortfall);
-    // Hours that were all stopped before return no premium.
+    // Hours that were all stopped before return no further premium.
     keepForRefunds(series, paidAssets, [
       forwardUnits === 0n && premiums.size > 0 ? { ...shortfall, isAuctioned: false } : shortfall,
     ]);
@@ -166,19 +179,21 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     const timeOf = (index: bigint) => series.terms.fromAt + index * HOUR_SEC;
     const [fromAt, untilAt] = [timeOf(right.fromIndex), timeOf(min(right.untilIndex, series.endIndex))];
     const [isAuctioned, priceAssets] = [right.priceAssets === 0n, right.priceAssets || series.forwardAssets];
-    const fallAssets = fallOf(priceAssets, series.referenceAssets, facts.weekAssets(series.terms.modelId, nowAt));
+    const fallAssets = fallOf(series, nowAt);
     const earlierCount = allocation.previous?.stop?.chargedCount ?? 0n;
-    const stop = { fromAt, untilAt, gpuCount, priceAssets, isAuctioned, earlierCount, isFree: allocation.isWaived };
-    const isFree =
-      args.feeAssets === 0n || (allocation.isWaived && facts.lot(series.terms.lotId).lienHolder === undefined);
-    const cost = rules.stopCostOf(isFree ? { ...stop, isFree } : { ...stop, fallAssets }, nowAt);
+    const { isAssigned, user } = allocation;
+    const isWaived =
+      allocation.isWaived && (isAssigned || !isAuctioned || facts.lot(series.terms.lotId).lienHolder === undefined);
+    const stop = { fromAt, untilAt, gpuCount, priceAssets, isAuctioned, isAssigned, fallAssets, earlierCount };
+    const cost = rules.stopCostOf({ ...stop, isFree: isWaived || args.feeAssets === 0n }, nowAt);
+    if (isAuctioned) series.stoppedAssets.set(user, (series.stoppedAssets.get(user) ?? 0n) + cost.refundAssets);
     findings.compare(`stop of allocation ${args.allocationId}`, cost, args);
     const { refundAssets, feeAssets } = cost;
     allocation.stop = {
       fromIndex: indexOf(series, cost.fromAt),
       untilIndex: indexOf(series, cost.untilAt),
       refundAssets,
-      chargedCount: earlierCount + (allocation.isWaived ? 0n : (cost.untilAt - cost.fromAt) / HOUR_SEC),
+      chargedCount: earlierCount + (isWaived ? 0n : (cost.untilAt - cost.fromAt) / HOUR_SEC),
     };
     if (!args.isComplaint) series.feeAssets += feeAssets;
     if (cost.fromAt === cost.untilAt) return;
@@ -248,28 +263,24 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     series[field] = 0n;
   };
 
-  const bondBurned = (args: ArgsOf<"compute", "BondBurned">, nowAt: bigint) => {
-    const { terms, forwardAssets, referenceAssets } = all.get(args.seriesId)!;
-    const { stop, gpuCount } = allocations.get(args.allocationId)!;
-    const mostAssets = (forwardAssets * terms.service.refundCapBps) / BPS - forwardAssets;
-    const riseAssets = min(minus(facts.weekAssets(terms.modelId, nowAt), referenceAssets), mostAssets);
-    const assets = (stop!.untilIndex - stop!.fromIndex) * gpuCount * riseAssets;
-    findings.compare(`complaint of allocation ${args.allocationId}`, { assets }, args);
-  };
-
   const premiumSettled = (args: ArgsOf<"compute", "PremiumSettled">) => {
     const { series, rightId, buyer, gpuCount, hourAssets } = premiums.get(args.premiumId)!;
     const right = rightOf(rightId);
     const provenGpuSec = new Map<bigint, bigint>();
     for (let index = right.fromIndex; index < right.untilIndex; index++) {
-      const gpuSec = series.provenGpuSec.get(`${buyer} ${index}`);
-      if (gpuSec === undefined) continue;
-      provenGpuSec.set(index, min(gpuSec, gpuCount * HOUR_SEC));
+      const allGpuSec = (series.hours[Number(index)]!.proven?.forwardAssetSec ?? 0n) / series.forwardAssets;
+      if (allGpuSec === 0n) continue;
+      const gpuSec = series.provenGpuSec.get(`${buyer} ${index}`) ?? 0n;
+      provenGpuSec.set(index, max(min(gpuSec, gpuCount * HOUR_SEC), (allGpuSec * gpuCount) / series.forwardCount));
       series.provenGpuSec.set(`${buyer} ${index}`, minus(gpuSec, gpuCount * HOUR_SEC));
     }
     const holding = { ...right, gpuCount, priceAssets: series.forwardAssets, provenGpuSec };
-    const buyerAssets = returnedPremiumOf(series.terms.service, series.shortfalls, holding, hourAssets);
-    const sellerAssets = (right.untilIndex - right.fromIndex) * gpuCount * hourAssets - buyerAssets;
+    const missedAssets = returnedPremiumOf(series.terms.service, series.shortfalls, holding, hourAssets);
+    const units = (right.untilIndex - right.fromIndex) * gpuCount;
+    const stoppedAssets = series.stoppedAssets.get(buyer) ?? 0n;
+    series.stoppedAssets.set(buyer, minus(stoppedAssets, units * series.forwardAssets));
+    const buyerAssets = min(missedAssets + (stoppedAssets * hourAssets) / series.forwardAssets, units * hourAssets);
+    const sellerAssets = units * hourAssets - buyerAssets;
     findings.compare(`premium ${args.premiumId}`, { sellerAssets, buyerAssets }, args);
   };
 
@@ -281,7 +292,7 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     else if (name === "AuctionCleared") {
       const series = all.get(args.seriesId)!;
       series.forwardAssets = args.priceAssets;
-      series.referenceAssets = max(args.priceAssets, facts.weekAssets(series.terms.modelId, event.blockAt));
+      series.forwardCount = args.gpuCount;
       for (const hour of series.hours) {
         hour.gpuCount += args.gpuCount;
         hour.forwardCount = args.gpuCount;
@@ -300,9 +311,9 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     else if (name === "SeriesEnded") ended(args, event.blockAt);
     else if (name === "FeeWaived") allocations.get(args.allocationId)!.isWaived = true;
     else if (name === "Stopped") stopped(args, event.blockAt);
+    else if (name === "DevicesAssigned") allocations.get(args.allocationId)!.isAssigned = true;
     else if (name === "Extended") allocations.get(args.nextId)!.previous = allocations.get(args.allocationId)!;
     else if (name === "FeeRemitted") feeRemitted(args, event.blockAt);
-    else if (name === "BondBurned") bondBurned(args, event.blockAt);
     else if (name === "PremiumHeld") premiums.set(args.premiumId, { ...args.premium, series: all.get(args.seriesId)! });
     else if (name === "PremiumSettled") premiumSettled(args);
     else if (name === "HourProven") proven(args);
@@ -332,7 +343,8 @@ function issued({ terms, issuedUnits }: ArgsOf<"compute", "SeriesIssued">): Seri
     owedScaled: 0n,
     feeAssets: 0n,
     reclaimFeeAssets: 0n,
-    referenceAssets: 0n,
+    stoppedAssets: new Map(),
+    forwardCount: 0n,
     provenGpuSec: new Map(),
   };
 }

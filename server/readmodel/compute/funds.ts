@@ -27,7 +27,6 @@ const ordered = eventSql("compute", "OrderPlaced", "m");
 const returned = eventSql("compute", ["BidClosed", "OrderFilled", "OrderClosed"], "m");
 const stopped = eventSql("compute", "Stopped", "m");
 const remitted = eventSql("compute", "FeeRemitted", "m");
-const burned = eventSql("compute", "BondBurned", "m");
 const held = eventSql("compute", "PremiumHeld", "m");
 const divided = eventSql("compute", "PremiumSettled", "m");
 const kept = eventSql("compute", "PaymentKept", "m");
@@ -47,7 +46,6 @@ const PURCHASE = [
 ];
 const AUCTIONED = total(cleared.is, WINDOW, cleared.text("gpuCount"), cleared.text("priceAssets"));
 const BURNED = total(`${stopped.is} and ${stopped.text("isComplaint")}::bool`, stopped.text("feeAssets"));
-const BURNED_BONDS = total(burned.is, burned.text("assets"));
 // A right's id has its first hour from bit 84 on, and the hour after its last from bit 72 on.
 const indexAt = (bit: bigint) => `mod(div(${held.text("premium.rightId")}::numeric, ${1n << bit}), 4096)`;
 const PREMIUMS = total(
@@ -63,10 +61,10 @@ const FUNDS = `select
     - ${total(refunded.is, refunded.text("refund.paidAssets"))} - ${BURNED}
     - ${total(`${remitted.is} and ${remitted.text("isFromEscrow")}::bool`, remitted.text("assets"))} + ${PREMIUMS}
     - ${total(divided.is, divided.text("sellerAssets"))} - ${total(divided.is, divided.text("buyerAssets"))} "hours",
-  ${BURNED} + ${BURNED_BONDS} burned,
+  ${BURNED} burned,
   ${total(posted.is, posted.text("assets"))} - ${total(withdrawn.is, withdrawn.text("assets"))}
     - ${total(refunded.is, refunded.text("refund.indexAssets"))}
-    - ${total(refunded.is, refunded.text("refund.penaltyAssets"))} - ${BURNED_BONDS} "sellerBonds",
+    - ${total(refunded.is, refunded.text("refund.penaltyAssets"))} "sellerBonds",
   ${total(bid.is, WINDOW, bid.text("gpuCount"), bid.text("priceAssets"))} - ${AUCTIONED}
     + ${total(ordered.is, ordered.text("terms.gpuCount"), ordered.text("terms.hourCount"), ordered.text("terms.maxPriceAssets"))}
     - ${total(`${bought.is} and ${bought.text("orderId")} <> '0'`, ...PURCHASE)}

@@ -34,12 +34,10 @@ export async function recordsOf(view: View, lotIds: readonly string[]): Promise<
 /** The stop of an allocation with its extensions is one complaint. */
 async function complaintsOf({ db }: View, lotIds: readonly string[]) {
   const stopped = eventSql("compute", "Stopped", "s");
-  const burned = eventSql("compute", "BondBurned", "b");
   const { rows } = await db.query<{ lotId: string } & Pick<LotRecord, "complaintCount" | "burnedAssets">>(
     `select ${issued.text("lotId")} "lotId", count(distinct s.tx_hash)::int4 "complaintCount",
-       sum(${stopped.text("feeAssets")}::numeric + coalesce(${burned.text("assets")}::numeric, 0))::text "burnedAssets"
+       sum(${stopped.text("feeAssets")}::numeric)::text "burnedAssets"
      from events s join events e on ${issued.is} and ${issued.text("seriesId")} = ${stopped.text("seriesId")}
-       left join events b on ${burned.is} and ${burned.text("allocationId")} = ${stopped.text("allocationId")}
      where ${stopped.is} and ${stopped.text("isComplaint")}::bool and ${issued.text("lotId")} = any($1) group by 1`,
     [lotIds],
   );

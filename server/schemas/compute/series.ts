@@ -51,7 +51,7 @@ export const LotRecordSchema = Type.Object(
     complaintCount: Count,
     burnedAssets: Type.String({
       ...Amount,
-      description: "the fees and bonds that its buyers burned with their complaints",
+      description: "the fees that its buyers burned with their complaints",
     }),
   },
   strict,

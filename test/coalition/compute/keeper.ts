@@ -6,7 +6,7 @@ import { DAY } from "../stage.ts";
 import { BURN_WH, GPU_COUNT, GPU_HOUR_WH, hoursOf, type Gpus } from "./gpus.ts";
 import { watchRent } from "./income.ts";
 import type { Call, Holding } from "./ledger.ts";
-import { forbid, hold, weekIndexAssets } from "./rules.ts";
+import { forbid, hold } from "./rules.ts";
 import { send } from "./sending.ts";
 import type { Series } from "./series.ts";
 import { watchHours } from "./uses.ts";
@@ -37,8 +37,6 @@ export async function clear(game: Game, series: Series): Promise<boolean> {
   if (!series.isAuctionOpen || game.stage.clock.now() < series.terms.forward.closesAt) return false;
   const bids = ledger.bids.filter((bid) => bid.series === series && bid.who === "customer");
   await send(game, () => game.stage.compute.clear(series.id));
-  const weekAssets = await weekIndexAssets(game.stage, game.stage.clock.now());
-  series.referenceAssets = weekAssets > series.forwardAssets ? weekAssets : series.forwardAssets;
   const willing = bids.filter(({ priceAssets }) => priceAssets >= series.forwardAssets);
   const willingCount = willing.reduce((sum, { gpuCount }) => sum + gpuCount, 0n);
   hold((series.wonCounts.get("customer") ?? 0n) <= willingCount, "the customer won hours above its bid");

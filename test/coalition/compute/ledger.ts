@@ -281,10 +281,12 @@ export class Ledger {
       const aboveAssets = series.mostIndexAssets - series.forwardAssets;
       const leastAssets = (missedFine * gpuCount * (priceAssets - (aboveAssets > 0n ? aboveAssets : 0n))) / FINE;
       hold(buyerAssets + ROUNDING >= leastAssets, "a reseller kept the premium of missed hours");
+      const stoppedAssets = series.stoppedAssets.get(premium.who) ?? 0n;
+      const firstAssets = this.paidAssets({ ...premium, priceAssets: series.forwardAssets });
+      const takenAssets = stoppedAssets < firstAssets ? stoppedAssets : firstAssets;
+      series.stoppedAssets.set(premium.who, stoppedAssets - takenAssets);
+      hold(buyerAssets >= (takenAssets * priceAssets) / series.forwardAssets, "a lockout kept a premium");
       this.premiums.delete(premiumId);
-    },
-    BondBurned: ({ assets }: Market.BondBurnedEvent.OutputObject) => {
-      this.burnedAssets += assets;
     },
     MaintenanceAnnounced: ({ seriesId, fromAt, untilAt }: Market.MaintenanceAnnouncedEvent.OutputObject) => {
       for (const hourAt of hoursOf(Number(fromAt), Number(untilAt)))
@@ -319,11 +321,21 @@ export class Ledger {
       series.sell(rightId, BigInt(-count), [fromAt, fromAt + HOUR]);
       series.provenCounts.set(fromAt, (series.provenCounts.get(fromAt) ?? 0) + count);
     },
-    Stopped: ({ allocationId, fromAt, untilAt, feeAssets, isComplaint }: Market.StoppedEvent.OutputObject) => {
+    Stopped: ({
+      allocationId,
+      fromAt,
+      untilAt,
+      refundAssets,
+      feeAssets,
+      isComplaint,
+    }: Market.StoppedEvent.OutputObject) => {
       const use = this.uses.get(allocationId)!;
       const span: [number, number] = [Number(fromAt), Number(untilAt)];
       [use.stoppedAt, use.returnedUntilAt] = span;
       if (fromAt < untilAt) use.series.sell(use.rightId, -use.gpuCount, span);
+      const { stoppedAssets } = use.series;
+      if (use.series.isForward(use.rightId))
+        stoppedAssets.set(use.who, (stoppedAssets.get(use.who) ?? 0n) + refundAssets);
       use.series.free(...span, use.devices);
       if (isComplaint) this.burnedAssets += feeAssets;
       this.holdings = this.holdings.filter((holding) => this.hoursOf(holding).length > 0);
@@ -367,17 +379,21 @@ export class Ledger {
     const soldCount = countOf(series, isForward);
     if (soldCount === 0) return 0n;
     if (!this.gpus.isTouched(series.lotId)) return FINE;
-    const flexibleRank = this.gpus.curtailedCount(series.lotId, hourAt) > 0 ? 3 : 1;
     const rankOf = ({ maintenanceHours, terms }: Series, isAuctioned: boolean) =>
-      (isAuctioned ? 0 : 2) + (maintenanceHours.has(hourAt) ? 6 : terms.service.flexibilityBps > 0n ? flexibleRank : 0);
-    let [upCount, rankCount] = [this.gpus.upCount(series.lotId, hourAt), 0];
+      (isAuctioned ? 0 : 2) + (maintenanceHours.has(hourAt) ? 4 : Number(terms.service.flexibilityBps > 0n));
+    const counts = Array<number>(7).fill(0);
     for (const one of this.series.filter(({ lotId }) => lotId === series.lotId))
-      for (const isAuctioned of [true, false]) {
-        const order = rankOf(one, isAuctioned) - rankOf(series, isForward);
-        if (order < 0) upCount -= countOf(one, isAuctioned);
-        if (order === 0) rankCount += countOf(one, isAuctioned);
-      }
-    const upGpuSec = Math.floor((Math.max(0, upCount) * HOUR * soldCount) / rankCount);
+      for (const isAuctioned of [true, false]) counts[rankOf(one, isAuctioned)]! += countOf(one, isAuctioned);
+    // As many firm spot GPUs as were curtailed are served before the flexible auctions.
+    const passedCount = Math.min(counts[2]!, this.gpus.curtailedCount(series.lotId, hourAt));
+    const queue = counts
+      .map((count, rank) => ({ rank, count: rank === 2 ? count - passedCount : count }))
+      .toSpliced(1, 0, { rank: 2, count: passedCount });
+    const served = queue
+      .flatMap(({ rank, count }) => Array<number>(count).fill(rank))
+      .slice(0, this.gpus.upCount(series.lotId, hourAt));
+    const own = rankOf(series, isForward);
+    const upGpuSec = Math.floor((served.filter((rank) => rank === own).length * HOUR * soldCount) / counts[own]!);
     const fine = (FINE * BigInt(upGpuSec)) / BigInt(soldCount * HOUR);
     return fine < FINE ? fine : FINE;
   }

@@ -121,16 +121,14 @@ export async function weekIndexAssets({ index }: CoalitionStage, timeAt: number)
   return fixed.reduce((sum, rateWad) => sum + rateWad, 0n) / 10n ** 12n / BigInt(fixed.length || 1);
 }
 
-/** What a GPU-hour of an auction has lost or gained since it cleared, as far as that counts; undefined without an index. */
-export async function moveOf(stage: CoalitionStage, { referenceAssets, forwardAssets, terms }: Series) {
-  const weekAssets = await weekIndexAssets(stage, stage.clock.now());
+/** What the index is below an auction's price, up to half of that price; undefined if last week has no index. */
+export async function fallOf(stage: CoalitionStage, { forwardAssets }: Series): Promise<bigint | undefined> {
+  const now = stage.clock.now();
+  const weekAssets = await weekIndexAssets(stage, now);
   if (weekAssets === 0n) return undefined;
-  const within = (assets: bigint, mostAssets: bigint) => (assets < 0n ? 0n : assets < mostAssets ? assets : mostAssets);
-  return {
-    fallAssets: within(referenceAssets - weekAssets, forwardAssets / 2n),
-    riseAssets: within(
-      weekAssets - referenceAssets,
-      (forwardAssets * (terms.service.refundCapBps - 10_000n)) / 10_000n,
-    ),
-  };
+  let dayAssets = 0n;
+  for (let dayAt = now - (now % DAY) - DAY; dayAssets === 0n; dayAt -= DAY)
+    dayAssets = (await stage.index.rateWad(id(MODEL), dayAt)) / 10n ** 12n;
+  const assets = forwardAssets - (dayAssets < weekAssets ? dayAssets : weekAssets);
+  return assets < 0n ? 0n : assets < forwardAssets / 2n ? assets : forwardAssets / 2n;
 }

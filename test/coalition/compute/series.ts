@@ -44,10 +44,10 @@ export class Series {
   /** Undefined if it has no bastion. */
   hostGpuCount: bigint | undefined;
   isPaused = false;
-  /** The higher of the auction's price and the index when it cleared. */
-  referenceAssets = 0n;
   /** The highest index at which its bond pays. */
   mostIndexAssets = 0n;
+  /** What each user got back for stopping the auction's rights. */
+  readonly stoppedAssets = new Map<Person, bigint>();
   readonly maintenanceHours = new Set<number>();
   endAt: number;
   settledUntilAt: number;

@@ -10,7 +10,7 @@ import { holdersMayLose } from "../trusted.ts";
 import { GPU_COUNT, hoursOf } from "./gpus.ts";
 import { watchRent } from "./income.ts";
 import type { Use } from "./ledger.ts";
-import { forbid, hold, moveOf } from "./rules.ts";
+import { forbid, hold, fallOf } from "./rules.ts";
 import { noted, send } from "./sending.ts";
 import { nextHourAt, type Series } from "./series.ts";
 
@@ -36,17 +36,17 @@ export function runningUses({ books, stage }: Game): Use[] {
 }
 
 /**
- * Stops an allocation with its extensions. The user may lose the fee and the premium of a second-hand right. It gets
- * the same with or without a complaint, and nothing from the bond. A complaint takes the seller's gain from the index.
+ * Stops an allocation with its extensions. The user may lose the fee, and a premium comes back only later. It gets
+ * the same with or without a complaint, and nothing from the bond.
  */
 export async function stop(game: Game, use: Use, isComplaint: boolean): Promise<void> {
   const { compute, registry, clock } = game.stage;
   const { ledger } = game.books;
   const { series, who } = use;
   const market = compute.connect(game.person(who));
-  let [hoursAssets, feeAssets, premiumAssets, riseAssets] = [0n, 0n, 0n, 0n];
+  let [hoursAssets, feeAssets, premiumAssets] = [0n, 0n, 0n];
   let chargedCount = 0;
-  const move = await moveOf(game.stage, series);
+  const hourFallAssets = await fallOf(game.stage, series);
   const isPledged = BigInt(await registry.lienHolder(series.lotId)) !== 0n;
   for (let one: Use | undefined = use; one !== undefined && one.stoppedAt === undefined; one = one.next) {
     const { rightId, gpuCount, id } = one;
@@ -54,14 +54,17 @@ export async function stop(game: Game, use: Use, isComplaint: boolean): Promise<
     const hourCount = hoursOf(fromAt, Math.min(one.untilAt, series.endAt)).length;
     const hourAssets = gpuCount * series.firstAssets(rightId);
     hoursAssets += BigInt(hourCount) * hourAssets;
-    const ownCount = one.isWaived ? 0 : hourCount;
+    const isLienHolders = isPledged && series.isForward(rightId) && one.devices.length === 0;
+    const ownCount = one.isWaived && !isLienHolders ? 0 : hourCount;
     const units = series.isForward(rightId) ? BigInt(hourCount) * gpuCount : 0n;
     const tenthCount = Math.ceil((chargedCount + ownCount) / 10) - Math.ceil(chargedCount / 10);
-    const leastAssets = BigInt(units > 0n && move === undefined ? Math.ceil(ownCount / 2) : tenthCount) * hourAssets;
-    const fallAssets = one.isWaived && !isPledged ? 0n : units * (move?.fallAssets ?? 0n);
+    const leastAssets =
+      BigInt(
+        units > 0n && (hourFallAssets === undefined || one.devices.length === 0) ? Math.ceil(ownCount / 2) : tenthCount,
+      ) * hourAssets;
+    const fallAssets = ownCount === 0 ? 0n : units * (hourFallAssets ?? 0n);
     feeAssets += fallAssets > leastAssets ? fallAssets : leastAssets;
     chargedCount += ownCount;
-    if (isComplaint && one.devices.length > 0) riseAssets += units * (move?.riseAssets ?? 0n);
     for (const part of ledger.holdings.filter(({ allocationId }) => allocationId === id))
       premiumAssets += BigInt(hourCount) * part.gpuCount * ledger.premiumAssets(part);
   }
@@ -75,12 +78,11 @@ export async function stop(game: Game, use: Use, isComplaint: boolean): Promise<
   const bondAssets = series.status.bond();
   const check = await watchRent(game, series.lotId, []);
   await send(game, () => {
-    game.mayLose(series.seller, riseAssets);
     game.mayLose(who, feeAssets + premiumAssets);
     return market.stop(use.id, isComplaint);
   });
   await check();
-  hold(bondAssets - series.status.bond() === riseAssets, "a stop cost the bond another sum than the rise of the index");
+  hold(series.status.bond() === bondAssets, "a stop was paid from the bond");
   await forbid(market.stop(use.id, isComplaint), "an allocation was stopped twice");
 }
 

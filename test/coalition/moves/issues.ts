@@ -8,7 +8,7 @@ import { hoursOf } from "../compute/gpus.ts";
 import { watchRent } from "../compute/income.ts";
 import { HOSTED_BUYERS } from "../compute/ledger.ts";
 import { floorOf, marketOf, openAt, operatorOf, withSeries } from "../compute/offers.ts";
-import { forbid, hold, moveOf } from "../compute/rules.ts";
+import { forbid, hold, fallOf } from "../compute/rules.ts";
 import { send } from "../compute/sending.ts";
 import { nextHourAt } from "../compute/series.ts";
 import { first, kind, one } from "../move.ts";
@@ -155,8 +155,7 @@ export const ISSUE_MOVES = {
         (sum, hourAt) => sum + (series.forwardCounts.get(hourAt) ?? 0),
         0,
       );
-      const feeAssets =
-        BigInt(holder) === 0n ? 0n : BigInt(units) * ((await moveOf(game.stage, series))?.fallAssets ?? 0n);
+      const feeAssets = BigInt(holder) === 0n ? 0n : BigInt(units) * ((await fallOf(game.stage, series)) ?? 0n);
       const [check, heldAssets] = [
         await watchRent(game, series.lotId, []),
         await leases.collectableAssets(holder, asset),

@@ -17,10 +17,13 @@ describe("Finding: a prepaid month of a facility in enforcement", () => {
     await s.enforceNow();
   });
 
-  it("is not freed of its fee by the sponsor", async () => {
+  it("is not freed of its fee by the sponsor, until there is a host that may be broken", async () => {
     await s.market.connect(s.mallory).allocate(seriesId, 8, "");
     await s.seller.waive(1);
     expect((await s.market.stopOf(1)).feeAssets).to.equal(5_952n * USD);
+    await s.reach(hour(FROM - 1));
+    await s.market.assign(1);
+    expect((await s.market.stopOf(1)).feeAssets).to.equal(0);
   });
 
   it("is not handed back by the sponsor for nothing", async () => {

@@ -2,8 +2,8 @@ import { expect } from "chai";
 import { BOND, computeStage, floorOf, hour, PRICE } from "../../contracts/compute/stage.ts";
 import { USD } from "../../contracts/facility-world.ts";
 
-// The index has risen from 2.00 to 3.00, and the seller keeps its buyer out. She once lost half of her money, and the
-// seller kept what the same hours earned at 3.00.
+// The index has risen from 2.00 to 3.00, and the seller keeps its buyer out. She once lost half of her money.
+// The seller still earns the rise by selling the hours again: a limit in docs/rules/delivery.md.
 
 describe("Finding: an auction's buyer who is kept out after a rise of the index", () => {
   for (const isComplaint of [false, true])
@@ -23,34 +23,26 @@ describe("Finding: an auction's buyer who is kept out after a rise of the index"
       await s.market.refundAllocation(1);
       const lossAssets = before - (await s.asset.balanceOf(s.alice));
       expect(lossAssets, `her loss, of 2,688; the seller has ${await s.income()}`).to.be.at.most(18n * 8n * PRICE);
-      const lostAssets = BOND - (await s.market.statusOf(seriesId)).funds.bondAssets;
-      if (isComplaint)
-        expect((await s.income()) - lostAssets, "what delivering would have paid").to.equal(2_688n * USD);
-      else expect(lostAssets).to.equal(0);
+      expect((await s.market.statusOf(seriesId)).funds.bondAssets, "a complaint may be false").to.equal(BOND);
     });
 
-  for (const [thenCents, nowCents, feeCents, burnedCents] of [
-    [200n, 190n, 20n, 0n],
-    [200n, 150n, 50n, 0n],
-    [200n, 50n, 100n, 0n],
-    [300n, 300n, 20n, 0n],
-    [300n, 250n, 50n, 0n],
-    [300n, 330n, 20n, 30n],
-    [200n, 900n, 20n, 100n],
+  for (const [earlierCents, newestCents, feeCents] of [
+    [300n, 300n, 20n],
+    [190n, 190n, 20n],
+    [100n, 200n, 50n],
+    [200n, 120n, 80n],
+    [50n, 50n, 100n],
   ] as const)
-    it(`pays ${feeCents} cents an hour and burns ${burnedCents} of the bond if the index went from ${thenCents} to ${nowCents}`, async () => {
+    it(`pays ${feeCents} cents an hour after an index of ${earlierCents} and ${newestCents}`, async () => {
       const [s, cent] = [await computeStage(), USD / 100n];
-      await s.fix(-8, thenCents * cent);
-      const seriesId = await s.auction(s.alice, 2, { fromAt: hour(48), untilAt: hour(168) });
-      await s.fix(-1, nowCents * cent);
+      const seriesId = await s.auction(s.alice, 1, { untilAt: hour(120) });
+      await s.fix(-4, earlierCents * cent);
+      await s.fix(-3, newestCents * cent);
       const alice = s.market.connect(s.alice);
-      await s.reach(hour(46));
       await alice.allocate(seriesId, 1, "");
-      await alice.stop(1, true);
-      expect(await s.market.burnedAssets(s.terms.lotId), "before she has devices").to.equal(120n * feeCents * cent);
-      await s.reach(hour(47));
-      await alice.allocate(seriesId, 1, "");
-      await alice.stop(2, true);
-      expect((await s.market.statusOf(seriesId)).funds.bondAssets).to.equal(BOND - 120n * burnedCents * cent);
+      expect((await s.market.stopOf(1)).feeAssets, "before she has devices").to.equal(60n * PRICE);
+      await s.reach(hour(-1));
+      await s.market.assign(1);
+      expect((await s.market.stopOf(1)).feeAssets).to.equal(120n * feeCents * cent);
     });
 });

@@ -40,7 +40,7 @@ describe("Finding: a replaced board whose auditor comes on the eighth day", () =
     [DAY, 7],
     [30 * DAY, 30],
   ] as const)
-    it(`frees nobody after the grace either, until ${dayCount} days before the window`, async () => {
+    it(`voids nothing after the grace either, until ${dayCount} days before the window`, async () => {
       const s = await computeStage();
       const fromAt = hour(24 * 90);
       const seriesId = await s.auction(s.mallory, 8, {
@@ -51,10 +51,9 @@ describe("Finding: a replaced board whose auditor comes on the eighth day", () =
       await s.market.connect(s.mallory).allocate(seriesId, 8, "");
       await s.registry.connect(s.sponsor).swapDevices(LOT_1, id("one new board"));
       await s.time.increase(15 * DAY);
-      expect((await s.market.stopOf(1)).feeAssets).to.equal(96n * PRICE);
+      expect((await s.market.stopOf(1)).feeAssets, "its buyer may leave, without the penalty").to.equal(0);
       await s.refuses(s.market.declareVoid(seriesId), "TooEarly").withArgs(fromAt - dayCount * DAY);
       await s.reach(fromAt - dayCount * DAY);
-      expect((await s.market.stopOf(1)).feeAssets).to.equal(0);
       await s.market.declareVoid(seriesId);
     });
 });

@@ -23,6 +23,15 @@ describe("Finding: a lot that is sold in many series", () => {
       expect(await s.income(), "the income of 24 available GPU-hours").to.equal(24n * PRICE);
     });
 
+  it("costs a flexible auction no damages if dead firm GPUs are bought for an hour with a little curtailment", async () => {
+    const s = await computeStage();
+    const seriesId = await s.auction(s.mallory, 4, { gpuCount: 4, service: { ...SERVICE, flexibilityBps: 500 } });
+    await s.buy(s.mallory, await s.issue({ firstDeviceIndex: 4, gpuCount: 4 }), 0, 6, 4);
+    await s.record([0, 24], during(0, 6, { down: 4 * 3600 - 60, curtailed: 60 }));
+    await s.market.settle(seriesId, 1);
+    expect((await s.market.refundOf(seriesId, 4)).penaltyAssets).to.equal(0);
+  });
+
   const HALF = 4 * 3600;
   for (const [why, flexibilityBps, outage, refundedPlace] of [
     ["the spot sale before the auction", 0, { down: HALF }, 1],

@@ -40,6 +40,24 @@ describe("Finding: an auction's right that a friend resold at the index", () => 
     expect(await lossOf(31, false), "her loss, of 11,904").to.equal(0);
   });
 
+  for (const isWaived of [false, true])
+    it(`costs a buyer who is locked out ${isWaived ? "nothing after a waiver" : "a tenth"}`, async () => {
+      await s.fix(-3, 3n * USD);
+      const seriesId = await s.auction(s.mallory, 8, { untilAt: hour(120) });
+      await s.market.connect(s.mallory).list(seriesId, 8, 3n * USD);
+      const alice = s.market.connect(s.alice);
+      const gainAssets = await s.gainOf(s.alice, async () => {
+        await alice.buyListed(1, 8, 3n * USD);
+        await s.reach(hour(-1));
+        await alice.allocate(seriesId, 8, "");
+        if (isWaived) await s.seller.waive(1);
+        await alice.stop(1, true);
+        await s.seller.reclaim(seriesId, hour(0));
+        await s.market.settlePremium(1);
+      });
+      expect(gainAssets).to.equal(isWaived ? 0n : -288n * USD);
+    });
+
   it("pays its reseller for the delivered hours, and as far as the bond makes up for the others", async () => {
     const seriesId = await s.auction(s.bob, 8, { untilAt: hour(24) });
     await s.market.connect(s.bob).list(seriesId, 8, 3n * USD);

@@ -34,25 +34,24 @@ describe("Finding: a true proof of an auction's buyer", () => {
       expect(await refundOf(upCount, provenCount)).to.deep.equal(cents);
     });
 
-  it("returns a premium once for each proven second", async () => {
+  it("returns the premium of each resale that the right went through", async () => {
     const s = await reportedStage();
     const [alice, bob] = [s.market.connect(s.alice), s.market.connect(s.bob)];
     const priceAssets = 3n * USD + 1n;
-    for (const listingId of [1, 2]) {
-      if (listingId === 2) await alice.safeTransferFrom(s.alice, s.bob, s.seriesId, 8 * 48, "0x");
-      await bob.list(s.seriesId, 8, priceAssets);
-      await alice.buyListed(listingId, 8, priceAssets);
-    }
-    await alice.allocate(s.seriesId, 8, "");
+    await bob.list(s.seriesId, 8, priceAssets);
+    await alice.buyListed(1, 8, priceAssets);
+    await alice.list(s.seriesId, 8, priceAssets);
+    await bob.buyListed(2, 8, priceAssets);
+    await bob.allocate(s.seriesId, 8, "");
     await s.report();
     await s.report((device) => (device === 8 ? 0 : 3600));
-    await alice.prove(1, ...s.proof(0));
+    await bob.prove(1, ...s.proof(0));
     await s.settle(2);
     await expect(s.market.settlePremium(1))
       .to.emit(s.market, "PremiumSettled")
       .withArgs(1, 383n * USD, USD);
     await expect(s.market.settlePremium(2))
       .to.emit(s.market, "PremiumSettled")
-      .withArgs(2, 384n * USD, 0);
+      .withArgs(2, 383n * USD, USD);
   });
 });

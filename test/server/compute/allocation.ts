@@ -47,8 +47,8 @@ describe("an allocation in the API", function () {
     await rent(seriesId, 0, 12);
     await send(s.marketOf(s.alice).extend(1, await s.buy(s.alice, seriesId, 12, 14, 4), SSH_KEY));
     await s.reach(hour(0) + 60);
-    // An hour costs 8. Of 11 hours the fee is two, and of the extension's two it is one.
-    const stopNow = { refundAssets: usd(80), feeAssets: usd(24) };
+    // An hour costs 8. Of 11 hours and the extension's two, the fee is two.
+    const stopNow = { refundAssets: usd(88), feeAssets: usd(16) };
     expect(await detail(1)).to.deep.include({ stopNow, stop: null, user: null, nextAllocationId: "2" });
     expect((await s.api.get<AllocationDetail>("/v1/compute/allocations/2", s.alice)).accessKey).to.equal(SSH_KEY);
     await send(s.marketOf(s.cast.operator).waive(2));

@@ -186,7 +186,7 @@ describe("the compute market in the API", function () {
       await s.market.connect(s.bob).buyListed(1, 1, 3n * USD);
       expect(await listed(`?seriesId=${seriesId}`)).to.deep.equal([
         ["2", 1],
-        ["1", 3],
+        ["1", 2],
       ]);
       const premiums = (await api.list<holdings.Listing>("/v1/compute/listings")).map((one) => one.premiumAssets);
       expect(premiums).to.deep.equal(["0", usd(1)]);
@@ -194,7 +194,7 @@ describe("the compute market in the API", function () {
       await alice.allocate(rightId, 1, "");
       expect(await listed()).to.deep.equal([["1", 2]]);
       await alice.allocate(rightId, 2, "");
-      expect([await listed(), await listed(`?seller=${s.alice.address}`)]).to.deep.equal([[], [["1", 0]]]);
+      expect([await listed(), await listed(`?seller=${s.alice.address}`)]).to.deep.equal([[], []]);
       await s.reach(hour(0));
       expect(await listed(`?seller=${s.alice.address}`)).to.deep.equal([]);
     });

@@ -163,6 +163,15 @@ describe("the keeper in the compute market", function () {
     expect((await turn(hour(-59 + 14 * 24))).did).to.include(voided);
   });
 
+  it("leaves the auditor a week to restore an attestation that it has withdrawn", async () => {
+    const seriesId = await s.issue({ lotId: FREE, fromAt: hour(96), untilAt: hour(96 + 240) });
+    await s.buy(s.bob, seriesId, 96, 98, 1);
+    await send(s.as(s.cast.auditor).registry.revokeAttestation(FREE, 2));
+    const turn = s.keeper();
+    expect((await turn()).did).to.deep.equal([]);
+    expect((await turn(hour(-59 + 7 * 24))).did).to.deep.equal([`void series ${seriesName(seriesId)}`]);
+  });
+
   it("pays out the premium of a resale once its hours are over", async () => {
     const seriesId = await s.issue({ lotId: FREE, forward: { gpuCount: 1, closesAt: hour(-48) } });
     await send(s.marketOf(s.alice).bid(seriesId, 1, 2n * USD));
