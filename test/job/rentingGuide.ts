@@ -117,12 +117,10 @@ describe("the guide to renting GPU hosts", function () {
     expect(outs[5]).to.contain(`proven GPU time: 8 h`);
     expect(readFileSync(join(s.folder, "fetched.py"), "utf8")).to.equal("print(1)\n");
 
-    // Three hours had begun, and the fees are one hour of the rent and one of its extension. The last fee was waived.
+    // Three hours had begun, and the fee of the rent with its extension is one hour. The last fee was waived.
     const market = s.marketOf(s.alice);
-    const [rented, extended] = (await market.queryFilter(market.filters.HoursBought())).map(
-      ({ args }) => args.priceAssets,
-    );
+    const [rented] = (await market.queryFilter(market.filters.HoursBought())).map(({ args }) => args.priceAssets);
     expect(rented).to.equal(2n * USD);
-    expect(before - (await s.coin.balanceOf(s.alice))).to.equal(8n * (4n * rented! + extended!));
+    expect(before - (await s.coin.balanceOf(s.alice))).to.equal(8n * 4n * rented!);
   });
 });

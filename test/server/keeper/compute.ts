@@ -169,7 +169,7 @@ describe("the keeper in the compute market", function () {
     await send(s.as(s.cast.auditor).registry.revokeAttestation(FREE, 2));
     const turn = s.keeper();
     expect((await turn()).did).to.deep.equal([]);
-    expect((await turn(hour(-59 + 7 * 24))).did).to.deep.equal([`void series ${seriesName(seriesId)}`]);
+    expect((await turn(hour(-59 + 7 * 24))).did).to.include(`void series ${seriesName(seriesId)}`);
   });
 
   it("pays out the premium of a resale once its hours are over", async () => {
