@@ -14,7 +14,7 @@ import {IRateIndex} from "../lease/IRateIndex.sol";
 import {YEAR_HOURS, askConsent} from "../lease/letting.sol";
 import {IRegistry} from "../registry/IRegistry.sol";
 import {ITelemetry} from "../telemetry/ITelemetry.sol";
-import {BPS, EPOCH_SEC, LeaseId, LotId, WAD, mulDivDown, mulDivUp} from "../units.sol";
+import {BPS, EPOCH_SEC, LotId, WAD, mulDivDown, mulDivUp} from "../units.sol";
 import {
     Allocation,
     Bid,
@@ -74,7 +74,6 @@ struct Series {
     address operator; // of its lot, when the floor was set last
     uint32 foreclosureCount; // of its lot, at that time
     uint64 floorSetAt;
-    LeaseId leaseId; // that its lot had at the issue
     uint16 markedCount; // devices that are out of service
     uint128 firmHourAssets;
     uint128 forwardEscrowAssets; // the part of the escrow for the auction's rights
@@ -94,9 +93,8 @@ struct Series {
     mapping(address buyer => bool) isListed;
     uint256[MAX_GPU_COUNT / 256] marks; // a bit for each device that is out of service
     Shortfall[] provenShortfalls; // one for each settled hour in which the auction's rights have proofs
-    // What a user has proven with the auction's rights, and got back for stopping them, until a premium counts it.
+    // What a user has proven with the auction's rights, until a premium counts it.
     mapping(address user => uint32[MAX_HOUR_COUNT]) provenGpuSecs;
-    mapping(address user => uint256) stoppedAssets;
 }
 
 /// What the market keeps of an allocation beyond `Allocation`. A place counts from the first device of the series.
@@ -369,17 +367,17 @@ library ComputeBook {
     }
 
     /// @dev What the index is below the auction's price, up to half of that price; 0 if last week has no index.
-    /// The newest fixed day counts if it is below the mean, or a buyer could leave before the mean shows a crash.
-    function fallOf(Book storage book, Series storage series) internal view returns (uint256 assets, bool hasIndex) {
+    /// The newest fixed day counts if it is below the mean, or a sale could be undone before the mean shows a crash.
+    function fallAssets(Book storage book, Series storage series) internal view returns (uint256 assets) {
         bytes32 modelId = series.terms.modelId;
         uint256 weekAssets = weekIndexAssets(book, modelId, block.timestamp);
-        if (weekAssets == 0) return (0, false);
+        if (weekAssets == 0) return 0;
         uint256 dayAssets;
         for (uint256 i = 1; dayAssets == 0; ++i) {
             dayAssets = indexAssets(book, modelId, (block.timestamp / DAY_SEC - i) * DAY_SEC);
         }
         assets = Math.saturatingSub(series.forwardAssets, Math.min(weekAssets, dayAssets));
-        return (Math.min(assets, series.forwardAssets / 2), true);
+        return Math.min(assets, series.forwardAssets / 2);
     }
 
     // Hours

@@ -200,8 +200,8 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
         Spot.reprice(_book, seriesId);
     }
 
-    /// @notice Ends a series as not delivered: its lot is retired, was sold in enforcement, or was bought by the caller
-    /// under an older lease; or its window is near, and the lot is abroad or lacks its evidence beyond the grace.
+    /// @notice Ends a series as not delivered: its lot is retired or was sold in enforcement since its floor was set;
+    /// or its window is near, and the lot is abroad or lacks its evidence beyond the grace.
     function declareVoid(uint256 seriesId) external nonReentrant {
         Notices.declareVoid(_book, seriesId);
     }
@@ -373,7 +373,7 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
     }
 
     /// @notice Pays out the premium of a resale whose hours are all settled or taken back: to its buyer for the time
-    /// that was missed or stopped, and the rest to its seller.
+    /// that was missed, and the rest to its seller.
     function settlePremium(uint256 premiumId) external nonReentrant {
         Refunds.settlePremium(_book, premiumId);
     }
@@ -453,7 +453,7 @@ contract ComputeMarket is IComputeMarket, ILotHours, ERC1155, ReentrancyGuardTra
 
     /// @notice What the index is below the price of a series' auction, for a GPU-hour; 0 for an unknown series.
     function fallAssets(uint256 seriesId) external view returns (uint256) {
-        return Stops.fallAssets(_book, seriesId);
+        return Notices.fallAssets(_book, seriesId);
     }
 
     /// @notice The time that is proven to be missing in an hour of an allocation.

@@ -133,8 +133,7 @@ library Issuance {
         require(startIndex < endIndex, IComputeMarket.Compute_BadWindow(terms.fromAt, terms.untilAt));
         uint256[2] memory timesAt = [series.timeOf(startIndex), terms.untilAt];
         uint256 firstIndex = terms.firstDeviceIndex;
-        series.leaseId = book.leases.leaseOf(lotId);
-        _requireUnleased(book, lotId, series.leaseId, timesAt);
+        _requireUnleased(book, lotId, timesAt);
         _requireUnbarred(book, lotId, timesAt[0]);
         requireUnissued(book, lotId, timesAt, [firstIndex, firstIndex + terms.gpuCount]);
         require(
@@ -163,7 +162,8 @@ library Issuance {
 
     /// @dev A lease has the whole lot, including the months that its lessee may add. If the lessee has bought the lot,
     /// only the lessee can issue hours.
-    function _requireUnleased(Book storage book, LotId lotId, LeaseId leaseId, uint256[2] memory timesAt) private view {
+    function _requireUnleased(Book storage book, LotId lotId, uint256[2] memory timesAt) private view {
+        LeaseId leaseId = book.leases.leaseOf(lotId);
         if (leaseId == LeaseId.wrap(0)) return;
         ILeases.Standing memory lease = book.leases.standing(leaseId);
         if (lease.purchaser != address(0)) ComputeBook.requireCaller(lease.purchaser);

@@ -4,10 +4,11 @@ pragma solidity 0.8.37;
 import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {Settlement} from "../settlement.sol";
-import {EPOCH_SEC, LeaseId, LotId, WAD} from "../units.sol";
+import {EPOCH_SEC, LotId, WAD} from "../units.sol";
 import {Book, ComputeBook, EXACT_SCALE, LotHours, Series} from "./ComputeBook.sol";
 import {DayResult, IComputeMarket, MaintenanceReason, Service, Shortfall, Supply} from "./IComputeMarket.sol";
 import {Income} from "./Income.sol";
+import {keyOf} from "./rights.sol";
 import {Cursor, Sales, Timeline} from "./Timeline.sol";
 
 /// @title Takes hours out of a series ahead of time: for maintenance, by the operator's notice, or because the lot no
@@ -72,8 +73,7 @@ library Notices {
         if (sold.firstSoldAt != 0) _requireNotice(sold.firstSoldAt, series.terms.service.noticeSec);
         if (sold.forwardAssets == 0 || !book.isPledged(series)) return;
         // A sale above today's index is worth the difference to the lien holder.
-        (uint256 fallAssets, ) = book.fallOf(series);
-        uint256 feeAssets = (sold.forwardAssets * fallAssets) / series.forwardAssets;
+        uint256 feeAssets = (sold.forwardAssets * book.fallAssets(series)) / series.forwardAssets;
         if (feeAssets != 0) book.asset.pullExact(msg.sender, feeAssets);
         Income.payFee(book, seriesId, feeAssets, false);
     }
@@ -82,8 +82,8 @@ library Notices {
     function declareVoid(Book storage book, uint256 seriesId) external {
         Series storage series = book.known(seriesId);
         LotId lotId = series.terms.lotId;
-        bool isOutranked = _isOutranked(book, series);
-        if (!isOutranked && !book.registry.isRetired(lotId)) {
+        bool isForeclosed = book.leases.foreclosureCount(lotId) != series.foreclosureCount;
+        if (!isForeclosed && !book.registry.isRetired(lotId)) {
             require(
                 !book.hasEvidence(series) || book.registry.country(lotId) != series.terms.country,
                 IComputeMarket.Compute_NoDoubt(seriesId)
@@ -103,7 +103,12 @@ library Notices {
             }
         }
         uint256 firstSoldAt = _end(book, seriesId, nextIndex, true).firstSoldAt;
-        if (firstSoldAt != 0 && firstSoldAt < noticeAt && !isOutranked) _bar(book, series, seriesId, noticeAt);
+        if (firstSoldAt != 0 && firstSoldAt < noticeAt && !isForeclosed) _bar(book, series, seriesId, noticeAt);
+    }
+
+    /// @notice See `ComputeMarket.fallAssets`.
+    function fallAssets(Book storage book, uint256 seriesId) external view returns (uint256) {
+        return book.fallAssets(book.series[keyOf(seriesId)]);
     }
 
     /// @dev Keeps the lot from promising the hours of a notice again. Otherwise its operator could void a series at
@@ -173,14 +178,6 @@ library Notices {
         supply.heldUnits -= uint32(sold.soldUnits - usedUnits);
         supply.usedUnits -= uint32(usedUnits);
         supply.retiredUnits += uint32(allUnits);
-    }
-
-    /// @dev Whether the lot went to a buyer whom the series does not bind, and who has not taken it over: one in
-    /// enforcement, or the caller by the option of a lease that is older than the series.
-    function _isOutranked(Book storage book, Series storage series) private view returns (bool) {
-        if (book.leases.foreclosureCount(series.terms.lotId) != series.foreclosureCount) return true;
-        if (series.leaseId == LeaseId.wrap(0) || msg.sender == series.operator) return false;
-        return msg.sender == book.operatorOf(series) && msg.sender == book.leases.standing(series.leaseId).purchaser;
     }
 
     /// @dev A series whose lot the caller operates, or that it sold. Once the lot's buyer has taken the series over,

@@ -48,13 +48,8 @@ library Refunds {
         (Series storage series, uint256 seriesId) = book.seriesOf(premium.rightId);
         _requireSettled(series, seriesId, premium.rightId, book.uses[0]);
         delete book.premiums[premiumId];
-        uint256 units = hourCountOf(premium.rightId) * premium.gpuCount;
-        // A stop returns the same part of the premium as of the price, or a seller could keep it by a lockout.
-        uint256 stoppedAssets = Math.min(series.stoppedAssets[premium.buyer], units * series.forwardAssets);
-        series.stoppedAssets[premium.buyer] -= stoppedAssets;
-        uint256 buyerAssets = mulDivDown(stoppedAssets, premium.hourAssets, series.forwardAssets);
-        buyerAssets = Math.min(buyerAssets + _takeMissed(series, premium) / EXACT_SCALE, units * premium.hourAssets);
-        uint256 sellerAssets = units * premium.hourAssets - buyerAssets;
+        uint256 buyerAssets = _takeMissed(series, premium) / EXACT_SCALE;
+        uint256 sellerAssets = hourCountOf(premium.rightId) * premium.gpuCount * premium.hourAssets - buyerAssets;
         emit IComputeMarket.PremiumSettled(premiumId, sellerAssets, buyerAssets);
         book.pay(premium.seller, sellerAssets);
         book.pay(premium.buyer, buyerAssets);

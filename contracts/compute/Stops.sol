@@ -5,16 +5,14 @@ import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {Book, ComputeBook, Series, Use} from "./ComputeBook.sol";
 import {Allocation, IComputeMarket, Refund} from "./IComputeMarket.sol";
 import {Income} from "./Income.sol";
-import {Right, keyOf, rightOf} from "./rights.sol";
+import {Right, rightOf} from "./rights.sol";
 import {Sales, Step, Timeline} from "./Timeline.sol";
 
 /// @title Lets a buyer leave an allocation, and returns its hours to come to the spot sale.
 /// @notice No chain can see whether a buyer was let in, so a lie must pay neither side. The buyer gets the same with or
 /// without a complaint, and never from the bond. A complaint only burns the fee that the seller would have earned.
 ///
-///   fee    = ⌈hours ÷ 10⌉ × GPUs × price                                              [assets]
-///            for an auction's right at least hours × GPUs × the fall of the index,
-///            and ⌈hours ÷ 2⌉ × … before it has devices, or without an index
+///   fee    = ⌈hours ÷ 10⌉ × GPUs × price, or ⌈hours ÷ 2⌉ × … for an auction's right   [assets]
 ///   refund = hours × GPUs × price − fee                                               [assets]
 ///
 /// Runs as a linked library, on the market's own book and money.
@@ -30,8 +28,8 @@ library Stops {
         uint256 chargedCount; // its hours that cost a fee, with those of the allocations that it extends
     }
 
-    // One of so many hours is the fee. A forward sale has to bind more while the loss from leaving it is unknown.
-    uint256 private constant FEE_HOUR_COUNT = 10;
+    // One of so many hours is the fee. A forward sale has to bind more than a spot sale.
+    uint256 private constant SPOT_HOUR_COUNT = 10;
     uint256 private constant FORWARD_HOUR_COUNT = 2;
 
     /// @notice See `ComputeMarket.stop`.
@@ -85,11 +83,6 @@ library Stops {
         }
     }
 
-    /// @notice See `ComputeMarket.fallAssets`.
-    function fallAssets(Book storage book, uint256 seriesId) external view returns (uint256 assets) {
-        (assets, ) = book.fallOf(book.series[keyOf(seriesId)]);
-    }
-
     /// @dev Takes the hours out of the sales. An allocation that has no other hours is closed with that.
     function _return(Book storage book, Series storage series, uint256 allocationId, Stop memory one) private {
         (Allocation storage allocation, Use storage use) = (book.allocations[allocationId], book.uses[allocationId]);
@@ -104,7 +97,6 @@ library Stops {
         if (right.priceAssets == 0) {
             (step.spotCount, step.returnedCount) = (0, count);
             series.forwardEscrowAssets -= uint128(one.refundAssets + one.feeAssets);
-            series.stoppedAssets[allocation.user] += one.refundAssets;
         }
         series.sales.add(one.fromIndex, one.untilIndex, step);
         uint32 returnedUnits = uint32(one.untilIndex - one.fromIndex) * allocation.gpuCount;
@@ -144,14 +136,10 @@ library Stops {
         uint256 hourAssets = allocation.gpuCount * series.paidAssets(rightOf(allocation.rightId));
         uint256 hourCount = _isFree(book, series, allocationId) ? 0 : one.untilIndex - one.fromIndex;
         one.chargedCount = earlierCount + hourCount;
-        uint256 feeCount = Math.ceilDiv(one.chargedCount, FEE_HOUR_COUNT) - Math.ceilDiv(earlierCount, FEE_HOUR_COUNT);
-        if (rightOf(allocation.rightId).priceAssets == 0) {
-            (uint256 assets, bool hasIndex) = book.fallOf(series);
-            one.feeAssets = assets * hourCount * allocation.gpuCount;
-            // Nobody can be locked out before it has devices, and today's index says little about a later month.
-            if (!hasIndex || !allocation.isAssigned) feeCount = Math.ceilDiv(hourCount, FORWARD_HOUR_COUNT);
-        }
-        one.feeAssets = Math.max(feeCount * hourAssets, one.feeAssets);
+        uint256 feeCount =
+            Math.ceilDiv(one.chargedCount, SPOT_HOUR_COUNT) - Math.ceilDiv(earlierCount, SPOT_HOUR_COUNT);
+        if (rightOf(allocation.rightId).priceAssets == 0) feeCount = Math.ceilDiv(hourCount, FORWARD_HOUR_COUNT);
+        one.feeAssets = feeCount * hourAssets;
         one.refundAssets = (one.untilIndex - one.fromIndex) * hourAssets - one.feeAssets;
     }
 

@@ -5,11 +5,11 @@ import { min, minus } from "../model/waterfall.ts";
 import type { Shortfall } from "../protocol/compute/book.ts";
 import { BPS, DAY_SEC, HOUR_SEC, WAD } from "../protocol/units.ts";
 
-/** Version 0.3.0 gives each series its lot's whole meter, pays no damages for proofs, and knows no fall of the index. */
+/** Version 0.3.0 gives each series its lot's whole meter, pays no damages for proofs, and rounds the fee of each extension. */
 export const SEPARATE_SERIES_RULES: MarketRules = {
   ...MARKET_RULES,
   settleDay: (day) => MARKET_RULES.settleDay({ ...day, othersAt: () => [], isProofPriceOnly: true }),
-  stopCostOf: (stop, nowAt) => MARKET_RULES.stopCostOf({ ...stop, fallAssets: undefined, earlierCount: 0n }, nowAt),
+  stopCostOf: (stop, nowAt) => MARKET_RULES.stopCostOf({ ...stop, earlierCount: 0n }, nowAt),
 };
 
 /** Before 0.4.0, a call of `doubt` allows a void after `CURE_SEC`, and expires after `FORGET_SEC`. */

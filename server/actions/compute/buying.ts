@@ -2,8 +2,9 @@ import { max, min } from "../../model/waterfall.ts";
 import { lacksPremiums } from "../../older/marks.ts";
 import type { SeriesName } from "../../schemas/compute/series.ts";
 import { rightName } from "../../protocol/compute/book.ts";
+import { rightOf } from "../../protocol/compute/rights.ts";
 import { AHEAD_HOUR_COUNT, nextHourAt } from "../../protocol/compute/sale.ts";
-import { stopCostOf } from "../../protocol/compute/stop.ts";
+import { stopCostOf, type Stoppable } from "../../protocol/compute/stop.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { DAY_SEC, HOUR_SEC } from "../../protocol/units.ts";
 import { chainTimeAt, defineAction, type ActionContext, type Plan } from "../action.ts";
@@ -114,7 +115,7 @@ async function resalePlan(context: ActionContext, listing: ListingFacts, gpuCoun
   const paidAssets = unitsOf(listing, gpuCount) * priceAssets;
   const premiumAssets = unitsOf(listing, gpuCount) * max(priceAssets - firstPriceAssets, 0n);
   const premium = {
-    label: { en: "Premium", ja: "上乗せ分" },
+    label: { en: "Premium, at your risk", ja: "上乗せ分(停止時は返金対象外)" },
     after: amount(premiumAssets, context.asset),
   };
   const dearer = (await lacksPremiums(market))
@@ -123,9 +124,11 @@ async function resalePlan(context: ActionContext, listing: ListingFacts, gpuCoun
         ja: "当初価格より高い価格です。提供されなかった場合、返金額が支払額を下回ることがあります。",
       }
     : {
-        en: "You pay more than the first price. The premium comes back for hours that the meter or your proof shows as missed, and for hours that you stop from this account, less the fee's share. It is paid after the last hour is settled.",
-        ja: "当初価格より高い価格です。メーターまたは証明で未提供と確認された時間の上乗せ分は戻ります。このアカウントで停止した時間の分も、手数料相当を除いて戻ります。支払いは最後の時間の精算後です。",
+        en: "You pay more than the first price. The premium comes back for hours that the meter or your proof shows as missed, but not if you are locked out or stop.",
+        ja: "当初価格より高い価格です。メーターまたは証明で未提供と確認された時間の上乗せ分は戻りますが、アクセスを拒否された場合や停止した場合は戻りません。",
       };
+  const isAuctioned = rightOf(rightId).priceAssets === 0n;
+  const right = { fromAt, untilAt, gpuCount, priceAssets: firstPriceAssets, isAuctioned };
   return await marketPlan(context, BUYING_TITLES.buyListed, {
     calls: [await market.buyListed.populateTransaction(listingId, gpuCount, maxPriceAssets)],
     paidAssets,
@@ -134,7 +137,12 @@ async function resalePlan(context: ActionContext, listing: ListingFacts, gpuCoun
       { label: TOTAL, after: amount(paidAssets, context.asset) },
       ...(premiumAssets > 0n ? [premium] : []),
     ],
-    warnings: [PAID_ANYWAY, ...(priceAssets > firstPriceAssets ? [dearer] : [])],
+    warnings: [
+      PAID_ANYWAY,
+      ...(priceAssets > firstPriceAssets ? [dearer] : []),
+      await lockoutWarning(context, right, premiumAssets),
+    ],
+    needsConsent: premiumAssets > 0n,
     preview: {
       ...headOf(series),
       fromAt,
@@ -292,23 +300,15 @@ export const CANCEL = defineAction({
   },
 });
 
-/** What the winner of an auction loses if it is not let in and stops at once. */
-async function lockoutWarning(
-  context: ActionContext,
-  won: Record<"fromAt" | "untilAt" | "gpuCount" | "priceAssets", bigint>,
-) {
-  const text = (assets: bigint) => figureText(amount(assets, context.asset));
-  const feeOf = (fallAssets?: bigint) =>
-    text(stopCostOf({ ...won, isAuctioned: true, isFree: false, fallAssets }, 0n).feeAssets);
-  if (!(await lacksPremiums(marketOf(context))))
-    return {
-      en: `If the seller does not let you in, you get no damages, and a stop costs ${feeOf(0n)}. It costs up to ${feeOf()} if the index is below your price or missing, and before you have devices.`,
-      ja: `売り手にアクセスを拒否されても損害賠償はなく、停止には ${feeOf(0n)} かかります。指数が価格を下回る場合、指数がない場合、デバイスの指定前は最大 ${feeOf()} です。`,
-    };
-  const lost = (await hasHandOver(context)) ? feeOf() : text(unitsOf(won, won.gpuCount) * won.priceAssets);
+/** What the buyer of a right loses if it is not let in and stops at once. */
+async function lockoutWarning(context: ActionContext, right: Omit<Stoppable, "isFree">, premiumAssets = 0n) {
+  const feeAssets = (await hasHandOver(context))
+    ? stopCostOf({ ...right, isFree: false }, 0n).feeAssets
+    : unitsOf(right, right.gpuCount) * right.priceAssets;
+  const lost = figureText(amount(feeAssets + premiumAssets, context.asset));
   return {
-    en: `If the seller does not let you in, you lose ${lost}.`,
-    ja: `売り手にアクセスを拒否された場合、${lost} を失います。`,
+    en: `If the operator does not let you in, you get no damages, and lose ${lost} even if you leave at once.`,
+    ja: `GPU事業者にアクセスを拒否されても損害賠償はなく、直ちに停止しても ${lost} を失います。`,
   };
 }
 
@@ -333,7 +333,7 @@ export const BID = defineAction({
           en: "A bid cannot be withdrawn. What it does not need comes back when the auction is cleared.",
           ja: "入札は取り消せません。不要になった分はオークションの確定時に戻ります。",
         },
-        await lockoutWarning(context, { fromAt, untilAt, gpuCount, priceAssets }),
+        await lockoutWarning(context, { fromAt, untilAt, gpuCount, priceAssets, isAuctioned: true }),
       ],
       preview: { ...headOf(series), fromAt, untilAt, gpuCount, priceAssets, paidAssets, closesAt },
     });

@@ -82,8 +82,8 @@ export const RESELL = defineAction({
     const premiumAssets = totalAssets - unitsOf(part, part.gpuCount) * input.right.priceAssets;
     const premium = figureText(amount(premiumAssets, context.asset));
     const held = {
-      en: `Of this, ${premium} is above the first price. You get it when the hours are settled, less what goes back for missed hours. You can lose all of it if your buyer stops or the operator takes the hours back.`,
-      ja: `このうち ${premium} は当初価格への上乗せ分です。すべての時間の精算後に、未提供分を差し引いて支払われます。買い手が停止するか、GPU事業者が時間を回収すると、全額を失うことがあります。`,
+      en: `Of this, ${premium} is above the first price. You get it when the hours are settled, less what goes back for missed hours. You can lose all of it if the operator takes the hours back.`,
+      ja: `このうち ${premium} は当初価格への上乗せ分です。すべての時間の精算後に、未提供分を差し引いて支払われます。GPU事業者が時間を回収すると、全額を失うことがあります。`,
     };
     const isHeld = premiumAssets > 0n && !(await lacksPremiums(marketOf(context)));
     return await marketPlan(context, RESELL.title, {

@@ -226,6 +226,10 @@ export const OFFER = defineAction({
           ja: "提供できなかったGPU時間の補償は保証金から支払われます。販売に不要な分は引き出せます。",
         },
         {
+          en: "If the lot's attestation is withdrawn, even briefly, anyone can void a window that is running or near. Its buyers are refunded, an auction's with damages.",
+          ja: "ロットの証明が一時的にでも取り消されると、提供中または開始間近のシリーズを誰でも無効にできます。買い手には返金され、オークション分には補償も支払われます。",
+        },
+        {
           en: "No lease can be opened over these hours while the series has them.",
           ja: "シリーズが対象とする時間帯には、リースを開始できません。",
         },

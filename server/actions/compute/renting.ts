@@ -7,7 +7,8 @@ import {
   unfinishedIn,
   type Placed,
 } from "../../protocol/compute/allocations.ts";
-import { hoursOf } from "../../protocol/compute/book.ts";
+import { hoursOf, premiumsOf } from "../../protocol/compute/book.ts";
+import { rightOf } from "../../protocol/compute/rights.ts";
 import { nextHourAt } from "../../protocol/compute/sale.ts";
 import { sshKeyIn } from "../../protocol/compute/sshKey.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
@@ -16,9 +17,9 @@ import { HOUR_SEC } from "../../protocol/units.ts";
 import { counted } from "../../protocol/plural.ts";
 import { chainTimeAt, defineAction, type ActionContext, type Input, type LateStep, type Plan } from "../action.ts";
 import { optional, switchField } from "../fields.ts";
-import { amount, time } from "../figures.ts";
+import { amount, figureText, time } from "../figures.ts";
 import { KEY_FAULTS } from "./accessKey.ts";
-import { bookOf, factsOf, handOverOf, type RightFacts } from "./book.ts";
+import { bookOf, factsOf, handOverOf, marketOf, seriesOf, type RightFacts } from "./book.ts";
 import { spotPlan, type Purchase } from "./buying.ts";
 import { ALLOCATION, gpusField, KEY, LIMIT, RIGHT, SERIES, SPAN, spanOf } from "./fields.ts";
 import { eventsIn, LABELS, marketPlan, numbered } from "./plan.ts";
@@ -140,6 +141,22 @@ async function runningIdOf(context: ActionContext, givenId: bigint): Promise<big
   return unfinishedFrom(book, givenId, await chainTimeAt(context))?.allocation.allocationId ?? givenId;
 }
 
+/** Names the premiums that the account has paid in an allocation's series. Only an auction's right can have one. */
+async function premiumWarnings(context: ActionContext, allocationId: bigint) {
+  const { rightId } = await marketOf(context).allocationOf(allocationId);
+  if (rightOf(rightId).priceAssets !== 0n) return [];
+  const own = premiumsOf(seriesOf(await bookOf(context), rightId)).filter(({ buyer }) => buyer === context.account);
+  if (own.length === 0) return [];
+  const paidAssets = own.reduce((sum, { heldAssets }) => sum + heldAssets, 0n);
+  const paid = figureText(amount(paidAssets, context.asset));
+  return [
+    {
+      en: `You have paid ${paid} above the first price in this series. A stop returns none of that.`,
+      ja: `このシリーズでは当初価格に ${paid} を上乗せして支払っています。停止してもこの分は戻りません。`,
+    },
+  ];
+}
+
 export const STOP = defineAction({
   group: "compute",
   name: "stop",
@@ -173,6 +190,7 @@ export const STOP = defineAction({
           en: "Your access ends at once, and your files on its hosts are deleted. An hour that has begun is not refunded.",
           ja: "アクセスは直ちに終了し、ホスト上のファイルは削除されます。開始済みの時間は返金されません。",
         },
+        ...(await premiumWarnings(context, allocationId)),
       ],
       preview: { allocationId, isComplaint, refundAssets, feeAssets },
       outcome(receipts) {

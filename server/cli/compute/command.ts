@@ -59,6 +59,7 @@ const STYLE: VerbStyle = {
     cuda: "CUDA",
     isInterruptible: "interruptible by power events",
     hasBastion: "bastion",
+    premiumAssets: "premium at your risk",
     weekAvailabilityBps: "available, 7 days",
     fourWeekAvailabilityBps: "28 days",
   },

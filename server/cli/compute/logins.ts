@@ -59,7 +59,7 @@ export function complaintOf(
     : undefined;
 }
 
-/** Whether a stop would end an auction's right, also as an extension. That costs up to half of its hours. */
+/** Whether a stop would end an auction's right, also as an extension. That costs half of its hours. */
 export function isAuctioned(placed: Placed): boolean {
   return chainOf(placed).some(({ allocation }) => rightOf(allocation.rightId).priceAssets === 0n);
 }

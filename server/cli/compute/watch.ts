@@ -221,7 +221,7 @@ export async function watch(
       return;
     }
     if (isAuctioned(placed) || isDryRun) {
-      const alert = `ALERT: ${why}; a stop costs up to half of an auction's hours, so that is left to you`;
+      const alert = `ALERT: ${why}; a stop costs half of an auction's hours, so that is left to you`;
       say("complaint", allocationId, isAuctioned(placed) ? alert : `would stop and complain: ${why}`);
       return;
     }

@@ -31,8 +31,6 @@ interface Series {
   reclaimFeeAssets: bigint;
   /** By user and hour: what is proven with the auction's rights and has not counted for a premium. */
   readonly provenGpuSec: Map<string, bigint>;
-  /** The same for the refunds of stops, by user. */
-  readonly stoppedAssets: Map<string, bigint>;
   forwardCount: bigint;
 }
 
@@ -166,7 +164,7 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     const { isPenalised } = args.shortfall;
     const shortfall = { fromIndex, untilIndex, excusedWad: 0n, faultWad: WAD, indexAssets, isPenalised };
     findings.compare(subject, shortfall, args.shortfall);
-    // Hours that were all stopped before return no further premium.
+    // Hours that were all stopped before return no premium.
     keepForRefunds(series, paidAssets, [
       forwardUnits === 0n && premiums.size > 0 ? { ...shortfall, isAuctioned: false } : shortfall,
     ]);
@@ -179,14 +177,12 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
     const timeOf = (index: bigint) => series.terms.fromAt + index * HOUR_SEC;
     const [fromAt, untilAt] = [timeOf(right.fromIndex), timeOf(min(right.untilIndex, series.endIndex))];
     const [isAuctioned, priceAssets] = [right.priceAssets === 0n, right.priceAssets || series.forwardAssets];
-    const fallAssets = fallOf(series, nowAt);
     const earlierCount = allocation.previous?.stop?.chargedCount ?? 0n;
-    const { isAssigned, user } = allocation;
+    const { isAssigned } = allocation;
     const isWaived =
       allocation.isWaived && (isAssigned || !isAuctioned || facts.lot(series.terms.lotId).lienHolder === undefined);
-    const stop = { fromAt, untilAt, gpuCount, priceAssets, isAuctioned, isAssigned, fallAssets, earlierCount };
+    const stop = { fromAt, untilAt, gpuCount, priceAssets, isAuctioned, earlierCount };
     const cost = rules.stopCostOf({ ...stop, isFree: isWaived || args.feeAssets === 0n }, nowAt);
-    if (isAuctioned) series.stoppedAssets.set(user, (series.stoppedAssets.get(user) ?? 0n) + cost.refundAssets);
     findings.compare(`stop of allocation ${args.allocationId}`, cost, args);
     const { refundAssets, feeAssets } = cost;
     allocation.stop = {
@@ -275,11 +271,8 @@ export function marketAuditor(facts: Facts, findings: Findings, rules = MARKET_R
       series.provenGpuSec.set(`${buyer} ${index}`, minus(gpuSec, gpuCount * HOUR_SEC));
     }
     const holding = { ...right, gpuCount, priceAssets: series.forwardAssets, provenGpuSec };
-    const missedAssets = returnedPremiumOf(series.terms.service, series.shortfalls, holding, hourAssets);
+    const buyerAssets = returnedPremiumOf(series.terms.service, series.shortfalls, holding, hourAssets);
     const units = (right.untilIndex - right.fromIndex) * gpuCount;
-    const stoppedAssets = series.stoppedAssets.get(buyer) ?? 0n;
-    series.stoppedAssets.set(buyer, minus(stoppedAssets, units * series.forwardAssets));
-    const buyerAssets = min(missedAssets + (stoppedAssets * hourAssets) / series.forwardAssets, units * hourAssets);
     const sellerAssets = units * hourAssets - buyerAssets;
     findings.compare(`premium ${args.premiumId}`, { sellerAssets, buyerAssets }, args);
   };
@@ -343,7 +336,6 @@ function issued({ terms, issuedUnits }: ArgsOf<"compute", "SeriesIssued">): Seri
     owedScaled: 0n,
     feeAssets: 0n,
     reclaimFeeAssets: 0n,
-    stoppedAssets: new Map(),
     forwardCount: 0n,
     provenGpuSec: new Map(),
   };

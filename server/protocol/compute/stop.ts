@@ -4,7 +4,7 @@ import { nextHourAt } from "./sale.ts";
 // What the stop of an allocation returns (docs/rules/delivery.md, "Stopping").
 
 /** One of so many hours is the fee. */
-const [FEE_HOUR_COUNT, FORWARD_HOUR_COUNT] = [10n, 2n];
+const [SPOT_HOUR_COUNT, FORWARD_HOUR_COUNT] = [10n, 2n];
 
 export interface Stoppable {
   /** The hours of the allocation that its series has not taken back. */
@@ -16,10 +16,6 @@ export interface Stoppable {
   readonly isAuctioned: boolean;
   /** Whether the fee is waived, or the lot lacks the evidence of the series. */
   readonly isFree: boolean;
-  /** What the index is below an auction's price; undefined without an index. */
-  readonly fallAssets?: bigint | undefined;
-  /** Whether it has its devices, as it does by default. */
-  readonly isAssigned?: boolean;
   /** The hours that cost a fee in the allocations which it extends and is stopped with. */
   readonly earlierCount?: bigint;
 }
@@ -38,14 +34,11 @@ export function stopCostOf(allocation: Stoppable, nowAt: bigint): StopCost {
   const untilAt = allocation.untilAt > fromAt ? allocation.untilAt : fromAt;
   const hourCount = (untilAt - fromAt) / HOUR_SEC;
   const hourAssets = allocation.gpuCount * allocation.priceAssets;
-  const { isAuctioned, isFree, fallAssets, earlierCount = 0n } = allocation;
-  const tenthOf = (count: bigint) => (count + FEE_HOUR_COUNT - 1n) / FEE_HOUR_COUNT;
-  const feeCount =
-    isAuctioned && (fallAssets === undefined || allocation.isAssigned === false)
-      ? (hourCount + FORWARD_HOUR_COUNT - 1n) / FORWARD_HOUR_COUNT
-      : tenthOf(earlierCount + hourCount) - tenthOf(earlierCount);
-  const leastAssets = isFree ? 0n : feeCount * hourAssets;
-  const lostAssets = isAuctioned && !isFree ? hourCount * allocation.gpuCount * (fallAssets ?? 0n) : 0n;
-  const feeAssets = lostAssets > leastAssets ? lostAssets : leastAssets;
+  const { isAuctioned, isFree, earlierCount = 0n } = allocation;
+  const tenthOf = (count: bigint) => (count + SPOT_HOUR_COUNT - 1n) / SPOT_HOUR_COUNT;
+  const feeCount = isAuctioned
+    ? (hourCount + FORWARD_HOUR_COUNT - 1n) / FORWARD_HOUR_COUNT
+    : tenthOf(earlierCount + hourCount) - tenthOf(earlierCount);
+  const feeAssets = isFree ? 0n : feeCount * hourAssets;
   return { fromAt, untilAt, refundAssets: hourCount * hourAssets - feeAssets, feeAssets };
 }

@@ -122,7 +122,8 @@ export const ListingSchema = Type.Object(
     askedAssets: Type.String({ ...Amount, description: "the price of a GPU-hour in this resale" }),
     premiumAssets: Type.String({
       ...Amount,
-      description: "what that is above the first price; it goes back for missed and stopped hours since 0.4.0",
+      description:
+        "what that is above the first price; it goes back for missed hours since 0.4.0, but not after a stop",
     }),
     lotRecord: LotRecordSchema,
   },

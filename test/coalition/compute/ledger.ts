@@ -281,11 +281,6 @@ export class Ledger {
       const aboveAssets = series.mostIndexAssets - series.forwardAssets;
       const leastAssets = (missedFine * gpuCount * (priceAssets - (aboveAssets > 0n ? aboveAssets : 0n))) / FINE;
       hold(buyerAssets + ROUNDING >= leastAssets, "a reseller kept the premium of missed hours");
-      const stoppedAssets = series.stoppedAssets.get(premium.who) ?? 0n;
-      const firstAssets = this.paidAssets({ ...premium, priceAssets: series.forwardAssets });
-      const takenAssets = stoppedAssets < firstAssets ? stoppedAssets : firstAssets;
-      series.stoppedAssets.set(premium.who, stoppedAssets - takenAssets);
-      hold(buyerAssets >= (takenAssets * priceAssets) / series.forwardAssets, "a lockout kept a premium");
       this.premiums.delete(premiumId);
     },
     MaintenanceAnnounced: ({ seriesId, fromAt, untilAt }: Market.MaintenanceAnnouncedEvent.OutputObject) => {
@@ -321,21 +316,11 @@ export class Ledger {
       series.sell(rightId, BigInt(-count), [fromAt, fromAt + HOUR]);
       series.provenCounts.set(fromAt, (series.provenCounts.get(fromAt) ?? 0) + count);
     },
-    Stopped: ({
-      allocationId,
-      fromAt,
-      untilAt,
-      refundAssets,
-      feeAssets,
-      isComplaint,
-    }: Market.StoppedEvent.OutputObject) => {
+    Stopped: ({ allocationId, fromAt, untilAt, feeAssets, isComplaint }: Market.StoppedEvent.OutputObject) => {
       const use = this.uses.get(allocationId)!;
       const span: [number, number] = [Number(fromAt), Number(untilAt)];
       [use.stoppedAt, use.returnedUntilAt] = span;
       if (fromAt < untilAt) use.series.sell(use.rightId, -use.gpuCount, span);
-      const { stoppedAssets } = use.series;
-      if (use.series.isForward(use.rightId))
-        stoppedAssets.set(use.who, (stoppedAssets.get(use.who) ?? 0n) + refundAssets);
       use.series.free(...span, use.devices);
       if (isComplaint) this.burnedAssets += feeAssets;
       this.holdings = this.holdings.filter((holding) => this.hoursOf(holding).length > 0);

@@ -46,8 +46,6 @@ export class Series {
   isPaused = false;
   /** The highest index at which its bond pays. */
   mostIndexAssets = 0n;
-  /** What each user got back for stopping the auction's rights. */
-  readonly stoppedAssets = new Map<Person, bigint>();
   readonly maintenanceHours = new Set<number>();
   endAt: number;
   settledUntilAt: number;

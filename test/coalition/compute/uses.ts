@@ -10,7 +10,7 @@ import { holdersMayLose } from "../trusted.ts";
 import { GPU_COUNT, hoursOf } from "./gpus.ts";
 import { watchRent } from "./income.ts";
 import type { Use } from "./ledger.ts";
-import { forbid, hold, fallOf } from "./rules.ts";
+import { forbid, hold } from "./rules.ts";
 import { noted, send } from "./sending.ts";
 import { nextHourAt, type Series } from "./series.ts";
 
@@ -36,7 +36,7 @@ export function runningUses({ books, stage }: Game): Use[] {
 }
 
 /**
- * Stops an allocation with its extensions. The user may lose the fee, and a premium comes back only later. It gets
+ * Stops an allocation with its extensions. The user may lose the fee and the premium of a second-hand right. It gets
  * the same with or without a complaint, and nothing from the bond.
  */
 export async function stop(game: Game, use: Use, isComplaint: boolean): Promise<void> {
@@ -46,7 +46,6 @@ export async function stop(game: Game, use: Use, isComplaint: boolean): Promise<
   const market = compute.connect(game.person(who));
   let [hoursAssets, feeAssets, premiumAssets] = [0n, 0n, 0n];
   let chargedCount = 0;
-  const hourFallAssets = await fallOf(game.stage, series);
   const isPledged = BigInt(await registry.lienHolder(series.lotId)) !== 0n;
   for (let one: Use | undefined = use; one !== undefined && one.stoppedAt === undefined; one = one.next) {
     const { rightId, gpuCount, id } = one;
@@ -56,14 +55,8 @@ export async function stop(game: Game, use: Use, isComplaint: boolean): Promise<
     hoursAssets += BigInt(hourCount) * hourAssets;
     const isLienHolders = isPledged && series.isForward(rightId) && one.devices.length === 0;
     const ownCount = one.isWaived && !isLienHolders ? 0 : hourCount;
-    const units = series.isForward(rightId) ? BigInt(hourCount) * gpuCount : 0n;
     const tenthCount = Math.ceil((chargedCount + ownCount) / 10) - Math.ceil(chargedCount / 10);
-    const leastAssets =
-      BigInt(
-        units > 0n && (hourFallAssets === undefined || one.devices.length === 0) ? Math.ceil(ownCount / 2) : tenthCount,
-      ) * hourAssets;
-    const fallAssets = ownCount === 0 ? 0n : units * (hourFallAssets ?? 0n);
-    feeAssets += fallAssets > leastAssets ? fallAssets : leastAssets;
+    feeAssets += BigInt(series.isForward(rightId) ? Math.ceil(ownCount / 2) : tenthCount) * hourAssets;
     chargedCount += ownCount;
     for (const part of ledger.holdings.filter(({ allocationId }) => allocationId === id))
       premiumAssets += BigInt(hourCount) * part.gpuCount * ledger.premiumAssets(part);

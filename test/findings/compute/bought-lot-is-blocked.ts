@@ -5,10 +5,11 @@ import { LOT_1, openLease } from "../../contracts/enforcement-world.ts";
 import { at, DAY, USD } from "../../contracts/facility-world.ts";
 
 // Before a lessee uses its option, the operator sells the month after the lease to a friend for 0.006, with 30 days'
-// notice. The lot's new owner was once bound by that.
+// notice. The lot's new owner is bound by that: a limit in docs/rules/compute.md. If it could void the month, an operator
+// could end any sale without notice by giving a friend an option.
 
 describe("Finding: a lot that its lessee buys at the end of the lease", () => {
-  it("does not come with a month that its former operator gave away", async () => {
+  it("comes with its sold hours until a notice has run out", async () => {
     const s = await computeStage();
     const [startAt, endAt] = [at("2027-01-01"), at("2027-02-01")];
     const exit = { ...NO_CLAUSES.exit, purchaseAssets: 600_000n * USD };
@@ -27,9 +28,8 @@ describe("Finding: a lot that its lessee buys at the end of the lease", () => {
     await s.leases.connect(s.alice).purchase(leaseId);
     await s.registry.connect(s.sponsor).passLot(LOT_1, s.alice);
     await s.leases.connect(s.sponsor).handOver(leaseId);
-    await s.refuses(s.market.connect(s.mallory).declareVoid(seriesId), "NoDoubt");
-    await s.market.connect(s.alice).declareVoid(seriesId);
-    const answer = await s.market.requireLettable(LOT_1, endAt + DAY, endAt + 31 * DAY).then(() => "free", String);
-    expect(answer).to.equal("free");
+    const alice = s.market.connect(s.alice);
+    await s.refuses(alice.declareVoid(seriesId), "NoDoubt");
+    await expect(alice.reclaim(seriesId, endAt + 30 * DAY)).to.emit(s.market, "SeriesEnded");
   });
 });

@@ -27,6 +27,7 @@ describe("Finding: a prepaid month of a facility in enforcement", () => {
   });
 
   it("is not handed back by the sponsor for nothing", async () => {
+    await s.fix(29, 3n * USD); // the week's mean does not show the fall yet
     await s.seller.reclaim(seriesId, hour(FROM));
     const { escrowAssets } = (await s.market.statusOf(seriesId)).funds;
     const paidAssets = await s.leases.collectableAssets(s.facility, s.asset);

@@ -40,22 +40,19 @@ describe("Finding: an auction's right that a friend resold at the index", () => 
     expect(await lossOf(31, false), "her loss, of 11,904").to.equal(0);
   });
 
-  for (const isWaived of [false, true])
-    it(`costs a buyer who is locked out ${isWaived ? "nothing after a waiver" : "a tenth"}`, async () => {
+  for (const isStopped of [false, true])
+    it(`is not got back at its first price by a seller that buys and ${isStopped ? "stops" : "reclaims"} it`, async () => {
       await s.fix(-3, 3n * USD);
-      const seriesId = await s.auction(s.mallory, 8, { untilAt: hour(120) });
-      await s.market.connect(s.mallory).list(seriesId, 8, 3n * USD);
-      const alice = s.market.connect(s.alice);
-      const gainAssets = await s.gainOf(s.alice, async () => {
-        await alice.buyListed(1, 8, 3n * USD);
-        await s.reach(hour(-1));
-        await alice.allocate(seriesId, 8, "");
-        if (isWaived) await s.seller.waive(1);
-        await alice.stop(1, true);
-        await s.seller.reclaim(seriesId, hour(0));
-        await s.market.settlePremium(1);
-      });
-      expect(gainAssets).to.equal(isWaived ? 0n : -288n * USD);
+      const seriesId = await s.auction(s.bob, 8, { fromAt: hour(240), untilAt: hour(984) });
+      await s.market.connect(s.bob).list(seriesId, 8, 3n * USD);
+      await s.seller.buyListed(1, 8, 3n * USD);
+      if (isStopped) {
+        await s.seller.allocate(seriesId, 8, "");
+        await s.seller.waive(1);
+        await s.seller.stop(1, false);
+      }
+      await s.seller.reclaim(seriesId, hour(240));
+      expect(await s.gainOf(s.bob, () => s.market.settlePremium(1))).to.equal(5_952n * USD);
     });
 
   it("pays its reseller for the delivered hours, and as far as the bond makes up for the others", async () => {

@@ -74,21 +74,21 @@ describe("an allocation in the API", function () {
     expect(await s.api.problem("/v1/compute/allocations/3")).to.deep.equal([404, "Allocation_Unknown"]);
   });
 
-it("counts a premium while the market holds it, and no fee that it has remitted", async () => {
-const seriesId = await s.issue({ lotId: FREE, forward: { gpuCount: 1, closesAt: hour(-48) } });
-const [alice, bob] = [s.marketOf(s.alice), s.marketOf(s.bob)];
-await send(alice.bid(seriesId, 1, usd(2)));
-await s.reach(hour(-48));
-await send(alice.clear(seriesId));
-await send(alice.list(seriesId, 1, usd(3)));
-await send(bob.buyListed(1, 1, usd(3)));
-await send(bob.allocate(seriesId, 1, SSH_KEY));
-await send(bob.stop(1, false));
-expect((await expectFunded()).hours).to.be.above(0);
-await send(s.marketOf(s.cast.operator).reclaim(seriesId, hour(0)));
-await send(bob.settlePremium(1));
-expect((await expectFunded()).hours).to.equal(0);
-});
+  it("counts a premium while the market holds it, and no fee that it has remitted", async () => {
+    const seriesId = await s.issue({ lotId: FREE, forward: { gpuCount: 1, closesAt: hour(-48) } });
+    const [alice, bob] = [s.marketOf(s.alice), s.marketOf(s.bob)];
+    await send(alice.bid(seriesId, 1, usd(2)));
+    await s.reach(hour(-48));
+    await send(alice.clear(seriesId));
+    await send(alice.list(seriesId, 1, usd(3)));
+    await send(bob.buyListed(1, 1, usd(3)));
+    await send(bob.allocate(seriesId, 1, SSH_KEY));
+    await send(bob.stop(1, false));
+    expect((await expectFunded()).hours).to.be.above(0);
+    await send(s.marketOf(s.cast.operator).reclaim(seriesId, hour(0)));
+    await send(bob.settlePremium(1));
+    expect((await expectFunded()).hours).to.equal(0);
+  });
 
   it("measures its own devices, and gives the leaves with which the market refunds their missing time", async () => {
     const seriesId = await s.issueHosted({ lotId: PLEDGED, firstDeviceIndex: 4, gpuCount: 4 });

@@ -86,10 +86,10 @@ export const computeWords = inBoth({
 
     resales: "Resales",
     resalesLead:
-      "Hours that their holders offer. The preview of a purchase says when a premium above the first price comes back.",
+      "Hours that their holders offer. A stop goes by the first price, so you lose the premium if you are locked out or stop.",
     noResales: "No hours are listed for resale",
     firstPrice: "First price",
-    premium: "Premium",
+    premium: "Premium, at your risk",
     choose: "Buy…",
     gone: "These hours are no longer here.",
 
@@ -198,10 +198,11 @@ export const computeWords = inBoth({
     },
 
     resales: "転売",
-    resalesLead: "保有者が出品しているGPU時間です。当初価格への上乗せ分が戻る条件は、購入の確認画面に表示されます。",
+    resalesLead:
+      "保有者が出品しているGPU時間です。停止時の返金は当初価格に基づくため、アクセスを拒否された場合や停止した場合、上乗せ分は戻りません。",
     noResales: "転売の出品はありません",
     firstPrice: "当初価格",
-    premium: "上乗せ分",
+    premium: "上乗せ分(停止時は返金対象外)",
     choose: "購入…",
     gone: "このGPU時間はもうありません。",
 

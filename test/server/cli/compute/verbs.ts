@@ -60,6 +60,22 @@ describe("rackbond compute", function () {
   };
   const hours = "--from 2026-01-01T04:00Z --hours 2";
 
+  it("states what a bid, a premium and a reclaim put at risk, and has the premium paid out", async () => {
+    const id = await s.issue({ untilAt: hour(24), forward: { gpuCount: 2, closesAt: hour(-48) } });
+    expect(await run(`bid --series ${id} --gpus 2 --price 2`, s.alice)).to.contain("lose 48.00");
+    await s.reach(hour(-47));
+    await send(s.marketOf(s.alice).clear(id));
+    expect(await run(`resell --right ${id} --price 3`, s.alice)).to.match(/48\.00 \w+ is above the first price/);
+    expect(await run("buy --listing 1 --gpus 2 --price 3", s.bob)).to.contain("lose 96.00");
+    await json(`use --right ${id} --key key.pub`, s.bob);
+    expect(await run("stop --allocation 1 --dry-run", s.bob)).to.contain("You have paid 48.00");
+    await s.fix(-3, 1_900_000n);
+    expect(await run(`reclaim --series ${id} --from 2026-01-01`, s.cast.operator)).to.contain("you pay 4.80");
+    const before = await s.coinOf(s.bob).balanceOf(s.bob);
+    await json("refund", s.bob);
+    expect(await s.coinOf(s.bob).balanceOf(s.bob)).to.equal(before + 144n * USD);
+  });
+
   it("refuses in a dry run what the run refuses, in words, and sends not even an approval", async () => {
     const { operator, saver } = s.cast;
     const offer = "offer --lot 2 --from 2026-01-01 --days 2 --price 2";

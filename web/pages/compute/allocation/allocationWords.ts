@@ -59,7 +59,7 @@ export const allocationWords = inBoth({
 
     stop: "Stop",
     stopLead:
-      "Your access ends at once. Hours that have not begun are refunded, less a fee: a tenth of them, or up to half for an auction's hours, rounded up to whole hours.",
+      "Your access ends at once. Hours that have not begun are refunded, less a fee: a tenth of them, or half for an auction's hours, rounded up to whole hours.",
     stopRefund: "A stop now returns",
     stopFee: "Fee",
     waived: "The seller has waived it",
@@ -119,7 +119,7 @@ export const allocationWords = inBoth({
 
     stop: "停止",
     stopLead:
-      "アクセスは直ちに終了します。未開始の時間は手数料を除いて返金されます。手数料はその10分の1(オークションの時間は最大で半分)で、1時間単位に切り上げます。",
+      "アクセスは直ちに終了します。未開始の時間は手数料を除いて返金されます。手数料はその10分の1(オークションの時間は半分)で、1時間単位に切り上げます。",
     stopRefund: "いま停止した場合の返金額",
     stopFee: "手数料",
     waived: "売り手が免除しました",
