@@ -55,8 +55,8 @@ import {Stops} from "./Stops.sol";
 /// Capacity
 /// - A series has a range of a lot's devices for up to 31 days. No other series and no lease has one of these devices
 ///   in one of these hours, whichever comes first. The lot is attested to the end of the window.
-/// - Nothing is sold while the lot lacks the evidence of the series. If it is retired or sold in enforcement, anyone can
-///   void the hours to come. A fault that can be cured voids only a window that is near.
+/// - Nothing is sold while the lot lacks the evidence of the series. If it is retired or sold in enforcement, anyone
+///   can void the hours to come. A fault that can be cured voids only a window that is near.
 /// - One unit is one GPU for one hour. A right to n GPUs for h hours is n × h units, and moves in multiples of h.
 ///
 /// Money

@@ -103,7 +103,7 @@ library Refunds {
         }
     }
 
-    /// @dev What a shortfall returns of a GPU-hour's premium. The reseller keeps as much as the bond pays for the index.
+    /// @dev What a shortfall returns of a GPU-hour's premium. The reseller keeps what the bond pays for the index.
     /// Otherwise a seller could buy a right back at any premium, take its hours back, and owe the damages to itself.
     function _returnedWad(Series storage series, Shortfall memory one, uint256 assets) private view returns (uint256) {
         return one.excusedWad * assets + one.faultWad * Math.saturatingSub(assets, _aboveAssets(series, one));

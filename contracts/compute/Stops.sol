@@ -143,7 +143,7 @@ library Stops {
         one.refundAssets = (one.untilIndex - one.fromIndex) * hourAssets - one.feeAssets;
     }
 
-    /// @dev A waiver is for a host that does not work. Before there is one, it cannot undo a lien holder's forward sale.
+    /// @dev A waiver is for a broken host. Before there is one, it cannot undo a lien holder's forward sale.
     function _isFree(Book storage book, Series storage series, uint256 allocationId) private view returns (bool) {
         if (!book.hasEvidence(series)) return true;
         if (!book.uses[allocationId].isWaived) return false;

@@ -61,6 +61,7 @@ describe("rackbond compute", function () {
   const hours = "--from 2026-01-01T04:00Z --hours 2";
 
   it("states what a bid, a premium and a reclaim put at risk, and has the premium paid out", async () => {
+    await send(s.coinOf(s.cast.operator).approve(s.contracts.compute!, 10_000n * USD));
     const id = await s.issue({ untilAt: hour(24), forward: { gpuCount: 2, closesAt: hour(-48) } });
     expect(await run(`bid --series ${id} --gpus 2 --price 2`, s.alice)).to.contain("lose 48.00");
     await s.reach(hour(-47));
