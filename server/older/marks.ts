@@ -41,7 +41,7 @@ export function lacksWorkout(kind: keyof typeof WORKOUT_MARKS, contract: Asked):
   return lacks(WORKOUT_MARKS[kind], contract);
 }
 
-/** Whether a compute market is from before 0.4.0, which holds premiums. */
+/** Whether a compute market is from before 0.4.0, and so holds no premiums. */
 export function lacksPremiums(market: Asked): Promise<boolean> {
   return lacks("fallAssets(uint256)", market);
 }

@@ -5,7 +5,7 @@ import { defineAction, type Action, type Field, type Fields, type Input } from "
 import { CATALOGUE } from "../../actions/catalogue.ts";
 import { BUY, ONE_SOURCE, spotPlan } from "../../actions/compute/buying.ts";
 import { GPUS, SERIES, SPAN } from "../../actions/compute/fields.ts";
-import { optional, readFields } from "../../actions/fields.ts";
+import { optional, readFields, switchField } from "../../actions/fields.ts";
 import { codeOf, messageOf } from "../../base/failure.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { readBounded } from "../attest/boundedFiles.ts";
@@ -104,12 +104,18 @@ export function computeCommand(): Command {
   addHostVerbs(command);
   addBuy(command);
   addActions(command, STYLE, CATALOGUE.map(withKeyFiles));
-  const fields = { series: SERIES };
+  const fields = {
+    series: SERIES,
+    void: switchField(
+      { en: "Void", ja: "無効にする" },
+      "also void the series if its lot lacks the evidence; this cannot be undone",
+    ),
+  };
   const about = "clear or void a series, record its meters and settle its days, as the keeper does";
   withFields(keyed(command, "settle", about), fields).action((options: SendingOptions, own: Command) =>
     runSending(options, own, { ...STYLE, isRepeatable: true }, async (context) => {
-      const { series } = await readFields(fields, context, textsOf(options, fields));
-      return resultOf(await settle(context, series), context);
+      const { series, void: mayVoid } = await readFields(fields, context, textsOf(options, fields));
+      return resultOf(await settle(context, series, mayVoid === true), context);
     }),
   );
   return command;

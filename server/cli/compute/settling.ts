@@ -10,7 +10,7 @@ import { waitText } from "../../protocol/waits.ts";
 import type { VerbContext } from "../verb.ts";
 
 /** Does for one series what the keeper would, with the account's own gas. Each step is printed before it is sent. */
-export async function settle(context: VerbContext, facts: SeriesFacts): Promise<object> {
+export async function settle(context: VerbContext, facts: SeriesFacts, mayVoid = false): Promise<object> {
   const { provider, deployment, sender, isDryRun } = context;
   const series = seriesOf(await bookOf(context), facts.seriesId);
   const say = (text: string) => (context.isJson ? process.stderr : process.stdout).write(`${text}\n`);
@@ -25,7 +25,7 @@ export async function settle(context: VerbContext, facts: SeriesFacts): Promise<
     },
   };
   const contracts = contractsAt(deployment.addresses, runner);
-  const keeper = seriesKeeper(contracts, contracts.compute!, openRecorder(contracts));
+  const keeper = seriesKeeper(contracts, contracts.compute!, openRecorder(contracts), mayVoid ? 0n : undefined);
   const actions: KeeperAction[] = [];
   const waits: { readonly waits: string }[] = [];
   const turn: Turn = {

@@ -1,7 +1,7 @@
 import { openBook, seriesName, type Book, type Series } from "../../protocol/compute/book.ts";
 import { send, type Contracts } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
-import { DAY_SEC, HOUR_SEC } from "../../protocol/units.ts";
+import { HOUR_SEC } from "../../protocol/units.ts";
 import type { LotWait, Turn } from "../action.ts";
 import { follower } from "../follower.ts";
 import type { Recorder } from "../meters.ts";
@@ -23,7 +23,7 @@ export function computeKeeper(contracts: Contracts, deployment: Deployment, part
   if (market === undefined) return () => Promise.resolve([]);
   const coin = contracts.classToken(deployment.addresses.asset); // only its ERC-20 functions are used
   const follow = follower(market.runner!.provider!, deployment, { names: ["compute"], open: openBook });
-  const one = seriesKeeper(contracts, market, parts.recorder, 7n * DAY_SEC);
+  const one = seriesKeeper(contracts, market, parts.recorder);
   const runErrands = openErrands(parts.dayErrandCount);
   /** Series that are settled and owe nothing but dust. */
   const finished = new WeakSet<Series>();

@@ -36,7 +36,12 @@ const COUNT_PARTS = 100n;
  * A withdrawn attestation has no grace, and may be back within hours. So a void for lack of evidence alone waits until
  * this keeper has seen the lack for `patienceSec`. Buyers can stop without a fee meanwhile.
  */
-export function seriesKeeper(contracts: Contracts, market: Market, recorder: Recorder, patienceSec = 0n): SeriesKeeper {
+export function seriesKeeper(
+  contracts: Contracts,
+  market: Market,
+  recorder: Recorder,
+  patienceSec = 7n * DAY_SEC,
+): SeriesKeeper {
   const { registry, leases } = contracts;
   /** The day that waits for its last meter to be Final. Nothing can change that sooner. */
   const unfinal = new WeakMap<Series, { readonly dayAt: bigint; readonly cause: Cause & { untilAt: bigint } }>();
