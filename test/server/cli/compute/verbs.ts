@@ -77,6 +77,12 @@ describe("rackbond compute", function () {
     expect(await s.coinOf(s.bob).balanceOf(s.bob)).to.equal(before + 144n * USD);
   });
 
+  it("voids a series whose attestation is withdrawn only if settle is asked to", async () => {
+    await send(s.as(s.cast.auditor).registry.revokeAttestation(FREE, 2));
+    expect(await run(`settle --series ${series}`, s.alice)).not.to.match(/^refused|void series/);
+    expect(await run(`settle --series ${series} --void`, s.alice)).to.contain(`void series ${series}`);
+  });
+
   it("refuses in a dry run what the run refuses, in words, and sends not even an approval", async () => {
     const { operator, saver } = s.cast;
     const offer = "offer --lot 2 --from 2026-01-01 --days 2 --price 2";
