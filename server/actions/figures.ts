@@ -1,6 +1,6 @@
 import { utcText } from "../protocol/calendar.ts";
 import type { Unit } from "../wording/refusals/telling.ts";
-import { decimalText } from "../wording/shownAmounts.ts";
+import { centOf, decimalText, exactDigitCount } from "../wording/shownAmounts.ts";
 
 // The texts and figures of a plan. A figure carries its unit, so that each front end can format it.
 
@@ -45,9 +45,11 @@ export function time(at: bigint): Figure {
   return { kind: "time", at };
 }
 
-/** An amount before and after it changes by `addedUnits`. */
+/** An amount before and after it changes by `addedUnits`. A change of less than a cent is shown with all digits. */
 export function change(units: bigint, addedUnits: bigint, unit: Unit): { before: Figure; after: Figure } {
-  return { before: amount(units, unit), after: amount(units + addedUnits, unit) };
+  const isSmall = addedUnits !== 0n && addedUnits / centOf(unit.decimalCount) === 0n;
+  const shown = (one: bigint) => amount(one, unit, isSmall ? exactDigitCount(one, unit.decimalCount) : undefined);
+  return { before: shown(units), after: shown(units + addedUnits) };
 }
 
 /** A figure as plain English text. Decimals are cut, never rounded up. */

@@ -1,4 +1,4 @@
-import { shownUnits } from "../wording/shownAmounts.ts";
+import { shownPrice, shownUnits } from "../wording/shownAmounts.ts";
 import type { Plan } from "../actions/action.ts";
 import { amount, figureText, percent, time } from "../actions/figures.ts";
 import { printable } from "../base/apiClient.ts";
@@ -107,8 +107,9 @@ function valueText(name: string, value: unknown, { decimalCount, symbol }: Unit)
   const text = `${value as string | number | bigint}`;
   if (!/^-?\d+$/.test(text)) return text;
   const whole = BigInt(text);
+  const shown = /(price|floor)Assets$/i.test(name) ? shownPrice : shownUnits;
   if (/Assets$|^assets$/.test(name))
-    return `${formatSigned(String(shownUnits(whole, decimalCount)), decimalCount)} ${symbol}`.trim();
+    return `${formatSigned(String(shown(whole, decimalCount)), decimalCount)} ${symbol}`.trim();
   if (name.endsWith("Wh")) return formatSigned(text, KWH_DECIMAL_COUNT);
   if (name.endsWith("Wad")) return figureText(amount(whole, { symbol: "", decimalCount: 18 }, 4));
   if (name.endsWith("Bps")) return whole % 100n === 0n ? `${whole / 100n} %` : figureText(percent(whole));

@@ -45,15 +45,18 @@ export function buyingQuote(
   const plan = classPlanOf(worth, calendar, BigInt(value.asOfAt));
   const forAnyone = orders.filter(({ order }) => BigInt(order.taker) === 0n && order.asset === facility.asset);
   const [ask] = bookOf(forAnyone.map(offerOf)).asks;
+  // In enforcement the schedule no longer says what will be paid.
+  const isScheduled = facility.state !== "Enforcement";
   if (ask !== undefined) {
     const quote = quoteOfClean(plan, priceWad(ask.order), maxAccruedWadOf(ask.order));
-    return { ...quote, basis: "ask", shares: ask.fillableShares, ofParBps: ofParBps(quote.cleanWad, of) };
+    const yieldBps = isScheduled ? quote.yieldBps : null;
+    return { ...quote, yieldBps, basis: "ask", shares: ask.fillableShares, ofParBps: ofParBps(quote.cleanWad, of) };
   }
   if (value.computedAt === null || worth.entryPriceWad === null) return undefined;
   const mark = quoteOfDirty(plan, BigInt(worth.entryPriceWad));
   return {
     ...mark,
-    yieldBps: worth.scheduledYieldBps,
+    yieldBps: isScheduled ? worth.scheduledYieldBps : null,
     basis: "mark",
     shares: 0n,
     ofParBps: ofParBps(mark.cleanWad, of),

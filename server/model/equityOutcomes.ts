@@ -45,10 +45,9 @@ export function equityOutcomes(
   nowAt: bigint,
   paidAssets = paidToEquity(facility),
 ): EquityOutcome[] {
-  const rentOf = ({ lessee }: LotAhead) =>
-    sum(lots.filter((lot) => lot.lessee === lessee).flatMap(({ rents }) => rents.map(({ assets }) => assets)));
-  const rents = lots.map(rentOf);
-  const largest = lots[rents.indexOf(rents.reduce(max, 0n))]?.lessee;
+  const byLessee = Map.groupBy(lots, ({ lessee }) => lessee);
+  const rents = [...byLessee.values()].map((own) => sum(own.flatMap((lot) => lot.rents.map(({ assets }) => assets))));
+  const largest = [...byLessee.keys()][rents.indexOf(rents.reduce(max, 0n))];
   return EQUITY_SCENARIOS.map((scenario) => {
     const { stopping, resale } = PREMISES[scenario];
     const stressed = lots.map((lot) => ({

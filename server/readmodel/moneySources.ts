@@ -24,7 +24,7 @@ import { outlookFactsOf, vaultOutlookOf } from "./markets/vaultOutlook.ts";
 import type { VaultPrices } from "./markets/vaultPrices.ts";
 import { nextPaymentAt } from "./facility/nextPayment.ts";
 import { releasePricesAt } from "./facility/releasePrices.ts";
-import { equityOutcomesAt } from "./facility/outcomes.ts";
+import { keptEquityOutcomes } from "./facility/outcomes.ts";
 import { servicingAt } from "./facility/servicing.ts";
 import { monthOfFacility, reportOf, reportsOf } from "./facility/reports.ts";
 import { telemetryOf, type TelemetryRange } from "./telemetry/telemetry.ts";
@@ -128,7 +128,7 @@ export function moneySources({ view, deployment, tokens, pastPrices, vaultPrices
     calendar: (address: string) => view((now) => calendarOf(now, address)),
     nextPayment: (address: string) => nextPaymentAt(view, contractsAfter, address),
     servicing: (address: string) => servicingAt(view, tokens, contractsAfter, address),
-    equityOutcomes: (address: string) => equityOutcomesAt(view, tokens, contractsAfter, address),
+    equityOutcomes: keptEquityOutcomes(view, tokens, contractsAfter),
     releasePrices: (address: string) => releasePricesAt(view, contractsAfter, address),
     holders: (address: string, page: PageAfter<string>, classIndex?: number) =>
       view(async (now) => {

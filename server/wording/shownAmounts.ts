@@ -27,6 +27,18 @@ export function shownUnits(units: bigint, decimalCount: number): bigint {
   return shownDigitCount(units, decimalCount) > CENT_DIGITS ? units : units - (units % centOf(decimalCount));
 }
 
+/** A price rounded up to four decimals, so that a buyer who types it back as a limit is not refused. */
+export function shownPrice(units: bigint, decimalCount: number): bigint {
+  const step = 10n ** BigInt(Math.max(0, decimalCount - RATE.digitCount));
+  return units + ((step - (units % step)) % step);
+}
+
+/** The decimals that show an amount exactly, and at least two. */
+export function exactDigitCount(units: bigint, decimalCount: number): number {
+  const [, fraction = ""] = formatAssets(sizeOf(units), decimalCount).split(".");
+  return Math.max(CENT_DIGITS, fraction.length);
+}
+
 /** An amount in whole tokens with commas between its thousands, cut after `digitCount` decimals. */
 export function decimalText(
   units: bigint,

@@ -4,6 +4,7 @@ import { plainEvent, type PlainEvent } from "../../protocol/plainEvent.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import type { ActionContext, Call, Effect, Plan } from "../action.ts";
 import { amount, figureText, type Figure, type Text } from "../figures.ts";
+import { shownPrice } from "../../wording/shownAmounts.ts";
 import { period } from "../quantities.ts";
 import { approvalSteps, demandHeld, holdingOf, walletEffect } from "../wallet.ts";
 
@@ -80,8 +81,8 @@ export function unitsOf({ fromAt, untilAt }: Hours, gpuCount: bigint): bigint {
 }
 
 /** The price of a GPU-hour, which needs more digits than other amounts. */
-export function hourPrice({ asset }: ActionContext, assets: bigint): Figure {
-  return amount(assets, asset, 4);
+export function hourPrice({ asset }: Pick<ActionContext, "asset">, assets: bigint): Figure {
+  return amount(shownPrice(assets, asset.decimalCount), asset, 4);
 }
 
 /** So many GPUs for some hours at a price. */

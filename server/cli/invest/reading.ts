@@ -127,6 +127,7 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
       one.kind === "Residual" ? "Equity" : one.kind,
       `${one.floating ? `${one.floating.index} + ` : ""}${rate(one.couponBps)}`,
       quotes[place]?.basis ?? "-",
+      number(quotes[place]?.shares ?? null, assetDecimalCount),
       rate(quotes[place]?.ofParBps ?? null),
       rate(quotes[place]?.yieldBps ?? null),
       moment(maturityOf(calendar, place) ?? null).slice(0, 10),
@@ -147,7 +148,10 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
         `reserve: ${money(reserveAssets, unit)}`,
         `debt service cover: ${coverBps === null ? "-" : `${number(coverBps, 4)} times`}`,
         `next payment: ${moment(nextPaymentAt)}`,
-        ...tableLines(["class", "kind", "coupon", "price", "of par", "yield", "maturity", "still open"], rows),
+        ...tableLines(
+          ["class", "kind", "coupon", "price", "shares offered", "of par", "yield", "maturity", "still open"],
+          rows,
+        ),
       ]),
     );
     shown.push({

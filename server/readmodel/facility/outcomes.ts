@@ -1,4 +1,5 @@
 import { ZeroAddress } from "ethers";
+import { LRUCache } from "lru-cache";
 
 import { atMost } from "../../chain/atMost.ts";
 import type { BlockRow } from "../../chain/events.ts";
@@ -26,23 +27,41 @@ import { storedFactsOf } from "./servicing.ts";
 // Puts a facility, its leases and its hardware into the model as the chain has them, for the scenarios of its equity.
 
 const AT_ONCE = 8;
+const KEPT_SEC = 60;
 
-/** Undefined for an address that is no facility. */
-export async function equityOutcomesAt(
+type Stored = NonNullable<Awaited<ReturnType<typeof storedFactsOf>>>;
+
+/**
+ * The query for a facility's outcomes, which is undefined for an address that is no facility. They are costly, so they
+ * are kept for up to a minute, or until the facility's next event.
+ */
+export function keptEquityOutcomes(
   view: InView,
   tokens: Tokens,
   contractsAfter: (block: Pick<BlockRow, "hash">) => Contracts,
-  address: string,
-): Promise<EquityOutcomes | undefined> {
-  const stored = await view((now) => storedFactsOf(now, tokens, address, ["Raising", "Funding", ...PAYING_STATES]));
-  if (stored === undefined) return undefined;
+) {
+  const kept = new LRUCache<string, EquityOutcomes, Stored>({
+    max: 256,
+    ttl: KEPT_SEC * 1000,
+    ignoreFetchAbort: true,
+    fetchMethod: (_key, _stale, { context }) => outcomesOf(view, contractsAfter(context.head), context),
+  });
+  return async (address: string): Promise<EquityOutcomes | undefined> => {
+    const stored = await view((now) => storedFactsOf(now, tokens, address, ["Raising", "Funding", ...PAYING_STATES]));
+    if (stored === undefined) return undefined;
+    const key = [address, stored.events?.length, stored.head.time / BigInt(KEPT_SEC)].join();
+    return await kept.fetch(key, { context: stored });
+  };
+}
+
+async function outcomesOf(view: InView, contracts: Contracts, stored: Stored): Promise<EquityOutcomes> {
   const { head, lastEpoch, facility, unpaid, leases, events } = stored;
+  const { address } = facility;
   const none = { address, asOfAt: String(head.time), outcomes: [] };
   const isStarted = PAYING_STATES.includes(facility.state);
   if (events === undefined || facility.ownership === "loan" || facility.unwoundAt !== null) return none;
   if (!isStarted && (facility.listedLotIds.length === 0 || head.time >= BigInt(facility.firstPaymentAt))) return none;
 
-  const contracts = contractsAfter(head);
   const facts = { contracts, facility, unpaid, meters: pastMetersOf(view, lastEpoch), nowAt: head.time };
   const books = replayFor(facility)(events).facility;
   const { settings } = events[0]!.args as EventArgs<"facilities", "FacilityCreated">;

@@ -198,8 +198,9 @@ export const SeriesHourSchema = Type.Object(
 );
 
 /**
- * A settled day. `spotAssets` includes the fees of stops, and `refundAssets` proven time. The missing time is what the
- * meters show of the sold time; on an older market it is that of the whole lot in sold hours.
+ * A settled day. `refundAssets` includes proven time. The missing time is what the meters show of the sold time; on an
+ * older market it is that of the whole lot in sold hours. Fees of stops are remitted at once; only older markets include
+ * them in `spotAssets`.
  */
 export const SeriesDaySchema = Type.Object(
   {

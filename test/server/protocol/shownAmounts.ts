@@ -1,7 +1,8 @@
 import { expect } from "chai";
 import fc from "fast-check";
 
-import { amount, figureText } from "../../../server/actions/figures.ts";
+import { hourPrice } from "../../../server/actions/compute/plan.ts";
+import { amount, change, figureText } from "../../../server/actions/figures.ts";
 import { formatterOf } from "../../../server/actions/operator/amounts.ts";
 import { fieldLines } from "../../../server/cli/printer.ts";
 import { sum } from "../../../server/model/waterfall.ts";
@@ -20,6 +21,22 @@ describe("an amount that people read", () => {
   it("keeps the digits of a rate, and of what would look like nothing", () => {
     const texts = [85_000n, 2_437_500n, 102_437_500n, 7n, 0n].map((units) => decimalText(units, 6));
     expect(texts).to.deep.equal(["0.085", "2.4375", "102.43", "0.000007", "0.00"]);
+  });
+
+  it("is rounded up as a price, so that it can be typed back as a limit", () => {
+    const asset = { symbol: "tUSD", decimalCount: 6 };
+    const lines = fieldLines({ priceAssets: 2_004_517n, maxPriceAssets: 2_500_000n, floorAssets: 1_000_001n }, asset);
+    expect(lines).to.deep.equal(["price: 2.0046 tUSD", "max price: 2.5 tUSD", "floor: 1.0001 tUSD"]);
+    expect(figureText(hourPrice({ asset }, 2_004_517n))).to.equal("2.0046 tUSD");
+    expect(fieldLines({ priceAssets: 301n }, { symbol: "JPY", decimalCount: 0 })).to.deep.equal(["price: 301 JPY"]);
+  });
+
+  it("has all its digits in the preview of a change of less than a cent", () => {
+    const shown = (added: bigint) =>
+      Object.values(change(500_127_459n, added, { symbol: "", decimalCount: 6 })).map(figureText);
+    expect(shown(-1_000n)).to.deep.equal(["500.127459", "500.126459"]);
+    expect(shown(-CENT)).to.deep.equal(["500.12", "500.11"]);
+    expect(shown(0n)).to.deep.equal(["500.12", "500.12"]);
   });
 
   it("is rounded up as a part if its remainder is the largest", () => {

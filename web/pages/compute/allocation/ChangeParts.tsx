@@ -52,7 +52,7 @@ export function StopPart({ allocation: { allocationId, isWaived, nextAllocationI
       <Stack data-testid="stop">
         <Figures perRow={2}>
           <Figure label={words.stopRefund}>{cash(cost.refundAssets)}</Figure>
-          <Figure label={words.stopFee} note={isWaived ? words.waived : undefined}>
+          <Figure label={words.stopFee} note={isWaived && BigInt(cost.feeAssets) === 0n ? words.waived : undefined}>
             {cash(cost.feeAssets)}
           </Figure>
         </Figures>

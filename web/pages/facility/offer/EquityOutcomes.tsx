@@ -1,43 +1,39 @@
 import { Stack, Text } from "@mantine/core";
 import type { ReactNode } from "react";
 import { equityReturn } from "../../../../server/model/buying.ts";
-import { min, sum } from "../../../../server/model/waterfall.ts";
 import { BPS } from "../../../../server/protocol/units.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Answered, Loading } from "../../../components/States.tsx";
-import { percentText, priceText, timesText } from "../../../format.ts";
+import { amountText, percentText, priceText, timesText } from "../../../format.ts";
 import { useWords } from "../../../language.tsx";
 import type { Facts } from "../minute/explained.ts";
 import { offerWords } from "./offerWords.ts";
 import { useQuote } from "./useQuote.ts";
 
-/** What the equity returns in each scenario at the price that can be bought. `children` appear only with that. */
+/** What the equity returns in each scenario at the price that can be bought. `children` wait for that answer or its failure. */
 export function EquityOutcomes({ facts, children }: { facts: Facts; children?: ReactNode }) {
   const words = useWords(offerWords);
   const { facility, language } = facts;
   const equity = facility.classes.at(-1)!;
-  const { quote, isLoading } = useQuote(facts, equity);
+  const { quote, isLoading, isFailed } = useQuote(facts, equity);
   const answer = useAnswer("/v1/facilities/:address/outcomes", { params: { address: facility.address } });
   const shares = BigInt(facility.state === "Raising" ? equity.targetAssets : equity.totalShares);
-  const debtAssets = sum(
-    facility.classes
-      .slice(0, -1)
-      .map((one) => BigInt(facility.state === "Raising" ? one.targetAssets : one.owedAssets)),
-  );
-  if (isLoading) return <Loading lineCount={3} />;
+  const whole = (units: bigint | string) => amountText(units, facility.assetDecimalCount, language, 0);
+  if (isLoading || answer.isLoading) return <Loading lineCount={3} />;
   return (
-    <Answered of={answer}>
-      {({ outcomes, asOfAt }) => (
-        <Stack gap="xs" mb="xl">
-          {quote === undefined || outcomes.length === 0 ? (
+    <Stack gap="xs" mb="xl">
+      <Answered of={answer}>
+        {({ outcomes, asOfAt }) =>
+          quote === undefined || outcomes.length === 0 ? (
             <Text size="sm">
-              {words.equityLead} {words.noOutcomes}
+              {words.equityLead} {isFailed && words.noBook} {words.noOutcomes}
             </Text>
           ) : (
             <>
               <Text size="sm">
-                {words.equityLead} {words[`${quote.basis}Outcomes`](priceText(quote.cleanWad, language))}
+                {words.equityLead}{" "}
+                {words[`${quote.basis}Outcomes`](priceText(quote.cleanWad, language), whole(quote.shares))}
               </Text>
               <Figures perRow={4}>
                 {outcomes.map((outcome) => {
@@ -48,11 +44,7 @@ export function EquityOutcomes({ facts, children }: { facts: Facts; children?: R
                   const notes = [
                     words.scenarios[scenario],
                     multipleBps !== null && lossBps <= 0 && words.back(timesText(multipleBps, language)),
-                    seniorLossAssets !== "0" &&
-                      debtAssets > 0n &&
-                      words.seniorLoss(
-                        percentText(min(BPS, (BigInt(seniorLossAssets) * BPS) / debtAssets), language, 1),
-                      ),
+                    seniorLossAssets !== "0" && words.seniorLoss(`${whole(seniorLossAssets)} ${facility.assetSymbol}`),
                   ];
                   return (
                     <Figure
@@ -74,10 +66,10 @@ export function EquityOutcomes({ facts, children }: { facts: Facts; children?: R
                 {words.assumptions}
               </Text>
             </>
-          )}
-          {children}
-        </Stack>
-      )}
-    </Answered>
+          )
+        }
+      </Answered>
+      {children}
+    </Stack>
   );
 }

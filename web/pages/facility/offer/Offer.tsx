@@ -26,7 +26,7 @@ interface ClassProps {
   of: FacilityClass;
 }
 
-/** What an investor decides on, for each class that is offered. The facility's ratios and risk stand with the first. */
+/** What an investor decides on, for each class that is offered. The main risk is shown with the first. */
 export function Offer({ facts }: { facts: Facts }) {
   const { classKind } = useWords(dealWords);
   const { facility } = facts;
@@ -43,6 +43,7 @@ export function Offer({ facts }: { facts: Facts }) {
           <Senior facts={facts} of={of} isFirst={place === 0} />
         ) : (
           <EquityOutcomes facts={facts}>
+            {place === 0 && <Risk facts={facts} />}
             <TradeLinks facts={facts} of={of} />
           </EquityOutcomes>
         )}
@@ -54,7 +55,7 @@ function Senior({ facts, of, isFirst }: ClassProps & { isFirst: boolean }) {
   const words = useWords(offerWords);
   const { principal } = useWords(dealWords);
   const { facility, calendar, language } = facts;
-  const { quote, isLoading } = useQuote(facts, of);
+  const { quote, isLoading, isFailed } = useQuote(facts, of);
   const percent = (bps: number | null = null) => (bps === null ? "—" : percentText(bps, language));
   const maturityAt = maturityOf(calendar, of.classIndex);
   if (isLoading) return <Loading lineCount={3} />;
@@ -74,7 +75,7 @@ function Senior({ facts, of, isFirst }: ClassProps & { isFirst: boolean }) {
         >
           {percent(quote?.yieldBps)}
         </Figure>
-        <Figure label={words.price[quote?.basis ?? "ask"]} note={offered}>
+        <Figure label={words.price[quote?.basis ?? "ask"]} note={isFailed ? words.noBook : offered}>
           {percent(quote?.ofParBps)}
         </Figure>
         <Figure label={words.maturity} note={maturityAt === undefined ? words.noSchedule : principal[of.principalKind]}>
@@ -86,7 +87,7 @@ function Senior({ facts, of, isFirst }: ClassProps & { isFirst: boolean }) {
       <Group gap="4px 16px">
         <TradeLinks facts={facts} of={of} />
         <Text size="xs" c="dimmed">
-          {words.asScheduled}
+          {facility.state === "Enforcement" ? words.noYield : words.asScheduled}
         </Text>
       </Group>
     </Stack>
@@ -132,8 +133,9 @@ function Risk({ facts }: { facts: Facts }) {
   const leases = useWholeList("/v1/leases", "after", {
     query: { payee: facility.address, state: "Running", limit: 200 },
   });
-  if (leases.data === undefined) return leases.isLoading && <Loading lineCount={1} />;
-  const lesseeCount = new Set(leases.data.map(({ lessee }) => lessee)).size;
+  const lesseeCount = new Set(leases.data?.map(({ lessee }) => lessee)).size;
+  const risk = mainRiskOf(facts, lesseeCount);
+  if (leases.data === undefined && risk === "noLease") return leases.isLoading && <Loading lineCount={1} />;
   const percent = (bps: bigint | number) => percentText(bps, language, 0);
   const sentences = {
     ...words.risks,
@@ -144,7 +146,7 @@ function Risk({ facts }: { facts: Facts }) {
   const isInvested = value.computedAt !== null && owedAssets > 0n && facility.escrowAssets === "0";
   return (
     <Text size="sm">
-      <b>{words.risk}:</b> {sentences[mainRiskOf(facts, lesseeCount)]}{" "}
+      <b>{words.risk}:</b> {sentences[risk]}{" "}
       {isInvested && words.hardware(percent((BigInt(value.parts.hardwareAssets) * BPS) / owedAssets))}
     </Text>
   );

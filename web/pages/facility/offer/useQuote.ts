@@ -6,9 +6,13 @@ import { useWholeList } from "../../../api/api.tsx";
 export function useQuote(
   market: FacilityMarket,
   of: FacilityClass,
-): { quote: BuyingQuote | undefined; isLoading: boolean } {
-  const { data, isLoading } = useWholeList("/v1/orders", "before", {
+): { quote: BuyingQuote | undefined; isLoading: boolean; isFailed: boolean } {
+  const { data, isLoading, problem } = useWholeList("/v1/orders", "before", {
     query: { shareToken: of.token, side: "sell", limit: 200 },
   });
-  return { quote: data && buyingQuote(market, of, data), isLoading };
+  return {
+    quote: data && buyingQuote(market, of, data),
+    isLoading,
+    isFailed: data === undefined && problem !== undefined,
+  };
 }
