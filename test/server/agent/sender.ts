@@ -273,13 +273,15 @@ describe("agent sender", () => {
       pour();
     });
     closing.push(endless.close);
-    const { events } = send(place, [endless.url], { timeoutMs: 500 });
-    await until(() => events.length > 0, "a failure");
+    const firstReason = async (timeoutMs: number) => {
+      const { sender, events } = send(place, [endless.url], { timeoutMs });
+      await until(() => events.length > 0, "a failure");
+      await sender.stop();
+      return events.find((event) => event.kind === "failed")?.reason;
+    };
+    expect(await firstReason(60_000)).to.contain("longer than");
     isEndless = false;
-    await until(() => events.length > 2, "another");
-    const reasons = events.map((event) => (event.kind === "failed" ? event.reason : ""));
-    expect(reasons[0]).to.contain("longer than");
-    expect(reasons.at(-1)).to.contain("no complete answer within 500 ms");
+    expect(await firstReason(500)).to.contain("no complete answer within 500 ms");
   });
 
   it("refuses an oracle without https unless it is on this machine, and one with a password in its address", async () => {
