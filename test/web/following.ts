@@ -22,13 +22,16 @@ describe("portal: following a transaction that the wallet replaces", () => {
     await node.request({ method: "evm_setAutomine", params: [false] });
     const { hash: deployment } = coin.deploymentTransaction()!;
     let failure: "node" | "chain" | undefined;
+    let onAnswer: ((method: string) => void) | undefined;
     const wallet: Eip1193Provider = {
       async request({ method, params }) {
         // Some nodes never show a transaction, because it went to a private pool or was replaced first.
         if (failure === "node") throw new RpcError(-32603, "the node is away");
         if (failure === "chain" && method === "eth_chainId") return "0x1";
         const isShown = !isHidden || method !== "eth_getTransactionByHash" || (params as string[])[0] === deployment;
-        return isShown ? ((await node.request({ method, params })) as unknown) : null;
+        const answer = isShown ? ((await node.request({ method, params })) as unknown) : null;
+        onAnswer?.(method);
+        return answer;
       },
     };
     const provider = new BrowserProvider(wallet, undefined, { cacheTimeout: -1 });
@@ -59,7 +62,14 @@ describe("portal: following a transaction that the wallet replaces", () => {
           },
         ),
       fail: (what: typeof failure) => (failure = what),
-      seen: () => new Promise((resolve) => setTimeout(resolve, 20 * POLL_MS)),
+      /** Waits until the follower has looked for its transaction. */
+      seen: () =>
+        new Promise<void>((resolve) => {
+          onAnswer = (method) => {
+            if (method === "eth_getTransactionByHash") resolve();
+          };
+        }),
+      pause: () => new Promise((resolve) => setTimeout(resolve, 20 * POLL_MS)),
     };
   };
 
@@ -123,10 +133,10 @@ describe("portal: following a transaction that the wallet replaces", () => {
   it("waits while the wallet is on another chain, and tells the visitor when its node is away", async () => {
     const s = await stage();
     const outcome = s.follow(await s.send({ to: s.to, data: s.call }));
-    const isOver = () => Promise.race([outcome, s.seen().then(() => "waiting")]);
+    const isOver = () => Promise.race([outcome, s.pause().then(() => "waiting")]);
     s.fail("chain");
-    await s.seen();
-    await s.seen();
+    await s.pause();
+    await s.pause();
     expect(await isOver()).to.equal("waiting");
     s.fail("node");
     expect(await outcome).to.equal("Transaction_Unseen");
