@@ -19,7 +19,8 @@ const SCRIPT = join(import.meta.dirname, "../../scripts/chaos.ts");
 /** Runs the script, and expects that every rule held. */
 async function survived(epochCount: number, faults: string): Promise<ResultJson> {
   const args = ["--seed", "5", "--epochs", String(epochCount), "--nodes", "12", "--faults", faults, "--json"];
-  const { code, out, said } = await launch([process.execPath, SCRIPT, ...args]).ended;
+  // Eight processes can miss rounds of 400 ms on a slow machine, and this test is not about speed.
+  const { code, out, said } = await launch([process.execPath, SCRIPT, ...args, "--slow", "2"]).ended;
   expect(code, said + out).to.equal(0);
   const result = JSON.parse(out) as ResultJson;
   expect(result.checks.filter(({ violations }) => violations.length > 0)).to.deep.equal([]);
