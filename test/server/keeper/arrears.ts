@@ -125,14 +125,14 @@ describe("the keeper and unpaid rent", function () {
   it("finds nothing unpaid after a late payment that was mined some time after its plan", async () => {
     await owing(PLEDGED, { lateFeeBps: 10_000n });
     await s.reach(hour(24));
-    const context = {
+    const context: ActionContext = {
       contracts: s.as(s.bob),
       account: s.bob.address,
       deployment: s.deployment,
       provider: s.provider,
       asset: { symbol: "USD", decimalCount: 6 },
     };
-    const plan = await payInvoice.plan(context as unknown as ActionContext, { lease: 2n, month: 2n });
+    const plan = await payInvoice.plan(context, { lease: 2n, month: 2n });
     await s.reach(hour(24) + 3_000);
     for (const { to, data } of callsOf(plan)) await send(s.bob.connect(s.provider).sendTransaction({ to, data }));
     expect((await s.contracts.leases.lease(2)).status.owedAssets).to.equal(0n);
