@@ -7,6 +7,7 @@ import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Answered, Loading } from "../../../components/States.tsx";
 import { amountText, percentText, priceText, timesText } from "../../../format.ts";
 import { useWords } from "../../../language.tsx";
+import { useSentence } from "../../../signs.tsx";
 import type { Facts } from "../minute/explained.ts";
 import { offerWords } from "./offerWords.ts";
 import { useQuote } from "./useQuote.ts";
@@ -14,6 +15,7 @@ import { useQuote } from "./useQuote.ts";
 /** What the equity returns in each scenario at the price that can be bought. `children` wait for that answer or its failure. */
 export function EquityOutcomes({ facts, children }: { facts: Facts; children?: ReactNode }) {
   const words = useWords(offerWords);
+  const sentence = useSentence();
   const { facility, language } = facts;
   const equity = facility.classes.at(-1)!;
   const { quote, isLoading, isFailed } = useQuote(facts, equity);
@@ -50,7 +52,7 @@ export function EquityOutcomes({ facts, children }: { facts: Facts; children?: R
                     <Figure
                       key={scenario}
                       label={words.names[scenario]}
-                      note={notes.filter(Boolean).join(" ")}
+                      note={sentence(notes.filter(Boolean).join(" "))}
                       tone={lossBps > 0 ? "bad" : undefined}
                     >
                       {payments.length === 0
