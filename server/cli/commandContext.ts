@@ -49,7 +49,10 @@ export interface CommandContext {
 export interface SendingStyle {
   /** The verb reads from the chain what is still to do, so it goes on after it was interrupted. */
   readonly isRepeatable?: boolean | undefined;
-  /** The verb runs for hours beside other commands, so it does not lock the account. It must not pay anything but gas. */
+  /**
+   * The verb runs for hours beside other commands, so it does not lock the account. If it pays more than gas, it must
+   * read from the chain what it has paid already.
+   */
   readonly isService?: boolean;
 }
 
