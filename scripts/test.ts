@@ -10,7 +10,15 @@ import hre from "hardhat";
 import { startDatabaseServer } from "../test/worlds/database.ts";
 import { endedChildrenSec } from "./checks/processorTime.ts";
 import { runScript, runTests, sumLine, type Outcome, type RunOptions } from "./checks/runner.ts";
-import { ALONE_PATHS, DEEP_FILES, SHORT_PATHS, groupsOf, isWithin, longestFirst } from "./checks/schedule.ts";
+import {
+  ALONE_PATHS,
+  DEEP_FILES,
+  SHORT_PATHS,
+  groupsOf,
+  isWithin,
+  longestFirst,
+  runAtOnce,
+} from "./checks/schedule.ts";
 import { readTimes, slowestLines, writeTimes, type Time } from "./checks/times.ts";
 
 const ROOT = join(import.meta.dirname, "..");
@@ -120,11 +128,7 @@ async function runTestJobs(): Promise<void> {
 }
 
 async function runQueue(jobs: Job[], processCount: number, env: NodeJS.ProcessEnv): Promise<void> {
-  const queue = longestFirst(jobs, recorded);
-  const work = async () => {
-    for (let job = queue.shift(); job !== undefined; job = queue.shift()) await runJob(job, env);
-  };
-  await Promise.all(Array.from({ length: processCount }, work));
+  await runAtOnce(processCount, longestFirst(jobs, recorded), (job) => runJob(job, env));
 }
 
 async function runJob(job: Job, env: NodeJS.ProcessEnv): Promise<void> {

@@ -59,3 +59,12 @@ export function longestFirst<Job extends { readonly names: readonly string[] }>(
   const secOf = ({ names }: Job) => names.reduce((sum, name) => sum + (times[name]?.elapsedSec ?? UNKNOWN_SEC), 0);
   return jobs.toSorted((a, b) => secOf(b) - secOf(a));
 }
+
+/** Runs the jobs in their order, up to `count` at a time. */
+export async function runAtOnce<Job>(count: number, jobs: Job[], run: (job: Job) => Promise<void>): Promise<void> {
+  const queue = jobs.values();
+  const work = async () => {
+    for (const job of queue) await run(job);
+  };
+  await Promise.all(Array.from({ length: count }, work));
+}
