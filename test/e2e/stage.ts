@@ -15,7 +15,7 @@ import { readingDomain } from "../../server/protocol/telemetry/reading.ts";
 import { copyMonth, optionsIn } from "../worlds/month.ts";
 import { injectWallet, type InjectedWallet } from "./wallet.ts";
 
-// The running system with its demo, a month behind it, and a real browser in front. One for all stories.
+// The running system with its demo, a month behind it, and a real browser in front. One for each file.
 
 export const SEED = "1";
 export const CHROMIUM = process.env["CHROMIUM"] ?? "/usr/bin/chromium";
