@@ -4,9 +4,9 @@ import { minus } from "../../model/waterfall.ts";
 import { isOlder } from "../../older/marks.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
 import { ownershipOf } from "../../protocol/financing/ownershipOf.ts";
-import { answerOrRefusal } from "../../protocol/contracts.ts";
-import { demand, Refusal } from "../../protocol/refusal.ts";
-import { defineAction, stepOf, type ActionContext, chainTimeAt } from "../action.ts";
+import { demand } from "../../protocol/refusal.ts";
+import { defineAction, stepOf, type ActionContext } from "../action.ts";
+import { boundHoursWarnings } from "../compute/boundHours.ts";
 import { optional, switchField, textField, wholeField } from "../fields.ts";
 import { approvalSteps, walletEffect } from "../wallet.ts";
 import { coveringHolding, inCents, finalEffect, formatterOf, namedUnitOf, typedAssets } from "./amounts.ts";
@@ -161,23 +161,9 @@ export const purchaseLeasedLot = defineAction({
         ...(releaseAssets === null ? [] : [{ label: WORDS.release, after: inCents(releaseAssets, unit) }]),
         walletEffect(held, -priceAssets),
       ],
-      warnings: [WORDS.held, ...(await issuedWarnings(context, lotId))],
+      warnings: [WORDS.held, ...(await boundHoursWarnings(context, lotId))],
       preview: { leaseId, lotId, priceAssets, releaseAssets, purchased: false },
       outcome: () => ({ purchased: true }),
     };
   },
 });
-
-/** Hours that the present operator has issued bind the lot's buyer. */
-async function issuedWarnings(context: ActionContext, lotId: bigint) {
-  const { compute } = context.contracts;
-  if (compute === undefined) return [];
-  const answer = await answerOrRefusal(compute.requireUnissued(lotId, await chainTimeAt(context), MaxUint256));
-  if (!(answer instanceof Refusal)) return [];
-  return [
-    {
-      en: `The operator has offered GPU-hours of lot ${lotId}. Those that are sold bind you at their price, however low, for a notice of up to 30 days. Check them with: rackbond compute list`,
-      ja: `GPU事業者はロット ${lotId} のGPU時間を出品しています。販売済みの分は、価格が低くても最長30日の予告期間中は引き継がれます。rackbond compute list で確認してください。`,
-    },
-  ];
-}
