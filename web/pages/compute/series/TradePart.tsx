@@ -103,6 +103,7 @@ function OrderForm({ series }: { series: Series }) {
         <HourField label={words.expires} input={expiry} />
       </Fields>
       <KeyField input={key} />
+      {series.hosting?.bastion && <Text size="sm">{words.uncheckedOrder}</Text>}
       <Checkbox label={words.allOrNone} checked={isAllOrNone} onChange={() => setAllOrNone(!isAllOrNone)} />
       <Group>
         <ActionButton

@@ -23,6 +23,7 @@ export const seriesWords = inBoth({
     spot: "Now",
     order: "Standing order",
     bid: "Bid",
+    uncheckedOrder: "An order is filled even while the seller's login service is down.",
     orderLead:
       "The order buys from the next hour on, as soon as the price is within your limit. Its hours are used at once with your key.",
     expires: "Valid until",
@@ -91,6 +92,7 @@ export const seriesWords = inBoth({
     spot: "即時",
     order: "指値注文",
     bid: "入札",
+    uncheckedOrder: "売り手のログインサービスが停止中でも、注文は約定します。",
     orderLead:
       "価格が上限以下になり次第、次の正時からのGPU時間を購入します。購入したGPU時間は指定の鍵で直ちに使用されます。",
     expires: "有効期限",
