@@ -35,6 +35,8 @@ export interface TelemetryHead {
   readonly firstEpoch: bigint;
   /** Undefined until the first one is set, and after a rollback until the next one is set. */
   readonly config: OracleConfig | undefined;
+  /** The signers that were set last, also if a rollback has ended their configuration. */
+  readonly lastSigners: readonly string[];
   readonly prior: Filing;
   /** The newest report that was not rolled back; undefined before the first. */
   readonly newest: FiledReport | undefined;
@@ -102,6 +104,7 @@ export async function telemetryHead(db: Db): Promise<TelemetryHead> {
     firstEpoch,
     newest,
     config: config?.name === "ConfigSet" ? configOf(config.args) : undefined,
+    lastSigners: newestOf("ConfigSet")?.args.signers ?? [],
     prior: {
       reportHash: (filedHash ?? ZERO_BYTES32) as Hex,
       submittedAt: BigInt(filed?.args.submittedAt ?? 0),

@@ -251,7 +251,7 @@ export function startOracle(options: OracleOptions): Oracle {
   const step = async (): Promise<void> => {
     const head = await options.head();
     const { config } = head;
-    knownSigners = config?.signers ?? knownSigners; // after a rollback there are none, but peers still need files
+    knownSigners = head.lastSigners; // after a rollback nobody may sign, but peers still need files
     const selfIndex = config?.signers.findIndex((address) => getAddress(address) === getAddress(signer.address)) ?? -1;
     if (config === undefined || selfIndex === -1 || head.isHalted) {
       halt();

@@ -40,6 +40,23 @@ describe("oracle", function () {
   const noted = () => stage.until(oracles, async () => (await reportOf(stage.store.db, 0, E)) !== undefined);
   const outcomes = (ingested: Ingested[]) => ingested.map(({ outcome }) => outcome);
 
+  it("knows the last signers when it starts after a rollback, so that its peer port stays open to them", async () => {
+    await stage.close(oracles);
+    await stage.stopOracles();
+    const { db } = stage.store;
+    const { config } = await stage.head();
+    await db.query(
+      `insert into events (block, log_index, tx_hash, address, contract, name, args)
+       select block, 1000, tx_hash, address, contract, 'Resolved', $1 from events where name = 'Submitted'`,
+      [{ epoch: String(E), rolledBack: true }],
+    );
+    await stage.provider.send("evm_mine", []);
+    expect((await stage.head()).config).to.equal(undefined);
+    const [restarted] = (await stage.startOracles()) as [Oracle];
+    await restarted.step();
+    expect(restarted.signers()).to.deep.equal(config!.signers);
+  });
+
   describe("ingest", () => {
     it("accepts a node's reading, recognises a repeat, and stores its content", async () => {
       const [oracle] = oracles as [Oracle];
