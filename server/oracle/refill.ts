@@ -5,15 +5,12 @@ import { finished } from "node:stream/promises";
 import { checkMethodology } from "../audit/audit.ts";
 import { Failure } from "../base/failure.ts";
 import { workMsOf } from "../base/hourPace.ts";
-import { eventSql } from "../chain/eventFields.ts";
-import type { RegistryEvent } from "../chain/registryFacts.ts";
 import type { Hex } from "../protocol/bytes.ts";
-import { nodeKeyHash } from "../protocol/telemetry/identity.ts";
-import { identified, identityRootOf, parseIdentities } from "../protocol/telemetry/identityTree.ts";
 import type { FileKind } from "../protocol/telemetry/publication.ts";
 import { methodologyHashes } from "../store/archive/ledger.ts";
 import type { Db } from "../store/db.ts";
 import { filesIn, openFiles, removeFile } from "../store/files.ts";
+import { hasRoot, keyHashesOf, registryEvents } from "./auditFiles.ts";
 import type { Peer } from "./peers.ts";
 
 // Fetches lost files from the peers. An answer goes to a folder that is not served, and is checked there.
@@ -108,20 +105,13 @@ export function openRefill({ db, filesFolder, peers, signal }: RefillOptions) {
     let keyHashes: Map<bigint, Hex> | undefined;
     for (const [root, gpuCount] of await rootsOfAttestedLots(db))
       await restore("identities", root, async (lines) => {
-        const devices = identified(await parseIdentities(lines, gpuCount), (keyHashes ??= await keyHashesOf(db)));
-        return devices !== undefined && identityRootOf(devices) === root;
+        keyHashes ??= keyHashesOf(await registryEvents(db, "NodeRegistered"));
+        return await hasRoot(lines, root, keyHashes, gpuCount);
       });
     return count;
   };
 
   return { folder, fetch, publish, fetchAuditFiles, beginTurn: () => wastedMs.clear() };
-}
-
-async function registryEvents<Name extends RegistryEvent["name"]>(db: Db, ...names: Name[]) {
-  const { rows } = await db.query<Extract<RegistryEvent, { name: Name }>>(
-    `select name, args from events e where ${eventSql("registry", names, "e").is} order by block, log_index`,
-  );
-  return rows;
 }
 
 /** Every identity root that a lot has had since it was first attested, with the lot's size. */
@@ -137,9 +127,4 @@ async function rootsOfAttestedLots(db: Db): Promise<Map<Hex, number>> {
     if (lot.isAttested) roots.set(lot.root as Hex, Math.max(lot.gpuCount, roots.get(lot.root as Hex) ?? 0));
   }
   return roots;
-}
-
-async function keyHashesOf(db: Db): Promise<Map<bigint, Hex>> {
-  const nodes = await registryEvents(db, "NodeRegistered");
-  return new Map(nodes.map(({ args }) => [BigInt(args.nodeId), nodeKeyHash(args.publicX as Hex, args.publicY as Hex)]));
 }

@@ -1,14 +1,19 @@
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 
 import { Command, Option } from "commander";
 
+import type { ContractEvent } from "../../audit/registryHistory.ts";
 import { loadConfig } from "../../base/config.ts";
 import { Failure } from "../../base/failure.ts";
 import { chainReader } from "../../chain/chainReader.ts";
 import { connectFirst } from "../../chain/provider.ts";
+import { FACT_NAMES, type RegistryEvent } from "../../chain/registryFacts.ts";
+import { faultText, neededFiles } from "../../oracle/auditFiles.ts";
 import { archiveOf } from "../../oracle/retention.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import { counted } from "../../protocol/plural.ts";
+import { FILE_KINDS } from "../../protocol/telemetry/publication.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { reportFrom, type Report } from "../../protocol/telemetry/report.ts";
 import { storesOf, type ArchivePlace } from "../../store/archive/archive.ts";
@@ -34,7 +39,9 @@ export function archiveCommand(): Command {
   const needed = (flags: string, text: string, env: string) => new Option(flags, text).env(env).makeOptionMandatory();
   command
     .command("check")
-    .description("compare an archive with the Final reports on the chain, and name each missing or damaged hour")
+    .description(
+      "compare an archive with the Final reports on the chain, and name each missing or damaged hour or file",
+    )
     .addOption(needed("--deployment <file>", "deployment file", "RACKBOND_DEPLOYMENT"))
     .addOption(needed("--rpc <url>", "JSON-RPC address of a node of the chain that you trust", "RACKBOND_RPC_URL"))
     .option("--files <folder>", "folder of published files that contains `archive`; default: the oracle's settings")
@@ -50,7 +57,7 @@ async function check(flags: Flags): Promise<void> {
   const deployment = deploymentIn(flags.deployment);
   const [fromEpoch, toEpoch] = [epochIn(flags.from ?? "0"), flags.to === undefined ? Infinity : epochIn(flags.to)];
   const [place, say] = [placeOf(flags.files), progress("archive")];
-  const all = await finalReports(deployment, flags.rpc.split(",")[0]!, say);
+  const { reports: all, registry } = await readChain(deployment, flags.rpc.split(",")[0]!, say);
   const reports = all.filter(({ epoch }) => epoch >= fromEpoch && epoch <= toEpoch);
   if (reports.length === 0 && all.length > 0)
     throw new Failure(
@@ -75,18 +82,33 @@ async function check(flags: Flags): Promise<void> {
     else if (!isArchived) unarchived.push(report);
   }
 
+  // An auditor may have only the bucket, or a copy of it. An oracle and a backup always have these folders.
+  const hasFiles = FILE_KINDS.some((kind) => existsSync(join(place.filesFolder, kind)));
+  const needed = neededFiles(registry);
+  for (const report of reports) needed.add(report);
+  const faults = hasFiles ? await needed.faultsIn(files, flags.quick) : [];
+
   const archivedCount = reports.length - missing.length - damaged.length - unarchived.length;
   const epochsOf = (some: readonly Report[]) => some.map(({ epoch }) => String(epoch));
   const counts = { hourCount: reports.length, archivedCount };
-  const result = { ...counts, unarchived: epochsOf(unarchived), missing: epochsOf(missing), damaged };
-  const isComplete = missing.length + damaged.length === 0;
+  const result = {
+    ...counts,
+    unarchived: epochsOf(unarchived),
+    missing: epochsOf(missing),
+    damaged,
+    faultyFiles: hasFiles ? faults : null,
+  };
+  const isComplete = missing.length + damaged.length + faults.length === 0;
   const lines = [
     reports.length === 0 ? "No report is Final yet." : `The chain has Final reports of ${hoursText(reports)}`,
     `In ${storesOf(place)[0].name}, ${flags.quick === true ? "not read" : "with both roots right"}: ${counted(archivedCount, "hour")}`,
     unarchived.length > 0 && `Only among the published files, ${hoursText(unarchived)}`,
     missing.length > 0 && `Missing, ${hoursText(missing)}`,
     ...damaged.map(({ epoch, reason }) => `Damaged, epoch ${epoch}: ${reason}`),
-    isComplete ? "No hour is missing." : "docs/guide/running/archive.md says how to get these hours back.",
+    ...faults.map(faultText),
+    !hasFiles &&
+      `Device lists and methodologies were not checked, because ${place.filesFolder} has no published files.`,
+    isComplete ? "No hour is missing." : "docs/guide/running/archive.md says how to get these back.",
   ];
   process.stdout.write(`${flags.json === true ? JSON.stringify(result) : lines.filter(Boolean).join("\n")}\n`);
   if (!isComplete) process.exitCode = 1;
@@ -102,20 +124,29 @@ function placeOf(filesFolder: string | undefined): ArchivePlace {
   );
 }
 
-/** The reports that no rollback removed and whose challenge window is over. */
-async function finalReports(deployment: Deployment, rpcUrl: string, say: (text: string) => void): Promise<Report[]> {
+/** The reports that no rollback removed and whose challenge window is over, and the registry's events. */
+async function readChain(deployment: Deployment, rpcUrl: string, say: (text: string) => void) {
   const provider = await connectFirst(rpcUrl, deployment);
   const nowAt = (await provider.getBlock("latest").finally(() => provider.destroy()))!.timestamp;
-  const chain = chainReader({ rpcUrl, deployment, contracts: ["telemetry"] });
+  const chain = chainReader({ rpcUrl, deployment });
   const events = await chain.events((block, head) => say(`reading events: block ${block} of ${head}`));
   let challengeSec = 0n;
   let reports: Report[] = [];
-  for (const { name, args, blockAt } of events) {
+  for (const { name, args, blockAt } of events.filter(({ contract }) => contract === "telemetry")) {
     if (name === "Opened") challengeSec = args["challengeSec"] as bigint;
     else if (name === "Submitted" && blockAt + challengeSec <= nowAt)
       reports.push(reportFrom(args["report"] as Parameters<typeof reportFrom>[0]));
     else if (name === "Resolved" && args["rolledBack"] === true)
       reports = reports.filter(({ epoch }) => epoch < (args["epoch"] as bigint));
   }
-  return reports;
+  const facts = events.filter(
+    ({ contract, name }) => contract === "registry" && FACT_NAMES.some((one) => one === name),
+  );
+  return { reports, registry: facts.map(asStored) };
+}
+
+/** An event as an oracle's database has it, with numbers as texts. */
+function asStored({ name, args, blockAt }: ContractEvent): RegistryEvent {
+  const json = JSON.stringify(args, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
+  return { time: blockAt, name, args: JSON.parse(json) as unknown } as RegistryEvent;
 }

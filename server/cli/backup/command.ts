@@ -6,7 +6,9 @@ import { Command } from "commander";
 import { loadConfig, type Config } from "../../base/config.ts";
 import { replaceFileSync } from "../../base/disk.ts";
 import { Failure, codeOf, messageOf } from "../../base/failure.ts";
+import { FACT_NAMES } from "../../chain/registryFacts.ts";
 import { filedPages, telemetryHead } from "../../chain/telemetryHead.ts";
+import { faultText, neededFiles, registryEvents } from "../../oracle/auditFiles.ts";
 import { claimStore } from "../../oracle/oracleHost.ts";
 import { archiveOf } from "../../oracle/retention.ts";
 import type { Report } from "../../protocol/telemetry/report.ts";
@@ -15,6 +17,7 @@ import { hoursText, lackedHours } from "../../store/archive/checking.ts";
 import { copyArchive } from "../../store/archive/copying.ts";
 import { forgetHours } from "../../store/archive/ledger.ts";
 import { copyFiles, hasBackup, restoreRows, saveRows } from "../../store/backup.ts";
+import { filesIn } from "../../store/files.ts";
 import { markOf } from "../../store/queries.ts";
 import { openStore, type Store } from "../../store/store.ts";
 import { printResult } from "../commandContext.ts";
@@ -40,7 +43,7 @@ export function backupCommand(): Command {
   command
     .command("save <folder>")
     .description("write a backup, or bring the one in this folder up to date; fails if it lacks a reported hour")
-    .option("--allow-missing", "only warn of missing hours, as for an API that has no published files")
+    .option("--allow-missing", "only warn of missing hours and files, as for an API that has no published files")
     .action(save);
   command
     .command("restore <folder>")
@@ -54,7 +57,7 @@ async function save(folder: string, { json = false, allowMissing = false }: Flag
   const config = loadConfig(process.env);
   const { id } = deploymentOf(config);
   const isUpdate = await hasBackup(folder, id);
-  const [rowCount, hours] = await withStore(config, async (store) => {
+  const [rowCount, { hours, needed }] = await withStore(config, async (store) => {
     if ((await markOf(store.db, "deployment")) !== id)
       throw new Failure(
         "Backup_NoData",
@@ -67,19 +70,28 @@ async function save(folder: string, { json = false, allowMissing = false }: Flag
   const copying = copyAll(placeOf(config), backup, false);
   const [copied] = await Promise.allSettled([copying]);
   const lacked = await lackedHours(backup, hours);
-  if (lacked.length > 0) {
-    const failure = new Failure(
-      "Backup_Incomplete",
-      `the backup lacks the readings of ${hoursText(lacked)}; set RACKBOND_FILES and RACKBOND_ARCHIVE as the oracle has them, or save again once it has fetched these hours from its peers`,
-    );
-    if (copied.status === "fulfilled" && !allowMissing) throw failure;
+  const faults = (await needed.faultsIn(filesIn(backup.filesFolder))).map(faultText).join("\n");
+  const failures = [
+    faults !== "" &&
+      new Failure(
+        "Backup_Incomplete",
+        `an audit needs these files; delete damaged ones from the backup, and save again once the oracle has intact copies:\n${faults}`,
+      ),
+    lacked.length > 0 &&
+      new Failure(
+        "Backup_Incomplete",
+        `the backup lacks the readings of ${hoursText(lacked)}; set RACKBOND_FILES and RACKBOND_ARCHIVE as the oracle has them, or save again once it has fetched these hours from its peers`,
+      ),
+  ].filter((one) => one !== false);
+  for (const failure of failures) {
+    if (failure === failures.at(-1) && copied.status === "fulfilled" && !allowMissing) throw failure;
     process.stderr.write(`rackbond: ${messageOf(failure)}\n`);
   }
   printResult({ folder, isUpdate, rowCount, fileCount: await copying, hourCount: hours.length - lacked.length }, json);
 }
 
-/** The hours that a backup must have, by the reports that the database has read from the chain. */
-async function reportedHours({ db }: Store, allowMissing: boolean): Promise<Pick<Report, "epoch" | "dataHash">[]> {
+/** The hours and files that a backup must have, by the reports that the database has read from the chain. */
+async function reportedHours({ db }: Store, allowMissing: boolean) {
   const head = await telemetryHead(db).catch((error: unknown) => {
     if (codeOf(error) !== "Head_Empty") throw error;
     if (!allowMissing)
@@ -88,12 +100,16 @@ async function reportedHours({ db }: Store, allowMissing: boolean): Promise<Pick
         "the database has not read the chain yet, so the backup cannot be checked; start the service first, or give --allow-missing",
       );
   });
-  if (head === undefined) return [];
-  const hours = [];
+  const hours: Pick<Report, "epoch" | "dataHash">[] = [];
+  const needed = neededFiles(await registryEvents(db, ...FACT_NAMES));
+  if (head === undefined) return { hours, needed };
   for await (const { filed } of filedPages(db, head.firstEpoch, head.lastEpoch))
     for (const { report, submittedAt } of filed)
-      if (submittedAt + FETCHING_SEC <= head.block.time) hours.push({ epoch: report.epoch, dataHash: report.dataHash });
-  return hours;
+      if (submittedAt + FETCHING_SEC <= head.block.time) {
+        hours.push({ epoch: report.epoch, dataHash: report.dataHash });
+        needed.add(report);
+      }
+  return { hours, needed };
 }
 
 async function restore(folder: string, { json = false }: Flags): Promise<void> {
