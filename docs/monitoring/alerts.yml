@@ -37,6 +37,11 @@ groups:
         expr: rackbond_archive_repaired_epochs > 0
         labels: { severity: warning }
         annotations: { summary: "{{ $labels.instance }} has repaired lost hours. Find out why its storage lost them." }
+      - alert: RackbondArchiveUnfit
+        expr: rackbond_archive_unfit_epochs > 0
+        labels: { severity: warning }
+        annotations:
+          { summary: "{{ $labels.instance }} could not archive a Final hour, whose report may be false. Read its log." }
       - alert: RackbondArchiveUnchecked
         expr: time() - (rackbond_archive_checked_time_seconds != 0) > 6 * 3600
         labels: { severity: warning }

@@ -13,6 +13,7 @@ const ARCHIVE_GAUGES = [
   ["rackbond_archive_missing_epochs", "missingCount", "reported epochs whose readings this oracle lacks"],
   ["rackbond_archive_damaged_epochs", "damagedCount", "reported epochs whose copy was found damaged"],
   ["rackbond_archive_repaired_epochs", "repairedCount", "missing or damaged epochs that were repaired within a day"],
+  ["rackbond_archive_unfit_epochs", "unfitCount", "Final epochs whose intact set could not be archived, within a day"],
   ["rackbond_archive_checked_time_seconds", "checkedAt", "time of the archive's last check; 0 if none is made here"],
   ["rackbond_archive_shared", "isShared", "1 if another oracle writes to the same archive, otherwise 0"],
 ] as const;

@@ -17,6 +17,7 @@ export async function archiveNotices(oracle: URL, nowAt = Date.now() / 1000): Pr
 
   const lostCount = figure("missing_epochs") + figure("damaged_epochs");
   const repairedCount = figure("repaired_epochs");
+  const unfitCount = figure("unfit_epochs");
   const notice = (kind: string, severity: Notice["severity"], text: string): Notice => ({
     id: `archive/${oracle.href}/${kind}`,
     subject: "Archive",
@@ -36,6 +37,12 @@ export async function archiveNotices(oracle: URL, nowAt = Date.now() / 1000): Pr
         "repaired",
         "warning",
         `has repaired ${counted(repairedCount, "lost hour")} within the last day. Find out why its storage lost data.`,
+      ),
+    unfitCount > 0 &&
+      notice(
+        "unfit",
+        "warning",
+        `could not archive ${counted(unfitCount, "Final hour")}. A report may be false. Read its log.`,
       ),
     nowAt - checkedAt > UNCHECKED_SEC &&
       notice("unchecked", "warning", `has not checked its archive since ${utcText(String(checkedAt))}. Read its log.`),

@@ -30,6 +30,8 @@ export interface ArchiveStatus {
   readonly damagedCount: number;
   /** The hours that were repaired within the last day. */
   readonly repairedCount: number;
+  /** The hours that were found unfit within the last day. They may stay so for good, and an alert must be able to end. */
+  readonly unfitCount: number;
   /** When a turn last ended without an error; before that, when the first one began. */
   readonly checkedAt: number;
   /** Whether another oracle writes to the same place. */
@@ -125,6 +127,7 @@ export async function saveStatus(db: Db, nowAt: bigint, facts: Partial<ArchiveSt
     `select coalesce(min(epoch) filter (where state = 'waiting') - 1, max(epoch))::text "archivedEpoch",
        count(*) filter (where state = 'missing')::int4 "missingCount",
        count(*) filter (where state = 'damaged')::int4 "damagedCount",
+       count(*) filter (where state = 'unfit' and checked_at > $1)::int4 "unfitCount",
        count(*) filter (where repaired_at > $1)::int4 "repairedCount" from archived_hours`,
     [nowAt - DAY_SEC],
   );

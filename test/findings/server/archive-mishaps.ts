@@ -98,11 +98,12 @@ describe("an archive after an ordinary mishap", function () {
     expect(await all(own.files.open("readings", spoilt.report.dataHash))).to.deep.equal(spoilt.lines);
   });
 
-  it("keeps the set of a false report as a file, without an alert that could never end", async () => {
+  it("keeps the set of a false report as a file, with a warning that ends after a day", async () => {
     const hour = await file(0n);
     await storeReport(own.store.db, { ...hour.report, readingsRoot: hour.report.dataHash });
     await file(KEPT);
-    for (const finalHour of [0n, KEPT, 2n * KEPT]) expect(await turn(finalHour)).to.include(WELL);
+    for (const finalHour of [0n, 23n, KEPT, 2n * KEPT])
+      expect(await turn(finalHour)).to.include({ ...WELL, unfitCount: finalHour < 24n ? 1 : 0 });
     expect(await whereIs(hour)).to.equal("file");
   });
 

@@ -8,6 +8,8 @@ import { startMetrics } from "../../../server/agent/metrics.ts";
 import { buildApp } from "../../../server/api/app.ts";
 import type { Alert } from "../../../server/schemas/registry.ts";
 import { emptyMeter, packMeter } from "../../../server/protocol/telemetry/meter.ts";
+import { archiveNotices } from "../../../server/notify/oracles.ts";
+import type { ArchiveStatus } from "../../../server/store/archive/ledger.ts";
 import { needs } from "../../needs.ts";
 import { sampleSources } from "../api/sample.ts";
 import { testConfig } from "../testConfig.ts";
@@ -29,6 +31,7 @@ const CASES = {
   RackbondArchiveIncomplete: ["rackbond_archive_missing_epochs", "0x175 1x5", "1x180"],
   RackbondArchiveRepaired: ["rackbond_archive_repaired_epochs", "0x180", "2x180"],
   RackbondArchiveUnchecked: ["rackbond_archive_checked_time_seconds", "0+60x180", "-20000x180"],
+  RackbondArchiveUnfit: ["rackbond_archive_unfit_epochs", "0x180", "1x180"],
   RackbondArchiveShared: ["rackbond_archive_shared", "0x180", "1x180"],
   RackbondBondShort: ['rackbond_alerts{kind="BondShort"}', "0x180", "1x180"],
   RackbondEvidenceExpiring: ['rackbond_alerts{kind="EvidenceExpiring"}', "0x180", "1x180"],
@@ -80,6 +83,18 @@ describe("monitoring", () => {
       'rackbond_alerts{kind="Frozen"} 0',
     ]);
     expect(texts.fleet).to.not.include('lot="99"');
+  });
+
+  it("turns an hour that could not be archived into a gauge and a notice", async () => {
+    const standing = {
+      ...(await sampleSources().standing()),
+      archive: { checkedAt: 1, unfitCount: 2 } as ArchiveStatus,
+    };
+    const sources = sampleSources({ standing: () => Promise.resolve(standing) });
+    const app = await buildApp({ config: testConfig(), sources });
+    const url = new URL(await app.listen({ host: "127.0.0.1", port: 0 }));
+    const notices = await archiveNotices(url, 1).finally(() => app.close());
+    expect(notices.map(({ text }) => text).join()).to.contain("could not archive 2 Final hours");
   });
 
   it("names only metrics that exist, in rules and dashboards", async () => {
