@@ -119,7 +119,8 @@ export async function judge(aftermath: Aftermath): Promise<Judgement> {
   const endings = oracles.endings();
   const liarCount = conflicts.filter(({ signerIndex }) => liars.has(signerIndex)).length;
   const notes = [
-    `oracles ended unexpectedly ${endings.length} times${endings.length > 0 ? `: ${[...new Set(endings)].join("; ")}` : ""}`,
+    `oracles ended unexpectedly ${endings.length} times`,
+    ...new Set(endings),
     `${liarCount} pairs of contradicting signatures by lying oracles`,
   ];
   return { checks, epochCount: filed.length, readingCount: account.readingCount, notes };

@@ -47,6 +47,7 @@ export interface OraclesOptions {
 const PROJECT = join(import.meta.dirname, "../..");
 const RACKBOND = "server/cli/rackbond.ts";
 const AGAIN_MS = 500;
+const SHOWN_LINES = 20;
 
 interface Seat {
   readonly env: Record<string, string>;
@@ -114,8 +115,10 @@ export async function seatOracles({ ground, settings, tap, chooseByte, older }: 
     running.child.once("exit", (code, signal) => {
       seat.running = undefined;
       if (!seat.isWanted || isClosed) return;
+      const lastLines = running.transcript().trimEnd().split("\n").slice(-SHOWN_LINES);
+      const ending = `oracle ${index} ended unexpectedly (${signal ?? `exit code ${code}`}); its last lines:`;
+      endings.push([ending, ...lastLines.map((line) => line.slice(0, 400))].join("\n         "));
       // Starts it again, as a service manager would.
-      endings.push(`oracle ${index} ended unexpectedly (${signal ?? code})`);
       setTimeout(() => {
         if (seat.isWanted && seat.running === undefined && !isClosed) run(index);
       }, AGAIN_MS);

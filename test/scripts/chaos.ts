@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { createServer, connect } from "node:net";
 import { once } from "node:events";
 
@@ -5,10 +8,13 @@ import { expect } from "chai";
 
 import { keepAccount, type PublishedEpoch } from "../../scripts/chaos/account.ts";
 import { simulateFleet } from "../../scripts/chaos/fleet.ts";
+import type { Ground } from "../../scripts/chaos/ground.ts";
+import { seatOracles } from "../../scripts/chaos/oracles.ts";
 import { FAULT_KINDS, FAULTS, planFaults } from "../../scripts/chaos/plan.ts";
 import { writeEpoch, type Made } from "../../scripts/chaos/readings.ts";
 import { openWire, type WireMode } from "../../scripts/chaos/wire.ts";
 import { SITE_FACTORS } from "../../world/catalogue.ts";
+import { until } from "../../world/until.ts";
 import { aggregate, initialState } from "../../server/protocol/telemetry/aggregate.ts";
 import type { Hex } from "../../server/protocol/bytes.ts";
 import { unpackMeter } from "../../server/protocol/telemetry/meter.ts";
@@ -18,6 +24,22 @@ const { itPerGpuEnergyE4: overheadE4, ...OTHERS } = SITE_FACTORS;
 const factors = { overheadE4, ...OTHERS };
 
 describe("chaos run", () => {
+  it("notes the exit code and the last lines of an oracle that ends by itself", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "rackbond-ending-"));
+    const script = join(folder, "ends.js");
+    writeFileSync(script, 'console.error("the cause"); process.exitCode = 3;');
+    const unused = { chain: { url: "http://127.0.0.1:0" }, postgres: { urlOf: () => "" } };
+    const ground = { folder, reportKeys: [{}], gasKeys: [{}], ...unused } as unknown as Ground;
+    const oracles = await seatOracles({ ground, settings: {}, tap: () => () => undefined, chooseByte: () => 0 });
+    try {
+      oracles.start(0, { script });
+      expect(await until(() => oracles.endings()[0], "the ending")).to.match(/exit code 3.*the cause/s);
+    } finally {
+      await oracles.close();
+      rmSync(folder, { recursive: true });
+    }
+  });
+
   describe("plan of faults", () => {
     const plan = (seed: string) => planFaults({ seed, kinds: FAULT_KINDS, epochCount: 24, beatsPerEpoch: 30 });
 
