@@ -65,8 +65,7 @@ export async function rent(context: VerbContext, request: Request, options: KeyO
     for (const series of new Set(offers)) {
       const note = (text: string) => process.stderr.write(`Note on series ${seriesName(series.seriesId)}: ${text}.\n`);
       if (isSimulated(context.deployment, series)) note(SIMULATED);
-      else if (!(await checkSeller(scratch, series)))
-        note("its provider is too old to tell whether it is running, or was never started");
+      else if (!(await checkSeller(scratch, series))) note("its provider is too old to tell whether it is running");
     }
     const plan = withMachines(await rentPlan(context, purchases, identity.accessKey), offers);
     await tryPlan(context, plan);
