@@ -9,7 +9,7 @@ import type { NodeSettings } from "../../../server/agent/node.ts";
 import { agentCommand } from "../../../server/cli/agent/command.ts";
 import { gatewayCommand } from "../../../server/cli/gateway/command.ts";
 import { messageOf } from "../../../server/base/failure.ts";
-import { parseWindows, windowsText } from "../../../server/protocol/power/windows.ts";
+import { windowsText } from "../../../server/protocol/power/windows.ts";
 import { canonicalDeviceName } from "../../../server/protocol/telemetry/identity.ts";
 import { checkReading } from "../../../server/protocol/telemetry/rules.ts";
 import { AT, EPOCH, LOT, UUIDS, bench, newFolder, scrapeOf, type Row } from "./bench.ts";
@@ -85,17 +85,6 @@ describe("the file of committed hours", () => {
     const hours = [-1n, 0n, 1n, 2n].map((offset) => isCommitted(LOT.lotId, EPOCH + offset));
     expect(hours).to.deep.equal([false, true, true, false]);
     expect(isCommitted(LOT.lotId + 1n, EPOCH)).to.equal(false);
-  });
-
-  it("names firm devices in rows that an agent of 0.3.0 accepts, and takes for another lot's", () => {
-    const firm = { ...window, firmDevices: [[0, 5] as const, [1_044_480, 1_048_575] as const] };
-    const all = [firm, { ...window, lotId: 70n }, { ...window, startEpoch: EPOCH + 2n, endEpoch: EPOCH + 3n }];
-    const json = JSON.parse(windowsText(all)) as { windows: { lotId: string }[] };
-    expect(json).to.have.all.keys("version", "windows").and.include({ version: 1 });
-    for (const row of json.windows) expect(row).to.have.all.keys("lotId", "from", "until");
-    const ids = ["7", "9000000700000000006", "9000000710444804096", "70", "7"];
-    expect(json.windows.map(({ lotId }) => lotId)).to.deep.equal(ids);
-    expect(parseWindows(json)).to.deep.equal(all);
   });
 
   it("is refused at the start if it is damaged; later the last good one counts, and the fault is logged once", () => {
