@@ -1,8 +1,9 @@
-import { DAY_SEC } from "../protocol/units.ts";
+import { DAY_SEC, YEAR_SEC } from "../protocol/units.ts";
 import { EQUITY_SCENARIOS, type EquityOutcome } from "../schemas/outcomes.ts";
 import { leave, payLast, releaseLot } from "./enforcement.ts";
 import * as model from "./facility.ts";
-import type { Rent } from "./financing/rents.ts";
+import type { Letting, Rent } from "./financing/rents.ts";
+import { periodStartAt, rentAt } from "./lease.ts";
 import { distribute } from "./payment.ts";
 import { BID_SHARE, OPERATOR } from "./risk/sales.ts";
 import { declareInterestDefault, declareMaturityDefault } from "./triggers.ts";
@@ -17,24 +18,28 @@ export interface LotAhead {
   readonly rents: readonly Rent[];
   /** The end of its lease; now if it has none. */
   readonly leasedUntilAt: bigint;
-  /** The price of the lessee's purchase option; 0 if there is none. */
+  /** What the lessee's purchase option brings beyond the rents; 0 if there is none. */
   readonly optionAssets: bigint;
+  readonly commissionedAt: bigint;
   /** Its book value at a time, in base units. */
   readonly bookAt: (timeAt: bigint) => number;
 }
 
+type StressedLot = LotAhead & { readonly bidAt: (timeAt: bigint) => number };
 type Scenario = EquityOutcome["scenario"];
 
-/** Which lessees stop paying now, and the part of their book value that the lots sell for. */
+/** Which lessees stop paying now, and the market price of the lots as a part of their book value. */
 const PREMISES: Record<Scenario, { stopping: "none" | "largest" | "all"; resale: number }> = {
   Strong: { stopping: "none", resale: 1 },
-  Base: { stopping: "none", resale: BID_SHARE },
-  Default: { stopping: "largest", resale: BID_SHARE },
-  Downturn: { stopping: "all", resale: BID_SHARE / 2 },
+  Base: { stopping: "none", resale: 1 },
+  Default: { stopping: "largest", resale: 1 },
+  Downturn: { stopping: "all", resale: 0.5 },
 };
 
 /** The time from a lessee's or the facility's default to a sale. */
 const SALE_SEC = 90n * DAY_SEC;
+/** Outside enforcement, the price falls to the bid within this many auctions. */
+const AUCTION_COUNT = 4n;
 /** More than the longest table of dates, and the longest lease after it. */
 const MAX_DATE_COUNT = 900;
 
@@ -53,6 +58,7 @@ export function equityOutcomes(
     const stressed = lots.map((lot) => ({
       ...lot,
       bookAt: (timeAt: bigint) => lot.bookAt(timeAt) * resale,
+      bidAt: (timeAt: bigint) => (scenario === "Strong" ? lot.bookAt(timeAt) : bidOf(lot, timeAt) * resale),
       ...((stopping === "all" || (stopping === "largest" && lot.lessee === largest)) && {
         rents: [],
         optionAssets: 0n,
@@ -63,14 +69,29 @@ export function equityOutcomes(
   });
 }
 
+/** As in the credit report, buyers bid on the book value at the end of the year of age in which they buy. */
+function bidOf({ commissionedAt, bookAt }: LotAhead, soldAt: bigint): number {
+  const yearCount = (soldAt - commissionedAt) / YEAR_SEC + 1n;
+  return bookAt(commissionedAt + yearCount * YEAR_SEC) * BID_SHARE;
+}
+
+/** The price of a purchase option, less the last rent if the lessee can still save that by buying a month early. */
+export function netOptionAssets(lease: Letting, nowAt: bigint): bigint {
+  const { purchaseAssets, minPeriodCount } = lease.terms.exit;
+  const last = lease.periodCount - 1;
+  const savesRent = lease.isFixed && minPeriodCount <= last && nowAt <= periodStartAt(lease, last);
+  return purchaseAssets > 0n && savesRent ? max(1n, purchaseAssets - rentAt(lease, last)) : purchaseAssets;
+}
+
 export function paidToEquity(facility: model.Facility): bigint {
   const { interestPaidAssets, principalPaidAssets } = model.residualOf(facility);
   return interestPaidAssets + principalPaidAssets;
 }
 
-function runOff(facility: model.Facility, lots: readonly LotAhead[], nowAt: bigint, earlierAssets: bigint) {
+function runOff(facility: model.Facility, lots: readonly StressedLot[], nowAt: bigint, earlierAssets: bigint) {
   const payments: EquityOutcome["payments"] = [];
   let coming = lots.flatMap(({ lotId, rents }) => rents.map((rent) => ({ ...rent, lotId })));
+  const salesAt = new Map<string, bigint>();
   let paidAssets = earlierAssets;
   let forcedAt = facility.state === "Enforcement" ? nowAt + SALE_SEC : undefined;
   for (let count = 1, isOver = false; !isOver; count++) {
@@ -81,10 +102,12 @@ function runOff(facility: model.Facility, lots: readonly LotAhead[], nowAt: bigi
     coming = coming.filter(({ belongsAt }) => model.dayOf(belongsAt) > lastDay);
     for (const lot of lots.filter(({ lotId }) => facility.lots.has(lotId))) {
       const isFree = lot.leasedUntilAt <= dueAt;
-      const bidAssets = BigInt(Math.floor(lot.bookAt(runAt)));
-      const isBought = isFree && lot.optionAssets > 0n && lot.optionAssets <= bidAssets;
-      const isForSale = (isFree && model.areSeniorsWhole(facility)) || (forcedAt !== undefined && forcedAt <= dueAt);
-      if (!isBought && !isForSale) continue;
+      const isBought = isFree && lot.optionAssets > 0n && lot.optionAssets <= lot.bookAt(lot.leasedUntilAt);
+      if (isFree && model.areSeniorsWhole(facility) && !salesAt.has(lot.lotId))
+        salesAt.set(lot.lotId, dueAt + AUCTION_COUNT * facility.terms.auction.durationSec);
+      const isSold = [salesAt.get(lot.lotId), forcedAt].some((at) => at !== undefined && at <= dueAt);
+      if (!isBought && !isSold) continue;
+      const bidAssets = BigInt(Math.floor(lot.bidAt(runAt)));
       if (!releaseLot(facility, runAt, lot.lotId))
         sell(facility, lot.lotId, isBought ? lot.optionAssets : bidAssets, runAt);
       if (!isFree) coming = coming.filter(({ lotId }) => lotId !== lot.lotId);

@@ -3,7 +3,7 @@ import { LRUCache } from "lru-cache";
 
 import { atMost } from "../../chain/atMost.ts";
 import type { BlockRow } from "../../chain/events.ts";
-import { equityOutcomes, paidToEquity, type LotAhead } from "../../model/equityOutcomes.ts";
+import { equityOutcomes, netOptionAssets, paidToEquity, type LotAhead } from "../../model/equityOutcomes.ts";
 import * as model from "../../model/facility.ts";
 import { limitOf } from "../../model/financing/advance.ts";
 import { residualAt } from "../../model/financing/loanValue.ts";
@@ -110,8 +110,9 @@ async function lotAhead(facts: RentFacts, leases: Lease[], lotId: string, rateRa
   const book = Number(convertedAssets(bookAssets, rateRay));
   const bookAt = (timeAt: bigint) =>
     book === 0 ? 0 : (book * residualAt(curve, Number(timeAt))) / residualAt(curve, Number(nowAt));
+  const hardware = { lotId, commissionedAt: lot.commissionedAt, bookAt };
   if (letting === undefined)
-    return { lotId, lessee: undefined, rents: [], leasedUntilAt: nowAt, optionAssets: 0n, bookAt };
+    return { ...hardware, lessee: undefined, rents: [], leasedUntilAt: nowAt, optionAssets: 0n };
 
   const lease = leases.find((one) => one.leaseId === String(leaseId));
   const isMetered = lease !== undefined && !letting.isFixed && lease.settledCount < lease.endCount;
@@ -119,14 +120,13 @@ async function lotAhead(facts: RentFacts, leases: Lease[], lotId: string, rateRa
     .filter((one) => one.leaseId === String(leaseId) && one.state === "Open")
     .map(({ leftAssets }) => ({ belongsAt: 0n, paidAt: nowAt, assets: BigInt(leftAssets) }));
   return {
-    lotId,
+    ...hardware,
     lessee: lease?.lessee ?? (await contracts.leases.standing(leaseId)).lessee,
     rents: [
       ...invoiced,
       ...leaseRents(letting, nowAt, isMetered ? await estimateOf(facts, lease, lease.settledCount) : 0n),
     ],
     leasedUntilAt: max(nowAt, leaseEndAt(letting)),
-    optionAssets: letting.terms.exit.purchaseAssets,
-    bookAt,
+    optionAssets: netOptionAssets(letting, nowAt),
   };
 }

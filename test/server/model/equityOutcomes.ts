@@ -1,11 +1,15 @@
+import { readdirSync } from "node:fs";
+import { basename } from "node:path";
+
 import { expect } from "chai";
 
 import { equityReturn, ofParBps } from "../../../server/model/buying.ts";
-import { equityOutcomes, type LotAhead } from "../../../server/model/equityOutcomes.ts";
+import { amountOf, type DealLease } from "../../../server/model/dealFile.ts";
+import { equityOutcomes, netOptionAssets, type LotAhead } from "../../../server/model/equityOutcomes.ts";
+import type { Letting } from "../../../server/model/financing/rents.ts";
 import { calmCourse } from "../../../server/model/risk/course.ts";
 import { totalOf } from "../../../server/model/risk/lettings.ts";
 import { runPath } from "../../../server/model/risk/path.ts";
-import { BID_SHARE } from "../../../server/model/risk/sales.ts";
 import { startOf, type Start } from "../../../server/model/risk/start.ts";
 import { bookOf } from "../../../server/model/risk/value.ts";
 import { WAD, YEAR_SEC } from "../../../server/protocol/units.ts";
@@ -15,14 +19,18 @@ import { readDeal } from "../../../simulate/deal.ts";
 const paidIn = ({ payments }: EquityOutcome) => totalOf(payments.map(({ assets }) => Number(assets)));
 
 function outcomesOf({ deal, facility, leases, endsAt, fundedAt }: Start, change: Partial<LotAhead> = {}) {
+  const usedOf = ({ pricing }: DealLease) => (pricing === "Metered" ? deal.operation.allocatedBps / 10_000 : 1);
   const lots = leases.map(({ lease, lotId, rents }) => ({
     lotId,
     lessee: lease.lessee,
     rents: endsAt.flatMap((at, month) =>
-      rents[month] === 0 ? [] : { belongsAt: BigInt(at), paidAt: BigInt(at), assets: BigInt(rents[month]!) },
+      rents[month] === 0
+        ? []
+        : { belongsAt: BigInt(at), paidAt: BigInt(at), assets: BigInt(Math.round(rents[month]! * usedOf(lease))) },
     ),
     leasedUntilAt: BigInt(endsAt[lease.startMonth + lease.months - 1]!),
-    optionAssets: 0n,
+    optionAssets: amountOf(deal, lease.purchase ?? "0"),
+    commissionedAt: BigInt(fundedAt),
     bookAt: (timeAt: bigint) => bookOf(deal, deal.lots[lease.lot]!, Number(timeAt)),
     ...change,
   }));
@@ -37,13 +45,26 @@ describe("the outcomes of a facility's equity", () => {
     leases: deal.leases.map((one) => ({ ...one, purchase: "0" })),
   });
 
-  it("are in the base case those of the credit report, at the same prices for the lots", () => {
-    const { flows, happenings } = runPath(start, calmCourse(start));
-    const prices = happenings.filter(({ kind }) => kind === "sold").map(({ amount }) => amount);
-    const base = outcomesOf(start, { bookAt: () => totalOf(prices) / prices.length / BID_SHARE })[1]!;
-    // The report's auctions take some months, in which fixed fees go on.
-    expect(paidIn(base) / totalOf(flows.at(-1)!.slice(1))).to.be.within(0.9999, 1.005);
-    expect(base.seniorLossAssets).to.equal("0");
+  for (const file of readdirSync("simulate/deals"))
+    it(`are in the base case of ${file} within 0.1 % of the credit report, and neither higher nor earlier`, () => {
+      const own = startOf(readDeal(basename(file, ".json")).content);
+      const flows = runPath(own, calmCourse(own)).flows.at(-1)!;
+      const base = outcomesOf(own)[1]!;
+      expect(paidIn(base) / totalOf(flows.slice(1))).to.be.within(0.999, 1.000001);
+      const years = (Number(base.payments.at(-1)!.dueAt) - own.fundedAt) / Number(YEAR_SEC);
+      expect(years).to.be.at.least(own.years[flows.findLastIndex((amount) => amount > 0)]!);
+    });
+
+  it("do not count the last rent twice if the price of an option includes it", () => {
+    const lease = (minPeriodCount: number) =>
+      ({
+        isFixed: true,
+        periodCount: 12,
+        terms: { startAt: 0n, periodCount: 12, baseRentAssets: 10n, exit: { purchaseAssets: 110n, minPeriodCount } },
+      }) as Letting;
+    expect(netOptionAssets(lease(11), 0n)).to.equal(100n);
+    expect(netOptionAssets(lease(12), 0n)).to.equal(110n);
+    expect(netOptionAssets(lease(11), YEAR_SEC - 1n)).to.equal(110n);
   });
 
   it("fall from scenario to scenario, and are nothing before a senior class loses", () => {

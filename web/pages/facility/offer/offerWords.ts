@@ -43,9 +43,9 @@ export const offerWords = inBoth({
     names: { Strong: "Strong resale", Base: "Base case", Default: "Default", Downturn: "Downturn" },
     scenarios: {
       Strong: "All rent is paid, and the GPUs sell at book value.",
-      Base: "All rent is paid, and the GPUs sell at 80% of book.",
-      Default: "The largest lessee stops paying now, and the GPUs sell at 80% of book.",
-      Downturn: "All lessees stop paying now, and the GPUs sell at 40% of book.",
+      Base: "All rent is paid, and the GPUs sell at 80% of year-end book value.",
+      Default: "The largest lessee stops paying now, and the GPUs sell at 80% of year-end book value.",
+      Downturn: "All lessees stop paying now, and the GPUs sell at 40% of year-end book value.",
     },
     loss: (part: string) => `${part} loss`,
     yearly: (rate: string) => `${rate} a year`,
@@ -53,7 +53,7 @@ export const offerWords = inBoth({
     back: (times: string) => `You get ${times} the price back.`,
     seniorLoss: (amount: string) => `${amount} of senior principal and interest is never paid.`,
     assumptions:
-      "These are scenarios, and the result can be outside them. Metered use stays as it is now, no lessee leaves early, and no lot is leased again.",
+      "These are scenarios, and the result can be outside them. Metered use stays as it is now (the credit report takes the sponsor's forecast), no lessee leaves early, and no lot is leased again. As in the credit report, year-end is the end of the year of age in which a GPU is sold.",
     noOutcomes: "Its outcomes cannot be computed for this facility now. You can lose all that you pay.",
   },
   ja: {
@@ -97,9 +97,9 @@ export const offerWords = inBoth({
     names: { Strong: "高値で売却", Base: "基本", Default: "債務不履行", Downturn: "市況の悪化" },
     scenarios: {
       Strong: "賃料は全額支払われ、GPU は簿価で売却。",
-      Base: "賃料は全額支払われ、GPU は簿価の80%で売却。",
-      Default: "最大の賃借人が直ちに支払いを停止し、GPU は簿価の80%で売却。",
-      Downturn: "全賃借人が直ちに支払いを停止し、GPU は簿価の40%で売却。",
+      Base: "賃料は全額支払われ、GPU は年末簿価の80%で売却。",
+      Default: "最大の賃借人が直ちに支払いを停止し、GPU は年末簿価の80%で売却。",
+      Downturn: "全賃借人が直ちに支払いを停止し、GPU は年末簿価の40%で売却。",
     },
     loss: (part: string) => `${part} の損失`,
     yearly: (rate: string) => `年率 ${rate}`,
@@ -107,7 +107,7 @@ export const offerWords = inBoth({
     back: (times: string) => `回収額は購入額の ${times}。`,
     seniorLoss: (amount: string) => `シニア債務の元利金のうち ${amount} が回収不能。`,
     assumptions:
-      "シナリオであり、結果がこの範囲を外れることもあります。従量リースの利用は現状のまま、中途解約と再リースはないものとします。",
+      "シナリオであり、結果がこの範囲を外れることもあります。従量リースの利用は現状のまま(信用レポートではスポンサーの想定)、中途解約と再リースはないものとします。年末簿価とは、信用レポートと同じく、稼働開始から数えた売却年の終わりの簿価です。",
     noOutcomes: "このファシリティでは現在、シナリオを計算できません。購入額の全額を失うおそれがあります。",
   },
 });
