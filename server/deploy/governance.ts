@@ -148,7 +148,7 @@ export const FUNCTIONS = {
     blockCountry: ["COMPLIANCE", "blocks or admits the holders of a country"],
     ruleClass: ["COMPLIANCE", "sets the lock-up and the largest number of holders of a class"],
     listHolder: ["LISTER", "lets a contract hold shares, or ends that"],
-    freeze: ["FREEZER", "stops all transfers of an account's shares; they go on earning"],
+    freeze: ["FREEZER", "blocks an account's transfers and claims; its shares go on earning"],
   },
   facilities: {
     create: ["ISSUER", "creates a facility"],

@@ -44,7 +44,7 @@ export async function claimNotices(contracts: Contracts, claimant: Claimant): Pr
       key: "bonds",
       assets: sumOf([contracts.bonds.claimableAssets(account), contracts.disputes.claimableAssets(account)]),
       asset: claimant.asset,
-      from: "A dispute or a slashed bond",
+      from: "A dispute or a forfeited performance deposit",
       command: ["dispute", "claim"],
       page: "",
     },

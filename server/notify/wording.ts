@@ -9,7 +9,7 @@ import { addMonths, utcText } from "../protocol/calendar.ts";
 import { DOLLAR } from "../protocol/currencies.ts";
 import { invoiceNumber } from "../protocol/leasing/invoiceNumber.ts";
 import { HOUR_SEC } from "../protocol/seconds.ts";
-import { DAY_SEC } from "../protocol/units.ts";
+import { DAY_SEC, epochStartAt } from "../protocol/units.ts";
 import { BUDGET_WORDS } from "../wording/budgetWords.ts";
 import { HOLDER_WORDS, holderNotesOf, type HolderFacts, type HolderNote } from "../wording/holderNotes.ts";
 import { runText, type Notice } from "./notice.ts";
@@ -46,7 +46,7 @@ export function alertNotice(alert: Alert, money: Money): Notice {
     }
     case "BondShort": {
       const command = ["operator", "bond", "--lot", lotId!];
-      const text = `The bond of lot ${lotId} is ${money(alert.assets ?? 0n)} short. ${runText(command)}`;
+      const text = `The performance deposit of lot ${lotId} is ${money(alert.assets ?? 0n)} short. ${runText(command)}`;
       return { ...notice("BondShort", text), task: { command, blanks: [] } };
     }
     case "EvidenceExpiring": {
@@ -67,17 +67,17 @@ export function alertNotice(alert: Alert, money: Money): Notice {
       const until = deadlineAt === null ? "" : ` The deadline is ${utcText(deadlineAt)}.`;
       const next =
         severity === "critical"
-          ? `Without an answer the lot's bond pays. The operator answers with: rackbond dispute answer --dispute ${alert.disputeId} --evidence FILE`
+          ? `Without an answer the lot's performance deposit pays. The operator answers with: rackbond dispute answer --dispute ${alert.disputeId} --evidence FILE`
           : "It is answered, and waits for the arbiter.";
       return notice(
         "Dispute",
-        `Hour ${alert.epoch} of lot ${lotId} is disputed (dispute ${alert.disputeId}).${until} ${next}`,
+        `The hour from ${utcText(epochStartAt(BigInt(alert.epoch!)))} of lot ${lotId} is disputed (dispute ${alert.disputeId}).${until} ${next}`,
       );
     }
     case "Halted":
       return notice(
         "TelemetryHalted",
-        `Telemetry is halted from hour ${alert.epoch} on. No invoice is made until the halt is resolved.`,
+        `Telemetry is halted from ${utcText(epochStartAt(BigInt(alert.epoch!)))} on. No invoice is made until the halt is resolved.`,
       );
   }
 }

@@ -119,7 +119,7 @@ function runParts(run: SimulationResult): string[] {
         "DSCR",
         "LTV",
         "debt",
-        "exit value",
+        "collateral value",
         "book value",
         "reserve",
         "trapped",

@@ -288,7 +288,11 @@ describe("what a simulation gives", () => {
       expect(periodText(period, yen)).to.contain("LTV 129.00 % (debt ¥1,290.00 ÷ value ¥1,000.00)");
       expect(csvOf(yen)).to.contain(",rent,,5000.00,");
       for (const output of [summaryText(yen), htmlOf("t", yen, undefined)])
-        expect(output).to.contain("¥70.00").and.contain("Written off").and.contain("Exit value").and.not.contain("$");
+        expect(output)
+          .to.contain("¥70.00")
+          .and.contain("Written off")
+          .and.contain("Collateral value")
+          .and.not.contain("$");
     });
 
     it("cut fractions of a cent off", () => {

@@ -55,7 +55,7 @@ export const JAPANESE_REFUSALS = withSynonyms({
   ERC7943CannotSend: (f) =>
     `${f.text("account")} は持分を移転できません。凍結されているか、資格証明が無効です。KYC プロバイダーにお問い合わせください。`,
   ERC7943CannotTransfer: () =>
-    "クラスの規則により、この譲渡はできません。双方に有効な資格証明が必要で、凍結中や譲渡制限中の持分は移転できません。",
+    "クラスの規則により、この譲渡はできません。双方に有効な資格証明が必要で、凍結中や譲渡制限中の持分は移転できません。保有者数の上限も確認してください。",
   ERC7943InsufficientUnfrozenBalance: (f) =>
     `凍結されていない持分が ${f.number("amount", "up", "asset")} 口必要ですが、${f.number("unfrozen", "down", "asset")} 口しかありません。数量を減らすか、凍結についてプラットフォームにお問い合わせください。`,
   // Names

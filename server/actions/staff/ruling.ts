@@ -21,7 +21,7 @@ const WORDS = {
   until: { en: "The ruling must arrive before", ja: "裁定期限" },
   arbiter: { en: "the arbiter", ja: "裁定者" },
   final: (disputeId: bigint) => ({
-    en: `A ruling is final. It moves bonds, and corrects no meter or invoice. Check each side's file first with "rackbond dispute show --dispute ${disputeId} --evidence FILE".`,
+    en: `A ruling is final. It moves deposits, and corrects no meter or invoice. Check each side's file first with "rackbond dispute show --dispute ${disputeId} --evidence FILE".`,
     ja: `裁定は取り消せません。動くのは保証金だけで、メーターや請求は訂正されません。先に rackbond dispute show --dispute ${disputeId} --evidence FILE で双方のファイルを照合してください。`,
   }),
 };

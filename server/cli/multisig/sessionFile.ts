@@ -90,7 +90,10 @@ function stateIn(file: string): Session["state"] {
 }
 
 function unusable(file: string, cause: string): Failure {
-  return new Failure("Config_Session", `${file} ${cause}; name another with --session`);
+  return new Failure(
+    "Config_Session",
+    `the file ${file}, which keeps a multisig's sign-ins and pending batches, ${cause}; name another with --session`,
+  );
 }
 
 function markBigint(_: string, value: unknown): unknown {

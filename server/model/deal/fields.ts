@@ -261,8 +261,12 @@ const DOCUMENT = objectOf({
 });
 
 const AUCTION = objectOf({
-  startBps: preset(rate(1), "the first price as a part of cost", "90%"),
-  floorBps: preset(rate(1), "the last price as a part of the first", "10%"),
+  startBps: preset(
+    rate(1),
+    "the first price as a part of cost; an enforcement adds the rent that a listed lease will still invoice",
+    "90%",
+  ),
+  floorBps: preset(rate(1), "the last price as a part of the first, without that rent", "10%"),
   days: preset(whole(1, 90), "days between them", 30),
 });
 

@@ -104,14 +104,14 @@ export const DEFINITIONS = {
   ),
   loanToValue: defined(
     "Loan to value (LTV)",
-    'What the senior classes are owed ÷ the exit value. It is above the loan to cost where haircuts and age take more from the value than rent and reserve add. "Without leases" counts every lot as empty.',
+    'What the senior classes are owed ÷ the collateral value. It is above the loan to cost where haircuts and age take more from the value than rent and reserve add. "Without leases" counts every lot as empty.',
     "LTV",
-    "シニアクラスへの債務 ÷ 担保評価額。ヘアカットと経年による減額が賃料と準備金を上回ると、対取得原価の比率より高くなります。",
+    "シニアクラスへの債務 ÷ 担保価値。ヘアカットと経年による減額が賃料と準備金を上回ると、対取得原価の比率より高くなります。",
   ),
   value: defined(
-    "Exit value",
+    "Collateral value",
     "The reserve, prices not yet paid out, and the lots. A lot counts with its book value less the haircut. If a rated lessee has it under take-or-pay, it counts with the discounted firm rent, after the largest service credit, plus the discounted hardware after the lease less the haircut; at most with its cost. Overdue rent does not count. Senior fees come off: their share of the rent, and their fixed part until 270 days after the last lease.",
-    "担保評価額",
+    "担保価値",
     "準備金、未分配の売却代金、ロットの合計。ロットは簿価からヘアカットを引いた額です。格付けのある賃借人の固定賃料リースがあれば、最大の SLA 減額後の確定賃料と、ヘアカット後のリース終了時価値の現在価値（取得原価が上限）です。延滞中の賃料は数えません。優先する手数料（賃料に比例する分と、最後のリース終了の 270 日後までの固定分）を差し引きます。",
   ),
   bookValue: defined(

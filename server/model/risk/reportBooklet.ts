@@ -160,7 +160,7 @@ function coverTable({ collateral, scenarios, currency }: CreditReport): BookletT
       [
         term("loanToValue"),
         percentOf(collateral.loanToValue, 1),
-        `Debt ÷ exit value, on the first day.${peak} Without leases, on the first day: ${percentOf(collateral.loanToHardware, 1)}.`,
+        `Debt ÷ collateral value, on the first day.${peak} Without leases, on the first day: ${percentOf(collateral.loanToHardware, 1)}.`,
       ],
       [term("value"), money(value), `${parts.join(" ")}.`],
       [term("worstState"), STATES[worstState], story.en],

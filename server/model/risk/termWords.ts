@@ -169,7 +169,7 @@ export function assumptionRows(deal: Deal): string[][] {
       "Left out",
       "Refinancing, payoff, standstills, casualties, outages and service credits, a failure of the operator or the token, taxes, and legal costs." +
         (deal.ownership === undefined
-          ? " A lessee with a purchase option can end its lease when the last month begins, and so save that month's rent: only the exit value allows for this."
+          ? " A lessee with a purchase option can end its lease when the last month begins, and so save that month's rent: only the collateral value allows for this."
           : ""),
     ],
   ];

@@ -111,7 +111,7 @@ export function disputeDuties(facts: Facts): Duty[] {
         stages: { critical: sinceAt },
         what: { en: `Answer ${name.en}.`, ja: `${name.ja} に回答してください。` },
         otherwise: {
-          en: `Without an answer by ${utc(dueAt)}, the lot's bond pays.`,
+          en: `Without an answer by ${utc(dueAt)}, the lot's performance deposit pays.`,
           ja: `${utc(dueAt)} までに回答がなければ、ロットの保証金から支払われます。`,
         },
         command: ["dispute", "answer", "--dispute", disputeId, "--evidence", blank("FILE")],
@@ -145,7 +145,10 @@ export function unbondingDuties(facts: Facts): Duty[] {
         lotId,
         dueAt,
         stages: { notice: dueAt },
-        what: { en: `Withdraw the bond of lot ${lotId}.`, ja: `ロット ${lotId} の保証金を引き出せます。` },
+        what: {
+          en: `Withdraw the performance deposit of lot ${lotId}.`,
+          ja: `ロット ${lotId} の保証金を引き出せます。`,
+        },
         otherwise: {
           en: `That is possible from ${utc(dueAt)}. The money can be slashed until it is withdrawn.`,
           ja: `${utc(dueAt)} から可能です。引き出すまでは没収の対象です。`,

@@ -61,7 +61,7 @@ const OWN = {
   ERC7943CannotSend: (f) =>
     `${f.text("account")} may not move its shares: it is frozen, or its credential is no longer valid. Ask the KYC provider.`,
   ERC7943CannotTransfer: () =>
-    "The rules of the class do not allow this transfer. Both accounts need a valid credential, and the shares must not be frozen or locked.",
+    "The rules of the class do not allow this transfer. Check that both accounts have a valid credential, that the sender has enough shares that are neither frozen nor locked up, and that the class has room for another holder.",
   ERC7943InsufficientUnfrozenBalance: (f) =>
     `You need ${f.number("amount", "up", "asset")} shares that are not frozen; you have ${f.number("unfrozen", "down", "asset")}. Move fewer, or ask the platform about the freeze.`,
   // Names

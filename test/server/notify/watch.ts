@@ -146,7 +146,7 @@ describe("notify: what is reported", () => {
         "TelemetryHalted",
       ]);
       expect(text).to.include("Node 7 of lot 1 has sent no reading since 1970-01-01 00:00 UTC");
-      expect(text).to.include(`The bond of lot 1 is 1.50 ${facility.assetSymbol} short`);
+      expect(text).to.include(`The performance deposit of lot 1 is 1.50 ${facility.assetSymbol} short`);
       expect(text).to.include("waits: lease 1, period 0: the report of hour 489997 is not on the chain yet.");
       expect(text).to.not.match(/null|undefined/);
     });

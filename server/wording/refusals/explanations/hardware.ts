@@ -9,7 +9,7 @@ export const HARDWARE = {
   Registry_BadProof:
     "The proof does not place device {deviceIndex} in a current or recent device list of lot {lotId}. Build it again from the published identities.",
   Registry_BadRoot:
-    "The identity root is empty, unchanged, or not one of lot {lotId} that can be struck. Check the device list that it came from.",
+    "The hash of the device list does not fit lot {lotId}. A swap needs a list that differs from the current one, and only a list that the lot has or once had can be struck. Check the lot and the list.",
   Registry_BadStay:
     "Leaf {leafIndex} does not continue the device's history in lot {lotId}. Build the proof again with `rackbond prove`.",
   Registry_InDoubt:
