@@ -16,13 +16,14 @@ import { vaultsOf } from "../protocol/currencies.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import { demand } from "../protocol/refusal.ts";
 import { BPS, WAD } from "../protocol/units.ts";
+import { centOf } from "../wording/shownAmounts.ts";
 import { defineAction, stepOf, type ActionContext, type Effect, type Field, type Plan } from "./action.ts";
 import { AMOUNT, CLASS_FIELDS, SHARES, type ClassPlace } from "./classes.ts";
 import { amountField, optional, orAll } from "./fields.ts";
 import { amount, change, percent, price, ratio, type Figure, type Text } from "./figures.ts";
 import { marketNow, type MarketPlace } from "./marketNow.ts";
 import { assetOfClass, inAsset } from "./planAsset.ts";
-import { approvalSteps, demandHeld, holdingOf, walletEffect } from "./wallet.ts";
+import { approvalSteps, demandHeld, holdingOf, walletEffect, type Holding } from "./wallet.ts";
 import { signingMarginAssets } from "./signingDelay.ts";
 
 // An account's actions in a lending market.
@@ -130,12 +131,18 @@ export function movedOf(verb: MarketVerb, asked: bigint | "all", position: Marke
   return { shares: verb === "repay" ? position.borrowShares : position.supplyShares };
 }
 
+/** Debts are shown in cents. So an amount within a cent of the debt repays all of it, if the wallet has enough. */
+function meansWholeDebt(assets: bigint, debtAssets: bigint, cash: Holding): boolean {
+  const cent = centOf(cash.decimalCount);
+  return assets >= cent && assets > debtAssets - cent && assets < debtAssets + cent && cash.units > debtAssets;
+}
+
 /** Moves money or collateral. */
 export async function marketPlan(
   context: ActionContext,
   market: MarketPlace,
   verb: MarketVerb,
-  asked: bigint | "all",
+  given: bigint | "all",
 ): Promise<Plan> {
   const { loanToken, collateralToken } = market.params;
   const [before, cash, shares] = await Promise.all([
@@ -154,6 +161,8 @@ export async function marketPlan(
       ja: "この市場の貸出トークンは担保の価格の通貨と異なり、全額を失うおそれがあります。ファシリティ本来の市場で貸し出してください。",
     });
   }
+  const debtAssets = owedAssets(before.totals, before.position.borrowShares);
+  const asked = verb === "repay" && given !== "all" && meansWholeDebt(given, debtAssets, cash) ? "all" : given;
   const moved = movedOf(verb, asked, before.position);
   let after: ReturnType<typeof effectOf>;
   try {

@@ -10,7 +10,10 @@ import { inEachVault, waitingShares } from "./vault.ts";
 export interface Holding {
   readonly place: string;
   readonly what: string;
+  /** With every digit. */
   readonly amount: string;
+  /** As people read it. */
+  readonly shown: string;
 }
 
 /** All that an account has or owes in a deployment. */
@@ -18,8 +21,9 @@ export async function holdingsOf(holder: Holder, choice: Choice): Promise<Holdin
   const { contracts, account } = holder;
   const { leases, markets, classToken } = contracts;
   const holdings: Holding[] = [];
-  const add = (place: string, what: string, units: bigint, token?: string) => {
-    if (units > 0n) holdings.push({ place, what, amount: holder.amount(units, token) });
+  const add = (place: string, what: string, units: bigint, token?: string, rounding?: "up") => {
+    const shown = holder.amount(units, token, rounding);
+    if (units > 0n) holdings.push({ place, what, amount: holder.amount(units, token, "exact"), shown });
   };
   for (const asset of holder.assets)
     add("wallet", plainText(await classToken(asset).symbol()), await classToken(asset).balanceOf(account), asset);
@@ -50,15 +54,16 @@ export async function holdingsOf(holder: Holder, choice: Choice): Promise<Holdin
     if (supplyShares + borrowShares === 0n) continue;
     const { totals } = await marketNow(holder, market, account);
     add(place, "lent", suppliedAssets(totals, supplyShares), loanToken);
-    add(place, "you owe", owedAssets(totals, borrowShares), loanToken);
+    add(place, "you owe", owedAssets(totals, borrowShares), loanToken, "up");
   }
   for (const leaseId of await leasesOf(holder, account, choice)) {
     const { terms, status } = await leases.lease(leaseId);
     const place = `lease ${leaseId}`;
     const leftCount = status.endCount - status.settledCount;
-    if (leftCount > 0n) holdings.push({ place, what: "months still to invoice", amount: String(leftCount) });
+    if (leftCount > 0n)
+      holdings.push({ place, what: "months still to invoice", amount: String(leftCount), shown: String(leftCount) });
     add(place, "the lessee's deposit and escrow", status.depositAssets + status.prepaidAssets, terms.asset);
-    add(place, terms.lessee === account ? "you owe" : "the lessee owes", status.owedAssets, terms.asset);
+    add(place, terms.lessee === account ? "you owe" : "the lessee owes", status.owedAssets, terms.asset, "up");
   }
   for (const asset of holder.assets) add("leases", "to collect", await leases.collectableAssets(account, asset), asset);
   add("compute market", "refused payments to collect", (await contracts.compute?.keptAssets(account)) ?? 0n);

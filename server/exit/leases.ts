@@ -17,7 +17,7 @@ export async function settle(exit: Exit, choice: Choice): Promise<void> {
     const { status } = await leases.lease(leaseId);
     if (status.settledCount === status.endCount && status.depositAssets > 0n && status.owedAssets > 0n)
       exit.note(
-        `Cannot free the deposit of lease ${leaseId}: its lessee owes ${exit.amount(status.owedAssets, terms.asset)}`,
+        `Cannot free the deposit of lease ${leaseId}: its lessee owes ${exit.amount(status.owedAssets, terms.asset, "up")}`,
       );
     await collect(exit, terms.asset);
   }
@@ -57,7 +57,7 @@ async function payInvoices(exit: Exit, leaseId: bigint, token: string): Promise<
     // A late fee grows until the block. What is paid too much goes to the lessee's escrow.
     const isInTime = dueAt > (await timeOf(exit)) + (exit.signingDelaySec ?? 0n);
     const units = isInTime ? assets : assets + assets / 10_000n + signingMarginAssets(exit, assets) + 1n;
-    const text = `pay ${exit.amount(units, token)} for period ${period} of lease ${leaseId}`;
+    const text = `pay ${exit.amount(units, token, "up")} for period ${period} of lease ${leaseId}`;
     const heldUnits = await classToken(token).balanceOf(exit.account);
     if (heldUnits < units) exit.note(`Cannot ${text}: the account has only ${exit.amount(heldUnits, token)}`);
     else await attemptPaying(exit, text, leases.pay.populateTransaction(leaseId, period, units), { token, units });

@@ -57,12 +57,12 @@ async function repayIn(exit: Exit, place: MarketPlace): Promise<void> {
   const debtAssets = owedAssets(totals, position.borrowShares);
   const heldAssets = await contracts.classToken(token).balanceOf(account);
   if (heldAssets > debtAssets) {
-    const text = `repay your whole loan of ${amount(debtAssets, token)} in ${nameOf(place)}`;
+    const text = `repay your whole loan of ${amount(debtAssets, token, "up")} in ${nameOf(place)}`;
     await attemptPlan(exit, text, marketPlan(exit, place, "repay", "all"));
     return;
   }
   exit.note(
-    `The loan in ${nameOf(place)} is ${amount(debtAssets, token)}, and the account has only ${amount(heldAssets, token)}; add money and try again`,
+    `The loan in ${nameOf(place)} is ${amount(debtAssets, token, "up")}, and the account has only ${amount(heldAssets, token)}; add money and try again`,
   );
   if (heldAssets === 0n) return;
   await attemptPlan(

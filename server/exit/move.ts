@@ -67,7 +67,7 @@ async function redeem(exit: Exit, from: string, to: string): Promise<boolean> {
   const escrowAssets = await successor.escrowAssets();
   if (escrowAssets < priceAssets) {
     exit.note(
-      `The price of ${from} is ${exit.amount(priceAssets, from)}, but ${to} has raised only ${exit.amount(escrowAssets, to)}`,
+      `The price of ${from} is ${exit.amount(priceAssets, from, "up")}, but ${to} has raised only ${exit.amount(escrowAssets, to)}`,
     );
     return false;
   }
@@ -87,7 +87,7 @@ async function redeem(exit: Exit, from: string, to: string): Promise<boolean> {
   // Interest accrues until the block. What is drawn beyond the price becomes the sponsor's claim.
   const wantedAssets = priceAssets + priceAssets / 10_000n + signingMarginAssets(exit, priceAssets);
   const draws = await drawsOf(exit, from, wantedAssets < escrowAssets ? wantedAssets : escrowAssets);
-  const text = `pay ${exit.amount(priceAssets, from)} to the holders of ${from}, and move its lots and leases to ${to}`;
+  const text = `pay ${exit.amount(priceAssets, from, "up")} to the holders of ${from}, and move its lots and leases to ${to}`;
   const warnings = (await successorWarnings(exit, from, { address: to })).map(({ en }) => en);
   return await attempt(exit, text, successor.refinance.populateTransaction(from, draws), warnings);
 }

@@ -10,6 +10,7 @@ import { vaultsOf } from "../protocol/currencies.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import type { Unit } from "../wording/refusals/telling.ts";
+import { decimalText, shownDebt } from "../wording/shownAmounts.ts";
 import { facilitiesOf } from "./places.ts";
 import { reasonOf } from "./reasons.ts";
 
@@ -33,12 +34,19 @@ export interface Front {
   readonly note: (text: string) => void;
 }
 
+/** What an account has is cut to cents, and what it must pay is rounded up. JSON has every digit. */
+const WRITERS = {
+  down: decimalText,
+  up: (units: bigint, decimalCount: number) => decimalText(shownDebt(units, decimalCount), decimalCount),
+  exact: formatUnits,
+};
+
 /** An account on a chain. */
 export interface Holder extends ActionContext {
   /** The tokens of the vaults and facilities, the settlement token first. */
   readonly assets: readonly string[];
   /** An amount of a token, or of a facility's token, for people to read; by default of the settlement token. */
-  readonly amount: (units: bigint, of?: string) => string;
+  readonly amount: (units: bigint, of?: string, rounding?: keyof typeof WRITERS) => string;
 }
 
 /** An account that can send. */
@@ -67,9 +75,11 @@ export async function openHolder(deployment: PublicDeployment, provider: Provide
     known.set(address.toLowerCase(), unit);
     for (const token of classTokens) known.set(token.toLowerCase(), { ...unit, symbol: "" });
   }
-  const amount = (units: bigint, of = asset) => {
+  const amount: Holder["amount"] = (units, of = asset, rounding = "down") => {
     const unit = known.get(of.toLowerCase());
-    return unit ? `${formatUnits(units, unit.decimalCount)} ${unit.symbol}`.trim() : `${units} base units of ${of}`;
+    return unit
+      ? `${WRITERS[rounding](units, unit.decimalCount)} ${unit.symbol}`.trim()
+      : `${units} base units of ${of}`;
   };
   return { ...context, assets, amount };
 }
@@ -139,7 +149,7 @@ export async function attemptPlan(exit: Exit, text: string, planned: Plan | Prom
   );
   const calls = callsOf(plan);
   for (const call of calls) {
-    const allowed = () => exit.amount(BigInt(`0x${call.data.slice(-64)}`), call.to);
+    const allowed = () => exit.amount(BigInt(`0x${call.data.slice(-64)}`), call.to, "up");
     const isSent = isApproval(call)
       ? await attempt(exit, `let ${calls.at(-1)!.to} take ${allowed()}, in order to ${text}`, call)
       : await attempt(exit, text, call, [...effects, ...(plan.warnings ?? []).map(({ en }) => en)]);

@@ -11,7 +11,8 @@ export function inEachVault<Of extends Holder>(holder: Of): Promise<Of[]> {
   return Promise.all(
     vaultsOf(holder.deployment).map(async (place) => ({
       ...(await inVault(holder, place)),
-      amount: (units: bigint, of = place.asset) => holder.amount(units, of),
+      amount: (...[units, of = place.asset, rounding]: Parameters<Holder["amount"]>) =>
+        holder.amount(units, of, rounding),
     })),
   );
 }

@@ -47,7 +47,7 @@ export async function buyLot(exit: Exit, lotId: bigint, keepsLease = false): Pro
   if (sale instanceof Refusal) throw new Failure(sale.code, String(sale.facts["en"] ?? sale.message));
   const { call, fate } = sale;
   const lease = fate === "None" ? "" : `; its lease ${LEASE_FATES[fate].en}`;
-  const text = `buy lot ${lotId} for at most ${exit.amount(units, token)}${lease}`;
+  const text = `buy lot ${lotId} for at most ${exit.amount(units, token, "up")}${lease}`;
   await attemptPaying(exit, text, Promise.resolve(call), { token, units });
 }
 
@@ -70,7 +70,8 @@ async function windUpFacility(exit: Exit, address: string): Promise<void> {
   const lotIds = await lotsOf(exit, address);
   for (const lotId of lotIds) {
     const assets = await answerOrRefusal(facility(address).auctionPriceAssets(lotId));
-    if (typeof assets === "bigint") exit.note(`Lot ${lotId} waits for a buyer, now at ${exit.amount(assets, address)}`);
+    if (typeof assets === "bigint")
+      exit.note(`Lot ${lotId} waits for a buyer, now at ${exit.amount(assets, address, "up")}`);
   }
   if (lotIds.length > 0) exit.note(`${address} stays open while lots are pledged to it`);
 }
@@ -86,6 +87,6 @@ async function offerDefault(exit: Exit, caller: Caller, leaseId: bigint, facilit
   const { terms, status } = await exit.contracts.leases.lease(leaseId);
   if (offered.length === 0 && status.owedAssets > 0n && !status.isInDefault)
     exit.note(
-      `The lessee of lease ${leaseId} owes ${exit.amount(status.owedAssets, terms.asset)}, but no default is due yet`,
+      `The lessee of lease ${leaseId} owes ${exit.amount(status.owedAssets, terms.asset, "up")}, but no default is due yet`,
     );
 }

@@ -16,6 +16,7 @@ import type { LotAuction } from "../schemas/workout.ts";
 import { answerOr, contractsAt } from "../protocol/contracts.ts";
 import { vaultsOf, withVault } from "../protocol/currencies.ts";
 import { parseDeployment } from "../protocol/deployment.ts";
+import { shownDebt } from "../wording/shownAmounts.ts";
 import { claimNotices } from "./claims.ts";
 import { deadlineNotices } from "./deadlines.ts";
 import type { Notice } from "./notice.ts";
@@ -117,7 +118,8 @@ export function startWatch(watched: Watched, patienceCount: number): () => Promi
     const { items } = await get<{ items: Currency[] }>("v1/currencies").catch(unlessOlder({ items: [] }));
     const unit = [...items, ...facilities].find((one) => one.asset === asset);
     const money = moneyOf(unit?.assetDecimalCount ?? 0, unit?.assetSymbol ?? `base units of ${asset}`);
-    return [...notices, ...invoices.flatMap((invoice) => prepaidNotices(invoice, nowAt, money))];
+    const owed = (assets: bigint | string) => money(shownDebt(assets, unit?.assetDecimalCount ?? 0));
+    return [...notices, ...invoices.flatMap((invoice) => prepaidNotices(invoice, nowAt, owed))];
   };
 
   const ofApi = async (): Promise<Notice[]> => {

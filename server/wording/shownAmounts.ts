@@ -1,7 +1,7 @@
 import { formatAssets } from "../protocol/units.ts";
 
 // Amounts as people read them, in the portal, in commands, in notices and on paper. They are cut to cents, so that nobody
-// sees more than they have. Files for programs, terms that are signed, invoices and audit papers keep every digit.
+// sees more than they have. Debts are rounded up. Files for programs and terms that are being signed keep every digit.
 
 const CENT_DIGITS = 2;
 /** A rate for an hour or a kWh is below this many tokens, and has at most this many decimals. */
@@ -25,6 +25,18 @@ export function shownDigitCount(units: bigint, decimalCount: number): number {
 /** An amount without the digits that are not shown. */
 export function shownUnits(units: bigint, decimalCount: number): bigint {
   return shownDigitCount(units, decimalCount) > CENT_DIGITS ? units : units - (units % centOf(decimalCount));
+}
+
+/** A debt rounded up to cents, so that paying what is shown leaves nothing unpaid. */
+export function shownDebt(units: bigint | string, decimalCount: number): bigint {
+  const cent = centOf(decimalCount);
+  return ((BigInt(units) + cent - 1n) / cent) * cent;
+}
+
+/** An amount in the terms of a lease. It is rounded up to cents, unless it is small enough to be a rate. */
+export function termText(units: bigint, decimalCount: number): string {
+  const shown = units < RATE.limit * 10n ** BigInt(decimalCount) ? units : shownDebt(units, decimalCount);
+  return decimalText(shown, decimalCount, exactDigitCount(shown, decimalCount));
 }
 
 /** A price rounded up to four decimals, so that a buyer who types it back as a limit is not refused. */

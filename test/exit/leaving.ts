@@ -3,11 +3,12 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
 import { expect } from "chai";
-import { formatUnits, type Wallet } from "ethers";
+import type { Wallet } from "ethers";
 import { chromium } from "playwright-core";
 
 import { openClosing } from "../../server/base/closing.ts";
 import { send } from "../../server/protocol/contracts.ts";
+import { decimalText } from "../../server/wording/shownAmounts.ts";
 import { at, CLOSED, DAY, PERFORMING, USD } from "../contracts/facility-world.ts";
 import { injectWallet } from "../e2e/wallet.ts";
 import { needs } from "../needs.ts";
@@ -56,7 +57,7 @@ describe("leaving with all servers gone", function () {
     await w.give(metered, 10n * USD);
     await w.exit(metered, "settle --yes");
     const said = await w.exit(w.holder, "claim --yes");
-    expect(said).to.include(`claim ${formatUnits((await w.cashOf(w.holder)) - 10n * USD, 6)} from class 0`);
+    expect(said).to.include(`claim ${decimalText((await w.cashOf(w.holder)) - 10n * USD, 6)} from class 0`);
     expect(await w.exit(w.holder, "claim --yes")).to.include("nothing to do");
     expect(w.free.counts.ranges).to.be.above(0);
   });
@@ -195,7 +196,7 @@ describe("leaving with all servers gone", function () {
       if (screens !== undefined) await page.screenshot({ path: join(screens, `exit-${verb}.png`), fullPage: true });
     }
     expect(await positionOf(w.borrower)).to.deep.equal([0n, 0n, 0n]);
-    expect(await page.locator("#holdings").textContent()).to.include(formatUnits(await w.cashOf(w.borrower), 6));
+    expect(await page.locator("#holdings").textContent()).to.include(decimalText(await w.cashOf(w.borrower), 6));
     expect(loaded).to.deep.equal([page.url()]);
   });
 });

@@ -35,7 +35,7 @@ export function chosen(): Choice {
 
 export function showHoldings(account: string, holdings: readonly Holding[]): void {
   part("account").textContent = holdings.length === 0 ? `${account} has nothing here.` : account;
-  const rows = holdings.map(({ place, what, amount }) => [place, what, amount].map((text) => element("td", text)));
+  const rows = holdings.map(({ place, what, shown }) => [place, what, shown].map((text) => element("td", text)));
   part("holdings").replaceChildren(...rows.map((cells) => element("tr", ...cells)));
   part("connected").hidden = false;
 }

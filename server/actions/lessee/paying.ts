@@ -4,6 +4,7 @@ import { utcText } from "../../protocol/calendar.ts";
 import { invoiceNamed, invoiceNumber } from "../../protocol/leasing/invoiceNumber.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { BPS, DAY_SEC, EPOCH_SEC } from "../../protocol/units.ts";
+import { shownDebt } from "../../wording/shownAmounts.ts";
 import { chainTimeAt, defineAction, stepOf, type ActionContext, type Field, type Input } from "../action.ts";
 import { unpaidOf } from "../due/arrears.ts";
 import { amountField, optional } from "../fields.ts";
@@ -132,9 +133,13 @@ export const payInvoice = defineAction({
       payments.push(await stepOf(WORDS.pay(invoiceNumber(leaseId, debt.period), named), call));
     }
 
+    const shownLeft = shownDebt(leftAssets, held.decimalCount);
     const warnings = strangerWarnings(context, terms.lessee);
     const lackingAssets = dueAssets + sum(debts.map((debt) => debt.growthAssets)) - paidAssets;
-    if (lackingAssets > 0n) warnings.push(WORDS.uncovered(formatterOf(held).amount(lackingAssets), utcText(coveredAt)));
+    if (lackingAssets > 0n)
+      warnings.push(
+        WORDS.uncovered(formatterOf(held).amount(shownDebt(lackingAssets, held.decimalCount)), utcText(coveredAt)),
+      );
     else if (paidAssets > dueAssets) warnings.push(WORDS.covered(utcText(coveredAt)));
     const defaultAt = debts[0] && debts[0].dueAt + terms.payment.cureSec;
     if (defaultAt !== undefined && defaultAt <= coveredAt && !status.isInDefault)
@@ -145,8 +150,8 @@ export const payInvoice = defineAction({
       effects: [
         debts.length === 0
           ? { label: WORDS.payment, after: WORDS.nothing }
-          : finalEffect(WORDS.payment, paidAssets, held),
-        { label: WORDS.left, ...change(leftAssets, -leftAssets, held), tone: "good" },
+          : finalEffect(WORDS.payment, shownDebt(paidAssets, held.decimalCount), held),
+        { label: WORDS.left, ...change(shownLeft, -shownLeft, held), tone: "good" },
         { label: WORDS.lateFees, ...change(lateFeeAssets, -lateFeeAssets, held) },
         walletEffect(held, -paidAssets),
       ],
@@ -197,7 +202,9 @@ export const prepayRent = defineAction({
       warnings: [
         ...strangerWarnings(context, terms.lessee),
         WORDS.locked,
-        ...(status.owedAssets > 0n ? [WORDS.owing(formatterOf(held).amount(status.owedAssets))] : []),
+        ...(status.owedAssets > 0n
+          ? [WORDS.owing(formatterOf(held).amount(shownDebt(status.owedAssets, held.decimalCount)))]
+          : []),
       ],
       needsConsent: true,
       preview: { leaseId, paidAssets: assets, prepaid: false },

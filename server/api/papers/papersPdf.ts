@@ -21,6 +21,7 @@ import {
   type Column,
   type Pdf,
 } from "../../wording/papers/pdfRows.ts";
+import { roundedRows } from "./roundedRows.ts";
 
 // Working papers as a PDF to print: A4 across, one table after the other. Equal papers give equal files.
 
@@ -66,14 +67,18 @@ export async function papersPdf(papers: Papers): Promise<Buffer> {
   return await done;
 }
 
-function writeTable(pdf: Pdf, table: PaperTable, number: number, { assetDecimalCount, assetSymbol }: Papers): void {
+function writeTable(pdf: Pdf, table: PaperTable, number: number, papers: Papers): void {
+  const { assetDecimalCount, assetSymbol } = papers;
+  // Rounding could hide the difference that an exception reports.
+  const isRounded = papers.exceptionCount === 0;
+  const printed = isRounded ? roundedRows(table.rows, assetDecimalCount) : table.rows;
   const shown = table.columns.flatMap(({ title, width }, place) =>
     width === undefined ? [] : [{ title, width, place }],
   );
-  const amounts = table.rows.flatMap(({ cells }) => cells.flatMap((cell) => assetsIn(cell) ?? []));
-  // Every digit is printed, but no amount is filled up with zeros to more than six decimals.
+  const amounts = printed.flatMap(({ cells }) => cells.flatMap((cell) => assetsIn(cell) ?? []));
+  // No amount is filled up with zeros to more than six decimals.
   const digitCount = Math.min(exactDigitCount(amounts, assetDecimalCount), 6);
-  const rows = table.rows.map(({ cells, isTotal }) => ({
+  const rows = printed.map(({ cells, isTotal }) => ({
     isTotal: isTotal === true,
     texts: shown.map(({ place }) => cellText(cells[place] ?? null, assetDecimalCount, digitCount)),
   }));
@@ -93,6 +98,9 @@ function writeTable(pdf: Pdf, table: PaperTable, number: number, { assetDecimalC
   const notes = [
     table.lead,
     amounts.length === 0 ? "" : `Amounts in ${assetSymbol}.`,
+    isRounded && amounts.length > 0
+      ? `They are rounded so that columns add up, and rows may not; ${table.name}.csv has every digit.`
+      : "",
     rows.some(({ texts }) => texts.some((text) => text.search(FOREIGN) >= 0))
       ? `A "?" stands for a character that this PDF cannot print; ${table.name}.csv has it.`
       : "",

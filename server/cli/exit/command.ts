@@ -68,7 +68,7 @@ export function exitCommand(): Command {
 function show(options: PlaceOptions & Choice & { readonly account: string }): Promise<void> {
   return runReading(options, {}, async ({ deployment, provider }) => {
     const holdings = await holdingsOf(await openHolder(deployment, provider, options.account), options);
-    const lines = holdings.map(({ place, what, amount }) => `${place}, ${what}: ${amount}`);
+    const lines = holdings.map(({ place, what, shown }) => `${place}, ${what}: ${shown}`);
     return { json: { holdings }, lines: lines.length === 0 ? ["This account has nothing here."] : lines };
   });
 }

@@ -1,7 +1,8 @@
-import { exact, formatterOf } from "../../actions/operator/amounts.ts";
+import { formatterOf } from "../../actions/operator/amounts.ts";
 import type { ApiClient } from "../../base/apiClient.ts";
 import type { Facility } from "../../schemas/api.ts";
 import type { FacilityListing } from "../../schemas/listing.ts";
+import { termText } from "../../wording/shownAmounts.ts";
 import { TERM_WORDS, termLines } from "../../wording/termLines.ts";
 import { DEBT_WORDS, debtLines } from "../../wording/debtTerms.ts";
 import { indented } from "../printer.ts";
@@ -15,7 +16,8 @@ export async function listingOf(api: ApiClient, address: string): Promise<VerbRe
   const { ruleCautions = [] } = facility as Partial<Facility>; // the API of an older version lacks them
   const listing = await api.request<FacilityListing>("GET", `v1/facilities/${address}/listing`);
   const format = {
-    ...formatterOf({ symbol: assetSymbol, decimalCount: assetDecimalCount }, "en", exact),
+    ...formatterOf({ symbol: assetSymbol, decimalCount: assetDecimalCount }),
+    amount: (assets: bigint | string) => `${termText(BigInt(assets), assetDecimalCount)} ${assetSymbol}`,
     words: TERM_WORDS.en,
   };
   const dollars = formatterOf(await unitAt(api));

@@ -10,6 +10,7 @@ import type { Maintenance } from "../../schemas/operators.ts";
 import { downGpuSecOf } from "../../protocol/leasing/maintenance.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
 import { EPOCH_SEC, formatAssets } from "../../protocol/units.ts";
+import { shownDebt } from "../../wording/shownAmounts.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
 import { addAction, addActions, runWithKey, type ChainContext, type VerbResult } from "../verb.ts";
 import { addDrafting, linesOfTerms } from "./drafting.ts";
@@ -56,7 +57,7 @@ export async function showLease(context: ChainContext, leaseId: bigint): Promise
     lines: [
       `lease ${lease.leaseId}: ${lease.state.toLowerCase()}, ${lease.settledCount} of ${lease.endCount} months invoiced`,
       ...linesOfTerms(lease, unit, await payeeText(context, lease.payee)),
-      `unpaid: ${amount(lease.owedAssets)}, in escrow: ${amount(lease.prepaidAssets)}, deposit: ${amount(lease.depositAssets)}`,
+      `unpaid: ${amount(shownDebt(lease.owedAssets, unit.decimalCount))}, in escrow: ${amount(lease.prepaidAssets)}, deposit: ${amount(lease.depositAssets)}`,
       `maintenance: ${maintenance.agreedHourCount} hours a year are agreed`,
       ...maintenance.windows.map(
         ({ fromAt, untilAt, reason }) => `  ${time(fromAt)} to ${time(untilAt)}: ${reason.toLowerCase()}`,
@@ -68,7 +69,8 @@ export async function showLease(context: ChainContext, leaseId: bigint): Promise
 
 function invoiceLine(invoice: Invoice, { excused }: Maintenance, unit: Unit): string {
   const { amount } = formatterOf(unit);
-  const money = `due ${amount(invoice.dueAssets)}, still to pay ${amount(invoice.leftAssets)}`;
+  const owed = (assets: string) => amount(shownDebt(assets, unit.decimalCount));
+  const money = `due ${owed(invoice.dueAssets)}, still to pay ${owed(invoice.leftAssets)}`;
   if (invoice.kind !== "Rent")
     return `month ${invoice.periodIndex + 1} (${invoice.isDamages === true ? "damages" : "termination fee"}): ${money}`;
   const gpuHours = (gpuSec: bigint) => `${formatAssets((gpuSec * 100n) / EPOCH_SEC, 2)} GPU-hours`;

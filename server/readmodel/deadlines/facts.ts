@@ -7,6 +7,7 @@ import type { Deployment } from "../../protocol/deployment.ts";
 import { printable } from "../../protocol/printable.ts";
 import { ADMIN_ROLE_ID } from "../../protocol/restricted.ts";
 import { AUTHORITY_ROLES } from "../../protocol/roles.ts";
+import { shownDebt } from "../../wording/shownAmounts.ts";
 import { operationsBefore } from "../access/access.ts";
 import { accessBooksOf, delaySecAt, roleOf } from "../access/accessBooks.ts";
 import { arrearsHistory, arrearsOf } from "../facility/arrears.ts";
@@ -107,7 +108,10 @@ export async function factsOf(view: View, readers: Readers) {
       const unit = units.get(asset);
       if (unit === undefined) return `${assets} base units of ${asset}`;
       return figureText(
-        amount(BigInt(assets), { ...unit, symbol: printable(unit.symbol.slice(0, MAX_SYMBOL_LENGTH)) }),
+        amount(shownDebt(assets, unit.decimalCount), {
+          ...unit,
+          symbol: printable(unit.symbol.slice(0, MAX_SYMBOL_LENGTH)),
+        }),
       );
     },
   };

@@ -3,6 +3,7 @@ import { downGpuSecOf } from "../../protocol/leasing/maintenance.ts";
 import { epochOf, formatAssets, formatSigned, HOUR_SEC } from "../../protocol/units.ts";
 import type { NumberedInvoice } from "../../schemas/invoices.ts";
 import type { Invoice } from "../../schemas/leases.ts";
+import { centOf, roundedParts, shownDebt } from "../shownAmounts.ts";
 import type { Booklet, BookletTable } from "./booklet.ts";
 import { INVOICE_WORDS } from "./invoiceWords.ts";
 
@@ -20,7 +21,7 @@ export interface InvoicePlace {
 
 /** Anyone can make any number of small payments. Those beyond this count share one line. */
 const MAX_RECEIPT_COUNT = 20;
-/** Charges with more decimals, such as a late fee in a token that has 18, are rounded to two on the page. */
+/** More decimals than these need a wider column. */
 const MAX_DIGIT_COUNT = 6;
 const LABELLED = [1, 4.4];
 
@@ -87,7 +88,9 @@ function chargesOf(invoice: NumberedInvoice, words: Words): Line[] {
   ];
   return [
     [
-      rateAssets === "0" ? fixed : words.metered(hoursText(invoice.allocatedGpuSec), moneyText(invoice, rateAssets)),
+      rateAssets === "0"
+        ? fixed
+        : words.metered(hoursText(invoice.allocatedGpuSec), exactMoney(invoice, BigInt(rateAssets))),
       BigInt(invoice.baseAssets) + BigInt(invoice.meteredAssets),
     ],
     [words.slaCredit(percentText(invoice.availabilityBps)), -BigInt(invoice.slaCreditAssets)],
@@ -105,27 +108,41 @@ function paymentsOf({ receipts, lateFeeAssets }: NumberedInvoice, words: Words):
   return lateFeeAssets === "0" ? lines : [[words.lateFeesPaid, BigInt(lateFeeAssets)], ...lines];
 }
 
+/** A total or a balance, rounded up to cents. A hundredth of an unlisted token can be worth much, so it stays exact. */
+function shownOwed({ currency, assetDecimalCount }: NumberedInvoice, assets: string): bigint {
+  return currency === null ? BigInt(assets) : shownDebt(assets, assetDecimalCount);
+}
+
+/** Rounds lines so that they lead from one balance to the next, as `shownOwed` gives them. */
+function shownLines({ currency, assetDecimalCount }: NumberedInvoice, lines: Line[], openingAssets: bigint): Line[] {
+  if (currency === null) return lines;
+  const amounts = lines.map(([, assets]) => assets);
+  const parts = roundedParts(amounts, assetDecimalCount, openingAssets + centOf(assetDecimalCount) - 1n);
+  return lines.map(([label], place) => [label, parts[place]!]);
+}
+
 function chargesTable(invoice: NumberedInvoice, words: Words): BookletTable {
   const charges = chargesOf(invoice, words);
-  const lines: Line[] = [...charges, [words.total, BigInt(invoice.dueAssets)], ...paymentsOf(invoice, words)];
-  const digitCount = Math.max(...lines.map(([, assets]) => digitCountOf(invoice, assets)));
-  // A hundredth of an unlisted token can be worth much.
-  const isRounded = digitCount > MAX_DIGIT_COUNT && invoice.currency !== null;
-  const row = ([label, assets]: Line) => [
-    label,
-    isRounded
-      ? roundedText(assets, invoice.assetDecimalCount)
-      : decimalText(assets, invoice.assetDecimalCount, digitCount),
+  const payments = paymentsOf(invoice, words);
+  const dueAssets = BigInt(invoice.dueAssets);
+  const lines: Line[] = [
+    ...shownLines(invoice, charges, 0n),
+    [words.total, shownOwed(invoice, invoice.dueAssets)],
+    ...shownLines(invoice, payments, dueAssets),
   ];
+  const digitCountIn = (some: Line[]) => Math.max(...some.map(([, assets]) => digitCountOf(invoice, assets)));
+  const digitCount = digitCountIn(lines);
+  const isRounded = digitCountIn([...charges, ...payments]) > digitCount;
+  const row = ([label, assets]: Line) => [label, decimalText(assets, invoice.assetDecimalCount, digitCount)];
   return {
     title: words.charges,
     ...(isRounded && { lead: words.rounded }),
-    widths: digitCount > MAX_DIGIT_COUNT && !isRounded ? [3, 2] : [3, 1],
+    widths: digitCount > MAX_DIGIT_COUNT ? [3, 2] : [3, 1],
     isFigure: (column) => column === 1,
     isSubtotal: (place) => place === charges.length,
     heads: [words.item, invoice.assetSymbol],
     rows: lines.map(row),
-    total: row([words.left, BigInt(invoice.leftAssets)]),
+    total: row([words.left, shownOwed(invoice, invoice.leftAssets)]),
   };
 }
 
@@ -259,21 +276,19 @@ function digitCountOf({ assetDecimalCount, currency }: NumberedInvoice, assets: 
   return Math.max(fraction.length, format.resolvedOptions().minimumFractionDigits ?? 0);
 }
 
-/** An amount of an invoice with its token. */
+/** The total or the balance of an invoice, with its token. */
 export function moneyText(invoice: NumberedInvoice, assets: string): string {
-  const digitCount = digitCountOf(invoice, BigInt(assets));
-  return `${decimalText(BigInt(assets), invoice.assetDecimalCount, digitCount)} ${invoice.assetSymbol}`;
+  return exactMoney(invoice, shownOwed(invoice, assets));
+}
+
+function exactMoney(invoice: NumberedInvoice, assets: bigint): string {
+  return `${decimalText(assets, invoice.assetDecimalCount, digitCountOf(invoice, assets))} ${invoice.assetSymbol}`;
 }
 
 function decimalText(units: bigint, decimalCount: number, digitCount: number): string {
   const [whole = "", fraction = ""] = formatSigned(String(units), decimalCount).split(".");
   const grouped = whole.replace(/\B(?=(\d{3})+$)/g, ",");
   return digitCount === 0 ? grouped : `${grouped}.${fraction.padEnd(digitCount, "0")}`;
-}
-
-function roundedText(units: bigint, decimalCount: number): string {
-  const centUnits = 10n ** BigInt(decimalCount - 2);
-  return decimalText((units + (units < 0n ? -centUnits : centUnits) / 2n) / centUnits, 2, 2);
 }
 
 /** Seconds as hours. Four decimals tell every second from the next. */

@@ -6,8 +6,9 @@ import { join } from "node:path";
 import { callsOf, type Action } from "../../../server/actions/action.ts";
 import { planFromTexts } from "../../../server/actions/fields.ts";
 import { bidForCollateral, flagLoan, unflagLoan } from "../../../server/actions/liquidation.ts";
+import { MARKET_ACTIONS } from "../../../server/actions/markets.ts";
 import { freeSeat, transfer } from "../../../server/actions/shares.ts";
-import { redeem } from "../../../server/actions/vault.ts";
+import { deposit, redeem } from "../../../server/actions/vault.ts";
 import { unitOf } from "../../../server/actions/wallet.ts";
 import { openHolder } from "../../../server/exit/steps.ts";
 import { leaveVault } from "../../../server/exit/vault.ts";
@@ -18,6 +19,7 @@ import type { Position } from "../../../server/schemas/markets.ts";
 import { contractsAt, send, sendAppraisal } from "../../../server/protocol/contracts.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import { waitText } from "../../../server/protocol/waits.ts";
+import { decimalText, shownDebt } from "../../../server/wording/shownAmounts.ts";
 import { fund } from "../../../world/seed.ts";
 import {
   advanceTo,
@@ -108,6 +110,24 @@ describe("forced prices, as the actions, the keeper and the API have them", () =
     expect((await get<Vault>("/v1/vault")).steps).to.include({ stepCount: 0, neededStepCount: 0, nextStepAt: null });
   });
 
+  it("warns a depositor of a loss from one cent and one basis point on, and not of rounding", async () => {
+    const { deployment, provider } = world;
+    const contracts = contractsAt(deployment.addresses, provider);
+    const asset = await unitOf({ contracts }, deployment.addresses.asset);
+    const warningOf = async (assets: bigint, lossAssets: bigint) => {
+      const vault = new Proxy(contracts.vault, {
+        get: (real, name): unknown =>
+          name === "convertToAssets" ? () => Promise.resolve(assets - lossAssets) : Reflect.get(real, name),
+      });
+      const context = { deployment, provider, contracts: { ...contracts, vault }, account: bidder.address, asset };
+      const { warnings } = await planFromTexts(deposit, context, { amount: String(assets / USD) });
+      return warnings!.find(({ en }) => en.includes("right away"))?.en;
+    };
+    expect(await warningOf(1000n * USD, 100_000n)).to.include("you would get 0.10 tUSD less");
+    expect(await warningOf(1000n * USD, 99_999n)).to.equal(undefined);
+    expect(await warningOf(USD, 9_999n)).to.equal(undefined);
+  });
+
   it("flags an unhealthy loan, takes a step each hour, and shows its asked price", async () => {
     const admin = as(world.cast.admin);
     const asOfAt = await nowAt();
@@ -160,6 +180,19 @@ describe("forced prices, as the actions, the keeper and the API have them", () =
     expect(warnings!.at(-1)!.en).to.include("stay in the market");
     expect((await as(equity).markets.position(market().id, equity)).collateralShares).to.equal(USD);
     await send(as(admin).gate.ruleClass(token, { ...rules, maxHolderCount: 0 }));
+  });
+
+  it("repays all of a debt that is typed in cents, and takes no more than is owed", async () => {
+    const { addresses } = world.deployment;
+    await fund({ provider: world.provider, addresses }, borrower, addresses.asset, 100n * USD);
+    const repay = MARKET_ACTIONS.find(({ name }) => name === "repay")!;
+    const previewOf = async (amount: string) =>
+      (await planOf(repay, borrower, { market: market().id, amount })).preview as Record<string, bigint>;
+    const debt = (await previewOf("all"))["owedBeforeAssets"]!;
+    const whole = await previewOf(decimalText(shownDebt(debt, 6), 6));
+    expect(whole).to.include({ owedAfterAssets: 0n, movedAssets: whole["owedBeforeAssets"] });
+    expect((await previewOf(decimalText(debt - 1n, 6, 6)))["owedAfterAssets"]).to.equal(0n);
+    expect((await previewOf(decimalText(debt - USD / 50n, 6)))["owedAfterAssets"]).to.be.above(0n);
   });
 
   it("warns a redeemer, takes the vault's step, and tells the redeemer that it can cancel", async () => {

@@ -4,6 +4,7 @@ import { expect } from "chai";
 import { id } from "ethers";
 
 import { papersPdf } from "../../../server/api/papers/papersPdf.ts";
+import { roundedRows } from "../../../server/api/papers/roundedRows.ts";
 import { paperCsv } from "../../../server/api/papers/spreadsheets.ts";
 import type { HistoryEvent } from "../../../server/schemas/history.ts";
 import { drawSample } from "../../../server/audit/sample.ts";
@@ -99,8 +100,16 @@ describe("the files of working papers", () => {
     const pdf = await papersPdf(papers);
     const text = execFileSync("pdftotext", ["-raw", "-", "-"], { input: pdf }).toString().replace(/\s+/g, " ");
     expect(text.match(/word\d+/g)).to.deep.equal(long.split(" "));
-    for (const part of ["1.000000", "1,234,567.890001", "cannot print; table.csv has it"])
-      expect(text).to.contain(part);
+    for (const part of ["1.00 ", "1,234,567.89 ", "cannot print; table.csv has it"]) expect(text).to.contain(part);
     expect((await papersPdf(papers)).equals(pdf)).to.equal(true);
+    const input = await papersPdf({ ...papers, exceptionCount: 1 });
+    expect(execFileSync("pdftotext", ["-raw", "-", "-"], { input }).toString()).to.contain("1,234,567.890001");
+  });
+
+  it("are printed in cents that add up, and show a step that was paid in full as such", () => {
+    const step = (assets: bigint) => ({ cells: [{ assets }, { assets }] });
+    const total = (assets: bigint) => ({ cells: [null, { assets }], isTotal: true });
+    const rows = [step(1_006n), step(2_007n), total(3_013n), step(8n), total(3_021n)];
+    expect(roundedRows(rows, 3)).to.deep.equal([step(1_000n), step(2_010n), total(3_010n), step(10n), total(3_020n)]);
   });
 });

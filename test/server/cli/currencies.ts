@@ -291,8 +291,8 @@ describe("yen beside dollars", () => {
     await pass(HOUR_SEC);
     expect(await keep()).to.include("request 1 in JPY");
     const holdings = await done(alice, `exit show --account ${alice.address}`);
-    expect(holdings).to.include("shares of Tokyo Senior A: 8899000.0").and.include("shares of Rackbond One");
-    expect(holdings).to.match(/vault, shares, at their last value: \d{7}\.\d+ MOCK/);
+    expect(holdings).to.include("shares of Tokyo Senior A: 8,899,000.00").and.include("shares of Rackbond One");
+    expect(holdings).to.match(/vault, shares, at their last value: \d,\d{3},\d{3}\.\d\d MOCK/);
   });
 
   it("the keeper fixes a new rate once a day, and a lot's book value follows it", async () => {

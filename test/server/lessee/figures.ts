@@ -73,14 +73,21 @@ describe("an invoice's page", () => {
     leftAssets: "1769500499",
   };
 
-  it("adds up to the last digit, with credits, late fees and many payments", () => {
+  it("adds up in cents and rounds the debt up, with credits, late fees and many payments", () => {
     const { rows, total } = invoiceBooklet(invoice, place, "en").parts[0]![1]!;
     const added = (some: typeof rows) => some.reduce((sum, [, text]) => sum + BigInt(text!.replace(/[,.]/g, "")), 0n);
-    expect(rows[0]).to.deep.equal(["Use: 1,000.0003 GPU-hours at 2.00 tUSD", "2,000.000555"]);
-    expect(rows[3]).to.deep.equal(["Invoice total", "1,799.500499"]);
-    expect(added(rows.slice(0, 3))).to.equal(1_799_500_499n);
+    expect(rows[0]).to.deep.equal(["Use: 1,000.0003 GPU-hours at 2.00 tUSD", "2,000.01"]);
+    expect(rows[3]).to.deep.equal(["Invoice total", "1,799.51"]);
+    expect(total![1]).to.equal("1,769.51");
+    expect(added(rows.slice(0, 3))).to.equal(179_951n);
     expect(added(rows.slice(3))).to.equal(added([total!]));
     expect(rows.at(-1)![0]).to.equal("Later payments (10)");
+  });
+
+  it("keeps every digit of a token that is not listed", () => {
+    expect(invoiceBooklet({ ...invoice, currency: null }, place, "en").parts[0]![1]!.total![1]).to.equal(
+      "1,769.500499",
+    );
   });
 
   it("rounds a late fee of 18 decimals, and says so", () => {

@@ -169,6 +169,14 @@ describe("flows out of events", () => {
     expect(year.totals[0]).to.include({ gainAssets: String(-10 - 1 - 2 + 40 - 396), basisAssets: "220" });
   });
 
+  it("have claimed cash in a total of its own, and do not count it as income again", async () => {
+    const totalOf = async () => (await model.taxYear(at.other, 1970, "fifo")).totals[0]!;
+    const before = await totalOf();
+    for (const assets of ["300", "45"])
+      await addEvents(["classToken", at.token, "Claimed", { holder: at.other, to: account(98), assets }]);
+    expect(await totalOf()).to.deep.equal({ ...before, claimedAssets: "345" });
+  });
+
   describe("of a year, with the vault and loans", () => {
     const saver = account(30);
     const vault = (name: string, args: Record<string, string>): TestEvent => ["vault", at.vault, name, args];

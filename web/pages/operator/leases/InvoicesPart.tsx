@@ -3,6 +3,7 @@ import { useState } from "react";
 import { Link } from "wouter";
 import { payInvoice } from "../../../../server/actions/lessee/paying.ts";
 import type { NumberedInvoice } from "../../../../server/schemas/invoices.ts";
+import { shownDebt } from "../../../../server/wording/shownAmounts.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { useWholeList } from "../../../api/api.tsx";
@@ -65,13 +66,25 @@ export function InvoicesPart({ of }: { of: { lessee: string } | { lease: string 
                 key: "total",
                 title: words.total,
                 isFigure: true,
-                cell: (row) => <Amount assets={row.dueAssets} {...moneyOf(row)} />,
+                cell: (row) => (
+                  <Amount
+                    assets={row.dueAssets}
+                    rounded={shownDebt(row.dueAssets, row.assetDecimalCount)}
+                    {...moneyOf(row)}
+                  />
+                ),
               },
               {
                 key: "left",
                 title: words.left,
                 isFigure: true,
-                cell: (row) => <Amount assets={row.leftAssets} {...moneyOf(row)} />,
+                cell: (row) => (
+                  <Amount
+                    assets={row.leftAssets}
+                    rounded={shownDebt(row.leftAssets, row.assetDecimalCount)}
+                    {...moneyOf(row)}
+                  />
+                ),
               },
               { key: "due", title: words.dueAt, cell: (row) => <When at={row.dueAt} isLocal /> },
               {

@@ -1,5 +1,5 @@
 import { SimpleGrid, Stack, Text } from "@mantine/core";
-import { exactText } from "../../../../server/audit/exactAmounts.ts";
+import { termText } from "../../../../server/wording/shownAmounts.ts";
 import { TERM_WORDS, termLines, type ShownTerms } from "../../../../server/wording/termLines.ts";
 import { leaseVerdict } from "../../../../server/wording/papers/verdicts.ts";
 import { DocumentCheck } from "../../../components/DocumentCheck.tsx";
@@ -14,7 +14,7 @@ export function TermsList({ terms }: { terms: ShownTerms }) {
   const words = TERM_WORDS[useLanguage().language];
   const name = useFacilityName(terms.payee);
   const payee = name === undefined ? terms.payee : `${name}, ${terms.payee}`;
-  const lines = termLines({ ...terms, payee }, { ...useFormatter(moneyOf(terms), exactText), words });
+  const lines = termLines({ ...terms, payee }, { ...useFormatter(moneyOf(terms), termText), words });
   return (
     <SimpleGrid
       component="dl"
