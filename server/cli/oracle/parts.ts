@@ -30,7 +30,8 @@ export const ORACLE_MARK = "oracle";
 export const HEAP_FLAGS = [
   "--heap-growing-percent=25",
   "--min-semi-space-size=8",
-  "--semi-space-growth-factor=1",
+  "--max-semi-space-size=8", // limits a new process, where the next flag has no effect
+  "--semi-space-growth-factor=1", // limits a running one, where the previous flag comes too late
   "--no-parallel-scavenge",
 ];
 

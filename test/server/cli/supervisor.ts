@@ -33,6 +33,15 @@ describe("the supervisor of an oracle's public process", () => {
     expect(lines.join("\n")).to.match(/hangs.*\n.*ended \(SIGKILL\).*\n.*hangs/);
   });
 
+  it("gives it only 16 MiB for short-lived objects", async () => {
+    const { url } = supervise(`
+      import { getHeapSpaceStatistics } from "node:v8";
+      const kept = Array.from({ length: 2_000_000 }, (_, index) => ({ index }));
+      const { space_size } = getHeapSpaceStatistics().find((space) => space.space_name === "new_space");
+      process.on("message", () => kept).send({ type: "listening", url: String(space_size), port: 1 });`);
+    expect(Number(await url)).to.be.at.most(16 * 2 ** 20);
+  });
+
   it("fails if the first one ends before it listens", async () => {
     expect(await supervise("process.exit(3);").url.catch(codeOf)).to.equal("Oracle_NoPublicProcess");
   });
