@@ -23,6 +23,7 @@ import { recoverSigner } from "../base/secp256k1.ts";
 import { openLogs, type AskNode, type LogReader, type LogRequest, type RpcAnswer, type RpcHeader } from "./logs.ts";
 import { isLocalChain } from "./pace.ts";
 import { backoffMsOf, isLateNode, isLimit, type RpcError } from "./rpcError.ts";
+import { transport } from "./rpcTransport.ts";
 
 // Several JSON-RPC services of one chain behind one provider. It uses the first in the order of preference that serves
 // the right chain, answers in time, and is not behind the others. If all of them refuse requests because there were too
@@ -333,6 +334,7 @@ export class SwitchingProvider extends JsonRpcProvider {
   async #check(service: Service): Promise<void> {
     if (service.isChecked) return;
     const chainId = Number(await this.#askOne(service, "eth_chainId"));
+    if (!(chainId > 0)) throw unreachable(service, "it does not tell its chain id");
     if (chainId !== this.#chainId)
       throw new Refusal("Chain_WrongId", { url: service.where, chainId, expectedChainId: this.#chainId });
     service.isChecked = true;
@@ -400,14 +402,14 @@ export class SwitchingProvider extends JsonRpcProvider {
 
   /** The results of a request, or of a batch; none if the service refuses the batch. */
   async #ask(service: Service, payload: JsonRpcPayload | JsonRpcPayload[]): Promise<JsonRpcResult[]> {
-    const failed = (why: string) =>
-      new Failure("Chain_Unreachable", `no chain answers at ${service.where}: ${why}; check the node and its address`);
+    const failed = (why: string) => unreachable(service, why);
     for (const { method } of [payload].flat())
       this.#requestCounts.set(method, (this.#requestCounts.get(method) ?? 0) + 1);
     const request = new FetchRequest(service.url);
     request.timeout = this.#options.timeoutMs;
     request.body = new TextEncoder().encode(JSON.stringify(payload));
     request.setHeader("content-type", "application/json");
+    request.getUrlFunc = transport;
     request.retryFunc = () => Promise.resolve(false);
     let response: FetchResponse;
     try {
@@ -431,6 +433,13 @@ export class SwitchingProvider extends JsonRpcProvider {
     if (!isRpc) throw failed("the answer is no JSON-RPC");
     return results;
   }
+}
+
+function unreachable(service: Service, why: string): Failure {
+  return new Failure(
+    "Chain_Unreachable",
+    `no chain answers at ${service.where}: ${why}; check the node and its address`,
+  );
 }
 
 /** The JSON of an answer; undefined if it is none. */

@@ -1,8 +1,10 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { gzipSync } from "node:zlib";
 
 import { expect } from "chai";
 
+import { isOutage } from "../../../server/base/outage.ts";
 import { connectChain } from "../../../server/chain/provider.ts";
 import type { JsonRpcProvider } from "ethers";
 
@@ -125,6 +127,30 @@ describe("several JSON-RPC services", () => {
     await connect(2);
     expect(await who()).to.equal(1);
     expect(lines.join()).to.contain("Chain_WrongId");
+  });
+
+  it("one that cannot tell its chain counts as away, so that a starting service waits for it", async () => {
+    fakes[0]!.fault = (_, response) =>
+      response.end('{"jsonrpc":"2.0","id":1,"error":{"code":-32603,"message":"starting"}}');
+    expect(await connectChain(fakes[0]!.url, CHAIN_ID).catch(isOutage)).to.equal(true);
+  });
+
+  it("the connection to one that does not answer is closed", async () => {
+    await connect(2);
+    const closed = Promise.withResolvers();
+    fakes[0]!.fault = (_, response) => response.once("close", closed.resolve);
+    expect(await who()).to.equal(1);
+    await closed.promise;
+  });
+
+  it("a compressed answer of many chunks is read whole", async () => {
+    provider = await connectChain(fakes[0]!.url, CHAIN_ID);
+    const result = Array.from({ length: 200_000 }, (_, index) => index).join();
+    fakes[0]!.fault = (_, response, body) => {
+      const answer = JSON.stringify({ jsonrpc: "2.0", id: (JSON.parse(body) as Asked).id, result });
+      response.writeHead(200, { "content-encoding": "gzip" }).end(gzipSync(answer));
+    };
+    expect(await who()).to.equal(result);
   });
 
   it("one that is behind is passed over, and asked again when it caught up", async () => {
