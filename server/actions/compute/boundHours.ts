@@ -12,6 +12,11 @@ import { bookOf } from "./book.ts";
 
 // Sold hours bind a lessee who buys their lot, until a notice has run out (docs/rules/compute.md#limits).
 
+const UNCOUNTED = {
+  en: "The sold hours could not be read from the node, so the amount at risk is not known.",
+  ja: "販売済みのGPU時間をノードから取得できなかったため、失うおそれのある金額は不明です。",
+};
+
 /** The sales that a notice given now would not reach. An open auction counts as sold at its lowest bid. */
 function boundSalesOf(series: Series, nowAt: bigint) {
   const { terms, bids } = series;
@@ -39,7 +44,10 @@ export async function boundHoursWarnings(context: ActionContext, lotId: bigint):
     en: `The operator has offered GPU-hours of lot ${lotId}, and can sell more until it hands the lot over. Sold hours bind you at their price, however low, for a notice of up to 30 days. Check them with: rackbond compute list`,
     ja: `GPU事業者はロット ${lotId} のGPU時間を出品しており、引き渡しまでは追加で販売できます。販売済みの分は、価格が低くても最長30日の予告期間中は引き継がれます。rackbond compute list で確認してください。`,
   };
-  const own = [...(await bookOf(context)).book.series.values()].filter(({ terms }) => terms.lotId === lotId);
+  // A node may refuse to search so many blocks. That must not stop a purchase, because its option has a deadline.
+  const market = await bookOf(context).catch(() => undefined);
+  if (market === undefined) return [offered, UNCOUNTED];
+  const own = [...market.book.series.values()].filter(({ terms }) => terms.lotId === lotId);
   const sales = own.flatMap((series) => boundSalesOf(series, nowAt));
   const units = sales.reduce((sum, sale) => sum + sale.units, 0n);
   if (units === 0n) return [offered];
