@@ -52,8 +52,13 @@ export interface Holder extends ActionContext {
 /** An account that can send. */
 export type Exit = Holder & Front;
 
-/** Opens an account's view of a deployment. */
-export async function openHolder(deployment: PublicDeployment, provider: Provider, account: string): Promise<Holder> {
+/** Opens an account's view of a deployment. With `isExact`, no amount is rounded. */
+export async function openHolder(
+  deployment: PublicDeployment,
+  provider: Provider,
+  account: string,
+  isExact = false,
+): Promise<Holder> {
   const { asset, facilities } = deployment.addresses;
   if ((await provider.getCode(facilities)) === "0x")
     throw new Error("this chain does not have the contracts in the deployment file; check the file and the chain");
@@ -78,7 +83,7 @@ export async function openHolder(deployment: PublicDeployment, provider: Provide
   const amount: Holder["amount"] = (units, of = asset, rounding = "down") => {
     const unit = known.get(of.toLowerCase());
     return unit
-      ? `${WRITERS[rounding](units, unit.decimalCount)} ${unit.symbol}`.trim()
+      ? `${WRITERS[isExact ? "exact" : rounding](units, unit.decimalCount)} ${unit.symbol}`.trim()
       : `${units} base units of ${of}`;
   };
   return { ...context, assets, amount };

@@ -27,15 +27,24 @@ export function shownUnits(units: bigint, decimalCount: number): bigint {
   return shownDigitCount(units, decimalCount) > CENT_DIGITS ? units : units - (units % centOf(decimalCount));
 }
 
-/** A debt rounded up to cents, so that paying what is shown leaves nothing unpaid. */
+/**
+ * A debt rounded up, so that paying what is shown leaves nothing unpaid. A small one keeps four decimals, because a
+ * hundredth of some tokens is worth much.
+ */
 export function shownDebt(units: bigint | string, decimalCount: number): bigint {
+  const isSmall = BigInt(units) < RATE.limit * 10n ** BigInt(decimalCount);
+  return isSmall ? shownPrice(BigInt(units), decimalCount) : upToCents(units, decimalCount);
+}
+
+/** An amount rounded up to cents. */
+export function upToCents(units: bigint | string, decimalCount: number): bigint {
   const cent = centOf(decimalCount);
   return ((BigInt(units) + cent - 1n) / cent) * cent;
 }
 
 /** An amount in the terms of a lease. It is rounded up to cents, unless it is small enough to be a rate. */
 export function termText(units: bigint, decimalCount: number): string {
-  const shown = units < RATE.limit * 10n ** BigInt(decimalCount) ? units : shownDebt(units, decimalCount);
+  const shown = units < RATE.limit * 10n ** BigInt(decimalCount) ? units : upToCents(units, decimalCount);
   return decimalText(shown, decimalCount, exactDigitCount(shown, decimalCount));
 }
 

@@ -53,7 +53,8 @@ describe("leaving with all servers gone", function () {
     await w.give(w.holder, 10n * USD);
     expect(await w.exit(w.holder, "claim --yes", 1)).to.include("it waits for rent");
     expect(await w.exit(w.holder, "settle --yes --lease 2"), "it pays no rent of another").to.include("nothing to do");
-    expect(await w.exit(metered, "settle --yes", 1)).to.include("the account has only 0.0");
+    expect(await w.exit(metered, "settle --yes", 1)).to.include("the account has only 0.00.");
+    expect(await w.exit(metered, "settle --yes --json", 1), "JSON is not rounded").to.include("has only 0.0.");
     await w.give(metered, 10n * USD);
     await w.exit(metered, "settle --yes");
     const said = await w.exit(w.holder, "claim --yes");

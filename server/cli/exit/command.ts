@@ -84,7 +84,7 @@ async function stepByStep(options: Options, command: Command, run: (exit: Exit) 
     const waiting = new Set<string>();
     const say = (...lines: string[]) => (isJson ? process.stderr : process.stdout).write(plainLines(lines));
     await run({
-      ...(await openHolder(deployment, provider, account)),
+      ...(await openHolder(deployment, provider, account, isJson)),
       async offer(step, effects = []) {
         say(`Step: ${step.text}`, ...indented([`to ${step.to}`, ...effects]));
         const hash = sender !== undefined && (yes || (await agrees())) ? (await sender.send(step)).hash : null;
@@ -117,7 +117,7 @@ async function inOneBatch(context: VerbContext, run: (exit: Exit) => Promise<voi
     if (name !== undefined && !plans.has(name)) plans.set(name, plan);
   };
   await run({
-    ...(await openHolder(deployment, provider, account)),
+    ...(await openHolder(deployment, provider, account, isJson)),
     signingDelaySec,
     offerPlan,
     offer({ text, to, data }, effects = []) {

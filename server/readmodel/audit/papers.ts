@@ -8,7 +8,7 @@ import { facilityNameOf } from "../../protocol/deal.ts";
 import type { Statement } from "../../schemas/access.ts";
 import type { Reserve } from "../../schemas/history.ts";
 import { SAMPLE_COUNT, type PapersQuery } from "../../schemas/papers.ts";
-import { decimalText } from "../../wording/shownAmounts.ts";
+import { exactText } from "../../audit/exactAmounts.ts";
 import type { LotSpan } from "../../audit/sample.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
@@ -89,7 +89,7 @@ export async function papersOf(
   const arrearsText =
     arrears === null
       ? undefined
-      : `IN ARREARS: ${decimalText(BigInt(arrears.totalAssets), decimalCount)} ${symbol} at the end of the period, ` +
+      : `IN ARREARS: ${exactText(BigInt(arrears.totalAssets), decimalCount)} ${symbol} at the end of the period, ` +
         `since ${dayText(BigInt(arrears.sinceAt))}`;
   const unpaid = arrearsTable(period, terms);
   const summary = summaryTable({

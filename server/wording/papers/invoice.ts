@@ -3,7 +3,7 @@ import { downGpuSecOf } from "../../protocol/leasing/maintenance.ts";
 import { epochOf, formatAssets, formatSigned, HOUR_SEC } from "../../protocol/units.ts";
 import type { NumberedInvoice } from "../../schemas/invoices.ts";
 import type { Invoice } from "../../schemas/leases.ts";
-import { centOf, roundedParts, shownDebt } from "../shownAmounts.ts";
+import { centOf, roundedParts, upToCents } from "../shownAmounts.ts";
 import type { Booklet, BookletTable } from "./booklet.ts";
 import { INVOICE_WORDS } from "./invoiceWords.ts";
 
@@ -110,7 +110,7 @@ function paymentsOf({ receipts, lateFeeAssets }: NumberedInvoice, words: Words):
 
 /** A total or a balance, rounded up to cents. A hundredth of an unlisted token can be worth much, so it stays exact. */
 function shownOwed({ currency, assetDecimalCount }: NumberedInvoice, assets: string): bigint {
-  return currency === null ? BigInt(assets) : shownDebt(assets, assetDecimalCount);
+  return currency === null ? BigInt(assets) : upToCents(assets, assetDecimalCount);
 }
 
 /** Rounds lines so that they lead from one balance to the next, as `shownOwed` gives them. */

@@ -6,7 +6,7 @@ import { amount, change, figureText } from "../../../server/actions/figures.ts";
 import { formatterOf } from "../../../server/actions/operator/amounts.ts";
 import { fieldLines } from "../../../server/cli/printer.ts";
 import { sum } from "../../../server/model/waterfall.ts";
-import { decimalText, roundedParts } from "../../../server/wording/shownAmounts.ts";
+import { decimalText, roundedParts, shownDebt } from "../../../server/wording/shownAmounts.ts";
 
 const CENT = 10_000n;
 
@@ -16,6 +16,11 @@ describe("an amount that people read", () => {
     expect(figureText(amount(assets, unit))).to.equal("323,124.99 tUSD");
     expect(formatterOf(unit).amount(assets)).to.equal("323,124.99 tUSD");
     expect(fieldLines({ interestAssets: "-5096760" }, unit)).to.deep.equal(["interest: -5.09 tUSD"]);
+  });
+
+  it("is rounded up if it is a debt, and a small one only to four decimals", () => {
+    const texts = [323_124_990_001n, 1_000_001n, 1_000n].map((units) => decimalText(shownDebt(units, 6), 6));
+    expect(texts).to.deep.equal(["323,125.00", "1.0001", "0.001"]);
   });
 
   it("keeps the digits of a rate, and of what would look like nothing", () => {

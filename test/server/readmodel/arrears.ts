@@ -13,6 +13,7 @@ import type { Facility } from "../../../server/schemas/api.ts";
 import type { Arrears, CalendarDate } from "../../../server/schemas/facilities.ts";
 import type { PaymentFlow } from "../../../server/schemas/paymentFlow.ts";
 import type { MonthlyReport, ReportListItem } from "../../../server/schemas/reports.ts";
+import { exactText } from "../../../server/audit/exactAmounts.ts";
 import { addMonths } from "../../../server/protocol/calendar.ts";
 import { send } from "../../../server/protocol/contracts.ts";
 import { DAY_SEC, formatAssets } from "../../../server/protocol/units.ts";
@@ -169,7 +170,7 @@ describe("a facility in arrears", () => {
       return (await runHere(world.folder, {}, args)).out.split("\n")[0];
     };
     expect(await firstLine("february", "--to", "2026-02-28")).to.contain(
-      `IN ARREARS: ${decimalText(totalOf(1), 6)} tUSD`,
+      `IN ARREARS: ${exactText(totalOf(1), 6)} tUSD`,
     );
     expect(await firstLine("all")).to.equal("Arrears: none at the end of the period, but some during it");
   });
@@ -204,7 +205,7 @@ describe("a facility in arrears", () => {
       return { table, pdf: Buffer.from(files["working-papers.pdf"]!) };
     };
     const { table, pdf } = await papersOf("to=2026-02-28");
-    const sentence = `IN ARREARS: ${decimalText(totalOf(1), 6)} tUSD at the end of the period, since 2026-01-01`;
+    const sentence = `IN ARREARS: ${exactText(totalOf(1), 6)} tUSD at the end of the period, since 2026-01-01`;
     expect(table("summary")[0]).to.deep.equal(["Arrears", sentence]);
     const isPrincipal = (name = "") => name.startsWith("Principal of");
     const owed = [0, 1].map((index) => formatAssets(BigInt(principalOf(index)), 6));

@@ -3,7 +3,7 @@ import { useState } from "react";
 import { Link } from "wouter";
 import { payInvoice } from "../../../../server/actions/lessee/paying.ts";
 import type { NumberedInvoice } from "../../../../server/schemas/invoices.ts";
-import { shownDebt } from "../../../../server/wording/shownAmounts.ts";
+import { exactDigitCount, upToCents } from "../../../../server/wording/shownAmounts.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { useWholeList } from "../../../api/api.tsx";
@@ -66,25 +66,13 @@ export function InvoicesPart({ of }: { of: { lessee: string } | { lease: string 
                 key: "total",
                 title: words.total,
                 isFigure: true,
-                cell: (row) => (
-                  <Amount
-                    assets={row.dueAssets}
-                    rounded={shownDebt(row.dueAssets, row.assetDecimalCount)}
-                    {...moneyOf(row)}
-                  />
-                ),
+                cell: (row) => <Amount {...owedIn(row, row.dueAssets)} {...moneyOf(row)} />,
               },
               {
                 key: "left",
                 title: words.left,
                 isFigure: true,
-                cell: (row) => (
-                  <Amount
-                    assets={row.leftAssets}
-                    rounded={shownDebt(row.leftAssets, row.assetDecimalCount)}
-                    {...moneyOf(row)}
-                  />
-                ),
+                cell: (row) => <Amount {...owedIn(row, row.leftAssets)} {...moneyOf(row)} />,
               },
               { key: "due", title: words.dueAt, cell: (row) => <When at={row.dueAt} isLocal /> },
               {
@@ -145,4 +133,11 @@ function InvoiceActs({ invoice: { number, state, leaseId, periodIndex } }: { inv
       )}
     </Group>
   );
+}
+
+/** An amount as the invoice's PDF has it: rounded up to cents, or exact in an unlisted token. */
+function owedIn({ currency, assetDecimalCount }: NumberedInvoice, assets: string) {
+  return currency === null
+    ? { assets, digitCount: exactDigitCount(BigInt(assets), assetDecimalCount) }
+    : { assets, rounded: upToCents(assets, assetDecimalCount) };
 }
