@@ -1,13 +1,13 @@
 import { Command } from "commander";
 
 import { VERSION } from "../base/version.ts";
-import { withFromAlias } from "./multisig/flags.ts";
+import { DESCRIPTIONS, type CommandName } from "./descriptions.ts";
 
 /**
  * The commands by name, under their headings in `--help`. Each loads only its own parts, so that a start does not take
  * longer than the command needs.
  */
-const GROUPS: Readonly<Record<string, Record<string, () => Promise<Command>>>> = {
+const GROUPS: Readonly<Record<string, Partial<Record<CommandName, () => Promise<Command>>>>> = {
   "For investors:": {
     invest: async () => (await import("./invest/command.ts")).investCommand(),
     credential: async () => (await import("./papers/credential.ts")).credentialCommand(),
@@ -59,15 +59,35 @@ const GROUPS: Readonly<Record<string, Record<string, () => Promise<Command>>>> =
   },
 };
 
+const COMMANDS = Object.entries(GROUPS).flatMap(([heading, commands]) =>
+  Object.entries(commands).map(([name, load]) => ({ name: name as CommandName, heading, load })),
+);
+
+const isCommand = (word: string) => COMMANDS.some(({ name }) => name === word);
+
 /** The `rackbond` command line: one folder here for each command. Given the name of a command, it has only that one. */
 export async function program(name = ""): Promise<Command> {
-  const isKnown = Object.values(GROUPS).some((commands) => Object.hasOwn(commands, name));
-  const all = new Command("rackbond")
+  const { withFromAlias } = await import("./multisig/flags.ts");
+  const commands: Command[] = [];
+  for (const one of COMMANDS)
+    if (!isCommand(name) || one.name === name) commands.push(withFromAlias(await one.load()).helpGroup(one.heading));
+  return rootOf(commands);
+}
+
+/** As much of `program` as these arguments need. If they name no command, the commands are only listed, and not loaded. */
+export async function programFor(args: readonly string[]): Promise<Command> {
+  const word = args.find((one) => one !== "help" && one !== "--") ?? "";
+  if (isCommand(word)) return await program(word);
+  return rootOf(
+    COMMANDS.map(({ name, heading }) => new Command(name).description(DESCRIPTIONS[name]).helpGroup(heading)),
+  );
+}
+
+function rootOf(commands: readonly Command[]): Command {
+  const root = new Command("rackbond")
     .description("run and check GPU leases: telemetry, rent and payments to investors")
     .version(VERSION, "--version")
     .enablePositionalOptions();
-  for (const [heading, commands] of Object.entries(GROUPS))
-    for (const [one, load] of Object.entries(commands))
-      if (!isKnown || one === name) all.addCommand(withFromAlias(await load()).helpGroup(heading));
-  return all.commandsGroup("Help:").helpCommand(true);
+  for (const command of commands) root.addCommand(command);
+  return root.commandsGroup("Help:").helpCommand(true);
 }

@@ -36,14 +36,13 @@ import { printable } from "../../protocol/printable.ts";
 import { nodeKeyHash } from "../../protocol/telemetry/identity.ts";
 import { namesOf, parseBoards, type Board } from "../../protocol/telemetry/boardNames.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 
 type AgentFlags = Record<keyof typeof AGENT_SETTINGS, string>;
 
 /** `rackbond agent`: sends one signed reading per epoch from a GPU host to every oracle. */
 export function agentCommand(): Command {
-  const command = new Command("agent").description(
-    "run on a GPU host: collect the GPUs' metrics, sign one reading per hour and send it to every oracle",
-  );
+  const command = new Command("agent").description(DESCRIPTIONS.agent);
   for (const [name, setting] of Object.entries(AGENT_SETTINGS) as [string, AgentSetting][]) {
     const option = new Option(setting.flag, setting.what).env(setting.env);
     option.attributeName = () => name;

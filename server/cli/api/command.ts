@@ -10,6 +10,7 @@ import { archiveOf } from "../../oracle/retention.ts";
 import { openReadModel } from "../../readmodel/readmodel.ts";
 import { paceOf } from "../../chain/pace.ts";
 import { rebuild } from "../../chain/rebuild.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { configWith, deploymentOf, filesFolderOf, required, running, settingsHelp, storeOf } from "../service.ts";
 
 const NEEDED = ["deploymentFile", "rpcUrls"] as const;
@@ -20,7 +21,7 @@ const REBUILD_MS = 86_400_000;
 /** `rackbond api`: serves only the API and the portal. It follows the chain and accepts no readings. */
 export function apiCommand(): Command {
   const command = new Command("api")
-    .description("serve the API and the portal without running an oracle")
+    .description(DESCRIPTIONS.api)
     .addHelpText("after", settingsHelp(NEEDED, USUAL))
     .action(() => running("api", NEEDED, startServing));
   command

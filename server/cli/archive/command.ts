@@ -21,6 +21,7 @@ import { faultOfSet, recomputeHour } from "../../store/archive/archiving.ts";
 import { damageOf, hoursText, listedSets } from "../../store/archive/checking.ts";
 import { filesIn } from "../../store/files.ts";
 import { deploymentIn, epochIn, progress } from "../audit/command.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { filesFolderOf } from "../service.ts";
 
 interface Flags {
@@ -35,7 +36,7 @@ interface Flags {
 
 /** `rackbond archive check`. It needs neither a key of the chain nor a database, and writes nothing. */
 export function archiveCommand(): Command {
-  const command = new Command("archive").description("check an oracle's archive, a backup or an auditor's copy");
+  const command = new Command("archive").description(DESCRIPTIONS.archive);
   const needed = (flags: string, text: string, env: string) => new Option(flags, text).env(env).makeOptionMandatory();
   command
     .command("check")

@@ -3,6 +3,7 @@ import { Command, Option } from "commander";
 import { Failure } from "../../base/failure.ts";
 import { MAX_VALID_DAYS, VALID_DAYS } from "../../audit/attestation.ts";
 import { typedTime } from "../../wording/typedTime.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { withKeyless, type KeylessOptions } from "../multisig/flags.ts";
 
 /** What `rackbond attest` was given. */
@@ -33,7 +34,7 @@ export interface AttestOptions extends KeylessOptions {
 /** The command with its options, without what it does. */
 export function attestOptions(): Command {
   return withKeyless(new Command("attest"))
-    .description("check NVIDIA's attestation of all devices of a lot, and attest evidence level 2 of the lot")
+    .description(DESCRIPTIONS.attest)
     .requiredOption("--lot <id>", "id of the lot")
     .requiredOption(
       "--identities <file>",

@@ -20,6 +20,7 @@ import { structOf } from "../../protocol/typed.ts";
 import { formatAssets, parseU64 } from "../../protocol/units.ts";
 import { INCOME_CATEGORIES } from "../../protocol/leasing/incomeCategories.ts";
 import { readViewingKeys } from "../../keys/viewingKeys.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { disputeLines, sealedLines, writingOpened } from "./sealed.ts";
 
 /** The parameters of an audit. */
@@ -160,9 +161,7 @@ const PROGRESS_MS = 1_000;
 
 export function auditCommand(): Command {
   return new Command("audit")
-    .description(
-      "recompute every report, meter and income from the chain's events and the published files, and show what differs",
-    )
+    .description(DESCRIPTIONS.audit)
     .requiredOption("--deployment <file>", "deployment file")
     .addOption(
       new Option("--rpc <url>", "JSON-RPC address of a node of the chain that you trust")

@@ -6,6 +6,7 @@ import { INVENTORY_DAYS, MAX_INVENTORY_DAYS } from "../../audit/inventory.ts";
 import { EPOCH_SEC } from "../../protocol/units.ts";
 import { typedDay, typedTime } from "../../wording/typedTime.ts";
 import { wholeNumber, wholeOption, withKey, withPlace, type SendingOptions } from "../commandContext.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { argumentOf } from "../typedArgument.ts";
 import {
   addActions,
@@ -39,9 +40,7 @@ const GPU = ["--gpu <name>", "UUID, serial or attestation id of a GPU"] as const
 
 /** `rackbond auditor`: what the auditor's pages of the portal do (docs/guide/auditor.md). */
 export function auditorCommand(): Command {
-  const command = new Command("auditor").description(
-    "attest inventories, check hours, payments and reserves, record statements, save working papers",
-  );
+  const command = new Command("auditor").description(DESCRIPTIONS.auditor);
   // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- each verb has options of its own
   const sending = <O extends SendingOptions>(
     name: string,

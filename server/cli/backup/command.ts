@@ -21,6 +21,7 @@ import { filesIn } from "../../store/files.ts";
 import { markOf } from "../../store/queries.ts";
 import { openStore, type Store } from "../../store/store.ts";
 import { printResult } from "../commandContext.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { MARK_FILE, deploymentOf, filesFolderOf, storeOf } from "../service.ts";
 
 // A backup never holds an oracle's high-water mark: with an old one the key could sign an hour twice. It holds the file
@@ -37,9 +38,7 @@ interface Flags {
 
 /** `rackbond backup` and its verbs. They take the settings of the oracle or the API. */
 export function backupCommand(): Command {
-  const command = new Command("backup").description(
-    "save and restore what an oracle or the API cannot read from the chain again",
-  );
+  const command = new Command("backup").description(DESCRIPTIONS.backup);
   command
     .command("save <folder>")
     .description("write a backup, or bring the one in this folder up to date; fails if it lacks a reported hour")

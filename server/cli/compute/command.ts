@@ -11,6 +11,7 @@ import { demand } from "../../protocol/refusal.ts";
 import { readBounded } from "../attest/boundedFiles.ts";
 import { withKey, withOwnKey, withPlace, type PlaceOptions, type SendingOptions } from "../commandContext.ts";
 import { accountIn } from "../deploy/flags.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { plainLines } from "../printer.ts";
 import {
   addAction,
@@ -99,7 +100,7 @@ const BUY_OR_MATCH = defineAction({
 
 /** `rackbond compute` and its verbs. */
 export function computeCommand(): Command {
-  const command = new Command("compute").description("buy, resell and use GPU-hours, and sell those of your lots");
+  const command = new Command("compute").description(DESCRIPTIONS.compute);
   addViews(command);
   addHostVerbs(command);
   addBuy(command);

@@ -6,6 +6,7 @@ import { utcText } from "../../protocol/calendar.ts";
 import { DEADLINE_KINDS, ROLE_FILTERS, type Deadline } from "../../schemas/deadlines.ts";
 import { actorText, commandLine } from "../../wording/deadlineWords.ts";
 import { typedAddress } from "../../wording/typedAddress.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { demandWritable } from "../invest/outFile.ts";
 import { indented, jsonText, plainLines } from "../printer.ts";
 import { argumentOf } from "../typedArgument.ts";
@@ -25,7 +26,7 @@ interface Options {
 export function deadlinesCommand(): Command {
   const address = (text: string) => argumentOf(typedAddress(text));
   return new Command("deadlines")
-    .description("list who must act by when, what happens otherwise, and the command; needs no key")
+    .description(DESCRIPTIONS.deadlines)
     .requiredOption("--api <url>", "address of the portal")
     .option("--account <address>", "only what this account must do, or what concerns it", address)
     .addOption(

@@ -8,6 +8,7 @@ import { DEAL_SCHEMA } from "../../model/deal/fields.ts";
 import { reviewOf } from "../../model/deal/review.ts";
 import { dealTemplate } from "../../model/deal/template.ts";
 import { faultText } from "../../model/dealFigures.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { jsonText, plainLines } from "../printer.ts";
 import { readDealJson } from "./dealJson.ts";
 import { reportCommand } from "./report.ts";
@@ -21,7 +22,7 @@ interface Flags {
 /** `rackbond deal`: writes and checks deal files. It needs no chain and no key. */
 export function dealCommand(): Command {
   return new Command("deal")
-    .description("write a template of a deal file, or check a deal file (docs/reference/deal-file.md)")
+    .description(DESCRIPTIONS.deal)
     .argument("[file]", "the file to check or to write; a template or schema without one is printed")
     .addOption(new Option("--template", "write a simple deal to start from").conflicts(["schema", "check"]))
     .addOption(new Option("--schema", "write the JSON Schema, for an editor").conflicts("check"))

@@ -1,6 +1,7 @@
 import { Command, Option } from "commander";
 
 import { wholeNumber, withOwnKey, withPlace, type SendingOptions } from "../commandContext.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { categoryIn } from "./category.ts";
 import {
   accountIn,
@@ -27,9 +28,7 @@ const BY_DEPLOYER =
 
 /** `rackbond deploy` and its verbs. */
 export function deployCommand(): Command {
-  const command = new Command("deploy").description(
-    "deploy the contracts to a network, compare their code with the build, hand the offices over",
-  );
+  const command = new Command("deploy").description(DESCRIPTIONS.deploy);
   const system = withOwnKey(
     command.command("system", { isDefault: true }),
     CREATES,
@@ -129,9 +128,7 @@ export function deployCommand(): Command {
 /** `rackbond facility`, which is also a verb of `rackbond deploy`. */
 export function facilityCommand(): Command {
   return withNetwork(withOwnKey(new Command("facility"), CREATES, "deployer", "rackbond-facility.json"))
-    .description(
-      "create a facility from a deal file, with its prices and markets, and add it to the deployment file. Run the same command again after an interruption, a delay, or the signature of another office",
-    )
+    .description(DESCRIPTIONS.facility)
     .requiredOption("--deal <file>", "deal file (docs/reference/deal-file.md)")
     .requiredOption("--sponsor <address>", "account that draws the money", accountIn)
     .option(

@@ -10,6 +10,7 @@ import type { Sentences } from "../../wording/refusals/telling.ts";
 import { demandTerminal } from "../asking.ts";
 import { hourIn } from "../auditor/command.ts";
 import { wholeNumber, withKey, withPlace, type PlaceOptions, type SendingOptions } from "../commandContext.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { runReading, runSending, type VerbStyle } from "../verb.ts";
 import { answering, claiming, closing, opening } from "./plans.ts";
 import { allDisputes } from "./records.ts";
@@ -39,7 +40,7 @@ const MAX_FILE_MB = 100;
 
 /** `rackbond dispute` (docs/guide/auditor.md). The arbiter rules with `rackbond staff rule`. */
 export function disputeCommand(): Command {
-  const command = new Command("dispute").description("dispute an hour of a lot, or answer a dispute as its operator");
+  const command = new Command("dispute").description(DESCRIPTIONS.dispute);
   const sending = (name: string, about: string) =>
     withKey(command.command(name), STYLE.whose, STYLE.stateFile).description(about);
   sending("open", "stake money that a lot's figures in an hour are false")

@@ -11,6 +11,7 @@ import { buyLot } from "../../exit/windUp.ts";
 import { agrees, demandTerminal } from "../asking.ts";
 import { wholeNumber, withKey, withPlace, type PlaceOptions, type SendingOptions } from "../commandContext.ts";
 import { accountIn } from "../deploy/flags.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { indented, plainLines, planLines } from "../printer.ts";
 import { runReading, runSending, type VerbContext, type VerbResult } from "../verb.ts";
 
@@ -33,7 +34,7 @@ const CHOICES: Record<keyof Choice, () => Option> = {
 
 /** `rackbond exit` and its verbs (docs/guide/leaving.md). */
 export function exitCommand(): Command {
-  const command = new Command("exit").description("get your money out with the chain and the deployment file alone");
+  const command = new Command("exit").description(DESCRIPTIONS.exit);
   const showing = withPlace(command.command("show"))
     .description("show what an account has and owes; needs no key")
     .requiredOption("--account <address>", "account to show", accountIn)

@@ -15,6 +15,7 @@ import { openNodeSigner, type NodeSigner } from "../../keys/nodeSigner.ts";
 import { readSecret } from "../../keys/secrets.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { devicesOf, sealingOf } from "../agent/command.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 
 const strict = { additionalProperties: false };
 const Id = Type.Integer({ minimum: 0 });
@@ -60,9 +61,7 @@ const validator = Compile(GatewayFile);
 /** `rackbond gateway`: signs the readings of several hosts from the metrics that a Prometheus server writes. */
 export function gatewayCommand(): Command {
   return new Command("gateway")
-    .description(
-      "receive the metrics of several hosts from Prometheus, sign one reading per host and hour, and send it to every oracle",
-    )
+    .description(DESCRIPTIONS.gateway)
     .requiredOption(
       "--config <file>",
       "settings file (JSON) with the hosts, their keys and devices, and the oracles; docs/guide/running/gateway.md has an example",

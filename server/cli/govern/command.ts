@@ -18,6 +18,7 @@ import { handOverCommand } from "../deploy/command.ts";
 import { accountIn } from "../deploy/flags.ts";
 import { withNetwork } from "../deploy/network.ts";
 import { demandPayable } from "../deploy/run.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { AVERAGE_DAYS } from "../marketData/fedFile.ts";
 import { argumentOf } from "../typedArgument.ts";
 import { runReading, runSending } from "../verb.ts";
@@ -48,9 +49,7 @@ interface ActingFlags extends SendingOptions {
 
 /** `rackbond govern` and its verbs (docs/guide/running/govern.md). */
 export function governCommand(): Command {
-  const govern = new Command("govern").description(
-    "make, propose, read, execute and cancel the calls of the offices, with a key or for a multisig",
-  );
+  const govern = new Command("govern").description(DESCRIPTIONS.govern);
   addCallVerbs(govern);
   addProposalVerbs(govern);
   addOfficeVerbs(govern);

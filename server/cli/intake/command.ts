@@ -7,6 +7,7 @@ import type { Config } from "../../base/config.ts";
 import { Failure } from "../../base/failure.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { markOf } from "../../store/queries.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { ORACLE_MARK, hostOf, intakeOf } from "../oracle/parts.ts";
 import { deploymentOf, runningPatiently, settingsHelp } from "../service.ts";
 
@@ -26,7 +27,7 @@ const LOOK_EVERY_MS = 500;
 /** `rackbond intake`: stores readings in an oracle's database. It has no key, and leaves the chain's events to the oracle. */
 export function intakeCommand(): Command {
   return new Command("intake")
-    .description("accept readings for an oracle, without its keys; several can share the oracle's database")
+    .description(DESCRIPTIONS.intake)
     .addHelpText("after", settingsHelp(NEEDED, USUAL))
     .action(() => runningPatiently("intake", NEEDED, startServing));
 }

@@ -1,5 +1,6 @@
 import { Command } from "commander";
 
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { addAction, addActions } from "../verb.ts";
 import { mint } from "./mint.ts";
 import { addOrders } from "./orders.ts";
@@ -9,9 +10,7 @@ import { INVEST } from "./style.ts";
 
 /** `rackbond invest`: what a holder of shares does. Most of its verbs are made from server/actions. */
 export function investCommand(): Command {
-  const command = new Command("invest").description(
-    "invest in the classes of facilities and in the income vault: buy, trade, lend and borrow",
-  );
+  const command = new Command("invest").description(DESCRIPTIONS.invest);
   addPositions(command);
   addReading(command);
   addOrders(command);

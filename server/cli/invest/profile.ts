@@ -3,6 +3,7 @@ import { Command, Option } from "commander";
 import { profilePlan } from "../../actions/profile.ts";
 import { Failure } from "../../base/failure.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { runSending } from "../verb.ts";
 import { INVEST } from "./style.ts";
 
@@ -15,7 +16,7 @@ interface Options extends SendingOptions {
 /** `rackbond profile`: the name that the portal shows beside an account's address. */
 export function profileCommand(): Command {
   return withKey(new Command("profile"), "account")
-    .description("give your account a name, which is shown beside its address as self-declared")
+    .description(DESCRIPTIONS.profile)
     .option("--name <text>", "the name; it stays readable on the chain for ever")
     .option("--website <url>", "address of your website, with https", "")
     .addOption(new Option("--remove", "show the account without a name again").conflicts(["name", "website"]))

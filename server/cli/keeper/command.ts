@@ -13,6 +13,7 @@ import { turnRunner } from "../../chain/turnRunner.ts";
 import { contractsAt } from "../../protocol/contracts.ts";
 import { waitText } from "../../protocol/waits.ts";
 import { wholeOption } from "../commandContext.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { configWith, deploymentOf, repeating, required, settingsHelp } from "../service.ts";
 
 interface Options {
@@ -29,9 +30,7 @@ const NEEDED = ["deploymentFile", "rpcUrls", "gasKey"] as const;
 /** `rackbond keeper`: does what is due and anyone may do, until the process is stopped. */
 export function keeperCommand(): Command {
   return new Command("keeper")
-    .description(
-      "run everything that is due: record hours, invoice and collect rent, settle the compute market, pay investors, update values, test covenants, serve the vault, liquidate bad loans",
-    )
+    .description(DESCRIPTIONS.keeper)
     .addOption(wholeOption("--every <seconds>", "seconds between two checks of what is due", 30n))
     .addOption(
       wholeOption(

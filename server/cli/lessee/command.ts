@@ -4,6 +4,7 @@ import { collectRent } from "../../actions/operator/leases.ts";
 import { endPurchase } from "../../actions/operator/purchaseEnd.ts";
 import { purchaseLeasedLot } from "../../actions/operator/sales.ts";
 import { withPlace, type PlaceOptions } from "../commandContext.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { addSigning } from "../operator/drafting.ts";
 import { LESSEE_ACTIONS, showLease, withShownLease } from "../operator/leasing.ts";
 import { OPERATOR } from "../operator/style.ts";
@@ -14,9 +15,7 @@ const LESSEE = { ...OPERATOR, whose: "lessee" };
 
 /** `rackbond lessee`: a lease from its signature to the return of its deposit. */
 export function lesseeCommand(): Command {
-  const command = new Command("lessee").description(
-    "sign a lease, get its invoices and pay them, also as a paying agent",
-  );
+  const command = new Command("lessee").description(DESCRIPTIONS.lessee);
   addSigning(command, "lessee");
   withShownLease(withPlace(command.command("show"))).action((options: PlaceOptions & { readonly lease: bigint }) =>
     runReading(options, LESSEE, (context) => showLease(context, options.lease)),

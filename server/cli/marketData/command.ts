@@ -8,6 +8,7 @@ import { counted } from "../../protocol/plural.ts";
 import { CURVE_LINK_WORDS } from "../../wording/indexWords.ts";
 import { typedDayStart } from "../../wording/typedTime.ts";
 import { withKey, withPlace, type PlaceOptions, type SendingOptions } from "../commandContext.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { indented } from "../printer.ts";
 import { argumentOf } from "../typedArgument.ts";
 import { flatJson, runReading, runSending, runWithKey, type ChainContext, type VerbResult } from "../verb.ts";
@@ -19,7 +20,7 @@ type Lists = ReadonlyMap<string, readonly string[]>;
 
 /** `rackbond index`: the GPU price index (docs/guide/running/market-data.md). */
 export function indexCommand(): Command {
-  const command = new Command("index").description("quote, fix and show the daily price of a GPU-hour");
+  const command = new Command("index").description(DESCRIPTIONS.index);
   withKey(command.command("quote"), "publisher")
     .description("sign a day's quotes from a price file, as a publisher; this costs no gas")
     .requiredOption("--prices <file>", "CSV file with the columns date, model and price, in dollars for one GPU-hour")

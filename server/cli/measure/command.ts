@@ -25,6 +25,7 @@ import { readingSetLines } from "../../protocol/telemetry/publication.ts";
 import type { SignedReadingJson } from "../../protocol/telemetry/reading.ts";
 import { buildReport, reportDigestOf } from "../../protocol/telemetry/report.ts";
 import { structOf } from "../../protocol/typed.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { measureArchive, measureProof, type ArchiveSize } from "./archive.ts";
 import {
   CHAIN_ID,
@@ -71,7 +72,7 @@ export function measureCommand(): Command {
       .option("--lots <n>", "number of lots that the nodes belong to", count, 100)
       .option("--threads <n>", "threads that verify readings", count, 2);
   return new Command("measure")
-    .description("measure how fast this machine is as an oracle; prints one JSON object per line")
+    .description(DESCRIPTIONS.measure)
     .addCommand(
       new Command("archive")
         .description("days of archiving and pruning, with the archive away for an hour; fails if a target is missed")

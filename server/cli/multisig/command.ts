@@ -9,6 +9,7 @@ import { Failure } from "../../base/failure.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import { carriesCalls, hasInnerFailure, hasInnerSuccess } from "../../protocol/safe.ts";
 import { withPlace, type PlaceOptions } from "../commandContext.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { readBatchFile } from "../govern/safeFile.ts";
 import { indented } from "../printer.ts";
 import { runReading, type ChainContext, type VerbResult } from "../verb.ts";
@@ -26,9 +27,7 @@ const SHOWN_EVENT_COUNT = 30;
 
 /** `rackbond multisig` (docs/guide/multisig.md). */
 export function multisigCommand(): Command {
-  const command = new Command("multisig").description(
-    "check what a multisig or a custodian has executed, and sign out",
-  );
+  const command = new Command("multisig").description(DESCRIPTIONS.multisig);
   withPlace(command.command("check"))
     .description("say whether a batch took effect; a call that failed inside a Safe counts as failed")
     .argument("<hashes...>", "hash of the transaction on the chain; from a custodian, one for each call", hashesIn)

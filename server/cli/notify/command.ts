@@ -9,6 +9,7 @@ import { messageWith, openOutbox } from "../../notify/outbox.ts";
 import { readNotifySettings, type NotifySettings } from "../../notify/settings.ts";
 import { startWatch } from "../../notify/watch.ts";
 import { printResult, wholeNumber } from "../commandContext.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { repeating } from "../service.ts";
 
 interface Options {
@@ -28,7 +29,7 @@ const log = (line: string) => void process.stderr.write(`rackbond: notify: ${lin
 /** `rackbond notify`: watches an account, facilities and agents, and tells people by webhook and e-mail. */
 export function notifyCommand(): Command {
   return new Command("notify")
-    .description("watch deadlines, invoices, nodes, covenants and money to claim, and tell by webhook or e-mail")
+    .description(DESCRIPTIONS.notify)
     .requiredOption(
       "--config <file>",
       "settings file (JSON): what to watch and whom to tell; docs/guide/running/notices.md has an example",

@@ -27,6 +27,7 @@ import {
   type PlaceOptions,
   type SendingOptions,
 } from "../commandContext.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { openGasKey } from "../gasKey.ts";
 import { withoutKeyless } from "../multisig/flags.ts";
 import { plainLines, planLines, warningLines } from "../printer.ts";
@@ -92,7 +93,7 @@ const LIST_COLUMNS =
 
 /** `rackbond operator` and its verbs. */
 export function operatorCommand(): Command {
-  const command = new Command("operator").description("register GPUs, lease them, and have them financed");
+  const command = new Command("operator").description(DESCRIPTIONS.operator);
   addBeginning(command);
   withList(command.command("register"))
     .description("register a lot from a CSV file of its devices, together with their hosts")

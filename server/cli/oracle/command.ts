@@ -29,6 +29,7 @@ import { viewsOf } from "../../readmodel/views.ts";
 import { ballotDomain } from "../../protocol/telemetry/ballot.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { domainOf, domainSeparator } from "../../protocol/typed.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { MARK_FILE, deploymentOf, filesFolderOf, required, runningPatiently, settingsHelp } from "../service.ts";
 import { setMark } from "../../store/queries.ts";
 import { HEAP_FLAGS, ORACLE_ID, ORACLE_MARK, clockOf, hostOf, readMethodology } from "./parts.ts";
@@ -57,9 +58,7 @@ const CONNECTION_COUNT = 6;
 /** `rackbond oracle`: runs one of the n oracles until it is stopped. This process votes, and its child serves the public. */
 export function oracleCommand(): Command {
   return new Command("oracle")
-    .description(
-      "run one oracle: it accepts readings, agrees on reports with the other oracles and sends them to the chain",
-    )
+    .description(DESCRIPTIONS.oracle)
     .addHelpText("after", settingsHelp(NEEDED, USUAL))
     .action(run);
 }

@@ -19,6 +19,7 @@ import { checkRequest, demandCategory, demandNote, signCredential } from "../../
 import { countryCodeOf, countryName } from "../../wording/countries.ts";
 import { typedAddress } from "../../wording/typedAddress.ts";
 import { wholeOption, withKey, type SendingOptions } from "../commandContext.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { argumentOf } from "../typedArgument.ts";
 import {
   addActions,
@@ -47,7 +48,7 @@ const MAX_MONTH_COUNT = 120n;
 
 /** `rackbond credential`: the way to permission to hold shares, for the holder and for the KYC provider. */
 export function credentialCommand(): Command {
-  const all = new Command("credential").description("ask for, sign, present and revoke permission to hold shares");
+  const all = new Command("credential").description(DESCRIPTIONS.credential);
   const verbOf = (name: string, whose: string, description: string) =>
     withKey(all.command(name), whose).description(description).requiredOption("--api <url>", "address of the portal");
   const add = (name: string, whose: string, description: string, verb: Verb) =>

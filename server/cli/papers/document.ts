@@ -6,6 +6,7 @@ import { prospectusDigest } from "../../wording/papers/prospectus.ts";
 import { leaseVerdict, prospectusVerdict } from "../../wording/papers/verdicts.ts";
 import { wholeNumber, withPlace, type PlaceOptions } from "../commandContext.ts";
 import { accountIn } from "../deploy/flags.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { jsonText, plainLines } from "../printer.ts";
 import { runReading, type ChainContext } from "../verb.ts";
 import { readDocument, readDocuments } from "./documentFile.ts";
@@ -19,7 +20,7 @@ interface Options extends PlaceOptions {
 
 /** `rackbond document`: hashes local files, and compares them with what was signed. It needs no key. */
 export function documentCommand(): Command {
-  const command = new Command("document").description("hash a legal document, or check your copy of one");
+  const command = new Command("document").description(DESCRIPTIONS.document);
   command
     .command("hash")
     .description("print the keccak256 of files, for a deal file or a prospectus")

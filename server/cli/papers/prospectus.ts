@@ -11,6 +11,7 @@ import { Refusal } from "../../protocol/refusal.ts";
 import { prospectusDigest, signProspectus } from "../../wording/papers/prospectus.ts";
 import { MAX_PROSPECTUS_BYTES, readProspectus, type BesideFile } from "../../wording/papers/prospectusFile.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { runWithKey, type KeyContext, type VerbResult } from "../verb.ts";
 import { readBudget, type BudgetOptions } from "./budgetFile.ts";
 import { DOCUMENTS_OPTION, readDocuments } from "./documentFile.ts";
@@ -24,7 +25,7 @@ interface Options extends SendingOptions, BudgetOptions {
 /** `rackbond prospectus`: the sponsor signs a file as the next version of its facility's prospectus. */
 export function prospectusCommand(): Command {
   return withKey(new Command("prospectus"), "sponsor")
-    .description("sign and publish the prospectus of a facility; needs the key of its sponsor")
+    .description(DESCRIPTIONS.prospectus)
     .requiredOption("--api <url>", "address of the portal")
     .requiredOption("--facility <address>", "address of the facility")
     .requiredOption("--file <file>", "the prospectus, as JSON (docs/guide/permission.md)")

@@ -9,6 +9,7 @@ import { Failure } from "../../base/failure.ts";
 import { readSecret } from "../../keys/secrets.ts";
 import { formatAssets } from "../../protocol/units.ts";
 import { wholeNumber, withPlace, type SendingOptions } from "../commandContext.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import {
   addAction,
   addActions,
@@ -60,9 +61,7 @@ const VTN_TIMEOUT_MS = 30_000;
 
 /** `rackbond power` and its verbs. */
 export function powerCommand(): Command {
-  const command = new Command("power").description(
-    "earn from a site's power: demand response, energy sales, and mining with idle power",
-  );
+  const command = new Command("power").description(DESCRIPTIONS.power);
   const planned = (whose: string, action: Action, plan: (context: VerbContext, options: Options) => Promise<Plan>) =>
     addAction(command, { whose }, action).action((options: Options, own: Command) =>
       // A server's events that are on the chain already are left out.

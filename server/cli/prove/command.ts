@@ -18,6 +18,7 @@ import { Refusal } from "../../protocol/refusal.ts";
 import { typedAddress } from "../../wording/typedAddress.ts";
 import { moneyTextOf } from "../auditor/money.ts";
 import { deploymentIn, epochIn } from "../audit/command.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { feeRules, openGasKey } from "../gasKey.ts";
 import { claimedBoards, claimText, type BoardClaims } from "./claims.ts";
 import { duplicates, owedSlashes, rootedLots } from "./duplicates.ts";
@@ -149,7 +150,7 @@ interface Given extends KeylessOptions {
 /** `rackbond prove`. */
 export function proveCommand(): Command {
   return withKeyless(new Command("prove"))
-    .description("find slashable faults and build fraud proofs; with a gas key, send them")
+    .description(DESCRIPTIONS.prove)
     .addOption(new Option("--deployment <file>", "deployment file").env("RACKBOND_DEPLOYMENT").makeOptionMandatory())
     .addOption(
       new Option("--rpc <url>", "JSON-RPC address of a node of the chain that you trust")

@@ -22,6 +22,7 @@ import { startProvider } from "../../provider/provider.ts";
 import { readProviderSettings } from "../../provider/settings.ts";
 import { SHIPPED_FOLDER } from "../../provider/shipped.ts";
 import { wholeNumber, wholeOption } from "../commandContext.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { tableLines } from "../printer.ts";
 import { configWith, deploymentOf, repeating, required, settingsHelp } from "../service.ts";
 import { printVerbResult } from "../verb.ts";
@@ -40,9 +41,7 @@ const ALERT_LIMIT_SEC = 30;
 
 /** `rackbond provider`: runs beside a seller's bastion (docs/guide/running/provider.md). */
 export function providerCommand(): Command {
-  const command = new Command("provider").description(
-    "let the buyers of your GPU-hours onto their hosts, and off again",
-  );
+  const command = new Command("provider").description(DESCRIPTIONS.provider);
   command
     .command("run", { isDefault: true })
     .description("open, close and wipe hosts as the market says, until the process is stopped")

@@ -15,6 +15,7 @@ import { withKey } from "../../protocol/sealed/seal.ts";
 import { monthIn } from "../../wording/typedTime.ts";
 import { hourIn } from "../auditor/command.ts";
 import { wholeNumber } from "../commandContext.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { nodesNamed, readingOfGpu, type HostChoice } from "./lookup.ts";
 
 interface Files {
@@ -30,7 +31,7 @@ const OUT = ["--out <file>", "new file that only you can read; none is ever over
 
 /** `rackbond seal`: makes a lot's secret and its viewing keys (docs/guide/sealing.md). Keys are only ever in files. */
 export function sealCommand(): Command {
-  const command = new Command("seal").description("make the keys that hide a lot's hosts, and share them");
+  const command = new Command("seal").description(DESCRIPTIONS.seal);
   command
     .command("secret")
     .description("make a lot's secret, from which all its viewing keys derive")

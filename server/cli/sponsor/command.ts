@@ -17,6 +17,7 @@ import type { ApplicationHead } from "../../schemas/applications.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
 import { readDealWithNotes } from "../deploy/facilityDeal.ts";
 import { accountIn, accountsIn, lotsIn } from "../deploy/flags.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { DOCUMENTS_OPTION, readDocument, readDocuments } from "../papers/documentFile.ts";
 import { indented, tableLines } from "../printer.ts";
 import {
@@ -56,9 +57,7 @@ interface Flags extends SendingOptions {
 
 /** `rackbond sponsor`: the way from a deal file to a facility that has drawn, for all who take part in it. */
 export function sponsorCommand(): Command {
-  const command = new Command("sponsor").description(
-    "submit a deal, follow its approval and its raise, draw, and watch its payments; also for its operator and the offices",
-  );
+  const command = new Command("sponsor").description(DESCRIPTIONS.sponsor);
   const verb = (name: string, about: string) =>
     withKey(command.command(name).description(about), SPONSOR.whose).requiredOption(
       "--api <url>",

@@ -1,15 +1,14 @@
 import { Command } from "commander";
 
 import { GRADE_MEANINGS, gradeText } from "../../wording/ratingScale.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { tableLines } from "../printer.ts";
 import { addActions } from "../verb.ts";
 import { addQueue } from "./queue.ts";
 
 /** `rackbond staff` (docs/guide/staff.md). */
 export function staffCommand(): Command {
-  const command = new Command("staff").description(
-    "see what waits for the offices; rate lessees, set value curves and rule on disputes",
-  );
+  const command = new Command("staff").description(DESCRIPTIONS.staff);
   addQueue(command);
   addActions(command, { whose: "office" });
   const scale = GRADE_MEANINGS.map(({ en }, bucket) => [gradeText(bucket).en, en]);

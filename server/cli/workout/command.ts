@@ -2,13 +2,12 @@ import { Command } from "commander";
 
 import { releaseLost } from "../../actions/workout/lostLot.ts";
 import { payOff } from "../../actions/workout/payoff.ts";
+import { DESCRIPTIONS } from "../descriptions.ts";
 import { addAction, addActions } from "../verb.ts";
 
 /** `rackbond workout`. Each verb shares its state file with the other commands of the party that sends it. */
 export function workoutCommand(): Command {
-  const command = new Command("workout").description(
-    "handle a deal in trouble: give it time, pay it off, settle a lost lot, or suspend the vault",
-  );
+  const command = new Command("workout").description(DESCRIPTIONS.workout);
   addAction(command, { whose: "sponsor" }, payOff);
   addAction(command, { whose: "operator" }, releaseLost);
   addActions(command, { whose: "office" });
