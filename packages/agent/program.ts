@@ -1,3 +1,4 @@
+import { withHelpLayout } from "../../server/cli/help.ts";
 import "./node20.ts";
 
 import { Command } from "commander";
@@ -15,6 +16,6 @@ await runProgram(
   new Command("rackbond-agent")
     .description(manifest.description)
     .version(VERSION)
-    .addCommand(agentCommand(), { isDefault: true })
-    .addCommand(gatewayCommand()),
+    .addCommand(withHelpLayout(agentCommand()), { isDefault: true })
+    .addCommand(withHelpLayout(gatewayCommand())),
 );

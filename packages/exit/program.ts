@@ -1,3 +1,4 @@
+import { withHelpLayout } from "../../server/cli/help.ts";
 import "../agent/node20.ts";
 
 import { VERSION } from "../../server/base/version.ts";
@@ -6,4 +7,4 @@ import { runProgram } from "../../server/cli/runProgram.ts";
 
 // The program of the package rackbond-exit: `rackbond exit` by itself.
 
-await runProgram(exitCommand().name("rackbond-exit").version(VERSION));
+await runProgram(withHelpLayout(exitCommand()).name("rackbond-exit").version(VERSION));

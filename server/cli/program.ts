@@ -68,10 +68,11 @@ const isCommand = (word: string) => COMMANDS.some(({ name }) => name === word);
 /** The `rackbond` command line: one folder here for each command. Given the name of a command, it has only that one. */
 export async function program(name = ""): Promise<Command> {
   const { withFromAlias } = await import("./multisig/flags.ts");
+  const { withHelpLayout } = await import("./help.ts");
   const commands: Command[] = [];
   for (const one of COMMANDS)
     if (!isCommand(name) || one.name === name) commands.push(withFromAlias(await one.load()).helpGroup(one.heading));
-  return rootOf(commands);
+  return rootOf(commands.map(withHelpLayout));
 }
 
 /** As much of `program` as these arguments need. If they name no command, the commands are only listed, and not loaded. */

@@ -37,6 +37,7 @@ import { nodeKeyHash } from "../../protocol/telemetry/identity.ts";
 import { namesOf, parseBoards, type Board } from "../../protocol/telemetry/boardNames.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
+import { markRequired } from "../help.ts";
 
 type AgentFlags = Record<keyof typeof AGENT_SETTINGS, string>;
 
@@ -47,6 +48,7 @@ export function agentCommand(): Command {
     const option = new Option(setting.flag, setting.what).env(setting.env);
     option.attributeName = () => name;
     if (setting.default !== undefined) option.default(setting.default);
+    else markRequired(option);
     command.addOption(option);
   }
   command

@@ -3,6 +3,7 @@ import type { Command, Option } from "commander";
 import { Failure } from "../../base/failure.ts";
 import { readDeployment } from "../commandContext.ts";
 import { FROM_KEYSTORE } from "../gasKey.ts";
+import { markRequired } from "../help.ts";
 
 /** The options that a network can fill in. */
 const FILLED = ["rpc", "gasKey", "chainId"];
@@ -18,7 +19,7 @@ interface NetworkFlags {
 /** Adds `--network` to a verb. The options that it can fill in are demanded only after it has been read. */
 export function withNetwork(command: Command): Command {
   const filled = command.options.filter((option) => FILLED.includes(option.attributeName()));
-  for (const option of filled) option.makeOptionMandatory(false);
+  for (const option of filled) markRequired(option.makeOptionMandatory(false), "--network");
   return command
     .option(
       "--network <name|url>",

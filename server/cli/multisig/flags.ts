@@ -5,6 +5,7 @@ import { readJsonFile } from "../../base/jsonFile.ts";
 import { parseDeployment } from "../../protocol/deployment.ts";
 import { typedAccount, typedAccountOn } from "../../wording/typedAddress.ts";
 import { wholeIn } from "../../wording/typedAmount.ts";
+import { markRequired } from "../help.ts";
 import { argumentOf } from "../typedArgument.ts";
 
 /** The options of an account whose key is not at hand: a multisig, or an account at a custodian. */
@@ -95,6 +96,8 @@ function accountFlagOf({ options }: Command): string {
 }
 
 function accountOption(command: Command): Option {
+  const key = command.options.find(({ long }) => long === "--gas-key");
+  if (key?.mandatory === true) markRequired(key, "--as");
   return new Option("--as <address>", "use no key: save what this account has to send or sign").argParser((text) => {
     command.options.find(({ long }) => long === "--gas-key")?.makeOptionMandatory(false);
     return prefixedAccountIn(text);
