@@ -144,6 +144,13 @@ export const SETTINGS = {
     default: undefined,
     secret: false,
   },
+  portalUrl: {
+    env: "RACKBOND_API",
+    description: "default of `--api` in commands; the services do not read it",
+    type: { kind: "text", pattern: /^[^\0]{0,4096}$/, form: "URL" },
+    default: undefined,
+    secret: false,
+  },
   methodologyFile: {
     env: "RACKBOND_METHODOLOGY",
     description:

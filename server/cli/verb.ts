@@ -26,6 +26,7 @@ import { demand, Refusal } from "../protocol/refusal.ts";
 import { DAY_SEC } from "../protocol/units.ts";
 import { ALL_REFUSALS } from "../wording/refusals/explain.ts";
 import { sentenceOf, type Sentences } from "../wording/refusals/telling.ts";
+import { apiOption } from "./apiOption.ts";
 import { agrees } from "./asking.ts";
 import {
   readDeployment,
@@ -126,8 +127,7 @@ export function addActions(command: Command, style: VerbStyle, actions: readonly
 export function addAction(command: Command, style: VerbStyle, action: Action): Command {
   const verb = command.command(action.name).description(action.about);
   withFields(withKey(verb.aliases(action.aliases ?? []), style.whose, style.stateFile), action.fields);
-  if (action.api !== undefined)
-    verb.addOption(new Option("--api <url>", "address of the portal").makeOptionMandatory(action.api === "required"));
+  if (action.api !== undefined) verb.addOption(apiOption().makeOptionMandatory(action.api === "required"));
   if (action.hasPrice === true) verb.option(...ACCEPT_PRICE);
   return verb.action((options: SendingOptions) => {
     const texts = textsOf(options, action.fields);

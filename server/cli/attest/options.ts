@@ -69,7 +69,7 @@ export function attestOptions(): Command {
     .option("--others <files...>", "identity files of other lots; a device that is also in one of them is refused", [])
     .option(
       "--files <sources...>",
-      "with --rpc-url: addresses of oracles, or a folder, with the identities of all other lots and the nodes' evidence",
+      "with --rpc: addresses of oracles, or a folder, with the identities of all other lots and the nodes' evidence",
       [],
     )
     .option("--chip <name>", "first word of the chip's hwmodel, for a GPU model that this program does not know")
@@ -81,9 +81,14 @@ export function attestOptions(): Command {
       false,
     )
     .option("--allow-private", "allow addresses in a private network", false)
-    .option("--deployment <file>", "deployment file; with --rpc-url, the identities are compared with the registry")
     .addOption(
-      new Option("--rpc-url <urls>", "JSON-RPC addresses of the chain, comma-separated").env("RACKBOND_RPC_URL"),
+      new Option(
+        "--deployment <file>",
+        "deployment file; with --rpc, the identities are compared with the registry",
+      ).env("RACKBOND_DEPLOYMENT"),
+    )
+    .addOption(
+      new Option("--rpc, --rpc-url <urls>", "JSON-RPC addresses of the chain, comma-separated").env("RACKBOND_RPC_URL"),
     )
     .addOption(
       new Option(

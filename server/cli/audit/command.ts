@@ -162,7 +162,7 @@ const PROGRESS_MS = 1_000;
 export function auditCommand(): Command {
   return new Command("audit")
     .description(DESCRIPTIONS.audit)
-    .requiredOption("--deployment <file>", "deployment file")
+    .addOption(new Option("--deployment <file>", "deployment file").env("RACKBOND_DEPLOYMENT").makeOptionMandatory())
     .addOption(
       new Option("--rpc <url>", "JSON-RPC address of a node of the chain that you trust")
         .env("RACKBOND_RPC_URL")

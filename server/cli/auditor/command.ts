@@ -5,6 +5,7 @@ import { OPINIONS } from "../../protocol/auditStatement.ts";
 import { INVENTORY_DAYS, MAX_INVENTORY_DAYS } from "../../audit/inventory.ts";
 import { EPOCH_SEC } from "../../protocol/units.ts";
 import { typedDay, typedTime } from "../../wording/typedTime.ts";
+import { apiOption, usingDefaultApiIf } from "../apiOption.ts";
 import { wholeNumber, wholeOption, withKey, withPlace, type SendingOptions } from "../commandContext.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { argumentOf } from "../typedArgument.ts";
@@ -91,8 +92,12 @@ export function auditorCommand(): Command {
         .argParser(hourIn)
         .conflicts("proof"),
     )
-    .option("--api <url>", "address of the portal; gives the proof for --gpu, and the lot's identities")
+    .addOption(apiOption("which gives the proof for --gpu, and the lot's identities"))
     .option("--out <file>", "save the proof in this file")
+    .hook(
+      "preAction",
+      usingDefaultApiIf((own) => own.getOptionValue("proof") === undefined),
+    )
     .action(printing(proveOneHour));
   reading("payments", "recompute a facility's payment dates, with the formula of each step", checkPayments).option(
     ...FACILITY,

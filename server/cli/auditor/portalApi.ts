@@ -1,9 +1,10 @@
-import { Option, type Command } from "commander";
+import type { Command } from "commander";
 
 import { apiAt, printable, type ApiClient } from "../../base/apiClient.ts";
 import { Failure, codeOf } from "../../base/failure.ts";
 import type { Facility } from "../../schemas/api.ts";
 import type { ReadPath } from "../../audit/servedLots.ts";
+import { apiOption } from "../apiOption.ts";
 
 // The API behind a portal, as the auditor's commands ask it.
 
@@ -21,9 +22,7 @@ export interface PortalApi extends ApiClient {
 
 /** Adds the option that names the API. */
 export function withApi(command: Command): Command {
-  return command.addOption(
-    new Option("--api <url>", "address of the portal, or of an API of your own").makeOptionMandatory(),
-  );
+  return command.addOption(apiOption("or of an API of your own").makeOptionMandatory());
 }
 
 export function openApi({ api }: ApiOptions): PortalApi {

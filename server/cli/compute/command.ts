@@ -8,6 +8,7 @@ import { GPUS, SERIES, SPAN } from "../../actions/compute/fields.ts";
 import { optional, readFields, switchField } from "../../actions/fields.ts";
 import { codeOf, messageOf } from "../../base/failure.ts";
 import { demand } from "../../protocol/refusal.ts";
+import { apiOption } from "../apiOption.ts";
 import { readBounded } from "../attest/boundedFiles.ts";
 import { withKey, withOwnKey, withPlace, type PlaceOptions, type SendingOptions } from "../commandContext.ts";
 import { accountIn } from "../deploy/flags.ts";
@@ -66,7 +67,7 @@ const STYLE: VerbStyle = {
   },
 };
 
-const API = ["--api <url>", "address of the portal, which finds the cheapest hours"] as const;
+const FINDS_HOURS = "which finds the cheapest hours";
 const WATCH_FILE = "rackbond-watch.json";
 /** A watch that has failed waits no longer for its alerts, because only its end lets a supervisor restart it. */
 const LAST_ALERTS_MS = 60_000;
@@ -145,7 +146,7 @@ function addHostVerbs(parent: Command): void {
   );
   optionOf(renting, "series").conflicts(Object.keys(CONDITIONS));
   renting
-    .option(...API)
+    .addOption(apiOption(FINDS_HOURS))
     .action((options: SendingOptions & KeyOptions) =>
       runSending(options, renting, STYLE, async (context) =>
         rent(context, await readFields(RENT_FIELDS, context, textsOf(options, RENT_FIELDS)), options),
@@ -168,7 +169,7 @@ function addHostVerbs(parent: Command): void {
     withOwnKey(parent.command("watch").description(about), refusal, STYLE.whose, WATCH_FILE),
     WATCH_FIELDS,
   );
-  watching.requiredOption("--api <url>", "address of the portal, which has the measured hours");
+  watching.addOption(apiOption("which has the measured hours").makeOptionMandatory());
   watching.option("--alert <program>", "program that gets each alert as a line on standard input");
   const run = (options: SendingOptions & WatchOptions, alerts: Alerts): Promise<void> =>
     runSending(options, watching, { ...STYLE, isRepeatable: true, isService: true }, async (context) =>
@@ -190,7 +191,7 @@ function addHostVerbs(parent: Command): void {
 }
 
 function addBuy(parent: Command): void {
-  const verb = addAction(parent, STYLE, BUY_OR_MATCH).option(...API);
+  const verb = addAction(parent, STYLE, BUY_OR_MATCH).addOption(apiOption(FINDS_HOURS));
   for (const name of ["series", "listing"]) optionOf(verb, name).conflicts(Object.keys(CONDITIONS));
 }
 
@@ -215,7 +216,9 @@ function addViews(parent: Command): void {
   addView(parent, "list", "show the series, auctions and resales that have hours to come", LIST, list);
   const hours = { series: SERIES, ...SPAN, gpus: GPUS };
   addView(parent, "quote", "show the price and the terms of some hours", hours, quote);
-  addView(parent, "match", "find the cheapest hours that meet a request", MATCH, shownMatch).option(...API);
+  addView(parent, "match", "find the cheapest hours that meet a request", MATCH, shownMatch).addOption(
+    apiOption(FINDS_HOURS),
+  );
   const about = "show who may use which devices, with their access keys";
   optionOf(addView(parent, "allocations", about, ALLOCATIONS, allocations), "authorizedKeys").conflicts("json");
 

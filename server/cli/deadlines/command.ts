@@ -6,6 +6,7 @@ import { utcText } from "../../protocol/calendar.ts";
 import { DEADLINE_KINDS, ROLE_FILTERS, type Deadline } from "../../schemas/deadlines.ts";
 import { actorText, commandLine } from "../../wording/deadlineWords.ts";
 import { typedAddress } from "../../wording/typedAddress.ts";
+import { apiOption } from "../apiOption.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { demandWritable } from "../invest/outFile.ts";
 import { indented, jsonText, plainLines } from "../printer.ts";
@@ -27,7 +28,7 @@ export function deadlinesCommand(): Command {
   const address = (text: string) => argumentOf(typedAddress(text));
   return new Command("deadlines")
     .description(DESCRIPTIONS.deadlines)
-    .requiredOption("--api <url>", "address of the portal")
+    .addOption(apiOption().makeOptionMandatory())
     .option("--account <address>", "only what this account must do, or what concerns it", address)
     .addOption(
       new Option("--role <role>", "only the duties of this role; staff means the offices").choices(ROLE_FILTERS),

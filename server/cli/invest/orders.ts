@@ -24,6 +24,7 @@ import { FACILITY_STATES } from "../../protocol/deal.ts";
 import type { Order } from "../../protocol/order.ts";
 import { printable } from "../../protocol/printable.ts";
 import { demand } from "../../protocol/refusal.ts";
+import { apiOption, typedApiOption } from "../apiOption.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { jsonText, tableLines } from "../printer.ts";
 import {
@@ -38,7 +39,7 @@ import {
 } from "../verb.ts";
 import { demandWritable } from "./outFile.ts";
 import { moment, number, rate, section, sharePrice } from "./statement.ts";
-import { API, decimalsOf, INVEST } from "./style.ts";
+import { decimalsOf, INVEST } from "./style.ts";
 
 // The verbs of the exchange that show orders, or keep them in files. As in the portal, a price is that of one share
 // without accrued interest, unless its flag says "total".
@@ -65,10 +66,10 @@ export function addOrders(invest: Command): void {
       runSending(options, own, INVEST, (context) => work(context, options));
 
   withFields(verb("book", "show the order book of a class, with the yield at each price"), CLASS_FIELDS)
-    .requiredOption(...API)
+    .addOption(apiOption().makeOptionMandatory())
     .action(showing(book));
   verb("orders", "show your orders in the book, with their state")
-    .requiredOption(...API)
+    .addOption(apiOption().makeOptionMandatory())
     .action(showing(orders));
   withFields(verb(order.name, order.about), ORDER_FIELDS)
     .addOption(
@@ -91,7 +92,7 @@ export function addOrders(invest: Command): void {
         .conflicts("withAccrued"),
     )
     .option("--out <file>", "file for the signed order", "order.json")
-    .option(API[0], "address of the portal; with it, the order is also published in the book")
+    .addOption(typedApiOption("in whose book the order is then published too"))
     .option(...ACCEPT_PRICE)
     .action(sending(place));
   verb("fill", "fill an order that somebody else signed")
@@ -101,7 +102,7 @@ export function addOrders(invest: Command): void {
     .action(sending(async (context, options) => context.carryOut(await fillPlan(context, options))));
   withFields(verb(cancel.name, cancel.about), cancel.fields)
     .addOption(new Option("--order <file>", "file with the signed order").conflicts(["hash", "all"]))
-    .option(...API)
+    .addOption(apiOption())
     .action(
       sending(async (context, options) =>
         context.carryOut(

@@ -15,6 +15,7 @@ import type { FacilityValue } from "../../schemas/values.ts";
 import type { VaultOutlook } from "../../schemas/vaultOutlook.ts";
 import { exactSpan } from "../../wording/termLines.ts";
 import { typedAddress } from "../../wording/typedAddress.ts";
+import { apiOption } from "../apiOption.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { fieldLines, indented, tableLines } from "../printer.ts";
 import { argumentOf } from "../typedArgument.ts";
@@ -24,7 +25,7 @@ import { listingOf } from "./listing.ts";
 import { demandWritable } from "./outFile.ts";
 import { portfolioLines } from "./portfolioLines.ts";
 import { moment, money, number, rate, section, sharePrice } from "./statement.ts";
-import { API, decimalsOf, INVEST } from "./style.ts";
+import { decimalsOf, INVEST } from "./style.ts";
 
 // The verbs that show what a portal knows: its facilities, its vault, and an account's portfolio and tax files.
 
@@ -44,10 +45,7 @@ interface Options extends SendingOptions {
 /** Adds the verbs that ask the portal. */
 export function addReading(invest: Command): void {
   const verb = (name: string, description: string) =>
-    invest
-      .command(name)
-      .description(description)
-      .requiredOption(...API);
+    invest.command(name).description(description).addOption(apiOption().makeOptionMandatory());
   const keyless = (command: Command, read: (api: ApiClient, options: Options) => Promise<VerbResult>) =>
     command.option("--json", "print the result as one line of JSON").action(async (options: Options) => {
       printVerbResult(await read(apiAt(options.api), options), options.json === true);

@@ -2,8 +2,6 @@ import { ENGLISH_REFUSALS } from "../../wording/refusals/sentences.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
 import type { VerbStyle } from "../verb.ts";
 
-export const API = ["--api <url>", "address of the portal"] as const;
-
 /** What the verbs of `rackbond invest` have in common. */
 export const INVEST: VerbStyle = {
   whose: "investor",

@@ -1,5 +1,6 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import { Option, type Command } from "commander";
 
@@ -10,11 +11,14 @@ import { invoiceNumber } from "../../protocol/leasing/invoiceNumber.ts";
 import type { NumberedInvoice } from "../../schemas/invoices.ts";
 import { moneyText } from "../../wording/papers/invoice.ts";
 import { typedAddress } from "../../wording/typedAddress.ts";
+import { apiOption } from "../apiOption.ts";
 import { wholeNumber } from "../commandContext.ts";
-import { apiOption } from "../operator/style.ts";
 import { tableLines } from "../printer.ts";
 import { argumentOf } from "../typedArgument.ts";
 import { printVerbResult } from "../verb.ts";
+
+const BUSY_PAUSE_MS = 1_000;
+const MAX_ATTEMPT_COUNT = 30;
 
 interface Options {
   readonly api: string;
@@ -75,6 +79,18 @@ async function saveAll(api: ApiClient, folder: string, paths: Readonly<Record<st
   };
   await mkdir(folder, { recursive: true }).catch(refuse);
   for (const [name, path] of Object.entries(paths))
-    await writeFile(join(folder, name), (await api.answer("GET", path)).body).catch(refuse);
+    await writeFile(join(folder, name), await documentAt(api, path)).catch(refuse);
   return Object.keys(paths).map((name) => join(folder, name));
+}
+
+/** Asks for a document, and waits for a place if the server's queue is full. */
+async function documentAt(api: ApiClient, path: string): Promise<Buffer> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return (await api.answer("GET", path)).body;
+    } catch (error) {
+      if (codeOf(error) !== "Document_Busy" || attempt === MAX_ATTEMPT_COUNT) throw error;
+      await sleep(BUSY_PAUSE_MS);
+    }
+  }
 }

@@ -10,10 +10,11 @@ import { termSheetOf } from "../../actions/operator/loanSheet.ts";
 import { priceFormatter } from "../../actions/operator/price.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
 import { LOAN_COLUMNS, LOAN_WORDS } from "../../wording/loanWords.ts";
+import { apiOption } from "../apiOption.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { indented, tableLines } from "../printer.ts";
 import { runSending, runWithKey, signedIn, textsOf, withFields, type KeyContext } from "../verb.ts";
-import { apiOption, OPERATOR, withLot } from "./style.ts";
+import { OPERATOR, withLot } from "./style.ts";
 
 interface BorrowOptions extends SendingOptions {
   readonly lot: bigint;

@@ -19,6 +19,7 @@ import type { DeviceList } from "../../protocol/telemetry/deviceList.ts";
 import { DEVICE_COLUMNS, type ColumnChoice } from "../../protocol/telemetry/deviceTable.ts";
 import { filesIn, openFiles } from "../../store/files.ts";
 import { typedDayStart } from "../../wording/typedTime.ts";
+import { apiOption, typedApiOption } from "../apiOption.ts";
 import {
   wholeNumber,
   wholeOption,
@@ -55,7 +56,7 @@ import { nameHosts } from "./hostnames.ts";
 import { knownBoards } from "./knownBoards.ts";
 import { addLeasing } from "./leasing.ts";
 import { replace, type Replacing } from "./replacing.ts";
-import { apiOption, OPERATOR, withLot } from "./style.ts";
+import { OPERATOR, withLot } from "./style.ts";
 
 // `rackbond operator`: the transactions of a hardware operator (docs/guide/fleet.md).
 
@@ -173,7 +174,7 @@ function columnOf(text: string, before: ColumnChoice | undefined): ColumnChoice 
 
 function withList(command: Command): Command {
   return withColumns(withOracles(withOperatorKey(command)))
-    .addOption(apiOption("which then shows you the host names beside your nodes"))
+    .addOption(typedApiOption("which then shows you the host names beside your nodes"))
     .addOption(wholeOption("--batch <count>", "hosts to register in one transaction", 400n));
 }
 

@@ -36,11 +36,12 @@ import { demand } from "../../protocol/refusal.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
 import { domainOf } from "../../protocol/typed.ts";
 import { twoMeanings } from "../../wording/typedAmount.ts";
+import { apiOption } from "../apiOption.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
 import { readDocument } from "../papers/documentFile.ts";
 import { indented, plainLines, planLines, warningLines } from "../printer.ts";
 import { runSending, runWithKey, signedIn, type KeyContext } from "../verb.ts";
-import { apiOption, OPERATOR, withLot } from "./style.ts";
+import { OPERATOR, withLot } from "./style.ts";
 
 // A lease before it is on the chain: the operator drafts it, the lessee signs it, and the operator opens it. The portal's
 // server keeps the draft, so either party may use the portal or the command line.

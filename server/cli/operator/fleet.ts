@@ -5,10 +5,11 @@ import type { EpochDetail, LotDetail, Summary } from "../../schemas/api.ts";
 import type { Comparison } from "../../schemas/operators.ts";
 import { LOT_STATUS_WORDS, lotStatus, reportingCounts } from "../../wording/lotStatus.ts";
 import { E4, formatAssets } from "../../protocol/units.ts";
+import { apiOption } from "../apiOption.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { tableLines } from "../printer.ts";
 import { runWithKey } from "../verb.ts";
-import { apiOption, OPERATOR, withLot } from "./style.ts";
+import { OPERATOR, withLot } from "./style.ts";
 
 // How an operator's lots are doing, by themselves and beside others.
 

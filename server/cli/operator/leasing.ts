@@ -11,10 +11,11 @@ import { downGpuSecOf } from "../../protocol/leasing/maintenance.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
 import { EPOCH_SEC, formatAssets } from "../../protocol/units.ts";
 import { shownDebt } from "../../wording/shownAmounts.ts";
+import { apiOption } from "../apiOption.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
 import { addAction, addActions, runWithKey, type ChainContext, type VerbResult } from "../verb.ts";
 import { addDrafting, linesOfTerms } from "./drafting.ts";
-import { apiOption, OPERATOR } from "./style.ts";
+import { OPERATOR } from "./style.ts";
 
 export const LESSEE_ACTIONS = [
   payInvoice,

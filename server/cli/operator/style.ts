@@ -1,4 +1,4 @@
-import { Option, type Command } from "commander";
+import type { Command } from "commander";
 
 import { wholeNumber } from "../commandContext.ts";
 import { flatJson, type VerbStyle } from "../verb.ts";
@@ -14,9 +14,4 @@ export const OPERATOR: VerbStyle = {
 /** Adds `--lot`. */
 export function withLot(command: Command): Command {
   return command.requiredOption("--lot <id>", "id of the lot", wholeNumber);
-}
-
-/** The option that names the portal's server. */
-export function apiOption(purpose: string): Option {
-  return new Option("--api <url>", `address of the portal, ${purpose}`);
 }

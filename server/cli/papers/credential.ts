@@ -18,6 +18,7 @@ import { eligibilityOf } from "../../wording/papers/eligibility.ts";
 import { checkRequest, demandCategory, demandNote, signCredential } from "../../wording/papers/credential.ts";
 import { countryCodeOf, countryName } from "../../wording/countries.ts";
 import { typedAddress } from "../../wording/typedAddress.ts";
+import { apiOption } from "../apiOption.ts";
 import { wholeOption, withKey, type SendingOptions } from "../commandContext.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { argumentOf } from "../typedArgument.ts";
@@ -50,7 +51,7 @@ const MAX_MONTH_COUNT = 120n;
 export function credentialCommand(): Command {
   const all = new Command("credential").description(DESCRIPTIONS.credential);
   const verbOf = (name: string, whose: string, description: string) =>
-    withKey(all.command(name), whose).description(description).requiredOption("--api <url>", "address of the portal");
+    withKey(all.command(name), whose).description(description).addOption(apiOption().makeOptionMandatory());
   const add = (name: string, whose: string, description: string, verb: Verb) =>
     verbOf(name, whose, description).action((options: Options, own: Command) =>
       runWithKey(options, own, {}, async (context) => verb(options, context, await signedIn(context))),

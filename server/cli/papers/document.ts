@@ -4,6 +4,7 @@ import { Failure } from "../../base/failure.ts";
 import type { PublishedProspectus } from "../../schemas/prospectus.ts";
 import { prospectusDigest } from "../../wording/papers/prospectus.ts";
 import { leaseVerdict, prospectusVerdict } from "../../wording/papers/verdicts.ts";
+import { apiOption } from "../apiOption.ts";
 import { wholeNumber, withPlace, type PlaceOptions } from "../commandContext.ts";
 import { accountIn } from "../deploy/flags.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
@@ -36,7 +37,7 @@ export function documentCommand(): Command {
     .argument("<file>", "your copy of the document; it is not sent anywhere")
     .addOption(new Option("--lease <id>", "id of the lease").argParser(wholeNumber).conflicts("facility"))
     .option("--facility <address>", "the facility whose prospectus should list it; needs --api", accountIn)
-    .option("--api <url>", "address of the portal")
+    .addOption(apiOption())
     .action(check);
   return command;
 }

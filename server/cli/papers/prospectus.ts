@@ -10,6 +10,7 @@ import { FileFault } from "../../protocol/files/text.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { prospectusDigest, signProspectus } from "../../wording/papers/prospectus.ts";
 import { MAX_PROSPECTUS_BYTES, readProspectus, type BesideFile } from "../../wording/papers/prospectusFile.ts";
+import { apiOption } from "../apiOption.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { runWithKey, type KeyContext, type VerbResult } from "../verb.ts";
@@ -26,7 +27,7 @@ interface Options extends SendingOptions, BudgetOptions {
 export function prospectusCommand(): Command {
   return withKey(new Command("prospectus"), "sponsor")
     .description(DESCRIPTIONS.prospectus)
-    .requiredOption("--api <url>", "address of the portal")
+    .addOption(apiOption().makeOptionMandatory())
     .requiredOption("--facility <address>", "address of the facility")
     .requiredOption("--file <file>", "the prospectus, as JSON (docs/guide/permission.md)")
     .option(...DOCUMENTS_OPTION)

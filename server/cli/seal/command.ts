@@ -13,10 +13,11 @@ import { LEAST_HIDING_HOSTS, newSecret, scopeOf, type ViewingKeys } from "../../
 import { keysFor, lotIdsOf, narrowKeys } from "../../protocol/sealed/narrow.ts";
 import { withKey } from "../../protocol/sealed/seal.ts";
 import { monthIn } from "../../wording/typedTime.ts";
+import { apiOption, usingDefaultApiIf } from "../apiOption.ts";
 import { hourIn } from "../auditor/command.ts";
 import { wholeNumber } from "../commandContext.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
-import { nodesNamed, readingOfGpu, type HostChoice } from "./lookup.ts";
+import { isId, nodesNamed, readingOfGpu, type HostChoice } from "./lookup.ts";
 
 interface Files {
   readonly keys: string;
@@ -53,8 +54,12 @@ export function sealCommand(): Command {
     )
     .option("--months <list>", "months in UTC, as 2026-11,2026-12; default: all, future ones too", monthsIn)
     .option("--devices <file>", "the lot's list of devices (CSV), which has the hostnames")
-    .option("--api <url>", "address of the portal, which lists the nodes; needed unless all hosts are given by id")
+    .addOption(apiOption("which lists the nodes; needed unless all hosts are given by id"))
     .requiredOption(...OUT)
+    .hook(
+      "preAction",
+      usingDefaultApiIf((own) => own.opts<HostChoice>().hosts?.every(isId) !== true),
+    )
     .action(share);
   command
     .command("reading")
@@ -62,7 +67,7 @@ export function sealCommand(): Command {
     .requiredOption(...KEYS)
     .requiredOption("--gpu <name>", "registered name of one of the host's GPUs, usually its UUID")
     .addOption(new Option("--hour <time>", "hour in UTC, as 2026-01-31T13:00").argParser(hourIn).makeOptionMandatory())
-    .requiredOption("--api <url>", "address of the portal, which has the reading")
+    .addOption(apiOption("which has the reading").makeOptionMandatory())
     .requiredOption(...OUT)
     .action(shareReading);
   return command;

@@ -19,7 +19,7 @@ export interface HostChoice {
   readonly api?: string;
 }
 
-const isId = (host: string) => /^[1-9][0-9]{0,17}$/.test(host);
+export const isId = (host: string) => /^[1-9][0-9]{0,17}$/.test(host);
 
 /**
  * The nodes of the chosen hosts. "All" are all that the lot's operator ever registered, which includes those that left

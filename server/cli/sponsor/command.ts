@@ -14,6 +14,7 @@ import { readJsonFile } from "../../base/jsonFile.ts";
 import { defaultPayeesOf, payeesOf } from "../../model/deal/budget.ts";
 import { withDocuments } from "../../model/deal/documents.ts";
 import type { ApplicationHead } from "../../schemas/applications.ts";
+import { apiOption } from "../apiOption.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
 import { readDealWithNotes } from "../deploy/facilityDeal.ts";
 import { accountIn, accountsIn, lotsIn } from "../deploy/flags.ts";
@@ -59,10 +60,7 @@ interface Flags extends SendingOptions {
 export function sponsorCommand(): Command {
   const command = new Command("sponsor").description(DESCRIPTIONS.sponsor);
   const verb = (name: string, about: string) =>
-    withKey(command.command(name).description(about), SPONSOR.whose).requiredOption(
-      "--api <url>",
-      "address of the portal",
-    );
+    withKey(command.command(name).description(about), SPONSOR.whose).addOption(apiOption().makeOptionMandatory());
   const verbOfOne = (name: string, about: string) =>
     verb(name, about).requiredOption("--application <id>", "id of the application", wholeNumber);
   const named = (context: KeyContext, { application }: Flags) => dossierOf(context, String(application));

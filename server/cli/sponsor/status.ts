@@ -10,6 +10,7 @@ import type { Deadline } from "../../schemas/deadlines.ts";
 import type { NextPayment } from "../../schemas/facilities.ts";
 import type { ReportListItem } from "../../schemas/reports.ts";
 import type { Servicing } from "../../schemas/servicing.ts";
+import { apiOption } from "../apiOption.ts";
 import { deadlineLines } from "../deadlines/command.ts";
 import { indented, tableLines } from "../printer.ts";
 import { printVerbResult } from "../verb.ts";
@@ -30,7 +31,7 @@ export function statusCommand(): Command {
       "show a facility's next payments, its rent, its covenant headroom, deadlines and reports; needs no key",
     )
     .requiredOption("--facility <facility>", "address or name of the facility")
-    .requiredOption("--api <url>", "address of the portal")
+    .addOption(apiOption().makeOptionMandatory())
     .option("--json", "print the result as one line of JSON")
     .action(status);
 }

@@ -5,6 +5,7 @@ import { QUEUE_KINDS, type QueueItem } from "../../actions/staff/queueItem.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { printable } from "../../protocol/printable.ts";
 import { commandLine, ROLE_WORDS } from "../../wording/deadlineWords.ts";
+import { apiOption } from "../apiOption.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { indented } from "../printer.ts";
 import { runReading, runWithKey, signedIn, type ChainContext, type VerbResult } from "../verb.ts";
@@ -19,7 +20,7 @@ export function addQueue(staff: Command): void {
   const queue = withKey(staff.command("queue"), "office");
   queue
     .description("list the admissions, deals, ratings, curves, disputes and standstills that wait, with their commands")
-    .requiredOption("--api <url>", "address of the portal")
+    .addOption(apiOption().makeOptionMandatory())
     .option("--all", "also list what is not due yet")
     .option("--public", "use no key and do not sign in; this leaves out admissions and deals")
     .on("option:public", () => queue.options.find(({ long }) => long === "--gas-key")!.makeOptionMandatory(false))

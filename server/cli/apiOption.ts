@@ -1,0 +1,20 @@
+import { Option, type Command } from "commander";
+
+// The option that names the portal's server.
+
+/** `--api` without a default, for a verb that hands something to the portal only if it is asked to. */
+export function typedApiOption(purpose?: string): Option {
+  return new Option("--api <url>", `address of the portal${purpose === undefined ? "" : `, ${purpose}`}`);
+}
+
+/** `--api`, with its default from the environment. */
+export function apiOption(purpose?: string): Option {
+  return typedApiOption(purpose).env("RACKBOND_API");
+}
+
+/** A `preAction` hook that drops the environment's portal unless it is needed, so that such a run works without one. */
+export function usingDefaultApiIf(isNeeded: (command: Command) => boolean): (command: Command) => void {
+  return (command) => {
+    if (command.getOptionValueSource("api") === "env" && !isNeeded(command)) command.setOptionValue("api", undefined);
+  };
+}
