@@ -19,13 +19,18 @@ export async function runProgram(program: Command): Promise<void> {
   try {
     await throwing(program).parseAsync(process.argv);
   } catch (error) {
-    process.exitCode = exitCodeOf(error);
-    if (error instanceof Refusal) await explain(error);
+    await reportFailure(error);
   }
 }
 
+/** Prints why a command failed, and sets the exit code. */
+export async function reportFailure(error: unknown): Promise<void> {
+  process.exitCode = exitCodeOf(error);
+  if (error instanceof Refusal) await explain(error);
+}
+
 /** Makes a command and its subcommands throw. Otherwise commander would end the process with its own exit code. */
-function throwing(command: Command): Command {
+export function throwing(command: Command): Command {
   command.commands.forEach(throwing);
   return command.exitOverride();
 }

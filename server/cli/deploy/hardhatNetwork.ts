@@ -2,6 +2,7 @@ import { dirname } from "node:path";
 
 import { HDNodeWallet, computeAddress } from "ethers";
 import type { HttpNetworkConfig, HttpNetworkUserConfig, SensitiveString } from "hardhat/types/config";
+import type { HardhatRuntimeEnvironment } from "hardhat/types/hre";
 
 import { Failure, messageOf } from "../../base/failure.ts";
 
@@ -20,16 +21,20 @@ interface NetworkKey {
   readonly isStored: boolean;
 }
 
-export async function hardhatNetwork(name: string, isKeyWanted: boolean): Promise<HardhatNetwork> {
+/** `running` is the Hardhat that runs this process, if one does. */
+export async function hardhatNetwork(
+  name: string,
+  isKeyWanted: boolean,
+  running?: HardhatRuntimeEnvironment,
+): Promise<HardhatNetwork> {
   try {
-    const { createHardhatRuntimeEnvironment, importUserConfig, resolveHardhatConfigPath } = await import("hardhat/hre");
-    const file = await resolveHardhatConfigPath();
-    const written = await importUserConfig(file);
-    const { config } = await createHardhatRuntimeEnvironment(written, { config: file }, dirname(file));
+    const { config, userConfig: written } = running ?? (await hardhatOfFolder());
     const network = config.networks[name];
     if (network?.type !== "http") {
       const names = Object.keys(config.networks).filter((one) => config.networks[one]?.type === "http");
-      throw new Error(`${file} has no such network of the type http; it has ${names.join(", ")}`);
+      throw new Error(
+        `${config.paths.config ?? "the configuration"} has no such network of the type http; it has ${names.join(", ")}`,
+      );
     }
     if (Object.keys(network.httpHeaders).length > 0)
       throw new Error("httpHeaders are not sent; use a URL that contains the provider's key");
@@ -41,6 +46,12 @@ export async function hardhatNetwork(name: string, isKeyWanted: boolean): Promis
   } catch (error) {
     throw new Failure("Config_Network", `--network ${name}: ${messageOf(error)}`);
   }
+}
+
+async function hardhatOfFolder(): Promise<HardhatRuntimeEnvironment> {
+  const { createHardhatRuntimeEnvironment, importUserConfig, resolveHardhatConfigPath } = await import("hardhat/hre");
+  const file = await resolveHardhatConfigPath();
+  return await createHardhatRuntimeEnvironment(await importUserConfig(file), { config: file }, dirname(file));
 }
 
 /** The account that the network names in `from`, or else its first. Undefined if the node keeps the accounts. */

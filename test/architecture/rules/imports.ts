@@ -94,6 +94,8 @@ const TYPESCRIPT: Record<string, string[]> = {
     "server/actions",
     "server/deploy",
   ],
+  // Hardhat's tasks call the commands of the same names.
+  "scripts/tasks": [...BASE, "server/chain", "server/cli", "simulate"],
   // Its faults need a database of their own, and its liar signs tokens.
   "scripts/chaos": [...BASE, "server/store", "server/oracle", "server/local.ts", "server/deploy", "world", "scripts"],
   // The client's types come from the API's own description.
@@ -157,7 +159,7 @@ const TYPESCRIPT: Record<string, string[]> = {
     ...BASE,
     ...ROLES,
   ],
-  "hardhat.config.ts": ["scripts"],
+  "hardhat.config.ts": ["scripts", "scripts/tasks"],
   "vite.config.ts": ["scripts/packages"],
 };
 
