@@ -19,7 +19,7 @@ describe("pages", () => {
       const there = { path: "docs/there.md", text: "# A heading, twice\n## A heading, twice\n" };
       const text = (link: string) => [{ path: "docs/a.md", text: `See [this](${link}).` }, there];
       const files = ["docs/a.md", "docs/there.md", "contracts/units.sol"];
-      for (const link of ["gone.md", "there.md#gone", "../../shared/data", "contracts/units.sol", "#gone"])
+      for (const link of ["gone.md", "there.md#gone", "../../outside.md", "contracts/units.sol", "#gone"])
         expect(brokenLinks(text(link), files), link).to.have.length(1);
       for (const link of [
         "there.md",

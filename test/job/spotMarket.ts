@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
@@ -6,14 +6,15 @@ import { expect } from "chai";
 
 import type { MarketResult } from "../../simulate/spot/result.ts";
 import { MARKET_SCENARIO, readMarketScenario } from "../../simulate/spot/scenario.ts";
-import { DATA_FOLDER } from "../dataSets.ts";
+import { dataSet } from "../dataSets.ts";
 import { run, type Outcome } from "./simulating.ts";
 
 // The market's scenario as people run it: on the real data where that is here, and else on generated demand. A second
 // reader recomputes the price of every hour from docs/rules/compute.md.
 
-const isHere = existsSync(join(DATA_FOLDER, "azure_llm"));
-const INPUTS = isHere ? ["--demand", join(DATA_FOLDER, "azure_llm"), "--rents", join(DATA_FOLDER, "prices")] : [];
+const [DEMAND, RENTS] = [dataSet("azure_llm"), dataSet("prices")];
+const isHere = DEMAND !== undefined && RENTS !== undefined;
+const INPUTS = isHere ? ["--demand", DEMAND, "--rents", RENTS] : [];
 const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0);
 
 describe("npm run simulate -- --scenario spot-market", function () {

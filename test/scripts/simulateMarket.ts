@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
@@ -11,8 +11,7 @@ import type { HourResult, MarketResult } from "../../simulate/spot/result.ts";
 import { MARKET_SCENARIO, parseMarketScenario, readMarketScenario } from "../../simulate/spot/scenario.ts";
 import { Tally } from "../../simulate/spot/tally.ts";
 import { brokenRules } from "../../simulate/spot/verdict.ts";
-import { DATA_FOLDER } from "../dataSets.ts";
-import { needs } from "../needs.ts";
+import { needsDataSet } from "../dataSets.ts";
 
 // The parts of the market's simulation that need no chain. test/job/spotMarket.ts runs the command.
 
@@ -68,8 +67,10 @@ describe("The simulation of the spot market", () => {
     });
 
     it("are those that the docs describe", function () {
-      needs(this, existsSync(join(DATA_FOLDER, "azure_llm")), "put the public data sets into ../shared/data");
-      const { demand, rents } = read({ demand: [join(DATA_FOLDER, "azure_llm")], rents: join(DATA_FOLDER, "prices") });
+      const { demand, rents } = read({
+        demand: [needsDataSet(this, "azure_llm")],
+        rents: needsDataSet(this, "prices"),
+      });
       expect(demand.about).to.contain("28,185 requests").and.contain("58.6 minutes").and.contain("5.2 seconds");
       expect(rents.about).to.contain("28 daily medians").and.contain("2026-07-05");
     });

@@ -1,26 +1,21 @@
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 
 import { freePort } from "../../../server/base/freePort.ts";
+import { generateHost } from "../../../world/exporter.ts";
 import { launch } from "../../../world/launch.ts";
 import type { RawSeries } from "./prometheusSum.ts";
 
-// A stock Prometheus server, and exporters that serve it recorded texts, either unchanged or with real exporters'
+// A stock Prometheus server, and exporters that serve it generated texts, either unchanged or with real exporters'
 // faults.
 
-const RECORDINGS = new URL("../../../../shared/data/dcgm/", import.meta.url);
 const BINARY = ["/usr/bin/prometheus", "/usr/local/bin/prometheus"].find((file) => existsSync(file)) ?? "prometheus";
 
-/** Why this machine cannot run these tests; undefined when it can. */
-export function missing(): string | undefined {
-  if (spawnSync(BINARY, ["--version"]).status !== 0) return "install Debian's prometheus";
-  if (!existsSync(RECORDINGS)) return "the recordings of ../shared/data/dcgm are not here";
-  return undefined;
-}
+export const hasPrometheus = () => spawnSync(BINARY, ["--version"]).status === 0;
 
 export interface Target {
   readonly name: string;
@@ -31,25 +26,34 @@ export interface Target {
   text(n: number): string | undefined;
 }
 
-/** A recording, unchanged: the same numbers at every scrape. */
-export function unchanged(file: string): Target {
-  const text = recording(file);
-  return { name: file, ...namesIn(text), text: () => text };
+/** A host with the same numbers at every scrape. Its text lacks whatever matches `without`. */
+export function unchanged(hostIndex: number, gpuCount = 1, without: RegExp | string = ""): Target {
+  const host = generateHost({ seed: "bench", hostIndex, gpuCount, modelName: "NVIDIA H100", tdpW: 700, startAt: 0 });
+  const { hostname, gpus } = host;
+  const text = host.scrape(0)!.replaceAll(without, "");
+  return { name: hostname, hostname, uuids: gpus.map(({ uuid }) => uuid), text: () => text };
+}
+
+/** A host's text with the exporter's default metrics: engine activity and utilisation, but no SM activity. */
+function defaultMetrics(host: Target): string {
+  const text = host.text(0)!;
+  const utilisation = text
+    .match(/^DCGM_FI_PROF_SM_ACTIVE.*\n/gm)!
+    .join("")
+    .replaceAll("PROF_SM_ACTIVE", "DEV_GPU_UTIL");
+  return text.replaceAll("SM_ACTIVE", "GR_ENGINE_ACTIVE") + utilisation;
 }
 
 const RISE_MJ = 2_000_000n; // at each scrape: a second of 2 kW
 
 /**
- * A recorded board under another name, with real exporters' faults. Its energy counter ends in `_total`, rises, and is
+ * A board with real exporters' faults. Its energy counter ends in `_total`, rises, and is
  * blank once (a sentinel value). Activity is NaN, utilisation has all bits set, and one scrape fails.
  */
-export function moving(file: string): Target {
-  const text = renamed(recording(file), "moving");
-  const { uuids, hostname } = namesIn(text);
+export function moving(host: Target): Target {
+  const text = defaultMetrics(host);
   return {
-    name: "moving",
-    hostname,
-    uuids,
+    ...host,
     text(n) {
       if (n === 6) return undefined;
       const energy = n === 3 ? "9223372036854775794" : String(5_000_000_000n + BigInt(n) * RISE_MJ);
@@ -62,14 +66,11 @@ export function moving(file: string): Target {
   };
 }
 
-/** A recorded board whose driver is reloaded, so that its counter restarts. Two MIG instances repeat its rows. */
-export function restarting(file: string): Target {
-  const text = renamed(recording(file), "restarting");
-  const { uuids, hostname } = namesIn(text);
+/** A board whose driver is reloaded, so that its counter restarts. Two MIG instances repeat its rows. */
+export function restarting(host: Target): Target {
+  const text = defaultMetrics(host);
   return {
-    name: "restarting",
-    hostname,
-    uuids,
+    ...host,
     text(n) {
       const count = n < 5 ? 9_000_000_000n + BigInt(n) * RISE_MJ : 700_000n + BigInt(n - 5) * RISE_MJ;
       const own = withValues(text, { ENERGY: String(count) });
@@ -82,24 +83,6 @@ export function restarting(file: string): Target {
       return [own.trimEnd(), ...slices, ""].join("\n");
     },
   };
-}
-
-function recording(file: string): string {
-  return readFileSync(new URL(`${file}.prom`, RECORDINGS), "utf8");
-}
-
-function namesIn(text: string): { hostname: string; uuids: string[] } {
-  const found = (label: string) => [
-    ...new Set([...text.matchAll(new RegExp(`${label}="([^"]+)"`, "g"))].map((m) => m[1]!)),
-  ];
-  return { hostname: found("Hostname")[0]!, uuids: found("UUID") };
-}
-
-function renamed(text: string, name: string): string {
-  const digit = name.length % 10;
-  return text
-    .replaceAll(/Hostname="[^"]+"/g, `Hostname="${name}"`)
-    .replaceAll(/UUID="GPU-(.{8})/g, `UUID="GPU-${String(digit).repeat(8)}`);
 }
 
 function withValues(text: string, values: Record<string, string>): string {

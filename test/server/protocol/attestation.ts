@@ -1,3 +1,5 @@
+import { readFileSync } from "node:fs";
+
 import { expect } from "chai";
 import { generateKeyPair } from "jose";
 
@@ -22,10 +24,9 @@ import {
   OVERALL,
   UEID,
   attestationService,
-  publishedClaims,
   type Service,
 } from "./attestationBench.ts";
-import { needs } from "../../needs.ts";
+import { needsDataSet } from "../../dataSets.ts";
 
 const RULES = { issuer: ISSUER, nonce: NONCE, nowAt: BigInt(NOW), skewSec: 60n };
 
@@ -68,12 +69,10 @@ describe("vendor attestation", () => {
   });
 
   it("takes the claims that NVIDIA published with its SDK, and the form in which the SDK wraps them", async function () {
-    const [device, overall] = [
-      publishedClaims("nras_detached_claims_remote.json"),
-      publishedClaims("nras_overall_claims_remote.json"),
-    ];
-    needs(this, device !== undefined && overall !== undefined, "NVIDIA's published claims are not here");
-    if (device === undefined || overall === undefined) return;
+    const folder = needsDataSet(this, "attestation");
+    const claims = (kind: string) =>
+      JSON.parse(readFileSync(`${folder}/nras_${kind}_claims_remote.json`, "utf8")) as Record<string, unknown>;
+    const [device, overall] = [claims("detached"), claims("overall")];
     const bundle = await service.bundle([{ ...device, iss: ISSUER }], overall);
     for (const form of [bundle, [["JWT", "eyJhbGciOiJub25lIn0.e30."], { REMOTE_GPU_CLAIMS: bundle }]])
       expect((await verify(form)).map(({ ueid }) => ueid)).to.deep.equal([UEID]);

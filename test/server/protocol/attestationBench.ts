@@ -1,10 +1,6 @@
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 
 import { SignJWT, exportJWK, generateKeyPair, type CryptoKey, type JSONWebKeySet } from "jose";
-
-import { ROOT } from "../../architecture/project.ts";
 
 export const NOW = 1_790_000_000;
 export const NONCE = "931d8dd0add203ac3d8b4fbde75e115278eefcdceac5b87671a748f32364dfcb";
@@ -102,11 +98,4 @@ export async function attestationService(kid = "nras-1", alg = "ES384"): Promise
       return [["JWT", whole], Object.fromEntries(entries)];
     },
   };
-}
-
-/** Claims that NVIDIA published with its SDK; undefined where the shared data is not at hand. */
-export function publishedClaims(name: string): Claims | undefined {
-  const file = join(ROOT, "../shared/data/attestation", name);
-  const found = existsSync(file) ? file : join(ROOT, "../../shared/data/attestation", name);
-  return existsSync(found) ? (JSON.parse(readFileSync(found, "utf8")) as Claims) : undefined;
 }

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, readdirSync } from "node:fs";
+import { readFileSync, readdirSync } from "node:fs";
 import { expect } from "chai";
 import fc from "fast-check";
 import { Gauge, Registry } from "prom-client";
@@ -25,10 +25,8 @@ import {
   FLAG_SM_UNKNOWN,
 } from "../../../server/protocol/telemetry/reading.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
-import { needs } from "../../needs.ts";
+import { needsDataSet } from "../../dataSets.ts";
 import { parseScrape } from "./parseScrape.ts";
-
-const RECORDINGS = "give the folder of recorded scrapes in RACKBOND_DATA";
 
 type Row = [uuid: string, model: string, ...rest: (string | number | null)[]];
 type Vector = {
@@ -383,8 +381,6 @@ describe("protocol exposition", () => {
   });
 
   describe("given real dcgm-exporter scrapes", () => {
-    const here = new URL("../../../../shared/data/dcgm/", import.meta.url);
-    const folder = process.env["RACKBOND_DATA"] === undefined ? here.pathname : `${process.env["RACKBOND_DATA"]}/dcgm/`;
     // File, boards, model, energy of the first board in mJ, power in mW.
     const files = [
       ["h100x8_vllm_idle_aicr_2026-03-10.prom", 8, "NVIDIA H100 80GB HBM3", null, 66_997n],
@@ -394,8 +390,7 @@ describe("protocol exposition", () => {
     ] as const;
     for (const [file, boards, model, energyMJ, powerMilliW] of files) {
       it(`${file}: every board is read and nothing dropped`, function () {
-        needs(this, existsSync(folder + file), RECORDINGS);
-        const { samples, drops } = parseScrape(readFileSync(folder + file, "utf8"));
+        const { samples, drops } = parseScrape(readFileSync(`${needsDataSet(this, "dcgm")}/${file}`, "utf8"));
         expect(samples).to.have.length(boards);
         expect(new Set(samples.map((sample) => sample.model))).to.deep.equal(new Set([model]));
         expect(samples[0]).to.include({ energyMJ, powerMilliW });
@@ -403,8 +398,7 @@ describe("protocol exposition", () => {
       });
     }
     it("covers every recorded file", function () {
-      needs(this, existsSync(folder), RECORDINGS);
-      const present = readdirSync(folder).filter((name) => name.endsWith(".prom"));
+      const present = readdirSync(needsDataSet(this, "dcgm")).filter((name) => name.endsWith(".prom"));
       expect(present.sort()).to.deep.equal(files.map(([file]) => file).sort());
     });
   });
