@@ -11,13 +11,19 @@ import { startChild } from "./child.ts";
 
 const VERSIONS_PAGE = "docs/guide/running/install.md";
 
-/** The commit of a version number, from the manual's table of versions. Any other name is left for git to resolve. */
+/** The commit of each released version, from the manual's table of versions. */
+export function releasedCommits(): Map<string, string> {
+  const rows = fileText(VERSIONS_PAGE).matchAll(/^\| ([\d.]+) +\| `([0-9a-f]+)` /gm);
+  return new Map([...rows].map((row) => [row[1]!, row[2]!]));
+}
+
+/** The commit of a version number. Any other name is left for git to resolve. */
 export function commitOf(version: string): string {
   if (!/^\d+\.\d+\.\d+$/.test(version)) return version;
-  const rows = [...fileText(VERSIONS_PAGE).matchAll(/^\| ([\d.]+) +\| `([0-9a-f]+)` /gm)];
-  const commit = rows.find((row) => row[1] === version)?.[2];
+  const commits = releasedCommits();
+  const commit = commits.get(version);
   if (commit !== undefined) return commit;
-  const known = rows.map((row) => row[1]).join(", ");
+  const known = [...commits.keys()].join(", ");
   throw new Error(`${VERSIONS_PAGE} has no commit for version ${version}; name one of ${known}, or a commit`);
 }
 

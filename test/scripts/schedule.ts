@@ -5,25 +5,14 @@ import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { expect } from "chai";
 import { runScript, runTests } from "../../scripts/checks/runner.ts";
-import {
-  ALONE_PATHS,
-  DEEP_FILES,
-  SHORT_PATHS,
-  groupsOf,
-  isWithin,
-  longestFirst,
-} from "../../scripts/checks/schedule.ts";
+import { ALONE_PATHS, groupsOf, longestFirst } from "../../scripts/checks/schedule.ts";
 import { readTimes, slowestLines, writeTimes } from "../../scripts/checks/times.ts";
 import { put } from "../../scripts/packages/files.ts";
 
 const time = (elapsedSec: number, testCount = 1) => ({ elapsedSec, processorSec: elapsedSec / 2, testCount });
 
 describe("the queue of tests", () => {
-  it("chooses files by their folder or whole name, and names only paths that exist", () => {
-    const files = ["test/web/a.ts", "test/web/b/c.ts", "test/webhooks/a.ts", "test/job/payout.ts", "test/job/once.ts"];
-    expect(files.filter((file) => isWithin(SHORT_PATHS, file))).to.deep.equal([files[0], files[1], files[3]]);
-    expect([...SHORT_PATHS, ...ALONE_PATHS, ...DEEP_FILES].filter((path) => !existsSync(path))).to.deep.equal([]);
-  });
+  it("names only paths that exist", () => expect(ALONE_PATHS.filter((path) => !existsSync(path))).to.deep.equal([]));
 
   it("groups files by folder and name, and keeps apart those that run alone", () => {
     const jobs = (...names: string[]) => names.map((name) => `test/job/${name}.ts`);
@@ -41,6 +30,13 @@ describe("the queue of tests", () => {
     const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
     expect([status, stdout]).to.deep.equal([1, ""]);
     expect(stderr).to.match(/^test\/finding has no tests/);
+  });
+
+  it("takes the parts of the release check by name, and refuses an unknown one", () => {
+    const release = (...args: string[]) =>
+      spawnSync(process.execPath, ["scripts/release.ts", "--list", ...args], { encoding: "utf8" });
+    expect(release("life", "e2e").stdout).to.equal("life\n  test/job/life.ts\ne2e\n  npm run e2e\n");
+    expect(release("proof")).to.include({ status: 1, stdout: "" }).and.property("stderr").contains("proofs, ");
   });
 
   it("begins with the longest job", () => {
@@ -118,5 +114,12 @@ describe("the times of a run", () => {
     put(folder, "package.json", JSON.stringify({ scripts: { good: "exit 0", bad: "exit 3" } }));
     expect(await runScript("good", { root: folder })).to.include({ passed: 1, failed: 0 });
     expect(await runScript("bad", { root: folder })).to.include({ passed: 0, failed: 1 });
+  });
+
+  it("count a check by its own sum, which cannot hide a bad exit code", async () => {
+    put(folder, "package.json", JSON.stringify({ scripts: { sum: "echo 7 passed, 0 failed, 2 skipped; exit" } }));
+    const options = { root: folder, shown: new PassThrough().resume() };
+    expect(await runScript("sum 0", options)).to.include({ passed: 7, failed: 0, skipped: 2 });
+    expect(await runScript("sum 3", options)).to.include({ passed: 7, failed: 1 });
   });
 });

@@ -1,0 +1,20 @@
+import { releasedCommits } from "../compat/older.ts";
+import { PROOFS, RELEASE_PATHS, hasRepetitions, isInCi, setOf, testFiles } from "./sets.ts";
+
+export interface ReleasePart {
+  readonly files?: readonly string[];
+  /** Scripts of package.json with their arguments. Each uses the whole machine, so it runs alone. */
+  readonly scripts?: readonly string[];
+}
+
+/** All that CI leaves out, by the name of its part. */
+export function releaseParts(): Record<string, ReleasePart> {
+  const files = testFiles();
+  const ownPart = (name: string) => ({ files: [PROOFS, ...files].filter((file) => setOf(file) === name) });
+  return {
+    ...Object.fromEntries(Object.keys(RELEASE_PATHS).map((name) => [name, ownPart(name)])),
+    e2e: { scripts: ["e2e"] },
+    repetitions: { files: files.filter((file) => isInCi(file) && hasRepetitions(file)) },
+    compat: { scripts: [...releasedCommits().keys()].reverse().map((version) => `compat ${version}`) },
+  };
+}

@@ -1,0 +1,81 @@
+import { globSync, readFileSync } from "node:fs";
+import { join, sep } from "node:path";
+
+import { isWithin } from "./schedule.ts";
+
+// Each test file is run by `npm test`, by CI or by the release check. The longest listed path that holds it decides.
+
+const ROOT = join(import.meta.dirname, "../..");
+export const SOLIDITY_TESTS = "test/invariants";
+export const PROOFS = "test/proofs";
+export const BROWSER_TESTS = "test/e2e";
+
+/** `npm test`. */
+const SHORT_PATHS = [
+  "test/architecture",
+  "test/contracts",
+  "test/docs",
+  "test/job/payout.ts",
+  "test/server/model",
+  "test/server/protocol",
+  "test/snapshots",
+  "test/web",
+];
+
+/** What `npm run check`, and so CI, adds to `npm test`. */
+const CI_PATHS = [
+  SOLIDITY_TESTS,
+  "test/coalition",
+  "test/differential",
+  "test/exit",
+  "test/findings",
+  "test/job",
+  "test/packages",
+  "test/scripts",
+  "test/server",
+];
+
+/** The parts of `npm run check:release` that have files of their own. */
+export const RELEASE_PATHS = {
+  proofs: [PROOFS, "test/scripts/prove.ts"],
+  tools: ["test/scripts/mutate.ts"],
+  simulations: ["test/job/deals/yen.ts", "test/job/spotMarket.ts"],
+  packages: ["test/packages/executable.ts", "test/packages/installedGuides.ts", "test/packages/libraries.ts"],
+  demo: ["test/job/dealer.ts", "test/job/start.ts", "test/job/tryIt.ts", "test/server/archive/serving.ts"],
+  network: [
+    "test/job/deploy.ts",
+    "test/job/explorers.ts",
+    "test/job/hosting.ts",
+    "test/job/publicPorts.ts",
+    "test/job/rehearse.ts",
+    "test/job/replicas.ts",
+  ],
+  sealed: ["test/job/sealed.ts", "test/job/sealedNetwork.ts"],
+  chaos: ["test/job/chaos.ts"],
+  life: ["test/job/life.ts"],
+  e2e: [BROWSER_TESTS],
+};
+
+export const PATHS_BY_SET = { short: SHORT_PATHS, ci: CI_PATHS, ...RELEASE_PATHS };
+
+/** `short`, `ci` or a part of the release check; undefined for a file that no list holds. */
+export function setOf(file: string): string | undefined {
+  const holders = Object.entries(PATHS_BY_SET).flatMap(([set, paths]) =>
+    paths.filter((path) => isWithin([path], file)).map((path) => ({ set, path })),
+  );
+  return holders.sort((a, b) => b.path.length - a.path.length)[0]?.set;
+}
+
+export const isInCi = (file: string) => setOf(file) === "short" || setOf(file) === "ci";
+
+const textOf = (file: string) => readFileSync(join(ROOT, file), "utf8");
+
+/** All TypeScript files with tests. */
+export function testFiles(): string[] {
+  return globSync("test/**/*.ts", { cwd: ROOT })
+    .map((file) => file.replaceAll(sep, "/"))
+    .filter((file) => /^describe\(/m.test(textOf(file)));
+}
+
+/** Whether a test file tries more cases in a deep run. */
+export const hasRepetitions = (file: string) => /\b(IS_DEEP|SUITE_DEEP|runHistories)\b/.test(textOf(file));

@@ -1,0 +1,66 @@
+import { posix } from "node:path";
+
+import { expect } from "chai";
+
+import { releaseParts } from "../../scripts/checks/releaseParts.ts";
+import { isWithin } from "../../scripts/checks/schedule.ts";
+import { PATHS_BY_SET, PROOFS, SOLIDITY_TESTS, isInCi, setOf, testFiles } from "../../scripts/checks/sets.ts";
+import { paths, read } from "./project.ts";
+
+describe("the three sets of tests", () => {
+  const files = testFiles();
+  const inside = (...folders: string[]) => files.filter((file) => isWithin(folders, file));
+
+  it("hold every test file exactly once", () => {
+    const { repetitions: _, ...parts } = releaseParts();
+    const released = Object.values(parts).flatMap((part) => part.files ?? []);
+    // npm run e2e looks into no sub-folder.
+    const inBrowser = files.filter((file) => posix.dirname(file) === "test/e2e");
+    expect(parts["e2e"]).to.deep.equal({ scripts: ["e2e"] });
+    const run = [...files.filter(isInCi), ...released, ...inBrowser];
+    expect(run.sort(), "list its folder in scripts/checks/sets.ts").to.deep.equal([...files, PROOFS].sort());
+  });
+
+  it("miss no file whose tests the runners would not find", () => {
+    const sources = read("", ".ts", ".tsx", ".js", ".mjs");
+    const imported = new Set(
+      sources.flatMap(({ path, text }) =>
+        [...text.matchAll(/ from "(\.[^"]+)"/g)].map(([, target]) => posix.join(path, "..", target!)),
+      ),
+    );
+    const withTests = sources.filter(({ text }) => /^\s*(describe|it)\(["`]/m.test(text)).map(({ path }) => path);
+    const lost = withTests.filter((path) => !files.includes(path) && !imported.has(path));
+    expect(lost, "a test file is a .ts file below test/, with describe( at the start of a line").to.deep.equal([]);
+    expect(paths.filter((path) => path.endsWith(".t.sol") && !isWithin([SOLIDITY_TESTS], path))).to.deep.equal([]);
+  });
+
+  it("list only paths with tests, and each once", () => {
+    const listed = Object.values(PATHS_BY_SET).flat();
+    expect(listed.filter((path) => inside(path).length === 0)).to.have.members([PROOFS, SOLIDITY_TESTS]);
+    expect(listed).to.deep.equal([...new Set(listed)]);
+  });
+
+  it("go by the longest path, and by whole names", () => {
+    const given = ["test/job/payout.ts", "test/job/new.ts", "test/job/life.ts", "test/web/a/b.ts", "test/webs/a.ts"];
+    expect(given.map(setOf)).to.deep.equal(["short", "ci", "life", "short", undefined]);
+  });
+
+  it("keep every contract folder in npm test", () => {
+    const foldersOf = (list: string[]) => [...new Set(list.map((file) => posix.dirname(file)))];
+    const all = inside("test/contracts");
+    expect(foldersOf(all.filter((file) => setOf(file) === "short"))).to.have.members(foldersOf(all));
+  });
+
+  it("keep the findings, the tests of money, npm start and the installed package in CI", () => {
+    const folders = ["findings", "contracts", "coalition", "differential", "exit", "server/model", "server/keeper"];
+    const kept = [...inside(...folders.map((name) => `test/${name}`)), SOLIDITY_TESTS];
+    expect([...kept, "test/job/once.ts", "test/packages/installed.ts"].filter((one) => !isInCi(one))).to.deep.equal([]);
+  });
+
+  it("leave the long repetitions and each released version to the release check", () => {
+    const { repetitions, compat } = releaseParts();
+    const repeated = ["test/differential/facility.ts", "test/job/once.ts", "test/contracts/compute/histories.ts"];
+    expect(repetitions!.files).to.include.members(repeated).and.not.include("test/job/payout.ts");
+    expect(compat!.scripts).to.include.members(["compat 0.1.0", "compat 0.2.0", "compat 0.3.0", "compat 0.4.0"]);
+  });
+});
