@@ -16,6 +16,9 @@ import type { Api } from "./http.ts";
 // that it is for. The session is a sealed cookie. The account's roles are read from the chain at each request. The
 // database stores used nonces and sessions that were signed out, until they would have expired. So all processes with
 // the same secret and database act as one.
+//
+// The seal also covers a secret of the client, if it sent one. Safe's message service shows a message and its signatures
+// to everybody, so these alone must not be enough to sign in.
 
 const COOKIE = "rackbond_session";
 const SESSION_SEC = 12 * 3600;
@@ -56,9 +59,15 @@ export interface SessionOptions {
 }
 
 export interface Sessions {
-  challenge(request: FastifyRequest, address: string, isSlow?: boolean): Promise<Challenge>;
+  challenge(request: FastifyRequest, address: string, isSlow?: boolean, clientSecret?: string): Promise<Challenge>;
   /** Verifies a signed challenge and opens a session. Returns the account. */
-  open(request: FastifyRequest, reply: FastifyReply, message: string, signature: string): Promise<Viewer>;
+  open(
+    request: FastifyRequest,
+    reply: FastifyReply,
+    message: string,
+    signature: string,
+    clientSecret?: string,
+  ): Promise<Viewer>;
   /** Ends the session of the request's cookie, also for copies of the cookie, and deletes the cookie. */
   close(request: FastifyRequest, reply: FastifyReply): Promise<void>;
 }
@@ -89,8 +98,15 @@ export async function sessions(app: Api, options: SessionOptions): Promise<Sessi
   };
 
   /** The text of a challenge. `head` is the nonce without its seal: the time and the random bytes. */
-  const challengeText = (head: string, address: string, { domain, uri }: Place, lifeSec: number): string => {
+  const challengeText = (
+    head: string,
+    address: string,
+    { domain, uri }: Place,
+    lifeSec: number,
+    clientSecret?: string,
+  ): string => {
     const mark = lifeSec === CHALLENGE_SEC ? "" : " slow";
+    const binding = clientSecret === undefined ? "" : ` ${clientSecret}`;
     const issuedAt = issuedAtOf(head);
     return new SiweMessage({
       domain,
@@ -99,7 +115,7 @@ export async function sessions(app: Api, options: SessionOptions): Promise<Sessi
       statement: STATEMENT,
       version: "1",
       chainId: sources.chainId(),
-      nonce: head + sealOf(`${head} ${address} ${domain}${mark}`),
+      nonce: head + sealOf(`${head} ${address} ${domain}${mark}${binding}`),
       issuedAt: isoOf(issuedAt),
       expirationTime: isoOf(issuedAt + lifeSec),
     }).prepareMessage();
@@ -128,23 +144,23 @@ export async function sessions(app: Api, options: SessionOptions): Promise<Sessi
   });
 
   return {
-    async challenge(request, address, isSlow = false) {
+    async challenge(request, address, isSlow = false, clientSecret) {
       const lifeSec = isSlow || (await sources.isContract(address)) ? SLOW_CHALLENGE_SEC : CHALLENGE_SEC;
       const head = nowSec().toString(16).padStart(TIME_LENGTH, "0") + randomBytes(8).toString("hex");
       return {
-        message: challengeText(head, address, placeOf(request), lifeSec),
+        message: challengeText(head, address, placeOf(request), lifeSec, clientSecret),
         expiresAt: String(issuedAtOf(head) + lifeSec),
       };
     },
 
-    async open(request, reply, text, signature) {
+    async open(request, reply, text, signature, clientSecret) {
       const place = placeOf(request);
       const { domain, nonce, address } = parsed(text);
       demand(domain === place.domain, "Session_OtherHost", { domain, host: place.domain });
       const head = nonce.slice(0, HEAD_LENGTH);
       // The whole text must be ours, including the words that people read before they sign.
       const lifeSec = [CHALLENGE_SEC, SLOW_CHALLENGE_SEC].find(
-        (sec) => HEAD.test(head) && isEqual(text, challengeText(head, address, place, sec)),
+        (sec) => HEAD.test(head) && isEqual(text, challengeText(head, address, place, sec, clientSecret)),
       );
       demand(lifeSec !== undefined, "Session_UnknownChallenge", { nonce });
       const expiresAt = issuedAtOf(head) + lifeSec;

@@ -1,3 +1,5 @@
+import { randomBytes } from "node:crypto";
+
 import { printable } from "../protocol/printable.ts";
 import { codeOf, Failure } from "./failure.ts";
 import { ask, outboundUrl, type Outbound, type OutboundAnswer } from "./outbound.ts";
@@ -12,6 +14,8 @@ interface KeptSignIn {
   readonly cookie?: string;
   /** The challenge that waits for its signature. */
   readonly challenge?: Challenge;
+  /** The secret that binds the challenge to this client. */
+  readonly secret?: string;
 }
 
 /** Where an account whose signers need days keeps its sign-ins between commands, by the portal's address. */
@@ -74,6 +78,17 @@ export function apiAt(address: string, limits = LIMITS, what = "--api", cookie?:
   const request = async <T>(method: Method, path: string, body?: unknown) =>
     jsonIn(await answer(method, path, body)) as T;
 
+  const newChallenge = async (asked: object): Promise<{ challenge: Challenge; secret?: string }> => {
+    const secret = randomBytes(32).toString("hex");
+    try {
+      return { challenge: await request<Challenge>("POST", "v1/session/challenge", { ...asked, secret }), secret };
+    } catch (error) {
+      // An API of 0.4.0 or older refuses the secret as an unknown field.
+      if (codeOf(error) !== "Request_Invalid") throw error;
+      return { challenge: await request<Challenge>("POST", "v1/session/challenge", asked) };
+    }
+  };
+
   return {
     answer,
     request,
@@ -102,7 +117,7 @@ export function apiAt(address: string, limits = LIMITS, what = "--api", cookie?:
       }
       const asked = { address: account, ...(signIns && { isSlow: true }) };
       const waiting = Number(kept.challenge?.expiresAt) * 1000 > Date.now() ? kept.challenge : undefined;
-      const challenge = waiting ?? (await request<Challenge>("POST", "v1/session/challenge", asked));
+      const { challenge, secret } = waiting === undefined ? await newChallenge(asked) : { ...kept, challenge: waiting };
       const { message } = challenge;
       // Check the message first. Otherwise a server could have the key sign anything, such as a sign-in to another
       // server.
@@ -112,9 +127,9 @@ export function apiAt(address: string, limits = LIMITS, what = "--api", cookie?:
           "Api_OtherChallenge",
           `${base.host} asks to sign in under another name; give ${what} the portal's public address`,
         );
-      if (waiting === undefined) signIns?.set(base.href, { challenge });
+      if (waiting === undefined) signIns?.set(base.href, { challenge, secret });
       const signature = await signer.signMessage(message);
-      await request("POST", "v1/session", { message, signature }).catch((error: unknown) => {
+      await request("POST", "v1/session", { message, signature, secret }).catch((error: unknown) => {
         // After any other failure, the signatures that were collected can still be used.
         if (codeOf(error)?.includes("Challenge") === true) signIns?.set(base.href, {});
         throw error;

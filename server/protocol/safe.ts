@@ -1,4 +1,4 @@
-import { concat, dataLength, hashMessage, id, Signature, TypedDataEncoder } from "ethers";
+import { concat, getBytes, hashMessage, hexlify, id, Signature, TypedDataEncoder } from "ethers";
 import type { TypedDataDomain, TypedDataField } from "ethers";
 
 import type { Hex } from "./bytes.ts";
@@ -129,12 +129,22 @@ export function signingRequestOf(chainId: number, account: string, asked: string
   };
 }
 
+/** The owner who made a signature, and the signature as a Safe takes it; undefined if no key made it. */
+function ownedSignature(safeHash: Hex, signature: string): { owner: bigint; signature: string } | undefined {
+  const bytes = getBytes(signature);
+  if (bytes.length > 65) return undefined;
+  // A Safe marks a signature of the prefixed hash (eth_sign) by adding 4 to its last byte.
+  const isPrefixed = bytes[64] === 31 || bytes[64] === 32;
+  const owner = isPrefixed
+    ? signerOf(hashMessage(getBytes(safeHash)) as Hex, hexlify(bytes.with(64, bytes[64]! - 4)))
+    : signerOf(safeHash, signature);
+  if (owner === undefined) return undefined;
+  return { owner: BigInt(owner), signature: isPrefixed ? signature : Signature.from(signature).serialized };
+}
+
 /** Joins the owners' signatures in the order of their addresses, as a Safe demands. Anything else is joined as it is. */
 export function joinSignatures(safeHash: Hex, signatures: readonly string[]): Hex {
-  const owned = signatures.flatMap((signature) => {
-    const owner = dataLength(signature) <= 65 ? signerOf(safeHash, signature) : undefined;
-    return owner === undefined ? [] : [{ owner: BigInt(owner), signature: Signature.from(signature).serialized }];
-  });
+  const owned = signatures.flatMap((signature) => ownedSignature(safeHash, signature) ?? []);
   if (owned.length < signatures.length || signatures.length === 1) return concat(signatures) as Hex;
   return concat(owned.sort((a, b) => (a.owner < b.owner ? -1 : 1)).map(({ signature }) => signature)) as Hex;
 }

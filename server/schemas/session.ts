@@ -4,6 +4,8 @@ import { ROLE_NAMES } from "../protocol/roles.ts";
 
 // Signing in with Ethereum (ERC-4361): the text to sign, the signature, and the account that is signed in.
 
+const secret = (description: string) => Type.Optional(Type.String({ pattern: "^[0-9A-Za-z_-]{32,128}$", description }));
+
 export const ChallengeRequestSchema = Type.Object(
   {
     address: Address,
@@ -11,6 +13,9 @@ export const ChallengeRequestSchema = Type.Object(
       Type.Boolean({
         description: "the key is at a custodian, so the challenge lasts seven days, as for a contract account",
       }),
+    ),
+    secret: secret(
+      "a random text that the sign-in must repeat, so that others who see the signed message cannot use it",
     ),
   },
   strict,
@@ -32,6 +37,7 @@ export const SignInSchema = Type.Object(
       description:
         "signature of the account's key, or one that its contract accepts (ERC-1271; ERC-6492 before it is deployed)",
     }),
+    secret: secret("the secret that the challenge was requested with, if it had one"),
   },
   strict,
 );

@@ -6,6 +6,7 @@ import type { DemoRole } from "../../server/schemas/demo.ts";
 import type { Session } from "../../server/schemas/session.ts";
 import { API_KEY, ask, tell, useAnswer } from "../api/api.tsx";
 import { DEMO_WALLET, keptWallet, type DemoWallet } from "../demo/keptWallet.ts";
+import { askChallenge } from "./challenge.ts";
 import type { AnnouncedWallet, Eip1193Provider } from "./eip1193.ts";
 import { switchWallet } from "./walletChain.ts";
 import { discoverWallets } from "./walletDiscovery.ts";
@@ -189,11 +190,11 @@ export function WalletProvider({ children }: { children: ReactNode }) {
 }
 
 async function signIn(provider: Eip1193Provider, account: string): Promise<void> {
-  const { message } = (await tell("POST", "/v1/session/challenge", { address: account })) as { message: string };
+  const { message, secret } = await askChallenge(account);
   const bytes = new TextEncoder().encode(message);
   const hex = `0x${[...bytes].map((byte) => byte.toString(16).padStart(2, "0")).join("")}`;
   const signature = await provider.request({ method: "personal_sign", params: [hex, account] });
-  await tell("POST", "/v1/session", { message, signature });
+  await tell("POST", "/v1/session", { message, signature, secret });
 }
 
 /** The visitor's wallet. */

@@ -24,7 +24,8 @@ export function sessionRoutes(app: Api, sessions: Sessions): void {
         response: answers({ 200: ChallengeSchema }, 413, 415, 422),
       },
     },
-    ({ body }, reply) => sessions.challenge(reply.request, addressOf(body.address, "address"), body.isSlow),
+    ({ body }, reply) =>
+      sessions.challenge(reply.request, addressOf(body.address, "address"), body.isSlow, body.secret),
   );
 
   app.post(
@@ -41,8 +42,8 @@ export function sessionRoutes(app: Api, sessions: Sessions): void {
       },
     },
     async (request, reply) => {
-      const { message, signature } = request.body;
-      return { viewer: shown(await sessions.open(request, reply, message, signature)) };
+      const { message, signature, secret } = request.body;
+      return { viewer: shown(await sessions.open(request, reply, message, signature, secret)) };
     },
   );
 

@@ -32,7 +32,14 @@ const SessionSchema = Type.Object({
   chainId: Type.Integer(),
   account: Text,
   /** By the address of the portal. */
-  signIns: Type.Record(Text, Type.Object({ cookie: Type.Optional(Text), challenge: Type.Optional(ChallengeSchema) })),
+  signIns: Type.Record(
+    Text,
+    Type.Object({
+      cookie: Type.Optional(Text),
+      challenge: Type.Optional(ChallengeSchema),
+      secret: Type.Optional(Text),
+    }),
+  ),
   /** The messages that wait, with the values that they were made with. By command, or by portal for a sign-in. */
   signing: Type.Record(
     Text,

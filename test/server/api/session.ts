@@ -6,6 +6,7 @@ import { expect } from "chai";
 import Fastify from "fastify";
 import { ROLES } from "../../../server/deploy/governance.ts";
 import { buildApp } from "../../../server/api/app.ts";
+import { apiAt } from "../../../server/base/apiClient.ts";
 import type { SettingName } from "../../../server/base/config.ts";
 import type { Api } from "../../../server/api/http.ts";
 import { answering } from "../../../server/api/answering.ts";
@@ -58,6 +59,30 @@ describe("session", () => {
   };
   const viewerOf = async (on: Api, cookie: string) =>
     (await on.inject({ url: "/v1/session", headers: { cookie } })).json<Session>().viewer;
+
+  it("opens a challenge that has a secret only with that secret", async () => {
+    const secret = "a".repeat(32);
+    const asked = await app.inject(post("/v1/session/challenge", { address: wallet.address, secret }));
+    expect(asked.body).not.to.include(secret);
+    const { message } = asked.json<Challenge>();
+    const signed = { message, signature: await wallet.signMessage(message) };
+    for (const wrong of [undefined, "b".repeat(32)]) {
+      const refused = await app.inject(post("/v1/session", { ...signed, secret: wrong }));
+      expect(refused.json()).to.include({ code: "Session_UnknownChallenge" });
+    }
+    expect((await app.inject(post("/v1/session", { ...signed, secret }))).statusCode).to.equal(200);
+  });
+
+  it("is opened by a command at an older API, which knows no secret", async () => {
+    const older = Fastify();
+    apps.push(older);
+    older.all("*", async ({ url, body, host }, reply) => {
+      const renamed = JSON.parse(JSON.stringify(body).replace('"secret"', '"unknown"')) as object;
+      const answer = await app.inject(post(url, renamed, { host }));
+      return await reply.code(answer.statusCode).send(answer.body);
+    });
+    await apiAt(await older.listen({ host: "127.0.0.1", port: 0 })).signIn(wallet);
+  });
 
   it("opens for who signed the challenge, says who it is and what it is on the chain, and closes", async () => {
     const { message, expiresAt } = await challenge(app);

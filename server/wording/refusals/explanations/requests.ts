@@ -5,7 +5,7 @@ export const REQUESTS = {
   Session_OtherHost:
     "The sign-in is for another host name than this server's. Open the portal at its public address, or have RACKBOND_PUBLIC_URL corrected.",
   Session_UnknownChallenge:
-    "This server did not issue the sign-in message. Sign in again; replicas must share RACKBOND_SESSION_KEY_FILE.",
+    "This server did not issue the sign-in message, or issued it to another client. Use the browser or session file that asked for it, or sign in again; replicas must share RACKBOND_SESSION_KEY_FILE.",
   "Session_ChallengeExpired Session_ChallengeUsed":
     "The sign-in message has expired or was used already. Sign in again.",
   Session_BadSignature:
