@@ -16,8 +16,9 @@ import {
 import { ReceivablesQuerySchema } from "../../schemas/leases.ts";
 import { invoiceRows, type InvoicePlace } from "../../wording/papers/invoice.ts";
 import { csvOfRows } from "../csv.ts";
-import type { Api } from "../http.ts";
+import { clientOf, type Api } from "../http.ts";
 import { answers, document } from "../openapi.ts";
+import { openDocumentTurns } from "../papers/documentTurns.ts";
 import { invoicePdf } from "../papers/invoicePdf.ts";
 import { unknown } from "../problems.ts";
 import { addressOf, givenNumber, pageOf } from "./parameters.ts";
@@ -28,6 +29,7 @@ const BYTE_ORDER_MARK = "\uFEFF";
 
 /** Invoices as documents. They are as public as their leases, because all that they say is on the chain. */
 export function invoiceRoutes(app: Api, sources: Sources, { publicUrl }: Pick<Config, "publicUrl">): void {
+  const inTurn = openDocumentTurns();
   const placeOf = ({ protocol, host }: FastifyRequest): InvoicePlace => {
     const { chainId, addresses } = sources.deployment();
     const portalUrl = (publicUrl ?? `${protocol}://${host}`).replace(/\/$/, "");
@@ -74,13 +76,16 @@ export function invoiceRoutes(app: Api, sources: Sources, { publicUrl }: Pick<Co
       },
     },
     async (request, reply) => {
-      const invoices = await sources.numberedInvoices({ limit: MAX_ROW_COUNT + 1 }, filterOf(request.query));
-      demand(invoices.length <= MAX_ROW_COUNT, "Invoice_TooMany", {
-        maxCount: MAX_ROW_COUNT,
-        remedy: "ask for the invoices of one lease",
+      const text = await inTurn(clientOf(request), async () => {
+        const invoices = await sources.numberedInvoices({ limit: MAX_ROW_COUNT + 1 }, filterOf(request.query));
+        demand(invoices.length <= MAX_ROW_COUNT, "Invoice_TooMany", {
+          maxCount: MAX_ROW_COUNT,
+          remedy: "ask for the invoices of one lease",
+        });
+        return csvOfRows(invoiceRows(invoices, placeOf(request)));
       });
       reply.type("text/csv; charset=utf-8; header=present").headers(fileHeaders("invoices.csv"));
-      return await reply.send(BYTE_ORDER_MARK + csvOfRows(invoiceRows(invoices, placeOf(request))));
+      return await reply.send(BYTE_ORDER_MARK + text);
     },
   );
 
@@ -112,11 +117,16 @@ export function invoiceRoutes(app: Api, sources: Sources, { publicUrl }: Pick<Co
       },
     },
     async (request, reply) => {
-      const invoice = await invoiceWith(request.params.number);
-      const pdf = await invoicePdf(invoice, placeOf(request), request.query.language ?? "en");
+      const { number, pdf } = await inTurn(clientOf(request), async () => {
+        const invoice = await invoiceWith(request.params.number);
+        return {
+          number: invoice.number,
+          pdf: await invoicePdf(invoice, placeOf(request), request.query.language ?? "en"),
+        };
+      });
       return await reply
         .type("application/pdf")
-        .headers(fileHeaders(`${invoice.number}.pdf`))
+        .headers(fileHeaders(`${number}.pdf`))
         .send(pdf);
     },
   );

@@ -9,8 +9,9 @@ import {
   type MonthlyReport,
 } from "../../schemas/reports.ts";
 import { namesTag } from "../answering.ts";
-import type { Api } from "../http.ts";
+import { clientOf, type Api } from "../http.ts";
 import { answers, document } from "../openapi.ts";
+import { openDocumentTurns } from "../papers/documentTurns.ts";
 import { unknown } from "../problems.ts";
 import { reportPdf } from "../reportPaper.ts";
 import { reportCsv, reportWorkbook } from "../reportTable.ts";
@@ -34,6 +35,7 @@ const PDF: Paper = { ending: "pdf", type: "application/pdf", make: reportPdf };
 
 /** Monthly reports for a facility's investors. */
 export function reportRoutes(app: Api, sources: Sources): void {
+  const inTurn = openDocumentTurns();
   const reportAt = async (params: { address: string; month: string }): Promise<MonthlyReport> => {
     const address = addressOf(params.address, "address");
     const report = await sources.report(address, params.month);
@@ -60,12 +62,12 @@ export function reportRoutes(app: Api, sources: Sources): void {
     if (namesTag(request.headers["if-none-match"], etag)) return await reply.code(304).send();
     let bytes = kept.get(digest);
     if (bytes === undefined) {
-      bytes = Promise.resolve(make(report));
+      bytes = inTurn(clientOf(request), async () => await make(report));
       kept.set(digest, bytes);
       bytes.catch(() => kept.delete(digest)); // those who wait for it get the error
     }
-    reply.type(type).headers(headersOf(report, paper));
-    return await reply.send(await bytes);
+    const file = await bytes;
+    return await reply.type(type).headers(headersOf(report, paper)).send(file);
   };
 
   app.get(
