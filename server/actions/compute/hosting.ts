@@ -1,6 +1,13 @@
 import { ZeroAddress } from "ethers";
 
-import { byPart, MACHINE_PARTS, machineIn, withMachine, type Machine } from "../../protocol/compute/machine.ts";
+import {
+  byPart,
+  hasStatement,
+  MACHINE_PARTS,
+  machineIn,
+  withMachine,
+  type Machine,
+} from "../../protocol/compute/machine.ts";
 import { addressOf, bastionIn } from "../../protocol/compute/ssh.ts";
 import { sshKeyIn } from "../../protocol/compute/sshKey.ts";
 import { demand } from "../../protocol/refusal.ts";
@@ -18,6 +25,13 @@ import { LABELS, marketPlan } from "./plan.ts";
 
 const HOST_GPU_COUNT = 8n;
 const BUYERS = { en: "Only these buyers", ja: "購入できるアカウント" };
+const NEWER_PROVIDER = {
+  label: { en: "Provider that you must run", ja: "必要なプロバイダー" },
+  after: {
+    en: "version 0.4.0 or later, because you describe the hosts",
+    ja: "バージョン 0.4.0 以降(ホストの仕様を申告するため)",
+  },
+};
 
 /** The text of a public key, which the command line reads from a file. No refusal repeats the text. */
 export const HOST_KEY: Field<string> = {
@@ -101,10 +115,7 @@ function bastionEffects({ endpoint, hostKey, daemon }: ReturnType<typeof bastion
     { label: HOST_KEY.label, after: `…${sshKeyIn(hostKey)!.slice(-12)}` },
     { label: BASTION_FIELDS.daemon.label, after: daemon === ZeroAddress ? nobody : daemon },
     // With a statement, `rent` expects the signals that an older provider does not give.
-    {
-      label: { en: "Provider that you must run", ja: "必要なプロバイダー" },
-      after: { en: "version 0.4.0 or later", ja: "バージョン 0.4.0 以降" },
-    },
+    ...(hasStatement(hostKey) ? [NEWER_PROVIDER] : []),
     ...machineEffects(machineIn(hostKey)),
   ];
 }

@@ -40,6 +40,11 @@ const MUST_WATCH = {
   ja: "ログインできない場合は割り当てを停止してください。未開始の時間は、その10分の1(1時間単位に切り上げ)を除いて返金されます。",
 };
 
+const UNCHECKED = {
+  en: "The seller's provider, the service that lets you in, cannot be checked from here. You may pay for a host that does not open.",
+  ja: "売り手のプロバイダー(ログインを提供するサービス)の稼働は、ここでは確認できません。支払ってもホストを利用できない場合があります。",
+};
+
 /** The first hour for which so many hosts can still be bought and allocated. */
 export async function firstHourAt(context: ActionContext, hostCount: bigint): Promise<bigint> {
   const laterCount = (hostCount < MAX_HOST_COUNT ? hostCount : MAX_HOST_COUNT) - 1n;
@@ -59,8 +64,16 @@ export async function hostGpuCountOf(context: ActionContext, seriesId: bigint | 
 const allocatedIn = (context: ActionContext, receipts: readonly TransactionReceipt[]) =>
   eventsIn(context, receipts, "Allocated").map(({ allocationId }) => allocationId);
 
-/** Buys these hours in one transaction, and allocates them host by host, so that each can be stopped by itself. */
-export async function rentPlan(context: ActionContext, purchases: readonly Purchase[], key: string): Promise<Plan> {
+/**
+ * Buys these hours in one transaction, and allocates them host by host, so that each can be stopped by itself.
+ * `hasAskedSellers` is for a caller that has asked the bastions about their providers, which a browser cannot do.
+ */
+export async function rentPlan(
+  context: ActionContext,
+  purchases: readonly Purchase[],
+  key: string,
+  { hasAskedSellers = false } = {},
+): Promise<Plan> {
   const market = await handOverOf(context);
   const accessKey = sshKeyIn(key);
   demand(accessKey !== undefined, "Config_NoAccessKey", KEY_FAULTS.Weak);
@@ -104,7 +117,11 @@ export async function rentPlan(context: ActionContext, purchases: readonly Purch
       { label: LABELS.accessKey, after: `…${accessKey.slice(-12)}` },
       ...purchases.map(({ untilAt }, at) => ({ label: numbered(DELETED, at, purchases), after: time(untilAt) })),
     ],
-    warnings: [MUST_WATCH, ...(await signingWarnings(context, "hour", () => purchases[0]!.fromAt))],
+    warnings: [
+      MUST_WATCH,
+      ...(hasAskedSellers ? [] : [UNCHECKED]),
+      ...(await signingWarnings(context, "hour", () => purchases[0]!.fromAt)),
+    ],
     preview: { ...bought.preview, hostCount: hosts.length, accessKey },
     outcome: (receipts) => ({ allocationIds: allocatedIn(context, receipts) }),
   };

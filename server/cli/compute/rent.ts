@@ -43,6 +43,9 @@ export const RENT_FIELDS = {
 
 type Request = Input<typeof RENT_FIELDS>;
 
+const UNCHECKED =
+  "its provider cannot be checked. It is too old to tell whether it is running, or was never started, so you may pay for a host that does not open";
+
 /** Newer sshd shut an address out after a few quick logins that fail. */
 const RETRY_MS = 3_000;
 const ALLOCATIONS_AT_ONCE = 4;
@@ -65,9 +68,12 @@ export async function rent(context: VerbContext, request: Request, options: KeyO
     for (const series of new Set(offers)) {
       const note = (text: string) => process.stderr.write(`Note on series ${seriesName(series.seriesId)}: ${text}.\n`);
       if (isSimulated(context.deployment, series)) note(SIMULATED);
-      else if (!(await checkSeller(scratch, series))) note("its provider is too old to tell whether it is running");
+      else if (!(await checkSeller(scratch, series))) note(UNCHECKED);
     }
-    const plan = withMachines(await rentPlan(context, purchases, identity.accessKey), offers);
+    const plan = withMachines(
+      await rentPlan(context, purchases, identity.accessKey, { hasAskedSellers: true }),
+      offers,
+    );
     await tryPlan(context, plan);
     if (context.isDryRun) return await context.carryOut(plan);
     if (options.identity === undefined) identity = kept(options, identity);

@@ -28,8 +28,9 @@ export function isStatement(part: MachinePart, text: unknown): text is string {
   return typeof text === "string" && FORMS[part].test(text);
 }
 
-/** A host key with the seller's statement, as the market stores it. */
+/** A host key with the seller's statement, if there is one, as the market stores it. */
 export function withMachine(hostKey: string, machine: Machine): string {
+  if (MACHINE_PARTS.every((part) => machine[part] === null)) return hostKey;
   return hostKey + MARK + JSON.stringify(byPart((part) => machine[part] ?? undefined));
 }
 
@@ -39,7 +40,7 @@ export function machineIn(hostKey: string): Machine {
   return byPart((part) => (isStatement(part, stated[part]) ? stated[part] : null));
 }
 
-/** Whether a bastion was named by version 0.4.0 or later, which always writes a statement, even an empty one. */
+/** Whether the seller describes its hosts. That came with version 0.4.0, and needs a provider that gives signals. */
 export function hasStatement(hostKey: string): boolean {
   return hostKey.includes(MARK);
 }

@@ -7,7 +7,6 @@ import { freePort } from "../../../server/base/freePort.ts";
 import { acceptedBy } from "../../../server/cli/compute/seller.ts";
 import { SIGNALS } from "../../../server/protocol/compute/signals.ts";
 import { addressOf } from "../../../server/protocol/compute/ssh.ts";
-import { send } from "../../../server/protocol/contracts.ts";
 import { openBastion } from "../../../server/provider/bastion.ts";
 import { hookOf } from "../../../server/provider/hook.ts";
 import { readHostStates } from "../../../server/provider/hosts.ts";
@@ -57,12 +56,12 @@ describe("renting from a provider that tests its logins", function () {
     return await rented;
   }
 
-  async function offer(sshd = SSHD) {
+  async function offer(sshd = SSHD, stated = " --cuda 12.8") {
     cleanUps.push(await s.mark());
     g = await startGround(sshd);
     cleanUps.push(() => g.stop());
     const hosting = `--bastion ${g.bastion.user}@${addressOf(g.bastion)} --host-key ${g.at("bastion-key.pub")}`;
-    const terms = `--lot 3 --from 2026-01-01 --days 2 --price 2 --step 0 --daemon ${s.bob.address} --cuda 12.8`;
+    const terms = `--lot 3 --from 2026-01-01 --days 2 --price 2 --step 0 --daemon ${s.bob.address}${stated}`;
     ({ seriesId } = JSON.parse((await run(`offer ${terms} ${hosting} --json`, s.cast.operator)).out) as {
       seriesId: string;
     });
@@ -154,12 +153,16 @@ describe("renting from a provider that tests its logins", function () {
     expect([code, await balance(), await isPaused()]).to.deep.equal([1, before, true]);
   });
 
-  it("pays nothing while the provider is down, unless both it and the series are too old to tell", async () => {
+  it("pays nothing for described hosts whose provider was never started", async () => {
     await offer();
     const before = await balance();
-    expect((await rent()).said, "never started").to.contain("is not running");
-    const older = { endpoint: `${g.bastion.user}@${addressOf(g.bastion)}`, hostKey: g.bastion.hostKey, daemon: s.bob };
-    await send(s.marketOf(s.cast.operator).setBastion(seriesId, older));
+    expect((await rent()).said).to.contain("is not running");
+    expect(await balance()).to.equal(before);
+  });
+
+  it("takes a plain offer from a provider without signals, as of 0.3.0, but not from a newer one that is down", async () => {
+    await offer(SSHD, "");
+    const before = await balance();
     const { code, said } = await rent("--dry-run");
     expect([code, said.includes("too old to tell")]).to.deep.equal([0, true]);
     start();
