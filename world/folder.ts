@@ -2,7 +2,8 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 
-import { isAlive, isChain } from "./chain.ts";
+import { exists, takeLock } from "../server/base/lock.ts";
+import { endEarlierRun } from "./localChain/runFile.ts";
 
 /** The folder with a run's chain, database and spools. Only one run at a time can use it. */
 export interface RunFolder {
@@ -18,15 +19,22 @@ export function takeFolder(path: string | undefined): RunFolder {
   if (path === undefined) sweep();
   const folder = path === undefined ? mkdtempSync(join(tmpdir(), PREFIX)) : resolve(path);
   mkdirSync(folder, { recursive: true });
-  const owner = ownerOf(folder);
-  if (owner !== undefined && owner !== process.pid && isAlive(owner)) {
+  const lockFile = join(folder, "owner.lock");
+  // Older versions know only the owner's id, which another process may have after a crash. So the lock decides.
+  const owner = existsSync(lockFile) ? undefined : ownerOf(folder);
+  if (owner !== undefined && owner !== process.pid && exists(owner))
     throw new Error(`${folder} is in use by process ${owner}; stop it, or choose another folder with --data`);
-  }
+  const unlock = takeLock(lockFile, {
+    code: "Store_InUse",
+    what: `the data folder ${folder}`,
+    remedy: "stop it, or choose another folder with --data",
+  });
   writeFileSync(ownerFile(folder), String(process.pid));
   return {
     path: folder,
     release() {
       rmSync(path === undefined ? folder : ownerFile(folder), { recursive: true, force: true });
+      unlock();
     },
   };
 }
@@ -47,14 +55,8 @@ function sweep(): void {
     const folder = join(tmpdir(), name);
     if (!name.startsWith(PREFIX) || !existsSync(ownerFile(folder))) continue;
     const owner = ownerOf(folder);
-    if (owner === undefined || isAlive(owner)) continue;
-    const runFile = join(folder, "chain.run.json");
-    try {
-      const { pid } = JSON.parse(readFileSync(runFile, "utf8")) as { pid: number };
-      if (isChain(pid)) process.kill(pid);
-    } catch {
-      // There was no chain, or it has ended already.
-    }
+    if (owner === undefined || exists(owner)) continue;
+    endEarlierRun(folder).catch(() => undefined); // it reads its file at once, and nothing needs to wait for the end
     rmSync(folder, { recursive: true, force: true });
   }
 }

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { JsonRpcProvider } from "ethers";
 
@@ -19,7 +19,7 @@ import { actorsOf, type Actors } from "./actors.ts";
 import { nodeKeyOf } from "./cast.ts";
 import { SITE_FACTORS } from "./catalogue.ts";
 import { advanceTo, headAt } from "./blockTime.ts";
-import { startChain } from "./chain.ts";
+import { discardChain, requireContract, startChain } from "./chain.ts";
 import { DAY_CLOSE_SEC, startClock, wallClockAt, type WorldClock } from "./clock.ts";
 import { openDemo, type RunningDemo } from "./demo/demo.ts";
 import type { Exporter } from "./exporter.ts";
@@ -95,6 +95,9 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
   try {
     const { followsWallClock = false, hasDemo = false, historyMonths, liveHours = Infinity } = options;
     const isNew = !existsSync(join(folder.path, "world.json"));
+    const deploymentFile = join(folder.path, "deployment.json");
+    // A deployment that was cut short begins again, because its chain is past the dates of the first steps.
+    if (isNew && !existsSync(deploymentFile)) await discardChain(folder.path);
     const nowAt = wallAt();
     const timeline = takeTimeline(folder.path, followsWallClock ? nowAt : undefined, historyMonths);
     const { genesisAt, startAt } = timeline;
@@ -110,12 +113,14 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
       engine: options.chain,
       folder: folder.path,
       isKept: options.data !== undefined,
+      say,
     });
+    chain.failed.catch((error: unknown) => say(messageOf(error)));
     closing.add(() => chain.stop());
     const provider = await connectChain(chain.url, chain.chainId);
     closing.add(() => provider.destroy());
     await advanceTo(provider, genesisAt);
-    // A restarted chain begins its clock anew. Without a new block, calls would see a time before the newest block.
+    // Each run begins with a block of its own.
     await advanceTo(provider, (await headAt(provider)) + 1);
     say(`chain ${chain.chainId} at ${chain.url}`);
 
@@ -131,8 +136,8 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
       isHandedOver: true,
       hasDemo,
     });
-    const deploymentFile = join(folder.path, "deployment.json");
-    writeFileSync(deploymentFile, `${JSON.stringify(world.deployment, null, 2)}\n`);
+    await requireContract(provider, folder.path, world.deployment.addresses.telemetry);
+    replaceFileSync(deploymentFile, `${JSON.stringify(world.deployment, null, 2)}\n`, 0o644);
 
     const clock = followsWallClock ? startClock(await headAt(provider), wallAt) : undefined;
     const turns = openQueue();

@@ -16,6 +16,8 @@ export interface LaunchOptions {
   readonly logFile?: string;
   /** How long it may take to stop before it is killed. */
   readonly stopMs?: number;
+  /** Whether a program of Node gets a channel, whose closing tells it that this process has ended. */
+  readonly hasChannel?: boolean;
 }
 
 /** What a process printed on standard output and on standard error. */
@@ -71,7 +73,8 @@ export function launch(command: readonly string[], options: LaunchOptions = {}):
   const sink = logFile === undefined ? "pipe" : openSync(logFile, "a");
   const startByte = sink === "pipe" ? 0 : fstatSync(sink).size;
   const env = environmentWith({ RACKBOND_PORT: "0", ...variables });
-  const child = spawn(command[0]!, command.slice(1), { cwd: folder, env, stdio: ["ignore", sink, sink] });
+  const channel = options.hasChannel === true ? (["ipc"] as const) : [];
+  const child = spawn(command[0]!, command.slice(1), { cwd: folder, env, stdio: ["ignore", sink, sink, ...channel] });
   if (sink !== "pipe") closeSync(sink);
   if (child.pid !== undefined) children.add(child);
 

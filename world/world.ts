@@ -1,9 +1,10 @@
 import { randomUUID } from "node:crypto";
-import { mkdirSync, readFileSync, renameSync, writeFileSync, existsSync } from "node:fs";
+import { mkdirSync, readFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
 
 import type { JsonRpcProvider, Wallet } from "ethers";
 
+import { replaceFileSync } from "../server/base/disk.ts";
 import { parseDeployment, type Deployment } from "../server/protocol/deployment.ts";
 import { castOf, type Cast } from "./cast.ts";
 import { deploy } from "../server/deploy/deploy.ts";
@@ -104,8 +105,7 @@ export async function buildWorld(options: WorldOptions): Promise<World> {
   const { costAssets, seniorAssets } = seeded;
   mkdirSync(folder, { recursive: true });
   const kept: KeptWorld = { deployment, cost: String(costAssets), senior: String(seniorAssets), hasDemo };
-  writeFileSync(`${file}.new`, `${JSON.stringify(kept, null, 2)}\n`);
-  renameSync(`${file}.new`, file);
+  replaceFileSync(file, `${JSON.stringify(kept, null, 2)}\n`, 0o644);
   return { deployment, cast, costAssets, seniorAssets, hasDemo };
 }
 

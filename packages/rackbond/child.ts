@@ -1,7 +1,7 @@
-// The program as a child of rackbond.mjs. It stops when that process is killed, so that no service stays behind.
+// The program as a child of rackbond.mjs or of `rackbond trial`. It stops when that process is killed, so that no service
+// stays behind.
 
 const stop = () => process.kill(process.pid, "SIGTERM");
-// `rackbond trial` starts its services through this file too. They have no channel, and so have not lost one.
 if (process.send !== undefined && !process.connected) stop();
 process.once("disconnect", stop);
 process.channel?.unref();

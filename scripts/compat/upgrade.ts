@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { parseUnits } from "ethers";
@@ -51,10 +51,8 @@ export async function compareAtRest(upgrade: Upgrade): Promise<OlderClient> {
   const { older, data, closing, report } = upgrade;
   const { deployment } = readJsonFile(join(data, "world.json")) as { deployment: Deployment };
   writeFileSync(join(data, "deployment.json"), JSON.stringify(deployment));
-  // The clock of a restarted chain begins at `genesisAt`. The main job takes this chain over later.
-  const state = readFileSync(join(data, "chain.state.json"), "utf8"); // too large for readJsonFile
-  const { block } = JSON.parse(state) as { block: { timestamp: string } };
-  const chain = await startChain({ genesisAt: Number(block.timestamp), port: 0, folder: data, isKept: true });
+  // The main job takes this chain over later.
+  const chain = await startChain({ genesisAt: 1, port: 0, folder: data, isKept: true });
   closing.add(() => chain.stop());
   await post(chain.url, { jsonrpc: "2.0", id: 1, method: "evm_mine", params: [] });
   const rackbond = commandsOn(upgrade, chain.url);

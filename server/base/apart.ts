@@ -36,6 +36,8 @@ const ENDED: Answer = {
 export interface Resident {
   /** The thread's `workerData`. */
   readonly data: unknown;
+  /** The options of Node in the thread; by default those of the process. */
+  readonly execArgv?: string[];
   /** Gets what the thread passes to `noteApart`. */
   readonly onNote: (note: never) => void;
   /** Answers what the thread passes to `askApart`. */
@@ -66,7 +68,12 @@ export function openApart<Own extends Jobs>(url: URL, resident?: Resident): Apar
     // Without the program's compile cache, the thread would load the tool that strips types, and keep it in memory.
     const cache = getCompileCacheDir();
     const env = { ...process.env, ...(cache !== undefined && { NODE_COMPILE_CACHE: dirname(cache) }) };
-    const worker = new Worker(url, { env, workerData: resident?.data, resourceLimits: SMALL_NURSERY });
+    const worker = new Worker(url, {
+      env,
+      execArgv: resident?.execArgv,
+      workerData: resident?.data,
+      resourceLimits: SMALL_NURSERY,
+    });
     worker.on("message", (message: (Answer & { id: number }) | { note: unknown } | Question) => {
       if ("note" in message) resident?.onNote(message.note as never);
       else if ("question" in message) void reply(message);

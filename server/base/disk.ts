@@ -1,5 +1,5 @@
 import { closeSync, fsyncSync, openSync, renameSync, writeFileSync } from "node:fs";
-import { open, rename, rm } from "node:fs/promises";
+import { open, rename, rm, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 
 // Writes files that survive a power cut: a file is written, synced and renamed, then its folder is synced.
@@ -21,13 +21,13 @@ export function replaceFileSync(file: string, text: string, mode = 0o600): void 
   syncFolderSync(dirname(file));
 }
 
-/** The asynchronous form of `replaceFileSync`. */
-export async function replaceFile(file: string, text: string, mode = 0o600): Promise<void> {
+/** The asynchronous form of `replaceFileSync`, which also takes a large file in chunks. */
+export async function replaceFile(file: string, text: string | AsyncIterable<Uint8Array>, mode = 0o600): Promise<void> {
   const fresh = `${file}.fresh`;
   try {
     const handle = await open(fresh, "w", mode);
     try {
-      await handle.writeFile(text);
+      await writeFile(handle, text);
       await handle.sync();
     } finally {
       await handle.close();

@@ -19,17 +19,45 @@ let place = randomInt(PORT_COUNT);
 export async function freePort(): Promise<number> {
   for (let tryCount = 1; ; tryCount++) {
     const port = FIRST_PORT + (place++ % PORT_COUNT);
-    const reservation = createSocket("udp4").unref();
     try {
-      await new Promise<void>((resolve, reject) => reservation.on("error", reject).bind(port, "127.0.0.1", resolve));
-      const probe = createServer().listen(port, "127.0.0.1");
-      await once(probe, "listening");
-      await once(probe.close(), "close");
-      if (reservations.push(reservation) > MAX_RESERVED_COUNT) reservations.shift()!.close();
+      await reserveOrThrow(port, "127.0.0.1");
       return port;
     } catch (error) {
-      reservation.close();
       if (tryCount === PORT_COUNT) throw error;
     }
   }
+}
+
+/** Reserves this port as `freePort` does. Returns false if it is taken. */
+export function reserve(port: number, host: string): Promise<boolean> {
+  return reserveOrThrow(port, host).then(
+    () => true,
+    () => false,
+  );
+}
+
+/** Whether a server can listen at this address now. */
+export function isFree(port: number, host = "127.0.0.1"): Promise<boolean> {
+  return listenOnce(port, host).then(
+    () => true,
+    () => false,
+  );
+}
+
+async function reserveOrThrow(port: number, host: string): Promise<void> {
+  const reservation = createSocket("udp4").unref();
+  try {
+    await new Promise<void>((resolve, reject) => reservation.on("error", reject).bind(port, host, resolve));
+    await listenOnce(port, host);
+  } catch (error) {
+    reservation.close();
+    throw error;
+  }
+  if (reservations.push(reservation) > MAX_RESERVED_COUNT) reservations.shift()!.close();
+}
+
+async function listenOnce(port: number, host: string): Promise<void> {
+  const probe = createServer((socket) => socket.destroy()).listen(port, host);
+  await once(probe, "listening");
+  await once(probe.close(), "close");
 }

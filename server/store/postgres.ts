@@ -1,9 +1,11 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { chownSync, closeSync, existsSync, fstatSync, mkdirSync, openSync, readFileSync } from "node:fs";
-import { readSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { mkdtempSync, readdirSync, readSync, renameSync, rmSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { replaceFileSync } from "../base/disk.ts";
 import { Failure, codeOf, messageOf } from "../base/failure.ts";
 import { freePort } from "../base/freePort.ts";
 import { exists, takeLock } from "../base/lock.ts";
@@ -123,8 +125,7 @@ async function prepare(options: EmbeddedOptions, log: (line: string) => void): P
   log(description);
   const cluster = { folder, logFile: join(dataDir, "postgres.log"), account, bin, connectionCount, isDisposable };
   if (!existsSync(folder)) {
-    if (!existsSync(passwordFile))
-      writeFileSync(passwordFile, randomBytes(24).toString("base64url"), { flag: "wx", mode: 0o600 });
+    if (!existsSync(passwordFile)) replaceFileSync(passwordFile, randomBytes(24).toString("base64url"));
     if (account.uid !== undefined) chownSync(passwordFile, account.uid, account.gid ?? -1); // initdb reads it
     await initialise(cluster, passwordFile);
   }
@@ -148,9 +149,12 @@ async function prepare(options: EmbeddedOptions, log: (line: string) => void): P
  * Creates the cluster in another folder and renames that when it is complete, so that a half-made one is never used.
  */
 async function initialise(cluster: Omit<Cluster, "password">, passwordFile: string): Promise<void> {
-  const fresh = `${cluster.folder}.new`;
-  rmSync(fresh, { recursive: true, force: true });
-  mkdirSync(fresh, { mode: 0o700 });
+  // The initdb of a killed program may still write to its folder, and empties it if it fails. So each gets its own.
+  const dataDir = dirname(cluster.folder);
+  for (const name of readdirSync(dataDir))
+    if (name.startsWith("postgres.new"))
+      await rm(join(dataDir, name), { recursive: true, force: true, maxRetries: 10 });
+  const fresh = mkdtempSync(`${cluster.folder}.new-`);
   const { uid, gid } = cluster.account;
   if (uid !== undefined) chownSync(fresh, uid, gid ?? -1);
   const args = [

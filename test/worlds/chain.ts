@@ -43,10 +43,7 @@ export function startEmptyChain(rules: Rules): Promise<OwnSite> {
 export async function startCopy<Facts>(recipe: Recipe<Facts>): Promise<OwnSite & { readonly facts: Facts }> {
   const built = await builtOnce(recipe.name, (folder) => build(recipe, folder));
   const site = await start(recipe, join(built, "state.json"));
-  const { folder, provider } = site;
-  // A loaded anvil has the clock of its first block.
-  await provider.send("evm_setTime", [(await provider.getBlock("latest"))!.timestamp]);
-  cpSync(join(built, "files"), folder, { recursive: true });
+  cpSync(join(built, "files"), site.folder, { recursive: true });
   return { ...site, facts: deserialize(readFileSync(join(built, "facts"))) as Facts };
 }
 
@@ -65,7 +62,7 @@ async function build<Facts>(recipe: Recipe<Facts>, built: string): Promise<void>
 
 async function start({ genesisAt, isStrict }: Rules, stateFile?: string): Promise<OwnSite> {
   const folder = mkdtempSync(join(tmpdir(), "rackbond-world-"));
-  const chain = await startChain({ genesisAt, isStrict, port: 0, folder, isKept: false, stateFile });
+  const chain = await startChain({ genesisAt, isStrict, port: 0, folder, isKept: false, isUnguarded: true, stateFile });
   const provider = await connectChain(chain.url, chain.chainId);
   const stop = async () => {
     provider.destroy();

@@ -1,11 +1,11 @@
-import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
+import { existsSync, mkdirSync, readFileSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 
 import { Wallet, hexlify, randomBytes } from "ethers";
 
+import { replaceFileSync } from "../../server/base/disk.ts";
 import { Failure } from "../../server/base/failure.ts";
-import { freePort } from "../../server/base/freePort.ts";
+import { freePort, isFree } from "../../server/base/freePort.ts";
 
 // The folder of a trial network: its keys and ports, and where its files lie.
 
@@ -37,7 +37,7 @@ export const addressOf = (key: string) => new Wallet(key).address;
 export async function openOrMakeTrial(folder: string): Promise<Trial> {
   if (!existsSync(join(folder, KEPT_FILE))) {
     mkdirSync(folder, { recursive: true });
-    if (readdirSync(folder).length > 0)
+    if (readdirSync(folder).some((name) => name !== `${KEPT_FILE}.new`))
       throw new Failure("Config_Invalid", `${folder} has other files and no trial; name a new or empty folder`);
     const newKey = () => hexlify(randomBytes(32));
     const reportKeys = Array.from({ length: ORACLE_COUNT }, newKey);
@@ -51,7 +51,7 @@ export async function openOrMakeTrial(folder: string): Promise<Trial> {
       chainPort: await portLike(8545),
       apiPort: await portLike(3000),
     };
-    writeFileSync(join(folder, KEPT_FILE), `${JSON.stringify(kept, null, 2)}\n`, { mode: 0o600, flush: true });
+    replaceFileSync(join(folder, KEPT_FILE), `${JSON.stringify(kept, null, 2)}\n`);
   }
   return trialIn(folder);
 }
@@ -70,9 +70,5 @@ function trialIn(folder: string): Trial {
 
 /** This port if it is free, or else another. */
 async function portLike(port: number): Promise<number> {
-  const probe = createServer();
-  const isFree = await new Promise<boolean>((done) => {
-    probe.once("error", () => done(false)).listen(port, "127.0.0.1", () => probe.close(() => done(true)));
-  });
-  return isFree ? port : await freePort();
+  return (await isFree(port)) ? port : await freePort();
 }

@@ -1,14 +1,20 @@
-import { mkdirSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { JsonRpcProvider } from "ethers";
 
 import type { Closing } from "../../server/base/closing.ts";
 import { Failure } from "../../server/base/failure.ts";
-import { takeLock } from "../../server/base/lock.ts";
+import { readJsonFile } from "../../server/base/jsonFile.ts";
+import { processMark, takeLock } from "../../server/base/lock.ts";
 import { connectChain } from "../../server/local.ts";
-import { startChain } from "../chain.ts";
+import { parseDeployment } from "../../server/protocol/deployment.ts";
+import { headAt } from "../blockTime.ts";
+import { requireContract, startChain } from "../chain.ts";
+import { wallClockAt } from "../clock.ts";
 import { launch } from "../launch.ts";
+import { endOrphan } from "../orphans.ts";
 import { urlOf, type Trial } from "./folder.ts";
 
 // The processes of a trial network: its chain, and commands of `rackbond` with their logs.
@@ -21,22 +27,59 @@ export interface Started {
   listens(): Promise<boolean>;
 }
 
-const BLOCK_MS = 2000;
+const CLOCK_MS = 1000;
+/**
+ * Without transactions, a block comes at each multiple of this time, and so at each hour's end. Blocks are kept for
+ * ever, but services take a chain without one for ten minutes as stalled.
+ */
+const IDLE_BLOCK_SEC = 300;
+/** `rackbond` in the form that stops when its parent is killed. */
+const PROGRAM = join(import.meta.dirname, "../../packages/rackbond/child.ts");
+/** Has the mark of each command that the newest run has started. */
+const COMMANDS_FILE = "commands.run";
 /** Each transaction of the deployment takes a second of the chain's time, so the chain begins this much earlier. */
 export const HEAD_START_SEC = 300;
 
 /** Starts the trial's chain, or goes on with it. */
-export async function startTrialChain(trial: Trial, closing: Closing): Promise<JsonRpcProvider> {
+export async function startTrialChain(
+  trial: Trial,
+  closing: Closing,
+): Promise<{ provider: JsonRpcProvider; failed: Promise<never> }> {
   const folder = trial.at();
   closing.add(
     takeLock(trial.at("trial.lock"), { code: "Trial_InUse", what: `the trial in ${folder}`, remedy: "stop it first" }),
   );
-  const nowAt = () => Math.floor(Date.now() / 1000);
-  const chain = await startChain({ genesisAt: nowAt() - HEAD_START_SEC, port: trial.chainPort, folder, isKept: true });
+  await endEarlierCommands(trial.at(COMMANDS_FILE));
+  closing.add(() => rmSync(trial.at(COMMANDS_FILE), { force: true }));
+  const chain = await startChain({
+    genesisAt: wallClockAt() - HEAD_START_SEC,
+    port: trial.chainPort,
+    folder,
+    isKept: true,
+  });
   closing.add(() => chain.stop());
   const provider = await connectChain(chain.url, chain.chainId);
   closing.add(() => provider.destroy());
-  return provider;
+  if (existsSync(trial.at("deployment.json"))) {
+    const { addresses } = parseDeployment(readJsonFile(trial.at("deployment.json")));
+    await requireContract(provider, folder, addresses.telemetry);
+  }
+  return { provider, failed: chain.failed };
+}
+
+/** The commands of a run that was killed stop by themselves, but may still hold their ports and folders. */
+async function endEarlierCommands(file: string): Promise<void> {
+  const marks = existsSync(file) ? readFileSync(file, "utf8").split("\n") : [];
+  await Promise.all(marks.map((mark) => endOrphan(mark, /rackbond\/child\.[jt]s /)));
+  rmSync(file, { force: true });
+}
+
+/** Dates the chain's next block at this time, and mines it if an idle chain is due one. */
+export async function showTime(provider: JsonRpcProvider, nowAt: number): Promise<void> {
+  const lastAt = await headAt(provider);
+  if (nowAt <= lastAt) return;
+  const isDue = lastAt < nowAt - (nowAt % IDLE_BLOCK_SEC);
+  await provider.send(isDue ? "evm_mine" : "evm_setNextBlockTimestamp", [nowAt]);
 }
 
 /** Lets the chain's time follow this machine's until the network is closed. */
@@ -44,9 +87,9 @@ export function keepTime(provider: JsonRpcProvider, closing: Closing): void {
   const stopping = new AbortController();
   const running = (async () => {
     while (!stopping.signal.aborted) {
-      // The chain refuses a time that is not after its newest block; the next turn tries again.
-      await provider.send("evm_mine", [Math.floor(Date.now() / 1000)]).catch(() => undefined);
-      await sleep(BLOCK_MS, undefined, { signal: stopping.signal }).catch(() => undefined);
+      // The chain refuses a time that a transaction has just passed; the next turn tries again.
+      await showTime(provider, wallClockAt()).catch(() => undefined);
+      await sleep(CLOCK_MS, undefined, { signal: stopping.signal }).catch(() => undefined);
     }
   })();
   closing.add(async () => {
@@ -66,12 +109,14 @@ export function startCommand(
   mkdirSync(trial.at("logs"), { recursive: true });
   const file = trial.at("logs", `${name}.log`);
   const place = { RACKBOND_DEPLOYMENT: trial.at("deployment.json"), RACKBOND_RPC_URL: urlOf(trial.chainPort) };
-  const { ended, ready, stop, transcript } = launch([process.execPath, process.argv[1]!, ...args], {
+  const { child, ended, ready, stop, transcript } = launch([process.execPath, PROGRAM, ...args], {
     folder: trial.at(),
     variables: { ...place, ...settings },
     logFile: file,
+    hasChannel: true,
   });
   closing.add(stop);
+  appendFileSync(trial.at(COMMANDS_FILE), `${processMark(child.pid ?? 0) ?? ""}\n`);
   return {
     ended: ended.then(({ code }) => {
       if (code === 0) return;

@@ -9,7 +9,8 @@ export async function runTrial(folder: string, say: (line: string) => void): Pro
   const stopped = toldToEnd();
   const closing = openClosing();
   try {
-    keepTime(await startTrialChain(trial, closing), closing);
+    const { provider, failed } = await startTrialChain(trial, closing);
+    keepTime(provider, closing);
     const { keys, oracles, apiPort } = trial;
     const served = (name: string, port: number) => ({ RACKBOND_DATA: trial.at(name), RACKBOND_PORT: String(port) });
     // Nobody else needs the peer ports, so they are not kept in the folder.
@@ -24,6 +25,7 @@ export async function runTrial(folder: string, say: (line: string) => void): Pro
           ...served(`oracle-${n}`, port),
           RACKBOND_REPORT_KEY: `plain:${reportKey}`,
           RACKBOND_GAS_KEY: `plain:${gasKey}`,
+          RACKBOND_CONFIRMATIONS: "1", // blocks are rare here, and never replaced
           RACKBOND_PEER_PORT: String(peerPorts[n]),
           RACKBOND_PEERS: peerPorts.map(urlOf).join(),
         }),
@@ -34,7 +36,7 @@ export async function runTrial(folder: string, say: (line: string) => void): Pro
       }),
     ];
     const keeper = startCommand(trial, closing, "keeper", ["keeper"], { RACKBOND_GAS_KEY: `plain:${keys.keeper}` });
-    const ended = Promise.race([stopped, ...[...services, keeper].map((one) => one.ended)]);
+    const ended = Promise.race([stopped, failed, ...[...services, keeper].map((one) => one.ended)]);
     const listening = Promise.all(services.map((one) => one.listens())).then((all) => all.every(Boolean));
     if ((await Promise.race([ended, listening])) === true)
       say(`the trial runs; its portal is ${urlOf(apiPort)}, and its logs are in ${trial.at("logs")}`);

@@ -1,0 +1,87 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { request, type IncomingMessage } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+import { expect } from "chai";
+
+import { startChain, type LocalChain } from "../../../world/chain.ts";
+import { hiddenAddress } from "../../../world/localChain/engine.ts";
+import { resultOf } from "../../../world/localChain/rpc.ts";
+
+const MINE = JSON.stringify({ jsonrpc: "2.0", id: 1, method: "evm_mine", params: [] });
+const FOREIGN = "https://foreign.example";
+const UPGRADE = {
+  connection: "upgrade",
+  upgrade: "websocket",
+  "sec-websocket-version": "13",
+  "sec-websocket-key": "AAAAAAAAAAAAAAAAAAAAAA==",
+};
+
+describe("findings: any web page could change the local chain", function () {
+  this.timeout(120_000);
+
+  for (const [name, kind] of [
+    ["anvil", { isKept: false }],
+    ["a chain that is kept", { isKept: true }],
+    ["Hardhat's node", { isKept: false, engine: "hardhat" }],
+  ] as const)
+    describe(name, () => {
+      let folder: string;
+      let chain: LocalChain;
+      before(async () => {
+        folder = mkdtempSync(join(tmpdir(), "rackbond-origins-"));
+        chain = await startChain({ genesisAt: 1, port: 0, folder, ...kind });
+      });
+      after(async () => {
+        await chain.stop();
+        rmSync(folder, { recursive: true });
+      });
+
+      const height = async () => Number(await resultOf(chain.url, "eth_blockNumber"));
+      const ask = (method: string, given: Record<string, string>) =>
+        new Promise<IncomingMessage>((resolve, reject) => {
+          const headers = { "content-type": "application/json", ...given };
+          const sent = request(chain.url, { method, headers, agent: false }, (answer) => resolve(answer.resume()));
+          sent.on("upgrade", resolve).on("error", reject);
+          sent.end(method === "POST" ? MINE : undefined);
+        });
+
+      it("executes nothing for a foreign page, a rebound name or a WebSocket", async () => {
+        const before = await height();
+        const origins = [FOREIGN, "null", "http://localhost.foreign.example", "http://127.0.0.1.foreign.example:3000"];
+        const answers = await Promise.all([
+          ...origins.map((origin) => ask("POST", { origin })),
+          ask("POST", { origin: FOREIGN, "content-type": "text/plain" }),
+          ask("POST", { host: "foreign.example:8545" }),
+          ask("OPTIONS", { origin: FOREIGN }),
+          ask("GET", { origin: FOREIGN, ...UPGRADE }),
+        ]);
+        for (const { statusCode, headers } of answers)
+          expect([statusCode, headers["access-control-allow-origin"]]).to.deep.equal([403, undefined]);
+        expect(await height()).to.equal(before);
+      });
+
+      it("serves the portal and wallets", async () => {
+        const before = await height();
+        const origins = [
+          "http://127.0.0.1:3000",
+          "http://localhost:3000",
+          "chrome-extension://abc",
+          "moz-extension://1-a",
+        ];
+        for (const origin of origins)
+          for (const method of ["OPTIONS", "POST"]) {
+            const { headers } = await ask(method, { origin, host: "localhost:8545" });
+            expect(headers["access-control-allow-origin"]).to.equal(origin);
+          }
+        expect(await height()).to.equal(before + origins.length);
+      });
+    });
+
+  it("gives the engine a port to which `fetch` does not connect", async () => {
+    const { host, port } = await hiddenAddress();
+    const refusal = await fetch(`http://${host}:${port}`).catch((error: Error) => error.cause);
+    expect(refusal).to.have.property("message", "bad port");
+  });
+});

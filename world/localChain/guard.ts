@@ -1,0 +1,46 @@
+import { once } from "node:events";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+
+import { messageOf } from "../../server/base/failure.ts";
+import { bodyOf } from "./rpc.ts";
+
+// The public port of a local chain. Whoever can send a request there can change anything, and any web page can make a
+// browser send one to loopback. CORS would only hide the answer, so such a request is refused before it is read.
+
+const LOOPBACK = String.raw`(?:127\.0\.0\.1|localhost|\[::1\])(?::\d+)?`;
+/** A page whose name was rebound to loopback still sends that name as the host. */
+const OWN_HOST = new RegExp(`^${LOOPBACK}$`, "i");
+/** Pages of this machine, and wallets that are browser extensions. */
+const OWN_ORIGIN = new RegExp(String.raw`^(?:https?://${LOOPBACK}|(?:chrome|moz|safari-web)-extension://[\w-]+)$`, "i");
+
+/** Answers the body of a JSON-RPC request. */
+export type Relay = (body: Buffer) => Promise<Buffer | string>;
+
+/** Listens on loopback until the thread ends. */
+export async function listenGuarded(port: number, relay: Relay): Promise<void> {
+  // Idle connections stay open, so a client that was busy for a while never writes to a closed one.
+  const server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
+    serve(request, response, relay).catch((error: unknown) => refuse(response, 503, messageOf(error)));
+  });
+  await once(server.listen(port, "127.0.0.1"), "listening");
+}
+
+async function serve(request: IncomingMessage, response: ServerResponse, relay: Relay): Promise<void> {
+  const { host = "", origin, "access-control-request-headers": asked = "content-type" } = request.headers;
+  if (!OWN_HOST.test(host) || (origin !== undefined && !OWN_ORIGIN.test(origin))) {
+    refuse(response, 403, "this chain serves only programs, wallets and pages of this machine; use 127.0.0.1");
+    return;
+  }
+  if (origin !== undefined) response.setHeader("access-control-allow-origin", origin);
+  if (request.method === "POST") {
+    const answer = await relay(await bodyOf(request));
+    response.setHeader("content-type", "application/json").end(answer);
+  } else if (request.method === "OPTIONS")
+    response.writeHead(204, { "access-control-allow-methods": "POST", "access-control-allow-headers": asked }).end();
+  else refuse(response, 405, "this chain has no pages and no WebSocket; send JSON-RPC by POST");
+}
+
+function refuse(response: ServerResponse, status: number, message: string): void {
+  response.writeHead(status, { "content-type": "application/json" });
+  response.end(JSON.stringify({ jsonrpc: "2.0", id: null, error: { code: -32_000, message } }));
+}

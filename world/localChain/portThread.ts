@@ -1,0 +1,22 @@
+import { noteApart, serveApart } from "../../server/base/apart.ts";
+import { listenGuarded } from "./guard.ts";
+import { keepChain, type Keeping, type KeptChain } from "./kept.ts";
+import { bodyOf, post } from "./rpc.ts";
+
+// The thread that serves a local chain's port. It answers while the program computes, and it ends with the program, so
+// nothing that outlives a kill can hold the port or write the chain's files.
+
+let kept: KeptChain | undefined;
+
+const jobs = {
+  async open(port: number, engineUrl: string, keeping: Keeping | undefined) {
+    kept = keeping && (await keepChain(engineUrl, keeping, noteApart));
+    await listenGuarded(port, kept?.relay ?? (async (body) => await bodyOf(await post(engineUrl, body))));
+  },
+  failed: () => kept?.failed ?? new Promise<never>(() => undefined),
+  close: () => kept?.close(),
+};
+
+export type PortJobs = typeof jobs;
+
+serveApart(jobs);

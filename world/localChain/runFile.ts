@@ -1,0 +1,64 @@
+import { readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+
+import { Failure } from "../../server/base/failure.ts";
+import { inUseText, processMark } from "../../server/base/lock.ts";
+import { commandLineOf, endOrphan, isRunning, pidOf } from "../orphans.ts";
+import { STATE_FILE } from "./state.ts";
+
+// The file that names a running chain's processes, so that a later start can end an engine that outlived its program.
+
+/** Up to version 0.4.0, it had only `pid` and `url`. */
+interface Run {
+  readonly pid: number;
+  readonly url: string;
+  /** The marks of the engine and of its program. */
+  readonly engine?: string | undefined;
+  readonly owner?: string | undefined;
+  /** It tells a folder from its copy. */
+  readonly folder?: string;
+}
+
+const RUN_FILE = "chain.run.json";
+
+/** Writes the file, and returns the function that removes it. */
+export function noteRun(folder: string, pid: number, url: string): () => void {
+  const run: Run = {
+    pid,
+    url,
+    engine: processMark(pid),
+    owner: processMark(process.pid),
+    folder: realpathSync(folder),
+  };
+  writeFileSync(join(folder, RUN_FILE), JSON.stringify(run));
+  return () => rmSync(join(folder, RUN_FILE), { force: true });
+}
+
+/** Ends the engine of a program that was killed. Throws if that program still runs the folder's chain. */
+export async function endEarlierRun(folder: string): Promise<void> {
+  const run = runIn(folder);
+  if (run === undefined) return;
+  const { pid, owner } = run;
+  if (owner !== undefined && isRunning(owner)) {
+    if (run.folder !== realpathSync(folder)) return;
+    const what = `the chain in ${folder}`;
+    throw new Failure("Chain_InUse", inUseText(what, String(pidOf(owner)), "stop it first"));
+  }
+  const engine = run.engine ?? (isOlderAnvil(run, folder) ? processMark(pid) : undefined);
+  if (engine !== undefined) await endOrphan(engine, /anvil|hardhat/);
+}
+
+/** Whether the process is the anvil that an older version started for this folder. It saves when it is told to end. */
+function isOlderAnvil({ pid, url }: Run, folder: string): boolean {
+  const command = commandLineOf(pid);
+  if (command.includes("--state ")) return command.includes(`--state ${resolve(folder, STATE_FILE)} `);
+  return new RegExp(`--port ${Number(url.split(":")[2])} --chain-id .* --quiet --prune-history`).test(command);
+}
+
+function runIn(folder: string): Run | undefined {
+  try {
+    return JSON.parse(readFileSync(join(folder, RUN_FILE), "utf8")) as Run;
+  } catch {
+    return undefined; // there is none, or it was half written when its program was killed
+  }
+}
