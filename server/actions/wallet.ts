@@ -1,3 +1,4 @@
+import { isContractFailure } from "../protocol/nodeError.ts";
 import { demand } from "../protocol/refusal.ts";
 import type { Unit } from "../wording/refusals/telling.ts";
 import { stepOf, type ActionContext, type Call, type CallStep, type Effect } from "./action.ts";
@@ -34,9 +35,7 @@ export async function unitOf({ contracts }: Pick<ActionContext, "contracts">, to
  * too. Taking one for a token without decimals would read a typed price as base units.
  */
 function noAnswer(error: unknown): undefined {
-  const { code, data, info } = error as { code?: string; data?: string | null; info?: { error?: unknown } };
-  const isReverted = typeof data === "string" || /revert|opcode|out of gas/i.test(JSON.stringify(info?.error ?? null));
-  if (code === "BAD_DATA" || (code === "CALL_EXCEPTION" && isReverted)) return undefined;
+  if ((error as { code?: string }).code === "BAD_DATA" || isContractFailure(error)) return undefined;
   throw error;
 }
 

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { isPassing, nodeErrorOf } from "../protocol/nodeError.ts";
 import { codeOf, messageOf } from "./failure.ts";
 
 /** Codes of sockets, of ethers, and of PostgreSQL's classes for connections, resources and shutdowns. */
@@ -9,15 +10,19 @@ const CODES =
 const MESSAGES = /^(?:Connection terminated|Query read timeout|timeout (?:expired|exceeded)|Client has encountered)/;
 const PAUSE_MS = { first: 250, longest: 5_000 };
 
-/** Whether the database or the chain was away. A wrong password or another chain is no outage. */
+/** Whether the database or the chain was away or failing. A wrong password or another chain is no outage. */
 export function isOutage(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   const code = codeOf(error) ?? "";
-  return code === "Chain_Unreachable" || CODES.test(code) || MESSAGES.test(error.message) || isOutage(error.cause);
+  if (code === "Chain_Unreachable" || code === "Chain_NodeLate" || isPassing(nodeErrorOf(error)?.kind)) return true;
+  return CODES.test(code) || MESSAGES.test(error.message) || isOutage(error.cause);
 }
 
 /** Repeats `work` as long as it fails by an outage. `onOutage` runs before each pause. */
-export async function outlasting<T>(work: () => Promise<T>, onOutage: (line: string) => Promise<void>): Promise<T> {
+export async function outlasting<T>(
+  work: () => Promise<T>,
+  onOutage: (line: string) => Promise<void> | void,
+): Promise<T> {
   for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.longest)) {
     try {
       return await work();

@@ -10,6 +10,7 @@ import type { FiledCall, FiledEpoch } from "../audit/auditHistory.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { INTERFACES } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
+import { kindOf } from "../protocol/nodeError.ts";
 import { plainEvent } from "../protocol/plainEvent.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import type { ContractEvent } from "../audit/registryHistory.ts";
@@ -58,6 +59,7 @@ const ATTEMPTS = 3;
 const HEADERS_AT_ONCE = 8;
 /** How long a request waits in all while the node refuses requests because there were too many. */
 const PATIENCE_MS = 60_000;
+const REPEAT_MS = 200;
 const FIRST_PAUSE_MS = 1_000;
 const STRUCTS = {
   submit: structOf(Telemetry__factory.abi, "submit", "report"),
@@ -80,13 +82,18 @@ function failureOf(method: string, error: NonNullable<RpcAnswer["error"]>): Fail
 
 export function chainReader(options: ChainReaderOptions): ChainReader {
   const { deployment, contracts = ["registry", "telemetry"], timeoutMs = 60_000, rangeCount = 10_000n } = options;
-  const url = outboundUrl(options.rpcUrl, "the chain's address");
+  const urls = options.rpcUrl.split(",").map((url) => outboundUrl(url.trim(), "the chain's address"));
+  let current = 0;
   const { telemetry } = deployment.addresses;
   const chosen = deployedContracts(deployment.addresses).filter(([name]) => contracts.includes(name));
   const watched = new Map(chosen.map(([name, address]) => [getAddress(address), name]));
   let byteCount = 0;
 
-  const once = async (method: string, params: readonly unknown[]): Promise<RpcAnswer & { retryMs?: number }> => {
+  const once = async (
+    url: URL,
+    method: string,
+    params: readonly unknown[],
+  ): Promise<RpcAnswer & { retryMs?: number }> => {
     const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
     const headers = { "content-type": "application/json" };
     const outbound = { method: "POST" as const, headers, body, timeoutMs, limitBytes: LIMIT_BYTES };
@@ -106,23 +113,30 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
     }
     if (answer.status === 429) return limited;
     const hasResult = json.error !== undefined || json.result !== undefined;
-    return hasResult ? json : { error: { message: String(answer.status) } };
+    return hasResult ? json : { error: { message: `unavailable, with status ${answer.status}` } };
   };
 
-  /** Asks again after a lost answer, and as long as the node refuses because there were too many requests. */
+  /** Asks the next node after a failure, and waits as long as a node refuses because there were too many requests. */
   const answerOf = async (method: string, params: readonly unknown[]): Promise<RpcAnswer> => {
     const untilMs = Date.now() + PATIENCE_MS;
     let pauseMs = FIRST_PAUSE_MS;
     for (let attempt = 1; ;) {
+      const [place, isLast] = [current, attempt === ATTEMPTS * urls.length];
       try {
-        const answer = await once(method, params);
+        const answer = await once(urls[place]!, method, params);
+        const kind = answer.error && kindOf(answer.error, method);
         const waitMs = answer.retryMs || (answer.error && backoffMsOf(answer.error)) || pauseMs;
-        if (answer.error === undefined || !isLimit(answer.error) || Date.now() + waitMs > untilMs) return answer;
-        await sleep(waitMs);
-        pauseMs *= 2;
+        if (kind === "limited" && Date.now() + waitMs <= untilMs) {
+          await sleep(waitMs);
+          pauseMs *= 2;
+          continue;
+        }
+        if (kind !== "failed" || isLast) return answer;
       } catch (error) {
-        if (attempt++ === ATTEMPTS || !(error instanceof Failure)) throw error;
+        if (isLast || !(error instanceof Failure)) throw error;
       }
+      current = (place + 1) % urls.length;
+      await sleep(REPEAT_MS * attempt++);
     }
   };
 
@@ -136,7 +150,7 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
   const call = async (request: TransactionRequest): Promise<string> => {
     const { result, error } = await answerOf("eth_call", [request, "latest"]);
     if (error === undefined) return result as string;
-    if (/revert/i.test(JSON.stringify(error))) throw AbiCoder.getBuiltinCallException("call", {}, "0x");
+    if (kindOf(error) === "reverted") throw AbiCoder.getBuiltinCallException("call", {}, "0x");
     throw failureOf("eth_call", error);
   };
 

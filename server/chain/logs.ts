@@ -4,6 +4,7 @@ import { toQuantity } from "ethers";
 
 import { Failure, codeOf } from "../base/failure.ts";
 import type { Hex } from "../protocol/bytes.ts";
+import { kindOf } from "../protocol/nodeError.ts";
 import { atMost } from "./atMost.ts";
 import { readInParts } from "./filterParts.ts";
 import { isInformative, isWanted, mayHold, type LogFilter } from "./logsBloom.ts";
@@ -185,13 +186,21 @@ export function openLogs({ ask, startBlock = 0, isLocal = false }: LogOptions): 
   /** The logs of one range, or the service's refusal. */
   const rangeOf = async (filter: LogFilter, from: bigint, to: bigint): Promise<RpcLog[] | RpcError> => {
     const [fromBlock, toBlock] = [toQuantity(from), toQuantity(to)];
-    const isWhole = ([logs, last]: readonly RpcAnswer[]) =>
-      logs?.error === undefined ? isThere([last ?? {}]) : !isLateNode(logs.error);
+    // If the logs fill the answer to a batch, Geth sends them and refuses the header.
+    const errorIn = ([logs, last]: readonly RpcAnswer[]) => logs?.error ?? last?.error;
+    const hasBlock = (answers: readonly RpcAnswer[]) => {
+      const error = errorIn(answers);
+      return error === undefined ? isThere(answers.slice(1)) : !isLateNode(error);
+    };
+    const hasFailed = (answers: readonly RpcAnswer[]) => kindOf(errorIn(answers) ?? {}, "eth_getLogs") === "failed";
     return await patiently(toBlock, async () => {
       const calls = [{ method: "eth_getLogs", params: [{ ...filter, fromBlock, toBlock }] }, headerAt(toBlock)];
-      const answers = await ask(calls, isWhole);
-      if (!isWhole(answers)) return undefined;
-      return answers[0]!.error ?? (answers[0]!.result as RpcLog[]);
+      const answers = await ask(calls, (given) => hasBlock(given) && !hasFailed(given));
+      if (!hasBlock(answers)) return undefined;
+      // One block cannot be split, but a request by its hash needs no batch.
+      if (from === to && (answers[1]?.error !== undefined || hasFailed(answers)))
+        return await ofBlock(filter, (await headerOf(toBlock)).hash);
+      return errorIn(answers) ?? (answers[0]!.result as RpcLog[]);
     });
   };
 

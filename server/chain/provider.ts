@@ -1,6 +1,6 @@
 import { keccak256 as hashOfEthers, type JsonRpcProvider, type TransactionReceipt } from "ethers";
 
-import { Failure, codeOf, messageOf } from "../base/failure.ts";
+import { Failure, messageOf } from "../base/failure.ts";
 import { INTERFACES } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { keccak256 } from "../protocol/keccak.ts";
@@ -10,6 +10,9 @@ import { SwitchingProvider, type RpcOptions } from "./rpc.ts";
 
 // ethers hashes every address that it reads. This makes it use WebAssembly, which takes a tenth of the time.
 hashOfEthers.register(keccak256);
+
+/** A command has no next turn, so it repeats a request for longer than a service does. */
+const COMMAND_OUTAGE_MS = 30_000;
 
 /**
  * A JSON-RPC provider without a cache, checked to serve the expected chain. If several addresses are given (as an
@@ -36,23 +39,15 @@ export async function connectChain(
 }
 
 /**
- * Connects to the first of several nodes (by comma) that answers, and stays with it. A command that sends one
- * transaction after the other must not ask a node that has not seen the last one.
+ * Connects a command to the first of several nodes (by comma) that answers, and stays with it until it fails. A command
+ * that sends one transaction after the other must not ask a node that has not seen the last one.
  */
 export async function connectFirst(
   urls: string,
   deployment: Pick<Deployment, "chainId" | "startBlock">,
 ): Promise<JsonRpcProvider> {
   const { chainId, startBlock } = deployment;
-  const list = urls.split(",").map((url) => url.trim());
-  for (const url of list.slice(0, -1)) {
-    try {
-      return await connectChain(url, chainId, { startBlock });
-    } catch (error) {
-      if (codeOf(error) !== "Chain_Unreachable") throw error;
-    }
-  }
-  return await connectChain(list.at(-1)!, chainId, { startBlock });
+  return await connectChain(urls, chainId, { startBlock, isSticky: true, outageMs: COMMAND_OUTAGE_MS });
 }
 
 /** The decimals of a token. */

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import {
-  FetchRequest,
   JsonRpcProvider,
   Transaction,
   makeError,
@@ -9,26 +8,27 @@ import {
   type TransactionResponse,
   type TransactionResponseParams,
   type JsonRpcError,
-  type FetchResponse,
   type JsonRpcPayload,
   type JsonRpcResult,
 } from "ethers";
 
-import { Failure } from "../base/failure.ts";
+import { Failure, codeOf, messageOf } from "../base/failure.ts";
+import type { OutboundAnswer } from "../base/outbound.ts";
 import { keccakHex } from "../protocol/keccak.ts";
 import { bytesOf } from "../protocol/bytes.ts";
+import { isContractFailure, kindOf, nodeErrorOf, reasonIn } from "../protocol/nodeError.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { openQueue } from "../base/queue.ts";
 import { recoverSigner } from "../base/secp256k1.ts";
 import { openLogs, type AskNode, type LogReader, type LogRequest, type RpcAnswer, type RpcHeader } from "./logs.ts";
 import { isLocalChain } from "./pace.ts";
-import { backoffMsOf, isLateNode, isLimit, type RpcError } from "./rpcError.ts";
-import { transport } from "./rpcTransport.ts";
+import { backoffMsOf, isLateNode, isLimit, rejection, type RpcError } from "./rpcError.ts";
+import { post } from "./rpcTransport.ts";
 
 // Several JSON-RPC services of one chain behind one provider. It uses the first in the order of preference that serves
 // the right chain, answers in time, and is not behind the others. If all of them refuse requests because there were too
-// many, it waits as long as they ask for. An address may contain an access key, so only its host is logged. Contract
-// calls that are made together are sent as JSON-RPC batches.
+// many, it waits as long as they ask for. If all fail, it repeats the request for a while. An address may contain an
+// access key, so only its host is logged. Contract calls that are made together are sent as JSON-RPC batches.
 
 export interface RpcOptions {
   /** Time limit of one request, ms. */
@@ -44,6 +44,10 @@ export interface RpcOptions {
   readonly lagCount: number;
   /** How long a request waits in all while every service refuses requests because there were too many, ms. */
   readonly patienceMs: number;
+  /** How long a request is repeated while every service fails, ms. It is at most `patienceMs`. */
+  readonly outageMs: number;
+  /** Whether it stays with a service until that fails. The next one must then have the block of the newest receipt. */
+  readonly isSticky: boolean;
   /** The block of the deployment. There are no events before it. */
   readonly startBlock: number;
   readonly log: (line: string) => void;
@@ -55,6 +59,8 @@ export const RPC_OPTIONS: RpcOptions = {
   compareEveryMs: 30_000,
   lagCount: 3,
   patienceMs: 30_000,
+  outageMs: 1_000,
+  isSticky: false,
   startBlock: 0,
   log: () => undefined,
 };
@@ -88,6 +94,18 @@ class LimitReached extends Failure {
   }
 }
 
+/** Thrown when a service gives no answer that can be used. */
+class Unreachable extends Failure {
+  readonly isPassing: boolean;
+
+  constructor({ where }: Service, why: string, isPassing = true) {
+    super("Chain_Unreachable", `no chain answers at ${where}: ${why}; check the node and its address`);
+    this.isPassing = isPassing;
+  }
+}
+
+type Answered = JsonRpcResult & { error?: RpcError };
+
 /** The largest batch that the public services of Base and Optimism accept. Others accept more, only 3, or none. */
 const BATCH_COUNT = 10;
 /** Statuses with which services refuse a batch that is too large for them. */
@@ -104,8 +122,14 @@ const LAG_MS = 10_000;
 /** Pauses before a call at a block that a node lacks is repeated. */
 const FIRST_LATE_MS = 150;
 const LAST_LATE_MS = 2_000;
-/** A node's errors for a transaction that it has already, or that is in a block. */
-const KNOWN = /already known|already imported|known transaction|nonce too low|nonce has already been used/i;
+/** Pauses before a request that every service failed is repeated. */
+const FIRST_REPEAT_MS = 100;
+const LAST_REPEAT_MS = 3_000;
+/** Requests that do no harm if a node gets them twice. A signed transaction is one, but `evm_mine` is not. */
+const REPEATABLE = /^(?!eth_sendTransaction$|evm_|anvil_|hardhat_(?!metadata))/;
+const OPTIONAL_TAGS: readonly unknown[] = ["safe", "finalized", "pending"];
+/** A part of an address that is this long may be an access key. */
+const SECRET = /[\w-]{12,}/g;
 
 /** Collects the contract calls of one moment into batches, which another provider sends. */
 class CallBatches extends JsonRpcProvider {
@@ -132,6 +156,8 @@ export class SwitchingProvider extends JsonRpcProvider {
   /** Requests that were refused because there were too many are sent again one by one. */
   readonly #refused = openQueue();
   #current: Service | undefined;
+  /** The block of the newest receipt. */
+  #receiptBlock = 0;
   #lastId = 0;
   #comparedAtMs = 0;
   #compared: { readonly head: number; readonly atMs: number } | undefined;
@@ -169,14 +195,34 @@ export class SwitchingProvider extends JsonRpcProvider {
    */
   override async send(method: string, params: unknown[] | Record<string, unknown>): Promise<unknown> {
     const [first] = params as unknown[];
-    if (method === "eth_call") return await this.#call(params);
+    if (method === "eth_call") return await this.#repeating(() => this.#call(params));
     if (method === "eth_sendRawTransaction") return await this.#sendTransaction(first as string);
     if (method === "eth_getLogs" && !this.destroyed) return await this.#logs.read(first as LogRequest);
-    const answer: unknown = await this.#request(method, params);
+    const request = () => this.#request(method, params);
+    // Public nodes refuse the methods of local chains in many ways, which must not delay a command.
+    const isRepeated = REPEATABLE.test(method) && (method.startsWith("eth_") || isLocalChain(this.#chainId));
+    const answer: unknown = await (isRepeated ? this.#repeating(request) : request());
+    if (method === "eth_getTransactionReceipt" && answer !== null)
+      this.#receiptBlock = Math.max(this.#receiptBlock, Number((answer as { blockNumber: string }).blockNumber));
     if (method !== "eth_getBlockByNumber") return answer;
     if (first === "latest" && answer !== null) this.#logs.see(answer as RpcHeader);
     const isMissing = answer === null && /^0x/.test(String(first)) && !isLocalChain(this.#chainId);
     return isMissing ? await this.#logs.headerAgain(first as string) : answer;
+  }
+
+  /** Repeats a request while every service fails. Addresses that never answered may be wrong, and get little time. */
+  async #repeating<T>(request: () => Promise<T>): Promise<T> {
+    const { outageMs } = this.#current === undefined ? RPC_OPTIONS : this.#options;
+    const untilMs = Date.now() + Math.min(outageMs, this.#options.patienceMs);
+    for (let pauseMs = FIRST_REPEAT_MS; ; pauseMs = Math.min(2 * pauseMs, LAST_REPEAT_MS)) {
+      try {
+        return await request();
+      } catch (error) {
+        if (!(error instanceof Unreachable && error.isPassing) || Date.now() + pauseMs > untilMs) throw error;
+        await sleep(pauseMs);
+        if (this.destroyed) throw error;
+      }
+    }
   }
 
   /** Sends one request at once. ethers would wait for a timer first, which takes longer than a local node's answer. */
@@ -186,7 +232,7 @@ export class SwitchingProvider extends JsonRpcProvider {
     if (this.destroyed) return await super.send(method, params); // refuses it
     const answer = answers.find(({ id }) => id === payload.id);
     if (answer === undefined) throw makeError("missing response for request", "BAD_DATA", { value: answers });
-    if ("error" in answer) throw this.getRpcError(payload, answer);
+    if ("error" in answer) throw withReason(this.getRpcError(payload, answer), method);
     return answer.result;
   }
 
@@ -203,25 +249,29 @@ export class SwitchingProvider extends JsonRpcProvider {
       try {
         return await this.#calls.send("eth_call", params);
       } catch (error) {
-        const { info } = error as { info?: { error?: RpcError } };
-        const isLate = info?.error !== undefined && isLateNode(info.error) && !isLocalChain(this.#chainId);
-        if (!isLate || pauseMs > LAST_LATE_MS) throw error;
+        const said = nodeErrorOf(error);
+        if (said?.kind === "failed") throw new Unreachable(this.#current!, said.reason);
+        const isLate = said?.kind === "late" && !isLocalChain(this.#chainId);
+        if (!isLate || pauseMs > LAST_LATE_MS) throw withReason(error, "eth_call");
         await sleep(pauseMs * (0.5 + Math.random()));
       }
     }
   }
 
   /**
-   * Sends a signed transaction. If the answer is lost, it is sent again; a node's "already known" then counts as
-   * success.
+   * Sends a signed transaction. If the answer is lost, the same bytes are sent again. An error counts as success if the
+   * node has the transaction, whatever its words are.
    */
   async #sendTransaction(raw: string): Promise<unknown> {
     try {
-      return await this.#request("eth_sendRawTransaction", [raw]);
+      return await this.#repeating(() => this.#request("eth_sendRawTransaction", [raw]));
     } catch (error) {
+      const said = nodeErrorOf(error);
+      if (said === undefined) throw error;
       const hash = keccakHex(bytesOf(raw));
-      if (!KNOWN.test(String(error)) || (await this.#request("eth_getTransactionByHash", [hash])) === null) throw error;
-      return hash;
+      if (said.kind === "known") return hash;
+      if ((await this.#request("eth_getTransactionByHash", [hash]).catch(() => null)) !== null) return hash;
+      throw rejection(said.reason, error);
     }
   }
 
@@ -231,13 +281,17 @@ export class SwitchingProvider extends JsonRpcProvider {
   }
 
   override async _send(payload: JsonRpcPayload | JsonRpcPayload[]): Promise<JsonRpcResult[]> {
-    const hasBlock = (results: readonly (JsonRpcResult & { error?: RpcError })[]) =>
+    const payloads = [payload].flat();
+    const hasBlock = (results: readonly Answered[]) =>
       !results.some(({ error }) => error !== undefined && isLateNode(error));
-    return await this.#patiently((service) => this.#askAll(service, [payload].flat()), hasBlock);
+    const ask = async (service: Service) => demandWorking(service, payloads, await this.#askAll(service, payloads));
+    return await this.#patiently(ask, hasBlock);
   }
 
-  readonly #askNode: AskNode = async (calls, isWhole) =>
-    await this.#patiently((service) => this.#askTogether(service, calls), isWhole);
+  readonly #askNode: AskNode = async (calls, isWhole) => {
+    const ask = async (service: Service) => demandWorking(service, calls, await this.#askTogether(service, calls));
+    return await this.#repeating(() => this.#patiently(ask, isWhole));
+  };
 
   /** Asks the services. If all refuse because there were too many requests, waits and asks again. */
   async #patiently<T>(ask: (service: Service) => Promise<T>, isWhole?: (answer: T) => boolean): Promise<T> {
@@ -262,7 +316,8 @@ export class SwitchingProvider extends JsonRpcProvider {
 
   /** Returns the first complete answer from the services in order, or an incomplete one if none is complete. */
   async #askInOrder<T>(ask: (service: Service) => Promise<T>, isWhole?: (answer: T) => boolean): Promise<T> {
-    if (this.#services.length > 1) await this.#compare();
+    const { isSticky } = this.#options;
+    if (this.#services.length > 1 && !isSticky) await this.#compare();
     let last: unknown;
     let limited: unknown;
     let partial: { readonly answer: T } | undefined;
@@ -273,6 +328,7 @@ export class SwitchingProvider extends JsonRpcProvider {
       }
       try {
         await this.#check(service);
+        if (isSticky && service !== this.#current) await this.#demandCaughtUp(service);
         const answer = await ask(service);
         if (isWhole === undefined || isWhole(answer)) {
           this.#take(service);
@@ -280,7 +336,10 @@ export class SwitchingProvider extends JsonRpcProvider {
         }
         partial ??= { answer };
       } catch (error) {
-        last = this.#leave(service, error);
+        // A command that was given a node of another chain says so before it does anything.
+        if (isSticky && this.#current === undefined && error instanceof Refusal) throw error;
+        this.#leave(service, error);
+        if (!(last instanceof Unreachable && last.isPassing)) last = error;
         if (error instanceof LimitReached) limited = error;
       }
     }
@@ -290,6 +349,7 @@ export class SwitchingProvider extends JsonRpcProvider {
 
   // Services in the order in which they are tried: by preference, but those that failed lately or lag behind come last.
   #inOrder(): Service[] {
+    if (this.#options.isSticky && this.#current !== undefined) return [...new Set([this.#current, ...this.#services])];
     const nowMs = Date.now();
     const heads = this.#services.map(({ head }) => head).sort((a, b) => b - a);
     const best = this.#best(heads);
@@ -317,7 +377,7 @@ export class SwitchingProvider extends JsonRpcProvider {
         .map(async (service) => {
           try {
             await this.#check(service);
-            service.head = Number(await this.#askOne(service, "eth_blockNumber"));
+            service.head = await this.#askNumber(service, "eth_blockNumber");
           } catch (error) {
             this.#leave(service, error);
           }
@@ -333,11 +393,16 @@ export class SwitchingProvider extends JsonRpcProvider {
   /** Refuses a service of another chain. Checked at its first use, and again after each failure. */
   async #check(service: Service): Promise<void> {
     if (service.isChecked) return;
-    const chainId = Number(await this.#askOne(service, "eth_chainId"));
-    if (!(chainId > 0)) throw unreachable(service, "it does not tell its chain id");
+    const chainId = await this.#askNumber(service, "eth_chainId");
     if (chainId !== this.#chainId)
       throw new Refusal("Chain_WrongId", { url: service.where, chainId, expectedChainId: this.#chainId });
     service.isChecked = true;
+  }
+
+  /** Refuses a service that lacks the last transaction. A command would read there that it is still to be sent. */
+  async #demandCaughtUp(service: Service): Promise<void> {
+    if (this.#receiptBlock > 0 && (await this.#askNumber(service, "eth_blockNumber")) < this.#receiptBlock)
+      throw new Unreachable(service, `it does not have the block ${this.#receiptBlock} yet`);
   }
 
   #take(service: Service): void {
@@ -347,19 +412,20 @@ export class SwitchingProvider extends JsonRpcProvider {
     this.#current = service;
   }
 
-  #leave(service: Service, error: unknown): unknown {
+  #leave(service: Service, error: unknown): void {
     service.restsUntilMs = Date.now() + this.#options.restMs;
     if (error instanceof LimitReached) {
       const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** service.limitedCount++, LAST_PAUSE_MS);
       service.limitedUntilMs = Date.now() + (error.retryMs ?? pauseMs);
     } else service.isChecked = false;
     if (this.#services.length > 1 && error instanceof Error) this.#options.log(`the chain: ${error.message}`);
-    return error;
   }
 
-  async #askOne(service: Service, method: string): Promise<unknown> {
+  async #askNumber(service: Service, method: string): Promise<number> {
     const [answer] = await this.#ask(service, { id: 1, jsonrpc: "2.0", method, params: [] });
-    return answer?.result;
+    const number = Number(answer?.result ?? NaN);
+    if (Number.isInteger(number)) return number;
+    throw new Unreachable(service, answer?.error ? reasonIn(answer.error) : `it does not answer ${method}`);
   }
 
   /** Asks in one batch for logs and for the headers that show that the node has their blocks. */
@@ -401,59 +467,74 @@ export class SwitchingProvider extends JsonRpcProvider {
   }
 
   /** The results of a request, or of a batch; none if the service refuses the batch. */
-  async #ask(service: Service, payload: JsonRpcPayload | JsonRpcPayload[]): Promise<JsonRpcResult[]> {
-    const failed = (why: string) => unreachable(service, why);
+  async #ask(service: Service, payload: JsonRpcPayload | JsonRpcPayload[]): Promise<Answered[]> {
     for (const { method } of [payload].flat())
       this.#requestCounts.set(method, (this.#requestCounts.get(method) ?? 0) + 1);
-    const request = new FetchRequest(service.url);
-    request.timeout = this.#options.timeoutMs;
-    request.body = new TextEncoder().encode(JSON.stringify(payload));
-    request.setHeader("content-type", "application/json");
-    request.getUrlFunc = transport;
-    request.retryFunc = () => Promise.resolve(false);
-    let response: FetchResponse;
-    try {
-      response = await request.send();
-    } catch (error) {
-      // The message of ethers' error contains the address, and with it the access key.
-      const { code, shortMessage } = error as { code?: string; shortMessage?: string };
-      throw failed(shortMessage ?? code ?? "unknown reason");
-    }
-    const { statusCode } = response;
+    const response = await post(service.url, {
+      body: JSON.stringify(payload),
+      timeoutMs: this.#options.timeoutMs,
+      isRepeatable: [payload].flat().every(({ method }) => REPEATABLE.test(method)),
+    }).catch((error: unknown) => {
+      throw new Unreachable(service, codeOf(error) ?? messageOf(error));
+    });
+    const { status } = response;
     const answer = jsonOf(response);
-    const results = (Array.isArray(answer) ? answer : [answer]) as ((JsonRpcResult & { error?: RpcError }) | null)[];
+    const results = (Array.isArray(answer) ? answer : [answer]) as (Answered | null)[];
     const limit = results.find((result) => result?.error && isLimit(result.error))?.error;
-    if (limit !== undefined || LIMITED.includes(statusCode))
+    if (limit !== undefined || LIMITED.includes(status))
       throw new LimitReached(service.where, retryMsOf(response) ?? (limit && backoffMsOf(limit)));
-    if (Array.isArray(payload) && BATCH_REFUSED.includes(statusCode) && !Array.isArray(answer)) return [];
+    if (Array.isArray(payload) && BATCH_REFUSED.includes(status) && !Array.isArray(answer)) return [];
     const isRpc = results.every(
       (result) => typeof result === "object" && result !== null && ("result" in result || "error" in result),
     );
-    if (!response.ok() && !(isRpc && REQUEST_REFUSED.includes(statusCode))) throw failed(`status ${statusCode}`);
-    if (!isRpc) throw failed("the answer is no JSON-RPC");
-    return results;
+    if (status >= 300 && !(isRpc && REQUEST_REFUSED.includes(status)))
+      throw new Unreachable(service, `status ${status}`, status >= 500 || status === 408);
+    if (!isRpc) throw new Unreachable(service, "the answer is no JSON-RPC");
+    return results.map((result) => withoutKey(result, service));
   }
 }
 
-function unreachable(service: Service, why: string): Failure {
-  return new Failure(
-    "Chain_Unreachable",
-    `no chain answers at ${service.where}: ${why}; check the node and its address`,
-  );
+/** Throws if a service failed at every call. Otherwise each caller deals with its own error. */
+function demandWorking<T extends readonly RpcAnswer[]>(
+  service: Service,
+  calls: readonly { readonly method: string; readonly params: object }[],
+  answers: T,
+): T {
+  // A chain that lacks such a tag refuses it in words of its own.
+  const methods = calls.map(({ method, params }) => (OPTIONAL_TAGS.includes((params as unknown[])[0]) ? "" : method));
+  const hasFailed = answers.every(({ error }, place) => error && kindOf(error, methods[place]) === "failed");
+  if (hasFailed) throw new Unreachable(service, reasonIn(answers[0]?.error ?? {}));
+  return answers;
+}
+
+/** Some services repeat the access key in their errors. */
+function withoutKey(answer: Answered, { url, where }: Service): Answered {
+  const { error } = answer;
+  if (typeof error?.message !== "string") return answer;
+  const keys: string[] = url.replace(where, "").match(SECRET) ?? [];
+  const message = keys.reduce((text, key) => text.replaceAll(key, "…"), error.message);
+  return { ...answer, error: { ...error, message } };
+}
+
+/** Puts the node's reason in place of a message of ethers, such as "missing revert data". */
+function withReason<T>(error: T, method: string): T {
+  const said = nodeErrorOf(error);
+  if (error instanceof Error && said !== undefined && !isContractFailure(error))
+    error.message = `the chain node refuses ${method}: ${said.reason}`;
+  return error;
 }
 
 /** The JSON of an answer; undefined if it is none. */
-function jsonOf(response: FetchResponse): unknown {
+function jsonOf(response: OutboundAnswer): unknown {
   try {
-    // `bodyJson` would take over twenty times the size of the answer in memory.
-    return JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(response.body ?? undefined));
+    return JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(response.body));
   } catch {
     return undefined;
   }
 }
 
 /** The time after which a service wants to be asked again: seconds, or a date. */
-function retryMsOf(response: FetchResponse): number | undefined {
+function retryMsOf(response: OutboundAnswer): number | undefined {
   const text = response.headers["retry-after"] ?? "";
   const waitMs = /^\d+$/.test(text) ? Number(text) * 1_000 : Date.parse(text) - Date.now();
   return waitMs > 0 ? waitMs : undefined;

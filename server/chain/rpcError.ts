@@ -1,28 +1,14 @@
-// What the errors of JSON-RPC services mean. Their codes and words differ: one code stands for a range of blocks that is
-// too large at one service, and for too many requests at another.
+import { Failure } from "../base/failure.ts";
+import { kindOf, nodeErrorOf, type RpcError } from "../protocol/nodeError.ts";
 
-/** An error as a service gives it. */
-export interface RpcError {
-  readonly code?: number;
-  readonly message?: string;
-  readonly data?: unknown;
-}
+// What the readers and senders of a chain take from a node's error. Its meaning is decided in protocol/nodeError.ts,
+// which the portal and the actions use too.
 
-/** Codes of EIP-1474 and of the services for "too many requests", and for credits that are used up. */
-const LIMIT_CODES = [-32_005, -32_007, -32_012, -32_016, -32_029, 402, 429];
-const LIMIT_WORDS = /rate.?limit|request limit|request rate|too many requests|compute units|credit limit|quota/i;
-/** Words which show that an error is about the request's content, not about the request rate. */
-const CONTENT_WORDS = /block range|\brange\b|\bresults\b|response size|query timeout|timed out|\bblocks\b/i;
-const LATE_WORDS =
-  /unknown block|(header|block)( for hash)? (is )?not found|(cannot|could not) find block|beyond (the )?(current )?head/i;
-const STATE_WORDS =
-  /missing trie node|historical state|no state available|state[^"]{0,99}(not available|unavailable|pruned|not found)|due to pruning|archive|BlockOutOfRange/i;
+export type { RpcError };
 
 /** Whether a service refuses a request because there were too many. The same request is accepted later. */
-export function isLimit({ code = 0, message = "" }: RpcError): boolean {
-  if (code > 0 && !LIMIT_CODES.includes(code)) return false; // a contract's own error, whatever its message
-  if (/revert/i.test(message) || CONTENT_WORDS.test(message)) return false;
-  return LIMIT_CODES.includes(code) || LIMIT_WORDS.test(message);
+export function isLimit(error: RpcError): boolean {
+  return kindOf(error) === "limited";
 }
 
 /** The time after which a service wants to be asked again, if its error says so. */
@@ -33,15 +19,22 @@ export function backoffMsOf({ data }: RpcError): number | undefined {
 }
 
 /** Whether a node says that it does not have a block. */
-export function isLateNode({ message = "" }: RpcError): boolean {
-  return LATE_WORDS.test(message);
+export function isLateNode(error: RpcError): boolean {
+  return kindOf(error) === "late";
 }
 
-/** Whether a call failed because the node no longer has the state of an old block. A full node keeps those of 128 blocks. */
+/** Whether a call failed because the node no longer has the state of an old block. */
 export function isStateMissing(error: unknown): boolean {
-  // For a contract call, ethers says only "missing revert data", and keeps the node's message in `info`.
-  const ofNode = (error as { info?: { error?: RpcError } } | undefined)?.info?.error;
-  return STATE_WORDS.test(ofNode?.message ?? String(error));
+  return (nodeErrorOf(error)?.kind ?? kindOf({ message: String(error) })) === "pruned";
+}
+
+/** The error for a transaction that a node does not take. */
+export function rejection(reason: string, cause: unknown): Failure {
+  return new Failure(
+    "Chain_Rejected",
+    `the chain node rejects the transaction: ${reason}; correct that and try again, or use another node`,
+    { cause },
+  );
 }
 
 /** The last block of the range that a refusal proposes, for a range that begins at `from`. */

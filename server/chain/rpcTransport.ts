@@ -1,33 +1,87 @@
+import { constants } from "node:buffer";
 import http, { type IncomingMessage } from "node:http";
 import https from "node:https";
 import { gunzipSync } from "node:zlib";
 
-import { assert, makeError, type FetchRequest, type GetUrlResponse } from "ethers";
+import { codeOf } from "../base/failure.ts";
+import type { OutboundAnswer } from "../base/outbound.ts";
 
-/**
- * Sends a request of ethers over HTTP. Its own transport copies the whole answer for each chunk, so that a fleet's logs
- * take quadratic time and many times their size in memory. It also leaves the connection open after a time-out.
- */
-export async function transport({ url, method, headers, body, timeout }: FetchRequest): Promise<GetUrlResponse> {
-  const protocol = url.split(":")[0]!.toLowerCase();
-  assert(/^https?$/.test(protocol), `unsupported protocol ${protocol}`, "UNSUPPORTED_OPERATION", {
-    operation: "request",
-  });
-  const request = (protocol === "http" ? http : https).request(url, { method, headers });
-  const chunks: Buffer[] = [];
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    request.setTimeout(timeout, () => request.destroy(makeError("request timeout", "TIMEOUT")));
-    request.once("response", (answer) => {
-      answer.on("data", (chunk: Buffer) => chunks.push(chunk));
-      answer.on("error", reject).on("end", () => resolve(answer));
-    });
-    request.on("error", reject).end(body);
-  });
-  const bytes = Buffer.concat(chunks.splice(0));
-  return {
-    statusCode: response.statusCode!,
-    statusMessage: response.statusMessage ?? "",
-    headers: Object.fromEntries(Object.entries(response.headers).map(([name, value]) => [name, String(value)])),
-    body: response.headers["content-encoding"] === "gzip" && bytes.length > 0 ? gunzipSync(bytes) : bytes,
+// Posts JSON to a chain node. The transport of ethers is not used: it limits only silence, copies the whole answer for
+// each chunk, and forgets its settings after a redirect. No message names the address, which may hold an access key.
+
+export interface Posting {
+  readonly body: string;
+  /** The limit on the whole request, with its redirects and its answer. A large answer extends it. */
+  readonly timeoutMs: number;
+  /** Whether the node may get the request twice. */
+  readonly isRepeatable: boolean;
+}
+
+const REDIRECTS = [301, 302, 307, 308];
+const REDIRECT_COUNT = 5;
+/** The time limit begins again if this many bytes came within it, but only a few times. */
+const PROGRESS_BYTES = 1 << 20;
+const EXTENSION_COUNT = 7;
+/** A longer answer could not be parsed. */
+const LIMIT_BYTES = constants.MAX_STRING_LENGTH;
+
+/** Returns an answer with any status. Throws if there is no complete answer. */
+export async function post(address: string, { body, timeoutMs, isRepeatable }: Posting): Promise<OutboundAnswer> {
+  const ending = new AbortController();
+  const { signal } = ending;
+  let [byteCount, countedBytes, extensionCount] = [0, 0, 0];
+  const timer = setInterval(() => {
+    if (byteCount - countedBytes < PROGRESS_BYTES || extensionCount++ === EXTENSION_COUNT)
+      ending.abort(new Error("request timeout"));
+    countedBytes = byteCount;
+  }, timeoutMs);
+
+  const exchange = async (url: URL, mayRepeat: boolean): Promise<OutboundAnswer> => {
+    const headers = { "content-type": "application/json", "accept-encoding": "gzip" };
+    const request = (url.protocol === "http:" ? http : https).request(url, { method: "POST", headers, signal });
+    const chunks: Buffer[] = [];
+    try {
+      const response = await new Promise<IncomingMessage>((resolve, reject) => {
+        request.once("response", (answer) => {
+          answer.on("error", reject).on("end", () => resolve(answer));
+          answer.on("data", (chunk: Buffer) => {
+            chunks.push(chunk);
+            byteCount += chunk.length;
+            if (byteCount > LIMIT_BYTES) ending.abort(new Error("the answer is too long"));
+          });
+        });
+        request.on("error", reject).end(body);
+      });
+      const bytes = Buffer.concat(chunks.splice(0));
+      const isPacked = response.headers["content-encoding"] === "gzip" && bytes.length > 0;
+      const content = isPacked ? gunzipSync(bytes, { maxOutputLength: LIMIT_BYTES }) : bytes;
+      return { status: response.statusCode!, headers: response.headers, body: content };
+    } catch (error) {
+      signal.throwIfAborted();
+      // A healthy node can close an idle connection just when it is used again.
+      const isStale = request.reusedSocket && ["ECONNRESET", "EPIPE"].includes(codeOf(error) ?? "");
+      if (isStale && mayRepeat) return await exchange(url, false);
+      throw error;
+    }
   };
+
+  try {
+    let url = new URL(address);
+    if (!/^https?:$/.test(url.protocol)) throw new Error(`unsupported protocol ${url.protocol.slice(0, -1)}`);
+    for (let count = 0; ; count++) {
+      const answer = await exchange(url, isRepeatable);
+      const next = targetOf(answer, url);
+      if (next === undefined || count === REDIRECT_COUNT) return answer;
+      url = next;
+    }
+  } finally {
+    clearInterval(timer);
+  }
+}
+
+/** Where a redirect leads. One from https to http is not followed, and a password stays with its own origin. */
+function targetOf({ status, headers: { location } }: OutboundAnswer, from: URL): URL | undefined {
+  const to = REDIRECTS.includes(status) && location !== undefined ? URL.parse(location, from.href) : null;
+  if (to === null || ![from.protocol, "https:"].includes(to.protocol)) return undefined;
+  return to.origin === from.origin ? Object.assign(to, { username: from.username, password: from.password }) : to;
 }

@@ -3,8 +3,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Transaction, isError, type JsonRpcProvider, type TransactionLike, type TransactionReceipt } from "ethers";
 
 import { messageOf } from "../base/failure.ts";
+import { isOutage } from "../base/outage.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { explainRevert } from "../protocol/contracts.ts";
+import { nodeErrorOf } from "../protocol/nodeError.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { gasLimitOf } from "../protocol/gasLimit.ts";
 import { openQueue } from "../base/queue.ts";
@@ -84,12 +86,6 @@ const GAP = "gap";
 const MINED_MS = 60_000;
 
 /**
- * A node's errors for a transaction that it has already, or for a nonce that is used. The receipts show which it is.
- */
-const KNOWN = /already known|nonce too low|already imported|nonce has already been used/i;
-const TOO_CHEAP = /underpriced|less than block base fee|lower than the (current )?base fee|fee too low/i;
-
-/**
  * Sends with one key. If several processes use that key on one database, one leads and the others wait for the lead.
  */
 export function startTransmitter(
@@ -104,6 +100,7 @@ export function startTransmitter(
   const refusals = new Map<string, Refusal>();
   const sentAtMs = new Map<Hex, number>();
   const tooCheap = new Set<Hex>();
+  const rejected = new Set<Hex>();
   let lock: Lock | undefined;
   let loop: Promise<void> | undefined;
   let isStopping = false;
@@ -125,11 +122,15 @@ export function startTransmitter(
 
   const send = async ({ rawTx, txHash }: OutboxVersion): Promise<void> => {
     sentAtMs.set(txHash, Date.now());
+    rejected.delete(txHash);
     try {
       await provider.send("eth_sendRawTransaction", [rawTx]);
     } catch (error) {
-      if (TOO_CHEAP.test(String(error))) tooCheap.add(txHash);
-      else if (!KNOWN.test(String(error))) throw error;
+      const kind = nodeErrorOf(error)?.kind;
+      if (kind === "rejected") rejected.add(txHash);
+      if (kind === "underpriced") tooCheap.add(txHash);
+      // The receipts show whether this transaction has used the nonce.
+      else if (kind !== "known" && kind !== "nonceUsed") throw error;
     }
   };
 
@@ -140,8 +141,9 @@ export function startTransmitter(
   const begin = async (item: OutboxRow, nonce: bigint): Promise<boolean> => {
     const { to, data } = item.request as { to: string; data: string };
     const gas = await provider.estimateGas({ from: sender, to, data }).catch((error: unknown) => {
-      if (!isError(error, "CALL_EXCEPTION")) throw error;
-      return explainRevert(error) ?? new Refusal("Outbox_Refused", { key: item.key, reason: error.shortMessage });
+      if (!isError(error, "CALL_EXCEPTION") || isOutage(error)) throw error;
+      const reason = nodeErrorOf(error)?.reason ?? error.shortMessage;
+      return explainRevert(error) ?? new Refusal("Outbox_Refused", { key: item.key, reason });
     });
     if (gas instanceof Refusal) {
       await end(item, gas);
@@ -222,7 +224,10 @@ export function startTransmitter(
       const last = Transaction.from(newest.rawTx);
       const { fees: suggested } = await suggestedFees(provider);
       const fees = raisedFees(feesOf(last), suggested, options.maxFeePerGasWei);
-      if (fees !== undefined) {
+      // Higher fees do not cure a rejection, so they then rise only with those of the chain.
+      const isUseless = rejected.has(newest.txHash) && suggested.maxFeePerGasWei <= feesOf(last).maxFeePerGasWei;
+      if (fees === undefined) await outbox.noteError(db, item.id, "its fees can be raised no further under the cap");
+      else if (!isUseless) {
         const { chainId, nonce, to, data, gasLimit, value } = last;
         const call = { type: 2, chainId, nonce, to, data, gasLimit, value };
         const version = await signAndStore(item, { ...call, ...eip1559(fees) });
@@ -230,7 +235,6 @@ export function startTransmitter(
         await send(version);
         return;
       }
-      await outbox.noteError(db, item.id, "its fees can be raised no further under the cap");
     }
     if (Date.now() - (sentAtMs.get(newest.txHash) ?? 0) >= options.resendMs) await send(newest);
   };
@@ -350,6 +354,7 @@ export function startTransmitter(
 
   /**
    * Repeats rounds until `isOver` returns a result. After `waitMs` it throws the last round's error, or else `waited`.
+   * A rejection is thrown at once, and its call stays open.
    */
   const until = async <T>(isOver: () => Promise<T | undefined>, waited: () => Refusal): Promise<T> => {
     const startedMs = Date.now();
@@ -362,7 +367,8 @@ export function startTransmitter(
         );
         const result = await isOver();
         if (result !== undefined) return result;
-        if (Date.now() - startedMs >= options.waitMs || isStopping) throw problem ?? waited();
+        const isRejected = nodeErrorOf(problem)?.kind === "rejected";
+        if (isRejected || Date.now() - startedMs >= options.waitMs || isStopping) throw problem ?? waited();
         await sleep(pollMs);
       }
     } finally {
@@ -398,7 +404,10 @@ export function startTransmitter(
           throw refusals.get(key) ?? new Refusal("Outbox_Failed", { key, error: item.error ?? "never sent" });
         if (item?.status !== "mined" && item?.status !== "done") return undefined;
         if (item.txHash === null) throw new Refusal("Outbox_DoneElsewhere", { key });
-        const receipt = await provider.getTransactionReceipt(item.txHash);
+        const receipt = await provider.getTransactionReceipt(item.txHash).catch((error: unknown) => {
+          if (!isOutage(error)) throw error;
+          return undefined;
+        });
         if (receipt === null) await outbox.reopen(db, item.id);
         return receipt ?? undefined;
       };

@@ -1,17 +1,21 @@
 import { readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import { Transaction, type JsonRpcProvider, type TransactionReceipt } from "ethers";
 import { Type } from "typebox";
 import { Compile } from "typebox/compile";
 
 import { isApproval } from "../actions/wallet.ts";
+import { isOutage } from "../base/outage.ts";
 import { eip1559, feesOf, firstFees, raisedFees, suggestedFees, type FeeRules, type Fees } from "../chain/fees.ts";
 import { finalNumber, type Finality } from "../chain/finality.ts";
 import { replaceFileSync } from "../base/disk.ts";
 import { Failure, codeOf, messageOf } from "../base/failure.ts";
+import { rejection } from "../chain/rpcError.ts";
 import type { GasSigner } from "../keys/gasSigner.ts";
 import { takeLock } from "../base/lock.ts";
 import { explainRevert } from "../protocol/contracts.ts";
+import { nodeErrorOf } from "../protocol/nodeError.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { gasLimitOf } from "../protocol/gasLimit.ts";
 import { SETTINGS } from "../base/settings.ts";
@@ -94,6 +98,8 @@ export interface SendingRules extends FeeRules, Finality {
   readonly chainId: number;
   /** The first pause before a node is asked again whether a transaction is mined. The pauses grow. */
   readonly pollMs?: number;
+  /** How long a wait goes on while the node fails, or while the chain makes no block. */
+  readonly patienceMs?: number;
   /** The nonce after the newest transaction that an earlier run settled. */
   readonly nextNonce?: number;
 }
@@ -111,6 +117,9 @@ const MAX_OFFERS = 8;
 
 /** How long a node may take to see the last transaction: several nodes can answer behind one address. */
 const BEHIND_MS = 30_000;
+const PATIENCE_MS = 180_000;
+/** An L2 makes its blocks final in batches, so finality may stand still this many times longer than the head. */
+const FINALITY_FACTOR = 20;
 const LAST_POLL_MS = 4_000;
 /** A node can count a nonce before it has stored the receipt. It gets this many pauses for that: four seconds or more. */
 const LATE_POLL_COUNT = 6;
@@ -223,18 +232,41 @@ export async function affordableFees(
 
 /** Sends with a journal that somebody else opened and locked. */
 export function startSender(options: SendingRules, journal: Journal): Omit<Sender, "close"> {
-  const { provider, chainId, maxFeePerGasWei, bumpAfterMs, pollMs = 200 } = options;
+  const { provider, chainId, maxFeePerGasWei, bumpAfterMs, pollMs = 200, patienceMs = PATIENCE_MS } = options;
   const signer = options.signer.connect(provider);
   let { nextNonce = 0 } = options;
 
+  /** Why the node did not take the newest version, if its fees were too low. */
+  let feeReason: string | undefined;
+
+  /** Repeats a request about a signed transaction while the node fails. A failure must never count as "no receipt". */
+  const patiently = async <T>(request: () => Promise<T>): Promise<T> => {
+    const untilMs = Date.now() + patienceMs;
+    for (let waitMs = pollMs; ; waitMs = Math.min(1.5 * waitMs, LAST_POLL_MS)) {
+      try {
+        return await request();
+      } catch (error) {
+        if (!isOutage(error) || Date.now() >= untilMs) throw error;
+        await sleep(waitMs);
+      }
+    }
+  };
+  const isUsed = async (nonce: number) =>
+    (await patiently(() => provider.getTransactionCount(signer.address, "latest"))) > nonce;
+
+  /** A rejected transaction stays in the journal, because another node may have passed it on. */
   const broadcast = async (raw: string) => {
+    feeReason = undefined;
     try {
-      await provider.broadcastTransaction(raw);
+      await patiently(() => provider.broadcastTransaction(raw));
     } catch (error) {
-      // The node may know the transaction already, or it is mined: the receipts show that. If its fees are too low by
-      // now, it is sent again later.
-      if (!/known|nonce|underpriced|base fee|NONCE_EXPIRED|REPLACEMENT/i.test(`${codeOf(error)} ${messageOf(error)}`))
-        throw error;
+      const said = nodeErrorOf(error);
+      if (said === undefined) throw error;
+      // The receipts show which transaction has used the nonce.
+      if (said.kind === "known" || said.kind === "nonceUsed" || (await isUsed(Transaction.from(raw).nonce))) return;
+      if (said.kind !== "underpriced") throw rejection(said.reason, error);
+      feeReason = said.reason;
+      process.stderr.write(`The chain node wants higher fees (${feeReason}). The transaction will be offered again.\n`);
     }
   };
   const receiptOf = async (): Promise<TransactionReceipt | undefined> => {
@@ -244,8 +276,6 @@ export function startSender(options: SendingRules, journal: Journal): Omit<Sende
     }
     return undefined;
   };
-  const isDeep = async ({ blockNumber }: TransactionReceipt) =>
-    blockNumber <= (await finalNumber(provider, await provider.getBlockNumber(), options));
 
   /** Waits until one of the `signed` transactions is settled. Undefined if another transaction used their nonce. */
   const settle = async (): Promise<TransactionReceipt | undefined> => {
@@ -253,29 +283,38 @@ export function startSender(options: SendingRules, journal: Journal): Omit<Sende
     let sentMs = Date.now();
     let offerCount = 0;
     let lateCount = 0;
+    const [isHeadStill, isFinalStill] = [standstill(patienceMs), standstill(FINALITY_FACTOR * patienceMs)];
     for (let waitMs = pollMs; ; waitMs = Math.min(1.5 * waitMs, LAST_POLL_MS)) {
-      const receipt = await receiptOf();
+      const receipt = await patiently(receiptOf);
       if (receipt !== undefined) {
-        if (await isDeep(receipt)) return receipt;
-      } else if ((await provider.getTransactionCount(signer.address, "latest")) > nonce) {
+        const head = await patiently(() => provider.getBlockNumber());
+        const final = await patiently(() => finalNumber(provider, head, options));
+        if (receipt.blockNumber <= final) return receipt;
+        if (isHeadStill(head) || isFinalStill(final))
+          throw new Failure(
+            "Send_NotFinal",
+            `the transaction ${receipt.hash} is in block ${receipt.blockNumber}, but the chain's final block stays at ${final}; run the command again later, or with fewer --confirmations`,
+          );
+      } else if (await isUsed(nonce)) {
         if (lateCount++ === LATE_POLL_COUNT) return undefined;
       } else if (Date.now() - sentMs >= bumpAfterMs) {
+        const reason = feeReason ?? "no block has taken it";
         if (offerCount++ === MAX_OFFERS)
           throw new Failure(
             "Send_Stuck",
-            `the transaction with nonce ${nonce} of ${signer.address} is still not mined; run the command again later, or with a higher ${CAP}`,
+            `the transaction with nonce ${nonce} of ${signer.address} is still not mined: ${reason}; run the command again later, or with a higher ${CAP}`,
           );
         await offerAgain();
         sentMs = Date.now();
       }
-      await new Promise((resolve) => setTimeout(resolve, waitMs));
+      await sleep(waitMs);
     }
   };
   /** Sends the transaction again, with higher fees, or unchanged if the cap does not allow them. */
   const offerAgain = async () => {
     const last = Transaction.from(journal.signed().at(-1));
     const { to, data, nonce, gasLimit } = last;
-    const fees = raisedFees(feesOf(last), (await suggestedFees(provider)).fees, maxFeePerGasWei);
+    const fees = raisedFees(feesOf(last), (await patiently(() => suggestedFees(provider))).fees, maxFeePerGasWei);
     if (fees !== undefined) {
       const request = { type: 2, chainId, to, data, nonce, gasLimit, ...eip1559(fees) };
       journal.keep([...journal.signed(), await signer.signTransaction(request)]);
@@ -296,7 +335,7 @@ export function startSender(options: SendingRules, journal: Journal): Omit<Sende
     for (let waitedMs = 0; waitedMs <= BEHIND_MS; waitedMs += pollMs) {
       const nonce = await provider.getTransactionCount(signer.address, "latest");
       if (nonce >= nextNonce) return nonce;
-      await new Promise((resolve) => setTimeout(resolve, pollMs));
+      await sleep(pollMs);
     }
     throw new Failure(
       "Send_Behind",
@@ -339,6 +378,15 @@ export function startSender(options: SendingRules, journal: Journal): Omit<Sende
         );
       return receipt;
     },
+  };
+}
+
+/** Returns a function that takes block numbers, and tells whether they have not grown for `limitMs`. */
+function standstill(limitMs: number): (blockNumber: number) => boolean {
+  let [highest, sinceMs] = [-1, 0];
+  return (blockNumber) => {
+    if (blockNumber > highest) [highest, sinceMs] = [blockNumber, Date.now()];
+    return Date.now() - sinceMs > limitMs;
   };
 }
 

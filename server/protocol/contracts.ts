@@ -3,6 +3,7 @@ import {
   ErrorFragment,
   Interface,
   isError,
+  type BaseContract,
   type ContractRunner,
   type ContractTransactionResponse,
   type TransactionReceipt,
@@ -14,6 +15,7 @@ import { ClassToken__factory } from "../../types/factories/facility/ClassToken__
 import { Facility__factory } from "../../types/factories/facility/Facility__factory.ts";
 import { ClassPrice__factory } from "../../types/factories/valuation/ClassPrice__factory.ts";
 import type { Addresses } from "./deployment.ts";
+import { nodeErrorOf } from "./nodeError.ts";
 import { Refusal } from "./refusal.ts";
 import {
   SYSTEM_FACTORIES,
@@ -90,7 +92,7 @@ export async function send(
 ): Promise<TransactionReceipt> {
   try {
     const { hash, provider } = await sent;
-    // ethers' wait() is not used, because it keeps listening for blocks when the chain is gone.
+    // ethers' wait() is not used, because it can miss a block and then waits for ever.
     const untilMs = Date.now() + RECEIPT_WAIT_MS;
     for (let pollMs = FIRST_POLL_MS; ; pollMs = Math.min(2 * pollMs, LAST_POLL_MS)) {
       // The transaction is sent. If a node does not answer now, that says nothing about it.
@@ -99,13 +101,23 @@ export async function send(
         if (answer.status === 0) throw new Refusal("Transaction_Reverted", { hash });
         return answer;
       }
-      if (Date.now() >= untilMs)
-        throw answer ?? new Refusal("Transaction_NotMined", { hash, waitedMs: RECEIPT_WAIT_MS });
+      if (Date.now() >= untilMs) {
+        const lastAnswer = nodeErrorOf(answer)?.reason ?? answer?.message ?? "no receipt";
+        throw new Refusal("Transaction_NotMined", { hash, waitedMs: RECEIPT_WAIT_MS, lastAnswer });
+      }
       await new Promise((resolve) => setTimeout(resolve, pollMs));
     }
   } catch (error) {
     throw explainRevert(error) ?? error;
   }
+}
+
+/** Waits for the block of a contract that a factory deploys. */
+export async function deployed<T extends Pick<BaseContract, "deploymentTransaction">>(
+  deploying: Promise<T>,
+): Promise<T> {
+  await send(deploying.then((contract) => contract.deploymentTransaction()!));
+  return await deploying;
 }
 
 function asError(thrown: unknown): Error {
@@ -132,7 +144,7 @@ export async function answerOr<T, U>(answer: Promise<T>, otherwise: U): Promise<
 function isBareRevert(error: unknown): boolean {
   if (!isError(error, "CALL_EXCEPTION")) return false;
   if (error.data !== null) return error.data === "0x";
-  return /revert/i.test(JSON.stringify(error.info?.["error"] ?? null));
+  return nodeErrorOf(error)?.kind === "reverted";
 }
 
 /** A contract's answer, or the error that it reverted with. */

@@ -11,7 +11,15 @@ import { openReadModel } from "../../readmodel/readmodel.ts";
 import { paceOf } from "../../chain/pace.ts";
 import { rebuild } from "../../chain/rebuild.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
-import { configWith, deploymentOf, filesFolderOf, required, running, settingsHelp, storeOf } from "../service.ts";
+import {
+  configWith,
+  deploymentOf,
+  filesFolderOf,
+  required,
+  runningPatiently,
+  settingsHelp,
+  storeOf,
+} from "../service.ts";
 
 const NEEDED = ["deploymentFile", "rpcUrls"] as const;
 const USUAL = ["filesDir", "host", "port", "publicUrl", "sessionKeyFile", "dataDir", "databaseUrl", "mode"] as const;
@@ -23,7 +31,7 @@ export function apiCommand(): Command {
   const command = new Command("api")
     .description(DESCRIPTIONS.api)
     .addHelpText("after", settingsHelp(NEEDED, USUAL))
-    .action(() => running("api", NEEDED, startServing));
+    .action(() => runningPatiently("api", NEEDED, startServing));
   command
     .command("rebuild")
     .description("read all events from the chain again and replace the stored ones if they differ")

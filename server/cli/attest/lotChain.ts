@@ -1,7 +1,7 @@
 import type { Block } from "ethers";
 
 import { feeRulesOf } from "../../chain/fees.ts";
-import { connectChain } from "../../chain/provider.ts";
+import { connectFirst } from "../../chain/provider.ts";
 import { Failure } from "../../base/failure.ts";
 import { GasSigner } from "../../keys/gasSigner.ts";
 import { openSigner } from "../../keys/signer.ts";
@@ -60,7 +60,7 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
   const config = settings();
   const { mode, passwordFile } = config;
   const deployment = parseDeployment(await readJson(file, DEPLOYMENT_LIMIT_BYTES));
-  const provider = await connectChain(rpcUrl, deployment.chainId, { startBlock: deployment.startBlock });
+  const provider = await connectFirst(rpcUrl, deployment);
   const signer =
     key === undefined
       ? undefined

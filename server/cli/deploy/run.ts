@@ -1,8 +1,7 @@
 import { resolve } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 
 import type { Command } from "commander";
-import { Transaction, ZeroAddress, formatEther, isError, type JsonRpcProvider } from "ethers";
+import { Transaction, ZeroAddress, formatEther, type JsonRpcProvider } from "ethers";
 
 import { startBar } from "../../base/bar.ts";
 import { connectFirst } from "../../chain/provider.ts";
@@ -10,9 +9,10 @@ import { openClosing } from "../../base/closing.ts";
 import type { Builder } from "../../deploy/builder.ts";
 import { costOf, type Cost } from "../../deploy/cost.ts";
 import { planSteps, type PlannedStep } from "../../deploy/plan.ts";
-import { Failure, codeOf, messageOf } from "../../base/failure.ts";
+import { Failure } from "../../base/failure.ts";
 import { GasSigner } from "../../keys/gasSigner.ts";
 import { explainRevert } from "../../protocol/contracts.ts";
+import { nodeErrorOf } from "../../protocol/nodeError.ts";
 import { accountIndex, type AccountIndex } from "../accountIndex.ts";
 import { finalityAsked, type SendingOptions } from "../commandContext.ts";
 import { feeRules, openGasKey } from "../gasKey.ts";
@@ -24,8 +24,6 @@ import { explained } from "../../wording/refusals/explain.ts";
 // Carries out the steps of a deployment. Each is sent once, whatever interrupts the command.
 
 const POLL_MS = 1_000;
-/** How often a run goes on after the chain's node did not answer, and how long it waits before that. */
-const [MAX_TRIES, TRY_AGAIN_MS] = [10, 3_000];
 /** If a chain's estimate exceeds the measured gas by this factor, the chain also charges L1 data as gas. */
 const DEARER_BPS = 12_000n;
 
@@ -199,16 +197,10 @@ export async function carryOut<T>(
   const bar = startBar(1);
   const onStep = (name: string) => bar.show(record.state().steps.length - state.steps.length, stepCount, name);
   try {
-    for (let tryCount = 1; ; tryCount++) {
-      try {
-        await sender.resume();
-        return await work(recordingBuilder(sender, record, onStep));
-      } catch (error) {
-        if (codeOf(error) !== "Chain_Unreachable" || tryCount === MAX_TRIES)
-          throw plain(error, `the step ${record.state().openStep ?? "before this"} failed`);
-        await sleep(TRY_AGAIN_MS);
-      }
-    }
+    await sender.resume();
+    return await work(recordingBuilder(sender, record, onStep));
+  } catch (error) {
+    throw plain(error, `the step ${record.state().openStep ?? "before this"} failed`);
   } finally {
     bar.end();
   }
@@ -220,7 +212,7 @@ async function putBackLost({ provider, signer }: Run, { steps }: StepState): Pro
   for (const { name, raw } of steps) {
     if (Transaction.from(raw).nonce < nonce) continue;
     await provider.broadcastTransaction(raw).catch((error: unknown) => {
-      if (!/known/i.test(messageOf(error))) throw plain(error, `the chain lost the step ${name} and refuses it now`);
+      throw plain(error, `the chain lost the step ${name} and refuses it now`);
     });
   }
 }
@@ -247,8 +239,8 @@ function recordingBuilder(sender: Omit<Sender, "close">, record: StepRecord, onS
 export function plain(error: unknown, what: string): unknown {
   const known = explainRevert(error);
   if (known !== undefined) return new Failure("Deploy_Refused", `${what}: ${explained(known)}`, { cause: error });
-  const reason = error instanceof Error && "shortMessage" in error ? String(error.shortMessage) : undefined;
+  const ofEthers = error instanceof Error && "shortMessage" in error ? String(error.shortMessage) : undefined;
+  const reason = nodeErrorOf(error)?.reason ?? ofEthers;
   if (reason === undefined) return error;
-  const remedy = isError(error, "INSUFFICIENT_FUNDS") ? "; send coins to the deployer and run the command again" : "";
-  return new Failure("Deploy_Refused", `${what}: ${reason}${remedy}`, { cause: error });
+  return new Failure("Deploy_Refused", `${what}: ${reason}; correct that and run the command again`, { cause: error });
 }

@@ -1,6 +1,7 @@
 import { Command } from "commander";
 
 import { openClosing } from "../../base/closing.ts";
+import { outlasting } from "../../base/outage.ts";
 import { SETTINGS } from "../../base/settings.ts";
 import { messageOf } from "../../base/failure.ts";
 import { DAY_ERRAND_COUNT } from "../../keeper/compute/errands.ts";
@@ -55,14 +56,16 @@ async function run(options: Options): Promise<void> {
     const rules = { isProduction: config.mode === "production", passwordFile: config.passwordFile };
     const key = await openSigner(required(config, "gasKey"), rules, SETTINGS.gasKey.env);
     closing.add(() => key.close());
-    const provider = await connectChain(required(config, "rpcUrls"), deployment.chainId, {
-      startBlock: deployment.startBlock,
-    });
+    const isDryRun = options.dryRun === true;
+    const isOnce = options.once === true || isDryRun;
+    const urls = required(config, "rpcUrls");
+    const connect = () => connectChain(urls, deployment.chainId, { startBlock: deployment.startBlock });
+    const tell = (line: string) => void process.stderr.write(`rackbond: the keeper waits: ${line}\n`);
+    const provider = await (isOnce ? connect() : outlasting(connect, tell));
     closing.add(() => provider.destroy());
     const signer = new GasSigner(key, provider, feeRulesOf(config).maxFeePerGasWei);
     const runner = turnRunner(signer, provider);
     const contracts = contractsAt(deployment.addresses, runner);
-    const isDryRun = options.dryRun === true;
     let failureCount = 0;
     const onFailure = (subject: string, error: unknown) => {
       failureCount += 1;
@@ -95,7 +98,7 @@ async function run(options: Options): Promise<void> {
       for (const wait of waits) if (!saidBefore.has(wait.waits)) print(`waits: ${wait.waits}`, { ...head, ...wait });
       saidBefore = new Set(waits.map(({ waits: text }) => text));
     };
-    if (options.once === true || isDryRun) {
+    if (isOnce) {
       await turn();
       if (failureCount > 0) process.exitCode = 1;
     } else {

@@ -7,7 +7,7 @@ import { readAtMost } from "../../base/boundedFile.ts";
 import { openClosing } from "../../base/closing.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
 import { GasSigner } from "../../keys/gasSigner.ts";
-import { connectChain } from "../../chain/provider.ts";
+import { connectFirst } from "../../chain/provider.ts";
 import { chainReader } from "../../chain/chainReader.ts";
 import { fileSources } from "../../store/fileSources.ts";
 import { contractsAt } from "../../protocol/contracts.ts";
@@ -79,7 +79,7 @@ export async function prove(request: ProveRequest): Promise<ProveResult> {
   const { deployment, rpcUrl } = request;
   const events = await chainReader({ rpcUrl, deployment }).events(() => undefined);
   const files = await fileSources(request);
-  const provider = await connectChain(rpcUrl, deployment.chainId, { startBlock: deployment.startBlock });
+  const provider = await connectFirst(rpcUrl, deployment);
   const unseen: string[] = [];
   const faults: ProvenFault[] = [];
   let claimed: BoardClaims;
@@ -205,7 +205,7 @@ async function run(given: Given, command: Command): Promise<void> {
       result = await prove({ ...request, onOpen: (steps) => open.push(steps) });
     else {
       const { chainId } = deployment;
-      const provider = await connectChain(given.rpc, chainId, { startBlock: deployment.startBlock });
+      const provider = await connectFirst(given.rpc, deployment);
       closing.add(() => provider.destroy());
       const stateFile = resolve(given.state);
       const sender = openSender({

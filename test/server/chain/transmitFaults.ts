@@ -125,6 +125,17 @@ describe("transmitter under faults", function () {
     });
   });
 
+  it("a rejection is thrown at once with the node's reason, raises no fees, and leaves the call open", async () => {
+    await rpc("anvil_setBalance", wallet().address, "0x1");
+    const transmitter = start({ bumpAfterMs: 0, resendMs: 0, waitMs: 3_600_000 });
+    for (let count = 0; count < 3; count++)
+      expect(await transmitter.transmit(mint("k", 5n)).catch(String)).to.match(/rejects .*: Insufficient funds/);
+    expect(await versions("k")).to.have.length(1);
+    await rpc("anvil_setBalance", wallet().address, "0xde0b6b3a7640000");
+    await transmitter.transmit(mint("k", 5n));
+    expect(await minted()).to.equal(5n);
+  });
+
   it("what the pool forgot is sent again, the same bytes", async () => {
     await rpc("evm_setAutomine", false);
     const transmitter = start();

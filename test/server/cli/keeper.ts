@@ -2,6 +2,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
+import { freePort } from "../../../server/base/freePort.ts";
+import { until } from "../../../world/until.ts";
 import { FIRST_EPOCH, readingOf, startStage, wire, type Stage } from "../../worlds/withOracles.ts";
 import { runHere, startProcess } from "../../worlds/commands.ts";
 
@@ -39,6 +41,14 @@ describe("rackbond keeper", function () {
     new RegExp(
       `^payment 0 of ${facility}: lease ${leaseId}, period 0: the report of hour ${LAST} can still be challenged; it is final at 2026-02-02 00:0\\d UTC$`,
     );
+
+  for (const name of ["keeper", "api"])
+    it(`waits at its start while the node is away: ${name}`, async () => {
+      const away = { ...variables(), RACKBOND_RPC_URL: `http://127.0.0.1:${await freePort()}` };
+      const { child, printed, ended } = startProcess(stage.folder, away, [name]);
+      await until(() => printed.said.includes("no chain answers"), "the first failure").finally(() => child.kill());
+      expect((await ended).said).to.include(`the ${name} waits: no chain answers`);
+    });
 
   it("says after what would be done, and after what it did, what waits and why", async () => {
     const [action, ...waits] = await linesOf("--dry-run");

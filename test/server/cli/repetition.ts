@@ -26,8 +26,10 @@ describe("a command that is repeated elsewhere", function () {
   let transfer: string;
   /** Stands for a public node: it passes on only the standard methods. */
   let node: Server;
-  /** Gets the next transaction in place of the chain. The command is told of a time-out afterwards. */
+  /** Gets the next transaction in place of the chain. The command is then told that it was rejected. */
   let intercept: ((pass: () => Promise<unknown>) => unknown) | undefined;
+  /** While this is set, the command cannot find out what became of its transaction. */
+  let isDenying = false;
   let machine: Variables;
   let sharesBefore: bigint;
 
@@ -48,8 +50,12 @@ describe("a command that is repeated elsewhere", function () {
   /** Runs a command whose transaction gets no proper answer. Returns its folder. */
   async function interrupt(line: string, isSent = true): Promise<string> {
     const folder = newFolder();
-    intercept = (pass) => isSent && pass();
-    expect((await run(line, folder)).said).to.include("was signed, and may take effect");
+    intercept = (pass) => {
+      isDenying = true;
+      return isSent && pass();
+    };
+    const { said } = await run(line, folder).finally(() => (isDenying = false));
+    expect(said).to.include("was signed, and may take effect");
     return folder;
   }
 
@@ -76,11 +82,12 @@ describe("a command that is repeated elsewhere", function () {
       const headers = { "content-type": "application/json" };
       const pass = async () => await (await fetch(world.rpcUrl, { method: "POST", headers, body })).text();
       if (!method.startsWith("eth_") && path !== "/development") return refusal;
+      if (isDenying) return refusal;
       const taking = intercept;
       if (method !== "eth_sendRawTransaction" || taking === undefined) return await pass();
       intercept = undefined;
       await taking(pass);
-      throw new Error("timed out");
+      return refusal;
     };
     node = createServer((request, response) => {
       text(request)
