@@ -1,5 +1,8 @@
 // The client's calls. The build adds the table of routes and their types, which it makes from the API's description.
 
+const REQUEST_MS = 120_000;
+const TRANSFER_MS = 3_600_000;
+
 /** How an operation is sent. */
 export interface Route {
   readonly method: string;
@@ -63,7 +66,7 @@ export function callsOf<O extends Table<O>>(routes: Record<keyof O, Route>, url:
 
   async function response(name: keyof O, asked: Asked = {}): Promise<Response> {
     const { method, path, isJson } = routes[name];
-    const { body, signal } = asked;
+    const { body, signal = timeLimitOf(routes[name], asked) } = asked;
     const headers = new Headers({ accept: isJson ? "application/json" : "*/*" });
     const isLines = typeof body === "string";
     if (body !== undefined) headers.set("content-type", isLines ? "application/x-ndjson" : "application/json");
@@ -92,6 +95,12 @@ export function callsOf<O extends Table<O>>(routes: Record<keyof O, Route>, url:
 
   const methods = Object.keys(routes).map((name) => [name, (asked?: Asked) => call(name as keyof O, asked)]);
   return { ...Object.fromEntries(methods), items, response } as Calls<O>;
+}
+
+/** The limit on a whole request that has no signal of its own. The stream of events has no end. */
+function timeLimitOf({ path, isJson }: Route, { body, query }: Asked): AbortSignal | undefined {
+  const isFile = !isJson || typeof body === "string" || query?.["format"] !== undefined;
+  return path === "/v1/stream" ? undefined : AbortSignal.timeout(isFile ? TRANSFER_MS : REQUEST_MS);
 }
 
 function filled(path: string, { params = {}, query = {} }: Asked): string {

@@ -6,6 +6,7 @@ import { execFileSync } from "node:child_process";
 import autocannon from "autocannon";
 
 import { SETTINGS } from "../../server/base/settings.ts";
+import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import { startJob, type Job } from "../../world/job.ts";
 import { type Row, rowOf } from "./rows.ts";
 
@@ -128,10 +129,10 @@ export async function readPaths(
 ): Promise<string[]> {
   const headers = { cookie: visitor?.cookie ?? "" };
   const get = async (path: string): Promise<unknown> => {
-    let answer = await fetch(url + path, { headers });
+    let answer = await timedFetch(url + path, { headers });
     for (let attempt = 0; answer.status === 503 && attempt < ATTEMPTS; attempt++) {
       await sleep(500); // the server has only just started
-      answer = await fetch(url + path, { headers });
+      answer = await timedFetch(url + path, { headers });
     }
     if (!answer.ok) throw new Error(`${path} answers ${answer.status}: ${await answer.text()}`);
     return await answer.json();
@@ -158,7 +159,7 @@ export async function readPaths(
     if (!("get" in methods) || !pattern.startsWith("/v1/") || pattern === "/v1/stream") continue;
     const ofAccount = pattern.replace("/accounts/{address}", `/accounts/${visitor?.account}`);
     const path = ofAccount.replaceAll(/\{(\w+)\}/g, (_, name: string) => known[name] ?? "0") + (query[pattern] ?? "");
-    const { status } = await fetch(url + path, { headers });
+    const { status } = await timedFetch(url + path, { headers });
     if (status === 200) found.push(path);
     else log(`${path} is not measured, because it answers with status ${status}`);
   }

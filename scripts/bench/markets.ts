@@ -2,6 +2,7 @@ import type { HardhatEthersSigner } from "@nomicfoundation/hardhat-ethers/types"
 import { type BaseContract, ContractFactory, type ContractTransactionResponse, MaxUint256 } from "ethers";
 import { network } from "hardhat";
 
+import { send } from "../../server/protocol/contracts.ts";
 import { WAD } from "../../server/protocol/units.ts";
 import { Markets__factory } from "../../types/factories/credit/Markets__factory.ts";
 import { Authority__factory } from "../../types/factories/governance/Authority__factory.ts";
@@ -113,10 +114,10 @@ async function verbsGas(stage: Stage, markets: Markets): Promise<Record<string, 
   };
   const gas: Record<string, number> = {};
   for (let round = 0; round < 2; ++round) {
-    for (const [name, send] of Object.entries(verbs)) {
+    for (const [name, verb] of Object.entries(verbs)) {
       await call(oracle, "setPrice", name === "liquidate" ? (PAR * 80n) / 100n : PAR);
       await pass(3600);
-      gas[name] = await gasOf(send());
+      gas[name] = await gasOf(verb());
     }
   }
   return gas;
@@ -132,10 +133,9 @@ async function addressOf(deployed: Promise<BaseContract>): Promise<string> {
 
 /** Calls a function by its name: Morpho Blue's contracts have no generated types here. */
 async function call(contract: BaseContract, verb: string, ...args: unknown[]): Promise<void> {
-  const sent = await contract.getFunction(verb).send(...args);
-  await sent.wait();
+  await send(contract.getFunction(verb).send(...args));
 }
 
 async function gasOf(sent: Promise<ContractTransactionResponse>): Promise<number> {
-  return Number((await (await sent).wait())!.gasUsed);
+  return Number((await send(sent)).gasUsed);
 }

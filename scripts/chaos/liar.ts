@@ -3,8 +3,9 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import { setTimeout as sleep } from "node:timers/promises";
 import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
 
-import { JsonRpcProvider, Wallet, keccak256, toUtf8Bytes } from "ethers";
+import { Wallet, keccak256, toUtf8Bytes } from "ethers";
 
+import { SwitchingProvider } from "../../server/chain/rpc.ts";
 import { TOKEN_HEADER, tokenSigner } from "../../server/oracle/peerToken.ts";
 import {
   aggregate,
@@ -50,10 +51,7 @@ const peers = env("RACKBOND_PEERS").split(",");
 const graceSec = BigInt(env("RACKBOND_GRACE_SEC"));
 const wallet = new Wallet(env("RACKBOND_REPORT_KEY").replace("plain:", ""));
 const deployment = parseDeployment(JSON.parse(readFileSync(env("RACKBOND_DEPLOYMENT"), "utf8")));
-const provider = new JsonRpcProvider(env("RACKBOND_RPC_URL"), deployment.chainId, {
-  staticNetwork: true,
-  cacheTimeout: -1,
-});
+const provider = new SwitchingProvider([env("RACKBOND_RPC_URL")], deployment.chainId);
 const { telemetry, registry } = contractsAt(deployment.addresses, provider);
 const ballots = ballotDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
 const domain = readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { openQueue } from "../../server/base/queue.ts";
+import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import type { LocalChain } from "../../world/chain.ts";
 
 /**
@@ -132,7 +133,7 @@ interface Block {
 
 /** One JSON-RPC call, directly and not through a wire. */
 export async function askChain(url: string, method: string, params: unknown[]): Promise<unknown> {
-  const response = await fetch(url, {
+  const response = await timedFetch(url, {
     method: "POST",
     headers: { "content-type": "application/json" },
     body: JSON.stringify({ jsonrpc: "2.0", id: 1, method, params }),

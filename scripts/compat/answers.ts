@@ -1,17 +1,18 @@
 import type { Wallet } from "ethers";
 import { Compile } from "typebox/compile";
 
+import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import { jsonSchemaOf, operationsOf, type Description, type Operation, type Schema } from "../packages/operations.ts";
 
 // Calls an API as a client of the older version does, and compares what it gets.
 
 export async function descriptionAt(url: string): Promise<Description> {
-  return (await (await fetch(`${url}/openapi.json`)).json()) as Description;
+  return (await (await timedFetch(`${url}/openapi.json`)).json()) as Description;
 }
 
 export async function post(url: string, body: unknown): Promise<Response> {
   const headers = { "content-type": "application/json" };
-  const answer = await fetch(url, { method: "POST", headers, body: JSON.stringify(body) });
+  const answer = await timedFetch(url, { method: "POST", headers, body: JSON.stringify(body) });
   if (!answer.ok) throw new Error(`POST ${url} answers ${answer.status}: ${await answer.text()}`);
   return answer;
 }
@@ -33,7 +34,7 @@ export interface Answer {
 export async function answersAt(url: string, paths: string[], cookie: string): Promise<Record<string, Answer>> {
   const answers: Record<string, Answer> = {};
   for (const path of paths) {
-    const answer = await fetch(url + path, { headers: { cookie } });
+    const answer = await timedFetch(url + path, { headers: { cookie } });
     const mediaType = (answer.headers.get("content-type") ?? "").split(";")[0]!;
     const text = await answer.text();
     const json: unknown = /[/+]json$/.test(mediaType) ? JSON.parse(text) : undefined;

@@ -6,6 +6,7 @@ import { parseUnits } from "ethers";
 import type { Closing } from "../../server/base/closing.ts";
 import { messageOf } from "../../server/base/failure.ts";
 import { readJsonFile } from "../../server/base/jsonFile.ts";
+import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import type { EpochDetail } from "../../server/schemas/api.ts";
 import { send } from "../../server/protocol/contracts.ts";
 import type { Deployment } from "../../server/protocol/deployment.ts";
@@ -125,7 +126,7 @@ export async function goOn(upgrade: Upgrade, { description, paths }: OlderClient
 
 /** Every read route of the older API for which the data has something. The others are named. */
 async function clientOf(url: string, cookie: string, { identities }: Deployment): Promise<OlderClient> {
-  const get = async (path: string): Promise<unknown> => await (await fetch(url + path)).json();
+  const get = async (path: string): Promise<unknown> => await (await timedFetch(url + path)).json();
   const first = async (path: string, field: string) =>
     ((await get(path)) as { items: Record<string, string>[] }).items[0]![field]!;
   const anchor = identityAnchor(identities[0]!.devices[0]!.name);

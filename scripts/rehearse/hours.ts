@@ -2,6 +2,7 @@ import { Transaction } from "ethers";
 
 import { INTERFACES } from "../../server/protocol/contracts.ts";
 import { readingDomain } from "../../server/protocol/telemetry/reading.ts";
+import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import { EPOCH_SEC, epochEndAt } from "../../server/protocol/units.ts";
 import { diceOf } from "../chaos/dice.ts";
 import { readingOf, remember, signed } from "../chaos/fleet.ts";
@@ -40,7 +41,7 @@ export async function deliver(
   const sendTo = async (url: string) => {
     let answer = "";
     const isTaken = async () => {
-      const response = await fetch(`${url}/v1/readings`, request);
+      const response = await timedFetch(`${url}/v1/readings`, request);
       answer = await response.text();
       return response.ok;
     };

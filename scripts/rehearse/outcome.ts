@@ -1,6 +1,7 @@
 import { assetsOf } from "../../server/model/dealFigures.ts";
 import { answerOrRefusal, send } from "../../server/protocol/contracts.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
+import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import { EPOCH_SEC } from "../../server/protocol/units.ts";
 import { fund } from "../../world/seed.ts";
 import { RATE, type Opened } from "./opening.ts";
@@ -11,7 +12,7 @@ import type { Services } from "./services.ts";
 /** Asks the API, while the chain goes on: on a fast one, the API leaves the blocks of the last minute for later. */
 async function askApi({ network }: Opened, url: string): Promise<Response> {
   await network.mine();
-  return await fetch(url);
+  return await timedFetch(url);
 }
 
 /** The API proves a GPU's last reported hour, and the keeper has given the senior class a price. */

@@ -4,6 +4,7 @@ import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 
 import { MULTICALL, MULTICALL_ABI } from "../../server/chain/contractCalls.ts";
+import { REQUEST_MS } from "../../server/protocol/timedFetch.ts";
 import { FREE_CREDITS, RANGE_REFUSALS, creditsOf, type RefuseRange, type RpcCall } from "./limits.ts";
 import type { Network } from "./network.ts";
 
@@ -133,7 +134,8 @@ async function multicall(url: string, data: string, block: unknown): Promise<Ans
 }
 
 async function post<T>(url: string, payload: object): Promise<T> {
-  const sent = request(url, { method: "POST", headers: { "content-type": "application/json" } });
+  const signal = AbortSignal.timeout(REQUEST_MS);
+  const sent = request(url, { method: "POST", signal, headers: { "content-type": "application/json" } });
   const [response] = (await once(sent.end(JSON.stringify(payload)), "response")) as [IncomingMessage];
   return (await json(response)) as T;
 }

@@ -5,6 +5,7 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 
 import { RetryLater } from "../base/retryLater.ts";
 import { TOKEN_HEADER } from "../oracle/peerToken.ts";
+import { TRANSFER_MS } from "../protocol/timedFetch.ts";
 import type { Files } from "../store/files.ts";
 import { clientOf, type Api } from "./http.ts";
 import { HttpProblem } from "./problems.ts";
@@ -71,7 +72,8 @@ async function passOn({ url, secret }: Relay, request: FastifyRequest, reply: Fa
     [RELAY_HEADER]: `${secret} ${clientOf(request)}`,
     ...(token !== undefined && { [TOKEN_HEADER]: token }),
   };
-  const passed = httpRequest(url, { method: request.method, path: request.url, headers });
+  const signal = AbortSignal.timeout(TRANSFER_MS);
+  const passed = httpRequest(url, { method: request.method, path: request.url, headers, signal });
   passed.on("error", () => undefined).end(request.body); // a later error also ends the answer's stream
   reply.raw.once("close", () => reply.raw.writableFinished || passed.destroy());
   const [answer] = (await once(passed, "response").catch(() => {

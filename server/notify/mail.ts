@@ -1,3 +1,4 @@
+import { Socket } from "node:net";
 import { domainToASCII } from "node:url";
 
 import { createTransport } from "nodemailer";
@@ -18,10 +19,12 @@ export interface MailServer {
 }
 
 const TIMEOUT_MS = 15_000;
+/** The limit on a whole delivery. Those of nodemailer do not end an answer that trickles. */
+const DELIVERY_MS = 120_000;
 const ADDRESS = /^[^\s@<>,;"]+@[^\s@<>,;"]+$/;
 
 /** Sends messages as plain text. A server on another machine must offer TLS: at once on port 465, else by STARTTLS. */
-export function mailRecipient(to: string, server: MailServer): Channel {
+export function mailRecipient(to: string, server: MailServer, limitMs = DELIVERY_MS): Channel {
   const { host, port = 587, from, login, signing } = server;
   for (const address of [to, from])
     if (!ADDRESS.test(address))
@@ -30,7 +33,7 @@ export function mailRecipient(to: string, server: MailServer): Channel {
         `${JSON.stringify(address)} is not one e-mail address, like name@example.org; give each address by itself`,
       );
   const domain = from.split("@")[1]!;
-  const transport = createTransport({
+  const settings = {
     // A container's own name has no dot, and relays close the connection on a greeting without a domain.
     name: server.name ?? (domainToASCII(domain) || domain),
     host,
@@ -43,13 +46,14 @@ export function mailRecipient(to: string, server: MailServer): Channel {
     connectionTimeout: TIMEOUT_MS,
     greetingTimeout: TIMEOUT_MS,
     socketTimeout: TIMEOUT_MS,
-  });
+  };
   return {
     key: to.toLowerCase(),
     name: to,
     maxNoticeCount: Infinity,
     async send(message) {
-      const sending = transport.sendMail({
+      const socket = new Socket();
+      const sending = createTransport({ ...settings, socket }).sendMail({
         from: { name: "Rackbond", address: from },
         to,
         subject: titleOf(message),
@@ -58,7 +62,13 @@ export function mailRecipient(to: string, server: MailServer): Channel {
         messageId: `<${message.id}@${domain}>`,
         headers: { "Auto-Submitted": "auto-generated" },
       });
-      await sending.catch((error: unknown) => {
+      const late = Promise.withResolvers<never>();
+      const timer = setTimeout(() => {
+        late.reject(new Error(`the mail server ${host} did not take the message within ${limitMs} ms`));
+        socket.destroy();
+      }, limitMs);
+      const outcome = Promise.race([sending, late.promise]).finally(() => clearTimeout(timer));
+      await outcome.catch((error: unknown) => {
         const isForGood = ((error as { responseCode?: number }).responseCode ?? 0) >= 500;
         throw codeOf(error) === "EMESSAGE" && isForGood ? new MessageRefused(messageOf(error)) : error;
       });

@@ -2,6 +2,7 @@ import { expect } from "chai";
 import { read } from "./project.ts";
 import { codeDirections, importCycles } from "./rules/imports.ts";
 import { codeModule, spreadLiterals, starExports } from "./rules/typescript.ts";
+import { endlessWaits } from "./rules/waits.ts";
 
 describe("TypeScript", () => {
   const files = read("", ".ts", ".tsx");
@@ -90,6 +91,18 @@ describe("TypeScript", () => {
         { path: "server/b.ts", text: 'import type { A } from "./a.ts";' },
       ];
       expect(importCycles(pair.map(codeModule))).to.deep.equal(["server/a.ts → server/b.ts → server/a.ts"]);
+    });
+  });
+
+  describe("waits", () => {
+    it("all have an end", () => expect(endlessWaits(files)).to.deep.equal([]));
+
+    it("fails on the waits and the transport of ethers, and on a fetch without a signal", () => {
+      const found = (text: string, path = "world/a.ts") => endlessWaits([{ path, text }]).length;
+      for (const text of ["(await a()).wait()", "a.waitForDeployment()", "a?.waitForTransaction(b)"])
+        expect([found(text), found(text, "test/worlds/a.ts")], text).to.deep.equal([1, 1]);
+      for (const text of ["a.wait(2)", "new JsonRpcProvider(a)", "fetch(a)"]) expect(found(text), text).to.equal(1);
+      expect(found("fetch(a, { signal }); cache.fetch(a); // a.wait()")).to.equal(0);
     });
   });
 

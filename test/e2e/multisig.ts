@@ -5,6 +5,7 @@ import type { Locator, Page } from "playwright-core";
 
 import type { Call } from "../../server/actions/action.ts";
 import { order } from "../../server/actions/orders.ts";
+import { send } from "../../server/protocol/contracts.ts";
 import type { SigningRequest } from "../../server/protocol/safe.ts";
 import { deploySafes, type Safe } from "../../world/safe.ts";
 import { lookAt } from "./looking.ts";
@@ -40,7 +41,7 @@ describe("story of an investor with a Safe", function () {
   const coin = () => contracts().classToken(stage.job.world.deployment.addresses.asset);
   const seniorOf = async (facility: string) =>
     contracts().classToken(await contracts().facility(facility).classToken(0));
-  const fund = async (units: bigint) => await (await coin().connect(relayer).transfer(safe.address, units)).wait();
+  const fund = async (units: bigint) => await send(coin().connect(relayer).transfer(safe.address, units));
   const button = (on: Locator | Page, name: string | RegExp) => on.getByRole("button", { name, exact: true });
   const main = () => page.getByRole("main");
   const dialog = () => page.getByRole("dialog");

@@ -1,4 +1,5 @@
 import type { Signer } from "ethers";
+import { deployed } from "../../server/protocol/contracts.ts";
 import { MockPicky__factory } from "../../types/factories/mocks/MockPicky__factory.ts";
 
 interface Node {
@@ -11,7 +12,6 @@ interface Node {
  * Balances and allowances stay.
  */
 export async function makePicky(node: Node, deployer: Signer, token: string): Promise<void> {
-  const picky = await new MockPicky__factory(deployer).deploy(6);
-  await picky.waitForDeployment();
+  const picky = await deployed(new MockPicky__factory(deployer).deploy(6));
   await node.send("hardhat_setCode", [token, await node.getCode(await picky.getAddress())]);
 }

@@ -53,8 +53,8 @@ describe("portal: following a transaction that the wallet replaces", () => {
         const params = [{ from: owner, gas: "0x186a0", nonce: toBeHex(nonce), ...feesOf(gwei), ...call }];
         return (await node.request({ method: "eth_sendTransaction", params })) as string;
       },
-      follow: (sent: Sent) =>
-        untilMined(provider, sent, { pollMs: POLL_MS, patienceMs: PATIENCE_MS }).then(
+      follow: (sent: Sent, waitMs?: { key: number; contract: number }) =>
+        untilMined(provider, sent, { pollMs: POLL_MS, patienceMs: PATIENCE_MS }, waitMs).then(
           ({ hash }) => hash,
           (error: unknown) => {
             if (error instanceof FailedAction) return error.code;
@@ -128,6 +128,14 @@ describe("portal: following a transaction that the wallet replaces", () => {
       await s.mine();
       expect(await outcome).to.equal(second.hash);
     }
+  });
+
+  it("ends the wait for a transaction that no block takes, by the limit for its kind of account", async () => {
+    const s = await stage();
+    const sent = await s.send({ to: s.to, data: s.call });
+    expect(await s.follow(sent, { key: 0, contract: Infinity })).to.equal("Transaction_Pending");
+    Object.assign(sent, { from: s.to });
+    expect(await s.follow(sent, { key: Infinity, contract: 0 })).to.equal("Transaction_Pending");
   });
 
   it("waits while the wallet is on another chain, and tells the visitor when its node is away", async () => {

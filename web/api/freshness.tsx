@@ -1,5 +1,6 @@
 import { useQueryClient, type Query } from "@tanstack/react-query";
 import { createContext, use, useEffect, useState, type ReactNode } from "react";
+import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import { API_KEY } from "./api.tsx";
 
 // Says whether the figures shown are up to date. The API's stream reports new blocks; while there is no stream, the API
@@ -57,7 +58,7 @@ export function FreshnessProvider({ children }: { children: ReactNode }) {
     let wasLost = false;
     const look = async () => {
       if (stream.readyState === EventSource.OPEN) return;
-      const isThere = await fetch("/ready").then(
+      const isThere = await timedFetch("/ready").then(
         ({ ok }) => ok,
         () => false,
       );

@@ -25,6 +25,7 @@ const FAULTS: Readonly<Record<string, string>> = {
   Transaction_Cancelled: `You cancelled the transaction. ${AGAIN}`,
   Transaction_Replaced: `Another transaction took its place. ${AGAIN}`,
   Transaction_Reverted: `The transaction failed in its block. ${AGAIN}`,
+  Transaction_Pending: "It is not in a block yet. Wait until your wallet shows the outcome, then start again.",
   Transaction_Unseen: "The chain does not answer. Wait until your wallet shows the outcome, then start again.",
 };
 

@@ -11,20 +11,25 @@ export type Sent = Pick<TransactionResponse, "hash" | "from" | "to" | "data" | "
 
 /** How often the node is asked, and how long it may fail in a row before the visitor is told. */
 const PATIENT = { pollMs: 1000, patienceMs: 60_000 };
+/** How long a transaction may stay outside a block. The owners of a contract account get a week to sign. */
+const WAIT_MS = { key: 3_600_000, contract: 604_800_000 };
 /** A node behind a balancer can be some blocks late. */
 const LATE_BLOCKS = 3;
 
 /**
- * Waits until a transaction, or the same one with other fees, is in a block, however long that takes. Throws if it
- * reverted or failed inside a Safe, if it was cancelled, or if another transaction took its nonce.
+ * Waits until a transaction, or the same one with other fees, is in a block. Throws if it reverted or failed inside a
+ * Safe, if it was cancelled, if another transaction took its nonce, or if the time is over.
  */
 export async function untilMined(
   provider: Provider,
   sent: Sent,
   { pollMs, patienceMs } = PATIENT,
+  waitMs = WAIT_MS,
 ): Promise<TransactionReceipt> {
-  const look = lookFor(provider, sent);
-  let answeredMs = Date.now();
+  let isContract: boolean | undefined;
+  const look = lookFor(provider, sent, async () => (isContract ??= isContractCode(await provider.getCode(sent.from))));
+  const sentMs = Date.now();
+  let answeredMs = sentMs;
   for (;;) {
     try {
       const receipt = await look();
@@ -39,6 +44,8 @@ export async function untilMined(
       if (walletFaultOf(error) === "Wallet_OtherChain") answeredMs = Date.now();
       if (Date.now() - answeredMs > patienceMs) throw new FailedAction("Transaction_Unseen", { hash: sent.hash });
     }
+    if (Date.now() - sentMs > (isContract === true ? waitMs.contract : waitMs.key))
+      throw new FailedAction("Transaction_Pending", { hash: sent.hash });
     await new Promise((resolve) => setTimeout(resolve, pollMs));
   }
 }
@@ -50,17 +57,19 @@ function hasFailedInside({ logs }: TransactionReceipt, { hash, from }: Sent): bo
 }
 
 /** A function that returns the receipt once there is one. */
-function lookFor(provider: Provider, sent: Sent): () => Promise<TransactionReceipt | undefined> {
+function lookFor(
+  provider: Provider,
+  sent: Sent,
+  isContract: () => Promise<boolean>,
+): () => Promise<TransactionReceipt | undefined> {
   /** What the wallet really sent: visitors can change the amount of an approval there. */
   let known: TransactionResponse | undefined;
   let nextBlock: number | undefined;
-  let isContract: boolean | undefined;
   return async () => {
     const receipt = await provider.getTransactionReceipt(sent.hash);
     if (receipt !== null) return receipt;
     // A contract wallet has no transaction to show while its owners sign.
-    isContract ??= isContractCode(await provider.getCode(sent.from));
-    if (isContract) return undefined;
+    if (await isContract()) return undefined;
     known ??= (await provider.getTransaction(sent.hash)) ?? undefined;
     // A smart account's transaction belongs to another account, which sends it again by itself.
     if (known !== undefined && known.from !== sent.from) return undefined;

@@ -43,6 +43,7 @@ export const partsWords = inBoth({
     done: "Done",
     doneHint: "It is done. The figures here follow within a block.",
     actionFailed: "This did not happen",
+    outcomeUnknown: "The outcome is not known yet",
     failures: {
       Account_Changed:
         "Your wallet has switched to another account. Nothing more was sent. Switch back, or close this and begin again.",
@@ -50,6 +51,8 @@ export const partsWords = inBoth({
         "You cancelled it in the wallet. It had no effect; the wallet paid only for gas. Preview again to repeat it.",
       Transaction_Replaced:
         "Another transaction of this account took its place, so it had no effect. Preview again to repeat it.",
+      Transaction_Pending:
+        "It was sent and is not in a block yet, but may still take effect. Check it in your wallet, and speed it up or cancel it there.",
       Transaction_Unseen:
         "It was sent, but your wallet's node does not answer. Look it up in the wallet's activity before you repeat it.",
     },
@@ -98,6 +101,7 @@ export const partsWords = inBoth({
     done: "完了",
     doneHint: "完了しました。数値は次のブロックで更新されます。",
     actionFailed: "実行されませんでした",
+    outcomeUnknown: "結果はまだ確認できていません",
     failures: {
       Account_Changed:
         "ウォレットのアカウントが切り替わりました。これ以上は何も送信されていません。元のアカウントに戻すか、この画面を閉じてやり直してください。",
@@ -105,6 +109,8 @@ export const partsWords = inBoth({
         "ウォレットでキャンセルされました。操作は行われず、ガス代だけが支払われました。やり直すには、もう一度プレビューしてください。",
       Transaction_Replaced:
         "このアカウントの別のトランザクションに置き換えられたため、操作は行われませんでした。繰り返すには、もう一度プレビューしてください。",
+      Transaction_Pending:
+        "送信済みですが、まだブロックに取り込まれていません。今後実行される可能性があります。ウォレットで確認し、高速化またはキャンセルしてください。",
       Transaction_Unseen:
         "送信されましたが、ウォレットのノードが応答しません。繰り返す前に、ウォレットの履歴で結果を確認してください。",
     },

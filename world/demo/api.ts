@@ -1,6 +1,7 @@
 import type { Wallet } from "ethers";
 
 import { apiAt, type ApiClient } from "../../server/base/apiClient.ts";
+import { timedFetch } from "../../server/protocol/timedFetch.ts";
 
 /** The API, as the simulated parties use it: by the same routes as everybody. */
 export interface PartiesApi {
@@ -25,11 +26,11 @@ export function openPartiesApi(urlOf: () => string): PartiesApi {
       sessions.set(wallet.address, { client, untilMs: Date.now() + SESSION_MS });
       return client;
     },
-    hasIdentities: async (identityRoot) => (await fetch(identitiesUrl(identityRoot), { method: "HEAD" })).ok,
+    hasIdentities: async (identityRoot) => (await timedFetch(identitiesUrl(identityRoot), { method: "HEAD" })).ok,
     async putIdentities(identityRoot, lines) {
       const headers = { "content-type": "application/x-ndjson" };
       const body = `${[...lines].join("\n")}\n`;
-      const answer = await fetch(identitiesUrl(identityRoot), { method: "PUT", headers, body });
+      const answer = await timedFetch(identitiesUrl(identityRoot), { method: "PUT", headers, body });
       const text = await answer.text();
       if (!answer.ok) throw new Error(`the API refuses the identities ${identityRoot}: ${text}`);
     },

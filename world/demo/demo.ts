@@ -1,6 +1,7 @@
 import type { JsonRpcProvider } from "ethers";
 
 import type { Program } from "../../server/local.ts";
+import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import type { DemoContext, DemoNote, DemoSkip, RelayAnswer } from "../../server/schemas/demo.ts";
 import { contractsAt } from "../../server/protocol/contracts.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
@@ -240,7 +241,7 @@ export function openDemo(options: DemoOptions): RunningDemo {
     async relay({ method, params }) {
       const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
       const headers = { "content-type": "application/json" };
-      return (await (await fetch(options.chainUrl, { method: "POST", headers, body })).json()) as RelayAnswer;
+      return (await (await timedFetch(options.chainUrl, { method: "POST", headers, body })).json()) as RelayAnswer;
     },
   };
 }

@@ -3,6 +3,7 @@ import { Agent, request } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { Failure } from "../../base/failure.ts";
+import { REQUEST_MS } from "../../protocol/timedFetch.ts";
 import { linesIn, type Fleet } from "./madeFleet.ts";
 
 const AT_ONCE = 256;
@@ -66,8 +67,9 @@ function post(agent: Agent, url: string, node: number, line: string): Promise<nu
     "content-type": "application/json",
     "x-forwarded-for": `10.${node >> 16}.${(node >> 8) & 255}.${node & 255}`,
   };
+  const options = { method: "POST", agent, headers, signal: AbortSignal.timeout(REQUEST_MS) };
   return new Promise((resolve) => {
-    request(`${url}/v1/readings`, { method: "POST", agent, headers }, (answer) => resolve(answer.resume().statusCode!))
+    request(`${url}/v1/readings`, options, (answer) => resolve(answer.resume().statusCode!))
       .on("error", ({ message }) => resolve(message))
       .end(line);
   });

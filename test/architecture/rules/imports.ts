@@ -97,7 +97,16 @@ const TYPESCRIPT: Record<string, string[]> = {
   // Hardhat's tasks call the commands of the same names.
   "scripts/tasks": [...BASE, "server/chain", "server/cli", "simulate"],
   // Its faults need a database of their own, and its liar signs tokens.
-  "scripts/chaos": [...BASE, "server/store", "server/oracle", "server/local.ts", "server/deploy", "world", "scripts"],
+  "scripts/chaos": [
+    ...BASE,
+    "server/store",
+    "server/chain",
+    "server/oracle",
+    "server/local.ts",
+    "server/deploy",
+    "world",
+    "scripts",
+  ],
   // The client's types come from the API's own description.
   "scripts/packages": [...BASE, "server/api"],
   // It counts the rows of an older version's database.

@@ -12,7 +12,7 @@ import { addressField, amountField, planFromTexts } from "../../../server/action
 import { demandHeld, holdingOf, walletEffect } from "../../../server/actions/wallet.ts";
 import { program } from "../../../server/cli/program.ts";
 import { addActions } from "../../../server/cli/verb.ts";
-import { contractsAt } from "../../../server/protocol/contracts.ts";
+import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { fund } from "../../../world/seed.ts";
 import { ROOT } from "../../architecture/project.ts";
 import { runHere } from "../../worlds/commands.ts";
@@ -169,7 +169,7 @@ describe("an action that is defined once", function () {
     const { effects, steps } = await portal
       .planned(tip.title, (context) => planFromTexts(tip, context, texts))
       .plan(chain);
-    for (const { to, data } of steps) await (await signer.sendTransaction({ to, data })).wait();
+    for (const { to, data } of steps) await send(signer.sendTransaction({ to, data }));
     expect((await cashOf(receiver)) - before).to.equal(1_234_500_000n);
     const left = (Number(await cashOf(signer.address)) / Number(USD)).toLocaleString("en-US");
     expect(portal.html(effects[0]!.after, "en")).to.include(`>${left}`);

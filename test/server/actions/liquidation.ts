@@ -63,8 +63,7 @@ describe("forced prices, as the actions, the keeper and the API have them", () =
   }
   async function carryOut(action: Action, wallet: Wallet, texts: Record<string, string>) {
     const plan = await planOf(action, wallet, texts);
-    for (const { to, data } of callsOf(plan))
-      await (await wallet.connect(world.provider).sendTransaction({ to, data })).wait();
+    for (const { to, data } of callsOf(plan)) await send(wallet.connect(world.provider).sendTransaction({ to, data }));
     return plan;
   }
   const refusalOf = (action: Action, wallet: Wallet, texts: Record<string, string>) =>

@@ -1,6 +1,7 @@
 import { expect } from "chai";
 
 import type { Outgoing, Sender } from "../../../server/chain/transmit.ts";
+import { send } from "../../../server/protocol/contracts.ts";
 import type { Store } from "../../../server/store/store.ts";
 import { refusalOf } from "../agent/bench.ts";
 import { HOLDER, STABLE, transmitBench } from "./transmitBench.ts";
@@ -67,11 +68,12 @@ describe("transmitter's effect", function () {
     /** The wallet can give from now on. */
     const fund = async () => {
       const to = bench.stage().world.deployment.addresses.asset;
-      const sent = await wallet().sendTransaction({
-        to,
-        data: STABLE.encodeFunctionData("mint", [wallet().address, 7n]),
-      });
-      await sent.wait();
+      await send(
+        wallet().sendTransaction({
+          to,
+          data: STABLE.encodeFunctionData("mint", [wallet().address, 7n]),
+        }),
+      );
     };
 
     it("a call whose effect another transaction had, until a re-org removed it, is sent when it is requested again", async () => {

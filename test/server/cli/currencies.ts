@@ -13,7 +13,7 @@ import type { Program } from "../../../server/local.ts";
 import type { Reserve } from "../../../server/schemas/history.ts";
 import type { Currency, Portfolio } from "../../../server/schemas/money.ts";
 import type { LotValue } from "../../../server/schemas/values.ts";
-import { contractsAt, send } from "../../../server/protocol/contracts.ts";
+import { contractsAt, send, deployed } from "../../../server/protocol/contracts.ts";
 import type { LeaseTermsJson } from "../../../server/protocol/leasing/drafts.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import { MockCoin__factory } from "../../../types/factories/mocks/MockCoin__factory.ts";
@@ -87,10 +87,10 @@ describe("yen beside dollars", () => {
     world = await startWorld();
     const { cast, provider } = world;
     [alice, bob] = cast.investors as [Wallet, Wallet];
-    const coin = await new MockCoin__factory(cast.admin.connect(provider)).deploy(18);
-    yen = await (await coin.waitForDeployment()).getAddress();
-    const made = await new MockFeed__factory(cast.admin.connect(provider)).deploy(8, 625_000);
-    feed = await (await made.waitForDeployment()).getAddress();
+    const coin = await deployed(new MockCoin__factory(cast.admin.connect(provider)).deploy(18));
+    yen = await coin.getAddress();
+    const made = await deployed(new MockFeed__factory(cast.admin.connect(provider)).deploy(8, 625_000));
+    feed = await made.getAddress();
     for (const wallet of [alice, bob, cast.lessees[0]!]) await send(coin.mint(wallet, 50_000_000n * YEN));
     writeFileSync(file(), JSON.stringify(world.deployment));
     program = await start();
@@ -308,7 +308,7 @@ describe("yen beside dollars", () => {
   it("after the hand-over, a currency and its vault wait for the offices' delays", async () => {
     const { admin, auditor: holder } = world.cast;
     const signer = admin.connect(world.provider);
-    const euro = await (await (await new MockCoin__factory(signer).deploy(6)).waitForDeployment()).getAddress();
+    const euro = await (await deployed(new MockCoin__factory(signer).deploy(6))).getAddress();
     await handOver(
       readDeployment(file()),
       signer,

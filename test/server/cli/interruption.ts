@@ -12,6 +12,7 @@ import { INVEST } from "../../../server/cli/invest/style.ts";
 import { isApproval } from "../../../server/actions/wallet.ts";
 import type { Program } from "../../../server/local.ts";
 import { seriesName } from "../../../server/protocol/compute/book.ts";
+import { send } from "../../../server/protocol/contracts.ts";
 import { fund } from "../../../world/seed.ts";
 import { runHere, startProcess, type Outcome } from "../../worlds/commands.ts";
 import { runHour, startRunning, startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
@@ -293,7 +294,7 @@ describe("an interrupted command", function () {
 
   it("stops if its transaction was replaced, because a wallet may have sped it up", async () => {
     const { to, data, nonce } = await interrupted(world, investor, transfer, "before");
-    await (await investor.connect(world.provider).sendTransaction({ to, data, nonce })).wait();
+    await send(investor.connect(world.provider).sendTransaction({ to, data, nonce }));
     const again = await runIn(world, investor, transfer);
     expectStopped(again);
     expect(again.said).to.include("may have done the same");

@@ -7,7 +7,7 @@ import { parse } from "csv-parse/sync";
 import { concat, Contract, ZeroAddress, type Wallet } from "ethers";
 
 import type { Call } from "../../../server/actions/action.ts";
-import { send } from "../../../server/protocol/contracts.ts";
+import { send, deployed } from "../../../server/protocol/contracts.ts";
 import type { NumberedInvoice } from "../../../server/schemas/invoices.ts";
 import { MockCoin__factory } from "../../../types/factories/mocks/MockCoin__factory.ts";
 import { MockFeed__factory } from "../../../types/factories/mocks/MockFeed__factory.ts";
@@ -57,8 +57,8 @@ describe("rackbond lessee", () => {
     s = await startMarket();
     api = await serveChain(s.provider, s.deployment);
     const admin = s.cast.admin.connect(s.provider);
-    coin = await (await new MockCoin__factory(admin).deploy(18)).waitForDeployment();
-    const feed = await (await new MockFeed__factory(admin).deploy(8, 625_000)).waitForDeployment();
+    coin = await deployed(new MockCoin__factory(admin).deploy(18));
+    const feed = await deployed(new MockFeed__factory(admin).deploy(8, 625_000));
     for (const wallet of [s.alice, s.bob]) await send(coin.mint(wallet, 50_000_000n * YEN));
     writeFileSync(join(s.folder, "lessee.json"), JSON.stringify(s.deployment));
     variables["RACKBOND_DEPLOYMENT"] = "lessee.json";

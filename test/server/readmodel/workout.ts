@@ -10,7 +10,14 @@ import type { Program } from "../../../server/local.ts";
 import { termsOf } from "../../../server/model/offers.ts";
 import { replay } from "../../../server/model/replay.ts";
 import { startWatch } from "../../../server/notify/watch.ts";
-import { answerOrRefusal, contractsAt, INTERFACES, send, sendAppraisal } from "../../../server/protocol/contracts.ts";
+import {
+  answerOrRefusal,
+  contractsAt,
+  INTERFACES,
+  send,
+  sendAppraisal,
+  deployed,
+} from "../../../server/protocol/contracts.ts";
 import { signOrder } from "../../../server/protocol/order.ts";
 import type { Refusal } from "../../../server/protocol/refusal.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
@@ -100,9 +107,7 @@ describe("deals in trouble, as holders see them", () => {
       ...offering,
       firstPaymentAt: raiseUntilAt + 20 * DAY_SEC,
     });
-    const appraisal = await (
-      await new MockAppraisal__factory(cast.admin.connect(provider)).deploy()
-    ).waitForDeployment();
+    const appraisal = await deployed(new MockAppraisal__factory(cast.admin.connect(provider)).deploy());
     const letting = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
     const creation = as(cast.admin).facilities.createWithOwnership(
       { ...usual, sponsor: cast.equity.address, appraisal, callableAt: 1 },

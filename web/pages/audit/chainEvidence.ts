@@ -9,6 +9,7 @@ import { demand } from "../../../server/protocol/refusal.ts";
 import type { Report } from "../../../server/protocol/telemetry/report.ts";
 import { Registry__factory } from "../../../types/factories/registry/Registry__factory.ts";
 import type { Eip1193Provider } from "../../wallet/eip1193.ts";
+import { timedWallet } from "../../wallet/timedWallet.ts";
 import { identitiesUnder } from "./evidence.ts";
 
 /** The chain's facts about a proof, through the node that the visitor's wallet uses. */
@@ -17,7 +18,12 @@ export function evidenceOfChain(
   origin: ProofOrigin,
   proof: DeviceProof,
 ): Promise<ProofEvidence> {
-  return chainEvidence(new BrowserProvider(wallet, undefined, { cacheTimeout: -1 }), origin, proof, identitiesUnder);
+  return chainEvidence(
+    new BrowserProvider(timedWallet(wallet), undefined, { cacheTimeout: -1 }),
+    origin,
+    proof,
+    identitiesUnder,
+  );
 }
 
 /** The reports that the API names for an hour and the one before it, and all nodes' keys, as the chain has them. */
@@ -27,7 +33,7 @@ export async function reportsOfChain(
   hour: Epoch,
   earlier: Epoch | undefined,
 ) {
-  const provider = new BrowserProvider(wallet, undefined, { cacheTimeout: -1 });
+  const provider = new BrowserProvider(timedWallet(wallet), undefined, { cacheTimeout: -1 });
   const filed = async (named: Epoch) => {
     const { standing, report } = await filedReport(provider, origin, named);
     const { epoch, reportHash } = named;

@@ -5,6 +5,7 @@ import { answerOrRefusal } from "../../../server/protocol/contracts.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import { parseBoards, type Board } from "../../../server/protocol/telemetry/boardNames.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
+import { timedFetch, TRANSFER_MS } from "../../../server/protocol/timedFetch.ts";
 import { ask } from "../../api/api.tsx";
 
 /** Up to this many names are searched one by one, which spares the browser the lists of all pledged lots. */
@@ -38,7 +39,7 @@ async function searchedRoots(names: readonly string[]) {
 /** The boards under a root, with all their names if these are published. */
 export async function boardsUnder(identityRoot: string): Promise<Board[] | undefined> {
   for (const kind of ["boards", "identities"]) {
-    const response = await fetch(`/v1/files/${kind}/${identityRoot}`);
+    const response = await timedFetch(`/v1/files/${kind}/${identityRoot}`, {}, TRANSFER_MS);
     if (response.ok) return await parseBoards((await response.text()).trimEnd().split("\n"));
   }
   return undefined;

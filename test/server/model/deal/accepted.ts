@@ -1,11 +1,11 @@
 import { expect } from "chai";
-import { encodeBytes32String, id, toUtf8Bytes, ZeroHash, type TransactionResponse } from "ethers";
+import { encodeBytes32String, id, toUtf8Bytes, ZeroHash } from "ethers";
 
 import { creationOf } from "../../../../server/model/deal/creation.ts";
 import { leaseTermsOf } from "../../../../server/model/deal/leases.ts";
 import { checkDeal, parseDeal } from "../../../../server/model/dealFile.ts";
 import { calendarOf, facilityTermsOf } from "../../../../server/model/dealTerms.ts";
-import { contractsAt } from "../../../../server/protocol/contracts.ts";
+import { contractsAt, deployed, send } from "../../../../server/protocol/contracts.ts";
 import { openingData, signTerms } from "../../../../server/protocol/leaseTerms.ts";
 import { domainOf } from "../../../../server/protocol/typed.ts";
 import { MockCoin__factory } from "../../../../types/factories/mocks/MockCoin__factory.ts";
@@ -25,15 +25,14 @@ describe("a random deal file that passes the check", function () {
     const { provider, deployment, cast } = world;
     const admin = cast.admin.connect(provider);
     const { registry, currencies, referenceRates } = contractsAt(deployment.addresses, admin);
-    const mined = async (sent: Promise<TransactionResponse>) => await (await sent).wait();
-    yen = await (await (await new MockCoin__factory(admin).deploy(18)).waitForDeployment()).getAddress();
-    const feed = await (await new MockFeed__factory(admin).deploy(8, 666_667)).waitForDeployment();
-    await mined(currencies!.list(yen, toUtf8Bytes("JPY"), feed, 86_400, 100));
-    await mined(referenceRates!.publish(encodeBytes32String("SOFR"), 400_000));
+    yen = await (await deployed(new MockCoin__factory(admin).deploy(18))).getAddress();
+    const feed = await deployed(new MockFeed__factory(admin).deploy(8, 666_667));
+    await send(currencies!.list(yen, toUtf8Bytes("JPY"), feed, 86_400, 100));
+    await send(referenceRates!.publish(encodeBytes32String("SOFR"), 400_000));
     await provider.send("evm_increaseTime", [60]);
-    await mined(registry.addModel("NVIDIA H200", 700));
-    await mined(registry.registerSite(toUtf8Bytes("US"), ZeroHash));
-    await mined(registry.registerLot(1, id("NVIDIA H200"), 8, 10n ** 12n, 1, id("boards")));
+    await send(registry.addModel("NVIDIA H200", 700));
+    await send(registry.registerSite(toUtf8Bytes("US"), ZeroHash));
+    await send(registry.registerLot(1, id("NVIDIA H200"), 8, 10n ** 12n, 1, id("boards")));
   });
   after(() => world.stop());
 

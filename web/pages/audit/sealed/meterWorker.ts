@@ -1,3 +1,4 @@
+import { timedFetch, TRANSFER_MS } from "../../../../server/protocol/timedFetch.ts";
 import type { Problem } from "../../../../server/schemas/api.ts";
 import type { NodeRecord } from "../../../../server/schemas/registry.ts";
 import type { LotHourEvidence, LotHourStepName, ProvenLotHour } from "../../../../server/audit/lotHour.ts";
@@ -62,7 +63,7 @@ async function* chunksAt(path: string): AsyncGenerator<Uint8Array> {
 }
 
 async function responseAt(path: string): Promise<Response> {
-  const response = await fetch(path);
+  const response = await timedFetch(path, {}, TRANSFER_MS);
   if (response.ok) return response;
   const { detail } = (await response.json().catch(() => ({}))) as Partial<Problem>;
   throw new Error(`${path}: ${detail ?? `status ${response.status}`}`);

@@ -2,6 +2,7 @@ import type { ActionContext, LateStep, Plan } from "../../../../server/actions/a
 import { planEnrolment } from "../../../../server/actions/operator/enrolment.ts";
 import { registeredId } from "../../../../server/actions/operator/events.ts";
 import { PUBLISH } from "../../../../server/actions/operator/lots.ts";
+import { timedFetch, TRANSFER_MS } from "../../../../server/protocol/timedFetch.ts";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { NodeRecord } from "../../../../server/schemas/registry.ts";
 import type { Hex } from "../../../../server/protocol/bytes.ts";
@@ -100,11 +101,8 @@ export function identitiesOf(devices: Iterable<{ name: string; nodeId: bigint }>
 export async function handOver(identityRoot: Hex, identities: Blob): Promise<void> {
   const untilMs = Date.now() + PATIENCE_MS;
   for (;;) {
-    const response = await fetch(`/v1/files/identities/${identityRoot}`, {
-      method: "PUT",
-      headers: { "content-type": "application/x-ndjson" },
-      body: identities,
-    });
+    const request = { method: "PUT", headers: { "content-type": "application/x-ndjson" }, body: identities };
+    const response = await timedFetch(`/v1/files/identities/${identityRoot}`, request, TRANSFER_MS);
     if (response.ok) return;
     const { status } = response;
     const { code = "Api_Failed", detail = `status ${status}` } = (await response.json().catch(() => ({}))) as {
