@@ -181,7 +181,7 @@ export class SwitchingProvider extends JsonRpcProvider {
     this.#options = { ...RPC_OPTIONS, ...options };
     this.#calls = new CallBatches(urls[0], chainId, (payload) => this._send(payload));
     const { startBlock } = this.#options;
-    this.#logs = openLogs({ ask: this.#askNode, startBlock, isLocal: isLocalChain(chainId) });
+    this.#logs = openLogs({ ask: this.askNode, startBlock, isLocal: isLocalChain(chainId) });
   }
 
   /** How many requests were sent, by method. */
@@ -288,7 +288,8 @@ export class SwitchingProvider extends JsonRpcProvider {
     return await this.#patiently(ask, hasBlock);
   }
 
-  readonly #askNode: AskNode = async (calls, isWhole) => {
+  /** Sends calls as they are. Unlike `send`, it does not split a search. */
+  readonly askNode: AskNode = async (calls, isWhole) => {
     const ask = async (service: Service) => demandWorking(service, calls, await this.#askTogether(service, calls));
     return await this.#repeating(() => this.#patiently(ask, isWhole));
   };
