@@ -22,6 +22,7 @@ import { fleetMetrics } from "./fleetMetrics.ts";
 import { clientOf, type Api } from "./http.ts";
 import { loggerOf } from "./logger.ts";
 import { metrics, requestMetrics, type VoterFigures } from "./metrics.ts";
+import { nodeBudget } from "./nodeBudget.ts";
 import { openapi } from "./openapi.ts";
 import { publicPeerRoutes, type PublicPeerSources } from "./peerRelay.ts";
 import { portal } from "./portal.ts";
@@ -222,7 +223,8 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   });
   metricsRoutes(app, metrics(app, { sources, answers: kept, streams, voter, version: VERSION }));
   streamRoutes(app, streams);
-  sessionRoutes(app, await sessions(app, { config, sources, secret: sessionSecret(config) }));
+  const allowanceOf = nodeBudget(app, sources, config);
+  sessionRoutes(app, await sessions(app, { config, sources, allowanceOf, secret: sessionSecret(config) }));
   serviceRoutes(app, sources, config, options.demo !== undefined);
   if (options.demo !== undefined) demoRoutes(app, options.demo);
   facilityRoutes(app, sources);
@@ -235,7 +237,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   if (options.isOracle !== true) {
     fleetMetricsRoutes(app, fleetMetrics(sources));
     dealMetricsRoutes(app, dealMetrics(sources));
-    chainReadRoutes(app, sources, config);
+    chainReadRoutes(app, sources, config, allowanceOf);
     deadlineRoutes(app, sources, config);
     exchangeRoutes(app, sources);
     credentialRoutes(app, sources);

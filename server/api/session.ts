@@ -2,15 +2,19 @@ import { createHmac, randomBytes, timingSafeEqual } from "node:crypto";
 import cookie from "@fastify/cookie";
 import { hashMessage } from "ethers";
 import type { FastifyReply, FastifyRequest } from "fastify";
+import { LRUCache } from "lru-cache";
 import { SiweMessage } from "siwe";
+import { spend } from "../base/allowance.ts";
 import type { Config } from "../base/config.ts";
 import type { Challenge } from "../schemas/session.ts";
 import type { Hex } from "../protocol/bytes.ts";
+import { isLocalChain } from "../protocol/localChain.ts";
 import { demand, Refusal } from "../protocol/refusal.ts";
 import { signerOf } from "../protocol/telemetry/signature.ts";
 import type { PlatformSources } from "../readmodel/platformSources.ts";
 import type { Viewer } from "./viewer.ts";
 import type { Api } from "./http.ts";
+import type { AllowanceOf } from "./nodeBudget.ts";
 
 // Signing in with Ethereum (ERC-4361). The nonce of a challenge has its time and a seal over the account and the site
 // that it is for. The session is a sealed cookie. The account's roles are read from the chain at each request. The
@@ -27,6 +31,9 @@ const CHALLENGE_SEC = 600;
 const SLOW_CHALLENGE_SEC = 7 * 86_400;
 /** A Safe's session ends earlier if its owners or its threshold change. */
 const SAFE_SESSION_SEC = 30 * 86_400;
+/** Reading a Safe's owners and threshold takes two node requests. A public chain is asked once a minute. */
+const OWNERS_REQUEST_COUNT = 2;
+const OWNERS_KEPT = { max: 10_000, ttl: 60_000 };
 const STATEMENT = "Sign in to Rackbond. This sends no transaction and costs nothing.";
 // A nonce has the time at which it was made, eight random bytes, and the seal.
 const TIME_LENGTH = 10;
@@ -55,6 +62,7 @@ export interface SessionOptions {
   readonly sources: PlatformSources;
   /** Seals challenges and the cookies of sessions. */
   readonly secret: Buffer;
+  readonly allowanceOf?: AllowanceOf;
   readonly now?: () => number;
 }
 
@@ -74,7 +82,7 @@ export interface Sessions {
 
 /** Adds the viewer to requests, on routes whose answers depend on it. */
 export async function sessions(app: Api, options: SessionOptions): Promise<Sessions> {
-  const { config, sources, secret } = options;
+  const { config, sources, secret, allowanceOf } = options;
   const nowSec = () => Math.floor((options.now ?? Date.now)() / 1000);
   await app.register(cookie, { secret });
   app.decorateRequest("viewer", undefined);
@@ -134,18 +142,35 @@ export async function sessions(app: Api, options: SessionOptions): Promise<Sessi
     return { address, endsAt: Number(endsAt), sessionId, ownersHash };
   };
 
+  const confirmedOwners = new LRUCache<string, string>(OWNERS_KEPT);
+  const hasSameOwners = async (request: FastifyRequest, { address, ownersHash }: Sealed): Promise<boolean> => {
+    if (ownersHash === undefined || ownersHash === confirmedOwners.get(address)) return true;
+    spend(OWNERS_REQUEST_COUNT, allowanceOf?.(request));
+    const present = await sources.ownersHashOf(address);
+    if (!isLocalChain(sources.chainId())) confirmedOwners.set(address, present);
+    return ownersHash === present;
+  };
+
+  const isContract = async (request: FastifyRequest, address: string): Promise<boolean> => {
+    try {
+      spend(1, allowanceOf?.(request));
+    } catch {
+      return false; // keys can sign in without the node
+    }
+    return await sources.isContract(address);
+  };
+
   app.addHook("preHandler", async (request) => {
     if (request.routeOptions.config.isPrivate !== true) return;
     const session = sealedIn(request);
     if (session === undefined || (await sources.isSessionEnded(session.sessionId))) return;
-    if (session.ownersHash !== undefined && session.ownersHash !== (await sources.ownersHashOf(session.address)))
-      return;
+    if (!(await hasSameOwners(request, session))) return;
     request.viewer = await viewerOf(session.address, session.endsAt);
   });
 
   return {
     async challenge(request, address, isSlow = false, clientSecret) {
-      const lifeSec = isSlow || (await sources.isContract(address)) ? SLOW_CHALLENGE_SEC : CHALLENGE_SEC;
+      const lifeSec = isSlow || (await isContract(request, address)) ? SLOW_CHALLENGE_SEC : CHALLENGE_SEC;
       const head = nowSec().toString(16).padStart(TIME_LENGTH, "0") + randomBytes(8).toString("hex");
       return {
         message: challengeText(head, address, placeOf(request), lifeSec, clientSecret),
@@ -168,6 +193,7 @@ export async function sessions(app: Api, options: SessionOptions): Promise<Sessi
       const digest = hashMessage(text) as Hex;
       let ownersHash: string | undefined;
       if (signerOf(digest, signature) !== address) {
+        spend(OWNERS_REQUEST_COUNT + 1, allowanceOf?.(request));
         // Read before the signature is checked, so that leaving owners get no session of their successors.
         ownersHash = await sources.ownersHashOf(address).catch(() => undefined);
         const isTaken = await sources.takesSignIn(address, digest, signature as Hex);

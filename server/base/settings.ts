@@ -434,9 +434,17 @@ export const SETTINGS = {
   chainReadsPerMinute: {
     env: "RACKBOND_CHAIN_READS_PER_MINUTE",
     description:
-      "reads that the API passes to its node per minute and client address, for portal visitors without a wallet; 0 refuses them",
+      "requests per minute that the API passes to its node for all portal visitors without a wallet; one client address gets half; 0 refuses their reads",
     type: integer(0, 10_000_000),
     default: 1_200,
+    secret: false,
+  },
+  chainReadsPerDay: {
+    env: "RACKBOND_CHAIN_READS_PER_DAY",
+    description:
+      "node requests per day that all visitors may cause with reads, sign-ins, orders and quotes; one client address gets half; default: 10000, and no limit on a local chain",
+    type: integer(1, 1_000_000_000),
+    default: undefined,
     secret: false,
   },
   requestsPerMinute: {

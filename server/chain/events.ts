@@ -23,6 +23,9 @@ export interface EventRow {
   name: string;
   /** By name; integers are decimal strings. */
   args: Record<string, Json>;
+  txIndex?: number;
+  /** The log's data, if the event has a text: `args` cannot hold one that is not UTF-8. */
+  logData?: Hex;
 }
 
 /** The events up to a head, as one transaction sees them. */
@@ -105,8 +108,9 @@ export async function insertBlocks(db: Db, blocks: readonly BlockRow[]): Promise
 
 export async function insertEvents(db: Db, events: readonly EventRow[]): Promise<void> {
   await db.query(
-    `insert into events (block, log_index, tx_hash, address, contract, name, args)
-     select * from unnest($1::int8[], $2::int4[], $3::bytea[], $4::text[], $5::text[], $6::text[], $7::jsonb[])`,
+    `insert into events (block, log_index, tx_hash, address, contract, name, args, tx_index, log_data)
+     select * from unnest($1::int8[], $2::int4[], $3::bytea[], $4::text[], $5::text[], $6::text[], $7::jsonb[],
+       $8::int4[], $9::bytea[])`,
     [
       events.map(({ block }) => block),
       events.map(({ logIndex }) => logIndex),
@@ -115,6 +119,8 @@ export async function insertEvents(db: Db, events: readonly EventRow[]): Promise
       events.map(({ contract }) => contract),
       events.map(({ name }) => name),
       events.map(({ args }) => JSON.stringify(args)),
+      events.map(({ txIndex }) => txIndex ?? null),
+      events.map(({ logData }) => (logData === undefined ? null : bytes(logData))),
     ],
   );
 }

@@ -26,6 +26,7 @@ import { MAX_FILTER_COUNT } from "./filterParts.ts";
 import { mayHaveLogs, newCountOf, bloomShowsLogs, type RpcHeader, type RpcLog } from "./logs.ts";
 import { pagesOf } from "../base/pages.ts";
 import { isLocalChain } from "./pace.ts";
+import type { Db } from "../store/db.ts";
 import { markOf, setMark } from "../store/queries.ts";
 import type { Store } from "../store/store.ts";
 
@@ -92,18 +93,26 @@ const ATTEMPTS = 5;
  * More blocks than any re-org replaces: 40 minutes of a chain with four blocks a second. After a deeper one, the events
  * since the newest older block that is stored are read again.
  */
-const KEPT_COUNT = 10_000;
+export const KEPT_COUNT = 10_000;
+
+/** The contracts whose events are stored, by address. */
+export async function followedContracts(db: Db, deployment: Deployment): Promise<ReadonlyMap<string, ContractName>> {
+  const { addresses, vaults = [], replacedFaults = [] } = deployment;
+  const followed = new Map<string, ContractName>();
+  // The settlement token is not followed: most of its transfers have nothing to do with us.
+  for (const [name, address] of deployedContracts(addresses)) followed.set(address, name);
+  for (const { address } of vaults) followed.set(address, "vault");
+  for (const { address } of replacedFaults) followed.set(address, "faults");
+  for (const { address, contract } of await announced(db)) followed.set(address, contract);
+  return followed;
+}
 
 export function startFollower(options: FollowOptions): Follower {
   const { store, provider, deployment } = options;
-  const { addresses, chainId, vaults = [], replacedFaults = [] } = deployment;
+  const { chainId, vaults = [], replacedFaults = [] } = deployment;
   const canShrink = options.canShrink ?? isLocalChain(chainId);
   let rangeCount = options.rangeCount ?? FIRST_RANGE_COUNT;
   let lateSinceMs: number | undefined;
-  // The settlement token is not followed: most of its transfers have nothing to do with us.
-  const fixed = deployedContracts(addresses).map(([name, address]): [string, ContractName] => [address, name]);
-  for (const { address } of vaults) fixed.push([address, "vault"]);
-  for (const { address } of replacedFaults) fixed.push([address, "faults"]);
 
   const headerAt = async (number: bigint | "latest"): Promise<Header | undefined> => {
     const tag = number === "latest" ? number : toQuantity(number);
@@ -177,11 +186,7 @@ export function startFollower(options: FollowOptions): Follower {
     });
   };
 
-  const watchedNow = async (): Promise<ReadonlyMap<string, ContractName>> => {
-    const watched = new Map<string, ContractName>(fixed);
-    for (const { address, contract } of await announced(store.db)) watched.set(address, contract);
-    return watched;
-  };
+  const watchedNow = () => followedContracts(store.db, deployment);
 
   /** The events of some blocks, including those of facilities that are created in them. */
   const eventsOf = async (watched: ReadonlyMap<string, ContractName>, place: Place): Promise<Event[]> => {
@@ -462,7 +467,10 @@ export function startFollower(options: FollowOptions): Follower {
 /** An event, and the hash of its block according to the log. */
 type Event = EventRow & { blockHash: Hex };
 
-function decode(contract: ContractName, log: RpcLog): Omit<Event, "block" | "address" | "contract"> {
+function decode(
+  contract: ContractName,
+  log: RpcLog & { transactionIndex?: string },
+): Omit<Event, "block" | "address" | "contract"> {
   const parsed = INTERFACES[contract].parseLog(log);
   const txHash = log.transactionHash as Hex;
   if (parsed === null) throw new Refusal("Follow_UnknownEvent", { contract, topic: log.topics[0] ?? "", txHash });
@@ -472,6 +480,8 @@ function decode(contract: ContractName, log: RpcLog): Omit<Event, "block" | "add
     txHash,
     blockHash: log.blockHash as Hex,
     logIndex: Number(log.logIndex),
+    ...(log.transactionIndex !== undefined && { txIndex: Number(log.transactionIndex) }),
+    ...(/\bstring\b/.test(parsed.signature) && { logData: log.data as Hex }),
     // The decoder joins its texts digit by digit. A copy of them takes a tenth of the memory.
     args: structuredClone(jsonFields(fragment.inputs, args)),
   };

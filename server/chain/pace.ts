@@ -1,7 +1,7 @@
+import { isLocalChain } from "../protocol/localChain.ts";
+
 // Chooses how often to poll a chain, from its block interval.
 
-/** The chains of anvil, Hardhat and Ganache. They have one node, which answers any number of requests. */
-const LOCAL_CHAIN_IDS = [31_337, 1_337];
 const LOCAL_EVERY_MS = 1_000;
 /** On a chain with a shorter block interval, polling for every block would use up a free RPC account. */
 const SLOW_SEC = 6;
@@ -10,10 +10,7 @@ const USUAL_SEC = 12;
 /** The number of blocks over which the block interval is measured. */
 const MEASURED_COUNT = 1_000;
 
-/** Whether this is a developer's local chain. Only such a chain ever becomes shorter. */
-export function isLocalChain(chainId: number): boolean {
-  return LOCAL_CHAIN_IDS.includes(chainId);
-}
+export { isLocalChain };
 
 /** Gives a block's number and time, as a provider of ethers does. */
 interface Blocks {

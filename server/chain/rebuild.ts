@@ -118,7 +118,13 @@ async function compareAndReplace(tx: Db, isDry: boolean): Promise<Rebuilt> {
     await tx.query("delete from public.class_balances");
     await tx.query("delete from public.class_incomes");
     await tx.query(`insert into public.blocks select * from ${SCHEMA}.blocks`);
-    await tx.query(`insert into public.events (${EVENT}) select ${EVENT} from ${SCHEMA}.events`);
+    await tx.query(`insert into public.events select * from ${SCHEMA}.events`);
+  } else if (!isDry) {
+    // Versions up to 0.4.0 did not store these two columns.
+    await tx.query(
+      `update public.events e set tx_index = n.tx_index, log_data = n.log_data from ${SCHEMA}.events n
+       where e.tx_index is null and e.block = n.block and e.log_index = n.log_index`,
+    );
   }
   return {
     headBlock: head,

@@ -50,6 +50,8 @@ export const EXECUTION_FAILURE = id("ExecutionFailure(bytes32,uint256)");
 const SUCCESSES = [EXECUTION_SUCCESS, id("ExecutionFromModuleSuccess(address)")];
 const FAILURES = [EXECUTION_FAILURE, id("ExecutionFromModuleFailure(address)")];
 export const EXECUTION_TOPICS = [...SUCCESSES, ...FAILURES];
+/** The most blocks in one search for events that the API does not store, such as these. Most providers allow as many. */
+export const MAX_NODE_SEARCH_COUNT = 10_000;
 
 interface Receipt {
   readonly logs: readonly { readonly address: string; readonly topics: readonly string[] }[];

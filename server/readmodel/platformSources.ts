@@ -1,13 +1,17 @@
 import type { JsonRpcProvider, TransactionRequest } from "ethers";
-import { hexlify, id, Interface } from "ethers";
+import { hexlify, id, Interface, toQuantity } from "ethers";
+import { spend } from "../base/allowance.ts";
 import type { Deployment, PublicDeployment } from "../protocol/deployment.ts";
 import { AUTHORITY_ROLES, OWN_ROLES, type Role } from "../protocol/roles.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { answerOr } from "../protocol/contracts.ts";
+import { TRANSACTION_GAS } from "../protocol/gasLimit.ts";
 import { isContractCode } from "../protocol/safe.ts";
 import { deployAndAsk, undeployedSignature } from "../protocol/undeployed.ts";
 import type { ChainRead } from "../schemas/chainReads.ts";
 import type { BlockMark } from "./asOf.ts";
+import type { NodeProvider } from "./logs/nodeLogs.ts";
+import { visitorLogs } from "./logs/visitorLogs.ts";
 import { newestEpochs } from "./telemetry/epochs.ts";
 import { happeningsAfter } from "./stream.ts";
 import { eventSql } from "../chain/eventFields.ts";
@@ -27,7 +31,7 @@ interface Options {
   readonly store: Pick<Store, "db">;
   readonly follower: Pick<Follower, "version" | "isCurrent">;
   readonly deployment: Deployment;
-  readonly provider: Pick<JsonRpcProvider, "call" | "send"> & RequestCounts;
+  readonly provider: Pick<JsonRpcProvider, "call"> & NodeProvider & RequestCounts;
   readonly view: InView;
 }
 
@@ -67,6 +71,7 @@ export function platformSources({ store, follower, deployment, provider, view }:
 
   /** Whether a call of isValidSignature returns what ERC-1271 demands. */
   const isAccepted = async (call: TransactionRequest): Promise<boolean> => {
+    spend(1);
     try {
       return hexlify(await provider.call(call)) === ACCEPTED;
     } catch {
@@ -115,7 +120,12 @@ export function platformSources({ store, follower, deployment, provider, view }:
     /** How many requests were sent to nodes of the chain, by method. */
     chainRequests: (): ReadonlyMap<string, number> => provider.requestCounts?.() ?? new Map<string, number>(),
 
-    askNode: ({ method, params }: ChainRead): Promise<unknown> => provider.send(method, params),
+    /** Answers a visitor's read as the node would. A search counts its own requests against the visitor's allowance. */
+    askNode({ method, params }: ChainRead): Promise<unknown> {
+      if (method === "eth_getLogs") return visitorLogs({ db: store.db, view, provider, deployment }, params[0]);
+      if (method !== "eth_call") return provider.send(method, params);
+      return provider.send(method, [{ ...params[0], gas: toQuantity(TRANSACTION_GAS) }, ...params.slice(1)]);
+    },
 
     /** The id of the chain that signatures are made for. */
     chainId: () => deployment.chainId,

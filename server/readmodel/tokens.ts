@@ -1,6 +1,7 @@
 import { toUtf8String } from "ethers";
 import { LRUCache } from "lru-cache";
 
+import { RetryLater } from "../base/retryLater.ts";
 import { answerOr, type Contracts } from "../protocol/contracts.ts";
 import { isOlder, lacksWorkout } from "../older/marks.ts";
 import type { BlockRow } from "../chain/events.ts";
@@ -63,6 +64,7 @@ export function openTokens(
 
 /** Some tokens return their symbol as bytes32; others have none, and then it is empty. */
 function symbolOfBytes(error: unknown): string {
+  if (error instanceof RetryLater) throw error; // the token was not asked, so nothing may be kept
   const value = (error as { value?: unknown }).value;
   if (typeof value !== "string" || !/^0x[0-9a-f]{64}$/.test(value)) return "";
   try {

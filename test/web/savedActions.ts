@@ -114,6 +114,24 @@ describe("portal: a Safe or a custody account", () => {
       expect([await first.check(), await second.check()]).to.deep.equal(["done", "notFound"]);
     });
 
+    it("and looks for their execution page by page, without searching old pages again", async () => {
+      const { on, save } = browserOf(safe.address);
+      await fund(safe.address);
+      const saved = await save(payment());
+      const blockCounts: number[] = [];
+      const request: Eip1193Provider["request"] = (asked) => {
+        const [filter] = asked.params as [{ fromBlock: string; toBlock: string }];
+        if (asked.method === "eth_getLogs") blockCounts.push(Number(filter.toBlock) - Number(filter.fromBlock) + 1);
+        return node.request(asked);
+      };
+      on.provider = new BrowserProvider({ request }, CHAIN_ID, { cacheTimeout: -1, staticNetwork: true });
+      await provider.send("hardhat_mine", [`0x${(25_000).toString(16)}`]);
+      expect(await saved.check()).to.equal("notFound");
+      await safe.execute(payment());
+      expect(await saved.check()).to.equal("done");
+      expect(blockCounts).to.deep.equal([10_000, 10_000, 5_000, 10_000, 5_001]);
+    });
+
     it("and reports an inner failure, after which nothing is published and no repetition is feared", async () => {
       const { save, store, server, post } = browserOf(safe.address);
       const saved = await save([...payment(), { label: "publish", run: () => post({}) }]);

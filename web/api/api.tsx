@@ -1,5 +1,6 @@
 import { useInfiniteQuery, useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { useEffect } from "react";
+import { timedFetch, TRANSFER_MS } from "../../server/protocol/timedFetch.ts";
 import type { Problem } from "../../server/schemas/api.ts";
 import type { Answers, Page } from "./answers.ts";
 
@@ -29,6 +30,8 @@ export class ApiProblem extends Error {
   readonly status: number;
   readonly code: string;
   readonly facts: Readonly<Record<string, string>>;
+  /** When to ask again, if the server says so. */
+  retrySec: number | undefined;
 
   constructor(status: number, code: string, detail: string, facts: Readonly<Record<string, string>> = {}) {
     super(detail);
@@ -94,33 +97,41 @@ async function receive<T>(href: string, init: Asking = {}): Promise<Received<T>>
   const response = await responseOf(href, { ...init, headers: { accept: "application/json", ...init.headers } });
   const blockNumber = response.headers.get("x-block-number") ?? undefined;
   if (response.status === 204) return { data: undefined as T, blockNumber };
-  const body: unknown = await response.json().catch(() => undefined);
+  const body: unknown = await response
+    .json()
+    .catch((error: unknown) => (error instanceof SyntaxError ? undefined : unreachable()));
   if (response.ok && body !== undefined) return { data: body as T, blockNumber };
   throw problemIn(response, body);
 }
 
-async function responseOf(href: string, init: Asking): Promise<Response> {
+async function responseOf(href: string, init: Asking, limitMs?: number): Promise<Response> {
   try {
-    return await fetch(href, init);
+    return await timedFetch(href, init, limitMs);
   } catch (error) {
     if (error instanceof DOMException && error.name === "AbortError") throw error;
-    throw new ApiProblem(0, "Api_Unreachable", "the server cannot be reached; try again");
+    return unreachable();
   }
 }
 
-function problemIn({ status }: Response, body: unknown): ApiProblem {
+function unreachable(): never {
+  throw new ApiProblem(0, "Api_Unreachable", "the server cannot be reached; try again");
+}
+
+function problemIn({ status, headers }: Response, body: unknown): ApiProblem {
   const { code, detail, facts } = (body ?? {}) as Partial<Problem>;
-  return new ApiProblem(status, code ?? "Api_Failed", detail ?? `status ${status}`, facts);
+  const problem = new ApiProblem(status, code ?? "Api_Failed", detail ?? `status ${status}`, facts);
+  problem.retrySec = Number(headers.get("retry-after")) || undefined;
+  return problem;
 }
 
 /** A file that a route sends, with the name that the server gives it. */
 export async function askFile(href: string): Promise<File> {
-  const response = await responseOf(href, {});
+  const response = await responseOf(href, {}, TRANSFER_MS);
   if (!response.ok) throw problemIn(response, await response.json().catch(() => undefined));
   const disposition = response.headers.get("content-disposition") ?? "";
   const encoded = /filename\*=UTF-8''([^;]+)/.exec(disposition)?.[1];
   const name = encoded === undefined ? /filename="([^"]*)"/.exec(disposition)?.[1] : decodeURIComponent(encoded);
-  return new File([await response.blob()], name ?? "download");
+  return new File([await response.blob().catch(unreachable)], name ?? "download");
 }
 
 const isWorthAnother = (count: number, error: Error) =>

@@ -7,6 +7,7 @@ import {
   hasInnerFailure,
   hasInnerSuccess,
   joinSignatures,
+  MAX_NODE_SEARCH_COUNT,
 } from "../../server/protocol/safe.ts";
 import { isSignedBy } from "../../server/protocol/signedBy.ts";
 import { asContractsTake } from "../../server/protocol/telemetry/signature.ts";
@@ -48,24 +49,49 @@ export async function checkExecution(on: Resuming, action: SavedAction, pasted: 
   // A link to a block explorer has the hash in it.
   const given: string[] = pasted.toLowerCase().match(/0x[0-9a-f]{64}\b/g) ?? [];
   if (given.length === 0 && pasted.trim() !== "") return "notHash";
-  const range = { fromBlock: action.savedBlock, toBlock: "latest" };
-  const logs = await provider.getLogs({ address: account, topics: [EXECUTION_TOPICS], ...range });
   // One execution must not count for two equal payments.
   const counted = store.all().flatMap((other) => (hasCalls(other, calls) ? other.hashes : []));
 
   const mined: Mined[] = [];
-  for (const hash of new Set([...given, ...logs.map((log) => log.transactionHash)])) {
-    const [sent, receipt] = await Promise.all([provider.getTransaction(hash), provider.getTransactionReceipt(hash)]);
-    if (sent === null || receipt === null) return "notMined";
-    if (receipt.blockNumber > action.savedBlock && !counted.includes(hash)) mined.push({ sent, receipt });
-    else if (given.includes(hash)) return "earlier";
+  const seen = new Set<string>();
+  let outcome: Outcome;
+  for await (const { found, settledBlock } of candidates(on, action, given)) {
+    for (const hash of found) {
+      if (seen.has(hash)) continue;
+      seen.add(hash);
+      const [sent, receipt] = await Promise.all([provider.getTransaction(hash), provider.getTransactionReceipt(hash)]);
+      if (sent === null || receipt === null) return "notMined";
+      if (receipt.blockNumber > action.savedBlock && !counted.includes(hash)) mined.push({ sent, receipt });
+      else if (given.includes(hash)) return "earlier";
+    }
+    outcome = sentOneByOne(mined, account, calls) ?? sentAsBatch(mined, account, calls);
+    if (typeof outcome === "object" && !outcome.hasFailed) break;
+    // Another tab may have changed or removed the action meanwhile.
+    const present = store.all().find(({ key, doneCount }) => key === action.key && doneCount === action.doneCount);
+    if (outcome === undefined && settledBlock !== undefined && present !== undefined)
+      store.keep({ ...present, searchedBlock: settledBlock });
   }
-  const outcome = sentOneByOne(mined, account, calls) ?? sentAsBatch(mined, account, calls);
   if (typeof outcome !== "object") return outcome ?? (given.length > 0 ? "otherCalls" : "notFound");
   const hashes = [...action.hashes, ...outcome.by.map(({ sent }) => sent.hash)];
   if (outcome.hasFailed) store.keep({ ...action, hashes, hasFailed: true });
   else await passStep(on, { ...action, hashes });
   return undefined;
+}
+
+/** The pasted transactions, then a Safe's executions page by page. A page that no re-org can change names its last block. */
+async function* candidates(
+  { provider, account }: Resuming,
+  { savedBlock, searchedBlock = savedBlock }: SavedAction,
+  given: readonly string[],
+): AsyncGenerator<{ found: readonly string[]; settledBlock?: number }> {
+  yield { found: given };
+  const head = await provider.getBlockNumber();
+  for (let fromBlock = searchedBlock + 1; fromBlock <= head; fromBlock += MAX_NODE_SEARCH_COUNT) {
+    const toBlock = Math.min(fromBlock + MAX_NODE_SEARCH_COUNT - 1, head);
+    const logs = await provider.getLogs({ address: account, topics: [EXECUTION_TOPICS], fromBlock, toBlock });
+    const isSettled = head - toBlock >= MAX_NODE_SEARCH_COUNT;
+    yield { found: logs.map((log) => log.transactionHash), ...(isSettled && { settledBlock: toBlock }) };
+  }
 }
 
 function hasCalls({ steps }: SavedAction, calls: readonly Call[]): boolean {
@@ -121,7 +147,7 @@ export async function takeSignature(on: Resuming, action: SavedAction, pasted: s
 
 /** Records that the present step is done, and goes on. */
 export async function passStep(on: Resuming, action: SavedAction): Promise<undefined> {
-  await sendRequests(on, on.store.keep({ ...action, doneCount: action.doneCount + 1 }));
+  await sendRequests(on, on.store.keep({ ...action, doneCount: action.doneCount + 1, searchedBlock: undefined }));
 }
 
 /** Sends the requests whose turn it is. One that the API refuses stays saved, with its signature. */

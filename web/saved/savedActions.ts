@@ -14,6 +14,8 @@ export interface SavedAction {
   readonly savedAt: number;
   /** The newest block at that time. An execution can only be in a later one. */
   readonly savedBlock: number;
+  /** The present step's calls were not executed up to this block, so the next search begins after it. */
+  readonly searchedBlock?: number;
   /** When a message to sign in is no longer accepted. */
   readonly expiresAt?: number;
   /** The signers have it from a connected wallet, and need no file. */

@@ -11,7 +11,6 @@ import type { ActionContext } from "../action.ts";
 export type EventSource = Pick<ActionContext, "provider" | "deployment" | "contracts">;
 
 const FIRST_BLOCKS = 16;
-const MAX_BLOCKS = 4_096;
 const MANY_LOGS = 5_000;
 
 /** The id of the site or lot that one of some transactions registered. */
@@ -109,7 +108,7 @@ export async function liveLotWith(
 
 /**
  * Reads the chain's events in ranges of blocks. Ranges get shorter if there are many events or the node does not
- * answer.
+ * answer. Otherwise they double, so that years of blocks take about twenty searches.
  */
 export async function eachRange(
   { provider, deployment }: EventSource,
@@ -122,7 +121,7 @@ export async function eachRange(
       const to = Math.min(from + blockCount - 1, head);
       const logCount = await read(from, to);
       from = to + 1;
-      blockCount = logCount > MANY_LOGS ? Math.max(1, blockCount >> 1) : Math.min(MAX_BLOCKS, 2 * blockCount);
+      blockCount = logCount > MANY_LOGS ? Math.max(1, blockCount >> 1) : 2 * blockCount;
     } catch (error) {
       if (blockCount === 1) throw new Refusal("Enrol_NoEvents", { blockNumber: from, reason: String(error) });
       blockCount >>= 1;

@@ -1,56 +1,72 @@
 import { isError } from "ethers";
 import { Compile } from "typebox/compile";
+import { allowances, spend } from "../../base/allowance.ts";
 import type { Config } from "../../base/config.ts";
+import { codeOf } from "../../base/failure.ts";
+import { RetryLater } from "../../base/retryLater.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
-import type { Addresses } from "../../protocol/deployment.ts";
+import type { PublicDeployment } from "../../protocol/deployment.ts";
 import { EXECUTION_TOPICS } from "../../protocol/safe.ts";
 import type { PlatformSources } from "../../readmodel/platformSources.ts";
 import { NoQuerySchema } from "../../schemas/api.ts";
 import { ChainReadSchema, type ChainRead, type LogSearch } from "../../schemas/chainReads.ts";
 import type { RelayAnswer } from "../../schemas/demo.ts";
-import type { Api } from "../http.ts";
+import { clientOf, type Api } from "../http.ts";
+import type { AllowanceOf } from "../nodeBudget.ts";
 import { HttpProblem } from "../problems.ts";
-import { openTurns } from "../turns.ts";
+import { openSharedBudget } from "../sharedBudget.ts";
+import { openFairTurns } from "../turns.ts";
 
-const MAX_WAITING_SEARCHES = 32;
+const MAX_WAITING_SEARCHES = 64;
 /** A visitor chooses the code of a call, and with it the node's work and the size of the answer. */
 const READS_AT_ONCE = 8;
-const MAX_WAITING_READS = 128;
+const MAX_WAITING_READS = 256;
 const MAX_CALL_ANSWER_LENGTH = 1 << 20;
 /** The JSON-RPC error of a call that reverted. */
 const REVERTED = 3;
+const MINUTE_MS = 60_000;
+const RETRY_MS = 2_000;
 const validator = Compile(ChainReadSchema);
 
 /** Lets the portal read the chain for a visitor who has named an account instead of connecting a wallet. */
 export function chainReadRoutes(
   app: Api,
   sources: Pick<PlatformSources, "askNode" | "deployment">,
-  { chainReadsPerMinute }: Pick<Config, "chainReadsPerMinute">,
+  { chainReadsPerMinute, requestsPerMinute }: Pick<Config, "chainReadsPerMinute" | "requestsPerMinute">,
+  allowanceOf: AllowanceOf,
 ): void {
-  const busy = () => new HttpProblem(503, "Server_Busy", "too many reads of the chain are waiting; try again later");
-  // One search can take many requests to the node, which the read model needs too.
-  const inTurn = openTurns(MAX_WAITING_SEARCHES, busy);
+  const busy = () =>
+    new RetryLater("Server_Busy", "too many reads of the chain are waiting; try again later", false, RETRY_MS);
+  const burst = openSharedBudget(chainReadsPerMinute, MINUTE_MS);
+  const inTurn = openFairTurns(MAX_WAITING_SEARCHES, busy);
   const pass = (read: ChainRead) => sources.askNode(read).then((result) => ({ result }), revertOf);
-  const lanes = Array.from({ length: READS_AT_ONCE }, () => openTurns(MAX_WAITING_READS, busy));
+  const lanes = Array.from({ length: READS_AT_ONCE }, () => openFairTurns(MAX_WAITING_READS, busy));
   let readCount = 0;
-  const passSingle = async (read: ChainRead) => {
-    const answer = await lanes[readCount++ % READS_AT_ONCE]!(() => pass(read));
+  const passSingle = async (client: string, read: ChainRead) => {
+    const answer = await lanes[readCount++ % READS_AT_ONCE]!(client, () => pass(read));
     if (read.method === "eth_call" && JSON.stringify(answer).length > MAX_CALL_ANSWER_LENGTH)
       throw refused("the answer is too large to pass on; connect a wallet, or use the command line");
     return answer;
   };
-  const limit = chainReadsPerMinute > 0 && { rateLimit: { max: chainReadsPerMinute, timeWindow: 60_000 } };
+  // These requests are counted apart, so that a large preview does not hold up the portal's pages.
+  const rateLimit = { max: Math.max(chainReadsPerMinute, requestsPerMinute), timeWindow: MINUTE_MS };
 
   app.post(
     "/v1/chain/reads",
-    { config: { ...limit }, schema: { hide: true, querystring: NoQuerySchema } },
-    ({ body }) => {
+    { config: { rateLimit }, schema: { hide: true, querystring: NoQuerySchema } },
+    (request) => {
+      const { body } = request;
       if (chainReadsPerMinute === 0)
         throw refused("this server does not read the chain for visitors; connect a wallet, or use the command line");
       if (!validator.Check(body))
         throw refused("this server passes on only the reads that the portal needs; use your own node for others");
-      if (body.method !== "eth_getLogs") return passSingle(body);
-      if (isOwnSearch(body.params[0], sources.deployment().addresses)) return inTurn(() => pass(body));
+      const [client, allowance] = [clientOf(request), allowanceOf(request, burst)];
+      if (body.method !== "eth_getLogs") {
+        spend(1, allowance);
+        return passSingle(client, body);
+      }
+      if (isOwnSearch(body.params[0], sources.deployment()))
+        return inTurn(client, () => allowances.run(allowance, pass, body));
       throw refused(
         "this server searches only the events of its contracts, and the executions of a Safe; use your own node for others",
       );
@@ -63,8 +79,11 @@ function refused(detail: string): HttpProblem {
 }
 
 /** Other searches, such as one for all transfers of a stablecoin, can have millions of results. */
-function isOwnSearch({ address, topics = [] }: LogSearch, { asset: _, ...own }: Addresses): boolean {
-  if (Object.values(own).some((one) => one.toLowerCase() === address.toLowerCase())) return true;
+function isOwnSearch({ address, topics = [] }: LogSearch, deployment: PublicDeployment): boolean {
+  const { addresses, vaults = [], replacedFaults = [] } = deployment;
+  const { asset: _, ...system } = addresses;
+  const own = [...Object.values(system), ...[...vaults, ...replacedFaults].map((one) => one.address)];
+  if (own.some((one) => one.toLowerCase() === address.toLowerCase())) return true;
   const events = [topics[0] ?? []].flat();
   const isKnown = (topic: string) => EXECUTION_TOPICS.includes(topic) || INTERFACES.facility.hasEvent(topic);
   return events.length > 0 && events.every(isKnown);
@@ -72,9 +91,15 @@ function isOwnSearch({ address, topics = [] }: LogSearch, { asset: _, ...own }: 
 
 /** A contract's refusal is an answer. The node's own errors stay here, because they can contain its access key. */
 function revertOf(error: unknown): RelayAnswer {
+  if (error instanceof RetryLater || codeOf(error) === "Chain_SearchTooLarge") throw error;
   if (isError(error, "CALL_EXCEPTION")) {
     const isReverted = error.data !== null || /revert|opcode|out of gas/i.test(JSON.stringify(error.info?.["error"]));
     if (isReverted) return { error: { code: REVERTED, message: "execution reverted", data: error.data ?? "0x" } };
   }
-  throw new HttpProblem(503, "Chain_Unreachable", "the server's node did not answer; try again later");
+  throw new RetryLater(
+    "Chain_Unreachable",
+    "the server's node or database did not answer; try again later",
+    false,
+    RETRY_MS,
+  );
 }

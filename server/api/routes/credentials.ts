@@ -38,7 +38,7 @@ export function credentialRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/accounts/:address/permission",
     {
-      config: { isPrivate: true },
+      config: { budgeted: true, isPrivate: true },
       schema: {
         operationId: "getPermission",
         summary: "Whether an account may receive shares, and its requests for a credential",
@@ -123,7 +123,7 @@ export function credentialRoutes(app: Api, sources: Sources): void {
   app.post(
     "/v1/credentials",
     {
-      config: { isPrivate: true },
+      config: { budgeted: true, isPrivate: true },
       schema: {
         operationId: "putCredential",
         summary: "Keeps a credential of the signed-in KYC provider for its holder, if the gate would take it",

@@ -98,7 +98,7 @@ export function draftRoutes(app: Api, sources: Sources): void {
   app.post(
     "/v1/lease-drafts/:draftId/signature",
     {
-      config: { isPrivate: true },
+      config: { budgeted: true, isPrivate: true },
       schema: {
         operationId: "signLeaseDraft",
         summary: "Adds the lessee's signature to a draft",

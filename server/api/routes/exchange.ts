@@ -72,7 +72,7 @@ export function exchangeRoutes(app: Api, sources: Sources): void {
   app.post(
     "/v1/orders",
     {
-      config: LIMITS,
+      config: { ...LIMITS, budgeted: true },
       schema: {
         operationId: "submitOrder",
         summary: "Offers a signed order that can be filled now; 201 if it is new, 200 if it was offered before",

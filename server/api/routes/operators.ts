@@ -47,7 +47,7 @@ export function operatorRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/lots/:lotId/financing/:address",
     {
-      config: PRICE_LIMITS,
+      config: { ...PRICE_LIMITS, budgeted: true },
       schema: {
         operationId: "getFinancingPrice",
         summary: "What pledging a lot to a facility would cost its operator, and what becomes of its rent on each date",
@@ -93,6 +93,7 @@ export function operatorRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/payees/:address/rent",
     {
+      config: { budgeted: true },
       schema: {
         operationId: "getWaitingRent",
         summary: "Rent and other income that wait in the lease contract until their payee collects them",

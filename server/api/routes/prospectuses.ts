@@ -35,6 +35,7 @@ export function prospectusRoutes(app: Api, sources: Sources): void {
   app.post(
     "/v1/facilities/:address/prospectus",
     {
+      config: { budgeted: true },
       schema: {
         operationId: "publishProspectus",
         summary: "Stores the next version of a facility's prospectus, if its sponsor signed it",

@@ -25,6 +25,7 @@ export function priceRoutes(app: Api, sources: ComputeSources): void {
   app.get(
     "/v1/compute/match",
     {
+      config: { budgeted: true },
       schema: {
         operationId: "matchHours",
         summary: "The cheapest purchases that meet a request for GPU-hours, for ComputeMarket.buy; nothing is reserved",
@@ -75,6 +76,7 @@ export function priceRoutes(app: Api, sources: ComputeSources): void {
   app.get(
     "/v1/compute/curves",
     {
+      config: { budgeted: { with: "hourAt" } },
       schema: {
         operationId: "listSupplyAndDemand",
         summary: "Supply and demand of a GPU model by price, in one hour; by default the next",

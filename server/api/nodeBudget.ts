@@ -1,0 +1,63 @@
+import type { FastifyRequest } from "fastify";
+
+import { allowances, type Allowance } from "../base/allowance.ts";
+import type { Config } from "../base/config.ts";
+import { RetryLater } from "../base/retryLater.ts";
+import { isLocalChain } from "../protocol/localChain.ts";
+import type { PlatformSources } from "../readmodel/platformSources.ts";
+import { clientOf, type Api } from "./http.ts";
+import { openSharedBudget, type SharedBudget } from "./sharedBudget.ts";
+
+// Limits the node requests that visitors cause, because the follower needs the same quota. A route counts if a visitor
+// chooses what the node is asked. The other routes ask each question once a block, however many visitors there are.
+
+declare module "fastify" {
+  interface FastifyContextConfig {
+    /** The route's node requests count against the visitors' budget: always, or with a query parameter. */
+    budgeted?: true | { readonly with: string };
+  }
+}
+
+/** The allowance of a request's client. `burst` is a further budget that it must keep to. */
+export type AllowanceOf = (request: FastifyRequest, burst?: SharedBudget) => Allowance;
+
+const DAY_MS = 86_400_000;
+/** About 850,000 of Infura's credits, of which a free account has 3,000,000 a day. */
+const USUAL_DAY_COUNT = 10_000;
+
+export function nodeBudget(
+  app: Api,
+  sources: Pick<PlatformSources, "chainId">,
+  { chainReadsPerDay }: Pick<Config, "chainReadsPerDay">,
+): AllowanceOf {
+  const daily = openSharedBudget(chainReadsPerDay ?? USUAL_DAY_COUNT, DAY_MS);
+
+  const allowanceOf: AllowanceOf = (request, burst) => {
+    const client = clientOf(request);
+    const hasQuota = chainReadsPerDay !== undefined || !isLocalChain(sources.chainId());
+    const budgets = [hasQuota ? daily : [], burst ?? []].flat();
+    return {
+      demand() {
+        const waitMs = Math.max(...budgets.map((budget) => budget.waitMs(client)));
+        if (waitMs > 0)
+          throw new RetryLater(
+            "Chain_BudgetSpent",
+            "this address has used its share of the server's requests to its node; try again later, or ask the platform to raise RACKBOND_CHAIN_READS_PER_DAY or RACKBOND_CHAIN_READS_PER_MINUTE",
+            true,
+            waitMs,
+          );
+      },
+      count(requestCount) {
+        for (const budget of budgets) budget.count(client, requestCount);
+      },
+    };
+  };
+
+  app.addHook("preHandler", (request, _reply, done) => {
+    const { budgeted } = request.routeOptions.config;
+    const isCounted = typeof budgeted === "object" ? budgeted.with in (request.query as object) : budgeted === true;
+    if (isCounted) allowances.run(allowanceOf(request), done);
+    else done();
+  });
+  return allowanceOf;
+}
