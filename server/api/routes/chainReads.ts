@@ -6,6 +6,7 @@ import { codeOf } from "../../base/failure.ts";
 import { RetryLater } from "../../base/retryLater.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import type { PublicDeployment } from "../../protocol/deployment.ts";
+import { isContractFailure } from "../../protocol/nodeError.ts";
 import { EXECUTION_TOPICS } from "../../protocol/safe.ts";
 import type { PlatformSources } from "../../readmodel/platformSources.ts";
 import { NoQuerySchema } from "../../schemas/api.ts";
@@ -92,10 +93,8 @@ function isOwnSearch({ address, topics = [] }: LogSearch, deployment: PublicDepl
 /** A contract's refusal is an answer. The node's own errors stay here, because they can contain its access key. */
 function revertOf(error: unknown): RelayAnswer {
   if (error instanceof RetryLater || codeOf(error) === "Chain_SearchTooLarge") throw error;
-  if (isError(error, "CALL_EXCEPTION")) {
-    const isReverted = error.data !== null || /revert|opcode|out of gas/i.test(JSON.stringify(error.info?.["error"]));
-    if (isReverted) return { error: { code: REVERTED, message: "execution reverted", data: error.data ?? "0x" } };
-  }
+  if (isError(error, "CALL_EXCEPTION") && isContractFailure(error))
+    return { error: { code: REVERTED, message: "execution reverted", data: error.data ?? "0x" } };
   throw new RetryLater(
     "Chain_Unreachable",
     "the server's node or database did not answer; try again later",
