@@ -1,6 +1,7 @@
 import { enableCompileCache } from "node:module";
 import { join } from "node:path";
 
+import { toldToEnd } from "../server/base/closing.ts";
 import { HOUR_SEC } from "../server/protocol/seconds.ts";
 import { calledAs } from "../world/calledAs.ts";
 import type { FleetLot } from "../world/fleet.ts";
@@ -17,9 +18,7 @@ const PLAIN_LINE_HOURS = 120;
 
 async function main(options: RunOptions): Promise<void> {
   let isStopping = false;
-  const onSignal = () => (isStopping = true);
-  process.once("SIGINT", onSignal);
-  process.once("SIGTERM", onSignal);
+  void toldToEnd().then(() => (isStopping = true));
 
   // Most of the program is loaded after this, so that later starts need not strip its types and compile it again.
   // The installed package has no types, and writes nothing into its own folder.

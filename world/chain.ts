@@ -5,7 +5,7 @@ import type { Provider } from "ethers";
 
 import { openApart } from "../server/base/apart.ts";
 import { openClosing, type Closing } from "../server/base/closing.ts";
-import { Failure } from "../server/base/failure.ts";
+import { Failure, messageOf } from "../server/base/failure.ts";
 import { freePort, isFree } from "../server/base/freePort.ts";
 import { LOCAL_CHAIN_ID, hiddenAddress, startEngine, type EngineOptions } from "./localChain/engine.ts";
 import { JOURNAL_FILE } from "./localChain/journal.ts";
@@ -47,7 +47,7 @@ export async function startChain(options: LocalChainOptions): Promise<LocalChain
   await chains
     .get(folder)
     ?.stop()
-    .catch((error: Error) => say(error.message));
+    .catch((error: unknown) => say(messageOf(error)));
   await endEarlierRun(folder);
   const port = options.port === 0 ? await freePort() : options.port;
   if (!(await isFree(port)))
@@ -62,8 +62,9 @@ export async function startChain(options: LocalChainOptions): Promise<LocalChain
   const stop = () => (stopping ??= closing.close());
   try {
     const { url, faults } = await startParts({ ...options, folder, port }, closing, say);
-    const failed = new Promise<never>((_, reject) => {
-      Promise.race(faults).catch((error: Error) => stopping === undefined && reject(error));
+    const failed = Promise.race(faults).catch((error: unknown) => {
+      if (stopping === undefined) throw error;
+      return new Promise<never>(() => undefined); // a stop is no failure
     });
     failed.catch(() => undefined);
     const chain = { url, chainId, failed, stop };

@@ -2,6 +2,7 @@ import type { Server } from "node:http";
 
 /** How long answers may take to finish after a stop began. */
 const GRACE_MS = 3_000;
+const ECHO_MS = 1_000;
 
 /** The parts of an application that `closesInTime` needs. */
 export interface Closable {
@@ -48,9 +49,18 @@ export function openClosing(): Closing {
   };
 }
 
-/** Resolves when the process gets a signal to end. */
+/**
+ * Resolves when the process gets a signal to end. The same signal a second later ends it at once. An earlier one does
+ * not, because one Ctrl-C can arrive twice: from the terminal and from npm.
+ */
 export async function toldToEnd(): Promise<void> {
   await new Promise<void>((resolve) => {
-    for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => resolve());
+    for (const signal of ["SIGTERM", "SIGINT"] as const) {
+      const onSignal = () => {
+        setTimeout(() => process.off(signal, onSignal), ECHO_MS).unref();
+        resolve();
+      };
+      process.on(signal, onSignal);
+    }
   });
 }

@@ -181,6 +181,16 @@ describe("findings: a kill could destroy the chain of a folder", function () {
     expect(await resultOf(url, "eth_blockNumber")).to.equal("0x0");
   });
 
+  it("stops in order if one Ctrl-C arrives twice", async () => {
+    const code = `import { toldToEnd } from "./server/base/closing.ts";
+      const [told, alive] = [toldToEnd(), setInterval(() => {}, 1000)];
+      process.kill(process.pid, "SIGINT");
+      await told;
+      process.kill(process.pid, "SIGINT");
+      clearInterval(alive);`;
+    expect((await launch([process.execPath, "--input-type=module", "-e", code]).ended).code).to.equal(0);
+  });
+
   it("gives an idle trial twelve blocks an hour, one at its end, and a transaction the present time", async () => {
     const { url } = await open();
     const provider = await connectChain(url, LOCAL_CHAIN_ID);

@@ -81,7 +81,7 @@ describe("findings: any web page could change the local chain", function () {
 
   it("gives the engine a port to which `fetch` does not connect", async () => {
     const { host, port } = await hiddenAddress();
-    const refusal = await fetch(`http://${host}:${port}`).catch((error: Error) => error.cause);
+    const refusal = await fetch(`http://${host}:${port}`).catch((error: unknown) => (error as Error).cause);
     expect(refusal).to.have.property("message", "bad port");
   });
 });
