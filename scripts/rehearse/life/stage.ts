@@ -117,7 +117,11 @@ export async function setStage(options: LifeOptions, closing: Closing): Promise<
   const clock = await startClock(provider, contracts, relayer);
 
   // No oracle runs, so the API serves the operator's own folder of identities. Years of requests come in minutes.
-  const limits = { RACKBOND_REQUESTS_PER_MINUTE: "1000000", RACKBOND_MAX_DELAY_MS: "60000" };
+  const limits = {
+    RACKBOND_REQUESTS_PER_MINUTE: "1000000",
+    RACKBOND_CHAIN_READS_PER_DAY: "1000000",
+    RACKBOND_MAX_DELAY_MS: "60000",
+  };
   const variables = { ...settings, ...limits, RACKBOND_FILES: "published" };
   const server = launch([process.execPath, PROGRAM, "api"], { folder, variables, logFile: join(folder, "api.log") });
   closing.add(() => server.stop());
