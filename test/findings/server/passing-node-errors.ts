@@ -34,7 +34,10 @@ describe("finding: a node's passing error ended a command or a service", () => {
     signed = [];
     [node, fallback] = [await startService(chain), await startService(chain)];
     for (const service of [node, fallback]) {
-      service.rules.reply = () => void (chain.pool.length > 0 && chain.mine());
+      service.rules.reply = () => {
+        if (chain.pool.length > 0) chain.mine();
+        return undefined;
+      };
       closing.add(() => service.close());
     }
   });
@@ -155,6 +158,14 @@ describe("finding: a node's passing error ended a command or a service", () => {
       node.rules.answer = () => (++count === 2 ? INTERNAL : { result: "0x01" });
       expect(await Promise.all([provider.call(CALL), provider.call(CALL)])).to.deep.equal(["0x01", "0x01"]);
       expect(count).to.equal(3);
+    });
+
+    it("is repeated for the events of a single block, whose range cannot shrink", async () => {
+      const provider = await connect();
+      chain.mine([{ address: ZeroAddress, topics: [], data: "0x" }]);
+      chain.mineEmpty(20);
+      fail("eth_getLogs", INTERNAL, 1);
+      expect(await provider.send("eth_getLogs", [{ fromBlock: "0x15", toBlock: "0x15" }])).to.have.length(1);
     });
 
     it("is an outage, which a starting service outlasts, unless the contract reverted", async () => {
