@@ -13,6 +13,8 @@ export async function simulate(options: TaskOptions, { globalOptions }: HardhatR
     process.stderr.write(`A simulation runs on a chain of its own, so nothing is sent to ${globalOptions.network}.\n`);
   const isExample = deal === undefined && SCENARIO_NAMES.some((name) => name === scenario);
   if (isExample)
-    process.stderr.write(`Simulating ${EXAMPLE_DEAL}. For another deal: npx hardhat simulate --deal NAME\n`);
+    process.stderr.write(
+      `Simulating ${EXAMPLE_DEAL} as an example. For another deal: npx hardhat simulate --deal NAME\n`,
+    );
   await runSimulation(argumentsOf(isExample ? { ...options, deal: EXAMPLE_DEAL } : options), "npx hardhat simulate");
 }
