@@ -51,8 +51,10 @@ function jobsOf(files: readonly string[], isDeep: boolean): Job[] {
 
 /** Builds the contracts and begins a run. A deep one has the long repetitions, and a new seed for property tests. */
 export async function openRun(isDeep: boolean): Promise<Run> {
-  const { default: hre } = await import("hardhat");
-  await hre.tasks.getTask("build").run({ noTests: true, quiet: true });
+  if (process.env["SUITE_BUILT"] !== "true") {
+    const { default: hre } = await import("hardhat");
+    await hre.tasks.getTask("build").run({ noTests: true, quiet: true });
+  }
   const folder = mkdtempSync(join(tmpdir(), "rackbond-tests-"));
   process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
   if (isDeep) console.log(`SUITE_SEED=${(process.env["SUITE_SEED"] ??= String(randomInt(2 ** 31)))}`);

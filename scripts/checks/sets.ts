@@ -18,7 +18,6 @@ const SHORT_PATHS = [
   "test/job/payout.ts",
   "test/server/model",
   "test/server/protocol",
-  "test/snapshots",
   "test/web",
 ];
 
@@ -33,6 +32,34 @@ const CI_PATHS = [
   "test/packages",
   "test/scripts",
   "test/server",
+  "test/snapshots",
+  // These try very many cases, or build something first.
+  "test/architecture/verbs.ts",
+  "test/contracts/capital/chaos.ts",
+  "test/contracts/capital/midway.ts",
+  "test/contracts/capital/recompute.ts",
+  "test/contracts/capital/shown.ts",
+  "test/contracts/capital/trips.ts",
+  "test/contracts/compute/histories.ts",
+  "test/contracts/credit/leverage-hostile.ts",
+  "test/contracts/credit/markets-model.ts",
+  "test/contracts/facility/calendar-periods.ts",
+  "test/contracts/facility/holders.ts",
+  "test/contracts/facility/hostile-facility.ts",
+  "test/contracts/facility/hundred-lots.ts",
+  "test/contracts/facility/waterfall-lists.ts",
+  "test/contracts/governance/roles.ts",
+  "test/contracts/lease/steps.ts",
+  "test/contracts/telemetry/gas.ts",
+  "test/contracts/valuation/hundred.ts",
+  "test/contracts/valuation/lasting.ts",
+  "test/contracts/valuation/random.ts",
+  "test/contracts/vault/hostile.ts",
+  "test/docs/commands.ts",
+  "test/server/model/deal/accepted.ts",
+  "test/server/model/deal/review.ts",
+  "test/server/protocol/consensusStorm.ts",
+  "test/web/bundle.ts",
 ];
 
 /** The parts of `npm run check:release` that have files of their own. */
