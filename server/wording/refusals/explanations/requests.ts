@@ -11,7 +11,8 @@ export const REQUESTS = {
   Session_BadSignature:
     "The sign-in message is not signed by {address}. Select that account in your wallet, and sign in again.",
   Session_NoMessage: "The signed text is not a sign-in message.",
-  Chain_SearchTooLarge: "The search covers too many blocks or events. Search up to block {toBlock}, and then the rest.",
+  Chain_SearchTooLarge:
+    "The search covers too many blocks or events. Ask for the blocks up to {toBlock}, and then for the rest.",
   Application_BadDeal: "The deal file has faults. Correct them; `rackbond deal --check` lists them all.",
   Application_NotOpen: "The application is closed.",
   Application_TooMany: "This account has too many open applications.",
