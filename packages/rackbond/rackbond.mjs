@@ -45,5 +45,8 @@ if (!existsSync(built))
     "this copy was not built",
     "install it again without --ignore-scripts; in a clone, use `npm run rackbond --` (docs/guide/running/install.md)",
   );
-if (Number.parseInt(process.versions.node) >= 24) await import(new URL("program.js", built).href);
+// Starting a second Node would take longer than the answer.
+if (process.argv[2] === "--version")
+  process.stdout.write(`${createRequire(import.meta.url)("../../package.json").version}\n`);
+else if (Number.parseInt(process.versions.node) >= 24) await import(new URL("program.js", built).href);
 else runWithOwnNode();
