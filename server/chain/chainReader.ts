@@ -296,7 +296,8 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
 function callIn(name: "skip" | "submit", input: string): FiledCall | undefined {
   try {
     const given = INTERFACES.telemetry.decodeFunctionData(name, input).toArray() as unknown[];
-    const value = (given[0] as { toObject(deep: boolean): object }).toObject(true);
+    // A deep conversion would turn an empty list of meters into an object.
+    const value = (given[0] as { toObject(): object }).toObject();
     return { value, signerBitmap: given[2] as bigint, signatures: given[3] as Hex };
   } catch {
     return undefined;
