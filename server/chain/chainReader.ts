@@ -18,7 +18,7 @@ import { deployedContracts, type SystemContract } from "../protocol/systemContra
 import { structHash, structOf } from "../protocol/typed.ts";
 import { openLogs, type RpcAnswer } from "./logs.ts";
 import { isLocalChain } from "./pace.ts";
-import { backoffMsOf, isLimit } from "./rpcError.ts";
+import { backoffMsOf, isLimit, withoutKey } from "./rpcError.ts";
 
 // Reads events and transactions by JSON-RPC for somebody who trusts no server of ours, with limits on time and size. A
 // node's answers about the chain are accepted if it gives the same block hashes twice. Logs are read so that none is
@@ -113,7 +113,7 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
     }
     if (answer.status === 429) return limited;
     const hasResult = json.error !== undefined || json.result !== undefined;
-    return hasResult ? json : { error: { message: `unavailable, with status ${answer.status}` } };
+    return hasResult ? withoutKey(json, url.href) : { error: { message: `unavailable, with status ${answer.status}` } };
   };
 
   /** Asks the next node after a failure, and waits as long as a node refuses because there were too many requests. */

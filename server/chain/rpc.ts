@@ -22,7 +22,7 @@ import { openQueue } from "../base/queue.ts";
 import { recoverSigner } from "../base/secp256k1.ts";
 import { openLogs, type AskNode, type LogReader, type LogRequest, type RpcAnswer, type RpcHeader } from "./logs.ts";
 import { isLocalChain } from "./pace.ts";
-import { backoffMsOf, isLateNode, isLimit, rejection, type RpcError } from "./rpcError.ts";
+import { backoffMsOf, isLimit, mayDependOnNode, rejection, withoutKey, type RpcError } from "./rpcError.ts";
 import { post } from "./rpcTransport.ts";
 
 // Several JSON-RPC services of one chain behind one provider. It uses the first in the order of preference that serves
@@ -46,7 +46,7 @@ export interface RpcOptions {
   readonly patienceMs: number;
   /** How long a request is repeated while every service fails, ms. It is at most `patienceMs`. */
   readonly outageMs: number;
-  /** Whether it stays with a service until that fails. The next one must then have the block of the newest receipt. */
+  /** Whether it stays with a service until that fails or lags. The next must have the newest receipt's block. */
   readonly isSticky: boolean;
   /** The block of the deployment. There are no events before it. */
   readonly startBlock: number;
@@ -95,7 +95,7 @@ class LimitReached extends Failure {
 }
 
 /** Thrown when a service gives no answer that can be used. */
-class Unreachable extends Failure {
+export class Unreachable extends Failure {
   readonly isPassing: boolean;
 
   constructor({ where }: Service, why: string, isPassing = true) {
@@ -128,8 +128,6 @@ const LAST_REPEAT_MS = 3_000;
 /** Requests that do no harm if a node gets them twice. A signed transaction is one, but `evm_mine` is not. */
 const REPEATABLE = /^(?!eth_sendTransaction$|evm_|anvil_|hardhat_(?!metadata))/;
 const OPTIONAL_TAGS: readonly unknown[] = ["safe", "finalized", "pending"];
-/** A part of an address that is this long may be an access key. */
-const SECRET = /[\w-]{12,}/g;
 
 /** Collects the contract calls of one moment into batches, which another provider sends. */
 class CallBatches extends JsonRpcProvider {
@@ -282,10 +280,10 @@ export class SwitchingProvider extends JsonRpcProvider {
 
   override async _send(payload: JsonRpcPayload | JsonRpcPayload[]): Promise<JsonRpcResult[]> {
     const payloads = [payload].flat();
-    const hasBlock = (results: readonly Answered[]) =>
-      !results.some(({ error }) => error !== undefined && isLateNode(error));
+    const isConclusive = (results: readonly Answered[]) =>
+      !results.some(({ error }) => error && mayDependOnNode(error));
     const ask = async (service: Service) => demandWorking(service, payloads, await this.#askAll(service, payloads));
-    return await this.#patiently(ask, hasBlock);
+    return await this.#patiently(ask, isConclusive);
   }
 
   /** Sends calls as they are. Unlike `send`, it does not split a search. */
@@ -318,7 +316,8 @@ export class SwitchingProvider extends JsonRpcProvider {
   /** Returns the first complete answer from the services in order, or an incomplete one if none is complete. */
   async #askInOrder<T>(ask: (service: Service) => Promise<T>, isWhole?: (answer: T) => boolean): Promise<T> {
     const { isSticky } = this.#options;
-    if (this.#services.length > 1 && !isSticky) await this.#compare();
+    const isConnecting = isSticky && this.#current === undefined;
+    if (this.#services.length > 1 && !isConnecting) await this.#compare();
     let last: unknown;
     let limited: unknown;
     let partial: { readonly answer: T } | undefined;
@@ -338,7 +337,7 @@ export class SwitchingProvider extends JsonRpcProvider {
         partial ??= { answer };
       } catch (error) {
         // A command that was given a node of another chain says so before it does anything.
-        if (isSticky && this.#current === undefined && error instanceof Refusal) throw error;
+        if (isConnecting && error instanceof Refusal) throw error;
         this.#leave(service, error);
         if (!(last instanceof Unreachable && last.isPassing)) last = error;
         if (error instanceof LimitReached) limited = error;
@@ -350,14 +349,14 @@ export class SwitchingProvider extends JsonRpcProvider {
 
   // Services in the order in which they are tried: by preference, but those that failed lately or lag behind come last.
   #inOrder(): Service[] {
-    if (this.#options.isSticky && this.#current !== undefined) return [...new Set([this.#current, ...this.#services])];
+    const kept = this.#options.isSticky && this.#current !== undefined ? [this.#current] : [];
     const nowMs = Date.now();
     const heads = this.#services.map(({ head }) => head).sort((a, b) => b - a);
     const best = this.#best(heads);
     const lagCount = Math.max(this.#options.lagCount, this.#lagCount);
     const rank = ({ restsUntilMs, head }: Service) =>
       (restsUntilMs > nowMs ? 2 : 0) + (head > 0 && head < best - lagCount ? 1 : 0);
-    return [...this.#services].sort((a, b) => rank(a) - rank(b));
+    return [...new Set([...kept, ...this.#services])].sort((a, b) => rank(a) - rank(b));
   }
 
   /**
@@ -488,10 +487,13 @@ export class SwitchingProvider extends JsonRpcProvider {
     const isRpc = results.every(
       (result) => typeof result === "object" && result !== null && ("result" in result || "error" in result),
     );
-    if (status >= 300 && !(isRpc && REQUEST_REFUSED.includes(status)))
-      throw new Unreachable(service, `status ${status}`, status >= 500 || status === 408);
+    if (status >= 300 && !(isRpc && REQUEST_REFUSED.includes(status))) {
+      const error = results[0] && withoutKey(results[0], service.url).error;
+      const why = error?.message === undefined ? "" : `, ${reasonIn(error)}`;
+      throw new Unreachable(service, `status ${status}${why}`, status >= 500 || status === 408);
+    }
     if (!isRpc) throw new Unreachable(service, "the answer is no JSON-RPC");
-    return results.map((result) => withoutKey(result, service));
+    return results.map((result) => withoutKey(result, service.url));
   }
 }
 
@@ -506,15 +508,6 @@ function demandWorking<T extends readonly RpcAnswer[]>(
   const hasFailed = answers.every(({ error }, place) => error && kindOf(error, methods[place]) === "failed");
   if (hasFailed) throw new Unreachable(service, reasonIn(answers[0]?.error ?? {}));
   return answers;
-}
-
-/** Some services repeat the access key in their errors. */
-function withoutKey(answer: Answered, { url, where }: Service): Answered {
-  const { error } = answer;
-  if (typeof error?.message !== "string") return answer;
-  const keys: string[] = url.replace(where, "").match(SECRET) ?? [];
-  const message = keys.reduce((text, key) => text.replaceAll(key, "…"), error.message);
-  return { ...answer, error: { ...error, message } };
 }
 
 /** Puts the node's reason in place of a message of ethers, such as "missing revert data". */

@@ -11,6 +11,7 @@ import { eip1559, feesOf, firstFees, raisedFees, suggestedFees, type FeeRules, t
 import { finalNumber, type Finality } from "../chain/finality.ts";
 import { replaceFileSync } from "../base/disk.ts";
 import { Failure, codeOf, messageOf } from "../base/failure.ts";
+import { Unreachable } from "../chain/rpc.ts";
 import { rejection } from "../chain/rpcError.ts";
 import type { GasSigner } from "../keys/gasSigner.ts";
 import { takeLock } from "../base/lock.ts";
@@ -238,15 +239,17 @@ export function startSender(options: SendingRules, journal: Journal): Omit<Sende
 
   /** Why the node did not take the newest version, if its fees were too low. */
   let feeReason: string | undefined;
+  /** Whether the node rejects the newest version but not an earlier one, so that still higher fees are of no use. */
+  let isRiseRejected = false;
 
   /** Repeats a request about a signed transaction while the node fails. A failure must never count as "no receipt". */
-  const patiently = async <T>(request: () => Promise<T>): Promise<T> => {
+  const patiently = async <T>(request: () => Promise<T>, mayPass = isOutage): Promise<T> => {
     const untilMs = Date.now() + patienceMs;
     for (let waitMs = pollMs; ; waitMs = Math.min(1.5 * waitMs, LAST_POLL_MS)) {
       try {
         return await request();
       } catch (error) {
-        if (!isOutage(error) || Date.now() >= untilMs) throw error;
+        if (!mayPass(error) || Date.now() >= untilMs) throw error;
         await sleep(waitMs);
       }
     }
@@ -254,11 +257,11 @@ export function startSender(options: SendingRules, journal: Journal): Omit<Sende
   const isUsed = async (nonce: number) =>
     (await patiently(() => provider.getTransactionCount(signer.address, "latest"))) > nonce;
 
-  /** A rejected transaction stays in the journal, because another node may have passed it on. */
-  const broadcast = async (raw: string) => {
+  const offer = async (raw: string) => {
+    const mayPass = (error: unknown) => (error instanceof Unreachable ? error.isPassing : isOutage(error));
     feeReason = undefined;
     try {
-      await patiently(() => provider.broadcastTransaction(raw));
+      await patiently(() => provider.broadcastTransaction(raw), mayPass);
     } catch (error) {
       const said = nodeErrorOf(error);
       if (said === undefined) throw error;
@@ -267,6 +270,21 @@ export function startSender(options: SendingRules, journal: Journal): Omit<Sende
       if (said.kind !== "underpriced") throw rejection(said.reason, error);
       feeReason = said.reason;
       process.stderr.write(`The chain node wants higher fees (${feeReason}). The transaction will be offered again.\n`);
+    }
+  };
+  /**
+   * Offers the newest version that the node does not reject. A rejected transaction stays in the journal, because
+   * another node may have passed it on.
+   */
+  const broadcast = async (versions = journal.signed()): Promise<void> => {
+    isRiseRejected = versions.length < journal.signed().length;
+    try {
+      await offer(versions.at(-1)!);
+    } catch (error) {
+      if (codeOf(error) !== "Chain_Rejected" || versions.length === 1) throw error;
+      const { reason } = nodeErrorOf(error)!;
+      process.stderr.write(`The chain node rejects higher fees (${reason}). The earlier offer still stands.\n`);
+      await broadcast(versions.slice(0, -1));
     }
   };
   const receiptOf = async (): Promise<TransactionReceipt | undefined> => {
@@ -315,11 +333,11 @@ export function startSender(options: SendingRules, journal: Journal): Omit<Sende
     const last = Transaction.from(journal.signed().at(-1));
     const { to, data, nonce, gasLimit } = last;
     const fees = raisedFees(feesOf(last), (await patiently(() => suggestedFees(provider))).fees, maxFeePerGasWei);
-    if (fees !== undefined) {
+    if (fees !== undefined && !isRiseRejected) {
       const request = { type: 2, chainId, to, data, nonce, gasLimit, ...eip1559(fees) };
       journal.keep([...journal.signed(), await signer.signTransaction(request)]);
     }
-    await broadcast(journal.signed().at(-1)!);
+    await broadcast();
   };
   const finish = async (): Promise<TransactionReceipt | undefined> => {
     const { nonce } = Transaction.from(journal.signed().at(-1));
@@ -347,7 +365,16 @@ export function startSender(options: SendingRules, journal: Journal): Omit<Sende
     address: signer.address,
     async resume() {
       if (journal.signed().length === 0) return undefined;
-      await broadcast(journal.signed().at(-1)!);
+      await broadcast().catch((error: unknown) => {
+        if (codeOf(error) !== "Chain_Rejected") throw error;
+        const { nonce } = Transaction.from(journal.signed()[0]);
+        const { reason } = nodeErrorOf(error)!;
+        throw new Failure(
+          "Chain_Rejected",
+          `the chain node rejects the stored transaction of an earlier command (nonce ${nonce}): ${reason}; correct that, or give it up by sending any transaction from ${signer.address} with a wallet`,
+          { cause: error },
+        );
+      });
       return await finish();
     },
     async send({ to, data }) {
@@ -369,7 +396,7 @@ export function startSender(options: SendingRules, journal: Journal): Omit<Sende
       const request = { type: 2, chainId, to, data, nonce, ...eip1559(fees) };
       const raw = await signer.signTransaction({ ...request, gasLimit: gasLimitOf(gas, 5n) });
       journal.keep([raw]);
-      await broadcast(raw);
+      await broadcast();
       const receipt = await finish();
       if (receipt === undefined)
         throw new Failure(

@@ -43,7 +43,8 @@ export interface NodeError {
 const LIMIT_CODES = [-32_005, -32_007, -32_012, -32_016, -32_029, 402, 429];
 const LIMIT_WORDS = /rate.?limit|request limit|request rate|too many requests|compute units|credit limit|quota/i;
 /** Words which show that an error is about the request's content, not about the request rate. */
-const CONTENT_WORDS = /block range|\brange\b|\bresults\b|response size|query timeout|timed out|\bblocks\b/i;
+const CONTENT_WORDS =
+  /block range|\brange\b|\bresults\b|response size|query timeout|timed out|\bblocks\b|gas limit|not authorized/i;
 
 /** The word, or the data of a contract's error: a selector and its arguments. */
 const REVERT = /revert|"0x[0-9a-f]{8}(?:[0-9a-f]{64})*"/i;
@@ -71,7 +72,7 @@ const WORDS: readonly (readonly [NodeErrorKind, RegExp])[] = [
 ];
 
 const FAILURE_WORDS =
-  /^internal\b[\w -]*\.?$|internal (server )?error(?!:)|time[d ]*out|deadline exceeded|indexing|syncing|unavailable|temporar|try again|overloaded|\bbusy|upstream|backend|bad gateway|connection (refused|reset)|handler crashed/i;
+  /^internal\b[\w -]*\.?$|internal (server )?error(?!:)|time[d ]*out|deadline exceeded|indexing|sync(ing| is)|pool is full|unable to complete|unavailable|temporar|try again|overloaded|\bbusy|upstream|backend|bad gateway|connection (refused|reset)|handler crashed/i;
 /** Codes and words with which a node blames the request. */
 const REQUEST_CODES = [-32_600, -32_601, -32_602, -32_004];
 const REQUEST_WORDS = /\bgas\b|insufficient|too (large|big)|execution aborted|not supported|unsupported|canonical/i;

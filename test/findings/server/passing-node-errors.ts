@@ -107,6 +107,37 @@ describe("finding: a node's passing error ended a command or a service", () => {
       expect(signed).to.have.length(9);
     });
 
+    it("is still waited for if the node rejects only its version with higher fees", async () => {
+      node.rules.reply = () => {
+        if (node.countOf("eth_sendRawTransaction") > 4 && chain.pool.length > 0) chain.mine();
+        return undefined;
+      };
+      const rejected = new Set<unknown>();
+      node.rules.answer = ({ method, params: [raw] }) => {
+        if (method !== "eth_sendRawTransaction" || raw === signed[0]) return undefined;
+        rejected.add(raw);
+        return saying("tx fee exceeds the configured cap");
+      };
+      await senderOn(await connect(), { bumpAfterMs: 0 }).send(CALL);
+      expect([minedCount(), rejected.size]).to.deep.equal([1, 1]);
+    });
+
+    it("is named to the next command if the node still rejects it, also under the code of a rate limit", async () => {
+      const message = "Sender account not authorized to send transactions";
+      fail("eth_sendRawTransaction", { error: { code: -32_007, message } });
+      const sender = senderOn(await connect({ patienceMs: 20 }), { patienceMs: 20 });
+      expect(await sender.send(CALL).catch(messageOf)).to.contain(message);
+      expect(await sender.resume().catch(messageOf)).to.match(/earlier command.*nonce 0.*not authorized/);
+    });
+
+    it("is refused at once, with the reason, if the service forbids it", async () => {
+      const body = JSON.stringify({ id: 1, ...saying(`${KEY} may only read`) });
+      node.rules.reply = ([call]) => (call!.method === "eth_sendRawTransaction" ? { status: 403, body } : undefined);
+      const sender = senderOn(await connect(), { patienceMs: 2_000 });
+      expect(await sender.send(CALL).catch(messageOf)).to.contain("status 403, … may only read");
+      expect(node.countOf("eth_sendRawTransaction")).to.equal(1);
+    });
+
     for (const method of ["eth_estimateGas", "eth_sendRawTransaction"])
       it(`is refused with the node's reason and without its access key, also in a deployment: ${method}`, async () => {
         fail(method, saying(`${KEY} may not deploy`));
@@ -129,6 +160,18 @@ describe("finding: a node's passing error ended a command or a service", () => {
       node.forget();
       await senderOn(provider).send(CALL);
       expect([node.calls.length, minedCount()]).to.deep.equal([0, 2]);
+    });
+
+    for (const method of ["eth_estimateGas", "eth_sendRawTransaction"])
+      it(`takes over if the first node has an internal error in unknown words: ${method}`, async () => {
+        fail(method, { error: { code: -32_603, message: "Internal error: database closed" } });
+        await senderOn(await connectBoth()).send(CALL);
+        expect(minedCount()).to.equal(1);
+      });
+
+    it("takes over in a command if the first node has stopped following the chain", async () => {
+      node.rules.lateCount = () => 10;
+      expect(await (await connectBoth()).getBlockNumber()).to.equal(20);
     });
 
     it("does not hide from a command that its first node serves another chain", async () => {
@@ -185,6 +228,13 @@ describe("finding: a node's passing error ended a command or a service", () => {
       fail("eth_getBlockByNumber", saying("invalid block number"));
       expect(await final()).to.equal(20);
     });
+  });
+
+  it("shows no access key in an audit", async () => {
+    fail("eth_call", saying(`unsupported for ${KEY}`));
+    const deployment = { chainId: chain.chainId, addresses: {} } as Deployment;
+    const reader = chainReader({ rpcUrl: `${node.url}/${KEY}`, deployment, contracts: [] });
+    expect(await reader.decimalCountOf(ZeroAddress).catch(messageOf)).to.contain("unsupported for …");
   });
 
   it("does not repeat a request that could take effect twice", async () => {

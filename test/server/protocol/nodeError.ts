@@ -13,7 +13,7 @@ const CASES: Record<string, Partial<Record<NodeErrorKind, string[]>>> = {
       "intrinsic gas too low",
       "Internal error: sender is banned",
     ],
-    failed: ["internal error", "request timed out"],
+    failed: ["internal error", "request timed out", "txpool is full", "Initial sync is still in progress"],
   },
   eth_call: {
     reverted: ["execution reverted: internal error", "execution reverted: header not found"],
