@@ -283,7 +283,7 @@ export function startSender(options: SendingRules, journal: Journal): Omit<Sende
     } catch (error) {
       if (codeOf(error) !== "Chain_Rejected" || versions.length === 1) throw error;
       const { reason } = nodeErrorOf(error)!;
-      process.stderr.write(`The chain node rejects higher fees (${reason}). The earlier offer still stands.\n`);
+      process.stderr.write(`The chain node rejects higher fees (${reason}). The earlier fees are offered again.\n`);
       await broadcast(versions.slice(0, -1));
     }
   };
