@@ -78,6 +78,7 @@ export const RELEASE_PATHS = {
     "test/job/replicas.ts",
   ],
   sealed: ["test/job/sealed.ts", "test/job/sealedNetwork.ts"],
+  kills: ["test/job/kills.ts"],
   chaos: ["test/job/chaos.ts"],
   life: ["test/job/life.ts"],
   e2e: [BROWSER_TESTS],
