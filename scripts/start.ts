@@ -124,7 +124,12 @@ async function runMonths(
   return options.once ? job.paymentCount() : job.paymentCount() - firstPayment;
 }
 
-async function summaryOf({ world, program, fleet }: Job, options: RunOptions, months: number, seconds: number) {
+async function summaryOf(
+  { world, program, fleet, chainUrl }: Job,
+  options: RunOptions,
+  months: number,
+  seconds: number,
+) {
   const place = world.deployment.facilities[0];
   if (place === undefined) throw new Error("the deployment has no facility");
   const { contracts } = program;
@@ -144,7 +149,7 @@ async function summaryOf({ world, program, fleet }: Job, options: RunOptions, mo
     market: { supplied: String(totals?.totalSupplyAssets ?? 0n), borrowed: String(totals?.totalBorrowAssets ?? 0n) },
     lastEpoch: String(lastEpoch),
     reportGas: String(await averageGas(contracts, 100)),
-    rpc: options.once ? undefined : program.provider._getConnection().url,
+    rpc: options.once ? undefined : chainUrl,
     seconds: Math.round(seconds * 10) / 10,
   };
 }

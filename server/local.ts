@@ -68,6 +68,8 @@ export interface LocalHost {
 export interface ProgramOptions {
   readonly deployment: Deployment;
   readonly rpcUrl: string;
+  /** Another address of that node, which the program uses itself and shows to nobody. */
+  readonly directUrl?: string;
   readonly store: StoreOptions;
   /**
    * Private keys on secp256k1: those that sign reports, the one that pays for reports, the one that pays for the
@@ -169,7 +171,7 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
     let peers: readonly Peer[] = [];
     const oracleHost = await openOracleHost({
       deployment,
-      rpcUrl: options.rpcUrl,
+      rpcUrl: options.directUrl ?? options.rpcUrl,
       filesFolder: join(dataDir, "files"),
       archive: archiveOf(config),
       store: { databaseUrl, postgresDir, statementTimeoutMs, ...options.store },

@@ -19,6 +19,8 @@ export { LOCAL_CHAIN_ID, type ChainEngine } from "./localChain/engine.ts";
 /** A local EVM behind JSON-RPC on loopback (docs/adr/0006). Its clock moves only when it is told to. */
 export interface LocalChain {
   url: string;
+  /** The quickest address for `connectChain` in this program: the engine's own, unless the chain is kept. */
+  directUrl: string;
   chainId: number;
   /** Rejects if the chain cannot go on, because its process has ended or a block cannot be stored. */
   failed: Promise<never>;
@@ -61,13 +63,13 @@ export async function startChain(options: LocalChainOptions): Promise<LocalChain
   let stopping: Promise<void> | undefined;
   const stop = () => (stopping ??= closing.close());
   try {
-    const { url, faults } = await startParts({ ...options, folder, port }, closing, say);
+    const { faults, ...urls } = await startParts({ ...options, folder, port }, closing, say);
     const failed = Promise.race(faults).catch((error: unknown) => {
       if (stopping === undefined) throw error;
       return new Promise<never>(() => undefined); // a stop is no failure
     });
     failed.catch(() => undefined);
-    const chain = { url, chainId, failed, stop };
+    const chain = { ...urls, chainId, failed, stop };
     chains.set(folder, chain);
     return chain;
   } catch (error) {
@@ -99,14 +101,14 @@ async function startParts(options: LocalChainOptions, closing: Closing, say: (li
     throw new Failure("Chain_Ended", `the local chain has ended (${reason}); check the free memory, and start again`);
   });
   ended.catch(() => undefined);
-  if (!isGuarded) return { url, faults: [ended] };
+  if (!isGuarded) return { url, directUrl: url, faults: [ended] };
 
   const resident = { data: undefined, onNote: say, execArgv: [] };
   const thread = openApart<PortJobs>(new URL("localChain/portThread.ts", import.meta.url), resident);
   closing.add(() => thread.stop());
   await thread.run("open", port, engine.url, isKept ? { folder, digest: kept?.digest } : undefined);
   closing.add(() => hasEnded || thread.run("close"));
-  return { url, faults: [ended, thread.run("failed")] };
+  return { url, directUrl: isKept ? url : engine.url, faults: [ended, thread.run("failed")] };
 }
 
 /** Deletes the chain that a folder keeps. */

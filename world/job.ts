@@ -117,7 +117,7 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
     });
     chain.failed.catch((error: unknown) => say(messageOf(error)));
     closing.add(() => chain.stop());
-    const provider = await connectChain(chain.url, chain.chainId);
+    const provider = await connectChain(chain.directUrl, chain.chainId);
     closing.add(() => provider.destroy());
     await advanceTo(provider, genesisAt);
     // Each run begins with a block of its own.
@@ -154,6 +154,7 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
     await stored;
     const program: Program = await startProgram({
       ...programOptions(world, fleet, chain.url, options, secrets),
+      directUrl: chain.directUrl,
       store: { dataDir: folder.path, log: say },
       demo: opened,
       onKeeperFailure: onRefusal,
