@@ -12,6 +12,7 @@ import { JOURNAL_FILE } from "./localChain/journal.ts";
 import type { PortJobs } from "./localChain/portThread.ts";
 import { endEarlierRun, noteRun } from "./localChain/runFile.ts";
 import { STATE_FILE, factsOfState } from "./localChain/state.ts";
+import { commandLineOf } from "./orphans.ts";
 
 export { exists as isAlive } from "../server/base/lock.ts";
 export { LOCAL_CHAIN_ID, type ChainEngine } from "./localChain/engine.ts";
@@ -35,7 +36,7 @@ export interface LocalChainOptions extends EngineOptions {
   folder: string;
   /** Whether the engine itself serves the port, which is quicker. It is for chains of tests that are not kept. */
   isUnguarded?: boolean;
-  /** Gets the warning that a save has failed; by default it goes to standard error. */
+  /** Gets warnings about the stored chain; by default they go to standard error. */
   say?: (line: string) => void;
 }
 
@@ -109,6 +110,11 @@ async function startParts(options: LocalChainOptions, closing: Closing, say: (li
   await thread.run("open", port, engine.url, isKept ? { folder, digest: kept?.digest } : undefined);
   closing.add(() => hasEnded || thread.run("close"));
   return { url, directUrl: isKept ? url : engine.url, faults: [ended, thread.run("failed")] };
+}
+
+/** Whether the process may be a chain that we started. Process ids are reused, so its command is checked. */
+export function isChain(pid: number): boolean {
+  return /anvil|hardhat/.test(commandLineOf(pid));
 }
 
 /** Deletes the chain that a folder keeps. */
