@@ -1,6 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { useChain } from "./wallet/useChain.ts";
 import { API_KEY } from "./api/api.tsx";
+import { READS_CHAIN } from "./api/pace.ts";
 import type { Chain } from "./wallet/chain.ts";
 import { useWallet } from "./wallet/wallet.tsx";
 
@@ -14,6 +15,7 @@ export function useOwn<T>(key: readonly string[], read: (chain: Chain) => Promis
   const query = useQuery({
     queryKey: [API_KEY, "own", account ?? "", ...key],
     queryFn: async () => read(await openChain!()),
+    meta: READS_CHAIN,
     enabled: openChain !== undefined && isOnChain === true,
     staleTime: 2000,
     retry: false,

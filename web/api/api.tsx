@@ -3,6 +3,7 @@ import { useEffect } from "react";
 import { timedFetch, TRANSFER_MS } from "../../server/protocol/timedFetch.ts";
 import type { Problem } from "../../server/schemas/api.ts";
 import type { Answers, Page } from "./answers.ts";
+import { pacedInterval } from "./pace.ts";
 
 // Requests to the API. Each answer names the block that it belongs to. If a later request fails, the last answer is
 // shown as stale.
@@ -138,7 +139,12 @@ const isWorthAnother = (count: number, error: Error) =>
   count < 1 && error instanceof ApiProblem && (error.status === 0 || error.status >= 500);
 
 /** When and how often queries are repeated. A new block repeats them sooner (web/api/freshness.tsx). */
-const ASKING = { staleTime: 2000, refetchInterval: 30_000, retry: isWorthAnother, retryDelay: 800 } as const;
+const ASKING = {
+  staleTime: 2000,
+  refetchInterval: pacedInterval(30_000),
+  retry: isWorthAnother,
+  retryDelay: 800,
+} as const;
 
 /** The first part of every query's key. */
 export const API_KEY = "api";

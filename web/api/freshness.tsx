@@ -1,7 +1,8 @@
-import { useQueryClient, type Query } from "@tanstack/react-query";
+import { useQueryClient } from "@tanstack/react-query";
 import { createContext, use, useEffect, useState, type ReactNode } from "react";
 import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import { API_KEY } from "./api.tsx";
+import { isDue, visit } from "./pace.ts";
 
 // Says whether the figures shown are up to date. The API's stream reports new blocks; while there is no stream, the API
 // is polled.
@@ -22,13 +23,7 @@ const ASK_MS = 5000;
 /** Answers are requested again at most this often, however fast blocks come. */
 const SETTLE_MS = 1500;
 const KINDS = ["head", "epoch", "payment", "facility", "lease", "dispute", "order"];
-
-/** The API limits the prices of financing more tightly, and a page has one for each facility. Scenarios cost as much. */
-const PRICE_MS = 10_000;
-
-function isDue({ queryKey, state }: Query): boolean {
-  return !/\/financing\/|\/outcomes/.test(String(queryKey[1])) || Date.now() - state.dataUpdatedAt > PRICE_MS;
-}
+const INPUTS = ["pointermove", "pointerdown", "keydown"];
 
 /** Follows the API's stream, and requests the answers on the page again when a block arrives. */
 export function FreshnessProvider({ children }: { children: ReactNode }) {
@@ -41,11 +36,16 @@ export function FreshnessProvider({ children }: { children: ReactNode }) {
     const askAgain = () => {
       settling ??= setTimeout(() => {
         settling = undefined;
-        void client.invalidateQueries({ queryKey: [API_KEY], predicate: isDue }, { cancelRefetch: false });
+        // A hidden tab asks when it is shown again.
+        const refetchType = document.hidden ? "none" : "active";
+        void client.invalidateQueries({ queryKey: [API_KEY], predicate: isDue, refetchType }, { cancelRefetch: false });
       }, SETTLE_MS);
     };
     const stand = (contact: Contact, headBlock?: string) =>
       setFreshness((before) => ({ contact, headBlock: headBlock ?? before.headBlock }));
+
+    const onInput = () => void (visit.usedAtMs = Date.now());
+    for (const input of INPUTS) addEventListener(input, onInput);
 
     const stream = new EventSource(STREAM);
     const onEvent = (event: MessageEvent<string>) => {
@@ -72,6 +72,7 @@ export function FreshnessProvider({ children }: { children: ReactNode }) {
 
     return () => {
       isEnded = true;
+      for (const input of INPUTS) removeEventListener(input, onInput);
       stream.close();
       clearInterval(timer);
       clearTimeout(settling);

@@ -5,6 +5,7 @@ import { navigate } from "wouter/use-browser-location";
 import type { DemoRole } from "../../server/schemas/demo.ts";
 import type { Session } from "../../server/schemas/session.ts";
 import { API_KEY, ask, tell, useAnswer } from "../api/api.tsx";
+import { visit } from "../api/pace.ts";
 import { DEMO_WALLET, keptWallet, type DemoWallet } from "../demo/keptWallet.ts";
 import { askChallenge } from "./challenge.ts";
 import type { AnnouncedWallet, Eip1193Provider } from "./eip1193.ts";
@@ -60,6 +61,10 @@ export function WalletProvider({ children }: { children: ReactNode }) {
   const [account, setAccount] = useState(() => /^0x[0-9a-f]{40}$/i.exec(localStorage.getItem(KEPT) ?? "")?.[0]);
   const [chainId, setChainId] = useState<number>();
   const deployment = useAnswer("/v1/deployment").data;
+  useEffect(() => {
+    visit.chainId = deployment?.chainId;
+    visit.isNamed = wallet === undefined;
+  }, [deployment, wallet]);
   const hasDemo = useAnswer("/v1/chain").data?.hasDemo === true;
   const viewer = useAnswer("/v1/session").data?.viewer;
   const [ownChoice, setOwnChoice] = useLocalStorage<{ owner: string; role: DemoRole } | undefined>({

@@ -11,6 +11,7 @@ import { ActionButton } from "../../action/action.tsx";
 import { useChain } from "../../wallet/useChain.ts";
 import { contextOf, planned } from "../../action/planned.tsx";
 import { API_KEY } from "../../api/api.tsx";
+import { READS_CHAIN, pacedInterval } from "../../api/pace.ts";
 import { Section } from "../../components/Section.tsx";
 import { Empty, Loading } from "../../components/States.tsx";
 import { Step } from "../../components/Step.tsx";
@@ -30,8 +31,9 @@ export function ProgressPart({ application }: { application: Application }) {
   const openChain = useChain();
   const { data, error, isPending } = useQuery({
     queryKey: [API_KEY, "progress", application.applicationId],
+    meta: READS_CHAIN,
     enabled: openChain !== undefined,
-    refetchInterval: ASK_MS,
+    refetchInterval: pacedInterval(ASK_MS),
     retry: false,
     async queryFn() {
       const context = await contextOf(await openChain!());

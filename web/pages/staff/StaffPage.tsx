@@ -11,6 +11,7 @@ import { GRADE_MEANINGS, gradeText } from "../../../server/wording/ratingScale.t
 import { useChain } from "../../wallet/useChain.ts";
 import { contextOf } from "../../action/planned.tsx";
 import { API_KEY } from "../../api/api.tsx";
+import { READS_CHAIN, pacedInterval } from "../../api/pace.ts";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Empty, Loading } from "../../components/States.tsx";
@@ -59,8 +60,9 @@ function Queue() {
   const openChain = useChain();
   const { data, error } = useQuery({
     queryKey: [API_KEY, "queue", viewer],
+    meta: READS_CHAIN,
     enabled: openChain !== undefined,
-    refetchInterval: ASK_MS,
+    refetchInterval: pacedInterval(ASK_MS),
     retry: false,
     queryFn: async () => queueOf(await contextOf(await openChain!()), location.origin, viewer),
   });

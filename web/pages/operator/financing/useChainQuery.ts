@@ -3,6 +3,7 @@ import type { ActionContext } from "../../../../server/actions/action.ts";
 import { useChain } from "../../../wallet/useChain.ts";
 import { contextOf } from "../../../action/planned.tsx";
 import { API_KEY } from "../../../api/api.tsx";
+import { READS_CHAIN } from "../../../api/pace.ts";
 import { useWallet } from "../../../wallet/wallet.tsx";
 
 /** Reads the chain through the visitor's wallet, and again after each new block. */
@@ -11,6 +12,7 @@ export function useChainQuery<Answer>(key: readonly unknown[], read: (context: A
   const { account } = useWallet();
   return useQuery({
     queryKey: [API_KEY, ...key, account],
+    meta: READS_CHAIN,
     enabled: openChain !== undefined,
     retry: false,
     queryFn: async () => await read(await contextOf(await openChain!())),
