@@ -18,24 +18,33 @@ declare module "fastify" {
   }
 }
 
+/** Each purpose has its own part of the budget, so that open pages cannot use up what sign-ins and orders need. */
+const PARTS = { pages: 0.4, chainReads: 0.4, actions: 0.2 };
+type Purpose = keyof typeof PARTS;
+
 /** The allowance of a request's client. `burst` is a further budget that it must keep to. */
-export type AllowanceOf = (request: FastifyRequest, burst?: SharedBudget) => Allowance;
+export type AllowanceOf = (request: FastifyRequest, purpose: Purpose, burst?: SharedBudget) => Allowance;
 
 const DAY_MS = 86_400_000;
-/** About 850,000 of Infura's credits, of which a free account has 3,000,000 a day. */
-const USUAL_DAY_COUNT = 10_000;
+/** About 1,700,000 of Infura's credits, of which a free account has 3,000,000 a day. */
+const USUAL_DAY_COUNT = 20_000;
+
+export const isReading = ({ method }: FastifyRequest) => method === "GET" || method === "HEAD";
 
 export function nodeBudget(
   app: Api,
   sources: Pick<PlatformSources, "chainId">,
   { chainReadsPerDay }: Pick<Config, "chainReadsPerDay">,
 ): AllowanceOf {
-  const daily = openSharedBudget(chainReadsPerDay ?? USUAL_DAY_COUNT, DAY_MS);
+  // A shared budget gives its size at once, and as much again within a day.
+  const size = (chainReadsPerDay ?? USUAL_DAY_COUNT) / 2;
+  const open = (part: number) => openSharedBudget(Math.max(1, part * size), DAY_MS);
+  const daily = { pages: open(PARTS.pages), chainReads: open(PARTS.chainReads), actions: open(PARTS.actions) };
 
-  const allowanceOf: AllowanceOf = (request, burst) => {
+  const allowanceOf: AllowanceOf = (request, purpose, burst) => {
     const client = clientOf(request);
     const hasQuota = chainReadsPerDay !== undefined || !isLocalChain(sources.chainId());
-    const budgets = [hasQuota ? daily : [], burst ?? []].flat();
+    const budgets = [hasQuota ? daily[purpose] : [], burst ?? []].flat();
     return {
       demand() {
         const waitMs = Math.max(...budgets.map((budget) => budget.waitMs(client)));
@@ -56,7 +65,7 @@ export function nodeBudget(
   app.addHook("preHandler", (request, _reply, done) => {
     const { budgeted } = request.routeOptions.config;
     const isCounted = typeof budgeted === "object" ? budgeted.with in (request.query as object) : budgeted === true;
-    if (isCounted) allowances.run(allowanceOf(request), done);
+    if (isCounted) allowances.run(allowanceOf(request, isReading(request) ? "pages" : "actions"), done);
     else done();
   });
   return allowanceOf;

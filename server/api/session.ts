@@ -14,7 +14,7 @@ import { signerOf } from "../protocol/telemetry/signature.ts";
 import type { PlatformSources } from "../readmodel/platformSources.ts";
 import type { Viewer } from "./viewer.ts";
 import type { Api } from "./http.ts";
-import type { AllowanceOf } from "./nodeBudget.ts";
+import { isReading, type AllowanceOf } from "./nodeBudget.ts";
 
 // Signing in with Ethereum (ERC-4361). The nonce of a challenge has its time and a seal over the account and the site
 // that it is for. The session is a sealed cookie. The account's roles are read from the chain at each request. The
@@ -31,9 +31,10 @@ const CHALLENGE_SEC = 600;
 const SLOW_CHALLENGE_SEC = 7 * 86_400;
 /** A Safe's session ends earlier if its owners or its threshold change. */
 const SAFE_SESSION_SEC = 30 * 86_400;
-/** Reading a Safe's owners and threshold takes two node requests. A public chain is asked once a minute. */
+/** Reading a Safe's owners and threshold takes two node requests. */
 const OWNERS_REQUEST_COUNT = 2;
-const OWNERS_KEPT = { max: 10_000, ttl: 60_000 };
+/** How long a public chain's answer holds: for a change, for a page, and for a page whose budget is spent. */
+const OWNERS_SEC = { change: 60, page: 600, spent: 3600 };
 const STATEMENT = "Sign in to Rackbond. This sends no transaction and costs nothing.";
 // A nonce has the time at which it was made, eight random bytes, and the seal.
 const TIME_LENGTH = 10;
@@ -142,23 +143,39 @@ export async function sessions(app: Api, options: SessionOptions): Promise<Sessi
     return { address, endsAt: Number(endsAt), sessionId, ownersHash };
   };
 
-  const confirmedOwners = new LRUCache<string, string>(OWNERS_KEPT);
-  const hasSameOwners = async (request: FastifyRequest, { address, ownersHash }: Sealed): Promise<boolean> => {
-    if (ownersHash === undefined || ownersHash === confirmedOwners.get(address)) return true;
-    spend(OWNERS_REQUEST_COUNT, allowanceOf?.(request));
-    const present = await sources.ownersHashOf(address);
-    if (!isLocalChain(sources.chainId())) confirmedOwners.set(address, present);
-    return ownersHash === present;
+  const trySpend = (count: number, ...whose: Parameters<AllowanceOf>): boolean => {
+    try {
+      spend(count, allowanceOf?.(...whose));
+      return true;
+    } catch {
+      return false;
+    }
   };
 
-  const isContract = async (request: FastifyRequest, address: string): Promise<boolean> => {
-    try {
-      spend(1, allowanceOf?.(request));
-    } catch {
-      return false; // keys can sign in without the node
+  const owners = new LRUCache<string, { hash: Promise<string | undefined>; readAt: number; askedFor: string }>({
+    max: 10_000,
+  });
+  const hasSameOwners = async (request: FastifyRequest, { address, ownersHash, endsAt }: Sealed): Promise<boolean> => {
+    if (ownersHash === undefined) return true;
+    const known = owners.get(address);
+    // A session that began after the reading may be one of new owners.
+    const applies = known !== undefined && (known.askedFor === ownersHash || known.readAt > endsAt - SAFE_SESSION_SEC);
+    const holds = (sec: number) => applies && nowSec() - known.readAt < sec;
+    const isPage = isReading(request);
+    if (holds(isPage ? OWNERS_SEC.page : OWNERS_SEC.change)) return ownersHash === (await known?.hash);
+    if (!isPage || !trySpend(OWNERS_REQUEST_COUNT, request, "pages")) {
+      if (isPage && holds(OWNERS_SEC.spent)) return ownersHash === (await known?.hash);
+      spend(OWNERS_REQUEST_COUNT, allowanceOf?.(request, "actions"));
     }
-    return await sources.isContract(address);
+    const hash = sources.ownersHashOf(address);
+    if (!isLocalChain(sources.chainId())) owners.set(address, { hash, readAt: nowSec(), askedFor: ownersHash });
+    hash.catch(() => owners.delete(address));
+    return ownersHash === (await hash);
   };
+
+  // Keys can sign in without the node.
+  const isContract = async (request: FastifyRequest, address: string): Promise<boolean> =>
+    trySpend(1, request, "actions") && (await sources.isContract(address));
 
   app.addHook("preHandler", async (request) => {
     if (request.routeOptions.config.isPrivate !== true) return;
@@ -193,7 +210,7 @@ export async function sessions(app: Api, options: SessionOptions): Promise<Sessi
       const digest = hashMessage(text) as Hex;
       let ownersHash: string | undefined;
       if (signerOf(digest, signature) !== address) {
-        spend(OWNERS_REQUEST_COUNT + 1, allowanceOf?.(request));
+        spend(OWNERS_REQUEST_COUNT + 1, allowanceOf?.(request, "actions"));
         // Read before the signature is checked, so that leaving owners get no session of their successors.
         ownersHash = await sources.ownersHashOf(address).catch(() => undefined);
         const isTaken = await sources.takesSignIn(address, digest, signature as Hex);

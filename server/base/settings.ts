@@ -442,7 +442,7 @@ export const SETTINGS = {
   chainReadsPerDay: {
     env: "RACKBOND_CHAIN_READS_PER_DAY",
     description:
-      "node requests per day that all visitors may cause with reads, sign-ins, orders and quotes; one client address gets half; default: 10000, and no limit on a local chain",
+      "node requests per day that all visitors may cause with reads, sign-ins, orders and quotes; one client address gets half; default: 20000, and no limit on a local chain",
     type: integer(1, 1_000_000_000),
     default: undefined,
     secret: false,

@@ -123,6 +123,9 @@ export async function eachRange(
       from = to + 1;
       blockCount = logCount > MANY_LOGS ? Math.max(1, blockCount >> 1) : 2 * blockCount;
     } catch (error) {
+      // ethers wraps the refusal of an API that reads for the portal. A shorter range would be refused too.
+      const refusal = (error as { error?: { code?: unknown; message?: string } }).error;
+      if (refusal?.code === "Chain_BudgetSpent") throw new Error(refusal.message, { cause: error });
       if (blockCount === 1) throw new Refusal("Enrol_NoEvents", { blockNumber: from, reason: String(error) });
       blockCount >>= 1;
     }

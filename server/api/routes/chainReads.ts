@@ -61,7 +61,7 @@ export function chainReadRoutes(
         throw refused("this server does not read the chain for visitors; connect a wallet, or use the command line");
       if (!validator.Check(body))
         throw refused("this server passes on only the reads that the portal needs; use your own node for others");
-      const [client, allowance] = [clientOf(request), allowanceOf(request, burst)];
+      const [client, allowance] = [clientOf(request), allowanceOf(request, "chainReads", burst)];
       if (body.method !== "eth_getLogs") {
         spend(1, allowance);
         return passSingle(client, body);

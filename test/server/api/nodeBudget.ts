@@ -1,12 +1,14 @@
 import { expect } from "chai";
-import { toBeHex, Wallet, ZeroAddress, ZeroHash } from "ethers";
+import { BrowserProvider, id, toBeHex, Wallet, ZeroAddress, ZeroHash } from "ethers";
 
+import { modelNames } from "../../../server/actions/operator/events.ts";
 import { buildApp } from "../../../server/api/app.ts";
 import type { Api } from "../../../server/api/http.ts";
 import { openSharedBudget } from "../../../server/api/sharedBudget.ts";
 import { startFollower } from "../../../server/chain/follow.ts";
 import { connectChain } from "../../../server/chain/provider.ts";
 import type { SwitchingProvider } from "../../../server/chain/rpc.ts";
+import { contractsAt } from "../../../server/protocol/contracts.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { EXECUTION_TOPICS } from "../../../server/protocol/safe.ts";
 import type { Challenge, Session } from "../../../server/schemas/session.ts";
@@ -17,7 +19,9 @@ import { simulatedChain } from "../simulatedChain.ts";
 import { testConfig } from "../testConfig.ts";
 import { sampleSources } from "./sample.ts";
 
-const DAY_COUNT = 40;
+const DAY_COUNT = 200;
+/** More requests than one address gets at once for any purpose. */
+const MANY_COUNT = 40;
 const wallet = new Wallet(`0x${"11".repeat(32)}`);
 
 describe("a shared budget", () => {
@@ -72,7 +76,14 @@ describe("the visitors' budget of node requests", function () {
     service.forget();
     answerCalls(ZeroHash);
   });
-  afterEach(() => app.close());
+  const clocks = [Date, performance].map((clock) => ({ clock, now: clock.now.bind(clock) }));
+  const setAhead = (minuteCount: number) => {
+    for (const { clock, now } of clocks) clock.now = () => now() + minuteCount * 60_000;
+  };
+  afterEach(async () => {
+    for (const { clock, now } of clocks) clock.now = now;
+    await app.close();
+  });
   after(async () => {
     await served.stop();
     provider.destroy();
@@ -104,28 +115,86 @@ describe("the visitors' budget of node requests", function () {
 
   for (const [name, ask] of Object.entries(ways))
     it(`limits ${name} over all addresses, and one address cannot use it up`, async () => {
-      for (let count = 0; count < DAY_COUNT; count++) await ask("127.0.0.1");
+      for (let count = 0; count < MANY_COUNT; count++) await ask("127.0.0.1");
       const refused = await ask("127.0.0.1");
       expect(refused.json()).to.include({ status: 429, code: "Chain_BudgetSpent" });
       expect(Number(refused.headers["retry-after"])).to.be.above(0);
       expect((await ask("127.0.0.2")).statusCode).to.be.oneOf([200, 401]);
-      for (let count = 0; count < DAY_COUNT; count++) await ask(`127.0.1.${count}`);
-      expect(service.calls.length).to.be.at.most(DAY_COUNT + 2);
+      for (let count = 0; count < MANY_COUNT; count++) await ask(`127.0.1.${count}`);
+      expect(service.calls.length).to.be.at.most(MANY_COUNT + 2);
     });
 
   it("is not needed for stored events, the public pages or the sign-in of a key", async () => {
-    for (let count = 0; count < DAY_COUNT; count++) await read();
+    for (let count = 0; count < MANY_COUNT; count++) await read();
     const answers = [read(), search(deployment.addresses.registry), app.inject("/v1/gate"), signIn(wallet.address)];
     expect((await Promise.all(answers)).map(({ statusCode }) => statusCode)).to.deep.equal([429, 200, 200, 200]);
   });
 
-  it("is not used up by the pages of a Safe that is signed in", async () => {
-    answerCalls("0x1626ba7e".padEnd(66, "0"));
+  const drain = async (ask: (from: string) => Promise<{ statusCode: number }>) => {
+    for (let count = 0; (await ask("127.0.0.1")).statusCode !== 429; count++) expect(count).to.be.below(DAY_COUNT);
+  };
+  /** Signs a Safe in, and returns a function that says who is signed in with its cookie. */
+  const safeSession = async (owners = "0") => {
+    service.rules.answer = ({ method, params }) => {
+      const asksOwners = JSON.stringify(params).includes(id("getOwners()").slice(0, 10));
+      const result = "0x1626ba7e".padEnd(66, asksOwners ? owners : "0");
+      return ["eth_call", "eth_getCode"].includes(method) ? { result } : undefined;
+    };
     const cookie = String((await signIn(ZeroAddress)).headers["set-cookie"]).split(";")[0]!;
-    for (let count = 0; count < DAY_COUNT; count++) {
+    return async () => {
       const answer = await app.inject({ url: "/v1/session", headers: { cookie } });
-      expect(answer.json<Session>().viewer?.address).to.equal(ZeroAddress);
+      expect(answer.statusCode).to.equal(200);
+      return answer.json<Session>().viewer?.address;
+    };
+  };
+
+  it("gives one address at most half of the setting, also on the first day", async () => {
+    for (let hour = 0; hour <= 24; hour += 8) {
+      setAhead(60 * hour);
+      for (const ask of Object.values(ways)) await drain(ask);
     }
+    expect(service.calls.length).to.be.within(DAY_COUNT / 3, DAY_COUNT / 2);
+  });
+
+  it("lets a Safe read, sign in and stay so when pages have used their part, until its owners change", async () => {
+    await drain(ways["questions about any account"]);
+    expect((await read()).statusCode).to.equal(200);
+    await drain(read);
+    const viewer = await safeSession();
+    for (let minute = 0; minute <= 70; minute += 5) {
+      setAhead(minute);
+      await drain(ways["questions about any account"]);
+      expect(await viewer()).to.equal(ZeroAddress);
+    }
+    answerCalls(ZeroHash);
+    setAhead(131);
+    await drain(ways["questions about any account"]);
+    expect(await viewer()).to.equal(undefined);
+  });
+
+  it("reads a Safe's owners once for many requests, also with a cookie of former owners", async () => {
+    const former = await safeSession();
+    service.forget();
+    expect(await Promise.all([former(), former()])).to.deep.equal([ZeroAddress, ZeroAddress]);
+    setAhead(9);
+    await former();
+    expect(service.calls).to.have.length(2);
+    const present = await safeSession("1");
+    service.forget();
+    expect([await present(), await former(), await former()]).to.deep.equal([ZeroAddress, undefined, undefined]);
+    expect(service.calls).to.have.length(2);
+  });
+
+  it("ends an action's search at once, with the server's reason", async () => {
+    let searchCount = 0;
+    const request = ({ method }: { method: string }) => {
+      if (method !== "eth_getLogs") return Promise.resolve("0xffffff");
+      searchCount++;
+      return Promise.reject(Object.assign(new Error("try again later"), { code: "Chain_BudgetSpent" }));
+    };
+    const portal = new BrowserProvider({ request }, 0xffffff, { staticNetwork: true });
+    const source = { provider: portal, deployment, contracts: contractsAt(deployment.addresses, portal) };
+    expect([await modelNames(source).catch(String), searchCount]).to.deep.equal(["Error: try again later", 1]);
   });
 
   it("makes the portal wait for seconds, but not for hours", async () => {
