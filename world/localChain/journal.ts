@@ -26,15 +26,20 @@ export function appendToJournal(file: string, entries: readonly Entry[]): void {
   }
 }
 
-/** The entries after the state file with this digest. If the journal names another, a later save has included them. */
-export function readJournal(file: string, digest: string): Entry[] {
-  if (!existsSync(file)) return [];
+/** The entries, and the digest of the state file that they continue; undefined if there is no journal. */
+export function readJournal(file: string): { digest: string | undefined; entries: Entry[] } | undefined {
+  if (!existsSync(file)) return undefined;
   // A crash can cut the last line short. Nobody has been told of that entry.
-  const [first, ...lines] = readFileSync(file, "utf8").split("\n").slice(0, -1);
-  return first === digest ? lines.map((line) => JSON.parse(line) as Entry) : [];
+  const [digest, ...lines] = readFileSync(file, "utf8").split("\n").slice(0, -1);
+  return { digest, entries: lines.map((line) => JSON.parse(line) as Entry) };
 }
 
-/** Repeats an entry on an anvil that mines on demand, and checks that a block gets the same hash. */
+/** Whether the chain has this block, with the same hash. */
+export async function hasBlock(url: string, { number, hash }: Block): Promise<boolean> {
+  return ((await resultOf(url, "eth_getBlockByNumber", number, false)) as Block | null)?.hash === hash;
+}
+
+/** Repeats an entry on an anvil that mines on demand, and checks that a block gets its number and its transactions. */
 export async function replay(url: string, entry: Entry): Promise<void> {
   if ("method" in entry) {
     await resultOf(url, entry.method, ...(entry.params ?? []));
@@ -44,8 +49,9 @@ export async function replay(url: string, entry: Entry): Promise<void> {
   for (const signed of entry.transactions) await resultOf(url, "eth_sendRawTransaction", signed);
   await resultOf(url, "evm_setTime", Number(entry.timestamp));
   await resultOf(url, "evm_mine", Number(entry.timestamp));
-  const { hash } = await blockAt(url, "latest");
-  if (hash !== entry.hash) throw new Error(`block ${Number(entry.number)} has the hash ${hash}, not ${entry.hash}`);
+  const { number, transactions } = await blockAt(url, "latest");
+  if (number !== entry.number || transactions.length !== entry.transactions.length)
+    throw new Error(`block ${Number(entry.number)} does not fit the blocks before it`);
 }
 
 function linesOf(entries: readonly Entry[]): string {

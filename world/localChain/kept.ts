@@ -1,9 +1,11 @@
+import { randomUUID } from "node:crypto";
+import { renameSync } from "node:fs";
 import { join } from "node:path";
 
 import { Failure, messageOf } from "../../server/base/failure.ts";
 import { openQueue } from "../../server/base/queue.ts";
 import type { Relay } from "./guard.ts";
-import { JOURNAL_FILE, appendToJournal, readJournal, replay, writeJournal, type Entry } from "./journal.ts";
+import { JOURNAL_FILE, appendToJournal, hasBlock, readJournal, replay, writeJournal, type Entry } from "./journal.ts";
 import { answerTo, blockAt, bodyOf, post, resultOf, type Answer, type Call } from "./rpc.ts";
 import { STATE_FILE, saveState } from "./state.ts";
 
@@ -44,15 +46,16 @@ export async function keepChain(url: string, keeping: Keeping, say: (line: strin
       "Chain_NotSaved",
       `the chain cannot be saved in ${folder}: ${messageOf(error)}; check the disk's space and permissions`,
     );
-  const restored = digest === undefined ? [] : await restore(url, journal, digest);
+  const restored = digest === undefined ? undefined : await restore(url, journal, digest, say);
   try {
-    writeJournal(journal, digest ?? (await saveState(url, join(folder, STATE_FILE))), restored);
+    if (digest !== undefined && restored !== undefined) writeJournal(journal, digest, restored);
+    else writeJournal(journal, await saveState(url, join(folder, STATE_FILE)), []);
   } catch (error) {
     throw notSaved(error);
   }
 
   let headNumber = Number(await resultOf(url, "eth_blockNumber"));
-  let [entryCount, saveAtCount] = [restored.length, SAVE_EVERY_COUNT];
+  let [entryCount, saveAtCount] = [restored?.length ?? 0, SAVE_EVERY_COUNT];
   let isAutomatic = true;
   /** The signed transactions that wait for a block, by hash. */
   const waiting = new Map<unknown, string>();
@@ -167,11 +170,34 @@ export async function keepChain(url: string, keeping: Keeping, say: (line: strin
   };
 }
 
-/** Repeats the journal, and returns its entries. */
-async function restore(url: string, journal: string, digest: string): Promise<Entry[]> {
+/** Repeats the journal, and returns its entries; undefined if they gave other blocks, so that the state must be saved. */
+async function restore(
+  url: string,
+  journal: string,
+  digest: string,
+  say: (line: string) => void,
+): Promise<Entry[] | undefined> {
   try {
-    const entries = readJournal(journal, digest);
+    const { digest: continued, entries } = readJournal(journal) ?? { digest, entries: [] };
+    const blocks = entries.filter((entry) => "hash" in entry);
+    if (continued !== digest) {
+      // A kill between the two files of a save leaves a journal that the state file includes.
+      if (blocks.length > 0 && (await hasBlock(url, blocks.at(-1)!))) return [];
+      const [aside, head] = [`${journal}.${randomUUID()}`, Number(await resultOf(url, "eth_blockNumber"))];
+      say(
+        `the journal does not continue ${STATE_FILE}, and is moved to ${aside}. The chain opens at block ${head}; if it was longer, stop and restore the whole folder from a backup that was made while it was stopped.`,
+      );
+      renameSync(journal, aside);
+      return [];
+    }
     for (const entry of entries) await replay(url, entry);
+    for (const block of blocks) {
+      if (await hasBlock(url, block)) continue;
+      say(
+        `the blocks from ${Number(block.number)} on have new hashes after the replay of ${journal}. They have the same transactions, whose results may differ; the chain goes on as after a reorganisation.`,
+      );
+      return undefined;
+    }
     return entries;
   } catch (error) {
     throw new Failure(

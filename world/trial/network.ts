@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -14,7 +14,7 @@ import { headAt } from "../blockTime.ts";
 import { requireContract, startChain } from "../chain.ts";
 import { wallClockAt } from "../clock.ts";
 import { launch } from "../launch.ts";
-import { endOrphan } from "../orphans.ts";
+import { endOrphan, isRunning } from "../orphans.ts";
 import { urlOf, type Trial } from "./folder.ts";
 
 // The processes of a trial network: its chain, and commands of `rackbond` with their logs.
@@ -35,7 +35,7 @@ const CLOCK_MS = 1000;
 const IDLE_BLOCK_SEC = 300;
 /** `rackbond` in the form that stops when its parent is killed. */
 const PROGRAM = join(import.meta.dirname, "../../packages/rackbond/child.ts");
-/** Has the mark of each command that the newest run has started. */
+/** Has the mark of the newest run, and then of each command that it has started. */
 const COMMANDS_FILE = "commands.run";
 /** Each transaction of the deployment takes a second of the chain's time, so the chain begins this much earlier. */
 export const HEAD_START_SEC = 300;
@@ -50,6 +50,7 @@ export async function startTrialChain(
     takeLock(trial.at("trial.lock"), { code: "Trial_InUse", what: `the trial in ${folder}`, remedy: "stop it first" }),
   );
   await endEarlierCommands(trial.at(COMMANDS_FILE));
+  writeFileSync(trial.at(COMMANDS_FILE), `${processMark(process.pid) ?? ""}\n`);
   closing.add(() => rmSync(trial.at(COMMANDS_FILE), { force: true }));
   const chain = await startChain({
     genesisAt: wallClockAt() - HEAD_START_SEC,
@@ -69,9 +70,9 @@ export async function startTrialChain(
 
 /** The commands of a run that was killed stop by themselves, but may still hold their ports and folders. */
 async function endEarlierCommands(file: string): Promise<void> {
-  const marks = existsSync(file) ? readFileSync(file, "utf8").split("\n") : [];
+  const [owner = "", ...marks] = existsSync(file) ? readFileSync(file, "utf8").split("\n") : [];
+  if (isRunning(owner)) return; // this folder is a copy of a running trial
   await Promise.all(marks.map((mark) => endOrphan(mark, /rackbond\/child\.[jt]s /)));
-  rmSync(file, { force: true });
 }
 
 /** Dates the chain's next block at this time, and mines it if an idle chain is due one. */
