@@ -4,6 +4,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
+  readdirSync,
   rmSync,
   statSync,
   truncateSync,
@@ -22,12 +23,13 @@ import { openClosing } from "../../../server/base/closing.ts";
 import { messageOf } from "../../../server/base/failure.ts";
 import { processMark } from "../../../server/base/lock.ts";
 import { connectChain } from "../../../server/chain/provider.ts";
-import { LOCAL_CHAIN_ID, startChain } from "../../../world/chain.ts";
+import { LOCAL_CHAIN_ID, isChain, startChain } from "../../../world/chain.ts";
 import { takeFolder } from "../../../world/folder.ts";
 import { launch } from "../../../world/launch.ts";
 import { blockAt, resultOf } from "../../../world/localChain/rpc.ts";
 import { saveState } from "../../../world/localChain/state.ts";
-import { showTime } from "../../../world/trial/network.ts";
+import type { Trial } from "../../../world/trial/folder.ts";
+import { showTime, startTrialChain } from "../../../world/trial/network.ts";
 
 const GENESIS_AT = 1_800_000_000;
 const payer = new Wallet(id("payer"));
@@ -77,6 +79,7 @@ describe("findings: a kill could destroy the chain of a folder", function () {
     const [head, orphan] = [await blockAt(url, "latest"), enginePid()];
     expect(head.transactions).to.have.length(2);
     await program.stop("SIGKILL");
+    expect([orphan, program.child.pid!].map(isChain)).to.deep.equal([true, false]);
 
     await open({ port: Number(new URL(url).port) });
     expect(await blockAt(url, "latest")).to.deep.equal(head);
@@ -104,6 +107,56 @@ describe("findings: a kill could destroy the chain of a folder", function () {
     await (await open()).stop();
     writeFileSync(at("chain.journal"), journal);
     expect(await resultOf((await open()).url, "eth_blockNumber")).to.equal("0x2");
+    expect(said).to.deep.equal([]);
+  });
+
+  it("warns once, and keeps the transactions, if a block gets another hash", async () => {
+    const first = await open();
+    await fund(first.url);
+    await resultOf(first.url, "anvil_mine", 5);
+    await resultOf(first.url, "anvil_dropAllTransactions"); // saves the state
+    const storesBlockHash = { chainId: LOCAL_CHAIN_ID, data: "0x6001430340600155", gasLimit: 300_000, gasPrice: 1e10 };
+    await resultOf(first.url, "eth_sendRawTransaction", await payer.signTransaction(storesBlockHash));
+    await pay(first.url, 1);
+    crash();
+    await pay((await open()).url, 2);
+    crash();
+    expect(await resultOf((await open()).url, "eth_getTransactionCount", payer.address, "latest")).to.equal("0x3");
+    expect(said).to.have.length(1);
+    expect(said[0]).to.contain("from 6 on have new hashes");
+  });
+
+  for (const blockCount of [0, 1])
+    it(`warns of a journal of ${blockCount} blocks that is newer than the state file, and keeps it`, async () => {
+      const { url } = await open();
+      const state = readFileSync(at("chain.state.json"));
+      await resultOf(url, "evm_mine");
+      await resultOf(url, "anvil_dropAllTransactions");
+      await resultOf(url, "anvil_mine", blockCount);
+      crash();
+      writeFileSync(at("chain.state.json"), state);
+      const journal = readFileSync(at("chain.journal"), "utf8");
+      await open();
+      expect(said.join()).to.match(/opens at block 0.*restore/);
+      const aside = readdirSync(folder).find((name) => name.startsWith("chain.journal."))!;
+      expect(readFileSync(at(aside), "utf8")).to.equal(journal);
+    });
+
+  it("ends a trial's commands only if the run that started them is gone", async () => {
+    const start = () => startTrialChain({ chainPort: 0, at: (...names) => join(folder, ...names) } as Trial, closing);
+    await start();
+    const service = launch([process.execPath, "-e", "setInterval(() => {}, 1000)", "rackbond/child.ts", "api"]);
+    closing.add(service.stop);
+    const mark = processMark(service.child.pid!)!;
+    appendFileSync(at("commands.run"), `${mark}\n`);
+    const marks = readFileSync(at("commands.run"), "utf8");
+    for (const isGone of [false, true]) {
+      crash();
+      rmSync(at("trial.lock"));
+      if (isGone) writeFileSync(at("commands.run"), marks.replace(processMark(process.pid)!, `${process.pid}@0`));
+      await start();
+      expect(processMark(service.child.pid!)).to.equal(isGone ? undefined : mark);
+    }
   });
 
   it("keeps the state file if a dump breaks off", async () => {
