@@ -2,7 +2,7 @@ import { readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 
 import { Failure } from "../../server/base/failure.ts";
-import { inUseText, processMark } from "../../server/base/lock.ts";
+import { processMark } from "../../server/base/lock.ts";
 import { commandLineOf, endOrphan, isRunning, pidOf } from "../orphans.ts";
 import { STATE_FILE } from "./state.ts";
 
@@ -41,8 +41,7 @@ export async function endEarlierRun(folder: string): Promise<void> {
   const { pid, owner } = run;
   if (owner !== undefined && isRunning(owner)) {
     if (run.folder !== realpathSync(folder)) return;
-    const what = `the chain in ${folder}`;
-    throw new Failure("Chain_InUse", inUseText(what, String(pidOf(owner)), "stop it first"));
+    throw new Failure("Chain_InUse", `the chain in ${folder} is in use by process ${pidOf(owner)}; stop it first`);
   }
   const engine = run.engine ?? (isOlderAnvil(run, folder) ? processMark(pid) : undefined);
   if (engine !== undefined) await endOrphan(engine, /anvil|hardhat/);
