@@ -174,13 +174,13 @@ describe("the visitors' budget of node requests", function () {
 
   it("reads a Safe's owners once for many requests, also with a cookie of former owners", async () => {
     const former = await safeSession();
-    service.forget();
+    service.calls.length = 0;
     expect(await Promise.all([former(), former()])).to.deep.equal([ZeroAddress, ZeroAddress]);
     setAhead(9);
     await former();
     expect(service.calls).to.have.length(2);
     const present = await safeSession("1");
-    service.forget();
+    service.calls.length = 0;
     expect([await present(), await former(), await former()]).to.deep.equal([ZeroAddress, undefined, undefined]);
     expect(service.calls).to.have.length(2);
   });
