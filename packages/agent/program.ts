@@ -1,4 +1,3 @@
-import { withHelpLayout } from "../../server/cli/help.ts";
 import "./node20.ts";
 
 import { Command } from "commander";
@@ -6,6 +5,7 @@ import { Command } from "commander";
 import { VERSION } from "../../server/base/version.ts";
 import { agentCommand } from "../../server/cli/agent/command.ts";
 import { gatewayCommand } from "../../server/cli/gateway/command.ts";
+import { withHelpLayout } from "../../server/cli/help.ts";
 import { runProgram } from "../../server/cli/runProgram.ts";
 import manifest from "./package.json" with { type: "json" };
 
