@@ -126,7 +126,7 @@ const TYPESCRIPT: Record<string, string[]> = {
     "scripts",
   ],
   // It starts the PostgreSQL that the tests of a run share.
-  "scripts/test.ts": ["scripts", "test"],
+  "scripts/checks/run.ts": ["scripts", "test"],
   // The main job composes the whole program; it enters the server by this door, and deploys as the command does.
   world: [...BASE, "server/model", "server/actions", "server/local.ts", "server/deploy"],
   simulate: [...BASE, "server/model", "server/actions", "server/local.ts", "server/deploy", "world"],
@@ -134,6 +134,7 @@ const TYPESCRIPT: Record<string, string[]> = {
     ...BASE,
     "world",
     "simulate",
+    "scripts/checks/run.ts",
     "scripts/chaos",
     "scripts/packages",
     "scripts/compat",
