@@ -115,10 +115,14 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
       isKept: options.data !== undefined,
       say,
     });
-    chain.failed.catch((error: unknown) => say(messageOf(error)));
+    chain.failed.catch((error: unknown) => {
+      say(messageOf(error));
+      closing.add(() => chain.failed); // the job ends with this cause, not with a request that failed of it
+    });
     closing.add(() => chain.stop());
     const provider = await connectChain(chain.directUrl, chain.chainId);
     closing.add(() => provider.destroy());
+    chain.failed.catch(() => provider.destroy()); // otherwise each request waits for the chain to come back
     await advanceTo(provider, genesisAt);
     // Each run begins with a block of its own.
     await advanceTo(provider, (await headAt(provider)) + 1);
@@ -160,6 +164,7 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
       onKeeperFailure: onRefusal,
     });
     closing.add(() => program.stop());
+    chain.failed.catch(() => program.provider.destroy());
     closing.add(() => opened?.stop());
     closing.add(() => turns.ended());
     if (hasDemo && !world.hasDemo) say("no demo: this folder's world was made without one; start with a new folder");
