@@ -41,7 +41,12 @@ const COMMANDS_FILE = "commands.run";
 export const HEAD_START_SEC = 300;
 
 /** Starts the trial's chain, or goes on with it. */
-export async function startTrialChain(
+export async function startTrialChain(trial: Trial, closing: Closing): Promise<JsonRpcProvider> {
+  return (await openTrialChain(trial, closing)).provider;
+}
+
+/** Does the same, and also gives a promise that rejects if the chain cannot go on. */
+export async function openTrialChain(
   trial: Trial,
   closing: Closing,
 ): Promise<{ provider: JsonRpcProvider; failed: Promise<never> }> {

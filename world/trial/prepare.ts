@@ -33,7 +33,7 @@ export async function prepareTrial(folder: string, say: (line: string) => void):
   const closing = openClosing();
   let deployment: Deployment;
   try {
-    const { provider } = await startTrialChain(trial, closing);
+    const provider = await startTrialChain(trial, closing);
     const { keys, oracles } = trial;
     for (const key of [...Object.values(keys), ...oracles.map(({ gasKey }) => gasKey)])
       await provider.send("anvil_setBalance", [addressOf(key), toQuantity(parseEther("1000"))]);

@@ -1,7 +1,7 @@
 import { openClosing, toldToEnd } from "../../server/base/closing.ts";
 import { freePort } from "../../server/base/freePort.ts";
 import { openTrial, urlOf } from "./folder.ts";
-import { keepTime, startCommand, startTrialChain } from "./network.ts";
+import { keepTime, startCommand, openTrialChain } from "./network.ts";
 
 /** Runs a trial's chain, oracles, keeper and API, each as a process, until this one is stopped or one of them ends. */
 export async function runTrial(folder: string, say: (line: string) => void): Promise<void> {
@@ -9,7 +9,7 @@ export async function runTrial(folder: string, say: (line: string) => void): Pro
   const stopped = toldToEnd();
   const closing = openClosing();
   try {
-    const { provider, failed } = await startTrialChain(trial, closing);
+    const { provider, failed } = await openTrialChain(trial, closing);
     keepTime(provider, closing);
     const { keys, oracles, apiPort } = trial;
     const served = (name: string, port: number) => ({ RACKBOND_DATA: trial.at(name), RACKBOND_PORT: String(port) });
