@@ -5,6 +5,7 @@ import { parseUnits } from "ethers";
 
 import type { Closing } from "../../server/base/closing.ts";
 import { messageOf } from "../../server/base/failure.ts";
+import { freePort } from "../../server/base/freePort.ts";
 import { readJsonFile } from "../../server/base/jsonFile.ts";
 import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import type { EpochDetail } from "../../server/schemas/api.ts";
@@ -56,7 +57,8 @@ export async function compareAtRest(upgrade: Upgrade): Promise<OlderClient> {
   const chain = await startChain({ genesisAt: 1, port: 0, folder: data, isKept: true });
   closing.add(() => chain.stop());
   await post(chain.url, { jsonrpc: "2.0", id: 1, method: "evm_mine", params: [] });
-  const rackbond = commandsOn(upgrade, chain.url);
+  // Some answers name the API's own address, so both versions get the same one.
+  const rackbond = commandsOn(upgrade, chain.url, await freePort());
 
   await rackbond(older, SELL).output();
   const olderApi = rackbond(older, "api");
@@ -159,12 +161,13 @@ async function postOrder(url: string, data: string): Promise<void> {
 }
 
 /** Starts a build's `rackbond` in the data folder. */
-function commandsOn({ data, closing }: Upgrade, rpcUrl: string) {
+function commandsOn({ data, closing }: Upgrade, rpcUrl: string, apiPort = 0) {
   return (build: string, line: string, account = seller): Running => {
     const child = startChild(data, [process.execPath, join(build, "server/cli/rackbond.ts"), ...line.split(" ")], {
       RACKBOND_DATA: data,
       RACKBOND_DEPLOYMENT: "deployment.json",
       RACKBOND_RPC_URL: rpcUrl,
+      RACKBOND_PORT: String(apiPort),
       RACKBOND_GAS_KEY: `plain:${account.privateKey}`,
     });
     closing.add(() => child.stop());
