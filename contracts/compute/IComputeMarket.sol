@@ -423,4 +423,7 @@ interface IComputeMarket {
     error Compute_NothingProven(uint256 allocationId, uint256 hourAt);
     error Compute_LotBarred(LotId lotId, uint256 untilAt);
     error Compute_TooLittleGas(uint256 neededGasUnits);
+    error Compute_Unreported(uint256 sinceAt);
+    /// The market's libraries revert with this error of `Permits`. It is here so that clients can decode it.
+    error Permit_Missing(address account, uint64 roleId);
 }

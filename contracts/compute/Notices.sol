@@ -22,6 +22,7 @@ library Notices {
     /// The sales of the hours that are taken out.
     struct Retired {
         uint256 firstSoldAt; // 0: none is sold
+        uint256 soldUntilAt; // the end of the last sold hour
         uint256 soldUnits;
         uint256 assets;
         uint256 forwardAssets; // the part of that for the auction's rights
@@ -102,8 +103,9 @@ library Notices {
                 if (noticeIndex == nextIndex) return;
             }
         }
-        uint256 firstSoldAt = _end(book, seriesId, nextIndex, true).firstSoldAt;
-        if (firstSoldAt != 0 && firstSoldAt < noticeAt && !isForeclosed) _bar(book, series, seriesId, noticeAt);
+        Retired memory sold = _end(book, seriesId, nextIndex, true);
+        uint256 untilAt = Math.min(noticeAt, sold.soldUntilAt);
+        if (sold.firstSoldAt < untilAt && !isForeclosed) _bar(book, series, seriesId, untilAt);
     }
 
     /// @notice See `ComputeMarket.fallAssets`.
@@ -111,8 +113,8 @@ library Notices {
         return book.fallAssets(book.series[keyOf(seriesId)]);
     }
 
-    /// @dev Keeps the lot from promising the hours of a notice again. Otherwise its operator could void a series at
-    /// will, by a move on paper, and sell the hours at a better price.
+    /// @dev Keeps the lot from promising the sold hours of a notice again. Otherwise its operator could void a series
+    /// at will, by a move on paper, and sell the hours at a better price.
     function _bar(Book storage book, Series storage series, uint256 seriesId, uint256 untilAt) private {
         LotId lotId = series.terms.lotId;
         untilAt = Math.max(untilAt, book.barredUntilAt(lotId));
@@ -167,9 +169,9 @@ library Notices {
             usedUnits += hourCount * cursor.usedCount;
             sold.assets += hourCount * cursor.spotAssets;
             sold.forwardAssets += forwardUnits * series.forwardAssets;
-            if (sold.firstSoldAt == 0 && sold.soldUnits != 0) {
-                sold.firstSoldAt = series.timeOf(cursor.hourIndex - hourCount);
-            }
+            if (cursor.spotCount + forwardUnits == 0) continue;
+            if (sold.firstSoldAt == 0) sold.firstSoldAt = series.timeOf(cursor.hourIndex - hourCount);
+            sold.soldUntilAt = series.timeOf(cursor.hourIndex);
         }
         sold.assets += sold.forwardAssets;
         uint256 allUnits = (series.endIndex - fromIndex) * series.terms.gpuCount;

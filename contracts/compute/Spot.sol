@@ -17,6 +17,9 @@ library Spot {
     using Settlement for IERC20;
     using Timeline for Sales;
 
+    // Hours that the oracles do not report are free, so none are sold after so long without a report.
+    uint256 private constant UNREPORTED_SEC = 3 days;
+
     // No purchase reverts with it. It stays because the library's ABI is shipped, and older markets do.
     error Compute_BondShort(uint256 seriesId, uint256 bondAssets, uint256 neededAssets);
 
@@ -82,7 +85,7 @@ library Spot {
         uint256 untilAt
     ) public view returns (uint256 priceAssets, uint256 freeGpuCount) {
         Right memory right;
-        (right, freeGpuCount) = _offer(book, seriesId, fromAt, untilAt);
+        (right, freeGpuCount) = _offer(book, book.known(seriesId), seriesId, fromAt, untilAt);
         return (right.priceAssets, freeGpuCount);
     }
 
@@ -93,7 +96,8 @@ library Spot {
 
     /// @notice See `ComputeMarket.requireForSale`.
     function requireOpen(Book storage book, uint256 seriesId) external view {
-        Series storage series = _onSale(book, seriesId);
+        Series storage series = book.known(seriesId);
+        _requireOnSale(book, series, seriesId);
         _floorAssets(book, series, 0, DAY_HOUR_COUNT);
     }
 
@@ -128,7 +132,7 @@ library Spot {
         Series storage series = book.known(p.seriesId);
         series.requireGpus(p.gpuCount, 1, series.terms.gpuCount);
         Prices.update(book, series, p.seriesId);
-        (Right memory right, uint256 freeCount) = _offer(book, p.seriesId, p.fromAt, p.untilAt);
+        (Right memory right, uint256 freeCount) = _offer(book, series, p.seriesId, p.fromAt, p.untilAt);
         uint256 priceAssets = right.priceAssets;
         require(priceAssets <= p.maxPriceAssets, IComputeMarket.Compute_PriceAbove(priceAssets, p.maxPriceAssets));
         require(p.gpuCount <= freeCount, IComputeMarket.Compute_SoldOut(p.seriesId, p.gpuCount, freeCount));
@@ -143,11 +147,12 @@ library Spot {
     /// @dev The right that a purchase of some hours would get now, and the number of GPUs that are free in all of them.
     function _offer(
         Book storage book,
+        Series storage series,
         uint256 seriesId,
         uint256 fromAt,
         uint256 untilAt
     ) private view returns (Right memory right, uint256 freeCount) {
-        Series storage series = _onSale(book, seriesId);
+        _requireOnSale(book, series, seriesId);
         right.seriesKey = keyOf(seriesId);
         right.fromIndex = series.indexOf(fromAt, series.nextIndex(), series.endIndex);
         right.untilIndex = series.indexOf(untilAt, right.fromIndex + 1, _horizonIndex(series));
@@ -159,10 +164,12 @@ library Spot {
         freeCount = _freeCount(series, cursor, right);
     }
 
-    function _onSale(Book storage book, uint256 seriesId) private view returns (Series storage series) {
-        series = book.known(seriesId);
+    function _requireOnSale(Book storage book, Series storage series, uint256 seriesId) private view {
         require(!series.isAuctionOpen, IComputeMarket.Compute_AuctionOpen(seriesId, series.terms.forward.closesAt));
         book.requireForSale(series, seriesId);
+        uint256 sinceAt = book.telemetry.reportedUntilAt();
+        if (sinceAt == 0) sinceAt = series.terms.fromAt; // a new deployment has no report yet
+        require(block.timestamp <= sinceAt + UNREPORTED_SEC, IComputeMarket.Compute_Unreported(sinceAt));
     }
 
     function _floorAssets(
