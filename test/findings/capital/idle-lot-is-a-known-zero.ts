@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { id } from "ethers";
 import { DAY } from "../../contracts/capital-stage.ts";
 import { accepted } from "../../contracts/deal-file-world.ts";
-import { held, loan, template } from "./capital-10-world.ts";
+import { held, loan, template } from "./capital-world.ts";
 
 // The risk factors state this loss. In both cases the hardware is intact, and class A is covered in the end.
 

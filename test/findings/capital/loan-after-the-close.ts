@@ -6,7 +6,7 @@ import { openRecorder } from "../../../server/keeper/meters.ts";
 import { valueKeeper } from "../../../server/keeper/values.ts";
 import { contractsAt } from "../../../server/protocol/contracts.ts";
 import { DAY } from "../../contracts/capital-stage.ts";
-import { held, loan } from "./capital-10-world.ts";
+import { held, loan } from "./capital-world.ts";
 
 // The close voids the appraisal. The vault holds no share of this facility, which is the default.
 
