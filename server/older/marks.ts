@@ -46,14 +46,29 @@ export function lacksPremiums(market: Asked): Promise<boolean> {
   return lacks("fallAssets(uint256)", market);
 }
 
+/**
+ * Whether a deployment is from before 0.5.0, by its factory of facilities or its power contract. That version added no
+ * view, so the mark is in the code: both contracts have the selector of the error for a missing permit.
+ */
+export async function lacksPermits(contract: Asked): Promise<boolean> {
+  const address = await contract.getAddress();
+  const code = await contract.runner!.provider!.getCode(address);
+  demandContract(code, address);
+  return !code.includes(id("Permit_Missing(address,uint64)").slice(2, 10));
+}
+
 async function lacks(view: string, contract: Asked): Promise<boolean> {
   const data = id(view).slice(0, 10) + ARGUMENTS;
   const to = await contract.getAddress();
   const answer = await answerOr(contract.runner!.call!({ to, data }), undefined);
-  // A node that is behind does not have the contract yet, and answers with nothing.
+  demandContract(answer, to);
+  return answer === undefined;
+}
+
+/** A node that is behind does not have the contract yet, and answers with nothing. */
+function demandContract(answer: string | undefined, address: string): void {
   demand(answer !== "0x", "Chain_NoContract", {
-    address: to,
+    address,
     remedy: "use a node that has the newest blocks of this chain",
   });
-  return answer === undefined;
 }
