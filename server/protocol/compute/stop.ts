@@ -3,8 +3,8 @@ import { nextHourAt } from "./sale.ts";
 
 // What the stop of an allocation returns (docs/rules/delivery.md, "Stopping").
 
-/** One of so many hours is the fee. */
-const [SPOT_HOUR_COUNT, FORWARD_HOUR_COUNT] = [10n, 2n];
+/** One of so many auctioned hours is the fee. A rental of spot hours pays one hour, however long it is. */
+const FORWARD_HOUR_COUNT = 2n;
 
 export interface Stoppable {
   /** The hours of the allocation that its series has not taken back. */
@@ -35,10 +35,8 @@ export function stopCostOf(allocation: Stoppable, nowAt: bigint): StopCost {
   const hourCount = (untilAt - fromAt) / HOUR_SEC;
   const hourAssets = allocation.gpuCount * allocation.priceAssets;
   const { isAuctioned, isFree, earlierCount = 0n } = allocation;
-  const tenthOf = (count: bigint) => (count + SPOT_HOUR_COUNT - 1n) / SPOT_HOUR_COUNT;
-  const feeCount = isAuctioned
-    ? (hourCount + FORWARD_HOUR_COUNT - 1n) / FORWARD_HOUR_COUNT
-    : tenthOf(earlierCount + hourCount) - tenthOf(earlierCount);
+  const spotCount = earlierCount === 0n && hourCount > 0n ? 1n : 0n;
+  const feeCount = isAuctioned ? (hourCount + FORWARD_HOUR_COUNT - 1n) / FORWARD_HOUR_COUNT : spotCount;
   const feeAssets = isFree ? 0n : feeCount * hourAssets;
   return { fromAt, untilAt, refundAssets: hourCount * hourAssets - feeAssets, feeAssets };
 }

@@ -55,8 +55,8 @@ export async function stop(game: Game, use: Use, isComplaint: boolean): Promise<
     hoursAssets += BigInt(hourCount) * hourAssets;
     const isLienHolders = isPledged && series.isForward(rightId) && one.devices.length === 0;
     const ownCount = one.isWaived && !isLienHolders ? 0 : hourCount;
-    const tenthCount = Math.ceil((chargedCount + ownCount) / 10) - Math.ceil(chargedCount / 10);
-    feeAssets += BigInt(series.isForward(rightId) ? Math.ceil(ownCount / 2) : tenthCount) * hourAssets;
+    const spotCount = chargedCount === 0 ? Math.min(ownCount, 1) : 0;
+    feeAssets += BigInt(series.isForward(rightId) ? Math.ceil(ownCount / 2) : spotCount) * hourAssets;
     chargedCount += ownCount;
     for (const part of ledger.holdings.filter(({ allocationId }) => allocationId === id))
       premiumAssets += BigInt(hourCount) * part.gpuCount * ledger.premiumAssets(part);
