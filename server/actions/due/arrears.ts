@@ -13,7 +13,7 @@ export async function unpaidOf({ leases }: Contracts, leaseId: bigint) {
   // Damages may have the number after all periods.
   for (let period = 0n, leftAssets = status.owedAssets; leftAssets > 0n && period <= status.periodCount; period++) {
     const { assets, dueAt, lateFeeAssets } = await leases.receivable(leaseId, period);
-    if (assets > 0n) unpaid.push({ period, dueAt, assets: assets + lateFeeAssets });
+    if (assets > 0n) unpaid.push({ period, dueAt, assets: assets + lateFeeAssets, lateFeeAssets });
     leftAssets -= assets;
   }
   // A fee is older than the periods before its number.
@@ -79,7 +79,8 @@ export async function declareDefault(caller: Caller, leaseId: bigint, creditors?
     // A fee has a number after the last period, and takes that period's rent.
     const period = min(shown.period, status.endCount - 1n);
     const baseRentAssets = hasSteps ? await leases.rentAt(leaseId, period) : terms.baseRentAssets;
-    if (isSmallRest(overdueAssets, status.depositAssets, { baseRentAssets, gpuHourRateAssets, index })) return;
+    const restAssets = minus(overdueAssets, sum(overdue.map((one) => one.lateFeeAssets)) + status.prepaidAssets);
+    if (isSmallRest(restAssets, status.depositAssets, { baseRentAssets, gpuHourRateAssets, index })) return;
     // This is the rent of a day on which all GPUs are used, with an index at its floor.
     const dayAssets =
       baseRentAssets > 0n
