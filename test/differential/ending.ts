@@ -1,3 +1,4 @@
+import { ZeroAddress } from "ethers";
 import { drawLimit } from "../../server/model/collateral.ts";
 import * as enforcement from "../../server/model/enforcement.ts";
 import * as model from "../../server/model/facility.ts";
@@ -100,6 +101,15 @@ export function close(player: FacilityPlayer, both: Both): void {
   const lossBefore = totalLoss(both.facility);
   player.queue(ANYONE, rent, "setReceivable", [both.address, receivable]);
   const isDone = enforcement.mayClose(both.facility, player.nowAt, receivable);
+  const { lostLotId } = both;
+  if (isDone && lostLotId !== undefined) {
+    player.queue(ANYONE, rent, "setLease", [lostLotId, lostLotId, both.address]);
+    if (!enforcement.mayClose(both.facility, player.nowAt, receivable, true)) {
+      player.attempt(both, "close", [], false);
+      player.count("close waits for a lost lot");
+      player.queue(ANYONE, rent, "setLease", [lostLotId, 0, ZeroAddress]);
+    }
+  }
   if (isDone) {
     takeWaiting(player, both);
     enforcement.close(both.facility, player.nowAt, 0n, receivable);

@@ -61,6 +61,7 @@ const EVENTS = [
   "release",
   "refinance",
   "close",
+  "close waits for a lost lot",
   "senior loss",
   "residual loss",
   "low DSCR in its cure period",

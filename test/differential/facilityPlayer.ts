@@ -34,6 +34,8 @@ export interface Both {
   waiting: model.Receipt[];
   /** How well rents cover what is due, as an index into `MOODS`. */
   mood: number;
+  /** The last lot that was released as lost. */
+  lostLotId?: string;
   /** From this date on no rent comes in. */
   readonly doomIndex: number;
 }

@@ -86,6 +86,7 @@ export async function releaseLost(player: FacilityPlayer, both: Both): Promise<v
     if (price === undefined) await expect(sent).to.revert(world.ethers);
     else await sent;
   });
+  if (price !== undefined) both.lostLotId = lotId;
   player.count(price === undefined ? "releaseLost refused" : "releaseLost");
   await player.step();
 }

@@ -176,6 +176,24 @@ describe("Facility: a workout", () => {
     });
   });
 
+  describe("close after a casualty", () => {
+    const lose = (lotId: number) => w.darken(lotId).then(() => w.own.releaseLost(lotId, MaxUint256));
+
+    for (const lotIds of [
+      [1, 2],
+      [2, 1],
+    ])
+      it(`waits for the lease of a lost lot that pays the facility, with lot ${lotIds[0]} lost first`, async () => {
+        for (const lotId of lotIds) await lose(lotId);
+        await openLease(w, w.bob, { lotId: 2n, payee: w.sponsor.address });
+        await w.leases.connect(w.bob).prepay(w.leaseId, 2n * RENT);
+        await w.runDate(w.facility);
+        await w.refuses(w.facility.close(), "LotLeased").withArgs(1, w.leaseId);
+        await w.endLease();
+        await expect(w.facility.close()).to.emit(w.facility, "FacilityClosed");
+      });
+  });
+
   describe("unwind", () => {
     const tender = async () => {
       for (const i of [0, 1])
