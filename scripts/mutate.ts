@@ -6,12 +6,13 @@
 import { globSync, rmSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, resolve } from "node:path";
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { build, buildIn, testsOf } from "./mutate/build.ts";
+import { changedLines } from "./mutate/changes.ts";
 import type { Fault } from "./mutate/faults.ts";
 import { cover, makeJudge, type Verdict } from "./mutate/judge.ts";
 import { keepIn, keepNothing, textsOf } from "./mutate/kept.ts";
-import { describeFault, isEnough, lineOf, readAccepted, reportOf, type FolderReport } from "./mutate/report.ts";
+import { describeFault, isEnough, keyOf, lineOf, readAccepted, reportOf, type FolderReport } from "./mutate/report.ts";
 import { makeSchemata } from "./mutate/schemata.ts";
 import { startWorker, type Worker } from "./mutate/workers.ts";
 import { whole } from "../world/options.ts";
@@ -26,6 +27,7 @@ const OWN_INPUTS = ["mutate/{faults,places,schemata,syntax,worker}.ts"];
 
 interface Options {
   only: string[];
+  since?: string;
   sample?: number;
   seed: number;
   jobs: number;
@@ -39,6 +41,7 @@ interface Options {
 const options = new Command("npm run mutate --")
   .description("Plants one fault at a time in the contracts and says whether a test notices.")
   .option("--only <place...>", "these folders of contracts, or files in them: facility, lease/Invoice.sol", FOLDERS)
+  .addOption(new Option("--since <commit>", "only the lines that differ from this commit").conflicts("only"))
   .option("--sample <n>", "only so many faults a folder, drawn at random, beside all of rounding", whole(1, 1e6))
   .option("--seed <n>", "of the draw", whole(0, 2 ** 31), 1)
   .option("--jobs <n>", "processes at a time", whole(1, 64), availableParallelism())
@@ -61,8 +64,13 @@ const progress = startProgress(20, options.json ? process.stderr : process.stdou
 const secondsSoFar = () => Math.round((performance.now() - startedMs) / 1000);
 const isLate = () => options.minutes !== undefined && performance.now() - startedMs > options.minutes * 60_000;
 
-/** The contracts that `--only` names, by folder. */
+const changes = options.since === undefined ? undefined : changedLines(options.root, options.since);
+const isChosen = ({ file, line }: Fault) => changes?.get(file)?.has(line) ?? true;
+
+/** The contracts that `--only` names, by folder. Those of `--since` count as one folder. */
 function placesOf(only: string[]): Map<string, string[]> {
+  if (changes?.size === 0) throw new Error(`No contract differs from ${options.since}. Name an earlier commit.`);
+  if (changes !== undefined) return new Map([["changed lines", [...changes.keys()]]]);
   const places = new Map<string, string[]>();
   for (const place of only) {
     const [folder = "", file] = place.replace(/^contracts\//, "").split("/");
@@ -99,8 +107,9 @@ async function mutate(places: Map<string, string[]>): Promise<FolderReport[]> {
   const paths = [...places.values()].flat();
   const kept = resolve(options.root, KEPT);
   const inputs = [...paths, ...textsOf(options.root, PROJECT_INPUTS), ...textsOf(import.meta.dirname, OWN_INPUTS)];
+  inputs.push(...[...(changes?.values() ?? [])].map((lines) => [...lines].join()));
   const keep = options.keep ? keepIn(join(kept, "results"), inputs) : keepNothing;
-  const found = await keep("faults", [], () => makeSchemata(options.root, paths));
+  const found = await keep("faults", [], () => makeSchemata(options.root, paths, isChosen));
   const inFolder = (faults: Fault[], files: string[]) => faults.filter(({ file }) => files.includes(file));
   progress.say(`${found.faults.length} faults in ${[...places.keys()].join(", ")}; building them`);
   const copy = options.keep ? join(kept, "project") : await build(options.root, found.files);
@@ -144,7 +153,10 @@ async function mutate(places: Map<string, string[]>): Promise<FolderReport[]> {
       }),
     );
     progress.end();
-    const accepted = readAccepted(options.root);
+    // The line of a fault that was not chosen would look stale.
+    const accepted = readAccepted(options.root).filter(
+      (line) => changes === undefined || found.faults.some((fault) => keyOf(fault) === keyOf(line)),
+    );
     return [...places].map(([folder, files]) => {
       const inside = { faults: inFolder(found.faults, files), refused: inFolder(found.refused, files), files };
       const judged = verdicts.filter(({ fault }) => files.includes(fault.file));
@@ -157,7 +169,7 @@ async function mutate(places: Map<string, string[]>): Promise<FolderReport[]> {
 
 if (options.list) {
   for (const files of placesOf(options.only).values())
-    for (const fault of makeSchemata(options.root, files).faults) console.log(describeFault(fault));
+    for (const fault of makeSchemata(options.root, files, isChosen).faults) console.log(describeFault(fault));
   process.exit(0);
 }
 const reports = await mutate(placesOf(options.only));

@@ -43,7 +43,7 @@ export function readAccepted(root: string): Accepted[] {
   return JSON.parse(readFileSync(`${root}/${ACCEPTED_FILE}`, "utf8")) as Accepted[];
 }
 
-const keyOf = ({ file, subject, change }: Pick<Accepted, "file" | "subject" | "change">) =>
+export const keyOf = ({ file, subject, change }: Pick<Accepted, "file" | "subject" | "change">) =>
   [file, subject, change].join("\n");
 
 /** The report of one folder. `faults`: all that can be planted in it; `refused`: those that do not compile. */

@@ -72,8 +72,8 @@ interface Found {
 
 const MAX_ROUNDS = 30;
 
-/** Puts every fault of `paths` into their text. Throws if the files do not compile without faults. */
-export function makeSchemata(root: string, paths: string[]): Schemata {
+/** Puts the chosen faults of `paths` into their text. Throws if the files do not compile without faults. */
+export function makeSchemata(root: string, paths: string[], isChosen = (_: Fault) => true): Schemata {
   const texts = new Map(paths.map((path) => [path, readFileSync(join(root, path), "latin1")]));
   const utf8 = (text: string) => Buffer.from(text, "latin1").toString("utf8");
   const { trees, errors } = analyse(root, new Map([...texts].map(([path, text]) => [path, utf8(text)])));
@@ -85,9 +85,10 @@ export function makeSchemata(root: string, paths: string[]): Schemata {
     path,
     ...findFaults(path, trees.get(path)!, texts.get(path)!, project, () => ++lastId),
   }));
-  const faults = found.flatMap((one) => one.faults).sort((a, b) => a.id - b.id);
+  const all = found.flatMap((one) => one.faults).sort((a, b) => a.id - b.id);
+  const faults = all.filter(isChosen);
 
-  const refusedIds = new Set<number>();
+  const refusedIds = new Set(all.filter((fault) => !isChosen(fault)).map(({ id }) => id));
   const checked = new Set<string>();
   for (let round = 0; round < MAX_ROUNDS; ++round) {
     const marked = new Map(found.map((one) => [one.path, write(texts.get(one.path)!, one, refusedIds)]));

@@ -1,4 +1,4 @@
-import { execFile } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -86,7 +86,8 @@ describe("mutate", () => {
   };
 
   async function mutate(...more: string[]) {
-    const args = [join(ROOT, "scripts/mutate.ts"), "--root", root, "--only", "till", "--jobs", "1", "--json", ...more];
+    const only = more.includes("--since") ? [] : ["--only", "till"];
+    const args = [join(ROOT, "scripts/mutate.ts"), "--root", root, ...only, "--jobs", "1", "--json", ...more];
     const { code, stdout, said } = await new Promise<{ code: unknown; stdout: string; said: string }>((done) =>
       execFile(process.execPath, args, (error, text, log) => done({ code: error?.code ?? 0, stdout: text, said: log })),
     );
@@ -108,6 +109,18 @@ describe("mutate", () => {
     expect(survivors.map(({ change }) => change)).to.deep.equal([BOUNDARY]);
     expect(stale.map(({ change }) => change)).to.deep.equal(["assets / 3 → 3 / assets"]);
     expect(code).to.equal(1);
+  });
+
+  it("plants only the faults of changed lines with --since, and calls no other accepted line stale", async () => {
+    const git = (...args: string[]) => execFileSync("git", args, { cwd: root, encoding: "utf8" }).trim();
+    const path = "contracts/till/Till.sol";
+    put(path, FILES[path].replace("/ 3", "/ 4"));
+    git("init", "--quiet");
+    git("add", "contracts");
+    put(path, FILES[path]);
+    put("test/mutation/accepted.json", JSON.stringify([line(CONSTANT)]));
+    const { code, rounding, others, stale } = await mutate("--since", git("write-tree"));
+    expect([rounding.planted, others.planted, others.killed, stale, code]).to.deep.equal([1, 1, 1, [], 0]);
   });
 
   it("leaves the assignment of a reference to storage in place, in a tuple too", () => {
