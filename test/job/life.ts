@@ -43,10 +43,10 @@ describe("npm run rehearse -- --life short", function () {
   });
 
   if (IS_DEEP)
-    it("traps the cash of a punctual deal if nobody is told that its rating expires", async () => {
+    it("lets the rating lapse if nobody is told that it expires", async () => {
       const { code, said } = await rehearse("--mute", "RatingExpiring");
       expect(code).to.equal(1);
-      expect(said).to.include("cash is trapped although no rent is overdue");
+      expect(said).to.include("the lessee's rating has lapsed");
     });
 
   it("fails for one unit that a party lacks, or that is in no account", () => {

@@ -1,4 +1,5 @@
 import { unpaidOf } from "../../../server/actions/due/arrears.ts";
+import { later } from "../../../server/model/dealTerms.ts";
 import { FACILITY_STATES, TRIGGERS } from "../../../server/protocol/deal.ts";
 import { dollarText } from "./books.ts";
 import { HOLDERS } from "./opening.ts";
@@ -15,6 +16,7 @@ export function watchHealth(stage: Stage): () => Promise<void> {
   const { gate, leases, registry, valuation } = contracts;
   const facility = contracts.facility(address);
   let before = { state: "", yearCount: 0n, ltvText: "" };
+  let overdueAt = 0;
 
   return async () => {
     const at = await nowAt();
@@ -30,6 +32,8 @@ export function watchHealth(stage: Stage): () => Promise<void> {
     const { exitAssets, computedAt, maxAgeSec } = await valuation.facilityValue(address);
     if (computedAt + maxAgeSec < at) throw new Error("the facility has no current value");
     if ((await registry.valuedEvidenceClass(1)) === 0n) throw new Error("the lot's attestation has lapsed");
+    const rating = await valuation.ratingOf(addressOf("lessee"));
+    if (rating.asOfAt + rating.maxAgeSec < at) throw new Error("the lessee's rating has lapsed");
     for (const holder of HOLDERS)
       if (!(await gate.isVerified(addressOf(holder)))) throw new Error(`the credential of the ${holder} has lapsed`);
 
@@ -42,9 +46,11 @@ export function watchHealth(stage: Stage): () => Promise<void> {
     if (state !== before.state || now.yearCount !== before.yearCount)
       await tell("keeper", `${state}: debt $${dollarText(owedAssets)}, loan to value ${now.ltvText}`);
     const isBreached = (await facility.breachedAt(TRIGGERS.indexOf("Ltv"), 0)) > 0n;
-    // A low debt service cover outlasts the late rent that caused it.
+    if ((await unpaidOf(contracts, 1n)).some(({ dueAt }) => dueAt < at)) overdueAt = at;
+    // A late rent lowers the debt service cover of the next dates, even after it is paid.
+    const mayCoverBeLow = at < later(overdueAt, DEAL.covenants.dscrPeriods);
     const isNewTrap = state === "CashTrap" && before.state !== state;
-    if ((isBreached || isNewTrap) && !(await unpaidOf(contracts, 1n)).some(({ dueAt }) => dueAt < at))
+    if ((isBreached && overdueAt !== at) || (isNewTrap && !mayCoverBeLow))
       throw new Error(
         `cash is trapped although no rent is overdue: the loan to value went from ${before.ltvText} to ${now.ltvText}, and its limit is ${DEAL.covenants.maxLtvBps / 100} %`,
       );

@@ -4,15 +4,15 @@ import { areSeniorsWhole, dscrBps, seniorOwedAssets, type Facility } from "../fa
 import type { PaymentDate } from "../payment.ts";
 import { calmCourse } from "../risk/course.ts";
 import { coverOf, runPath } from "../risk/path.ts";
-import { units } from "../risk/run.ts";
-import { startOf } from "../risk/start.ts";
+import { units, type Happening } from "../risk/run.ts";
+import { startOf, type Start } from "../risk/start.ts";
 import { poolValue, worthsOf } from "../risk/value.ts";
 import { isOverLtv } from "../triggers.ts";
 import { sum } from "../waterfall.ts";
 import { dayOf, paymentAtOf, type Timetable } from "./dates.ts";
 import { applying, cents, percent, times } from "./figureTexts.ts";
 
-// The base case of the credit report, for the check of a deal file: every lessee is rated, and pays as agreed.
+// The base case of the credit report, for the check of a deal file: every lessee pays as agreed.
 
 const OPENING = "Although all rent is paid on time,";
 const TURNS = { EarlyAmortisation: "early amortisation", Enforcement: "enforcement" };
@@ -21,19 +21,13 @@ const tokens = (deal: Deal, assets: bigint) => cents(assets / amountOf(deal, "0.
 const coverText = (bps: number) => `${(Math.floor(bps / 100) / 100).toFixed(2)}x`;
 
 /** A line for the summary, and a note on the first breach of each covenant and on the first missed payment. */
-export function baseCaseOf(deal: Deal, timetable: Timetable): { line: string; notes: string[] } {
-  const start = startOf(deal);
+export function baseCaseOf(deal: Deal, timetable: Timetable, start = startOf(deal)): { line: string; notes: string[] } {
   const firsts = new Map<string, string>();
   const keep = (kind: string, note: string | false) => {
     if (note !== false && !firsts.has(kind)) firsts.set(kind, note);
   };
-  const worths = worthsOf(deal, start.facility, start.fundedAt, 0);
-  const firstValue = poolValue(worths.map((worth) => ({ worth, lease: "paid", debts: 0 })));
   keep("country", countryNote(deal));
-  keep(
-    "value",
-    valueNote(deal, start.facility, BigInt(start.fundedAt), units(firstValue) + start.facility.reserveAssets),
-  );
+  keep("value", valueNote(deal, start.facility, BigInt(start.fundedAt), firstValueOf(start)));
 
   const covers: { bps: number; on: string }[] = [];
   let repaidOn: string | undefined;
@@ -49,9 +43,7 @@ export function baseCaseOf(deal: Deal, timetable: Timetable): { line: string; no
     }
   });
 
-  const turns = happenings.flatMap(({ kind, at }) =>
-    kind === "EarlyAmortisation" || kind === "Enforcement" ? `${TURNS[kind]} begins on ${dayOf(at)}` : [],
-  );
+  const turns = turnsOf(happenings);
   const notes = applying(...firsts.values(), turns.length > 0 && `In the base case, ${turns.join(", and ")}.`);
   const [lowest] = covers.sort((one, other) => Math.floor(one.bps / 100) - Math.floor(other.bps / 100));
   const facts = applying(
@@ -60,7 +52,47 @@ export function baseCaseOf(deal: Deal, timetable: Timetable): { line: string; no
       `the lowest cover is ${coverText(lowest.bps)}, on ${lowest.on}${lowest.on === repaidOn ? ", when it can trap nothing" : ""}`,
     repaidOn === undefined ? "the debt is not repaid in full" : `the debt is repaid on ${repaidOn}`,
   );
-  return { line: `Base case, with rated and punctual lessees: ${facts.join("; ")}`, notes };
+  const isRated = deal.leases.some(({ unrated }) => !unrated);
+  const line = `Base case, with ${isRated ? "rated" : "unrated"} and punctual lessees: ${facts.join("; ")}`;
+  // A rating changes only the value, so it matters to no other covenant.
+  if (!isRated || deal.covenants.maxLtvBps === 0 || firsts.has("value")) return { line, notes };
+  const { fact, note } = unratedCaseOf(deal);
+  return { line: `${line}. With unrated lessees, ${fact}`, notes: applying(...notes, note) };
+}
+
+/** The base case if no lessee gets a rating, or all ratings lapse. */
+function unratedCaseOf(deal: Deal): { fact: string; note: string | undefined } {
+  const start = startOf({ ...deal, leases: deal.leases.map((lease) => ({ ...lease, unrated: true })) });
+  let breach: string | undefined;
+  let highest = 0;
+  const test = (facility: Facility, nowAt: bigint, valueAssets: bigint) => {
+    if (isOverLtv(facility, nowAt, valueAssets)) breach ??= breachText(deal, facility, nowAt, valueAssets);
+    highest = Math.max(highest, Number(seniorOwedAssets(facility, nowAt)) / Number(valueAssets));
+  };
+  test(start.facility, BigInt(start.fundedAt), firstValueOf(start));
+  const { happenings } = runPath(start, calmCourse(start), (facility, date, nowAt, value) => {
+    if (date.index < periodCountOf(deal) && !areSeniorsWhole(facility) && facility.state !== "Enforcement")
+      test(facility, nowAt, units(value));
+  });
+  if (breach === undefined) return { fact: `the loan to value peaks at ${Math.ceil(100 * highest)}%`, note: undefined };
+  const turns = turnsOf(happenings);
+  const note = applying(
+    `If the lessees are unrated, or their ratings lapse, their rent adds no value. ${breach}`,
+    turns.length > 0 && `Then ${turns.join(", and ")}.`,
+    "Borrow less, repay sooner, raise covenants.maxLtv, or have each rating renewed in time.",
+  ).join(" ");
+  return { fact: "the loan to value exceeds its limit (see the notes)", note };
+}
+
+function firstValueOf({ deal, facility, fundedAt }: Start): bigint {
+  const worths = worthsOf(deal, facility, fundedAt, 0);
+  return units(poolValue(worths.map((worth) => ({ worth, lease: "paid", debts: 0 })))) + facility.reserveAssets;
+}
+
+function turnsOf(happenings: readonly Happening[]): string[] {
+  return happenings.flatMap(({ kind, at }) =>
+    kind === "EarlyAmortisation" || kind === "Enforcement" ? `${TURNS[kind]} begins on ${dayOf(at)}` : [],
+  );
 }
 
 function countryNote({ lots, covenants: { countries }, startOn }: Deal): string | false {
@@ -74,8 +106,12 @@ function countryNote({ lots, covenants: { countries }, startOn }: Deal): string 
 function valueNote(deal: Deal, facility: Facility, nowAt: bigint, valueAssets: bigint): string | false {
   return (
     isOverLtv(facility, nowAt, valueAssets) &&
-    `${OPENING} the loan-to-value covenant is breached on ${dayOf(Number(nowAt))}, which traps cash: the debt of ${tokens(deal, seniorOwedAssets(facility, nowAt))} is more than ${percent(deal.covenants.maxLtvBps)} of the value after haircuts, ${tokens(deal, valueAssets)}. That value is not the cost, and falls as the lots age and the leases run off. Borrow less, repay sooner, or raise covenants.maxLtv.`
+    `${breachText(deal, facility, nowAt, valueAssets)} That value is not the cost, and falls as the lots age and the leases run off. Borrow less, repay sooner, or raise covenants.maxLtv.`
   );
+}
+
+function breachText(deal: Deal, facility: Facility, nowAt: bigint, valueAssets: bigint): string {
+  return `${OPENING} the loan-to-value covenant is breached on ${dayOf(Number(nowAt))}, which traps cash: the debt of ${tokens(deal, seniorOwedAssets(facility, nowAt))} is more than ${percent(deal.covenants.maxLtvBps)} of the value after haircuts, ${tokens(deal, valueAssets)}.`;
 }
 
 function coverNote(deal: Deal, facility: Facility, date: PaymentDate, timetable: Timetable): string | false {
