@@ -13,7 +13,7 @@ import { checkClosed } from "./promises.ts";
 import { reasonOf, refused } from "./refusal.ts";
 import { DAY, GROUP, HOLDINGS, PEOPLE } from "./stage.ts";
 import { OTHER_MODEL } from "./system.ts";
-import { endDoubt } from "./trusted.ts";
+import { darkTokens, endDoubt } from "./trusted.ts";
 import { Violation } from "./violation.ts";
 
 // Checks that no history blocks the system for good. After the group's last move it must still be possible to appraise,
@@ -45,7 +45,7 @@ export async function end(game: Game): Promise<void> {
 
   await askBack(game, "depositor", await vault.balanceOf(depositor)).catch(refused);
   await elapse(game, HOUR);
-  const fill = () => fulfil(game);
+  const fill = () => fulfil(game).catch((error: unknown) => excuseDarkClass(game, error));
   for (let day = 0; day < PATIENCE_DAYS && (await isStale(fill)); ++day) {
     await keepDay(game);
     await endDoubt(game);
@@ -58,6 +58,12 @@ export async function end(game: Game): Promise<void> {
   await demandLoans(game);
   await endCompute(game);
   await game.books.verify();
+}
+
+/** Rethrows the vault's refusal, unless it names a class that has no price because of a dark lot. */
+async function excuseDarkClass(game: Game, error: unknown): Promise<void> {
+  const isNamed = (token: string) => String(error).includes(token.slice(2).toLowerCase());
+  if (reasonOf(error) !== "Vault_StaleValue" || !(await darkTokens(game)).some(isNamed)) throw error;
 }
 
 /** Tries `act`, and returns whether the vault refused it because its valuation is stale. */
@@ -74,6 +80,8 @@ async function demandLoans(game: Game): Promise<void> {
   for (const loan of await loansOf(game)) {
     const { borrowShares } = await markets.position(places[loan.market]!.id, game.person(loan.borrower));
     const { ask } = liquidation(game, loan, "buyer", 0n, borrowShares);
-    await demand(`liquidate ${loan.borrower}`, () => game.withValue(ask), ["Market_Healthy"]);
+    const isDark = (await darkTokens(game)).includes(places[loan.market]!.params.collateralToken);
+    const allowed = ["Market_Healthy", ...(isDark ? ["Valuation_RentInDoubt"] : [])];
+    await demand(`liquidate ${loan.borrower}`, () => game.withValue(ask), allowed);
   }
 }

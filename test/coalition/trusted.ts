@@ -1,7 +1,9 @@
 import { WAD } from "../contracts/capital-places.ts";
 import { DISCOUNT_BPS } from "../contracts/capital-vault.ts";
+import { pledgedLots } from "./appraising.ts";
+import { placeOf } from "./chain/contracts.ts";
 import type { Game, Standing } from "./game.ts";
-import { reasonOf } from "./refusal.ts";
+import { reasonOf, refused } from "./refusal.ts";
 import { DAY, HOLDERS, UNIT, type Person } from "./stage.ts";
 import { daysFallAssets, least, most, sum, type Letting } from "./worth.ts";
 
@@ -30,15 +32,40 @@ export const DAILY_LOSS_BPS = 200n;
 /**
  * The rent of a lot without evidence or with dead GPUs stays in doubt for as long as its operator likes, and a class
  * that needs this rent has no price. The ending cannot wait for a repair or for the class's repayment. It uses the
- * rater's last resort, and withdraws the lessee's rating.
+ * rater's last resort, and withdraws the lessee's rating. That does not help a listed lot, so the auditor visits it.
  */
 export async function endDoubt({ stage, books }: Game): Promise<void> {
   const { registry, leases, valuation, people, clock } = stage;
+  for (const lotId of await listedLots(stage))
+    if ((await registry.evidenceClass(lotId)) === 0n) await books.hardware.attest(lotId).catch(refused);
   for (const { lotId, leaseId, lessee } of books.lettings) {
     if (lessee !== "tenant" || (await leases.leaseOf(lotId)) !== leaseId) continue;
     if (books.hardware.isDown(lotId) || (await registry.evidenceClass(lotId)) === 0n)
       await valuation.rate(people.tenant, { asOfAt: clock.now(), maxAgeSec: 0, lesseeBucket: 0 });
   }
+}
+
+/**
+ * A listed lot has no known value while its GPUs are down or the auditor cannot attest it. Its operator can so stop the
+ * vault, and the liquidation of loans on a class that needs the lot. Returns the tokens of the classes that have no price
+ * for this reason.
+ */
+export async function darkTokens({ stage, books }: Game): Promise<string[]> {
+  const { registry, valuation, deals } = stage;
+  const { facility, tokens } = deals[0]!;
+  let isDark = false;
+  for (const lotId of await listedLots(stage))
+    isDark ||= books.hardware.isDown(lotId) || (await registry.valuedEvidenceClass(lotId)) === 0n;
+  if (!isDark) return [];
+  const found = [];
+  for (const [index, token] of tokens.entries())
+    if ((await valuation.classValue(facility, index)).computedAt === 0n) found.push(placeOf(token));
+  return found;
+}
+
+/** The listed lots that are pledged. Only the first facility lists any. */
+async function listedLots(stage: Game["stage"]): Promise<number[]> {
+  return stage.deals[0]!.listed.length > 0 ? pledgedLots(stage, 0) : [];
 }
 
 export function holdersMayLose(game: Game, assets: bigint): void {
