@@ -87,7 +87,7 @@ library Allocations {
         uint256[2] memory timesAt,
         bool isCurtailment
     ) external view returns (uint256 gpuCount) {
-        // Voided hours count as sold until their notice has run out.
+        // Voided hours count as sold until the lot's bar ends.
         if (timesAt[0] < book.barredUntilAt(lotId)) return book.registry.lot(lotId).gpuCount;
         uint256[] memory soldCounts = new uint256[]((timesAt[1] - timesAt[0]) / EPOCH_SEC);
         uint160[] storage keys = book.lots[lotId].seriesKeys;

@@ -17,7 +17,7 @@ library Spot {
     using Settlement for IERC20;
     using Timeline for Sales;
 
-    // Hours that the oracles do not report are free, so none are sold after so long without a report.
+    // Hours that the oracles do not report are free, so spot sales stop after so long without a report.
     uint256 private constant UNREPORTED_SEC = 3 days;
 
     // No purchase reverts with it. It stays because the library's ABI is shipped, and older markets do.

@@ -264,9 +264,9 @@ interface ILeases {
     /// The lease pays a facility whose security agent has granted time.
     error Lease_Standstill(LeaseId leaseId, uint256 untilAt);
     error Lease_EscrowPays(LeaseId leaseId, uint32 periodIndex, uint256 prepaidAssets);
-    /// The lease runs, and its deposit is at least a hundred times all that it owes.
+    /// The lease runs, and its deposit is at least a hundred times its debts past their cure period, less the escrow.
     error Lease_DepositSecures(LeaseId leaseId, uint256 owedAssets, uint256 depositAssets);
-    /// The lease runs, and a month's rent is at least a hundred times all that it owes.
+    /// The lease runs, and a month's rent is at least four times its debts past their cure period, less the escrow.
     error Lease_SmallRest(LeaseId leaseId, uint256 owedAssets, uint256 monthAssets);
     error Lease_InDefault(LeaseId leaseId);
     error Lease_Bought(LeaseId leaseId, address purchaser);

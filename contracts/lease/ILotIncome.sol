@@ -62,8 +62,7 @@ interface ILotHours {
     /// @notice Reverts if hours of the lot are issued between two times.
     function requireUnissued(LotId lotId, uint256 fromAt, uint256 untilAt) external view;
 
-    /// @notice Like `requireUnissued`, and reverts also if sold hours of the lot were voided whose notice reaches
-    /// beyond `fromAt`.
+    /// @notice Like `requireUnissued`, and reverts also if a void of sold hours bars the lot beyond `fromAt`.
     function requireLettable(LotId lotId, uint256 fromAt, uint256 untilAt) external view;
 
     /// @notice The most that GPU time of the lot earns as rent: twice the mean index of the week before a time's day.
