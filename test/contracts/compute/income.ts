@@ -108,7 +108,7 @@ describe("ComputeMarket: income", () => {
       await s.reach(hour(24));
       await s.market.settle(seriesId, 1);
       await s.facility.collect();
-      expect([await s.facility.periodRentAssets(), await s.facility.principalAssets()]).to.deep.equal([0n, 2n * PRICE]);
+      expect([await s.facility.periodRentAssets(), await s.facility.principalAssets()]).to.deep.equal([0n, PRICE]);
     });
 
     it("makes a payment date wait for the days that belong to it, and gives it no others", async () => {

@@ -303,7 +303,7 @@ describe("ComputeMarket: series", () => {
       expect([...(await s.market.refundOf(rightId, 1))]).to.deep.equal([8n * PRICE, 0n, (8n * PRICE) / 10n]);
     });
 
-    it("keeps the lot from new series and leases for the notice, and no longer than the series lasted", async () => {
+    it("keeps the lot from new series and leases for the notice, and no longer than its hours were sold", async () => {
       const own = s.registry.connect(s.sponsor);
       await own.registerSite("0x4a50", id("TEPCO"));
       const voided = async (seriesId: bigint) => {
@@ -318,7 +318,7 @@ describe("ComputeMarket: series", () => {
       await s.buy(s.alice, noticedId, 0, 1, 1);
       expect(await voided(noticedId), "a notice would have reached it").to.deep.equal([]);
       const seriesId = await s.issue(long);
-      await s.buy(s.alice, seriesId, 0, 1, 1);
+      await s.buy(s.alice, seriesId, 47, 48, 1);
       expect(await voided(seriesId)).to.deep.equal([BigInt(hour(48))]);
 
       await s.refuses(s.issue({ fromAt: hour(24) }), "LotBarred").withArgs(LOT_1, hour(48));

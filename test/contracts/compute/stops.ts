@@ -22,24 +22,29 @@ describe("ComputeMarket: stops", () => {
   const HOUR_ASSETS = 8n * PRICE;
   const costOf = async (allocationId: number) =>
     [...(await s.market.stopOf(allocationId))].map((one) => one / HOUR_ASSETS);
+  /** Stops an allocation, and returns its fee and those of its extensions, in hours. */
+  const feesOf = async (allocationId: number) =>
+    (await s.eventsOf(alice.stop(allocationId, false), "Stopped")).map(
+      (event) => (event["feeAssets"] as bigint) / HOUR_ASSETS,
+    );
   const devicesOf = async (...sent: Parameters<Stage["eventsOf"]>) =>
     (await s.eventsOf(...sent)).flatMap((event) => Array.from(event["deviceIndexes"] as bigint[], Number));
 
   describe("stop", () => {
-    it("refunds the hours that have not begun less a tenth, in whole hours, and sells them again", async () => {
+    it("refunds the hours that have not begun less one, and sells them again", async () => {
       const { seriesId, rightId } = await rented();
       await s.reach(hour(2));
-      expect(await costOf(1)).to.deep.equal([18n, 3n]);
+      expect(await costOf(1)).to.deep.equal([20n, 1n]);
       await s.reach(hour(3));
       await s.refuses(s.seller.stop(1, false), "NotAllowed");
       const stopped = alice.stop(1, false);
-      await expect(stopped).to.changeTokenBalance(s.ethers, s.asset, s.alice, 18n * HOUR_ASSETS);
+      await expect(stopped).to.changeTokenBalance(s.ethers, s.asset, s.alice, 19n * HOUR_ASSETS);
       await expect(stopped)
         .to.emit(s.market, "Stopped")
-        .withArgs(1, seriesId, hour(4), hour(24), 18n * HOUR_ASSETS, 2n * HOUR_ASSETS, false);
+        .withArgs(1, seriesId, hour(4), hour(24), 19n * HOUR_ASSETS, HOUR_ASSETS, false);
       await expect(stopped)
         .to.emit(s.market, "RightRefunded")
-        .withArgs(seriesId, s.alice, rightId, 1, 8, [18n * HOUR_ASSETS, 0, 0]);
+        .withArgs(seriesId, s.alice, rightId, 1, 8, [19n * HOUR_ASSETS, 0, 0]);
       await s.refuses(alice.stop(1, false), "AllocationNotOpen");
       expect(await s.supplyOf(seriesId)).to.deep.equal([384, 352, 0, 32, 0, 0]);
 
@@ -47,18 +52,18 @@ describe("ComputeMarket: stops", () => {
       expect(await devicesOf(s.market.connect(s.bob).allocate(nextId, 8, ""), "DevicesAssigned")).to.have.length(8);
       await s.record([0, 24]);
       await s.market.settle(seriesId, 1);
-      expect(await s.income()).to.equal((4n + 2n + 1n) * HOUR_ASSETS);
+      expect(await s.income()).to.equal((4n + 1n + 1n) * HOUR_ASSETS);
       expect(await s.asset.balanceOf(s.market)).to.equal(BOND);
     });
 
     it("pays the buyer the same for a complaint, and burns the fee", async () => {
       const { seriesId } = await rented();
       await s.reach(hour(3));
-      expect(await s.gainOf(s.alice, () => alice.stop(1, true))).to.equal(18n * HOUR_ASSETS);
+      expect(await s.gainOf(s.alice, () => alice.stop(1, true))).to.equal(19n * HOUR_ASSETS);
       await s.record([0, 24]);
       await s.market.settle(seriesId, 1);
       expect(await s.income()).to.equal(4n * HOUR_ASSETS);
-      expect(await s.market.burnedAssets(LOT_1)).to.equal(2n * HOUR_ASSETS);
+      expect(await s.market.burnedAssets(LOT_1)).to.equal(HOUR_ASSETS);
       expect([...(await s.market.statusOf(seriesId)).funds]).to.deep.equal([0n, BOND, 0n]);
     });
 
@@ -96,7 +101,7 @@ describe("ComputeMarket: stops", () => {
       await rented();
       await alice.stop(1, false);
       await s.refuses(s.market.refundAllocation(1), "AllocationNotOpen");
-      expect(await s.income()).to.equal(3n * HOUR_ASSETS);
+      expect(await s.income()).to.equal(HOUR_ASSETS);
       expect(await s.asset.balanceOf(s.market)).to.equal(BOND);
     });
 
@@ -111,7 +116,7 @@ describe("ComputeMarket: stops", () => {
     it("takes no fee for hours that the seller has taken back, and leaves them their refund", async () => {
       const { seriesId } = await rented(48);
       await s.seller.reclaim(seriesId, hour(30));
-      expect(await s.gainOf(s.alice, () => alice.stop(1, false))).to.equal(27n * HOUR_ASSETS);
+      expect(await s.gainOf(s.alice, () => alice.stop(1, false))).to.equal(29n * HOUR_ASSETS);
       expect(await s.gainOf(s.alice, () => s.market.refundAllocation(1))).to.equal(18n * HOUR_ASSETS);
     });
 
@@ -140,6 +145,15 @@ describe("ComputeMarket: stops", () => {
   });
 
   describe("the fee", () => {
+    it("is one hour, whether 48 are left or one", async () => {
+      await rented(48);
+      expect(await costOf(1)).to.deep.equal([47n, 1n]);
+      await s.reach(hour(47) - 1);
+      expect(await costOf(1)).to.deep.equal([0n, 1n]);
+      await s.reach(hour(47));
+      expect(await costOf(1)).to.deep.equal([0n, 0n]);
+    });
+
     it("is waived by the lot's operator alone, for one allocation", async () => {
       const { seriesId } = await rented();
       await alice.extend(1, await s.buy(s.alice, seriesId, 24, 34, 8), "key");
@@ -208,17 +222,37 @@ describe("ComputeMarket: stops", () => {
       const { seriesId, nextId } = await beside();
       await alice.extend(2, nextId, "key");
       await s.reach(hour(0));
-      expect(await s.gainOf(s.alice, () => alice.stop(2, false))).to.equal((3n + 9n) * 4n * PRICE);
+      expect(await s.gainOf(s.alice, () => alice.stop(2, false))).to.equal((3n + 10n) * 4n * PRICE);
       await s.refuses(alice.stop(3, false), "AllocationNotOpen");
       const allocated = s.market.connect(s.bob).allocate(await s.buy(s.bob, seriesId, 1, 48, 4), 4, "");
       expect(await devicesOf(allocated, "DevicesAssigned")).to.deep.equal([4, 5, 6, 7]);
     });
 
-    it("costs no second rounding of the fee", async () => {
+    it("costs no second fee", async () => {
       const { seriesId } = await rented(1);
       await alice.extend(1, await s.buy(s.alice, seriesId, 1, 10, 8), "key");
       expect(await costOf(1)).to.deep.equal([9n, 1n]);
     });
+
+    it("has the fee, once, when its allocation is in the last hour", async () => {
+      const { seriesId } = await rented(1);
+      await alice.extend(1, await s.buy(s.alice, seriesId, 1, 2, 8), "key");
+      await alice.extend(2, await s.buy(s.alice, seriesId, 2, 30, 8), "key");
+      await s.reach(hour(0));
+      expect(await feesOf(1)).to.deep.equal([0n, 1n, 0n]);
+    });
+
+    for (const [title, waivedIds, fees] of [
+      ["has the fee if that of its allocation is waived", [1], [0n, 1n, 0n]],
+      ["has no second fee after an extension that is waived", [2], [1n, 0n, 0n]],
+      ["has no fee if all are waived", [1, 2, 3], [0n, 0n, 0n]],
+    ] as const)
+      it(title, async () => {
+        const { seriesId } = await rented(12);
+        for (const at of [1, 2]) await alice.extend(at, await s.buy(s.alice, seriesId, 12 * at, 12 * at + 12, 8), "");
+        for (const allocationId of waivedIds) await s.seller.waive(allocationId);
+        expect(await feesOf(1)).to.deep.equal(fees);
+      });
 
     it("can be stopped alone, and made again", async () => {
       const { seriesId, nextId } = await beside();

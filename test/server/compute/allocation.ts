@@ -47,8 +47,8 @@ describe("an allocation in the API", function () {
     await rent(seriesId, 0, 12);
     await send(s.marketOf(s.alice).extend(1, await s.buy(s.alice, seriesId, 12, 14, 4), SSH_KEY));
     await s.reach(hour(0) + 60);
-    // An hour costs 8. Of 11 hours and the extension's two, the fee is two.
-    const stopNow = { refundAssets: usd(88), feeAssets: usd(16) };
+    // An hour costs 8. Of 11 hours and the extension's two, the fee is one.
+    const stopNow = { refundAssets: usd(96), feeAssets: usd(8) };
     expect(await detail(1)).to.deep.include({ stopNow, stop: null, user: null, nextAllocationId: "2" });
     expect((await s.api.get<AllocationDetail>("/v1/compute/allocations/2", s.alice)).accessKey).to.equal(SSH_KEY);
     await send(s.marketOf(s.cast.operator).waive(2));
@@ -58,11 +58,11 @@ describe("an allocation in the API", function () {
     await send(s.marketOf(s.alice).stop(1, true));
     const [first, second] = [await detail(1), await detail(2)];
     expect(first).to.include({ state: "Over", endAt: String(hour(1)), stopNow: null, isRefunded: false });
-    expect(first.stop).to.include({ isComplaint: true, refundAssets: usd(72), feeAssets: usd(16) });
+    expect(first.stop).to.include({ isComplaint: true, refundAssets: usd(80), feeAssets: usd(8) });
     expect(second).to.include({ state: "Settled", isRefunded: true });
     expect([(await hoursOf(1)).length, (await hoursOf(2)).length]).to.deep.equal([1, 0]);
     const { lotRecord } = await s.api.get<Series>(`/v1/compute/series/${seriesId}`);
-    expect(lotRecord).to.include({ complaintCount: 1, burnedAssets: usd(16) });
+    expect(lotRecord).to.include({ complaintCount: 1, burnedAssets: usd(8) });
     const hours = await s.api.list<SeriesHour>(`/v1/compute/series/${seriesId}/hours?limit=2`);
     expect(hours.map((one) => [one.soldGpuCount, one.usedGpuCount])).to.deep.equal([
       [4, 4],
@@ -70,7 +70,7 @@ describe("an allocation in the API", function () {
     ]);
     const url = `/v1/compute/match?model=${encodeURIComponent(MODEL.name)}&gpuCount=8&hourCount=20`;
     await send(s.marketOf(s.bob).buy((await s.api.get<Match>(url)).purchases));
-    expect(await expectFunded()).to.deep.equal({ hours: 328n * USD, burned: 16n * USD });
+    expect(await expectFunded()).to.deep.equal({ hours: 328n * USD, burned: 8n * USD });
     expect(await s.api.problem("/v1/compute/allocations/3")).to.deep.equal([404, "Allocation_Unknown"]);
   });
 
@@ -130,7 +130,7 @@ describe("an allocation in the API", function () {
     const refunds = await s.api.list<PaidRefund>(`/v1/compute/accounts/${s.alice.address}/refunds`, s.alice);
     expect(refunds.map((one) => [one.allocationId, one.isStop, one.refund.paidAssets])).to.deep.equal([
       ["1", false, usd(19)],
-      ["1", true, usd(88)],
+      ["1", true, usd(96)],
     ]);
     expect(await expectFunded()).to.deep.equal({ hours: 0n, burned: 0n });
   });
