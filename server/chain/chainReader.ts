@@ -5,7 +5,7 @@ import { AbiCoder, getAddress, toQuantity, type TransactionRequest } from "ether
 import { Telemetry__factory } from "../../types/factories/telemetry/Telemetry__factory.ts";
 import { Failure } from "../base/failure.ts";
 import { ask, outboundUrl } from "../base/outbound.ts";
-import { isOlder, lacksPremiums } from "../older/marks.ts";
+import { codeLacksPermits, isOlder, lacksPremiums } from "../older/marks.ts";
 import type { FiledCall, FiledEpoch } from "../audit/auditHistory.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { INTERFACES } from "../protocol/contracts.ts";
@@ -39,6 +39,8 @@ export interface ChainReader {
   hasOlderMarket(): Promise<boolean>;
   /** Whether it has a compute market from before 0.4.0. */
   lacksPremiums(): Promise<boolean>;
+  /** Whether the deployment has a compute market from before 0.5.0. */
+  hasTenthFee(): Promise<boolean>;
   /** Whether the deployment has power programmes of an older version. */
   hasOlderPower(): Promise<boolean>;
   readonly byteCount: () => number;
@@ -254,6 +256,11 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
       const { compute } = deployment.addresses;
       if (compute === undefined) return false;
       return await lacksPremiums({ runner: { provider: null, call }, getAddress: () => Promise.resolve(compute) });
+    },
+    async hasTenthFee() {
+      const { compute, facilities } = deployment.addresses;
+      if (compute === undefined) return false;
+      return codeLacksPermits((await send("eth_getCode", [facilities, "latest"])) as string, facilities);
     },
     async hasOlderMarket() {
       const { compute } = deployment.addresses;

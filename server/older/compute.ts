@@ -3,13 +3,28 @@ import { MARKET_RULES, type MarketRules } from "../model/income/market.ts";
 import { ceilDiv } from "../model/schedule.ts";
 import { min, minus } from "../model/waterfall.ts";
 import type { Shortfall } from "../protocol/compute/book.ts";
+import { stopCostOf, type StopCost, type Stoppable } from "../protocol/compute/stop.ts";
 import { BPS, DAY_SEC, HOUR_SEC, WAD } from "../protocol/units.ts";
+
+/** Before 0.5.0, a stop costs a tenth of the spot hours, rounded up once over an allocation and its extensions. */
+export function tenthStopCostOf(stop: Stoppable, nowAt: bigint): StopCost {
+  const cost = stopCostOf(stop, nowAt);
+  const { isAuctioned, isFree, earlierCount = 0n } = stop;
+  if (isAuctioned || isFree) return cost;
+  const hourCount = (cost.untilAt - cost.fromAt) / HOUR_SEC;
+  const feeCount = ceilDiv(earlierCount + hourCount, 10n) - ceilDiv(earlierCount, 10n);
+  const hourAssets = stop.gpuCount * stop.priceAssets;
+  return { ...cost, refundAssets: (hourCount - feeCount) * hourAssets, feeAssets: feeCount * hourAssets };
+}
+
+/** The rules of version 0.4.0. */
+export const TENTH_FEE_RULES: MarketRules = { ...MARKET_RULES, stopCostOf: tenthStopCostOf };
 
 /** Version 0.3.0 gives each series its lot's whole meter, pays no damages for proofs, and rounds the fee of each extension. */
 export const SEPARATE_SERIES_RULES: MarketRules = {
   ...MARKET_RULES,
   settleDay: (day) => MARKET_RULES.settleDay({ ...day, othersAt: () => [], isProofPriceOnly: true }),
-  stopCostOf: (stop, nowAt) => MARKET_RULES.stopCostOf({ ...stop, earlierCount: 0n }, nowAt),
+  stopCostOf: (stop, nowAt) => tenthStopCostOf({ ...stop, earlierCount: 0n }, nowAt),
 };
 
 /** Before 0.4.0, a call of `doubt` allows a void after `CURE_SEC`, and expires after `FORGET_SEC`. */

@@ -52,7 +52,11 @@ export function lacksPremiums(market: Asked): Promise<boolean> {
  */
 export async function lacksPermits(contract: Asked): Promise<boolean> {
   const address = await contract.getAddress();
-  const code = await contract.runner!.provider!.getCode(address);
+  return codeLacksPermits(await contract.runner!.provider!.getCode(address), address);
+}
+
+/** Like `lacksPermits`, for a caller that has read the contract's code itself. */
+export function codeLacksPermits(code: string, address: string): boolean {
   demandContract(code, address);
   return !code.includes(id("Permit_Missing(address,uint64)").slice(2, 10));
 }

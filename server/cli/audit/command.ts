@@ -7,7 +7,7 @@ import { isSignedBy, keyOf } from "../../attestation/nodekey.ts";
 import { chainReader } from "../../chain/chainReader.ts";
 import { auditIncome, type Income, type IncomeTotals } from "../../model/income/audit.ts";
 import { INCOME_CONTRACTS, type IncomeEvent } from "../../model/income/facts.ts";
-import { OLDER_MARKET_RULES, SEPARATE_SERIES_RULES } from "../../older/compute.ts";
+import { OLDER_MARKET_RULES, SEPARATE_SERIES_RULES, TENTH_FEE_RULES } from "../../older/compute.ts";
 import { OLDER_POWER_RULES } from "../../older/power.ts";
 import { OLDER_RENT_RULES } from "../../older/rent.ts";
 import { fileSources } from "../../store/fileSources.ts";
@@ -121,7 +121,9 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
         ? OLDER_MARKET_RULES
         : (await chain.lacksPremiums())
           ? SEPARATE_SERIES_RULES
-          : undefined,
+          : (await chain.hasTenthFee())
+            ? TENTH_FEE_RULES
+            : undefined,
       powerRules: (await chain.hasOlderPower()) ? OLDER_POWER_RULES : undefined,
       onDifference,
     });
