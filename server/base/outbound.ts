@@ -68,6 +68,17 @@ export function isPrivate(address: string): boolean {
   return PRIVATE.check(address, isIP(address) === 6 ? "ipv6" : "ipv4");
 }
 
+/** The address of a host, for a connection that `ask` cannot make; undefined if none is found in time. */
+export function resolved(host: string, timeoutMs: number): Promise<string | undefined> {
+  return new Promise((done) => {
+    const timer = setTimeout(() => done(undefined), timeoutMs);
+    resolve(host, { order: "ipv4first" }, (error, address) => {
+      clearTimeout(timer);
+      done(error === null ? address : undefined);
+    });
+  });
+}
+
 /**
  * Parses the URL of a request. Accepts https, and http to this machine; refuses a user or password in the URL. With
  * `isPrivateHttpAllowed`, http to any name is accepted here, and `ask` refuses public addresses.

@@ -15,6 +15,9 @@ interface Running {
   readonly input?: string;
   readonly limitSec: number;
   readonly signal?: AbortSignal | undefined;
+  readonly maxOutLength?: number;
+  /** Whether its standard error goes to `out` as well. */
+  readonly isErrorOut?: boolean;
 }
 
 const MAX_OUT_LENGTH = 8 * 1024 * 1024;
@@ -26,7 +29,8 @@ export function environmentForOthers(): NodeJS.ProcessEnv {
 }
 
 /** Runs a program without a shell. At the time limit or the signal, it is killed with the processes that it started. */
-export function runToEnd([program, ...args]: readonly string[], { input = "", limitSec, signal }: Running) {
+export function runToEnd([program, ...args]: readonly string[], running: Running) {
+  const { input = "", limitSec, signal, maxOutLength = MAX_OUT_LENGTH, isErrorOut = false } = running;
   return new Promise<Ended>((resolve) => {
     const hasGroup = process.platform !== "win32";
     const child = spawn(program!, args, { env: environmentForOthers(), detached: hasGroup });
@@ -49,9 +53,10 @@ export function runToEnd([program, ...args]: readonly string[], { input = "", li
     const onAbort = () => kill("it was interrupted");
     const timer = setTimeout(() => kill(`it did not end within ${limitSec} s`), limitSec * 1_000);
     signal?.addEventListener("abort", onAbort);
-    child.stdout.setEncoding("utf8").on("data", (chunk: string) => {
-      if ((out += chunk).length > MAX_OUT_LENGTH) kill("it printed too much");
-    });
+    for (const stream of isErrorOut ? [child.stdout, child.stderr] : [child.stdout])
+      stream.setEncoding("utf8").on("data", (chunk: string) => {
+        if ((out += chunk).length > maxOutLength) kill("it printed too much");
+      });
     child.stderr.setEncoding("utf8").on("data", (chunk: string) => (said = (said + chunk).slice(-SAID_LENGTH)));
     // A program need not read its input.
     child.stdin.on("error", () => undefined).end(input);

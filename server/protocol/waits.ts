@@ -28,10 +28,9 @@ type CapitalCause =
   | { readonly kind: "TooDear" | "MayNotHold" | "NoMoney" };
 
 /** Why the keeper's work in the compute market waits. */
-interface MarketCause {
-  readonly kind: "DayIndexNotFixed" | "NotBacked" | "TooEarly" | "ErrandsUsedUp";
-  readonly untilAt: bigint;
-}
+type MarketCause =
+  | { readonly kind: "DayIndexNotFixed" | "NotBacked" | "TooEarly" | "ErrandsUsedUp"; readonly untilAt: bigint }
+  | { readonly kind: "ProviderDown" | "ProviderUnchecked" };
 
 /** The kinds of reasons for which a payment date waits. */
 export const PAYMENT_WAITS = [
@@ -125,6 +124,10 @@ function causeText(cause: Cause): string {
       return `its lot lacks the evidence that the series promises; unless it is attested again, the hours to come are voided at ${minuteText(cause.untilAt)}`;
     case "TooEarly":
       return `the market lets the keeper do this from ${minuteText(cause.untilAt)} on`;
+    case "ProviderDown":
+      return "the seller's provider or one of its hosts is down, so the buyer would not be let in";
+    case "ProviderUnchecked":
+      return 'the keeper cannot check the provider, for which it needs ssh and a bastion with a public address; the buyer can use "compute fill"';
     case "ErrandsUsedUp":
       return `the keeper has paid for as many of these as it may in a day, and goes on at ${minuteText(cause.untilAt)}; anyone else can send it, or raise --errands`;
   }

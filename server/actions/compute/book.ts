@@ -1,5 +1,6 @@
 import { toUtf8String } from "ethers";
 
+import { lacksPermits } from "../../older/marks.ts";
 import type { SeriesName } from "../../schemas/compute/series.ts";
 import { hoursOf, seriesName, type Book, type Floor, type Series } from "../../protocol/compute/book.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";
@@ -59,6 +60,11 @@ export function marketOf({ contracts }: Pick<Place, "contracts">) {
 /** Whether the market has hosted series, stops and proofs. Older ones do not. */
 export async function hasHandOver(context: Pick<Place, "contracts">): Promise<boolean> {
   return (await answerOr(marketOf(context).burnedAssets(0n), undefined)) !== undefined;
+}
+
+/** Whether a stop costs a tenth of the spot hours, as it does before 0.5.0, instead of one hour. */
+export function hasTenthFee({ contracts }: Pick<Place, "contracts">): Promise<boolean> {
+  return lacksPermits(contracts.facilities);
 }
 
 /** The market, if it has hosted series, stops and proofs. */

@@ -1,4 +1,5 @@
 import { max, min } from "../../model/waterfall.ts";
+import { tenthStopCostOf } from "../../older/compute.ts";
 import { lacksPremiums } from "../../older/marks.ts";
 import type { SeriesName } from "../../schemas/compute/series.ts";
 import { rightName } from "../../protocol/compute/book.ts";
@@ -12,9 +13,10 @@ import { optional, switchField } from "../fields.ts";
 import { amount, figureText, time } from "../figures.ts";
 import { countField, hourField } from "../quantities.ts";
 import { keyWarnings } from "./accessKey.ts";
-import { bookOf, factsOf, hasHandOver, headOf, marketOf, seriesOf, type ListingFacts } from "./book.ts";
+import { bookOf, factsOf, hasHandOver, hasTenthFee, headOf, marketOf, seriesOf, type ListingFacts } from "./book.ts";
 import { GPUS, idField, KEY, LIMIT, LISTING, LISTING_ID, notListed, SERIES, SPAN, spanOf } from "./fields.ts";
 import { eventsIn, hourPrice, hoursEffect, LABELS, marketPlan, numbered, unitsOf } from "./plan.ts";
+import { checkProviders } from "./providers.ts";
 import { signingWarnings } from "../signingDelay.ts";
 
 // How a buyer gets hours: on the spot, from another holder, by a standing order, in an auction.
@@ -56,8 +58,14 @@ export async function quoted(context: ActionContext, wanted: readonly Purchase[]
   return { purchases, totalAssets: purchases.reduce((sum, { totalAssets }) => sum + totalAssets, 0n) };
 }
 
-/** Buys all of these hours on the spot, in one transaction. */
+/** Buys all of these hours on the spot, in one transaction, unless the API finds a seller's provider down. */
 export async function spotPlan(context: ActionContext, wanted: readonly Purchase[]): Promise<Plan> {
+  const plan = await purchasePlan(context, wanted);
+  return { ...plan, warnings: [...plan.warnings!, ...(await checkProviders(context, wanted))] };
+}
+
+/** Like `spotPlan`, whatever the state of the providers. */
+export async function purchasePlan(context: ActionContext, wanted: readonly Purchase[]): Promise<Plan> {
   const { purchases, totalAssets: paidAssets } = await quoted(context, wanted);
   const limited = purchases.map((one, at) => ({
     ...one,
@@ -141,6 +149,7 @@ async function resalePlan(context: ActionContext, listing: ListingFacts, gpuCoun
       PAID_ANYWAY,
       ...(priceAssets > firstPriceAssets ? [dearer] : []),
       await lockoutWarning(context, right, premiumAssets),
+      ...(await checkProviders(context, [listing])),
     ],
     needsConsent: premiumAssets > 0n,
     preview: {
@@ -190,7 +199,14 @@ export const ORDER = defineAction({
   fields: {
     series: SERIES,
     gpus: GPUS,
-    hours: countField(LABELS.hourCount, "number of hours, from the next one after it is filled", 1, AHEAD_HOUR_COUNT),
+    hours: optional(
+      countField(
+        LABELS.hourCount,
+        "number of hours, from the next one after it is filled; default: 24, or what the series has left",
+        1,
+        AHEAD_HOUR_COUNT,
+      ),
+    ),
     price: LIMIT,
     key: KEY,
     expires: optional(hourField(EXPIRES, "when the order ends; default: a day after its first possible hour")),
@@ -200,10 +216,11 @@ export const ORDER = defineAction({
     ),
   },
   async plan(context, input): Promise<Plan> {
-    const { series, gpus: gpuCount, hours: hourCount, price: maxPriceAssets, key: accessKey } = input;
+    const { series, gpus: gpuCount, price: maxPriceAssets, key: accessKey } = input;
     const { seriesId, fromAt, endAt, capAssets } = series;
     const nextAt = nextHourAt(await chainTimeAt(context));
     const startAt = nextAt > fromAt ? nextAt : fromAt;
+    const hourCount = input.hours ?? max(min(DAY_SEC, endAt - startAt) / HOUR_SEC, 1n);
     demand(startAt + hourCount * HOUR_SEC <= endAt, "Compute_HoursEnded", { endAt });
     const expiresAt = input.expires ?? min(startAt + DAY_SEC, endAt);
     const terms = { seriesId, gpuCount, hourCount, maxPriceAssets, expiresAt, isAllOrNone: input.allOrNone === true };
@@ -212,6 +229,11 @@ export const ORDER = defineAction({
     const aboveCap = {
       en: `Your limit is above this series' cap of ${cap}. Check the amount.`,
       ja: `指定の価格がこのシリーズの上限価格 ${cap} を超えています。金額を確認してください。`,
+    };
+    const paid = figureText(amount(paidAssets, context.asset));
+    const unattended = {
+      en: `Anyone can fill the order while you are away, even if no host would open. Unless you then stop the hours, you can lose up to ${paid}.`,
+      ja: `この注文は、ホストを利用できない場合でも、不在の間に誰でも約定させることができます。その際に停止しなければ、最大 ${paid} を失います。`,
     };
     return await marketPlan(context, ORDER.title, {
       calls: [await marketOf(context).placeOrder.populateTransaction(terms, accessKey)],
@@ -229,6 +251,8 @@ export const ORDER = defineAction({
           ja: "上限価格で前払いします。使われなかった分は、約定時または取り消し時に戻ります。",
         },
         ...(maxPriceAssets > capAssets ? [aboveCap] : []),
+        ...((await hasHandOver(context)) ? [unattended] : []),
+        ...(await checkProviders(context, [input])),
         ...keyWarnings(accessKey),
       ],
       preview: { ...headOf(series), ...terms, accessKey, paidAssets },
@@ -243,7 +267,7 @@ async function openOrder(context: ActionContext, orderId: bigint) {
   return order;
 }
 
-const FILL = defineAction({
+export const FILL = defineAction({
   group: "compute",
   name: "fill",
   title: { en: "Fill a standing order", ja: "指値注文を約定させる" },
@@ -259,6 +283,7 @@ const FILL = defineAction({
         { label: LABELS.gpus, after: String(openGpuCount) },
         { label: LABELS.hourCount, after: String(terms.hourCount) },
       ],
+      warnings: await checkProviders(context, [{ series: head }]),
       preview: { orderId, ...head, openGpuCount, hourCount: terms.hourCount },
       outcome(receipts) {
         const filled = eventsIn(context, receipts, "OrderFilled")[0]!;
@@ -302,8 +327,9 @@ export const CANCEL = defineAction({
 
 /** What the buyer of a right loses if it is not let in and stops at once. */
 async function lockoutWarning(context: ActionContext, right: Omit<Stoppable, "isFree">, premiumAssets = 0n) {
+  const costOf = (await hasTenthFee(context)) ? tenthStopCostOf : stopCostOf;
   const feeAssets = (await hasHandOver(context))
-    ? stopCostOf({ ...right, isFree: false }, 0n).feeAssets
+    ? costOf({ ...right, isFree: false }, 0n).feeAssets
     : unitsOf(right, right.gpuCount) * right.priceAssets;
   const lost = figureText(amount(feeAssets + premiumAssets, context.asset));
   return {

@@ -11,7 +11,7 @@ import { defineAction, type ActionContext, type Effect, type Field, type Input, 
 import { optional } from "../fields.ts";
 import { amount, figureText, percent, time, type Text } from "../figures.ts";
 import { countField, hourField, lengthIn, period } from "../quantities.ts";
-import { hasHandOver, marketOf } from "./book.ts";
+import { hasHandOver, hasTenthFee, marketOf } from "./book.ts";
 import {
   assetsField,
   gpusField,
@@ -221,6 +221,7 @@ export const OFFER = defineAction({
         ...(hosting === undefined ? [] : hostingEffects(hosting)),
       ],
       warnings: [
+        ...(await bookingWarnings(context)),
         {
           en: "The bond pays damages for hours that you do not deliver. You can withdraw the part that no sale needs.",
           ja: "提供できなかったGPU時間の補償は保証金から支払われます。販売に不要な分は引き出せます。",
@@ -259,6 +260,20 @@ export const OFFER = defineAction({
     });
   },
 });
+
+/** What a seller can count on after a spot sale. In a market without stops, that is the whole price. */
+async function bookingWarnings(context: ActionContext): Promise<Text[]> {
+  if (!(await hasHandOver(context))) return [];
+  const fee = (await hasTenthFee(context))
+    ? { en: "a tenth of the rest", ja: "残りの10分の1" }
+    : { en: "one more", ja: "さらに1時間分" };
+  return [
+    {
+      en: `A spot booking does not bind its buyer, who can leave at any time and pays only for the hours begun and ${fee.en}. If the buyer complains, you do not get that fee.`,
+      ja: `スポットの予約は買い手を拘束しません。買い手はいつでも停止でき、支払うのは開始済みの時間と、${fee.ja}だけです。苦情付きの停止では、この手数料は受け取れません。`,
+    },
+  ];
+}
 
 async function termsOf({ contracts, deployment, account, asset }: ActionContext, offer: Offer): Promise<SeriesTerms> {
   const { lot: lotId, from: fromAt, firstDevice: firstDeviceIndex, auctionGpus = 0n } = offer;

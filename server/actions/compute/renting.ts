@@ -19,10 +19,11 @@ import { chainTimeAt, defineAction, type ActionContext, type Input, type LateSte
 import { optional, switchField } from "../fields.ts";
 import { amount, figureText, time } from "../figures.ts";
 import { KEY_FAULTS } from "./accessKey.ts";
-import { bookOf, factsOf, handOverOf, marketOf, seriesOf, type RightFacts } from "./book.ts";
-import { spotPlan, type Purchase } from "./buying.ts";
+import { bookOf, factsOf, handOverOf, hasTenthFee, marketOf, seriesOf, type RightFacts } from "./book.ts";
+import { purchasePlan, type Purchase } from "./buying.ts";
 import { ALLOCATION, gpusField, KEY, LIMIT, RIGHT, SERIES, SPAN, spanOf } from "./fields.ts";
 import { eventsIn, LABELS, marketPlan, numbered } from "./plan.ts";
+import { checkProviders, UNCHECKED } from "./providers.ts";
 import { signingWarnings } from "../signingDelay.ts";
 
 // Whole hosts of a hosted series: renting them, keeping them longer, and leaving.
@@ -36,13 +37,12 @@ const DELETED = { en: "Your files are deleted", ja: "ファイルの削除日時
 const ALLOCATE = { en: "Allocate a host to your key", ja: "ホストを鍵に割り当てる" };
 const STOP_FEE = { en: "Fee", ja: "停止手数料" };
 const MUST_WATCH = {
+  en: "If you are not let in, stop the allocation. Hours that have not begun are refunded, less one of them.",
+  ja: "ログインできない場合は割り当てを停止してください。未開始の時間は、1時間分を除いて返金されます。",
+};
+const MUST_WATCH_OLDER = {
   en: "If you are not let in, stop the allocation. Hours that have not begun are refunded, less a tenth of them, rounded up to whole hours.",
   ja: "ログインできない場合は割り当てを停止してください。未開始の時間は、その10分の1(1時間単位に切り上げ)を除いて返金されます。",
-};
-
-const UNCHECKED = {
-  en: "The seller's provider, the service that lets you in, cannot be checked from here. You may pay for a host that does not open.",
-  ja: "売り手のプロバイダー(ログインを提供するサービス)の稼働は、ここでは確認できません。支払ってもホストを利用できない場合があります。",
 };
 
 /** The first hour for which so many hosts can still be bought and allocated. */
@@ -66,7 +66,7 @@ const allocatedIn = (context: ActionContext, receipts: readonly TransactionRecei
 
 /**
  * Buys these hours in one transaction, and allocates them host by host, so that each can be stopped by itself.
- * `hasAskedSellers` is for a caller that has asked the bastions about their providers, which a browser cannot do.
+ * `hasAskedSellers` is for a caller that has asked the bastions about their providers. Otherwise the API is asked.
  */
 export async function rentPlan(
   context: ActionContext,
@@ -87,7 +87,7 @@ export async function rentPlan(
     en: `Each host takes a transaction, so rent at most ${MAX_HOST_COUNT} at a time.`,
     ja: `一度に借りられるホストは ${MAX_HOST_COUNT} 台までです。`,
   });
-  const bought = await spotPlan(context, purchases);
+  const bought = await purchasePlan(context, purchases);
   const earliestAt = await firstHourAt(context, BigInt(hosts.length));
   demand(
     purchases.every(({ fromAt }) => fromAt >= earliestAt),
@@ -118,8 +118,8 @@ export async function rentPlan(
       ...purchases.map(({ untilAt }, at) => ({ label: numbered(DELETED, at, purchases), after: time(untilAt) })),
     ],
     warnings: [
-      MUST_WATCH,
-      ...(hasAskedSellers ? [] : [UNCHECKED]),
+      (await hasTenthFee(context)) ? MUST_WATCH_OLDER : MUST_WATCH,
+      ...(hasAskedSellers ? [] : context.api === undefined ? [UNCHECKED] : await checkProviders(context, purchases)),
       ...(await signingWarnings(context, "hour", () => purchases[0]!.fromAt)),
     ],
     preview: { ...bought.preview, hostCount: hosts.length, accessKey },
@@ -288,7 +288,8 @@ export const EXTEND = defineAction({
       });
     }
     const series = factsOf(await bookOf(context), last.series);
-    const bought = await spotPlan(context, [{ series, fromAt, untilAt, gpuCount, maxPriceAssets: price }]);
+    // The provider is not asked: a refusal would cost the buyer the files on its host.
+    const bought = await purchasePlan(context, [{ series, fromAt, untilAt, gpuCount, maxPriceAssets: price }]);
     const extending: LateStep = {
       label: EXTEND.title,
       afterwards: {

@@ -3,7 +3,8 @@ import { ZeroAddress } from "ethers";
 
 import { defineAction, type Action, type Field, type Fields, type Input } from "../../actions/action.ts";
 import { CATALOGUE } from "../../actions/catalogue.ts";
-import { BUY, ONE_SOURCE, spotPlan } from "../../actions/compute/buying.ts";
+import { marketOf } from "../../actions/compute/book.ts";
+import { BUY, FILL, ONE_SOURCE, ORDER, purchasePlan } from "../../actions/compute/buying.ts";
 import { GPUS, SERIES, SPAN } from "../../actions/compute/fields.ts";
 import { optional, readFields, switchField } from "../../actions/fields.ts";
 import { codeOf, messageOf } from "../../base/failure.ts";
@@ -30,6 +31,7 @@ import { openAlerts, type Alerts } from "./alerts.ts";
 import { keyOptions, type KeyOptions } from "./identities.ts";
 import { CONDITIONS, MATCH, matched, MODEL, shownMatch } from "./matching.ts";
 import { rent, RENT_FIELDS } from "./rent.ts";
+import { withSellerChecked } from "./seller.ts";
 import { settle } from "./settling.ts";
 import { ssh, SSH_FIELDS } from "./ssh.ts";
 import { ALLOCATIONS, allocations, LIST, list, positions, quote, withMarket, type MarketContext } from "./views.ts";
@@ -93,11 +95,27 @@ const BUY_OR_MATCH = defineAction({
     ...CONDITIONS,
   },
   async plan(context, { model, ...input }) {
-    if (model === undefined) return await BUY.plan(context, input);
+    // This verb buys a right, whatever the state of the provider. Its API serves only the matching.
+    if (model === undefined) return await BUY.plan({ ...context, api: undefined }, input);
     demand((input.series ?? input.listing) === undefined, "Config_NoSource", ONE_SOURCE);
-    return await spotPlan(context, await matched(context, { ...input, model }));
+    return await purchasePlan(context, await matched(context, { ...input, model }));
   },
 });
+
+/** A command asks the seller's bastion itself, where the portal asks its API. */
+const CHECKED_ACTIONS: readonly Action[] = [
+  defineAction({
+    ...ORDER,
+    plan: async (context, input) => withSellerChecked(context, input.series.seriesId, await ORDER.plan(context, input)),
+  }),
+  defineAction({
+    ...FILL,
+    async plan(context, input) {
+      const plan = await FILL.plan(context, input);
+      return await withSellerChecked(context, (await marketOf(context).orderOf(input.order)).terms.seriesId, plan);
+    },
+  }),
+];
 
 /** `rackbond compute` and its verbs. */
 export function computeCommand(): Command {
@@ -105,7 +123,7 @@ export function computeCommand(): Command {
   addViews(command);
   addHostVerbs(command);
   addBuy(command);
-  addActions(command, STYLE, CATALOGUE.map(withKeyFiles));
+  for (const actions of [CHECKED_ACTIONS, CATALOGUE]) addActions(command, STYLE, actions.map(withKeyFiles));
   const fields = {
     series: SERIES,
     void: switchField(
@@ -163,7 +181,7 @@ function addHostVerbs(parent: Command): void {
     );
 
   // It runs for days, so it has a state file of its own: other verbs can send meanwhile.
-  const about = "prove missing hours, alert when a login fails or the end is near, and extend within a budget";
+  const about = "prove missing hours, leave a host that never opens, send alerts, and extend within a budget";
   const refusal = "a watch sends by itself, so it needs --gas-key. A multisig uses compute prove and compute stop";
   const watching = withOwn(
     withOwnKey(parent.command("watch").description(about), refusal, STYLE.whose, WATCH_FILE),

@@ -1,7 +1,6 @@
-import { existsSync, mkdirSync, readFileSync } from "node:fs";
-
-import { replaceFileSync } from "../../base/disk.ts";
+import { isKeyRefused } from "../../base/bastionSignals.ts";
 import { Failure } from "../../base/failure.ts";
+import { configure } from "../../base/sshConfig.ts";
 import { runToEnd } from "../../base/subprocess.ts";
 import { atMost } from "../../chain/atMost.ts";
 import { isLocalChain } from "../../chain/pace.ts";
@@ -13,7 +12,7 @@ import {
   bastionIn,
   causeIn,
   shellWord,
-  STRICT_OPTIONS,
+  SIMULATED_HOST,
   ticketsIn,
   UNATTENDED,
   type Login,
@@ -24,6 +23,8 @@ import { HOUR_SEC } from "../../protocol/units.ts";
 // Reaches the hosts of an allocation with OpenSSH's own client. Each allocation gets an ssh configuration, which also
 // serves scp, rsync and editors. It pins the bastion's key from the chain, and each host's key from its ticket.
 
+export { configure };
+
 /** One host of an allocation. */
 export interface Reached {
   readonly firstDevice: number;
@@ -31,7 +32,7 @@ export interface Reached {
   readonly words: readonly string[];
   /** Why the login failed; undefined if it worked. */
   readonly fault: string | undefined;
-  /** Whether the bastion took the key, and said that no host at all is open for it. */
+  /** Whether the bastion itself has no host at all for the key: it lists none, or does not know the key. */
   readonly hasNoTickets?: boolean;
 }
 
@@ -43,7 +44,7 @@ export const SIMULATED = "the host is simulated, because this demo has no SSH se
 /** Whether a series is that of a demo without sshd. On a public chain, such a bastion is simply one that is down. */
 export function isSimulated({ chainId }: PublicDeployment, { hosting }: Series): boolean {
   const bastion = hosting && bastionIn(hosting.bastion.endpoint, hosting.bastion.hostKey);
-  return isLocalChain(chainId) && bastion?.host === "bastion.invalid";
+  return isLocalChain(chainId) && bastion?.host === SIMULATED_HOST;
 }
 
 /** Says when the files of a rental are deleted. In its last hour, that is an alert. */
@@ -74,39 +75,6 @@ export function stemOf(folder: string, { chainId, addresses }: PublicDeployment,
 
 export function lineOf(words: readonly string[]): string {
   return words.map(shellWord).join(" ");
-}
-
-interface Server extends Login {
-  readonly name: string;
-  readonly options: readonly string[];
-}
-
-/** Writes a configuration for these servers, and the file of their keys. Returns the name of the first. */
-export function configure(stem: string, identityFile: string, servers: readonly Server[]): string {
-  const blocks = servers.map(({ name, host, port, user, options }) =>
-    [
-      `Host ${name}`,
-      `HostName ${host}`,
-      `Port ${port}`,
-      `User ${user}`,
-      `HostKeyAlias ${name}`,
-      `UserKnownHostsFile "${stem}.known"`,
-      `IdentityFile "${identityFile}"`,
-      ...STRICT_OPTIONS.map((option) => option.replace("=", " ")),
-      "ForwardAgent no",
-      "ForwardX11 no",
-      "ServerAliveInterval 15",
-      ...options,
-    ].join("\n  "),
-  );
-  mkdirSync(stem.slice(0, stem.lastIndexOf("/")), { recursive: true, mode: 0o700 });
-  put(`${stem}.known`, servers.map(({ name, hostKey }) => `${name} ${hostKey}\n`).join(""));
-  put(`${stem}.conf`, `${blocks.join("\n\n")}\n`);
-  return `${stem}.conf`;
-}
-
-function put(file: string, text: string): void {
-  if (!existsSync(file) || readFileSync(file, "utf8") !== text) replaceFileSync(file, text);
 }
 
 /** The files and the key with which an allocation is reached. */
@@ -147,7 +115,12 @@ export async function reach(placed: Placed, { stem, identityFile }: Route): Prom
     const options = ["ssh", "-F", `${stem}.conf`];
     const words = [...options, name];
     if (!servers.some((one) => one.name === name))
-      return { firstDevice, words, fault: lack, hasNoTickets: tickets?.length === 0 };
+      return {
+        firstDevice,
+        words,
+        fault: lack,
+        hasNoTickets: tickets?.length === 0 || isKeyRefused(asked.fault ?? ""),
+      };
     const { fault } = await runToEnd([...options, ...UNATTENDED, name, "true"], { limitSec: LIMIT_SEC });
     return { firstDevice, words, fault: fault === undefined ? undefined : `the host: ${causeIn(fault)}` };
   });

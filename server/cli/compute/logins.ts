@@ -3,7 +3,7 @@ import { rightOf } from "../../protocol/compute/rights.ts";
 import type { Reached } from "./connection.ts";
 
 // When `watch` stops a rental. A stop deletes the buyer's files, and a failed login does not show whose fault it is. So
-// unless the buyer has set a limit, it takes the bastion's own word that the host was never opened, and a free stop.
+// unless the buyer has set a limit, it takes the bastion's own word that the host was never opened.
 
 /** What this process has seen of a rental, which is an allocation with its extensions. */
 export interface Logins {
@@ -42,7 +42,7 @@ export function withCheck(before: Logins, nowAt: bigint, attempts: readonly Atte
 
 export interface Complaint {
   readonly why: string;
-  /** Whether the buyer's own limit is reached. Only then may the stop cost a fee. */
+  /** Whether the buyer's own limit is reached. */
   readonly isAsked: boolean;
 }
 

@@ -1,17 +1,22 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { chainTimeAt, type ActionContext, type Plan } from "../../actions/action.ts";
+import { bookOf, seriesOf } from "../../actions/compute/book.ts";
+import { UNCHECKED } from "../../actions/compute/providers.ts";
+import { acceptedBy, signalledBy } from "../../base/bastionSignals.ts";
 import { Failure } from "../../base/failure.ts";
-import { runToEnd } from "../../base/subprocess.ts";
 import { seriesName, type Series } from "../../protocol/compute/book.ts";
-import { hasStatement } from "../../protocol/compute/machine.ts";
-import { SIGNALS } from "../../protocol/compute/signals.ts";
-import { addressOf, causeIn, UNATTENDED, type Login } from "../../protocol/compute/ssh.ts";
-import { bastionOf, configure } from "./connection.ts";
+import { isSignalled } from "../../protocol/compute/signals.ts";
+import { bastionOf, isSimulated } from "./connection.ts";
+import { plainPath } from "./identities.ts";
 
 // Asks a seller's bastion, before anything is paid, whether a buyer would be let in.
 
-const LIMIT_SEC = 45;
+export { acceptedBy };
+
 /** A provider needs a moment to see a new series. */
 const RETRY_MS = 5_000;
 const REMEDY = "Nothing was paid; choose another series, or try later";
@@ -19,44 +24,31 @@ const REMEDY = "Nothing was paid; choose another series, or try later";
 /** Refuses a series whose bastion, provider or hosts are down. Returns false if its provider is too old to tell. */
 export async function checkSeller(scratch: string, series: Series): Promise<boolean> {
   const ask = () =>
-    acceptedBy(bastionOf(series), scratch, [
-      SIGNALS.installed(),
-      SIGNALS.running(Date.now() / 1000),
-      SIGNALS.ready(series.seriesId),
-    ]);
+    signalledBy(bastionOf(series), scratch, { seriesId: series.seriesId, statedKey: series.hosting!.bastion.hostKey });
   const first = await ask();
-  if (!first.includes(true) && !hasStatement(series.hosting!.bastion.hostKey)) return false;
-  const [, isRunning, isReady] = first.includes(false) ? await sleep(RETRY_MS).then(ask) : first;
+  if (first === "NoSignals") return false;
+  const state = first === "Ready" ? first : await sleep(RETRY_MS).then(ask);
   const name = `series ${seriesName(series.seriesId)}`;
-  if (isRunning !== true)
+  if (state === "Down" || state === "NoSignals")
     throw new Failure(
       "Compute_ProviderDown",
       `the provider of ${name}, which would let you in, is not running or needs an upgrade (or this machine's clock is wrong). ${REMEDY}`,
     );
-  if (isReady !== true)
+  if (state === "NotReady")
     throw new Failure("Compute_HostsNotReady", `a host of ${name} has not passed its seller's check. ${REMEDY}`);
   return true;
 }
 
-/** Whether a bastion would accept each of these public keys. Refuses one that does not answer with its host key. */
-export async function acceptedBy(bastion: Login, scratch: string, keys: readonly string[]): Promise<boolean[]> {
-  const files = keys.map((_, at) => `${scratch}/signal-${at}.pub`);
-  for (const [at, file] of files.entries()) writeFileSync(file, `${keys[at]!}\n`, { mode: 0o600 });
-  const options = ["IdentityAgent none", ...files.slice(1).map((file) => `IdentityFile "${file}"`)];
-  const config = configure(`${scratch}/bastion`, files[0]!, [{ ...bastion, name: "bastion", options }]);
-  const logFile = `${scratch}/bastion.log`;
-  writeFileSync(logFile, "");
-  const words = ["ssh", "-F", config, "-v", "-E", logFile, ...UNATTENDED, "bastion", "true"];
-  const { fault } = await runToEnd(words, { limitSec: LIMIT_SEC });
-  const log = readFileSync(logFile, "utf8")
-    .trim()
-    .split(/[\r\n]+/);
-  // ssh asks to be let in only after it has checked the host key.
-  if (fault !== undefined && !log.some((line) => /Permission denied \([^)]*publickey/.test(line))) {
-    const said = log.findLast((line) => !/^(debug|OpenSSH|$)/.test(line)) ?? fault;
-    const cause = `the bastion ${addressOf(bastion)} does not answer as its series says: ${causeIn(said)}`;
-    throw new Failure("Compute_BastionSilent", `${cause}. ${REMEDY}`);
+/** The plan of a standing order, once the provider of its series has passed `checkSeller`. */
+export async function withSellerChecked(context: ActionContext, seriesId: bigint | string, plan: Plan): Promise<Plan> {
+  const series = seriesOf(await bookOf(context), seriesId);
+  if (series.hosting === undefined || isSimulated(context.deployment, series)) return plan;
+  const isAsked = isSignalled(series.terms, await chainTimeAt(context));
+  const scratch = plainPath(mkdtempSync(join(tmpdir(), "rackbond-")));
+  try {
+    if (isAsked && (await checkSeller(scratch, series))) return plan;
+    return { ...plan, warnings: [...(plan.warnings ?? []), UNCHECKED] };
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
   }
-  const accepted = log.filter((line) => line.startsWith("debug1: Server accepts key: "));
-  return keys.map((_, at) => accepted.some((line) => line.includes(`signal-${at}.pub`)));
 }

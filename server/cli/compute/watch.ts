@@ -32,7 +32,7 @@ import {
 } from "./logins.ts";
 
 // `compute watch`: stands in for a buyer. It proves missing hours, alerts when a login fails or the end is near, extends
-// within a budget, and leaves a seller who never opens the host. It ends when no hour is left to run or to prove.
+// within a budget, and leaves a seller who never opens the host. It ends when no hour is left to buy, run or prove.
 
 export const WATCH_FIELDS = {
   allocation: optional({
@@ -117,6 +117,14 @@ export async function watch(
     ownIn(market)
       .filter(({ allocation }) => !done.has(allocation.allocationId))
       .filter((one) => input.allocation === undefined || continues(market, one, input.allocation));
+
+  /** The account's standing orders that can still become allocations. */
+  const ordersIn = ({ book, nowAt }: BookAt) =>
+    input.allocation === undefined
+      ? [...book.orders.values()].filter(({ buyer, terms }) => buyer === account && nowAt < terms.expiresAt)
+      : [];
+
+  const leftCountIn = (market: BookAt) => watchedIn(market).length + ordersIn(market).length;
 
   /** Alerts for each rental that has lost paid hours after `startAt`, even if they are refunded already. */
   const tellCuts = (market: BookAt, startAt: bigint) => {
@@ -212,12 +220,11 @@ export async function watch(
     if (nowAt >= endAt && dueAt >= endAt) done.add(allocationId);
   };
 
-  const complain = async (placed: Placed, { why, isAsked }: Complaint) => {
+  const complain = async (placed: Placed, { why }: Complaint) => {
     const { allocationId } = placed.allocation;
-    const { feeAssets, refundAssets } = await compute.stopOf(allocationId);
-    if (refundAssets === 0n || (!isAsked && feeAssets > 0n)) {
-      const loss = !isAsked && feeAssets > 0n ? "costs a fee" : "refunds nothing";
-      say("complaint", allocationId, `ALERT: ${why}; a stop ${loss}, so that is left to you`);
+    const { refundAssets } = await compute.stopOf(allocationId);
+    if (refundAssets === 0n) {
+      say("complaint", allocationId, `ALERT: ${why}; a stop refunds nothing, so that is left to you`);
       return;
     }
     if (isAuctioned(placed) || isDryRun) {
@@ -272,9 +279,11 @@ export async function watch(
     }
   };
 
-  /** Returns the number of allocations that are left to watch. */
+  /** Returns the number of allocations and orders that are left to watch. */
   const turn = async (market: BookAt): Promise<number> => {
     const [all, own, { nowAt }] = [watchedIn(market), ownIn(market), market];
+    for (const { orderId } of ordersIn(market))
+      say(`order ${orderId}`, undefined, `order ${orderId} is not filled yet`);
     const whys = await atMost(ALLOCATIONS_AT_ONCE, all, (one) => guarded("check", one, check(one, market, own)));
     for (const [at, one] of all.entries()) {
       const why = whys[at];
@@ -282,7 +291,7 @@ export async function watch(
     }
     for (const one of all) await tendEnd(one, market);
     for (const one of all) await guarded("proof", one, prove(one, nowAt));
-    return watchedIn(market).length;
+    return leftCountIn(market);
   };
 
   let startAt: bigint | undefined;
@@ -299,7 +308,7 @@ export async function watch(
     said.delete("chain");
     startAt ??= market.nowAt;
     tellCuts(market, startAt);
-    if (isFirst && cutShort.size === 0 && watchedIn(market).length === 0)
+    if (isFirst && cutShort.size === 0 && leftCountIn(market) === 0)
       throw new Failure(
         "Compute_NothingHeld",
         `${account} has no such allocation; "compute positions" shows its own; choose one of them`,

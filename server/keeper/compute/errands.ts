@@ -17,6 +17,8 @@ export interface Errand {
    */
   readonly isDue?: () => Promise<boolean>;
   readonly ask: () => Promise<unknown>;
+  /** Why it should wait although the contract allows it. */
+  readonly obstacle?: () => Promise<Cause | undefined>;
   readonly send: () => Promise<unknown>;
 }
 
@@ -69,6 +71,8 @@ export function openErrands(dayCount: number): RunErrands {
       const failure = await isolate(subject, async () => {
         const refusal = await trial(errand.ask());
         if (refusal instanceof Refusal) return void rests.set(keyOf(errand), restAfter(refusal, nowAt));
+        const cause = await errand.obstacle?.();
+        if (cause !== undefined) return void rests.set(keyOf(errand), { untilAt: nowAt + REST_SEC, cause });
         today.counts.set(verb, sentCount + 1); // a transaction that fails costs gas too
         await act({ verb, subject }, errand.send);
       });

@@ -5,6 +5,7 @@ import { send, trial, type Contracts } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import type { Errand } from "./errands.ts";
+import { turnProviders } from "./providers.ts";
 
 // Finds what is due for the buyers of the compute market: their orders, their devices and their refunds.
 
@@ -22,14 +23,16 @@ export function closings(market: Market, { orders }: Book, nowAt: bigint): Erran
     }));
 }
 
-/** Open orders. One is due if its limit allows the spot price and its GPUs are free. */
-export function fillings(market: Market, { orders, series }: Book, nowAt: bigint): Errand[] {
+/** Open orders. One is due if its limit allows the spot price and its GPUs are free. It waits for a provider that is down. */
+export function fillings(market: Market, { orders, series }: Book, nowAt: bigint, chainId?: number): Errand[] {
+  const providers = turnProviders(chainId);
+  const seriesOf = ({ terms }: Pick<Order, "terms">) => series.get(rightOf(terms.seriesId).seriesKey)!;
   const fromAt = nextHourAt(nowAt);
   // Any number of orders needs only one quote for each series and length.
   const quotes = new Map<string, Promise<Awaited<ReturnType<Market["quote"]>> | Refusal>>();
   const isDue = async ({ terms, openGpuCount }: Order) => {
     const { seriesId, hourCount, maxPriceAssets, isAllOrNone } = terms;
-    const { terms: window, endAt, floor } = series.get(rightOf(seriesId).seriesKey)!;
+    const { terms: window, endAt, floor } = seriesOf({ terms });
     const untilAt = fromAt + hourCount * HOUR_SEC;
     if (fromAt < window.fromAt || untilAt > endAt || maxPriceAssets < floor.minAssets) return false;
     const key = `${seriesId} ${hourCount}`;
@@ -43,8 +46,9 @@ export function fillings(market: Market, { orders, series }: Book, nowAt: bigint
     .map((order) => ({
       subject: `order ${order.orderId}`,
       assets: heldAssetsOf(order),
-      isDue: () => isDue(order),
+      isDue: async () => providers.hasTimeFor(seriesOf(order)) && (await isDue(order)),
       ask: () => market.fillOrder.staticCall(order.orderId),
+      obstacle: () => providers.obstacleOf(seriesOf(order)),
       async send() {
         await send(market.fillOrder(order.orderId));
         quotes.clear();

@@ -72,7 +72,7 @@ export function computeKeeper(contracts: Contracts, deployment: Deployment, part
     const owed = all.map((series) => worthy([...refunds(market, series), ...premiums(market, series)]));
     await runErrands("assign", worthy(unassigned), turn);
     await runErrands("clear", worthy(failedAuctions(all)), turn);
-    await runErrands("fill", worthy(fillings(market, book, nowAt)), turn);
+    await runErrands("fill", worthy(fillings(market, book, nowAt, deployment.chainId)), turn);
     await runErrands("close", worthy(closings(market, book, nowAt)), turn);
     await runErrands("refund", owed.flat(), turn);
     for (const [place, series] of all.entries()) {

@@ -23,6 +23,9 @@ export interface Ticket {
 /** The account of a bastion whose address names none. */
 export const BASTION_USER = "rackbond-jump";
 
+/** The bastion of a demo without sshd. */
+export const SIMULATED_HOST = "bastion.invalid";
+
 const USER = /^[a-z_][a-z0-9_-]{0,31}$/;
 const PLACE = /^(?:([A-Za-z0-9][A-Za-z0-9.-]{0,252})|\[([0-9A-Fa-f]{0,4}:[0-9A-Fa-f:.]{1,40})\])(?::([1-9]\d{0,4}))?$/;
 

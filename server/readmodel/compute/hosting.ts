@@ -21,6 +21,16 @@ const newest = (event: { readonly is: string; text(field: "seriesId"): string },
   `(select ${value} from events n where ${event.is} and ${event.text("seriesId")} = ${hosted.text("seriesId")}
      order by n.block desc, n.log_index desc limit 1)`;
 
+/** The bastion of a series in the seller's own texts, which are not checked; undefined if it is not hosted. */
+export async function statedBastionOf({ db }: View, seriesId: string): Promise<HostingRow["bastion"] | undefined> {
+  const { rows } = await db.query<Pick<HostingRow, "bastion">>(
+    `select ${newest(named, named.json("bastion"))} bastion
+     from events e where ${hosted.is} and ${hosted.text("seriesId")} = $1`,
+    [seriesId],
+  );
+  return rows[0]?.bastion;
+}
+
 /** The hosting of those of these series that are hosted, by id. */
 export async function hostingsOf({ db }: View, seriesIds: readonly string[]): Promise<Map<string, Hosting>> {
   const { rows } = await db.query<HostingRow>(

@@ -1,7 +1,10 @@
+import { openProviderChecks } from "../../base/providerChecks.ts";
 import { isOlder } from "../../older/marks.ts";
 import type { Match } from "../../schemas/compute/match.ts";
+import type { ProviderCheck } from "../../schemas/compute/series.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { horizonAt, nextHourAt } from "../../protocol/compute/sale.ts";
+import { isSignalled } from "../../protocol/compute/signals.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import type { Addresses } from "../../protocol/deployment.ts";
 import { demand } from "../../protocol/refusal.ts";
@@ -17,7 +20,7 @@ import type { InView } from "../views.ts";
 import { allocationsBefore, shownAllocation, shownDetail } from "./allocations.ts";
 import { bidsBefore } from "./auctions.ts";
 import { curvesOf, forwardsOf, spotPricesBefore } from "./curves.ts";
-import { hostingsOf } from "./hosting.ts";
+import { hostingsOf, statedBastionOf } from "./hosting.ts";
 import { daysBefore, hoursOf } from "./hours.ts";
 import { incomeOf } from "./income.ts";
 import { isModel, issuedBefore, issuedWith, type Issued, type SeriesFilter } from "./issued.ts";
@@ -34,6 +37,7 @@ import { MAX_STOCK_COUNT, offersOf, stocksOf, type SeriesOffer, type Wanted } fr
 
 export interface ComputeOptions {
   readonly view: InView;
+  readonly chainId?: number;
   readonly addresses: Addresses;
   readonly tokens: Tokens;
   readonly proofs: Proofs;
@@ -51,9 +55,10 @@ type Page = PageBefore<bigint>;
  * The queries on the compute market. An answer is undefined if its series, allocation, model, lot or facility does not exist. A
  * deployment without the market has empty lists, and refuses to match. The routes decide who may see what an account has.
  */
-export function computeSources({ view, addresses, tokens, proofs, contractsAfter }: ComputeOptions) {
+export function computeSources({ view, chainId, addresses, tokens, proofs, contractsAfter }: ComputeOptions) {
   const solver = openSolver();
   const measuring = openMeasuring(proofs);
+  const checkProvider = openProviderChecks(chainId);
 
   const marketAt = async (head: BlockRow): Promise<MarketNow> => {
     const contracts = contractsAfter(head);
@@ -101,6 +106,15 @@ export function computeSources({ view, addresses, tokens, proofs, contractsAfter
     async series(seriesId: string) {
       const read = async (now: View) => await storedSeries(now, [...(await issuedWith(now, [seriesId])).values()]);
       return (await shown(read, shownSeries)).at(0);
+    },
+    async provider(seriesId: string): Promise<ProviderCheck | undefined> {
+      const found = await ofSeries(seriesId, async (now, { terms }) => ({
+        bastion: await statedBastionOf(now, seriesId),
+        isAsked: isSignalled({ fromAt: BigInt(terms.fromAt), untilAt: BigInt(terms.untilAt) }, now.head.time),
+      }));
+      if (found === undefined) return undefined;
+      if (found.bastion === undefined) return { state: "NotHosted" };
+      return { state: found.isAsked ? await checkProvider(BigInt(seriesId), found.bastion) : "Unchecked" };
     },
     hours: (seriesId: string) => ofSeries(seriesId, hoursOf),
     days: (seriesId: string, page: Page) => ofSeries(seriesId, (now, series) => daysBefore(now, series, page)),

@@ -75,6 +75,20 @@ export const HostingSchema = Type.Object(
   strict,
 );
 
+const PROVIDER_STATES = ["Ready", "NotReady", "Down", "NoSignals", "Unchecked", "NotHosted"] as const;
+
+/** Whether a buyer of a series would be let in, by its bastion's own word. */
+export const ProviderCheckSchema = Type.Object(
+  { state: oneOf(PROVIDER_STATES) },
+  {
+    ...strict,
+    description:
+      "NotReady: a host has not passed its check. Down: the provider or the bastion does not answer. NoSignals: the " +
+      "provider is of 0.3.0, or was never started. Unchecked: the bastion is in a private network, the series has no " +
+      "hours in the next week, or this server is busy or lacks ssh",
+  },
+);
+
 /** A bid of an auction. Before the clearing, `wonGpuCount` is what it would win now. */
 export const BidSchema = Type.Object(
   { eventId: U64, placedAt: UnixTime, gpuCount: Count, priceAssets: Amount, wonGpuCount: Count },
@@ -248,6 +262,8 @@ export const SeriesHoursQuerySchema = Type.Object(
 export type SeriesName = Static<typeof SeriesNameSchema>;
 export type LotRecord = Static<typeof LotRecordSchema>;
 export type Hosting = Static<typeof HostingSchema>;
+export type ProviderCheck = Static<typeof ProviderCheckSchema>;
+export type ProviderState = ProviderCheck["state"];
 export type Bid = Static<typeof BidSchema>;
 export type Series = Static<typeof SeriesSchema>;
 export type SeriesHour = Static<typeof SeriesHourSchema>;

@@ -8,6 +8,7 @@ export function sampleCompute(): ComputeSources {
   return {
     seriesList: none,
     series: unknown,
+    provider: unknown,
     hours: unknown,
     days: unknown,
     hostsOf: unknown,

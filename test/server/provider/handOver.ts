@@ -59,7 +59,7 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
     return { id: hosts[0]!.allocationId, waits: hosts[0]!.waits, identityFile };
   }
 
-  /** Pays without asking the bastion, as the portal does. Returns the allocation. */
+  /** Pays without asking the bastion. Returns the allocation. */
   async function payUnchecked(by: Wallet, hourCount: number) {
     const folder = `${s.variablesOf(by).HOME}/.rackbond/ssh`;
     const { file } = kept({ folder }, await freshIdentity(mkdtempSync(s.ground.at("key-"))));
@@ -270,7 +270,7 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
     await s.nextHour();
     await watch.said("the host is not open yet");
     await watch.sees(600);
-    expect((await watch.stop()).said).to.contain("a stop costs a fee, so that is left to you");
+    expect((await watch.stop()).said).to.contain("a stop refunds nothing, so that is left to you");
     expect(alerts()).not.to.contain(`allocation ${id} was not let in`);
 
     const settings = readFileSync(s.ground.at("host.conf"), "utf8");

@@ -1,4 +1,4 @@
-import { Alert, Group, Text } from "@mantine/core";
+import { Alert, Group } from "@mantine/core";
 import { useState, type ReactNode } from "react";
 import { Redirect } from "wouter";
 import { BUY, spotPlan, type Purchase } from "../../../server/actions/compute/buying.ts";
@@ -41,7 +41,6 @@ export function Buying({ purchases, isHosted, children }: BuyingProps) {
         <MachineText key={id} seriesId={id} isNamed={seriesIds.length > 1} />
       ))}
       {isHosted && <KeyField input={key} />}
-      {isHosted && <Text size="sm">{words.uncheckedSeller}</Text>}
       <Group justify="flex-end">
         {children}
         <ActionButton

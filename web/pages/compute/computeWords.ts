@@ -26,8 +26,6 @@ export const computeWords = inBoth({
     accessKeyHint:
       "You need it to log in. Give the line of a file like id_ed25519.pub. It is published on the chain, without its comment.",
     sampleKey: "Use a sample key, without a login",
-    uncheckedSeller:
-      "A browser cannot check that the seller's login service is running. “rackbond compute rent” checks that before it pays, unless the service is older than version 0.4.0.",
     rented: "The hosts are yours. See how to connect:",
 
     measured: "Available, 7 / 28 days",
@@ -138,8 +136,6 @@ export const computeWords = inBoth({
     accessKeyHint:
       "ログインに必要です。id_ed25519.pub などのファイルの1行です。コメントを除いてチェーン上に公開されます。",
     sampleKey: "サンプルの鍵を使う(ログイン不可)",
-    uncheckedSeller:
-      "売り手のログインサービスが稼働中かどうかは、ブラウザでは確認できません。「rackbond compute rent」は支払いの前に確認します(バージョン 0.4.0 より前のサービスを除く)。",
     rented: "ホストを借りました。接続方法はこちら:",
 
     measured: "実測稼働率(7日 / 28日)",

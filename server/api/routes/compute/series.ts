@@ -1,6 +1,7 @@
 import { BeforeQuerySchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../../schemas/api.ts";
 import { ListingSchema, ListingsQuerySchema } from "../../../schemas/compute/holdings.ts";
 import {
+  ProviderCheckSchema,
   SeriesDaySchema,
   SeriesHourSchema,
   SeriesHoursQuerySchema,
@@ -60,6 +61,22 @@ export function seriesRoutes(app: Api, sources: ComputeSources): void {
       },
     },
     async ({ params }) => known(await sources.series(params.seriesId), params),
+  );
+
+  app.get(
+    "/v1/compute/series/:seriesId/provider",
+    {
+      config: { isLive: true },
+      schema: {
+        operationId: "getSeriesProvider",
+        summary: "Whether the provider of a series, which lets buyers in, is running",
+        tags: ["compute"],
+        params: SeriesParamsSchema,
+        querystring: NoQuerySchema,
+        response: answers({ 200: ProviderCheckSchema }, 404),
+      },
+    },
+    async ({ params }) => known(await sources.provider(params.seriesId), params),
   );
 
   app.get(

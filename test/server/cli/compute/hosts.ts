@@ -3,12 +3,13 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import type { Wallet } from "ethers";
+import { id, type Wallet } from "ethers";
 
 import { RENT } from "../../../../server/actions/compute/renting.ts";
 import { planFromTexts } from "../../../../server/actions/fields.ts";
 import { unitOf } from "../../../../server/actions/wallet.ts";
 import { followBook } from "../../../../server/chain/computeBook.ts";
+import { audit } from "../../../../server/cli/audit/command.ts";
 import { allocationIn } from "../../../../server/protocol/compute/allocations.ts";
 import { rightName } from "../../../../server/protocol/compute/book.ts";
 import { send } from "../../../../server/protocol/contracts.ts";
@@ -70,6 +71,41 @@ describe("rackbond compute, with hosts", () => {
     };
     for (const [flags, words] of Object.entries(cases))
       expect(await run(`${offer.replace("01-01", "01-05")} ${flags}`, s.cast.operator)).to.contain(words);
+  });
+
+  it("tells the seller that a booking does not bind its buyer", async () => {
+    expect(await run(`${offer.replace("01-01", "01-05")} --dry-run`, s.cast.operator)).to.match(
+      /does not bind its buyer.*the hours begun and one more/s,
+    );
+  });
+
+  it("previews and audits the fee of a tenth in a deployment that has the mark of 0.4.0", async () => {
+    const { deployment, provider, rpcUrl } = s;
+    await allocate(31);
+    await send(s.marketOf(s.alice).stop(1, true));
+    const request = { deployment, rpcUrl, sources: [], isPrivateAllowed: false, maxDifferences: 9, onProgress() {} };
+    expect((await audit(request)).differences).to.deep.equal([]);
+
+    const { facilities } = deployment.addresses;
+    const mark = id("Permit_Missing(address,uint64)").slice(2, 10);
+    await provider.send("hardhat_setCode", [
+      facilities,
+      (await provider.getCode(facilities)).replaceAll(mark, "00000000"),
+    ]);
+    expect(await run(`${offer.replace("01-01", "01-05")} --dry-run`, s.cast.operator)).to.contain(
+      "a tenth of the rest",
+    );
+    // The market itself is today's, so the audit expects three hours where it took one.
+    expect((await audit(request)).differences.flatMap(Object.values).join()).to.contain(String(24n * USD));
+  });
+
+  it("says that sales stop after three days without a report", async () => {
+    const laterId = await s.issue({ lotId: FREE, fromAt: hour(48), untilAt: hour(96) });
+    await s.report(1);
+    await s.reach(hour(74));
+    expect(await run(`buy --series ${laterId} --hours 1 --price 2`, s.alice)).to.contain(
+      "The oracles have reported no hour since 2026-01-01",
+    );
   });
 
   it("shows what the seller states of its hosts, and quotes no term of an auction", async () => {

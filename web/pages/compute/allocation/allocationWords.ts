@@ -58,8 +58,7 @@ export const allocationWords = inBoth({
     moreHours: "More hours",
 
     stop: "Stop",
-    stopLead:
-      "Your access ends at once. Hours that have not begun are refunded, less a fee: a tenth of them, or half for an auction's hours, rounded up to whole hours.",
+    stopLead: "Your access ends at once. Hours that have not begun are refunded, less the fee below.",
     stopRefund: "A stop now returns",
     stopFee: "Fee",
     waived: "The seller has waived it",
@@ -118,8 +117,7 @@ export const allocationWords = inBoth({
     moreHours: "延長する時間数",
 
     stop: "停止",
-    stopLead:
-      "アクセスは直ちに終了します。未開始の時間は手数料を除いて返金されます。手数料はその10分の1(オークションの時間は半分)で、1時間単位に切り上げます。",
+    stopLead: "アクセスは直ちに終了します。未開始の時間は下記の手数料を除いて返金されます。",
     stopRefund: "いま停止した場合の返金額",
     stopFee: "手数料",
     waived: "売り手が免除しました",

@@ -84,7 +84,11 @@ function OneSeries({ series }: { series: Series }) {
         )}
         {series.suspendedBy !== null && (
           <Alert color="yellow" title={series.suspendedBy}>
-            {hosting?.isPaused === true ? words.paused : words.suspended}
+            {hosting?.isPaused === true
+              ? words.paused
+              : series.suspendedBy === "Compute_Unreported"
+                ? words.unreported
+                : words.suspended}
           </Alert>
         )}
         {doubtedAt !== null && <Alert color="yellow">{words.doubted(time(doubtedAt))}</Alert>}

@@ -15,7 +15,8 @@ export const seriesWords = inBoth({
     silent: "The newest report has no reading of this lot. Its GPUs may be off.",
     paused: "The seller has paused its sales. Hours that are sold are still owed.",
     suspended:
-      "The series sells nothing now. Its lot may lack evidence, its floor may be above its cap, or the holder of its lien may refuse.",
+      "The series sells nothing now. Its lot may lack evidence, its floor may be above its cap, its seller may lack a permit, or the holder of its lien may refuse.",
+    unreported: "The oracles have reported nothing for over three days. Sales go on when they report again.",
     doubted: (time: string) =>
       `At ${time} the lot was found to lack its evidence. Unless that is mended in a week, the hours to come can be voided.`,
 
@@ -23,7 +24,8 @@ export const seriesWords = inBoth({
     spot: "Now",
     order: "Standing order",
     bid: "Bid",
-    uncheckedOrder: "An order is filled even while the seller's login service is down.",
+    uncheckedOrder:
+      "The platform fills no order while the seller's login service is down, but anyone else can, including the seller.",
     orderLead:
       "The order buys from the next hour on, as soon as the price is within your limit. Its hours are used at once with your key.",
     expires: "Valid until",
@@ -84,7 +86,8 @@ export const seriesWords = inBoth({
     silent: "最新の報告にこのロットの計測値がありません。GPUが停止している可能性があります。",
     paused: "売り手が販売を一時停止しています。販売済みのGPU時間の提供義務は続きます。",
     suspended:
-      "このシリーズは現在販売されていません。ロットの証拠の不足、下限価格が上限価格を超えていること、担保権者の拒否などが原因です。",
+      "このシリーズは現在販売されていません。ロットの証拠の不足、下限価格が上限価格を超えていること、売り手の許可の欠如、担保権者の拒否などが原因です。",
+    unreported: "オラクルの報告が3日を超えて途絶えています。報告が再開されると販売も再開します。",
     doubted: (time: string) =>
       `${time} にロットの証拠の不足が記録されました。1週間以内に解消されない場合、以降のGPU時間は無効にできます。`,
 
@@ -92,7 +95,8 @@ export const seriesWords = inBoth({
     spot: "即時",
     order: "指値注文",
     bid: "入札",
-    uncheckedOrder: "売り手のログインサービスが停止中でも、注文は約定します。",
+    uncheckedOrder:
+      "売り手のログインサービスの停止中、プラットフォームは注文を約定させません。ただし、売り手を含む第三者は約定させることができます。",
     orderLead:
       "価格が上限以下になり次第、次の正時からのGPU時間を購入します。購入したGPU時間は指定の鍵で直ちに使用されます。",
     expires: "有効期限",
