@@ -27,6 +27,8 @@ export interface ActionContext {
   readonly api?: PortalApi | undefined;
   /** How long a multisig or a custodian may take to send a plan. Limits and approvals allow for it. A key has none. */
   readonly signingDelaySec?: bigint | undefined;
+  /** Whether those signers approve each step by itself, and not all as one batch. */
+  readonly signsEachStep?: boolean | undefined;
   /** See `pinned`. */
   readonly pinned?: (<Value>(name: string, value: Value) => Value) | undefined;
 }

@@ -61,6 +61,7 @@ export interface Planning extends Chain {
   /** Steps must write through this, so that their requests can be saved with them. */
   api: PortalApi;
   signingDelaySec: bigint | undefined;
+  signsEachStep?: boolean;
 }
 
 export interface Action {
@@ -292,6 +293,7 @@ function useAction(action: RefObject<Action>, openChain: () => Promise<Chain>) {
         ...chain,
         api: deferral?.api ?? portalApi,
         signingDelaySec: isSlow ? SIGNING_DELAY_SEC : undefined,
+        signsEachStep: isSlow && !isNamed,
       };
       return { name: "planned", plan: await action.current.plan(planning, mined.current), account, isSlow, deferral };
     } catch (error) {

@@ -12,7 +12,7 @@ import { portalApi } from "./portalApi.ts";
 
 /** The connected account as the actions of server/actions see it. */
 export async function contextOf(chain: Chain & Partial<Planning>): Promise<ActionContext> {
-  const { deployment, provider, contracts, account, api = portalApi, signingDelaySec } = chain;
+  const { deployment, provider, contracts, account, api = portalApi, signingDelaySec, signsEachStep } = chain;
   return {
     deployment,
     provider,
@@ -20,6 +20,7 @@ export async function contextOf(chain: Chain & Partial<Planning>): Promise<Actio
     account,
     api,
     signingDelaySec,
+    signsEachStep,
     asset: await unitOf(chain, deployment.addresses.asset),
   };
 }

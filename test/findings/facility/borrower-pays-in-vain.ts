@@ -21,7 +21,7 @@ describe("Finding: a borrower in enforcement could pay and still lose its lot", 
   const renewed = setUpOnce(enforced);
   beforeEach(async () => (w = await renewed()));
 
-  const plan = async (signingDelaySec?: bigint) => {
+  const plan = async (signingDelaySec?: bigint, signsEachStep = false) => {
     const address = w.facility.target as string;
     const context = {
       contracts: w.contracts,
@@ -30,6 +30,7 @@ describe("Finding: a borrower in enforcement could pay and still lose its lot", 
       deployment: { startBlock: 1, addresses: { asset: w.asset.target }, facilities: [{ address, name: "loan" }] },
       asset: { symbol: "USD", decimalCount: 6 },
       signingDelaySec,
+      signsEachStep,
     } as unknown as ActionContext;
     return callsOf(await payOff.plan(context, { facility: address, maxPrice: undefined }));
   };
@@ -55,7 +56,13 @@ describe("Finding: a borrower in enforcement could pay and still lose its lot", 
     const saved = await plan();
     expect(await send(saved.slice(0, -1))).to.be.above(0n);
     expect([await send(await plan()), await send(saved)]).to.deep.equal([0n, 0n]);
+    await w.until(Number(await w.facility.nextPaymentAt()) - 3600);
+    expect(await plan().catch((error: unknown) => error)).to.include({ code: "Workout_PaidOff" });
     await expectFreed();
+  });
+
+  it("sends no step whose next one would wait days for its signers", async () => {
+    expect(await plan(BigInt(DAY), true).catch((error: unknown) => error)).to.include({ code: "Workout_NeedsBatch" });
   });
 
   it("pays enough if a payment date passes while its signers sign", async () => {
