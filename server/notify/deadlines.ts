@@ -29,6 +29,7 @@ export const SUBJECT_OF: Readonly<Record<Deadline["kind"], Subject>> = {
   RaiseEnding: "RaiseEnding",
   FundingEnding: "RaiseEnding",
   PaymentDate: "PaymentWaiting",
+  PaymentStuck: "PaymentStuck",
   CurePeriod: "CurePeriod",
   LowDscr: "LowDscr",
   PaymentMissed: "CurePeriod",

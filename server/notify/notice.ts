@@ -12,6 +12,7 @@ export const SUBJECTS = [
   "Dispute",
   "TelemetryHalted",
   "PaymentWaiting",
+  "PaymentStuck",
   "CovenantNear",
   "RedemptionReady",
   "LeaseNotice",

@@ -100,7 +100,9 @@ export function lostTimeNotices(
 export function paymentNotices(facility: Facility, { asOfAt, dueAt, paymentIndex, wait }: NextPayment): Notice[] {
   if (dueAt === null || wait?.kind === "NotPaying" || BigInt(asOfAt) < BigInt(dueAt) + KEEPER_SEC) return [];
   const why =
-    wait === null ? "nothing holds it back, so no keeper runs; anyone can run rackbond keeper --once" : wait.text;
+    wait === null
+      ? "no rent holds it back, so the token refuses it or no keeper runs; anyone can run rackbond keeper --once"
+      : wait.text;
   return [
     {
       id: `payment/${facility.address}/${paymentIndex}`,

@@ -36,6 +36,7 @@ export const DEADLINE_KINDS = [
   "RaiseEnding",
   "FundingEnding",
   "PaymentDate",
+  "PaymentStuck",
   "CurePeriod",
   "LowDscr",
   "PaymentMissed",

@@ -1,4 +1,6 @@
-import { answerOr, answerOrRefusal, type Contracts } from "../../protocol/contracts.ts";
+import { isError } from "ethers";
+
+import { answerOr, answerOrRefusal, explainRevert, type Contracts } from "../../protocol/contracts.ts";
 import { FACILITY_STATES, PAYING_STATES } from "../../protocol/deal.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { causeOf, type DateCause, type RentCause } from "../../protocol/waits.ts";
@@ -38,4 +40,21 @@ export async function nextPaymentOf(
   const { lotId, untilAt } = refusal.facts;
   if (refusal.code !== "Facility_RentAwaited") return { ...next, cause: causeOf(refusal) };
   return { ...next, awaited: { lotId: BigInt(lotId!), untilAt: BigInt(untilAt!) } };
+}
+
+const ORDINARY_WAITS = ["Facility_WrongState", "Facility_PaymentNotDue", "Facility_RentAwaited"];
+
+/** Whether the next date is due and waits for no rent, but reverts, as it does while the token refuses the facility. */
+export async function isDateStuck(contracts: Contracts, address: string): Promise<boolean> {
+  try {
+    const attempt = contracts.facility(address).distribute.staticCall();
+    return await answerOr(
+      attempt.then(() => false),
+      true,
+    );
+  } catch (error) {
+    // A token can revert with any data. An error without data is the node's own.
+    if (!isError(error, "CALL_EXCEPTION") || error.data === null) throw error;
+    return !ORDINARY_WAITS.includes(explainRevert(error)?.code ?? "");
+  }
 }

@@ -1,6 +1,8 @@
+import { isDateStuck } from "../../actions/due/nextPayment.ts";
 import { amount, figureText } from "../../actions/figures.ts";
 import { eventSql, type EventName, type NamedEvent } from "../../chain/eventFields.ts";
 import { inTurn, type View } from "../../chain/events.ts";
+import { dateAt } from "../../model/dates.ts";
 import { answerOr, type ContractName, type Contracts } from "../../protocol/contracts.ts";
 import { facilityNameOf } from "../../protocol/deal.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
@@ -25,7 +27,7 @@ import { lotsAfter } from "../registry/lots.ts";
 import { profilesAfter } from "../registry/profiles.ts";
 import type { Tokens } from "../tokens.ts";
 
-// Reads what the rules of deadlines need. It comes from events; no lot is valued and no meter is read.
+// Reads what the rules of deadlines need. Most comes from events; no lot is valued and no meter is read.
 
 export type Facts = Awaited<ReturnType<typeof factsOf>>;
 export type Deal = NonNullable<Awaited<ReturnType<typeof dealOf>>>;
@@ -151,6 +153,9 @@ async function dealOf(view: View, { tokens, contractsAfter }: Readers, created: 
     interestCureSec: Number(settings.covenants.interestCureSec),
     dates: datesOf(created),
     paymentCount: books.paymentCount,
+    isStuck:
+      view.head.time >= dateAt(datesOf(created), books.paymentCount) &&
+      (await isDateStuck(contractsAfter(view.head), address)),
     indexIds: indexIdsOf(created),
     breaches: [...books.breaches.values()],
     arrears: arrearsOf(await arrearsHistory(view, created))?.parts ?? [],

@@ -22,6 +22,8 @@ export function evidenceDuties(facts: Facts): Duty[] {
     const graceUntilAt = voiding?.name === "GraceSet" ? Number(voiding.args.untilAt) : 0;
     const dueAt = voiding === undefined ? Number(expiresAt) : Math.max(voiding.at, graceUntilAt);
     const deals = dealsWith(facts, [lot]);
+    // The auditor is asked to revoke this level while a payment date is stuck. A revocation leaves no grace.
+    if (isVoid && level === "1" && dueAt <= facts.nowAt && deals.some(({ isStuck }) => isStuck)) return [];
     // An operator may do without a higher level, but a lot in use cannot do without the first.
     const isNeeded = level === "1" && (deals.length > 0 || lot.leaseId !== null);
     if (!isNeeded && facts.nowAt > dueAt + days(30)) return [];
@@ -35,8 +37,8 @@ export function evidenceDuties(facts: Facts): Duty[] {
     const result =
       level === "1"
         ? {
-            en: "Without it the lot's readings do not count, and its rent is in doubt.",
-            ja: "失効するとロットの計測値が算入されず、賃料に疑義が生じます。",
+            en: "Without it the lot's readings do not count, and its value is in doubt or zero.",
+            ja: "失効するとロットの計測値が算入されず、評価額は不明またはゼロになります。",
           }
         : {
             en: "Without it the lot falls to a lower evidence class, with a larger haircut.",

@@ -18,6 +18,8 @@ const FUNCTIONS = {
   publish: ["referenceRates", INTERFACES.referenceRates.getFunction("publish")],
   setConfig: ["telemetry", INTERFACES.telemetry.getFunction("setConfig")],
   attest: ["registry", INTERFACES.registry.getFunction("attest")],
+  revokeAttestation: ["registry", INTERFACES.registry.getFunction("revokeAttestation")],
+  pauseBorrowing: ["markets", INTERFACES.markets.getFunction("pauseBorrowing")],
   rule: ["disputes", INTERFACES.disputes.getFunction("rule")],
   judgeLoss: ["bonds", INTERFACES.bonds.getFunction("judgeLoss")],
 } as const;

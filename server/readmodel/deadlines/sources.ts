@@ -12,6 +12,7 @@ import { curveDuties, fixingDuties, oracleDuties, ratingDuties } from "./inputs.
 import { endDuties, handOverDuties, invoiceDuties } from "./leases.ts";
 import { coverDuties, disputeDuties, evidenceDuties, hearingDuties, unbondingDuties } from "./lots.ts";
 import { proposalDuties } from "./offices.ts";
+import { stuckDateDuties } from "./stuckDates.ts";
 
 const RULES = [
   invoiceDuties,
@@ -28,6 +29,7 @@ const RULES = [
   coverDuties,
   hearingDuties,
   facilityDuties,
+  stuckDateDuties,
 ];
 
 /** Which deadlines to return. A field that is not given does not restrict them. */

@@ -52,6 +52,7 @@ export const DEAL: Deal = {
   interestCureSec: days(20),
   dates: { firstPaymentAt: BigInt(dayAt(44)) },
   paymentCount: 0,
+  isStuck: false,
   indexIds: [SOFR],
   breaches: [],
   arrears: [],

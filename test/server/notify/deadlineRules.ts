@@ -39,7 +39,16 @@ const ofCredentials = [false, true].flatMap((isRenewalSigned) => {
   return deadlinesOf(credentialDuties(facts as CredentialFacts), NOW_AT);
 });
 const rateOf = (name: string) => deadlinesAt(NOW_AT, { deals: [{ ...DEAL, indexIds: [encodeBytes32String(name)] }] });
-const ALL = [...rateOf("TONA").filter(({ kind }) => kind === "FixingDue"), ...deadlinesAt(NOW_AT), ...ofCredentials];
+const ofStuck = (hasWorkout: boolean) =>
+  deadlinesAt(dayAt(45), { deals: [{ ...DEAL, isStuck: true, hasWorkout }] }).filter(
+    ({ kind }) => kind === "PaymentStuck",
+  );
+const ALL = [
+  ...ofStuck(true),
+  ...rateOf("TONA").filter(({ kind }) => kind === "FixingDue"),
+  ...deadlinesAt(NOW_AT),
+  ...ofCredentials,
+];
 const on = (day: number, id: string, changed?: Parameters<typeof deadlinesAt>[1]) =>
   deadlinesAt(dayAt(day), changed).find(({ deadlineId }) => deadlineId.includes(id));
 const severities = (id: string, ...list: number[]) => list.map((day) => on(day, id)?.severity ?? "none").join(" ");
@@ -107,6 +116,11 @@ describe("deadlines: the rules", () => {
     expect([on(0, `rating/${LESSEE}`, { ratings }), on(0, "cover/1/1")]).to.deep.equal([undefined, undefined]);
     expect(on(0, "lease/1/end")!.command).to.include("renew");
     expect(on(0, "lease/1/end", { leases: [{ ...LEASE, isRenewed: true }], heldPrices: [] })!.command).to.equal(null);
+  });
+
+  it("ask for no revocation at a stuck date where an unattested lot is always a known zero", () => {
+    const asksFor = (hasWorkout: boolean) => ofStuck(hasWorkout).some(({ what }) => what.en.includes("revoke"));
+    expect([asksFor(true), asksFor(false)]).to.deep.equal([true, false]);
   });
 
   it("ask for the hand-over of a bought lot, which `operator pass` refuses", () => {

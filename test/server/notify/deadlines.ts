@@ -92,6 +92,18 @@ describe("deadlines: on a chain", () => {
       command!.map((word) => filled[word] ?? word),
     );
 
+  /** Runs a check while the token has other code. By default that reverts every call with an unknown error. */
+  const whileRefusing = async (check: () => Promise<void>, refusingCode = "0x60206000fd") => {
+    const { asset } = world.deployment.addresses;
+    const setCode = async (code: string) => {
+      await world.provider.send("anvil_setCode", [asset, code]);
+      await world.provider.send("evm_mine", []);
+    };
+    const ownCode = await world.provider.getCode(asset);
+    await setCode(refusingCode);
+    await check().finally(() => setCode(ownCode));
+  };
+
   it("prints and saves a facility's list, and refuses an address that is no facility", async () => {
     const { sponsor } = world.cast;
     const words = ["deadlines", "--api", program.apiUrl, "--facility", facility];
@@ -110,6 +122,33 @@ describe("deadlines: on a chain", () => {
     expect((await toldOnce(lessee, "InvoiceDue")).text).to.match(
       /^Invoice RB-1-001 for [\d,.]+ tUSD .* nothing to pay/,
     );
+  });
+
+  it("tells the guardian and the auditor what to do while the token makes a payment date fail", async () => {
+    const { admin, auditor } = world.cast;
+    const { authority } = as(admin);
+    const guardianId = AUTHORITY_ROLES.indexOf("guardian");
+    const selector = as(admin).markets.pauseBorrowing.fragment.selector;
+    await send(authority.setTargetFunctionRole(world.deployment.addresses.markets, [selector], guardianId));
+    await send(authority.grantRole(guardianId, admin.address, 0));
+    const roles = async () => (await listed("kind=PaymentStuck")).map(({ role }) => role);
+    const renewals = async () =>
+      (await listed("kind=EvidenceExpiring")).filter(({ deadlineId }) => deadlineId === "evidence/1/1");
+    const { dueAt: expiresAt } = (await renewals())[0]!;
+    expect(await roles()).to.deep.equal([]);
+
+    const withoutReason = "0x60006000fd";
+    await whileRefusing(async () => void expect(await roles()).to.deep.equal(["guardian", "auditor"]), withoutReason);
+    await whileRefusing(async () => {
+      const { severity, text } = await toldOnce(admin, "PaymentStuck", "pause");
+      expect(`${severity} ${text}`).to.match(/^critical .*markets\.pauseBorrowing.*vault\.pause/);
+      const { command } = await toldOnce(auditor, "PaymentStuck", "revoke");
+      expect(command!.join(" ")).to.equal("govern call registry.revokeAttestation 1 1");
+      await send(as(auditor).registry.revokeAttestation(1, 1));
+      expect(await renewals()).to.deep.equal([]);
+    });
+    expect([await roles(), (await renewals()).length]).to.deep.equal([[], 1]);
+    await send(as(auditor).registry.attest(1, 1, expiresAt, id("inventory")));
   });
 
   it("tells an unpaid invoice three times before a default is possible, until a third party pays", async () => {
