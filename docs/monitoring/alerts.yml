@@ -101,7 +101,7 @@ groups:
       - alert: RackbondRentInDoubt
         expr: rackbond_facility_lots_in_doubt > 0
         labels: { severity: warning }
-        annotations: { summary: "Rent of {{ $labels.facility }} is in doubt. Its page says what ends that." }
+        annotations: { summary: "A lot of {{ $labels.facility }} is in doubt. Its page says what ends that." }
       - alert: RackbondLotForSale
         expr: rackbond_facility_lots_for_sale > 0
         labels: { severity: warning }

@@ -23,7 +23,7 @@ export function dealMetrics(
     const standstill = gauge("facility_standstill_until_seconds", "end of the running standstill, or 0");
     const cure = gauge("facility_dscr_cure_until_seconds", "end of the cure period of a low DSCR, or 0");
     const unwindable = gauge("facility_unwindable_from_seconds", "time from which a scheduled unwind is ready, or 0");
-    const inDoubt = gauge("facility_lots_in_doubt", "pledged lots whose rent is in doubt");
+    const inDoubt = gauge("facility_lots_in_doubt", "pledged lots whose rent or hardware is in doubt");
     const forSale = gauge("facility_lots_for_sale", "pledged lots that anyone can buy");
     const overFee = gauge(
       "facility_costs_over_fee",

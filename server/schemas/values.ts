@@ -113,7 +113,7 @@ export const LotValueSchema = Type.Object(
   {
     lotId: U64,
     isKnown: Type.Boolean({
-      description: "false if its model has no curve, the index is below its range, or its rent is in doubt",
+      description: "false if its model has no curve, the index is below its range, or `rentDoubt` has a cause",
     }),
     bookAssets: Type.String({ ...Amount, description: "cost × curve × newest index" }),
     workingShareBps: Type.Integer({ ...Bps, description: "min(1, available ÷ (required × 95 %)), rounded down" }),
@@ -131,7 +131,8 @@ export const LotValueSchema = Type.Object(
     exitAssets: Amount,
     entryAssets: Amount,
     rentDoubt: Type.Union([oneOf(["NoEvidence", "Outage", "RatingExpired", "Overdue"]), Type.Null()], {
-      description: "the first of these causes that puts its rent in doubt, so that only its hardware counts on exit",
+      description:
+        "the first of these causes that puts its rent in doubt, so that only its hardware counts on exit; from contracts of 0.5.0 on, the first two also apply to a listed lot without a lease",
     }),
     followsIndex: Type.Boolean({ description: "false if its model's curve ignores the GPU price index" }),
   },

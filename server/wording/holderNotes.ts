@@ -11,7 +11,7 @@ const en = {
   titles: {
     Standstill: "Standstill",
     LowDscr: "Low DSCR",
-    RentInDoubt: "Rent in doubt",
+    RentInDoubt: "Value in doubt",
     LotForSale: "Lot for sale",
     LossSettled: "Lost lot settled",
     PaidOff: "Paid off",
@@ -32,11 +32,13 @@ const en = {
   lowDscr: (since: string, until: string, date: string) =>
     `The debt service cover has been too low since ${since}. Its cure period ends at ${until}. If the cover stays low, the payment date of ${date} starts early amortisation for good.`,
   doubt: (lotId: string, cause: string) =>
-    `The rent of lot ${lotId} is in doubt. ${cause} The lessee's default or a withdrawn rating ends it too. Until then a class that needs this rent has no price: nobody can borrow on it or be liquidated, and a vault that holds it waits.`,
+    `The value of lot ${lotId} is in doubt. ${cause} Until then a class that needs this value has no price: nobody can borrow on it or be liquidated, and a vault that holds it waits.`,
   doubts: {
-    Overdue: "An invoice is overdue; its payment ends the doubt.",
-    Outage: "Its working share is below 90 %; the doubt ends when the GPUs have worked again for long enough.",
-    NoEvidence: "The lot has no valid evidence; an auditor's new attestation ends the doubt.",
+    Overdue: "An invoice is overdue; its payment, the lessee's default or a withdrawn rating ends the doubt.",
+    Outage:
+      "Its working share is below 90 %; the doubt ends when the GPUs have worked again for long enough, or the lot leaves the facility.",
+    NoEvidence:
+      "The lot has no valid evidence; the doubt ends when an auditor attests it again, or it leaves the facility.",
     RatingExpired:
       "The lessee's rating has expired; a new rating ends the doubt, and after 30 days the lessee counts as unrated.",
   },
@@ -59,7 +61,7 @@ const ja: typeof en = {
   titles: {
     Standstill: "スタンドスティル",
     LowDscr: "DSCR の低下",
-    RentInDoubt: "賃料に疑義",
+    RentInDoubt: "評価額に疑義",
     LotForSale: "売却中のロット",
     LossSettled: "滅失ロットの精算",
     PaidOff: "一括返済済み",
@@ -80,11 +82,11 @@ const ja: typeof en = {
   lowDscr: (since, until, date) =>
     `${since} から DSCR が基準を下回っています。治癒期間は ${until} までです。回復しなければ、${date} の支払日に早期償還が始まり、元には戻りません。`,
   doubt: (lotId, cause) =>
-    `ロット ${lotId} の賃料に疑義があります。${cause}賃借人の債務不履行の宣言や格付の撤回でも解消します。それまで、この賃料に依存するクラスには価格がなく、借入も清算もできません。そのクラスを保有するボールトも待機します。`,
+    `ロット ${lotId} の評価額に疑義があります。${cause}それまで、この評価額に依存するクラスには価格がなく、借入も清算もできません。そのクラスを保有するボールトも待機します。`,
   doubts: {
-    Overdue: "請求が延滞しています。支払われると疑義は解消します。",
-    Outage: "稼働係数が90%を下回っています。GPU が復旧して係数が戻ると疑義は解消します。",
-    NoEvidence: "ロットに有効な証拠がありません。監査人が改めて証明すると疑義は解消します。",
+    Overdue: "請求が延滞しています。支払い、賃借人の債務不履行の宣言、格付の撤回のいずれかで疑義は解消します。",
+    Outage: "稼働係数が90%を下回っています。GPU が復旧して係数が戻るか、ロットが担保から外れると疑義は解消します。",
+    NoEvidence: "ロットに有効な証拠がありません。監査人が改めて証明するか、ロットが担保から外れると疑義は解消します。",
     RatingExpired: "賃借人の格付が失効しました。格付の更新で疑義は解消し、30日後には無格付として扱われます。",
   },
   forSale: (lotId, price) => `ロット ${lotId} は誰でも ${price} で購入できます。`,

@@ -1,7 +1,8 @@
 import { answerOr, answerOrRefusal, type Contracts } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 
-// Rent in doubt (docs/rules/values.md). Neither its start nor its end voids an appraisal, so callers look for both.
+// Rent in doubt (docs/rules/values.md). From 0.5.0 on, a dark or unattested listed lot has the same mark, even without a
+// lease. A doubt can start or end without voiding an appraisal, so callers look for both.
 
 /** Whether these figures of `LotValue.appraise` leave rent in doubt out. */
 export function hasDoubt({ unknownModelId }: { readonly unknownModelId: string }): boolean {

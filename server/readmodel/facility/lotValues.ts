@@ -102,7 +102,10 @@ export async function seniorFeesOf(
   return { rentBps, fixedAssets: String(gross.exitAssets - net.exitAssets) };
 }
 
-/** Why the rent of a lot is in doubt. There are four causes (docs/rules/values.md), so the last needs no test. */
+/**
+ * Why a lot is in doubt. There are four causes (docs/rules/values.md), so the last needs no test. The first two need no
+ * lease.
+ */
 async function doubtOf(
   { leases, valuation }: Contracts,
   { lotId, evidenceClass, workingShareBps }: Record<"lotId" | "evidenceClass" | "workingShareBps", bigint>,

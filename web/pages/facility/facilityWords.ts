@@ -46,7 +46,7 @@ export const facilityWords = inBoth({
     lotsNetPart: "GPU lots: future rent and hardware (the haircuts include senior fees)",
     noPrice: (symbol: string) => `${symbol} has no price for loans and the vault.`,
     unknownCause: {
-      RentInDoubt: "It is not covered without rent that was in doubt at the last appraisal.",
+      RentInDoubt: "It is not covered without the rent or the lots that were in doubt at the last appraisal.",
       NoHardwarePrice: "It is not covered without hardware whose price is unknown.",
       DrawsOpen: "It is not covered without money that the sponsor can still draw.",
     },
@@ -205,7 +205,7 @@ export const facilityWords = inBoth({
     lotsNetPart: "GPUロット(将来賃料とハードウェア。掛目後は優先費用控除後)",
     noPrice: (symbol: string) => `${symbol} には、借入やボールトに使える価格がありません。`,
     unknownCause: {
-      RentInDoubt: "直近の評価で疑義のあった賃料を除くと、全額はカバーされないためです。",
+      RentInDoubt: "直近の評価で疑義のあった賃料やロットを除くと、全額はカバーされないためです。",
       NoHardwarePrice: "価格が不明なハードウェアを除くと、全額はカバーされないためです。",
       DrawsOpen: "スポンサーがまだ引き出せる資金を除くと、全額はカバーされないためです。",
     },
