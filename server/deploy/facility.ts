@@ -2,8 +2,9 @@ import { AbiCoder, ZeroAddress, keccak256, VoidSigner } from "ethers";
 
 import { ClassPrice__factory } from "../../types/factories/valuation/ClassPrice__factory.ts";
 import { IndexFeed__factory } from "../../types/factories/valuation/IndexFeed__factory.ts";
+import { balloonCoverOf } from "../model/deal/balloon.ts";
 import { creationOf, modelCallsOf, type Creation } from "../model/deal/creation.ts";
-import type { Deal } from "../model/dealFile.ts";
+import { amountOf, type Deal } from "../model/dealFile.ts";
 import { INTERFACES } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import type { Builder } from "./builder.ts";
@@ -36,17 +37,25 @@ type Created = Pick<Deployment, "indexFeeds"> & { readonly facility: Deployment[
  * The classes that markets and the vault take unless somebody asks for more. That is at most the most senior one,
  * because a junior class can be thinner than a market's margin.
  */
-export function defaultClassesOf(deal: Deal): number[] {
-  return deal.classes.length > 0 && collateralRiskOf(deal) === undefined ? [0] : [];
+export function defaultClassesOf(deal: Deal, hasListing = true): number[] {
+  return deal.classes.length > 0 && collateralRiskOf(deal, hasListing) === undefined ? [0] : [];
 }
 
-/** Why even the most senior class of a deal is unsafe as collateral, if it is. */
-export function collateralRiskOf({ classes, lots, leases }: Deal): string | undefined {
+/** Why even the most senior class of a deal is unsafe as collateral, if it is. `hasListing`: its facility lists its lots. */
+export function collateralRiskOf(deal: Deal, hasListing = true): string | undefined {
+  const { classes, lots, leases } = deal;
   if (classes.some(({ months }, index) => months < (classes[index - 1]?.months ?? 0)))
     return "A junior class of this deal matures before a senior one, so money that counts for the senior can be paid to the junior.";
   const firmLots = new Set(leases.filter(({ pricing }) => pricing === "TakeOrPay").map(({ lot }) => lot));
   if (firmLots.size < lots.length)
-    return "A lot of this deal has no take-or-pay lease. It counts as nothing while it is dark or unattested, which can liquidate loans on a class that is still paid.";
+    return "A lot of this deal has no take-or-pay lease. While it is dark or unattested, a class that is still paid can lose its price or its value.";
+  const cover = classes[0] && balloonCoverOf(deal, classes[0]);
+  if (cover !== undefined && cover.balloonAssets > cover.hardwareAssets) {
+    const shown = (assets: bigint) => (assets / amountOf(deal, "1")).toLocaleString("en-US");
+    return `The balloon of ${shown(cover.balloonAssets)} exceeds the hardware's exit value at maturity, ${shown(cover.hardwareAssets)}. The class can fall below par although all rent is paid.`;
+  }
+  if (!hasListing)
+    return "This facility lists no lots, so a lease that is signed later and never paid can raise the price of its classes.";
   return undefined;
 }
 
@@ -72,7 +81,7 @@ export async function buildFacility(builder: Builder, options: FacilityOptions):
     prices.push(await builder.place(`price ${classIndex}`, creation));
   }
   const opened: Created["facility"]["markets"] = [];
-  for (const classIndex of options.classIndexes ?? defaultClassesOf(deal)) {
+  for (const classIndex of options.classIndexes ?? defaultClassesOf(deal, (options.listings ?? []).length > 0)) {
     const params = {
       loanToken: asset,
       collateralToken: classTokens[classIndex]!,

@@ -95,9 +95,19 @@ export function deployArgs(...others: string[]): string[] {
 export function facilityArgs(folder: string, startOn: string): string[] {
   const deal = readFileSync(join(import.meta.dirname, "../../simulate/deals/xai-2026.json"), "utf8");
   const moved = JSON.parse(deal.replace('"2026-01-01"', `"${startOn}"`)) as object;
-  // No lot is registered, and only a loan can do without a list of its lots.
+  // No lot is registered, and only a loan can do without a list of its lots. Its market must be asked for.
   writeFileSync(join(folder, "deal.json"), JSON.stringify({ ...moved, ownership: "loan" }));
-  return ["facility", "--deal", "deal.json", "--sponsor", AUDITOR, "--payees", `${AUDITOR},${AUDITOR}`];
+  return [
+    "facility",
+    "--deal",
+    "deal.json",
+    "--sponsor",
+    AUDITOR,
+    "--payees",
+    `${AUDITOR},${AUDITOR}`,
+    "--add-classes",
+    "A",
+  ];
 }
 
 /**

@@ -18,7 +18,7 @@ import { assign, turnsOf, type Candidates } from "../govern/turns.ts";
 import { indented, plainLines } from "../printer.ts";
 import { printVerbResult } from "../verb.ts";
 import { dealHashOf, readDealWithNotes } from "./facilityDeal.ts";
-import { choicesIn, chooseDefaults, notesOf, ratingNotesOf } from "./facilityDefaults.ts";
+import { choicesIn, chooseDefaults, listsLots, notesOf, ratingNotesOf } from "./facilityDefaults.ts";
 import { chooseListings, listingsIn, listingsText, warningsOf } from "./facilityListing.ts";
 import { callLines, candidatesOf, handOut, openLines, openSteps } from "./facilityOffices.ts";
 import { chooseOwner, costWarningsOf, dealAsChosen, ownerWarningsOf } from "./facilityOwner.ts";
@@ -91,8 +91,9 @@ export async function deployFacility(flags: FacilityFlags, command: Command): Pr
           ]
         : [];
     for (const warning of warnings) process.stderr.write(`Warning: ${warning}\n`);
+    const hasListing = await listsLots(governance, listings, flags.created);
     const notes = [
-      ...(await notesOf(governance, deal, choicesIn(deal, options))),
+      ...(await notesOf(governance, deal, choicesIn(deal, options), hasListing)),
       ...(await ratingNotesOf(governance, listings)),
     ];
     for (const note of notes) process.stderr.write(`Note: ${note}\n`);
@@ -269,10 +270,11 @@ async function stateOf(
       "Deploy_Complete",
       `${flags.deployment} has this facility already; to go on with it, name the --state of the first run`,
     );
-  options["choices"] = await chooseDefaults(governance, deal, flags.addClasses);
   options["number"] = String((await facilitiesOf(governance, {})).length + 1);
   const listings = flags.created === undefined ? await chooseListings(governance, deal, asset, flags.lots) : [];
   if (listings.length > 0) options["listings"] = listingsText(listings);
+  const hasListing = await listsLots(governance, listings, flags.created);
+  options["choices"] = await chooseDefaults(governance, deal, flags.addClasses, hasListing);
   if (flags.created === undefined)
     Object.assign(options, await chooseOwner(governance, flags, deal, listings).catch(failInEnglish));
   return {

@@ -4,6 +4,7 @@ import { Failure } from "../../base/failure.ts";
 import { inTurn } from "../../chain/events.ts";
 import { collateralRiskOf, defaultClassesOf, type FacilityOptions } from "../../deploy/facility.ts";
 import type { Deal } from "../../model/dealFile.ts";
+import { lacksPermits } from "../../older/marks.ts";
 import { answerOr } from "../../protocol/contracts.ts";
 import type { Listing } from "../../protocol/financing/listing.ts";
 import { referenceDayOf } from "../../protocol/financing/referenceDay.ts";
@@ -15,9 +16,24 @@ import type { StepState } from "./state.ts";
 
 type Choices = Required<Pick<FacilityOptions, "classIndexes" | "referenceDaysAt">>;
 
+/** Whether the facility lists its lots. The chain tells that for one that is `created` already. */
+export async function listsLots(
+  { contracts }: Governance,
+  listings: readonly Listing[],
+  created?: string,
+): Promise<boolean> {
+  if (created === undefined) return listings.length > 0;
+  return (await answerOr(contracts.facility(created).listedCount(), 0n)) > 0n;
+}
+
 /** The choices of a first run, as the state file keeps them. `added` is the value of `--add-classes`. */
-export async function chooseDefaults({ contracts, nowAt }: Governance, deal: Deal, added?: string): Promise<string> {
-  const wanted = [...defaultClassesOf(deal), ...(added === undefined ? [] : classesIn(deal, added))];
+export async function chooseDefaults(
+  { contracts, nowAt }: Governance,
+  deal: Deal,
+  added?: string,
+  hasListing = true,
+): Promise<string> {
+  const wanted = [...defaultClassesOf(deal, hasListing), ...(added === undefined ? [] : classesIn(deal, added))];
   const days = await inTurn(modelsOf(deal), async (model) => [model, await referenceDayOf(contracts, model, nowAt)]);
   return JSON.stringify([[...deal.classes.keys()].filter((index) => wanted.includes(index)), days]);
 }
@@ -30,9 +46,14 @@ export function choicesIn(deal: Deal, { choices }: StepState["options"]): Choice
 }
 
 /** What the choices leave out, and what they put at risk. */
-export async function notesOf({ contracts, deployment }: Governance, deal: Deal, choices: Choices): Promise<string[]> {
+export async function notesOf(
+  { contracts, deployment }: Governance,
+  deal: Deal,
+  choices: Choices,
+  hasListing = true,
+): Promise<string[]> {
   const { classIndexes, referenceDaysAt } = choices;
-  const notes = classNotesOf(deal, classIndexes);
+  const notes = classNotesOf(deal, classIndexes, hasListing);
   for (const model of modelsOf(deal)) {
     const { residualBps, referenceWad } = await contracts.valuation.curve(id(model));
     const isLinked = residualBps.length > 0 ? referenceWad > 0n : (referenceDaysAt.get(model) ?? 0) > 0;
@@ -58,18 +79,22 @@ export async function ratingNotesOf({ contracts, nowAt }: Governance, listings: 
     if (isRelated || asOfAt + maxAgeSec < nowAt) unratedIds.push(leaseId);
   }
   if (unratedIds.length === 0) return [];
+  const olderRisk = (await lacksPermits(contracts.facilities))
+    ? " Their lots count as nothing while dark or unattested, which can liquidate loans on a class that is still paid."
+    : "";
   return [
-    `These leases have no rated, independent lessee: ${unratedIds.join(", ")}. Their rent adds no value. Their lots count as nothing while dark or unattested, which can liquidate loans on a class that is still paid. Have the lessees rated before anyone borrows.`,
+    `These leases have no rated, independent lessee: ${unratedIds.join(", ")}. Their rent adds no value.${olderRisk} Have the lessees rated before anyone borrows.`,
   ];
 }
 
-function classNotesOf(deal: Deal, classIndexes: readonly number[]): string[] {
-  const usual = defaultClassesOf(deal);
+function classNotesOf(deal: Deal, classIndexes: readonly number[], hasListing: boolean): string[] {
+  const usual = defaultClassesOf(deal, hasListing);
   const namesOf = (indexes: number[]) => indexes.map((index) => deal.classes[index]!.name).join(", ");
   const left = [...deal.classes.keys()].filter((index) => !classIndexes.includes(index));
   const added = classIndexes.filter((index) => !usual.includes(index));
   const risk =
-    collateralRiskOf(deal) ?? "A small fall in the facility's value can take all the value of a junior class.";
+    collateralRiskOf(deal, hasListing) ??
+    "A small fall in the facility's value can take all the value of a junior class.";
   return [
     left.length > 0 &&
       `These classes get no market and no place in the vault unless --add-classes names them: ${namesOf(left)}. ${risk}`,

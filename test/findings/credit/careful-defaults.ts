@@ -4,7 +4,7 @@ import { expect } from "chai";
 import { id } from "ethers";
 import { readDeployment } from "../../../server/cli/commandContext.ts";
 import { readState } from "../../../server/cli/deploy/state.ts";
-import { defaultClassesOf } from "../../../server/deploy/facility.ts";
+import { collateralRiskOf, defaultClassesOf } from "../../../server/deploy/facility.ts";
 import { dealTemplate } from "../../../server/model/deal/template.ts";
 import { parseDeal } from "../../../server/model/dealFile.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
@@ -28,10 +28,10 @@ describe("Findings: what a new facility exposes lenders and depositors to", func
   const file = (name: string) => join(world.folder, name);
   const contracts = () => contractsAt(world.deployment.addresses, world.cast.admin.connect(world.provider));
 
-  /** Creates a loan with a balloon class A of 36 months, and a thin class B of so many. */
+  /** Creates a loan with a class A of 36 months, and a thin class B of so many. */
   function attempt(termMonths: number, ...flags: string[]) {
     const template = dealTemplate("2026-03-01");
-    const senior = { ...template.classes[0]!, amortisation: "Balloon" };
+    const senior = template.classes[0]!;
     const classes = [
       { ...senior, principal: "5,600,000" },
       { ...senior, name: "B", principal: "400,000", termMonths },
@@ -50,6 +50,14 @@ describe("Findings: what a new facility exposes lenders and depositors to", func
     const outcome = await attempt(termMonths, ...flags);
     expect(outcome.code, outcome.said).to.equal(0);
     return outcome;
+  }
+  /** Registers a lot, and returns the flag that lists it. */
+  async function listedLot() {
+    const { registry } = contracts();
+    await send(registry.addModel(MODEL.name, 700));
+    await send(registry.registerSite("0x5553", id("grid")));
+    await send(registry.registerLot(1, id(MODEL.name), 256, 10n ** 13n, TODAY_AT, id("boards")));
+    return ["--lots", "1"];
   }
   /** The indexes of the classes that have a market on the chain, and of those that the vault lists. */
   async function exposed() {
@@ -87,23 +95,43 @@ describe("Findings: what a new facility exposes lenders and depositors to", func
   after(() => world.stop());
 
   it("is only the most senior class, and no thin one", async () => {
-    expect((await create(36)).said).to.contain("unless --add-classes names them: B.");
+    expect((await create(36, ...(await listedLot()))).said).to.contain("unless --add-classes names them: B.");
     expect(await exposed()).to.deep.equal({ markets: [0], vault: [0] });
   });
 
   it("is no class if a junior matures first, because a gift would count for A and be paid to B", async () => {
-    expect((await create(18)).said).to.contain("matures before a senior");
+    expect((await create(18, ...(await listedLot()))).said).to.contain("matures before a senior");
     expect(await exposed()).to.deep.equal({ markets: [], vault: [] });
   });
 
-  it("is no class of a deal with rent by the hour, whose dark lot would be a known zero", () => {
+  it("is no class of a deal with rent by the hour, whose value rests on its hardware alone", () => {
     const classesOf = (name: string) => defaultClassesOf(parseDeal(name, shipped(name)).content);
     expect([classesOf("crusoe-2023"), classesOf("xai-2026")]).to.deep.equal([[], [0]]);
   });
 
+  it("is no class of a facility without listed lots, where a sham lease would raise the price", async () => {
+    expect((await create(36)).said).to.contain("names them: A, B. This facility lists no lots");
+    expect(await exposed()).to.deep.equal({ markets: [], vault: [] });
+  });
+
+  it("is no class whose balloon exceeds the hardware's exit value at maturity, however that is written", () => {
+    const template = dealTemplate("2026-03-01");
+    const riskOf = (file: object) => collateralRiskOf(parseDeal("deal", file).content);
+    const riskWith = (terms: object, paymentFrequency = "monthly") =>
+      riskOf({ ...template, paymentFrequency, classes: [{ ...template.classes[0], ...terms }] });
+    expect(riskOf(shipped("xai-2026-balloon"))).to.contain("exceeds the hardware's exit value");
+    expect(riskWith({ amortisation: "Balloon" })).to.match(/balloon of 6,500,000 exceeds .* 2,393,150\./);
+    for (const frequency of ["monthly", "quarterly"]) {
+      expect(riskWith({ balloon: "2,450,000" }, frequency)).to.contain("balloon");
+      expect(riskWith({ balloon: "2,350,000" }, frequency)).to.equal(undefined);
+    }
+  });
+
   it("includes the senior classes that a flag adds, and never the residual class", async () => {
     expect((await attempt(36, "--add-classes", "Residual")).said).to.contain("no senior class of the deal");
-    expect((await create(36, "--add-classes", "B")).said).to.contain("more risk than usual with these classes: B.");
+    expect((await create(36, "--add-classes", "B", ...(await listedLot()))).said).to.contain(
+      "more risk than usual with these classes: B.",
+    );
     expect(await exposed()).to.deep.equal({ markets: [0, 1], vault: [0, 1] });
   });
 
@@ -139,7 +167,7 @@ describe("Findings: what a new facility exposes lenders and depositors to", func
   });
 
   it("has the lending rates that the rules state", async () => {
-    await create(36);
+    await create(36, "--add-classes", "A");
     const market = readDeployment(file("deployment.json")).facilities[0]!.markets[0]!;
     const model = contracts().rateModel(market.irm);
     const page = readFileSync(join(import.meta.dirname, "../../../docs/rules/capital.md"), "utf8").replace(/ +/g, " ");

@@ -170,6 +170,8 @@ describe("rackbond deploy", function () {
       ["deploy", "facility", "--deal", dealFile, "--sponsor", AUDITOR].concat(
         "--payees",
         payees,
+        "--add-classes",
+        "A",
         "--vault-cap",
         "1000000",
       );
