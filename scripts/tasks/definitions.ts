@@ -26,6 +26,10 @@ export const TASKS = [
     .addOption(text("state", "The file from which an interrupted run goes on (default: beside the deployment file)"))
     .addOption(text("gasKey", "The URI of the deployer's key (default: RACKBOND_GAS_KEY, or the network's account)"))
     .addOption(text("confirmations", "The blocks until a transaction counts as final"))
+    .addFlag({
+      name: "guarded",
+      description: "Refuse unsafe facilities, and close lending, the vault, GPU-hours and power",
+    })
     .addFlag({ name: "dryRun", description: "Show the cost, but send nothing" })
     .addFlag(JSON_FLAG)
     .addFlag(NO_COMPILE)

@@ -22,6 +22,7 @@ import { AMOUNT, CLASS_FIELDS, SHARES, type ClassPlace } from "./classes.ts";
 import { amountField, optional, orAll } from "./fields.ts";
 import { amount, change, percent, price, ratio, type Figure, type Text } from "./figures.ts";
 import { marketNow, type MarketPlace } from "./marketNow.ts";
+import { demandOpenLending } from "./modules.ts";
 import { assetOfClass, inAsset } from "./planAsset.ts";
 import { approvalSteps, demandHeld, holdingOf, walletEffect, type Holding } from "./wallet.ts";
 import { signingMarginAssets } from "./signingDelay.ts";
@@ -144,6 +145,7 @@ export async function marketPlan(
   verb: MarketVerb,
   given: bigint | "all",
 ): Promise<Plan> {
+  if (verb === "supply" || verb === "supplyCollateral") await demandOpenLending(context);
   const { loanToken, collateralToken } = market.params;
   const [before, cash, shares] = await Promise.all([
     marketNow(context, market, context.account),

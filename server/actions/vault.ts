@@ -11,7 +11,8 @@ import { chainTimeAt, defineAction, stepOf, type ActionContext, type Plan, type 
 import { AMOUNT, SHARES } from "./classes.ts";
 import { amountField, optional, wholeField } from "./fields.ts";
 import { amount, change, figureText, time } from "./figures.ts";
-import { holdsOf } from "./vaultHolds.ts";
+import { demandOpenVault } from "./modules.ts";
+import { holdsOf, suspensionWarnings } from "./vaultHolds.ts";
 import { approvalSteps, demandHeld, holdingOf, sharesEffect, unitOf, walletEffect } from "./wallet.ts";
 
 // An account's actions in the income vault.
@@ -125,6 +126,7 @@ export const deposit = defineAction({
     const context = await inVault(given, currency);
     const { account } = context;
     const { vault } = context.contracts;
+    await demandOpenVault(context);
     const [cash, shares, mayHold, isPaused, maxAssets] = await Promise.all([
       holdingOf(context),
       vaultShares(context),
@@ -161,6 +163,7 @@ export const deposit = defineAction({
         { label: WORDS.ownWorth, ...change(wasAssets, isAssets - wasAssets, cash) },
       ],
       warnings: [
+        ...(await suspensionWarnings(context)),
         ...(isLoss ? [WORDS.lossNote(figureText(amount(lossAssets, cash, 2)))] : []),
         ...(isSeniorOnly ? [] : [WORDS.residuals]),
       ],

@@ -16,6 +16,7 @@ import type { Follower } from "../chain/follow.ts";
 import { vaultsOf } from "../protocol/currencies.ts";
 import { platformSources, type RequestCounts } from "./platformSources.ts";
 import { openProofs, type Proofs } from "./telemetry/proofIndexes.ts";
+import { moduleReader } from "./access/modules.ts";
 import { auditSources } from "./audit/auditSources.ts";
 import { computeSources } from "./compute/sources.ts";
 import { currencyOf, listedIn } from "./currencies.ts";
@@ -139,6 +140,7 @@ export function readModel(options: ReadModelOptions) {
     return lots.map((lot) => (counts?.has(lot.lotId) ? { ...lot, sealedHostCount: counts.get(lot.lotId)! } : lot));
   };
 
+  const modulesIn = moduleReader(deployment, options.provider);
   const platform = platformSources({ ...options, view });
   const { takesSignature } = platform;
 
@@ -153,7 +155,14 @@ export function readModel(options: ReadModelOptions) {
     ...prospectusSources({ ...options, takesSignature }),
     ...powerSources(view),
     ...deadlineSources(view, { deployment, tokens, contractsAfter }),
-    compute: computeSources({ view, addresses: deployment.addresses, tokens, contractsAfter, proofs: options.proofs }),
+    compute: computeSources({
+      view,
+      chainId: deployment.chainId,
+      addresses: deployment.addresses,
+      tokens,
+      contractsAfter,
+      proofs: options.proofs,
+    }),
 
     /** Undefined while the program cannot serve: no database, no chain, or a read model that is behind. */
     async ready(): Promise<Ready | undefined> {
@@ -183,6 +192,7 @@ export function readModel(options: ReadModelOptions) {
           gpuCount: String(await gpuCountOf(now)),
           lastEpoch: textOrNull(lastEpoch),
           finalEpoch: textOrNull(finalEpoch),
+          ...(await modulesIn(now.db)),
         };
       }),
 

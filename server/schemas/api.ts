@@ -97,6 +97,8 @@ const CashSchema = Type.Object(
   strict,
 );
 
+const ModuleStateSchema = oneOf(["open", "limited", "closed"]);
+
 export const SummarySchema = Type.Object(
   {
     months: Type.Integer({ minimum: 0, description: "payment dates that were run" }),
@@ -109,6 +111,23 @@ export const SummarySchema = Type.Object(
     gpuCount: U64,
     lastEpoch: orNull(U64),
     finalEpoch: orNull(U64),
+    modules: Type.Object(
+      {
+        unsafeFacilities: ModuleStateSchema,
+        lending: ModuleStateSchema,
+        vault: ModuleStateSchema,
+        spot: ModuleStateSchema,
+        auctions: ModuleStateSchema,
+        power: ModuleStateSchema,
+      },
+      {
+        ...strict,
+        description: "what takes new business; limited: only from admitted accounts, or a vault that cannot invest",
+      },
+    ),
+    usedModules: Type.Array(oneOf(["lending", "power", "spot", "vault"]), {
+      description: "those that were ever used, and so may hold money; spot includes auctions",
+    }),
   },
   strict,
 );

@@ -73,10 +73,15 @@ describe("Hardhat", () => {
     expect(refused.said).to.contain("give --asset, --oracles, --auditor to: npx hardhat deploy --network own");
     expect(refused.code).to.equal(2);
     const oracles = ["1", "2", "3", "4"].map((seed) => new Wallet(id(seed)).address).join();
-    const task = `deploy --asset test --oracles ${oracles} --auditor ${OWN.address} --min-category Professional --dry-run --json`;
+    const task = `deploy --asset test --oracles ${oracles} --auditor ${OWN.address} --min-category Professional --guarded --dry-run --json`;
     expect((await hardhat(`${task} --network localhost`)).said).to.contain("has no key to deploy with");
     const { out } = await hardhat(`${task} --network own`);
-    expect(JSON.parse(out)).to.include({ chainId: 11_155_111, deployer: OWN.address, minCategory: "Professional" });
+    expect(JSON.parse(out)).to.include({
+      chainId: 11_155_111,
+      deployer: OWN.address,
+      minCategory: "Professional",
+      isGuarded: true,
+    });
   });
 
   it("keeps no file without --network, and says so", async () => {

@@ -32,7 +32,12 @@ import type {
 } from "../../server/schemas/compute/holdings.ts";
 import type { IncomeMonthSchema } from "../../server/schemas/compute/income.ts";
 import type { MatchSchema } from "../../server/schemas/compute/match.ts";
-import type { SeriesDaySchema, SeriesHourSchema, SeriesSchema } from "../../server/schemas/compute/series.ts";
+import type {
+  ProviderCheckSchema,
+  SeriesDaySchema,
+  SeriesHourSchema,
+  SeriesSchema,
+} from "../../server/schemas/compute/series.ts";
 import type { CredentialRequestSchema, GateSchema, PermissionSchema } from "../../server/schemas/credentials.ts";
 import type { DeadlineSchema } from "../../server/schemas/deadlines.ts";
 import type { DemoSchema } from "../../server/schemas/demo.ts";
@@ -150,6 +155,7 @@ export interface Answers {
   "/v1/compute/series/:seriesId/allocations": Page<Static<typeof AllocationSchema>>;
   "/v1/compute/series/:seriesId/days": Page<Static<typeof SeriesDaySchema>>;
   "/v1/compute/series/:seriesId/hours": Page<Static<typeof SeriesHourSchema>>;
+  "/v1/compute/series/:seriesId/provider": Static<typeof ProviderCheckSchema>;
   "/v1/credential-requests": Page<Static<typeof CredentialRequestSchema>>;
   "/v1/currencies": Page<Static<typeof CurrencySchema>>;
   "/v1/deadlines": Page<Static<typeof DeadlineSchema>>;

@@ -11,6 +11,7 @@ import { DAY_SEC, HOUR_SEC } from "../../protocol/units.ts";
 import { chainTimeAt, defineAction, type ActionContext, type Plan } from "../action.ts";
 import { optional, switchField } from "../fields.ts";
 import { amount, figureText, time } from "../figures.ts";
+import { demandAdmittedSeller } from "../modules.ts";
 import { countField, hourField } from "../quantities.ts";
 import { keyWarnings } from "./accessKey.ts";
 import { bookOf, factsOf, hasHandOver, hasTenthFee, headOf, marketOf, seriesOf, type ListingFacts } from "./book.ts";
@@ -218,6 +219,7 @@ export const ORDER = defineAction({
   async plan(context, input): Promise<Plan> {
     const { series, gpus: gpuCount, price: maxPriceAssets, key: accessKey } = input;
     const { seriesId, fromAt, endAt, capAssets } = series;
+    await demandAdmittedSeller(marketOf(context), seriesId);
     const nextAt = nextHourAt(await chainTimeAt(context));
     const startAt = nextAt > fromAt ? nextAt : fromAt;
     const hourCount = input.hours ?? max(min(DAY_SEC, endAt - startAt) / HOUR_SEC, 1n);

@@ -8,10 +8,12 @@ import { adminDelayCall } from "../../deploy/handover.ts";
 import { lacksWorkout } from "../../older/marks.ts";
 import { INTERFACES, contractsAt } from "../../protocol/contracts.ts";
 import { tokenNamed, vaultsOf } from "../../protocol/currencies.ts";
+import { stateOfVaults } from "../../protocol/modules.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { readDeployment } from "../commandContext.ts";
-import type { Governance } from "../govern/authority.ts";
+import { governanceOf, type Governance } from "../govern/authority.ts";
 import { printOutline } from "../govern/outline.ts";
+import { switchesOf } from "../govern/switches.ts";
 import { toAuthority } from "../govern/transactions.ts";
 import type { DueCall } from "../govern/turns.ts";
 import { askOffices } from "./askOffices.ts";
@@ -64,6 +66,15 @@ export async function deployVault(flags: VaultFlags, command: Command): Promise<
       state = abandoned(state);
     }
     const steps = await stepsLeft(run, state, build);
+    const switches = switchesOf(await governanceOf(deployment, run.provider));
+    const vaultsNow = vaultsOf(deployment).map((one) => one.address);
+    const isClosed =
+      (await stateOfVaults(vaultsNow, switches)) !== "open" ||
+      (known !== undefined && (await switches.isPaused(known)));
+    if (isClosed)
+      process.stderr.write(
+        `Note: this vault starts closed. To open it, have the offices call gate.listHolder vault${code} true and vault${code}.resume (docs/guide/running/govern.md#modules).\n`,
+      );
     await checkCost(run, steps, flags, { currency: code, asset });
     if (flags.dryRun === true) return;
     const record = openRecord(run.stateFile, state);
@@ -73,13 +84,19 @@ export async function deployVault(flags: VaultFlags, command: Command): Promise<
       writeDeployment(flags.deployment, { ...deployment, vaults: [...vaults, added] });
       process.stderr.write("Restart the keeper and every server, so that they read the deployment file again.\n");
     }
-    const due = (governance: Governance) => callsDue(governance, place.deployer, address, state.startBlock);
+    const due = (governance: Governance) => callsDue(governance, place.deployer, address, state.startBlock, isClosed);
     printOutline({ vault: address, ...(await askOffices(run, record, flags, due)) }, flags.json === true);
   });
 }
 
-/** The calls that a new vault still needs: its roles, their delay after the hand-over, and leave to hold shares. */
-async function callsDue(governance: Governance, account: string, vault: string, fromBlock: number): Promise<DueCall[]> {
+/** The calls that a new vault still needs: its roles, their delay after the hand-over, and leave to hold shares or a pause. */
+async function callsDue(
+  governance: Governance,
+  account: string,
+  vault: string,
+  fromBlock: number,
+  isClosed: boolean,
+): Promise<DueCall[]> {
   const { authority, gate } = governance.contracts;
   const { isMember, executionDelay } = await authority.hasRole(ROLES.ADMIN.roleId, account);
   const own = contractsAt({ ...governance.deployment.addresses, vault }, governance.provider).vault;
@@ -92,6 +109,11 @@ async function callsDue(governance: Governance, account: string, vault: string, 
   for (const [index, data] of rules.entries()) {
     const call = toAuthority(governance, data);
     if (!(await hasEffect(governance, call, fromBlock))) due.push({ name: `access ${index}`, ...call });
+  }
+  if (isClosed) {
+    // The pause comes first, while the function is still the administrator's.
+    const pause = { name: "pause", to: vault, data: INTERFACES.vault.encodeFunctionData("pause") };
+    return (await own.isPaused()) ? due : [pause, ...due];
   }
   const { to, data } = await gate.listHolder.populateTransaction(vault, true);
   return (await gate.holderOf(vault)).listed ? due : [...due, { name: "holder", to, data }];

@@ -1,3 +1,5 @@
+import { isError, type JsonRpcProvider } from "ethers";
+
 import { connectFirst } from "../../chain/provider.ts";
 import { compareCode, compareVersion, minCategoryOf } from "../../deploy/compare.ts";
 import { sourcesOf, type Source } from "../../deploy/sources.ts";
@@ -5,8 +7,13 @@ import { Failure } from "../../base/failure.ts";
 import { outboundUrl } from "../../base/outbound.ts";
 import { lacksWorkout } from "../../older/marks.ts";
 import { contractsAt } from "../../protocol/contracts.ts";
+import type { Deployment } from "../../protocol/deployment.ts";
+import { modulesOf, type Modules } from "../../protocol/modules.ts";
+import { Refusal } from "../../protocol/refusal.ts";
 import { readDeployment } from "../commandContext.ts";
+import { governanceOf } from "../govern/authority.ts";
 import { printOutline } from "../govern/outline.ts";
+import { switchesOf } from "../govern/switches.ts";
 import { verifyOn, type Explorer } from "./explorer.ts";
 import type { VerifyFlags } from "./flags.ts";
 
@@ -31,11 +38,29 @@ export async function verify(flags: VerifyFlags): Promise<void> {
     const sources = explorers.size === 0 ? [] : await sourcesOf(provider, deployment, compared);
     const published: Record<string, Published> = {};
     for (const [name, explorer] of explorers) published[name] = await publish(explorer, sources);
-    const admitted = flags.proposed === undefined && { minCategory: (await minCategoryOf(gate)) ?? null };
+    const admitted = flags.proposed === undefined && {
+      minCategory: (await minCategoryOf(gate)) ?? null,
+      modules: await readModules(deployment, provider, differing.length > 0),
+    };
     printOutline({ comparedCount: compared.length, differing: names, ...admitted, ...published }, flags.json === true);
     if (differing.length > 0 || Object.values(published).some(({ failed }) => failed.length > 0)) process.exitCode = 1;
   } finally {
     provider.destroy();
+  }
+}
+
+/** Null if other code than the build's does not answer, so that the comparison is still printed. */
+async function readModules(
+  deployment: Deployment,
+  provider: JsonRpcProvider,
+  isOtherCode: boolean,
+): Promise<Modules | null> {
+  try {
+    return await modulesOf(deployment, switchesOf(await governanceOf(deployment, provider)));
+  } catch (error) {
+    const isUnanswered = error instanceof Refusal || isError(error, "CALL_EXCEPTION") || isError(error, "BAD_DATA");
+    if (isOtherCode && isUnanswered) return null;
+    throw error;
   }
 }
 

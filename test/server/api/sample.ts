@@ -70,6 +70,8 @@ const summary: api.Summary = {
   gpuCount: "64",
   lastEpoch: "490002",
   finalEpoch: null,
+  modules: { unsafeFacilities: "open", lending: "open", vault: "open", spot: "open", auctions: "open", power: "open" },
+  usedModules: [],
 };
 
 const facility: api.Facility = {

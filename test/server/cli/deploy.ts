@@ -100,6 +100,7 @@ describe("rackbond deploy", function () {
     );
     expect(said).to.contain("which is not included").and.contain("admits retail investors");
     expect(result["minCategory"]).to.equal("Retail");
+    expect(said).to.contain("lending, the vault, spot sales, auctions and power stay open");
     expect(existsSync(file("rackbond-deployment.json"))).to.equal(false);
   });
 
@@ -251,6 +252,13 @@ describe("rackbond deploy", function () {
     expect(result["minCategory"]).to.equal("Professional");
     expect(result["differing"]).to.have.members(["faults", "Payments", "authority"]);
     for (const one of mend) await one();
+  });
+
+  it("shows all modules as open without --guarded, and warns that a permit changes nothing", async () => {
+    const { said } = await stage.run(["govern", "grant", "SELLER", DEPLOYER.address, "--dry-run", "--json"]);
+    expect(said).to.contain("asks nobody for the role SELLER");
+    const { result } = await stage.run(["deploy", "verify", "--json"]);
+    expect(Object.values(result["modules"] as object)).to.deep.equal(Array<string>(6).fill("open"));
   });
 
   it("hands every office over, with its delay", async () => {

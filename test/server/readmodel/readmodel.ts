@@ -217,6 +217,15 @@ describe("read model", () => {
         chainTimeAt: String(head.timestamp),
         lastEpoch: String(epochs[3]),
         finalEpoch: null,
+        modules: {
+          unsafeFacilities: "open",
+          lending: "open",
+          vault: "open",
+          spot: "open",
+          auctions: "open",
+          power: "open",
+        },
+        usedModules: [],
       });
       expect(await get<api.Ready>("/ready")).to.include({ status: "ready", lastEpoch: String(epochs[3]) });
     });
