@@ -1,4 +1,5 @@
 import { lazy, type ComponentType } from "react";
+import type { Module } from "../server/protocol/modules.ts";
 import type { shellWords } from "./words/shell.ts";
 
 // All pages of the portal (docs/reference/portal.md). The code of a page is loaded when it is first shown.
@@ -63,6 +64,8 @@ export type PortalRole = (typeof PORTAL_ROLES)[number];
 export interface MenuLink {
   href: string;
   name: Named;
+  /** The link is hidden while this module is closed, unless it may still hold money. */
+  module?: Module;
 }
 
 /** The links of the menu: those of each role, those of a visitor without one, and everybody's first and last. */
@@ -73,31 +76,31 @@ export const MENU: Record<PortalRole | "visitor" | "first" | "last", readonly Me
   ],
   visitor: [
     { href: "/trade", name: "trade" },
-    { href: "/vault", name: "vault" },
-    { href: "/compute", name: "buyHours" },
+    { href: "/vault", name: "vault", module: "vault" },
+    { href: "/compute", name: "buyHours", module: "spot" },
     { href: "/audit", name: "prove" },
   ],
   investor: [
     { href: "/portfolio", name: "portfolio" },
     { href: "/trade", name: "trade" },
-    { href: "/vault", name: "vault" },
-    { href: "/markets", name: "markets" },
+    { href: "/vault", name: "vault", module: "vault" },
+    { href: "/markets", name: "markets", module: "lending" },
     { href: "/profile", name: "profile" },
   ],
   sponsor: [{ href: "/sponsor", name: "raise" }],
   buyer: [
-    { href: "/compute", name: "buyHours" },
-    { href: "/compute/hours", name: "yourHours" },
+    { href: "/compute", name: "buyHours", module: "spot" },
+    { href: "/compute/hours", name: "yourHours", module: "spot" },
   ],
   lessee: [{ href: "/lessee", name: "yourLeases" }],
   operator: [
     { href: "/operator", name: "fleet" },
     { href: "/operator/register", name: "register" },
     { href: "/operator/agent", name: "agent" },
-    { href: "/operator/compute", name: "sellHours" },
+    { href: "/operator/compute", name: "sellHours", module: "spot" },
     { href: "/operator/financing", name: "financing" },
     { href: "/operator/leases", name: "leases" },
-    { href: "/operator/power", name: "power" },
+    { href: "/operator/power", name: "power", module: "power" },
   ],
   auditor: [
     { href: "/audit/attest", name: "attest" },

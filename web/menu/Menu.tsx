@@ -1,6 +1,7 @@
 import { Stack } from "@mantine/core";
 import { lazy, Suspense, type MouseEvent } from "react";
 import { useLocation } from "wouter";
+import { useModules } from "../api/modules.ts";
 import { useWords } from "../language.tsx";
 import { MENU, menuHrefOf, PORTAL_ROLES } from "../routes.tsx";
 import { shellWords } from "../words/shell.ts";
@@ -15,13 +16,16 @@ export function Menu({ onChosen }: { onChosen: () => void }) {
   const words = useWords(shellWords);
   const [location] = useLocation();
   const { roles, isLoading } = useRoles();
-  const sights = roles.length === 0 ? MENU.visitor : [];
+  const modules = useModules();
+  const linksOf = (group: keyof typeof MENU) =>
+    MENU[group].filter(({ module }) => module === undefined || modules.isInUse(module));
+  const sights = roles.length === 0 ? linksOf("visitor") : [];
   const isCurrent = ({ href }: { href: string }) => href === menuHrefOf(location);
   const onClick = ({ target }: MouseEvent) => {
     if ((target as Element).closest("a") !== null) onChosen();
   };
   return (
-    <Stack gap="md" onClick={onClick} aria-busy={isLoading} data-testid="menu">
+    <Stack gap="md" onClick={onClick} aria-busy={isLoading || modules.isLoading} data-testid="menu">
       <Stack gap={2}>
         <MenuLinks links={MENU.first} />
       </Stack>
@@ -35,15 +39,15 @@ export function Menu({ onChosen }: { onChosen: () => void }) {
           <Suspense>
             <NextStep role={role} />
           </Suspense>
-          <MenuLinks links={MENU[role]} />
+          <MenuLinks links={linksOf(role)} />
         </MenuGroup>
       ))}
       <MenuGroup title={words.otherPages}>
-        {PORTAL_ROLES.filter((role) => !roles.includes(role)).map((role) => (
+        {PORTAL_ROLES.filter((role) => !roles.includes(role) && linksOf(role).length > 0).map((role) => (
           <details key={role} open={MENU[role].some(isCurrent) && !sights.some(isCurrent)}>
             <summary className="menu-line">{words[role]}</summary>
             <Stack gap={2} ps="md">
-              <MenuLinks links={MENU[role]} />
+              <MenuLinks links={linksOf(role)} />
             </Stack>
           </details>
         ))}

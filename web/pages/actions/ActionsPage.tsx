@@ -2,6 +2,8 @@ import { Select, Stack } from "@mantine/core";
 import { useSearchParams } from "wouter";
 import { GROUPS, type Action } from "../../../server/actions/action.ts";
 import { CATALOGUE } from "../../../server/actions/catalogue.ts";
+import { isOffered } from "../../../server/actions/modules.ts";
+import { useModules } from "../../api/modules.ts";
 import { PageHead } from "../../components/PageHead.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
 import { ActionForm } from "./ActionForm.tsx";
@@ -17,14 +19,19 @@ export default function ActionsPage() {
   const words = useWords(actionsWords);
   const { language } = useLanguage();
   const [search, setSearch] = useSearchParams();
+  const modules = useModules();
   const chosen = CATALOGUE.find((action) => keyOf(action) === search.get("action"));
+  // A link to an action of a closed module still opens its form, whose plan says what is possible.
+  const offered = CATALOGUE.filter((action) => action === chosen || isOffered(action, modules));
   const given = Object.fromEntries([...search].filter(([name]) => LINKED_FIELDS.includes(name)));
   const groups = Object.entries(GROUPS).map(([group, title]) => ({
     group: title[language],
-    items: CATALOGUE.filter((action) => action.group === group).map((action) => ({
-      value: keyOf(action),
-      label: action.title[language],
-    })),
+    items: offered
+      .filter((action) => action.group === group)
+      .map((action) => ({
+        value: keyOf(action),
+        label: action.title[language],
+      })),
   }));
   return (
     <>
@@ -33,7 +40,7 @@ export default function ActionsPage() {
         <Select
           label={words.action}
           placeholder={words.choose}
-          data={groups}
+          data={groups.filter(({ items }) => items.length > 0)}
           value={chosen === undefined ? null : keyOf(chosen)}
           onChange={(action) => setSearch(action === null ? {} : { action })}
           allowDeselect={false}

@@ -1,6 +1,7 @@
 import { Checkbox, NativeSelect } from "@mantine/core";
 import { useState } from "react";
 import { useAnswer, useList } from "../../api/api.tsx";
+import { IfOpen } from "../../components/IfOpen.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
@@ -60,7 +61,9 @@ function OfModel({ model }: { model: string }) {
         checked={allowsSilent}
         onChange={(event) => setAllowsSilent(event.currentTarget.checked)}
       />
-      <FindPart model={model} allowsSilent={allowsSilent} />
+      <IfOpen module="spot">
+        <FindPart model={model} allowsSilent={allowsSilent} />
+      </IfOpen>
       <Section title={words.onOffer} lead={words.onOfferLead}>
         <SeriesTable of={offered} empty={<Empty title={words.noSeries}>{words.noSeriesLead}</Empty>} />
       </Section>

@@ -13,6 +13,7 @@ import type { Market } from "../../../server/schemas/markets.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import { assetFacts } from "../../../server/wording/refusals/telling.ts";
 import { ActionButton } from "../../action/action.tsx";
+import { IfOpen } from "../../components/IfOpen.tsx";
 import { AmountField, type AmountInput } from "../../components/AmountField.tsx";
 import { clearing } from "../../components/clearing.ts";
 import { useRefusalSentence } from "../../action/refusal.ts";
@@ -28,6 +29,7 @@ const TABS = [
   { name: "lend", verbs: ["supply", "withdraw"] },
 ] as const satisfies readonly { name: string; verbs: readonly MarketVerb[] }[];
 type TabName = (typeof TABS)[number]["name"];
+const OPENING_VERBS: readonly MarketVerb[] = ["supply", "supplyCollateral", "borrow"];
 
 /** A verb with its amount. */
 export interface Ask {
@@ -58,6 +60,7 @@ export function MarketForms({ market, own, input, verb, onVerb, formatter }: Mar
     collateral: words.collateralTab,
     lend: words.lendTab,
   };
+  const form = <VerbForm market={market} own={own} input={input} verb={verb} formatter={formatter} />;
   return (
     <Tabs
       value={tab}
@@ -89,7 +92,7 @@ export function MarketForms({ market, own, input, verb, onVerb, formatter }: Mar
                 data={verbs.map((value, place) => ({ value, label: place === 0 ? words.in : words.out }))}
               />
             )}
-            <VerbForm market={market} own={own} input={input} verb={verb} formatter={formatter} />
+            {OPENING_VERBS.includes(verb) ? <IfOpen module="lending">{form}</IfOpen> : form}
           </Stack>
         </Tabs.Panel>
       ))}

@@ -5,6 +5,7 @@ import { hrefOf, useList } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { IfOpen } from "../../components/IfOpen.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { percentText } from "../../format.ts";
@@ -21,6 +22,7 @@ export default function MarketsPage() {
   return (
     <>
       <PageHead title={words.title} lead={words.lead} />
+      <IfOpen module="lending" />
       <div className="surface" style={{ padding: "6px 16px 14px" }}>
         <Answered of={markets} empty={<Empty title={words.none}>{words.noneHint}</Empty>}>
           {(rows) => (

@@ -13,6 +13,7 @@ import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
 import { clearing } from "../../components/clearing.ts";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
+import { IfOpen } from "../../components/IfOpen.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
@@ -314,7 +315,7 @@ function Forms({ own, vault, formatter }: { own: OwnVault | undefined; vault: Va
         {isIn ? words.depositLead : words.redeemLead}
       </Text>
       {isIn ? (
-        <>
+        <IfOpen module="vault">
           <AmountField label={words.amount} input={assets} unit={coin.unit} most={own?.cashAssets} />
           <ActionButton
             action={clearing(depositing, assets)}
@@ -323,7 +324,7 @@ function Forms({ own, vault, formatter }: { own: OwnVault | undefined; vault: Va
           >
             {words.deposit}
           </ActionButton>
-        </>
+        </IfOpen>
       ) : (
         <>
           <AmountField label={words.sharesLabel} input={shares} unit={vault.symbol} most={own?.shares} />

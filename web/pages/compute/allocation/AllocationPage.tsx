@@ -3,6 +3,7 @@ import { Link, useParams } from "wouter";
 import type { AllocationDetail } from "../../../../server/schemas/compute/allocation.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
+import { IfOpen } from "../../../components/IfOpen.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Answered } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
@@ -132,7 +133,9 @@ function OneAllocation({ allocation }: { allocation: AllocationDetail }) {
       <MeasuredPart allocation={allocation} mayAct={mayAct} />
       {stopNow !== null && mayAct && (
         <>
-          <ExtendPart allocation={allocation} />
+          <IfOpen module="spot">
+            <ExtendPart allocation={allocation} />
+          </IfOpen>
           <StopPart allocation={allocation} cost={stopNow} />
         </>
       )}

@@ -4,6 +4,7 @@ import type { Series } from "../../../../server/schemas/compute/series.ts";
 import { seriesName } from "../../../../server/protocol/compute/book.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
+import { IfOpen } from "../../../components/IfOpen.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Answered } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
@@ -93,7 +94,11 @@ function OneSeries({ series }: { series: Series }) {
         )}
         {doubtedAt !== null && <Alert color="yellow">{words.doubted(time(doubtedAt))}</Alert>}
       </Stack>
-      {series.state !== "Ended" && series.state !== "Settled" && <TradePart series={series} />}
+      {series.state !== "Ended" && series.state !== "Settled" && (
+        <IfOpen module="spot">
+          <TradePart series={series} />
+        </IfOpen>
+      )}
       {series.auction !== null && <AuctionPart auction={series.auction} />}
       <ResalesPart seriesId={seriesId} />
       <SalesPart series={series} />

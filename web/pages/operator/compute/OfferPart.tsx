@@ -8,6 +8,7 @@ import { WAD } from "../../../../server/protocol/units.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { useAnswer, useWholeList } from "../../../api/api.tsx";
+import { useModules } from "../../../api/modules.ts";
 import { AmountField } from "../../../components/AmountField.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../../components/States.tsx";
@@ -65,6 +66,7 @@ function OfferForm({ lot, indexAssets }: { lot: LotDetail; indexAssets: bigint |
   const words = useWords(sellingWords);
   const named = useWords(seriesWords);
   const { language } = useLanguage();
+  const hasAuctions = useModules().isOpen("auctions");
   const { inputs, defaults, offer, ...form } = useOfferInputs(lot, indexAssets);
   const ifEmpty = (assets: bigint | undefined, text = price) =>
     assets === undefined ? undefined : words.ifEmpty(text(assets));
@@ -96,7 +98,7 @@ function OfferForm({ lot, indexAssets }: { lot: LotDetail; indexAssets: bigint |
         />
         <CountField label={words.dayCount} input={inputs.days} />
         <CountField label={market.gpus} input={inputs.gpus} />
-        <CountField label={words.auctioned} input={inputs.auctioned} hint={words.auctionedHint} />
+        {hasAuctions && <CountField label={words.auctioned} input={inputs.auctioned} hint={words.auctionedHint} />}
         <AmountField
           label={words.startPrice}
           input={inputs.start}

@@ -2,6 +2,7 @@ import { Button } from "@mantine/core";
 import type { Series } from "../../../../server/schemas/compute/series.ts";
 import { useList } from "../../../api/api.tsx";
 import type { Column } from "../../../components/DataTable.tsx";
+import { IfOpen } from "../../../components/IfOpen.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Empty } from "../../../components/States.tsx";
@@ -29,7 +30,9 @@ export default function SellingPage() {
       ) : (
         <InMarket key={account}>
           <OwnSeries seller={account} />
-          <OfferPart seller={account} />
+          <IfOpen module="spot">
+            <OfferPart seller={account} />
+          </IfOpen>
         </InMarket>
       )}
     </>

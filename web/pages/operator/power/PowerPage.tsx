@@ -1,5 +1,6 @@
 import { SegmentedControl } from "@mantine/core";
 import { useAnswer } from "../../../api/api.tsx";
+import { IfOpen } from "../../../components/IfOpen.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Answered, Empty, Loading } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
@@ -51,6 +52,7 @@ export default function PowerPage() {
             <Loading />
           ) : (
             <>
+              <IfOpen module="power" />
               <ProgrammesPart operator={operator} ownSiteIds={ownSiteIds} money={money} />
               <EventsPart operator={operator} ownSiteIds={ownSiteIds} money={money} />
               <ResultsPart operator={operator} money={money} />
