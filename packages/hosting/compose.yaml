@@ -1,4 +1,5 @@
 # Four oracles, the keeper, the API and their PostgreSQL on one machine (docs/guide/running/hosting.md).
+# Make deployment.json with `rackbond deploy --guarded`. The programs read from the chain which modules are open.
 # All four archives lie on this machine's disk, or in the one store of ARCHIVE_URL. Keep a backup elsewhere.
 name: rackbond
 

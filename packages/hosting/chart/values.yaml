@@ -3,7 +3,7 @@
 # The image of the container recipe, in your registry. Required.
 image: ""
 imagePullSecrets: []
-# The ConfigMap with deployment.json and methodology.json.
+# The ConfigMap with deployment.json and methodology.json, as `rackbond deploy --guarded` writes them.
 deploymentConfigMap: rackbond-deployment
 # A class of a CSI driver; empty for the cluster's default.
 storageClass: ""
