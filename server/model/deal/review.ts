@@ -1,4 +1,6 @@
+import { startOf } from "../risk/start.ts";
 import { baseCaseOf } from "./baseCase.ts";
+import { exposureNotesOf } from "./exposures.ts";
 import { resolveDeal } from "./resolve.ts";
 import { summaryLines } from "./summary.ts";
 import type { Deal, DealFault } from "./types.ts";
@@ -16,6 +18,12 @@ export function reviewOf(json: unknown): Review {
   const resolved = resolveDeal(json);
   const { deal, reading, timetable } = resolved;
   if (reading.faults.length > 0) return { faults: reading.faults, deal: undefined, summary: [], notes: [] };
-  const { line, notes } = baseCaseOf(deal, timetable);
-  return { faults: [], deal, summary: [...summaryLines(resolved), line], notes: [...reading.notes, ...notes] };
+  const start = startOf(deal);
+  const { line, notes } = baseCaseOf(deal, timetable, start);
+  return {
+    faults: [],
+    deal,
+    summary: [...summaryLines(resolved), line],
+    notes: [...reading.notes, ...notes, ...exposureNotesOf(start, timetable)],
+  };
 }
