@@ -14,6 +14,7 @@ import { planApproval, proposalTexts, requestClauses, requestOf, type Request } 
 import type { Clause } from "./callWords.ts";
 import { differencesOf, lettingsOf, wantedLot, type Dossier } from "./dossier.ts";
 import { ownerWarnings } from "./platform.ts";
+import { preparationsOf, type Preparation } from "./preparations.ts";
 import { planProspectus, PUBLISH, versionCountOf } from "./prospectus.ts";
 
 // How far an application has come, and whose turn it is. It is read from the chain, for the portal and the command alike.
@@ -23,6 +24,7 @@ export const STAGE_TITLES = {
   lots: { en: "The operator names the lots", ja: "GPU事業者がロットを指定" },
   leases: { en: "The leases are signed and opened", ja: "リースの署名と開始" },
   issuer: { en: "The issuer creates the facility", ja: "発行者がファシリティを作成" },
+  setup: { en: "Lots, ratings and roles are set up", ja: "ロット・格付け・権限の準備" },
   prospectus: { en: "The sponsor publishes the prospectus", ja: "スポンサーが目論見書を公開" },
   raise: { en: "Investors subscribe", ja: "投資家の申し込み" },
   draw: { en: "The sponsor draws", ja: "スポンサーの引き出し" },
@@ -45,6 +47,8 @@ export interface Stage {
   /** What an office is asked to sign. */
   readonly clauses?: readonly Clause[];
   readonly moves?: readonly Move[];
+  /** Steps that go on beside the other stages. */
+  readonly preparations?: readonly Preparation[];
 }
 
 export interface Progress {
@@ -63,6 +67,11 @@ const ENDS = {
   },
 };
 
+const CREDENTIALS = {
+  en: "Each investor needs a credential, which a KYC provider issues with rackbond credential sign.",
+  ja: "各投資家には、KYC 事業者が rackbond credential sign で発行する資格証明が必要です。",
+};
+
 export async function progressOf(context: ActionContext, dossier: Dossier): Promise<Progress> {
   const { closing, facility, deal } = dossier;
   const ended = (why: Text) => ({ stages: [], warnings: [why] });
@@ -71,6 +80,7 @@ export async function progressOf(context: ActionContext, dossier: Dossier): Prom
     if (state === "Refunding") return ended(ENDS.failed);
     const stages = [
       ...(await approvalStages(context, dossier)),
+      await setupStage(context, dossier, state),
       ...(await facilityStages(context, dossier, facility, state)),
     ];
     return { stages, warnings: state === "Raising" ? await differencesOf(context, dossier) : [] };
@@ -83,7 +93,7 @@ export async function progressOf(context: ActionContext, dossier: Dossier): Prom
   if ((await chainTimeAt(context)) >= calendarOf(deal).fundedAt) return ended(ENDS.late);
   const later = (["prospectus", "raise", "draw"] as const).map((name): Stage => ({ name, state: "waiting" }));
   return {
-    stages: [...(await approvalStages(context, dossier)), ...later],
+    stages: [...(await approvalStages(context, dossier)), await setupStage(context, dossier), ...later],
     warnings: [...(await ownerWarnings(context, deal)), ...(await differencesOf(context, dossier))],
   };
 }
@@ -148,6 +158,14 @@ async function approvalStages(context: ActionContext, dossier: Dossier): Promise
     },
     request?.office === "issuer" ? await asked(request) : { name: "issuer", state: isCreated ? "done" : "waiting" },
   ];
+}
+
+/** `state` is that of the facility, if it exists. */
+async function setupStage(context: ActionContext, dossier: Dossier, state?: string): Promise<Stage> {
+  const isDrawn = state !== undefined && state !== "Raising" && state !== "Funding";
+  const preparations = state === "Closed" ? [] : await preparationsOf(context, dossier, isDrawn);
+  if (preparations.length > 0) return { name: "setup", state: "open", preparations };
+  return { name: "setup", state: state === undefined ? "waiting" : "done" };
 }
 
 /** A model has one curve for all facilities, so a deal file cannot replace one that is set. */
@@ -242,7 +260,7 @@ async function facilityStages(
       ? {
           name: "raise",
           state: "open",
-          lines: [...raised, ...equity.lines, deadline],
+          lines: [...raised, CREDENTIALS, ...equity.lines, deadline],
           moves: isFull ? [endRaise!] : equity.moves,
         }
       : { name: "raise", state: "done", lines: raised },

@@ -183,10 +183,14 @@ async function show(context: KeyContext, { application, api, save }: Flags): Pro
   };
 }
 
-function stageLines({ lines = [], clauses = [], moves = [] }: Stage, api: string): string[] {
+function stageLines({ lines = [], clauses = [], moves = [], preparations = [] }: Stage, api: string): string[] {
   return [
     ...clauses.map(({ label, text }) => `${label.en}: ${text.en}`),
     ...lines.map(({ en }) => en),
+    ...preparations.flatMap(({ by, text, commands }) => [
+      text.en,
+      ...commands.map((command) => `Meanwhile (${by}): rackbond ${command.replace("$API", () => api)}`),
+    ]),
     ...moves.map(({ by, command }) => `Next (${by}): rackbond ${command.replace(/ --api$/, () => ` --api ${api}`)}`),
   ];
 }

@@ -3,6 +3,8 @@ import { id, Wallet, ZeroAddress, ZeroHash } from "ethers";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
+import { ROLES } from "../../../server/deploy/governance.ts";
+import { facilityCalls } from "../../../server/deploy/handover.ts";
 import { startKeeper } from "../../../server/keeper/keeper.ts";
 import type { Program } from "../../../server/local.ts";
 import type { Advance, Financing } from "../../../server/schemas/operators.ts";
@@ -211,6 +213,29 @@ describe("operator borrow", function () {
     expect(await run("operator borrow --lot 1", true)).to.contain("is pledged already");
   });
 
+  it("leaves it to sponsor show to ask for what the lots and parties of a deal still lack", async () => {
+    const { operator, lessees } = world.cast;
+    const api = `--api ${program!.apiUrl}`;
+    const lots = [{ model: MODEL.name, gpus: 4, country: "JP", cost: "140k", lease: { rent: "7k" } }];
+    const classes = [{ principal: "50k", coupon: "9%" }];
+    const deal = { name: "own", ownership: "loan", start: "2026-03-01", termMonths: 24, lots, classes };
+    writeFileSync(join(world.folder, "own.json"), JSON.stringify(deal));
+    const askedOf = async (borrower: Wallet, tenant: Wallet, lotId?: bigint) => {
+      const said = await run(
+        `sponsor submit --deal own.json --operator ${borrower.address} --lessees ${tenant.address} ${api}`,
+      );
+      const application = `--application ${/applicationId: (\d+)/.exec(said)![1]!} ${api}`;
+      if (lotId !== undefined) await run(`sponsor draft --lots ${lotId} ${application}`);
+      const shown = await run(`sponsor show ${application}`);
+      await run(`sponsor close --reason tried ${application}`);
+      return [...shown.matchAll(/Meanwhile \(\w+\): rackbond (.*?) --/g)].map(([, verb]) => verb);
+    };
+    const lacking = ["operator bond", "attest", "operator status", "staff rate", "staff execute"];
+    expect(await askedOf(operator, lessee, SILENT)).to.deep.equal(lacking);
+    expect(await askedOf(operator, lessees[0]!, LEASED)).to.deep.equal([]);
+    expect(await askedOf(lessee, lessees[0]!)).to.deep.equal(["credential request", "credential present"]);
+  });
+
   describe("in the second month of a partly prepaid lease to an unrated lessee", () => {
     let loan: Proposed;
     let facility: string;
@@ -251,6 +276,28 @@ describe("operator borrow", function () {
       for (const step of ["End the raise", "Draw", "Close the availability period"])
         expect(await next()).to.contain(`Step 1: ${step}`);
       expect((await balance()) - before).to.equal(BigInt(loan.receivedAssets));
+    });
+
+    it("asks for the security agent and its role on the facility, until both are there", async () => {
+      const { admin, lender } = world.cast;
+      const { authority } = as(admin);
+      const [noAgent, noRole] = ["govern grant AGENT", "the security agent cannot grant a standstill"];
+      await send(authority.revokeRole(ROLES.AGENT.roleId, admin.address));
+      expect(await run(show))
+        .to.contain(noAgent)
+        .and.contain(noRole);
+      await send(authority.grantRole(ROLES.AGENT.roleId, lender.address, 0));
+      expect(await run(show))
+        .to.contain(noRole)
+        .and.not.contain(noAgent);
+      writeFileSync(join(world.folder, "deployment.json"), JSON.stringify(world.deployment));
+      for (const [, line] of (await run(show)).matchAll(/Meanwhile \(admin\): rackbond (.*)/g))
+        await run(line!, false, admin);
+      // This world has had no hand-over, which would make these calls.
+      const classTokens = await Promise.all([0, 1].map((index) => as(lender).facility(facility).classToken(index)));
+      await send(authority.multicall(facilityCalls(facility, classTokens)));
+      expect(await run(show)).to.contain("[done] Lots, ratings and roles");
+      await as(lender).facility(facility).standstill.staticCall(DAY_SEC);
     });
 
     it("is forecast for its sponsor as it was promised", async () => {

@@ -1,9 +1,10 @@
-import { Alert, Badge, Button, Group, Stack, Text, TextInput } from "@mantine/core";
+import { Alert, Anchor, Badge, Button, Code, Group, Stack, Text, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { Link } from "wouter";
 import { APPLYING, planDrafting } from "../../../server/actions/sponsor/applying.ts";
 import { dossierOf } from "../../../server/actions/sponsor/dossier.ts";
+import type { Preparation } from "../../../server/actions/sponsor/preparations.ts";
 import { progressOf, STAGE_TITLES, type Move, type Stage } from "../../../server/actions/sponsor/progress.ts";
 import type { Application } from "../../../server/schemas/applications.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
@@ -65,8 +66,8 @@ function StageStep({ application, stage, place }: { application: Application; st
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
   const { viewer } = useWallet();
-  const { name, state, lines = [], clauses = [], moves = [] } = stage;
-  const isOwn = ({ by }: Move) =>
+  const { name, state, lines = [], clauses = [], moves = [], preparations = [] } = stage;
+  const isOwn = ({ by }: Move | Preparation) =>
     by === "sponsor" || by === "operator" ? application[by] === viewer?.address : viewer?.roles.includes(by);
   const title = (
     <>
@@ -82,6 +83,11 @@ function StageStep({ application, stage, place }: { application: Application; st
         {lines.map((line, index) => (
           <Text key={index} size="sm">
             {sentence(line[language])}
+          </Text>
+        ))}
+        {preparations.map((one) => (
+          <Text key={one.text.en} size="sm" mt={4}>
+            {sentence(one.text[language])} {isOwn(one) && <PreparationWay {...one} />}
           </Text>
         ))}
         {clauses.length > 0 && (
@@ -110,6 +116,22 @@ function StageStep({ application, stage, place }: { application: Application; st
       </Step>
     </div>
   );
+}
+
+/** The page for a step, or its commands if the portal has none. */
+function PreparationWay({ page, commands }: Preparation) {
+  const words = useWords(sponsorWords);
+  if (page !== undefined)
+    return (
+      <Anchor component={Link} href={page} inherit underline="always">
+        {words.prepare}
+      </Anchor>
+    );
+  return commands.map((command) => (
+    <Code key={command} display="block" mt={4}>
+      {`rackbond ${command.replace("$API", location.origin)}`}
+    </Code>
+  ));
 }
 
 function LotsForm({ application: { applicationId, lotIds } }: { application: Application }) {

@@ -1,0 +1,165 @@
+import { newestMeterOf } from "../../model/financing/covenants.ts";
+import { lacksWorkout } from "../../older/marks.ts";
+import { INTERFACES } from "../../protocol/contracts.ts";
+import { ADMIN_ROLE_ID } from "../../protocol/restricted.ts";
+import { AUTHORITY_ROLES } from "../../protocol/roles.ts";
+import { BPS } from "../../protocol/units.ts";
+import type { Role } from "../../schemas/access.ts";
+import { chainTimeAt, type ActionContext } from "../action.ts";
+import type { Text } from "../figures.ts";
+import { lettingsOf, type Dossier } from "./dossier.ts";
+
+// What a deal needs beside its approvals, its raise and its draws. These steps have no order among themselves.
+
+export interface Preparation {
+  readonly by: "operator" | "auditor" | "rater" | "admin";
+  /** What is missing, and why it matters. */
+  readonly text: Text;
+  /** What follows `rackbond`. A word in capitals is to be filled in; `$API` is the portal's address. */
+  readonly commands: readonly string[];
+  /** The portal's page for it. */
+  readonly page?: string;
+}
+
+const FREEZING = INTERFACES.classToken.getFunction("setFrozenTokens").selector;
+const STANDSTILL = INTERFACES.facility.getFunction("standstill").selector;
+
+/** The steps that are still open. After the draws, the covenants and the deadlines watch the lots. */
+export async function preparationsOf(
+  context: ActionContext,
+  dossier: Dossier,
+  isDrawn: boolean,
+): Promise<Preparation[]> {
+  const open: Preparation[] = [];
+  if (!isDrawn) {
+    for (const index of dossier.lotIds.keys()) open.push(...(await lotSteps(context, dossier, index)));
+    open.push(...(await borrowerSteps(context, dossier)));
+  }
+  return [...open, ...(await ratingSteps(context, dossier)), ...(await roleSteps(context, dossier))];
+}
+
+async function lotSteps(
+  { contracts }: ActionContext,
+  { deal, lotIds }: Dossier,
+  index: number,
+): Promise<Preparation[]> {
+  const { bonds, registry } = contracts;
+  const [lotId, level] = [BigInt(lotIds[index]!), deal.lots[index]!.evidenceClass];
+  const [standingAssets, requiredAssets, attested, meter] = await Promise.all([
+    bonds.standingAssets(await bonds.lotBondId(lotId)),
+    bonds.requiredLotAssets(lotId),
+    registry.evidenceClass(lotId),
+    newestMeterOf(contracts, lotId),
+  ]);
+  const steps: Preparation[] = [];
+  if (standingAssets < requiredAssets)
+    steps.push({
+      by: "operator",
+      text: {
+        en: `Lot ${lotId} needs its performance deposit before the draw.`,
+        ja: `ロット ${lotId} には、引き出しの前に保証金が必要です。`,
+      },
+      commands: [`operator bond --lot ${lotId}`],
+      page: "/operator",
+    });
+  if (attested < level)
+    steps.push({
+      by: "auditor",
+      text: {
+        en: `Lot ${lotId} needs an auditor's attestation of evidence level ${level}, and has level ${attested}.`,
+        ja: `ロット ${lotId} には監査人による証拠レベル ${level} の証明が必要です（現在はレベル ${attested}）。`,
+      },
+      commands: [attestCommandOf(lotId, level)],
+      page: "/audit/attest",
+    });
+  if (meter === null || meter.reportingCount * BPS < meter.gpuCount * BigInt(deal.covenants.minCoverageBps))
+    steps.push({
+      by: "operator",
+      text: {
+        en: `Too few GPUs of lot ${lotId} are in the newest report. Its operator must run the agent on each host.`,
+        ja: `最新のレポートに含まれるロット ${lotId} の GPU が不足しています。GPU事業者は各ホストでエージェントを実行してください。`,
+      },
+      commands: ["operator status --api $API"],
+      page: "/operator/agent",
+    });
+  return steps;
+}
+
+function attestCommandOf(lotId: bigint, level: number): string {
+  if (level === 1) return `auditor inventory --lot ${lotId} --list FILE --api $API`;
+  if (level === 2) return `attest --lot ${lotId} --identities FILE --files $API`;
+  return `govern call registry.attest ${lotId} ${level} DATE HASH`;
+}
+
+async function borrowerSteps({ contracts }: ActionContext, { deal, operator }: Dossier): Promise<Preparation[]> {
+  if (deal.ownership !== "loan" || (await contracts.gate.isVerified(operator))) return [];
+  const text = {
+    en: `The borrower ${operator} needs a credential. It requests one, and presents it once a KYC provider has run rackbond credential sign.`,
+    ja: `借り手 ${operator} には資格証明が必要です。申請し、KYC 事業者が rackbond credential sign で署名した後に提示してください。`,
+  };
+  const commands = [
+    "credential request --contact CONTACT --country COUNTRY --category CATEGORY --api $API",
+    "credential present --api $API",
+  ];
+  return [{ by: "operator", text, commands, page: "/start" }];
+}
+
+/** Only the fixed rent of an independent lessee gains by a rating. */
+async function ratingSteps(context: ActionContext, dossier: Dossier): Promise<Preparation[]> {
+  const lessees = (await lettingsOf(context, dossier)).flatMap(({ terms }, index) =>
+    dossier.deal.leases[index]!.unrated || terms.relatedParty || terms.pricing === "Metered" ? [] : terms.lessee,
+  );
+  const nowAt = await chainTimeAt(context);
+  const steps: Preparation[] = [];
+  for (const lessee of new Set(lessees)) {
+    const { asOfAt, maxAgeSec } = await context.contracts.valuation.ratingOf(lessee);
+    if (asOfAt + maxAgeSec < nowAt)
+      steps.push({
+        by: "rater",
+        text: {
+          en: `The lessee ${lessee} has no valid rating, so its rent adds nothing to the collateral's value.`,
+          ja: `賃借人 ${lessee} には有効な格付けがないため、その賃料は担保価値に算入されません。`,
+        },
+        commands: [`staff rate --lessee ${lessee} --grade GRADE`, "staff execute --proposal ID"],
+        page: "/staff",
+      });
+  }
+  return steps;
+}
+
+/** A standstill needs a role on the facility's function, and an account that holds this role. */
+async function roleSteps({ contracts, api }: ActionContext, dossier: Dossier): Promise<Preparation[]> {
+  const { applicationId, facility, sponsor } = dossier;
+  const hasStandstill = !(await lacksWorkout("vault", contracts.vault));
+  const lacksRole = async (target: string, selector: string) =>
+    (await contracts.authority.getTargetFunctionRole(target, selector)) === ADMIN_ROLE_ID;
+  const steps: Preparation[] = [];
+  if (facility !== null) {
+    const isAgentBarred = hasStandstill && (await lacksRole(facility, STANDSTILL));
+    const file = `deal-${applicationId}.json`;
+    if (isAgentBarred || (await lacksRole(await contracts.facility(facility).classToken(0), FREEZING)))
+      steps.push({
+        by: "admin",
+        text: {
+          en: `The platform must add the facility to the keeper's deployment file, and give the offices their roles on it.${isAgentBarred ? " Until then the security agent cannot grant a standstill." : ""} If the deployer still holds the offices, the roles come only with rackbond deploy handover.`,
+          ja: `プラットフォームは、ファシリティをキーパーのデプロイファイルに追加し、各役割の権限を設定する必要があります。${isAgentBarred ? "それまで担保エージェントはスタンドスティルを付与できません。" : ""}役割の引き継ぎ前であれば、権限は rackbond deploy handover で設定されます。`,
+        },
+        commands: [
+          `sponsor show --application ${applicationId} --save ${file} --api $API`,
+          `facility --deal ${file} --sponsor ${sponsor} --created ${facility}`,
+        ],
+      });
+  }
+  if (!hasStandstill) return steps;
+  const roles = await api!.list<Role>("v1/access/roles", "after");
+  if (!roles.some(({ roleId, members }) => AUTHORITY_ROLES[Number(roleId)] === "agent" && members.length > 0))
+    steps.push({
+      by: "admin",
+      text: {
+        en: "The platform has no security agent who could grant a standstill. Appointing one takes days, and a cure period does not wait.",
+        ja: "スタンドスティルを付与できる担保エージェントがいません。任命には数日かかり、その間も治癒期間は進行します。",
+      },
+      commands: ["govern grant AGENT ADDRESS"],
+    });
+  return steps;
+}
