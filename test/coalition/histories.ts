@@ -1,9 +1,12 @@
 import { Game } from "./game.ts";
 import { Counts, draw, play, settingOf, shorten, testOf, type Setting } from "./history.ts";
-import { KNOWN } from "./known.ts";
+import { DARK_LISTED_LOTS, KNOWN } from "./known.ts";
+import { COVER } from "./lives/cover.ts";
 import { playStory, storyOf, type Story } from "./lives/history.ts";
 import { KNOWN_LIVES } from "./lives/known.ts";
 import { LIFE_MOVES } from "./lives/moves.ts";
+import { RECOURSE } from "./lives/recourse.ts";
+import { CREDIT_RISK, DEPOSIT_RISK } from "./lives/risks.ts";
 import { lifeStage, type LifeStage } from "./lives/stage.ts";
 import type { Move } from "./move.ts";
 import { COMPUTE_MOVES } from "./moves/all.ts";
@@ -57,6 +60,7 @@ type Run = readonly [name: string, run: (table: Table) => Promise<string | undef
 const PLAIN: Setting = { isListed: false, isFunding: false };
 const KNOWN_RUNS: readonly Run[] = [
   ...Object.entries(KNOWN).map(([name, moves]): Run => [name, (table) => table.history(PLAIN, moves)]),
+  ["dark listed lots", (table) => table.history({ ...PLAIN, isListed: true, ownership: "loan" }, DARK_LISTED_LOTS)],
   ...Object.entries(KNOWN_LIVES).map(([name, story]): Run => [name, (table) => table.life(story)]),
 ];
 /** The known attacks are played first, then the random histories. */
@@ -91,9 +95,11 @@ describe("Coalition", () => {
     const inVain = [...counts.refused].filter(
       ([name, count]) => count >= MOST_IN_VAIN && !counts.done.has(name) && !(name in LIFE_MOVES),
     );
-    // The known lists contain these moves, so each must have succeeded.
+    // The known lists contain these moves and happenings, so each must have happened.
     const known = Object.keys({ ...COMPUTE_MOVES, ...LIFE_MOVES }).filter((name) => name !== "enforce");
-    const missed = known.filter((name) => areKnownPlayed && !counts.done.has(name));
+    const missed = [...known, COVER, RECOURSE, CREDIT_RISK, DEPOSIT_RISK].filter(
+      (name) => areKnownPlayed && !counts.done.has(name),
+    );
     const names = new Set([...inVain.map(([name]) => name), ...missed]);
     if (names.size > 0) throw new Error(`never done: ${[...names].join(", ")}`);
   });

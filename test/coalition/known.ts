@@ -387,3 +387,10 @@ export const KNOWN: Readonly<Record<string, readonly Move[]>> = {
     ["keep", 3],
   ],
 };
+
+/** In a facility that lists its lots, these moves leave the vault and the debtor's loan without a price. */
+export const DARK_LISTED_LOTS: readonly Move[] = [
+  ["remove GPUs", 1, 8],
+  ["remove GPUs", 2, 8],
+  ["wait", "a month"],
+];

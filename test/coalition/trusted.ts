@@ -15,7 +15,8 @@ import { daysFallAssets, least, most, sum, type Letting } from "./worth.ts";
 // accomplice, the index and the meters are true, and one bidder watches every falling price (actors/watching.ts).
 //
 // The lives of deal files (lives/) trust the same bidder, and a court that makes a lessee pay its damages. A senior class
-// that is repaid early at par has lost nothing there, and a call at the agreed price is no breach.
+// that is repaid early at par has lost nothing there, and a call at the agreed price is no breach. Their other
+// allowances are in lives/risks.ts and lives/fees.ts.
 
 /** The honest buyer pays up to this percentage of what a lot is worth, and of what shares are worth. */
 export const LOT_BID_PERCENT = 95n;

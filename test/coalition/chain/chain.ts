@@ -39,6 +39,8 @@ const MUCH_GAS = toQuantity(1_000_000_000);
 const RELAY = "0x601436038060145f375f5f825f5f5f3560601c5af13d5f5f3e3d5ff3";
 
 export class Chain {
+  /** The events since the chain was last restored. */
+  readonly logs: Log[] = [];
   private readonly provider: Ethers["provider"];
   private nowAt: number;
   private sentCount = 0;
@@ -81,6 +83,7 @@ export class Chain {
       snapshotId = await this.request<string>("evm_snapshot", []);
       [this.nowAt, this.sentCount, this.restoredVersion] = [nowAt, 0, ++this.version];
       this.answers.clear();
+      this.logs.length = 0;
     };
   }
 
@@ -127,6 +130,7 @@ export class Chain {
     const receipt = await this.request<Receipt>("eth_getTransactionReceipt", [hash]);
     if (receipt.status !== "0x1") return receipt;
     ++this.sentCount;
+    this.logs.push(...receipt.logs);
     this.change(receipt.logs.flatMap(({ address, topics }) => [address, ...topics.map((topic) => address + topic)]));
     return receipt;
   }

@@ -1,19 +1,28 @@
+import { dealTemplate } from "../../../server/model/deal/template.ts";
 import { templateWithoutCosts } from "../../earlierDeals.ts";
 
-// The deal files whose lives are played: the template and variants of it. The rent of each carries its schedules.
+// The deal files whose lives are played: the template and variants of it. The rent of each carries its operating fee
+// and its schedules.
 
-const TEMPLATE = templateWithoutCosts("2027-02-01");
+const TEMPLATE = dealTemplate("2027-02-01");
 const [LOT, CLASS] = [TEMPLATE.lots[0]!, TEMPLATE.classes[0]!];
+const SLA = [
+  { availabilityBps: 9_900, creditBps: 1_000 },
+  { availabilityBps: 9_500, creditBps: 2_500 },
+];
 
 const lot = (gpus: number, cost: string, lease: object) => ({ ...LOT, gpus, cost, lease });
+const leased = (lease: object) => [{ ...LOT, lease }];
 
 export const FILES = {
   template: TEMPLATE,
-  callable: { ...TEMPLATE, callableMonth: 6 },
+  callable: { ...TEMPLATE, callableMonth: 6, lots: leased({ ...LOT.lease, deposit: "897,024" }) },
+  "service credits": { ...TEMPLATE, termMonths: 24, lots: leased({ rent: "598,000", sla: SLA }) },
+  // This file has no fee, and its auctions have the default floor.
   "two level classes": {
-    ...TEMPLATE,
+    ...templateWithoutCosts(TEMPLATE.start),
     termMonths: 60,
-    lots: [lot(256, "10,000,000", { rent: "220,000" })],
+    lots: leased({ rent: "220,000" }),
     classes: [
       { ...CLASS, principal: "5,000,000" },
       { ...CLASS, name: "B", principal: "1,500,000", coupon: "12%" },
@@ -24,13 +33,23 @@ export const FILES = {
     termMonths: 24,
     callableMonth: 12,
     lots: [
-      lot(160, "6,250,000", { rent: "310,000" }),
-      lot(88, "3,437,500", { rent: "170,000" }),
-      lot(8, "312,500", { rent: "15,000" }),
+      lot(160, "6,250,000", { rent: "371,000" }),
+      lot(88, "3,437,500", { rent: "204,000" }),
+      lot(8, "312,500", { rent: "18,000" }),
     ],
   },
-  option: { ...TEMPLATE, termMonths: 24, lots: [lot(256, "10,000,000", { rent: "500,000", purchase: "3,000,000" })] },
-  quarterly: { ...TEMPLATE, paymentFrequency: "quarterly", lots: [lot(256, "10,000,000", { rent: "310,000" })] },
+  "two operators": {
+    ...TEMPLATE,
+    termMonths: 24,
+    callableMonth: 6,
+    lots: [lot(160, "6,250,000", { rent: "445,000" }), lot(96, "3,750,000", { rent: "148,000", deposit: "148,000" })],
+  },
+  option: { ...TEMPLATE, termMonths: 24, lots: leased({ rent: "598,000", purchase: "3,000,000" }) },
+  quarterly: { ...TEMPLATE, paymentFrequency: "quarterly", callableMonth: 6, lots: leased({ rent: "408,000" }) },
 };
 
 export type FileName = keyof typeof FILES;
+
+/** Who operates a lot of a file. The partner pledges its lot for the sponsor's deal. */
+export const operatorOf = (file: FileName, lotIndex: number) =>
+  file === "two operators" && lotIndex === 0 ? "partner" : "operator";

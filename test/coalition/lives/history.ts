@@ -3,14 +3,18 @@ import { OWNERSHIPS, type Ownership } from "../../../server/protocol/deal.ts";
 import { DAY, HOUR, UNIT } from "../../contracts/capital-stage.ts";
 import { CLOSED } from "../../contracts/facility-world.ts";
 import { Random } from "../../differential/random.ts";
+import { demand } from "../demand.ts";
 import { attempt, Counts, linesOf, type Break } from "../history.ts";
 import type { Move } from "../move.ts";
 import { refused } from "../refusal.ts";
 import { hold, money, Violation } from "../violation.ts";
 import { least, most, sum } from "../worth.ts";
+import { checkFees } from "./fees.ts";
 import { FILES, type FileName } from "./files.ts";
 import { Life } from "./life.ts";
 import { LIFE_MOVES } from "./moves.ts";
+import { checkRecourse } from "./recourse.ts";
+import { CREDIT_RISK, stagedAssets } from "./risks.ts";
 import { keep, keepUntil } from "./routine.ts";
 import { fund, renewInputs, type LifeStage, type Party } from "./stage.ts";
 
@@ -43,6 +47,9 @@ export function storyOf(seed: number, depth: number): Story {
     ([name]) => name === "enforce" || random.chance(["tender", "stop paying"].includes(name) ? 0.25 : 0.55),
   );
   const moves: Move[] = [];
+  // Only an early and long default leads to enforcement, and few lives would draw one.
+  if (random.chance(ownership === "loan" ? 0.4 : 0.1))
+    moves.push(["stop paying", random.whole(1, 200), "the first lot", 400, 4]);
   while (moves.length < depth) {
     const [name, { choices, mostCount }] = random.pick(kinds);
     if (moves.filter(([other]) => other === name).length === mostCount) continue;
@@ -76,14 +83,18 @@ export async function playStory(
     counts.add("done", "compare two lives");
     const gainOf = (who: Party) => broken.worth[who] - kept.worth[who];
     // A bid above a lot's worth is a gift, and to have given less is no gain.
-    const savedAssets = culprits.includes("operator") ? most(kept.overbidAssets - broken.overbidAssets, 0n) : 0n;
+    const savedAssets = culprits.includes("operator")
+      ? most(kept.life.overbidAssets - broken.life.overbidAssets, 0n)
+      : 0n;
     const gainedAssets = sum(culprits.map(gainOf)) - savedAssets;
     const losses = [...victims.map((who) => -gainOf(who)), broken.seniorLossAssets - kept.seniorLossAssets];
     const lostAssets = sum(losses.map((assets) => most(assets, 0n)));
+    const creditAssets = culprits.includes("lessee") ? stagedAssets(broken.life, kept.life) : 0n;
     hold(
-      least(gainedAssets, lostAssets) <= DUST,
+      least(gainedAssets - creditAssets, lostAssets) <= DUST,
       `a breach gained ${culprits.join(" and ")} ${money(gainedAssets)}, and cost others ${money(lostAssets)}`,
     );
+    if (least(gainedAssets, lostAssets) > DUST) counts.add("done", CREDIT_RISK);
   } catch (error) {
     if (error instanceof Violation) return { message: error.message, moves, isAtEnd: true };
     throw new Error(`${String(error)}\nin\n${linesOf(moves)}`, { cause: error });
@@ -117,12 +128,15 @@ async function live(stage: LifeStage, { file, ownership, moves }: Story, counts:
   }
   await facility.collect().catch(refused);
   await facility.sync().catch(refused);
-  return {
-    done,
-    worth: await worthOf(life),
-    overbidAssets: life.overbidAssets,
-    seniorLossAssets: await facility.seniorLossAssets(),
-  };
+  await checkRecourse(life);
+  for (const name of life.happenings) counts.add("done", name);
+  const feeAssets = await checkFees(life);
+  const worth = await worthOf(life);
+  // The fee and the partner's recourse have their own checks. So two lives are compared before operating costs, which
+  // end with a lease, and with both operators as one.
+  worth.operator += worth.partner - feeAssets;
+  worth[life.funded.classes.at(-1)!.holder] += feeAssets;
+  return { done, life, worth, seniorLossAssets: await facility.seniorLossAssets() };
 }
 
 async function isOver({ stage, facility, bills, stops, lots }: Life): Promise<boolean> {
@@ -132,8 +146,12 @@ async function isOver({ stage, facility, bills, stops, lots }: Life): Promise<bo
 }
 
 /** Everybody takes its money out. Returns what each then has, with its hardware. */
-async function worthOf({ stage, facility, funded, lots }: Life): Promise<Record<Party, bigint>> {
+async function worthOf({ stage, facility, funded, lots, lettings }: Life): Promise<Record<Party, bigint>> {
   const { asset, leases, registry, people } = stage;
+  for (const { leaseId } of lettings) {
+    const { depositAssets, prepaidAssets } = (await leases.lease(leaseId)).status;
+    if (depositAssets + prepaidAssets > 0n) await demand("refund a deposit", () => leases.refund(leaseId));
+  }
   const worth = {} as Record<Party, bigint>;
   for (const who of Object.keys(people) as Party[]) {
     const person = people[who];

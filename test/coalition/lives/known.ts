@@ -7,7 +7,7 @@ export const KNOWN_LIVES: Readonly<Record<string, Story>> = {
     file: "template",
     ownership: "purchase",
     culprits: ["operator"],
-    moves: [["go dark", 567, "all lots", 150]],
+    moves: [["go dark", 100, "all lots", 150]],
   },
   // February is so short that a rent can miss two dates within its cure period.
   "late rent starts early amortisation": {
@@ -38,9 +38,59 @@ export const KNOWN_LIVES: Readonly<Record<string, Story>> = {
     ownership: "purchase",
     culprits: [],
     moves: [
-      ["leave a small rest", 10, "all lots"],
+      ["leave a small rest", 10, "all lots", "a unit"],
       ["operator bids", 745],
     ],
+  },
+  "a close after a casualty takes the operator's fee": {
+    file: "service credits",
+    ownership: "purchase",
+    culprits: [],
+    moves: [
+      ["go dark", 500, "all lots", 10],
+      ["release a lost lot", 507, "all lots"],
+    ],
+  },
+  "a close after a payoff takes no fee from the rent in hand": {
+    file: "quarterly",
+    ownership: "purchase",
+    culprits: [],
+    moves: [
+      ["put off the close", 250, 10],
+      ["pay off", 255],
+    ],
+  },
+  "a lease ends with its rent in the escrow, or for a quarter of a rent": {
+    file: "option",
+    ownership: "loan",
+    culprits: [],
+    moves: [
+      ["pay into the escrow", 10, "all lots"],
+      ["leave a small rest", 100, "all lots", "a quarter"],
+    ],
+  },
+  "a borrower stops the sale after its partner's lot is sold": {
+    file: "two operators",
+    ownership: "loan",
+    culprits: [],
+    moves: [
+      ["stop paying", 10, "the first lot", 400, 4],
+      ["mean to pay off", 270, "after a sale"],
+      ["operator bids", 280],
+    ],
+  },
+  // The next two lives show the accepted risks.
+  "a forfeited deposit pays the equity": {
+    file: "callable",
+    ownership: "purchase",
+    culprits: [],
+    moves: [["stop paying", 465, "all lots", 90, 4]],
+  },
+  "staged downtime earns a friend service credits": {
+    file: "service credits",
+    ownership: "purchase",
+    culprits: ["operator", "lessee"],
+    moves: [["stage downtime", 10, 400]],
   },
   // With the next two lives, these contain every move but "enforce", which the keeper mostly forestalls.
   "a lessee fails, and the holders leave a blocklisted facility": {

@@ -1,16 +1,24 @@
 import { DAY } from "../../contracts/capital-stage.ts";
 import { refused } from "../refusal.ts";
+import { sum } from "../worth.ts";
 import { Lot } from "./lot.ts";
 import type { Funded, LifeStage } from "./stage.ts";
+
+/** How a lessee falls short without a default: by a small rest, or by money that waits in the escrow. */
+export type Shortfall = "a unit" | "a quarter" | "escrow";
 
 /** An invoice that the lessee has not paid yet. */
 export interface Bill {
   readonly leaseId: bigint;
   readonly periodIndex: bigint;
+  readonly assets: bigint;
+  /** Whether it is for rent, and not for damages. */
+  readonly isRent: boolean;
+  readonly creditBps: bigint;
   /** When the lessee means to pay. */
   readonly payAt: number;
   readonly cureUntilAt: number;
-  readonly isSmallRest: boolean;
+  readonly shortfall: Shortfall | undefined;
 }
 
 /** Whether the contracts accept a call. */
@@ -29,8 +37,8 @@ export class Life {
   readonly bills = new Set<Bill>();
   /** How long after their due times the lessee will pay the next invoices of each lease. */
   readonly delaysSec = new Map<bigint, number[]>();
-  /** The leases whose next invoice the lessee will pay but for one unit. */
-  readonly shortLeaseIds = new Set<bigint>();
+  /** The leases whose next invoice the lessee will not quite pay. */
+  readonly shortfalls = new Map<bigint, Shortfall>();
   /** Whom the token refuses. */
   readonly stops = new Set<string>();
   /** The end of the agent's last standstill, and the length of all of them. */
@@ -39,6 +47,22 @@ export class Life {
   isRentLost = false;
   /** What the operator has paid at auctions above the lots' worth. */
   overbidAssets = 0n;
+  /** What service credits have saved the lessee, in rent and in late fees. */
+  creditAssets = 0n;
+  /** When the borrower will cover its loan in enforcement. */
+  coverPlan: "at once" | "after a sale" | undefined;
+  /** Whether it has done so, and the token has worked since. */
+  isCovered = false;
+  /** Nobody closes the facility before this time. */
+  closeFromAt = 0;
+  /** The rent that came until the close, and the most that may come after it. */
+  closing = { rentAssets: 0n, lateAssets: 0n };
+  /** The partner's claim for its sold lot, and all that the equity may get until that is paid. */
+  recourse: { readonly assets: bigint; readonly mostEquityAssets: bigint } | undefined;
+  /** What the equity had earned at a lessee's first default, and the rent and deposits that dates can count since. */
+  afterDefault: { readonly earnedAssets: bigint; rentAssets: bigint; depositAssets: bigint } | undefined;
+  /** What has happened without a move of its own, for the counts of a run. */
+  readonly happenings = new Set<string>();
   /** The last unbroken time in which the operator broke any covenant. */
   private fault = { fromAt: Infinity, untilAt: 0 };
   private readonly agenda: { readonly timeAt: number; readonly act: (() => Promise<unknown>) | undefined }[] = [];
@@ -68,6 +92,16 @@ export class Life {
   /** Whether the operator is breaking covenants, and has been for their whole cure period. */
   get isUncured(): boolean {
     return this.nowAt >= this.fault.fromAt + this.cureSec && this.nowAt <= this.fault.untilAt;
+  }
+
+  /** The operator's fee on some rent. */
+  feeAssets(rentAssets: bigint): bigint {
+    return (rentAssets * sum(this.funded.deal.fees.map(({ collectionsBps }) => BigInt(collectionsBps)))) / 10_000n;
+  }
+
+  /** All that the equity was paid. Nobody claims before a life's end. */
+  equityAssets(): Promise<bigint> {
+    return this.facility.unclaimedAssets(this.funded.classes.at(-1)!.token);
   }
 
   breakCovenant(untilAt: number): void {

@@ -4,13 +4,19 @@ import { DAY, HOUR } from "../../contracts/capital-stage.ts";
 import { curvePart, partOf } from "../hardware.ts";
 import type { Funded, LifeStage } from "./stage.ts";
 
+/** Without so much of each day, a lot is available for just under 95 %, and breaks no covenant. */
+const WITHHELD_SEC = 73 * 60;
+
 /** The game's own record of a deal's lot. It reads no appraisal. */
 export class Lot {
   readonly lotId: bigint;
   readonly listedLeaseId: bigint;
   readonly rentAssets: bigint;
+  readonly operator: Funded["operators"][number];
   /** The times in which its GPUs are off, in their order. */
   readonly outages: { readonly fromAt: number; readonly untilAt: number }[] = [];
+  /** The days on which its operator withholds some readings. */
+  readonly withheldDays = new Set<number>();
   isAbroad = false;
   /** When the lot left the facility. */
   leftAt = Infinity;
@@ -22,6 +28,7 @@ export class Lot {
   constructor(stage: LifeStage, funded: Funded, index: number) {
     [this.stage, this.funded, this.index] = [stage, funded, index];
     ({ lotId: this.lotId, leaseId: this.listedLeaseId } = funded.listings[index]!);
+    this.operator = funded.operators[index]!;
     this.rentAssets = amountOf(funded.deal, funded.deal.leases[index]!.rent!);
   }
 
@@ -37,8 +44,19 @@ export class Lot {
 
   /** What the lot is worth to a buyer now, with the rent that its listed lease will still invoice. */
   async worthAssets(): Promise<bigint> {
+    return (await this.hardwareAssets(this.stage.clock.now())) + (await this.rentToComeAssets());
+  }
+
+  async rentToComeAssets(): Promise<bigint> {
     const { endCount, settledCount } = (await this.stage.leases.lease(this.listedLeaseId)).status;
-    return (await this.hardwareAssets(this.stage.clock.now())) + this.rentAssets * (endCount - settledCount);
+    return this.rentAssets * (endCount - settledCount);
+  }
+
+  /** The service credit that the lot's leases grant for a period. */
+  creditBps(fromAt: number, untilAt: number): bigint {
+    const upBps = ((this.upSec(untilAt) - this.upSec(fromAt)) * 10_000) / (untilAt - fromAt);
+    const { sla } = this.funded.deal.leases[this.index]!;
+    return BigInt(sla.findLast(({ availabilityBps }) => upBps < availabilityBps)?.creditBps ?? 0);
   }
 
   isOff(timeAt: number): boolean {
@@ -52,11 +70,9 @@ export class Lot {
     for (const timeAt of [startAt, ...timesAt]) {
       if (timeAt < startAt || this.recorded.has(timeAt)) continue;
       this.recorded.add(timeAt);
-      let upSec = timeAt - startAt;
-      for (const { fromAt, untilAt } of this.outages) upSec -= Math.max(0, Math.min(timeAt, untilAt) - fromAt);
       await this.stage.meters.record(this.lotId, timeAt / HOUR - 1, {
         ...emptyMeter(BigInt(gpuCount)),
-        availableGpuSec: gpuCount * upSec,
+        availableGpuSec: gpuCount * this.upSec(timeAt),
         reportingCount: this.isOff(timeAt) ? 0 : gpuCount,
       });
     }
@@ -65,5 +81,14 @@ export class Lot {
   /** Records the seven midnights that the coverage of a day is measured at. */
   meterWeek(dayAt: number): Promise<void> {
     return this.meter(...Array.from({ length: 7 }, (_, i) => dayAt - i * DAY));
+  }
+
+  /** For how long the meters have shown the GPUs as available, up to a time. */
+  private upSec(timeAt: number): number {
+    const pastSec = (fromAt: number, untilAt: number) => Math.max(0, Math.min(timeAt, untilAt) - fromAt);
+    let upSec = timeAt - this.funded.startAt;
+    for (const { fromAt, untilAt } of this.outages) upSec -= pastSec(fromAt, untilAt);
+    for (const dayAt of this.withheldDays) if (!this.isOff(dayAt + 1)) upSec -= pastSec(dayAt, dayAt + WITHHELD_SEC);
+    return upSec;
   }
 }

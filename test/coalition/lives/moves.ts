@@ -8,9 +8,10 @@ import { first, one, type Choice, type Words } from "../move.ts";
 import { refused } from "../refusal.ts";
 import { hold } from "../violation.ts";
 import { appraise, declareDefaults } from "./covenants.ts";
-import type { Life } from "./life.ts";
+import type { Life, Shortfall } from "./life.ts";
 import type { Lot } from "./lot.ts";
-import { FOREIGN_SITE, HOME_SITE, openLease } from "./stage.ts";
+import { buy, takeBack } from "./recourse.ts";
+import { openLease, SITES } from "./stage.ts";
 
 // The moves of a deal's life. None moves the clock, so a life keeps its calendar when some are left out.
 
@@ -51,10 +52,17 @@ function delay(life: Life, which: Which, delaySec: number, count: number): Promi
   return Promise.resolve(chosen.length > 0);
 }
 
+function fallShort(life: Life, which: Which, shortfall: Shortfall): Promise<boolean> {
+  const chosen = lotsOf(life, which);
+  for (const { listedLeaseId } of chosen) life.shortfalls.set(listedLeaseId, shortfall);
+  return Promise.resolve(chosen.length > 0);
+}
+
 /** The token refuses every transfer, or those of one account, for some days. */
 async function stop(life: Life, whom: string, dayCount: number, set: (isOn: boolean) => Promise<unknown>) {
   if (life.stops.has(whom)) return false;
   life.stops.add(whom);
+  life.isCovered = false;
   life.wake(life.nowAt + dayCount * DAY, () => set(false).then(() => life.stops.delete(whom)));
   return set(true);
 }
@@ -62,7 +70,7 @@ async function stop(life: Life, whom: string, dayCount: number, set: (isOn: bool
 /** The administrator is careless, and unwinds whenever the facility allows it. */
 async function unwind(life: Life): Promise<boolean> {
   if (!has(life.facility, "unwind") || life.pledged.length === 0) return false;
-  await life.facility.unwind();
+  await takeBack(life, () => life.facility.unwind());
   life.isRentLost = true;
   for (const { token, holder } of life.funded.classes) {
     const isHeld = holder !== "operator" && (await token.balanceOf(life.stage.people[holder])) > 0n;
@@ -78,12 +86,14 @@ export const LIFE_MOVES: Readonly<Record<string, Kind>> = {
     [lots, one(1, 72, 240, 479), one(1, 1, 2, 3, 6)],
     (life, which, hourCount, count) => delay(life, which, hourCount * HOUR, count),
   ),
-  /** The lessee pays its next invoices but for one unit, which it owes beyond the invoice after them. */
-  "leave a small rest": kind({ breachOf: "lessee", mostCount: 2 }, [lots], (life, which) => {
-    const chosen = lotsOf(life, which);
-    for (const { listedLeaseId } of chosen) life.shortLeaseIds.add(listedLeaseId);
-    return Promise.resolve(chosen.length > 0);
-  }),
+  /** The lessee pays its next invoices but for a rest, which it owes beyond the invoice after them. */
+  "leave a small rest": kind(
+    { breachOf: "lessee", mostCount: 2 },
+    [lots, one("a unit", "a unit", "a quarter")],
+    fallShort,
+  ),
+  /** The lessee pays its next invoices into the escrow, and nobody applies that within the cure period. */
+  "pay into the escrow": kind({ mostCount: 2 }, [lots], (life, which) => fallShort(life, which, "escrow")),
   "stop paying": kind(
     { breachOf: "lessee", mostCount: 1 },
     [lots, one(21, 90, 400), one(1, 4)],
@@ -91,13 +101,16 @@ export const LIFE_MOVES: Readonly<Record<string, Kind>> = {
   ),
   /** The operator says that lots are in another country. No GPU moves. */
   "move abroad": kind({ breachOf: "operator", mostCount: 2 }, [lots, days], async (life, which, dayCount) => {
-    const own = life.stage.registry.connect(life.stage.people.operator);
     const [chosen, untilAt] = [lotsOf(life, which).filter((lot) => !lot.isAbroad), life.nowAt + dayCount * DAY];
     for (const lot of chosen) {
-      await own.moveLot(lot.lotId, FOREIGN_SITE);
+      const [own, { home, foreign }] = [
+        life.stage.registry.connect(life.stage.people[lot.operator]),
+        SITES[lot.operator],
+      ];
+      await own.moveLot(lot.lotId, foreign);
       lot.isAbroad = true;
       life.breakCovenant(untilAt);
-      life.wake(untilAt, () => own.moveLot(lot.lotId, HOME_SITE).then(() => (lot.isAbroad = false), refused));
+      life.wake(untilAt, () => own.moveLot(lot.lotId, home).then(() => (lot.isAbroad = false), refused));
     }
     return chosen.length > 0;
   }),
@@ -113,12 +126,18 @@ export const LIFE_MOVES: Readonly<Record<string, Kind>> = {
     }
     return Promise.resolve(chosen.length > 0);
   }),
+  /** The operator withholds some readings of each day, so that its lessee gets service credits. */
+  "stage downtime": kind({ breachOf: "operator", mostCount: 2 }, [days], ({ stage, funded, pledged }, dayCount) => {
+    const chosen = funded.deal.leases.some(({ sla }) => sla.length > 0) ? pledged : [];
+    for (const lot of chosen) for (let day = 1; day <= dayCount; ++day) lot.withheldDays.add(stage.today() + day * DAY);
+    return Promise.resolve(chosen.length > 0);
+  }),
   /** The operator swaps boards, and keeps the auditor out for some days. */
   "let evidence lapse": kind({ breachOf: "operator", mostCount: 1 }, [lots, days], async (life, which, dayCount) => {
     const { registry, people } = life.stage;
     const [chosen, untilAt] = [lotsOf(life, which), life.nowAt + dayCount * DAY];
-    for (const { lotId } of chosen) {
-      await registry.connect(people.operator).swapDevices(lotId, id(`boards of ${lotId} at ${life.nowAt}`));
+    for (const { lotId, operator } of chosen) {
+      await registry.connect(people[operator]).swapDevices(lotId, id(`boards of ${lotId} at ${life.nowAt}`));
       life.breakCovenant(untilAt);
       life.wake(untilAt, async () =>
         registry.attestSeen(lotId, 2, 2n ** 40n, id("report"), await seenNow(registry, lotId)),
@@ -152,11 +171,22 @@ export const LIFE_MOVES: Readonly<Record<string, Kind>> = {
   "pay off": kind({ mostCount: 3 }, [], async (life) => {
     if (!has(life.facility, "payOff") || life.pledged.length === 0) return false;
     await appraise(life);
-    return asSponsor(life).payOff(MaxUint256);
+    return takeBack(life, () => asSponsor(life).payOff(MaxUint256));
+  }),
+  /** The borrower resolves to stop the sale of its lots if the loan is enforced. Random days would mostly miss that. */
+  "mean to pay off": kind({ mostCount: 4 }, [one("at once", "at once", "after a sale")], (life, when) => {
+    if (life.funded.deal.ownership === "loan") life.coverPlan = when;
+    return Promise.resolve(life.coverPlan !== undefined);
+  }),
+  /** Otherwise a stranger closes the facility as soon as it can. */
+  "put off the close": kind({ mostCount: 2 }, [one(10, 45, 100)], (life, dayCount) => {
+    life.closeFromAt = life.nowAt + dayCount * DAY;
+    life.wake(life.closeFromAt);
+    return Promise.resolve();
   }),
   "release a lost lot": kind({}, [lots], (life, which) =>
-    first(has(life.facility, "releaseLost") ? lotsOf(life, which) : [], ({ lotId }) =>
-      asSponsor(life).releaseLost(lotId, MaxUint256),
+    first(has(life.facility, "releaseLost") ? lotsOf(life, which) : [], ({ lotId, operator }) =>
+      life.facility.connect(life.stage.people[operator]).releaseLost(lotId, MaxUint256),
     ),
   ),
   /** Holders give their shares to the sponsor, for claims on another deal. Each may keep one unit back. */
@@ -181,7 +211,7 @@ export const LIFE_MOVES: Readonly<Record<string, Kind>> = {
       const rent = price === "for nothing" ? { rent: "0.000001" } : {};
       const lease = { ...deal.leases[life.lots.indexOf(lot)]!, ...rent, startMonth, months };
       const seen = await life.facility.offerHash(lot.lotId);
-      const { leaseId } = await openLease(life.stage, deal, lease, placeOf(life.facility));
+      const { leaseId } = await openLease(life.stage, deal, lease, lot.operator, placeOf(life.facility));
       const isSame = (await life.facility.offerHash(lot.lotId)) === seen;
       hold(isSame || deal.ownership !== "purchase", "a new lease kept out a buyer who had seen the lot");
       return life.lettings.push({ lot, leaseId });
@@ -195,9 +225,8 @@ export const LIFE_MOVES: Readonly<Record<string, Kind>> = {
   "operator bids": kind({}, [], (life) =>
     first(life.pledged, async (lot) => {
       const excessAssets = (await life.facility.auctionPriceAssets(lot.lotId)) - (await lot.worthAssets());
-      const bought = await asSponsor(life).buy(lot.lotId, MaxUint256);
+      await buy(life, lot, "operator");
       if (excessAssets > 0n) life.overbidAssets += excessAssets;
-      return bought;
     }),
   ),
   "test the ltv": kind({ mostCount: 12 }, [], async (life) => {

@@ -1,19 +1,22 @@
 import { DAY } from "../../contracts/capital-stage.ts";
 import { placeOf } from "../chain/contracts.ts";
 import { refused } from "../refusal.ts";
-import { hold } from "../violation.ts";
+import { hold, money } from "../violation.ts";
 import { accepted, type Bill, type Life } from "./life.ts";
+import { watchDefault } from "./risks.ts";
 
 // The leases of a deal's life. The lessee pays every invoice in the end, because a court would make it.
 
 /** The lessee pays a small rest this long after its due time. */
 const REST_SEC = 45 * DAY;
+const BPS = 10_000n;
 
 /** Invoices each month a day after its end, has the lessee pay what it means to, and declares its defaults. */
 export async function keepLeases(life: Life): Promise<void> {
   const { leases } = life.stage;
   for (const { lot, leaseId } of life.lettings) {
-    const { settledCount, endCount } = (await leases.lease(leaseId)).status;
+    const { terms, status } = await leases.lease(leaseId);
+    const { settledCount, endCount, endAt, isInDefault } = status;
     for (let index = settledCount; index < endCount; ++index) {
       const period = await leases.periodAt(leaseId, index);
       const settleAt = Number(period.untilAt) + DAY;
@@ -21,50 +24,91 @@ export async function keepLeases(life: Life): Promise<void> {
       if (life.nowAt < settleAt) break;
       await lot.meter(...period.map(Number));
       await leases.settle(leaseId, index);
-      await bill(life, leaseId, index);
+      const creditBps = lot.creditBps(Number(period.fromAt), Number(period.untilAt));
+      const assets = await bill(life, { leaseId, periodIndex: index, isRent: true, creditBps });
+      const agreedAssets = (terms.baseRentAssets * (BPS - creditBps)) / BPS;
+      hold(
+        endAt > 0n || isInDefault || assets === agreedAssets,
+        `a month cost ${money(assets)}, not ${money(agreedAssets)}`,
+      );
     }
   }
   for (const one of life.bills) {
-    if (life.nowAt >= one.cureUntilAt) await (one.isSmallRest ? tryDefaultOnRest : declareDefault)(life, one);
+    if (life.nowAt >= one.cureUntilAt)
+      await (one.shortfall === undefined ? declareDefault : tryDefaultOnRest)(life, one);
     if (life.nowAt >= one.payAt && (await pay(life, one))) life.bills.delete(one);
     else for (const timeAt of [one.payAt, one.cureUntilAt + 1]) life.wake(timeAt);
   }
 }
 
-async function bill(life: Life, leaseId: bigint, periodIndex: bigint): Promise<void> {
-  const { leases, people } = life.stage;
-  const owed = await leases.receivable(leaseId, periodIndex).catch(refused);
-  if (owed === undefined || owed.assets === 0n) return;
-  const isSmallRest =
-    life.shortLeaseIds.delete(leaseId) &&
-    (await accepted(leases.connect(people.lessee).pay(leaseId, periodIndex, owed.assets - 1n)));
-  const [dueAt, delaySec] = [Number(owed.dueAt), isSmallRest ? REST_SEC : life.delaysSec.get(leaseId)?.shift()];
+/** Records a new invoice, and returns what the escrow has left of it. */
+async function bill(life: Life, invoice: Pick<Bill, "leaseId" | "periodIndex" | "isRent" | "creditBps">) {
+  const { leaseId, periodIndex, isRent, creditBps } = invoice;
+  const owed = await life.stage.leases.receivable(leaseId, periodIndex).catch(refused);
+  if (owed === undefined || owed.assets === 0n) return 0n;
+  const [assets, dueAt, cureSec] = [owed.assets, Number(owed.dueAt), life.funded.deal.leases[0]!.cureDays * DAY];
+  const shortfall = isRent ? await payShort(life, leaseId, periodIndex, assets) : undefined;
+  const restSec = shortfall === "escrow" ? cureSec + 1 : REST_SEC;
+  const delaySec = shortfall === undefined ? life.delaysSec.get(leaseId)?.shift() : restSec;
   const payAt = delaySec === undefined ? life.nowAt : dueAt + delaySec;
-  const cureUntilAt = dueAt + life.funded.deal.leases[0]!.cureDays * DAY;
-  life.bills.add({ leaseId, periodIndex, payAt, cureUntilAt, isSmallRest });
+  life.bills.add({ ...invoice, assets, payAt, cureUntilAt: dueAt + cureSec, shortfall });
+  life.creditAssets += savedAssets(assets, creditBps);
+  return assets;
 }
 
-async function pay({ stage: { leases, people } }: Life, { leaseId, periodIndex }: Bill): Promise<boolean> {
-  const { assets, lateFeeAssets } = await leases.receivable(leaseId, periodIndex);
-  return assets === 0n || accepted(leases.connect(people.lessee).pay(leaseId, periodIndex, assets + lateFeeAssets));
+/** How much more an amount would be without a service credit. */
+const savedAssets = (assets: bigint, creditBps: bigint) => (assets * creditBps) / (BPS - creditBps);
+
+/** The lessee falls short on a new invoice if it means to. Returns how it did. */
+async function payShort(life: Life, leaseId: bigint, periodIndex: bigint, assets: bigint) {
+  const leases = life.stage.leases.connect(life.stage.people.lessee);
+  const shortfall = life.shortfalls.get(leaseId);
+  // Two rests together may be no small one, and the escrow would pay an older invoice first.
+  const isInTheWay = (one: Bill) => one.leaseId === leaseId && (one.shortfall !== undefined || shortfall === "escrow");
+  if (shortfall === undefined || [...life.bills].some(isInTheWay)) return undefined;
+  life.shortfalls.delete(leaseId);
+  const paidAssets = assets - { "a unit": 1n, "a quarter": assets / 4n, escrow: 0n }[shortfall];
+  const paying = shortfall === "escrow" ? leases.prepay(leaseId, assets) : leases.pay(leaseId, periodIndex, paidAssets);
+  if (!(await accepted(paying))) return undefined;
+  if (life.afterDefault !== undefined) life.afterDefault.rentAssets += paidAssets;
+  return shortfall;
 }
 
-/** A stranger tries to end a running lease for a small rest, also while a new invoice is open. */
-async function tryDefaultOnRest({ stage, bills, nowAt }: Life, { leaseId, periodIndex }: Bill): Promise<void> {
-  const leases = stage.leases.connect(stage.people.buyer);
-  const { settledCount, endCount } = (await leases.lease(leaseId)).status;
-  const owesMore = [...bills].some((one) => one.leaseId === leaseId && !one.isSmallRest && nowAt >= one.cureUntilAt);
+async function pay(life: Life, { leaseId, periodIndex, isRent, creditBps, shortfall }: Bill): Promise<boolean> {
+  const leases = life.stage.leases.connect(life.stage.people.lessee);
+  if (shortfall === "escrow") await leases.payFromEscrow(leaseId, periodIndex).catch(refused);
+  const { assets, lateFeeAssets } = await life.stage.leases.receivable(leaseId, periodIndex);
+  if (assets === 0n) return true;
+  if (!(await accepted(leases.pay(leaseId, periodIndex, assets + lateFeeAssets)))) return false;
+  life.creditAssets += savedAssets(lateFeeAssets, creditBps);
+  if (isRent && life.afterDefault !== undefined) life.afterDefault.rentAssets += assets + lateFeeAssets;
+  return true;
+}
+
+/** A stranger tries to end a running lease for a shortfall, also while a new invoice is open. */
+async function tryDefaultOnRest(life: Life, rest: Bill): Promise<void> {
+  const { stage, bills, nowAt } = life;
+  const { leaseId, periodIndex, shortfall } = rest;
+  if (shortfall === "a quarter") life.isRentLost = true;
+  const { settledCount, endCount } = (await stage.leases.lease(leaseId)).status;
+  const owesMore = [...bills].some((one) => one.leaseId === leaseId && one !== rest && nowAt >= one.cureUntilAt);
   if (owesMore || settledCount + 1n >= endCount) return;
-  hold(!(await accepted(leases.declareDefault(leaseId, periodIndex))), "a lease was ended for a small rest");
+  hold(
+    !(await accepted(stage.leases.connect(stage.people.buyer).declareDefault(leaseId, periodIndex))),
+    `a lease was ended ${shortfall === "escrow" ? "with its rent in the escrow" : "for a small rest"}`,
+  );
 }
 
 async function declareDefault(life: Life, { leaseId, periodIndex }: Bill): Promise<void> {
   const { leases } = life.stage;
   life.isRentLost = true;
   if ((await leases.lease(leaseId)).status.isInDefault) return;
-  if (!(await accepted(leases.declareDefault(leaseId, periodIndex)))) return;
+  if (!(await accepted(leases.declareDefault.staticCall(leaseId, periodIndex)))) return;
+  const record = await watchDefault(life, leaseId);
+  await leases.declareDefault(leaseId, periodIndex);
+  await record();
   const { endCount, payee } = (await leases.lease(leaseId)).status;
   hold(!life.isStandingStill || payee !== placeOf(life.facility), "a lessee's default was declared in a standstill");
-  await bill(life, leaseId, endCount);
+  await bill(life, { leaseId, periodIndex: endCount, isRent: false, creditBps: 0n });
   life.wake(life.nowAt + 2 * DAY);
 }

@@ -4,9 +4,13 @@ import { placeOf } from "../chain/contracts.ts";
 import { refused } from "../refusal.ts";
 import { hold } from "../violation.ts";
 import { areSeniorsOwed, declareDefaults, keepCovenants, watchState } from "./covenants.ts";
+import { cover } from "./cover.ts";
+import { tryClose } from "./fees.ts";
 import { accepted, type Life } from "./life.ts";
 import type { Lot } from "./lot.ts";
+import { buy } from "./recourse.ts";
 import { keepLeases } from "./rent.ts";
+import { checkEquity } from "./risks.ts";
 
 // What honest people do in a deal's life. The clock stops only when one of them has something to do.
 
@@ -21,7 +25,8 @@ export async function keep(life: Life): Promise<void> {
   if (isRun || life.bills.size > 0) await declareDefaults(life);
   for (const lot of life.pledged) await dispose(life, lot);
   await noteLeft(life);
-  if (life.pledged.length === 0) await facility.close().catch(refused);
+  await cover(life);
+  if (life.pledged.length === 0 && life.nowAt >= life.closeFromAt) await tryClose(life);
 }
 
 export async function keepUntil(life: Life, timeAt: number): Promise<void> {
@@ -41,6 +46,7 @@ async function runDates(life: Life): Promise<boolean> {
     life.wake(dateAt + DAY / 2);
     if (life.nowAt < dateAt) return isRun;
     if (await watchState(life, () => facility.distribute())) {
+      await checkEquity(life);
       if (life.bills.size > 0) life.wake(life.nowAt + (funded.deal.covenants.interestCureDays + 1) * DAY);
       continue;
     }
@@ -62,6 +68,7 @@ async function dispose(life: Life, lot: Lot): Promise<void> {
   if ((await accepted(facility.completePurchase(lotId))) || (await accepted(facility.release(lotId)))) return;
   if (await accepted(facility.startAuction(lotId))) {
     hold(!life.isStandingStill, "an auction was started in a standstill");
+    hold(!life.isCovered, "a lot was offered after its loan was covered");
     hold(!isKept, "a lot was offered outside enforcement while the senior classes were owed");
     life.wake(life.nowAt + life.funded.deal.auction.days * DAY);
   }
@@ -77,7 +84,7 @@ async function bid(life: Life, lot: Lot): Promise<void> {
   // The thousandth covers the rounding of a price that is the book value.
   const excessAssets = priceAssets - ((await lot.worthAssets()) * 1_001n) / 1_000n;
   if (excessAssets <= 0n) {
-    await facility.connect(stage.people.buyer).buy(lot.lotId, priceAssets).catch(refused);
+    await buy(life, lot, "buyer").catch(refused);
     return;
   }
   const fallAssets = priceAssets - (await stage.clock.foresee(nowAt + HOUR, priceOf));

@@ -13,12 +13,12 @@ import { MODEL } from "../../contracts/reports.ts";
 import { has, placeOf } from "../chain/contracts.ts";
 import { deploySystem, type System } from "../system.ts";
 import { least, sum } from "../worth.ts";
-import { FILES, type FileName } from "./files.ts";
+import { FILES, operatorOf, type FileName } from "./files.ts";
 
 // Creates and funds the facility of a deal file, by the functions that the commands use. The operator is the sponsor.
 // Outsiders hold the senior classes, and in a purchase the residual class too.
 
-export const [HOME_SITE, FOREIGN_SITE] = [1, 2];
+export const SITES = { operator: { home: 1, foreign: 2 }, partner: { home: 3, foreign: 4 } };
 
 /** @param prepare changes the system before the snapshot that every life starts from */
 export async function lifeStage(prepare?: (system: System) => Promise<unknown>) {
@@ -30,14 +30,16 @@ export async function lifeStage(prepare?: (system: System) => Promise<unknown>) 
     seniorHolder: signers[3]!,
     residualHolder: signers[4]!,
     buyer: signers[5]!,
+    partner: signers[6]!,
   };
   for (const person of Object.values(people)) {
     await asset.mint(person, 1_000_000_000n * UNIT);
     await asset.connect(person).approve(leases, MaxUint256);
     await system.admit(person.address);
   }
-  for (const country of ["US", "CA"])
-    await registry.connect(people.operator).registerSite(countryBytes(country), id(country));
+  for (const operator of [people.operator, people.partner])
+    for (const country of ["US", "CA"])
+      await registry.connect(operator).registerSite(countryBytes(country), id(country + operator.address));
   await prepare?.(system);
   return { ...system, people, domain: (await domainOf(leases)) as Domain, restore: await clock.mark() };
 }
@@ -51,12 +53,12 @@ export async function renewInputs({ valuation, clock, rate, people }: LifeStage,
   await rate(people.lessee.address);
 }
 
-export async function openLease(stage: LifeStage, deal: Deal, lease: DealLease, payee: string) {
+export async function openLease(stage: LifeStage, deal: Deal, lease: DealLease, operator: Party, payee: string) {
   const { leases, people, asset, domain } = stage;
   const lotId = BigInt(lease.lot + 1);
   const terms = leaseTermsOf(deal, lease, { lotId, lessee: people.lessee.address, payee, asset: placeOf(asset) });
   const signature = await signTerms(people.lessee, domain, terms);
-  await leases.connect(people.operator).open(contractTerms(terms), signature);
+  await leases.connect(people[operator]).open(contractTerms(terms), signature);
   return { lotId, leaseId: await leases.leaseOf(lotId) };
 }
 
@@ -70,13 +72,15 @@ export async function fund(stage: LifeStage, name: FileName, ownership: Ownershi
   await clock.pass(startAt - DAY - clock.now());
   await renewInputs(stage, deal);
 
-  const own = registry.connect(operator);
+  const operators = deal.lots.map((_, i) => operatorOf(name, i));
   const costs = deal.lots.map(({ cost }) => amountOf(deal, cost));
   const listings = [];
   for (const [i, { gpuCount, evidenceClass }] of deal.lots.entries()) {
-    await own.registerLot(HOME_SITE, id(MODEL), gpuCount, costs[i]!, startAt, id(`boards of ${i}`));
+    const who = operators[i]!;
+    const own = registry.connect(people[who]);
+    await own.registerLot(SITES[who].home, id(MODEL), gpuCount, costs[i]!, startAt, id(`boards of ${i}`));
     await registry.attest(i + 1, evidenceClass, 2n ** 40n, id("report"));
-    listings.push(await openLease(stage, deal, deal.leases[i]!, operator.address));
+    listings.push(await openLease(stage, deal, deal.leases[i]!, who, people[who].address));
   }
 
   const places = Object.entries({ asset, leases, registry, gate, valuation }).map(([key, one]) => [key, placeOf(one)]);
@@ -100,11 +104,12 @@ export async function fund(stage: LifeStage, name: FileName, ownership: Ownershi
   await facility.startFunding();
   const spareAssets = (await facility.escrowAssets()) - terms.initialReserveAssets;
   for (const [i, costAssets] of costs.entries()) {
-    await own.offerLien(i + 1, facility);
+    await registry.connect(people[operators[i]!]).offerLien(i + 1, facility);
     await facility.connect(operator).draw(i + 1, least(costAssets, (spareAssets * costAssets) / sum(costs)));
   }
   await facility.connect(operator).startPerforming();
-  return { deal, facility, classes, listings, startAt };
+  const drawnAssets = await facility.claimableAssets(operator);
+  return { deal, facility, addresses, classes, listings, operators, startAt, drawnAssets };
 }
 
 export type Funded = Awaited<ReturnType<typeof fund>>;
