@@ -1,12 +1,14 @@
 import { priceWad } from "../model/book.ts";
 import { answerOr } from "../protocol/contracts.ts";
-import { FACILITY_STATES } from "../protocol/deal.ts";
+import { FACILITY_STATES, PAYING_STATES } from "../protocol/deal.ts";
 import type { ActionContext, Plan } from "./action.ts";
 import { figureText, price, type Text } from "./figures.ts";
 
 // The one rule for every price of shares that a person names or takes. All prices here include accrued interest.
 
 const FAR_PERCENT = 10n;
+/** A class that lacks more than this of what it is owed has a loss that its buyer must know. */
+const SHORT_PERCENT = 1n;
 
 /** What one share is worth to a seller and to a buyer. */
 export interface ShareValue {
@@ -14,6 +16,9 @@ export interface ShareValue {
   readonly entryWad: bigint;
   /** Without an appraisal these are the outstanding principal, and that with the interest owed. */
   readonly isAppraised: boolean;
+  /** What the last appraisal covers of a share, if the class is short and `entryWad` may hide that. */
+  readonly coveredWad?: bigint;
+  readonly isClosed?: boolean;
 }
 
 /** A purchase or sale of shares, in one or more parts. */
@@ -30,6 +35,18 @@ const WORDS = {
   notAppraised: {
     en: "No value is known for these shares. The price was compared only with what is outstanding on them.",
     ja: "この持分には評価額がありません。価格は未償還額とのみ比較しています。",
+  },
+  short: (at: string, covered: string) => ({
+    en: `You would pay ${at} for a share, but this class is not covered in full. By the last appraisal, a share would get only ${covered}.`,
+    ja: `1口あたり ${at} を支払いますが、このクラスは全額は保全されていません。直近の評価では、1口あたりの回収額は ${covered} にとどまります。`,
+  }),
+  noPrice: {
+    en: "These shares have no price now, because the last appraisal is outdated or leaves out what is in doubt.",
+    ja: "直近の評価が失効しているか、疑義のある部分を除いているため、この持分には現在価格がありません。",
+  },
+  closed: {
+    en: "This facility has closed. Its shares have no collateral, and get only what is still recovered.",
+    ja: "このファシリティは終了しています。持分に担保はなく、今後の回収分しか受け取れません。",
   },
   notCompared: {
     en: "No value is known for these shares in this currency, so the price was not checked. Check it yourself.",
@@ -58,14 +75,27 @@ export async function shareValueOf(
   if (classIndex < 0 || shares === 0n || ownAsset.toLowerCase() !== asset.toLowerCase()) return undefined;
   const perShare = (assets: bigint) => priceWad({ assets, shares });
   const value = await contracts.valuation.classValue(address, classIndex);
-  const stateName = FACILITY_STATES[Number(state)];
-  // No appraisal counts what a closed facility may still recover.
-  if (value.computedAt > 0n && stateName !== "Closed")
-    return { exitWad: perShare(value.exitAssets), entryWad: perShare(value.entryAssets), isAppraised: true };
+  const stateName = FACILITY_STATES[Number(state)]!;
   const principalAssets = stateName === "Raising" ? shares : await facility.outstandingAssets(classIndex);
   const claimAssets = await answerOr(facility.claimAssets(classIndex), 0n);
   const owedAssets = claimAssets > principalAssets ? claimAssets : principalAssets;
-  return { exitWad: perShare(principalAssets), entryWad: perShare(owedAssets), isAppraised: false };
+  // No appraisal counts what a closed facility may still recover.
+  const isClosed = stateName === "Closed";
+  const isAppraised = value.computedAt > 0n && !isClosed;
+  const worth = isAppraised
+    ? { exitWad: perShare(value.exitAssets), entryWad: perShare(value.entryAssets), isAppraised }
+    : { exitWad: perShare(principalAssets), entryWad: perShare(owedAssets), isAppraised, isClosed };
+
+  // Haircuts take much of a sound residual class, so only its entry value shows a loss.
+  const isSenior = classIndex < tokens.length - 1;
+  const coveredAssets = isSenior ? value.exitAssets : value.entryAssets;
+  if (coveredAssets * 100n >= owedAssets * (100n - SHORT_PERCENT)) return worth;
+  // A class without a price still has the last appraisal's figures, unless that was made before the draws.
+  const isShort = isAppraised
+    ? isSenior
+    : PAYING_STATES.includes(stateName) &&
+      ((await contracts.valuation.appraisal(address)).entryAssets > 0n || (await facility.lotCount()) === 0n);
+  return isShort ? { ...worth, coveredWad: perShare(coveredAssets) } : worth;
 }
 
 /** The side on which a price is far from a value; undefined if it is near. */
@@ -76,7 +106,8 @@ export function farSideOf(atWad: bigint, { exitWad, entryWad }: ShareValue): "be
 
 /**
  * Judges a trade by its worst price. A far price by which the account loses needs a second confirmation. One in its
- * favour is added to the plan's `warnings`, and so is a missing value.
+ * favour is added to the plan's `warnings`, and so is a missing value. A buyer of a class that is short is
+ * judged by what covers it.
  */
 export async function priceCheck(
   context: Pick<ActionContext, "contracts">,
@@ -87,11 +118,22 @@ export async function priceCheck(
   if (pricesWad.length === 0) return { warnings };
   const value = await shareValueOf(context, trade);
   if (value === undefined) return { warnings: [...warnings, WORDS.notCompared] };
-  const notes = value.isAppraised ? warnings : [...warnings, WORDS.notAppraised];
   const worstWad = pricesWad.reduce((worst, one) => ((isBuying ? one > worst : one < worst) ? one : worst));
+  const shown = (wad: bigint) => figureText(price(wad, { symbol: "" }));
+  const { coveredWad } = value;
+  const isOverCover = isBuying && coveredWad !== undefined && worstWad > coveredWad;
+  const notes = [
+    ...warnings,
+    ...(value.isAppraised ? [] : [isOverCover ? WORDS.noPrice : WORDS.notAppraised]),
+    ...(isBuying && value.isClosed === true ? [WORDS.closed] : []),
+  ];
+  if (isOverCover) {
+    const short = WORDS.short(shown(worstWad), shown(coveredWad));
+    const isFar = farSideOf(worstWad, { ...value, exitWad: coveredWad, entryWad: coveredWad }) === "above";
+    return isFar ? { warnings: notes, farPrice: short } : { warnings: [...notes, short] };
+  }
   const side = farSideOf(worstWad, value);
   if (side === undefined) return { warnings: notes };
-  const shown = (wad: bigint) => figureText(price(wad, { symbol: "" }));
   const [at, worth] = [shown(worstWad), shown(side === "below" ? value.exitWad : value.entryWad)];
   const measure = value.isAppraised ? WORDS.value : WORDS.owed;
   const text = {

@@ -1,14 +1,14 @@
 import { lacksWorkout } from "../older/marks.ts";
 import { answerOr } from "../protocol/contracts.ts";
 import { FACILITY_STATES } from "../protocol/deal.ts";
-import type { ActionContext } from "./action.ts";
+import { chainTimeAt, type ActionContext } from "./action.ts";
 import { isAppraisedInDoubt } from "./due/doubt.ts";
 import { figureText, time, type Text } from "./figures.ts";
 import { unitOf } from "./wallet.ts";
 
 const WORDS = {
   suspended: (until: string) => ({
-    en: `The guardian has suspended redemptions until ${until}, as it does ahead of a markdown. Your shares bear any loss until they are paid.`,
+    en: `The guardian has suspended redemptions until ${until}, as it does ahead of a markdown. Your shares bear any loss until they are redeemed.`,
     ja: `ガーディアンが ${until} まで償還を停止しています。通常は評価の引き下げが続きます。支払いまでの損失は持分が負担します。`,
   }),
   undrawn: (symbol: string) => ({
@@ -16,10 +16,16 @@ const WORDS = {
     ja: `ボールトは ${symbol} を額面で保有しています。申請は、そのファシリティの引き出しが終わるまで（募集終了から最長31日）待機し、その時点で価値が下がっていることがあります。`,
   }),
   inDoubt: (symbol: string) => ({
-    en: `${symbol} has no price while its rent is in doubt. Your request waits until that ends, for example by a payment or a default.`,
-    ja: `${symbol} は賃料に疑義があるため価格がありません。申請は、支払いやデフォルトなどで疑義が解消するまで待機します。`,
+    en: `${symbol} has no price while its rent or a lot is in doubt. Your request waits until that ends, for example by a payment, a repair or the lot's sale.`,
+    ja: `${symbol} は賃料またはロットに疑義があるため価格がありません。申請は、支払い、復旧、ロットの売却などで疑義が解消するまで待機します。`,
   }),
 };
+
+/** Warns a depositor of a running suspension, because deposits are still made at the old values. */
+export async function suspensionWarnings(context: ActionContext): Promise<Text[]> {
+  const untilAt = await answerOr(context.contracts.vault.suspendedUntilAt(), 0n);
+  return (await chainTimeAt(context)) < untilAt ? [WORDS.suspended(figureText(time(untilAt)))] : [];
+}
 
 /** What would hold up a new request for redemption. `isOpenEnded` says that the end of some hold is not known. */
 export async function holdsOf(context: ActionContext, nowAt: bigint) {
