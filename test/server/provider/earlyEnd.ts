@@ -181,7 +181,7 @@ describe("a rental that does not go as it was paid", function () {
 
     it("follows an extension from a first allocation that is refunded, as ssh, extend and stop do", async () => {
       await rent(2, 150);
-      await s.report(24);
+      await s.report(50); // nothing is sold three days after the last report
       await s.reach(hour(120));
       await run(`settle --series ${seriesId}`);
       await send(s.marketOf(s.bob).refundAllocation(1));
