@@ -225,7 +225,7 @@ describe("read model", () => {
           auctions: "open",
           power: "open",
         },
-        usedModules: [],
+        usedModules: ["lending", "vault"],
       });
       expect(await get<api.Ready>("/ready")).to.include({ status: "ready", lastEpoch: String(epochs[3]) });
     });
