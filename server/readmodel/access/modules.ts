@@ -1,5 +1,3 @@
-import { getAddress } from "ethers";
-
 import type { CallProvider } from "../../chain/contractCalls.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import { codeLacksPermits } from "../../older/marks.ts";
@@ -38,11 +36,11 @@ export function moduleReader(deployment: Deployment, provider: CallProvider) {
   return async (db: Db): Promise<Pick<Summary, "modules" | "usedModules">> => {
     const books = await accessBooksOf(db);
     const isSet = async (query: string, address: string) =>
-      (await db.query<{ isSet: boolean }>(query, [getAddress(address)])).rows[0]?.isSet === true;
+      (await db.query<{ isSet: boolean }>(query, [address])).rows[0]?.isSet === true;
     const modules = await modulesOf(deployment, {
       mayHoldShares: (contract) => isSet(IS_LISTED, contract),
       isPaused: (vault) => isSet(IS_PAUSED, vault),
-      roleOf: (contract, selector) => Promise.resolve(books.functions.get(`${getAddress(contract)} ${selector}`) ?? 0n),
+      roleOf: (contract, selector) => Promise.resolve(books.functions.get(`${contract} ${selector}`) ?? 0n),
       membersOf: (roleId) => Promise.resolve([...roleOf(books, roleId).members.keys()]),
       lacksPermits,
     });
