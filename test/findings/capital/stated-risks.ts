@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { MaxUint256 } from "ethers";
+import { MaxUint256, id } from "ethers";
 import { DAY } from "../../contracts/capital-stage.ts";
 import { accepted } from "../../contracts/deal-file-world.ts";
 import { held, loan, template } from "./capital-world.ts";
@@ -115,6 +115,42 @@ describe("Stated risks: a loan of 750,000 on class A, whose lessee stops paying 
     await w.liquidate();
     expectAbout((await w.liquidated()).badDebt, 101_032);
     expect(dayCount).to.equal(195);
+  });
+});
+
+describe("Stated risks: a lessee that pays 76 % of two invoices, with the index down by 47 %", () => {
+  it("leaves class A at par for a borrower who then declares the default", async () => {
+    const w = await held(template(), 6);
+    const { leaseId } = w.listings[0]!;
+    for (const cents of [170, 145, 124, 106]) {
+      w.facts.cents = cents;
+      await w.wait(4 * DAY + 60);
+    }
+    w.facts.isPaying = false;
+    for (const month of [6, 7]) {
+      await w.until(Number((await w.leases.periodAt(leaseId, month)).untilAt) + DAY + 7_200);
+      const { assets } = await w.leases.receivable(leaseId, month);
+      await w.leases.connect(w.lessees[0]).pay(leaseId, month, (assets * 76n) / 100n);
+      await w.wait(12 * DAY);
+    }
+    await w.wait(18 * DAY);
+    expect((await w.borrow(765_000n)).isLent).to.equal(true);
+    await w.leases.declareDefault(leaseId, 6);
+    await w.appraise();
+    await w.liquidate();
+    expectAbout((await w.liquidated()).badDebt, 144_384);
+  });
+});
+
+describe("Stated risks: a lot without a rated lessee, of whose evidence only the second level expires", () => {
+  it("has a lower value that is known, at which a loan of 750,000 is liquidated", async () => {
+    const lot = loan().lots[0]!;
+    const w = await held({ ...loan(), lots: [{ ...lot, lease: { ...lot.lease, unrated: true } }] }, 12);
+    await w.borrow(750_000n);
+    await w.registry.renew(4, 2, (await w.time.latest()) + DAY, id("report"));
+    await w.wait(DAY);
+    await w.liquidate();
+    expectAbout((await w.liquidated()).badDebt, 51_725);
   });
 });
 

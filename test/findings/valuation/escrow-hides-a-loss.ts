@@ -1,4 +1,5 @@
 import { expect } from "chai";
+import { id } from "ethers";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { playOnce } from "../../coalition/coalition.ts";
 import { capitalFixture } from "../../contracts/capital-fixture.ts";
@@ -56,12 +57,17 @@ describe("Finding: escrow covered a senior class's known loss, although it never
 
   it("pays no redeemer par despite a revoked lot if the escrow is drawn on the sound lot", async () => {
     const w = await revoked();
-    await w.leaveBefore(() =>
-      w.facility
-        .connect(w.sponsor)
-        .draw(5, 400_000n * UNIT)
-        .then(w.start),
-    );
+    await w.leaveBefore(async () => {
+      await w.facility.connect(w.sponsor).draw(5, 400_000n * UNIT);
+      await w.start();
+      await w.appraise();
+      // The class needs the revoked lot, which is unknown until it is attested again.
+      await expect(w.valuation.exitPriceWad(w.facility, B)).to.be.revertedWithCustomError(
+        w.valuation,
+        "Valuation_RentInDoubt",
+      );
+      await w.registry.attest(4, 1, 2n ** 40n, id("report"));
+    });
   });
 
   it("takes no deposit at par", async () => {
