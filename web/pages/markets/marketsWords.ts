@@ -31,7 +31,7 @@ export const marketsWords = inBoth({
     liquidationPrice: "Liquidated if the price falls below",
     paused: "New loans are stopped in this market. You can still repay, withdraw and liquidate.",
     stale:
-      "The collateral has no valid price at the moment. You can lend, repay and add collateral. Borrowing, and withdrawing collateral while you have debt, must wait for a new price.",
+      "The collateral has no valid price at the moment. You can still repay, and lend or add collateral if the market is open. Borrowing, and withdrawing collateral while you have debt, must wait for a new price.",
     flagged:
       "This position fell below its limit, and the bonus for liquidating it rises with time. Repay or add collateral.",
     offered:
@@ -134,7 +134,7 @@ export const marketsWords = inBoth({
     liquidationPrice: "この価格を下回ると清算",
     paused: "この市場では新規借入が停止されています。返済・引き出し・清算は可能です。",
     stale:
-      "現在、担保の有効な価格がありません。貸出・返済・担保の追加は可能です。借入と、債務がある場合の担保の引き出しは、価格が更新されるまでお待ちください。",
+      "現在、担保の有効な価格がありません。返済は可能で、市場が開いていれば貸出と担保の追加もできます。借入と、債務がある場合の担保の引き出しは、価格が更新されるまでお待ちください。",
     flagged:
       "このポジションは基準を下回りました。清算者への割増は時間とともに上昇します。返済するか、担保を追加してください。",
     offered: "担保が売りに出されています。価格は掛目後の評価単価に達するまで、1時間ごとに引き下げられます。",
