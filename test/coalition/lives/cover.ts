@@ -1,4 +1,4 @@
-import { MaxUint256 } from "ethers";
+import { AbiCoder, MaxUint256, type TransactionRequest } from "ethers";
 import { callsOf, type ActionContext } from "../../../server/actions/action.ts";
 import { payOff } from "../../../server/actions/workout/payoff.ts";
 import { contractsAt } from "../../../server/protocol/contracts.ts";
@@ -23,8 +23,14 @@ export async function cover(life: Life): Promise<void> {
   await takeBack(life, () => facility.connect(stage.people.operator).payOff(MaxUint256)).catch(refused);
   const [address, account, { provider }] = [placeOf(facility), stage.people.operator.address, stage.ethers];
   const addresses: Addresses = { ...funded.addresses, facilities: placeOf(stage.facilities) };
+  // The game's chain returns a revert as data, which has a selector before its words. The command expects an error.
+  const call = async (request: TransactionRequest) => {
+    const answer = await provider.call(request);
+    if (answer.length % 64 !== 2) throw AbiCoder.getBuiltinCallException("call", {}, answer);
+    return answer;
+  };
   const context = {
-    contracts: contractsAt(addresses, provider),
+    contracts: contractsAt(addresses, { provider, call }),
     provider,
     account,
     deployment: { startBlock: 1, addresses, facilities: [{ address, name: "loan" }] },
