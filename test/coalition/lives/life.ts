@@ -34,6 +34,9 @@ export class Life {
   readonly facility: Funded["facility"];
   readonly lots: readonly Lot[];
   readonly lettings: { readonly lot: Lot; readonly leaseId: bigint }[];
+  /** The leases that have nothing left to invoice, and the periods that were read. Both only save calls. */
+  readonly endedLeaseIds = new Set<bigint>();
+  readonly periods = new Map<string, Awaited<ReturnType<LifeStage["leases"]["periodAt"]>>>();
   readonly bills = new Set<Bill>();
   /** How long after their due times the lessee will pay the next invoices of each lease. */
   readonly delaysSec = new Map<bigint, number[]>();

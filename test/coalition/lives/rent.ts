@@ -15,10 +15,14 @@ const BPS = 10_000n;
 export async function keepLeases(life: Life): Promise<void> {
   const { leases } = life.stage;
   for (const { lot, leaseId } of life.lettings) {
+    if (life.endedLeaseIds.has(leaseId)) continue;
     const { terms, status } = await leases.lease(leaseId);
     const { settledCount, endCount, endAt, isInDefault } = status;
+    if (settledCount === endCount) life.endedLeaseIds.add(leaseId);
     for (let index = settledCount; index < endCount; ++index) {
-      const period = await leases.periodAt(leaseId, index);
+      const key = [leaseId, index, endAt].join();
+      const period = life.periods.get(key) ?? (await leases.periodAt(leaseId, index));
+      life.periods.set(key, period);
       const settleAt = Number(period.untilAt) + DAY;
       life.wake(settleAt);
       if (life.nowAt < settleAt) break;
