@@ -120,5 +120,6 @@ export function testsOf(copy: string): TestFile[] {
 function importsOf(root: string, path: string): Set<string> {
   const specifiers = readFileSync(join(root, path), "utf8").matchAll(/\bfrom "(\.[^"]+\.tsx?)"/g);
   const paths = [...specifiers].map(([, specifier]) => join(dirname(path), specifier!));
-  return new Set(paths.filter((imported) => !imported.startsWith("types")));
+  // A module that prints a test has imports in its strings, which name no file from its own folder.
+  return new Set(paths.filter((imported) => !imported.startsWith("types") && existsSync(join(root, imported))));
 }
