@@ -43,14 +43,15 @@ export function stuckDateDuties(facts: Facts): Duty[] {
         lotId: lot.lotId,
         stages: () => ({ warning: dueAt }),
         what: {
-          en: `If a vault holds shares of ${name}, revoke the attestations of its lots, so that nobody redeems at par.`,
-          ja: `ボールトが ${name} の持分を保有している場合は、額面での償還を防ぐため、ロットの証明を取り消してください。`,
+          en: `If this lasts and a vault holds shares of ${name}, revoke the attestations of its lots, so that nobody redeems at par.`,
+          ja: `この状態が続き、ボールトが ${name} の持分を保有している場合は、額面での償還を防ぐため、ロットの証明を取り消してください。`,
         },
         otherwise: {
-          en: `${cause.en} The readings of a revoked lot do not count. Leave a lot without a rated lessee attested if it is not listed or the contracts are of 0.4.0, because it would count as nothing.`,
-          ja: `${cause.ja}証明を取り消したロットの計測値は算入されません。格付けのある賃借人がいないロットは、条件に未記載の場合やコントラクトが 0.4.0 の場合にはゼロと評価されるため、取り消さないでください。`,
+          en: `${cause.en} The readings of a revoked lot do not count. Leave a lot without a rated lessee attested if it is not listed or the contracts are of 0.4.0, because it would count as nothing. For the others, use \`rackbond govern call registry.revokeAttestation LOT 1\`.`,
+          ja: `${cause.ja}証明を取り消したロットの計測値は算入されません。格付けのある賃借人がいないロットは、条件に未記載の場合やコントラクトが 0.4.0 の場合にはゼロと評価されるため、取り消さないでください。それ以外は \`rackbond govern call registry.revokeAttestation LOT 1\` で取り消せます。`,
         },
-        command: ["govern", "call", "registry.revokeAttestation", lot.lotId, "1"],
+        // The auditor must choose the lots, because revoking a wrong one liquidates sound loans.
+        command: null,
       });
       return [pause, revocation].map((duty) => ({ ...duty, page }));
     });

@@ -142,8 +142,9 @@ describe("deadlines: on a chain", () => {
     await whileRefusing(async () => {
       const { severity, text } = await toldOnce(admin, "PaymentStuck", "pause");
       expect(`${severity} ${text}`).to.match(/^critical .*markets\.pauseBorrowing.*vault\.pause/);
-      const { command } = await toldOnce(auditor, "PaymentStuck", "revoke");
-      expect(command!.join(" ")).to.equal("govern call registry.revokeAttestation 1 1");
+      const revocation = await toldOnce(auditor, "PaymentStuck", "revoke");
+      expect(revocation.text).to.contain("govern call registry.revokeAttestation LOT 1");
+      expect(revocation.command ?? null).to.equal(null);
       await send(as(auditor).registry.revokeAttestation(1, 1));
       expect(await renewals()).to.deep.equal([]);
     });
