@@ -42,7 +42,7 @@ export function withCheck(before: Logins, nowAt: bigint, attempts: readonly Atte
 
 export interface Complaint {
   readonly why: string;
-  /** Whether the buyer's own limit is reached. */
+  /** Whether the buyer's own limit is reached. Only then may a stop cost the tenth of a market before 0.5.0. */
   readonly isAsked: boolean;
 }
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { Input } from "../../actions/action.ts";
-import { handOverOf } from "../../actions/compute/book.ts";
+import { handOverOf, hasTenthFee } from "../../actions/compute/book.ts";
 import { ALLOCATION, LIMIT } from "../../actions/compute/fields.ts";
 import { measuredHoursOf, provableGpuSec, provePlan } from "../../actions/compute/proving.ts";
 import { STOP } from "../../actions/compute/renting.ts";
@@ -220,11 +220,13 @@ export async function watch(
     if (nowAt >= endAt && dueAt >= endAt) done.add(allocationId);
   };
 
-  const complain = async (placed: Placed, { why }: Complaint) => {
+  const complain = async (placed: Placed, { why, isAsked }: Complaint) => {
     const { allocationId } = placed.allocation;
-    const { refundAssets } = await compute.stopOf(allocationId);
-    if (refundAssets === 0n) {
-      say("complaint", allocationId, `ALERT: ${why}; a stop refunds nothing, so that is left to you`);
+    const { feeAssets, refundAssets } = await compute.stopOf(allocationId);
+    const isDear = !isAsked && feeAssets > 0n && (await hasTenthFee(context));
+    if (refundAssets === 0n || isDear) {
+      const loss = isDear ? "costs a fee" : "refunds nothing";
+      say("complaint", allocationId, `ALERT: ${why}; a stop ${loss}, so that is left to you`);
       return;
     }
     if (isAuctioned(placed) || isDryRun) {
