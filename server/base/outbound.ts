@@ -1,4 +1,5 @@
 import { lookup as resolve } from "node:dns";
+import { Resolver } from "node:dns/promises";
 import {
   request as requestPlain,
   type IncomingHttpHeaders,
@@ -68,15 +69,16 @@ export function isPrivate(address: string): boolean {
   return PRIVATE.check(address, isIP(address) === 6 ? "ipv6" : "ipv4");
 }
 
-/** The address of a host, for a connection that `ask` cannot make; undefined if none is found in time. */
-export function resolved(host: string, timeoutMs: number): Promise<string | undefined> {
-  return new Promise((done) => {
-    const timer = setTimeout(() => done(undefined), timeoutMs);
-    resolve(host, { order: "ipv4first" }, (error, address) => {
-      clearTimeout(timer);
-      done(error === null ? address : undefined);
-    });
-  });
+/**
+ * The address of a host, for a connection that `ask` cannot make; undefined if none is found in time. The system's own
+ * lookup cannot be cancelled, so a stranger's slow name server would hold up all others.
+ */
+export async function resolved(host: string, timeoutMs: number): Promise<string | undefined> {
+  if (isIP(host) !== 0) return host;
+  if (host === "localhost") return "127.0.0.1";
+  const resolver = new Resolver({ timeout: timeoutMs, tries: 1 });
+  const answers = await Promise.allSettled([resolver.resolve4(host), resolver.resolve6(host)]);
+  return answers.flatMap((answer) => (answer.status === "fulfilled" ? answer.value : []))[0];
 }
 
 /**

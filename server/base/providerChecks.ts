@@ -54,7 +54,7 @@ export function openProviderChecks(chainId: number | undefined): CheckProvider {
     const host = await resolved(bastion.host, LOOKUP_MS);
     if (host === undefined) return "Down";
     if (isPrivate(host) && !(isLocal && isLoopback(host))) return "Unchecked";
-    if (!(await awaitTurn(host))) return "Unchecked";
+    if (!(await awaitTurn(host))) return "Busy";
     const scratch = mkdtempSync(join(tmpdir(), "rackbond-"));
     try {
       // ssh gets the address that was checked, because a second lookup could give another.
@@ -75,12 +75,12 @@ export function openProviderChecks(chainId: number | undefined): CheckProvider {
     const key = `${seriesId} ${endpoint} ${hostKey}`;
     const known = kept.get(key) ?? running.get(key);
     if (known !== undefined) return await known;
-    if (running.size >= MAX_RUNNING_COUNT) return "Unchecked";
+    if (running.size >= MAX_RUNNING_COUNT) return "Busy";
     const asked = ask(seriesId, bastion, hostKey);
     running.set(key, asked);
     try {
       const state = await asked;
-      kept.set(key, state);
+      if (state !== "Busy") kept.set(key, state);
       return state;
     } finally {
       running.delete(key);

@@ -28,6 +28,10 @@ export async function checkProviders(
       en: `A host of series ${name} has not passed its seller's check. Choose another series, or try later.`,
       ja: `シリーズ ${name} に、売り手の検査に合格していないホストがあります。別のシリーズを選ぶか、後でもう一度お試しください。`,
     });
+    demand(state !== "Busy", "Compute_ProviderUnchecked", {
+      en: `The server is too busy to check the provider of series ${name}. Try again in a minute.`,
+      ja: `サーバーが混み合っているため、シリーズ ${name} のプロバイダーを確認できません。1分後にもう一度お試しください。`,
+    });
     isUnchecked ||= state === "NoSignals" || state === "Unchecked";
   }
   return isUnchecked ? [UNCHECKED] : [];

@@ -24,7 +24,7 @@ export function turnProviders(chainId: number | undefined): TurnProviders {
       const state = await check(seriesId, hosting.bastion);
       spentMs += performance.now() - beganMs;
       if (state === "Ready" || state === "NoSignals") return undefined;
-      return { kind: state === "Unchecked" ? "ProviderUnchecked" : "ProviderDown" };
+      return { kind: state === "Unchecked" || state === "Busy" ? "ProviderUnchecked" : "ProviderDown" };
     },
   };
 }

@@ -75,7 +75,7 @@ export const HostingSchema = Type.Object(
   strict,
 );
 
-const PROVIDER_STATES = ["Ready", "NotReady", "Down", "NoSignals", "Unchecked", "NotHosted"] as const;
+const PROVIDER_STATES = ["Ready", "NotReady", "Down", "NoSignals", "Unchecked", "Busy", "NotHosted"] as const;
 
 /** Whether a buyer of a series would be let in, by its bastion's own word. */
 export const ProviderCheckSchema = Type.Object(
@@ -85,7 +85,7 @@ export const ProviderCheckSchema = Type.Object(
     description:
       "NotReady: a host has not passed its check. Down: the provider or the bastion does not answer. NoSignals: the " +
       "provider is of 0.3.0, or was never started. Unchecked: the bastion is in a private network, the series has no " +
-      "hours in the next week, or this server is busy or lacks ssh",
+      "hours in the next week, or this server lacks ssh. Busy: too many checks are running; ask again",
   },
 );
 

@@ -4,6 +4,8 @@ import { createServer, type AddressInfo, type Server } from "node:net";
 
 import { expect } from "chai";
 
+import type { PortalApi } from "../../../server/actions/action.ts";
+import { checkProviders } from "../../../server/actions/compute/providers.ts";
 import { openProviderChecks } from "../../../server/base/providerChecks.ts";
 import { needs } from "../../needs.ts";
 import { SSH_KEY } from "../cli/compute/keys.ts";
@@ -41,6 +43,16 @@ describe("a service's question to a seller's bastion", () => {
     const ask = () => check(1n, bastionAt("127.0.0.1"));
     expect([...(await Promise.all([ask(), ask()])), await ask()]).to.deep.equal(["Down", "Down", "Down"]);
     expect(connectionCount).to.equal(1);
+  });
+
+  it("lets nobody buy while too many checks run, and does not keep that answer", async () => {
+    const check = openProviderChecks(PUBLIC);
+    const ask = (seriesId: number) => check(BigInt(seriesId), bastionAt("127.0.0.1"));
+    const state = (await Promise.all([...Array(17).keys()].map(ask))).at(-1);
+    const api = { request: () => Promise.resolve({ state }) } as unknown as PortalApi;
+    const refusal = await checkProviders({ api }, [{ series: { seriesId: "16" } }]).catch((error: unknown) => error);
+    expect(refusal).to.have.property("code", "Compute_ProviderUnchecked");
+    expect(await ask(16)).to.equal("Unchecked");
   });
 
   it("takes a malformed bastion to be down", async () => {
