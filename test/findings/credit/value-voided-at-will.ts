@@ -17,6 +17,7 @@ async function stage() {
     const leaseId = await w.openLease(3n, w.mallory, {
       startAt: now - (now % DAY) + DAY,
       periodCount: 1,
+      baseRentAssets: 1_000n * UNIT, // the fee must be more than a small rest
       salt: toBeHex(++salt, 32),
       exit: {
         ...NO_CLAUSES.exit,
