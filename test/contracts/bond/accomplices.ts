@@ -274,7 +274,7 @@ describe("Bonds: an operator and its accomplices", () => {
       expect([await w.registry.isFrozen(lotId), await left(sellers)]).to.deep.equal([true, 0n]);
     });
 
-    it("is found among thousands of sales that an operator made to itself", async () => {
+    it("is found with little gas among thousands of sales that an operator made to itself", async () => {
       const original = await lotOf(w.insurer, others, 2);
       const lotId = await lotOf(w.operator, boards("S-000007"), 2);
       const own = w.registry.connect(w.operator);
