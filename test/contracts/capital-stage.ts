@@ -73,7 +73,7 @@ export async function capitalStage(letting = NO_RULES) {
     override: {
       initialDate: "2026-12-01T00:00:00Z",
       allowBlocksWithSameTimestamp: true,
-      gas: 15_000_000,
+      ...(process.env["HARDHAT_COVERAGE"] !== "true" && { gas: 15_000_000 }),
       blockGasLimit: 4_000_000_000,
     },
   });
