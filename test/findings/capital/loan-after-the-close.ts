@@ -42,7 +42,9 @@ describe("Findings: the keeper and a loan on shares that were paid off", () => {
           nowAt: BigInt(await w.time.increase(DAY)),
           isDryRun: false,
           actions: [],
-          act: async (_, send) => void (await send()),
+          act: async (_, send) => {
+            await send();
+          },
           isolate: (_, keep) => keep(),
           defer: () => undefined,
         };
