@@ -51,7 +51,7 @@ describe("Capital, round trips", () => {
   });
   afterEach(() => snapshot.restore());
 
-  it("1,000 dust round trips through markets, vault and exchange in a transaction win nothing", async () => {
+  it("1,000 dust round trips through markets, vault and exchange win nothing, with all the gas they need", async () => {
     const { markets, vault, exchange, senior, order, alice, ethers } = w;
     const { trips, self, token, leg, has } = t;
     // Prices per share that are no whole number, so that everything rounds.
