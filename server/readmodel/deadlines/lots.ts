@@ -37,8 +37,8 @@ export function evidenceDuties(facts: Facts): Duty[] {
     const result =
       level === "1"
         ? {
-            en: "Without it the lot's readings do not count, and its value is in doubt or zero.",
-            ja: "失効するとロットの計測値が算入されず、評価額は不明またはゼロになります。",
+            en: "Without it the lot's readings do not count, and its rent is in doubt.",
+            ja: "失効するとロットの計測値が算入されず、賃料に疑義が生じます。",
           }
         : {
             en: "Without it the lot falls to a lower evidence class, with a larger haircut.",
