@@ -31,7 +31,10 @@ describe("an order that is placed", () => {
           exchange: s.exchange,
           classToken: (at: string) => s.senior.attach(at),
           facility: () => s.facility,
-          valuation: { classValue: () => Promise.resolve({ computedAt: 0n }) },
+          valuation: {
+            classValue: () => Promise.resolve({ computedAt: 0n, exitAssets: 0n, entryAssets: 0n }),
+            appraisal: () => Promise.resolve({ entryAssets: 0n }),
+          },
         },
         api,
       } as unknown as ActionContext;
