@@ -52,17 +52,28 @@ export async function moduleSigner(file: string): Promise<KeySigner> {
     throw new Failure("Key_Unreadable", `${what} is not a file; check the path`);
   if (process.getuid !== undefined && (found.mode & 0o022) !== 0)
     throw new Failure("Key_FileOpen", `other users can change ${what}; run: chmod go-w ${file}`);
-  try {
+  const signer = await withoutMessages(`${what} could not be opened`, async () => {
     const { default: open } = (await import(pathToFileURL(resolve(file)).href)) as {
       default: () => Promise<DigestSource>;
     };
     return externalSigner(await open(), what);
+  });
+  return {
+    address: signer.address,
+    sign: (preimage) => withoutMessages(`${what} could not sign`, () => signer.sign(preimage)),
+    close: () => withoutMessages(`${what} could not be closed`, () => signer.close()),
+  };
+}
+
+/** Passes on only the code or name of an error, because the message of a foreign module may contain its credentials. */
+async function withoutMessages<T>(problem: string, call: () => Promise<T>): Promise<T> {
+  try {
+    return await call();
   } catch (error) {
     if (error instanceof Failure) throw error;
-    // The error message of a foreign module may contain its credentials.
     throw new Failure(
       "Key_Module",
-      `${what} could not be opened: ${codeOf(error) ?? (error as Error | null)?.name ?? "unknown"}; check the module and its settings`,
+      `${problem}: ${codeOf(error) ?? (error as Error | null)?.name ?? "unknown"}; check the module and its settings`,
     );
   }
 }

@@ -288,6 +288,18 @@ describe("keys elsewhere", () => {
       expect((await failureOf(() => openSigner(`module:${open}`, PRODUCTION))).code).to.equal("Key_FileOpen");
       expect((await failureOf(() => openSigner(`module:${open}.none`, PRODUCTION))).code).to.equal("Key_Unreadable");
     });
+
+    it("hides them too when the module fails to sign or to close", async () => {
+      const source = `import { generateKeyPairSync } from "node:crypto";
+        const { publicKey } = generateKeyPairSync("ec", { namedCurve: "secp256k1" });
+        const fail = async () => { throw Object.assign(new Error("password hunter2"), { name: "AccessDenied" }); };
+        export default () => ({ publicKey: publicKey.export({ format: "der", type: "spki" }), signDigest: fail, close: fail });`;
+      const signer = await openSigner(`module:${folder.write("failing.mjs", source)}`, PRODUCTION);
+      for (const call of [() => signer.sign(Uint8Array.of(1)), () => signer.close()])
+        expect((await failureOf(call)).message)
+          .to.contain("AccessDenied")
+          .and.not.to.contain("hunter2");
+    });
   });
 
   describe("a gas key as ethers takes it", () => {
