@@ -59,10 +59,10 @@ export function alertNotice(alert: Alert, money: Money): Notice {
     case "Frozen":
       return notice(
         "Duplicate",
-        `Lot ${lotId} is frozen, because one of its boards is registered elsewhere too. Replace that board.`,
+        `Lot ${lotId} is frozen, because one of its GPUs is registered elsewhere too. Replace that GPU.`,
       );
     case "Duplicate":
-      return notice("Duplicate", `A board of lot ${lotId} was registered in another lot too. That lot is frozen.`);
+      return notice("Duplicate", `A GPU of lot ${lotId} was registered in another lot too. That lot is frozen.`);
     case "Dispute": {
       const until = deadlineAt === null ? "" : ` The deadline is ${utcText(deadlineAt)}.`;
       const next =
@@ -93,7 +93,7 @@ export function lostTimeNotices(
   const expectedCount = lot.gpuCount - missingGpuCount;
   const lostCount = expectedCount - (upSec(last) - upSec(before)) / HOUR_SEC;
   if (lostCount < Math.max(0.9, expectedCount * LOST_PART)) return [];
-  const text = `The nodes of lot ${lot.lotId} report, but ${lostCount.toFixed(1)} of their ${expectedCount} GPU-hours were not measured in the newest hour. An exporter is frozen or boards are down: run rackbond agent check on the hosts.`;
+  const text = `The nodes of lot ${lot.lotId} report, but ${lostCount.toFixed(1)} of their ${expectedCount} GPU-hours were not measured in the newest hour. An exporter is frozen or GPUs are down: run rackbond agent check on the hosts.`;
   return [{ id: `unmeasured/${lot.lotId}`, subject: "ExporterFrozen", severity: "warning", text, page: "operator" }];
 }
 

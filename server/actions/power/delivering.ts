@@ -125,8 +125,8 @@ export const COMMIT = defineAction({
       ja: "支払の対象は、稼働可能なまま使われていない GPU だけです。電源を切らないでください。",
     };
     const curtailing = {
-      en: `Stop the work in these hours, but leave the hosts on: time that is not reported counts as full load. For the agents' file of committed hours, run: rackbond power windows --lots ${lotId}`,
-      ja: `この時間帯は処理を止め、ホストの電源は入れたままにしてください。報告のない時間は最大負荷として扱われます。エージェント用の時間帯ファイルは次のコマンドで作成します: rackbond power windows --lots ${lotId}`,
+      en: `Stop the work in these hours, but leave the hosts on: time that is not reported counts as three times the rated power. For the agents' file of committed hours, run: rackbond power windows --lots ${lotId}`,
+      ja: `この時間帯は処理を止め、ホストの電源は入れたままにしてください。報告のない時間は定格電力の3倍として扱われます。エージェント用の時間帯ファイルは次のコマンドで作成します: rackbond power windows --lots ${lotId}`,
     };
     const earning = { en: "The lot earns at most", ja: "ロットの収益の上限" };
     return {
