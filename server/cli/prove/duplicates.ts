@@ -40,6 +40,8 @@ export async function rootedLots(search: Search): Promise<RootedLots> {
   const contracts = contractsAt(deployment.addresses, provider);
   const devicesOf = devicesIn(search);
   const roots = rootsIn(search);
+  // A new lot may lack a list, but it is no collateral before an auditor has attested it.
+  const attestedIds = new Set(search.events.filter(({ name }) => name === "Attested").map(({ args }) => args["lotId"]));
   const [current, bound]: [RootedLot[], RootedLot[]] = [[], []];
   for (const [lotId, list] of roots) {
     for (const root of new Set(list.toReversed())) {
@@ -47,6 +49,8 @@ export async function rootedLots(search: Search): Promise<RootedLots> {
       if (!isCurrent && !(await answerOr(contracts.registry.isBound(lotId, root), false))) continue;
       const devices = await devicesOf(root);
       if (devices !== undefined) (isCurrent ? current : bound).push({ lotId, devices, root });
+      else if (attestedIds.has(lotId))
+        search.unseen.push(`duplicates of lot ${lotId}: no source has its device list ${root}; add one with --files`);
     }
   }
   return { current, bound, roots, devicesOf };

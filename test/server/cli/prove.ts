@@ -1,4 +1,4 @@
-import { rmSync, writeFileSync } from "node:fs";
+import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { Wallet } from "ethers";
@@ -67,6 +67,14 @@ describe("rackbond prove", () => {
   it("finds nothing in what honest oracles report: 0", async () => {
     const { code, stdout } = await command([]);
     expect([code, stdout]).to.deep.equal([0, "2 reports, 0 faults, 0 not checked\n"]);
+  });
+
+  it("says that it cannot search a lot for duplicates if its device list is withheld: 1", async () => {
+    const lists = join(world.folder, "files", "identities");
+    renameSync(lists, `${lists}.away`);
+    const { code, stdout } = await command([]).finally(() => renameSync(`${lists}.away`, lists));
+    expect(stdout).to.contain("not checked: duplicates of lot 1:");
+    expect(code).to.equal(1);
   });
 
   it("tries the proof of two reports, sends it once, and knows it afterwards", async () => {
