@@ -163,7 +163,7 @@ export const FUNCTIONS = {
   currencies: { list: ["RISK", "lets facilities use a token, or changes its price feed and base rate"] },
   referenceRates: { publish: ["ARBITER", "publishes the index of floating coupons, for periods that start later"] },
   facility: {
-    cancel: ["ADMIN", "ends a raise of which nothing was drawn; subscribers are refunded"],
+    cancel: ["ADMIN", "ends a raise that is undrawn or lacks a listed lot; subscribers are refunded"],
     standstill: ["AGENT", "holds back defaults, early amortisation and auctions, for at most 180 days in all"],
     unwind: ["ADMIN", "gives all lots and leases back to their operators, if the sponsor holds every share"],
   },
