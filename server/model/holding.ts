@@ -125,6 +125,11 @@ export function give(holding: Holding, shares: bigint, from: "held" | "posted"):
   return { basisAssets, gainAssets: 0n, ...unknownCostOf(unknownShares, shares) };
 }
 
+/** Adds interest that the owner's lost wallet earned, or takes it from that wallet if `assets` is negative. */
+export function inheritInterest(holding: Holding, assets: bigint): void {
+  holding.interestFine += assets * FINE;
+}
+
 /** Moves shares into a market as collateral, or out of it if `shares` is negative. They still belong to the account. */
 export function post(holding: Holding, shares: bigint): Effect {
   holding.heldShares -= shares;

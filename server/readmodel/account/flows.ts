@@ -6,6 +6,7 @@ import {
   bring,
   costIn,
   give,
+  inheritInterest,
   loseTo,
   openHolding,
   outstandingOf,
@@ -32,6 +33,8 @@ export interface Ledger {
   readonly flows: readonly Flow[];
   /** By the key of a flow: how much outstanding principal came with it; negative if some went. */
   readonly principals: ReadonlyMap<string, bigint>;
+  /** The flows of interest since the last claim. */
+  readonly unclaimed: readonly Flow[];
 }
 
 export interface LedgerOptions {
@@ -64,35 +67,66 @@ export async function ledgerOf(
   const events = until === undefined ? all : all.filter((event) => isBefore(event, until));
   const holding = openHolding(method);
   const transactions = Map.groupBy(events, ({ transactionHash }) => transactionHash);
-  // A lost wallet and its successor have one owner, so recovered shares keep their cost.
+  // A lost wallet and its successor have one owner, so recovered shares keep their cost. Unclaimed interest moves
+  // to the successor too, and keeps its date so that it stays in its tax year.
   const inherited = new Map<ShareEvent, Basis>();
-  for (const recovery of events.filter((event) => event.name === "Recovered" || event.name === "Recover")) {
+  const interest = new Map<ShareEvent, Flow[]>();
+  for (const recovery of events.filter(isRecovery)) {
     const { lost } = recovery.args;
+    if (lost === account) continue;
     const move = transactions
       .get(recovery.transactionHash)!
       .findLast((event) => isBefore(event, recovery) && giverOf(event) === lost);
-    if (move === undefined) continue;
-    const earlier = await ledgerOf(view, { account: lost, addresses, method }, held, asset, move);
-    inherited.set(move, earlier.holding.basis);
+    const earlier = await ledgerOf(view, { account: lost, addresses, method }, held, asset, move ?? recovery);
+    if (move !== undefined) inherited.set(move, earlier.holding.basis);
+    interest.set(
+      recovery,
+      earlier.unclaimed.map((flow) => ({ ...flow, counterparty: lost })),
+    );
   }
   const principals = new Map<string, bigint>();
-  const flows = events.flatMap((event) => {
+  const flows = new Set<Flow>();
+  let unclaimed: Flow[] = [];
+  const book = (flow: Flow, principal: bigint) => {
+    flows.add(flow);
+    principals.set(flow.key, principal);
+    if (flow.kind === "Interest") unclaimed.push(flow);
+    if (flow.kind === "Claimed") unclaimed = [];
+  };
+  for (const event of events) {
+    if (isRecovery(event) && event.args.lost === account)
+      for (const flow of unclaimed.splice(0)) {
+        flows.delete(flow);
+        inheritInterest(holding, -BigInt(flow.incomeAssets));
+      }
+    for (const flow of interest.get(event) ?? []) {
+      book({ ...flow, key: freeKey(flow.key, principals) }, 0n);
+      inheritInterest(holding, BigInt(flow.incomeAssets));
+    }
     const before = outstandingOf(holding);
     const whole = transactions.get(event.transactionHash) ?? [];
     const parts = partsOf(holding, event, { account, addresses, whole, earlier: inherited.get(event) });
     let unexplained = outstandingOf(holding) - before;
-    return parts.map((part, partIndex) => {
-      const flow = flowOf(held, asset, holding, event, part, partIndex);
+    for (const [partIndex, part] of parts.entries()) {
       // The last part of an event takes the rest, so that the principals add up to the unit.
       const { shares = 0n } = part;
       const ofShares = shares < 0n ? -outstandingOf(holding, -shares) : outstandingOf(holding, shares);
       const principal = partIndex === parts.length - 1 ? unexplained : ofShares;
       unexplained -= principal;
-      principals.set(flow.key, principal);
-      return flow;
-    });
-  });
-  return { held, asset, holding, flows, principals };
+      book(flowOf(held, asset, holding, event, part, partIndex), principal);
+    }
+  }
+  return { held, asset, holding, flows: [...flows], principals, unclaimed };
+}
+
+function isRecovery(event: ShareEvent): event is ShareEventOf<"Recovered" | "Recover"> {
+  return event.name === "Recovered" || event.name === "Recover";
+}
+
+/** The key itself, or that of the next free part of its event. */
+function freeKey(key: string, taken: ReadonlyMap<string, unknown>): string {
+  while (taken.has(key)) key = key.replace(/\d+$/, (part) => String(Number(part) + 1));
+  return key;
 }
 
 function isBefore(one: ShareEvent, other: ShareEvent): boolean {

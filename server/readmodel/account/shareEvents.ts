@@ -92,9 +92,9 @@ export async function shareEvents(
          union ${found(`e.address = $2 and ${claimed.is} and ${claimed.text("holder")} = $1`)}
          union ${found(`e.address = $2 and ${transfer.is} and ${from} = $1`)}
          union ${found(`e.address = $2 and ${transfer.is} and ${to} = $1`)}
-         union ${found(`e.address = $2 and ${recovered.is} and ${recovered.text("to")} = $1`)}
+         union ${found(`e.address = $2 and ${recovered.is} and $1 in (${recovered.text("lost")}, ${recovered.text("to")})`)}
          union ${found(`${loanRecovered.is} and ${loanRecovered.text("id")} in (select id from market)
-           and ${loanRecovered.text("successor")} = $1`)}
+           and $1 in (${loanRecovered.text("lost")}, ${loanRecovered.text("successor")})`)}
          union ${found(`${isTradeOfToken} and ${traded.text("seller")} = $1`)}
          union ${found(`${isTradeOfToken} and ${traded.text("buyer")} = $1`)}
          union ${found(`(${supplied.is} or ${withdrawn.is} or ${liquidated.is})

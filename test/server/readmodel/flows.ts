@@ -8,6 +8,10 @@ import { readSheet } from "read-excel-file/node";
 import { statementPdf } from "../../../server/api/papers/statementPdf.ts";
 import { taxFileOf } from "../../../server/api/tables/taxFile.ts";
 import { insertBlocks, insertEvents } from "../../../server/chain/events.ts";
+import { interestOf } from "../../../server/model/holding.ts";
+import { ledgersOf } from "../../../server/readmodel/account/portfolio.ts";
+import { openTokens } from "../../../server/readmodel/tokens.ts";
+import { viewsOf } from "../../../server/readmodel/views.ts";
 import { readModel, type Sources } from "../../../server/readmodel/readmodel.ts";
 import type { Store } from "../../../server/store/store.ts";
 import type { Flow } from "../../../server/schemas/money.ts";
@@ -16,7 +20,7 @@ import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import type { Json } from "../../../server/protocol/eventJson.ts";
 import { needs } from "../../needs.ts";
-import { silentParts } from "./silent.ts";
+import { silentContracts, silentParts } from "./silent.ts";
 import { openStoreIn } from "../../worlds/database.ts";
 
 // Ways of shares that a small world does not go: collateral that is seized, leverage, gifts, a write-off.
@@ -345,6 +349,49 @@ describe("flows out of events", () => {
         const own = await model.flows(successor, { limit: 10 }, { method: "fifo" });
         expect(shown(own.at(-1)!)).to.equal("Sold -100 88 90 -2 100 70");
         expect(own.filter((flow) => "unknownCostShares" in flow)).to.deep.equal([]);
+      });
+
+      it("count a lost wallet's unclaimed interest once, for its last successor and on its own date", async () => {
+        const [first, second, third] = [account(91), account(92), account(93)];
+        const emitted = (name: string, args: Record<string, string>): TestEvent => ["classToken", at.token, name, args];
+        const accrue = async (percent: bigint) => {
+          await addEvents(
+            emitted("Accrued", {
+              interestAssets: "0",
+              principalAssets: "0",
+              interestPerShareRay: String((RAY * percent) / 100n),
+              principalPerShareRay: String(RAY / 2n),
+            }),
+          );
+          return block * 86_400n;
+        };
+        const claim = (holder: string, assets: string) => addEvents(emitted("Claimed", { holder, to: holder, assets }));
+        const rowsOf = async (holder: string) => {
+          const { entries } = await model.taxBooks(holder, 1970, "fifo");
+          expect(new Set(entries.map(({ key }) => key)).size).to.equal(entries.length);
+          return entries.filter(({ kind }) => kind === "Interest").map((entry) => [entry.at, entry.incomeAssets]);
+        };
+        await addEvents(moved(ZeroAddress, first, "1000"));
+        const claimedAt = await accrue(1n);
+        await claim(first, "10");
+        await addEvents(moved(ZeroAddress, second, "100"), moved(ZeroAddress, third, "200"));
+        const openAt = await accrue(3n);
+        await claim(second, "2");
+        await addEvents(moved(first, second, "1000"), emitted("Recovered", { lost: first, to: second }));
+        await addEvents(moved(second, third, "1100"), emitted("Recovered", { lost: second, to: third }));
+        expect(await rowsOf(first)).to.deep.equal([[claimedAt, 10n]]);
+        expect(await rowsOf(second)).to.deep.equal([[openAt, 2n]]);
+        expect(await rowsOf(third)).to.deep.equal([
+          [openAt, 4n],
+          [openAt, 20n],
+        ]);
+        const earned = (holder: string) =>
+          viewsOf(store)(async (now) => {
+            const tokens = openTokens(() => silentContracts);
+            const [ledger] = await ledgersOf(now, tokens, { account: holder, addresses: at, method: "fifo" });
+            return interestOf(ledger!.holding);
+          });
+        expect(await Promise.all([first, second, third].map(earned))).to.deep.equal([10n, 2n, 24n]);
       });
     });
 
