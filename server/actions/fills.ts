@@ -111,12 +111,12 @@ export async function fillsPlan(context: ActionContext, fills: readonly Fill[], 
       walletEffect(cash, isBuying ? -totalAssets : totalAssets),
       { label: WORDS.averagePrice, after: price(pricePerShareWad, cash) },
       ...quoteEffects(quoter?.(pricePerShareWad, priceWad({ assets: accruedAssets, shares })), cash, isBuying),
-      ...folded(
-        { label: WORDS.priceAssets, after: amount(parts[0]!, cash) },
-        { label: WORDS.accruedAssets, after: amount(parts[1]!, cash) },
-        { label: isBuying ? WORDS.feeBySeller : FEE, after: amount(isBuying ? feeAssets : -parts[2]!, cash, 2) },
-        { label: isBuying ? WORDS.pays : WORDS.gets, after: amount(totalAssets, cash, 2) },
-      ),
+      { label: WORDS.priceAssets, after: amount(parts[0]!, cash) },
+      { label: WORDS.accruedAssets, after: amount(parts[1]!, cash) },
+      ...(isBuying
+        ? folded({ label: WORDS.feeBySeller, after: amount(feeAssets, cash, 2) })
+        : [{ label: FEE, after: amount(-parts[2]!, cash, 2) }]),
+      ...folded({ label: isBuying ? WORDS.pays : WORDS.gets, after: amount(totalAssets, cash, 2) }),
       ...(limitAssets > totalAssets ? [{ label: WORDS.atMost, after: amount(limitAssets, cash) }] : []),
     ],
     preview: {

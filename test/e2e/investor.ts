@@ -249,6 +249,9 @@ describe("investor's story", function () {
         .getByRole("row", { name: /^0\.9800.* 0\.98\d\d.* \d+\.\d\d%/ })
         .waitFor();
       await field("Shares", second.page).fill("40");
+      await second.page
+        .locator("dl", { hasText: /For the shares39\.20.*Accrued interest0\.\d\d.*You pay39\.\d\d/ })
+        .waitFor();
       expect(await act("Buy RB1A", second.page)).to.match(
         /Average price\s+0\.9800[^]*Yield at this price\s+\d+\.\d\d%/,
       );

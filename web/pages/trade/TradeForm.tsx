@@ -1,10 +1,12 @@
 import { SegmentedControl, Select, Stack, Switch, Text } from "@mantine/core";
-import { useState } from "react";
+import { Fragment, useState } from "react";
 import { useSearchParams } from "wouter";
 import { fillsPlan } from "../../../server/actions/fills.ts";
 import { amountsAt, orderPlan } from "../../../server/actions/orders.ts";
-import { planOf, priceWad, type Book } from "../../../server/model/book.ts";
+import { planOf, priceWad, type Book, type Plan } from "../../../server/model/book.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
+import { sum } from "../../../server/model/waterfall.ts";
+import { roundedParts } from "../../../server/wording/shownAmounts.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { AmountField, useAmountInput, type AmountInput } from "../../components/AmountField.tsx";
@@ -83,7 +85,7 @@ interface FromBookProps extends FormProps {
 }
 
 function FromBook({ book, formatter, facility, amount, price, isBuying, own }: FromBookProps) {
-  const { words, of, cash } = formatter;
+  const { words, of } = formatter;
   const { language } = useLanguage();
   const { account } = useWallet();
   const side = isBuying ? book.asks : book.bids;
@@ -103,10 +105,7 @@ function FromBook({ book, formatter, facility, amount, price, isBuying, own }: F
             <dl className="pairs">
               <dt>{words.averagePrice}</dt>
               <dd>{formatter.price(averageWad())}</dd>
-              <dt>{words.priceAssets}</dt>
-              <dd>
-                {cash(plan.priceAssets)} <span className="unit">{words.plan(plan.fills.length)}</span>
-              </dd>
+              <Total {...{ plan, formatter, isBuying }} />
             </dl>
           )}
           {plan.missingShares > 0n && (
@@ -125,6 +124,29 @@ function FromBook({ book, formatter, facility, amount, price, isBuying, own }: F
       </ActionButton>
     </>
   );
+}
+
+/** What a trade costs or brings, with its parts. The book lacks accrued interest, so the exchange is asked, as in the dialog. */
+function Total({ plan, formatter, isBuying }: Pick<FormProps, "formatter" | "isBuying"> & { plan: Plan<SignedOffer> }) {
+  const { words, of, cash } = formatter;
+  const taken = plan.fills.map(({ offer, fillShares }) => `${offer.orderHash} ${fillShares}`);
+  const accruedAssets = useOwn(["accrued", ...taken], async ({ contracts: { exchange } }) => {
+    const quotes = await Promise.all(
+      plan.fills.map(({ offer, fillShares }) => exchange.quote(offer.order, fillShares)),
+    );
+    return sum(quotes.map((quote) => quote.accruedAssets));
+  });
+  const parts = roundedParts(
+    [plan.priceAssets, accruedAssets ?? 0n, ...(isBuying ? [] : [-plan.feeAssets])],
+    of.coin.decimalCount,
+  );
+  const labels = [words.priceAssets, words.accruedAssets, ...(isBuying ? [words.pays] : [words.fee, words.gets])];
+  return [...parts, sum(parts)].map((assets, place) => (
+    <Fragment key={labels[place]}>
+      <dt>{labels[place]}</dt>
+      <dd>{place > 0 && accruedAssets === undefined ? "—" : cash(assets)}</dd>
+    </Fragment>
+  ));
 }
 
 function Place({ formatter, facility, amount, price, isBuying }: Omit<FromBookProps, "book" | "own">) {
