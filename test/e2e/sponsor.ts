@@ -60,9 +60,9 @@ describe("a sponsor", function () {
         .setInputFiles({ name: "deal.json", mimeType: "application/json", buffer: Buffer.from(JSON.stringify(deal)) });
     await load({ start: "soon" });
     await page.getByRole("alert").getByText("soon").first().waitFor();
-    await load(dealTemplate("2026-01-01"));
+    await load({ ...dealTemplate("2026-01-01"), title: "石狩ファンド€" });
     await press(page, "Simulate");
-    expect(await savedPdf(page)).to.contain("256 H200 in Texas");
+    expect(await savedPdf(page)).to.contain("石狩ファンド€");
     await visitor.context.close();
     expect(visitor.complaints).to.deep.equal([]);
   });
