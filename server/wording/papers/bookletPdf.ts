@@ -23,6 +23,8 @@ import {
 const HEADING_ROOM = 90;
 /** A table of up to this many short rows is not divided. */
 const KEPT_ROW_COUNT = 10;
+/** The size of the text if a summary, the first of several parts, needs more than a page at the usual size. */
+const TIGHT_SIZE = 7;
 
 export interface BookletStyle {
   readonly language?: string;
@@ -76,6 +78,8 @@ export async function bookletPdf(booklet: Booklet, style: BookletStyle = {}): Pr
   const whole = JSON.stringify(booklet).normalize("NFC");
   if (face.printable(whole) !== whole) writeLead(pdf, unprintable ?? unprintableNote("the HTML version"), face);
   for (const [place, tables] of parts.entries()) {
+    if (place === 1 && pdf.bufferedPageRange().count > 1 && style.size === undefined)
+      return await bookletPdf(booklet, { ...style, size: TIGHT_SIZE });
     // A part that runs over its page is followed at once, so that no page is nearly empty.
     if (pdf.bufferedPageRange().count === place) pdf.addPage();
     for (const table of tables) {

@@ -50,6 +50,15 @@ describe("rackbond deal report", () => {
     expect(second).to.match(/^Scenarios .* stops paying in month 20/);
   });
 
+  it("keeps a summary that is a few lines too long on the first page", async function () {
+    needs(this, spawnSync("pdftotext", ["-v"]).error === undefined, "install Debian's poppler-utils");
+    writeFileSync(join(folder, "long.json"), JSON.stringify(readDeal("ddtl").content));
+    await run("long.json", "--pdf", "long.pdf");
+    expect(execFileSync("pdftotext", ["-raw", "-f", "2", join(folder, "long.pdf"), "-"]).toString()).to.match(
+      /^Scenarios/,
+    );
+  });
+
   it("points out that a class loses in the base case", async () => {
     writeFileSync(join(folder, "balloon.json"), JSON.stringify(readDeal("xai-2026-balloon").content));
     expect((await run("balloon.json")).out).to.match(
