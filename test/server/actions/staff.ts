@@ -217,7 +217,10 @@ describe("the staff's commands", () => {
       await run(s.bob, `dispute open --lot ${FREE} --hour ${hour(1) / HOUR} --evidence file.txt --yes`);
       expect(await run(s.cast.admin, rule, 1)).to.contain("Staff_NotAnswered");
       await send(s.as(s.cast.operator).disputes.answer(disputeId, id("answer")));
-      expect(await run(s.cast.admin, rule)).to.contain(id("answer"));
+      const [loser, { address }] = winner === "operator" ? ["disputer", s.bob] : ["operator", s.cast.operator];
+      expect(await run(s.cast.admin, rule))
+        .to.contain(id("answer"))
+        .and.match(new RegExp(`Loser .the ${loser}\\W+${address}`));
       expect((await s.contracts.disputes.disputes(disputeId)).state).to.equal(state);
     }
   });
