@@ -16,7 +16,7 @@ export async function claim(exit: Exit, choice: Choice): Promise<void> {
       const assets = await contracts.classToken(token).claimableAssets(account);
       if (assets === 0n) continue;
       const plan = classClaim.plan(exit, { class: { facility: address, classIndex: BigInt(classIndex), token } });
-      await attemptPlan(exit, `claim ${amount(assets, address)} from class ${classIndex} of ${address}`, plan);
+      await attemptPlan(exit, `claim ${amount(assets, address)} from tranche ${classIndex} of ${address}`, plan);
     }
     const facility = contracts.facility(address);
     const assets = await facility.claimableAssets(account);

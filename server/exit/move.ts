@@ -36,7 +36,7 @@ export async function move(exit: Exit, from: string, to: string): Promise<void> 
       successor.startPerforming.populateTransaction(),
     );
   if ((await stateOf(exit, from)) !== "Closed")
-    await attempt(exit, `close ${from}, which pays its residual class`, old.close.populateTransaction());
+    await attempt(exit, `close ${from}, which pays its equity`, old.close.populateTransaction());
 }
 
 /** An operator agrees that its lots in a facility pass to a successor. The zero address withdraws that. */

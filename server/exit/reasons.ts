@@ -19,7 +19,7 @@ const REASONS: Readonly<Record<string, (facts: RefusalFacts) => string>> = {
   Telemetry_Halted: () => "the telemetry is halted until risk governance resolves that",
   Telemetry_NotFinal: ({ finalAt }) => `the report can still be challenged; try again after ${dateText(finalAt)}`,
   Telemetry_NotSilent: ({ silentFromAt }) => `they may still come back; try again after ${dateText(silentFromAt)}`,
-  Valuation_RentInDoubt: () => "the class has no price while its rent or a lot is in doubt; repay needs none",
+  Valuation_RentInDoubt: () => "the tranche has no price while its rent or a lot is in doubt; repay needs none",
   Valuation_Stale: () => "that needs a fresh price while you have a loan; repay needs none, and uses this income",
   Vault_BatchOpen: ({ fillableAt }) => `requests are still collected; try again after ${dateText(fillableAt)}`,
   Vault_ExitTooLow: ({ nextStepAt }) =>
@@ -27,7 +27,7 @@ const REASONS: Readonly<Record<string, (facts: RefusalFacts) => string>> = {
   Vault_NotDrawn: ({ classToken }) => `it holds ${classToken} at par; try again when that facility has ended its draws`,
   Vault_NotEnoughCash: () => "the vault has no cash left; try again after the next payment date",
   Vault_StaleValue: () =>
-    "a class in the vault has no fresh value; without oracles, wind its facility up first; overdue rent has to be paid or in default first, and a dark or unattested lot restored or sold",
+    "a tranche in the vault has no fresh value; without oracles, wind its facility up first; overdue rent has to be paid or in default first, and a dark or unattested lot restored or sold",
   Vault_Suspended: ({ untilAt }) => `the guardian has suspended redemptions; try again after ${dateText(untilAt)}`,
 };
 

@@ -57,9 +57,9 @@ function runParts(run: SimulationResult): string[] {
     run.levelPayment === undefined
       ? ""
       : `<p>Level payment: <b>${signOf(run.currency)}${escapeHtml(run.levelPayment)}</b> a month.</p>`,
-    `<h2>Classes</h2>`,
+    `<h2>Tranches</h2>`,
     table(
-      ["class", ...CLASS_HEADS, "yield (XIRR)", "multiple"],
+      ["tranche", ...CLASS_HEADS, "yield (XIRR)", "multiple"],
       classes.map((one) => [
         one.name,
         ...classAmounts(one).map(money),
@@ -159,7 +159,7 @@ function pathParts(paths: PathsResult): string[] {
   const percent = (value: number) => percentOf(value);
   const rows = (pick: (one: PathsResult["classes"][number]) => Distribution, format: (value: number) => string) =>
     paths.classes.map((one) => [one.name, ...cells(pick(one), format)]);
-  const heads = ["class", "mean", "1 %", "5 %", "25 %", "50 %", "75 %", "95 %", "99 %"];
+  const heads = ["tranche", "mean", "1 %", "5 %", "25 %", "50 %", "75 %", "95 %", "99 %"];
   return [
     `<h2>Random paths</h2><p>${paths.paths.toLocaleString("en")} paths, seed ${escapeHtml(paths.seed)}: cash was trapped on ${percentOf(paths.trappedShare)}, amortised early on ${percentOf(paths.amortisedShare)}, enforced on ${percentOf(paths.enforcedShare)} of them. Lowest DSCR, median: ${times(paths.lowestDscr.quantiles["p50"] ?? 0)}.</p>`,
     `<h3>Loss</h3>`,
@@ -178,9 +178,9 @@ function pathParts(paths: PathsResult): string[] {
       rows((one) => one.yield, percent),
     ),
     ...paths.classes.flatMap((one) => [
-      histogram(`Class ${one.name}: loss`, one.loss, percent),
-      histogram(`Class ${one.name}: coverage`, one.coverage, times),
-      histogram(`Class ${one.name}: yield`, one.yield, percent),
+      histogram(`Tranche ${one.name}: loss`, one.loss, percent),
+      histogram(`Tranche ${one.name}: coverage`, one.coverage, times),
+      histogram(`Tranche ${one.name}: yield`, one.yield, percent),
     ]),
   ];
 }

@@ -42,7 +42,7 @@ export function summaryText(result: SimulationResult): string {
     ...(result.levelPayment === undefined
       ? []
       : [`  level payment ${signOf(result.currency)}${result.levelPayment} a month`]),
-    `  ${"class".padEnd(10)}${heads.join("")}${"XIRR".padStart(11)}${"x".padStart(8)}`,
+    `  ${"tranche".padEnd(10)}${heads.join("")}${"XIRR".padStart(11)}${"x".padStart(8)}`,
     ...result.classes.map((one) => classLine(one, result)),
     ...definitionRows("loss", "writtenOff", "loanToValue", "value").map((row) => `  ${row.join(": ")}`),
     `  received ${money(cash.received)} = fees ${money(cash.fees)} + claimed ${money(cash.claimed)} + ` +
@@ -68,7 +68,7 @@ export function pathsText(result: PathsResult): string {
     `  ${"".padEnd(22)}${heads}`,
     line("lowest DSCR", result.lowestDscr, times),
     ...result.classes.flatMap((one) => [
-      `  class ${one.name}: a loss on ${percentOf(one.lossShare)} of the paths`,
+      `  tranche ${one.name}: a loss on ${percentOf(one.lossShare)} of the paths`,
       line("  loss", one.loss, percent),
       line("  coverage over life", one.coverage, times),
       line("  yield", one.yield, percent),

@@ -58,7 +58,7 @@ describe("leaving with all servers gone", function () {
     await w.give(metered, 10n * USD);
     await w.exit(metered, "settle --yes");
     const said = await w.exit(w.holder, "claim --yes");
-    expect(said).to.include(`claim ${decimalText((await w.cashOf(w.holder)) - 10n * USD, 6)} from class 0`);
+    expect(said).to.include(`claim ${decimalText((await w.cashOf(w.holder)) - 10n * USD, 6)} from tranche 0`);
     expect(await w.exit(w.holder, "claim --yes")).to.include("nothing to do");
     expect(w.free.counts.ranges).to.be.above(0);
   });

@@ -76,7 +76,7 @@ export async function deployFacility(flags: FacilityFlags, command: Command): Pr
     if (flags.vaultCap !== undefined && asset.toLowerCase() !== deployment.addresses.asset.toLowerCase())
       throw new Failure(
         "Config_VaultCap",
-        "--vault-cap is for the dollar vault; leave it out, and list the classes with rackbond govern",
+        "--vault-cap is for the dollar vault; leave it out, and list the tranches with rackbond govern",
       );
     const record = openRecord(run.stateFile, await stateOf({ flags, run, deal: filed, asset }, governance));
     const { options } = record.state();

@@ -80,7 +80,7 @@ export async function ratingNotesOf({ contracts, nowAt }: Governance, listings: 
   }
   if (unratedIds.length === 0) return [];
   const olderRisk = (await lacksPermits(contracts.facilities))
-    ? " Their lots count as nothing while dark or unattested, which can liquidate loans on a class that is still paid."
+    ? " Their lots count as nothing while dark or unattested, which can liquidate loans on a tranche that is still paid."
     : "";
   return [
     `These leases have no rated, independent lessee: ${unratedIds.join(", ")}. Their rent adds no value.${olderRisk} Have the lessees rated before anyone borrows.`,
@@ -94,12 +94,12 @@ function classNotesOf(deal: Deal, classIndexes: readonly number[], hasListing: b
   const added = classIndexes.filter((index) => !usual.includes(index));
   const risk =
     collateralRiskOf(deal, hasListing) ??
-    "A small fall in the facility's value can take all the value of a junior class.";
+    "A small fall in the facility's value can take all the value of a junior tranche.";
   return [
     left.length > 0 &&
-      `These classes get no market and no place in the vault unless --add-classes names them: ${namesOf(left)}. ${risk}`,
+      `These tranches get no market and no place in the vault unless --add-classes names them: ${namesOf(left)}. ${risk}`,
     added.length > 0 &&
-      `Lenders and the vault take more risk than usual with these classes: ${namesOf(added)}. ${risk}`,
+      `Lenders and the vault take more risk than usual with these tranches: ${namesOf(added)}. ${risk}`,
   ].filter((note) => note !== false);
 }
 
@@ -111,7 +111,7 @@ function classesIn({ classes }: Deal, text: string): number[] {
     if (index >= 0) return index;
     throw new Failure(
       "Config_Classes",
-      `--add-classes names ${JSON.stringify(name)}, which is no senior class of the deal; name some of ${names.join(", ")}, or all. The residual class never gets a market`,
+      `--add-classes names ${JSON.stringify(name)}, which is no senior tranche of the deal; name some of ${names.join(", ")}, or all. The equity never gets a market`,
     );
   });
 }

@@ -59,7 +59,7 @@ export async function namedFacility(
   )
     throw new Failure(
       "Config_Created",
-      `${address} is no facility with this sponsor and the deal's classes; \`rackbond sponsor show --save FILE\` gives all three`,
+      `${address} is no facility with this sponsor and the deal's tranches; \`rackbond sponsor show --save FILE\` gives all three`,
     );
   const classTokens = await Promise.all(Array.from({ length: classCount }, (_, index) => facility.classToken(index)));
   return { facility: address, classTokens, asset: await facility.asset() };

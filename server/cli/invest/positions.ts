@@ -57,8 +57,8 @@ async function positions(context: ChainContext, account: string): Promise<VerbRe
     lines: [
       `Account ${account} has ${money(cashAssets, asset)} in its wallet.`,
       ...section(
-        "Classes",
-        ["class", "shares", "worth", "to claim", "valued"],
+        "Tranches",
+        ["tranche", "shares", "worth", "to claim", "valued"],
         classes.map((one) => [
           one.symbol,
           number(one.shares, one.assetDecimalCount),

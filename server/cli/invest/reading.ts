@@ -147,7 +147,7 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
         `debt service cover: ${coverBps === null ? "-" : `${number(coverBps, 4)} times`}`,
         `next payment: ${moment(nextPaymentAt)}`,
         ...tableLines(
-          ["class", "kind", "coupon", "price", "shares offered", "of par", "yield", "maturity", "still open"],
+          ["tranche", "kind", "coupon", "price", "shares offered", "of par", "yield", "maturity", "still open"],
           rows,
         ),
       ]),
@@ -224,12 +224,12 @@ async function vault(api: ApiClient, { currency }: Options): Promise<VerbResult>
     ),
     ...section(
       "Holdings",
-      ["class", "worth"],
+      ["tranche", "worth"],
       json.holdings.map((one) => [one.symbol, cash(one.exitAssets)]),
     ),
     ...section(
       "Claims for sale (invest buy-claim)",
-      ["class", "owed", "price now"],
+      ["tranche", "owed", "price now"],
       json.offers.map((one) => [one.symbol, cash(one.claimAssets), cash(one.offeredAssets)]),
     ),
     ...section(

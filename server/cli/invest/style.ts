@@ -9,13 +9,13 @@ export const INVEST: VerbStyle = {
   sentences: {
     Config_NoOrder: () => "Give --order with a file, or --hash with an order's hash and --api, or --all.",
     Invest_WhichFacility: (f) =>
-      `There are ${f.text("facilityCount")} facilities. Name a class by its symbol with --class, or give --facility; invest facilities lists them.`,
+      `There are ${f.text("facilityCount")} facilities. Name a tranche by its symbol with --class, or give --facility; invest facilities lists them.`,
     Invest_UnknownFacility: () =>
       "The deployment file has no such facility. Check the address, or fetch the file again.",
     Invest_WhichClass: (f) =>
       f.text("classCount") === "0"
-        ? `No class has the symbol ${f.text("symbol")}; invest facilities lists them.`
-        : `Several classes have the symbol ${f.text("symbol")}. Give --facility too.`,
+        ? `No tranche has the symbol ${f.text("symbol")}; invest facilities lists them.`
+        : `Several tranches have the symbol ${f.text("symbol")}. Give --facility too.`,
     Invest_WhichMarket: () =>
       "This does not name one lending market. Give its collateral with --class, or its id with --market.",
     Invest_MayNotTransfer: (f) =>

@@ -56,7 +56,7 @@ export async function handOver(handing: HandOver): Promise<("kept" | "known")[]>
 
 type Handed = "identities" | "boards";
 
-const WORDS: Readonly<Record<Handed, string>> = { identities: "identities", boards: "names of the boards" };
+const WORDS: Readonly<Record<Handed, string>> = { identities: "identities", boards: "names of the GPUs" };
 
 /** Sends a file to every oracle and returns their answers. Throws at the end if one of them did not accept it. */
 export async function handFile(

@@ -30,7 +30,7 @@ export async function readBudget(
   // This also stops a file in another currency, whose prices would be read in the facility's token.
   if (raisedOf(deal) * 10n ** BigInt(assetDecimalCount) !== targetAssetsOf(facility) * amountOf(deal, "1"))
     throw refusal(
-      `the classes of ${file} do not raise what this facility's do; name the facility's own deal file, with the classes' amounts as they were created`,
+      `the tranches of ${file} do not raise what this facility's do; name the facility's own deal file, with the tranches' amounts as they were created`,
     );
   if (lots !== undefined && lots.length !== deal.lots.length)
     throw refusal(`--lots needs one id for each lot of ${file}, which has ${deal.lots.length}`);

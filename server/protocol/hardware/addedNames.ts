@@ -26,7 +26,7 @@ export function withNames(known: readonly Board[], list: DeviceList, lotId: bigi
     demand(found.size === 1 && index !== undefined, "Operator_OtherBoards", facts);
     demand(!lines.has(index), "Operator_OtherBoards", {
       ...facts,
-      why: `the lot has this GPU and that of line ${lines.get(index) ?? line} as one board`,
+      why: `the lot has this GPU and that of line ${lines.get(index) ?? line} as one GPU`,
       remedy: "to register each by its UUID, use rackbond operator swap",
     });
     lines.set(index, line);

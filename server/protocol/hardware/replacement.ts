@@ -16,9 +16,9 @@ export interface ReplacedRow {
 /** Why a row cannot be used. */
 const ENGLISH = {
   BadName: (name: string) => `${name} is neither a UUID nor a serial number.`,
-  NoName: (name: string) => `Give the UUID or the serial number of the board that replaces ${name}.`,
-  NotInLot: (name: string) => `The lot has no board ${name}. Try its UUID; the serial number may not be known here.`,
-  InLot: (name: string) => `The board ${name} is in the lot already.`,
+  NoName: (name: string) => `Give the UUID or the serial number of the GPU that replaces ${name}.`,
+  NotInLot: (name: string) => `The lot has no GPU ${name}. Try its UUID; the serial number may not be known here.`,
+  InLot: (name: string) => `The GPU ${name} is in the lot already.`,
   SharedSerial: (name: string) => `Several GPUs have the serial number ${name}. Replace each of them by its UUID.`,
 };
 
@@ -26,10 +26,10 @@ export const REPLACEMENT_FAULT_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
   en: ENGLISH,
   ja: {
     BadName: (name: string) => `${name} は UUID でもシリアル番号でもありません。`,
-    NoName: (name: string) => `${name} と交換するボードの UUID またはシリアル番号を入力してください。`,
+    NoName: (name: string) => `${name} と交換する GPU の UUID またはシリアル番号を入力してください。`,
     NotInLot: (name: string) =>
-      `ロットにボード ${name} はありません。シリアル番号が未登録の場合は UUID を入力してください。`,
-    InLot: (name: string) => `ボード ${name} は既にロットにあります。`,
+      `ロットに GPU ${name} はありません。シリアル番号が未登録の場合は UUID を入力してください。`,
+    InLot: (name: string) => `GPU ${name} は既にロットにあります。`,
     SharedSerial: (name: string) =>
       `シリアル番号 ${name} は複数の GPU に共通です。UUID を指定して1台ずつ交換してください。`,
   },

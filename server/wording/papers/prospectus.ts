@@ -115,6 +115,6 @@ export function checkProspectus(
   demand(usedAssets === targetAssets, "Prospectus_UsesNotTarget", {
     uses: formatAssets(usedAssets, facility.assetDecimalCount),
     target: formatAssets(targetAssets, facility.assetDecimalCount),
-    remedy: "let the uses of money add up to the target of all classes",
+    remedy: "let the uses of money add up to the target of all tranches",
   });
 }

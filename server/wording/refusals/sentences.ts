@@ -92,9 +92,9 @@ const OWN = {
     "This account has no subscription to take back. Use the account that holds the shares.",
   // Values
   Valuation_Stale: () => "The facility has no valid value now. Try again after its next appraisal.",
-  Valuation_DrawsOpen: () => "This class has no price while its sponsor draws. Try again when the facility performs.",
+  Valuation_DrawsOpen: () => "This tranche has no price while its sponsor draws. Try again when the facility performs.",
   Valuation_RentInDoubt: () =>
-    "This class has no price while rent or a lot is in doubt: an invoice is overdue, a lot is down or has no evidence, or a rating has expired. Try again when that has ended. You can still repay.",
+    "This tranche has no price while rent or a lot is in doubt: an invoice is overdue, a lot is down or has no evidence, or a rating has expired. Try again when that has ended. You can still repay.",
   Valuation_NoCurve: () => "The price of a pledged lot is unknown. Try again when the risk role has set its curve.",
   Valuation_IndexOutOfRange: () =>
     "The price of a pledged lot is unknown, because its index is below its range. Try again later.",

@@ -128,9 +128,9 @@ describe("Findings: what a new facility exposes lenders and depositors to", func
   });
 
   it("includes the senior classes that a flag adds, and never the residual class", async () => {
-    expect((await attempt(36, "--add-classes", "Residual")).said).to.contain("no senior class of the deal");
+    expect((await attempt(36, "--add-classes", "Residual")).said).to.contain("no senior tranche of the deal");
     expect((await create(36, "--add-classes", "B", ...(await listedLot()))).said).to.contain(
-      "more risk than usual with these classes: B.",
+      "more risk than usual with these tranches: B.",
     );
     expect(await exposed()).to.deep.equal({ markets: [0, 1], vault: [0, 1] });
   });

@@ -89,7 +89,7 @@ describe("GPUs that share their board's serial", () => {
     const apart = BY_UUID.with(1, { name: uuid(1), nodeId: 2n });
     expect(() => withNames(apart, list, 1n)).to.throw("Operator_OtherBoards");
     const whole = [LEFT, RIGHT].map((name) => ({ name, nodeId: 1n }));
-    expect(() => withNames(whole, list, 1n)).to.throw("that of line 2 as one board");
+    expect(() => withNames(whole, list, 1n)).to.throw("that of line 2 as one GPU");
   });
 
   it("are attested by their vendor with a token each", () => {

@@ -90,7 +90,7 @@ export const HARDWARE = {
   Operator_BoardBound:
     "Some of these GPUs are registered in another lot, or still bound by its lien. Leave them out until that lot has given them up.",
   Operator_OtherBoards:
-    "A line of the list does not match exactly one board of the lot. Give the list that the lot was registered with, or change boards with `rackbond operator swap`.",
+    "A line of the list does not match exactly one GPU of the lot. Give the list that the lot was registered with, or change GPUs with `rackbond operator swap`.",
   Operator_NotHandedOver:
     "Some oracles did not receive the device list of lot {lotId}. Send it again with `rackbond operator publish`.",
   Operator_NotTaken:
