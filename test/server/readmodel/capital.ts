@@ -4,6 +4,10 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { fund } from "../../../world/seed.ts";
 import { TestStable__factory } from "../../../types/factories/mocks/TestStable__factory.ts";
+import { callsOf } from "../../../server/actions/action.ts";
+import { claimAllPlan } from "../../../server/actions/claimAll.ts";
+import { unitOf } from "../../../server/actions/wallet.ts";
+import type { Portfolio } from "../../../server/schemas/money.ts";
 import type { Program } from "../../../server/local.ts";
 import type { CalendarDate } from "../../../server/schemas/facilities.ts";
 import type { VaultOutlook } from "../../../server/schemas/vaultOutlook.ts";
@@ -392,6 +396,33 @@ describe("read model of capital", () => {
       expect((await get<exchange.Vault>("/v1/vault")).setAsideAssets).to.equal(
         String(await contracts.vault.setAsideAssets()),
       );
+    });
+
+    it("pays a filled redemption with the claim of a whole portfolio, and only once", async () => {
+      const {
+        deployment,
+        provider,
+        cast: { saver },
+      } = world;
+      const path = `/v1/accounts/${saver.address}/portfolio`;
+      const { body: portfolio } = await getAs<Portfolio>(program, await signedIn(program, saver), path);
+      const context = {
+        deployment,
+        provider,
+        contracts: as(saver),
+        account: saver.address,
+        asset: await unitOf({ contracts }, asset),
+      };
+      const cash = () => contracts.classToken(asset).balanceOf(saver);
+      const [plan, hadAssets] = [await claimAllPlan(context, portfolio), await cash()];
+      for (const { to, data } of callsOf(plan)) await send(saver.connect(provider).sendTransaction({ to, data }));
+      const gotAssets = (await cash()) - hadAssets;
+      expect(String(gotAssets)).to.equal(portfolio.wealth[0]!.claimableAssets);
+      expect(plan.effects[0]).to.nested.include({
+        "label.en": `Redemption of ${portfolio.vault!.symbol}`,
+        "after.units": gotAssets,
+      });
+      expect(await claimAllPlan(context, portfolio).catch(String)).to.include("Invest_NothingToClaim");
     });
   });
 });
