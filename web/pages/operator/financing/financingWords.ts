@@ -33,15 +33,17 @@ export const financingWords = inBoth({
     saveDeal: "Save the deal file",
     toApplication: (id: string) => `Go on with application ${id}`,
     applyHint: (day: string) =>
-      `The issuer approves the loan, and investors subscribe until ${day}. The lot is pledged only when you draw.`,
+      `Once the issuer approves, you come back to sign the prospectus. Investors then subscribe until ${day}. The lot is pledged only when you draw.`,
     paysDeposit: (amount: string) => `Applying pays ${amount} into the lot's performance deposit.`,
     needsCredential: "Get the credential that you need after the approval.",
     skip: "Skip to the next report",
     application: (id: string) => `Details of application ${id}`,
     declined: (id: string, reason: string) => `Application ${id} was declined: ${reason}`,
-    waitsForIssuer: "You have applied. The issuer decides next, and you then sign the prospectus here.",
+    waitsForIssuer:
+      "You have applied. Come back to sign the prospectus after the issuer's approval: it names the facility, which exists only then.",
     lacksDeposit: "You have applied, but the performance deposit is not paid yet.",
-    approved: (until: string) => `The loan is approved. Finish applying now, because its raise ends on ${until}.`,
+    approved: (until: string) =>
+      `The issuer has approved the loan and created its facility. The raise needs your signed prospectus and your payment for the equity, and ends on ${until}.`,
     finish: "Finish applying",
     waitsForInvestors: (raised: string, loan: string, until: string) =>
       `Investors have subscribed ${raised} of ${loan}, and have until ${until}. You can draw once it is full.`,
@@ -160,15 +162,18 @@ export const financingWords = inBoth({
     changeTerms: "借入額、期間、利率、運営費を変更する",
     saveDeal: "案件ファイルを保存",
     toApplication: (id) => `申請 ${id} を進める`,
-    applyHint: (day) => `発行者の承認後、投資家が ${day} まで申し込みます。担保権は引き出し時に設定されます。`,
+    applyHint: (day) =>
+      `発行者の承認後、このページで目論見書に署名します。その後、投資家が ${day} まで申し込みます。担保権は引き出し時に設定されます。`,
     paysDeposit: (amount) => `申し込み時に、ロットの保証金として ${amount} を預けます。`,
     needsCredential: "承認後に必要となる資格証明を取得してください。",
     skip: "次の報告まで進める",
     application: (id) => `申請 ${id} の詳細`,
     declined: (id, reason) => `申請 ${id} は却下されました: ${reason}`,
-    waitsForIssuer: "申し込みを受け付けました。発行者の承認後、このページで目論見書に署名します。",
+    waitsForIssuer:
+      "申し込みを受け付けました。目論見書には承認時に作成されるファシリティを記載するため、発行者の承認後にこのページで署名してください。",
     lacksDeposit: "申し込みを受け付けましたが、保証金がまだ預けられていません。",
-    approved: (until) => `融資が承認されました。募集期限は ${until} です。申し込みを完了してください。`,
+    approved: (until) =>
+      `融資が承認され、ファシリティが作成されました。募集には目論見書への署名と劣後持分の払込みが必要です。期限は ${until} です。`,
     finish: "申し込みを完了する",
     waitsForInvestors: (raised, loan, until) =>
       `${loan} のうち ${raised} が集まっています。期限は ${until} で、満額になると引き出せます。`,
