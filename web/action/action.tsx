@@ -69,7 +69,7 @@ export interface Action {
   plan(chain: Planning, mined: ReadonlySet<string>): Promise<Plan>;
   /** Called when the last step is in a block, or when the steps are saved. */
   onDone?(): void;
-  /** The dialog closes itself after the last step, because its page shows the result and what comes next. */
+  /** The dialog closes itself once its page is read again, because that shows the result and what comes next. */
   closesWhenDone?: boolean;
 }
 
@@ -139,7 +139,7 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
   const slow = useWords(slowWords);
   const { isOnChain, isNamed, demoRole } = useWallet();
   const { actions } = useSaved();
-  const { stage, preview, confirm } = useAction(action, openChain);
+  const { stage, isPageRead, preview, confirm } = useAction(action, openChain);
   const isBusy = stage.name === "running";
   // What was sent is still followed. A new preview would invite the visitor to send it again.
   const onSwitched = () => void (isBusy ? undefined : preview());
@@ -160,8 +160,8 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
     if (isOver) closeButton.current?.focus(); // the button that had the focus is gone
   }, [isOver]);
   useEffect(() => {
-    if (stage.name === "done" && action.current.closesWhenDone === true) onClose();
-  }, [stage.name, action, onClose]);
+    if (isPageRead && action.current.closesWhenDone === true) onClose();
+  }, [isPageRead, action, onClose]);
   useEffect(() => {
     const opener = document.activeElement;
     return () => returnFocus(opener);
@@ -280,6 +280,8 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
 function useAction(action: RefObject<Action>, openChain: () => Promise<Chain>) {
   const client = useQueryClient();
   const [stage, setStage] = useState<Stage>({ name: "planning" });
+  // Until the page is read again after the last step, it still has the button of the finished action.
+  const [isPageRead, setPageRead] = useState(false);
   const mined = useRef(new Set<string>());
   const { store } = useSaved();
   const { isNamed } = useWallet();
@@ -353,7 +355,7 @@ function useAction(action: RefObject<Action>, openChain: () => Promise<Chain>) {
         mined.current.add(englishOf(step.label));
       }
       setStage({ name: "done", plan, hashes });
-      void client.invalidateQueries({ queryKey: [API_KEY] });
+      void client.invalidateQueries({ queryKey: [API_KEY] }).then(() => setPageRead(true));
       confirmed.onDone?.();
       // The action is done. Showing it as failed would invite the visitor to send it again.
       plan.finish?.(receipts).catch(reportError);
@@ -366,7 +368,7 @@ function useAction(action: RefObject<Action>, openChain: () => Promise<Chain>) {
   useEffect(() => {
     void begin().then(setStage);
   }, []);
-  return { stage, preview, confirm };
+  return { stage, isPageRead, preview, confirm };
 }
 
 function Steps({ stage, plan }: { stage: Exclude<Stage, { name: "planning" | "planned" | "saved" }>; plan: Plan }) {
