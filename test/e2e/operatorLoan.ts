@@ -51,6 +51,15 @@ describe("an operator's own loan", function () {
     await page.evaluate(`sessionStorage.clickCount = ${count}`);
   };
   const look = (name: string) => uncounted(() => lookAt(page, name));
+  /** Answers as an overloaded server does, for a second from the next request on. */
+  const overload = (path: string) => {
+    let untilMs: number | undefined;
+    return page.route(path, (route) =>
+      Date.now() < (untilMs ??= Date.now() + 1000)
+        ? route.fulfill({ status: 503, json: { code: "Server_Busy" } })
+        : route.continue(),
+    );
+  };
   /** Opens a dialog of the loan, which must repeat the offer. Returns its text. */
   const preview = async (name: string) => {
     await press(page, name);
@@ -136,11 +145,12 @@ describe("an operator's own loan", function () {
     await stage.answer();
     expect(await preview("Finish applying")).to.contain("GPUs lose value quickly");
     await confirmClosing(page);
+    expect(await page.getByRole("button", { name: "Finish applying" }).count()).to.equal(0);
     await page.getByTestId("loan-investors").waitFor();
     await stage.answer();
   });
 
-  it("pays out what was promised, also if the wallet rejects a step after the lot is pledged", async () => {
+  it("pays out what was promised, also if the wallet rejects a step after the pledge and the server is busy", async () => {
     await page.goto("about:blank");
     await passUntil(promised.closingAt);
     await page.goBack();
@@ -160,7 +170,11 @@ describe("an operator's own loan", function () {
     });
     expect(await contracts().registry.lienHolder(lotId)).not.to.equal(ZeroAddress);
     await page.reload();
+    await page.getByTestId("loan-draw").waitFor();
+    for (const path of ["**/v1/demo/rpc", "**/v1/applications/*"]) await overload(path);
     expect(await preview("Draw the loan")).to.contain("may sell the lot");
+    await page.unrouteAll({ behavior: "wait" });
+    expect([...new Set(visitor.complaints.splice(0).map((line) => line.split(": ").at(-1)))]).to.deep.equal(["503"]);
     await confirmClosing(page);
     await page.getByText(`the draw gave you ${promised.figures[0]}`).waitFor();
     expect((await balance()) - promised.balance).to.equal(promised.received - DEPOSIT);

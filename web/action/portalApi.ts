@@ -1,12 +1,15 @@
 import type { PortalApi } from "../../server/actions/action.ts";
 import { tell } from "../api/api.tsx";
+import { patiently } from "../wallet/relayedRead.ts";
 
 const PAGE_COUNT = "200";
 
 /** This portal's API, for the plans of server/actions. */
 export const portalApi: PortalApi = {
-  request: async <T>(method: Parameters<PortalApi["request"]>[0], path: string, body?: object) =>
-    (await tell(method, `/${path}`, body)) as T,
+  async request<T>(method: Parameters<PortalApi["request"]>[0], path: string, body?: object) {
+    const send = () => tell(method, `/${path}`, body);
+    return (await (method === "GET" ? patiently(send) : send())) as T;
+  },
   async list<T>(path: string, cursor: "before" | "after", query: Record<string, string> = {}) {
     const search = new URLSearchParams({ ...query, limit: PAGE_COUNT });
     const items: T[] = [];

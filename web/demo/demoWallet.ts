@@ -3,6 +3,7 @@ import type { DemoRole, RelayAnswer } from "../../server/schemas/demo.ts";
 import { gasLimitOf } from "../../server/protocol/gasLimit.ts";
 import { tell } from "../api/api.tsx";
 import type { Eip1193Provider } from "../wallet/eip1193.ts";
+import { patiently } from "../wallet/relayedRead.ts";
 import { DEMO_WALLET, keepWallet, keptWallet, type DemoWallet } from "./keptWallet.ts";
 
 // A wallet in the page, for the demo. It signs whatever the portal asks, and reaches the chain through the main job.
@@ -25,7 +26,7 @@ const UNSUPPORTED = 4200;
 
 const RELAY: Eip1193Provider = {
   async request({ method, params = [] }) {
-    const { result, error } = (await tell("POST", "/v1/demo/rpc", { method, params })) as RelayAnswer;
+    const { result, error } = (await patiently(() => tell("POST", "/v1/demo/rpc", { method, params }))) as RelayAnswer;
     if (error !== undefined) throw Object.assign(new Error(error.message), error);
     return result;
   },

@@ -32,11 +32,16 @@ async function search(relay: Relay, filter: LogSearch): Promise<unknown[]> {
 }
 
 async function read(relay: Relay, body: object): Promise<unknown> {
+  const { result, error } = await patiently(() => relay(body));
+  if (error !== undefined) throw Object.assign(new Error(error.message), error);
+  return result;
+}
+
+/** Repeats a request that the API turns away for the moment. One such refusal would end a whole preview. */
+export async function patiently<T>(request: () => Promise<T>): Promise<T> {
   for (let waitedSec = 0; ;) {
     try {
-      const { result, error } = await relay(body);
-      if (error !== undefined) throw Object.assign(new Error(error.message), error);
-      return result;
+      return await request();
     } catch (error) {
       const { code = "", retrySec = 1 } = error as Refused;
       // The pauses grow, because many reads of one preview wait for the same budget.
