@@ -45,6 +45,7 @@ describe("a lessee", function () {
     leaseId = (await leases().queryFilter(leases().filters.Opened(undefined, undefined, lessee.account)))[0]!.args
       .leaseId;
     const total = (12n * (await leases().rentAt(leaseId, 0))) / 10n ** 6n;
+    expect(offer).to.match(new RegExp(`^Rent per month\\s+${(total / 12n).toLocaleString("en-US")}.00[^]*Deposit`));
     for (const text of [offer, dialog])
       expect(text)
         .to.include("8 × NVIDIA H100")

@@ -2,12 +2,15 @@ import { ceilDiv } from "../../model/schedule.ts";
 import { max, min, sum } from "../../model/waterfall.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { addMonths } from "../../protocol/calendar.ts";
+import { openingAssets } from "../../protocol/leaseTerms.ts";
+import type { LeaseTermsJson } from "../../protocol/leasing/drafts.ts";
 import { steppedRent } from "../../protocol/leasing/rentSteps.ts";
 import { counted } from "../../protocol/plural.ts";
 import { BPS, HOUR_SEC } from "../../protocol/units.ts";
 import { countryName } from "../../wording/countries.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
-import { exactSpan, type ShownTerms } from "../../wording/termLines.ts";
+import { termText } from "../../wording/shownAmounts.ts";
+import { exactSpan, TERM_WORDS, type ShownTerms } from "../../wording/termLines.ts";
 import type { ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
 import { bothLanguages, formatterOf } from "../operator/amounts.ts";
@@ -71,6 +74,10 @@ export function commitmentOf(terms: ShownTerms, gpuCount: number): Commitment {
 }
 
 const ENGLISH = {
+  opening: "To pay at the start",
+  deposit: "Deposit, part of the payment at the start",
+  stepped: (least: string, most: string) => `${least} to ${most}, in steps`,
+  indexed: (least: string, most: string) => `${least} to ${most}, by the index`,
   hardware: "Hardware",
   total: "Total commitment",
   bonus: "Efficiency bonus on top, at most",
@@ -93,6 +100,10 @@ const ENGLISH = {
 const WORDS: Record<keyof Text, typeof ENGLISH> = {
   en: ENGLISH,
   ja: {
+    opening: "開始時の支払額",
+    deposit: "敷金(開始時の支払額に含む)",
+    stepped: (least, most) => `${least} 〜 ${most}(段階あり)`,
+    indexed: (least, most) => `${least} 〜 ${most}(指数連動)`,
     hardware: "ハードウェア",
     total: "契約期間の支払総額",
     bonus: "効率ボーナスによる加算の上限",
@@ -112,6 +123,31 @@ const WORDS: Record<keyof Text, typeof ENGLISH> = {
     outageWarning: "停止時間に対する補償はサービス水準による減額だけです。停止を理由に中途解約することはできません。",
   },
 };
+
+/** What a lessee pays, as the first lines of an offer: the rent, the payment at the start, and the deposit in that. */
+export function paymentLines(terms: LeaseTermsJson, { symbol, decimalCount }: Unit): { label: Text; after: Text }[] {
+  const { pricing, index, payment } = terms;
+  const amount = (assets: bigint | string) => `${termText(BigInt(assets), decimalCount)} ${symbol}`;
+  const rents = Array.from({ length: terms.periodCount }, (_, periodIndex) =>
+    steppedRent(BigInt(terms.baseRentAssets), terms.rentSteps, periodIndex),
+  );
+  const [least, most] = [amount(rents.reduce(min)), amount(rents.reduce(max))];
+  const rent = (to: keyof Text) => {
+    if (pricing === "Metered") return amount(terms.gpuHourRateAssets);
+    if (pricing === "IndexLinked") return WORDS[to].indexed(amount(index.floorAssets), amount(index.capAssets));
+    return least === most ? most : WORDS[to].stepped(least, most);
+  };
+  const line = (name: "opening" | "deposit", assets: bigint) => ({
+    label: bothLanguages((to) => WORDS[to][name]),
+    after: bothLanguages((to) => (assets === 0n ? TERM_WORDS[to].none : amount(assets))),
+  });
+  const label = bothLanguages((to) => TERM_WORDS[to][pricing === "TakeOrPay" ? "baseRent" : "gpuHourRate"]);
+  return [
+    { label, after: bothLanguages(rent) },
+    line("opening", openingAssets(terms)),
+    line("deposit", BigInt(payment.depositAssets)),
+  ];
+}
 
 /** The hardware and the commitment as lines, with what a lessee should know before it signs. */
 export function commitmentSummary(terms: ShownTerms, hardware: Hardware, unit: Unit) {

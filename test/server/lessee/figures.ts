@@ -4,7 +4,7 @@ import { expect } from "chai";
 import { ZeroHash } from "ethers";
 
 import type { ActionContext } from "../../../server/actions/action.ts";
-import { commitmentOf } from "../../../server/actions/lessee/commitment.ts";
+import { commitmentOf, paymentLines } from "../../../server/actions/lessee/commitment.ts";
 import { profilePlan } from "../../../server/actions/profile.ts";
 import { invoicePdf } from "../../../server/api/papers/invoicePdf.ts";
 import type { NumberedInvoice } from "../../../server/schemas/invoices.ts";
@@ -17,15 +17,31 @@ import { numberedInvoice } from "../api/sampleMoney.ts";
 const ACCOUNT = `0x${"1".repeat(40)}`;
 
 describe("a lessee's commitment", () => {
-  /** For 2 GPUs in the year 2026, in cents. */
-  const commitment = (fields: Partial<DraftFields>) => {
+  /** For the year 2026, in cents. */
+  const termsWith = (fields: Partial<DraftFields>) => {
     const terms = termsFromFields(
       { ...USUAL, lotId: "1", lessee: ACCOUNT, startDay: "2026-01-01", months: "12", ...fields },
       { payee: ACCOUNT, asset: ACCOUNT, indexSource: ACCOUNT, assetDecimalCount: 2, salt: ZeroHash },
     );
     if (Array.isArray(terms)) throw new Error(JSON.stringify(terms));
-    return commitmentOf(terms, 2);
+    return terms;
   };
+  const commitment = (fields: Partial<DraftFields>) => commitmentOf(termsWith(fields), 2);
+
+  it("begins with the rent of any pricing, the payment at the start and the deposit", () => {
+    const lines = (fields: Partial<DraftFields>) =>
+      paymentLines(termsWith(fields), { symbol: "USD", decimalCount: 2 }).map(
+        ({ label, after }) => `${label.en}: ${after.en}`,
+      );
+    expect(lines({ baseRent: "100", prepaidMonths: "2", deposit: "50" })).to.deep.equal([
+      "Rent per month: 100.00 USD",
+      "To pay at the start: 250.00 USD",
+      "Deposit, part of the payment at the start: 50.00 USD",
+    ]);
+    expect(lines({ baseRent: "100", rentSteps: "1:0,3:100,9:110" })[0]).to.include(": 0.00 USD to 110.00 USD");
+    expect(lines({ pricing: "Metered", gpuHourRate: "2" })[0]).to.equal("Rate per GPU-hour: 2.00 USD");
+    expect(lines({ pricing: "IndexLinked", indexFloor: "1", indexCap: "3" })[0]).to.include("1.00 USD to 3.00 USD");
+  });
 
   it("follows the steps of the rent, and prices an outage in the dearest month", () => {
     expect(commitment({ baseRent: "100", rentSteps: "1:0,3:100,9:110" })).to.include({

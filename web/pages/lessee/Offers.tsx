@@ -1,5 +1,5 @@
 import { List, Stack, Text } from "@mantine/core";
-import { commitmentSummary } from "../../../server/actions/lessee/commitment.ts";
+import { commitmentSummary, paymentLines } from "../../../server/actions/lessee/commitment.ts";
 import type { LeaseDraft } from "../../../server/protocol/leasing/drafts.ts";
 import { useAnswer, useWholeList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
@@ -41,7 +41,7 @@ function Offer({ draft }: { draft: LeaseDraft }) {
           const { effects, warnings } = commitmentSummary(terms, hardware, { symbol, decimalCount });
           return (
             <Stack gap="md" data-testid="offer">
-              <Commitment effects={effects} />
+              <Commitment effects={[...paymentLines(terms, { symbol, decimalCount }), ...effects]} />
               <List size="sm" spacing={4}>
                 {warnings.map((warning) => (
                   <List.Item key={warning.en}>{warning[language]}</List.Item>
