@@ -38,10 +38,10 @@ function isEmpty(figure: Figure): boolean {
   return figure === null || (typeof figure === "object" && "en" in figure && figure.en === "none");
 }
 
-/** A debt is stated rounded up, so amounts within a cent count as the same. */
+/** A debt is stated rounded up, so amounts within a cent, or a yen, count as the same. */
 function isSameAmount(one: Figure, other: Figure): boolean {
   if (!isAmount(one) || !isAmount(other) || one.unit.symbol !== other.unit.symbol) return false;
-  const cent = centOf(one.unit.decimalCount);
+  const cent = centOf(one.unit.decimalCount, one.digitCount === 0 ? 0 : undefined);
   return one.units - other.units < cent && other.units - one.units < cent;
 }
 

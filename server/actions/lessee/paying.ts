@@ -4,14 +4,14 @@ import { utcText } from "../../protocol/calendar.ts";
 import { invoiceNamed, invoiceNumber } from "../../protocol/leasing/invoiceNumber.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { BPS, DAY_SEC, EPOCH_SEC } from "../../protocol/units.ts";
-import { shownDebt } from "../../wording/shownAmounts.ts";
 import { chainTimeAt, defineAction, stepOf, type ActionContext, type Field, type Input } from "../action.ts";
 import { unpaidOf } from "../due/arrears.ts";
 import { amountField, optional } from "../fields.ts";
-import { change, type Text } from "../figures.ts";
-import { coveringHolding, finalEffect, formatterOf, strangerWarnings } from "../operator/amounts.ts";
+import { change, figureText, type Text } from "../figures.ts";
+import { coveringHolding, finalEffect, strangerWarnings } from "../operator/amounts.ts";
 import { LEASE_CONTRACT, leaseField, monthField, periodOf } from "../operator/leases.ts";
 import { approvalSteps, walletEffect } from "../wallet.ts";
+import { invoiceFiguresOf } from "./invoiceFigures.ts";
 import { payeeOf, payeeText } from "./payee.ts";
 
 // Paying rent. The lease contract takes anybody's money, so a paying agent uses the same actions as the lessee.
@@ -136,13 +136,12 @@ export const payInvoice = defineAction({
       payments.push(await stepOf(WORDS.pay(invoiceNumber(leaseId, debt.period), named), call));
     }
 
-    const shownLeft = shownDebt(leftAssets, held.decimalCount);
+    const { owed } = await invoiceFiguresOf(context, terms.asset, held);
+    const payment = owed(paidAssets);
     const warnings = strangerWarnings(context, terms.lessee);
     const lackingAssets = dueAssets + sum(debts.map((debt) => debt.growthAssets)) - paidAssets;
     if (lackingAssets > 0n && held.units >= dueAssets)
-      warnings.push(
-        WORDS.uncovered(formatterOf(held).amount(shownDebt(lackingAssets, held.decimalCount)), utcText(coveredAt)),
-      );
+      warnings.push(WORDS.uncovered(figureText(owed(lackingAssets)), utcText(coveredAt)));
     else if (paidAssets > dueAssets) warnings.push(WORDS.covered(utcText(coveredAt)));
     const defaultAt = debts[0] && debts[0].dueAt + terms.payment.cureSec;
     if (defaultAt !== undefined && defaultAt <= coveredAt && !status.isInDefault)
@@ -153,13 +152,14 @@ export const payInvoice = defineAction({
       effects: [
         debts.length === 0
           ? { label: WORDS.payment, after: WORDS.nothing }
-          : finalEffect(WORDS.payment, shownDebt(paidAssets, held.decimalCount), held),
+          : finalEffect(WORDS.payment, payment.units, held, payment.digitCount),
         ...payees,
-        { rank: "folded", label: WORDS.left, ...change(shownLeft, -shownLeft, held), tone: "good" },
+        { rank: "folded", label: WORDS.left, before: owed(leftAssets), after: owed(0n), tone: "good" },
         {
           rank: lateFeeAssets === 0n ? "folded" : undefined,
           label: WORDS.lateFees,
-          ...change(lateFeeAssets, -lateFeeAssets, held),
+          before: owed(lateFeeAssets),
+          after: owed(0n),
         },
         walletEffect(held, -paidAssets),
       ],
@@ -197,6 +197,7 @@ export const prepayRent = defineAction({
       ja: "0 より大きい金額を指定してください。",
     });
     const held = await coveringHolding(context, terms.asset, assets);
+    const { owed } = await invoiceFiguresOf(context, terms.asset, held);
     return {
       steps: [
         ...(await approvalSteps(context, held, assets, context.deployment.addresses.leases, LEASE_CONTRACT)),
@@ -210,9 +211,7 @@ export const prepayRent = defineAction({
       warnings: [
         ...strangerWarnings(context, terms.lessee),
         WORDS.locked,
-        ...(status.owedAssets > 0n
-          ? [WORDS.owing(formatterOf(held).amount(shownDebt(status.owedAssets, held.decimalCount)))]
-          : []),
+        ...(status.owedAssets > 0n ? [WORDS.owing(figureText(owed(status.owedAssets)))] : []),
       ],
       needsConsent: true,
       preview: { leaseId, paidAssets: assets, prepaid: false },

@@ -1,4 +1,4 @@
-import { shownDigitCount, shownUnits } from "../../wording/shownAmounts.ts";
+import { centOf, shownDigitCount } from "../../wording/shownAmounts.ts";
 import { exactSpan } from "../../wording/termLines.ts";
 import { listingOf } from "../../protocol/currencies.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
@@ -29,12 +29,17 @@ export function inCents(assets: bigint, unit: Unit): Figure {
 }
 
 /** An amount that is final once it is sent: in digits, and beside them in words. */
-export function finalEffect(label: Text, assets: bigint, unit: Unit): Effect {
-  const shown = shownUnits(assets, unit.decimalCount);
+export function finalEffect(
+  label: Text,
+  assets: bigint,
+  unit: Unit,
+  digitCount = shownDigitCount(assets, unit.decimalCount),
+): Effect {
+  const shown = assets - (assets % centOf(unit.decimalCount, digitCount));
   const inWords = (language: Language) => `${amountWords(shown, unit.decimalCount, language)} ${unit.symbol}`;
   return {
     label: bothLanguages((language) => `${label[language]} (${inWords(language)})`),
-    after: inCents(assets, unit),
+    after: amount(assets, unit, digitCount),
     rank: "leading",
   };
 }

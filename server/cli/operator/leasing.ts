@@ -2,6 +2,8 @@ import type { Command } from "commander";
 
 import { payeeText } from "../../actions/lessee/payee.ts";
 import type { Action } from "../../actions/action.ts";
+import { figureText } from "../../actions/figures.ts";
+import { invoiceFiguresOf, type InvoiceFigures } from "../../actions/lessee/invoiceFigures.ts";
 import { payInvoice, prepayRent } from "../../actions/lessee/paying.ts";
 import { renewLease } from "../../actions/lessee/renewal.ts";
 import { formatterOf, namedUnitOf } from "../../actions/operator/amounts.ts";
@@ -9,9 +11,7 @@ import { agreeToCurtailment, agreeToMaintenance, terminateLease } from "../../ac
 import type { Invoice, Lease } from "../../schemas/leases.ts";
 import type { Maintenance } from "../../schemas/operators.ts";
 import { downGpuSecOf } from "../../protocol/leasing/maintenance.ts";
-import type { Unit } from "../../wording/refusals/telling.ts";
 import { EPOCH_SEC, formatAssets } from "../../protocol/units.ts";
-import { shownDebt } from "../../wording/shownAmounts.ts";
 import { apiOption } from "../apiOption.ts";
 import { wholeNumber, withKey, type SendingOptions } from "../commandContext.ts";
 import { addAction, addActions, runWithKey, type ChainContext, type VerbResult, type VerbStyle } from "../verb.ts";
@@ -68,26 +68,26 @@ export async function showLease(context: ChainContext, leaseId: bigint): Promise
   const maintenance = await portal.request<Maintenance>("GET", `${path}/maintenance`);
   const invoices = await portal.list<Invoice>(`${path}/invoices`, "after");
   const unit = await namedUnitOf(context, lease.asset);
-  const { time, amount } = formatterOf(unit);
+  const { time } = formatterOf(unit);
+  const figures = await invoiceFiguresOf(context, lease.asset, unit);
+  const { owed, owned } = figures;
   return {
     json: { lease, maintenance, invoices },
     lines: [
       `lease ${lease.leaseId}: ${lease.state.toLowerCase()}, ${lease.settledCount} of ${lease.endCount} months invoiced`,
       ...linesOfTerms(lease, unit, await payeeText(context, lease.payee)),
-      `unpaid: ${amount(shownDebt(lease.owedAssets, unit.decimalCount))}, in escrow: ${amount(lease.prepaidAssets)}, deposit: ${amount(lease.depositAssets)}`,
+      `unpaid: ${figureText(owed(lease.owedAssets))}, in escrow: ${figureText(owned(lease.prepaidAssets))}, deposit: ${figureText(owned(lease.depositAssets))}`,
       `maintenance: ${maintenance.agreedHourCount} hours a year are agreed`,
       ...maintenance.windows.map(
         ({ fromAt, untilAt, reason }) => `  ${time(fromAt)} to ${time(untilAt)}: ${reason.toLowerCase()}`,
       ),
-      ...invoices.map((invoice) => invoiceLine(invoice, maintenance, unit)),
+      ...invoices.map((invoice) => invoiceLine(invoice, maintenance, figures)),
     ],
   };
 }
 
-function invoiceLine(invoice: Invoice, { excused }: Maintenance, unit: Unit): string {
-  const { amount } = formatterOf(unit);
-  const owed = (assets: string) => amount(shownDebt(assets, unit.decimalCount));
-  const money = `due ${owed(invoice.dueAssets)}, still to pay ${owed(invoice.leftAssets)}`;
+function invoiceLine(invoice: Invoice, { excused }: Maintenance, { owed, owned }: InvoiceFigures): string {
+  const money = `due ${figureText(owed(invoice.dueAssets))}, still to pay ${figureText(owed(invoice.leftAssets))}`;
   if (invoice.kind !== "Rent")
     return `month ${invoice.periodIndex + 1} (${invoice.isDamages === true ? "damages" : "termination fee"}): ${money}`;
   const gpuHours = (gpuSec: bigint) => `${formatAssets((gpuSec * 100n) / EPOCH_SEC, 2)} GPU-hours`;
@@ -95,6 +95,6 @@ function invoiceLine(invoice: Invoice, { excused }: Maintenance, unit: Unit): st
   return (
     `month ${invoice.periodIndex + 1}: availability ${formatAssets(BigInt(invoice.availabilityBps), 2)}%, ` +
     `maintenance ${gpuHours(excusedGpuSec)}, downtime ${gpuHours(downGpuSecOf(invoice))}, ` +
-    `credit ${amount(invoice.slaCreditAssets)}, ${money}`
+    `credit ${figureText(owned(invoice.slaCreditAssets))}, ${money}`
   );
 }

@@ -29,6 +29,7 @@ describe("the figures of a dialog", () => {
   it("state a payment once, also if it is rounded up", () => {
     const first = (stated: Figure) => shown(leading(row("Rent", stated)), walletEffect(CASH, -200_000_001n))[0];
     expect(first(amount(200_010_000n, CASH))).to.equal("leading: Rent 200.01 USD");
+    expect(first(amount(201_000_000n, CASH, 0))).to.equal("leading: Rent 201 USD");
     for (const other of [amount(200_020_000n, CASH), amount(199_000_000n, CASH), amount(200_000_001n, SHARES)])
       expect(first(other)).to.equal("leading: You pay 200.00 USD");
   });

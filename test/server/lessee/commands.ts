@@ -152,6 +152,19 @@ describe("rackbond lessee", () => {
     await restore();
   });
 
+  it("shows a debt in whole yen as its invoice does, and pays it without a rest", async () => {
+    const restore = await s.mark();
+    await send(coin.connect(s.bob.connect(s.provider)).approve(s.deployment.addresses.leases, 2n * YEN));
+    await send(s.as(s.bob).leases.pay(2, 0, (7n * YEN) / 4n));
+    expect(await done(undefined, 'rackbond lessee invoices --api "$API" --lease 2')).to.include(" 999,999 MOCK");
+    expect(await done(undefined, 'rackbond lessee show --api "$API" --lease 2'))
+      .to.include("unpaid: 999,999 MOCK")
+      .and.include("credit 400,000 MOCK, due 1,200,000 MOCK, still to pay 999,999 MOCK");
+    expect(await done(s.bob, "rackbond lessee pay --lease 2")).to.match(/Payment.* 999,999 MOCK/);
+    expect((await status()).owedAssets).to.equal(0n);
+    await restore();
+  });
+
   it("shows the figures in a dry run without the money or the gas, and then refuses as the run does", async () => {
     const restore = await s.mark();
     await s.provider.send("anvil_setBalance", [s.bob.address, "0x0"]);
@@ -160,7 +173,7 @@ describe("rackbond lessee", () => {
       [s.bob, /to pay for gas/],
     ] as const) {
       const { code, out, said } = await shell(by, "rackbond lessee pay --lease 2 --dry-run");
-      expect(out).to.match(/Payment.* 1,000,000.00 MOCK[^]*Late fees/);
+      expect(out).to.match(/Payment.* 1,000,000 MOCK[^]*Late fees/);
       expect([code, said]).to.deep.equal([1, await refused(by, "pay --lease 2")]);
       expect(said).to.match(refusal);
     }

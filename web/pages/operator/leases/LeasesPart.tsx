@@ -1,6 +1,8 @@
 import { UnstyledButton } from "@mantine/core";
 import type { Lease } from "../../../../server/schemas/leases.ts";
+import { coinDigitCount, upToCents } from "../../../../server/wording/shownAmounts.ts";
 import { hrefOf, useList } from "../../../api/api.tsx";
+import { useCoins } from "../../../api/coins.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
@@ -33,7 +35,20 @@ export function LeasesPart({ party, ownLotIds, chosenLeaseId, onChoose }: Leases
   const shown = { ...leases, data: leases.data?.filter(isOf) };
   const none = <Empty title={words.noLeases}>{party === undefined ? words.noLeasesAnyone : words.noLeasesHint}</Empty>;
   const moneyOf = useMoneyOf();
-  const amount = (assets: string, lease: Lease) => <Amount assets={assets} {...moneyOf(lease)} />;
+  const { currencies } = useCoins();
+  // The sums are rounded up to the smallest coin, as the invoices are.
+  const amount = (assets: string, lease: Lease) => {
+    const money = moneyOf(lease);
+    const digitCount = coinDigitCount(currencies?.find(({ asset }) => asset === lease.asset)?.code ?? null);
+    return (
+      <Amount
+        assets={assets}
+        {...money}
+        digitCount={digitCount}
+        rounded={upToCents(assets, money.decimalCount, digitCount)}
+      />
+    );
+  };
   return (
     <Section title={words.leasesTitle}>
       <Answered of={shown} empty={none}>
