@@ -16,6 +16,7 @@ import { ROLES } from "../../../server/deploy/governance.ts";
 import { facilityCalls } from "../../../server/deploy/handover.ts";
 import { startKeeper } from "../../../server/keeper/keeper.ts";
 import type { Program } from "../../../server/local.ts";
+import { BID_SHARE } from "../../../server/model/risk/bids.ts";
 import type { Advance, Financing } from "../../../server/schemas/operators.ts";
 import { contractsAt, send, type Contracts } from "../../../server/protocol/contracts.ts";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
@@ -24,6 +25,7 @@ import { DAY_SEC, YEAR_SEC } from "../../../server/protocol/seconds.ts";
 import { identityAnchor, nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";
 import { identityRootOf } from "../../../server/protocol/telemetry/identityTree.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
+import type { EquityOutcomes } from "../../../server/schemas/outcomes.ts";
 import type { Servicing } from "../../../server/schemas/servicing.ts";
 import { openDeferral } from "../../../web/saved/deferred.ts";
 import { headAt } from "../../../world/blockTime.ts";
@@ -400,6 +402,21 @@ describe("operator borrow", function () {
         paymentAssets: paid("Interest", "Principal"),
         backAssets: paid("Fee", "Residual"),
       });
+    });
+
+    it("tells lenders what a default leaves unpaid after the GPUs are sold, and gives its equity no outcomes", async () => {
+      await program!.follow();
+      const { outcomes, defaultLossAssets } = await getJson<EquityOutcomes>(
+        program!,
+        `/v1/facilities/${facility}/outcomes`,
+      );
+      expect([outcomes.length, defaultLossAssets.length]).to.deep.equal([0, 1]);
+      const [debt, book] = [Number(loan.principalAssets), Number(await as(lessee).valuation.bookAssets(LEASED))];
+      // Until the sale, interest runs for less than a year, and the GPUs lose less than a third of their value.
+      expect(Number(defaultLossAssets[0])).to.be.within(
+        Math.max(1, debt - BID_SHARE * book),
+        debt * (1 + loan.rateBps / 10_000) - (BID_SHARE * book * 2) / 3,
+      );
     });
 
     it("pays the promised amounts on each date without a breach, and frees the lot on the promised day", async () => {
