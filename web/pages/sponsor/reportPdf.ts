@@ -2,6 +2,7 @@ import fontUrl from "@expo-google-fonts/biz-udpgothic/400Regular/BIZUDPGothic_40
 import * as pdfkit from "pdfkit";
 import Helvetica from "pdfkit/standard-fonts/Helvetica";
 import HelveticaBold from "pdfkit/standard-fonts/HelveticaBold";
+import { timedFetch, TRANSFER_MS } from "../../../server/protocol/timedFetch.ts";
 import type { Booklet } from "../../../server/wording/papers/booklet.ts";
 import { bookletPdf } from "../../../server/wording/papers/bookletPdf.ts";
 import { FOREIGN } from "../../../server/wording/papers/letters.ts";
@@ -20,7 +21,7 @@ export async function reportPdf(booklet: Booklet, name: string): Promise<File> {
 
 /** The font of the command's PDF. Each weight has 4.5 MB, so the regular one also serves for headings. */
 async function japaneseFont(): Promise<Uint8Array> {
-  const response = await fetch(fontUrl);
+  const response = await timedFetch(fontUrl, {}, TRANSFER_MS);
   if (!response.ok)
     throw new Error(`The PDF's font did not load (status ${response.status}). Try again, or save the HTML version.`);
   return new Uint8Array(await response.arrayBuffer());
