@@ -7,6 +7,8 @@ import { min } from "../../model/waterfall.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { unfinishedIn, type Placed } from "../../protocol/compute/allocations.ts";
 import { AHEAD_HOUR_COUNT, nextHourAt } from "../../protocol/compute/sale.ts";
+import { answerOrRefusal } from "../../protocol/contracts.ts";
+import { Refusal } from "../../protocol/refusal.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 
 // How `watch` extends a rental hour by hour. What was spent is read from the chain, so a restart does not renew the budget.
@@ -72,7 +74,11 @@ export async function outlookOf(
   const plan = await planOf({ hours: 1n, price: priceAssets });
   const wantedAt = endAt + (leftAssets / hourAssets) * HOUR_SEC;
   const lastAt = min(wantedAt, min(series.endAt, saleEndAt));
-  const freeAt = await latestHour(endAt, lastAt, async (at) => (await quote(at)).freeGpuCount >= gpuCount);
+  const freeAt = await latestHour(endAt, lastAt, async (at) => {
+    // The market refuses to quote a span with an hour of a power event. The hours before that one can still be bought.
+    const offer = await answerOrRefusal(quote(at));
+    return !(offer instanceof Refusal) && offer.freeGpuCount >= gpuCount;
+  });
   if (freeAt < lastAt) return { plan, obstacle: past(freeAt, "the next hour is sold out") };
   return { plan, obstacle: series.endAt < wantedAt ? past(series.endAt, "its series ends then") : undefined };
 }
