@@ -222,6 +222,22 @@ describe("a rental that does not go as it was paid", function () {
       )(`ALERT: it cannot be extended past ${textOf(57)}: the next hour is sold out`);
     });
 
+    it("goes on extending it while a later hour is committed to a power event", async () => {
+      await rent(3);
+      const [payer, operator] = [s.as(s.bob).power!, s.as(s.cast.operator).power!];
+      const terms = { siteId: 1, kind: 0, minEvidenceClass: 2, toleranceBps: 2_000, utcOffsetSec: 0 };
+      await send(s.coinOf(s.bob).approve(payer, USD));
+      await send(payer.open({ ...terms, capAssetsPerMWh: USD }, ""));
+      await send(operator.join(1));
+      const event = { programmeId: 1, fromAt: hour(20), untilAt: hour(21), wantedWh: 100, assetsPerMWh: USD };
+      await send(payer.announce(event, ""));
+      await send(operator.commit(1, FREE, 100));
+      const said = startWatch({}, "--extend-budget", "1000");
+      await said(`ALERT: it cannot be extended past ${textOf(20)}`);
+      await s.reach(hour(1));
+      await said(`1: your files are deleted at ${textOf(4)}`);
+    });
+
     it("passes on a void and its own failed start, although each first try fails", async () => {
       await rent(20);
       await voidBefore(1);
