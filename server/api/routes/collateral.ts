@@ -57,7 +57,7 @@ export function collateralRoutes(app: Api, sources: Pick<Sources, "collateral">)
         const { holder, lot } = request.query;
         const query = { ...request.query, ...(holder !== undefined && { holder: addressOf(holder, "holder") }) };
         // A large fleet's month takes longer than a connection may otherwise be silent.
-        reply.raw.setTimeout(MAKING_MS);
+        reply.raw.setTimeout(MAKING_MS, () => reply.raw.destroy());
         const { report, file } = await inTurn(clientOf(request), async () => {
           const made = await sources.collateral(query);
           return { report: made, file: Buffer.from(await thread.run(`collateral${form}`, made)) };
