@@ -96,6 +96,8 @@ describe("ComputeMarket: random histories", () => {
         const rightId = await s.buy(buyerOf(one), from, from + 1 + below(6), 8);
         await market.connect(buyerOf(one)).extend(one.allocationId, rightId, "");
       };
+      /** Chance alone may never extend, so after the first day every rental tries until one succeeds. */
+      const lacksExtension = (now: number) => now >= 24 && !events.some(({ name }) => name === "Extended");
       const stop = async (one: Allocation) => {
         if (below(4) === 0) await market.connect(s.operator).waive(one.allocationId);
         const own = market.connect(buyerOf(one));
@@ -117,7 +119,7 @@ describe("ComputeMarket: random histories", () => {
           // The auction's host is kept longer, so that it meets outages.
           const move = below(one.allocationId === 1n ? 60 : 12);
           if (move === 0) await attempt(() => stop(one));
-          else if (move < 3) await attempt(() => extend(one));
+          else if (move < 3 || lacksExtension(now)) await attempt(() => extend(one));
         }
         if (now === reclaimedIndex) await attempt(() => market.connect(s.operator).reclaim(seriesId, hour(now + 3)));
         for (const event of events.filter((each) => each.name === "Allocated")) {
