@@ -320,9 +320,10 @@ export class LeaseHistory {
     this.ledger.refundAssets = 0n;
   }
 
-  private assign({ lease, leaseId, lotIndex }: OneLease): void {
+  private assign({ lease, leaseId, lotIndex, isPassed }: OneLease): void {
     const { player, random, world } = this;
-    if (!random.chance(0.3)) return;
+    // A lot that went to its lessee has no lien left to pass on.
+    if (!random.chance(0.3) || isPassed) return;
     const payee = PAYEES[random.whole(0, PAYEES.length - 1)]!;
     const actor = (name: string) => FIRST_PAYEE + PAYEES.findIndex((other) => other === name);
     player.queue(ANYONE, world.lots, "passLien", [LOT_IDS[lotIndex], world.stage.actors[actor(payee)]]);

@@ -50,6 +50,7 @@ describe("Differential: leases", () => {
   it("do so with rents in steps", async function () {
     this.timeout(3_600_000);
     const events = ["settle", "cut period", "renewed period", "SLA credit", "damages with rent", "terminate"];
-    await runHistories(() => createLane(true), events, [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]);
+    // Seed 48 ends a purchase whose lot was passed before the last period was settled.
+    await runHistories(() => createLane(true), events, [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 48]);
   });
 });
