@@ -35,7 +35,10 @@ export async function deliver(
   epoch: bigint,
 ): Promise<bigint> {
   const domain = readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
-  const made = signed(domain, readingOf(host, epoch, diceOf(deployment.id, String(epoch))), host.key);
+  const drawn = readingOf(host, epoch, diceOf(deployment.id, String(epoch)));
+  // Drawn readings are down half of the time. Within days, that would leave the tranches without a price.
+  const devices = drawn.devices.map((device) => ({ ...device, availableSec: EPOCH_SEC, curtailedSec: 0n }));
+  const made = signed(domain, { ...drawn, devices }, host.key);
   remember(host, made);
   const request = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(made.json) };
   const sendTo = async (url: string) => {
