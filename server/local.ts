@@ -14,6 +14,7 @@ import { chainClock } from "./base/clock.ts";
 import { openClosing } from "./base/closing.ts";
 import { loadConfig } from "./base/config.ts";
 import { FastSigningKey } from "./base/secp256k1.ts";
+import { scaledMs } from "./base/timeLimit.ts";
 import { openBulkSigner } from "./bulk/readings.ts";
 import type { PastScrape } from "./bulk/readingsThread.ts";
 import { openBulkReporter, type FileCalls } from "./bulk/reports.ts";
@@ -332,13 +333,14 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
     /** Waits until the report of an epoch is on-chain, and returns it. */
     const reported = async (epoch: bigint): Promise<FiledReport> => {
       await follower.catchUp();
-      const deadlineMs = Date.now() + CLOSE_MS;
+      const limitMs = scaledMs(CLOSE_MS);
+      const deadlineMs = Date.now() + limitMs;
       for (;;) {
         const { newest, lastEpoch: last } = await oracleHost.head();
         if (newest !== undefined && last >= epoch) return newest;
         if (Date.now() > deadlineMs) {
           if (failed instanceof Error) throw failed;
-          throw new Refusal("Epoch_NotReported", { epoch, waitedMs: CLOSE_MS });
+          throw new Refusal("Epoch_NotReported", { epoch, waitedMs: limitMs });
         }
         for (const oracle of oracles) oracle.wake();
         await sleep(2);

@@ -1,6 +1,7 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { closeSync, fstatSync, openSync, readFileSync } from "node:fs";
 
+import { scaledMs } from "../server/base/timeLimit.ts";
 import { until } from "./until.ts";
 
 // Starts services and commands as processes, for the trial network, the scripts and the tests.
@@ -99,7 +100,7 @@ export function launch(command: readonly string[], options: LaunchOptions = {}):
 
   const stop: Running["stop"] = async (signal) => {
     if (children.has(child)) child.kill(signal);
-    const timer = setTimeout(() => child.kill("SIGKILL"), stopMs);
+    const timer = setTimeout(() => child.kill("SIGKILL"), scaledMs(stopMs));
     const polling = { limitMs: stopMs + KILL_MS, everyMs: 10 };
     return await until(() => outcome, `the end of ${name} and its children`, polling).finally(() =>
       clearTimeout(timer),

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { JsonRpcProvider } from "ethers";
 
 import { openClosing } from "../../server/base/closing.ts";
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { connectChain } from "../../server/local.ts";
 import type { Hex } from "../../server/protocol/bytes.ts";
 import { contractsAt } from "../../server/protocol/contracts.ts";
@@ -65,9 +66,9 @@ const BEATS_PER_EPOCH = 3600 / BLOCK_SEC;
 export const GRACE_SEC = 1_500;
 /** How many epochs may be over but not yet on-chain before the chain's clock is held. */
 const MAX_LAG = 4;
-const SETTLE_MS = 75_000;
+const SETTLE_MS = scaledMs(75_000);
 /** A run has stalled if, for this long, no fault began or ended and no epoch was filed. */
-const STALL_MS = 60_000;
+const STALL_MS = scaledMs(60_000);
 const EARLY_SEC = 1_800;
 
 const settingsOf = (slowFactor: number) => ({

@@ -3,10 +3,11 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import type { Engine, Message } from "./checker.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
-const LIMIT_MS = 900_000;
+const LIMIT_MS = scaledMs(900_000);
 /** By engine: the code of the message that a check is safe. */
 const SAFE_CODES: Record<Engine, string> = { chc: "9576", bmc: "2961" };
 /**

@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { scaledMs } from "./timeLimit.ts";
+
 export interface Polling {
   readonly limitMs?: number;
   readonly everyMs?: number;
@@ -15,12 +17,15 @@ export async function until<T>(
   what: string | (() => string),
   { limitMs = 60_000, everyMs = 50, signal }: Polling = {},
 ): Promise<T> {
-  const endMs = performance.now() + limitMs;
+  const allowedMs = scaledMs(limitMs);
+  const endMs = performance.now() + allowedMs;
   for (;;) {
+    // A probe that began in time may have missed the event while this process stood still, so another one follows.
+    const isLast = performance.now() > endMs;
     const found = await probe();
     if (found !== false && found !== undefined) return found;
-    if (performance.now() > endMs)
-      throw new Error(`timed out after ${limitMs / 1000} s waiting for: ${typeof what === "string" ? what : what()}`);
+    if (isLast)
+      throw new Error(`timed out after ${allowedMs / 1000} s waiting for: ${typeof what === "string" ? what : what()}`);
     await sleep(everyMs, undefined, { signal });
   }
 }

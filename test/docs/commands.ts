@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { expect } from "chai";
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { read, ROOT } from "../architecture/project.ts";
 import { runnable } from "./markdown.ts";
 
@@ -28,7 +29,7 @@ async function run(code: string, limitMs = LIMIT_MS): Promise<{ code: number | n
       // The process group has already ended.
     }
   };
-  const limit = setTimeout(end, limitMs);
+  const limit = setTimeout(end, scaledMs(limitMs));
   child.once("exit", end); // what it left behind may still hold the pipes
   const exitCode = await new Promise<number | null>((resolve, reject) =>
     child.once("close", resolve).once("error", reject),

@@ -3,6 +3,7 @@ import type { Page } from "playwright-core";
 import { expect } from "chai";
 import { Wallet, id } from "ethers";
 import { strFromU8, unzipSync } from "fflate";
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { ledgerOf, replay } from "../../server/model/replay.ts";
 import type { HistoryEvent } from "../../server/schemas/history.ts";
 import { PROOF_STEPS } from "../../server/audit/proofSteps.ts";
@@ -14,7 +15,7 @@ import { confirmAll } from "./visiting.ts";
 // The auditor's story, from a fresh browser without a wallet: an inventory attested, a copy of it punished, one hour
 // proven without trust in the server, payments recomputed, a statement recorded, and the working papers saved.
 
-const SHOWN_MS = 120_000;
+const SHOWN_MS = scaledMs(120_000);
 /** The API, without the way by which the demo wallet reaches its node. */
 const API = /\/v1\/(?!demo\/)/;
 const FINDINGS = "All of the hours were recomputed; nothing differed.";

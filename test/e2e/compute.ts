@@ -2,6 +2,7 @@ import { expect } from "chai";
 import { id, type Wallet } from "ethers";
 import type { Locator, Page } from "playwright-core";
 
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { gpuModel } from "../../world/catalogue.ts";
 import { fund } from "../../world/seed.ts";
 import type { Series } from "../../server/schemas/compute/series.ts";
@@ -13,7 +14,7 @@ import { confirm, confirmAll, connect } from "./visiting.ts";
 // GPU-hours from the offer to the refund: an operator offers a lot, one buyer buys and resells, another uses the hours.
 // The lot has no agent, so it is silent, and its reports show nothing delivered.
 
-const SHOWN_MS = 60_000;
+const SHOWN_MS = scaledMs(60_000);
 const USD = 10n ** 6n;
 const DAY_SEC = 86_400;
 const KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";

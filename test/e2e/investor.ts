@@ -4,6 +4,7 @@ import { id, Wallet } from "ethers";
 import type { Page } from "playwright-core";
 import { readSheet } from "read-excel-file/node";
 
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import type { EquityOutcomes } from "../../server/schemas/outcomes.ts";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";
 import { settled, unfold, unfoldAll } from "./visiting.ts";
@@ -12,7 +13,7 @@ import { settled, unfold, unfoldAll } from "./visiting.ts";
 // borrows and repays, trades, goes into the vault and out again, and saves its tax file. Each step
 // goes through the preview, and what the chain has afterwards is what the preview said.
 
-const SHOWN_MS = 120_000;
+const SHOWN_MS = scaledMs(120_000);
 const POLL_MS = 500;
 const MAX_WORD_COUNT = 600;
 const LOSS = /Loss if the largest lessee defaults\s+([\d.]+)%/;

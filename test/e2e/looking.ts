@@ -5,6 +5,7 @@ import type { Page } from "playwright-core";
 import type { AxeResults } from "axe-core";
 import { expect } from "chai";
 
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { clipped, settled, unfoldAll } from "./visiting.ts";
 
 // Looks at a page as people see it: at desktop and phone width, light and dark.
@@ -16,7 +17,7 @@ const SIZES = [PHONE, { ...PHONE, width: 360 }, { ...DESKTOP, width: 1360 }, DES
 /** The dark scheme changes only colours, so only these rules of axe can find something new in it. */
 const COLOUR_RULES = ["color-contrast", "link-in-text-block"];
 const LANGUAGES = { en: "English", ja: "日本語" };
-const SHOWN_MS = 120_000;
+const SHOWN_MS = scaledMs(120_000);
 /** Where screenshots are kept; none are without it. */
 const SCREENS = process.env["E2E_SCREENS"];
 const WORDS = ["undefined", "NaN", "[object", "Invalid Date"];

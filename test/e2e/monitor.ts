@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { chromium, type Browser, type Page } from "playwright-core";
 
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import type { Program } from "../../server/local.ts";
 import {
   advanceTo,
@@ -32,9 +33,13 @@ describe("the portal of a monitor", function () {
     world = await startWorld();
     const lenders = [{ address: world.deployment.facilities[0]!.address, name: LENDER }];
     program = await startRunning(world, join(world.folder, "monitor"), 0, { lenders });
-    browser = await chromium.launch({ executablePath: CHROMIUM, args: ["--no-sandbox", "--disable-dev-shm-usage"] });
+    browser = await chromium.launch({
+      executablePath: CHROMIUM,
+      args: ["--no-sandbox", "--disable-dev-shm-usage"],
+      timeout: scaledMs(180_000),
+    });
     page = await browser.newPage({ baseURL: program.apiUrl, locale: "en-US", reducedMotion: "reduce" });
-    page.setDefaultTimeout(120_000);
+    page.setDefaultTimeout(scaledMs(120_000));
   });
   after(async () => {
     await browser.close();

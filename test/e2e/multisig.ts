@@ -5,6 +5,7 @@ import type { Locator, Page } from "playwright-core";
 
 import type { Call } from "../../server/actions/action.ts";
 import { order } from "../../server/actions/orders.ts";
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { send } from "../../server/protocol/contracts.ts";
 import type { SigningRequest } from "../../server/protocol/safe.ts";
 import { deploySafes, type Safe } from "../../world/safe.ts";
@@ -14,7 +15,7 @@ import { confirmAll, connect, settled } from "./visiting.ts";
 
 // An investor whose money is in a real 2-of-3 Safe, at a browser without a wallet. The owners get only the files.
 
-const SHOWN_MS = 60_000;
+const SHOWN_MS = scaledMs(60_000);
 const UNIT = 1_000_000n;
 
 describe("story of an investor with a Safe", function () {

@@ -3,6 +3,7 @@ import { expect } from "chai";
 import { JsonRpcSigner, id, toQuantity } from "ethers";
 import type { Locator, Page } from "playwright-core";
 
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { amountText } from "../../web/format.ts";
 import { fund } from "../../world/seed.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
@@ -13,8 +14,8 @@ import { closeWhenDone, confirm, confirmAll, confirmClosing, connect, settled, u
 // An operator's afternoon, from a browser without a wallet: a site and a lot from an export, a cost that is corrected, a
 // lease with maintenance, telemetry that arrives, a facility that finances the lot, and a board that is replaced.
 
-const SHOWN_MS = 120_000;
-const SENT_MS = 120_000;
+const SHOWN_MS = scaledMs(120_000);
+const SENT_MS = scaledMs(120_000);
 const DAY_MS = 86_400_000;
 const UNITS = 10n ** 6n;
 const NEW_BOARD = "GPU-5F2C9A10-77AA-4C1E-9D3B-1B0F6E2D4A01";

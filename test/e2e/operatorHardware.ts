@@ -9,6 +9,7 @@ import { parseEnv, promisify } from "node:util";
 import { expect } from "chai";
 import type { Page } from "playwright-core";
 
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { GPU_MODELS, gpuModel } from "../../world/catalogue.ts";
 import { generateHost } from "../../world/exporter.ts";
 import { HOUR_SEC } from "../../server/protocol/seconds.ts";
@@ -20,7 +21,7 @@ import { confirmAll, confirmClosing, settled } from "./visiting.ts";
 
 const AGENT = join(import.meta.dirname, "../../packages/agent/program.ts");
 const MODEL = gpuModel("L40S");
-const SHOWN_MS = 60_000;
+const SHOWN_MS = scaledMs(60_000);
 /** The agent measures so much of the hour's end. */
 const MEASURED_SEC = 3;
 

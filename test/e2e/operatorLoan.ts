@@ -2,6 +2,7 @@ import { expect } from "chai";
 import { ZeroAddress } from "ethers";
 import type { Page } from "playwright-core";
 
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
 import { headAt } from "../../world/blockTime.ts";
 import { loanLife } from "../worlds/loanLife.ts";
@@ -12,7 +13,7 @@ import { clipped, confirm, confirmClosing, unfold } from "./visiting.ts";
 
 // A new operator borrows against eight H200. The story takes three years, so it has a stage of its own.
 
-const SHOWN_MS = 90_000;
+const SHOWN_MS = scaledMs(90_000);
 const MAX_CLICK_COUNT = 20;
 const DEPOSIT = 14_000;
 const FIGURES = ["You receive", "All-in rate", "Monthly payment", "Back to you each month", "The lien ends by"];

@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import type { Wallet } from "ethers";
 
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { faultsIn } from "./looking.ts";
 import { theStage, type Stage, type Visitor } from "./stage.ts";
 import { connect } from "./visiting.ts";
@@ -10,7 +11,7 @@ import { connect } from "./visiting.ts";
 const USABLE_MS = 1_500;
 /** The time limit assumes a machine that runs this loop in this time. A slower or busier one gets longer. */
 const LOOP = { turnCount: 2_000_000, ms: 400 };
-const SHOWN_MS = 120_000;
+const SHOWN_MS = scaledMs(120_000);
 
 interface Shown {
   readonly name: string;

@@ -8,6 +8,7 @@ import { chromium, type Browser, type Page } from "playwright-core";
 import { callsOf } from "../../server/actions/action.ts";
 import { planFromTexts } from "../../server/actions/fields.ts";
 import { SETTLE } from "../../server/actions/power/delivering.ts";
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { send } from "../../server/protocol/contracts.ts";
 import type { Served } from "../server/agent/places.ts";
 import { FREE, LEASED, USD, hour, outage, startMarket, type MarketStage } from "../worlds/market.ts";
@@ -19,7 +20,7 @@ import { injectWallet } from "./wallet.ts";
 // the second day, and the lot draws 6.72 kWh an hour.
 
 const FROM = 28;
-const PATIENCE_MS = 120_000;
+const PATIENCE_MS = scaledMs(120_000);
 const SHEDDING = outage(LEASED, { 4: 6n, 5: 6n, [FROM]: 2n, [FROM + 1]: 2n }, true);
 
 describe("an operator in a power programme", function () {
@@ -50,6 +51,7 @@ describe("an operator in a power programme", function () {
     browser = await chromium.launch({
       executablePath: process.env["CHROMIUM"] ?? "/usr/bin/chromium",
       args: ["--no-sandbox", "--disable-dev-shm-usage"],
+      timeout: scaledMs(180_000),
     });
     page = await visit(s.cast.operator);
   });

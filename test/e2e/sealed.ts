@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page, Request } from "playwright-core";
 import { expect } from "chai";
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import type { EpochDetail } from "../../server/schemas/api.ts";
 import { LOT_HOUR_STEPS } from "../../server/audit/lotHour.ts";
 import { readKeyFile } from "../../server/protocol/sealed/keyFile.ts";
@@ -12,7 +13,7 @@ import { connect } from "./visiting.ts";
 // The demo's sealed lot: anyone verifies its meter, its operator makes viewing keys, and these open what they name.
 
 const LOT = "2";
-const SHOWN_MS = 60_000;
+const SHOWN_MS = scaledMs(60_000);
 
 describe("a sealed lot", function () {
   this.timeout(600_000);

@@ -4,6 +4,7 @@ import { buffer, text } from "node:stream/consumers";
 import { expect } from "chai";
 import type { Page } from "playwright-core";
 
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { dealTemplate } from "../../server/model/deal/template.ts";
 import { FACILITY_STATES } from "../../server/protocol/deal.ts";
 import { lookAt } from "./looking.ts";
@@ -12,7 +13,7 @@ import { clipped, confirm, confirmAll, connect, settled, unfold, unfoldAll } fro
 
 // A sponsor who came without a wallet raises a facility. The story adds lots and a facility, so it has its own stage.
 
-const SHOWN_MS = 60_000;
+const SHOWN_MS = scaledMs(60_000);
 const FOLLOW_MS = 1_000;
 const USD = 1_000_000n;
 

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { chromium, type Browser, type BrowserContext, type Page } from "playwright-core";
 import type { Wallet } from "ethers";
 
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { gpuModel } from "../../world/catalogue.ts";
 import { generateHost, type Exporter } from "../../world/exporter.ts";
 import { nodeKeyOf } from "../../world/cast.ts";
@@ -20,7 +21,7 @@ import { injectWallet, type InjectedWallet } from "./wallet.ts";
 export const SEED = "1";
 export const CHROMIUM = process.env["CHROMIUM"] ?? "/usr/bin/chromium";
 const HOUR_SEC = 3600;
-const SHOWN_MS = 120_000;
+const SHOWN_MS = scaledMs(120_000);
 const CHALLENGE_HOURS = 25;
 const HOST_GPUS = 8;
 /** Generated hosts of the main job end before this index. */
@@ -126,6 +127,7 @@ export async function startStage(hasMonth: boolean): Promise<Stage> {
 
   const { performing, raising, funding, lessee } = await demo.state();
   const browser = await chromium.launch({
+    timeout: scaledMs(180_000),
     executablePath: CHROMIUM,
     args: ["--no-sandbox", "--disable-dev-shm-usage", "--force-color-profile=srgb"],
   });

@@ -2,12 +2,13 @@ import { expect } from "chai";
 import { id, Wallet } from "ethers";
 import type { Page } from "playwright-core";
 
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { theStage, type Stage, type Visitor } from "./stage.ts";
 import { confirmAll, connect, settled } from "./visiting.ts";
 
 // The way in, and the frame around all pages: the demo wallet, one's own wallet, credentials, the keyboard.
 
-const SHOWN_MS = 60_000;
+const SHOWN_MS = scaledMs(60_000);
 const PHONE = { width: 360, height: 640 };
 
 describe("the way in", function () {

@@ -1,12 +1,13 @@
 import type { Locator, Page } from "playwright-core";
 
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import type { Visitor } from "./stage.ts";
 
 // What every story does on a page.
 
-const SHOWN_MS = 60_000;
+const SHOWN_MS = scaledMs(60_000);
 const LOOK_MS = 50;
-const SENT_MS = 120_000;
+const SENT_MS = scaledMs(120_000);
 const CONFIRM = "Confirm in the wallet";
 
 /** Connects the visitor's wallet by the page's own button, and signs in. */

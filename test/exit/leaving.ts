@@ -7,6 +7,7 @@ import type { Wallet } from "ethers";
 import { chromium } from "playwright-core";
 
 import { openClosing } from "../../server/base/closing.ts";
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { send } from "../../server/protocol/contracts.ts";
 import { decimalText } from "../../server/wording/shownAmounts.ts";
 import { at, CLOSED, DAY, PERFORMING, USD } from "../contracts/facility-world.ts";
@@ -157,10 +158,14 @@ describe("leaving with all servers gone", function () {
     needs(this, existsSync(executablePath), "install Debian's chromium");
     await prepay();
     await subscribe(w.borrower, (await w.create(HOSTILE)).facility, 0, 5n * USD);
-    const browser = await chromium.launch({ executablePath, args: ["--no-sandbox", "--disable-dev-shm-usage"] });
+    const browser = await chromium.launch({
+      executablePath,
+      args: ["--no-sandbox", "--disable-dev-shm-usage"],
+      timeout: scaledMs(180_000),
+    });
     closing.add(() => browser.close());
     const context = await browser.newContext({ offline: true });
-    context.setDefaultTimeout(180_000);
+    context.setDefaultTimeout(scaledMs(180_000));
     const wallet = await injectWallet(context, w.borrower, w.free.url);
     const page = await context.newPage();
     const loaded: string[] = [];

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { expect } from "chai";
 import type { Page } from "playwright-core";
 
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { amountText } from "../../web/format.ts";
 import { headAt } from "../../world/blockTime.ts";
 import { borrow, figureOf, leaseNewLot, numberOf } from "../e2e/borrowing.ts";
@@ -13,7 +14,7 @@ import { needs } from "../needs.ts";
 // One short story for each role, in a browser that has no wallet, on a world without a history. Each follows the links
 // of its steps. `npm run e2e` has the long ones.
 
-const SHOWN_MS = 120_000;
+const SHOWN_MS = scaledMs(120_000);
 const UNITS = 1_000_000n;
 
 describe('a newcomer who presses "Try it"', function () {

@@ -4,6 +4,7 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { isAlive } from "../../world/chain.ts";
 import { launch, type LaunchOptions } from "../../world/launch.ts";
 import { until } from "../../world/until.ts";
@@ -60,7 +61,9 @@ describe("the launcher", () => {
     const { child, ready } = node(`console.log(String(6 * 7)); ${STAY}`);
     await ready(/42/);
     const refused = () => Promise.reject(new Error("nothing listens"));
-    expect(await ready(refused, 100).catch(String)).to.match(/timed out after 0.1 s .*\n42/);
+    expect(await ready(refused, 100).catch(String)).to.match(
+      new RegExp(`timed out after ${scaledMs(100) / 1000} s .*\n42`),
+    );
     expect(isAlive(child.pid!)).to.equal(false);
   });
 
@@ -75,6 +78,6 @@ describe("the launcher", () => {
     const service = `process.on("SIGTERM", () => { console.log("stopped"); process.exit(); }); ${announcing("http://a")}`;
     const { said } = await node(`${launching(service, { logFile })} inner.ready().then(() => missing);`).ended;
     expect(said).to.contain("ReferenceError");
-    await until(() => readFileSync(logFile, "utf8").includes("stopped"), "the service's stop", { limitMs: 20_000 });
+    await until(() => readFileSync(logFile, "utf8").includes("stopped"), "the service's stop");
   });
 });
