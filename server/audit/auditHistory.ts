@@ -52,6 +52,9 @@ export interface FiledEpoch {
   readonly signerBitmap: bigint;
   readonly config: SignerConfig | undefined;
   readonly txHash: Hex;
+  /** The transaction's block, and its place there. */
+  readonly block?: bigint;
+  readonly txIndex?: number | undefined;
   /** The meters after the epoch. A skip does not change them. */
   readonly meters: readonly LotMeter[];
 }
@@ -114,7 +117,8 @@ export function telemetryHistory(
     if (config !== undefined && submittedAt >= config.expiresAt) {
       differs("configuration", `in force until ${config.expiresAt}`, `used at ${submittedAt}`);
     }
-    filed.push({ ...one, config, prevHash: last?.hash ?? ZERO_BYTES32, txHash: event.txHash });
+    const { txHash, block, txIndex } = event;
+    filed.push({ ...one, config, prevHash: last?.hash ?? ZERO_BYTES32, txHash, block, txIndex });
   };
 
   const submitted = (event: ContractEvent) => {

@@ -59,6 +59,8 @@ export interface ProofEvidence {
   readonly nodeKey?: { readonly x: Hex; readonly y: Hex } | null;
   /** The lot's identity root on the chain, and the devices that were published under it. */
   readonly identity?: { readonly root: Hex; readonly devices: readonly IdentifiedDevice[] };
+  /** Cause and remedy, if the chain node lacks the history for some of these facts. Nothing is proven then. */
+  readonly missingHistory?: string;
 }
 
 /** The result of a proof: its steps, and the values that were computed on the way. */
@@ -150,7 +152,7 @@ export async function proveHour(given: unknown, evidence: ProofEvidence): Promis
   const nodeId = reading.nodeId;
   return {
     steps,
-    verdict: verdictOf(steps),
+    verdict: verdictOf(steps, evidence),
     proof,
     leaf,
     leafHash,
@@ -204,7 +206,8 @@ function requireIdentity(
   demand(isItsNode, "Proof_OtherNode", { lotId, deviceIndex });
 }
 
-function verdictOf(steps: readonly ProofStep[]): ProvenHour["verdict"] {
+function verdictOf(steps: readonly ProofStep[], { missingHistory }: ProofEvidence): ProvenHour["verdict"] {
   if (steps.some(({ state }) => state === "failed")) return "broken";
+  if (missingHistory !== undefined) return "open";
   return steps.every(({ name, state }) => state === "passed" || name === "identity") ? "proven" : "open";
 }

@@ -16,6 +16,8 @@ export interface ContractEvent {
   readonly blockAt: bigint;
   readonly block: bigint;
   readonly txHash: Hex;
+  /** The transaction's place in its block. */
+  readonly txIndex?: number | undefined;
 }
 
 /** A node as registered. */

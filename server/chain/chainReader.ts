@@ -7,10 +7,12 @@ import { Failure } from "../base/failure.ts";
 import { ask, outboundUrl } from "../base/outbound.ts";
 import { codeLacksPermits, isOlder, lacksPremiums } from "../older/marks.ts";
 import type { FiledCall, FiledEpoch } from "../audit/auditHistory.ts";
+import { missingEvent } from "../audit/missingEvent.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { INTERFACES } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
-import { kindOf } from "../protocol/nodeError.ts";
+import { transactionAt } from "../protocol/history.ts";
+import { kindOf, reasonIn } from "../protocol/nodeError.ts";
 import { plainEvent } from "../protocol/plainEvent.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import type { ContractEvent } from "../audit/registryHistory.ts";
@@ -18,7 +20,7 @@ import { deployedContracts, type SystemContract } from "../protocol/systemContra
 import { structHash, structOf } from "../protocol/typed.ts";
 import { openLogs, type RpcAnswer } from "./logs.ts";
 import { isLocalChain } from "./pace.ts";
-import { backoffMsOf, isLimit, withoutKey } from "./rpcError.ts";
+import { backoffMsOf, isLimit, noHistory, withoutKey } from "./rpcError.ts";
 
 // Reads events and transactions by JSON-RPC for somebody who trusts no server of ours, with limits on time and size. A
 // node's answers about the chain are accepted if it gives the same block hashes twice. Logs are read so that none is
@@ -27,6 +29,11 @@ import { backoffMsOf, isLimit, withoutKey } from "./rpcError.ts";
 export interface ChainReader {
   /** Every event of the chosen contracts up to the head, in the order of the chain. */
   events(onBlock: (block: bigint, head: bigint) => void): Promise<ContractEvent[]>;
+  /**
+   * The same, compared with what registry and telemetry have counted, which must be among the contracts. Some nodes
+   * leave out pruned events without an error.
+   */
+  completeEvents(onBlock: (block: bigint, head: bigint) => void): Promise<ContractEvent[]>;
   /**
    * The arguments of the transaction that filed an epoch; undefined if the transaction's input does not contain them.
    */
@@ -76,6 +83,7 @@ interface Header {
 }
 
 function failureOf(method: string, error: NonNullable<RpcAnswer["error"]>): Failure {
+  if (["pruned", "late"].includes(kindOf(error))) return noHistory(reasonIn(error));
   return new Failure(
     "Audit_RpcError",
     `${method}: ${String(error.message ?? error.code).slice(0, 200)}; try again, or use another node`,
@@ -133,7 +141,8 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
           pauseMs *= 2;
           continue;
         }
-        if (kind !== "failed" || isLast) return answer;
+        const mayOtherHaveIt = kind === "pruned" && attempt < urls.length;
+        if ((kind !== "failed" && !mayOtherHaveIt) || isLast) return answer;
       } catch (error) {
         if (isLast || !(error instanceof Failure)) throw error;
       }
@@ -168,7 +177,11 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
 
   const headerAt = async (number: bigint | "latest"): Promise<Header> => {
     const tag = number === "latest" ? number : toQuantity(number);
-    const block = (await send("eth_getBlockByNumber", [tag, false])) as Record<"number" | "hash" | "timestamp", string>;
+    const block = (await send("eth_getBlockByNumber", [tag, false])) as Record<
+      "number" | "hash" | "timestamp",
+      string
+    > | null;
+    if (block === null) throw noHistory(`it does not have the block ${number}`);
     const header = { number: BigInt(block.number), hash: block.hash, at: BigInt(block.timestamp) };
     demand(number === "latest" || header.number === number, "Audit_OtherBlock", { number, got: header.number });
     return header;
@@ -197,14 +210,19 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
       last = { block, logIndex };
       const parsed = plainEvent(contract, log);
       if (parsed === undefined) return []; // an event of the access manager
-      return [{ ...parsed, block, blockAt: header.at, txHash: log.transactionHash as Hex }];
+      const txIndex = log.transactionIndex === undefined ? undefined : Number(log.transactionIndex);
+      return [{ ...parsed, block, blockAt: header.at, txHash: log.transactionHash as Hex, txIndex }];
     });
   };
 
-  const read = async (onBlock: (block: bigint, head: bigint) => void): Promise<ContractEvent[]> => {
+  const demandChain = async (): Promise<void> => {
     const chainId = Number(await send("eth_chainId", []));
     const expected = deployment.chainId;
     demand(chainId === expected, "Chain_WrongId", { chainId, expectedChainId: expected });
+  };
+
+  const read = async (onBlock: (block: bigint, head: bigint) => void): Promise<ContractEvent[]> => {
+    await demandChain();
     const head = await headerAt("latest");
     const events: ContractEvent[] = [];
     const ends: Header[] = [];
@@ -223,6 +241,12 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
     return events;
   };
 
+  const counterOf = async (to: string, data: string): Promise<bigint> => {
+    const answer = await call({ to, data });
+    if (answer === "0x") throw noHistory(`it shows no contract at ${to}`);
+    return BigInt(answer);
+  };
+
   return {
     byteCount: () => byteCount,
 
@@ -234,6 +258,21 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
           if (!(error instanceof Refusal) || error.code !== FORK || attempt === ATTEMPTS) throw error;
         }
       }
+    },
+
+    async completeEvents(onBlock) {
+      const { registry } = deployment.addresses;
+      await demandChain();
+      // The counters are read first, so that the events reach at least as far.
+      const counters = {
+        lastEpoch: await counterOf(telemetry, INTERFACES.telemetry.encodeFunctionData("lastEpoch")),
+        nodeCount: await counterOf(registry, INTERFACES.registry.encodeFunctionData("nodeCount")),
+        lotCount: await counterOf(registry, INTERFACES.registry.encodeFunctionData("lotCount")),
+      };
+      const events = await this.events(onBlock);
+      const missing = missingEvent(events, counters);
+      if (missing !== undefined) throw noHistory(`it does not give ${missing}`);
+      return events;
     },
 
     async decimalCountOf(token) {
@@ -269,15 +308,13 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
     },
 
     async callOf(one) {
-      const tx = (await send("eth_getTransactionByHash", [one.txHash])) as Record<
-        "hash" | "to" | "input",
-        string
-      > | null;
+      const place = { transactionHash: one.txHash, blockNumber: one.block, transactionIndex: one.txIndex };
+      const tx = await transactionAt({ send }, place);
       // The node has returned an event of this transaction, so it must have the transaction too.
-      if (tx === null || tx.hash !== one.txHash)
+      if (tx === undefined)
         throw new Failure(
           "Audit_NoTransaction",
-          `the node does not give the transaction ${one.txHash}; use a node that keeps old transactions`,
+          `this cannot be checked with this node: it does not give the transaction ${one.txHash}; use a node that keeps old blocks`,
         );
       const name = one.report === undefined ? "skip" : "submit";
       if (typeof tx.to === "string" && getAddress(tx.to) === getAddress(telemetry)) {

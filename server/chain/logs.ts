@@ -4,12 +4,12 @@ import { toQuantity } from "ethers";
 
 import { Failure, codeOf } from "../base/failure.ts";
 import type { Hex } from "../protocol/bytes.ts";
-import { kindOf } from "../protocol/nodeError.ts";
+import { isHistoryPruned, kindOf, reasonIn } from "../protocol/nodeError.ts";
 import { atMost } from "./atMost.ts";
 import { readInParts } from "./filterParts.ts";
 import { isInformative, isWanted, mayHold, type LogFilter } from "./logsBloom.ts";
 import { openRangeSize } from "./rangeSize.ts";
-import { isLateNode, proposedEnd, type RpcError } from "./rpcError.ts";
+import { isLateNode, noHistory, proposedEnd, type RpcError } from "./rpcError.ts";
 
 // Reads logs so that none is missed. Many nodes answer behind one address, and some are late: for a block that a node
 // does not have yet, eth_getLogs says that there are no logs. So new blocks are read one by one, by their hash: a node
@@ -25,6 +25,7 @@ export interface RpcLog {
   blockHash: string;
   logIndex: string;
   transactionHash: string;
+  transactionIndex?: string;
   removed?: boolean;
 }
 
@@ -146,7 +147,11 @@ export function openLogs({ ask, startBlock = 0, isLocal = false }: LogOptions): 
     if (isLocal) return LEAST_NEW_COUNT;
     const number = BigInt(last.number);
     if (measuredCount === undefined && number > 0n) {
-      const before = await headerOf(toQuantity(number > MEASURED_COUNT ? number - MEASURED_COUNT : 0n));
+      const tag = toQuantity(number > MEASURED_COUNT ? number - MEASURED_COUNT : 0n);
+      const before = await headerOf(tag).catch((error: unknown) => {
+        if (codeOf(error) !== "Chain_NoHistory") throw error;
+        return headerOf(toQuantity(number - 1n));
+      });
       const blockSec =
         Number(BigInt(last.timestamp) - BigInt(before.timestamp)) / Number(number - BigInt(before.number));
       measuredCount = newCountOf(blockSec);
@@ -195,7 +200,9 @@ export function openLogs({ ask, startBlock = 0, isLocal = false }: LogOptions): 
     const hasFailed = (answers: readonly RpcAnswer[]) => kindOf(errorIn(answers) ?? {}, "eth_getLogs") === "failed";
     return await patiently(toBlock, async () => {
       const calls = [{ method: "eth_getLogs", params: [{ ...filter, fromBlock, toBlock }] }, headerAt(toBlock)];
-      const answers = await ask(calls, (given) => hasBlock(given) && !hasFailed(given));
+      const answers = await ask(calls, (given) => hasBlock(given) && !hasFailed(given) && !isPruned(given));
+      // A shorter range would begin at the same block.
+      if (isPruned(answers)) throw refusal(errorIn(answers)!);
       if (!hasBlock(answers)) return undefined;
       // One block cannot be split, but a request by its hash needs no batch.
       if (from === to && (answers[1]?.error !== undefined || hasFailed(answers)))
@@ -241,7 +248,10 @@ export function openLogs({ ask, startBlock = 0, isLocal = false }: LogOptions): 
   const ofBlock = (filter: LogFilter, blockHash: string, header?: RpcHeader): Promise<RpcLog[]> =>
     patiently(blockHash, async () => {
       const isWhole = ([answer]: readonly RpcAnswer[]) => answer?.error === undefined || !isLateNode(answer.error);
-      const answers = await ask([{ method: "eth_getLogs", params: [{ ...filter, blockHash }] }], isWhole);
+      const answers = await ask(
+        [{ method: "eth_getLogs", params: [{ ...filter, blockHash }] }],
+        (given) => isWhole(given) && !isPruned(given),
+      );
       if (!isWhole(answers)) return undefined;
       const { result, error } = answers[0]!;
       if (error !== undefined) throw refusal(error);
@@ -254,6 +264,7 @@ export function openLogs({ ask, startBlock = 0, isLocal = false }: LogOptions): 
   const fromReceipts = async (filter: LogFilter, blockHash: string): Promise<RpcLog[] | undefined> => {
     const answers = await ask([{ method: "eth_getBlockReceipts", params: [blockHash] }], isThere);
     const { result, error } = answers[0]!;
+    if (isPruned(answers)) throw refusal(error!);
     if (error !== undefined && !isLateNode(error)) return []; // the service does not have this method
     const receipts = result as { logs: RpcLog[] }[] | null | undefined;
     return receipts?.flatMap(({ logs }) => logs).filter((log) => isWanted(log, filter));
@@ -317,7 +328,13 @@ function isChain(headers: readonly RpcHeader[]): boolean {
   });
 }
 
-function refusal({ code, message }: RpcError): Failure {
+function isPruned(answers: readonly RpcAnswer[]): boolean {
+  return answers.some(({ error }) => isHistoryPruned(error ?? {}));
+}
+
+function refusal(error: RpcError): Failure {
+  if (kindOf(error) === "pruned") return noHistory(reasonIn(error));
+  const { code, message } = error;
   const reason = `${message ?? "no reason"}${code === undefined ? "" : ` (${code})`}`.slice(0, 300);
   return new Failure(
     "Chain_LogsRefused",

@@ -1,5 +1,5 @@
 import { Failure } from "../base/failure.ts";
-import { kindOf, nodeErrorOf, type RpcError } from "../protocol/nodeError.ts";
+import { isHistoryPruned, kindOf, nodeErrorOf, type RpcError } from "../protocol/nodeError.ts";
 
 // What the readers and senders of a chain take from a node's error. Its meaning is decided in protocol/nodeError.ts,
 // which the portal and the actions use too.
@@ -29,7 +29,7 @@ export function isLateNode(error: RpcError): boolean {
 
 /** Whether another node may answer otherwise. Nodes use one code both for rejections and for faults of their own. */
 export function mayDependOnNode(error: RpcError): boolean {
-  return isLateNode(error) || (error.code === INTERNAL_ERROR && kindOf(error) === "rejected");
+  return isLateNode(error) || isHistoryPruned(error) || (error.code === INTERNAL_ERROR && kindOf(error) === "rejected");
 }
 
 /** An answer without the access key in `url`, which some services repeat in their errors. */
@@ -44,6 +44,14 @@ export function withoutKey<T extends { readonly error?: RpcError }>(answer: T, u
 /** Whether a call failed because the node no longer has the state of an old block. */
 export function isStateMissing(error: unknown): boolean {
   return (nodeErrorOf(error)?.kind ?? kindOf({ message: String(error) })) === "pruned";
+}
+
+/** The error for blocks, events or states that a node lacks. */
+export function noHistory(reason: string): Failure {
+  return new Failure(
+    "Chain_NoHistory",
+    `this cannot be checked with this node: ${reason}; use a node that is up to date and has all blocks and events since the deployment`,
+  );
 }
 
 /** The error for a transaction that a node does not take. */

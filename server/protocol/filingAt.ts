@@ -1,8 +1,7 @@
-import type { Provider } from "ethers";
-
 import type { Telemetry } from "../../types/telemetry/Telemetry.ts";
 import { ZERO_BYTES32, type Hex } from "./bytes.ts";
 import { answerOr } from "./contracts.ts";
+import { MissingHistory, firstBlockSince } from "./history.ts";
 import { Refusal } from "./refusal.ts";
 import { metersOfWords, type Filing } from "./telemetry/report.ts";
 import { epochEndAt } from "./units.ts";
@@ -31,7 +30,7 @@ async function standingFiling(telemetry: Telemetry, epoch: bigint): Promise<Fili
   // Without a rollback each epoch is filed once. An older deployment does not report its rollbacks.
   const isOnce = (await answerOr(telemetry.rollbackCount(), undefined)) === 0n;
   const head = await provider.getBlockNumber();
-  let from = isOnce ? await firstBlockSince(provider, Number(epochEndAt(epoch)), head) : 0;
+  let from = await firstBlockSince(provider, Number(epochEndAt(epoch)), [0, head]);
   for (let count = isOnce ? FIRST_COUNT : head + 1; from <= head; count *= 2) {
     const to = Math.min(from + count - 1, head);
     const submitted = (await telemetry.queryFilter(telemetry.filters.Submitted(epoch), from, to)).at(-1);
@@ -47,24 +46,7 @@ async function standingFiling(telemetry: Telemetry, epoch: bigint): Promise<Fili
     }
     from = to + 1;
   }
-  return none;
-}
-
-/** The first block at or after a time. Blocks come at about the same intervals, so few have to be looked at. */
-async function firstBlockSince(provider: Provider, at: number, head: number): Promise<number> {
-  const timeOf = async (number: number) => (await provider.getBlock(number))?.timestamp ?? Infinity;
-  let [low, high] = [0, head]; // the block is after `low` and not after `high`
-  let [lowAt, highAt] = [await timeOf(low), await timeOf(high)];
-  if (lowAt >= at) return low;
-  for (let turn = 0; high - low > 1; turn++) {
-    // Every third guess is the midpoint, in case the intervals between blocks vary a lot.
-    const share = turn % 3 === 2 ? 0.5 : (at - lowAt) / (highAt - lowAt);
-    const guess = Math.min(high - 1, Math.max(low + 1, low + Math.round((high - low) * share)));
-    const guessAt = await timeOf(guess);
-    if (guessAt >= at) [high, highAt] = [guess, guessAt];
-    else [low, lowAt] = [guess, guessAt];
-  }
-  return high;
+  throw new MissingHistory(`it does not give the event that filed epoch ${epoch}`);
 }
 
 interface Placed {

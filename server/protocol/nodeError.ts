@@ -20,7 +20,7 @@ export type NodeErrorKind =
   | "limited"
   /** The node does not have the block yet. */
   | "late"
-  /** The node no longer has the state of the block. A full node keeps those of 128 blocks. */
+  /** The node no longer has the block, its events or its state. A full node keeps the states of 128 blocks. */
   | "pruned"
   /** The node could not do its work. Another node, or a later attempt, may succeed. */
   | "failed"
@@ -81,9 +81,22 @@ const PLAIN_READS =
   /^eth_(call|chainId|blockNumber|get(Balance|BlockByNumber|Code|Transaction(Count|Receipt|ByHash)))$/;
 const REASON_LENGTH = 300;
 
+/** The code with which Geth refuses blocks and events that it has dropped (EIP-4444). */
+const PRUNED_CODE = 4444;
+const PRUNED_WORDS =
+  /pruned history|\b(history|blocks?|receipts?|logs?) (is|are|was|were|ha(s|ve) been) (pruned|expired)/i;
+
+/** Whether a node has dropped old blocks or their events. Some wallets put the node's error inside their own. */
+export function isHistoryPruned(error: RpcError): boolean {
+  return [error, Object(error.data) as RpcError].some(
+    ({ code, message = "" }) => code === PRUNED_CODE || PRUNED_WORDS.test(message),
+  );
+}
+
 /** What a node's error means. Without the method, words that are not known count as a rejection. */
 export function kindOf({ code = 0, message = "", data }: RpcError, method = ""): NodeErrorKind {
   if (code === 3 || REVERT.test(JSON.stringify([message, data]))) return "reverted";
+  if (isHistoryPruned({ code, message, data })) return "pruned";
   const isLimit = LIMIT_CODES.includes(code) || (code <= 0 && LIMIT_WORDS.test(message));
   if (isLimit && !CONTENT_WORDS.test(message)) return "limited";
   const [kind] = WORDS.find(([, words]) => words.test(message)) ?? [];

@@ -4,6 +4,7 @@ import { Telemetry__factory } from "../../../types/factories/telemetry/Telemetry
 import { Failure, codeOf, messageOf } from "../../base/failure.ts";
 import { readJsonFile } from "../../base/jsonFile.ts";
 import { isSignedBy, keyOf } from "../../attestation/nodekey.ts";
+import { unreached } from "../../audit/missingEvent.ts";
 import { chainReader } from "../../chain/chainReader.ts";
 import { auditIncome, type Income, type IncomeTotals } from "../../model/income/audit.ts";
 import { INCOME_CONTRACTS, type IncomeEvent } from "../../model/income/facts.ts";
@@ -78,7 +79,7 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
     skipStruct: structOf(Telemetry__factory.abi, "skip", "notice"),
   };
   const keys = new WeakMap<RegisteredNode, ReturnType<typeof keyOf>>();
-  const events = await chain.events((block, head) => onProgress(`reading events: block ${block} of ${head}`));
+  const events = await chain.completeEvents((block, head) => onProgress(`reading events: block ${block} of ${head}`));
   const auditor = startAudit({
     names,
     onDifference,
@@ -134,6 +135,8 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
   } catch (error) {
     if (!(error instanceof DifferenceLimitReached)) throw error;
   }
+  const late = unreached(events, toEpoch ?? request.fromEpoch);
+  if (late !== undefined && differences.length === 0) throw late;
   return {
     differences,
     ...counts,

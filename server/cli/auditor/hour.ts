@@ -5,7 +5,7 @@ import type { JsonRpcProvider } from "ethers";
 import { connectFirst } from "../../chain/provider.ts";
 import { Failure } from "../../base/failure.ts";
 import type { Summary } from "../../schemas/api.ts";
-import { chainEvidence, filedReport } from "../../audit/chainEvidence.ts";
+import { chainEvidence, filedReport, type SearchOrigin } from "../../audit/chainEvidence.ts";
 import {
   AbsenceProofSchema,
   requireForm,
@@ -13,10 +13,12 @@ import {
   type AbsenceProof,
   type DeviceProof,
 } from "../../protocol/telemetry/proof.ts";
-import { proofFileText, readProofFile, type ProofOrigin } from "../../audit/proofFile.ts";
+import { proofFileText, readProofFile } from "../../audit/proofFile.ts";
 import { proveHour, type ProvenHour } from "../../audit/proofSteps.ts";
 import { servedBoards } from "../../audit/servedLots.ts";
+import { ZERO_BYTES32, type Hex } from "../../protocol/bytes.ts";
 import { utcText } from "../../protocol/calendar.ts";
+import { missingHistoryIn } from "../../protocol/history.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";
 import { isSealed } from "../../protocol/telemetry/reading.ts";
@@ -41,7 +43,7 @@ export interface HourOptions extends PlaceOptions {
 export async function proveOneHour(options: HourOptions): Promise<VerbResult> {
   const deployment = readDeployment(options.deployment);
   const { telemetry, registry } = deployment.addresses;
-  const origin = { chainId: deployment.chainId, telemetry, registry };
+  const origin = { chainId: deployment.chainId, startBlock: deployment.startBlock, telemetry, registry };
   const api = options.api === undefined ? undefined : openApi({ api: options.api });
   const given = await proofOf(options, api);
   const provider = await connectFirst(options.rpc, deployment);
@@ -53,7 +55,8 @@ export async function proveOneHour(options: HourOptions): Promise<VerbResult> {
     if (proof === undefined) return resultOf(formed);
     if (options.out !== undefined) await writeFile(options.out, proofFileText(origin, proof));
     const boardsUnder = async (root: string) => api && (await servedBoards(api.read, root));
-    return resultOf(await proveHour(proof, await chainEvidence(provider, origin, proof, boardsUnder)));
+    const evidence = await chainEvidence(provider, origin, proof, boardsUnder);
+    return resultOf(await proveHour(proof, evidence), evidence.missingHistory);
   } finally {
     provider.destroy();
   }
@@ -62,12 +65,23 @@ export async function proveOneHour(options: HourOptions): Promise<VerbResult> {
 /** Checks the proof that a GPU did not report, as working papers have it. Throws the reason if it is false. */
 async function proveAbsence(
   provider: JsonRpcProvider,
-  origin: ProofOrigin,
+  origin: SearchOrigin,
   absence: AbsenceProof,
 ): Promise<VerbResult> {
   requireForm(AbsenceProofSchema, absence);
   const { lotId, deviceIndex, reportHash } = absence;
-  const { report, standing } = await filedReport(provider, origin, absence);
+  const named = { ...absence, epoch: (absence.below ?? absence.above)?.leaf.epoch };
+  // A proof that contradicts itself is false whatever the node has.
+  const tree = { readingsRoot: absence.root as Hex, devicesReportingCount: BigInt(absence.leafCount) };
+  verifyAbsence({ ...tree, epoch: BigInt(named.epoch ?? 0), dataHash: ZERO_BYTES32 }, absence);
+  const filed = await filedReport(provider, origin, named).catch((error: unknown) => {
+    const missingHistory = missingHistoryIn(error);
+    if (missingHistory === undefined) throw error;
+    return { missingHistory };
+  });
+  if ("missingHistory" in filed)
+    return { json: { verdict: "open", ...filed }, lines: [`open: ${filed.missingHistory}`], isAmiss: true };
+  const { report, standing } = filed;
   demand(report !== undefined && standing !== null, "Proof_NoReport", { reportHash });
   verifyAbsence(report, absence);
   const { epoch } = report;
@@ -77,7 +91,7 @@ async function proveAbsence(
   };
 }
 
-function resultOf(proven: ProvenHour): VerbResult {
+function resultOf(proven: ProvenHour, missingHistory?: string): VerbResult {
   const { verdict, leaf } = proven;
   const steps = proven.steps.map(({ name, state, refusal }) => ({ name, state, refusal: refusal?.message }));
   const sealed = leaf !== undefined && isSealed(leaf.device) && { isSealed: true };
@@ -91,8 +105,8 @@ function resultOf(proven: ProvenHour): VerbResult {
     ({ name, state, refusal }) => `${name}: ${state}${refusal === undefined ? "" : ` (${refusal})`}`,
   );
   return {
-    json: { verdict, steps, leaf, ...sealed },
-    lines: [...lines, `${verdict}: ${about}`],
+    json: { verdict, steps, leaf, ...sealed, missingHistory },
+    lines: [...lines, `${verdict}: ${verdict === "open" ? (missingHistory ?? about) : about}`],
     isAmiss: verdict !== "proven",
   };
 }

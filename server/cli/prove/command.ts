@@ -14,6 +14,7 @@ import { fileSources } from "../../store/fileSources.ts";
 import { contractsAt } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import { decodeText } from "../../protocol/files/text.ts";
+import { unreached } from "../../audit/missingEvent.ts";
 import { registryClock } from "../../audit/registryHistory.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { typedAddress } from "../../wording/typedAddress.ts";
@@ -78,10 +79,11 @@ const BEFORE = new Set(["Faults_AlreadyProven", "Registry_Frozen"]);
 /** Searches for faults and tries each proof on the chain. If there is a sender, it sends the proofs. */
 export async function prove(request: ProveRequest): Promise<ProveResult> {
   const { deployment, rpcUrl } = request;
-  const events = await chainReader({ rpcUrl, deployment }).events(() => undefined);
+  const events = await chainReader({ rpcUrl, deployment }).completeEvents(() => undefined);
   const files = await fileSources(request);
   const provider = await connectFirst(rpcUrl, deployment);
-  const unseen: string[] = [];
+  const late = unreached(events, request.toEpoch ?? request.fromEpoch);
+  const unseen = late === undefined ? [] : [late.message];
   const faults: ProvenFault[] = [];
   let claimed: BoardClaims;
   try {

@@ -19,6 +19,7 @@ import {
   type Point,
   type Statement,
 } from "../../audit/faults.ts";
+import { MissingHistory, missingHistoryIn, transactionAt, type TransactionPlace } from "../../protocol/history.ts";
 import { checkReadingSet } from "../../protocol/telemetry/publication.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
@@ -48,7 +49,7 @@ export interface Trial {
 interface Submitted {
   readonly report: Report;
   readonly submittedAt: bigint;
-  readonly txHash: Hex;
+  readonly filedBy: TransactionPlace;
   readonly stands: boolean;
 }
 
@@ -88,13 +89,15 @@ export async function reportFaults(search: Search): Promise<Found[]> {
   const chosen = submitted.filter(
     ({ report: { epoch } }) => epoch + 1n >= fromEpoch && (toEpoch === undefined || epoch <= toEpoch),
   );
-  for (const { report, txHash, submittedAt, stands } of chosen) {
+  for (const { report, filedBy, submittedAt, stands } of chosen) {
     const { epoch } = report;
     try {
       const config = configs.get(report.configDigest);
-      const transaction = await provider.getTransaction(txHash);
-      demand(config !== undefined && transaction !== null, "Fault_NoTransaction", { epoch, txHash });
-      const signed = { ...statementIn(transaction.data, epoch), submittedAt: stands ? submittedAt : 0n };
+      const transaction = await transactionAt(provider, filedBy);
+      const txHash = filedBy.transactionHash;
+      if (transaction === undefined) throw new MissingHistory(`it does not give the transaction ${txHash}`);
+      demand(config !== undefined, "Fault_NoTransaction", { epoch, txHash });
+      const signed = { ...statementIn(transaction.input, epoch), submittedAt: stands ? submittedAt : 0n };
       keep(outside.map((other) => twoReports(config, signed, other)));
       const { dataHash } = signed.report;
       const set = await files.file("readings", dataHash, (lines) => checkReadingSet(domain, dataHash, lines));
@@ -102,8 +105,9 @@ export async function reportFaults(search: Search): Promise<Found[]> {
       keep(findFaults(config, statement, nodes, stands ? [...new Set(newest.values())] : []));
       if (stands) for (const { reading } of set.readings) newest.set(reading.nodeId, statement);
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error;
-      unseen.push(`epoch ${epoch}: ${error.message}`);
+      const why = error instanceof Refusal ? error.message : missingHistoryIn(error);
+      if (why === undefined) throw error;
+      unseen.push(`epoch ${epoch}: ${why}`);
     }
   }
   for (const [place, one] of outside.entries()) {
@@ -169,14 +173,15 @@ function unfiled(signed: Omit<Statement, "submittedAt">): Statement {
 function submissionsIn(events: readonly ContractEvent[]) {
   const configs = new Map<string, ConfigCall>();
   let submitted: Submitted[] = [];
-  for (const { name, args, txHash } of events) {
+  for (const { name, args, txHash, block, txIndex } of events) {
     if (name === "ConfigSet") {
       const { configCount, faultyCount } = args as Record<string, bigint>;
       const config = { configCount: configCount!, faultyCount: faultyCount! };
       configs.set(args["configDigest"] as Hex, { ...config, oracles: [...(args["signers"] as string[])] });
     } else if (name === "Submitted") {
       const report = reportFrom(args["report"] as Parameters<typeof reportFrom>[0]);
-      submitted.push({ report, txHash, submittedAt: args["submittedAt"] as bigint, stands: true });
+      const filedBy = { transactionHash: txHash, blockNumber: block, transactionIndex: txIndex };
+      submitted.push({ report, filedBy, submittedAt: args["submittedAt"] as bigint, stands: true });
     } else if (name === "Resolved" && args["rolledBack"] === true) {
       const from = args["epoch"] as bigint;
       submitted = submitted.map((one) => (one.report.epoch < from ? one : { ...one, stands: false }));

@@ -24,7 +24,12 @@ const CASES: Record<string, Partial<Record<NodeErrorKind, string[]>>> = {
     rejected: ["response too large"],
     failed: ["words that nobody knows"],
   },
-  eth_getLogs: { rejected: ["request timed out", "words that nobody knows"], failed: ["internal error"] },
+  eth_getLogs: {
+    rejected: ["request timed out", "words that nobody knows"],
+    failed: ["internal error"],
+    pruned: ["pruned history unavailable"],
+  },
+  eth_getBlockByNumber: { pruned: ["pruned history unavailable"] },
   eth_getTransactionReceipt: { failed: ["transaction indexing is in progress"] },
 };
 

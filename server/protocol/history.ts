@@ -1,0 +1,119 @@
+import { toQuantity, type Provider } from "ethers";
+
+import { nodeErrorOf } from "./nodeError.ts";
+
+// Reads a chain's past from an ordinary node. Such a node finds only recent transactions by their hash, may have pruned
+// its oldest blocks, and may be behind. What it does not show is therefore unknown, and no evidence against anything.
+
+/** The node lacks what an answer needs. This is no `Refusal`, because nobody's input has broken a rule. */
+export class MissingHistory extends Error {
+  override readonly name = "MissingHistory";
+  readonly code = "Chain_NoHistory";
+
+  constructor(reason: string) {
+    super(
+      `this cannot be checked with this node: ${reason}; use a node that is up to date and has all blocks and events since the deployment`,
+    );
+  }
+}
+
+/** Cause and remedy, if an error means that the node lacks a block, its events or its state. */
+export function missingHistoryIn(error: unknown): string | undefined {
+  const { code, message } = Object(error) as { code?: unknown; message: string };
+  if (code === "Chain_NoHistory") return message;
+  if (code === "Chain_NodeLate") return new MissingHistory("it lacks a block").message;
+  const said = nodeErrorOf(error);
+  if (said?.kind === "pruned" || said?.kind === "late") return new MissingHistory(said.reason).message;
+  const isIndexing = /\bindexing\b/i.test(said?.reason ?? message);
+  return isIndexing ? new MissingHistory("it is still building its index").message : undefined;
+}
+
+/** Where an event says that its transaction is. */
+export interface TransactionPlace {
+  readonly transactionHash: string;
+  readonly blockNumber?: bigint | number | undefined;
+  readonly transactionIndex?: number | undefined;
+}
+
+export interface MinedTransaction {
+  readonly hash: string;
+  readonly from: string;
+  readonly to: string | null;
+  readonly input: string;
+}
+
+/** The transaction of an event; undefined if the node does not give it. */
+export async function transactionAt(
+  node: { send(method: string, params: unknown[]): Promise<unknown> },
+  { transactionHash, blockNumber, transactionIndex }: TransactionPlace,
+): Promise<MinedTransaction | undefined> {
+  const ask = async (method: string, params: string[]) => {
+    const found = (await node.send(method, params)) as MinedTransaction | null;
+    return found?.hash === transactionHash ? found : undefined;
+  };
+  if (blockNumber !== undefined && transactionIndex !== undefined) {
+    const place = [toQuantity(blockNumber), toQuantity(transactionIndex)];
+    // Not every wallet and service passes this method on.
+    const found = await ask("eth_getTransactionByBlockNumberAndIndex", place).catch(() => undefined);
+    if (found !== undefined) return found;
+  }
+  return await ask("eth_getTransactionByHash", [transactionHash]);
+}
+
+/** The first range of blocks that is searched. */
+const FIRST_COUNT = 64;
+
+/**
+ * The events of some blocks, the oldest first, for a caller that stops at the one it needs. The ranges double until the
+ * node refuses one: some services return the events of only ten blocks at a time.
+ */
+export async function* eventsIn<Event>(
+  [fromBlock, toBlock]: readonly [number, number],
+  read: (from: number, to: number) => Promise<readonly Event[]>,
+): AsyncGenerator<Event> {
+  for (let [from, count, mostCount] = [fromBlock, FIRST_COUNT, Infinity]; from <= toBlock;) {
+    const to = Math.min(from + count - 1, toBlock);
+    try {
+      yield* await read(from, to);
+      [from, count] = [to + 1, Math.min(2 * count, mostCount)];
+    } catch (error) {
+      // A wallet may report its service's refusal as an internal error.
+      const kind = nodeErrorOf(error)?.kind;
+      if (to === from || (kind !== "rejected" && kind !== "failed")) throw error;
+      count = mostCount = Math.floor((to - from + 1) / 2);
+    }
+  }
+}
+
+/** The time of a block. A pruned block is older than any time, and one that the node does not know has none. */
+export async function blockTimeOf(provider: Provider, number: number): Promise<number | undefined> {
+  try {
+    return (await provider.getBlock(number))?.timestamp;
+  } catch (error) {
+    if (nodeErrorOf(error)?.kind !== "pruned") throw error;
+    return -Infinity;
+  }
+}
+
+/**
+ * The first of some blocks at or after a time, or else the last. Blocks come at about the same intervals, so few have to
+ * be looked at.
+ */
+export async function firstBlockSince(
+  provider: Provider,
+  at: number,
+  [low, high]: readonly [number, number],
+): Promise<number> {
+  const timeOf = async (number: number) => (await blockTimeOf(provider, number)) ?? Infinity;
+  let [lowAt, highAt] = [await timeOf(low), await timeOf(high)];
+  if (lowAt >= at) return low;
+  for (let turn = 0; high - low > 1; turn++) {
+    // Every third guess is the midpoint, in case the intervals between blocks vary a lot.
+    const share = turn % 3 === 2 || !Number.isFinite(highAt - lowAt) ? 0.5 : (at - lowAt) / (highAt - lowAt);
+    const guess = Math.min(high - 1, Math.max(low + 1, low + Math.round((high - low) * share)));
+    const guessAt = await timeOf(guess);
+    if (guessAt >= at) [high, highAt] = [guess, guessAt];
+    else [low, lowAt] = [guess, guessAt];
+  }
+  return high;
+}
