@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { Failure, messageOf } from "../base/failure.ts";
 import { ask, outboundUrl } from "../base/outbound.ts";
+import { askPatiently } from "../base/retryAfter.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import type { LotDetail } from "../schemas/api.ts";
 import type { IdentitySearch, NodeRecord } from "../schemas/registry.ts";
@@ -130,7 +131,8 @@ export async function designPowerOf(
   lotId: bigint,
 ): Promise<bigint | undefined> {
   for (const oracle of oracles) {
-    const answer = await get({ ...access, oracle }, `v1/lots/${lotId}`).catch(() => undefined);
+    // The running agent asks this between two scrapes, so it must not wait.
+    const answer = await get({ ...access, oracle }, `v1/lots/${lotId}`, ask).catch(() => undefined);
     const tdpW = (answer?.json as Partial<LotDetail> | null | undefined)?.tdpW;
     if (Number.isSafeInteger(tdpW)) return BigInt(tdpW!);
   }
@@ -210,10 +212,11 @@ function isSamePoint({ publicX, publicY }: NodeRecord, { x, y }: NodePoint): boo
 async function get(
   { oracle, isPrivateAllowed, timeoutMs }: OracleAccess,
   path: string,
+  send: typeof ask = askPatiently,
 ): Promise<{ json: unknown; dateMs: number }> {
   const url = new URL(path, outboundUrl(oracle.endsWith("/") ? oracle : `${oracle}/`, "an oracle's address"));
   const remedy = "Check the oracle's address, and whether this host may connect to it";
-  const { status, headers, body } = await ask(url, {
+  const { status, headers, body } = await send(url, {
     isPrivateAllowed,
     timeoutMs,
     limitBytes: ANSWER_LIMIT_BYTES,

@@ -1,5 +1,6 @@
 import { Failure, messageOf } from "../base/failure.ts";
 import { ask, type OutboundAnswer } from "../base/outbound.ts";
+import { retryAfterOf } from "../base/retryAfter.ts";
 import { SPREAD_HEADER } from "../base/hourPace.ts";
 import { printable } from "../protocol/printable.ts";
 import { PACKED_TYPE, packSigned } from "../protocol/telemetry/packed.ts";
@@ -39,7 +40,6 @@ interface PostOptions {
 
 const ANSWER_LIMIT_BYTES = 4 * 1024 * 1024;
 const DETAIL_CHARS = 500;
-const LONGEST_WAIT_MS = 3_600_000;
 // Refusals that are temporary, by status: too slow, too early, too many.
 const PASSING = new Set([408, 425, 429]);
 // Refusals that are temporary, by code: those that are due to the oracle or the address and not to the reading; an
@@ -141,14 +141,6 @@ function jsonOf({ body }: OutboundAnswer): Record<string, unknown> {
 
 function fieldsOf(value: unknown): Record<string, unknown> {
   return typeof value === "object" && value !== null ? (value as Record<string, unknown>) : {};
-}
-
-/** The wait that a Retry-After header asks for, in milliseconds. The header has seconds or a date. An hour at most. */
-function retryAfterOf({ headers }: OutboundAnswer): number | undefined {
-  const text = headers["retry-after"];
-  if (text === undefined) return undefined;
-  const waitMs = /^[0-9]{1,9}$/.test(text) ? Number(text) * 1000 : Date.parse(text) - Date.now();
-  return Number.isNaN(waitMs) ? undefined : Math.min(Math.max(waitMs, 0), LONGEST_WAIT_MS);
 }
 
 /** How far an oracle's clock is ahead of ours, in seconds; undefined if the oracle does not answer. */

@@ -6,7 +6,7 @@ import cors from "@fastify/cors";
 import rateLimit from "@fastify/rate-limit";
 import type { TypeBoxTypeProvider } from "@fastify/type-provider-typebox";
 import underPressure from "@fastify/under-pressure";
-import Fastify from "fastify";
+import Fastify, { type FastifyRequest } from "fastify";
 import helmet from "helmet";
 import { closesInTime } from "../base/closing.ts";
 import type { Config } from "../base/config.ts";
@@ -160,13 +160,21 @@ async function limitLoad(app: Api, config: Config): Promise<void> {
     max: config.requestsPerMinute,
     timeWindow: 60_000,
     keyGenerator: clientOf,
-    errorResponseBuilder: (_request, { max, ttl }) => {
+    errorResponseBuilder: (request, { max, ttl }) => {
       const seconds = Math.ceil(ttl / 1000);
-      const detail = `more than ${max} requests in a minute from this address; try again in ${seconds} s`;
+      const span = windowOf(request);
+      const detail = `more than ${max} requests in ${span} from this address; try again in ${seconds} s`;
       return new HttpProblem(429, "Request_TooMany", detail, { maxCount: max, retrySec: seconds });
     },
   });
   bodyBudget(app, config.ingestBytes);
+}
+
+/** The time over which a route counts requests, in words. */
+function windowOf({ routeOptions }: FastifyRequest): string {
+  const own = routeOptions.config.rateLimit;
+  const windowMs = typeof own === "object" && typeof own.timeWindow === "number" ? own.timeWindow : 60_000;
+  return { 60_000: "a minute", 3_600_000: "an hour" }[windowMs] ?? `${windowMs / 1000} s`;
 }
 
 /** Builds a server for readings alone. It lacks what only browsers need, so a request costs less. */

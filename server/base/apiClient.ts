@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { printable } from "../protocol/printable.ts";
 import { codeOf, Failure } from "./failure.ts";
 import { ask, outboundUrl, type Outbound, type OutboundAnswer } from "./outbound.ts";
+import { askPatiently } from "./retryAfter.ts";
 import type { Problem } from "../schemas/api.ts";
 import type { Challenge, Session } from "../schemas/session.ts";
 
@@ -41,13 +42,21 @@ export interface ApiClient {
   signOut(kept: string): Promise<void>;
 }
 
-const LIMITS = { timeoutMs: 60_000, limitBytes: 8 << 20 };
+interface Limits extends Pick<Outbound, "timeoutMs" | "limitBytes"> {
+  /** Whether a request fails at once when the server asks for a short wait. */
+  readonly isSingleTry?: boolean;
+}
+
+const LIMITS: Limits = { timeoutMs: 60_000, limitBytes: 8 << 20 };
+/** For a service, which tries again in its next turn, and whose other work a wait would hold up. */
+export const SINGLE_TRY: Limits = { ...LIMITS, isSingleTry: true };
 const PAGE_COUNT = "200";
 const MAX_PAGE_COUNT = 500;
 
 /** `what` names the flag or setting that has the address. `cookie` continues an earlier session. */
 export function apiAt(address: string, limits = LIMITS, what = "--api", cookie?: string): ApiClient {
   const base = outboundUrl(address.endsWith("/") ? address : `${address}/`, what);
+  const send = limits.isSingleTry === true ? ask : askPatiently;
 
   const jsonIn = ({ body, status }: OutboundAnswer): object => {
     try {
@@ -63,7 +72,7 @@ export function apiAt(address: string, limits = LIMITS, what = "--api", cookie?:
     const headers: Record<string, string> = {};
     if (cookie !== undefined) headers["cookie"] = cookie;
     if (body !== undefined) headers["content-type"] = "application/json";
-    const answered = await ask(new URL(path.replace(/^\/+/, ""), base), {
+    const answered = await send(new URL(path.replace(/^\/+/, ""), base), {
       ...limits,
       method,
       headers,

@@ -1,6 +1,5 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 
 import { unzipSync } from "fflate";
 
@@ -8,13 +7,14 @@ import { readTable } from "../protocol/files/table.ts";
 import { CollateralQuerySchema, type CollateralQuery } from "../schemas/papers.ts";
 import { apiAt, printable } from "./apiClient.ts";
 import { Failure, codeOf } from "./failure.ts";
+import { waitForServer } from "./retryAfter.ts";
 
 // Fetches working papers and collateral reports from an API, and saves their files.
 
 /** The paths that papers have. The archive comes from a server, which must not write anywhere else. */
 const PATH = /^(?:(?:proofs|statements)\/)?[0-9a-z-]{1,80}\.(?:pdf|xlsx|csv|json|txt)$/;
 const MAX_UNPACKED_BYTES = 1 << 29;
-const LIMITS = { timeoutMs: 600_000, limitBytes: 256 << 20 };
+const LIMITS = { timeoutMs: 600_000, limitBytes: 256 << 20, isSingleTry: true };
 /** An audit asks for more months than the API allows in a minute, so a busy server is asked again for longer than that. */
 const BUSY_CODES = new Set<string | undefined>(["Papers_Busy", "Request_TooMany"]);
 const RETRY_MS = 10_000;
@@ -62,7 +62,7 @@ export async function fetchCollateral(apiUrl: string, query: CollateralQuery) {
       return { files, summary, lines, isFinal, exceptionCount };
     } catch (error) {
       if (!BUSY_CODES.has(codeOf(error)) || attempt === ATTEMPT_COUNT) throw error;
-      await sleep(RETRY_MS);
+      await waitForServer(new URL(apiUrl), RETRY_MS);
     }
   }
 }

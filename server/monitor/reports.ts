@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { existsSync, readFileSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 
-import { apiAt } from "../base/apiClient.ts";
+import { SINGLE_TRY, apiAt } from "../base/apiClient.ts";
 import { replaceFileSync } from "../base/disk.ts";
 import { codeOf, messageOf } from "../base/failure.ts";
 import { readJsonFile } from "../base/jsonFile.ts";
@@ -31,7 +31,7 @@ export function savedMonths(folder: string): string[] {
 }
 
 export async function saveMonths({ folder, contracts, say }: Ledger, apiUrl: string): Promise<void> {
-  const { finalEpoch } = await apiAt(apiUrl).request<Summary>("GET", "v1/summary");
+  const { finalEpoch } = await apiAt(apiUrl, SINGLE_TRY).request<Summary>("GET", "v1/summary");
   const finalAt = finalEpoch === null ? 0n : epochEndAt(BigInt(finalEpoch));
   const first = monthOf(monthNameOf(epochStartAt(await contracts.telemetry.startEpoch())));
   for (let month = first; month.untilAt <= finalAt; month = monthOf(monthNameOf(month.untilAt))) {

@@ -1,4 +1,4 @@
-import { apiAt, type ApiClient } from "../base/apiClient.ts";
+import { SINGLE_TRY, apiAt, type ApiClient } from "../base/apiClient.ts";
 import { readJsonFile } from "../base/jsonFile.ts";
 import type { Session } from "../schemas/session.ts";
 import type { Notice } from "./notice.ts";
@@ -18,7 +18,7 @@ export const SIGNED_OUT: Notice = {
 export async function signedInApi({ api, account, sessionFile }: Watched): Promise<ApiClient | undefined> {
   const cookie = sessionFile && cookieIn(sessionFile, api);
   if (cookie === undefined) return undefined;
-  const client = apiAt(api.href, undefined, '"api"', cookie);
+  const client = apiAt(api.href, SINGLE_TRY, '"api"', cookie);
   const { viewer } = await client.request<Session>("GET", "v1/session");
   return viewer !== null && viewer.address === account ? client : undefined;
 }

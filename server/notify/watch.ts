@@ -1,4 +1,4 @@
-import { apiAt, printable } from "../base/apiClient.ts";
+import { SINGLE_TRY, apiAt, printable } from "../base/apiClient.ts";
 import { atMost } from "../chain/atMost.ts";
 import { inTurn } from "../chain/events.ts";
 import { connectFirst } from "../chain/provider.ts";
@@ -53,7 +53,7 @@ const NEW_INVOICE_COUNT = 6;
  */
 export function startWatch(watched: Watched, patienceCount: number, nowMs = Date.now): () => Promise<Findings> {
   const { account, rpc, agents, roles = [] } = watched;
-  const api = apiAt(watched.api.href, undefined, '"api"');
+  const api = apiAt(watched.api.href, SINGLE_TRY, '"api"');
   const get = <T>(path: string) => api.request<T>("GET", path);
   const own = async <T>(path: string, field: string) =>
     account === undefined ? [] : await api.list<T>(path, "after", { [field]: account });

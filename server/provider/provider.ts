@@ -3,7 +3,7 @@ import { join } from "node:path";
 
 import type { Provider } from "ethers";
 
-import { apiAt } from "../base/apiClient.ts";
+import { SINGLE_TRY, apiAt } from "../base/apiClient.ts";
 import { replaceFileSync } from "../base/disk.ts";
 import { Failure, messageOf } from "../base/failure.ts";
 import { takeLock } from "../base/lock.ts";
@@ -75,7 +75,7 @@ function claimFolder(data: string, { chainId, addresses }: PublicDeployment): vo
 
 export function startProvider(options: ProviderOptions): HostProvider {
   const { deployment, data, telling } = options;
-  const api = options.api === undefined ? undefined : apiAt(options.api, undefined, "api");
+  const api = options.api === undefined ? undefined : apiAt(options.api, SINGLE_TRY, "api");
   claimFolder(data, deployment);
   demandUnmoved(data, options.hosts);
   const unlock = takeLock(join(data, "provider.lock"), {

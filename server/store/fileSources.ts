@@ -3,7 +3,8 @@ import { stat } from "node:fs/promises";
 import { createZstdDecompress } from "node:zlib";
 
 import { Failure, messageOf } from "../base/failure.ts";
-import { ask, outboundUrl } from "../base/outbound.ts";
+import { outboundUrl } from "../base/outbound.ts";
+import { askPatiently } from "../base/retryAfter.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { linesOf } from "../protocol/lines.ts";
 import { FILE_LIMITS, type FileKind } from "../protocol/telemetry/publication.ts";
@@ -37,18 +38,15 @@ type Open = (kind: FileKind, hash: Hex) => Promise<AsyncIterable<string> | undef
 export async function fileSources(options: FileSourcesOptions): Promise<FileSources> {
   const { isPrivateAllowed, timeoutMs = TIMEOUT_MS } = options;
   let byteCount = 0;
+  const stillBusy = new Set<string>();
 
   const fromUrl = (source: string): Open => {
     const base = outboundUrl(source.endsWith("/") ? source : `${source}/`, "a source of files");
     return async (kind, hash) => {
       const limitBytes = Math.min(FILE_LIMITS[kind].maxBytes, DOWNLOAD_BYTES);
       const headers = { accept: "application/x-ndjson", "accept-encoding": "zstd" };
-      const answer = await ask(new URL(`v1/files/${kind}/${hash}`, base), {
-        headers,
-        timeoutMs,
-        limitBytes,
-        isPrivateAllowed,
-      });
+      const outbound = { headers, timeoutMs, limitBytes, isPrivateAllowed };
+      const answer = await askPatiently(new URL(`v1/files/${kind}/${hash}`, base), outbound, stillBusy);
       byteCount += answer.body.length;
       if (answer.status === 404) return undefined;
       if (answer.status !== 200)

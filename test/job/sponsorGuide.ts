@@ -1,7 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect } from "chai";
 import Fastify from "fastify";
@@ -38,14 +37,6 @@ const GUIDE = readFileSync(join(ROOT, "docs/guide/sponsor.md"), "utf8");
 const USD = 1_000_000n;
 const SPONSOR = new Wallet(id("a sponsor"));
 
-/** All parties sign in from one address, on a fast machine too often. Waits as long as such a refusal asks. */
-async function waitedForLimit(said: string): Promise<boolean> {
-  const seconds = /more than 60 requests in a minute from this address; try again in (\d+) s/.exec(said)?.[1];
-  if (seconds === undefined) return false;
-  await sleep(Number(seconds) * 1_000);
-  return true;
-}
-
 describe("the sponsor's way", function () {
   this.timeout(900_000);
   const folder = mkdtempSync(join(tmpdir(), "rackbond-sponsor-"));
@@ -63,10 +54,7 @@ describe("the sponsor's way", function () {
   const clientOf = async (wallet: Wallet) => {
     const client = apiAt(job.program.apiUrl);
     await job.program.follow();
-    await client.signIn(wallet).catch(async (error: unknown) => {
-      if (!(await waitedForLimit(String(error)))) throw error;
-      await client.signIn(wallet);
-    });
+    await client.signIn(wallet);
     return client;
   };
   const issuerContext = async () => {
@@ -78,7 +66,7 @@ describe("the sponsor's way", function () {
   const kept = async (applicationId: string) =>
     (await clientOf(job.world.cast.auditor)).request<Application>("GET", `v1/applications/${applicationId}`);
   /** Runs a command that must end with this code, and returns all that it printed. */
-  const run = async (by: Wallet, line: string, expectedCode = 0): Promise<string> => {
+  const run = async (by: Wallet, line: string, expectedCode = 0) => {
     await job.program.follow();
     const variables = {
       RACKBOND_DEPLOYMENT: "platform.json",
@@ -87,7 +75,6 @@ describe("the sponsor's way", function () {
     };
     const api = /^(sponsor|operator) (?!start|draw)/.test(line) ? ["--api", job.program.apiUrl] : [];
     const { code, out, said } = await runHere(folder, variables, [...line.split(" "), ...api]);
-    if (await waitedForLimit(said)) return run(by, line, expectedCode);
     expect(code, said).to.equal(expectedCode);
     return out + said;
   };

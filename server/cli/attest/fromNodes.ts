@@ -1,11 +1,12 @@
 import { join } from "node:path";
 
 import { readAtMost } from "../../base/boundedFile.ts";
+import { askPatiently } from "../../base/retryAfter.ts";
 import { atMost } from "../../chain/atMost.ts";
 import { Failure, codeOf, messageOf } from "../../base/failure.ts";
 import { NOT_CHECKED, verifyGpus } from "../../attestation/gpuEvidence.ts";
 import { isSignedBy, keyOf } from "../../attestation/nodekey.ts";
-import { ask, outboundUrl } from "../../base/outbound.ts";
+import { outboundUrl } from "../../base/outbound.ts";
 import { boardsWithoutUeid, withUeidsInOrder, type AttestedDevice } from "../../audit/attestation.ts";
 import {
   MAX_EVIDENCE_CHARS,
@@ -28,6 +29,8 @@ import type { Gathered } from "./vendorFiles.ts";
 
 const AT_ONCE = 8;
 const TIMEOUT_MS = 60_000;
+/** An oracle that stays busy must not cost a wait for each node. */
+const stillBusy = new Set<string>();
 const DAY_SEC = 86_400n;
 const REMEDY = "set --evidence-command on this node's agent, try it with rackbond agent check, and look at its log";
 
@@ -196,7 +199,7 @@ async function evidenceAt(
   }
   const base = outboundUrl(source.endsWith("/") ? source : `${source}/`, "a source of evidence");
   const url = new URL(`v1/nodes/${nodeId}/evidence`, base);
-  const { status, body } = await ask(url, { timeoutMs: TIMEOUT_MS, limitBytes, isPrivateAllowed });
+  const { status, body } = await askPatiently(url, { timeoutMs: TIMEOUT_MS, limitBytes, isPrivateAllowed }, stillBusy);
   if (status === 404) return undefined;
   if (status !== 200) throw new Failure("Evidence_BadAnswer", `it answered with status ${status}; try another oracle`);
   return signedIn(body.toString("utf8"));

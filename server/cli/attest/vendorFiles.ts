@@ -1,6 +1,6 @@
 import { Failure } from "../../base/failure.ts";
 import { NOT_CHECKED, isGpuEvidence, verifyGpus } from "../../attestation/gpuEvidence.ts";
-import { ask, outboundUrl } from "../../base/outbound.ts";
+import { outboundUrl } from "../../base/outbound.ts";
 import {
   boardsWithoutUeid,
   parseJwks,
@@ -8,6 +8,7 @@ import {
   withUeidsInOrder,
   type AttestedDevice,
 } from "../../audit/attestation.ts";
+import { askPatiently } from "../../base/retryAfter.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import type { Board } from "../../protocol/telemetry/boardNames.ts";
 import { readBounded, readJson } from "./boundedFiles.ts";
@@ -109,7 +110,7 @@ async function readJwks({ jwks, allowPrivate }: AttestOptions): Promise<string> 
     );
   if (!/^https?:/i.test(jwks)) return await readBounded(jwks, JWKS_LIMIT_BYTES);
   const bounds = { timeoutMs: 10_000, limitBytes: JWKS_LIMIT_BYTES, isPrivateAllowed: allowPrivate };
-  const { status, body } = await ask(outboundUrl(jwks, "--jwks"), bounds);
+  const { status, body } = await askPatiently(outboundUrl(jwks, "--jwks"), bounds);
   if (status !== 200)
     throw new Failure(
       "Jwks_Unreachable",

@@ -20,8 +20,7 @@ export async function nameHosts(context: KeyContext, portal: ApiClient, list: De
       await portal.request("POST", "v1/hosts", { hosts: named.slice(at, at + MAX_HOST_COUNT) });
       at += MAX_HOST_COUNT;
     } catch (error) {
-      const isForLater = codeOf(error) === "Host_NotOwnNode" || codeOf(error) === "Request_TooMany";
-      if (!isForLater || ++tryCount === TRY_COUNT) throw error;
+      if (codeOf(error) !== "Host_NotOwnNode" || ++tryCount === TRY_COUNT) throw error;
       await sleep(WAIT_MS);
     }
   }

@@ -1,6 +1,6 @@
 import { printable } from "../../base/apiClient.ts";
 import { messageOf } from "../../base/failure.ts";
-import { ask } from "../../base/outbound.ts";
+import { askPatiently } from "../../base/retryAfter.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { parseBoards, type Board } from "../../protocol/telemetry/boardNames.ts";
 import { FILE_LIMITS } from "../../protocol/telemetry/publication.ts";
@@ -20,7 +20,7 @@ export async function knownBoards(
   const outbound = { timeoutMs: FETCH_MS, limitBytes: FILE_LIMITS.identities.maxBytes, isPrivateAllowed };
   for (const oracle of oracles) {
     try {
-      const { status, body } = await ask(new URL(`v1/files/identities/${identityRoot}`, oracle), outbound);
+      const { status, body } = await askPatiently(new URL(`v1/files/identities/${identityRoot}`, oracle), outbound);
       if (status === 200) return await parseBoards(body.toString("utf8").trimEnd().split("\n"));
     } catch (error) {
       process.stderr.write(

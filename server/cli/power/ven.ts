@@ -2,7 +2,8 @@ import { Type, type Static, type TSchema } from "typebox";
 import { Value } from "typebox/value";
 
 import { Failure } from "../../base/failure.ts";
-import { ask, outboundUrl, type Outbound, type OutboundAnswer } from "../../base/outbound.ts";
+import { outboundUrl, type Outbound, type OutboundAnswer } from "../../base/outbound.ts";
+import { askPatiently } from "../../base/retryAfter.ts";
 import { ObjectIdSchema, ProgramSchema, quoted, type OpenAdrProgram } from "../../protocol/power/openAdr.ts";
 import type { OpenAdrReport } from "../../protocol/power/openAdrReport.ts";
 
@@ -87,7 +88,7 @@ export function openVen(settings: VenSettings): Ven {
   /** The server may name where tokens are issued, but the secret goes to another origin only if the user names it. */
   const findTokenUrl = async (): Promise<URL> => {
     const url = urlOf("/auth/server");
-    const answer = await ask(url, limits);
+    const answer = await askPatiently(url, limits);
     if ([404, 501].includes(answer.status)) return urlOf("/auth/token");
     const { tokenURL } = bodyOf(url, answer, AuthServer);
     const named = URL.parse(tokenURL, url.href);
@@ -107,7 +108,7 @@ export function openVen(settings: VenSettings): Ven {
     });
     if (scope !== undefined) form.set("scope", scope);
     const headers = { "content-type": "application/x-www-form-urlencoded", accept: "application/json" };
-    const answer = await ask(tokenUrl, { ...limits, method: "POST", headers, body: form.toString() });
+    const answer = await askPatiently(tokenUrl, { ...limits, method: "POST", headers, body: form.toString() });
     return bodyOf(tokenUrl, answer, Token).access_token;
   };
 
@@ -117,9 +118,9 @@ export function openVen(settings: VenSettings): Ven {
       token ??= await newToken();
       const headers = { authorization: `Bearer ${token}`, accept: "application/json" };
       const outbound: Outbound = { ...limits, headers };
-      if (body === undefined) return await ask(url, outbound);
+      if (body === undefined) return await askPatiently(url, outbound);
       const posted = { ...headers, "content-type": "application/json" };
-      return await ask(url, { ...outbound, method: "POST", headers: posted, body: JSON.stringify(body) });
+      return await askPatiently(url, { ...outbound, method: "POST", headers: posted, body: JSON.stringify(body) });
     };
     const answer = await once();
     if (answer.status !== 401) return answer;
