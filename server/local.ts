@@ -209,7 +209,8 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
       store,
       new Wallet(new FastSigningKey(options.transmitterKey), provider),
       provider,
-      feeRulesOf(config),
+      // A local chain takes reports of any size.
+      { ...feeRulesOf(config), maxDataBytes: Infinity },
     );
     await transmitter.resume();
     await follower.catchUp();

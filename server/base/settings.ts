@@ -122,6 +122,13 @@ export const SETTINGS = {
     default: 500,
     secret: false,
   },
+  maxTxFeeGwei: {
+    env: "RACKBOND_MAX_TX_FEE_GWEI",
+    description: "most that one transaction offers for all its gas, in gwei; Geth takes one ether by default",
+    type: integer(1, 1_000_000_000_000_000),
+    default: 1_000_000_000,
+    secret: false,
+  },
   databaseUrl: {
     env: "DATABASE_URL",
     description: "PostgreSQL server to use instead of the embedded one",

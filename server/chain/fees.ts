@@ -1,6 +1,7 @@
 import type { JsonRpcProvider, Transaction } from "ethers";
 
 import { Failure } from "../base/failure.ts";
+import { newestBlock, TRANSACTION_FEE_WEI, type Room } from "../protocol/gasLimit.ts";
 
 /** The gas fees that a transaction offers (EIP-1559), wei. */
 export interface Fees {
@@ -12,25 +13,39 @@ export interface Fees {
 export interface FeeRules {
   /** The highest fee that is ever offered for a unit of gas. */
   readonly maxFeePerGasWei: bigint;
+  /** The most that one transaction offers for all its gas; one ether by default. */
+  readonly maxFeeWei?: bigint;
   /** A transaction that is not mined after this time is sent again with higher fees. */
   readonly bumpAfterMs: number;
 }
 
 /** The rules that the settings give. */
-export function feeRulesOf({ maxFeeGwei, bumpAfterSec }: { maxFeeGwei: number; bumpAfterSec: number }): FeeRules {
-  return { maxFeePerGasWei: BigInt(maxFeeGwei) * 10n ** 9n, bumpAfterMs: bumpAfterSec * 1_000 };
+export function feeRulesOf(settings: { maxFeeGwei: number; maxTxFeeGwei?: number; bumpAfterSec: number }): FeeRules {
+  const { maxFeeGwei, maxTxFeeGwei, bumpAfterSec } = settings;
+  return {
+    maxFeePerGasWei: BigInt(maxFeeGwei) * 10n ** 9n,
+    ...(maxTxFeeGwei !== undefined && { maxFeeWei: BigInt(maxTxFeeGwei) * 10n ** 9n }),
+    bumpAfterMs: bumpAfterSec * 1_000,
+  };
 }
 
-/** The fees that the chain suggests now, and its base fee. */
-export async function suggestedFees(provider: JsonRpcProvider): Promise<{ fees: Fees; baseFeeWei: bigint }> {
+/** The highest fee for a unit of gas that a transaction with this gas limit may offer. */
+export function priceCapOf({ maxFeePerGasWei, maxFeeWei = TRANSACTION_FEE_WEI }: FeeRules, gasLimit: bigint): bigint {
+  return gasLimit * maxFeePerGasWei > maxFeeWei ? maxFeeWei / gasLimit : maxFeePerGasWei;
+}
+
+/** The fees that the chain suggests now, its base fee, and the gas that it has for a transaction. */
+export async function suggestedFees(
+  provider: JsonRpcProvider,
+): Promise<{ fees: Fees; baseFeeWei: bigint; room: Room }> {
   const [{ maxFeePerGas, maxPriorityFeePerGas }, block] = await Promise.all([
     provider.getFeeData(),
-    provider.getBlock("latest"),
+    newestBlock(provider),
   ]);
   if (maxFeePerGas === null || maxPriorityFeePerGas === null)
     throw new Failure("Send_NoFees", "the chain names no EIP-1559 fees; use a chain and a node that support them");
   const fees = { maxFeePerGasWei: maxFeePerGas, priorityFeePerGasWei: maxPriorityFeePerGas };
-  return { fees, baseFeeWei: block?.baseFeePerGas ?? 0n };
+  return { fees, ...block };
 }
 
 /** A node's pool accepts another version of a transaction only if both fees are higher by at least this much. */

@@ -488,7 +488,7 @@ export class SwitchingProvider extends JsonRpcProvider {
       (result) => typeof result === "object" && result !== null && ("result" in result || "error" in result),
     );
     if (status >= 300 && !(isRpc && REQUEST_REFUSED.includes(status))) {
-      const error = results[0] && withoutKey(results[0], service.url).error;
+      const { error } = withoutKey(results[0] ?? plainErrorOf(response), service.url);
       const why = error?.message === undefined ? "" : `, ${reasonIn(error)}`;
       throw new Unreachable(service, `status ${status}${why}`, status >= 500 || status === 408);
     }
@@ -516,6 +516,13 @@ function withReason<T>(error: T, method: string): T {
   if (error instanceof Error && said !== undefined && !isContractFailure(error))
     error.message = `the chain node refuses ${method}: ${said.reason}`;
   return error;
+}
+
+/** The reason of a refusal in plain text. Geth gives one to a host name that is not among its `--http.vhosts`. */
+function plainErrorOf({ headers, body }: OutboundAnswer): { error?: RpcError } {
+  const message = new TextDecoder().decode(body).trim();
+  const isPlain = headers["content-type"]?.startsWith("text/plain") ?? !message.startsWith("<");
+  return isPlain && message !== "" ? { error: { message } } : {};
 }
 
 /** The JSON of an answer; undefined if it is none. */

@@ -1,11 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { Transaction, isError, type JsonRpcProvider, type TransactionLike, type TransactionReceipt } from "ethers";
+import { Transaction, type JsonRpcProvider, type TransactionLike, type TransactionReceipt } from "ethers";
 
 import { messageOf } from "../base/failure.ts";
 import { isOutage } from "../base/outage.ts";
 import type { Hex } from "../protocol/bytes.ts";
-import { explainRevert } from "../protocol/contracts.ts";
 import { nodeErrorOf } from "../protocol/nodeError.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { gasLimitOf } from "../protocol/gasLimit.ts";
@@ -17,7 +16,8 @@ import type { Lock } from "../store/db.ts";
 import * as outbox from "../store/outbox.ts";
 import type { OutboxRow, OutboxVersion } from "../store/outbox.ts";
 import type { Store } from "../store/store.ts";
-import { eip1559, feesOf, firstFees, raisedFees, suggestedFees, type FeeRules } from "./fees.ts";
+import { eip1559, firstFees, priceCapOf, suggestedFees, type FeeRules } from "./fees.ts";
+import { gasOf, isCallRefused, isCancellation, nextVersion, offerVersions, type Signing } from "./versions.ts";
 
 // Sends transactions from a durable outbox. A signed transaction is stored before it is sent. A nonce belongs to one
 // call for as long as any version of its transaction could be mined. Every step can be repeated. So a crash, a re-org
@@ -37,7 +37,7 @@ export interface Sender {
   signTransaction(transaction: TransactionLike): Promise<string>;
 }
 
-export interface TransmitOptions extends FeeRules, Finality {
+export interface TransmitOptions extends FeeRules, Finality, Pick<Signing, "maxDataBytes"> {
   /** How often a transaction that is not mined is sent again unchanged, because nodes' pools forget transactions. */
   readonly resendMs: number;
   /** How long `transmit` waits until the transaction is in a block. */
@@ -97,10 +97,12 @@ export function startTransmitter(
   const options = { ...DEFAULTS, ...given };
   const { db } = store;
   const sender = wallet.address.toLowerCase() as Hex;
+  const signing: Signing = { ...options, provider, from: sender, marginPercent: 20n };
   const refusals = new Map<string, Refusal>();
   const sentAtMs = new Map<Hex, number>();
   const tooCheap = new Set<Hex>();
-  const rejected = new Set<Hex>();
+  /** Newest versions that no other could follow when that was last tried. */
+  const lastOfCall = new Set<Hex>();
   let lock: Lock | undefined;
   let loop: Promise<void> | undefined;
   let isStopping = false;
@@ -120,18 +122,23 @@ export function startTransmitter(
     return { itemId: item.id, txHash, nonce, rawTx, ageMs: 0 };
   };
 
-  const send = async ({ rawTx, txHash }: OutboxVersion): Promise<void> => {
+  const send = async ({ rawTx, txHash }: Pick<OutboxVersion, "rawTx" | "txHash">): Promise<void> => {
     sentAtMs.set(txHash, Date.now());
-    rejected.delete(txHash);
     try {
       await provider.send("eth_sendRawTransaction", [rawTx]);
     } catch (error) {
       const kind = nodeErrorOf(error)?.kind;
-      if (kind === "rejected") rejected.add(txHash);
       if (kind === "underpriced") tooCheap.add(txHash);
       // The receipts show whether this transaction has used the nonce.
       else if (kind !== "known" && kind !== "nonceUsed") throw error;
     }
+  };
+
+  const quoteOf = async (call: { to: string; data: string }) => {
+    const gas = await gasOf(signing, call);
+    const { fees, baseFeeWei, room } = await suggestedFees(provider);
+    const gasLimit = gasLimitOf(gas, signing.marginPercent, room);
+    return { gasLimit, baseFeeWei, fees: firstFees(fees, baseFeeWei, priceCapOf(options, gasLimit)) };
   };
 
   /**
@@ -140,24 +147,23 @@ export function startTransmitter(
    */
   const begin = async (item: OutboxRow, nonce: bigint): Promise<boolean> => {
     const { to, data } = item.request as { to: string; data: string };
-    const gas = await provider.estimateGas({ from: sender, to, data }).catch((error: unknown) => {
-      if (!isError(error, "CALL_EXCEPTION") || isOutage(error)) throw error;
-      const reason = nodeErrorOf(error)?.reason ?? error.shortMessage;
-      return explainRevert(error) ?? new Refusal("Outbox_Refused", { key: item.key, reason });
+    const quote = await quoteOf({ to, data }).catch((error: unknown) => {
+      if (!isCallRefused(error)) throw error;
+      if (error instanceof Refusal) return error;
+      return new Refusal("Outbox_Refused", { key: item.key, reason: nodeErrorOf(error)?.reason ?? "no reason" });
     });
-    if (gas instanceof Refusal) {
-      await end(item, gas);
+    if (quote instanceof Refusal) {
+      await end(item, quote);
       return true;
     }
     seenSince.delete(item.key); // a re-org may have taken another transaction's effect back
-    const { fees: suggested, baseFeeWei } = await suggestedFees(provider);
-    const fees = firstFees(suggested, baseFeeWei, options.maxFeePerGasWei);
+    const { gasLimit, fees, baseFeeWei } = quote;
     if (fees === undefined) {
       await outbox.noteError(db, item.id, `the base fee of ${baseFeeWei} wei is above the cap`);
-      return false;
+      return baseFeeWei <= options.maxFeePerGasWei; // a call with less gas may be within the cap on the whole fee
     }
     const { chainId } = await provider.getNetwork();
-    const call = { type: 2, chainId, nonce: Number(nonce), to, data, gasLimit: gasLimitOf(gas) };
+    const call = { type: 2, chainId, nonce: Number(nonce), to, data, gasLimit };
     await send(await signAndStore(item, { ...call, ...eip1559(fees) }));
     return true;
   };
@@ -218,31 +224,50 @@ export function startTransmitter(
       await outbox.markFailed(db, item.id, refusal.message, txHash);
     });
 
-  /** Sends the newest version again, or one with higher fees if it is not mined. */
-  const push = async (item: OutboxRow, newest: OutboxVersion): Promise<void> => {
-    if (newest.ageMs >= options.bumpAfterMs || tooCheap.has(newest.txHash)) {
-      const last = Transaction.from(newest.rawTx);
-      const { fees: suggested } = await suggestedFees(provider);
-      const fees = raisedFees(feesOf(last), suggested, options.maxFeePerGasWei);
-      // Higher fees do not cure a rejection, so they then rise only with those of the chain.
-      const isUseless = rejected.has(newest.txHash) && suggested.maxFeePerGasWei <= feesOf(last).maxFeePerGasWei;
-      if (fees === undefined) await outbox.noteError(db, item.id, "its fees can be raised no further under the cap");
-      else if (!isUseless) {
-        const { chainId, nonce, to, data, gasLimit, value } = last;
-        const call = { type: 2, chainId, nonce, to, data, gasLimit, value };
-        const version = await signAndStore(item, { ...call, ...eip1559(fees) });
-        options.log(`${item.key}: not mined for ${Math.round(newest.ageMs)} ms, sent again with higher fees`);
-        await send(version);
-        return;
-      }
+  const hasWaitingCalls = async (item: OutboxRow): Promise<boolean> =>
+    (await outbox.queuedItems(db, sender, 1)).length > 0 || (await outbox.sentItems(db, sender)).at(-1)?.id !== item.id;
+
+  /** Sends a call again. It gets a new version if it is not mined in time, or if the node rejects all that it has. */
+  const push = async (item: OutboxRow, versions: readonly OutboxVersion[]): Promise<void> => {
+    const { txHash, ageMs } = versions[0]!;
+    const isLate = ageMs >= options.bumpAfterMs || tooCheap.has(txHash);
+    const isDue = Date.now() - (sentAtMs.get(txHash) ?? 0) >= options.resendMs;
+    if (!isDue && (!isLate || lastOfCall.has(txHash))) return;
+    const reception = await offerVersions(
+      versions.map(({ rawTx }) => Transaction.from(rawTx)),
+      ({ serialized, hash }) => send({ rawTx: serialized as Hex, txHash: hash as Hex }),
+    );
+    if (reception.accepted !== undefined && !isLate) return;
+    const [rejected] = reception.rejected;
+    // A call that is in nobody's way is kept: its caller would ask again, and pay for one cancellation after another.
+    const next = await nextVersion(signing, reception, isLate && (await hasWaitingCalls(item)));
+    if (next === undefined) {
+      lastOfCall.add(txHash);
+      if (rejected !== undefined) throw rejected.error;
+      await outbox.noteError(db, item.id, "its fees can be raised no further under the cap");
+      return;
     }
-    if (Date.now() - (sentAtMs.get(newest.txHash) ?? 0) >= options.resendMs) await send(newest);
+    const version = await signAndStore(item, next);
+    const cause = rejected === undefined ? `not mined for ${Math.round(ageMs)} ms` : `rejected (${rejected.reason})`;
+    const change = rejected === undefined ? "higher fees" : "today's gas and fees";
+    const remedy = isCancellation(next, outgoingOf(item)) ? "cancelled" : `sent again with ${change}`;
+    options.log(`${item.key}: ${cause}, ${remedy}`);
+    await send(version);
+  };
+
+  const endCancelled = async ({ id, key }: OutboxRow): Promise<void> => {
+    const refusal = new Refusal("Outbox_Cancelled", { key });
+    refusals.set(key, refusal);
+    await outbox.markCancelled(db, id, refusal.message);
   };
 
   const follow = async (item: OutboxRow, headNumber: number, nextNonce: bigint): Promise<void> => {
     const versions = await outbox.versionsOf(db, item.id);
-    const hashes = versions.map(({ txHash }) => txHash);
+    const cancels = ({ rawTx }: OutboxVersion) => isCancellation(Transaction.from(rawTx), outgoingOf(item));
+    // A cancellation does not have the call's effect, so it counts as another transaction.
+    const hashes = versions.filter((version) => !cancels(version)).map(({ txHash }) => txHash);
     const nonce = item.nonce as bigint;
+    const current = versions.filter((version) => version.nonce === nonce);
     let receipt = await receiptAmong(provider, hashes);
     if (nonce >= nextNonce) seenSince.delete(`nonce ${nonce}`);
     if (receipt === undefined && nonce < nextNonce) {
@@ -256,6 +281,7 @@ export function startTransmitter(
       receipt = await receiptAmong(provider, hashes);
       if (receipt === undefined && isTaken) {
         if (item.kind === GAP) await outbox.markDone(db, item.id, null);
+        else if (current.some(cancels)) await endElsewhere(item, () => endCancelled(item));
         else await endElsewhere(item, () => outbox.requeueLost(db, item.id));
         return;
       }
@@ -265,8 +291,7 @@ export function startTransmitter(
         await outbox.reopen(db, item.id);
         for (const { txHash } of versions) sentAtMs.delete(txHash);
       }
-      const newest = versions.find((version) => version.nonce === nonce);
-      if (nonce === nextNonce && newest !== undefined) await push(item, newest);
+      if (nonce === nextNonce && current.length > 0) await push(item, current);
       return;
     }
     const txHash = receipt.hash as Hex;

@@ -45,7 +45,7 @@ import type { KeylessOptions } from "./multisig/flags.ts";
 import { withSession } from "./multisig/sessionFile.ts";
 import { SignersTurn } from "./multisig/turn.ts";
 import { fieldLines, jsonText, plainLines, planLines, warningLines, type Titles } from "./printer.ts";
-import { affordableFees } from "./sender.ts";
+import { affordableFees, offerFor } from "./sender.ts";
 
 // The one path of every verb: settle what an interrupted command left, plan, try, show, send, print.
 
@@ -410,10 +410,12 @@ export async function demandGas(
     provider.getBalance(account),
     affordableFees(provider, feeRules().maxFeePerGasWei),
   ]);
-  const covers = (gasUnits: bigint) => heldWei >= gasUnits * baseFeeWei;
-  const { to, data } = calls[0]!;
-  if (covers(LEAST_GAS_UNITS * BigInt(calls.length)) && covers(await provider.estimateGas({ from: account, to, data })))
-    return;
+  if (heldWei >= LEAST_GAS_UNITS * BigInt(calls.length) * baseFeeWei) {
+    // A node wants the balance to cover all that a transaction offers, although less is paid.
+    const { to, data } = calls[0]!;
+    const offer = await offerFor(provider, feeRules(), await provider.estimateGas({ from: account, to, data }));
+    if (heldWei >= offer.gasLimit * offer.maxFeePerGas) return;
+  }
   const refusal = new Refusal(code, { account, heldWei });
   if (onShortfall === undefined) throw refusal;
   onShortfall(refusal);

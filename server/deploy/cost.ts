@@ -1,7 +1,7 @@
 import { Interface, Transaction, type JsonRpcProvider } from "ethers";
 
 import type { PlannedStep } from "./plan.ts";
-import { gasLimitOf } from "../protocol/gasLimit.ts";
+import { gasLimitOf, newestBlock, TRANSACTION_FEE_WEI } from "../protocol/gasLimit.ts";
 
 /** The contract of OP Stack chains that knows the fee for a transaction's data on L1. */
 const L1_FEES = "0x420000000000000000000000000000000000000F";
@@ -12,6 +12,8 @@ export interface GasPrice {
   readonly paidWei: bigint;
   /** The most that a transaction offers. The balance has to cover it until the transaction is mined. */
   readonly offeredWei: bigint;
+  /** The most that a transaction offers for all its gas; one ether by default. */
+  readonly maxFeeWei?: bigint | undefined;
 }
 
 /** The cost of the steps that are left. */
@@ -24,14 +26,21 @@ export interface Cost {
   readonly neededWei: bigint;
 }
 
+/** An amount for later steps, with a fifth in reserve: their gas is not exact, and fees may rise meanwhile. */
+export function withReserve(wei: bigint): bigint {
+  return wei + wei / 5n;
+}
+
 /** Adds up what the steps cost at this price. */
 export async function costOf(provider: JsonRpcProvider, steps: readonly PlannedStep[], price: GasPrice): Promise<Cost> {
   const l1FeeWei = await l1FeeOf(provider, steps, price);
+  const { room } = await newestBlock(provider);
+  const { maxFeeWei = TRANSACTION_FEE_WEI } = price;
   let [gasUnits, spentWei, neededWei] = [0n, l1FeeWei ?? 0n, 0n];
   for (const step of steps) {
-    // The gas limit is a twentieth above the estimate.
-    const offeredWei = gasLimitOf(step.gasUnits, 5n) * price.offeredWei;
-    if (spentWei + offeredWei > neededWei) neededWei = spentWei + offeredWei;
+    const offeredWei = gasLimitOf(step.gasUnits, 5n, room) * price.offeredWei;
+    const untilHereWei = withReserve(spentWei) + (offeredWei < maxFeeWei ? offeredWei : maxFeeWei);
+    if (untilHereWei > neededWei) neededWei = untilHereWei;
     gasUnits += step.gasUnits;
     spentWei += step.gasUnits * price.paidWei;
   }

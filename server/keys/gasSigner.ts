@@ -4,6 +4,7 @@ import {
   Transaction,
   TypedDataEncoder,
   concat,
+  formatEther,
   getBytes,
   toUtf8Bytes,
   type Provider,
@@ -14,20 +15,39 @@ import {
 } from "ethers";
 
 import { Failure } from "../base/failure.ts";
+import { SETTINGS } from "../base/settings.ts";
+import { demandSize, gasLimitOf, isChainNode, newestBlock, TRANSACTION_FEE_WEI } from "../protocol/gasLimit.ts";
 import type { KeySigner } from "./key.ts";
+
+/** Refuses a transaction that has to offer more for its gas than a node takes. */
+export function demandFeeWithin(what: string, feeWei: bigint, maxFeeWei = TRANSACTION_FEE_WEI): void {
+  const setting = SETTINGS.maxTxFeeGwei.env;
+  if (feeWei > maxFeeWei)
+    throw new Failure(
+      "Send_FeesTooHigh",
+      `${what} has to offer ${formatEther(feeWei)} of the chain's coins for gas, more than the fee cap of ${formatEther(maxFeeWei)}; nothing was sent. Try again later, or raise ${setting} if your node takes more`,
+    );
+}
 
 /** A gas key in the form that ethers needs, wherever the key is kept. */
 export class GasSigner extends AbstractSigner {
   readonly address: string;
   readonly #signer: KeySigner;
   readonly #maxFeePerGasWei: bigint | undefined;
+  readonly #maxFeeWei: bigint;
 
-  /** `maxFeePerGasWei` is the highest fee for a unit of gas if ethers chooses the fees. */
-  constructor(signer: KeySigner, provider?: Provider | null, maxFeePerGasWei?: bigint) {
+  /** The highest fees, for a unit of gas and for a whole transaction, apply if ethers chooses the fees. */
+  constructor(
+    signer: KeySigner,
+    provider?: Provider | null,
+    maxFeePerGasWei?: bigint,
+    maxFeeWei = TRANSACTION_FEE_WEI,
+  ) {
     super(provider ?? null);
     this.address = signer.address;
     this.#signer = signer;
     this.#maxFeePerGasWei = maxFeePerGasWei;
+    this.#maxFeeWei = maxFeeWei;
   }
 
   getAddress(): Promise<string> {
@@ -35,13 +55,18 @@ export class GasSigner extends AbstractSigner {
   }
 
   connect(provider: Provider | null): GasSigner {
-    return new GasSigner(this.#signer, provider, this.#maxFeePerGasWei);
+    return new GasSigner(this.#signer, provider, this.#maxFeePerGasWei, this.#maxFeeWei);
   }
 
   override async populateTransaction(request: TransactionRequest): Promise<TransactionLike> {
+    demandSize(request.data ?? "0x");
     const whole = await super.populateTransaction(request);
-    const capWei = this.#maxFeePerGasWei;
-    if (capWei === undefined) return whole;
+    const block = isChainNode(this.provider) ? await newestBlock(this.provider) : undefined;
+    const gasLimit = BigInt(request.gasLimit ?? gasLimitOf(BigInt(whole.gasLimit!), undefined, block?.room));
+    whole.gasLimit = gasLimit;
+    demandFeeWithin("the transaction", gasLimit * (block?.baseFeeWei ?? 0n), this.#maxFeeWei);
+    let capWei = this.#maxFeeWei / gasLimit;
+    if (this.#maxFeePerGasWei !== undefined && this.#maxFeePerGasWei < capWei) capWei = this.#maxFeePerGasWei;
     for (const name of ["gasPrice", "maxFeePerGas", "maxPriorityFeePerGas"] as const)
       if (BigInt(whole[name] ?? 0n) > capWei) whole[name] = capWei;
     return whole;

@@ -23,7 +23,7 @@ import {
   type OptionalContract,
   type RequiredContract,
 } from "./systemContracts.ts";
-import { gasLimitOf } from "./gasLimit.ts";
+import { gasLimitOn } from "./gasLimit.ts";
 
 /** The contracts of a system, and those that facilities bring along. */
 const FACTORIES = {
@@ -81,7 +81,9 @@ export function sendAppraisal(
 ): Promise<TransactionReceipt> {
   const appraise = async () => {
     const gasUnits = await valuation.getFunction("appraise").estimateGas(facility, lotIds);
-    return await valuation.appraise(facility, lotIds, { gasLimit: gasLimitOf(gasUnits) });
+    return await valuation.appraise(facility, lotIds, {
+      gasLimit: await gasLimitOn(valuation.runner?.provider, gasUnits),
+    });
   };
   return send(appraise());
 }

@@ -1,3 +1,6 @@
+import { nodeErrorOf } from "./nodeError.ts";
+import { Refusal } from "./refusal.ts";
+
 /** The highest gas limit that a transaction may have. Nodes refuse a higher one, whatever is used (EIP-7825). */
 export const TRANSACTION_GAS = 16_777_216n;
 
@@ -13,12 +16,68 @@ export const TRANSACTION_FEE_WEI = 10n ** 18n;
 /** The most gas that a node gives to an estimate or a trial: the default of Geth's `--rpc.gascap`. */
 export const TRIAL_GAS = 50_000_000n;
 
+/** The least margin. It pays for two unforeseen slots of storage, which cost about 110,000 each under Amsterdam. */
+const LEAST_MARGIN_GAS = 250_000n;
+
+/** The gas that a chain has for a transaction. */
+export interface Room {
+  readonly blockGas: bigint;
+  /** Whether a gas limit may be above `TRANSACTION_GAS`. Since Amsterdam, the excess pays for new state (EIP-8037). */
+  readonly isCapLifted: boolean;
+}
+
+interface ChainNode {
+  send(method: string, params: unknown[]): Promise<unknown>;
+}
+
+/** Whether a provider of ethers takes JSON-RPC requests. */
+export function isChainNode(provider: object | null | undefined): provider is ChainNode {
+  return "send" in (provider ?? {});
+}
+
+/** What the newest block says about the next transaction. Only the headers of Amsterdam and later have an access list. */
+export async function newestBlock(node: ChainNode): Promise<{ room: Room; baseFeeWei: bigint }> {
+  const header = (await node.send("eth_getBlockByNumber", ["latest", false])) as {
+    gasLimit: string;
+    baseFeePerGas?: string | null;
+    blockAccessListHash?: string | null;
+  };
+  const room = { blockGas: BigInt(header.gasLimit), isCapLifted: typeof header.blockAccessListHash === "string" };
+  return { room, baseFeeWei: BigInt(header.baseFeePerGas ?? 0) };
+}
+
+/** The highest gas limit that is known to be valid. An estimate above the cap shows that the chain allows more. */
+export function mostGasOf(estimateGas: bigint, room?: Room): bigint {
+  const isAboveCap = estimateGas > TRANSACTION_GAS;
+  if (room === undefined) return isAboveCap ? estimateGas : TRANSACTION_GAS;
+  return isAboveCap || room.isCapLifted || room.blockGas < TRANSACTION_GAS ? room.blockGas : TRANSACTION_GAS;
+}
+
 /**
  * The gas limit of a transaction: its estimate and a margin, because the estimate is for an earlier block. The margin
- * ends at the cap. An estimate above the cap comes from a chain without one, and is asked for as it is.
+ * ends at the highest valid limit. Refuses an estimate that no block holds.
  */
-export function gasLimitOf(estimateGas: bigint, marginPercent = 20n): bigint {
-  const wantedGas = estimateGas + (estimateGas * marginPercent) / 100n;
-  if (wantedGas <= TRANSACTION_GAS) return wantedGas;
-  return estimateGas > TRANSACTION_GAS ? estimateGas : TRANSACTION_GAS;
+export function gasLimitOf(estimateGas: bigint, marginPercent = 20n, room?: Room): bigint {
+  const maxGasUnits = mostGasOf(estimateGas, room);
+  if (estimateGas > maxGasUnits) throw new Refusal("Transaction_TooMuchGas", { maxGasUnits });
+  const marginGas = (estimateGas * marginPercent) / 100n;
+  const wantedGas = estimateGas + (marginGas > LEAST_MARGIN_GAS ? marginGas : LEAST_MARGIN_GAS);
+  return wantedGas < maxGasUnits ? wantedGas : maxGasUnits;
+}
+
+/** The gas limit for an estimate on the chain of this provider. */
+export async function gasLimitOn(provider: object | null | undefined, estimateGas: bigint): Promise<bigint> {
+  return gasLimitOf(estimateGas, undefined, isChainNode(provider) ? (await newestBlock(provider)).room : undefined);
+}
+
+/** Refuses the data of a call that the pools of nodes would not take. */
+export function demandSize(data: string, maxByteCount = CALL_DATA_BYTES): void {
+  const byteCount = data.length / 2 - 1;
+  if (byteCount > maxByteCount) throw new Refusal("Transaction_TooLarge", { byteCount, maxByteCount });
+}
+
+/** The gas at which a node gave an estimate up, if its error says so. */
+export function allowanceIn(error: unknown): bigint | undefined {
+  const [, gas] = /exceeds allowance \((\d+)\)/.exec(nodeErrorOf(error)?.reason ?? "") ?? [];
+  return gas === undefined ? undefined : BigInt(gas);
 }

@@ -5,7 +5,8 @@ import type { Deployment, PublicDeployment } from "../protocol/deployment.ts";
 import { AUTHORITY_ROLES, OWN_ROLES, type Role } from "../protocol/roles.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { answerOr } from "../protocol/contracts.ts";
-import { TRANSACTION_GAS } from "../protocol/gasLimit.ts";
+import { TRANSACTION_GAS, TRIAL_GAS } from "../protocol/gasLimit.ts";
+import { nodeErrorOf } from "../protocol/nodeError.ts";
 import { isContractCode } from "../protocol/safe.ts";
 import { deployAndAsk, undeployedSignature } from "../protocol/undeployed.ts";
 import type { ChainRead } from "../schemas/chainReads.ts";
@@ -124,7 +125,14 @@ export function platformSources({ store, follower, deployment, provider, view }:
     askNode({ method, params }: ChainRead): Promise<unknown> {
       if (method === "eth_getLogs") return visitorLogs({ db: store.db, view, provider, deployment }, params[0]);
       if (method !== "eth_call") return provider.send(method, params);
-      return provider.send(method, [{ ...params[0], gas: toQuantity(TRANSACTION_GAS) }, ...params.slice(1)]);
+      const ask = (gas: bigint): Promise<unknown> =>
+        provider.send(method, [{ ...params[0], gas: toQuantity(gas) }, ...params.slice(1)]);
+      return ask(TRIAL_GAS).catch((error: unknown) => {
+        // Geth lowers the gas to its cap, but other nodes refuse more than a transaction may have.
+        const said = nodeErrorOf(error);
+        if (said?.kind !== "rejected" || !/gas/i.test(said.reason)) throw error;
+        return ask(TRANSACTION_GAS);
+      });
     },
 
     /** The id of the chain that signatures are made for. */

@@ -149,6 +149,16 @@ export async function requeueLost(db: Db, id: bigint): Promise<void> {
   );
 }
 
+/** Notes that a cancellation has used the transaction's nonce. It then counts as never sent, and can be queued again. */
+export async function markCancelled(db: Db, id: bigint, error: string): Promise<void> {
+  await change(
+    db,
+    id,
+    "status = 'failed', nonce = null, tx_hash = null, error = $2 where id = $1 and status in ('sent', 'mined')",
+    [error],
+  );
+}
+
 /** Queues a transaction again that failed before it was ever sent. Returns false if the key has no such transaction. */
 export async function requeueUnsent(db: Db, key: string): Promise<boolean> {
   const { rowCount } = await db.query(

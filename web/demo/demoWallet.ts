@@ -1,6 +1,5 @@
 import { BrowserProvider, getBytes, hexlify, randomBytes, Wallet, type TypedDataField } from "ethers";
 import type { DemoRole, RelayAnswer } from "../../server/schemas/demo.ts";
-import { gasLimitOf } from "../../server/protocol/gasLimit.ts";
 import { tell } from "../api/api.tsx";
 import type { Eip1193Provider } from "../wallet/eip1193.ts";
 import { patiently } from "../wallet/relayedRead.ts";
@@ -56,9 +55,7 @@ async function answer(signer: Wallet, call: Parameters<Eip1193Provider["request"
       return await signer.signTypedData(domain, own, message);
     }
     case "eth_sendTransaction": {
-      const { to = null, data = null, value = null, gas } = first as Transaction;
-      // Like other wallets it adds to the estimate: the cost of a call can depend on its block's time.
-      const gasLimit = gas === undefined ? null : gasLimitOf(BigInt(gas));
+      const { to = null, data = null, value = null, gas: gasLimit = null } = first as Transaction;
       return (await signer.sendTransaction({ to, data, value, gasLimit })).hash;
     }
     default:

@@ -6,7 +6,7 @@ import { VERBS, type Verb } from "../../server/exit/verbs.ts";
 import { messageOf } from "../../server/base/failure.ts";
 import { parseDeployment, type Deployment } from "../../server/protocol/deployment.ts";
 import { MAX_JSON_BYTES, jsonOf } from "../../server/protocol/files/json.ts";
-import { gasLimitOf } from "../../server/protocol/gasLimit.ts";
+import { gasLimitOn } from "../../server/protocol/gasLimit.ts";
 import { failureOf, openChain, type Chain } from "../wallet/chain.ts";
 import type { Eip1193Provider } from "../wallet/eip1193.ts";
 import { untilMined } from "../wallet/following.ts";
@@ -117,7 +117,7 @@ async function offer(
   outcome.textContent = isAgreed ? "Given to your wallet" : "Skipped";
   if (!isAgreed) return false;
   // The gas of interest and appraisals depends a little on the block's time.
-  const gasLimit = gasLimitOf(await signer.estimateGas({ to, data }));
+  const gasLimit = await gasLimitOn(provider, await signer.estimateGas({ to, data }));
   const { hash } = await untilMined(provider, await signer.sendTransaction({ to, data, gasLimit, chainId }));
   outcome.textContent = `Done: ${hash}`;
   return true;

@@ -5,6 +5,7 @@ import {
   type TransactionRequest,
   type TransactionResponseParams,
 } from "ethers";
+import { demandSize, gasLimitOn } from "../../server/protocol/gasLimit.ts";
 import { isContractCode } from "../../server/protocol/safe.ts";
 import { walletFaultOf, WalletProblem } from "./walletFault.ts";
 
@@ -18,8 +19,9 @@ export class WalletSigner extends JsonRpcSigner {
     const { provider, address } = this;
     const { to: receiver = null } = request;
     const to = receiver === null ? null : await resolveAddress(receiver, provider);
+    demandSize(request.data ?? "0x");
     const nonce = await provider.getTransactionCount(address, "pending");
-    const gasLimit = BigInt(request.gasLimit ?? (await this.estimateGas(request)));
+    const gasLimit = BigInt(request.gasLimit ?? (await gasLimitOn(provider, await this.estimateGas(request))));
     const hash = await ((await this.isContract()) ? this.#propose({ ...request, to }) : this.#send(request, gasLimit));
     const known = { hash, from: address, to, data: request.data ?? "0x", value: BigInt(request.value ?? 0), nonce };
     return new TransactionResponse(known as TransactionResponseParams, provider);

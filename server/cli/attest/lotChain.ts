@@ -1,5 +1,6 @@
 import type { Block } from "ethers";
 
+import { demandReportRoom } from "../../actions/auditor/reportRoom.ts";
 import { feeRulesOf } from "../../chain/fees.ts";
 import { connectFirst } from "../../chain/provider.ts";
 import { Failure } from "../../base/failure.ts";
@@ -38,6 +39,8 @@ export interface LotChain {
   blockAt(blockNumber: bigint): Promise<Block | null>;
   /** The hash of the evidence by which the lot has level 2 now; zero if there is none. */
   evidenceHash(): Promise<Hex>;
+  /** Refuses a call for whose lot the reports have no room. Returns warnings if little is left. */
+  demandRoom(data: string): Promise<string[]>;
   close(): Promise<void>;
 }
 
@@ -70,9 +73,10 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
     provider.destroy();
   };
   try {
+    const { maxFeePerGasWei, maxFeeWei } = feeRulesOf(config);
     const contracts = contractsAt(
       deployment.addresses,
-      signer === undefined ? provider : new GasSigner(signer, provider, feeRulesOf(config).maxFeePerGasWei),
+      signer === undefined ? provider : new GasSigner(signer, provider, maxFeePerGasWei, maxFeeWei),
     );
     // Read before anything is checked: if something changes after this, the registry refuses the attestation.
     const changeCount = await answerOr(contracts.registry.changeCount(lotIdOf(options)), undefined);
@@ -93,6 +97,15 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
         const point = points.get(nodeId);
         if (point === undefined) throw new Refusal("Directory_UnknownNode", { lotId: options.lot, nodeId });
         return point;
+      },
+      async demandRoom(data) {
+        const calls = [{ to: deployment.addresses.registry, data }];
+        try {
+          return (await demandReportRoom({ deployment, provider, contracts }, calls)).map(({ en }) => en);
+        } catch (error) {
+          if (!(error instanceof Refusal && "en" in error.facts)) throw error;
+          throw new Failure(error.code, `${error.facts["en"]} (${error.code})`);
+        }
       },
       close,
     };

@@ -155,7 +155,7 @@ export function openRecord(file: string, initial: StepState): StepRecord {
     },
     addressOf: (name) => state.steps.find((step) => step.name === name)?.address,
     signed: () => state.signed,
-    keep: (signed) => write({ signed: [...signed] }),
+    keep: (signed) => write({ signed: [...signed], ...(signed.length === 0 && { openStep: null }) }),
     settle(receipt) {
       const { openStep: name, signed, steps } = state;
       const raw = signed.find((one) => Transaction.from(one).hash === receipt?.hash);

@@ -63,7 +63,8 @@ async function run(options: Options): Promise<void> {
     const tell = (line: string) => void process.stderr.write(`rackbond: the keeper waits: ${line}\n`);
     const provider = await (isOnce ? connect() : outlasting(connect, tell));
     closing.add(() => provider.destroy());
-    const signer = new GasSigner(key, provider, feeRulesOf(config).maxFeePerGasWei);
+    const { maxFeePerGasWei, maxFeeWei } = feeRulesOf(config);
+    const signer = new GasSigner(key, provider, maxFeePerGasWei, maxFeeWei);
     const runner = turnRunner(signer, provider);
     const contracts = contractsAt(deployment.addresses, runner);
     let failureCount = 0;

@@ -85,10 +85,8 @@ async function run(options: Options): Promise<void> {
     closing.add(() => chain?.destroy());
     const connect = async () => {
       chain ??= await connectChain(required(config, "rpcUrls"), chainId, { startBlock });
-      const contracts = contractsAt(
-        deployment.addresses,
-        new GasSigner(key, chain, feeRulesOf(config).maxFeePerGasWei),
-      );
+      const { maxFeePerGasWei, maxFeeWei } = feeRulesOf(config);
+      const contracts = contractsAt(deployment.addresses, new GasSigner(key, chain, maxFeePerGasWei, maxFeeWei));
       if (!(await hasHandOver({ contracts })))
         throw new Failure(
           "Config_Deployment",

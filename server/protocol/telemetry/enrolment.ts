@@ -16,8 +16,8 @@ export interface LotTerms {
   readonly commissionedAt: bigint;
 }
 
-/** How many hosts one transaction registers by default. */
-export const HOSTS_PER_TRANSACTION = 400;
+/** How many hosts one transaction registers by default. Under Amsterdam they need half of a node's gas cap. */
+export const HOSTS_PER_TRANSACTION = 200;
 
 /** A node that is registered already. */
 export interface KnownNode {

@@ -75,6 +75,12 @@ export const REQUESTS = {
     "A contract refused the call with an error that is not one of Rackbond's. Check whether the token is paused or blocks one of the accounts.",
   "Outbox_Reverted Transaction_Reverted":
     "The transaction was mined but failed, and cost only gas. Try again: the check before sending names the reason if it still applies.",
+  Transaction_TooLarge:
+    "The call has {byteCount} bytes, and nodes take at most {maxByteCount}. Split it into smaller calls.",
+  Transaction_TooMuchGas:
+    "The call needs more than the {maxGasUnits} gas that the node or a block allows. Split it, or use a node with a higher gas cap.",
+  Outbox_Cancelled:
+    "The node rejected this transaction, so an empty one took its nonce. Look for the node's reason in the service's log.",
   Outbox_Failed: "The service gave this transaction up. Look for the first error with the same key in its log.",
   Outbox_DoneElsewhere: "Another account made this call first. No action is needed.",
   Outbox_NotMined:
