@@ -23,7 +23,7 @@ const AGENT = join(import.meta.dirname, "../../packages/agent/program.ts");
 const MODEL = gpuModel("L40S");
 const SHOWN_MS = scaledMs(60_000);
 /** The agent measures so much of the hour's end. */
-const MEASURED_SEC = 3;
+const MEASURED_SEC = Math.ceil(scaledMs(3_000) / 1_000);
 
 describe("an operator with hardware of its own", function () {
   this.timeout(600_000);

@@ -9,6 +9,7 @@ import { expect } from "chai";
 import { replaceFileSync } from "../../server/base/disk.ts";
 import { freePort } from "../../server/base/freePort.ts";
 import { processMark } from "../../server/base/lock.ts";
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { INTERFACES } from "../../server/protocol/contracts.ts";
 import { launch, type Running, type Variables } from "../../world/launch.ts";
 import { blockAt, resultOf, type Block } from "../../server/localChain/rpc.ts";
@@ -69,7 +70,7 @@ describe("a folder whose processes are killed", function () {
       // The journal has no entry for this call, so the whole state is saved.
       resultOf(url, "anvil_setLoggingEnabled", false).catch(() => undefined);
     });
-    await sleep(100); // for a rename that has begun
+    await sleep(scaledMs(100)); // for a rename that has begun
     if (existsSync(fresh)) return true;
     running.child.kill("SIGCONT");
     return false;

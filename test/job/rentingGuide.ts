@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import type { Wallet } from "ethers";
 
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { needsSshd } from "../server/provider/ground.ts";
 import { startSeller, until, USD, type Seller } from "../server/provider/stage.ts";
 import { PROGRAM, runShell, type Running } from "../worlds/commands.ts";
@@ -11,7 +12,7 @@ import { PROGRAM, runShell, type Running } from "../worlds/commands.ts";
 // The buyer's guide to renting and the seller's commands of the provider's page, followed to the letter.
 
 const ROOT = join(import.meta.dirname, "../..");
-const LIMIT_SEC = 120;
+const LIMIT_SEC = scaledMs(120_000) / 1_000;
 
 /** The commands of a page, each with the word after `sh follow`. */
 function commandsOf(page: string): { when: string; command: string }[] {

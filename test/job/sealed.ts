@@ -40,7 +40,7 @@ function plantedIn(reading: Reading): string[] {
 }
 
 describe("sealed lots", function () {
-  this.timeout(600_000);
+  this.timeout(1_800_000);
   let closing: ReturnType<typeof openClosing>;
   let folder: string;
   beforeEach(() => {

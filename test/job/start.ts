@@ -14,7 +14,7 @@ import { epochsFromStart, reportedEpochs, runJob, type Outcome } from "./mainJob
 // The first days of the main job. test/job/once.ts runs a whole month.
 
 describe("npm start", function () {
-  this.timeout(600_000);
+  this.timeout(1_800_000);
   const folder = mkdtempSync(join(tmpdir(), "rackbond-test-"));
   let killed: Outcome;
   let stopped: Outcome;

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 
 import { isSignedBy, keyOf } from "../../server/attestation/nodekey.ts";
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { canonicalDeviceName } from "../../server/protocol/telemetry/identity.ts";
 import { pointOfText } from "../../server/protocol/telemetry/nodePoint.ts";
 import { parseReading, readingHash } from "../../server/protocol/telemetry/reading.ts";
@@ -14,7 +15,7 @@ import { exporterText, serve, startOracle, until } from "../server/agent/places.
 
 const HOUR_MS = 3_600_000;
 /** The agent's clock starts this long before an hour ends, which allows a few scrapes on a busy machine. */
-const BEFORE_END_MS = 5_000;
+const BEFORE_END_MS = scaledMs(5_000);
 
 /**
  * Does on a new host what its operator does: enrols it, registers its boards, and starts the agent. Resolves when an

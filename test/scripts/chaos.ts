@@ -13,6 +13,7 @@ import { seatOracles } from "../../scripts/chaos/oracles.ts";
 import { FAULT_KINDS, FAULTS, planFaults } from "../../scripts/chaos/plan.ts";
 import { writeEpoch, type Made } from "../../scripts/chaos/readings.ts";
 import { openWire, type WireMode } from "../../scripts/chaos/wire.ts";
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { SITE_FACTORS } from "../../world/catalogue.ts";
 import { until } from "../../world/until.ts";
 import { aggregate, initialState } from "../../server/protocol/telemetry/aggregate.ts";
@@ -131,7 +132,7 @@ describe("chaos run", () => {
 
   describe("wire", () => {
     /** The echo of "hello" through a wire; undefined if none comes back in time. */
-    const echo = async (mode: WireMode, waitMs = 10_000): Promise<string | undefined> => {
+    const echo = async (mode: WireMode, waitMs = scaledMs(10_000)): Promise<string | undefined> => {
       const server = createServer((socket) => void socket.on("error", () => undefined).pipe(socket));
       server.listen(0, "127.0.0.1");
       await once(server, "listening");

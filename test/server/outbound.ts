@@ -5,9 +5,10 @@ import { mock } from "node:test";
 import { expect } from "chai";
 
 import { ask, isLoopback, isPrivate, outboundUrl, type Outbound } from "../../server/base/outbound.ts";
+import { scaledMs } from "../../server/base/timeLimit.ts";
 import { failureOf } from "./keys/bench.ts";
 
-const BOUNDS: Outbound = { timeoutMs: 300, limitBytes: 1_000, isPrivateAllowed: true };
+const BOUNDS: Outbound = { timeoutMs: scaledMs(30_000), limitBytes: 1_000, isPrivateAllowed: true };
 const NO_PRIVATE: Outbound = { ...BOUNDS, isPrivateAllowed: false };
 
 describe("outbound requests", () => {
@@ -148,20 +149,21 @@ describe("outbound requests", () => {
     });
 
     it("end in time where no answer comes, or comes byte by byte, or is cut short", async () => {
-      const started = Date.now();
+      const hasty = { ...BOUNDS, timeoutMs: 300 };
       answer = () => undefined;
-      expect((await failureOf(() => get(own()))).message).to.contain("within 300 ms");
+      expect((await failureOf(() => get(own(), hasty))).message).to.contain("within 300 ms");
       answer = (_, response) => {
         const more = setInterval(() => response.write("x"), 20);
         response.on("close", () => clearInterval(more));
       };
-      expect((await failureOf(() => get(own()))).message).to.contain("within 300 ms");
+      expect((await failureOf(() => get(own(), hasty))).message).to.contain("within 300 ms");
       answer = (_, response) => {
         response.writeHead(200, { "content-length": 500 }).write("x");
         setTimeout(() => response.destroy(), 10);
       };
-      expect((await failureOf(() => get(own()))).code).to.equal("Url_NoAnswer");
-      expect(Date.now() - started).to.be.lessThan(3_000);
+      const cut = await failureOf(() => get(own()));
+      expect(cut.code).to.equal("Url_NoAnswer");
+      expect(cut.message, "it must not wait for the time limit").not.to.contain("within");
     });
   });
 });

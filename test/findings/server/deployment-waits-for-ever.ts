@@ -4,6 +4,7 @@ import { expect } from "chai";
 import { Wallet, getCreateAddress, id } from "ethers";
 
 import { openQueue } from "../../../server/base/queue.ts";
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import { directBuilder } from "../../../server/deploy/builder.ts";
 import { startEmptyChain } from "../../worlds/chain.ts";
 
@@ -28,7 +29,7 @@ describe("a contract that is deployed on a local chain", () => {
           return receipt;
         });
       const placed = (await directBuilder(wallet)).place("one", Promise.resolve({ data: "0x60015ff3" }));
-      const late = sleep(15_000, "still waiting", { ref: false });
+      const late = sleep(scaledMs(15_000), "still waiting", { ref: false });
       expect(await Promise.race([placed, late])).to.equal(getCreateAddress({ from: wallet.address, nonce: 0 }));
     } finally {
       await stop();

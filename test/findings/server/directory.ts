@@ -440,10 +440,9 @@ describe("findings: directory and judging", () => {
         yield* await Promise.resolve([...identityLines(theirs)]);
       })(),
     );
-    const deadlineMs = Date.now() + 5_000;
-    while ((await registry.at(END)).lots.get(2n)!.devices.length === 0 && Date.now() < deadlineMs) {
-      await new Promise((resolve) => setTimeout(resolve, 5));
-    }
+    await until(async () => (await registry.at(END)).lots.get(2n)!.devices.length > 0, "the identities", {
+      limitMs: 5_000,
+    });
     expect((await registry.at(END)).lots.get(2n)!.devices).to.have.length(1);
   });
 

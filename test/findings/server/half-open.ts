@@ -5,8 +5,10 @@ import { join } from "node:path";
 import { expect } from "chai";
 
 import { openWire } from "../../../scripts/chaos/wire.ts";
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import { startPostgres } from "../../../server/store/postgres.ts";
 import { openStore } from "../../../server/store/store.ts";
+import { until } from "../../../world/until.ts";
 
 // A connection that a router has forgotten is neither answered nor closed. In a chaos run, three of four oracles hung
 // on such connections.
@@ -18,20 +20,21 @@ describe("finding: half-open connections", () => {
     const wire = await openWire({ port: server.port });
     const { user, password, database } = server;
     const databaseUrl = `postgres://${user}:${password}@127.0.0.1:${wire.port}/${database}`;
-    const store = await openStore({ dataDir: folder, databaseUrl, statementTimeoutMs: 200 });
+    await (await openStore({ dataDir: folder, databaseUrl })).close(); // migrates without the short limit
+    const store = await openStore({ dataDir: folder, databaseUrl, statementTimeoutMs: scaledMs(500) });
     try {
       wire.set("silent");
-      const startedMs = Date.now();
-      const failed = await store.transaction((tx) => tx.query("select 1")).catch((error: unknown) => error);
-      expect(failed).to.be.instanceOf(Error);
+      let failed: unknown;
+      store.transaction((tx) => tx.query("select 1")).catch((error: unknown) => (failed = error));
+      await until(() => failed, "the query's failure", { limitMs: 10_000 });
+      expect(String(failed)).to.contain("timeout");
       wire.set("open");
       await store.ping();
-      expect(Date.now() - startedMs).to.be.lessThan(10_000);
     } finally {
       await store.close();
       await wire.close();
       await server.stop();
       rmSync(folder, { recursive: true, force: true });
     }
-  }).timeout(30_000);
+  });
 });

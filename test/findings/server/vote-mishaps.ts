@@ -8,6 +8,7 @@ import { expect } from "chai";
 
 import { buildApp } from "../../../server/api/app.ts";
 import { openClosing } from "../../../server/base/closing.ts";
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import type { Oracle } from "../../../server/oracle/oracle.ts";
 import { peerClient } from "../../../server/oracle/peerClient.ts";
 import type { Peer } from "../../../server/oracle/peers.ts";
@@ -82,7 +83,7 @@ describe("four honest oracles", function () {
         closing.add(() => balancer.close().closeAllConnections());
         const { port } = balancer.address() as AddressInfo;
         ports.push(port);
-        return peerClient({ url: `http://127.0.0.1:${port}`, timeoutMs: 5_000 });
+        return peerClient({ url: `http://127.0.0.1:${port}`, timeoutMs: scaledMs(5_000) });
       }),
     );
 

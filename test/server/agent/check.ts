@@ -8,6 +8,7 @@ import { expect } from "chai";
 
 import { checkOracle, checkRegistry, checkSources, runChecks } from "../../../server/agent/check.ts";
 import { pointOf } from "../../../server/attestation/nodekey.ts";
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import type { LotDetail } from "../../../server/schemas/api.ts";
 import type { IdentitySearch, NodeRecord } from "../../../server/schemas/registry.ts";
 import { canonicalDeviceName, identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
@@ -53,7 +54,7 @@ async function oracleWith(point: NodePoint, changed: Partial<Registry> = {}) {
     response.writeHead(answer === undefined ? 404 : 200).end(JSON.stringify(answer ?? {}));
   });
   closing.push(close);
-  return { oracle: url, isPrivateAllowed: true, timeoutMs: 20_000 };
+  return { oracle: url, isPrivateAllowed: true, timeoutMs: scaledMs(20_000) };
 }
 
 const faultOf = (work: Promise<unknown>) =>

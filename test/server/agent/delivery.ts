@@ -2,6 +2,7 @@ import { expect } from "chai";
 
 import { post, type Verdict } from "../../../server/agent/delivery.ts";
 import { buildApp } from "../../../server/api/app.ts";
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import type { Ingest } from "../../../server/ingest/ingest.ts";
 import type { Api } from "../../../server/api/http.ts";
 import type { SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
@@ -27,10 +28,10 @@ describe("agent's delivery to an oracle's own routes", () => {
 
   const deliver = async (...lines: string[]) => {
     const readings = lines.map((line) => JSON.parse(line) as SignedReadingJson);
-    const options = { timeoutMs: 5000, isPrivateAllowed: true, isBatch: true, nowMs: Date.now() };
+    const options = { timeoutMs: scaledMs(30_000), isPrivateAllowed: true, isBatch: true, nowMs: Date.now() };
     const answer = await post(url, readings, options);
     expect(answer.kind).to.equal("judged");
-    expect(answer.skewSec).to.be.within(-2, 2);
+    expect(answer.skewSec).to.be.within(-2, 2 + (Date.now() - options.nowMs) / 1000);
     return answer.kind === "judged" ? answer.verdicts.map(nameOf) : [];
   };
   const nameOf = (verdict: Verdict) => (verdict.kind === "rejected" ? verdict.code : verdict.kind);

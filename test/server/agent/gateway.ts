@@ -9,6 +9,7 @@ import { requireToken, runGateway } from "../../../server/agent/gateway.ts";
 import { openJournal } from "../../../server/agent/journal.ts";
 import { codeOf } from "../../../server/base/failure.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
+import { until } from "../../../world/until.ts";
 
 const EPOCH = 490_000;
 const END_MS = (EPOCH + 1) * 3_600_000;
@@ -66,7 +67,7 @@ describe("gateway", () => {
       expect(closed(), "before it settled").to.equal(0);
       expect(await push(END_MS - 1_000), "of the server that is behind").to.equal(204);
       nowMs += 26_000;
-      for (let turn = 0; closed() === 0 && turn < 200; turn++) await sleep(10);
+      await until(() => closed() > 0, "the hour's close");
       expect(closed(), "once it settled").to.equal(1);
       expect(await push(END_MS - 3_600_001), "of an hour before that").to.equal(400);
     } finally {

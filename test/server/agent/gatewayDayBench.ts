@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 
 import { runGateway, type GatewaySettings, type RunningGateway } from "../../../server/agent/gateway.ts";
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import { parseReading, type Reading, type SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
 import { until } from "../../../world/until.ts";
 import { DOMAIN, EPOCH, newFolder } from "./bench.ts";
@@ -67,7 +68,7 @@ export async function playDay(nodes: GatewaySettings["nodes"], servers: readonly
         labels: { host: ["Hostname"], isPodOfExporter: true },
         maxJournalBytes: 1e9,
         closeDelaySec: 60,
-        timeoutMs: 10_000,
+        timeoutMs: scaledMs(10_000),
         backoffMs: [10, 100],
         log: (line) => lines.push(line),
       },

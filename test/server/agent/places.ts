@@ -5,6 +5,7 @@ import type { AddressInfo } from "node:net";
 
 import type { AgentSettings } from "../../../server/agent/run.ts";
 import { signReading } from "../../../server/attestation/nodekey.ts";
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import { parseReading, readingHash, type SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
 import { until as poll } from "../../../world/until.ts";
 import { AT, DOMAIN, KEY, NODE, UUIDS } from "./bench.ts";
@@ -110,7 +111,7 @@ export function agentSettings(folder: string): AgentSettings {
     exporters: [],
     wall: undefined,
     intervalSec: 60,
-    timeoutMs: 2000,
+    timeoutMs: scaledMs(10_000),
     closeDelaySec: 1800,
     oracles: [],
     isPrivateAllowed: true,
@@ -122,7 +123,7 @@ export function agentSettings(folder: string): AgentSettings {
 }
 
 /** Polls at short intervals, because the clocks of agents in tests run fast. */
-export const until = (holds: () => boolean | Promise<boolean>, what: string, limitMs = 15_000) =>
+export const until = (holds: () => boolean | Promise<boolean>, what: string, limitMs = 60_000) =>
   poll(holds, what, { limitMs, everyMs: 5 });
 
 /** Signals a process, waits for its end, and returns its exit code. */

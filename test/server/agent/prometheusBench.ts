@@ -163,8 +163,8 @@ export async function startPrometheus(
   await ready(async () => (await fetch(`${base}/-/ready`)).ok);
   return {
     stop,
-    async samples() {
-      const query = encodeURIComponent('{__name__=~"DCGM.*"}[10m]');
+    async samples(expression = '{__name__=~"DCGM.*"}[10m]') {
+      const query = encodeURIComponent(expression);
       const answer = await fetch(`${base}/api/v1/query?query=${query}`);
       const { data } = (await answer.json()) as { data: { result: RawSeries[] } };
       return data.result;

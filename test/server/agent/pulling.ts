@@ -12,6 +12,7 @@ import { runGateway } from "../../../server/agent/gateway.ts";
 import { startAgentHost, type HostedNode } from "../../../server/agent/host.ts";
 import { openPrometheus, type Prometheus } from "../../../server/agent/prometheus.ts";
 import { codeOf } from "../../../server/base/failure.ts";
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import { authorizationOf } from "../../../server/keys/login.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { lineOf } from "../../../server/protocol/telemetry/exposition.ts";
@@ -268,7 +269,7 @@ describe("pulling from the query API", () => {
               labels: { host: [], isPodOfExporter: false },
               maxJournalBytes: 1e8,
               closeDelaySec: 60,
-              timeoutMs: 1000,
+              timeoutMs: scaledMs(10_000),
               backoffMs: [10, 20],
               log: (line) => lines.push(line),
             },

@@ -8,10 +8,12 @@ import { expect } from "chai";
 import { runAgent, type AgentClock, type AgentSettings } from "../../../server/agent/run.ts";
 import { openWall } from "../../../server/agent/wall.ts";
 import { isSignedBy, keyOf } from "../../../server/attestation/nodekey.ts";
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { parseReading, readingHash } from "../../../server/protocol/telemetry/reading.ts";
 import { checkFollows, checkReading } from "../../../server/protocol/telemetry/rules.ts";
 import { AT, DOMAIN, LOT, POINT, UUIDS, newFolder } from "./bench.ts";
+import { sharedClock } from "./child.ts";
 import {
   BOARD_MW,
   agentSettings,
@@ -25,16 +27,19 @@ import {
   type Served,
 } from "./places.ts";
 
+const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
 const closing: (() => Promise<unknown>)[] = [];
 
-/** A clock that can be set, and on which an hour passes in milliseconds. */
-function clockAt(originMs: number, rate: number): AgentClock & { set: (nowMs: number) => void } {
-  let [fromMs, startMs] = [originMs, Date.now()];
+/** A clock that moves a minute with each turn of the agent's loop. So no scrape is missed, however slow the machine is. */
+function clockAt(originMs: number): AgentClock {
+  let nowMs = originMs;
   return {
-    nowMs: () => Math.floor(fromMs + (Date.now() - startMs) * rate),
-    tickMs: 1,
-    set: (nowMs) => ([fromMs, startMs] = [nowMs, Date.now()]),
+    nowMs: () => nowMs,
+    get tickMs() {
+      nowMs += MINUTE_MS;
+      return 1;
+    },
   };
 }
 
@@ -83,8 +88,9 @@ describe("running agent", () => {
 
   it("delivers every epoch once, signed once and with the counters' energies, whenever it is killed", async function () {
     const folder = newFolder();
-    const [startMs, originMs, rate] = [Date.now(), AT * 1000 + 1_000_000, 5_000];
-    const clock = { nowMs: () => Math.floor(originMs + (Date.now() - startMs) * rate) };
+    const clockFile = join(newFolder(), "clock");
+    const clock = sharedClock(clockFile);
+    clock.pass(17); // the agent starts in mid-hour
     const exporter = await exporterAt(clock);
     let roll = 7;
     const draw = (below: number) => (roll = (roll * 48_271) % 2_147_483_647) % below;
@@ -95,7 +101,7 @@ describe("running agent", () => {
     const urls = oracles.map(({ url }) => url).join(",");
     const start = () => {
       const file = new URL("child.ts", import.meta.url).pathname;
-      const args = [file, folder, `${exporter.url}/metrics`, urls, ...[startMs, originMs, rate].map(String)];
+      const args = [file, folder, `${exporter.url}/metrics`, urls, clockFile];
       const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
       closing.push(() => end(child, "SIGKILL"));
       return child;
@@ -103,8 +109,10 @@ describe("running agent", () => {
     for (let kill = 0; kill < 5; kill++) {
       const child = start();
       await once(child.stdout, "data");
-      await new Promise((resolve) => setTimeout(resolve, 20 + draw(700)));
+      const killMs = clock.nowMs() + (2 + draw(58)) * MINUTE_MS;
+      await until(() => clock.nowMs() >= killMs, "the minute of the kill");
       await end(child, "SIGKILL");
+      clock.pass(50 + draw(60));
     }
     const last = start();
     await once(last.stdout, "data");
@@ -119,12 +127,11 @@ describe("running agent", () => {
       expect(epochs.length).to.be.greaterThan(5);
       for (const gpu of [0, 1]) {
         const hours = readings.map(({ devices }) => devices[gpu]!);
-        // The reported energy must not drift from the counter's growth over the hours. There is some tolerance, because
-        // a scrape takes a few milliseconds, which is a minute or two on this clock.
+        // The reported energy must not drift from the counter's growth over the hours.
         const strays = hours.map(
           ({ energyEndMJ }, i) => energyEndMJ - counterMJ(gpu, Number(epochs[i]! + 1n) * HOUR_MS),
         );
-        for (const stray of strays) expect(Number(stray - strays[0]!)).to.be.within(...spread(BOARD_MW[gpu]! * 1800n));
+        for (const stray of strays) expect(Number(stray - strays[0]!)).to.be.within(...spread(BOARD_MW[gpu]! * 60n));
         for (const [i, hour] of hours.entries()) {
           if (i > 0) expect(hour.energyStartMJ).to.equal(hours[i - 1]!.energyEndMJ);
           if (i > 0) expect(hour.availableSec).to.equal(3600n);
@@ -134,7 +141,7 @@ describe("running agent", () => {
   });
 
   it("reports its scrapes, drops, ages and unsent readings, and whether it is healthy", async () => {
-    const clock = clockAt(AT * 1000 + 1, 10_000);
+    const clock = clockAt(AT * 1000 + 1);
     let isDown = false;
     const exporter = await serve((_, response) => {
       if (isDown) response.writeHead(500).end();
@@ -148,11 +155,10 @@ describe("running agent", () => {
     expect(metrics).to.match(/rackbond_agent_scrapes_total\{result="taken"\} [1-9]/);
     expect(metrics).to.match(/rackbond_agent_dropped_samples_total\{reason="notANumberCount"\} [1-9]/);
     expect(metrics).to.match(/rackbond_agent_journal_bytes [1-9]/);
-    expect(metrics).to.match(/rackbond_agent_readings_total [2-9]/);
+    expect(metrics).to.match(/rackbond_agent_readings_total ([2-9]|\d\d)/);
     expect(metrics).to.contain(`rackbond_agent_oracle_up{oracle="${oracle.url}"} 1`);
     expect(metrics).to.contain(`rackbond_agent_unsent_readings{oracle="${oracle.url}"}`);
     expect(metrics).to.contain(`rackbond_agent_rejected_readings 0`);
-    // By this clock, a machine that stalls for a fifth of a second misses three scrapes, and is unwell until the next.
     const health = `${running.metricsUrl}/healthz`;
     await until(async () => (await fetch(health)).status === 200, "well");
     isDown = true;
@@ -163,23 +169,28 @@ describe("running agent", () => {
   });
 
   it("waits out a clock that goes back and counts no energy twice; closes nothing by a clock far ahead of the oracles", async () => {
-    const clock = clockAt(AT * 1000 + 1, 5_000);
-    const exporter = await exporterAt(clockAt(AT * 1000 + 1, 5_000)); // whose counters go on
+    const steady = clockAt(AT * 1000 + 1);
+    const stepMs = AT * 1000 + 65 * MINUTE_MS;
+    const clock = {
+      nowMs: () => steady.nowMs() - (steady.nowMs() > stepMs ? 20 * MINUTE_MS : 0),
+      get tickMs() {
+        return steady.tickMs;
+      },
+    };
+    const exporter = await exporterAt(steady); // whose counters go on
     const oracle = await oracleAt(clock);
     const { running, lines } = await run({ exporters: [exporter.url], oracles: [oracle.url] }, clock);
-    await until(() => oracle.taken.size === 1, "a reading");
-    clock.set(clock.nowMs() - 1_200_000);
-    await until(() => oracle.taken.size >= 4, "three more");
+    await until(() => oracle.taken.size >= 4, "four readings");
     const hours = checkedReadings(oracle).map(({ devices }) => devices[0]!);
     for (const [i, hour] of hours.slice(1).entries()) expect(hour.energyStartMJ).to.equal(hours[i]!.energyEndMJ);
     // Three hours of this clock were three hours and twenty minutes.
-    const spentMJ = hours.at(-1)!.energyEndMJ - hours[hours.length - 4]!.energyEndMJ;
+    const spentMJ = hours[3]!.energyEndMJ - hours[0]!.energyEndMJ;
     const wholeMJ = BOARD_MW[0]! * 3600n * 3n + BOARD_MW[0]! * 1200n;
-    if (hours.length === 4) expect(Number(spentMJ - wholeMJ)).to.be.within(...spread(BOARD_MW[0]! * 600n));
+    expect(Number(spentMJ - wholeMJ)).to.be.within(...spread(BOARD_MW[0]! * 600n));
     expect(await fetchText(`${running.metricsUrl}/metrics`)).to.match(/scrapes_total\{result="clock"\} [1-9]/);
     expect(lines.join()).to.contain("the clock was put back by");
 
-    const ahead = clockAt(AT * 1000 + 5 * HOUR_MS, 10_000);
+    const ahead = clockAt(AT * 1000 + 5 * HOUR_MS);
     const slow = await oracleAt({ nowMs: () => ahead.nowMs() - 10 * HOUR_MS });
     const other = await run({ exporters: [exporter.url], oracles: [slow.url] }, ahead);
     await until(() => other.lines.some((line) => line.includes("ahead of the oracles'")), "the warning");
@@ -190,7 +201,7 @@ describe("running agent", () => {
   });
 
   it("accepts nothing from an exporter that redirects, never ends or is not an exporter, and goes on", async () => {
-    const clock = clockAt(AT * 1000 + 1, 1000);
+    const clock = clockAt(AT * 1000 + 1);
     let mode = "redirect";
     const target = await serve((_, response) => response.end(exporterText(clock.nowMs())));
     closing.push(target.close);
@@ -218,7 +229,7 @@ describe("running agent", () => {
   });
 
   it("reads the host's power meter from an exporter, or from a program", async () => {
-    const clock = clockAt(AT * 1000 + 1, 20_000);
+    const clock = clockAt(AT * 1000 + 1);
     const wallJ = () => Number(counterMJ(0, clock.nowMs()) + counterMJ(1, clock.nowMs())) / 800;
     const exporter = await exporterAt(clock);
     const wall = await exporterAt(clock, () => `node_energy_joules_total ${wallJ().toFixed(3)}\n`);
@@ -237,16 +248,18 @@ describe("running agent", () => {
     chmodSync(program, 0o700);
     const read = (timeoutMs: number) =>
       openWall({ command: program }, { timeoutMs, maxGapSec: 120, nowMs: () => clock.nowMs() })();
-    expect(await read(2000)).to.equal(12_500n);
+    expect(await read(scaledMs(30_000))).to.equal(12_500n);
     for (const [text, code] of [
       ["echo no", "Wall_BadValue"],
       ["echo -1", "Wall_BadValue"],
       ["exit 3", "Wall_NoAnswer"],
-      ["sleep 9", "Wall_NoAnswer"],
+      ["sleep 60", "Wall_NoAnswer"],
     ] as const) {
       // prettier-ignore
       writeFileSync(program, `#!/bin/sh\nexec ${text}\n`.replace("exec exit", "exit"));
-      const failed = await read(300).catch((error: unknown) => error as { code: string });
+      const failed = await read(text.startsWith("sleep") ? 300 : scaledMs(30_000)).catch(
+        (error: unknown) => error as { code: string },
+      );
       expect(failed).to.include({ code });
     }
   });
@@ -255,7 +268,7 @@ describe("running agent", () => {
     let [watts, nowMs] = [0, AT * 1000];
     const wall = await exporterAt({ nowMs: () => nowMs }, () => `ipmi_dcmi_power_consumption_watts ${watts}\n`);
     const program = join(newFolder(), "meter");
-    const options = { timeoutMs: 2000, maxGapSec: 120, nowMs: () => nowMs };
+    const options = { timeoutMs: scaledMs(30_000), maxGapSec: 120, nowMs: () => nowMs };
     const meters = [
       openWall({ url: wall.url, metric: "ipmi_dcmi_power_consumption_watts" }, options),
       openWall({ command: program }, options),

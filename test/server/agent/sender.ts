@@ -5,6 +5,7 @@ import { expect } from "chai";
 
 import { startSender, type Sender, type SenderEvent, type SenderOptions } from "../../../server/agent/sender.ts";
 import { openSpool, type Spool } from "../../../server/agent/spool.ts";
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import type { SignedReadingJson } from "../../../server/protocol/telemetry/reading.ts";
 import { AT, EPOCH, NODE, bench, newFolder, scrapeOf } from "./bench.ts";
 import { serve, startOracle, until, type Answer, type FakeOracle } from "./places.ts";
@@ -33,7 +34,7 @@ function send(place: { folder: string; spool: Spool }, oracles: string[], change
     oracles,
     isPrivateAllowed: true,
     batchCount: 3,
-    timeoutMs: 1000,
+    timeoutMs: scaledMs(10_000),
     backoffMs: [2, 20],
     nowMs: () => Date.now(),
     onEvent: (event) => events.push(event),
@@ -61,7 +62,7 @@ describe("agent sender", () => {
   it("waits for its node's turn only at an oracle that asks for a spread", async () => {
     const cameMs: number[] = [];
     const oracles = await Promise.all(
-      [{}, { "rackbond-spread-sec": "2" }].map((headers, index) =>
+      [{}, { "rackbond-spread-sec": "2" }, { "rackbond-spread-sec": "900" }].map((headers, index) =>
         serve((request, response) => {
           if (request.method === "POST") cameMs[index] = performance.now();
           response.writeHead(200, headers).end(JSON.stringify({ results: [{ status: 202 }] }));
@@ -79,8 +80,9 @@ describe("agent sender", () => {
     await place.spool.commit({ states: new Map(), readings: readingsOf(1), dropped: [] });
     const fromMs = performance.now();
     sender.wake();
-    await until(isDone(sender), "both have it");
-    expect(cameMs.map((ms) => ms - fromMs > 1200)).to.deep.equal([false, true]);
+    await until(() => 0 in cameMs && 1 in cameMs, "the first two have it");
+    expect(cameMs[1]! - fromMs).to.be.above(1200);
+    expect(cameMs, "the turn at the third comes after nine minutes").to.have.length(2);
   });
 
   it("sends every reading to every oracle, oldest first and in batches, and deletes those that all have", async () => {
@@ -215,17 +217,17 @@ describe("agent sender", () => {
 
   it("waits as long as Retry-After asks, at least, and longer from failure to failure", async () => {
     const place = await spoolOf(readingsOf(1));
-    const date = new Date(Date.now() + 60_000).toUTCString();
+    const date = new Date(Date.now() + 600_000).toUTCString();
     const answers: Answer[] = [
       { status: 503, headers: { "retry-after": "1" } },
       { status: 429, headers: { "retry-after": date } },
     ];
     const oracle = await oracleWith((index) => answers[index]);
     const { events, sender } = send(place, [oracle.url]);
-    await until(() => events.length === 2, "two failures", 4000);
+    await until(() => events.length === 2, "two failures");
     const waits = events.map((event) => (event.kind === "failed" ? event.waitMs : 0));
     expect(waits[0]).to.equal(1000);
-    expect(waits[1]).to.be.within(50_000, 61_000);
+    expect(waits[1]).to.be.within(Date.parse(date) - Date.now(), 600_000);
     await sender.stop(); // which does not wait for it
   });
 
@@ -279,7 +281,7 @@ describe("agent sender", () => {
       await sender.stop();
       return events.find((event) => event.kind === "failed")?.reason;
     };
-    expect(await firstReason(60_000)).to.contain("longer than");
+    expect(await firstReason(scaledMs(60_000))).to.contain("longer than");
     isEndless = false;
     expect(await firstReason(500)).to.contain("no complete answer within 500 ms");
   });

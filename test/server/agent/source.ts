@@ -7,13 +7,14 @@ import { join } from "node:path";
 import { expect } from "chai";
 
 import { openSource } from "../../../server/agent/source.ts";
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import { FLAG_ENERGY_INTEGRATED, FLAG_SM_UNKNOWN } from "../../../server/protocol/telemetry/reading.ts";
 import { readScrape } from "../../../server/protocol/telemetry/scrape.ts";
 import { needs } from "../../needs.ts";
 import { AT, EPOCH, UUIDS, bench, newFolder } from "./bench.ts";
 import { serve } from "./places.ts";
 
-const TIMEOUT_MS = 20_000;
+const TIMEOUT_MS = scaledMs(20_000);
 const closing: (() => Promise<unknown>)[] = [];
 const faultOf = (work: Promise<unknown>) =>
   work.then(

@@ -6,6 +6,7 @@ import { expect } from "chai";
 import { Type } from "typebox";
 import { buildApp } from "../../../server/api/app.ts";
 import type { SettingName } from "../../../server/base/config.ts";
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import { noteBlock, type BlockMark } from "../../../server/readmodel/asOf.ts";
 import { columnsOf, csvOf } from "../../../server/api/csv.ts";
 import type { Api } from "../../../server/api/http.ts";
@@ -163,7 +164,7 @@ describe("answers", () => {
       const slow = connect((app.server.address() as AddressInfo).port, "127.0.0.1");
       slow.write(`GET ${path} HTTP/1.1\r\nhost: here\r\n\r\n`);
       await once(slow, "readable");
-      const answer = await fetch(url + path, { signal: AbortSignal.timeout(5_000) });
+      const answer = await fetch(url + path, { signal: AbortSignal.timeout(scaledMs(5_000)) });
       expect((await answer.arrayBuffer()).byteLength).to.equal(pieces.length * piece.length);
       slow.destroy();
     });

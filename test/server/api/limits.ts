@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { connect, type AddressInfo } from "node:net";
 import { Readable } from "node:stream";
@@ -9,6 +8,7 @@ import type { SettingName } from "../../../server/base/config.ts";
 import type { Api } from "../../../server/api/http.ts";
 import type { Problem } from "../../../server/schemas/api.ts";
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
+import { until } from "../../../world/until.ts";
 import { ADDRESS, HASH, refusalOf, sampleSources } from "./sample.ts";
 import { testConfig } from "../testConfig.ts";
 
@@ -44,8 +44,8 @@ describe("api limits", () => {
 
   it("refuses work while the event loop is behind; /health is still answered", async () => {
     const busy = await build({}, { maxEventLoopDelayMs: "10" });
-    const until = performance.now() + 1200; // delays are sampled once a second
-    while (performance.now() < until) {
+    const endMs = performance.now() + 1200; // delays are sampled once a second
+    while (performance.now() < endMs) {
       const slice = performance.now() + 100;
       while (performance.now() < slice);
       await new Promise((resolve) => setImmediate(resolve));
@@ -81,7 +81,10 @@ describe("api limits", () => {
 
   it("stops within seconds although a connection asks for nothing and another reads nothing", async () => {
     const plain = () => Readable.from(Array.from({ length: 32 }, () => Buffer.alloc(1 << 20))); // more than sockets hold
-    const on = await build({ file: () => Promise.resolve({ storedByteCount: 1, stored: plain, plain }) });
+    const on = await build(
+      { file: () => Promise.resolve({ storedByteCount: 1, stored: plain, plain }) },
+      { requestTimeoutMs: "600000" },
+    );
     await on.listen({ host: "127.0.0.1", port: 0 });
     const { port } = on.server.address() as AddressInfo;
     const sockets = ["", `GET /v1/files/readings/${HASH} HTTP/1.1\r\nhost: here\r\n\r\n`].map((text) => {
@@ -90,11 +93,14 @@ describe("api limits", () => {
       return socket.pause();
     });
     const count = () => new Promise<number>((resolve) => on.server.getConnections((_, open) => resolve(open)));
-    while ((await count()) < 2) await sleep(10);
-    const startedMs = performance.now();
-    await on.close();
-    expect(performance.now() - startedMs).to.be.below(10_000);
-    for (const socket of sockets) socket.destroy();
+    await until(async () => (await count()) === 2, "both connections");
+    const closed = on.close();
+    try {
+      await until(async () => (await count()) === 0, "the end of both connections", { limitMs: 10_000 });
+    } finally {
+      for (const socket of sockets) socket.destroy();
+    }
+    await closed;
   });
 
   it("answers addresses and bytes that no route sees with problems too", async () => {

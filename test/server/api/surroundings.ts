@@ -233,7 +233,7 @@ describe("around the API's routes", () => {
       until(
         () => client.text.includes(part),
         () => `${part} in ${client.text}`,
-        { limitMs: 5_000, everyMs: 10 },
+        { everyMs: 10 },
       );
     const kinds = (text: string) => [...text.matchAll(/^event: (\w+)$/gm)].map(([, kind]) => kind);
 
@@ -329,12 +329,7 @@ describe("around the API's routes", () => {
       const one = await open(); // a tenth of ten
       expect((await open()).status).to.equal(503);
       one.ending.abort();
-      let status = 503;
-      for (let attempt = 0; attempt < 50 && status === 503; attempt++) {
-        await sleep(20);
-        status = (await open()).status;
-      }
-      expect(status).to.equal(200);
+      await until(async () => (await open()).status === 200, "the free place");
     });
 
     it("counts clients from when they ask, and forgets those that left before they were answered", async () => {
@@ -348,15 +343,15 @@ describe("around the API's routes", () => {
       const app = await build({ head }, { maxStreams: "10" }); // one of an address
       const url = `${await listen(app, "127.0.0.1", 0)}/v1/stream`;
       const ending = new AbortController();
+      const left = new Promise((resolve) => app.server.once("connection", (socket) => socket.once("close", resolve)));
       const first = fetch(url, { signal: ending.signal }).catch(() => undefined);
       while (askedCount === 0) await sleep(5);
       expect((await fetch(url)).status).to.equal(503);
       ending.abort();
       await first;
-      await sleep(100); // until the server knows
+      await left;
       answer(undefined);
-      await sleep(100);
-      expect((await fetch(url)).status).to.equal(200);
+      await until(async () => (await fetch(url)).status === 200, "the free place");
       await app.close();
     });
   });

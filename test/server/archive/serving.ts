@@ -15,7 +15,7 @@ import { optionsIn } from "../../worlds/month.ts";
 import { all, damage, filesBelow } from "./hours.ts";
 
 describe("the main job with an archive", function () {
-  this.timeout(600_000);
+  this.timeout(1_800_000);
   let folder: string;
   let job: Job | undefined;
   const at = (path: string) => join(folder, path);

@@ -1,3 +1,5 @@
+import { setTimeout as sleep } from "node:timers/promises";
+
 import { expect } from "chai";
 import { Transaction, Wallet, id } from "ethers";
 
@@ -8,6 +10,7 @@ import { isLimit } from "../../../server/chain/rpcError.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { SYSTEM_CONTRACTS } from "../../../server/protocol/systemContracts.ts";
+import { until } from "../../../world/until.ts";
 import { failureOf } from "../keys/bench.ts";
 import { startService, type Reply, type RpcService } from "../rpcService.ts";
 import { simulatedChain, type SimulatedChain } from "../simulatedChain.ts";
@@ -87,7 +90,9 @@ describe("a service's limit of requests", () => {
         return { error: { code: -32_005, message: "limit exceeded", data: { rate: { backoff_seconds: 0.2 } } } };
       };
       refusedCount = 3;
-      const mined = new Promise((resolve) => setTimeout(() => resolve(chain.mine()), 2_000));
+      const mined = until(() => chain.pool.length > 0, "the transaction")
+        .then(() => sleep(2_000))
+        .then(() => chain.mine());
       const receipt = await pause();
       await mined;
       expect(receipt.blockNumber).to.equal(21);

@@ -5,6 +5,7 @@ import { gzipSync } from "node:zlib";
 import { expect } from "chai";
 
 import { isOutage } from "../../../server/base/outage.ts";
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import { connectChain } from "../../../server/chain/provider.ts";
 import type { JsonRpcProvider } from "ethers";
 
@@ -76,13 +77,13 @@ describe("several JSON-RPC services", () => {
     for (const line of lines) expect(line).not.to.contain(KEY);
   });
 
-  const connect = async (count: number) => {
+  const connect = async (count: number, timeoutMs = scaledMs(30_000)) => {
     const urls = fakes
       .slice(0, count)
       .map(({ url }) => url)
       .join(", ");
     const options = {
-      timeoutMs: 150,
+      timeoutMs,
       restMs: 60_000,
       compareEveryMs: 0,
       lagCount: 3,
@@ -112,7 +113,7 @@ describe("several JSON-RPC services", () => {
   };
   for (const [name, fault] of Object.entries(faults))
     it(`one that ${name} is replaced by the next, and avoided for a while`, async () => {
-      await connect(2);
+      await connect(2, name === "does not answer in time" ? scaledMs(500) : undefined);
       fakes[0]!.fault = fault;
       expect(await who()).to.equal(1);
       fakes[0]!.fault = undefined;
@@ -136,7 +137,7 @@ describe("several JSON-RPC services", () => {
   });
 
   it("the connection to one that does not answer is closed", async () => {
-    await connect(2);
+    await connect(2, scaledMs(500));
     const closed = Promise.withResolvers();
     fakes[0]!.fault = (_, response) => response.once("close", closed.resolve);
     expect(await who()).to.equal(1);
@@ -243,7 +244,7 @@ describe("several JSON-RPC services", () => {
   });
 
   it("no failure of a single service holds the address's key", async () => {
-    await connect(1);
+    await connect(1, scaledMs(500));
     for (const fault of Object.values(faults)) {
       fakes[0]!.fault = fault;
       const failure = await failureOf(who);

@@ -2,10 +2,11 @@ import { expect } from "chai";
 
 import { openClosing } from "../../../server/base/closing.ts";
 import { codeOf, messageOf } from "../../../server/base/failure.ts";
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import { post } from "../../../server/chain/rpcTransport.ts";
 import { serve } from "../agent/places.ts";
 
-const POSTING = { body: "{}", timeoutMs: 30_000, isRepeatable: true };
+const POSTING = { body: "{}", timeoutMs: scaledMs(30_000), isRepeatable: true };
 
 describe("a request to a chain node", () => {
   const closing = openClosing();
@@ -55,10 +56,10 @@ describe("a request to a chain node", () => {
     const url = await urlOf((request, response) => {
       let count = 0;
       const write = () => (request.url === "/large" && count++ === 30 ? response.end() : response.write(chunk));
-      const timer = setInterval(() => response.writableEnded || write(), 50);
+      const timer = setInterval(() => response.writableEnded || write(), request.url === "/large" ? scaledMs(50) : 50);
       response.on("close", () => clearInterval(timer));
     });
-    expect((await post(`${url}/large`, { ...POSTING, timeoutMs: 1_200 })).body.length).to.equal(30 << 20);
+    expect((await post(`${url}/large`, { ...POSTING, timeoutMs: scaledMs(1_200) })).body.length).to.equal(30 << 20);
     expect(await post(url, { ...POSTING, timeoutMs: 200 }).catch(messageOf)).to.equal("request timeout");
   });
 });

@@ -19,6 +19,7 @@ import type { Hex } from "../../../server/protocol/bytes.ts";
 import { contractsAt, send, type Contracts } from "../../../server/protocol/contracts.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { parseIdentities } from "../../../server/protocol/telemetry/identityTree.ts";
+import { until } from "../../../world/until.ts";
 import { sampleSources } from "../api/sample.ts";
 import { expectPromisedFields } from "./operatorFields.ts";
 import { makePicky } from "../picky.ts";
@@ -447,9 +448,9 @@ describe("rackbond operator", () => {
         const sent = sender.send({ to, data });
         const signed = () =>
           (JSON.parse(readFileSync(join(folder, "state.json"), "utf8")) as { signed: string[] }).signed;
-        for (let i = 0; i < 200 && (!existsSync(join(folder, "state.json")) || signed().length < 2); i++) {
-          await new Promise((resolve) => setTimeout(resolve, 20));
-        }
+        await until(() => existsSync(join(folder, "state.json")) && signed().length >= 2, "higher fees", {
+          everyMs: 20,
+        });
         const { Transaction } = await import("ethers");
         const [low, high] = signed().map((raw) => Transaction.from(raw));
         expect(high!.nonce).to.equal(low!.nonce);

@@ -156,7 +156,7 @@ describe("rackbond oracle", function () {
     try {
       const statusOf = async (method: string, path: string) => (await fetch(`${url}${path}`, { method })).status;
       // An oracle that has just started may not be ready.
-      for (let count = 0; count < 100 && (await statusOf("GET", "/v1/nodes")) === 503; count++) await sleep(100);
+      await until(async () => (await statusOf("GET", "/v1/nodes")) !== 503, "a ready oracle", { everyMs: 200 });
       expect(await statusOf("GET", "/v1/nodes")).to.equal(200);
       expect([await statusOf("GET", "/v1/orders"), await statusOf("POST", "/v1/orders")]).to.deep.equal([404, 404]);
     } finally {

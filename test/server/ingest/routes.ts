@@ -1,11 +1,12 @@
 import { once } from "node:events";
-import { connect, type AddressInfo } from "node:net";
+import { connect, type AddressInfo, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 
 import { expect } from "chai";
 
 import { post as deliver } from "../../../server/agent/delivery.ts";
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import { PACKED_TYPE, packSigned } from "../../../server/protocol/telemetry/packed.ts";
 import { buildApp } from "../../../server/api/app.ts";
 import type { SettingName } from "../../../server/base/config.ts";
@@ -13,6 +14,7 @@ import type { BatchResult } from "../../../server/schemas/readings.ts";
 import { readingsOf } from "../../../server/store/queries.ts";
 import type { Api } from "../../../server/api/http.ts";
 import type { Ingest } from "../../../server/ingest/ingest.ts";
+import { until } from "../../../world/until.ts";
 import { EPOCH, forged, outcomesOf, startIngestBench, takeLines, type IngestBench } from "./bench.ts";
 import { refusalOf, sampleSources } from "../api/sample.ts";
 import { testConfig } from "../testConfig.ts";
@@ -21,6 +23,13 @@ import { equivocationsOf } from "../store/equivocations.ts";
 
 const NDJSON = { "content-type": "application/x-ndjson" };
 const URL_BATCH = "/v1/readings/batch";
+
+/** A list that gets each connection which the server accepts from now on. */
+function socketsOf({ server }: Api): Socket[] {
+  const sockets: Socket[] = [];
+  server.on("connection", (socket) => sockets.push(socket));
+  return sockets;
+}
 
 describe("the intake of readings", () => {
   let bench: IngestBench;
@@ -61,7 +70,7 @@ describe("the intake of readings", () => {
       const url = new URL(await app.listen({ host: "127.0.0.1", port: 0 }));
       const types: unknown[] = [];
       app.server.on("request", ({ headers }) => types.push(headers["content-type"]));
-      const options = { timeoutMs: 9000, isPrivateAllowed: true, isBatch: true, nowMs: 0 };
+      const options = { timeoutMs: scaledMs(30_000), isPrivateAllowed: true, isBatch: true, nowMs: 0 };
       const { takesPacked = false } = await deliver(url, [own.signed(0)], options);
       await deliver(url, [own.signed(1), own.signed(2)], { ...options, takesPacked });
       expect(types).to.deep.equal([NDJSON["content-type"], PACKED_TYPE]);
@@ -190,7 +199,11 @@ describe("the intake of readings", () => {
   });
 
   it("bounds the bytes on their way in, of one address and of all, whatever was announced", async () => {
-    const app = await build({ ingestBytes: "131072", batchLimitBytes: "131072", requestTimeoutMs: "1000" });
+    const app = await build({
+      ingestBytes: "131072",
+      batchLimitBytes: "131072",
+      requestTimeoutMs: String(scaledMs(1_000)),
+    });
     await app.listen({ host: "127.0.0.1", port: 0 });
     const { port } = app.server.address() as AddressInfo;
     const head = `POST ${URL_BATCH} HTTP/1.1\r\nhost: x\r\ncontent-type: application/x-ndjson\r\nconnection: close\r\n`;
@@ -204,8 +217,12 @@ describe("the intake of readings", () => {
       });
     // Two that send half of what they announced, slowly; the third would be one too many of its address.
     const slow = `content-length: 60000\r\n\r\n${" ".repeat(30_000)}`;
+    const sockets = socketsOf(app);
     const held = [send(slow), send(slow)];
-    await sleep(150);
+    await until(
+      () => sockets.filter(({ bytesRead }) => bytesRead === (head + slow).length).length === 2,
+      "both halves",
+    );
     expect(await send(`content-length: 30000\r\n\r\n${" ".repeat(30_000)}`)).to.match(/^HTTP\/1\.1 503 .*Ingest_Full/s);
     for (const answer of await Promise.all(held)) expect(answer).to.match(/^(HTTP\/1\.1 408 .*Request_TooSlow.*)?$/s);
     const crumbs = `transfer-encoding: chunked\r\n\r\n${"1\r\n \r\n".repeat(257)}0\r\n\r\n`;
@@ -226,16 +243,17 @@ describe("the intake of readings", () => {
       return { socket, answer: once(socket, "data").then(String) };
     };
     expect(await slow("203.0.113.1", 65_537).answer).to.match(/^HTTP\/1\.1 503 .*Ingest_Full/s);
+    const sockets = socketsOf(app);
     const [larger, smaller] = [slow("203.0.113.2", 65_536), slow("203.0.113.3", 65_500)];
     const openCount = async () => /^rackbond_http_requests_open (\d+)/m.exec((await app.inject("/metrics")).body)![1];
-    while ((await openCount()) !== "3") await sleep(20);
-    await sleep(100);
+    const sentBytes = larger.socket.bytesWritten + smaller.socket.bytesWritten;
+    await until(() => sockets.reduce((sum, { bytesRead }) => sum + bytesRead, 0) === sentBytes, "both bodies");
+    await until(async () => (await openCount()) === "3", "three open requests");
     expect((await app.inject(post(bench.line(6)))).statusCode).to.equal(200);
     expect(await larger.answer).to.match(/^HTTP\/1\.1 503 .*Ingest_Full/s);
     // A client that went away is not counted as open.
     smaller.socket.destroy();
-    for (let count = 0; count < 100 && (await openCount()) !== "1"; count++) await sleep(20);
-    expect(await openCount()).to.equal("1");
+    await until(async () => (await openCount()) === "1", "one open request");
   });
 
   it("answers 404 where no readings are kept", async () => {

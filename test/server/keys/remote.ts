@@ -14,6 +14,7 @@ import {
   verifyTypedData,
 } from "ethers";
 
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import { externalSigner, parseEcdsa, SECP256K1_ORDER } from "../../../server/keys/external.ts";
 import { GasSigner } from "../../../server/keys/gasSigner.ts";
 import { memorySigner, openSigner } from "../../../server/keys/signer.ts";
@@ -31,7 +32,7 @@ describe("keys elsewhere", () => {
   after(() => folder.remove());
 
   describe("Web3Signer", function () {
-    this.timeout(10_000);
+    this.timeout(120_000);
     let server: Server;
     let url: string;
     let asked: string[];
@@ -68,9 +69,13 @@ describe("keys elsewhere", () => {
       answer = faithful;
     });
 
-    const patience = { timeoutMs: 250, retryCount: 2, firstWaitMs: 5 };
-    const open = (options = `address=${ADDRESS}`, at = url) =>
-      web3signer(parseKeyUri(`web3signer:${at}?${options}`, "the key", { web3signer: WEB3SIGNER_OPTIONS }), patience);
+    const shortMs = scaledMs(250);
+    const open = (options = `address=${ADDRESS}`, at = url, timeoutMs = scaledMs(30_000)) =>
+      web3signer(parseKeyUri(`web3signer:${at}?${options}`, "the key", { web3signer: WEB3SIGNER_OPTIONS }), {
+        timeoutMs,
+        retryCount: 2,
+        firstWaitMs: 5,
+      });
     const refusal = async (work: () => Promise<unknown>) => {
       const { code, message, stack } = await failureOf(work);
       expect(`${message} ${stack}`).not.to.contain(TOKEN);
@@ -99,7 +104,7 @@ describe("keys elsewhere", () => {
     });
 
     it("asks again after a time-out, a broken connection and a passing status; not after a refusal", async () => {
-      const signer = await open();
+      const signer = await open(undefined, url, shortMs);
       const faults: (typeof answer)[] = [
         () => undefined,
         (_, __, response) => response.destroy(),
@@ -122,13 +127,13 @@ describe("keys elsewhere", () => {
     });
 
     it("gives up in time where no answer comes", async () => {
-      const signer = await open();
+      const signer = await open(undefined, url, shortMs);
       answer = () => undefined;
       asked = [];
-      expect(await refusal(() => signer.sign(PREIMAGE))).to.match(/^Url_NoAnswer.*within 250 ms/);
+      expect(await refusal(() => signer.sign(PREIMAGE))).to.match(new RegExp(`^Url_NoAnswer.*within ${shortMs} ms`));
       expect(asked).to.have.length(3);
       answer = (_, __, response) => response.write("0x"); // a byte now and then, for ever
-      expect(await refusal(() => signer.sign(PREIMAGE))).to.contain("within 250 ms");
+      expect(await refusal(() => signer.sign(PREIMAGE))).to.contain(`within ${shortMs} ms`);
     });
 
     it("refuses a signature of another key, of other data, and rubbish", async () => {

@@ -4,6 +4,7 @@ import { expect } from "chai";
 
 import { diceOf } from "../../../scripts/chaos/dice.ts";
 import { readingOf, signed, simulateFleet } from "../../../scripts/chaos/fleet.ts";
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import { startDrafts, type DraftOptions } from "../../../server/oracle/reportDrafts.ts";
 import { startHistory } from "../../../server/oracle/reportedSets.ts";
 import { REPORT_STRUCT } from "../../../server/oracle/filing.ts";
@@ -135,11 +136,12 @@ describe("an oracle whose chain moves while it works on a report", () => {
 describe("an oracle that lacks a set", () => {
   it("asks a peer last once it has been slow", async () => {
     const asked: number[] = [];
-    const peers = [300, 0].map((waitMs) => ({ file: () => asked.push(waitMs) && sleep(waitMs) }));
+    const slowMs = scaledMs(300);
+    const peers = [slowMs, 0].map((waitMs) => ({ file: () => asked.push(waitMs) && sleep(waitMs) }));
     const history = startHistory({ files: { has: () => false }, peers: () => peers } as never);
     for (const text of ["a", "b"])
       expect(await history.set(keccakText(text)).catch(String)).to.contain("no oracle has");
-    expect(asked).to.deep.equal([300, 0, 0, 300]);
+    expect(asked).to.deep.equal([slowMs, 0, 0, slowMs]);
   });
 
   it("tries a peer again that was slow once, if the others are slow always", async () => {

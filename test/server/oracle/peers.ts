@@ -3,6 +3,7 @@ import type { AddressInfo } from "node:net";
 import { expect } from "chai";
 import { SigningKey } from "ethers";
 
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import type { Oracle } from "../../../server/oracle/oracle.ts";
 import { memorySigner } from "../../../server/keys/signer.ts";
 import type { Api } from "../../../server/api/http.ts";
@@ -30,7 +31,7 @@ import {
 
 const E = FIRST_EPOCH;
 const NOW = (E + 1n) * 3600n;
-const ROUND_MS = 400;
+const ROUND_MS = scaledMs(400);
 
 /** Makes a misbehaving peer from an honest one. */
 type Twist = (honest: Peer) => Peer;

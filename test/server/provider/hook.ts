@@ -1,6 +1,7 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { createServer, type AddressInfo } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect } from "chai";
@@ -169,7 +170,12 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
 
     it("ends a connection that has lost a host or its key, but no session on a host that it keeps", async () => {
       const { ssh, jump, accessKey, login } = await admit(ALICE);
-      const [kept, lost] = [ticketOf(login), ticketOf({ ...login, port: g.bastion.port }, "2")];
+      // Unlike an sshd, this host never hangs up, so only the gate can end a connection to it.
+      const host = createServer((socket) => socket.on("error", () => undefined).resume()).unref();
+      await once(host.listen(0, "127.0.0.1"), "listening");
+      const reached = once(host, "connection").then(() => host.close());
+      const { port } = host.address() as AddressInfo;
+      const [kept, lost] = [ticketOf(login), ticketOf({ ...login, port }, "2")];
       const alice = { accessKey, untilAt: inAnHour(), tickets: [kept] };
       const bob = { accessKey: g.key(BOB).accessKey, untilAt: inAnHour(), tickets: [lost] };
       writeBastion([{ ...alice, tickets: [kept, lost] }]);
@@ -179,19 +185,17 @@ describe("the OpenSSH hook and the bastion's files, with two real sshd", functio
         const ended = once(child, "exit");
         g.own(child.pid!, () => (child.kill(), ended));
         await once(child.stdout, "data");
-        return { ended };
+        return { hasEnded: () => child.exitCode !== null };
       };
       const [session, idle, using] = await Promise.all([
         openSession(ssh),
         hold("-N"),
         hold(`-W ${addressOf(lost.login)}`),
       ]);
-      const fromMs = Date.now();
+      await reached;
       // The next buyer has no ticket until the test login has worked.
       writeBastion([alice]);
-      await Promise.all([idle.ended, using.ended]);
-      // The bastion's own limit for a login would end the channel after 20 s.
-      expect(Date.now() - fromMs).to.be.below(15_000);
+      await until(() => idle.hasEnded() && using.hasEnded(), "the end of both connections");
       await sleep(2_000);
       expect(session.child.exitCode).to.equal(null);
       writeBastion([bob]);

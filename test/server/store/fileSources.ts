@@ -3,6 +3,7 @@ import type { AddressInfo } from "node:net";
 import { zstdCompressSync } from "node:zlib";
 import { expect } from "chai";
 
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import { fileSources } from "../../../server/store/fileSources.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
@@ -32,7 +33,7 @@ describe("files from strangers", () => {
     for await (const line of lines) list.push(line);
     return list;
   };
-  const read = async (timeoutMs = 5_000) => {
+  const read = async (timeoutMs = scaledMs(30_000)) => {
     const files = await fileSources({ sources: [url], isPrivateAllowed: true, timeoutMs });
     return await files.file("identities", hash, all);
   };

@@ -10,6 +10,7 @@ import { expect } from "chai";
 import { freePort } from "../../../server/base/freePort.ts";
 import { startPostgres, type EmbeddedPostgres } from "../../../server/store/postgres.ts";
 import { openStore, type Store } from "../../../server/store/store.ts";
+import { until } from "../../../world/until.ts";
 import { failureOf } from "../keys/bench.ts";
 import { needs } from "../../needs.ts";
 
@@ -76,7 +77,7 @@ describe("a PostgreSQL elsewhere", () => {
       expect(await isEncrypted(store)).to.equal(false); // the server has no TLS yet
       await store.db.query("alter system set ssl = on");
       await store.db.query("select pg_reload_conf()");
-      await sleep(500);
+      await until(async () => (await settingOf(store, "ssl")) === "on", "the reload");
     });
 
     it("sslmode means what it means to PostgreSQL's programs", async () => {
