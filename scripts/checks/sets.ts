@@ -65,6 +65,7 @@ const CI_PATHS = [
 /** The parts of `npm run check:release` that have files of their own. */
 export const RELEASE_PATHS = {
   proofs: [PROOFS, "test/scripts/prove.ts"],
+  slither: ["test/slither"],
   tools: ["test/scripts/mutate.ts", "test/server/cli/measure.ts"],
   simulations: ["test/job/deals/yen.ts", "test/job/simulate.ts", "test/job/spotMarket.ts"],
   packages: [
