@@ -25,7 +25,7 @@ export interface OwnSite extends Site {
   readonly stop: () => Promise<void>;
 }
 
-type Rules = Pick<LocalChainOptions, "genesisAt" | "isStrict">;
+type Rules = Pick<LocalChainOptions, "genesisAt" | "isStrict" | "chainId">;
 
 export interface Recipe<Facts> extends Rules {
   /** Recipes with the same name must build the same world. */
@@ -60,9 +60,18 @@ async function build<Facts>(recipe: Recipe<Facts>, built: string): Promise<void>
   }
 }
 
-async function start({ genesisAt, isStrict }: Rules, stateFile?: string): Promise<OwnSite> {
+async function start({ genesisAt, isStrict, chainId }: Rules, stateFile?: string): Promise<OwnSite> {
   const folder = mkdtempSync(join(tmpdir(), "rackbond-world-"));
-  const chain = await startChain({ genesisAt, isStrict, port: 0, folder, isKept: false, isUnguarded: true, stateFile });
+  const chain = await startChain({
+    genesisAt,
+    isStrict,
+    chainId,
+    port: 0,
+    folder,
+    isKept: false,
+    isUnguarded: true,
+    stateFile,
+  });
   const provider = await connectChain(chain.url, chain.chainId);
   const stop = async () => {
     provider.destroy();

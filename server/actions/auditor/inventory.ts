@@ -11,6 +11,7 @@ import { chainTimeAt, type ActionContext, type Plan } from "../action.ts";
 import { time } from "../figures.ts";
 import { folded } from "../ranks.ts";
 import { costCheckOf, costEffects, demandSupported, invoicesIn } from "./costs.ts";
+import { demandReportRoom } from "./reportRoom.ts";
 import { auditorRefusal } from "./role.ts";
 
 const WORDS = {
@@ -73,6 +74,7 @@ export async function planInventory(
   const call = { to: deployment.addresses.registry, data: inventoryCall(lotId, expiresAt, evidenceHash, now) };
   const answer = await answerOrRefusal(provider.call({ ...call, from: account }));
   if (answer instanceof Refusal) throw auditorRefusal(answer, account);
+  const crowded = await demandReportRoom(context, [lotId]);
   const { expiresAt: untilAt } = await registry.attestations(lotId, INVENTORY_LEVEL);
   const { commissionedAt } = await registry.lot(lotId);
   const frozen = (await registry.isFrozen(lotId)) ? [WORDS.frozen] : [];
@@ -93,7 +95,7 @@ export async function planInventory(
       },
       ...folded({ label: WORDS.evidenceHash, after: evidenceHash }),
     ],
-    warnings: [...frozen, ...(cost === undefined ? [WORDS.unchecked] : []), WORDS.keep],
+    warnings: [...crowded, ...frozen, ...(cost === undefined ? [WORDS.unchecked] : []), WORDS.keep],
     preview: { expiresAt, evidenceHash, invoicesHash: cost?.invoicesHash ?? null },
     evidence,
     evidenceHash,

@@ -28,6 +28,8 @@ import { runSaving } from "../verb.ts";
 
 const HOUR_MS = 3_600_000;
 const DAY_SEC = 86_400n;
+const ROOM_UNKNOWN =
+  "It is unknown whether the hourly reports have room for this lot. Before you send its first attestation, repeat this command with --deployment and --rpc-url.";
 
 /**
  * `rackbond attest`: checks the vendor's attestation of a lot's devices, stores it as evidence, and attests the lot in
@@ -72,6 +74,8 @@ async function attest(command: Command, chain: LotChain | undefined, rootFingerp
   const options = command.opts<AttestOptions>();
   const { out, withInventory, tokens } = options;
   const lotId = lotIdOf(options);
+  if (withInventory)
+    for (const warning of (await chain?.demandRoom()) ?? [ROOM_UNKNOWN]) process.stderr.write(`Warning: ${warning}\n`);
   const boards = await readBoards(options.identities);
   let nowAt = BigInt(Math.floor(Date.now() / 1000));
   let gathered: Gathered;

@@ -39,8 +39,8 @@ export interface LotChain {
   blockAt(blockNumber: bigint): Promise<Block | null>;
   /** The hash of the evidence by which the lot has level 2 now; zero if there is none. */
   evidenceHash(): Promise<Hex>;
-  /** Refuses a call for whose lot the reports have no room. Returns warnings if little is left. */
-  demandRoom(data: string): Promise<string[]>;
+  /** Refuses level 1 if the reports have no room for the lot. Returns warnings if little is left. */
+  demandRoom(): Promise<string[]>;
   close(): Promise<void>;
 }
 
@@ -98,10 +98,9 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
         if (point === undefined) throw new Refusal("Directory_UnknownNode", { lotId: options.lot, nodeId });
         return point;
       },
-      async demandRoom(data) {
-        const calls = [{ to: deployment.addresses.registry, data }];
+      async demandRoom() {
         try {
-          return (await demandReportRoom({ deployment, provider, contracts }, calls)).map(({ en }) => en);
+          return (await demandReportRoom({ deployment, provider, contracts }, [lotIdOf(options)])).map(({ en }) => en);
         } catch (error) {
           if (!(error instanceof Refusal && "en" in error.facts)) throw error;
           throw new Failure(error.code, `${error.facts["en"]} (${error.code})`);

@@ -1,5 +1,6 @@
 import { AbiCoder, keccak256, toBeHex } from "ethers";
 
+import { demandReportRoom, inventoriedBy } from "../../actions/auditor/reportRoom.ts";
 import { inTurn } from "../../chain/events.ts";
 import { ROLES, delayText, isWorkoutFunction } from "../../deploy/governance.ts";
 import { Failure } from "../../base/failure.ts";
@@ -173,7 +174,10 @@ async function keepAdministrator(governance: Governance, from: string, calls: re
 export async function review(governance: Governance, from: string, { to, data }: OfficeCall, isRehearsed: boolean) {
   const gasUnits = await simulate(governance, from, { to, data });
   const rehearsal = isRehearsed ? await rehearse(governance, from, { to, data }) : undefined;
-  const warnings = await markdownWarnings(governance, from, actsOf(governance, { to, data }));
+  const acts = actsOf(governance, { to, data });
+  const lotIds = acts.filter(({ verb }) => verb !== "cancel").flatMap((act) => inventoriedBy(governance, act) ?? []);
+  const crowded = await demandReportRoom(governance, lotIds);
+  const warnings = [...crowded.map(({ en }) => en), ...(await markdownWarnings(governance, from, acts))];
   for (const warning of warnings) process.stderr.write(`Warning: ${warning}\n`);
   return {
     calls: await describeActs(governance, from, { to, data }),

@@ -1,0 +1,81 @@
+import type { Log } from "ethers";
+
+import { INVENTORY_LEVEL } from "../../audit/inventory.ts";
+import { INTERFACES } from "../../protocol/contracts.ts";
+import { isLocalChain } from "../../protocol/localChain.ts";
+import { demand } from "../../protocol/refusal.ts";
+import { RETIRED_SEC } from "../../protocol/telemetry/lotList.ts";
+import { chainTimeAt, type ActionContext, type Call } from "../action.ts";
+import type { Text } from "../figures.ts";
+
+// Each hourly report names all lots of the deployment, from their first attestation of level 1 until 32 days after their
+// retirement. A report that no node accepts stops the meters of every deal, and no office can take a lot out again.
+
+/**
+ * The most lots that the tools let into the reports. A report, like a proof that carries two, takes 256 bytes a lot.
+ * This many fit `CALL_DATA_BYTES` with any set of oracles, which may grow later, and a report has the gas to name them
+ * all for the first time. A usual set leaves room for attestations that were checked but are not in a block yet.
+ */
+export const MAX_REPORTED_LOTS = 350;
+export const WARNED_REPORTED_LOTS = 250;
+
+type Chain = Pick<ActionContext, "deployment" | "provider" | "contracts">;
+
+/**
+ * Refuses level 1 for lots that together would make the reports too large, and returns a warning well before that.
+ * A lot that had level 1 before keeps its place, so a renewal or a repair always passes. A local chain takes larger
+ * transactions, and gets only the warning.
+ */
+export async function demandReportRoom(chain: Chain, wantedIds: readonly bigint[]): Promise<Text[]> {
+  const { registry } = chain.contracts;
+  const lotIds = new Set(wantedIds);
+  if (lotIds.size === 0 || (await registry.lotCount()) <= WARNED_REPORTED_LOTS) return [];
+  // A renewal must not depend on a search of the chain's history.
+  for (const lotId of lotIds)
+    if ((await registry.attestations(lotId, INVENTORY_LEVEL)).expiresAt !== 0n) lotIds.delete(lotId);
+  if (lotIds.size === 0) return [];
+  const placedIds = await placedLotIds(chain);
+  const lotCount = new Set([...placedIds, ...lotIds]).size;
+  if (lotCount === placedIds.size || lotCount <= WARNED_REPORTED_LOTS) return [];
+  demand(lotCount <= MAX_REPORTED_LOTS || isLocalChain(chain.deployment.chainId), "Attest_ReportFull", {
+    en: `This would put ${lotCount} lots into each hourly report, and the limit is ${MAX_REPORTED_LOTS}. A report that is too large for the network stops the meters of all deals. Use another deployment, or ask operators to retire unused lots, which leave the reports 32 days later.`,
+    ja: `毎時のレポートのロット数が ${lotCount} 件になり、上限の ${MAX_REPORTED_LOTS} 件を超えます。レポートが大きすぎてネットワークに受け付けられないと、すべての案件の計測が止まります。別のデプロイメントを使うか、使っていないロットの除却をGPU事業者に依頼してください。除却したロットは32日後にレポートから外れます。`,
+  });
+  return [
+    {
+      en: `Each hourly report will have ${lotCount} lots, not counting attestations that still wait to be sent. On a public network, new lots are refused beyond ${MAX_REPORTED_LOTS}. Ask operators to register larger lots, and to retire unused ones.`,
+      ja: `毎時のレポートのロット数は ${lotCount} 件になります（送信待ちの証明を除く）。公開ネットワークでは、${MAX_REPORTED_LOTS} 件を超える新しいロットは証明できません。ロットを大きくまとめ、使っていないロットを除却するようGPU事業者に依頼してください。`,
+    },
+  ];
+}
+
+/** The lot to which a call gives level 1. `attest` gives all levels up to the named one, and `renew` only that one. */
+export function inventoriedBy({ deployment }: Chain, { to, data }: Call): bigint | undefined {
+  if (to.toLowerCase() !== deployment.addresses.registry.toLowerCase()) return undefined;
+  const call = INTERFACES.registry.parseTransaction({ data });
+  if (call === null) return undefined;
+  const isRenewed = ["renew", "renewSeen"].includes(call.name) && Number(call.args[1]) === INVENTORY_LEVEL;
+  return isRenewed || ["attest", "attestSeen"].includes(call.name) ? (call.args[0] as bigint) : undefined;
+}
+
+/** The lots that have a place in the reports. The newest report would lack those that were attested since its hour. */
+async function placedLotIds(chain: Chain): Promise<Set<bigint>> {
+  const [{ registry }, { startBlock }] = [chain.contracts, chain.deployment];
+  const attested = await registry.queryFilter(registry.filters.Attested(), startBlock);
+  const retired = await registry.queryFilter(registry.filters.LotRetired(), startBlock);
+  const lotIds = new Set(attested.flatMap(({ args }) => (Number(args.level) === INVENTORY_LEVEL ? args.lotId : [])));
+  const goneCount = await countUntil(chain, retired, (await chainTimeAt(chain)) - RETIRED_SEC);
+  for (const { args } of retired.slice(0, goneCount)) lotIds.delete(args.lotId);
+  return lotIds;
+}
+
+/** How many of these events, the oldest first, happened by a time. It bisects, because each time costs a request. */
+async function countUntil({ provider }: Chain, events: readonly Pick<Log, "blockNumber">[], at: bigint) {
+  let [low, high] = [0, events.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((await provider.getBlock(events[middle]!.blockNumber))!.timestamp <= at) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
