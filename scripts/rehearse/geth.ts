@@ -36,8 +36,8 @@ export interface GethOptions {
 export interface Geth {
   readonly url: string;
   readonly chainId: number;
-  /** Makes a block of what is in the pool, by default twelve seconds after the last. */
-  readonly mine: (at?: number) => Promise<void>;
+  /** Makes a block of these signed transactions or else of the pool, by default twelve seconds after the last. */
+  readonly mine: (at?: number, raws?: readonly string[]) => Promise<void>;
   /** Gives ether to accounts, in a new block. */
   readonly fund: (addresses: readonly string[], wei: bigint, at?: number) => Promise<void>;
   /** Waits until a block can take an accepted transaction. The pool gets ready only after the node has answered. */
@@ -90,7 +90,7 @@ export async function startGeth(options: GethOptions, closing: Closing): Promise
 
   const queue = openQueue();
   let lastAt = genesisAt;
-  const commit = (at: number | undefined, withdrawals: readonly object[]) =>
+  const commit = (at: number | undefined, withdrawals: readonly object[], raws?: readonly string[]) =>
     queue.run(async () => {
       const blockAt = at ?? lastAt + SLOT_SEC;
       const attributes = {
@@ -101,7 +101,7 @@ export async function startGeth(options: GethOptions, closing: Closing): Promise
         parentBeaconBlockRoot: ZeroHash,
         slotNumber: blockAt >= (amsterdamAt ?? Infinity) ? toQuantity(blockAt - genesisAt) : undefined,
       };
-      await askChain(url, "testing_commitBlockV1", [attributes, null, null]);
+      await askChain(url, "testing_commitBlockV1", [attributes, raws ?? null, null]);
       lastAt = blockAt;
     });
   const untilPooled = async (raw: string) => {
@@ -115,7 +115,7 @@ export async function startGeth(options: GethOptions, closing: Closing): Promise
     start,
     stop,
     untilPooled,
-    mine: (at) => commit(at, []),
+    mine: (at, raws) => commit(at, [], raws),
     fund: (addresses, wei, at) =>
       commit(
         at,
