@@ -6,7 +6,7 @@ import { Failure, messageOf } from "../base/failure.ts";
 import { openQueue } from "../base/queue.ts";
 import type { Relay } from "./guard.ts";
 import { JOURNAL_FILE, appendToJournal, hasBlock, readJournal, replay, writeJournal, type Entry } from "./journal.ts";
-import { answerTo, blockAt, bodyOf, post, resultOf, type Answer, type Call } from "./rpc.ts";
+import { answerTo, blockAt, bodyOf, callsIn, post, resultOf, type Answer, type Call } from "./rpc.ts";
 import { STATE_FILE, saveState } from "./state.ts";
 
 // Keeps anvil's chain in a folder. No answer shows a change before the disk has it, so a crash cannot leave a database,
@@ -21,6 +21,8 @@ export interface Keeping {
 
 export interface KeptChain {
   readonly relay: Relay;
+  /** Resolves when the disk has every change that the engine has shown so far. */
+  recorded(): Promise<unknown>;
   /** Rejects if a change could not be recorded. The chain then answers nothing more. */
   readonly failed: Promise<never>;
   /** Takes no more changes, and brings the state file up to date. */
@@ -156,6 +158,7 @@ export async function keepChain(url: string, keeping: Keeping, say: (line: strin
 
   return {
     failed,
+    recorded: () => recorded,
     async relay(body) {
       const answer = await answerAll(body);
       await recorded; // a read may have seen the change that is under way
@@ -214,15 +217,5 @@ async function mineWaiting(url: string): Promise<void> {
     if (count === 0 || count >= countBefore) return;
     await resultOf(url, "evm_mine");
     countBefore = count;
-  }
-}
-
-/** The call or the batch of calls in a request; undefined if it is neither. */
-function callsIn(body: Buffer): Call | Call[] | undefined {
-  try {
-    const asked = JSON.parse(body.toString()) as Call | Call[];
-    return [asked].flat().every(({ method }) => typeof method === "string") ? asked : undefined;
-  } catch {
-    return undefined;
   }
 }

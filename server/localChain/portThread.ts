@@ -1,7 +1,8 @@
 import { noteApart, serveApart } from "../base/apart.ts";
-import { listenGuarded } from "./guard.ts";
+import { listenGuarded, type Relay } from "./guard.ts";
 import { keepChain, type Keeping, type KeptChain } from "./kept.ts";
 import { bodyOf, post } from "./rpc.ts";
+import { serveSocket } from "./sockets.ts";
 
 // The thread that serves a local chain's port. It answers while the program computes, and it ends with the program, so
 // nothing that outlives a kill can hold the port or write the chain's files.
@@ -11,7 +12,8 @@ let kept: KeptChain | undefined;
 const jobs = {
   async open(port: number, engineUrl: string, keeping: Keeping | undefined) {
     kept = keeping && (await keepChain(engineUrl, keeping, noteApart));
-    await listenGuarded(port, kept?.relay ?? (async (body) => await bodyOf(await post(engineUrl, body))));
+    const relay: Relay = kept?.relay ?? (async (body) => await bodyOf(await post(engineUrl, body)));
+    await listenGuarded(port, relay, (request, head) => serveSocket(request, head, engineUrl, kept));
   },
   failed: () => kept?.failed ?? new Promise<never>(() => undefined),
   close: () => kept?.close(),

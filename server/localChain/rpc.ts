@@ -61,3 +61,18 @@ export async function blockAt(url: string, number: number | "latest"): Promise<B
   const tag = number === "latest" ? number : `0x${number.toString(16)}`;
   return (await resultOf(url, "eth_getBlockByNumber", tag, false)) as Block;
 }
+
+/** The call or the batch of calls in a request; undefined if it is neither. */
+export function callsIn(body: Buffer): Call | Call[] | undefined {
+  try {
+    const asked = JSON.parse(body.toString()) as Call | Call[];
+    return [asked].flat().every(({ method }) => typeof method === "string") ? asked : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The answer to a call that could not be passed on. */
+export function errorText(message: string, id: unknown = null): string {
+  return JSON.stringify({ jsonrpc: "2.0", id, error: { code: -32_000, message } });
+}
