@@ -1,8 +1,6 @@
-import type * as Pkcs11 from "pkcs11js";
-import type { Handle, PKCS11, Template } from "pkcs11js";
-
 import { Failure, messageOf } from "../base/failure.ts";
 import { openQueue } from "../base/queue.ts";
+import { loadPkcs11, type Handle, type Library, type PKCS11, type Template } from "./pkcs11Library.ts";
 import { decoded, type KeyUri } from "./uri.ts";
 import { readSecret, type KeyRules } from "./secrets.ts";
 
@@ -22,7 +20,6 @@ export interface TokenKey {
 }
 
 type Curve = "secp256k1" | "P-256";
-type Library = typeof Pkcs11;
 
 const CURVE_OID: Record<Curve, string> = { secp256k1: "06052b8104000a", "P-256": "06082a8648ce3d030107" };
 const ATTRIBUTES = ["token", "serial", "object", "id"];
@@ -177,7 +174,7 @@ async function useModule(path: string, what: string): Promise<Module> {
   if (module === undefined) {
     let library: Library;
     try {
-      ({ default: library } = (await import("pkcs11js")) as unknown as { default: Library });
+      library = await loadPkcs11();
     } catch {
       throw new Failure(
         "Key_NoPkcs11",

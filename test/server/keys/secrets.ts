@@ -9,9 +9,11 @@ import { expect } from "chai";
 
 import { loadConfig } from "../../../server/base/config.ts";
 import { keyMaterialIn } from "../../../server/base/production.ts";
+import { loadPkcs11 } from "../../../server/keys/pkcs11Library.ts";
 import { ADDRESS, KEY, PASSWORD, failureOf, keyFolder } from "./bench.ts";
 
 const MODULE = "/usr/lib/softhsm/libsofthsm2.so";
+const hasPkcs11 = await loadPkcs11().then(Boolean, () => false);
 const PIN = "58203914";
 const TOKEN = "bearer-that-nobody-may-see";
 const MNEMONIC = "test test test test test test test test test test test junk";
@@ -134,7 +136,7 @@ describe("secrets", function () {
 
   /** A key of a SoftHSM2 token, with the right PIN and a wrong one; none where it is not installed. */
   function tokenUris(): string[] {
-    if (!existsSync(MODULE) || !existsSync("/usr/bin/pkcs11-tool")) return [];
+    if (!hasPkcs11 || !existsSync(MODULE) || !existsSync("/usr/bin/pkcs11-tool")) return [];
     const tokens = join(folder.path, "tokens");
     mkdirSync(tokens);
     const conf = folder.write("softhsm2.conf", `directories.tokendir = ${tokens}\nlog.level = ERROR\n`);

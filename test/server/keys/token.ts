@@ -4,10 +4,10 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import type * as Pkcs11 from "pkcs11js";
 
 import { isSignedBy, keyOf } from "../../../server/attestation/nodekey.ts";
 import { openNodeSigner } from "../../../server/keys/nodeSigner.ts";
+import { loadPkcs11, type Library } from "../../../server/keys/pkcs11Library.ts";
 import { openSigner } from "../../../server/keys/signer.ts";
 import { PRODUCTION, failureOf, keyFolder, signerOf } from "./bench.ts";
 import { needs } from "../../needs.ts";
@@ -32,9 +32,10 @@ describe("keys in a PKCS#11 token (SoftHSM2)", function () {
       ...["--label", label, "--id", id],
     );
 
-  before(function () {
+  before(async function () {
     const isHere = existsSync(MODULE) && existsSync("/usr/bin/pkcs11-tool");
     needs(this, isHere, "install Debian's softhsm2 and opensc");
+    needs(this, await loadPkcs11().then(Boolean, () => false), "install a C++ compiler, and run npm ci for pkcs11js");
     const tokens = join(folder.path, "tokens");
     execFileSync("mkdir", [tokens]);
     const conf = folder.write(
@@ -63,7 +64,7 @@ describe("keys in a PKCS#11 token (SoftHSM2)", function () {
   };
   /** A second handle on the module in this process. Closing sessions through it affects every user. */
   const module = () => {
-    const library = createRequire(import.meta.url)("pkcs11js") as typeof Pkcs11;
+    const library = createRequire(import.meta.url)("pkcs11js") as Library;
     const api = new library.PKCS11();
     api.load(MODULE);
     return { library, api, slot: api.C_GetSlotList(true)[0]! };
