@@ -103,7 +103,6 @@ function run(command, args, path) {
       cwd: root,
       env,
       stdio: ["ignore", "pipe", "pipe"],
-      shell: process.platform === "win32", // npm and hardhat are .cmd files there; the arguments are our constants
     });
     running = child;
     if (lock !== undefined && child.pid !== undefined) {
@@ -342,12 +341,19 @@ function freeLock() {
 }
 
 async function main() {
+  if (process.platform === "win32")
+    throw new SetupError(
+      "Rackbond cannot be set up directly on Windows.\n" +
+        "  Remedy: use WSL 2 (wsl --install). Install Node inside it, and clone Rackbond into your Linux home folder.",
+    );
   const major = Number(process.versions.node.split(".")[0]);
   if (major < 20) throw new SetupError(`Node ${process.versions.node} is too old.\n  Remedy: use Node 20, 22 or 24.`);
   if (packagesThere() && contractsBuilt() && portalBuilt()) return;
   lock = await takeLock();
+  // A terminal that closes fails every later write, and its signal can come twice.
+  process.stderr.on("error", () => undefined);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"])
-    process.once(signal, async () => {
+    process.on(signal, async () => {
       if (running?.kill(signal)) await once(running, "exit");
       rmSync(addressedLock, { force: true });
       freeLock();

@@ -101,6 +101,13 @@ describe("setup", () => {
     expect(calls()).to.deep.equal([]);
   });
 
+  it("tells Windows to use WSL 2 before it installs or writes anything", async () => {
+    write("windows.cjs", `Object.defineProperty(process, "platform", { value: "win32" });`);
+    const { code, said } = await setup({ NODE_OPTIONS: "--require ./windows.cjs" });
+    expect(said).to.contain("WSL 2");
+    expect([code, calls(), existsSync(join(project, ".data"))]).to.deep.equal([1, [], false]);
+  });
+
   it("installs again when the lock file changed, and only compiles when a source changed", async () => {
     await setup();
     calls();
