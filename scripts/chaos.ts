@@ -83,7 +83,8 @@ async function main(): Promise<void> {
   let isClean = false;
   // A signal that ends the run also ends the processes that the run started.
   const abort = new AbortController();
-  for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => abort.abort(new Error(signal)));
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
+    process.once(signal, () => abort.abort(new Error(signal)));
   try {
     const result = await runChaos<Result>(
       {

@@ -52,7 +52,7 @@ async function plantFaults(): Promise<Outcome> {
   console.log("Building the contracts with the planted faults takes a few minutes.");
   const copy = await build(ROOT, plant(ROOT));
   process.on("exit", () => rmSync(copy, { recursive: true, force: true }));
-  for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => process.exit(1));
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.once(signal, () => process.exit(1));
   const env = { SUITE_BUILT: "true", MUTATED: "true" };
   return runTests("mocha", ["test/coalition/planted.ts"], { root: copy, env, limitMs: LIMIT_MS });
 }

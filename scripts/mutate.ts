@@ -57,7 +57,7 @@ const options = new Command("npm run mutate --")
 // The copies are removed however the command ends; their workers end with it.
 const copies = new Set<string>();
 process.on("exit", () => copies.forEach((copy) => rmSync(copy, { recursive: true, force: true })));
-for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => process.exit(1));
+for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.once(signal, () => process.exit(1));
 
 const startedMs = performance.now();
 const progress = startProgress(20, options.json ? process.stderr : process.stdout);

@@ -1,5 +1,7 @@
 import type { Server } from "node:http";
 
+import { END_SIGNALS, outliveReaders } from "./signals.ts";
+
 /** How long answers may take to finish after a stop began. */
 const GRACE_MS = 3_000;
 const ECHO_MS = 1_000;
@@ -51,13 +53,14 @@ export function openClosing(): Closing {
 
 /**
  * Resolves when the process gets a signal to end. The same signal a second later ends it at once. An earlier one does
- * not, because one Ctrl-C can arrive twice: from the terminal and from npm.
+ * not, because one Ctrl-C can arrive twice: from the terminal and from npm. A repeated hangup never does.
  */
 export async function toldToEnd(): Promise<void> {
+  outliveReaders();
   await new Promise<void>((resolve) => {
-    for (const signal of ["SIGTERM", "SIGINT"] as const) {
+    for (const signal of END_SIGNALS) {
       const onSignal = () => {
-        setTimeout(() => process.off(signal, onSignal), ECHO_MS).unref();
+        if (signal !== "SIGHUP") setTimeout(() => process.off(signal, onSignal), ECHO_MS).unref();
         resolve();
       };
       process.on(signal, onSignal);

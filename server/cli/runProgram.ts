@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 
-import { Failure, codeOf, messageOf } from "../base/failure.ts";
+import { Failure, messageOf } from "../base/failure.ts";
+import { outliveReaders } from "../base/signals.ts";
 import { Refusal } from "../protocol/refusal.ts";
 
 /**
@@ -9,10 +10,7 @@ import { Refusal } from "../protocol/refusal.ts";
 const EXIT = { refused: 1, wrongUse: 2 } as const;
 
 // A reader such as `head` may close the pipe early. The command then ends as it would have, with its own exit code.
-for (const stream of [process.stdout, process.stderr])
-  stream.on("error", (error) => {
-    if (codeOf(error) !== "EPIPE") throw error;
-  });
+outliveReaders();
 
 /** Runs the command that the process was started with, and sets the exit code. */
 export async function runProgram(program: Command): Promise<void> {

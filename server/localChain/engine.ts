@@ -5,6 +5,7 @@ import { createRequire } from "node:module";
 
 import { Failure } from "../base/failure.ts";
 import { freePort, isFree, reserve } from "../base/freePort.ts";
+import { endWithProgram } from "../base/signals.ts";
 import { until } from "../base/until.ts";
 import { answerTo, blockAt, resultOf } from "./rpc.ts";
 
@@ -75,6 +76,7 @@ export function startEngine(options: EngineOptions, address: Address): Engine {
     detached: true,
     windowsHide: true,
   });
+  endWithProgram(child, "SIGKILL");
   let complaint = "";
   let reason: string | undefined;
   child.once("error", (error) => (complaint = error.message));

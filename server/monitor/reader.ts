@@ -7,6 +7,7 @@ import { buildApp } from "../api/app.ts";
 import { listen } from "../api/listen.ts";
 import { openClosing } from "../base/closing.ts";
 import { loadConfig } from "../base/config.ts";
+import { END_SIGNALS } from "../base/signals.ts";
 import { requireContract } from "../localChain/chain.ts";
 import { JOURNAL_FILE } from "../localChain/journal.ts";
 import { STATE_FILE } from "../localChain/state.ts";
@@ -24,9 +25,11 @@ export async function withRecord<T>(
   const [deployment, record, closing] = [deploymentOf(folder), pathIn(folder, "record"), openClosing()];
   const dataDir = await mkdtemp(join(tmpdir(), "rackbond-record-"));
   closing.add(() => rm(dataDir, { recursive: true, force: true }));
-  // The chain and the database would outlive an interrupt, and no later start would find them here.
-  const interrupt = () => void closing.close().finally(() => process.exit(130));
-  process.once("SIGINT", interrupt).once("SIGTERM", interrupt);
+  // No later start would find what an interrupt leaves here. The signal can come twice, from the terminal and from npm.
+  let closed: Promise<void> | undefined;
+  const close = () => (closed ??= closing.close());
+  const interrupt = () => void close().finally(() => process.exit(130));
+  for (const signal of END_SIGNALS) process.on(signal, interrupt);
   try {
     for (const name of [JOURNAL_FILE, STATE_FILE])
       if (existsSync(join(record, name))) await copyFile(join(record, name), join(dataDir, name));
@@ -41,7 +44,7 @@ export async function withRecord<T>(
     closing.add(() => app.close());
     return await work({ rpcUrl, apiUrl: await listen(app, "127.0.0.1", 0) });
   } finally {
-    await closing.close();
-    process.off("SIGINT", interrupt).off("SIGTERM", interrupt);
+    await close();
+    for (const signal of END_SIGNALS) process.off(signal, interrupt);
   }
 }

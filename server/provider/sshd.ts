@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 
 import { freePort } from "../base/freePort.ts";
+import { endWithProgram } from "../base/signals.ts";
 import { SHIPPED_FOLDER } from "./shipped.ts";
 
 // An sshd on a loopback port, with a shipped configuration and a host key of its own: for the demo and for tests.
@@ -42,8 +43,8 @@ export async function startSshd(
   const args = ["-D", "-e", "-f", "/dev/null", "-h", keyFile, ...own, ...shipped];
   const child = spawn(program, args, { stdio: ["ignore", "ignore", "pipe"] });
   const ended = once(child, "exit");
-  const kill = () => void child.kill();
-  process.once("exit", kill);
+  // A terminal that closes makes sshd restart, and it can miss a gentler signal meanwhile.
+  endWithProgram(child, "SIGKILL");
   await new Promise<void>((resolve, reject) => {
     let said = "";
     child.stderr.setEncoding("utf8").on("data", (chunk: string) => {
@@ -58,8 +59,7 @@ export async function startSshd(
     hostKey: readFileSync(`${keyFile}.pub`, "utf8").split(" ").slice(0, 2).join(" "),
     hostKeyFile: `${keyFile}.pub`,
     async stop() {
-      process.off("exit", kill);
-      kill();
+      child.kill("SIGKILL");
       await ended;
       child.stderr.destroy();
     },

@@ -9,6 +9,7 @@ import { replaceFileSync } from "../base/disk.ts";
 import { Failure, codeOf, messageOf } from "../base/failure.ts";
 import { freePort } from "../base/freePort.ts";
 import { exists, takeLock } from "../base/lock.ts";
+import { endWithProgram } from "../base/signals.ts";
 import { type Account, accountFor } from "./binaries.ts";
 import { endPostgres, isPostgresOf } from "./processes.ts";
 import { findPrograms } from "./programs.ts";
@@ -222,9 +223,12 @@ async function launch(cluster: Cluster, fixedPort: number | undefined, log: (lin
       fsync: cluster.isDisposable ? "off" : "on",
       log_min_messages: "warning",
       log_checkpoints: "off",
+      // systemd deletes a user's files in /dev/shm at their last logout (RemoveIPC), and no connection could open then.
+      ...(process.platform === "linux" && { dynamic_shared_memory_type: "mmap" }),
     };
     const args = Object.entries(settings).flatMap(([name, value]) => ["-c", `${name}=${value}`]);
     const server = run("postgres", cluster, args, "ignore", fd);
+    endWithProgram(server, "SIGINT"); // its fast shutdown
     closeSync(fd);
     const failure = await readiness(server, cluster.folder);
     if (failure === undefined) return { server, port };

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import type { Command } from "commander";
 
+import { toldToEnd } from "../../base/closing.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
 import { NVIDIA_ROOT } from "../../attestation/gpuEvidence.ts";
 import { evidenceMadeAt, expiryOf } from "../../audit/attestation.ts";
@@ -56,7 +57,7 @@ export function attestCommand(rootFingerprint = NVIDIA_ROOT): Command {
 /** Does the work at an interval until the process is stopped. After a failure, it is tried again within the hour. */
 async function again(work: () => Promise<void>, everyMs: number): Promise<void> {
   const stopping = new AbortController();
-  for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => stopping.abort());
+  void toldToEnd().then(() => stopping.abort());
   while (!stopping.signal.aborted) {
     let waitMs = everyMs;
     try {

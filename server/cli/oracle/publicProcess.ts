@@ -7,6 +7,7 @@ import { namesDomain } from "../../audit/signedNames.ts";
 import { openClosing, type Closing } from "../../base/closing.ts";
 import { codeOf, messageOf } from "../../base/failure.ts";
 import { outlasting } from "../../base/outage.ts";
+import { END_SIGNALS, outliveReaders } from "../../base/signals.ts";
 import { openEvidenceIntake } from "../../ingest/evidenceIntake.ts";
 import { openIdentityIntake } from "../../ingest/identityIntake.ts";
 import { openNameIntake } from "../../ingest/nameIntake.ts";
@@ -118,7 +119,8 @@ async function serve({ config, relay }: Opening, closing: Closing): Promise<void
 async function run(opening: Opening): Promise<void> {
   const closing = openClosing();
   // A terminal or a service manager signals both processes, and the voting process then signals this one again.
-  const toldToEnd = new Promise((resolve) => process.on("SIGTERM", resolve).on("SIGINT", resolve));
+  const toldToEnd = new Promise((resolve) => END_SIGNALS.forEach((signal) => process.on(signal, resolve)));
+  outliveReaders();
   try {
     await outlasting(
       () => serve(opening, closing),
