@@ -40,7 +40,7 @@ import type { Peer } from "./oracle/peers.ts";
 import { archiveOf } from "./oracle/retention.ts";
 import { withArchive } from "./store/archive/archive.ts";
 import { openReadModel } from "./readmodel/readmodel.ts";
-import { openStore, type StoreOptions } from "./store/store.ts";
+import { connectOnce, openStore, type StoreOptions } from "./store/store.ts";
 import type { DemoContext } from "./schemas/demo.ts";
 import type { CollateralQuery } from "./schemas/papers.ts";
 import type { MonitorFacts } from "./schemas/walletChain.ts";
@@ -53,6 +53,7 @@ import { Refusal } from "./protocol/refusal.ts";
 import { MILLI, epochEndAt } from "./protocol/units.ts";
 import { openQueue } from "./base/queue.ts";
 
+export { requirePort } from "./api/listen.ts";
 export type { PastScrape } from "./bulk/readingsThread.ts";
 export { connectChain } from "./chain/provider.ts";
 export { sealingObstacle } from "./chain/sealing.ts";
@@ -159,6 +160,8 @@ export interface Program {
    * later.
    */
   follow(): Promise<void>;
+  /** Throws if the database does not answer, or if the embedded one takes no new connection. */
+  checkDatabase(): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -430,6 +433,7 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
       keep: async (nowAt) => (await keeper.run(nowAt)).actions,
       nextEpoch: () => lastEpoch + 1n,
       follow: () => follower.catchUp(),
+      checkDatabase: () => (store.embedded === undefined ? store.ping() : connectOnce(store.embedded)),
       stop: () => closing.close(),
     };
   } catch (error) {

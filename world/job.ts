@@ -3,11 +3,13 @@ import { join } from "node:path";
 import type { JsonRpcProvider } from "ethers";
 
 import { openClosing } from "../server/base/closing.ts";
+import { loadConfig } from "../server/base/config.ts";
 import { replaceFileSync } from "../server/base/disk.ts";
 import { messageOf } from "../server/base/failure.ts";
 import {
   connectChain,
   createStore,
+  requirePort,
   startProgram,
   type ClosedEpoch,
   type LocalHost,
@@ -93,6 +95,7 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
   const closing = openClosing();
   closing.add(() => folder.release());
   try {
+    await requirePortalPort(options, folder.path);
     const { followsWallClock = false, hasDemo = false, historyMonths, liveHours = Infinity } = options;
     const isNew = !existsSync(join(folder.path, "world.json"));
     const deploymentFile = join(folder.path, "deployment.json");
@@ -217,6 +220,18 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
     await closing.close();
     throw error;
   }
+}
+
+/** The portal listens only after the deployment, which is too late to learn that it cannot. */
+async function requirePortalPort({ port: given, rpcPort }: RunOptions, dataDir: string): Promise<void> {
+  const { host, port } = loadConfig(process.env, {
+    dataDir,
+    rpcUrls: `http://127.0.0.1:${rpcPort}`,
+    ...(given !== undefined && { port: String(given) }),
+  });
+  if (port !== 0 && port === rpcPort)
+    throw new Error(`the portal and the chain cannot share port ${port}; give another --port or --rpc-port`);
+  await requirePort(host, port);
 }
 
 interface Run {

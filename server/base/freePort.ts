@@ -56,7 +56,8 @@ async function reserveOrThrow(port: number, host: string): Promise<void> {
   if (reservations.push(reservation) > MAX_RESERVED_COUNT) reservations.shift()!.close();
 }
 
-async function listenOnce(port: number, host: string): Promise<void> {
+/** Listens at this address for a moment. Throws the system's error if that is not possible. */
+export async function listenOnce(port: number, host: string): Promise<void> {
   const probe = createServer((socket) => socket.destroy()).listen(port, host);
   await once(probe, "listening");
   await once(probe.close(), "close");

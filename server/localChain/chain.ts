@@ -29,6 +29,8 @@ export interface LocalChain {
 export interface LocalChainOptions extends EngineOptions {
   /** 0 takes any free port. */
   port: number;
+  /** Where the user chooses the port, for the message that it is taken. */
+  portPlace?: string;
   /** The folder for the chain's state, and for the process id of a chain that outlived its program. */
   folder: string;
   /** Whether the engine itself serves the port, which is quicker. It is for chains of tests that are not kept. */
@@ -51,10 +53,11 @@ export async function startLocalChain(options: LocalChainOptions): Promise<Local
     .catch((error: unknown) => say(messageOf(error)));
   await endEarlierRun(folder);
   const port = options.port === 0 ? await freePort() : options.port;
+  const { portPlace = "with --rpc-port" } = options;
   if (!(await isFree(port)))
     throw new Failure(
       "Chain_PortTaken",
-      `port ${port} already serves a JSON-RPC chain or another program; stop that, or give \`start\` another --rpc-port`,
+      `port ${port} already serves a JSON-RPC chain or another program; stop that, or choose another port ${portPlace}`,
     );
 
   const closing = openClosing();

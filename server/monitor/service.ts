@@ -2,6 +2,7 @@ import { realpathSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { requirePort } from "../api/listen.ts";
 import { openClosing, type Closing } from "../base/closing.ts";
 import { codeOf, messageOf } from "../base/failure.ts";
 import { processMark, takeLock } from "../base/lock.ts";
@@ -9,6 +10,7 @@ import { isOutage } from "../base/outage.ts";
 import { SITE_FACTORS } from "../deploy/siteFactors.ts";
 import { startProgram } from "../local.ts";
 import { someOf } from "../protocol/files/records.ts";
+import { isDatabaseError, watchDatabase } from "./databaseWatch.ts";
 import {
   FILES,
   clockAt,
@@ -43,21 +45,27 @@ export async function runMonitor(folder: string, signal: AbortSignal, say: Say):
   const closing = openClosing();
   closing.add(takeLock(join(folder, "monitor.lock"), { code: "Monitor_InUse", what: folder, remedy: "stop it first" }));
   try {
+    await requirePort(settings.host, settings.port, `with rackbond monitor init ${folder} --port`);
     const { ledger, program, failed, apiUrl } = await exclusively(folder, say, () => startParts(folder, closing, say));
     const [reportNext, notices] = [await openHours(ledger, program, settings), openNotices(ledger, apiUrl)];
     say(`the portal is at ${apiUrl}; each hour is reported a few minutes after its end`);
     if (settings.host !== "127.0.0.1")
       say(`it listens on ${settings.host} without a login, and shows costs and use to anyone there`);
-    let [retryAt, upkeepAt] = [0, 0];
+    let [retryAt, upkeepAt, checkAt] = [0, 0, 0];
+    const databaseLog = join(pathIn(folder, "data"), "postgres.log");
+    const queries = watchDatabase(databaseLog);
+    const connections = watchDatabase(databaseLog);
 
     const reportHour = async () => {
       const epoch = program.nextEpoch();
       try {
         notices.warn("readings", [(await exclusively(folder, say, reportNext)) ?? []].flat());
+        queries.passed();
         if (program.nextEpoch() === epoch) await sleep(LOOK_MS); // the oracles are skipping old hours
         if (program.nextEpoch() > dueEpoch(settings)) upkeepAt = 0;
       } catch (error) {
         if (isOutage(error) && !/^(?:Prometheus|Url)_/.test(codeOf(error) ?? "")) throw error;
+        if (isDatabaseError(error)) queries.failed(error);
         say(`the hour stays open: ${messageOf(error)}`);
         retryAt = clockAt() + RETRY_SEC;
       }
@@ -72,12 +80,23 @@ export async function runMonitor(folder: string, signal: AbortSignal, say: Say):
       notices.warn("retired", await retiredTexts(ledger));
       await notices.send();
     };
+    const checkDatabase = async () => {
+      checkAt = clockAt() + RETRY_SEC;
+      try {
+        await program.checkDatabase();
+        connections.passed();
+      } catch (error) {
+        connections.failed(error);
+        say(`warning: the database takes no connection: ${messageOf(error)}`);
+      }
+    };
     let failure: Error | undefined;
     failed.catch((error: unknown) => (failure = error as Error));
     // A wait that seems longer than it was set for means that the clock was put back.
     const hasCome = (at: number) => at <= clockAt() || at > clockAt() + UPKEEP_SEC;
     while (!signal.aborted) {
       if (failure !== undefined) throw failure;
+      if (hasCome(checkAt)) await checkDatabase();
       if (program.nextEpoch() <= dueEpoch(settings) && hasCome(retryAt)) await reportHour();
       else if (hasCome(upkeepAt)) await keepUp();
       else await sleep(LOOK_MS);

@@ -196,6 +196,13 @@ export function urlOfEmbedded({ host, port, user, password, database }: Embedded
   return `postgres://${user}:${encodeURIComponent(password)}@${host}:${port}/${database}?sslmode=disable`;
 }
 
+/** Throws unless the embedded server takes a new connection. Those of a pool can outlast its ability to do so. */
+export async function connectOnce(embedded: EmbeddedPostgres): Promise<void> {
+  const client = new pg.Client({ ...connectionTo(embedded), connectionTimeoutMillis: 30_000 });
+  client.on("error", () => undefined);
+  await client.connect().finally(() => client.end());
+}
+
 function connectionTo({ host, port, user, password, database }: EmbeddedPostgres): pg.PoolConfig {
   return { host, port, user, password, database, ssl: false, options: "" };
 }

@@ -31,6 +31,8 @@ const KEPT_FILE = "trial.json";
 export const SETTINGS_FILE = "settings.sh";
 
 export const urlOf = (port: number) => `http://127.0.0.1:${port}`;
+/** Where a user changes a port of a trial, for messages. */
+export const portsPlace = (trial: Trial) => `in ${trial.at(KEPT_FILE)} and ${SETTINGS_FILE}`;
 export const addressOf = (key: string) => new Wallet(key).address;
 
 /** The trial in a folder. A new or empty folder gets new keys, and the usual ports where they are free. */

@@ -15,7 +15,7 @@ import { requireContract, startChain } from "../chain.ts";
 import { wallClockAt } from "../clock.ts";
 import { launch } from "../launch.ts";
 import { endOrphan, isRunning } from "../../server/localChain/orphans.ts";
-import { urlOf, type Trial } from "./folder.ts";
+import { portsPlace, urlOf, type Trial } from "./folder.ts";
 
 // The processes of a trial network: its chain, and commands of `rackbond` with their logs.
 
@@ -60,6 +60,7 @@ export async function openTrialChain(
   const chain = await startChain({
     genesisAt: wallClockAt() - HEAD_START_SEC,
     port: trial.chainPort,
+    portPlace: portsPlace(trial),
     folder,
     isKept: true,
   });

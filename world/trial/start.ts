@@ -1,6 +1,7 @@
 import { openClosing, toldToEnd } from "../../server/base/closing.ts";
 import { freePort } from "../../server/base/freePort.ts";
-import { openTrial, urlOf } from "./folder.ts";
+import { requirePort } from "../../server/local.ts";
+import { openTrial, portsPlace, urlOf } from "./folder.ts";
 import { keepTime, startCommand, openTrialChain } from "./network.ts";
 
 /** Runs a trial's chain, oracles, keeper and API, each as a process, until this one is stopped or one of them ends. */
@@ -12,6 +13,8 @@ export async function runTrial(folder: string, say: (line: string) => void): Pro
     const { provider, failed } = await openTrialChain(trial, closing);
     keepTime(provider, closing);
     const { keys, oracles, apiPort } = trial;
+    for (const port of [apiPort, ...oracles.map((oracle) => oracle.port)])
+      await requirePort("127.0.0.1", port, portsPlace(trial));
     const served = (name: string, port: number) => ({ RACKBOND_DATA: trial.at(name), RACKBOND_PORT: String(port) });
     // Nobody else needs the peer ports, so they are not kept in the folder.
     const peerPorts: number[] = [];

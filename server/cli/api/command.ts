@@ -1,7 +1,7 @@
 import { Command } from "commander";
 
 import { buildApp } from "../../api/app.ts";
-import { listen } from "../../api/listen.ts";
+import { listen, requirePort } from "../../api/listen.ts";
 import { startBar } from "../../base/bar.ts";
 import type { Closing } from "../../base/closing.ts";
 import type { Config } from "../../base/config.ts";
@@ -45,6 +45,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
   const deployment = deploymentOf(config);
   const followed = await openWith(config);
   closing.add(() => followed.close());
+  await requirePort(config.host, config.port); // reading the chain can take hours
   const { provider, follower } = followed;
   const app = await buildApp({ config, sources: openReadModel(followed, deployment) });
   closing.add(() => app.close());
