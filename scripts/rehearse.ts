@@ -8,7 +8,9 @@ import { openClosing, toldToEnd, type Closing } from "../server/base/closing.ts"
 import { messageOf } from "../server/base/failure.ts";
 import { centsOf } from "../server/model/dealFigures.ts";
 import { later } from "../server/model/dealTerms.ts";
+import { auditRecord } from "./rehearse/auditing.ts";
 import { countRequests } from "./rehearse/counting.ts";
+import { BLOCK_GAS, type Fork } from "./rehearse/geth.ts";
 import { COMPRESSED, passHours } from "./rehearse/hours.ts";
 import { MUTABLE_SUBJECTS } from "./rehearse/life/inbox.ts";
 import { PLOTS } from "./rehearse/life/plot.ts";
@@ -26,6 +28,7 @@ import { whole } from "../world/options.ts";
 
 interface Given {
   chain: keyof typeof SHAPES;
+  geth?: Fork;
   hours?: number;
   minutes: number;
   count: boolean;
@@ -53,9 +56,11 @@ async function rehearse(given: Given, stage: Stage, closing: Closing) {
   const monthSec = allocatedSecs.slice(0, monthHours).reduce((sum, sec) => sum + sec, 0n);
   await checkServices(opened, services, hourCount);
   const paid = given.hours === undefined ? await claimMonth(opened, services, monthSec) : undefined;
+  await auditRecord(opened, services, hourCount, paid);
   const refused = Object.fromEntries([...services.accounts].map(([name, account]) => [name, account.refused]));
   return {
     chain: given.chain,
+    geth: given.geth,
     hourCount,
     paid,
     refused,
@@ -64,8 +69,16 @@ async function rehearse(given: Given, stage: Stage, closing: Closing) {
   };
 }
 
-function summaryText({ chain, hourCount, paid, aDay = {}, durationSec }: Awaited<ReturnType<typeof rehearse>>): string {
-  const lines = [`${chain}: ${hourCount} hours reported in ${durationSec} s`];
+function summaryText({
+  chain,
+  geth,
+  hourCount,
+  paid,
+  aDay = {},
+  durationSec,
+}: Awaited<ReturnType<typeof rehearse>>): string {
+  const where = geth === undefined ? chain : `${chain} on Geth (${geth})`;
+  const lines = [`${where}: ${hourCount} hours reported and audited in ${durationSec} s`];
   if (paid !== undefined)
     lines.push(
       `rent $${centsOf(BigInt(paid.rentAssets))}, as the readings give; the senior holder claimed $${centsOf(BigInt(paid.claimedAssets))}`,
@@ -80,6 +93,9 @@ const given = new Command("npm run rehearse --")
     "Deploys to a local chain that looks like a public one, and runs four oracles, the keeper and the API until a month's rent is claimed.",
   )
   .addOption(new Option("--chain <kind>", "blocks of 12 seconds, or of one").choices(Object.keys(SHAPES)).default("l1"))
+  .addOption(
+    new Option("--geth <fork>", "use a real Geth with this fork's rules; needs Go").choices(Object.keys(BLOCK_GAS)),
+  )
   .option("--hours <n>", "end after so many hours, without rent", whole(14, 600))
   .option("--minutes <n>", "length of each of the two spans in which requests are counted", whole(6, 25), 10)
   .option("--no-count", "do not count requests, which takes real time")
@@ -88,7 +104,7 @@ const given = new Command("npm run rehearse --")
     new Option("--life [story]", "instead, run one deal from its application to its close, with Safes as its parties")
       .choices(Object.keys(PLOTS))
       .preset("whole")
-      .conflicts(["chain", "hours", "minutes", "count", "json"]),
+      .conflicts(["chain", "geth", "hours", "minutes", "count", "json"]),
   )
   .addOption(
     new Option("--mute <subjects...>", "run that life without these notices")
@@ -115,7 +131,10 @@ try {
     await rehearseLife({ plot: PLOTS[given.life], muted, folder, signal: abort.signal, print: console.log });
     log("done");
   } else {
-    const stage = await setStage({ shape: SHAPES[given.chain], folder, signal: abort.signal, log }, closing);
+    const stage = await setStage(
+      { shape: SHAPES[given.chain], fork: given.geth, folder, signal: abort.signal, log },
+      closing,
+    );
     const result = await rehearse(given, stage, closing);
     console.log(given.json ? JSON.stringify(result) : summaryText(result));
     for (const [name, { credits }] of Object.entries(result.aDay ?? {}))

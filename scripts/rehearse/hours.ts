@@ -1,3 +1,5 @@
+import { setTimeout as sleep } from "node:timers/promises";
+
 import { Transaction } from "ethers";
 
 import { INTERFACES } from "../../server/protocol/contracts.ts";
@@ -56,6 +58,22 @@ export async function deliver(
   return made.reading.devices.reduce((sum, { allocatedSec }) => sum + allocatedSec, 0n);
 }
 
+/** Longer than any service's turn, so that each of them finds the node away. */
+const OUTAGE_MS = 20_000;
+/** By default, Geth finds a transaction by its hash for 2,350,000 blocks. */
+export const INDEXED_BLOCK_COUNT = 64;
+export const SHORT_INDEX = [`--history.transactions=${INDEXED_BLOCK_COUNT}`];
+
+/** Stops Geth while a report waits in its pool. It comes back without its index of old transactions. */
+async function restartGeth({ network: { geth }, signal, log }: Opened, waitingReport: string): Promise<void> {
+  if (geth === undefined) return;
+  log("restarting Geth");
+  await geth.stop();
+  await sleep(OUTAGE_MS, undefined, { signal });
+  await geth.start(SHORT_INDEX);
+  await geth.untilPooled(waitingReport);
+}
+
 /**
  * Lets time pass from an hour of the lease until `hourCount` are reported; one more is delivered and waits. Returns the
  * allocated GPU seconds of each hour.
@@ -71,13 +89,19 @@ export async function passHours(
   const { onSent } = network;
   let sentEpoch = firstEpoch + BigInt(fromHour) - 1n;
   let nextBlock = Promise.withResolvers<undefined>();
-  network.onSent = (raw) => {
+  let sentReport = "";
+  network.onSent = async (raw) => {
+    const mined = nextBlock.promise;
+    await network.geth?.untilPooled(raw);
     const { data } = Transaction.from(raw);
     if (data.startsWith(SUBMIT)) {
       const { epoch } = INTERFACES.telemetry.decodeFunctionData("submit", data)[0] as { epoch: bigint };
-      if (epoch > sentEpoch) sentEpoch = epoch;
+      if (epoch > sentEpoch) {
+        sentEpoch = epoch;
+        sentReport = raw;
+      }
     }
-    return nextBlock.promise;
+    await mined;
   };
   const mine = async (at?: number) => {
     const block = nextBlock;
@@ -91,6 +115,7 @@ export async function passHours(
     await mine(Number(epochEndAt(epoch)));
     await until(`an oracle sends the report of epoch ${epoch - 1n}`, () => sentEpoch >= epoch - 1n, 20);
     allocatedSecs.push(await deliver(opened, services, epoch));
+    if (hour === Math.floor(hourCount / 2)) await restartGeth(opened, sentReport);
     if (hour % 24 === 0) log(`${hour} of ${hourCount} hours`);
   }
   network.onSent = onSent;

@@ -4,6 +4,7 @@ import type { Closing } from "../../server/base/closing.ts";
 import { openQueue } from "../../server/base/queue.ts";
 import { askChain } from "../chaos/pace.ts";
 import { startChain } from "../../world/chain.ts";
+import { startGeth, type Fork, type Geth } from "./geth.ts";
 
 // A local chain that looks like a public one. The rehearsal makes every block, so it decides how fast the time passes.
 
@@ -18,6 +19,9 @@ export type Shape = (typeof SHAPES)[keyof typeof SHAPES];
 export interface Network {
   readonly url: string;
   readonly shape: Shape;
+  readonly geth: Pick<Geth, "untilPooled" | "stop" | "start"> | undefined;
+  /** Gives ether to new accounts, and makes a block. */
+  fund(addresses: readonly string[], wei: bigint): Promise<void>;
   /** The time of the newest block. */
   nowAt(): number;
   /** Makes a block at a time, by default after the usual interval. */
@@ -26,53 +30,44 @@ export interface Network {
   mineUpTo(at: number): Promise<void>;
   /** The number of the block that `safe` or `finalized` names. Any other parameter is returned as it is. */
   resolveTag(parameter: unknown): unknown;
-  /** Called when a transaction is in the pool. Its sender gets the answer afterwards. By default it makes a block. */
+  /** Called when the node has accepted a transaction. Its sender gets the answer afterwards. By default it makes a block. */
   onSent: (raw: string) => Promise<void>;
 }
 
 const STEADY_COUNT = 1_001;
 
-export async function startNetwork(
-  shape: Shape,
-  folder: string,
-  genesisAt: number,
-  closing: Closing,
-): Promise<Network> {
+export interface NetworkOptions {
+  readonly shape: Shape;
+  readonly folder: string;
+  /** With a fork, the node is a real Geth under its rules. Otherwise it is anvil. */
+  readonly fork?: Fork | undefined;
+}
+
+export async function startNetwork(options: NetworkOptions, genesisAt: number, closing: Closing): Promise<Network> {
+  const { shape, folder, fork } = options;
   const { chainId, blockSec, lagSec } = shape;
-  const chain = await startChain({
-    genesisAt,
-    chainId,
-    folder,
-    port: 0,
-    isKept: false,
-    isStrict: true,
-    engine: "anvil",
-  });
-  closing.add(() => chain.stop());
-  const { url } = chain;
-  await askChain(url, "evm_setAutomine", [false]);
-  await askChain(url, "anvil_setBlockTimestampInterval", [blockSec]);
+  const geth = fork && (await startGeth({ fork, folder, chainId, genesisAt }, closing));
+  const node = geth ?? (await startAnvil(options, genesisAt, closing));
   const times = [genesisAt];
   const nowAt = () => times.at(-1)!;
   const queue = openQueue();
-  const mine = (at = 0) =>
+  const addBlock = (make: (blockAt: number) => Promise<unknown>, at = 0) =>
     queue.run(async () => {
       const blockAt = Math.max(at, nowAt() + blockSec);
-      await askChain(url, "evm_mine", [blockAt]);
+      await make(blockAt);
       times.push(blockAt);
     });
+  const mine = (at?: number) => addBlock(node.mine, at);
   return {
-    url,
+    url: node.url,
     shape,
+    geth,
     nowAt,
     mine,
+    fund: (addresses, wei) => addBlock((at) => node.fund(addresses, wei, at)),
     async mineUpTo(at) {
       await mine(at - STEADY_COUNT * blockSec);
-      await queue.run(async () => {
-        const count = Math.max(0, Math.floor((at - nowAt()) / blockSec));
-        await askChain(url, "anvil_mine", [count]);
-        for (let index = 0; index < count; index++) times.push(nowAt() + blockSec);
-      });
+      while (nowAt() + blockSec <= at) await mine();
     },
     resolveTag(tag) {
       if (tag !== "safe" && tag !== "finalized") return tag;
@@ -83,6 +78,31 @@ export async function startNetwork(
         ),
       );
     },
-    onSent: () => mine(),
+    async onSent(raw) {
+      await geth?.untilPooled(raw);
+      await mine();
+    },
   };
+}
+
+async function startAnvil({ shape, folder }: NetworkOptions, genesisAt: number, closing: Closing) {
+  const chain = await startChain({
+    genesisAt,
+    chainId: shape.chainId,
+    folder,
+    port: 0,
+    isKept: false,
+    isStrict: true,
+    engine: "anvil",
+  });
+  closing.add(() => chain.stop());
+  const { url } = chain;
+  await askChain(url, "evm_setAutomine", [false]);
+  await askChain(url, "anvil_setBlockTimestampInterval", [shape.blockSec]);
+  const mine = (at: number) => askChain(url, "evm_mine", [at]);
+  const fund = async (addresses: readonly string[], wei: bigint, at: number) => {
+    for (const address of addresses) await askChain(url, "anvil_setBalance", [address, toQuantity(wei)]);
+    await mine(at);
+  };
+  return { url, mine, fund };
 }

@@ -40,7 +40,14 @@ export async function openFacility(stage: Stage): Promise<Opened> {
   // The programs learn the interval of blocks from the newest thousand, so no jump may be among them.
   await network.mineUpTo(startAt - 1_800);
   const oracles = cast.oracles.map(({ address }) => address).join(",");
-  await run(cast.admin, "deploy", { "chain-id": shape.chainId, asset: "test", oracles, auditor: cast.auditor.address });
+  await run(cast.admin, "deploy", {
+    "chain-id": shape.chainId,
+    asset: "test",
+    oracles,
+    auditor: cast.auditor.address,
+    "min-category": "Professional",
+    guarded: true,
+  });
   const feed = shape.hasSequencer ? await new MockSequencer__factory(cast.admin.connect(provider)).deploy() : undefined;
   const setSequencer = feed && ((isUp: boolean) => send(feed.set(isUp ? 0 : 1, startAt - DAY_SEC)));
   await setSequencer?.(true);

@@ -4,18 +4,18 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 
-import { encryptKeystoreJsonSync, parseEther, toQuantity, type JsonRpcProvider, type Wallet } from "ethers";
+import { encryptKeystoreJsonSync, parseEther, type JsonRpcProvider, type Wallet } from "ethers";
 
 import { connectChain } from "../../server/chain/provider.ts";
 import type { Closing } from "../../server/base/closing.ts";
+import { messageOf } from "../../server/base/failure.ts";
 import { DAY_SEC } from "../../server/protocol/seconds.ts";
 import { environmentWith } from "../../world/launch.ts";
 import { until } from "../../world/until.ts";
 import { simulateFleet, type SimNode } from "../chaos/fleet.ts";
 import { seatPostgres, type PostgresSeat } from "../chaos/ground.ts";
-import { askChain } from "../chaos/pace.ts";
 import { castOf, type Cast } from "../../world/cast.ts";
-import { startNetwork, type Network, type Shape } from "./network.ts";
+import { startNetwork, type Network, type NetworkOptions } from "./network.ts";
 import { compressedPlan, startProvider } from "./provider.ts";
 
 export const PROGRAM = join(import.meta.dirname, "../../server/cli/rackbond.ts");
@@ -23,9 +23,7 @@ export const PROGRAM = join(import.meta.dirname, "../../server/cli/rackbond.ts")
 export const API_DATABASE = 4;
 const WAIT_MS = 300_000;
 
-export interface StageOptions {
-  readonly shape: Shape;
-  readonly folder: string;
+export interface StageOptions extends NetworkOptions {
   readonly signal: AbortSignal;
   readonly log: (text: string) => void;
 }
@@ -46,8 +44,8 @@ export interface Stage extends StageOptions {
   readonly env: NodeJS.ProcessEnv;
   /** Writes a keystore, and returns its URI. */
   readonly keyOf: (wallet: Wallet) => string;
-  /** Runs `rackbond` with a party's key to its end. Each flag is an option. */
-  readonly run: (wallet: Wallet, verbs: string, flags?: Record<string, string | number | true>) => Promise<void>;
+  /** Runs `rackbond` with a party's key to its end, and returns its output. Each flag is an option. */
+  readonly run: (wallet: Wallet, verbs: string, flags?: Record<string, string | number | true>) => Promise<string>;
   /** Waits until a condition holds. Throws after five minutes, or when the rehearsal is stopped. */
   readonly until: (what: string, isSo: () => boolean | Promise<boolean>, everyMs?: number) => Promise<unknown>;
 }
@@ -56,7 +54,7 @@ export async function setStage(options: StageOptions, closing: Closing): Promise
   const { shape, folder, signal, log } = options;
   const genesisAt = Math.floor(Date.now() / 1_000);
   const soon = new Date((genesisAt + 2 * DAY_SEC) * 1_000);
-  const network = await startNetwork(shape, folder, genesisAt, closing);
+  const network = await startNetwork(options, genesisAt, closing);
   const postgres = await seatPostgres(join(folder, "postgres"), closing);
   await postgres.renew(API_DATABASE);
   const account = await startProvider(network, compressedPlan());
@@ -68,8 +66,11 @@ export async function setStage(options: StageOptions, closing: Closing): Promise
   cast.oracles.sort((a, b) => (BigInt(a.address) < BigInt(b.address) ? -1 : 1));
   const gasKeys = castOf(randomUUID(), 0).oracles;
   const { admin, auditor, operator, sponsor, keeper, equity, investors, lessees } = cast;
-  for (const { address } of [admin, auditor, operator, sponsor, keeper, equity, ...investors, ...lessees, ...gasKeys])
-    await askChain(network.url, "anvil_setBalance", [address, toQuantity(parseEther("10"))]);
+  const payers = [admin, auditor, operator, sponsor, keeper, equity, ...investors, ...lessees, ...gasKeys];
+  await network.fund(
+    payers.map(({ address }) => address),
+    parseEther("10"),
+  );
   const password = randomUUID();
   writeFileSync(join(folder, "password"), password, { mode: 0o600 });
   const keyOf = ({ address, privateKey }: Wallet) => {
@@ -97,11 +98,13 @@ export async function setStage(options: StageOptions, closing: Closing): Promise
       log(`rackbond ${verbs}`);
       const args = Object.entries(flags).map(([name, value]) => (value === true ? `--${name}` : `--${name}=${value}`));
       const own = { ...env, RACKBOND_GAS_KEY: keyOf(wallet) };
-      await promisify(execFile)(process.execPath, [PROGRAM, ...verbs.split(" "), ...args], {
-        cwd: folder,
-        env: environmentWith(own),
-        signal,
-      });
+      const place = { cwd: folder, env: environmentWith(own), signal };
+      try {
+        return (await promisify(execFile)(process.execPath, [PROGRAM, ...verbs.split(" "), ...args], place)).stdout;
+      } catch (cause) {
+        // A check that fails prints its findings on standard output.
+        throw new Error(`${messageOf(cause)}${(cause as { stdout?: string }).stdout ?? ""}`, { cause });
+      }
     },
     until: (what, isSo, everyMs = 250) => until(isSo, what, { limitMs: WAIT_MS, everyMs, signal }),
   };
