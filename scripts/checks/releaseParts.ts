@@ -1,4 +1,5 @@
 import { releasedCommits } from "../compat/older.ts";
+import { BLOCK_GAS } from "../rehearse/geth.ts";
 import { PROOFS, RELEASE_PATHS, hasRepetitions, isInCi, setOf, testFiles } from "./sets.ts";
 
 export interface ReleasePart {
@@ -13,6 +14,7 @@ export function releaseParts(): Record<string, ReleasePart> {
   const ownPart = (name: string) => ({ files: [PROOFS, ...files].filter((file) => setOf(file) === name) });
   return {
     ...Object.fromEntries(Object.keys(RELEASE_PATHS).map((name) => [name, ownPart(name)])),
+    geth: { ...ownPart("geth"), scripts: Object.keys(BLOCK_GAS).map((fork) => `rehearse --geth ${fork} --no-count`) },
     e2e: { scripts: ["e2e"] },
     repetitions: { files: files.filter((file) => isInCi(file) && hasRepetitions(file)) },
     compat: { scripts: [...releasedCommits().keys()].reverse().map((version) => `compat ${version}`) },

@@ -95,6 +95,7 @@ export const RELEASE_PATHS = {
     "test/server/api/fuzz.ts",
     "test/server/cli/oracle.ts",
   ],
+  geth: ["test/geth"],
   guides: [
     "test/job/auditor.ts",
     "test/job/computeGuide.ts",
