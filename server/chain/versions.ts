@@ -113,7 +113,8 @@ export async function nextVersion(signing: Signing, reception: Reception, isInTh
   };
   const versionOf = ({ to, data }: Call, gas: bigint, keptLimit = 0n) => {
     const fits = (limit: bigint) => gas <= limit && limit <= mostGasOf(gas, room);
-    const gasLimit = fits(keptLimit) ? keptLimit : gasLimitOf(gas, signing.marginPercent, room);
+    const freshLimit = gasLimitOf(gas, signing.marginPercent, room);
+    const gasLimit = fits(keptLimit) && keptLimit < freshLimit ? keptLimit : freshLimit;
     const capWei = priceCapOf({ ...signing, maxFeeWei }, gasLimit);
     const fees = accepted ? raisedFees(feesOf(accepted), suggested, capWei) : firstFees(suggested, baseFeeWei, capWei);
     if (fees === undefined) return undefined;

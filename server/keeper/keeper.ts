@@ -3,6 +3,7 @@ import { isError } from "ethers";
 import { keepFacility, keepLease } from "../actions/due/duties.ts";
 import { nextPaymentOf } from "../actions/due/nextPayment.ts";
 import { duePeriods } from "../actions/due/periods.ts";
+import { codeOf } from "../base/failure.ts";
 import { isOlder } from "../older/marks.ts";
 import { answerOrRefusal, explainRevert, send, type Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
@@ -293,5 +294,6 @@ function causeOfFailure(error: unknown): RentCause {
  */
 function isOfOneSubject(error: unknown): boolean {
   if (error instanceof Refusal) return error.code !== "Transaction_NotMined";
-  return isError(error, "CALL_EXCEPTION");
+  // A call with less gas may be within the cap on the whole fee.
+  return isError(error, "CALL_EXCEPTION") || codeOf(error) === "Send_FeesTooHigh";
 }

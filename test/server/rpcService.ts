@@ -55,6 +55,14 @@ const HONEST: ServiceRules = {
 
 const hex = (value: number | bigint) => `0x${value.toString(16)}`;
 
+/** Why Geth, with its defaults and under Osaka, would not take a transaction. */
+function rejectionOf({ gasLimit, maxFeePerGas, serialized }: Transaction): string | undefined {
+  const [ether, byteCount] = [Number(gasLimit * (maxFeePerGas ?? 0n)) / 1e18, serialized.length / 2 - 1];
+  if (ether > 1) return `tx fee (${ether.toFixed(2)} ether) exceeds the configured cap (1.00 ether)`;
+  if (byteCount > 131_072) return `oversized data: transaction size ${byteCount}, limit 131072`;
+  return gasLimit > 16_777_216n ? `transaction gas limit too high (cap: 16777216, tx: ${gasLimit})` : undefined;
+}
+
 /** Whether a call asks for the logs of a range of blocks. */
 export function isRange({ method, params }: RpcCall): boolean {
   return method === "eth_getLogs" && (params[0] as { toBlock?: string }).toBlock !== undefined;
@@ -138,6 +146,8 @@ function answerOf(chain: SimulatedChain, rules: ServiceRules, call: RpcCall, lat
         ({ hash }) => hash === transaction.hash,
       );
       if (isKnown) return { error: { code: -32_000, message: "already known" } };
+      const message = rejectionOf(transaction);
+      if (message !== undefined) return { error: { code: -32_000, message } };
       chain.pool.push(transaction);
       return { result: transaction.hash };
     }

@@ -18,6 +18,7 @@ import { someOf } from "../../protocol/files/records.ts";
 import { withNames } from "../../protocol/hardware/addedNames.ts";
 import type { DeviceList } from "../../protocol/telemetry/deviceList.ts";
 import { DEVICE_COLUMNS, type ColumnChoice } from "../../protocol/telemetry/deviceTable.ts";
+import { HOSTS_PER_TRANSACTION } from "../../protocol/telemetry/enrolment.ts";
 import { filesIn, openFiles } from "../../store/files.ts";
 import { typedDayStart } from "../../wording/typedTime.ts";
 import { apiOption, typedApiOption } from "../apiOption.ts";
@@ -177,7 +178,7 @@ function columnOf(text: string, before: ColumnChoice | undefined): ColumnChoice 
 function withList(command: Command): Command {
   return withColumns(withOracles(withOperatorKey(command)))
     .addOption(typedApiOption("which then shows you the host names beside your nodes"))
-    .addOption(wholeOption("--batch <count>", "hosts to register in one transaction", 400n));
+    .addOption(wholeOption("--batch <count>", "hosts to register in one transaction", BigInt(HOSTS_PER_TRANSACTION)));
 }
 
 async function register(options: RegisterOptions, command: Command): Promise<void> {
