@@ -10,6 +10,7 @@ import { OBSTACLE_WORDS, obstacleText, type AnyObstacle } from "../../wording/ob
 import { demand } from "../../protocol/refusal.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
 import { countryName } from "../../wording/countries.ts";
+import { facilitySizeWarnings } from "../../wording/facilitySize.ts";
 import { defineAction, stepOf, type ActionContext, type Plan } from "../action.ts";
 import { addressField, optional, switchField, textField } from "../fields.ts";
 import type { Text } from "../figures.ts";
@@ -319,6 +320,7 @@ export async function planDraw(
     warnings: [
       ...obstacleTexts(advance.covenantObstacles, unit),
       ...(isPledging ? await lateWarnings(context, lender.address, lender.asset, lotId) : []),
+      ...(isPledging ? facilitySizeWarnings(Number(await facility.lotCount()) + 1) : []),
       ...(isHeld ? [WORDS.poolWarning, ...(isDraining ? [WORDS.drainWarning] : [])] : []),
     ],
     needsConsent: advance.covenantObstacles.length > 0,

@@ -9,6 +9,7 @@ import { DEAL_SCHEMA } from "../../model/deal/fields.ts";
 import { reviewOf } from "../../model/deal/review.ts";
 import { dealTemplate } from "../../model/deal/template.ts";
 import { faultText } from "../../model/dealFigures.ts";
+import { facilitySizeWarnings } from "../../wording/facilitySize.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { jsonText, plainLines } from "../printer.ts";
 import { readDealJson } from "./dealJson.ts";
@@ -61,6 +62,10 @@ function check(file: string, isJson: boolean): void {
     throw new Failure("Config_Deal", unreadableText(file, error));
   }
   const { faults, deal, summary, notes } = reviewOf(json);
+  // So many lots are also a fault of the file. But a facility that lists none could still be given them all.
+  const { lots } = Object(json) as { lots?: unknown };
+  if (Array.isArray(lots))
+    for (const { en } of facilitySizeWarnings(lots.length)) process.stderr.write(`Warning: ${en}\n`);
   const isSound = faults.length === 0;
   const lines = isSound
     ? [...summary, ...notes.map((note) => `Note: ${note}`), `${file} has no faults.`]

@@ -44,6 +44,16 @@ describe("rackbond deal", () => {
     expect((await run("same.json")).out).to.contain("same.json has no faults.");
   });
 
+  it("warns above 50 lots, besides refusing more than a file may have", async () => {
+    for (const length of [50, 51]) {
+      const lots = Array.from({ length }, () => ({ model: "NVIDIA H200", gpus: 8, country: "US", cost: "300,000" }));
+      writeFileSync(join(folder, "large.json"), JSON.stringify(fileWith({ lots })));
+      const { code, out, said } = await run("--check", "large.json");
+      expect(out).to.contain("1 to 8");
+      expect([code, said.includes("With more than 50 lots")]).to.deep.equal([1, length > 50]);
+    }
+  });
+
   it("prints the schema, and ends with 2 without a file to check", async () => {
     expect(JSON.parse((await run("--schema")).out)).to.have.nested.property("properties.paymentFrequency");
     expect([(await run()).code, (await run("--check", "none.json")).code]).to.deep.equal([2, 2]);
