@@ -38,7 +38,8 @@ export const REPORTS = {
   Telemetry_NotRetired:
     "Lot {lotId} was not retired by the end of epoch {epoch}. Choose an epoch after its retirement.",
   Telemetry_NotSilent: "The oracles have not been silent for 30 days. Try again from {silentFromAt} on.",
-  Telemetry_TooManyLots: "A report holds at most 2,000 lots. Retire lots that are out of service.",
+  Telemetry_TooManyLots:
+    "The contract takes reports of at most 2,000 lots, and a public network far fewer. Retire lots that are out of service.",
   "Telemetry_BadWords Report_BadWords":
     "The report's meters are incomplete. Give four words for each lot, as the report on the chain has them.",
   Telemetry_CounterFell: `A counter of lot {lotId} is lower than in the report before. ${AUDIT}`,
