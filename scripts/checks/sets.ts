@@ -86,6 +86,7 @@ export const RELEASE_PATHS = {
   kills: ["test/job/kills.ts"],
   monitor: ["test/job/monitor"],
   network: [
+    "test/findings/server/amsterdam-deployment.ts",
     "test/job/deploy.ts",
     "test/job/explorers.ts",
     "test/job/hosting.ts",
