@@ -111,13 +111,12 @@ describe("findings: the local chain took no WebSocket", function () {
 
   it("tells no subscriber of a block that the journal lacks", async () => {
     const { url } = await open();
-    const { ask, events, closed } = await connect(url);
+    const { ask, events, socket } = await connect(url);
     await ask(call("eth_subscribe", "newHeads"));
     rmSync(join(options.folder, "chain.journal"));
     const { error } = await (await connect(url)).ask(call("evm_mine"));
     expect(error?.message).to.contain("cannot be saved");
-    expect(events).to.deep.equal([]);
-    await closed;
+    await until(() => socket.readyState === socket.CLOSED || events.length > 0, "the end of the connection");
     expect(events).to.deep.equal([]);
   });
 

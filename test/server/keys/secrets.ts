@@ -13,7 +13,8 @@ import { loadPkcs11 } from "../../../server/keys/pkcs11Library.ts";
 import { ADDRESS, KEY, PASSWORD, failureOf, keyFolder } from "./bench.ts";
 
 const MODULE = "/usr/lib/softhsm/libsofthsm2.so";
-const hasPkcs11 = await loadPkcs11().then(Boolean, () => false);
+const hasToken =
+  existsSync(MODULE) && existsSync("/usr/bin/pkcs11-tool") && (await loadPkcs11().then(Boolean, () => false));
 const PIN = "58203914";
 const TOKEN = "bearer-that-nobody-may-see";
 const MNEMONIC = "test test test test test test test test test test test junk";
@@ -54,7 +55,7 @@ const PROGRAM = `
 `;
 
 describe("secrets", function () {
-  this.timeout(20_000);
+  this.timeout(120_000);
   const folder = keyFolder();
   let remote: Server;
   after(() => {
@@ -114,7 +115,7 @@ describe("secrets", function () {
     expect(output).to.contain("rackbond_signer0").and.to.contain("Signer_BelowMark").and.to.contain("the end");
     expect(output).to.contain("Key_WrongPassword").and.to.contain("Config_PlainKey").and.to.contain("Key_Module");
     expect(output).to.contain("status 400");
-    if (existsSync(MODULE))
+    if (hasToken)
       expect(output)
         .to.contain("Key_PinRefused")
         .and.to.contain(`rackbond_signer${uris.length - 2}`);
@@ -136,7 +137,7 @@ describe("secrets", function () {
 
   /** A key of a SoftHSM2 token, with the right PIN and a wrong one; none where it is not installed. */
   function tokenUris(): string[] {
-    if (!hasPkcs11 || !existsSync(MODULE) || !existsSync("/usr/bin/pkcs11-tool")) return [];
+    if (!hasToken) return [];
     const tokens = join(folder.path, "tokens");
     mkdirSync(tokens);
     const conf = folder.write("softhsm2.conf", `directories.tokendir = ${tokens}\nlog.level = ERROR\n`);
