@@ -23,7 +23,7 @@ import type { ProofEvidence } from "./proofSteps.ts";
 // event counts against a proof only if the contracts' state confirms that there is none.
 
 /** A proof's origin, with the block of the deployment if that is known. */
-export type SearchOrigin = ProofOrigin & { readonly startBlock?: number };
+export type SearchOrigin = ProofOrigin & { readonly startBlock?: number | undefined };
 
 /** What a proof says about its report. The proof of a report without leaves names no epoch. */
 type NamedReport = Pick<DeviceProof, "reportHash" | "transactionHash"> & { readonly epoch?: string | undefined };

@@ -1,5 +1,6 @@
 import type { Hex } from "../protocol/bytes.ts";
 import { INTERFACES, answerOr, type Contracts } from "../protocol/contracts.ts";
+import { MissingHistory } from "../protocol/history.ts";
 import { demand } from "../protocol/refusal.ts";
 import { identityAnchor, nodeKeyHash } from "../protocol/telemetry/identity.ts";
 import { identityRootOf, type IdentifiedDevice, type NamedDevice } from "../protocol/telemetry/identityTree.ts";
@@ -26,7 +27,10 @@ export async function seenNow(registry: Registry, lotId: bigint): Promise<LotNow
 
 /** The hashes of all nodes' keys. The registry has the keys only in its events. */
 export async function nodeKeyHashes(registry: Registry): Promise<Map<bigint, Hex>> {
+  const nodeCount = await registry.nodeCount();
   const events = await registry.queryFilter(registry.filters.NodeRegistered());
+  if (events.length < nodeCount)
+    throw new MissingHistory("it does not give the events that registered the hosts' keys");
   return new Map(events.map(({ args }) => [args.nodeId, nodeKeyHash(args.publicX as Hex, args.publicY as Hex)]));
 }
 

@@ -24,6 +24,7 @@ export const ChainReadSchema = Type.Union([
   read("eth_getBlockByNumber", Block, Type.Literal(false)),
   read("eth_getCode", Account, Block),
   read("eth_getLogs", Filter),
+  read("eth_getTransactionByBlockNumberAndIndex", Block, hex("{1,8}")),
   read("eth_getTransactionByHash", Word),
   read("eth_getTransactionReceipt", Word),
 ]);

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { Page } from "playwright-core";
+import type { Page, Route } from "playwright-core";
 import { expect } from "chai";
 import { Wallet, id } from "ethers";
 import { strFromU8, unzipSync } from "fflate";
@@ -9,6 +9,7 @@ import type { HistoryEvent } from "../../server/schemas/history.ts";
 import { PROOF_STEPS } from "../../server/audit/proofSteps.ts";
 import { formatAssets, parseAssets } from "../../server/protocol/units.ts";
 import { newOperator } from "../server/audit/lots.ts";
+import { PRUNED } from "../server/forgetfulNode.ts";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";
 import { confirmAll } from "./visiting.ts";
 
@@ -131,6 +132,22 @@ describe("an auditor", function () {
     // Only the server publishes a lot's devices. So that step may stay open, and the hour is proven without it.
     const passed = await stepsIn("passed");
     expect(passed.filter((name) => name !== "identity")).to.deep.equal(PROOF_STEPS.filter((n) => n !== "identity"));
+  });
+
+  it("is told that a node with pruned history cannot check it", async () => {
+    const pruned = (route: Route) =>
+      route.request().postData()?.includes("eth_getLogs") === true
+        ? route.fulfill({ json: { error: PRUNED } })
+        : route.fallback();
+    await page.getByRole("radio").last().check();
+    await page.route(/\/v1\/demo\//, pruned);
+    await page.getByRole("radio", { name: "The chain, through my wallet" }).check();
+    await page.getByText("Cannot be checked with this node").waitFor({ timeout: SHOWN_MS });
+    expect(await stepsIn("failed")).to.deep.equal([]);
+    await page.getByRole("radio").last().check();
+    await page.unroute(/\/v1\/demo\//, pruned);
+    await page.getByRole("radio", { name: "The chain, through my wallet" }).check();
+    await verdict("good");
   });
 
   it("sees a proof that was tampered with fail, at the steps that fail", async () => {

@@ -114,6 +114,19 @@ describe("portal: a Safe or a custody account", () => {
       expect([await first.check(), await second.check()]).to.deep.equal(["done", "notFound"]);
     });
 
+    it("and finds their execution on a node that has forgotten its hash", async () => {
+      const { on, save } = browserOf(safe.address);
+      await fund(safe.address);
+      const saved = await save(payment());
+      const request: Eip1193Provider["request"] = (asked) =>
+        /^eth_getTransaction(Receipt|ByHash)$/.test(asked.method) ? Promise.resolve(null) : node.request(asked);
+      on.provider = new BrowserProvider({ request }, CHAIN_ID, { cacheTimeout: -1, staticNetwork: true });
+      await safe.execute(payment(6n));
+      expect(await saved.check()).to.equal("notFound");
+      await safe.execute(payment());
+      expect(await saved.check()).to.equal("done");
+    });
+
     it("and looks for their execution page by page, without searching old pages again", async () => {
       const { on, save } = browserOf(safe.address);
       await fund(safe.address);

@@ -1,4 +1,10 @@
-import { isHexString, type Provider, type TransactionReceipt, type TransactionResponse } from "ethers";
+import {
+  isHexString,
+  type JsonRpcApiProvider,
+  type Log,
+  type TransactionReceipt,
+  type TransactionResponse,
+} from "ethers";
 import type { Call, PortalApi } from "../../server/actions/action.ts";
 import { isApproval } from "../../server/actions/wallet.ts";
 import {
@@ -9,6 +15,7 @@ import {
   joinSignatures,
   MAX_NODE_SEARCH_COUNT,
 } from "../../server/protocol/safe.ts";
+import { transactionAt } from "../../server/protocol/history.ts";
 import { isSignedBy } from "../../server/protocol/signedBy.ts";
 import { asContractsTake } from "../../server/protocol/telemetry/signature.ts";
 import { withSignature, type DeferredCalls, type DeferredSignature } from "./deferred.ts";
@@ -17,7 +24,7 @@ import { isOpen, type SavedAction, type SavedActions } from "./savedActions.ts";
 // Takes a saved action one step further, once its signers have done their part.
 
 export interface Resuming {
-  readonly provider: Provider;
+  readonly provider: JsonRpcApiProvider;
   readonly account: string;
   readonly api: PortalApi;
   readonly store: SavedActions;
@@ -38,8 +45,8 @@ export type Obstacle =
   | "notSignedOnChain";
 
 interface Mined {
-  readonly sent: TransactionResponse;
-  readonly receipt: TransactionReceipt;
+  readonly sent: Pick<TransactionResponse, "hash" | "from" | "to" | "data">;
+  readonly receipt: Pick<TransactionReceipt, "blockNumber" | "status" | "logs">;
 }
 
 /** Looks for the execution of the present step's calls, among the pasted transactions and a Safe's own. */
@@ -55,13 +62,13 @@ export async function checkExecution(on: Resuming, action: SavedAction, pasted: 
   const mined: Mined[] = [];
   const seen = new Set<string>();
   let outcome: Outcome;
-  for await (const { found, settledBlock } of candidates(on, action, given)) {
+  for await (const { found, logs, settledBlock } of candidates(on, action, given)) {
     for (const hash of found) {
       if (seen.has(hash)) continue;
+      const one = await minedOf(provider, hash, logs);
+      if (one === undefined) return "notMined";
       seen.add(hash);
-      const [sent, receipt] = await Promise.all([provider.getTransaction(hash), provider.getTransactionReceipt(hash)]);
-      if (sent === null || receipt === null) return "notMined";
-      if (receipt.blockNumber > action.savedBlock && !counted.includes(hash)) mined.push({ sent, receipt });
+      if (one.receipt.blockNumber > action.savedBlock && !counted.includes(hash)) mined.push(one);
       else if (given.includes(hash)) return "earlier";
     }
     outcome = sentOneByOne(mined, account, calls) ?? sentAsBatch(mined, account, calls);
@@ -78,19 +85,33 @@ export async function checkExecution(on: Resuming, action: SavedAction, pasted: 
   return undefined;
 }
 
+/** A transaction with its outcome. If the node has forgotten its hash, the Safe's events show both. */
+async function minedOf(
+  provider: JsonRpcApiProvider,
+  hash: string,
+  executions: readonly Log[],
+): Promise<Mined | undefined> {
+  const [sent, receipt] = await Promise.all([provider.getTransaction(hash), provider.getTransactionReceipt(hash)]);
+  if (sent !== null && receipt !== null) return { sent, receipt };
+  const logs = executions.filter((log) => log.transactionHash === hash);
+  const old = logs[0] && (await transactionAt(provider, logs[0]));
+  // A transaction that reverted has no events.
+  return old && { sent: { ...old, data: old.input }, receipt: { blockNumber: logs[0]!.blockNumber, status: 1, logs } };
+}
+
 /** The pasted transactions, then a Safe's executions page by page. A page that no re-org can change names its last block. */
 async function* candidates(
   { provider, account }: Resuming,
   { savedBlock, searchedBlock = savedBlock }: SavedAction,
   given: readonly string[],
-): AsyncGenerator<{ found: readonly string[]; settledBlock?: number }> {
-  yield { found: given };
+): AsyncGenerator<{ found: readonly string[]; logs: readonly Log[]; settledBlock?: number }> {
+  yield { found: given, logs: [] };
   const head = await provider.getBlockNumber();
   for (let fromBlock = searchedBlock + 1; fromBlock <= head; fromBlock += MAX_NODE_SEARCH_COUNT) {
     const toBlock = Math.min(fromBlock + MAX_NODE_SEARCH_COUNT - 1, head);
     const logs = await provider.getLogs({ address: account, topics: [EXECUTION_TOPICS], fromBlock, toBlock });
     const isSettled = head - toBlock >= MAX_NODE_SEARCH_COUNT;
-    yield { found: logs.map((log) => log.transactionHash), ...(isSettled && { settledBlock: toBlock }) };
+    yield { found: logs.map((log) => log.transactionHash), logs, ...(isSettled && { settledBlock: toBlock }) };
   }
 }
 

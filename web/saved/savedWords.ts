@@ -49,7 +49,7 @@ export const savedWords = inBoth({
       notHash: "This is not a transaction hash. Copy all of it: 0x and 64 hexadecimal digits.",
       notFound: "No execution was found yet. If a custodian has sent the calls, paste their transaction hashes.",
       notMined:
-        "This transaction is not in a block of this chain. Try again later, and check that you did not paste the Safe's own safeTxHash.",
+        "The chain node finds this transaction in no block. Try again later, and check that you did not paste the Safe's own safeTxHash. Nodes forget old hashes: to find an old execution of a Safe, leave the field empty.",
       earlier: "This transaction is older than the saved action, or has already been counted for another one.",
       otherCalls: "This transaction does not contain the saved calls of this account.",
       partly: "These transactions contain only some of the calls. Paste the hashes of all of them together.",
@@ -112,7 +112,7 @@ export const savedWords = inBoth({
       notFound:
         "実行はまだ見つかりません。カストディアンが送信済みの場合は、トランザクションハッシュを貼り付けてください。",
       notMined:
-        "このトランザクションはこのチェーンのブロックにありません。Safe の safeTxHash でないことを確認し、後でもう一度お試しください。",
+        "ノードはこのトランザクションをブロック内に見つけられません。Safe の safeTxHash でないことを確認し、後でもう一度お試しください。古いハッシュは検索できないことがあります。Safe の古い実行を探すには、入力欄を空にしてください。",
       earlier: "このトランザクションは操作の保存より前のものか、別の操作の実行として記録済みです。",
       otherCalls: "このトランザクションには、このアカウントの保存した呼び出しが含まれていません。",
       partly: "呼び出しの一部しか含まれていません。すべてのハッシュをまとめて貼り付けてください。",

@@ -3,6 +3,7 @@ import { contractsAt, explainRevert, type Contracts } from "../../server/protoco
 import type { Addresses, PublicDeployment } from "../../server/protocol/deployment.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
 import type { Eip1193Provider } from "./eip1193.ts";
+import { sinceDeployment } from "./sinceDeployment.ts";
 import { timedWallet } from "./timedWallet.ts";
 import { walletFaultOf, WalletProblem } from "./walletFault.ts";
 import { WalletSigner } from "./walletSigner.ts";
@@ -27,7 +28,8 @@ export async function openChain(
   account: string,
   deployment: PublicDeployment,
 ): Promise<Chain> {
-  const provider = new BrowserProvider(timedWallet(wallet), deployment.chainId, { cacheTimeout: -1 });
+  const node = timedWallet(sinceDeployment(wallet, deployment.startBlock));
+  const provider = new BrowserProvider(node, deployment.chainId, { cacheTimeout: -1 });
   if (!(await provider.hasSigner(account))) {
     await provider.send("eth_requestAccounts", []); // opens a wallet that is locked
     if (!(await provider.hasSigner(account))) throw new WalletProblem("Wallet_Locked");

@@ -1,6 +1,7 @@
 import { sum } from "../../model/waterfall.ts";
 import { answerOr } from "../../protocol/contracts.ts";
 import { facilityNameOf } from "../../protocol/deal.ts";
+import { blockTimeOf } from "../../protocol/history.ts";
 import type { ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
 
@@ -40,7 +41,7 @@ async function lastBlockAt({ provider, deployment }: ActionContext, at: bigint):
   let [low, high] = [deployment.startBlock, await provider.getBlockNumber()];
   while (low < high) {
     const middle = Math.ceil((low + high) / 2);
-    if (((await provider.getBlock(middle))?.timestamp ?? 0) <= at) low = middle;
+    if (((await blockTimeOf(provider, middle)) ?? 0) <= at) low = middle;
     else high = middle - 1;
   }
   return low;

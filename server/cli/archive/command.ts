@@ -130,7 +130,7 @@ async function readChain(deployment: Deployment, rpcUrl: string, say: (text: str
   const provider = await connectFirst(rpcUrl, deployment);
   const nowAt = (await provider.getBlock("latest").finally(() => provider.destroy()))!.timestamp;
   const chain = chainReader({ rpcUrl, deployment });
-  const events = await chain.events((block, head) => say(`reading events: block ${block} of ${head}`));
+  const events = await chain.completeEvents((block, head) => say(`reading events: block ${block} of ${head}`));
   let challengeSec = 0n;
   let reports: Report[] = [];
   for (const { name, args, blockAt } of events.filter(({ contract }) => contract === "telemetry")) {

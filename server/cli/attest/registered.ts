@@ -7,6 +7,7 @@ import { requireModel, type AttestedDevice } from "../../audit/attestation.ts";
 import type { Seen } from "../../audit/inventory.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
+import { MissingHistory } from "../../protocol/history.ts";
 import { keccakText } from "../../protocol/keccak.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
 import { namesOf, parseBoards, type Board } from "../../protocol/telemetry/boardNames.ts";
@@ -123,11 +124,13 @@ interface Root {
 /** The identity roots that each lot has had, oldest first. The last one is the current one. */
 async function rootsByLot(registry: Contracts["registry"]): Promise<Map<bigint, Root[]>> {
   const { LotRegistered, DevicesSwapped, Attested } = registry.filters;
+  const lotCount = await registry.lotCount();
   const [registered, swapped, attested] = await Promise.all([
     registry.queryFilter(LotRegistered()),
     registry.queryFilter(DevicesSwapped()),
     registry.queryFilter(Attested()),
   ]);
+  if (registered.length < lotCount) throw new MissingHistory("it does not give the events that registered the lots");
   const lots = new Map<bigint, Root[]>();
   const begin = (lotId: bigint, root: string) =>
     lots.set(lotId, [...(lots.get(lotId) ?? []), { root: root as Hex, wasAttested: false }]);

@@ -11,6 +11,7 @@ import {
 import { contractsAt, INTERFACES } from "../../protocol/contracts.ts";
 import type { Addresses } from "../../protocol/deployment.ts";
 import { jsonFields, type EventName, type NamedEvent } from "../../protocol/eventJson.ts";
+import { MissingHistory } from "../../protocol/history.ts";
 import { epochEndAt } from "../../protocol/units.ts";
 
 // Reads the chain's side of a budget's comparison from the auditor's own node.
@@ -28,6 +29,7 @@ export async function chainFactsOf(
   blockTag: number,
 ): Promise<Omit<EnergyFacts, "prospectuses"> & { sponsor: string }> {
   const read = eventReader(provider, { ...addresses, facility: address }, blockTag);
+  const meterWordsAt = await reportReader(read);
   const [created] = await read("facilities", ["FacilityCreated"], [address]);
   if (created === undefined)
     throw new Failure(
@@ -57,7 +59,7 @@ export async function chainFactsOf(
     datesAt: dates?.args.datesAt ?? null,
     events,
     filedUntilAt: epochEndAt(await contractsAt(addresses, provider).telemetry.lastEpoch({ blockTag })),
-    meterWordsAt: await reportReader(read),
+    meterWordsAt,
   };
 }
 
@@ -91,9 +93,10 @@ export function eventReader(provider: Provider, addresses: Addresses & { facilit
 /** Finds the newest standing report up to an epoch. It looks further back only over skipped hours. */
 export async function reportReader(read: ReadEvents): Promise<EnergyFacts["meterWordsAt"]> {
   const [opened] = await read("telemetry", ["Opened"]);
+  if (opened === undefined) throw new MissingHistory("it does not give the events of the deployment");
   const rollbacks = (await read("telemetry", ["Resolved"])).filter(({ args }) => args.rolledBack);
   return async (epoch) => {
-    for (let last = epoch, count = 1; last >= BigInt(opened!.args.epoch); last -= BigInt(count), count *= 4) {
+    for (let last = epoch, count = 1; last >= BigInt(opened.args.epoch); last -= BigInt(count), count *= 4) {
       const epochs = Array.from({ length: count }, (_, index) => last - BigInt(count - 1 - index));
       const standing = (await read("telemetry", ["Submitted"], epochs)).findLast(({ args, block, logIndex }) =>
         rollbacks.every(

@@ -25,9 +25,13 @@ export async function createdBy(
   { steps, startBlock }: StepState,
   creation: string,
 ): Promise<Created | undefined> {
+  const toBlock = await provider.getBlockNumber();
   // The key's own receipts come first: a late node would show no event, and the facility would be proposed again.
   for (const { name, raw } of steps.filter((step) => /^(facility$|office )/.test(step.name))) {
-    const receipt = await provider.getTransactionReceipt(Transaction.from(raw).hash!);
+    const { hash, from, nonce } = Transaction.from(raw);
+    const receipt = await provider.getTransactionReceipt(hash!);
+    // A node that counts the step's nonce has its block, and has only forgotten the hash.
+    if (receipt === null && (await provider.getTransactionCount(from!, toBlock)) > nonce) continue;
     if (receipt === null)
       throw new Failure(
         "Deploy_NoFacility",
@@ -37,7 +41,7 @@ export async function createdBy(
     if (created !== undefined) return created;
   }
   const address = deployment.addresses.facilities;
-  const logs = await provider.getLogs({ address, topics: [CREATION_TOPICS], fromBlock: startBlock });
+  const logs = await provider.getLogs({ address, topics: [CREATION_TOPICS], fromBlock: startBlock, toBlock });
   return createdIn(
     logs.filter(({ blockNumber }) => blockNumber > startBlock),
     creation,

@@ -6,6 +6,7 @@ import { decimalCountOf } from "../../chain/provider.ts";
 import { ROLES } from "../../deploy/governance.ts";
 import { INTERFACES, contractsAt, type Contracts } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
+import { MissingHistory } from "../../protocol/history.ts";
 import { officeFunctionOf } from "./names.ts";
 
 // Reads the access manager: who holds a role, what a call needs, and what was proposed. The provider divides the
@@ -93,6 +94,8 @@ export interface Holder {
 /** Every account that has a role, or has been granted one that begins later. */
 export async function holdersOf({ contracts: { authority }, deployment }: Governance): Promise<Holder[]> {
   const events = await authority.queryFilter(authority.filters.RoleGranted(), deployment.startBlock);
+  // The authority grants its first role when it is created.
+  if (events.length === 0) throw new MissingHistory("it does not give the events that granted the roles");
   const grants = new Map(events.map(({ args }) => [`${args.roleId} ${args.account}`, args]));
   const holders = await inTurn([...grants.values()], async ({ roleId, account }) => {
     const { since, currentDelay } = await authority.getAccess(roleId, account);

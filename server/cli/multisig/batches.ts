@@ -1,13 +1,14 @@
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 
-import type { Signer } from "ethers";
+import type { JsonRpcProvider, Signer } from "ethers";
 
 import type { Call, CallStep, Plan } from "../../actions/action.ts";
 import { eachRange, type EventSource } from "../../actions/operator/events.ts";
 import { isApproval } from "../../actions/wallet.ts";
 import { codeOf, Failure, messageOf } from "../../base/failure.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
+import { transactionAt } from "../../protocol/history.ts";
 import { batchText, carriesCalls, EXECUTION_FAILURE, EXECUTION_SUCCESS } from "../../protocol/safe.ts";
 import type { Invocation } from "../sender.ts";
 import type { KeylessOptions } from "./flags.ts";
@@ -15,6 +16,8 @@ import type { SavedBatch, Session } from "./sessionFile.ts";
 import { SignersTurn } from "./turn.ts";
 
 // Turns a plan into one batch, and saves it unless the same payment already waits for its signers.
+
+type Chain = EventSource & { readonly provider: JsonRpcProvider };
 
 /** The calls that are known now, and how the rest of the plan is done. */
 export interface Round {
@@ -43,7 +46,7 @@ export async function roundOf({ steps }: Plan, signer: Signer, isRepeatable: boo
 
 /** Writes a round to a new file, and ends the command. */
 export async function saveBatch(
-  chain: EventSource,
+  chain: Chain,
   session: Session,
   { verb, digest: command }: Invocation,
   options: KeylessOptions,
@@ -85,7 +88,7 @@ function purposeOf({ to, data }: Call): Call {
 }
 
 /** Says what became of a batch, if a Safe's events show it. They do not if one transaction has both outcomes. */
-async function executionOf(chain: EventSource, address: string, batch: SavedBatch): Promise<string | undefined> {
+async function executionOf(chain: Chain, address: string, batch: SavedBatch): Promise<string | undefined> {
   const since = { ...chain, deployment: { ...chain.deployment, startBlock: batch.blockNumber + 1 } };
   let found: string | undefined;
   await eachRange(since, async (fromBlock, toBlock) => {
@@ -96,7 +99,7 @@ async function executionOf(chain: EventSource, address: string, batch: SavedBatc
       logs.every((other) => other.transactionHash !== log.transactionHash || other.topics[0] === log.topics[0]),
     );
     for (const log of clear)
-      if (carriesCalls((await log.getTransaction()).data, batch.calls))
+      if (carriesCalls((await transactionAt(chain.provider, log))?.input ?? "0x", batch.calls))
         found = `${log.topics[0] === EXECUTION_SUCCESS ? "was executed" : "failed"} in ${log.transactionHash}`;
     return logs.length;
   });

@@ -57,7 +57,8 @@ async function check({ provider, deployment }: ChainContext, hashes: string[], o
     if (receipt === null)
       return resultOf(
         "waiting",
-        `Waiting: ${hash} is in no block. If the Safe shows it as executed, give its transaction hash, not its safeTxHash.`,
+        `Waiting: the node finds ${hash} in no block. If the Safe shows it as executed, give its transaction hash, not its safeTxHash. ` +
+          "If it is older than the node's index of transactions, it cannot be checked with this node.",
       );
     const count = await carriedCount(receipt, from, left);
     if (count === 0)

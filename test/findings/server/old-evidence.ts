@@ -1,23 +1,30 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { BrowserProvider, id, toQuantity } from "ethers";
+import { BrowserProvider, Transaction, id, toQuantity } from "ethers";
 
 import { chainEvidence, filedReport } from "../../../server/audit/chainEvidence.ts";
+import { nodeKeyHashes } from "../../../server/audit/lotRecord.ts";
 import { proofFileText, type ProofOrigin } from "../../../server/audit/proofFile.ts";
 import { proveHour } from "../../../server/audit/proofSteps.ts";
 import { codeOf } from "../../../server/base/failure.ts";
 import type { RpcLog } from "../../../server/chain/logs.ts";
+import { createdBy } from "../../../server/cli/deploy/facilityProgress.ts";
+import type { StepState } from "../../../server/cli/deploy/state.ts";
+import type { Governance } from "../../../server/cli/govern/authority.ts";
 import type { Program } from "../../../server/local.ts";
 import { contractsAt, INTERFACES } from "../../../server/protocol/contracts.ts";
 import { filingAt } from "../../../server/protocol/filingAt.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import type { AbsenceProof, DeviceProof } from "../../../server/protocol/telemetry/proof.ts";
+import { sinceDeployment } from "../../../web/wallet/sinceDeployment.ts";
 import { startForgetful, type ForgetfulNode, type Lacks } from "../../server/forgetfulNode.ts";
 import { runHere } from "../../worlds/commands.ts";
 import { advanceTo, getJson, runHour, startRunning, startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
 
 const UNCHECKED = "cannot be checked with this node";
+/** The world begins in block 0, but its registry and telemetry come later. */
+const START_BLOCK = 2;
 
 describe("old evidence, on a node that finds no transaction by its hash", () => {
   let world: RunningWorld;
@@ -34,7 +41,10 @@ describe("old evidence, on a node that finds no transaction by its hash", () => 
     program = await startRunning(world, world.folder);
     node = await startForgetful(world.rpcUrl);
     origin = { chainId: world.deployment.chainId, ...world.deployment.addresses };
-    writeFileSync(join(world.folder, "deployment.json"), JSON.stringify(world.deployment));
+    writeFileSync(
+      join(world.folder, "deployment.json"),
+      JSON.stringify({ ...world.deployment, startBlock: START_BLOCK }),
+    );
     await runHour(world, program);
     epoch = await runHour(world, program);
     await runHour(world, program);
@@ -71,7 +81,7 @@ describe("old evidence, on a node that finds no transaction by its hash", () => 
     "has all blocks": () => ({}),
     "is building its index": () => ({ isIndexing: true }),
     "searches ten blocks at a time": () => ({ rangeCount: 10 }),
-    "has pruned the blocks before the deployment": () => ({ prunedBefore: world.deployment.startBlock }),
+    "has pruned the blocks before the deployment": () => ({ prunedBefore: START_BLOCK }),
   };
   for (const [name, lacks] of Object.entries(enough))
     it(`is proven if the node ${name}`, async () => {
@@ -138,6 +148,29 @@ describe("old evidence, on a node that finds no transaction by its hash", () => 
     node.lack({ prunedBefore: filedBlock });
     expect(await filingAt(telemetry, epoch)).to.include({ reportHash: proof.reportHash });
     expect(await filingAt(telemetry, epoch - 1n).catch(codeOf)).to.equal("Chain_NoHistory");
+  });
+
+  it("gives the portal all hosts' keys after pruned blocks, and never only some", async () => {
+    const { addresses } = world.deployment;
+    const provider = new BrowserProvider(sinceDeployment(node.wallet, START_BLOCK), undefined, { cacheTimeout: -1 });
+    const { registry } = contractsAt(addresses, provider);
+    node.lack({ prunedBefore: START_BLOCK });
+    expect([...(await nodeKeyHashes(registry)).keys()]).to.deep.equal([1n, 2n]);
+    node.lack({ hides: (log) => Number(log.topics[1]) === 1 });
+    expect(await nodeKeyHashes(registry).catch(codeOf)).to.equal("Chain_NoHistory");
+  });
+
+  it("shows the facility that an earlier run created, unless the node is behind it", async () => {
+    const { facilities } = program.contracts;
+    const [created] = await facilities.queryFilter(facilities.filters.FacilityCreated());
+    const sent = await created!.getTransaction();
+    const state = { startBlock: 0, steps: [{ name: "facility", raw: Transaction.from(sent).serialized }] } as StepState;
+    const governance = { provider: wallet(), deployment: world.deployment } as unknown as Governance;
+    expect(await createdBy(governance, state, sent.data)).to.include({ facility: created!.args.facility });
+    node.lack({ head: filedBlock - 1 });
+    const later = Transaction.from((await world.provider.getTransaction(proof.transactionHash))!);
+    state.steps[0]!.raw = later.serialized;
+    expect(await createdBy(governance, state, sent.data).catch(codeOf)).to.equal("Deploy_NoFacility");
   });
 
   it("has the devices of its hour after a swap, and is not proven without them", async () => {

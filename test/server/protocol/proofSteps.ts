@@ -56,7 +56,7 @@ function signed(nodeId: bigint, indexes: readonly number[]): VerifiedReading {
 
 describe("an hour's proof, step by step", () => {
   let proof: DeviceProof;
-  let evidence: Required<ProofEvidence>;
+  let evidence: Required<Omit<ProofEvidence, "missingHistory">>;
 
   before(async () => {
     const readings = [signed(1n, [0, 1, 2]), signed(2n, [3, 4])];

@@ -14,6 +14,7 @@ import { WhoSees } from "../../sealed/SealedNote.tsx";
 import { sealedWords } from "../../sealed/sealedWords.ts";
 import { proofWords } from "./auditProofWords.ts";
 import { CheckedStep } from "./CheckedStep.tsx";
+import { NoHistory } from "./NoHistory.tsx";
 import { Notice } from "./Notice.tsx";
 import { PaidFor } from "./PaidFor.tsx";
 
@@ -43,7 +44,7 @@ export function Outcome({ hour, evidence, isAsking }: OutcomeProps) {
   return (
     <>
       <Section title={words.verdict} isBare>
-        <Verdict hour={hour} />
+        {hour.verdict === "open" && evidence.missingHistory !== undefined ? <NoHistory /> : <Verdict hour={hour} />}
         {hour.leaf !== undefined && <Hour hour={hour} />}
       </Section>
       <Section title={words.steps}>

@@ -49,7 +49,7 @@ export default function ProofPage() {
       if (against === "api") return await evidenceOfApi(whole, origin);
       if (wallet === undefined) return domainIn(origin);
       const { evidenceOfChain } = await import("./chainEvidence.ts");
-      return await evidenceOfChain(wallet.provider, origin, whole);
+      return await evidenceOfChain(wallet.provider, { ...origin, startBlock: deployment?.startBlock }, whole);
     },
     enabled: whole !== undefined && against !== "facts",
     ...LOCAL,

@@ -59,6 +59,9 @@ export const proofWords = inBoth({
     brokenAt: (step: string) => `This step failed: “${step}”.`,
     open: "Not yet compared with the chain",
     openHint: "No step has failed, but some could not be checked. Choose what to compare the proof with.",
+    noHistory: "Cannot be checked with this node",
+    noHistoryHint:
+      "Your wallet's chain node lacks old blocks or events, or has no report of this hour yet. Choose a node in your wallet that is up to date and has the history since the deployment.",
     paidFor: (lotId: string, rent: string, facility: string, day: string) =>
       `This is the last hour behind the ${rent} that lot ${lotId} earned for the payout of ${facility} on ${day}.`,
     invoices: "Invoices",
@@ -169,6 +172,9 @@ export const proofWords = inBoth({
     brokenAt: (step: string) => `「${step}」で失敗しました。`,
     open: "チェーンとは未照合",
     openHint: "失敗したステップはありませんが、確認できなかったものがあります。照合先を選んでください。",
+    noHistory: "このノードでは確認できません",
+    noHistoryHint:
+      "ウォレットの接続先ノードに過去のブロックやイベントがないか、この時間の報告がまだ届いていません。デプロイ以降の履歴を持つ同期済みのノードをウォレットで選んでください。",
     paidFor: (lotId: string, rent: string, facility: string, day: string) =>
       `${facility} の ${day} の支払いに充てられたロット ${lotId} の収入 ${rent} のうち、最後の1時間です。`,
     invoices: "請求書",

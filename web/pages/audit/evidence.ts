@@ -44,14 +44,15 @@ export async function evidenceOfApi(proof: DeviceProof, origin: ProofOrigin): Pr
   const report = detail?.report ?? undefined;
   const isReport = report !== undefined && detail?.reportHash === proof.reportHash;
   const state = detail?.state === "Final" ? "Final" : "Submitted";
-  const root = await rootOf(lotId, proof.leaf.device.deviceId as Hex, BigInt(epoch));
+  const root = detail && (await rootOf(lotId, proof.leaf.device.deviceId as Hex, BigInt(epoch)));
   const named = root === undefined ? undefined : await identitiesUnder(root);
   const devices = named && identified(named, await nodeKeys(lotId, proof));
   return {
     ...domainIn(origin),
     ...(detail !== undefined && { standing: isReport ? state : null }),
     ...(report !== undefined && { report: factsIn({ ...report, epoch }) }),
-    ...(node !== undefined && { nodeKey: node }),
+    // An API that lacks the hour may not have seen the registration of its node yet.
+    ...(node !== undefined && (node !== null || detail !== undefined) && { nodeKey: node }),
     ...(root !== undefined && devices !== undefined && { identity: { root, devices } }),
   };
 }

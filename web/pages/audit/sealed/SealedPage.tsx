@@ -4,6 +4,7 @@ import { useState } from "react";
 import { useSearchParams } from "wouter";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { ViewingKeys } from "../../../../server/protocol/sealed/keys.ts";
+import { missingHistoryIn } from "../../../../server/protocol/history.ts";
 import { useAnswer, useWholeList } from "../../../api/api.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -18,6 +19,7 @@ import { partsWords } from "../../../words/parts.ts";
 import { proofWords } from "../auditProofWords.ts";
 import { epochIn, hourText } from "../hourField.ts";
 import { useLotOption } from "../lotOption.ts";
+import { NoHistory } from "../NoHistory.tsx";
 import { checkMeter } from "./checkMeter.ts";
 import { MeterOutcome, MeterSteps } from "./MeterOutcome.tsx";
 import { meterWords } from "./meterWords.ts";
@@ -111,7 +113,7 @@ function Check({ lots, lastEpoch }: { lots: LotDetail[]; lastEpoch: string }) {
         <div>
           {error !== null && (
             <Section title={words.failed}>
-              <WalletFailure error={error} />
+              {missingHistoryIn(error) === undefined ? <WalletFailure error={error} /> : <NoHistory />}
               <Button size="xs" variant="default" mt="xs" onClick={() => void refetch()}>
                 {retry}
               </Button>

@@ -24,7 +24,10 @@ export async function checkMeter(
   const { lotId } = lot;
   const detail = await found(ask("/v1/epochs/:epoch", { params: { epoch } }));
   if (!detail?.report?.meters.some((meter) => meter.lotId === lotId)) return null;
-  const [{ chainId, addresses }, earlier] = await Promise.all([ask("/v1/deployment"), reportedBefore(epoch)]);
+  const [{ chainId, startBlock, addresses }, earlier] = await Promise.all([
+    ask("/v1/deployment"),
+    reportedBefore(epoch),
+  ]);
   // The lot may have moved since.
   const { siteId = lot.siteId } = await ask("/v1/epochs/:epoch/lots/:lotId", { params: { epoch, lotId } });
   const { isFinal, ...facts } =
@@ -32,7 +35,7 @@ export async function checkMeter(
       ? { report: detail.report, before: earlier?.report ?? null, isFinal: detail.state === "Final" }
       : await (
           await import("../chainEvidence.ts")
-        ).reportsOfChain(wallet, { chainId, ...addresses }, { ...detail, epoch }, earlier);
+        ).reportsOfChain(wallet, { chainId, startBlock, ...addresses }, { ...detail, epoch }, earlier);
   const domain = readingDomain(BigInt(chainId), addresses.telemetry);
   return { ...(await inWorker({ lotId, siteId, domain, keys, ...facts }, signal)), isFinal };
 }
