@@ -86,7 +86,6 @@ export const RELEASE_PATHS = {
   kills: ["test/job/kills.ts"],
   monitor: ["test/job/monitor"],
   network: [
-    "test/findings/server/amsterdam-deployment.ts",
     "test/job/deploy.ts",
     "test/job/explorers.ts",
     "test/job/hosting.ts",
@@ -94,6 +93,7 @@ export const RELEASE_PATHS = {
     "test/job/rehearse.ts",
     "test/job/replicas.ts",
     "test/server/api/fuzz.ts",
+    "test/server/cli/deployAmsterdam.ts",
     "test/server/cli/oracle.ts",
   ],
   geth: ["test/geth"],
