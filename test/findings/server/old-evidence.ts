@@ -13,7 +13,7 @@ import { createdBy } from "../../../server/cli/deploy/facilityProgress.ts";
 import type { StepState } from "../../../server/cli/deploy/state.ts";
 import type { Governance } from "../../../server/cli/govern/authority.ts";
 import type { Program } from "../../../server/local.ts";
-import { contractsAt, INTERFACES } from "../../../server/protocol/contracts.ts";
+import { contractsAt, INTERFACES, send } from "../../../server/protocol/contracts.ts";
 import { filingAt } from "../../../server/protocol/filingAt.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import type { AbsenceProof, DeviceProof } from "../../../server/protocol/telemetry/proof.ts";
@@ -175,10 +175,20 @@ describe("old evidence, on a node that finds no transaction by its hash", () => 
 
   it("has the devices of its hour after a swap, and is not proven without them", async () => {
     const { registry } = contractsAt(world.deployment.addresses, world.cast.operator.connect(world.provider));
-    await registry.swapDevices(1n, id("other devices"));
+    await send(registry.swapDevices(1n, id("other devices")));
     expect(await hour(proof)).to.contain("identity: passed\nproven: ");
     node.lack({ hides: hiding("LotRegistered") });
     expect(await hour(proof)).to.contain(`identity: open\nopen: this ${UNCHECKED}`);
+  });
+
+  it("is broken after its hour was rolled back", async () => {
+    const { addresses } = world.deployment;
+    // This code of the authority allows every call.
+    await world.provider.send("anvil_setCode", [addresses.authority, "0x600160005260406000f3"]);
+    const { telemetry } = contractsAt(addresses, world.cast.operator.connect(world.provider));
+    await send(telemetry.halt(epoch));
+    await send(telemetry.resolve(true));
+    expect(await hour(proof)).to.match(/Proof_NoReport.*\nbroken: /s);
   });
 
   it("is broken for a future hour or an invented empty report, once the node is up to date", async () => {
