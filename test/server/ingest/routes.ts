@@ -213,7 +213,7 @@ describe("the intake of readings", () => {
         let got = "";
         socket.on("data", (chunk: Buffer) => (got += chunk.toString()));
         socket.on("close", () => resolve(got)).on("error", reject);
-        if (then !== undefined) setTimeout(() => socket.write(then), 300);
+        if (then !== undefined) app.server.once("request", () => socket.write(then));
       });
     // Two that send half of what they announced, slowly; the third would be one too many of its address.
     const slow = `content-length: 60000\r\n\r\n${" ".repeat(30_000)}`;

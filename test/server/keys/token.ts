@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 
 import { isSignedBy, keyOf } from "../../../server/attestation/nodekey.ts";
+import { scaledMs } from "../../../server/base/timeLimit.ts";
 import { openNodeSigner } from "../../../server/keys/nodeSigner.ts";
 import { loadPkcs11, type Library } from "../../../server/keys/pkcs11Library.ts";
 import { openSigner } from "../../../server/keys/signer.ts";
@@ -18,13 +19,13 @@ const SO_PIN = "88112233";
 const PREIMAGE = new Uint8Array(66).fill(9);
 
 describe("keys in a PKCS#11 token (SoftHSM2)", function () {
-  this.timeout(20_000);
+  this.timeout(120_000);
   const folder = keyFolder();
   const before_ = process.env.SOFTHSM2_CONF;
   let pinFile: string;
 
   const tool = (...args: string[]) => {
-    execFileSync("pkcs11-tool", ["--module", MODULE, ...args], { stdio: "pipe", timeout: 20_000 });
+    execFileSync("pkcs11-tool", ["--module", MODULE, ...args], { stdio: "pipe", timeout: scaledMs(20_000) });
   };
   const generate = (label: string, id: string, curve: string) =>
     tool(
