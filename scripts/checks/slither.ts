@@ -7,8 +7,8 @@ import type { CompilerOutput } from "hardhat/types/solidity";
 import { messageOf } from "../../server/base/failure.ts";
 import { launch } from "../../world/launch.ts";
 import { compileJson } from "../compiler/solc.ts";
-import { ROOT, fileText } from "../packages/files.ts";
-import { unreadIn, type SlitherResult } from "./slitherResults.ts";
+import { ROOT, fileText, put } from "../packages/files.ts";
+import type { SlitherResult } from "./slitherResults.ts";
 
 // Installs Slither in cache/, and runs it on the syntax trees that our compiler makes. Hardhat's build-info is not used,
 // because its jobs overlap and contain the mocks, and after a partial build also outdated sources.
@@ -19,6 +19,16 @@ const ENVIRONMENT = join(ROOT, "cache/slither");
 const PYTHON = join(ENVIRONMENT, "bin/python");
 /** crytic-compile's number for a project that solc compiles directly. */
 const SOLC_PLATFORM = 1;
+
+/**
+ * Slither fails to resolve some calls through `using`, so its copy of the sources spells them out, with the same meaning
+ * and lines. It takes a sum's type from the narrower first operand, and misses the reentrancy guard's library.
+ */
+const SPELLINGS: readonly (readonly [RegExp, string])[] = [
+  [/\((book\.postedShares|_register\.supplyShares|holding\.shares)( [-+] [-+\w ]+\)\.toUint)/g, "(uint256($1)$2"],
+  [/(_reentrancyGuardStorageSlot\(\))\.asBoolean\(\)\.tload\(/g, "TransientSlot.tload(TransientSlot.asBoolean($1)"],
+  [/(_reentrancyGuardStorageSlot\(\))\.asBoolean\(\)\.tstore\(/g, "TransientSlot.tstore(TransientSlot.asBoolean($1), "],
+];
 
 interface Report {
   readonly success: boolean;
@@ -39,10 +49,17 @@ async function install(): Promise<void> {
   writeFileSync(doneFile, PACKAGES.join(" "));
 }
 
-/** The sources and their imports in crytic-compile's export format. No detector needs bytecode, so none is made. */
-function exportOf(root: string, paths: readonly string[]): object {
-  const placeOf = (path: string) => (path.startsWith("@") ? join(ROOT, "node_modules", path) : join(root, path));
-  const read = (path: string) => readFileSync(placeOf(path), "utf8");
+/**
+ * Copies the sources and their imports to `folder`, and returns them in crytic-compile's export format. No detector
+ * needs bytecode, so none is made.
+ */
+function exportOf(root: string, paths: readonly string[], folder: string): object {
+  const read = (path: string) => {
+    const original = readFileSync(path.startsWith("@") ? join(ROOT, "node_modules", path) : join(root, path), "utf8");
+    const copy = SPELLINGS.reduce((text, [pattern, spelled]) => text.replace(pattern, spelled), original);
+    put(folder, path, copy);
+    return copy;
+  };
   const input = {
     language: "Solidity",
     sources: Object.fromEntries(paths.map((path) => [path, { content: read(path) }])),
@@ -52,7 +69,7 @@ function exportOf(root: string, paths: readonly string[]): object {
   const errors = (output.errors ?? []).filter(({ severity }) => severity === "error");
   if (errors.length > 0) throw new Error(errors.map(({ formattedMessage }) => formattedMessage).join("\n"));
 
-  const namesOf = (path: string) => ({ absolute: placeOf(path), relative: path, short: path, used: path });
+  const namesOf = (path: string) => ({ absolute: join(folder, path), relative: path, short: path, used: path });
   const noCode = { bin: "", "bin-runtime": "", srcmap: "", "srcmap-runtime": "", libraries: {} };
   const sources = Object.entries(output.sources).map(([path, source]) => {
     const shared = { ...noCode, filenames: namesOf(path), is_dependency: path.startsWith("@") };
@@ -67,7 +84,7 @@ function exportOf(root: string, paths: readonly string[]): object {
     source_units: Object.fromEntries(sources),
     filenames: Object.keys(output.sources).map(namesOf),
   };
-  return { crytic_version: "0.0.2", type: SOLC_PLATFORM, working_dir: root, compilation_units: { all } };
+  return { crytic_version: "0.0.2", type: SOLC_PLATFORM, working_dir: folder, compilation_units: { all } };
 }
 
 /** The results of all detectors for these files below `root`, and for what they import. */
@@ -75,7 +92,7 @@ export async function runSlither(root: string, paths: readonly string[]): Promis
   await install();
   const folder = mkdtempSync(join(tmpdir(), "rackbond-slither-"));
   try {
-    writeFileSync(join(folder, "contracts_export.json"), JSON.stringify(exportOf(root, paths)));
+    writeFileSync(join(folder, "contracts_export.json"), JSON.stringify(exportOf(root, paths, folder)));
     // A comment in a contract must not hide a result. The fixed seed keeps the order in which Slither walks its sets.
     const flags = ["--json", "report.json", "--fail-none", "--show-ignored-findings"];
     const variables = { PYTHONHASHSEED: "0", VIRTUAL_ENV: ENVIRONMENT };
@@ -83,7 +100,13 @@ export async function runSlither(root: string, paths: readonly string[]): Promis
     await running.output();
     const report = JSON.parse(readFileSync(join(folder, "report.json"), "utf8")) as Report;
     if (!report.success) throw new Error(`Slither failed: ${String(report.error)}`);
-    return [...(report.results.detectors ?? []), ...unreadIn(running.transcript())];
+    // Slither only logs this, reports success, and leaves out many results of the function's whole contract.
+    const unread = running.transcript().match(/Impossible to generate IR.*/g);
+    if (unread !== null)
+      throw new Error(
+        `Slither cannot read some code; add it to SPELLINGS in ${import.meta.filename}.\n${unread.join("\n")}`,
+      );
+    return report.results.detectors ?? [];
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

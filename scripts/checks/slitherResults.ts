@@ -8,8 +8,7 @@ interface Element {
   readonly type_specific_fields?: { readonly parent?: Element };
 }
 
-/** `Unread` is not Slither's word: it marks a function that Slither could not translate, and so has not checked. */
-export const IMPACTS = ["High", "Medium", "Low", "Informational", "Optimization", "Unread"] as const;
+export const IMPACTS = ["High", "Medium", "Low", "Informational", "Optimization"] as const;
 
 export interface SlitherResult {
   readonly check: string;
@@ -21,17 +20,7 @@ export interface SlitherResult {
 /** By detector, and then by file and function: the code of each result, and why it is no error. */
 export type Accepted = Record<string, Record<string, { readonly code: readonly string[]; readonly reason: string }>>;
 
-export const needsReason = ({ impact }: SlitherResult) => ["High", "Medium", "Unread"].includes(impact);
-
-/** Slither only logs such functions, and still reports success. */
-export function unreadIn(log: string): SlitherResult[] {
-  return [...log.matchAll(/Impossible to generate IR for (.+?) \(([^#)]*).*/g)].map(([description, name, file]) => ({
-    check: "unread",
-    impact: "Unread",
-    description,
-    elements: [{ type: "function", name: name!, source_mapping: { filename_relative: file! } }],
-  }));
-}
+const needsReason = ({ impact }: SlitherResult) => ["High", "Medium"].includes(impact);
 
 /** Where a result is, and the variables and statements that it names. */
 export function keyOf({ elements }: SlitherResult): { place: string; code: string } {

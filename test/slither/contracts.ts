@@ -29,8 +29,9 @@ describe("Slither", function () {
     after(() => rmSync(folder, { recursive: true }));
 
     async function differencesWith(body: string, reason = "It is planted."): Promise<string> {
-      const source = `interface Token { function transfer(address to, uint256 amount) external returns (bool); }
-        contract Payer { function pay(Token token, address to) external {\n${body}\n} }`;
+      const source = `library Cast { function same(uint256 x) internal pure returns (uint256) { return x; } }
+        interface Token { function transfer(address to, uint256 amount) external returns (bool); }
+        contract Payer { using Cast for uint256; function pay(Token token, address to) external {\n${body}\n} }`;
       put(folder, "Payer.sol", source);
       const accepted = { "unchecked-transfer": { "Payer.sol pay": { code: [PAY], reason } } };
       return differences(await runSlither(folder, ["Payer.sol"]), accepted).join("\n");
@@ -51,6 +52,11 @@ describe("Slither", function () {
 
     it("fails if it is gone", async () => {
       expect(await differencesWith(`require(${PAY});`)).to.match(/^Stale/);
+    });
+
+    it("fails if Slither cannot read a function", async () => {
+      const body = `uint8 narrow = 1; uint256 wide = 2; wide = (narrow + wide).same(); ${PAY};`;
+      expect(await differencesWith(body).catch(String)).to.match(/cannot read.*Payer\.pay/s);
     });
 
     it("fails if it has no reason", async () => {
