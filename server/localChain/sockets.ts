@@ -30,7 +30,10 @@ export async function serveSocket(
   server.handleUpgrade(request, request.socket, head, (client) => {
     client.on("error", () => undefined);
     engine.once("close", () => hangUp(client));
-    if (kept !== undefined) return serveKept(client, engine, kept);
+    if (kept !== undefined) {
+      serveKept(client, engine, kept);
+      return;
+    }
     client.on("message", (body: Buffer) => send(engine, body));
     engine.on("message", (body: Buffer) => send(client, body));
   });
