@@ -255,7 +255,7 @@ describe("portal: a Safe or a custody account", () => {
     it("is a key if it only delegates to a contract (EIP-7702)", async () => {
       const { address } = new Wallet(id("a key with code"));
       await node.request({ method: "hardhat_setCode", params: [address, `0xef0100${coin.slice(2)}`] });
-      expect(Number((await connected(address, () => safe.execute([]))).seen.gas)).to.be.above(21_000);
+      expect(Number((await connected(address, () => safe.execute([]))).seen.gas)).to.be.at.least(271_000);
     });
   });
 });
