@@ -1,80 +1,15 @@
 import { expect } from "chai";
-import { id } from "ethers";
-import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
-import type { Facility } from "../../../types/facility/Facility.ts";
-import { deployValuation, POINTS_BPS } from "../capital-values.ts";
-import { A, NO_TERMS, enforcementWorld, openLease } from "../enforcement-world.ts";
-import { at, DAY, US, USD } from "../facility-world.ts";
-import { NO_DEBT_TERMS } from "../owned-world.ts";
-import { MODEL } from "../reports.ts";
+import { A } from "../enforcement-world.ts";
+import { at, USD } from "../facility-world.ts";
+import { letLots, listedLoan, withSuccessor } from "../let-lots-world.ts";
 
 // Ethereum allows a transaction 2^24 gas (EIP-7825), and so does the chain of these tests: a verb that needs more
 // reverts.
 
-const SLA = [
-  { availabilityBps: 9_900, creditBps: 100 },
-  { availabilityBps: 9_500, creditBps: 1_000 },
-];
-const EARLY = { raiseUntilAt: at("2027-01-10") };
-
-/** Lots that carry a million together, each let for twenty years, and the real valuation. */
-async function letLots(lotCount: bigint) {
-  const w = await enforcementWorld();
-  const { ethers, registry, leases, sponsor, networkHelpers } = w;
-  const index = await ethers.deployContract("MockIndex");
-  const authority = await w.manager.getAddress();
-  const valuation = await deployValuation(ethers, { authority, registry, telemetry: w.meters, leases, index });
-  await valuation.setCurve(id(MODEL), await networkHelpers.time.latest(), 400 * DAY, 0, POINTS_BPS);
-  const costAssets = (1_250_000n * USD) / lotCount;
-  const listings = [];
-  for (let lotId = 3n; lotId < 3n + lotCount; lotId++) {
-    await registry.connect(sponsor).registerLot(1, id(MODEL), 8, costAssets, at("2026-12-01"), id(String(lotId)));
-    await registry.attest(lotId, 3, 2n ** 40n, id("report"));
-    const exit = { ...NO_CLAUSES.exit, purchaseAssets: costAssets };
-    const terms = { lotId, payee: sponsor.address, periodCount: 240, countries: [US], sla: SLA, exit };
-    listings.push({ lotId, leaseId: await openLease(w, w.bob, terms) });
-  }
-  const draws = listings.map(({ lotId }) => ({ lotId, assets: (costAssets * 8n) / 10n }));
-  const rates = { unbondingSec: DAY, lotBondBps: 500, oracleBondAssets: 1, proverBountyBps: 1000 };
-  const telemetry = await ethers.deployContract("MockWindows", [3600, 3600]);
-  const bonds = await ethers.deployContract("Bonds", [
-    authority,
-    { asset: w.asset, registry, telemetry, treasury: w.admin, ...rates },
-  ]);
-  await w.asset.connect(w.bob).approve(bonds, ethers.MaxUint256);
-  for (const { lotId } of listings)
-    await bonds.connect(w.bob).post(await bonds.lotBondId(lotId), costAssets / 20n + 1n);
-  /** Draws on every lot, and runs the first date without rent. */
-  const perform = async (facility: Facility) => {
-    await w.subscribed(facility);
-    await facility.startFunding();
-    for (const { lotId, assets } of draws) {
-      await registry.connect(sponsor).offerLien(lotId, facility);
-      await facility.connect(sponsor).draw(lotId, assets);
-    }
-    await facility.connect(sponsor).startPerforming();
-    await w.runDate(facility);
-    await networkHelpers.time.increaseTo(at("2027-02-15"));
-  };
-  return { ...w, valued: { appraisal: await valuation.getAddress() }, bonds, listings, draws, perform };
-}
-
 describe("Facility: the gas of one transaction", () => {
   it("is enough to list, pay, pay off, unwind and sell with a hundred let lots and sixty dates", async () => {
     const w = await letLots(100n);
-    const datesAt = Array.from({ length: 60 }, (_, month) => Date.UTC(2027, month + 1, 0) / 1000);
-    const terms = { ...NO_TERMS, listings: w.listings, datesAt, bonds: w.bonds };
-    const settings = { ...w.dealSettings, ...EARLY, ...w.valued };
-    await w.facilities.createWithOwnership(settings, terms, NO_DEBT_TERMS, false, w.carol);
-    const [created] = await w.facilities.queryFilter(w.facilities.filters.OwnershipSet());
-    const facility = await w.ethers.getContractAt("Facility", created!.args.facility);
-    await w.perform(facility);
-
-    await w.admit(w.sponsor.address);
-    for (const [i, holder] of [w.alice, w.bob, w.carol].entries()) {
-      const token = await w.ethers.getContractAt("ClassToken", await facility.classToken(i));
-      await token.connect(holder).transfer(w.sponsor, await token.totalSupply());
-    }
+    const facility = await listedLoan(w);
     const pledged = await w.networkHelpers.takeSnapshot();
     for (const leave of [() => facility.connect(w.sponsor).payOff(5_000_000n * USD), () => facility.unwind()]) {
       await leave();
@@ -98,14 +33,7 @@ describe("Facility: the gas of one transaction", () => {
   ] as const)
     it(`is enough to refinance ${lotCount} let lots that are not listed, under rules for lettings${isBonded ? " and with bonds" : ""}`, async () => {
       const w = await letLots(lotCount);
-      const facility = await w.created(EARLY);
-      await w.perform(facility);
-      const value = { valueAssets: 0n, hardwareAssets: 0n, computedAt: at("2027-02-15"), maxAgeSec: DAY };
-      await w.appraisal.setValue(facility, value);
-      const later = { raiseUntilAt: at("2027-02-20"), firstPaymentAt: at("2027-03-31"), ...w.valued };
-      const letting = { ...NO_TERMS.letting, minRentBps: 1 };
-      const next = await w.subscribed(await w.createdWith({ letting, ...(isBonded && { bonds: w.bonds }) }, later));
-      await next.startFunding();
+      const { facility, next } = await withSuccessor(w, isBonded ? { bonds: w.bonds } : {});
       await next.connect(w.sponsor).refinance(facility, w.draws);
       expect(await next.lotCount()).to.equal(lotCount);
     });
