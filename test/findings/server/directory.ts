@@ -440,9 +440,7 @@ describe("findings: directory and judging", () => {
         yield* await Promise.resolve([...identityLines(theirs)]);
       })(),
     );
-    await until(async () => (await registry.at(END)).lots.get(2n)!.devices.length > 0, "the identities", {
-      limitMs: 5_000,
-    });
+    await until(async () => (await registry.at(END)).lots.get(2n)!.devices.length > 0, "the identities", 5_000);
     expect((await registry.at(END)).lots.get(2n)!.devices).to.have.length(1);
   });
 

@@ -123,7 +123,7 @@ export async function startExporters(targets: readonly Target[]): Promise<Export
 
 export interface Prometheus {
   /** Every sample it kept of the last minutes. */
-  samples(): Promise<RawSeries[]>;
+  samples(expression?: string): Promise<RawSeries[]>;
   stop(): Promise<unknown>;
 }
 

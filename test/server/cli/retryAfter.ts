@@ -29,7 +29,7 @@ describe("a command that a server asks to wait", () => {
     return { url, cameMs };
   }
   const run = (work: () => Promise<unknown>) =>
-    runHere(tmpdir(), {}, [], () => Promise.resolve(new Command().action(async () => void (await work()))));
+    runHere(tmpdir(), {}, [], () => Promise.resolve(new Command().action(() => work().then(() => undefined))));
 
   it("waits as long as asked, says so on standard error, and goes on", async () => {
     const { url, cameMs } = await refusing(1, 429, "1");
