@@ -64,6 +64,8 @@ export interface DirectoryOptions extends IdentitySources {
 /** Returns the registry as it was at a time, after all blocks up to and including that time. */
 export interface Registry {
   at(timeAt: bigint): Promise<Directory>;
+  /** Notices identities that another process has stored. Otherwise missing ones are sought only twice a minute. */
+  refresh?(): Promise<void>;
   /** Asks the peers now, before any other, for the identities that these lots of a directory lack. */
   hasten?(directory: Directory, lotIds: readonly bigint[]): void;
 }
@@ -71,8 +73,8 @@ export interface Registry {
 interface Built {
   readonly directory: Directory;
   readonly wanted: readonly Wanted[];
-  /** Whether the published identities of all lots that need them were found. */
-  readonly isWhole: boolean;
+  /** The roots whose identities were not found, each with the stamp that its file had before the search. */
+  readonly missing: readonly (Wanted & { readonly stamp: string | undefined })[];
   readonly builtMs: number;
   readonly tookMs: number;
 }
@@ -95,6 +97,8 @@ export function openRegistry(options: DirectoryOptions): Registry {
   };
 
   const identities = openIdentities(options, async () => factsOf(await eventsUntil(LAST_AT)).nodes);
+  const isMissing = (one: Wanted) => identities.boardsOf(one) === undefined;
+  const stampOf = ({ root }: Wanted) => options.files.stampOf("identities", root);
 
   const build = async (events: readonly RegistryEvent[]): Promise<Built> => {
     const builtMs = performance.now();
@@ -104,6 +108,9 @@ export function openRegistry(options: DirectoryOptions): Registry {
       ...(isWanted(lot, newestAt) ? [{ lotId, root: lot.identityRoot, gpuCount: lot.gpuCount }] : []),
       ...(isKept(lot, newestAt) ? [{ lotId, root: lot.kept!.identityRoot, gpuCount: lot.gpuCount }] : []),
     ]);
+    const sought = await Promise.all(
+      wanted.filter(isMissing).map(async (one) => ({ ...one, stamp: await stampOf(one) })),
+    );
     await identities.learnAll(facts.nodes, wanted);
     const lots = new Map<bigint, DirectoryLot>();
     for (const [lotId, { gpuCount, tdpW, ...lot }] of facts.lots) {
@@ -130,8 +137,8 @@ export function openRegistry(options: DirectoryOptions): Registry {
         if (node?.isRevoked === false) nodes.set(nodeId, node);
       }
     }
-    const isWhole = wanted.every((one) => identities.boardsOf(one) !== undefined);
-    return { directory: { lots, nodes }, wanted, isWhole, builtMs, tookMs: performance.now() - builtMs };
+    const missing = sought.filter(isMissing);
+    return { directory: { lots, nodes }, wanted, missing, builtMs, tookMs: performance.now() - builtMs };
   };
 
   /** A text that differs between two states of the events, also if a re-org replaced some of them. */
@@ -164,12 +171,20 @@ export function openRegistry(options: DirectoryOptions): Registry {
    * Whether building a directory again would add nothing: its identities are complete, or were looked for a moment ago.
    * A directory also serves as long as it took to build, so that identities which come one by one keep nobody waiting.
    */
-  const isFresh = ({ isWhole, builtMs, tookMs }: Built): boolean =>
-    isWhole || performance.now() - builtMs < Math.max(2 * tookMs, identities.restMsAfter(builtMs));
+  const isFresh = ({ missing, builtMs, tookMs }: Built): boolean =>
+    missing.length === 0 || performance.now() - builtMs < Math.max(2 * tookMs, identities.restMsAfter(builtMs));
+
+  const refresh = async (): Promise<void> => {
+    for (const [mark, { missing }] of directories) {
+      const areNew = await Promise.all(missing.map(async (one) => (await stampOf(one)) !== one.stamp));
+      if (areNew.includes(true)) directories.delete(mark);
+    }
+  };
 
   const queue = openQueue();
   return {
     at: (timeAt) => queue.run(() => read(timeAt)),
+    refresh: () => queue.run(refresh),
     hasten({ lots }, lotIds) {
       identities.hasten(
         lotIds.flatMap((lotId) => {

@@ -38,6 +38,7 @@ export function openDesk(options: HistoryOptions & Omit<DraftOptions, "history" 
       return lots.reduce((sum, { gpuCount }) => sum + Number(gpuCount), 0);
     },
     async areForeign(epoch, readings) {
+      await options.registry.refresh?.();
       const directory = await options.registry.at(epochEndAt(epoch));
       return readings.map((reading) => foreignDeviceOf(reading, directory) !== undefined);
     },

@@ -78,7 +78,10 @@ export function startDrafts(options: DraftOptions): Drafts {
   const onHead = async <T>(head: TelemetryHead, job: (before: AggregateState) => Promise<T>) => {
     const moving = history.stateAt(head);
     const { moveCount } = history;
-    const result = await job(await moving);
+    const before = await moving;
+    // The intake may already have acknowledged readings under identities that were uploaded a moment ago.
+    await registry.refresh?.();
+    const result = await job(before);
     return history.moveCount === moveCount ? result : undefined;
   };
 

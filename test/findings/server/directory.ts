@@ -6,9 +6,10 @@ import { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 
+import { openDesk } from "../../../server/oracle/desk.ts";
 import { startDrafts } from "../../../server/oracle/reportDrafts.ts";
 import type { History } from "../../../server/oracle/reportedSets.ts";
-import { startReadings, type HeldReading, type Readings } from "../../../server/oracle/readings.ts";
+import { isValid, startReadings, type HeldReading, type Readings } from "../../../server/oracle/readings.ts";
 import { pointOf, signReading } from "../../../server/attestation/nodekey.ts";
 import type { Db } from "../../../server/store/db.ts";
 import { openRegistry, placeOf, reportedLots, type Directory, type Registry } from "../../../server/chain/registry.ts";
@@ -424,6 +425,57 @@ describe("findings: directory and judging", () => {
       await sleep(200);
       expect(asked).to.deep.equal([junk[0]!, ours, junk[1]!].map(rootOf));
     });
+
+  describe("identities that the intake has just stored", () => {
+    const head = { lastEpoch: E - 1n, prior: { reportHash: ZERO_BYTES32 } } as never;
+
+    /** An oracle whose first proposal found no identities. Then they are uploaded, and a reading is acknowledged. */
+    const afterUpload = async () => {
+      const { registry, builtCount } = registryOf([
+        site(1, US),
+        node(1n, 1),
+        node(2n, 1),
+        lot(1, 1, ours),
+        attested(1),
+      ]);
+      const checks = readingsOf(registry);
+      const held = { ...signed(1n, 1n, [0, "1"]), receivedAt: END };
+      const valid = async () => {
+        const directory = await registry.at(END);
+        return isValid(() => checks.check(held, directory, true)) ? [held] : [];
+      };
+      const drafts = startDrafts({
+        history: { stateAt: () => initialState(E), set: () => ({ readings: [] }), publish: () => undefined },
+        registry,
+        readings: { ...checks, valid },
+        peers: () => [],
+        methodologyHash: ZERO_BYTES32,
+        reportStruct: REPORT_STRUCT,
+        graceSec: 0n,
+      } as never);
+      await drafts.propose(head, ZERO_BYTES32);
+      const { report: empty } = await drafts.propose(head, ZERO_BYTES32);
+      expect([empty.devicesReportingCount, builtCount()]).to.deep.equal([0n, 1]);
+      await publish(ours);
+      return { drafts, empty, registry };
+    };
+
+    it("count in the next proposal", async () => {
+      const { drafts } = await afterUpload();
+      expect((await drafts.propose(head, ZERO_BYTES32)).report.devicesReportingCount).to.equal(1n);
+    });
+
+    it("let a proposer fetch their reading", async () => {
+      const { registry } = await afterUpload();
+      const desk = openDesk({ registry, files } as never);
+      expect(await desk.areForeign(E, [signed(1n, 1n, [0, "1"]).reading])).to.deep.equal([false]);
+    });
+
+    it("count against a proposal that leaves their reading out", async () => {
+      const { drafts, empty } = await afterUpload();
+      expect((await drafts.judge(empty, head, ZERO_BYTES32)).verdict).to.equal("omits");
+    });
+  });
 
   it("identities that a peer brings later are in the directory within seconds", async () => {
     const theirs = [board("7", 2n)];
