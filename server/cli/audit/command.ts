@@ -16,7 +16,7 @@ import { startAudit, type AuditOptions, type AuditTotals } from "../../audit/aud
 import { telemetryHistory, type Difference, type FiledEpoch } from "../../audit/auditHistory.ts";
 import { parseDeployment, type Deployment } from "../../protocol/deployment.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
-import type { RegisteredNode } from "../../audit/registryHistory.ts";
+import type { ContractEvent, RegisteredNode } from "../../audit/registryHistory.ts";
 import { structOf } from "../../protocol/typed.ts";
 import { formatAssets, parseU64 } from "../../protocol/units.ts";
 import { INCOME_CATEGORIES } from "../../protocol/leasing/incomeCategories.ts";
@@ -135,8 +135,9 @@ export async function audit(request: AuditRequest): Promise<AuditResult> {
   } catch (error) {
     if (!(error instanceof DifferenceLimitReached)) throw error;
   }
-  const late = unreached(events, toEpoch ?? request.fromEpoch);
+  const late = unreached(events, request.fromEpoch);
   if (late !== undefined && differences.length === 0) throw late;
+  warnIfUnreached(events, toEpoch);
   return {
     differences,
     ...counts,
@@ -228,6 +229,12 @@ export function deploymentIn(file: string): Deployment {
     const message = `${file} is not a deployment file: ${codeOf(error) ?? ""} ${messageOf(error)}; give the file that the platform publishes`;
     throw new Failure("Config_NoDeployment", message, { cause: error });
   }
+}
+
+/** `--to` is only a bound, which scripts may set beyond the last report. */
+export function warnIfUnreached(events: readonly ContractEvent[], toEpoch: bigint | undefined): void {
+  const late = unreached(events, toEpoch);
+  if (late !== undefined) process.stderr.write(`Warning: the hours end before --to. The rest of ${late.message}\n`);
 }
 
 /** The epoch that an option names. */

@@ -19,7 +19,7 @@ import { registryClock } from "../../audit/registryHistory.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { typedAddress } from "../../wording/typedAddress.ts";
 import { moneyTextOf } from "../auditor/money.ts";
-import { deploymentIn, epochIn } from "../audit/command.ts";
+import { deploymentIn, epochIn, warnIfUnreached } from "../audit/command.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { feeRules, openGasKey } from "../gasKey.ts";
 import { claimedBoards, claimText, type BoardClaims } from "./claims.ts";
@@ -82,8 +82,9 @@ export async function prove(request: ProveRequest): Promise<ProveResult> {
   const events = await chainReader({ rpcUrl, deployment }).completeEvents(() => undefined);
   const files = await fileSources(request);
   const provider = await connectFirst(rpcUrl, deployment);
-  const late = unreached(events, request.toEpoch ?? request.fromEpoch);
+  const late = unreached(events, request.fromEpoch);
   const unseen = late === undefined ? [] : [late.message];
+  warnIfUnreached(events, request.toEpoch);
   const faults: ProvenFault[] = [];
   let claimed: BoardClaims;
   try {

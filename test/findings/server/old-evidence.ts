@@ -110,13 +110,23 @@ describe("old evidence, on a node that finds no transaction by its hash", () => 
       if (!name.endsWith("keys")) expect(await hour(absence)).to.contain(`open: this ${UNCHECKED}`);
       expect(await inPortal(proof)).to.equal("open");
       for (const command of ["audit", "prove"])
-        expect(await run(`${command} --files files --to ${epoch}`))
+        expect(await run(`${command} --files files --from ${epoch}`))
           .to.contain(UNCHECKED)
           .and.contain("exit 1");
       // These contradict themselves.
       expect(await hour({ ...proof, root: id("forged") })).to.contain("\nbroken: ");
       expect(await hour({ ...absence, lotId: "1" })).to.contain("Proof_NotBetween");
     });
+
+  it("is audited with a warning if --to lies beyond the last report", async () => {
+    node.lack({});
+    for (const command of ["audit", "prove"]) {
+      expect(await run(`${command} --files files --to 999999`))
+        .to.contain(UNCHECKED)
+        .and.contain("exit 0");
+      expect(await run(`${command} --files files --to ${epoch}`)).not.to.contain(UNCHECKED);
+    }
+  });
 
   it("is not audited without the filings' transactions", async () => {
     node.lack({ method: "eth_getTransactionByBlockNumberAndIndex" });
