@@ -84,7 +84,9 @@ export async function startGeth(options: GethOptions, closing: Closing): Promise
     running = launch([...command, ...flags], { logFile: join(folder, "geth.log") });
     await running.ready(async () => Number(await askChain(url, "eth_chainId", [])) === chainId);
   };
-  const stop = async () => void (await running?.stop());
+  const stop = async () => {
+    await running?.stop();
+  };
   closing.add(stop);
   await start();
 

@@ -6,6 +6,7 @@ import { isLocalChain } from "../../protocol/localChain.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { RETIRED_SEC } from "../../protocol/telemetry/lotList.ts";
 import { chainTimeAt, type ActionContext, type Call } from "../action.ts";
+import { counted } from "../../protocol/plural.ts";
 import type { Text } from "../figures.ts";
 
 // Each hourly report names all lots of the deployment, from their first attestation of level 1 until 32 days after their
@@ -38,12 +39,12 @@ export async function demandReportRoom(chain: Chain, wantedIds: readonly bigint[
   const lotCount = new Set([...placedIds, ...lotIds]).size;
   if (lotCount === placedIds.size || lotCount <= WARNED_REPORTED_LOTS) return [];
   demand(lotCount <= MAX_REPORTED_LOTS || isLocalChain(chain.deployment.chainId), "Attest_ReportFull", {
-    en: `This would put ${lotCount} lots into each hourly report, and the limit is ${MAX_REPORTED_LOTS}. A report that is too large for the network stops the meters of all deals. Use another deployment, or ask operators to retire unused lots, which leave the reports 32 days later.`,
+    en: `This would put ${counted(lotCount, "lot")} into each hourly report, and the limit is ${MAX_REPORTED_LOTS}. A report that is too large for the network stops the meters of all deals. Use another deployment, or ask operators to retire unused lots, which leave the reports 32 days later.`,
     ja: `毎時のレポートのロット数が ${lotCount} 件になり、上限の ${MAX_REPORTED_LOTS} 件を超えます。レポートが大きすぎてネットワークに受け付けられないと、すべての案件の計測が止まります。別のデプロイメントを使うか、使っていないロットの除却をGPU事業者に依頼してください。除却したロットは32日後にレポートから外れます。`,
   });
   return [
     {
-      en: `Each hourly report will have ${lotCount} lots, not counting attestations that still wait to be sent. On a public network, new lots are refused beyond ${MAX_REPORTED_LOTS}. Ask operators to register larger lots, and to retire unused ones.`,
+      en: `Each hourly report will have ${counted(lotCount, "lot")}, not counting attestations that still wait to be sent. On a public network, new lots are refused beyond ${MAX_REPORTED_LOTS}. Ask operators to register larger lots, and to retire unused ones.`,
       ja: `毎時のレポートのロット数は ${lotCount} 件になります（送信待ちの証明を除く）。公開ネットワークでは、${MAX_REPORTED_LOTS} 件を超える新しいロットは証明できません。ロットを大きくまとめ、使っていないロットを除却するようGPU事業者に依頼してください。`,
     },
   ];
