@@ -11,6 +11,7 @@ import type { AccountIndex } from "./accountIndex.ts";
 import { KEYLESS_OPTIONS } from "./multisig/flags.ts";
 import { indented, jsonText, plainLines } from "./printer.ts";
 import {
+  markOf,
   openSender,
   unfinishedIn,
   type Call,
@@ -240,7 +241,7 @@ async function noteIfPending(attempt: Attempt, call: Call): Promise<void> {
   if (sent !== undefined)
     replaceFileSync(
       noteOf(stateFile, own.digest),
-      `${nameOf(own)} was sent from elsewhere, as transaction ${sent.hash}.\n`,
+      `${nameOf(own)} was sent from elsewhere, as transaction ${sent.hash} ${markOf(rules.chainId, sent.from, call)}.\n`,
     );
 }
 
@@ -248,12 +249,24 @@ async function noteIfPending(attempt: Attempt, call: Call): Promise<void> {
 async function demandNotNoted(attempt: Attempt, call: Call): Promise<void> {
   for (const note of filesOf(attempt).flatMap(notesBeside)) {
     const report = readFileSync(note, "utf8");
-    if (!report.startsWith(nameOf(attempt.own))) continue;
-    for (const [hash] of report.matchAll(/0x[0-9a-f]{64}/g)) {
-      const sent = await attempt.rules.provider.getTransaction(hash);
-      if (sent !== null && isSameCall(attempt, sent, call)) refuse(attempt.own, note, "It was not sent again");
-    }
+    if (report.startsWith(nameOf(attempt.own)) && (await listsCall(attempt, report, call)))
+      refuse(attempt.own, note, "It was not sent again");
   }
+}
+
+async function listsCall(attempt: Attempt, report: string, call: Call): Promise<boolean> {
+  const { provider, chainId, signer } = attempt.rules;
+  if (report.includes(markOf(chainId, signer.address, call))) return true;
+  for (const [, hash, blockNumber] of report.matchAll(/(0x[0-9a-f]{64})(?: took effect in block (\d+))?/g)) {
+    let sent = await provider.getTransaction(hash!);
+    // A node forgets old hashes, but keeps their blocks.
+    if (sent === null && blockNumber !== undefined) {
+      const block = await provider.getBlock(Number(blockNumber), true);
+      sent = block?.prefetchedTransactions.find((one) => one.hash === hash) ?? null;
+    }
+    if (sent !== null && isSameCall(attempt, sent, call)) return true;
+  }
+  return false;
 }
 
 function isSameCall({ rules }: Attempt, sent: TransactionResponse, { to, data }: Call): boolean {

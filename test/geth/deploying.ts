@@ -3,13 +3,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import { Transaction, parseEther } from "ethers";
+import { AbstractProvider, Transaction, getCreateAddress, parseEther } from "ethers";
 
 import { askChain } from "../../scripts/chaos/pace.ts";
 import { startGeth, type GethOptions } from "../../scripts/rehearse/geth.ts";
 import { startProvider } from "../../scripts/rehearse/provider.ts";
 import { openClosing } from "../../server/base/closing.ts";
 import { openRecord, readState } from "../../server/cli/deploy/state.ts";
+import { until } from "../../world/until.ts";
 import { runHere } from "../worlds/commands.ts";
 import { DEPLOYER, deployArgs, facilityArgs } from "../worlds/deploying.ts";
 
@@ -74,6 +75,38 @@ describe("deploying to Geth under Amsterdam", () => {
     const usedGas = readState(join(folder, "own.json"))!.steps.reduce((sum, step) => sum + Number(step.gasUnits), 0);
     expect(usedGas / facilityGas).to.be.within(0.8, 1);
   });
+
+  for (const isReplaced of [false, true])
+    it(`${isReplaced ? "repeats a replaced" : "keeps a mined"} step after the node has forgotten its hash`, async () => {
+      const { folder, geth, run } = await start({ flags: ["--history.transactions=4"] });
+      const { prototype } = AbstractProvider;
+      const broadcast = Reflect.get(prototype, "broadcastTransaction");
+      closing.add(() => void (prototype.broadcastTransaction = broadcast));
+      const runUntil = async (nonce: number) => {
+        prototype.broadcastTransaction = function (raw) {
+          return Transaction.from(raw).nonce === nonce
+            ? Promise.reject(new Error("killed"))
+            : broadcast.call(this, raw);
+        };
+        expect((await run(DEPLOY)).said).to.contain("killed");
+        return readState(join(folder, "rackbond-deployment.json"))!;
+      };
+      const { signed, openStep } = await runUntil(1);
+      const { chainId, nonce, maxFeePerGas } = Transaction.from(signed[0]);
+      const other = { type: 2, chainId, nonce, maxFeePerGas, to: DEPLOYER.address, gasLimit: 100_000 };
+      const raw = isReplaced ? await DEPLOYER.signTransaction(other) : signed[0]!;
+      await geth.mine(undefined, [raw]);
+      await until(async () => {
+        for (let count = 0; count < 10; count++) await geth.mine();
+        // Geth keeps a hash that it was asked for until it restarts.
+        await geth.stop();
+        await geth.start();
+        await geth.mine();
+        return (await askChain(geth.url, "eth_getTransactionReceipt", [Transaction.from(raw).hash])) === null;
+      }, "the hash is forgotten");
+      const address = getCreateAddress({ from: DEPLOYER.address, nonce: isReplaced ? 2 : 1 });
+      expect((await runUntil(3)).steps[1]).to.include({ name: openStep, address });
+    });
 
   it("goes on from a rejected step, through a node that cannot estimate most contracts", async () => {
     // Geth rounds this fee cap to nothing in its message, so the first run cannot adapt to it.

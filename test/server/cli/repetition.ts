@@ -13,6 +13,7 @@ import { invocationOf } from "../../../server/cli/interruption.ts";
 import { contractsAt } from "../../../server/protocol/contracts.ts";
 import { runHere, startProcess, type Outcome, type Variables } from "../../worlds/commands.ts";
 import { startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
+import { startForgetful } from "../forgetfulNode.ts";
 
 // A transfer is interrupted, and repeated in another place. The receiver must get the shares once.
 
@@ -170,6 +171,22 @@ describe("a command that is repeated elsewhere", function () {
     expectRefused(await run(`${transfer} --facility ${world.deployment.facilities[0]!.address}`));
     expect(await receivedShares()).to.equal(10n);
   });
+
+  for (const when of ["before", "after"])
+    it(`is refused in other words if the node forgets its hash ${when} it is noted`, async () => {
+      const forgetful = await startForgetful(nodeUrl());
+      const rpc = `--rpc ${forgetful.url}`;
+      try {
+        await interrupt(transfer);
+        expectRefused(await run(when === "before" ? `${transfer} ${rpc}` : transfer));
+        const again = await run(`${transfer} --facility ${world.deployment.facilities[0]!.address} ${rpc}`);
+        expect(await receivedShares()).to.equal(10n);
+        expectRefused(again);
+        await expectDone(`${transfer}0`);
+      } finally {
+        forgetful.close();
+      }
+    });
 
   it("is recognised by the names of its files, whatever path leads to them", () => {
     const digestOf = (file: string) => {
