@@ -11,6 +11,7 @@ import { openClosing } from "../../server/base/closing.ts";
 import { codeOf, messageOf } from "../../server/base/failure.ts";
 import { connectChain } from "../../server/chain/provider.ts";
 import { startTransmitter } from "../../server/chain/transmit.ts";
+import { ReplacingSigner } from "../../server/cli/replacingSigner.ts";
 import { startSender } from "../../server/cli/sender.ts";
 import { GasSigner } from "../../server/keys/gasSigner.ts";
 import { memorySigner } from "../../server/keys/signer.ts";
@@ -114,6 +115,58 @@ describe("sending to Geth", () => {
           expect([await goOn(stage, raw), await stage.callCount()]).to.deep.equal([isSent, isSent ? 2 : 1]);
         });
     });
+
+  describe("a program that stores no transactions", () => {
+    const amsterdamAt = Math.floor(Date.now() / 1_000) + 86_400;
+    async function behind(fields: TransactionLike, rules = {}) {
+      const { geth, sign, to, callCount } = await start({ amsterdamAt });
+      const direct = await connectChain(geth.url, geth.chainId);
+      closing.add(() => direct.destroy());
+      const raw = await sign(fields);
+      await direct.broadcastTransaction(raw);
+      await geth.untilPooled(raw);
+      const own = new ReplacingSigner(memorySigner(wallet.signingKey), direct, { ...RULES, ...rules });
+      return { geth, direct, callCount, call: () => own.sendTransaction({ to, data: "0x00" }) };
+    }
+
+    const stuck: [string, TransactionLike][] = [
+      ["offers too little", { maxFeePerGas: 1_000, maxPriorityFeePerGas: 1_000 }],
+      ["the fork made invalid", { data: zeros(10_000), maxFeePerGas: 20n * GWEI }],
+    ];
+    for (const [what, fields] of stuck)
+      it(`replaces one that ${what}, and pays for a repeated call once`, async () => {
+        const { geth, call, callCount } = await behind(fields);
+        await geth.mine(amsterdamAt);
+        const sent = [await call()];
+        await geth.mine(undefined, []);
+        sent.push(await call());
+        await geth.mine();
+        expect([await callCount(), sent.map(({ nonce }) => nonce)]).to.deep.equal([1, [1, 1]]);
+        expect(sent[1]!.maxFeePerGas).to.be.below(40n * GWEI);
+      });
+
+    it("queues nothing behind one that it cannot outbid", async () => {
+      const { call } = await behind({}, { maxFeePerGasWei: 2n * GWEI });
+      expect(await call().catch(codeOf)).to.equal("Send_Stuck");
+    });
+
+    it("raises its fees only once while the chain makes no block", async () => {
+      const { call } = await behind({});
+      await call();
+      expect(await call().catch(messageOf)).to.contain("the chain stays at block");
+    });
+
+    it("leaves one alone that a block takes in time", async () => {
+      const { geth, direct, call } = await behind({}, { bumpAfterMs: 60_000 });
+      const countOf = direct.getTransactionCount.bind(direct);
+      let pollCount = 0;
+      direct.getTransactionCount = async (address, tag) => {
+        if (tag === "pending" && ++pollCount === 2) await geth.mine();
+        return await countOf(address, tag);
+      };
+      expect([(await call()).nonce, await countOf(wallet.address)]).to.deep.equal([2, 2]);
+    });
+  });
 
   for (const fork of ["osaka", "amsterdam"] as const)
     it(`takes the largest call under ${fork}, and nothing larger or dearer is signed`, async () => {

@@ -4,7 +4,7 @@ import { demandReportRoom } from "../../actions/auditor/reportRoom.ts";
 import { feeRulesOf } from "../../chain/fees.ts";
 import { connectFirst } from "../../chain/provider.ts";
 import { Failure } from "../../base/failure.ts";
-import { GasSigner } from "../../keys/gasSigner.ts";
+import { ReplacingSigner } from "../replacingSigner.ts";
 import { openSigner } from "../../keys/signer.ts";
 import type { Seen } from "../../audit/inventory.ts";
 import type { Hex } from "../../protocol/bytes.ts";
@@ -73,10 +73,9 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
     provider.destroy();
   };
   try {
-    const { maxFeePerGasWei, maxFeeWei } = feeRulesOf(config);
     const contracts = contractsAt(
       deployment.addresses,
-      signer === undefined ? provider : new GasSigner(signer, provider, maxFeePerGasWei, maxFeeWei),
+      signer === undefined ? provider : new ReplacingSigner(signer, provider, feeRulesOf(config)),
     );
     // Read before anything is checked: if something changes after this, the registry refuses the attestation.
     const changeCount = await answerOr(contracts.registry.changeCount(lotIdOf(options)), undefined);

@@ -6,7 +6,7 @@ import { SETTINGS } from "../../base/settings.ts";
 import { messageOf } from "../../base/failure.ts";
 import { DAY_ERRAND_COUNT } from "../../keeper/compute/errands.ts";
 import { startKeeper } from "../../keeper/keeper.ts";
-import { GasSigner } from "../../keys/gasSigner.ts";
+import { ReplacingSigner } from "../replacingSigner.ts";
 import { openSigner } from "../../keys/signer.ts";
 import { feeRulesOf } from "../../chain/fees.ts";
 import { connectChain } from "../../chain/provider.ts";
@@ -63,8 +63,7 @@ async function run(options: Options): Promise<void> {
     const tell = (line: string) => void process.stderr.write(`rackbond: the keeper waits: ${line}\n`);
     const provider = await (isOnce ? connect() : outlasting(connect, tell));
     closing.add(() => provider.destroy());
-    const { maxFeePerGasWei, maxFeeWei } = feeRulesOf(config);
-    const signer = new GasSigner(key, provider, maxFeePerGasWei, maxFeeWei);
+    const signer = new ReplacingSigner(key, provider, feeRulesOf(config));
     const runner = turnRunner(signer, provider);
     const contracts = contractsAt(deployment.addresses, runner);
     let failureCount = 0;

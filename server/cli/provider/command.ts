@@ -10,7 +10,7 @@ import { runToEnd } from "../../base/subprocess.ts";
 import { feeRulesOf } from "../../chain/fees.ts";
 import { isLocalChain } from "../../chain/pace.ts";
 import { connectChain } from "../../chain/provider.ts";
-import { GasSigner } from "../../keys/gasSigner.ts";
+import { ReplacingSigner } from "../replacingSigner.ts";
 import { openSigner } from "../../keys/signer.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { contractsAt } from "../../protocol/contracts.ts";
@@ -85,8 +85,7 @@ async function run(options: Options): Promise<void> {
     closing.add(() => chain?.destroy());
     const connect = async () => {
       chain ??= await connectChain(required(config, "rpcUrls"), chainId, { startBlock });
-      const { maxFeePerGasWei, maxFeeWei } = feeRulesOf(config);
-      const contracts = contractsAt(deployment.addresses, new GasSigner(key, chain, maxFeePerGasWei, maxFeeWei));
+      const contracts = contractsAt(deployment.addresses, new ReplacingSigner(key, chain, feeRulesOf(config)));
       if (!(await hasHandOver({ contracts })))
         throw new Failure(
           "Config_Deployment",
