@@ -4,6 +4,7 @@ import { buildApp } from "../../../server/api/app.ts";
 import type { Api } from "../../../server/api/http.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import { EXECUTION_TOPICS } from "../../../server/protocol/safe.ts";
+import { platformSources } from "../../../server/readmodel/platformSources.ts";
 import { testConfig } from "../testConfig.ts";
 import { sampleSources } from "./sample.ts";
 
@@ -87,5 +88,26 @@ describe("the API's reads of the chain for a visitor without a wallet", () => {
       await start(limit);
       const status = async () => (await read("eth_blockNumber")).statusCode;
       expect([await status(), await status()]).to.deep.equal(statuses);
+    });
+});
+
+describe("a visitor's trial of a call", () => {
+  const cases: [string, string | undefined, number[], boolean][] = [
+    ["gets 50 million gas", undefined, [50_000_000], true],
+    ["gets the gas of a transaction if the node refuses more", "gas limit too high", [50_000_000, 16_777_216], true],
+    ["is not repeated after a revert", "execution reverted: no gas", [50_000_000], false],
+    ["is not repeated if it runs out of gas", "out of gas", [50_000_000], false],
+  ];
+  for (const [what, message, expected, isAnswered] of cases)
+    it(what, async () => {
+      const asked: number[] = [];
+      const send = (method: string, [{ gas }]: [{ gas: string }]) => {
+        asked.push(Number(gas));
+        if (message === undefined || Number(gas) <= 2 ** 24) return Promise.resolve("0x01");
+        return Promise.reject(Object.assign(new Error(), { error: { code: -32_000, message }, payload: { method } }));
+      };
+      const sources = platformSources({ provider: { send } } as unknown as Parameters<typeof platformSources>[0]);
+      const answer = await sources.askNode({ method: "eth_call", params: [CALL, "latest"] }).catch(() => undefined);
+      expect([asked, answer === "0x01"]).to.deep.equal([expected, isAnswered]);
     });
 });

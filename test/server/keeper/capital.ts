@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { id, makeError, type Wallet } from "ethers";
 import { startKeeper } from "../../../server/keeper/keeper.ts";
+import { demandFeeWithin } from "../../../server/keys/gasSigner.ts";
 import { Gate__factory } from "../../../types/factories/compliance/Gate__factory.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
@@ -174,6 +175,32 @@ describe("keeper of the vault and the markets", function () {
     expect(await run(keeper)).to.deep.equal([`liquidate ${subject}`]);
     expect(await as(cast.keeper).classToken(params.collateralToken).balanceOf(cast.keeper.address)).to.be.above(0n);
     expect(await coin.balanceOf(cast.keeper.address)).to.be.below(debt / 1000n);
+  });
+
+  it("goes on to the next borrower after a liquidation that is above the fee cap", async () => {
+    const { cast, deployment } = world;
+    await run();
+    const [dear, next] = cast.investors as [Wallet, Wallet];
+    await borrow(dear);
+    const debt = await borrow(next);
+    await devalue();
+    await run();
+    await stepUntilFair();
+    await admit(cast.keeper.address);
+    await fund({ provider, addresses: deployment.addresses }, cast.keeper, deployment.addresses.markets, debt / 20n);
+    const wallet = cast.keeper.connect(provider);
+    const sign = wallet.signTransaction.bind(wallet);
+    wallet.signTransaction = (request) => {
+      if (request.data!.includes(dear.address.slice(2).toLowerCase())) demandFeeWithin("the transaction", 2n, 1n);
+      return sign(request);
+    };
+    const failures: string[] = [];
+    const keeper = startKeeper(contractsAt(deployment.addresses, wallet), deployment, {
+      capital: wallet.address,
+      onFailure: (_, error) => failures.push((error as Refusal).code),
+    });
+    expect(await run(keeper)).to.deep.equal([`liquidate ${next.address} in market ${marketParams().id}`]);
+    expect(failures).to.deep.equal(["Send_FeesTooHigh"]);
   });
 
   it("skips and reports a borrower that a contract refuses, and liquidates the next, with a node that takes small ranges", async () => {
