@@ -4,6 +4,7 @@ import { Transaction, type JsonRpcProvider, type TransactionLike, type Transacti
 
 import { messageOf } from "../base/failure.ts";
 import { isOutage } from "../base/outage.ts";
+import { SETTINGS } from "../base/settings.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { nodeErrorOf } from "../protocol/nodeError.ts";
 import { Refusal } from "../protocol/refusal.ts";
@@ -159,8 +160,12 @@ export function startTransmitter(
     seenSince.delete(item.key); // a re-org may have taken another transaction's effect back
     const { gasLimit, fees, baseFeeWei } = quote;
     if (fees === undefined) {
-      await outbox.noteError(db, item.id, `the base fee of ${baseFeeWei} wei is above the cap`);
-      return baseFeeWei <= options.maxFeePerGasWei; // a call with less gas may be within the cap on the whole fee
+      const isPriceAllowed = baseFeeWei <= options.maxFeePerGasWei;
+      const cause = `the base fee of ${baseFeeWei} wei is above the cap`;
+      const { env } = isPriceAllowed ? SETTINGS.maxTxFeeGwei : SETTINGS.maxFeeGwei;
+      if (item.error?.endsWith("above the cap") !== true) options.log(`${item.key} waits: ${cause} that ${env} sets`);
+      await outbox.noteError(db, item.id, cause);
+      return isPriceAllowed; // a call with less gas may be within the cap on the whole fee
     }
     const { chainId } = await provider.getNetwork();
     const call = { type: 2, chainId, nonce: Number(nonce), to, data, gasLimit };

@@ -113,6 +113,14 @@ describe("finding: a rejected transaction blocked its key for good", () => {
       expect(await versions("large")).to.deep.equal([]);
     });
 
+    it("an oracle says once which setting holds a call back", async () => {
+      const lines: string[] = [];
+      const transmitter = start({ maxFeeWei, log: (line) => lines.push(line) });
+      await queue(large());
+      for (let count = 0; count < 2; count++) await transmitter.pass();
+      expect(lines.map((line) => /RACKBOND_\w+/.exec(line)?.[0])).to.deep.equal(["RACKBOND_MAX_TX_FEE_GWEI"]);
+    });
+
     it("a keeper's key refuses a call above it, and offers a smaller one within it, with a margin of gas", async () => {
       const signer = new GasSigner(memorySigner(wallet().signingKey), stage().provider, undefined, maxFeeWei);
       expect(await signer.sendTransaction(large()).catch(codeOf)).to.equal("Send_FeesTooHigh");
