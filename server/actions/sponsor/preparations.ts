@@ -7,6 +7,7 @@ import { BPS } from "../../protocol/units.ts";
 import type { Role } from "../../schemas/access.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
+import { giveCoverState, OPEN_COVER } from "../staff/openCover.ts";
 import { lettingsOf, type Dossier } from "./dossier.ts";
 
 // What a deal needs beside its approvals, its raise and its draws. These steps have no order among themselves.
@@ -35,7 +36,10 @@ export async function preparationsOf(
     for (const index of dossier.lotIds.keys()) open.push(...(await lotSteps(context, dossier, index)));
     open.push(...(await borrowerSteps(context, dossier)));
   }
-  return [...open, ...(await ratingSteps(context, dossier)), ...(await roleSteps(context, dossier))];
+  open.push(...(await ratingSteps(context, dossier)), ...(await roleSteps(context, dossier)));
+  if ((await giveCoverState(context.contracts)) === "open")
+    open.push({ by: "admin", text: OPEN_COVER, commands: ["govern close-cover"] });
+  return open;
 }
 
 async function lotSteps(

@@ -15,9 +15,9 @@ import { rateIn } from "../../wording/typedRate.ts";
 import { agrees } from "../asking.ts";
 import { averageOf, MAX_FED_BYTES, newestFedRate, type Average } from "../marketData/fedFile.ts";
 import { visible } from "../printer.ts";
-import { accessOf, type Governance, type Intent, type OfficeCall } from "./authority.ts";
+import type { Governance, Intent } from "./authority.ts";
 import { timeText } from "./outline.ts";
-import { proposing } from "./transactions.ts";
+import { madeOrProposed } from "./transactions.ts";
 
 // The verbs for the rates that come from outside: listing a currency with its feed, publishing a reference rate, and
 // listing the publishers of the GPU price index.
@@ -176,10 +176,6 @@ async function spellingOf(typed: string, hasRate: (name: string) => Promise<bool
     "Config_Argument",
     `"${typed}" and "${usual}" are two indices on this chain. Add --exact-name for the first, or write the second.`,
   );
-}
-
-async function madeOrProposed(governance: Governance, from: string, call: OfficeCall): Promise<OfficeCall> {
-  return (await accessOf(governance, from, call)).delaySec === 0 ? call : proposing(governance, call);
 }
 
 /** A feed's newest price. No contract can see that a feed is quoted the other way round, so a person has to. */

@@ -1,5 +1,5 @@
 import { INTERFACES } from "../../protocol/contracts.ts";
-import { isAuthority, type Governance, type OfficeCall } from "./authority.ts";
+import { accessOf, isAuthority, type Governance, type OfficeCall } from "./authority.ts";
 
 // What an office does at one time is one transaction. So it happens as a whole, and a node can simulate it as a whole.
 
@@ -16,6 +16,10 @@ export interface Act extends OfficeCall {
 
 export function proposing(governance: Governance, { to, data }: OfficeCall, wishedAt = 0): OfficeCall {
   return toAuthority(governance, AUTHORITY.encodeFunctionData("schedule", [to, data, wishedAt]));
+}
+
+export async function madeOrProposed(governance: Governance, from: string, call: OfficeCall): Promise<OfficeCall> {
+  return (await accessOf(governance, from, call)).delaySec === 0 ? call : proposing(governance, call);
 }
 
 export function cancelling(governance: Governance, proposer: string, { to, data }: OfficeCall): OfficeCall {
