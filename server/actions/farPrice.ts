@@ -3,6 +3,7 @@ import { answerOr } from "../protocol/contracts.ts";
 import { FACILITY_STATES, PAYING_STATES } from "../protocol/deal.ts";
 import type { ActionContext, Plan } from "./action.ts";
 import { figureText, price, type Text } from "./figures.ts";
+import { plantedLeasesOf, plantingWarnings, type PlantingSource } from "./plantedLeases.ts";
 
 // The one rule for every price of shares that a person names or takes. All prices here include accrued interest.
 
@@ -54,15 +55,20 @@ const WORDS = {
   },
 };
 
+async function facilityOf({ contracts }: Pick<ActionContext, "contracts">, shareToken: string) {
+  const address = await answerOr(contracts.classToken(shareToken).facility(), undefined);
+  // A vault names itself as its facility.
+  return address?.toLowerCase() === shareToken.toLowerCase() ? undefined : address;
+}
+
 /** The value by the newest appraisal, however old. Undefined for a token that is no class with shares in this asset. */
 export async function shareValueOf(
   { contracts }: Pick<ActionContext, "contracts">,
   { shareToken, asset }: Pick<Trade, "shareToken" | "asset">,
 ): Promise<ShareValue | undefined> {
   const token = contracts.classToken(shareToken);
-  const address = await answerOr(token.facility(), undefined);
-  // A vault names itself as its facility.
-  if (address === undefined || address.toLowerCase() === shareToken.toLowerCase()) return undefined;
+  const address = await facilityOf({ contracts }, shareToken);
+  if (address === undefined) return undefined;
   const facility = contracts.facility(address);
   const [shares, ownAsset, state, classCount] = await Promise.all([
     token.totalSupply(),
@@ -104,15 +110,29 @@ export function farSideOf(atWad: bigint, { exitWad, entryWad }: ShareValue): "be
   return atWad * 100n > entryWad * (100n + FAR_PERCENT) ? "above" : undefined;
 }
 
+/** Judges a trade's price. A buyer is also asked to agree if a planted lease can falsify the value. */
+export async function priceCheck(
+  context: PlantingSource,
+  trade: Trade,
+  warnings: readonly Text[] = [],
+): Promise<Pick<Plan, "warnings" | "farPrice" | "needsConsent">> {
+  const facility = trade.isBuying ? await facilityOf(context, trade.shareToken) : undefined;
+  const planted = facility === undefined ? [] : plantingWarnings(await plantedLeasesOf(context, facility));
+  return {
+    ...(await judged(context, trade, [...planted, ...warnings])),
+    ...(planted.length > 0 && { needsConsent: true }),
+  };
+}
+
 /**
  * Judges a trade by its worst price. A far price by which the account loses needs a second confirmation. One in its
  * favour is added to the plan's `warnings`, and so is a missing value. A buyer of a class that is short is
  * judged by what covers it.
  */
-export async function priceCheck(
+async function judged(
   context: Pick<ActionContext, "contracts">,
   trade: Trade,
-  warnings: readonly Text[] = [],
+  warnings: readonly Text[],
 ): Promise<Pick<Plan, "warnings" | "farPrice">> {
   const { isBuying, pricesWad } = trade;
   if (pricesWad.length === 0) return { warnings };

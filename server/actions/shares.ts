@@ -11,6 +11,7 @@ import { AMOUNT, CLASS_FIELDS, SHARES_FIELD, type ClassPlace } from "./classes.t
 import { addressField, amountField } from "./fields.ts";
 import { change, percent, type Text } from "./figures.ts";
 import { assetOfClass, inAsset } from "./planAsset.ts";
+import { plantedLeasesOf, plantingWarnings } from "./plantedLeases.ts";
 import { folded } from "./ranks.ts";
 import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect } from "./wallet.ts";
 import { signingWarnings } from "./signingDelay.ts";
@@ -98,6 +99,7 @@ export const subscribe = defineAction({
     if (!mayHold) await demandEligible(contracts.gate, account);
     demand(mayHold, "Invest_NoCredential", { account, token });
     demandHeld(cash, assets);
+    const planted = plantingWarnings(await plantedLeasesOf(context, facility));
     const part = (own: bigint, all: bigint) => percent(all === 0n ? 0n : (own * BPS) / all);
     return {
       steps: [
@@ -117,7 +119,9 @@ export const subscribe = defineAction({
         ),
         ...(await floatingEffects(context, facility, Number(classIndex), terms.couponBps)),
       ],
+      needsConsent: planted.length > 0,
       warnings: [
+        ...planted,
         ...(await listingWarnings(context, facility)),
         ...(await signingWarnings(context, "raise", () => raiseEndAt(context, facility))),
       ],

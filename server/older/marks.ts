@@ -46,9 +46,15 @@ export function lacksPremiums(market: Asked): Promise<boolean> {
   return lacks("fallAssets(uint256)", market);
 }
 
+/** Whether the leases are from before 0.6.0. The factory then creates a facility even where a lease was assigned. */
+export function lacksAssignmentRecord(leases: Asked): Promise<boolean> {
+  return lacks("wasAssignedTo(address)", leases);
+}
+
 /**
  * Whether a deployment is from before 0.5.0, by its factory of facilities or its power contract. That version added no
- * view, so the mark is in the code: both contracts have the selector of the error for a missing permit.
+ * view, so the mark is in the code: both contracts have the selector of the error for a missing permit. The bonds have
+ * it from 0.6.0 on.
  */
 export async function lacksPermits(contract: Asked): Promise<boolean> {
   const address = await contract.getAddress();

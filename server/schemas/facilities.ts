@@ -214,6 +214,10 @@ export const FacilitySchema = Type.Object(
     ruleCautions: Type.Array(Type.Object({ code: oneOf(RULE_CAUTIONS), text: Type.String() }, strict), {
       description: "further cautions: what contracts of version 0.3.0 and an undeclared owner mean for a holder",
     }),
+    plantedLeaseIds: Type.Array(U64, {
+      description:
+        "leases that were assigned to it before its creation, as contracts before 0.6.0 allow; do not invest if there is one",
+    }),
     ...WorkoutSchema.properties,
   },
   strict,

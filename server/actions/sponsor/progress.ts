@@ -5,6 +5,7 @@ import { FACILITY_STATES } from "../../protocol/deal.ts";
 import { formatAssets } from "../../protocol/units.ts";
 import { chainTimeAt, type ActionContext, type Plan } from "../action.ts";
 import type { Text } from "../figures.ts";
+import { plantedLeasesOf, plantingWarnings } from "../plantedLeases.ts";
 import { formatterOf } from "../operator/amounts.ts";
 import { drawOnLot, pledgeLot, START_ACTIONS } from "../operator/financing.ts";
 import { lienOf } from "../operator/lenders.ts";
@@ -83,7 +84,8 @@ export async function progressOf(context: ActionContext, dossier: Dossier): Prom
       await setupStage(context, dossier, state),
       ...(await facilityStages(context, dossier, facility, state)),
     ];
-    return { stages, warnings: state === "Raising" ? await differencesOf(context, dossier) : [] };
+    const planted = plantingWarnings(await plantedLeasesOf(context, facility));
+    return { stages, warnings: [...planted, ...(state === "Raising" ? await differencesOf(context, dossier) : [])] };
   }
   if (closing !== null)
     return ended({

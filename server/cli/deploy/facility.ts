@@ -10,6 +10,7 @@ import { withoutOwner } from "../../model/deal/ownership.ts";
 import type { Deal } from "../../model/dealFile.ts";
 import { calendarOf, facilityTermsOf } from "../../model/dealTerms.ts";
 import { amountOf } from "../../actions/fields.ts";
+import { plantedLeasesOf, plantingWarnings } from "../../actions/plantedLeases.ts";
 import { demandTerms, hasOlderFactory, tokenOfDeal } from "../../actions/sponsor/platform.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { readDeployment } from "../commandContext.ts";
@@ -177,11 +178,16 @@ async function conclude({ flags, record, disclosed }: Job, plan: Plan): Promise<
   addFacility(flags.deployment, built);
   const isComplete = assignments.length === 0;
   record.save();
+  // Only the creation shows this, because a stranger can get in just ahead of it.
+  const plantedLeaseIds = built === undefined ? null : await plantedLeasesOf(round.governance, built.facility.address);
+  if (built !== undefined)
+    for (const { en } of plantingWarnings(plantedLeaseIds)) process.stderr.write(`Warning: ${en}\n`);
   const result = {
     toSign: await handOut(round.governance, flags.state, turns),
     open: openSteps(round.governance, assignments),
     isComplete,
     facility: built?.facility.address ?? null,
+    plantedLeaseIds,
     ...disclosed,
     deployment: flags.deployment,
     ...resultOf(record.state()),

@@ -1,17 +1,20 @@
 import { isError, type JsonRpcProvider } from "ethers";
 
+import { plantedLeasesOf, plantingWarnings } from "../../actions/plantedLeases.ts";
+import { giveCoverState, OPEN_COVER } from "../../actions/staff/openCover.ts";
 import { connectFirst } from "../../chain/provider.ts";
 import { compareCode, compareVersion, minCategoryOf } from "../../deploy/compare.ts";
 import { sourcesOf, type Source } from "../../deploy/sources.ts";
 import { Failure } from "../../base/failure.ts";
 import { outboundUrl } from "../../base/outbound.ts";
+import { facilitiesOf } from "../../exit/places.ts";
 import { lacksWorkout } from "../../older/marks.ts";
 import { contractsAt } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
-import { modulesOf, type Modules } from "../../protocol/modules.ts";
+import { modulesOf } from "../../protocol/modules.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { readDeployment } from "../commandContext.ts";
-import { governanceOf } from "../govern/authority.ts";
+import { governanceOf, type Governance } from "../govern/authority.ts";
 import { printOutline } from "../govern/outline.ts";
 import { switchesOf } from "../govern/switches.ts";
 import { verifyOn, type Explorer } from "./explorer.ts";
@@ -38,9 +41,12 @@ export async function verify(flags: VerifyFlags): Promise<void> {
     const sources = explorers.size === 0 ? [] : await sourcesOf(provider, deployment, compared);
     const published: Record<string, Published> = {};
     for (const [name, explorer] of explorers) published[name] = await publish(explorer, sources);
+    const read = reader(deployment, provider, differing.length > 0);
     const admitted = flags.proposed === undefined && {
       minCategory: (await minCategoryOf(gate)) ?? null,
-      modules: await readModules(deployment, provider, differing.length > 0),
+      modules: await read((governance) => modulesOf(deployment, switchesOf(governance))),
+      giveCover: await read(warnOfCover),
+      plantedFacilities: await read(warnOfPlanted),
     };
     printOutline({ comparedCount: compared.length, differing: names, ...admitted, ...published }, flags.json === true);
     if (differing.length > 0 || Object.values(published).some(({ failed }) => failed.length > 0)) process.exitCode = 1;
@@ -49,19 +55,37 @@ export async function verify(flags: VerifyFlags): Promise<void> {
   }
 }
 
-/** Null if other code than the build's does not answer, so that the comparison is still printed. */
-async function readModules(
-  deployment: Deployment,
-  provider: JsonRpcProvider,
-  isOtherCode: boolean,
-): Promise<Modules | null> {
-  try {
-    return await modulesOf(deployment, switchesOf(await governanceOf(deployment, provider)));
-  } catch (error) {
-    const isUnanswered = error instanceof Refusal || isError(error, "CALL_EXCEPTION") || isError(error, "BAD_DATA");
-    if (isOtherCode && isUnanswered) return null;
-    throw error;
+/** A reading is null if other code than the build's does not answer, so that the comparison is still printed. */
+function reader(deployment: Deployment, provider: JsonRpcProvider, isOtherCode: boolean) {
+  return async <Value>(read: (governance: Governance) => Promise<Value>): Promise<Value | null> => {
+    try {
+      return await read(await governanceOf(deployment, provider));
+    } catch (error) {
+      const isUnanswered = error instanceof Refusal || isError(error, "CALL_EXCEPTION") || isError(error, "BAD_DATA");
+      if (isOtherCode && isUnanswered) return null;
+      throw error;
+    }
+  };
+}
+
+async function warnOfCover({ contracts }: Governance): Promise<"open" | "closed"> {
+  const state = await giveCoverState(contracts);
+  if (state === "closed") return state;
+  const remedy = state === "open" ? "Close it with `rackbond govern close-cover`." : "These contracts cannot close it.";
+  process.stderr.write(`Warning: ${OPEN_COVER.en} ${remedy}\n`);
+  return "open";
+}
+
+/** The facilities with a planted lease; null if that is not known of each. */
+async function warnOfPlanted(governance: Governance): Promise<string[] | null> {
+  let planted: string[] | null = [];
+  for (const { address } of await facilitiesOf(governance, {})) {
+    const leaseIds = await plantedLeasesOf(governance, address);
+    for (const { en } of plantingWarnings(leaseIds)) process.stderr.write(`Warning: ${address}: ${en}\n`);
+    if (leaseIds === null) planted = null;
+    else if (leaseIds.length > 0) planted?.push(address);
   }
+  return planted;
 }
 
 function explorersOf(flags: VerifyFlags, chainId: number): Map<string, Explorer> {

@@ -6,6 +6,7 @@ import { buyingQuote, maturityOf } from "../../model/buying.ts";
 import { taxNotesOf, taxSumsOf, UNKNOWN } from "../../wording/portfolioFigures.ts";
 import { amount, figureText } from "../../actions/figures.ts";
 import { apiAt, type ApiClient } from "../../base/apiClient.ts";
+import { plantingCautions } from "../../protocol/financing/cautions.ts";
 import type { Facility } from "../../schemas/api.ts";
 import type { OrderRecord, Vault, VaultHolding } from "../../schemas/exchange.ts";
 import type { CalendarDate } from "../../schemas/facilities.ts";
@@ -138,7 +139,7 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
         ...(arrears === null
           ? []
           : [`IN ARREARS: ${figureText(amount(BigInt(arrears.totalAssets), unit))} since ${moment(arrears.sinceAt)}`]),
-        ...[...cautions, ...ruleCautions].map(({ text }) => `WARNING: ${text}`),
+        ...[...plantingCautions(facility), ...cautions, ...ruleCautions].map(({ text }) => `WARNING: ${text}`),
         `state: ${state}`,
         `listed lots: ${listedLotIds.join(", ") || "none"}`,
         `collateral value: ${money(netAssets, unit)}`,
@@ -159,6 +160,7 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
       arrears,
       cautions,
       ruleCautions,
+      plantedLeaseIds: facility.plantedLeaseIds,
       listedLotIds,
       assetSymbol,
       assetDecimalCount,

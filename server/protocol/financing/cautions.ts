@@ -44,8 +44,17 @@ export function ruleCautionsOf(facts: Readonly<Record<"isOlder" | "hasWorkout" |
   return RULE_CAUTIONS.filter((caution) => applies[caution]);
 }
 
+/** The caution for a facility with `plantedLeaseIds`, in the form of the others. An older API lacks that field. */
+export function plantingCautions({ plantedLeaseIds = [] }: { readonly plantedLeaseIds?: readonly string[] }) {
+  return plantedLeaseIds.length === 0 ? [] : [{ code: "PlantedLease", text: CAUTION_WORDS.PlantedLease.en } as const];
+}
+
 /** What each caution means for a holder. */
-export const CAUTION_WORDS: Record<Caution | RuleCaution, Readonly<Record<"en" | "ja", string>>> = {
+export const CAUTION_WORDS: Record<Caution | RuleCaution | "PlantedLease", Readonly<Record<"en" | "ja", string>>> = {
+  PlantedLease: {
+    en: "A lease was assigned to this facility before its creation, and the facility never accepted it. Its lessee can pay in money that counts as the facility's cash and is later refunded. That can hold off enforcement while the hardware loses its value, and falsify the share prices and the payoff price. This cannot be repaired. Do not invest; the deal needs a new facility.",
+    ja: "このファシリティには、作成前に、ファシリティの承諾のないリースが譲渡されています。その賃借人は、ファシリティの現金として計上され、後で返金される資金を払い込むことができます。これにより、ハードウェアの価値が下がる間も担保権の実行が妨げられ、持分の価格や一括返済額が歪められるおそれがあります。修復はできません。投資しないでください。この案件には新しいファシリティが必要です。",
+  },
   OlderContracts: {
     en: "This facility runs on older contracts, which have known errors and cannot be changed. Its sponsor, an operator or a lessee can use them to take collateral or cash that should repay the holders, for example by letting a pledged lot to a friend for nothing. Loans against its shares can be liquidated far below their value. A holder has to trust these parties.",
     ja: "このファシリティは旧版のコントラクトで動作しており、既知の不具合があり、変更もできません。スポンサー、GPU事業者、賃借人は、担保ロットを知人に無償で貸すなどして、保有者への返済に充てるべき担保や現金を奪うことができます。持分を担保とする借入は、価値を大きく下回る価格で清算されるおそれがあります。保有者はこれらの当事者を信頼するほかありません。",

@@ -10,6 +10,7 @@ import { createdAt, type Created } from "./deals.ts";
 // The lots and leases that a facility listed when it was created, from events.
 
 const listed = eventSql("facilities", "LotListed", "e");
+const assigned = eventSql("leases", "Assigned", "e");
 
 /** The listed lots by id, each with its listed lease, or "0". */
 export async function listedOf({ db }: View, { address, block }: Created) {
@@ -19,6 +20,17 @@ export async function listedOf({ db }: View, { address, block }: Created) {
     [block, address],
   );
   return rows;
+}
+
+/** The leases that were assigned to a facility's address before its creation. */
+export async function plantedOf({ db }: View, { address, block, logIndex }: Created): Promise<string[]> {
+  const { rows } = await db.query<{ leaseId: string }>(
+    `select ${assigned.text("leaseId")} "leaseId" from events e
+     where ${assigned.is} and ${assigned.text("to")} = $1 and (e.block, e.log_index) < ($2, $3)
+     order by e.block, e.log_index`,
+    [address, block, logIndex],
+  );
+  return rows.map(({ leaseId }) => leaseId);
 }
 
 /** What a facility lists, as it is now; undefined for an address that is no facility. */

@@ -1,6 +1,6 @@
 import { Alert, Text } from "@mantine/core";
 import type { Facility } from "../../../../server/schemas/api.ts";
-import { CAUTION_WORDS } from "../../../../server/protocol/financing/cautions.ts";
+import { CAUTION_WORDS, plantingCautions } from "../../../../server/protocol/financing/cautions.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { listingWords } from "./listingWords.ts";
 
@@ -8,10 +8,10 @@ import { listingWords } from "./listingWords.ts";
 export function Cautions({ facility }: { facility: Facility }) {
   const words = useWords(listingWords);
   const { language } = useLanguage();
-  return [...facility.cautions, ...facility.ruleCautions].map(({ code }) => (
+  return [...plantingCautions(facility), ...facility.cautions, ...facility.ruleCautions].map(({ code }) => (
     <Alert
       key={code}
-      color={code === "OlderContracts" ? "red" : "yellow"}
+      color={code === "OlderContracts" || code === "PlantedLease" ? "red" : "yellow"}
       variant="light"
       mb="sm"
       title={words[code]}

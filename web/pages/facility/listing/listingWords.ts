@@ -3,6 +3,7 @@ import { inBoth } from "../../../language.tsx";
 /** Texts about what a facility lists, and the protections that it lacks. */
 export const listingWords = inBoth({
   en: {
+    PlantedLease: "A lease that it never accepted",
     OlderContracts: "Contracts before 0.3.0",
     NoWorkout: "Contracts of 0.3.0",
     NoOwner: "No declared owner",
@@ -28,6 +29,7 @@ export const listingWords = inBoth({
     subordinateMark: "subordinate",
   },
   ja: {
+    PlantedLease: "承諾のないリース",
     OlderContracts: "バージョン0.3.0より前のコントラクト",
     NoWorkout: "バージョン0.3.0のコントラクト",
     NoOwner: "所有者の定めなし",
