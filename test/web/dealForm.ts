@@ -31,6 +31,11 @@ describe("portal: the form of a deal", () => {
     expect(typedOf(textOf({ ...typed, model: "H100" }))).to.equal(undefined);
   });
 
+  it("limits later leases by the typed term", () => {
+    const { deal } = readText(textOf({ ...FIRST, calendar: "none", termMonths: "84" }));
+    expect(deal?.letting?.maxMonths).to.equal(119);
+  });
+
   it("refuses a file that gives a field two values", () => {
     const text = textOf(FIRST).replace('"coupon"', '"coupon": "1%", "coupon"');
     expect(readText(text).faults.join()).to.contain("is written twice");

@@ -14,6 +14,7 @@ type Filed = Pick<Application, "asset" | "lotIds" | "lessees"> & { readonly deal
 
 interface LoanFile {
   readonly about?: string;
+  readonly letting?: object;
   readonly lots: readonly { readonly lease?: object }[];
   readonly operatingCosts?: LoanChoices["operatingCosts"];
 }
@@ -62,5 +63,7 @@ export async function filedLoanOf(context: ActionContext, dossier: Filed) {
   const again = loanFileOf(leased, closing, choices) as LoanFile;
   const leaseOf = ({ about, lots }: LoanFile) => [about, lots[0]!.lease];
   if (lessees[0] !== clauses.lessee || !isAlike(leaseOf(file), leaseOf(again))) return undefined;
-  return { leased, closing, choices, file, isAsProposed: isAlike(file, again) };
+  // Up to version 0.5.0, a proposal had no limit on later leases.
+  const isAsProposed = isAlike({ ...file, letting: file.letting ?? again.letting }, again);
+  return { leased, closing, choices, file, isAsProposed };
 }

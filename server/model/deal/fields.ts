@@ -250,7 +250,11 @@ const LETTING = objectOf({
   maxMonths: optional(
     whole(0, 240),
     "the months after the first payment date by which a lease must end; 0 for no limit",
-    "0",
+    "0, or what extraMonths gives",
+  ),
+  extraMonths: optional(
+    whole(0, 240),
+    "without maxMonths: how long a lease may outlast the deal's leases and tranches",
   ),
 });
 

@@ -11,6 +11,12 @@ import type { Deal, DealLease, DealLetting, DealLot } from "./types.ts";
 
 /** 5 % a year is $0.20 an hour for a GPU that cost $35,000, so an old lot can still be let. */
 export const USUAL_LETTING: DealLetting = { minRentBps: 500, maxUnpaidDays: 90, maxMonths: 0 };
+/**
+ * How long a later lease may outlast a deal that the tools write. A lease can hold off the facility's close, but a lot
+ * that falls idle late in the term must still be able to get a usual one.
+ */
+export const EXTRA_MONTHS = 36;
+const MAX_MONTHS = 240;
 /** The contracts count a credit that is due at this availability as a lower rent. */
 const DELIVERED_BPS = 9_900;
 
@@ -22,7 +28,7 @@ export function lettingRulesOf({ minRentBps, maxUnpaidDays, maxMonths }: DealLet
 /** The rules of a file that has no other fault. It has none unless it writes some or declares an owner. */
 export function dealLettingOf(
   file: Written,
-  deal: DealDates & Pick<Deal, "lots" | "leases">,
+  deal: DealDates & Pick<Deal, "lots" | "leases" | "classes">,
   reading: Reading,
 ): DealLetting | undefined {
   if (file.ownership === undefined && file.letting === undefined) return undefined;
@@ -34,7 +40,10 @@ export function dealLettingOf(
     // Half leaves room for the exchange rate, since a lot's cost is in dollars.
     minRentBps = reading.assume("/letting/minRentBps", Math.min(USUAL_LETTING.minRentBps, Math.floor(rentBps / 2))),
     maxUnpaidDays = reading.assume("/letting/maxUnpaidDays", Math.max(USUAL_LETTING.maxUnpaidDays, unpaidDays)),
-    maxMonths = USUAL_LETTING.maxMonths,
+    extraMonths,
+    maxMonths = extraMonths === undefined
+      ? USUAL_LETTING.maxMonths
+      : Math.min(MAX_MONTHS, ownMonthsOf(deal, endAt) + extraMonths),
   } = file.letting ?? {};
   const demand = (isSound: boolean, key: string, rule: string) =>
     reading.demand(isSound, `/letting/${key}`, `${rule}, or the facility refuses a lease of this deal at the draw`);
@@ -43,6 +52,14 @@ export function dealLettingOf(
   const isLongEnough = maxMonths === 0 || later(paymentAtOf(deal, 0), maxMonths) >= endAt;
   demand(isLongEnough, "maxMonths", "must reach from the first payment date to the end of the last lease");
   return { minRentBps, maxUnpaidDays, maxMonths };
+}
+
+/** The months from the first payment date until the leases and tranches have ended. Never 0, which means no limit. */
+function ownMonthsOf(deal: DealDates & Pick<Deal, "classes">, leasedUntilAt: number): number {
+  const endAt = Math.max(leasedUntilAt, ...deal.classes.map(({ months }) => paymentAtOf(deal, months - 1)));
+  let months = 1;
+  while (later(paymentAtOf(deal, 0), months) < endAt) months++;
+  return months;
 }
 
 /** A lease's mean yearly rent as a part of its lot's cost, rounded down as the contracts do. */

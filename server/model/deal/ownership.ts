@@ -1,4 +1,5 @@
 import { assetsOf } from "../dealFigures.ts";
+import { EXTRA_MONTHS } from "./letting.ts";
 import type { Deal } from "./types.ts";
 
 // Who owns a deal's hardware, in the sentences that its author, its issuer and its investors all read.
@@ -24,9 +25,14 @@ export const DECLARE_OWNER = {
   ja: '案件ファイルの "ownership" を、外部の出資でハードウェアを購入する場合は "purchase"、GPU事業者が担保にして借り入れる場合は "loan" にしてください。',
 };
 
-/** A deal file as if it did not declare an owner. */
+/**
+ * A deal file as if it did not declare an owner. The template's limit on later leases goes with the other default rules
+ * for them, which the oldest factories do not take.
+ */
 export function withoutOwner(json: unknown): object {
-  return { ...(json as object), ownership: undefined };
+  const file = { ...(json as { letting?: unknown }), ownership: undefined };
+  const isUsual = JSON.stringify(file.letting) === JSON.stringify({ extraMonths: EXTRA_MONTHS });
+  return isUsual ? { ...file, letting: undefined } : file;
 }
 
 /** Terms that work against the owner of the hardware. */

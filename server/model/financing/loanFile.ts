@@ -2,6 +2,7 @@ import { areStepsGentle } from "../../protocol/leasing/rentSteps.ts";
 import { DAY_SEC, YEAR_SEC } from "../../protocol/seconds.ts";
 import { BPS } from "../../protocol/units.ts";
 import { dayOf } from "../deal/dates.ts";
+import { EXTRA_MONTHS } from "../deal/letting.ts";
 import type { DealCurrency, DealLease, DealLot } from "../deal/types.ts";
 import { decimalOf, groupedOf } from "../dealFigures.ts";
 import { periodStartAt, rentAt } from "../lease.ts";
@@ -99,7 +100,9 @@ export function loanFileOf(leased: LeasedLot, closing: Closing, choices: LoanCho
   const { lotId, lot, currency, collateral, lease, clauses } = leased;
   const written = (assets: bigint) => decimalOf(assets / 10n ** BigInt(currency.decimals - 6));
   const { rentAssets, steps, isLowered } = rentsFrom(lease, closing.first);
-  const { purchaseAssets } = lease.terms.exit;
+  const { purchaseAssets, renewalPeriodCount } = lease.terms.exit;
+  // The draw tests the whole lease with its renewal, which the file does not show.
+  const unwrittenMonths = lease.terms.periodCount + renewalPeriodCount - closing.first - monthsLeftOf(lease, closing);
   return {
     name: `loan-on-lot-${lotId}`,
     title: `Loan on lot ${lotId}`,
@@ -139,6 +142,7 @@ export function loanFileOf(leased: LeasedLot, closing: Closing, choices: LoanCho
       minCoverageBps: LOAN_TERMS.minCoverageBps,
     },
     callableMonth: 1,
+    letting: { extraMonths: Math.max(EXTRA_MONTHS, unwrittenMonths) },
   };
 }
 

@@ -88,6 +88,14 @@ function expectSound(loan: ReturnType<typeof largestLoan>, subject = ""): void {
 }
 
 describe("the loan on a leased lot", () => {
+  it("limits later leases, but leaves room for the renewal of its own", () => {
+    const limits = [0, 60].map((renewalPeriodCount) => {
+      const { file } = largestLoan(lotWith({ exit: { ...EXIT, renewalPeriodCount, renewalRentBps: 10_000n } }));
+      return parseDeal("loan", file).content.letting?.maxMonths;
+    });
+    expect(limits).to.deep.equal([71, 95]);
+  });
+
   it("is at most 70 % of the book value, and stays below the falling value after haircuts", () => {
     const leased = lotWith();
     const uncut = largestLoan({ ...leased, collateral: { ...leased.collateral, countedPart: 1 } });

@@ -1,3 +1,4 @@
+import { EXTRA_MONTHS } from "../../../server/model/deal/letting.ts";
 import { parseWithRepeats } from "../../../server/model/deal/repeats.ts";
 import { reviewOf, type Review } from "../../../server/model/deal/review.ts";
 import { dealTemplate } from "../../../server/model/deal/template.ts";
@@ -88,6 +89,7 @@ export function fileOf(typed: Typed): object {
     reserveMonths,
     minDscr,
     ...(String(callableMonth).trim() !== "" && { callableMonth }),
+    letting: { extraMonths: EXTRA_MONTHS },
   };
 }
 
