@@ -20,7 +20,7 @@ export const LEASES = {
     "The index for this month is not fixed. Settle when it is, or from {floorFromAt} on at the lease's floor.",
   Lease_LotRetired: "Lot {lotId} is retired and cannot be leased. Choose a lot that is in service.",
   Lease_NoAnswer:
-    "The lender's contract {asked} did not answer, usually for lack of gas. Send the call by itself, with a higher gas limit.",
+    "The lender's contract {asked} did not answer, usually for lack of gas. Send the call by itself, with a higher gas limit. To hand over a bought lot, call the facility's completePurchase.",
   Lease_NoAsset: "The terms name no token for the rent. Give the token's address.",
   Lease_NoOption:
     "Lease {leaseId} has no such option to buy or renew, or it has been used or ended. Ask the operator for a new lease or a sale.",
