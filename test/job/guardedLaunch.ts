@@ -37,8 +37,9 @@ describe("the guarded launch of the guide to a first deal", () => {
       TREASURY: STAFF,
       KYC_PROVIDER: STAFF,
     };
-    const { code, said } = await runShell(folder, variables, launch.code);
+    const { code, out, said } = await runShell(folder, variables, launch.code);
     expect(code, said).to.equal(0);
+    expect(out).to.contain("giveCover: closed").and.contain("plantedFacilities: none");
 
     const { addresses } = readDeployment(join(folder, "deployment.json"));
     const { gate, vault, authority } = contractsAt(addresses, provider);

@@ -440,6 +440,8 @@ describe("read model out of events", () => {
       const [first, last] = settings.classes!;
       const scheduledWad = ["800000000000000000", "400000000000000000", "0"];
       const terms = { ...first!.terms, principalKind: "1", termMonthCount: "3", scheduledWad };
+      await lease("Assigned", { leaseId: "71", from: lessee, to: second });
+      await lease("Assigned", { leaseId: "72", from: lessee, to: notes });
       await tell("facilities", account(7), "FacilityCreated", {
         facility: second,
         classTokens: [notes, rest],
@@ -466,6 +468,11 @@ describe("read model out of events", () => {
       const left = { reserveAssets: "0", trappedAssets: "0" };
       await own("PaymentMade", { paymentIndex, dueAt: datesAt[0]!, collectionsAssets: "600", ...left });
       await tell("classToken", notes, "Accrued", { accrualIndex: "1", interestAssets: "0", principalAssets: "600" });
+    });
+
+    it("names a lease that was assigned to it before its creation, and no other", async () => {
+      await lease("Assigned", { leaseId: "73", from: lessee, to: second });
+      expect((await model.facility(second))!.plantedLeaseIds).to.deep.equal(["71"]);
     });
 
     it("is marked for its undeclared owner, and on contracts of 0.3.0 for these too", async () => {
