@@ -39,14 +39,26 @@ export const SUBJECT_OF: Readonly<Record<Deadline["kind"], Subject>> = {
   Maturity: "Maturity",
   CredentialExpiring: "CredentialExpiring",
   CredentialRequests: "CredentialRequests",
+  RentStalled: "RentStalled",
+  OracleSilence: "OracleSilence",
+  TelemetryHalted: "TelemetryHalted",
+  FaultSearch: "FaultSearch",
+  LotRelease: "LotRelease",
 };
 
 /** Those who need not act hear of these only once they are a warning. */
 const ROUTINE: readonly Subject[] = ["InvoiceDue", "RatingExpiring", "CurveExpiring", "FixingDue", "OracleSetExpiring"];
+/** These change what shares are worth, so whoever watches a facility hears of them as early as the office. */
+const OF_VALUE: readonly Subject[] = ["RatingExpiring", "CurveExpiring"];
 
 export function deadlineNotices(
   deadline: Deadline,
-  { api, account, roles = [] }: Pick<Watched, "api" | "account" | "roles">,
+  {
+    api,
+    account,
+    roles = [],
+    facilities: held = [],
+  }: Pick<Watched, "api" | "account" | "roles"> & Partial<Pick<Watched, "facilities">>,
 ): Notice[] {
   const { deadlineId: id, kind, severity, role, accounts, command, actByAt, dueAt, isOverdue } = deadline;
   // A newer server can have kinds and roles that this program does not know.
@@ -54,9 +66,10 @@ export function deadlineNotices(
   if (severity === null) return [];
   const mustAct =
     role === "anyone" || accounts.some((one) => one === account) || roles.some((one) => isOfRole(deadline, one));
+  const isOfHolding = OF_VALUE.some((one) => one === subject) && deadline.facilities.some((one) => held.includes(one));
+  const isRoutine = severity === "notice" && ROUTINE.some((one) => one === subject) && !isOfHolding;
   // The others hear of a coming default through its invoice.
-  if (!mustAct && (kind === "LeaseDefault" || (severity === "notice" && ROUTINE.some((one) => one === subject))))
-    return [];
+  if (!mustAct && (kind === "LeaseDefault" || isRoutine)) return [];
   const hasCommand = mustAct && command !== null;
   const sentences = [
     isOverdue && "Overdue.",
@@ -78,6 +91,8 @@ export function deadlineNotices(
       severity,
       text: printable(sentences.filter(Boolean).join(" ")),
       page: mustAct ? deadline.page : facilities.length === 1 ? `facilities/${facilities[0]}` : "deadlines",
+      // The end of its week does not mean that anybody has searched.
+      ...(kind === "FaultSearch" && { isRecord: true }),
       task: {
         kind,
         role,

@@ -101,7 +101,7 @@ export function paymentNotices(facility: Facility, { asOfAt, dueAt, paymentIndex
   if (dueAt === null || wait?.kind === "NotPaying" || BigInt(asOfAt) < BigInt(dueAt) + KEEPER_SEC) return [];
   const why =
     wait === null
-      ? "no rent holds it back, so the token refuses it or no keeper runs; anyone can run rackbond keeper --once"
+      ? "no rent holds it back, so the token refuses it or no keeper runs; anyone can run rackbond keeper --once, with a deployment file that lists the facility"
       : wait.text;
   return [
     {

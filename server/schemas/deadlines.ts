@@ -46,6 +46,11 @@ export const DEADLINE_KINDS = [
   "Maturity",
   "CredentialExpiring",
   "CredentialRequests",
+  "RentStalled",
+  "OracleSilence",
+  "TelemetryHalted",
+  "FaultSearch",
+  "LotRelease",
 ] as const;
 
 export const DEADLINE_ROLES = [...OWN_ROLES, "investor", "provider", "insurer", "anyone", ...AUTHORITY_ROLES] as const;

@@ -44,6 +44,7 @@ export async function startWorld(
     isListed?: boolean;
     isPurchase?: boolean;
     covenants?: object;
+    callableAt?: number;
   } = {},
 ): Promise<RunningWorld> {
   const model = gpuModel("H100");
@@ -71,6 +72,7 @@ export async function startWorld(
     isListed: given.isListed,
     isPurchase: given.isPurchase,
     covenants: given.covenants,
+    callableAt: given.callableAt,
   });
   return { ...world, folder, rpcUrl: chain.url, provider, fleet, stop };
 }

@@ -24,7 +24,7 @@ export function facilityDuties(facts: Facts): Duty[] {
         ? [raise]
         : state === "Funding"
           ? [funding]
-          : [paymentDate, cures, missedPayments, standstill, repayment];
+          : [paymentDate, cures, missedPayments, standstill, repayment, releases];
     return rules
       .flatMap((rule) => rule(deal, facts.nameOf(address), facts))
       .map((duty): Duty => ({
@@ -302,3 +302,26 @@ const repayment: Rule = (deal, name, { nowAt }) => {
     });
   return duties;
 };
+
+/** The keeper leaves a release to those who gain by it. */
+const releases: Rule = ({ releasableLotIds, sponsor, periodStartAt }, name, { lots }) =>
+  lots
+    .filter(({ lotId }) => releasableLotIds?.includes(lotId))
+    .map(({ lotId, operator }) => ({
+      deadlineId: `release/${lotId}`,
+      kind: "LotRelease",
+      isChoice: true,
+      role: "operator",
+      accounts: [operator],
+      parties: [sponsor],
+      lotId,
+      dueAt: periodStartAt,
+      stages: { notice: periodStartAt },
+      what: { en: `Release lot ${lotId} from ${name}.`, ja: `${name} のロット ${lotId} の担保を解除してください。` },
+      otherwise: {
+        en: "The investors are repaid, and anyone can do this. Until then the lot's performance deposit stays locked, a new lease pays the facility, and the facility cannot close.",
+        ja: "投資家への返済は完了しており、誰でも解除できます。解除するまで保証金は拘束され、新しいリースの賃料はファシリティに支払われ、ファシリティも終了できません。",
+      },
+      command: ["operator", "release", "--lot", lotId],
+      page: "operator",
+    }));

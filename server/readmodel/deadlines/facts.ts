@@ -9,6 +9,7 @@ import type { Deployment } from "../../protocol/deployment.ts";
 import { printable } from "../../protocol/printable.ts";
 import { ADMIN_ROLE_ID } from "../../protocol/restricted.ts";
 import { AUTHORITY_ROLES } from "../../protocol/roles.ts";
+import type { Lease } from "../../schemas/leases.ts";
 import { shownDebt } from "../../wording/shownAmounts.ts";
 import { operationsBefore } from "../access/access.ts";
 import { accessBooksOf, delaySecAt, roleOf } from "../access/accessBooks.ts";
@@ -26,7 +27,9 @@ import { ALL } from "../pages.ts";
 import { disputesBefore } from "../registry/bonds.ts";
 import { lotsAfter } from "../registry/lots.ts";
 import { profilesAfter } from "../registry/profiles.ts";
+import { haltOf } from "../telemetry/epochs.ts";
 import type { Tokens } from "../tokens.ts";
+import { releasableOf, silenceOf, stallOf } from "./chainFacts.ts";
 
 // Reads what the rules of deadlines need. Most comes from events; no lot is valued and no meter is read.
 
@@ -46,8 +49,8 @@ export async function factsOf(view: View, readers: Readers) {
   const { deployment, tokens } = readers;
   const all = { limit: ALL };
   const created = (await db.query<Created>(CREATED)).rows;
-  const deals = (await inTurn(created, (one) => dealOf(view, readers, one))).filter((one) => one !== undefined);
   const leases = await leasesAfter(view, all);
+  const deals = (await inTurn(created, (one) => dealOf(view, readers, one, leases))).filter((one) => one !== undefined);
   const unpaid = [
     ...(await receivablesAfter(view, all, { state: "Overdue" })),
     ...(await receivablesAfter(view, all, { state: "Open" })),
@@ -77,12 +80,15 @@ export async function factsOf(view: View, readers: Readers) {
     lots: await lotsAfter(view, all, { isRetired: false }),
     disputes: await disputesBefore(view, all, { isOpen: true }),
     proposals: await operationsBefore(view, deployment, all),
+    relatedByTerms: await relatedByTermsOf(view),
     ratings: await newestOf(view, "valuation", ["Rated"], ["lessee"]),
     curves: await newestOf(view, "valuation", ["CurveSet"], ["modelId"]),
     fixedDays: await fixedDaysOf(view),
     publishers: await newestOf(view, "computeIndex", ["PublisherListed"], ["publisher"]),
     rates: await newestOf(view, "referenceRates", ["RatePublished"], ["indexId"]),
     oracleSets: await newestOf(view, "telemetry", ["ConfigSet"], []),
+    halt: await haltOf(view),
+    silence: leases.some(needsMeters) ? await silenceOf(readers.contractsAfter(head)) : undefined,
     attestations: await newestOf(view, "registry", ["Attested"], ["lotId", "level"]),
     voidings: await newestOf(view, "registry", ["AttestationVoided", "GraceSet"], ["lotId", "level"]),
     heldPrices: await newestOf(view, "leases", ["PriceHeld", "PriceFreed"], ["leaseId"]),
@@ -122,7 +128,7 @@ export async function factsOf(view: View, readers: Readers) {
 }
 
 /** A facility that is not over. */
-async function dealOf(view: View, { tokens, contractsAfter }: Readers, created: Created) {
+async function dealOf(view: View, { tokens, contractsAfter }: Readers, created: Created, leases: readonly Lease[]) {
   const { address, settings } = created;
   const books = await booksOf(view, address);
   const { state } = books;
@@ -132,10 +138,17 @@ async function dealOf(view: View, { tokens, contractsAfter }: Readers, created: 
   if (paidOffAt !== null || unwoundAt !== null) return undefined;
   const listed = state === "Raising" || state === "Funding" ? await listedOf(view, created) : [];
   const [raised, repaid] = [await principalOf(view, address), await repaidOf(view, created.tokens)];
+  const outstanding = created.tokens.map((token, index) => (raised.get(index) ?? 0n) - (repaid.get(token) ?? 0n));
+  const isPurchase = created.ownership === "purchase";
+  const isRepaid = books.drawn > 0n && outstanding.every((assets) => assets === 0n);
+  const prepaidLotIds = [...books.lotIds].filter((lotId) =>
+    leases.some((one) => one.lotId === lotId && one.prepaidAssets !== "0" && one.settledCount < one.endCount),
+  );
   return {
     address,
     sponsor: settings.sponsor,
     state,
+    isPurchase,
     hasWorkout,
     standstill,
     lowDscr,
@@ -158,6 +171,9 @@ async function dealOf(view: View, { tokens, contractsAfter }: Readers, created: 
     isStuck:
       view.head.time >= dateAt(datesOf(created), books.paymentCount) &&
       (await isDateStuck(contractsAfter(view.head), address)),
+    stall: state === "Enforcement" ? undefined : await stallOf(contractsAfter(view.head), address, prepaidLotIds),
+    releasableLotIds:
+      isRepaid && !isPurchase ? await releasableOf(contractsAfter(view.head), address, [...books.lotIds]) : undefined,
     indexIds: indexIdsOf(created),
     breaches: [...books.breaches.values()],
     arrears: arrearsOf(await arrearsHistory(view, created))?.parts ?? [],
@@ -167,7 +183,7 @@ async function dealOf(view: View, { tokens, contractsAfter }: Readers, created: 
       termCount: Number(terms.termMonthCount),
       minimumAssets: BigInt(terms.minimumAssets),
       targetAssets: BigInt(terms.targetAssets),
-      outstandingAssets: (raised.get(classIndex) ?? 0n) - (repaid.get(created.tokens[classIndex]!) ?? 0n),
+      outstandingAssets: outstanding[classIndex]!,
       missedAt: books.missedAt.get(classIndex),
     })),
   };
@@ -189,6 +205,16 @@ async function newestOf<Name extends ContractName, Event extends EventName<Name>
   return rows;
 }
 
+/** The leases whose terms call the lessee related. Values ignore a later declaration, which anyone can bring about. */
+async function relatedByTermsOf({ db }: View): Promise<Set<string>> {
+  const opened = eventSql("leases", "Opened", "e");
+  const { rows } = await db.query<{ leaseId: string }>(
+    `select ${opened.text("leaseId")} "leaseId" from events e
+     where ${opened.is} and ${opened.text("terms.relatedParty")} = 'true'`,
+  );
+  return new Set(rows.map(({ leaseId }) => leaseId));
+}
+
 /** By model: the latest day with a fixed index. An earlier day can be fixed after it. */
 async function fixedDaysOf({ db }: View): Promise<Map<string, number>> {
   const fixed = eventSql("computeIndex", "Fixed", "e");
@@ -197,6 +223,11 @@ async function fixedDaysOf({ db }: View): Promise<Map<string, number>> {
      from events e where ${fixed.is} group by 1`,
   );
   return new Map(rows.map(({ modelId, dayAt }) => [modelId, Number(dayAt)]));
+}
+
+/** Whether a lease still has to invoice rent by the hour, which it cannot do without reports. */
+export function needsMeters({ pricing, settledCount, endCount }: Lease): boolean {
+  return pricing !== "TakeOrPay" && settledCount < endCount;
 }
 
 /** The facilities that depend on any of these lots. */

@@ -29,35 +29,54 @@ function missingFor(deals: readonly Deal[]) {
   };
 }
 
+/** The price of a call follows the appraisal, which counts only the rent of a rated lessee. */
+function cheaperCall(facts: Facts, callable: readonly Deal[]) {
+  if (callable.length === 0) return { en: "", ja: "" };
+  const names = callable.map(({ address }) => facts.nameOf(address));
+  return {
+    en: ` It can also lower the price at which the sponsor may pay off ${names.join(" and ")}, at the cost of any other holder of the equity.`,
+    ja: `スポンサーが ${names.join("、")} を一括返済する際の価格も下がり、スポンサー以外のエクイティ保有者が損をするおそれがあります。`,
+  };
+}
+
 export function ratingDuties(facts: Facts): Duty[] {
   const ratings = new Map(facts.ratings.map(({ args }) => [args.lessee, args.rating]));
   const leasesOf = Map.groupBy(facts.leases, ({ lessee }) => lessee);
   // Buyers of GPU-hours are rated too, and have no lease.
   return [...new Set([...ratings.keys(), ...leasesOf.keys()])].flatMap((lessee) => {
-    const counted = leasesOf.get(lessee)?.filter(({ state, relatedParty }) => state === "Running" && !relatedParty);
+    const counted = leasesOf
+      .get(lessee)
+      ?.filter(
+        ({ leaseId, state, relatedParty }) =>
+          state === "Running" && !(relatedParty && facts.relatedByTerms.has(leaseId)),
+      );
     if (counted?.length === 0) return [];
     const deals = dealsWith(facts, counted ?? []);
     const [rating, name, call] = [ratings.get(lessee), facts.nameOf(lessee), callOf(facts, "rate", lessee)];
     const shared = { deadlineId: `rating/${lessee}`, target: lessee, ...concerning(deals) };
     const command = ["staff", "rate", "--lessee", lessee];
-    if (rating === undefined) {
+    const callable = deals.filter(({ callableAt }) => callableAt !== 0);
+    const payoff = cheaperCall(facts, callable);
+    const isWithdrawn = rating?.maxAgeSec === "0";
+    // A withdrawal is the rater's own decision, but the owners of a callable purchase must hear of it.
+    if (rating === undefined || (isWithdrawn && callable.some(({ isPurchase }) => isPurchase))) {
       // Only a fixed rent counts ahead of its invoice.
       if (deals.length === 0 || counted!.every(({ pricing }) => pricing !== "TakeOrPay")) return [];
       return officeDuty(facts, call, {
         ...shared,
         ...missingFor(deals),
         kind: "RatingMissing",
+        isChoice: isWithdrawn,
         what: { en: `Rate the lessee ${name}.`, ja: `賃借人 ${name} に格付けを付与してください。` },
         otherwise: {
-          en: "Without a rating its future rent adds nothing to the facility's value, which raises the loan to value.",
-          ja: "格付けがない間は将来の賃料がファシリティの評価額に加算されず、LTV が高くなります。",
+          en: `Without a rating its future rent adds nothing to the facility's value, which raises the loan to value.${payoff.en}`,
+          ja: `格付けがない間は将来の賃料がファシリティの評価額に加算されず、LTV が高くなります。${payoff.ja}`,
         },
         command: [...command, "--grade", blank("GRADE")],
       });
     }
     const sinceAt = Number(rating.asOfAt);
     const dueAt = sinceAt + Number(rating.maxAgeSec);
-    const isWithdrawn = rating.maxAgeSec === "0";
     if (isWithdrawn || (deals.length === 0 && facts.nowAt > dueAt + FORGOTTEN_SEC)) return [];
     return officeDuty(facts, call, {
       ...shared,
@@ -66,8 +85,8 @@ export function ratingDuties(facts: Facts): Duty[] {
       dueAt,
       what: { en: `Review and renew the rating of ${name}.`, ja: `${name} の格付けを見直し、更新してください。` },
       otherwise: {
-        en: `It is valid until ${utc(dueAt)}. Without it the rent is in doubt, and within 30 days it no longer counts. That can break the loan-to-value covenant and trap cash.`,
-        ja: `有効期限は ${utc(dueAt)} です。失効すると賃料に疑義が生じ、30日以内に評価から外れます。LTV コベナンツに抵触し、資金が留保されるおそれがあります。`,
+        en: `It is valid until ${utc(dueAt)}. Without it the rent is in doubt, and within 30 days it no longer counts. That can break the loan-to-value covenant and trap cash.${payoff.en}`,
+        ja: `有効期限は ${utc(dueAt)} です。失効すると賃料に疑義が生じ、30日以内に評価から外れます。LTV コベナンツに抵触し、資金が留保されるおそれがあります。${payoff.ja}`,
       },
       command,
     });

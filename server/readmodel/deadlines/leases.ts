@@ -157,8 +157,21 @@ export function handOverDuties(facts: Facts): Duty[] {
     if (name !== "PriceHeld") return [];
     const { leaseId, lotId, lessee } = facts.leases.find((lease) => lease.leaseId === args.leaseId)!;
     const lot = facts.lots.find((one) => one.lotId === lotId);
-    if (lot === undefined || lot.operator === lessee) return [];
-    const [dueAt, deals] = [Number(args.untilAt), dealsWith(facts, [lot])];
+    const [dueAt, deals] = [Number(args.untilAt), dealsWith(facts, [{ lotId }])];
+    const isPassed = lot?.operator === lessee;
+    const ending: Duty = {
+      deadlineId: `lease/${leaseId}/held-price`,
+      kind: "HandOver",
+      isChoice: true,
+      role: isPassed ? "operator" : "lessee",
+      accounts: [isPassed ? args.payee : lessee],
+      lotId,
+      leaseId,
+      dueAt,
+      stages: isPassed ? { warning: at } : { notice: dueAt },
+      ...(isPassed ? confirmationOf(lotId, leaseId, dueAt) : undoingOf(lotId, leaseId, dueAt)),
+    };
+    if (lot === undefined || isPassed) return [ending];
     const isPledged = deals.some(({ address }) => address === lot.lienHolder);
     return [
       {
@@ -182,6 +195,34 @@ export function handOverDuties(facts: Facts): Duty[] {
         command: isPledged ? ["keeper", "--once"] : ["operator", "lease", "hand-over", "--lease", leaseId],
         page: "operator/leases",
       },
+      ...(isPledged ? [] : [ending]),
     ];
   });
+}
+
+function confirmationOf(lotId: string, leaseId: string, dueAt: number) {
+  return {
+    what: { en: `Confirm the hand-over of lot ${lotId}.`, ja: `ロット ${lotId} の引き渡しを確定してください。` },
+    otherwise: {
+      en: `Its buyer has it, but the price is still held. A buyer that passes the lot on can take the price back from ${utc(dueAt)}.`,
+      ja: `ロットは買主に移転済みですが、代金は保留中です。買主がロットを譲渡すると、${utc(dueAt)} 以降に代金を取り戻せます。`,
+    },
+    command: ["operator", "lease", "hand-over", "--lease", leaseId],
+    page: "operator/leases",
+  };
+}
+
+function undoingOf(lotId: string, leaseId: string, dueAt: number) {
+  return {
+    what: {
+      en: `Decide whether to take back the price of lot ${lotId}.`,
+      ja: `ロット ${lotId} の代金を取り戻すか判断してください。`,
+    },
+    otherwise: {
+      en: `That is possible from ${utc(dueAt)}, unless the lot is handed over. Otherwise the price stays held.`,
+      ja: `引き渡しがなければ ${utc(dueAt)} から可能です。取り戻さなければ、代金は保留されたままです。`,
+    },
+    command: ["lessee", "end-purchase", "--lease", leaseId],
+    page: `lessee?lease=${leaseId}`,
+  };
 }

@@ -17,6 +17,7 @@ const FUNCTIONS = {
   setCurve: ["valuation", INTERFACES.valuation.getFunction("setCurve")],
   publish: ["referenceRates", INTERFACES.referenceRates.getFunction("publish")],
   setConfig: ["telemetry", INTERFACES.telemetry.getFunction("setConfig")],
+  resolve: ["telemetry", INTERFACES.telemetry.getFunction("resolve")],
   attest: ["registry", INTERFACES.registry.getFunction("attest")],
   revokeAttestation: ["registry", INTERFACES.registry.getFunction("revokeAttestation")],
   pauseBorrowing: ["markets", INTERFACES.markets.getFunction("pauseBorrowing")],

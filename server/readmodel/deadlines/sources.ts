@@ -12,6 +12,7 @@ import { curveDuties, fixingDuties, oracleDuties, ratingDuties } from "./inputs.
 import { endDuties, handOverDuties, invoiceDuties } from "./leases.ts";
 import { coverDuties, disputeDuties, evidenceDuties, hearingDuties, unbondingDuties } from "./lots.ts";
 import { proposalDuties } from "./offices.ts";
+import { haltDuties, searchDuties, silenceDuties, stalledRentDuties } from "./reports.ts";
 import { stuckDateDuties } from "./stuckDates.ts";
 
 const RULES = [
@@ -30,6 +31,10 @@ const RULES = [
   hearingDuties,
   facilityDuties,
   stuckDateDuties,
+  searchDuties,
+  haltDuties,
+  silenceDuties,
+  stalledRentDuties,
 ];
 
 /** Which deadlines to return. A field that is not given does not restrict them. */

@@ -18,9 +18,11 @@ const OPTIONS: ts.CompilerOptions = {
   strict: true,
 };
 
+let opened: ts.Program | undefined;
+
 /** Those of the functions, named like `Registry.moveLot`, that reachable code sends. Overloads count as one. */
-export function sentAmong(functions: readonly string[]): string[] {
-  const program = openProgram();
+export function sentAmong(functions: readonly string[], rootPath = ENTRY, rootName = "program"): string[] {
+  const program = (opened ??= openProgram());
   const checker = program.getTypeChecker();
   const bareNames = new Set(functions.map((one) => one.split(".")[1]));
   const membersOf = (node: ts.Node) => {
@@ -66,7 +68,7 @@ export function sentAmong(functions: readonly string[]): string[] {
 
   const sent = new Set<string>();
   const sourceOf = (path: string) => (path.startsWith("server/") ? program.getSourceFile(join(ROOT, path)) : undefined);
-  for (const statement of reachedFrom(sourceOf, ENTRY, "program")) {
+  for (const statement of reachedFrom(sourceOf, rootPath, rootName)) {
     const path = relative(ROOT, statement.getSourceFile().fileName);
     const visit = (node: ts.Node): void => {
       if (ts.isCallExpression(node)) for (const one of sentBy(node, path)) sent.add(one);

@@ -16,7 +16,7 @@ import { days, deadlinesOf, PORTAL } from "../../../server/readmodel/deadlines/d
 import { DEADLINE_KINDS, type Deadline } from "../../../server/schemas/deadlines.ts";
 import { commandLine } from "../../../server/wording/deadlineWords.ts";
 import { sampleSources } from "../api/sample.ts";
-import { dayAt, deadlinesAt, DEAL, LEASE, LESSEE, NOW_AT, OFFICE, SPONSOR } from "../api/sampleDeadlines.ts";
+import { dayAt, deadlinesAt, DEAL, LEASE, LESSEE, NOW_AT, OFFICE, OPERATOR, SPONSOR } from "../api/sampleDeadlines.ts";
 import { testConfig } from "../testConfig.ts";
 
 const API = "https://portal.example";
@@ -27,6 +27,7 @@ const FILLED: Record<string, string> = {
   CATEGORY: "Professional",
   PERCENT: "0.5%",
   GRADE: "good",
+  ROLL_BACK: "false",
   WINNER: "operator",
   DATE: "2030-01-01",
   HASH: ZeroHash,
@@ -43,7 +44,18 @@ const ofStuck = (hasWorkout: boolean) =>
   deadlinesAt(dayAt(45), { deals: [{ ...DEAL, isStuck: true, hasWorkout }] }).filter(
     ({ kind }) => kind === "PaymentStuck",
   );
+const ofUnsent = [
+  { halt: { fromEpoch: 9n, sinceAt: BigInt(NOW_AT) } },
+  { silence: { lateAt: NOW_AT, tooLateAt: dayAt(1), silentAt: dayAt(31) } },
+].flatMap((telemetry) =>
+  deadlinesAt(NOW_AT, {
+    ...telemetry,
+    deals: [{ ...DEAL, stall: { lotIds: ["2"], preventsDefault: true }, releasableLotIds: ["1"] }],
+    leases: [{ ...LEASE, leaseId: "2", lotId: "2", pricing: "IndexLinked", settledCount: 0, endCount: 1 }],
+  }),
+);
 const ALL = [
+  ...ofUnsent,
   ...ofStuck(true),
   ...rateOf("TONA").filter(({ kind }) => kind === "FixingDue"),
   ...deadlinesAt(NOW_AT),
@@ -126,6 +138,32 @@ describe("deadlines: the rules", () => {
   it("ask for the hand-over of a bought lot, which `operator pass` refuses", () => {
     const { command, leaseId } = on(0, "hand-over")!;
     expect(command).to.deep.equal(["operator", "lease", "hand-over", "--lease", leaseId]);
+  });
+
+  it("tell whoever can have a held price how to get it", () => {
+    const told = (day: number, operator: string) => {
+      const leases = [{ ...LEASE, leaseId: "2" }];
+      const lots = [{ lotId: "1", operator, modelId: ZeroHash, modelName: "H100", levels: [] }];
+      const { severity, accounts, command } = on(day, "held-price", { leases, lots })!;
+      return [severity, ...accounts, command!.at(-3)];
+    };
+    expect([told(29, OPERATOR), told(30, OPERATOR), told(0, LESSEE)]).to.deep.equal([
+      [null, LESSEE, "end-purchase"],
+      ["notice", LESSEE, "end-purchase"],
+      ["warning", OPERATOR, "hand-over"],
+    ]);
+  });
+
+  it("ask for a search for faults anew each week, once money is drawn", () => {
+    expect([0, 6.9, 7].map((day) => dayOf(on(day, "faults/")!.dueAt))).to.deep.equal([7, 7, 14]);
+    expect(on(7, "faults/")!.deadlineId).to.not.equal(on(6, "faults/")!.deadlineId);
+    expect(on(0, "faults/", { deals: [{ ...DEAL, hasDrawn: false }] })).to.equal(undefined);
+  });
+
+  it("name a cheaper payoff only for a deal with a call date", () => {
+    const textOf = (callableAt: number) => on(0, `rating/${LESSEE}`, { deals: [{ ...DEAL, callableAt }] })!.otherwise;
+    expect(textOf(dayAt(900)).ja).to.include("一括返済");
+    expect(JSON.stringify(textOf(0))).to.not.match(/pay off|一括返済/);
   });
 
   it("date a facility's raise, funding, cure periods and maturity", () => {
