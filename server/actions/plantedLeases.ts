@@ -10,7 +10,7 @@ import type { Text } from "./figures.ts";
 export type PlantingSource = Pick<ActionContext, "contracts" | "deployment" | "provider" | "api">;
 
 /** Some nodes give the events of only a few blocks at a time, and a whole search would then take days. */
-const MOST_RANGES = 200;
+export const MOST_RANGES = 200;
 
 const NOT_CHECKED = {
   en: "It is not known whether a lease was assigned to this facility before its creation, because the node did not give all earlier events. On these older contracts, such a lease can hold off enforcement. Look at the facility in a portal of version 0.6.0 or later, or use another node.",

@@ -218,6 +218,10 @@ export const FacilitySchema = Type.Object(
       description:
         "leases that were assigned to it before its creation, as contracts before 0.6.0 allow; do not invest if there is one",
     }),
+    formerLeases: Type.Array(Type.Object({ leaseId: U64, isOwing: Type.Boolean() }, strict), {
+      description:
+        "leases from before a lot's listed lease that owe the facility, or else still lack an invoice; such a debt can lower its appraised value",
+    }),
     ...WorkoutSchema.properties,
   },
   strict,

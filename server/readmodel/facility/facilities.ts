@@ -25,7 +25,7 @@ import { floatingOf, ratesSince } from "./floating.ts";
 import { concentrationsOf, NO_HOLDERS } from "./holders.ts";
 import { lotsWith } from "../registry/lots.ts";
 import { incomesOf, NO_INCOME, principalOf } from "./income.ts";
-import { listedOf, plantedOf } from "./listing.ts";
+import { formerOf, listedOf, plantedOf } from "./listing.ts";
 import { relatedPartyBps } from "./cash.ts";
 import { coverageBpsOf } from "../telemetry/telemetry.ts";
 import { NO_WORKOUT, workoutOf } from "./workout.ts";
@@ -132,6 +132,7 @@ async function facilityOf(view: View, tokens: Tokens, created: Created, hasHolde
     borrower: created.borrower,
     ruleCautions: ruleCautions.map((code) => ({ code, text: CAUTION_WORDS[code].en })),
     plantedLeaseIds: await plantedOf(view, created),
+    formerLeases: await formerOf(view, created),
     ...(hasWorkout ? await workoutOf(view, created, books) : NO_WORKOUT),
   };
 }

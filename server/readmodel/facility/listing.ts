@@ -1,5 +1,6 @@
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
+import type { FormerLease } from "../../protocol/financing/formerLeases.ts";
 import type { FacilityListing } from "../../schemas/listing.ts";
 import { leasesAfter } from "../lease/leases.ts";
 import { lotsWith } from "../registry/lots.ts";
@@ -11,6 +12,10 @@ import { createdAt, type Created } from "./deals.ts";
 
 const listed = eventSql("facilities", "LotListed", "e");
 const assigned = eventSql("leases", "Assigned", "e");
+const defaulted = eventSql("leases", "Defaulted", "d");
+const opened = eventSql("leases", "Opened", "o");
+const invoiced = eventSql("leases", "Invoiced", "m");
+const paid = eventSql("leases", ["Paid", "PaidFromEscrow"], "m");
 
 /** The listed lots by id, each with its listed lease, or "0". */
 export async function listedOf({ db }: View, { address, block }: Created) {
@@ -31,6 +36,28 @@ export async function plantedOf({ db }: View, { address, block, logIndex }: Crea
     [address, block, logIndex],
   );
   return rows.map(({ leaseId }) => leaseId);
+}
+
+/** The leases from before the listed ones that owe a facility, or could still be invoiced for it. */
+export async function formerOf({ db, head }: View, { address, block, settings }: Created): Promise<FormerLease[]> {
+  const leaseId = defaulted.text("leaseId");
+  const { rows } = await db.query<FormerLease>(
+    `select ${leaseId} "leaseId", money.owed > 0 "isOwing"
+     from events d
+     join events o on ${opened.is} and ${opened.text("leaseId")} = ${leaseId}
+     join events e on e.block = $1 and ${listed.is} and ${listed.text("lotId")} = ${opened.text("lotId")},
+     lateral (select count(*) filter (where ${invoiced.is}) settled, coalesce(sum(case
+         when ${invoiced.is} and ${invoiced.text("payee")} = $2 then ${invoiced.text("payment.leftAssets")}::numeric
+         when ${paid.is} and ${paid.text("reduction.payee")} = $2 then -${paid.text("reduction.paidAssets")}::numeric
+       end), 0) owed
+       from events m where m.contract = 'leases' and ${invoiced.text("leaseId")} = ${leaseId} and m.block <= $4) money
+     where ${defaulted.is} and d.block <= $1 and ${listed.text("facility")} = $2 and ${opened.text("terms.asset")} = $3
+       and ${leaseId}::int8 < ${listed.text("leaseId")}::int8
+       and (money.owed > 0 or money.settled < ${defaulted.text("endCount")}::int8)
+     order by ${leaseId}::int8`,
+    [block, address, settings.asset, head.number],
+  );
+  return rows;
 }
 
 /** What a facility lists, as it is now; undefined for an address that is no facility. */

@@ -92,6 +92,7 @@ const facility: api.Facility = {
   ownership: null,
   borrower: null,
   plantedLeaseIds: [],
+  formerLeases: [],
   ruleCautions: [{ code: "NoOwner", text: "It has no declared owner." }],
   standstill: { untilAt: null, leftSec: 15_552_000 },
   lowDscr: { sinceAt: "1764000000", cureUntilAt: "1766592000", amortisesAt: "1766592000" },
