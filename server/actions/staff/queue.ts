@@ -7,6 +7,7 @@ import { countryName } from "../../wording/countries.ts";
 import type { ActionContext } from "../action.ts";
 import { clausesOf } from "../sponsor/callWords.ts";
 import { inputOf, modelNameOf } from "./inputs.ts";
+import { unfrozenWarnings } from "./lostWallet.ts";
 import { dealItems } from "./queuedDeals.ts";
 import type { QueueItem } from "./queueItem.ts";
 
@@ -96,6 +97,7 @@ async function proposalItem(
   if (input === undefined)
     return {
       ...shared,
+      details: [...(await unfrozenWarnings(chain, call)), ...item.details],
       commands: [["govern", "show", operationId], ...(isReady ? item.commands : []), verb("cancel")],
     };
   const { kind, subject } = input;

@@ -145,6 +145,21 @@ describe("governing a deal in trouble", function () {
     expect(await own.facility(place().address).lotCount()).to.equal(0n);
   });
 
+  it("asks for a freeze before a lost wallet's recovery is announced, and until there is one", async () => {
+    const [lost, next] = [world.cast.investors[0]!.address, world.cast.equity.address];
+    await handOver();
+    const [line, freezing] = [`propose facility1.class0.recover ${lost} ${next}`, `call gate.freeze ${lost} true`];
+    expect((await govern(`${line} --dry-run`, world.cast.offices.COMPLIANCE)).said).to.contain(freezing);
+    expect((await prepare("COMPLIANCE", line)).said).to.contain(freezing);
+    const proposal = await bySafe("COMPLIANCE", line);
+    expect((await govern("list")).out).to.contain(freezing);
+    await bySafe("FREEZER", freezing);
+    expect((await govern("list")).out).not.to.contain(freezing);
+    await passDays(2);
+    await bySafe("COMPLIANCE", `execute ${proposal.id}`);
+    expect(await as(world.cast.admin).classToken(place().classTokens[0]!).successorOf(lost)).to.equal(next);
+  });
+
   it("strikes a root after the risk office's delay", async () => {
     await handOver();
     const { registry } = as(world.cast.admin);
