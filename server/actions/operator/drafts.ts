@@ -9,6 +9,7 @@ import { DAY_SEC } from "../../protocol/units.ts";
 import { stepOf, type ActionContext, type Effect, type LateStep, type Plan } from "../action.ts";
 import type { Language, Text } from "../figures.ts";
 import { commitmentSummary, hardwareOf } from "../lessee/commitment.ts";
+import { sourceWarnings } from "../lessee/indexSource.ts";
 import { payeeText } from "../lessee/payee.ts";
 import { indexWarnings } from "../marketData/status.ts";
 import { folded } from "../ranks.ts";
@@ -90,7 +91,8 @@ export async function reviewOf(context: ActionContext, draft: LeaseDraft) {
   ]);
   const summary = commitmentSummary(terms, hardware, unit);
   const effects = [...summary.effects, ...paymentEffects(draft, unit), ...termEffects(terms, unit, payee)];
-  return { ...summary, hardware, effects };
+  const warnings = [...(await sourceWarnings(context, terms)), ...summary.warnings];
+  return { ...summary, hardware, effects, warnings };
 }
 
 /** The lessee signs the terms, and allows the lease contract to take deposit and advance rent. */

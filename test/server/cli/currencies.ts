@@ -5,6 +5,7 @@ import { expect } from "chai";
 import { AbiCoder, encodeBytes32String, id, keccak256, type Wallet } from "ethers";
 import { strFromU8, unzipSync } from "fflate";
 
+import { reviewOf } from "../../../server/actions/operator/drafts.ts";
 import { readDeployment } from "../../../server/cli/commandContext.ts";
 import { OFFICES } from "../../../server/deploy/governance.ts";
 import { handOver, type Seats } from "../../../server/deploy/handover.ts";
@@ -14,7 +15,7 @@ import type { Reserve } from "../../../server/schemas/history.ts";
 import type { Currency, Portfolio } from "../../../server/schemas/money.ts";
 import type { LotValue } from "../../../server/schemas/values.ts";
 import { contractsAt, send, deployed } from "../../../server/protocol/contracts.ts";
-import type { LeaseTermsJson } from "../../../server/protocol/leasing/drafts.ts";
+import type { LeaseDraft, LeaseTermsJson } from "../../../server/protocol/leasing/drafts.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import { MockCoin__factory } from "../../../types/factories/mocks/MockCoin__factory.ts";
 import { MockFeed__factory } from "../../../types/factories/mocks/MockFeed__factory.ts";
@@ -221,6 +222,13 @@ describe("yen beside dollars", () => {
     const { draftId, terms } = await json<{ draftId: string; terms: LeaseTermsJson }>(operator, drafting);
     const source = await as(operator).currencies!.convertedIndexOf(world.deployment.addresses.computeIndex, yen);
     expect(terms.index).to.include({ source, floorAssets: String(100n * YEN) });
+    const { deployment, provider } = world;
+    const context = { deployment, provider, contracts: as(operator), account: terms.lessee };
+    for (const named of [source, deployment.addresses.computeIndex, operator.address]) {
+      const draft = { terms: { ...terms, index: { ...terms.index, source: named } } } as LeaseDraft;
+      const { warnings } = await reviewOf({ ...context, asset: { symbol: "USD", decimalCount: 6 } }, draft);
+      expect(warnings[0]!.en.includes("not this deployment's price index"), named).to.equal(named !== source);
+    }
     await done(lessees[0]!, `operator lease sign --draft ${draftId} --api $API`);
     expect(await done(operator, "operator lease open --lot 3 --api $API")).to.include("70,000.00 MOCK");
   });
