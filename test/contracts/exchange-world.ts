@@ -85,3 +85,9 @@ export async function stage() {
 }
 
 export type Stage = Awaited<ReturnType<typeof stage>>;
+
+/** Stands in for the leases in a plan's context. It answers every view, so it is not taken for an older contract. */
+export const CURRENT_LEASES = {
+  getAddress: () => w.rent.getAddress(),
+  runner: { call: () => Promise.resolve(ethers.ZeroHash) },
+};

@@ -21,7 +21,7 @@ const SIGN_IN = "sign-in ";
 
 export interface AbsentSigner {
   readonly signer: Signer & { readonly address: string; readonly signIns: KeptSignIns };
-  readonly pinned: <Value>(name: string, value: Value) => Value;
+  readonly pinned: <Value>(name: string, value: Value, isEarly?: boolean) => Value;
   /** Forgets the command's messages, so that none of its signatures is used twice. */
   finish(): void;
 }
@@ -83,7 +83,8 @@ export async function absentSigner(
 
   if (options.signature !== undefined) await take(options.signature);
   else if (options.again === true && options.dryRun !== true) forget(command);
-  const own = signing[command] ?? { messages: [], pins: {} };
+  // A copy, so that only early pins are saved before there is a message.
+  const own = { messages: signing[command]?.messages ?? [], pins: { ...signing[command]?.pins } };
   let portal = "";
 
   const signer = Object.assign(new VoidSigner(account, provider), {
@@ -120,7 +121,10 @@ export async function absentSigner(
   };
   return {
     signer,
-    pinned: <Value>(name: string, value: Value) => (own.pins[name] ??= value) as Value,
+    pinned: <Value>(name: string, value: Value, isEarly = false) => {
+      if (isEarly && options.dryRun !== true) (signing[command] ??= { messages: [], pins: {} }).pins[name] ??= value;
+      return (own.pins[name] ??= value) as Value;
+    },
     finish() {
       if (command in signing && options.dryRun !== true) forget(command);
     },

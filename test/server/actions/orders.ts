@@ -4,7 +4,7 @@ import { amountsAt, orderPlan } from "../../../server/actions/orders.ts";
 import { signedDigest } from "../../../server/protocol/order.ts";
 import type { SignedOrder } from "../../../server/schemas/exchange.ts";
 import { USD } from "../../contracts/facility-world.ts";
-import { networkHelpers, stage } from "../../contracts/exchange-world.ts";
+import { CURRENT_LEASES, networkHelpers, stage } from "../../contracts/exchange-world.ts";
 
 // Checks what an account signs for an order against the contracts. Requests to the API are only recorded.
 
@@ -29,6 +29,7 @@ describe("an order that is placed", () => {
         deployment: { addresses: { exchange } },
         contracts: {
           exchange: s.exchange,
+          leases: CURRENT_LEASES,
           classToken: (at: string) => s.senior.attach(at),
           facility: () => s.facility,
           valuation: {

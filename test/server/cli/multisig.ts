@@ -308,6 +308,14 @@ describe("commands for accounts without a key", function () {
     expect(await said(`multisig check ${hashes.join(" ")} --safe-file ${next.safeFile}`, 1)).to.contain("is older");
   });
 
+  it("adds a second order to the allowance once, however often its command is run", async () => {
+    const line = `invest order --side sell --shares 50 --price-per-share 1 --days 20 --accept-price --as ${investor.address}`;
+    await investor.executeFile((await printed(line, 1)).safeFile);
+    for (let run = 0; run < 2; run++) expect((await printed(line, 1)).messageFile).to.be.a("string");
+    const { exchange } = world.deployment.addresses;
+    expect(await contracts.classToken(senior).allowance(investor.address, exchange)).to.equal(140n * USD);
+  });
+
   for (const [period, verb] of ["operator lease pay", "exit settle"].entries())
     it(`leaves no rest of an overdue invoice two days after ${verb}`, async () => {
       // The oracles would go on reporting the skipped hours, and an invoice needs the newest report.
