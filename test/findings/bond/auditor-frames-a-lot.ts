@@ -10,7 +10,7 @@ import {
 import { COST, LOT_BOND, deployBonds, networkHelpers } from "../../contracts/bonds-world.ts";
 import { MODEL } from "../../contracts/reports.ts";
 
-// A bad auditor may void a good lot's evidence, because a later attestation repairs that. It must not be able to take
+// A bad auditor may void a good lot's evidence, because a later attestation repairs that. That alone must not take
 // the operator's bond or the insurer's cover (docs/rules/threats.md). One auditor's key could once do so in one block,
 // by voiding a lot's attestation and attesting a copy of its published serial numbers.
 

@@ -1,4 +1,7 @@
+import { readFileSync, readdirSync } from "node:fs";
 import { expect } from "chai";
+import { reviewOf } from "../../../server/model/deal/review.ts";
+import { parseDeal } from "../../../server/model/dealFile.ts";
 import { later } from "../../../server/model/dealTerms.ts";
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { accepted, shipped } from "../../contracts/deal-file-world.ts";
@@ -65,6 +68,16 @@ describe("Stated risks of a facility", () => {
     };
     const [sound, staged] = [await lifeAt(10_000n), await lifeAt(9_490n)];
     expect([sound.equity - staged.equity, sound.operator - staged.operator]).to.deep.equal([3_155_416, 881_192]);
+  });
+
+  it("names the shipped deal whose service credits can cost most", () => {
+    const costs = readdirSync("simulate/deals").flatMap((file) => {
+      const name = file.replace(".json", "");
+      const json: unknown = JSON.parse(readFileSync(`simulate/deals/${file}`, "utf8"));
+      if (parseDeal(name, json).content.leases.every(({ sla }) => sla.length === 0)) return [];
+      return [[name, /cost the investors ([\d,]+),/.exec(reviewOf(json).notes.join())?.[1]]];
+    });
+    expect(Object.fromEntries(costs)).to.deep.equal({ "crusoe-2023": "97,356,286", ddtl: "6,611,797,500" });
   });
 
   it("leaves a sequential pool's notes 67.5 million short, because its idle lot is sold only after month 48", async () => {
