@@ -2,7 +2,14 @@ import { isError, parseEther, type JsonRpcProvider, type Transaction } from "eth
 
 import { isOutage } from "../base/outage.ts";
 import { explainRevert } from "../protocol/contracts.ts";
-import { allowanceIn, demandSize, gasLimitOf, mostGasOf, TRANSACTION_FEE_WEI } from "../protocol/gasLimit.ts";
+import {
+  allowanceIn,
+  demandSize,
+  gasLimitOf,
+  mostGasOf,
+  spareGasOf,
+  TRANSACTION_FEE_WEI,
+} from "../protocol/gasLimit.ts";
 import { nodeErrorOf } from "../protocol/nodeError.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { eip1559, feesOf, firstFees, priceCapOf, raisedFees, suggestedFees, type FeeRules } from "./fees.ts";
@@ -113,7 +120,7 @@ export async function nextVersion(signing: Signing, reception: Reception, isInTh
   };
   const versionOf = ({ to, data }: Call, gas: bigint, keptLimit = 0n) => {
     const fits = (limit: bigint) => gas <= limit && limit <= mostGasOf(gas, room);
-    const freshLimit = gasLimitOf(gas, signing.marginPercent, room);
+    const freshLimit = gasLimitOf(gas, signing.marginPercent, room, spareGasOf(data));
     const gasLimit = fits(keptLimit) && keptLimit < freshLimit ? keptLimit : freshLimit;
     const capWei = priceCapOf({ ...signing, maxFeeWei }, gasLimit);
     const fees = accepted ? raisedFees(feesOf(accepted), suggested, capWei) : firstFees(suggested, baseFeeWei, capWei);

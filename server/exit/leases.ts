@@ -13,7 +13,7 @@ export async function settle(exit: Exit, choice: Choice): Promise<void> {
     await invoice(exit, leaseId);
     const { terms } = await leases.lease(leaseId);
     if (terms.lessee === exit.account) await payInvoices(exit, leaseId, terms.asset);
-    await keepLease(await callerOf(exit), leaseId, ({ name }) => name === "refund");
+    await keepLease(await callerOf(exit), leaseId, ({ name }) => name === "refund" || name === "purchase");
     const { status } = await leases.lease(leaseId);
     if (status.settledCount === status.endCount && status.depositAssets > 0n && status.owedAssets > 0n)
       exit.note(

@@ -9,6 +9,7 @@ import { answerOrRefusal, contractsAt, explainRevert } from "../protocol/contrac
 import { vaultsOf } from "../protocol/currencies.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import { Refusal } from "../protocol/refusal.ts";
+import { waitText, type Wait } from "../protocol/waits.ts";
 import type { Unit } from "../wording/refusals/telling.ts";
 import { decimalText, shownDebt } from "../wording/shownAmounts.ts";
 import { facilitiesOf } from "./places.ts";
@@ -119,7 +120,8 @@ export async function callerOf(exit: Exit): Promise<Caller> {
     return refusal.code;
   };
   const { contracts, amount } = exit;
-  return { contracts, amount, nowAt: await timeOf(exit), dustAssets: () => Promise.resolve(1n), attempt: offer };
+  const alert = (wait: Wait) => exit.note(`Cannot declare the ${waitText(wait)}`);
+  return { contracts, amount, alert, nowAt: await timeOf(exit), dustAssets: () => Promise.resolve(1n), attempt: offer };
 }
 
 /** Like `attempt`, for a step that takes up to `units` of the account's money. It is allowed that much first. */

@@ -64,6 +64,7 @@ async function windUpFacility(exit: Exit, address: string): Promise<void> {
     leaseIds.set(lotId, [...leaseIdsOf(lotId), leaseId]);
     if ((await leases.leaseOf(lotId)) !== leaseId) await invoice(exit, leaseId); // the live one is invoiced already
     await offerDefault(exit, caller, leaseId, address);
+    await keepLease(caller, leaseId, ({ name }) => name === "purchase");
   }
   const watched = { ...(await watchedOf(exit, address)), leaseIdsOf, offersLetLots: true };
   await keepFacility(caller, watched, ({ kind }) => kind === "windUp");

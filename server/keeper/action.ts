@@ -18,7 +18,7 @@ type Verb =
 
 /** One thing the keeper did. */
 export interface KeeperAction {
-  readonly verb: Verb | MarketVerb | BondVerb | DueCall["verb"] | "fix" | "convert";
+  readonly verb: Verb | MarketVerb | BondVerb | DueCall["verb"] | "fix" | "convert" | "declareSilence";
   readonly subject: string;
 }
 
@@ -41,8 +41,21 @@ export interface LotWait {
  */
 export type Isolate = (subject: string, keep: () => Promise<void>) => Promise<unknown>;
 
+/** Sends the call of an action. After failures in blocks, it is told how often to double its gas limit. */
+export type Sending = (doublingCount?: number) => Promise<unknown>;
+
 /** Does one action and notes it. In a dry run it is only noted. */
-export type Act = (action: KeeperAction, send: () => Promise<unknown>) => Promise<void>;
+export type Act = (action: KeeperAction, send: Sending) => Promise<void>;
+
+/** Thrown by an action that is left to a later turn. It ends the work on its subject, and is no failure. */
+export class Postponed extends Error {
+  readonly wait: Wait | undefined;
+
+  constructor(wait?: Wait) {
+    super();
+    this.wait = wait;
+  }
+}
 
 /** The time and the functions that all parts of one keeper turn share. */
 export interface Turn {

@@ -1,5 +1,6 @@
 import { MaxUint256 } from "ethers";
 
+import type { DueCall } from "../actions/due/call.ts";
 import { slashOwed } from "../audit/duplicateProof.ts";
 import { send, trial, type Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
@@ -7,6 +8,7 @@ import type { PlainEvent } from "../protocol/plainEvent.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import type { Turn } from "./action.ts";
 import { follower, QUIET_SEC } from "./follower.ts";
+import { withGrowingGas } from "./retries.ts";
 
 // Brings a facility what bonds and covers owe it, and closes disputes after their deadlines (docs/rules/telemetry.md
 // §8, §9). Strangers can make duplicates and losses of their own, so only those of the deployment's facilities count.
@@ -57,13 +59,19 @@ export function bondsKeeper(contracts: Contracts, deployment: Deployment, dustAs
     // If there are too many covers to try them all at once, each transaction gets nearer to the one that pays.
     const met = await trial(bonds.meetLoss.staticCall(lossId, MaxUint256));
     if (met === 0n || (met instanceof Refusal && met.code === "Bonds_LossDismissed")) return;
-    await act({ verb: "meet", subject }, () => send(bonds.meetLoss(lossId, COVER_COUNT)));
+    await act(
+      { verb: "meet", subject },
+      withGrowingGas(bonds, bonds.getFunction<DueCall["method"]>("meetLoss"), [lossId, COVER_COUNT]),
+    );
   };
 
   const settle = async (lossId: string, subject: string, { act }: Turn) => {
     // The bonds refuse while the facility's loss is open, during its hearing, and when nothing is left to settle.
     if ((await trial(bonds.settleLoss.staticCall(lossId, COVER_COUNT))) instanceof Refusal) return;
-    await act({ verb: "settle", subject }, () => send(bonds.settleLoss(lossId, COVER_COUNT)));
+    await act(
+      { verb: "settle", subject },
+      withGrowingGas(bonds, bonds.getFunction<DueCall["method"]>("settleLoss"), [lossId, COVER_COUNT]),
+    );
   };
 
   const close = async (disputeId: bigint, subject: string, { act, nowAt }: Turn) => {

@@ -1,26 +1,39 @@
 import { isError } from "ethers";
 
-import { keepFacility, keepLease } from "../actions/due/duties.ts";
+import { FAILED, type DueCall } from "../actions/due/call.ts";
+import { keepFacility } from "../actions/due/duties.ts";
 import { nextPaymentOf } from "../actions/due/nextPayment.ts";
-import { duePeriods } from "../actions/due/periods.ts";
-import { codeOf } from "../base/failure.ts";
 import { isOlder } from "../older/marks.ts";
-import { answerOrRefusal, explainRevert, send, type Contracts } from "../protocol/contracts.ts";
+import { answerOrRefusal, type Contracts } from "../protocol/contracts.ts";
+import { FACILITY_STATES } from "../protocol/deal.ts";
 import type { Deployment } from "../protocol/deployment.ts";
+import { nodeErrorOf } from "../protocol/nodeError.ts";
 import { Refusal } from "../protocol/refusal.ts";
-import { causeOf, waitText, type RentCause, type Wait } from "../protocol/waits.ts";
+import { waitText, type Wait } from "../protocol/waits.ts";
 import { rentWaitOf, type EventFacts } from "../chain/paymentWait.ts";
 import { convertedAssets, rateRayOf, vaultsOf } from "../protocol/currencies.ts";
-import type { Act, Isolate, KeeperAction, KeeperResult, LotWait, Turn } from "./action.ts";
+import {
+  Postponed,
+  type Act,
+  type Isolate,
+  type KeeperAction,
+  type KeeperResult,
+  type LotWait,
+  type Turn,
+} from "./action.ts";
 import { bondsKeeper } from "./bonds.ts";
 import { callerOf } from "./caller.ts";
 import { keepVault, marketKeeper } from "./capital.ts";
 import { DAY_ERRAND_COUNT } from "./compute/errands.ts";
 import { computeKeeper } from "./compute/market.ts";
 import { currencyKeeper } from "./currencies.ts";
+import { leaseKeeper, type UnsettledPeriod } from "./leases/lease.ts";
+import { otherLeasesKeeper } from "./leases/others.ts";
+import { leaseRoll, type Roll } from "./leases/roll.ts";
 import { openRecorder } from "./meters.ts";
-import { pledgedLots } from "../actions/pledgedLots.ts";
+import { listedLots, pledgedLots } from "../actions/pledgedLots.ts";
 import { powerKeeper } from "./power.ts";
+import { isUnaffordable, openRetries, withGrowingGas } from "./retries.ts";
 import { valueKeeper } from "./values.ts";
 import { facilityWarden } from "./warden.ts";
 
@@ -47,8 +60,8 @@ export interface KeeperOptions {
   /** If set, the keeper also shows breaches, cures and defaults, puts lots up for sale and closes facilities. */
   readonly isWarden?: boolean;
   /**
-   * The daily limit (UTC) for each kind of errand: filling orders, closing orders, assigning devices and paying
-   * refunds.
+   * The daily limit (UTC) for each kind of errand: filling orders, closing orders, assigning devices, paying
+   * refunds, and serving leases that concern no facility.
    */
   readonly dayErrandCount?: number;
   /**
@@ -86,91 +99,41 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
   const parts = { recorder, dustAssets, pledgedTo };
   const review = facilityWarden(contracts, parts);
 
-  let hasOlderLeases: boolean | undefined;
-  /**
-   * The keeper declares a default only for a facility, which cannot decide for itself. It declares none on older
-   * leases, where a default frees the lessee from its firm months.
-   */
-  const keepArrears = async (leaseId: bigint, payee: string, turn: Turn): Promise<void> => {
-    hasOlderLeases ??= await isOlder("leases", leases);
-    const mayDefault = !hasOlderLeases;
-    // A facility keeps its invoices when the lot leaves it, so it need not be the payee any more.
-    const creditors = deployment.facilities.map(({ address }) => address);
-    if (mayDefault && (await contracts.facilities.isFacility(payee))) creditors.push(payee);
-    await keepLease(
-      callerOf(contracts, parts, turn),
-      leaseId,
-      ({ name }) => mayDefault || name !== "default",
-      creditors,
-    );
-  };
+  const listedBy = listedLots(contracts);
+  const readRoll = leaseRoll(contracts, deployment, async (address) => {
+    const state = FACILITY_STATES[Number(await contracts.facility(address).state())];
+    const isListing = (state === "Raising" || state === "Funding") && !(await isOlderFacility(address));
+    return [...(await pledgedTo(address)), ...(isListing ? await listedBy(address) : [])];
+  });
+  const serve = leaseKeeper(contracts, parts);
+  const keepOtherLeases = otherLeasesKeeper(contracts, deployment, { serve, dustAssets, dayErrandCount });
+  const sendUnlessResting = openRetries();
 
-  const isolate: Isolate = async (subject, keep) => {
-    try {
-      await keep();
-      return undefined;
-    } catch (error) {
-      if (onFailure === undefined || !isOfOneSubject(error)) throw error;
-      onFailure(subject, error);
-      return error;
-    }
-  };
-
-  /** Settles a period. Returns the cause if the period's index is not fixed yet. */
-  const settle = async (leaseId: bigint, period: bigint, { act }: Turn): Promise<RentCause | undefined> => {
-    const isIndexMissing = (given: unknown): given is Refusal =>
-      given instanceof Refusal && given.code === "Lease_IndexNotFixed";
-    if (isDryRun) {
-      // A dry run must not note what the contract would refuse. Only a missing index counts: missing meters would be
-      // recorded by then.
-      const refusal = await answerOrRefusal(leases.settle.staticCall(leaseId, period));
-      if (isIndexMissing(refusal)) return causeOf(refusal);
-    }
-    try {
-      const subject = `lease ${leaseId}, period ${period}`;
-      await act({ verb: "settle", subject }, () => send(leases.settle(leaseId, period)));
-      return undefined;
-    } catch (error) {
-      if (isIndexMissing(error)) return causeOf(error);
-      throw error;
-    }
-  };
-
-  /** Settles every period that has ended, as far as its meters are final and its index is fixed. */
-  const settleAll = async (turn: Turn): Promise<Rents> => {
-    const rents: Rents = { waiting: new Map(), leaseIds: new Map(), owingLotIds: new Set() };
-    const leaseCount = await leases.leaseCount();
-    for (let leaseId = 1n; leaseId <= leaseCount; leaseId++) {
-      const lease = await leases.lease(leaseId);
-      const { terms, status } = lease;
-      const { lotId } = terms;
-      rents.leaseIds.set(lotId, [leaseId, ...(rents.leaseIds.get(lotId) ?? [])]);
-      if (status.owedAssets > 0n) rents.owingLotIds.add(lotId);
-      // The first period that is not settled, and the cause. After an error there is a period without a cause.
-      const open: { periodIndex?: bigint; endedAt?: bigint; cause?: RentCause } = {};
+  /** Settles every period of the facilities' leases that has ended, as far as its meters and its index allow. */
+  const settleFinanced = async ({ financed, leaseIds }: Roll, turn: Turn): Promise<Rents> => {
+    const rents: Rents = { waiting: new Map(), leaseIds, owingLotIds: new Set() };
+    for (const one of financed) {
+      const { terms, status } = one.lease;
       const doneCount = turn.actions.length;
-      const failure = await turn.isolate(`lease ${leaseId}`, async () => {
-        for await (const { period, untilAt, meterTimesAt } of duePeriods(contracts, leaseId, lease, turn.nowAt)) {
-          open.periodIndex = period;
-          open.endedAt = untilAt;
-          open.cause = (await recorder.record(lotId, meterTimesAt, turn)) ?? (await settle(leaseId, period, turn));
-          if (open.cause !== undefined) break;
-          open.periodIndex = undefined;
-          rents.owingLotIds.add(lotId);
-        }
-      });
-      // The lease's last period may have been settled just now.
-      const isEnding = status.settledCount === status.endCount || turn.actions.length > doneCount;
-      if (status.owedAssets > 0n || (isEnding && status.prepaidAssets + status.depositAssets > 0n))
-        await turn.isolate(`arrears of lease ${leaseId}`, () => keepArrears(leaseId, status.payee, turn));
-      if (open.periodIndex === undefined && failure === undefined) continue;
-      // If the failure came before a period was known, one may still be due.
-      const { periodIndex = status.settledCount, endedAt = turn.nowAt, cause } = open;
-      const payee = await leases.payeeOf(leaseId);
-      const wait = { rent: { leaseId, periodIndex }, cause: cause ?? causeOfFailure(failure), endedAt };
-      rents.waiting.set(payee, [...(rents.waiting.get(payee) ?? []), wait]);
+      const wait = await serve(one, turn);
+      if (status.owedAssets > 0n || turn.actions.length > doneCount) rents.owingLotIds.add(terms.lotId);
+      if (wait !== undefined) rents.waiting.set(status.payee, [...(rents.waiting.get(status.payee) ?? []), wait]);
     }
     return rents;
+  };
+
+  /** Collects and books a facility's money. Returns whether a payment date may follow. */
+  const gather = async (address: string, turn: Turn): Promise<boolean> => {
+    const watched = { address, isOlder: await isOlderFacility(address), lotIds: () => pledgedTo(address) };
+    const caller = callerOf(contracts, parts, turn);
+    const obstacles: (string | undefined)[] = [];
+    const attempt = async (call: DueCall) => {
+      obstacles.push(await caller.attempt(call));
+      return obstacles.at(-1);
+    };
+    await keepFacility({ ...caller, attempt }, watched, ({ kind }) => kind === "money");
+    // The date of an older facility does not collect by itself, and would run without the rent.
+    return !watched.isOlder || !obstacles.includes(FAILED);
   };
 
   /** Runs the payment dates of a facility that have come, and notes what the next one waits for. */
@@ -221,7 +184,9 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         }
         return;
       }
-      await act({ verb: "distribute", subject: address }, () => send(contracts.facility(address).distribute()));
+      const facility = contracts.facility(address);
+      const method = facility.getFunction<DueCall["method"]>("distribute");
+      await act({ verb: "distribute", subject: address }, withGrowingGas(facility, method, []));
       if (isDryRun) return;
     }
   };
@@ -233,34 +198,48 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
       const act: Act = async (action, sending) => {
         const isNoted = actions.some(({ verb, subject }) => verb === action.verb && subject === action.subject);
         if (isDryRun && isNoted) return; // the first one would have done it
-        if (!isDryRun) await sending();
+        if (!isDryRun) await sendUnlessResting(action, sending, nowAt);
         actions.push(action);
       };
       const defer = (wait: Wait) => void waiting.set(waitText(wait), wait);
+      const isolate: Isolate = async (subject, keep) => {
+        try {
+          await keep();
+          return undefined;
+        } catch (error) {
+          if (error instanceof Postponed) {
+            if (error.wait !== undefined) defer(error.wait);
+          } else if (onFailure !== undefined && isOfOneSubject(error)) onFailure(subject, error);
+          else throw error;
+          return error;
+        }
+      };
       const turn: Turn = { nowAt, isDryRun, actions, act, isolate, defer };
-      await keepCurrencies(turn);
-      const rents = await settleAll(turn);
-      const incomes = new Set(await keepCompute(turn));
-      await keepPower(turn);
-      await keepBonds(turn);
+      await isolate("currencies", () => keepCurrencies(turn));
+      const roll = await readRoll(turn);
+      const rents = await settleFinanced(roll, turn);
+      let incomes = new Set<LotWait>();
+      await isolate("compute market", async () => void (incomes = new Set(await keepCompute(turn))));
+      await isolate("power programmes", () => keepPower(turn));
+      await isolate("bonds", () => keepBonds(turn));
       for (const { address } of deployment.facilities) {
         await isolate(`payments of ${address}`, async () => {
-          const watched = { address, isOlder: await isOlderFacility(address), lotIds: () => pledgedTo(address) };
-          await keepFacility(callerOf(contracts, parts, turn), watched, ({ kind }) => kind === "money");
-          await distribute(address, rents, incomes, turn);
+          if (await gather(address, turn)) await distribute(address, rents, incomes, turn);
         });
         await keepValue(address, turn);
         // On older contracts these steps can lose money: prices fall outside enforcement, and a close ends collecting.
         if (options.isWarden === true && !(await isOlderFacility(address)))
-          await isolate(`covenants of ${address}`, () => review(address, rents.leaseIds, turn));
+          await isolate(`covenants of ${address}`, () => review(address, roll, turn));
       }
       // Rent and other income that no payment date waits for.
       for (const { rent, cause } of [...rents.waiting.values()].flat()) defer({ rent, cause });
       for (const { subject, cause } of incomes) defer({ subject, cause });
       if (keepMarkets !== undefined) {
-        for (const place of vaultsOf(deployment)) await keepVault(contracts, deployment, place, turn);
-        await keepMarkets(turn);
+        for (const place of vaultsOf(deployment))
+          await isolate(`vault of ${place.asset}`, () => keepVault(contracts, deployment, place, turn));
+        await isolate("markets", () => keepMarkets(turn));
       }
+      await keepOtherLeases(roll, turn);
       return { actions, waiting: [...waiting.values()] };
     },
   };
@@ -270,30 +249,18 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
 interface Rents {
   /** By payee: periods that have ended and are not settled. */
   readonly waiting: Map<string, UnsettledPeriod[]>;
-  /** By lot: its leases, the newest first. */
-  readonly leaseIds: Map<bigint, bigint[]>;
+  readonly leaseIds: Roll["leaseIds"];
   /** Lots whose invoices may be unpaid. */
   readonly owingLotIds: Set<bigint>;
 }
 
-interface UnsettledPeriod {
-  readonly rent: NonNullable<Wait["rent"]>;
-  readonly cause: RentCause;
-  readonly endedAt: bigint;
-}
-
-/** The cause for which rent has to wait, from the error that holds it up. */
-function causeOfFailure(error: unknown): RentCause {
-  const refusal = error instanceof Refusal ? error : explainRevert(error);
-  return refusal === undefined ? { kind: "Refused", code: "CALL_EXCEPTION" } : causeOf(refusal);
-}
-
 /**
- * Whether an error concerns one subject only, because a contract refused something. If the chain does not answer or gas
- * is lacking, that concerns all subjects.
+ * Whether an error concerns one subject only, because a contract or the node refused something, or a call was too dear.
+ * If the chain does not answer or takes no transaction, that concerns all subjects.
  */
 function isOfOneSubject(error: unknown): boolean {
   if (error instanceof Refusal) return error.code !== "Transaction_NotMined";
-  // A call with less gas may be within the cap on the whole fee.
-  return isError(error, "CALL_EXCEPTION") || codeOf(error) === "Send_FeesTooHigh";
+  if (isError(error, "CALL_EXCEPTION") || isError(error, "BAD_DATA") || isUnaffordable(error)) return true;
+  // Some nodes run a transaction before they take it.
+  return ["rejected", "reverted", "halted"].includes(nodeErrorOf(error)?.kind ?? "");
 }

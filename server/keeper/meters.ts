@@ -46,9 +46,13 @@ export function openRecorder({ registry, telemetry }: Contracts): Recorder {
     }
   };
 
-  const recordEpoch = async (lotId: bigint, epoch: bigint, { nowAt, act }: Turn): Promise<RentCause | undefined> => {
+  const recordEpoch = async (lotId: bigint, epoch: bigint, turn: Turn): Promise<RentCause | undefined> => {
+    const { nowAt, act } = turn;
     if (await isRecorded(lotId, epoch)) return undefined;
     const absence = await absenceCause(telemetry, epoch);
+    // An hour of a declared silence has the meter of the last report.
+    if (absence?.kind === "HourNotReported" && epoch <= (await answerOr(telemetry.silentUntilEpoch(), 0n)))
+      return await recordEpoch(lotId, await telemetry.lastEpoch(), turn);
     if (absence !== undefined) return absence;
     const filing = await filingOf(epoch);
     const openWindow = await windowCause(telemetry, epoch, filing.submittedAt, nowAt);

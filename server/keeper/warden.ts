@@ -5,6 +5,7 @@ import { unpackMeter } from "../protocol/telemetry/meter.ts";
 import { BPS, DAY_SEC, EPOCH_SEC, HOUR_SEC } from "../protocol/units.ts";
 import type { Turn } from "./action.ts";
 import { callerOf, type CallerParts } from "./caller.ts";
+import type { Roll } from "./leases/roll.ts";
 
 // Sends the permissionless calls for a facility's raise, covenants, defaults, sales and close.
 
@@ -16,7 +17,7 @@ export interface WardenParts extends CallerParts {
   readonly pledgedTo: (facility: string) => Promise<bigint[]>;
 }
 
-/** Reviews each facility once an hour. `leaseIds` has the leases of each lot, the newest first. */
+/** Reviews each facility once an hour. */
 export function facilityWarden(contracts: Contracts, parts: WardenParts) {
   const reviewedAt = new Map<string, bigint>();
 
@@ -35,7 +36,7 @@ export function facilityWarden(contracts: Contracts, parts: WardenParts) {
     return false;
   };
 
-  return async (address: string, leaseIds: ReadonlyMap<bigint, readonly bigint[]>, turn: Turn): Promise<void> => {
+  return async (address: string, { leaseIds, financed }: Roll, turn: Turn): Promise<void> => {
     if (turn.nowAt < (reviewedAt.get(address) ?? 0n) + HOUR_SEC) return;
     reviewedAt.set(address, turn.nowAt);
     const watched = {
@@ -43,11 +44,15 @@ export function facilityWarden(contracts: Contracts, parts: WardenParts) {
       isOlder: false,
       lotIds: () => parts.pledgedTo(address),
       leaseIdsOf: (lotId: bigint) => leaseIds.get(lotId)?.slice(0, 1) ?? [],
+      knownLeaseIds: financed.map(({ leaseId }) => leaseId),
       reports: { finalDayAt: () => finalDayAt(contracts, turn.nowAt), mayBeLow },
     };
     const caller = callerOf(contracts, parts, turn);
+    await turn.isolate(`covenants of ${address}`, () =>
+      keepFacility(caller, watched, ({ kind }) => kind === "raise" || kind === "covenant"),
+    );
     // A release is left to the sponsor, who gains it.
-    await keepFacility(caller, watched, ({ name, kind }) => kind !== "money" && name !== "release");
+    await keepFacility(caller, watched, ({ name, kind }) => kind === "windUp" && name !== "release");
   };
 }
 

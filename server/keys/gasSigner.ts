@@ -16,7 +16,14 @@ import {
 
 import { Failure } from "../base/failure.ts";
 import { SETTINGS } from "../base/settings.ts";
-import { demandSize, gasLimitOf, isChainNode, newestBlock, TRANSACTION_FEE_WEI } from "../protocol/gasLimit.ts";
+import {
+  demandSize,
+  gasLimitOf,
+  isChainNode,
+  newestBlock,
+  spareGasOf,
+  TRANSACTION_FEE_WEI,
+} from "../protocol/gasLimit.ts";
 import type { KeySigner } from "./key.ts";
 
 /** Refuses a transaction that has to offer more for its gas than a node takes. */
@@ -62,7 +69,9 @@ export class GasSigner extends AbstractSigner {
     demandSize(request.data ?? "0x");
     const whole = await super.populateTransaction(request);
     const block = isChainNode(this.provider) ? await newestBlock(this.provider) : undefined;
-    const gasLimit = BigInt(request.gasLimit ?? gasLimitOf(BigInt(whole.gasLimit!), undefined, block?.room));
+    const gasLimit = BigInt(
+      request.gasLimit ?? gasLimitOf(BigInt(whole.gasLimit!), undefined, block?.room, spareGasOf(request.data)),
+    );
     whole.gasLimit = gasLimit;
     demandFeeWithin("the transaction", gasLimit * (block?.baseFeeWei ?? 0n), this.#maxFeeWei);
     let capWei = this.#maxFeeWei / gasLimit;

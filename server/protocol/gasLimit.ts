@@ -1,3 +1,5 @@
+import { id } from "ethers";
+
 import { nodeErrorOf } from "./nodeError.ts";
 import { Refusal } from "./refusal.ts";
 
@@ -18,6 +20,16 @@ export const TRIAL_GAS = 50_000_000n;
 
 /** The least margin. It pays for two unforeseen slots of storage, which cost about 110,000 each under Amsterdam. */
 const LEAST_MARGIN_GAS = 250_000n;
+
+/** The parties of a lease choose its index, and that contract can cost more in a block than it did in the estimate. */
+export const INDEX_SPARE_GAS = 400_000n;
+
+const SETTLE_SELECTOR = id("settle(uint64,uint32)").slice(0, 10);
+
+/** The gas that a call gets beyond the usual margin. Unused gas costs nothing, so the invoice of any lease gets it. */
+export function spareGasOf(data?: string | null): bigint {
+  return data?.startsWith(SETTLE_SELECTOR) === true ? INDEX_SPARE_GAS : 0n;
+}
 
 /** The gas that a chain has for a transaction. */
 export interface Room {
@@ -57,17 +69,22 @@ export function mostGasOf(estimateGas: bigint, room?: Room): bigint {
  * The gas limit of a transaction: its estimate and a margin, because the estimate is for an earlier block. The margin
  * ends at the highest valid limit. Refuses an estimate that no block holds.
  */
-export function gasLimitOf(estimateGas: bigint, marginPercent = 20n, room?: Room): bigint {
+export function gasLimitOf(estimateGas: bigint, marginPercent = 20n, room?: Room, spareGas = 0n): bigint {
   const maxGasUnits = mostGasOf(estimateGas, room);
   if (estimateGas > maxGasUnits) throw new Refusal("Transaction_TooMuchGas", { maxGasUnits });
   const marginGas = (estimateGas * marginPercent) / 100n;
-  const wantedGas = estimateGas + (marginGas > LEAST_MARGIN_GAS ? marginGas : LEAST_MARGIN_GAS);
+  const wantedGas = estimateGas + spareGas + (marginGas > LEAST_MARGIN_GAS ? marginGas : LEAST_MARGIN_GAS);
   return wantedGas < maxGasUnits ? wantedGas : maxGasUnits;
 }
 
-/** The gas limit for an estimate on the chain of this provider. */
-export async function gasLimitOn(provider: object | null | undefined, estimateGas: bigint): Promise<bigint> {
-  return gasLimitOf(estimateGas, undefined, isChainNode(provider) ? (await newestBlock(provider)).room : undefined);
+/** The gas limit for the estimate of a call with this data, on the chain of this provider. */
+export async function gasLimitOn(
+  provider: object | null | undefined,
+  estimateGas: bigint,
+  data?: string | null,
+): Promise<bigint> {
+  const room = isChainNode(provider) ? (await newestBlock(provider)).room : undefined;
+  return gasLimitOf(estimateGas, undefined, room, spareGasOf(data));
 }
 
 /** Refuses the data of a call that the pools of nodes would not take. */

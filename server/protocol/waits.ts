@@ -32,6 +32,11 @@ type MarketCause =
   | { readonly kind: "DayIndexNotFixed" | "NotBacked" | "TooEarly" | "ErrandsUsedUp"; readonly untilAt: bigint }
   | { readonly kind: "ProviderDown" | "ProviderUnchecked" };
 
+/** Why the keeper holds a call back, or cannot declare a default. */
+type KeeperCause =
+  | { readonly kind: "FailedInBlock" | "SilenceAhead"; readonly untilAt: bigint }
+  | { readonly kind: "RentStalled"; readonly lotIds: readonly bigint[]; readonly isHalted: boolean };
+
 /** The kinds of reasons for which a payment date waits. */
 export const PAYMENT_WAITS = [
   "NotPaying",
@@ -46,7 +51,12 @@ export const PAYMENT_WAITS = [
   "Refused",
 ] as const satisfies readonly (DateCause | RentCause)["kind"][];
 
-export type Cause = RentCause | DateCause | CapitalCause | MarketCause;
+export type Cause = RentCause | DateCause | CapitalCause | MarketCause | KeeperCause;
+
+/** Whether somebody loses money unless a person acts. */
+export function isAlert({ kind }: Cause): boolean {
+  return kind === "RentStalled" || kind === "SilenceAhead";
+}
 
 /** Something that waits, and the reason. */
 export interface Wait {
@@ -128,6 +138,12 @@ function causeText(cause: Cause): string {
       return "the seller's provider or one of its hosts is down, so the buyer would not be let in";
     case "ProviderUnchecked":
       return 'the keeper cannot check the provider, for which it needs ssh and a bastion with a public address; the buyer can use "compute fill"';
+    case "FailedInBlock":
+      return `it failed in its block; the keeper tries again at ${minuteText(cause.untilAt)}, and anyone else can send it`;
+    case "SilenceAhead":
+      return `unless the oracles file again, the keeper declares their silence at ${minuteText(cause.untilAt)}, and the hourly rent of unreported hours is lost in every deal; restore the oracles`;
+    case "RentStalled":
+      return `only stalled rent prevents it: the escrow for ${cause.lotIds.map((lotId) => `lot ${lotId}`).join(", ")} counts as cash until the overdue invoice is made; ${cause.isHalted ? "telemetry is halted, so ask the risk office to resolve the halt" : 'send it with "rackbond exit settle --lease", which says what it lacks'}`;
     case "ErrandsUsedUp":
       return `the keeper has paid for as many of these as it may in a day, and goes on at ${minuteText(cause.untilAt)}; anyone else can send it, or raise --errands`;
   }

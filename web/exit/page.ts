@@ -117,7 +117,7 @@ async function offer(
   outcome.textContent = isAgreed ? "Given to your wallet" : "Skipped";
   if (!isAgreed) return false;
   // The gas of interest and appraisals depends a little on the block's time.
-  const gasLimit = await gasLimitOn(provider, await signer.estimateGas({ to, data }));
+  const gasLimit = await gasLimitOn(provider, await signer.estimateGas({ to, data }), data);
   const { hash } = await untilMined(provider, await signer.sendTransaction({ to, data, gasLimit, chainId }));
   outcome.textContent = `Done: ${hash}`;
   return true;

@@ -21,7 +21,9 @@ export class WalletSigner extends JsonRpcSigner {
     const to = receiver === null ? null : await resolveAddress(receiver, provider);
     demandSize(request.data ?? "0x");
     const nonce = await provider.getTransactionCount(address, "pending");
-    const gasLimit = BigInt(request.gasLimit ?? (await gasLimitOn(provider, await this.estimateGas(request))));
+    const gasLimit = BigInt(
+      request.gasLimit ?? (await gasLimitOn(provider, await this.estimateGas(request), request.data)),
+    );
     const hash = await ((await this.isContract()) ? this.#propose({ ...request, to }) : this.#send(request, gasLimit));
     const known = { hash, from: address, to, data: request.data ?? "0x", value: BigInt(request.value ?? 0), nonce };
     return new TransactionResponse(known as TransactionResponseParams, provider);

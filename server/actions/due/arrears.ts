@@ -2,7 +2,7 @@ import { isSmallRest } from "../../model/lease.ts";
 import { max, min, minus, sum } from "../../model/waterfall.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
-import type { Caller, DueCall } from "./call.ts";
+import { FAILED, type Caller, type DueCall } from "./call.ts";
 
 const [MONTH_DAY_COUNT, DAY_HOUR_COUNT] = [30n, 24n];
 
@@ -31,7 +31,7 @@ export async function payFromEscrow({ contracts, dustAssets, attempt }: Caller, 
     const subject = `lease ${leaseId}, period ${period}, from its escrow`;
     const text = `pay period ${period} of lease ${leaseId} from its escrow`;
     const method = leases.getFunction<DueCall["method"]>("payFromEscrow");
-    await attempt({ method, args: [leaseId, period], verb: "pay", subject, text });
+    if ((await attempt({ method, args: [leaseId, period], verb: "pay", subject, text })) === FAILED) return;
     escrowAssets -= assets;
   }
 }

@@ -2,6 +2,7 @@ import type { BaseContractMethod, ContractTransactionResponse } from "ethers";
 
 import type { FacilityInterface } from "../../../types/facility/Facility.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
+import type { Wait } from "../../protocol/waits.ts";
 
 // This folder decides which permissionless calls are due; duties.ts lists them. The keeper, the exit and the
 // simulations each pass a `Caller`, which sends the calls in its own way.
@@ -12,7 +13,7 @@ export interface DueCall {
   readonly method: BaseContractMethod<unknown[], unknown, ContractTransactionResponse>;
   readonly args: readonly unknown[];
   /** The verb and the subject make the line in the keeper's log. */
-  readonly verb: FacilityFunction | "pay" | "default" | "refund";
+  readonly verb: FacilityFunction | "pay" | "default" | "refund" | "endPurchase";
   readonly subject: string;
   /** What the call does, for a person who is asked to sign it. */
   readonly text: string;
@@ -25,6 +26,9 @@ export interface DueCall {
   readonly lastMeterAt?: bigint;
 }
 
+/** What an attempt returns if its call is due, but has failed or was put off. */
+export const FAILED = "Failed";
+
 export interface Caller {
   readonly contracts: Contracts;
   readonly nowAt: bigint;
@@ -32,6 +36,8 @@ export interface Caller {
   readonly attempt: (call: DueCall) => Promise<string | undefined>;
   /** The least amount of a token for which the caller pays gas; at least 1. */
   readonly dustAssets: (token: string) => Promise<bigint>;
+  /** Tells a person of a call that cannot be sent until somebody acts. */
+  readonly alert?: (wait: Wait) => void;
   /** Formats an amount of a token in the text of a call. Without it, amounts are in base units. */
   readonly amount?: (units: bigint, token: string) => string;
 }
@@ -44,6 +50,8 @@ export interface Watched {
   readonly lotIds: () => Promise<readonly bigint[]>;
   /** The leases whose default may have left a lot vacant. */
   readonly leaseIdsOf?: (lotId: bigint) => readonly bigint[];
+  /** Leases that may pay the facility. They can save a search of all leases. */
+  readonly knownLeaseIds?: readonly bigint[];
   /** If set, a purchase's lots are offered even while their leases pay well. That is a choice for a holder. */
   readonly offersLetLots?: boolean;
   /** What the oracles have reported. Without it, the coverage covenant is not tested. */

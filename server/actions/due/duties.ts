@@ -2,6 +2,7 @@ import { FACILITY_STATES, PAYING_STATES } from "../../protocol/deal.ts";
 import { declareDefault, payFromEscrow, refund } from "./arrears.ts";
 import type { Caller, Review, Watched } from "./call.ts";
 import { showMargin, testCountries, testCoverage, testLtv } from "./covenants.ts";
+import { endPurchase } from "./heldPrice.ts";
 import { collect, endRaise, sync } from "./money.ts";
 import { close, completePurchases, declareDefaults, declareVacancies, releaseLots, startAuctions } from "./windUp.ts";
 
@@ -34,11 +35,12 @@ const FACILITY_DUTIES = [
   { name: "close", kind: "windUp", states: PAYING_STATES, run: close },
 ] as const;
 
-/** The duties of a lease that owes something or is over, in their order (docs/rules/leases.md). */
+/** The duties of a lease that owes something, is over or was bought, in their order (docs/rules/leases.md). */
 const LEASE_DUTIES = [
   { name: "escrow", run: payFromEscrow },
   { name: "default", run: declareDefault },
   { name: "refund", run: refund },
+  { name: "purchase", run: endPurchase },
 ] as const;
 
 export type FacilityChoice = (duty: (typeof FACILITY_DUTIES)[number]) => boolean;

@@ -12,7 +12,7 @@ import { feeRulesOf } from "../../chain/fees.ts";
 import { connectChain } from "../../chain/provider.ts";
 import { turnRunner } from "../../chain/turnRunner.ts";
 import { contractsAt } from "../../protocol/contracts.ts";
-import { waitText } from "../../protocol/waits.ts";
+import { isAlert, waitText } from "../../protocol/waits.ts";
 import { wholeOption } from "../commandContext.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { configWith, deploymentOf, repeating, required, settingsHelp } from "../service.ts";
@@ -36,7 +36,7 @@ export function keeperCommand(): Command {
     .addOption(
       wholeOption(
         "--errands <count>",
-        "daily limit for each of the compute market's order fills, order closures, GPU assignments and refunds",
+        "daily limit for each of the compute market's order fills, order closures, GPU assignments and refunds, and for the calls of leases without a facility",
         BigInt(DAY_ERRAND_COUNT),
       ),
     )
@@ -95,7 +95,10 @@ async function run(options: Options): Promise<void> {
         print(`${isDryRun ? "would " : ""}${verb} ${subject}`, { ...head, verb, subject });
       // A wait that continues unchanged is printed only once.
       const waits = waiting.map((wait) => ({ waits: waitText(wait), ...wait }));
-      for (const wait of waits) if (!saidBefore.has(wait.waits)) print(`waits: ${wait.waits}`, { ...head, ...wait });
+      for (const wait of waits.filter(({ waits: text }) => !saidBefore.has(text))) {
+        print(`waits: ${wait.waits}`, { ...head, ...wait });
+        if (isAlert(wait.cause)) process.stderr.write(`rackbond: keeper: alert: ${wait.waits}\n`);
+      }
       saidBefore = new Set(waits.map(({ waits: text }) => text));
     };
     if (isOnce) {

@@ -118,7 +118,8 @@ describe("the keeper and a facility", function () {
 
   it("reports a refusal that does not mean that the call is not due, and goes on with the next lot", async () => {
     const waits: Wait[] = [];
-    const turn = { defer: (wait: Wait) => void waits.push(wait) } as unknown as Turn;
+    const isolate: Turn["isolate"] = (_, keep) => keep();
+    const turn = { isolate, defer: (wait: Wait) => void waits.push(wait) } as unknown as Turn;
     const watched = { address, isOlder: false, lotIds: () => Promise.resolve([98n, 1n, 99n]) };
     await keepFacility(callerOf(stage.contracts, {} as CallerParts, turn), watched, ({ name }) => name === "auctions");
     expect(waits.map(({ subject }) => subject)).to.deep.equal(

@@ -1,0 +1,131 @@
+import { randomInt } from "node:crypto";
+
+import { ZeroAddress } from "ethers";
+
+import { formerDebtAssets } from "../../actions/due/arrears.ts";
+import type { Contracts } from "../../protocol/contracts.ts";
+import type { Deployment } from "../../protocol/deployment.ts";
+import type { PlainEvent } from "../../protocol/plainEvent.ts";
+import type { Turn } from "../action.ts";
+import { follower } from "../follower.ts";
+
+// Chooses the leases of a turn. Anybody can open leases, so only those of facilities are read in every turn. They are
+// found by their lots and by events, without a search. All the rest are read in rotation.
+
+/** The number of leases by which the rotation advances in a turn. */
+const ROTATED_COUNT = 100;
+
+export interface ReadLease {
+  readonly leaseId: bigint;
+  readonly lease: Awaited<ReturnType<Contracts["leases"]["lease"]>>;
+  /** The facilities that are or were its payee. */
+  readonly facilities: readonly string[];
+}
+
+export interface Roll {
+  /** The leases that pay or owe a facility, or whose lot a facility holds or lists. */
+  readonly financed: readonly ReadLease[];
+  /** The other leases that this turn has read. */
+  readonly others: readonly ReadLease[];
+  /** By lot: the leases that have concerned a facility, the newest first. */
+  readonly leaseIds: ReadonlyMap<bigint, readonly bigint[]>;
+}
+
+/** The leases that each payee and each lot has ever had. */
+function openHistory() {
+  const leaseIds = new Map<string, Set<bigint>>();
+  const leaseIdsOf = (key: string | bigint) => leaseIds.get(String(key).toLowerCase()) ?? new Set<bigint>();
+  const note = (key: string | bigint, leaseId: bigint) =>
+    leaseIds.set(String(key).toLowerCase(), leaseIdsOf(key).add(leaseId));
+  const add = (event: PlainEvent<"leases">) => {
+    if (event.name === "Assigned") note(event.args.to, event.args.leaseId);
+    if (event.name === "Opened")
+      for (const key of [event.args.terms.payee, event.args.lotId]) note(key, event.args.leaseId);
+  };
+  return { leaseIdsOf, add };
+}
+
+/** Returns a function that reads the leases of a turn. `lotsOf` gives the lots that a facility holds or lists. */
+export function leaseRoll(
+  contracts: Contracts,
+  deployment: Deployment,
+  lotsOf: (facility: string) => Promise<readonly bigint[]>,
+): (turn: Turn) => Promise<Roll> {
+  const { leases } = contracts;
+  const source = { names: ["leases"] as const, events: ["Opened", "Assigned"], open: openHistory };
+  const follow = follower(leases.runner!.provider!, deployment, source);
+  /** The leases that are read in every turn. */
+  const watchedIds = new Set<bigint>();
+  const facilitiesOf = new Map<bigint, string[]>();
+  const lotIdOf = new Map<bigint, bigint>();
+  let searchedLotIds = new Set<bigint>();
+  let rotatedUntil: number | undefined;
+
+  const notePayee = (leaseId: bigint, facility: string) => {
+    const known = facilitiesOf.get(leaseId) ?? [];
+    if (known.includes(facility)) return;
+    facilitiesOf.set(leaseId, [...known, facility]);
+    watchedIds.add(leaseId);
+  };
+
+  /** The rotation starts anywhere, so that a keeper which runs only once at a time reaches every lease too. */
+  const rotate = (leaseCount: number): bigint[] => {
+    const from = leaseCount <= ROTATED_COUNT ? 0 : (rotatedUntil ?? randomInt(leaseCount));
+    const length = Math.min(leaseCount, ROTATED_COUNT);
+    rotatedUntil = leaseCount === 0 ? 0 : (from + length) % leaseCount;
+    return Array.from({ length }, (_, place) => BigInt(((from + place) % leaseCount) + 1));
+  };
+
+  /** Whether a lease concerns a facility, and can still need a call. */
+  const isFinanced = async ({ leaseId, lease: { status }, facilities }: ReadLease, isOfLot: boolean) => {
+    if (isOfLot || facilities.includes(status.payee)) {
+      const leftAssets = status.owedAssets + status.prepaidAssets + status.depositAssets;
+      if (status.settledCount < status.endCount || leftAssets > 0n) return true;
+      return status.purchaser !== ZeroAddress && (await leases.purchaserOf(leaseId)) !== ZeroAddress;
+    }
+    if (status.owedAssets === 0n) return false;
+    const debts = await Promise.all(facilities.map((facility) => formerDebtAssets(contracts, leaseId, facility)));
+    return debts.some((assets) => assets > 0n);
+  };
+
+  const read = async (leaseId: bigint, lotIds: ReadonlySet<bigint>): Promise<ReadLease> => {
+    const lease = await leases.lease(leaseId);
+    if (await contracts.facilities.isFacility(lease.status.payee)) notePayee(leaseId, lease.status.payee);
+    const one = { leaseId, lease, facilities: facilitiesOf.get(leaseId) ?? [] };
+    const isOfLot = lotIds.has(lease.terms.lotId);
+    if (isOfLot || one.facilities.length > 0) lotIdOf.set(leaseId, lease.terms.lotId);
+    if (await isFinanced(one, isOfLot)) watchedIds.add(leaseId);
+    else watchedIds.delete(leaseId);
+    return one;
+  };
+
+  return async ({ nowAt, isolate }) => {
+    const lotIds = new Set<bigint>();
+    for (const { address } of deployment.facilities)
+      await isolate(`lots of ${address}`, async () => {
+        for (const lotId of await lotsOf(address)) lotIds.add(lotId);
+      });
+    await isolate("events of the leases", async () => {
+      const { leaseIdsOf } = await follow(nowAt, () => true);
+      for (const { address } of deployment.facilities)
+        for (const leaseId of leaseIdsOf(address)) notePayee(leaseId, address);
+      // A former lease that is not invoiced to its end can still be assigned to the lot's facility.
+      for (const lotId of lotIds)
+        if (!searchedLotIds.has(lotId)) for (const leaseId of leaseIdsOf(lotId)) watchedIds.add(leaseId);
+      searchedLotIds = lotIds;
+    });
+    // The events may be half an hour old. A newer lease of a facility is the live lease of one of its lots.
+    const liveIds = await Promise.all([...lotIds].map((lotId) => leases.leaseOf(lotId)));
+    const leaseCount = await leases.leaseCount();
+    // A re-org can take leases away.
+    const existing = (ids: Iterable<bigint>) =>
+      [...new Set(ids)].filter((id) => id > 0n && id <= leaseCount).sort((a, b) => Number(a - b));
+    const chosenIds = existing([...watchedIds, ...liveIds, ...rotate(Number(leaseCount))]);
+    const all = await Promise.all(chosenIds.map((leaseId) => read(leaseId, lotIds)));
+    return {
+      financed: all.filter(({ leaseId }) => watchedIds.has(leaseId)),
+      others: all.filter(({ leaseId }) => !watchedIds.has(leaseId)),
+      leaseIds: Map.groupBy(existing(lotIdOf.keys()).reverse(), (leaseId) => lotIdOf.get(leaseId)!),
+    };
+  };
+}
