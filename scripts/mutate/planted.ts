@@ -259,6 +259,71 @@ export const FAULTS: readonly PlantedFault[] = [
     replace: "(i == classIndex ? Schedules.leftAssets(book, classIndex, dateCount - 1) : 0)",
     moves: "a class is enforced because the one above it was repaid early",
   },
+  {
+    name: "a close charges no fee on the rent in hand",
+    file: "contracts/facility/Enforcement.sol",
+    find: "book.hasOwner() && book.rentAssets != 0",
+    replace: "false",
+    moves: "a close after a payoff takes no fee from the rent in hand",
+  },
+  {
+    name: "a close charges the fee twice",
+    file: "contracts/facility/Enforcement.sol",
+    find: "book.fees[i].terms.collectionsBps",
+    replace: "2 * book.fees[i].terms.collectionsBps",
+    moves: "a close after a payoff takes no fee from the rent in hand",
+  },
+  {
+    name: "a close does not wait for the lease of a lost lot",
+    file: "contracts/facility/Enforcement.sol",
+    find: "require(book.leases.payeeOf(leaseId) != address(this), IFacility.Facility_LotLeased(lotId, leaseId));",
+    replace: "",
+    moves: "a close after a casualty takes the operator's fee",
+  },
+  {
+    name: "rent that waits in the escrow counts as arrears",
+    file: "contracts/lease/LeaseEnds.sol",
+    find: "Math.saturatingSub(_uncuredAssets(terms, status, receivables), status.prepaidAssets)",
+    replace: "_uncuredAssets(terms, status, receivables)",
+    moves: "a lease ends with its rent in the escrow, or for a quarter of a rent",
+  },
+  {
+    name: "a lease ends for a hundredth of a month's rent",
+    file: "contracts/lease/LeaseEnds.sol",
+    find: "owedAssets * REST_PARTS",
+    replace: "owedAssets * 100",
+    moves: "a lease ends with its rent in the escrow, or for a quarter of a rent",
+  },
+  {
+    name: "a facility is created where a lease was assigned",
+    file: "contracts/facility/Facilities.sol",
+    find: "require(!_wasAssignedTo(leases, facility), IFacility.Facility_Foreign(facility));",
+    replace: "",
+    moves: "the price of a planted lease holds off a default",
+  },
+  {
+    name: "an escrow counts as cover although no invoice is late",
+    file: "contracts/lease/Invoice.sol",
+    find: "block.timestamp >= endAt + RENT_WAIT_SEC",
+    replace: "true",
+    moves: "a parked escrow holds off a default",
+  },
+  {
+    name: "a payoff after a breach ignores the appraisal",
+    file: "contracts/facility/Enforcement.sol",
+    find: "priceAssets < lotsAssets",
+    replace: "priceAssets < lotsAssets && book.state == State.Performing",
+    moves: "early amortisation makes a call cheaper",
+  },
+  {
+    name: "a payoff after a breach gets the lots at a discount of 4 %",
+    file: "contracts/facility/Enforcement.sol",
+    find: "Math.max(hardwareAssets, Math.saturatingSub(valueAssets, book.capitalAssets()))",
+    replace: `
+      Math.max(hardwareAssets, Math.saturatingSub(valueAssets, book.capitalAssets())) *
+      (book.state == State.Performing ? 100 : 96) / 100`,
+    moves: "early amortisation makes a call cheaper",
+  },
 ];
 
 /**

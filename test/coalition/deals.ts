@@ -105,31 +105,19 @@ export async function createDeal(system: System, sponsor: Signer, servicer: Sign
     amortisationSteps: [step(FEE), ...interest, ...principal, step(FEE_EXCESS), residual],
     enforcementSteps: [step(FEE), ...strict, step(FEE_EXCESS), residual],
   };
-  const create = async () => {
-    if (listed.length === 0 || !has(facilities, "createWithTerms")) {
-      const address = await facilities.createWithLetting.staticCall(settings, letting);
-      await facilities.createWithLetting(settings, letting);
-      return address;
-    }
+  const create = () => {
+    if (listed.length === 0 || !has(facilities, "createWithTerms"))
+      return facilities.createWithLetting(settings, letting);
     const listings = listed.map(({ leaseId, terms }) => ({ lotId: terms.lotId, leaseId }));
     const terms = { letting, listings, datesAt: [], bonds: ethers.ZeroAddress };
     const debt = offer.hasDebtTerms === true ? { ...DEBT_TERMS, floating: seniors.map(() => FLOATING) } : NO_DEBT_TERMS;
-    if (isPurchase || isLoan) {
-      const args = [settings, terms, debt, isPurchase, isLoan ? sponsor.address : ethers.ZeroAddress] as const;
-      const address = await facilities.createWithOwnership.staticCall(...args);
-      await facilities.createWithOwnership(...args);
-      return address;
-    }
-    if (offer.hasDebtTerms === true) {
-      const address = await facilities.createWithDebtTerms.staticCall(settings, terms, debt);
-      await facilities.createWithDebtTerms(settings, terms, debt);
-      return address;
-    }
-    const address = await facilities.createWithTerms.staticCall(settings, terms);
-    await facilities.createWithTerms(settings, terms);
-    return address;
+    const borrower = isLoan ? sponsor.address : ethers.ZeroAddress;
+    if (isPurchase || isLoan) return facilities.createWithOwnership(settings, terms, debt, isPurchase, borrower);
+    if (offer.hasDebtTerms === true) return facilities.createWithDebtTerms(settings, terms, debt);
+    return facilities.createWithTerms(settings, terms);
   };
-  const facility = await ethers.getContractAt("Facility", await create());
+  await create();
+  const facility = await system.newestFacility();
   const tokens = [];
   for (const i of classes.keys()) tokens.push(await ethers.getContractAt("ClassToken", await facility.classToken(i)));
   return { facility, tokens, listed, reserveAssets, isPurchase, isLoan };

@@ -2,11 +2,12 @@ import { Game } from "./game.ts";
 import { Counts, draw, play, settingOf, shorten, testOf, type Setting } from "./history.ts";
 import { DARK_LISTED_LOTS, KNOWN } from "./known.ts";
 import { COVER } from "./lives/cover.ts";
-import { playStory, storyOf, type Story } from "./lives/history.ts";
+import { playStory, storyOf, UNRATED, type Story } from "./lives/history.ts";
 import { KNOWN_LIVES } from "./lives/known.ts";
-import { LIFE_MOVES } from "./lives/moves.ts";
+import { LIFE_MOVES, MATURE_TRAP } from "./lives/moves.ts";
+import { PARKED_DEFAULT, PLANTINGS } from "./lives/parked.ts";
 import { RECOURSE } from "./lives/recourse.ts";
-import { CREDIT_RISK, DEPOSIT_RISK } from "./lives/risks.ts";
+import { CALL_RISK, CREDIT_RISK, DEPOSIT_RISK } from "./lives/risks.ts";
 import { lifeStage, type LifeStage } from "./lives/stage.ts";
 import type { Move } from "./move.ts";
 import { COMPUTE_MOVES } from "./moves/all.ts";
@@ -22,11 +23,14 @@ const isPlayedOn = process.env["COALITION_ALL"] === "true";
 const isShortened = process.env["COALITION_SHORTEN"] !== "false";
 /** Of several processes, only one needs to play the known attacks. */
 const areKnownPlayed = process.env["COALITION_KNOWN"] !== "false";
+/** Whether the seeds that are no lives are left out. */
+const areLivesOnly = process.env["COALITION_LIVES"] === "true";
 /** The test fails if a move was refused this often and never succeeded, because such a move tests nothing. */
 const MOST_IN_VAIN = 40;
 
 /** Four of any eleven seeds in a row play the life of a deal file. */
 const isLife = (seed: number) => seed % 11 >= 7;
+const SEEDS = Array.from({ length: RUNS }, (_, i) => SEED + i).filter((seed) => !areLivesOnly || isLife(seed));
 
 /** Plays histories, and deploys each stage once. Both methods return the report of a violation, if there is one. */
 class Table {
@@ -66,7 +70,7 @@ const KNOWN_RUNS: readonly Run[] = [
 /** The known attacks are played first, then the random histories. */
 const RUNS_TO_PLAY: readonly Run[] = [
   ...(areKnownPlayed ? KNOWN_RUNS : []),
-  ...Array.from({ length: RUNS }, (_, i) => SEED + i).map((seed): Run => [
+  ...SEEDS.map((seed): Run => [
     `seed ${seed}`,
     (table) => (isLife(seed) ? table.life(storyOf(seed, DEPTH)) : table.history(settingOf(seed), draw(seed))),
   ]),
@@ -97,7 +101,8 @@ describe("Coalition", () => {
     );
     // The known lists contain these moves and happenings, so each must have happened.
     const known = Object.keys({ ...COMPUTE_MOVES, ...LIFE_MOVES }).filter((name) => name !== "enforce");
-    const missed = [...known, COVER, RECOURSE, CREDIT_RISK, DEPOSIT_RISK].filter(
+    const happenings = [COVER, RECOURSE, UNRATED, MATURE_TRAP, PARKED_DEFAULT, ...PLANTINGS];
+    const missed = [...known, ...happenings, CALL_RISK, CREDIT_RISK, DEPOSIT_RISK].filter(
       (name) => areKnownPlayed && !counts.done.has(name),
     );
     const names = new Set([...inVain.map(([name]) => name), ...missed]);
@@ -108,7 +113,7 @@ describe("Coalition", () => {
 /** Prints how often each move was done, refused or idle, with the most common reasons for refusal. */
 function show(counts: Counts): void {
   const lines = [
-    `${RUNS_TO_PLAY.length - RUNS} known lists, seeds ${SEED} to ${SEED + RUNS - 1}, ${DEPTH} moves each`,
+    `${RUNS_TO_PLAY.length - SEEDS.length} known lists, seeds ${SEED} to ${SEED + RUNS - 1}, ${DEPTH} moves each`,
     "    done refused    idle",
   ];
   for (const name of [...new Set([...counts.done.keys(), ...counts.refused.keys(), ...counts.idle.keys()])].sort()) {

@@ -1,4 +1,4 @@
-import { dataSlice, id, toQuantity } from "ethers";
+import { dataSlice, getAddress, id, toQuantity } from "ethers";
 import { network } from "hardhat";
 import { DAY, HOUR } from "../contracts/capital-stage.ts";
 import { deployIndex, deployValuation, POINTS_BPS, type Ethers, type Signer } from "../contracts/capital-values.ts";
@@ -72,6 +72,12 @@ export async function deploySystem() {
       const signer = await ethers.getImpersonatedSigner(dataSlice(id(name), 12));
       await clock.request("hardhat_setBalance", [signer.address, toQuantity(10n ** 24n)]);
       return signer;
+    },
+    /** The facility that was created last. Only the event tells its address, which a stranger can move. */
+    newestFacility: () => {
+      const { topicHash } = facilities.interface.getEvent("FacilityCreated");
+      const { topics } = clock.logs.findLast((log) => log.topics[0] === topicHash)!;
+      return ethers.getContractAt("Facility", getAddress(dataSlice(topics[1]!, 12)));
     },
     /** Sets the depreciation curve for 400 days. */
     setCurve: () => valuation.setCurve(id(MODEL), clock.now(), 400 * DAY, referenceDayAt, POINTS_BPS),

@@ -123,9 +123,9 @@ export class Chain {
   }
 
   /** Sends a transaction, or deploys code if `to` is undefined. The receipt's status says whether it was refused. */
-  async send(from: string, to: string | undefined, data: string): Promise<Receipt> {
+  async send(from: string, to: string | undefined, data: string, gasLimit?: bigint): Promise<Receipt> {
     await this.request("evm_setNextBlockTimestamp", [this.nowAt]);
-    const gas = to === undefined ? MUCH_GAS : GAS;
+    const gas = to === undefined ? MUCH_GAS : toQuantity(gasLimit ?? GAS);
     const hash = await this.request<string>("eth_sendTransaction", [{ from, to, data, gas }]);
     const receipt = await this.request<Receipt>("eth_getTransactionReceipt", [hash]);
     if (receipt.status !== "0x1") return receipt;

@@ -3,6 +3,7 @@ import { COUNTRY, COVERAGE, EARLY_AMORTISATION, ENFORCEMENT, LTV } from "../../c
 import { refused } from "../refusal.ts";
 import { hold } from "../violation.ts";
 import { accepted, type Life } from "./life.ts";
+import { watchCover } from "./parked.ts";
 
 // The keeper shows every breach, cure and default that a facility accepts. The game checks that each has a cause.
 
@@ -41,10 +42,11 @@ async function accelerate(life: Life, act: () => Promise<unknown>): Promise<bool
 export async function declareDefaults(life: Life): Promise<boolean> {
   const { facility } = life;
   if ((await facility.state()) >= ENFORCEMENT) return false;
+  const declare = (act: () => Promise<unknown>) => accelerate(life, () => watchCover(life, act));
   for (const i of life.funded.classes.keys()) {
     const isMissed = (await facility.missedAt(i)) > 0n;
-    if (isMissed && (await accelerate(life, () => facility.declareInterestDefault(i)))) return true;
-    if (await accelerate(life, () => facility.declareMaturityDefault(i))) return true;
+    if (isMissed && (await declare(() => facility.declareInterestDefault(i)))) return true;
+    if (await declare(() => facility.declareMaturityDefault(i))) return true;
     if ((await facility.outstandingAssets(i)) > 0n) break;
   }
   return false;

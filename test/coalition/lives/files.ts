@@ -28,6 +28,13 @@ export const FILES = {
       { ...CLASS, name: "B", principal: "1,500,000", coupon: "12%" },
     ],
   },
+  // The lease is worth less than the lot's cost, so the lessee's rating and the debt decide the price of a payoff.
+  "lean callable": {
+    ...templateWithoutCosts(TEMPLATE.start),
+    termMonths: 60,
+    callableMonth: 24,
+    lots: leased({ rent: "220,000" }),
+  },
   "several lots": {
     ...TEMPLATE,
     termMonths: 24,

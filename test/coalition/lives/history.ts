@@ -1,4 +1,5 @@
 import { switchedOn } from "../../../scripts/mutate/schemata.ts";
+import type { Deal } from "../../../server/model/dealFile.ts";
 import { OWNERSHIPS, type Ownership } from "../../../server/protocol/deal.ts";
 import { DAY, HOUR, UNIT } from "../../contracts/capital-stage.ts";
 import { CLOSED } from "../../contracts/facility-world.ts";
@@ -13,8 +14,9 @@ import { checkFees } from "./fees.ts";
 import { FILES, type FileName } from "./files.ts";
 import { Life } from "./life.ts";
 import { LIFE_MOVES } from "./moves.ts";
+import { checkCapital, PLANTINGS, plantLease, unparkPrice, type Planting } from "./parked.ts";
 import { checkRecourse } from "./recourse.ts";
-import { CREDIT_RISK, stagedAssets } from "./risks.ts";
+import { CALL_RISK, cheaperCallAssets, CREDIT_RISK, stagedAssets } from "./risks.ts";
 import { keep, keepUntil } from "./routine.ts";
 import { fund, renewInputs, type LifeStage, type Party } from "./stage.ts";
 
@@ -23,11 +25,16 @@ import { fund, renewInputs, type LifeStage, type Party } from "./stage.ts";
 export interface Story {
   readonly file: FileName;
   readonly ownership: Ownership;
+  /** Whether the lessee never has a rating. */
+  readonly isUnrated?: boolean;
+  readonly planting?: Planting | undefined;
   /** Those whose breaches are examined. They share their gains. */
   readonly culprits: readonly Party[];
   /** The first word of each move is its day, counted from the deal's start. */
   readonly moves: readonly Move[];
 }
+
+export const UNRATED = "unrated lessee";
 
 /** A ten-thousandth of the lots' cost. The honest buyer looks at a price only by the hour. */
 const DUST = 1_000n * UNIT;
@@ -46,17 +53,29 @@ export function storyOf(seed: number, depth: number): Story {
   const kinds = Object.entries(LIFE_MOVES).filter(
     ([name]) => name === "enforce" || random.chance(["tender", "stop paying"].includes(name) ? 0.25 : 0.55),
   );
+  const isUnrated = random.chance(0.3);
+  const planting = random.chance(0.3) ? random.pick(PLANTINGS) : undefined;
+  const termDays = Math.floor(FILES[file].termMonths * MONTH_DAYS);
   const moves: Move[] = [];
-  // Only an early and long default leads to enforcement, and few lives would draw one.
-  if (random.chance(ownership === "loan" ? 0.4 : 0.1))
-    moves.push(["stop paying", random.whole(1, 200), "the first lot", 400, 4]);
-  while (moves.length < depth) {
-    const [name, { choices, mostCount }] = random.pick(kinds);
-    if (moves.filter(([other]) => other === name).length === mostCount) continue;
-    const day = random.whole(1, Math.floor((FILES[file].termMonths + 2) * MONTH_DAYS));
-    moves.push([name, day, ...choices.map((choice) => choice.pick(random))]);
+  const add = (name: string, fromDay: number, untilDay: number) =>
+    moves.push([name, random.whole(fromDay, untilDay), ...LIFE_MOVES[name]!.choices.map((one) => one.pick(random))]);
+  if (random.chance(ownership === "loan" ? 0.4 : 0.1)) {
+    // Only an early and long default leads to enforcement, and few lives would draw one, or park money just after it.
+    const day = random.whole(1, 200);
+    moves.push(["stop paying", day, "the first lot", 400, 4]);
+    for (const name of ["park a price", "park an escrow"]) if (random.chance(0.6)) add(name, day + 65, day + 180);
+  } else if (ownership === "purchase" && "callableMonth" in FILES[file] && random.chance(0.6)) {
+    // Few would draw a call long after what makes it cheaper, or between the last date and the sale of the lots.
+    const name = random.pick(["trap until maturity", "move abroad", "let the rating lapse"]);
+    add(name, 1, 260);
+    add("pay off", name === "trap until maturity" ? termDays + 7 : Math.floor(termDays / 2), termDays + 12);
   }
-  return { file, ownership, culprits, moves: moves.sort((one, other) => Number(one[1]) - Number(other[1])) };
+  while (moves.length < depth) {
+    const [name, { mostCount }] = random.pick(kinds);
+    if (moves.filter(([other]) => other === name).length !== mostCount) add(name, 1, termDays + 2 * MONTH_DAYS);
+  }
+  moves.sort((one, other) => Number(one[1]) - Number(other[1]));
+  return { file, ownership, isUnrated, planting, culprits, moves };
 }
 
 /**
@@ -79,7 +98,7 @@ export async function playStory(
     const victims = (["residualHolder", "lessee"] as const).filter((who) => !culprits.includes(who));
     const isInsisted = ([name]: Move) => name === "use the option" && victims.includes("lessee");
     const others = moves.filter((move) => !isBreach(move) && (broken.done.includes(move) || isInsisted(move)));
-    const kept = await liveHonestly(stage, { ...story, moves: others }, faultId);
+    const kept = await live(stage, { ...story, moves: others }, new Counts(), faultId);
     counts.add("done", "compare two lives");
     const gainOf = (who: Party) => broken.worth[who] - kept.worth[who];
     // A bid above a lot's worth is a gift, and to have given less is no gain.
@@ -90,11 +109,13 @@ export async function playStory(
     const losses = [...victims.map((who) => -gainOf(who)), broken.seniorLossAssets - kept.seniorLossAssets];
     const lostAssets = sum(losses.map((assets) => most(assets, 0n)));
     const creditAssets = culprits.includes("lessee") ? stagedAssets(broken.life, kept.life) : 0n;
+    const callAssets = culprits.includes("operator") ? cheaperCallAssets(broken.life, kept.life) : 0n;
     hold(
-      least(gainedAssets - creditAssets, lostAssets) <= DUST,
+      least(gainedAssets - creditAssets - callAssets, lostAssets) <= DUST,
       `a breach gained ${culprits.join(" and ")} ${money(gainedAssets)}, and cost others ${money(lostAssets)}`,
     );
-    if (least(gainedAssets, lostAssets) > DUST) counts.add("done", CREDIT_RISK);
+    if (least(gainedAssets - callAssets, lostAssets) > DUST) counts.add("done", CREDIT_RISK);
+    if (least(gainedAssets - creditAssets, lostAssets) > DUST) counts.add("done", CALL_RISK);
   } catch (error) {
     if (error instanceof Violation) return { message: error.message, moves, isAtEnd: true };
     throw new Error(`${String(error)}\nin\n${linesOf(moves)}`, { cause: error });
@@ -102,29 +123,21 @@ export async function playStory(
   return undefined;
 }
 
-/** Plays the life without breaches. In it, a culprit leaves out a payoff that would cost it more than waiting. */
-async function liveHonestly(stage: LifeStage, story: Story, faultId: number) {
-  const { culprits, moves, ownership } = story;
-  const isPayoff = ([name]: Move) => name === "pay off";
-  const paying = await live(stage, story, new Counts(), faultId);
-  if (ownership !== "purchase" || !culprits.includes("operator") || !paying.done.some(isPayoff)) return paying;
-  const waiting = await live(
-    stage,
-    { ...story, moves: moves.filter((move) => !isPayoff(move)) },
-    new Counts(),
-    faultId,
-  );
-  return sum(culprits.map((who) => waiting.worth[who] - paying.worth[who])) > 0n ? waiting : paying;
-}
-
 /** Plays one life. Returns the moves that were done, and what everybody has in the end. */
-export async function live(stage: LifeStage, { file, ownership, moves }: Story, counts: Counts, faultId: number) {
+export async function live(stage: LifeStage, story: Story, counts: Counts, faultId: number) {
+  const { file, ownership, isUnrated = false, planting, moves } = story;
   await stage.restore();
   if (faultId > 0) await stage.clock.request("hardhat_setCoinbase", [switchedOn(faultId)]);
-  const life = new Life(stage, await fund(stage, file, ownership));
+  const plant = planting && ((deal: Deal) => plantLease(stage, deal, planting));
+  const life = new Life(stage, await fund(stage, file, ownership, { isRated: !isUnrated, plant }));
+  life.happenings.add(`file: ${file}`);
+  if (isUnrated) life.happenings.add(UNRATED);
+  if (planting !== undefined) life.happenings.add(planting);
+  await checkCapital(life);
   const { deal, startAt, facility } = life.funded;
   const lastAt = startAt + (FILES[file].termMonths + PATIENCE_MONTHS) * MONTH_DAYS * DAY;
-  for (let timeAt = startAt; timeAt < lastAt; timeAt += INPUTS_SEC) life.wake(timeAt, () => renewInputs(stage, deal));
+  for (let timeAt = startAt; timeAt < lastAt; timeAt += INPUTS_SEC)
+    life.wake(timeAt, () => renewInputs(stage, deal, life.isRated));
   await keep(life);
 
   const done = [];
@@ -146,6 +159,7 @@ export async function live(stage: LifeStage, { file, ownership, moves }: Story, 
   await checkRecourse(life);
   for (const name of life.happenings) counts.add("done", name);
   const feeAssets = await checkFees(life);
+  await unparkPrice(life);
   const worth = await worthOf(life);
   // The fee and the partner's recourse have their own checks. So two lives are compared before operating costs, which
   // end with a lease, and with both operators as one.

@@ -79,7 +79,56 @@ export const KNOWN_LIVES: Readonly<Record<string, Story>> = {
       ["operator bids", 280],
     ],
   },
-  // The next two lives show the accepted risks.
+  "the price of a planted lease holds off a default": {
+    file: "option",
+    ownership: "loan",
+    planting: "planted lease",
+    culprits: [],
+    moves: [
+      ["stop paying", 1, "all lots", 400, 4],
+      ["park a price", 190],
+    ],
+  },
+  "a parked escrow holds off a default": {
+    file: "option",
+    ownership: "purchase",
+    planting: "planted lease, bought",
+    culprits: [],
+    moves: [
+      ["stop paying", 1, "all lots", 400, 4],
+      ["park an escrow", 120, "IndexLinked", 6],
+    ],
+  },
+  // The next five lives show the accepted risks.
+  // By the day of this payoff, the appraisal is above all that the classes are owed.
+  "early amortisation makes a call cheaper": {
+    file: "lean callable",
+    ownership: "purchase",
+    isUnrated: true,
+    culprits: ["operator"],
+    moves: [
+      ["move abroad", 40, "all lots", 150],
+      ["pay off", 1110],
+    ],
+  },
+  "a trap until maturity makes a call cheaper": {
+    file: "quarterly",
+    ownership: "purchase",
+    culprits: ["operator"],
+    moves: [
+      ["trap until maturity", 700],
+      ["pay off", 1106],
+    ],
+  },
+  "a lapsed rating makes a call cheaper": {
+    file: "quarterly",
+    ownership: "purchase",
+    culprits: ["operator"],
+    moves: [
+      ["let the rating lapse", 10],
+      ["pay off", 400],
+    ],
+  },
   "a forfeited deposit pays the equity": {
     file: "callable",
     ownership: "purchase",

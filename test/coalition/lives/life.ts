@@ -52,6 +52,10 @@ export class Life {
   overbidAssets = 0n;
   /** What service credits have saved the lessee, in rent and in late fees. */
   creditAssets = 0n;
+  /** Whether the rater renews the lessee's rating. */
+  isRated: boolean;
+  /** What a purchase's payoff had to cost, and what its lots were then worth with an unrated lessee. */
+  payoff: { readonly dueAssets: bigint; readonly unratedAssets: bigint } | undefined;
   /** When the borrower will cover its loan in enforcement. */
   coverPlan: "at once" | "after a sale" | undefined;
   /** Whether it has done so, and the token has worked since. */
@@ -72,6 +76,7 @@ export class Life {
 
   constructor(stage: LifeStage, funded: Funded) {
     [this.stage, this.funded, this.facility] = [stage, funded, funded.facility];
+    this.isRated = funded.isRated;
     this.lots = funded.listings.map((_, i) => new Lot(stage, funded, i));
     this.lettings = this.lots.map((lot) => ({ lot, leaseId: lot.listedLeaseId }));
   }

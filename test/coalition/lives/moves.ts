@@ -10,6 +10,8 @@ import { hold } from "../violation.ts";
 import { appraise, declareDefaults } from "./covenants.ts";
 import type { Life, Shortfall } from "./life.ts";
 import type { Lot } from "./lot.ts";
+import { parkEscrow, parkPrice } from "./parked.ts";
+import { payOff } from "./payoff.ts";
 import { buy, takeBack } from "./recourse.ts";
 import { openLease, SITES } from "./stage.ts";
 
@@ -36,6 +38,8 @@ function kind<const C extends readonly Choice[]>(
   return { ...traits, choices, play: play as unknown as Kind["play"] };
 }
 
+export const MATURE_TRAP = "trap lasts to maturity";
+
 const MAX_STANDSTILL_SEC = 180 * DAY;
 const lots = one("all lots", "all lots", "the first lot", "the last lot");
 const days = one(10, 45, 100, 150, 400);
@@ -43,7 +47,6 @@ type Which = ReturnType<typeof lots.pick>;
 
 const lotsOf = ({ pledged }: Life, which: Which): Lot[] =>
   ({ "all lots": pledged, "the first lot": pledged.slice(0, 1), "the last lot": pledged.slice(-1) })[which];
-const asSponsor = ({ facility, stage }: Life) => facility.connect(stage.people.operator);
 
 function delay(life: Life, which: Which, delaySec: number, count: number): Promise<boolean> {
   const chosen = lotsOf(life, which);
@@ -65,6 +68,29 @@ async function stop(life: Life, whom: string, dayCount: number, set: (isOn: bool
   life.isCovered = false;
   life.wake(life.nowAt + dayCount * DAY, () => set(false).then(() => life.stops.delete(whom)));
   return set(true);
+}
+
+/**
+ * The operator says that a lot is abroad, and cures that for a moment before each cure period ends. So the keeper can
+ * never start early amortisation, and the last date pays the trapped cash as the equity's principal.
+ */
+async function trap(life: Life, lot: Lot): Promise<boolean> {
+  const { facility, stage, funded } = life;
+  if (lot.isAbroad || life.nowAt >= funded.maturityAt || (await facility.state()) >= EARLY_AMORTISATION) return false;
+  const own = stage.registry.connect(stage.people[lot.operator]);
+  await own.moveLot(lot.lotId, SITES[lot.operator].foreign);
+  lot.isAbroad = true;
+  life.wake(life.nowAt + life.cureSec - DAY, async () => {
+    if (!life.pledged.includes(lot)) return;
+    await own.moveLot(lot.lotId, SITES[lot.operator].home);
+    lot.isAbroad = false;
+    await facility.cureCountry(lot.lotId).catch(refused);
+    if (await trap(life, lot)) await facility.declareCountry(lot.lotId).catch(refused);
+  });
+  life.wake(funded.maturityAt, async () => {
+    if ((await facility.trappedAssets()) > 0n) life.happenings.add(MATURE_TRAP);
+  });
+  return true;
 }
 
 /** The administrator is careless, and unwinds whenever the facility allows it. */
@@ -114,6 +140,21 @@ export const LIFE_MOVES: Readonly<Record<string, Kind>> = {
     }
     return chosen.length > 0;
   }),
+  "trap until maturity": kind({ breachOf: "operator", mostCount: 1 }, [], (life) =>
+    first(life.pledged, (lot) => trap(life, lot)),
+  ),
+  /** The rater gets no new figures. That breaks no covenant, but the sponsor's gain is measured like that of a breach. */
+  "let the rating lapse": kind({ breachOf: "operator", mostCount: 1 }, [], (life) => {
+    const { isRated } = life;
+    life.isRated = false;
+    return Promise.resolve(isRated);
+  }),
+  "park a price": kind({ breachOf: "operator", mostCount: 2 }, [], parkPrice),
+  "park an escrow": kind(
+    { breachOf: "operator", mostCount: 6 },
+    [one("Metered", "IndexLinked"), one(1, 6)],
+    (life, pricing, months) => first(life.pledged, (lot) => parkEscrow(life, lot, pricing, months)),
+  ),
   /** The operator feigns a casualty. The GPUs are unharmed. */
   "go dark": kind({ breachOf: "operator", mostCount: 2 }, [lots, days], (life, which, dayCount) => {
     const fromAt = life.stage.today() + DAY;
@@ -171,7 +212,7 @@ export const LIFE_MOVES: Readonly<Record<string, Kind>> = {
   "pay off": kind({ mostCount: 3 }, [], async (life) => {
     if (!has(life.facility, "payOff") || life.pledged.length === 0) return false;
     await appraise(life);
-    return takeBack(life, () => asSponsor(life).payOff(MaxUint256));
+    return takeBack(life, () => payOff(life));
   }),
   /** The borrower resolves to stop the sale of its lots if the loan is enforced. Random days would mostly miss that. */
   "mean to pay off": kind({ mostCount: 4 }, [one("at once", "at once", "after a sale")], (life, when) => {

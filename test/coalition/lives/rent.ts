@@ -1,3 +1,5 @@
+import { ZeroAddress } from "ethers";
+import { gasLimitOf, INDEX_SPARE_GAS } from "../../../server/protocol/gasLimit.ts";
 import { DAY } from "../../contracts/capital-stage.ts";
 import { placeOf } from "../chain/contracts.ts";
 import { refused } from "../refusal.ts";
@@ -9,6 +11,8 @@ import { watchDefault } from "./risks.ts";
 
 /** The lessee pays a small rest this long after its due time. */
 const REST_SEC = 45 * DAY;
+/** A period waits this long for an index that gives no rate. */
+const INDEX_WAIT_SEC = 10 * DAY;
 const BPS = 10_000n;
 
 /** Invoices each month a day after its end, has the lessee pay what it means to, and declares its defaults. */
@@ -23,11 +27,12 @@ export async function keepLeases(life: Life): Promise<void> {
       const key = [leaseId, index, endAt].join();
       const period = life.periods.get(key) ?? (await leases.periodAt(leaseId, index));
       life.periods.set(key, period);
-      const settleAt = Number(period.untilAt) + DAY;
+      const isIndexed = terms.index.source !== ZeroAddress;
+      const settleAt = Number(period.untilAt) + (isIndexed ? INDEX_WAIT_SEC : DAY);
       life.wake(settleAt);
       if (life.nowAt < settleAt) break;
       await lot.meter(...period.map(Number));
-      await leases.settle(leaseId, index);
+      await (isIndexed ? settleIndexed(life, leaseId, index) : leases.settle(leaseId, index));
       const creditBps = lot.creditBps(Number(period.fromAt), Number(period.untilAt));
       const assets = await bill(life, { leaseId, periodIndex: index, isRent: true, creditBps });
       const agreedAssets = (terms.baseRentAssets * (BPS - creditBps)) / BPS;
@@ -43,6 +48,15 @@ export async function keepLeases(life: Life): Promise<void> {
     if (life.nowAt >= one.payAt && (await pay(life, one))) life.bills.delete(one);
     else for (const timeAt of [one.payAt, one.cureUntilAt + 1]) life.wake(timeAt);
   }
+}
+
+/** Settles with no more gas than the real keeper gives, whose estimate an index can deceive. */
+async function settleIndexed({ stage: { clock, admin, leases } }: Life, leaseId: bigint, periodIndex: bigint) {
+  const [from, to] = [admin.address, placeOf(leases)];
+  const data = leases.interface.encodeFunctionData("settle", [leaseId, periodIndex]);
+  const estimateGas = BigInt(await clock.request<string>("eth_estimateGas", [{ from, to, data, gasPrice: "0x0" }]));
+  const { status } = await clock.send(from, to, data, gasLimitOf(estimateGas) + INDEX_SPARE_GAS);
+  hold(status === "0x1", "an index kept the keeper from settling its lease");
 }
 
 /** Records a new invoice, and returns what the escrow has left of it. */

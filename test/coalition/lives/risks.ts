@@ -2,7 +2,7 @@ import { hold, money } from "../violation.ts";
 import { least, most, sum } from "../worth.ts";
 import type { Life } from "./life.ts";
 
-// Two losses that the rules accept (docs/rules/limits.md), each with its bound. A run counts the lives that need them.
+// Three losses that the rules accept (docs/rules/limits.md), each with its bound. A run counts the lives that need them.
 
 /**
  * A forfeited deposit pays open invoices as rent, which can end a cash trap although the lease is gone. The bound is
@@ -14,6 +14,11 @@ export const DEPOSIT_RISK = "risk: deposit to equity";
  * cost of the classes. The bound is what the lease's table grants for the downtime in the game's own record.
  */
 export const CREDIT_RISK = "risk: staged credits";
+/**
+ * A call date in a purchase is the sponsor's option on the equity's profit. After a breach, the equity's income repays
+ * principal, and after a rating's lapse, rent is discounted at the worst rate. Both make a payoff cheaper.
+ */
+export const CALL_RISK = "risk: cheaper call";
 
 /** Returns the function to call if a lease's default is accepted. It records what may still reach the equity. */
 export async function watchDefault(life: Life, leaseId: bigint): Promise<() => Promise<void>> {
@@ -52,6 +57,15 @@ export async function checkEquity(life: Life): Promise<void> {
   const takenAssets = (await life.equityAssets()) - earnedAssets - netOf(rentAssets);
   hold(takenAssets <= netOf(depositAssets), `after a default, the equity got ${money(takenAssets)} that was no rent`);
   if (takenAssets > 0n) life.happenings.add(DEPOSIT_RISK);
+}
+
+/**
+ * The bound of `CALL_RISK`: how far the game's own price of the same payoff has fallen. It counts no fall below what
+ * the lots of the honest life are worth with an unrated lessee.
+ */
+export function cheaperCallAssets({ payoff: broken }: Life, { payoff: kept }: Life): bigint {
+  if (broken === undefined || kept === undefined) return 0n;
+  return most(kept.dueAssets - most(broken.dueAssets, kept.unratedAssets), 0n);
 }
 
 /** What a lessee has saved by service credits in one life, beyond those of another. */

@@ -1,11 +1,12 @@
-import { getAddress, id, MaxUint256, ZeroAddress } from "ethers";
+import { id, MaxUint256, ZeroAddress } from "ethers";
 import { creationOf } from "../../../server/model/deal/creation.ts";
 import { leaseTermsOf } from "../../../server/model/deal/leases.ts";
 import { amountOf, parseDeal, type Deal, type DealLease } from "../../../server/model/dealFile.ts";
-import { calendarOf, facilityTermsOf } from "../../../server/model/dealTerms.ts";
+import { calendarOf, facilityTermsOf, later } from "../../../server/model/dealTerms.ts";
 import type { Ownership } from "../../../server/protocol/deal.ts";
 import type { Addresses } from "../../../server/protocol/deployment.ts";
 import { contractTerms, countryBytes, signTerms } from "../../../server/protocol/leaseTerms.ts";
+import type { LeaseTermsJson } from "../../../server/protocol/leasing/drafts.ts";
 import type { Domain } from "../../../server/protocol/typed.ts";
 import { DAY, UNIT } from "../../contracts/capital-stage.ts";
 import { domainOf } from "../../contracts/leases-stage.ts";
@@ -47,30 +48,39 @@ export async function lifeStage(prepare?: (system: System) => Promise<unknown>) 
 export type LifeStage = Awaited<ReturnType<typeof lifeStage>>;
 export type Party = keyof LifeStage["people"];
 
-/** Sets the curve and the lessee's rating as of now. */
-export async function renewInputs({ valuation, clock, rate, people }: LifeStage, deal: Deal): Promise<void> {
+/** Sets the curve as of now, and the lessee's rating if it gets one. */
+export async function renewInputs({ valuation, clock, rate, people }: LifeStage, deal: Deal, isRated: boolean) {
   await valuation.setCurve(id(MODEL), clock.now(), 400 * DAY, 0, deal.lots[0]!.residualBps);
-  await rate(people.lessee.address);
+  if (isRated) await rate(people.lessee.address);
 }
 
-export async function openLease(stage: LifeStage, deal: Deal, lease: DealLease, operator: Party, payee: string) {
-  const { leases, people, asset, domain } = stage;
-  const lotId = BigInt(lease.lot + 1);
-  const terms = leaseTermsOf(deal, lease, { lotId, lessee: people.lessee.address, payee, asset: placeOf(asset) });
-  const signature = await signTerms(people.lessee, domain, terms);
-  await leases.connect(people[operator]).open(contractTerms(terms), signature);
+export function openLease(stage: LifeStage, deal: Deal, lease: DealLease, operator: Party, payee: string) {
+  const place = { lotId: BigInt(lease.lot + 1), lessee: stage.people.lessee.address, asset: placeOf(stage.asset) };
+  return openTerms(stage, operator, "lessee", leaseTermsOf(deal, lease, { ...place, payee }));
+}
+
+export async function openTerms(stage: LifeStage, operator: Party, lessee: Party, terms: LeaseTermsJson) {
+  const { leases, people, domain } = stage;
+  const lotId = BigInt(terms.lotId);
+  await leases.connect(people[operator]).open(contractTerms(terms), await signTerms(people[lessee], domain, terms));
   return { lotId, leaseId: await leases.leaseOf(lotId) };
 }
 
+interface Opening {
+  readonly isRated: boolean;
+  /** Runs just before the facility is created, and returns the lease that it has planted. */
+  readonly plant: ((deal: Deal) => Promise<bigint>) | undefined;
+}
+
 /** Returns a facility that performs. Older contracts know no owner, so there the deal declares none. */
-export async function fund(stage: LifeStage, name: FileName, ownership: Ownership) {
+export async function fund(stage: LifeStage, name: FileName, ownership: Ownership, { isRated, plant }: Opening) {
   const { ethers, clock, admin, facilities, asset, leases, registry, gate, valuation, people } = stage;
   const { operator } = people;
   const file = { ...FILES[name], ownership: has(facilities, "createWithOwnership") ? ownership : undefined };
   const deal = parseDeal("deal", file).content;
   const { startAt, fundedAt } = calendarOf(deal);
   await clock.pass(startAt - DAY - clock.now());
-  await renewInputs(stage, deal);
+  await renewInputs(stage, deal, isRated);
 
   const operators = deal.lots.map((_, i) => operatorOf(name, i));
   const costs = deal.lots.map(({ cost }) => amountOf(deal, cost));
@@ -87,10 +97,11 @@ export async function fund(stage: LifeStage, name: FileName, ownership: Ownershi
   const addresses = { ...Object.fromEntries(places), bonds: ZeroAddress } as Addresses;
   const terms = facilityTermsOf(deal, Array<string>(deal.fees.length).fill(operator.address));
   const data = creationOf({ deal, terms, addresses, listings, sponsor: operator.address, raiseUntilAt: fundedAt });
-  const answer = await clock.call(admin.address, placeOf(facilities), data);
-  const { status } = await clock.send(admin.address, placeOf(facilities), data);
-  if (status !== "0x1") throw new Error(`The factory refused the deal "${name}": ${answer}`);
-  const facility = await ethers.getContractAt("Facility", getAddress(answer.slice(-40)));
+  const plantedLeaseId = await plant?.(deal);
+  const creation = [admin.address, placeOf(facilities), data] as const;
+  const { status } = await clock.send(...creation);
+  if (status !== "0x1") throw new Error(`The factory refused the deal "${name}": ${await clock.call(...creation)}`);
+  const facility = await stage.newestFacility();
 
   for (const person of Object.values(people)) await asset.connect(person).approve(facility, MaxUint256);
   const classes = [];
@@ -109,7 +120,20 @@ export async function fund(stage: LifeStage, name: FileName, ownership: Ownershi
   }
   await facility.connect(operator).startPerforming();
   const drawnAssets = await facility.claimableAssets(operator);
-  return { deal, facility, addresses, classes, listings, operators, startAt, drawnAssets };
+  const maturityAt = later(startAt, FILES[name].termMonths);
+  return {
+    deal,
+    facility,
+    addresses,
+    classes,
+    listings,
+    operators,
+    startAt,
+    maturityAt,
+    drawnAssets,
+    isRated,
+    plantedLeaseId,
+  };
 }
 
 export type Funded = Awaited<ReturnType<typeof fund>>;
