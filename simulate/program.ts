@@ -5,6 +5,7 @@ import { readSimulateOptions, type MarketOptions, type SimulateOptions } from ".
 import { csvOf } from "./output/csv.ts";
 import { readDeal } from "./deal.ts";
 import type { Deal } from "../server/model/dealFile.ts";
+import { yieldToWorstOf } from "../server/model/call/dealWorst.ts";
 import type { Marked } from "../server/model/dealFigures.ts";
 import { htmlOf } from "./output/html.ts";
 import { runPaths, type PathsResult } from "./montecarlo.ts";
@@ -61,6 +62,8 @@ async function runDeal(options: SimulateOptions, say: (text: string) => void): P
   const scenario = readScenario(options.scenario);
   const run = options.isOnChain ? await onChain(options, deal, scenario, say) : undefined;
   const paths = options.paths === 0 ? undefined : await onPaths(options, deal, say);
+  const worst = yieldToWorstOf(deal.content);
+  if (worst !== undefined) say(`No simulation has a payoff by the sponsor. ${worst.text.en}`);
   if (options.json)
     process.stdout.write(`${JSON.stringify({ ...run, ...(paths && { deal: deal.content.name, paths }) })}\n`);
   if (run !== undefined && options.csv === "-") process.stdout.write(csvOf(run));

@@ -14,11 +14,13 @@ import { priceCheck } from "./farPrice.ts";
 import { amountOf } from "./fields.ts";
 import { amount, percent, price, type Text } from "./figures.ts";
 import { demandOffered } from "./offered.ts";
+import { exchangeApproval } from "./orderAllowance.ts";
 import { paidRayOf } from "./paidPerShare.ts";
 import { assetOfClass } from "./planAsset.ts";
 import { folded } from "./ranks.ts";
-import { approvalSteps, demandHeld, holdingOf, sharesEffect, unitOf, walletEffect } from "./wallet.ts";
+import { demandHeld, holdingOf, sharesEffect, unitOf, walletEffect } from "./wallet.ts";
 import { signingMarginAssets, signingWarnings } from "./signingDelay.ts";
+import { withYieldToWorst } from "./yieldToWorst.ts";
 
 // Buying and selling shares by filling the orders of others. A price is that of one share without accrued interest.
 
@@ -28,7 +30,6 @@ const SLACK_PARTS = 1000n;
 const OPEN = 0n;
 const PRICE_DECIMALS = 18;
 
-export const EXCHANGE = { en: "the exchange", ja: "取引所" };
 export const FEE = { en: "Fee of the exchange", ja: "取引所の手数料" };
 export const WITH_ACCRUED = { en: "With accrued interest", ja: "経過利息を含む" };
 const WORDS = {
@@ -76,7 +77,7 @@ export async function bookIn(context: ActionContext, shareToken: string): Promis
 
 /** Fills orders of one side of one class, one after the other, with one approval for all. */
 export async function fillsPlan(context: ActionContext, fills: readonly Fill[], quoter?: Quoter): Promise<Plan> {
-  const { contracts, account, deployment } = context;
+  const { contracts, account } = context;
   demand(fills[0] !== undefined, "Order_NoShares", {});
   const { isSell: isBuying, shareToken, asset } = fills[0].offer.order;
   await demandOffered(context, shareToken);
@@ -94,18 +95,16 @@ export async function fillsPlan(context: ActionContext, fills: readonly Fill[], 
   demand(mayHold, "Invest_NoCredential", { account });
   const given = isBuying ? cash : held;
   demandHeld(given, isBuying ? totalAssets : shares);
-  const allowedUnits = isBuying ? limitAssets : shares;
+  const approval = await exchangeApproval(context, given, isBuying ? limitAssets : shares, "fill");
   const pricePerShareWad = priceWad({ assets: priceAssets, shares });
   const pricesWad = quotes.map((one) => priceWad({ assets: one.priceAssets + one.accruedAssets, shares: one.shares }));
   const expiresAt = fills.map(({ offer }) => offer.order.expiresAt).reduce((first, at) => (at < first ? at : first));
   const warnings = await signingWarnings(context, "order", () => expiresAt);
   const parts = roundedParts([priceAssets, accruedAssets, isBuying ? 0n : -feeAssets], cash.decimalCount);
-  return {
-    ...(await priceCheck(context, { shareToken, asset, isBuying, pricesWad }, warnings)),
-    steps: [
-      ...(await approvalSteps(context, given, allowedUnits, deployment.addresses.exchange, EXCHANGE)),
-      ...quotes.map(({ step }) => step),
-    ],
+  const plan: Plan = {
+    ...(approval.isReviving && { needsConsent: true }),
+    ...(await priceCheck(context, { shareToken, asset, isBuying, pricesWad }, [...approval.warnings, ...warnings])),
+    steps: [...approval.steps, ...quotes.map(({ step }) => step)],
     effects: [
       sharesEffect(held, isBuying ? shares : -shares),
       walletEffect(cash, isBuying ? -totalAssets : totalAssets),
@@ -129,6 +128,7 @@ export async function fillsPlan(context: ActionContext, fills: readonly Fill[], 
       ...(isBuying ? { paidAssets: totalAssets } : { gotAssets: totalAssets, feeAssets }),
     },
   };
+  return isBuying ? await withYieldToWorst(context, { shareToken, asset, shares, assets: totalAssets }, plan) : plan;
 }
 
 function fillLabel(place: number, count: number): Text {

@@ -16,6 +16,7 @@ import { marketNow, type MarketPlace } from "./marketNow.ts";
 import { MARGIN_PARTS, MARKET_FIELDS, MARKETS_NAME } from "./markets.ts";
 import { bidPaidRayOf } from "./paidPerShare.ts";
 import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect } from "./wallet.ts";
+import { withYieldToWorst } from "./yieldToWorst.ts";
 import { signingMarginAssets } from "./signingDelay.ts";
 
 // What anyone may do about a loan that owes too much: flag it, lower its asked price, and bid for its collateral.
@@ -132,6 +133,7 @@ export const bidForCollateral = defineAction({
   title: { en: "Bid for collateral", ja: "担保への入札" },
   about: "buy the collateral of a loan that owes too much, at the asked price less the bonus",
   hasPrice: true,
+  api: "optional",
   fields: {
     ...MARKET_FIELDS,
     borrower: BORROWER_FIELD,
@@ -193,7 +195,8 @@ export const bidForCollateral = defineAction({
     );
     const pricesWad = [(sale.paidPrice * WAD) / PRICE_SCALE];
     const trade = { shareToken: params.collateralToken, asset: params.loanToken, isBuying: true, pricesWad };
-    return {
+    const bought = { ...trade, shares: gotShares, assets: paidAssets };
+    return await withYieldToWorst(context, bought, {
       steps: [...(await approvalSteps(context, cash, mostAssets, call.to, MARKETS_NAME)), call],
       effects: [
         { label: WORDS.paid, after: sharePrice(sale.paidPrice, cash, shares) },
@@ -208,7 +211,7 @@ export const bidForCollateral = defineAction({
         ...(isSent ? [] : [WORDS.noSeat]),
       ])),
       preview: { market: id, borrower, buyer: account, paidAssets, gotShares, paidScaled: sale.paidPrice },
-    };
+    });
   },
 });
 

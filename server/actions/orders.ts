@@ -11,12 +11,14 @@ import { CLASS_FIELDS, SHARES, SHARES_FIELD } from "./classes.ts";
 import { priceCheck } from "./farPrice.ts";
 import { choiceField, optional, switchField, textField, wholeField } from "./fields.ts";
 import { amount, change, figureText, percent, price, time } from "./figures.ts";
-import { EXCHANGE, FEE, priceField, quoteEffects, WITH_ACCRUED, type Quoter } from "./fills.ts";
+import { FEE, priceField, quoteEffects, WITH_ACCRUED, type Quoter } from "./fills.ts";
 import { demandOffered } from "./offered.ts";
+import { exchangeApproval } from "./orderAllowance.ts";
 import { assetOfClass } from "./planAsset.ts";
 import { folded, leading } from "./ranks.ts";
-import { approvalSteps, demandHeld, holdingOf, unitOf } from "./wallet.ts";
+import { demandHeld, holdingOf, unitOf } from "./wallet.ts";
 import { signingWarnings } from "./signingDelay.ts";
+import { withYieldToWorst } from "./yieldToWorst.ts";
 
 // An account's own orders on the exchange: it signs them, and cancels them.
 
@@ -129,13 +131,14 @@ export async function orderPlan(
     if (!mayHold) await demandEligible(contracts.gate, account);
     demand(mayHold, "ERC7943CannotReceive", { account });
   }
+  const approval = await exchangeApproval(context, given, units, "order");
   const pricePerShareWad = priceWad(order);
   const { accruedAssets } = await contracts.exchange.quote(order, shares);
   const trade = { ...placement, isBuying: !isSell, pricesWad: [priceWad({ assets: assets + accruedAssets, shares })] };
-  return {
+  const plan: Plan & { readonly orderHash: string } = {
     orderHash: orderHash(domain, order),
     steps: [
-      ...(await approvalSteps(context, given, units, context.deployment.addresses.exchange, EXCHANGE)),
+      ...approval.steps,
       {
         label: api === undefined ? WORDS.sign : WORDS.publish,
         async run(signer) {
@@ -160,7 +163,9 @@ export async function orderPlan(
       { label: FEE, after: isSell ? `≤ ${figureText(percent(maxFeeBps)).replace(" ", "")}` : WORDS.none },
       { label: WORDS.expiresAt, after: time(expiresAt) },
     ],
+    ...(approval.isReviving && { needsConsent: true }),
     ...(await priceCheck(context, trade, [
+      ...approval.warnings,
       WORDS.placeNote,
       ...(isSell ? [] : [WORDS.boundNote]),
       ...(await signingWarnings(context, "order", () => expiresAt)),
@@ -175,6 +180,7 @@ export async function orderPlan(
       expiresAt,
     },
   };
+  return isSell ? plan : await withYieldToWorst(context, placement, plan);
 }
 
 function randomSalt(): string {

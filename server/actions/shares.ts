@@ -11,10 +11,11 @@ import { AMOUNT, CLASS_FIELDS, SHARES_FIELD, type ClassPlace } from "./classes.t
 import { addressField, amountField } from "./fields.ts";
 import { change, percent, type Text } from "./figures.ts";
 import { assetOfClass, inAsset } from "./planAsset.ts";
-import { plantedLeasesOf, plantingWarnings } from "./plantedLeases.ts";
+import { strayLeaseWarnings } from "./formerLeases.ts";
 import { folded } from "./ranks.ts";
 import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect } from "./wallet.ts";
 import { signingWarnings } from "./signingDelay.ts";
+import { withYieldToWorst } from "./yieldToWorst.ts";
 
 // An investor's actions on the shares of a class.
 
@@ -79,6 +80,7 @@ export const subscribe = defineAction({
   name: "subscribe",
   title: { en: "Subscribe to a tranche", ja: "トランシェに申し込む" },
   about: "buy new shares of a tranche while the facility raises money",
+  api: "optional",
   fields: {
     ...CLASS_FIELDS,
     amount: amountField(AMOUNT, "amount in the facility's token", (earlier: { class: ClassPlace }, context) =>
@@ -99,9 +101,10 @@ export const subscribe = defineAction({
     if (!mayHold) await demandEligible(contracts.gate, account);
     demand(mayHold, "Invest_NoCredential", { account, token });
     demandHeld(cash, assets);
-    const planted = plantingWarnings(await plantedLeasesOf(context, facility));
+    const stray = await strayLeaseWarnings(context, facility);
     const part = (own: bigint, all: bigint) => percent(all === 0n ? 0n : (own * BPS) / all);
-    return {
+    const bought = { shareToken: token, asset: await assetOfClass(context, token), shares: assets, assets };
+    return await withYieldToWorst(context, bought, {
       steps: [
         ...(await approvalSteps(context, cash, assets, facility, WORDS.facility)),
         await stepOf(WORDS.subscribe, contracts.facility(facility).subscribe.populateTransaction(classIndex, assets)),
@@ -119,9 +122,9 @@ export const subscribe = defineAction({
         ),
         ...(await floatingEffects(context, facility, Number(classIndex), terms.couponBps)),
       ],
-      needsConsent: planted.length > 0,
+      needsConsent: stray.length > 0,
       warnings: [
-        ...planted,
+        ...stray,
         ...(await listingWarnings(context, facility)),
         ...(await signingWarnings(context, "raise", () => raiseEndAt(context, facility))),
       ],
@@ -133,7 +136,7 @@ export const subscribe = defineAction({
         couponBps: terms.couponBps,
         leftToRaiseAssets: terms.targetAssets - raisedAssets - assets,
       },
-    };
+    });
   },
 });
 

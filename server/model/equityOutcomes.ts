@@ -68,7 +68,7 @@ export function equityOutcomes(
         leasedUntilAt: min(lot.leasedUntilAt, nowAt + SALE_SEC),
       }),
     }));
-    return { scenario, ...runOff(model.cloneFacility(facility), stressed, nowAt, paidAssets) };
+    return { scenario, ...runOff(openRunOff(facility, stressed, nowAt, paidAssets)) };
   });
 }
 
@@ -97,43 +97,86 @@ export function paidToEquity(facility: model.Facility): bigint {
   return interestPaidAssets + principalPaidAssets;
 }
 
-function runOff(facility: model.Facility, lots: readonly StressedLot[], nowAt: bigint, earlierAssets: bigint) {
-  const payments: EquityOutcome["payments"] = [];
-  let coming = lots.flatMap(({ lotId, rents }) => rents.map((rent) => ({ ...rent, lotId })));
-  const salesAt = new Map<string, bigint>();
-  let paidAssets = earlierAssets;
-  let forcedAt = facility.state === "Enforcement" ? nowAt + SALE_SEC : undefined;
-  for (let count = 1, isOver = false; !isOver; count++) {
-    const dueAt = model.paymentAt(facility, facility.nextIndex);
-    const [runAt, lastDay] = [max(nowAt, dueAt), model.dayOf(model.cutOffAt(facility))];
-    if (declaresDefault(facility, runAt - 1n)) forcedAt = runAt + SALE_SEC;
-    for (const { belongsAt, assets } of coming) if (model.dayOf(belongsAt) <= lastDay) model.collect(facility, assets);
-    coming = coming.filter(({ belongsAt }) => model.dayOf(belongsAt) > lastDay);
-    for (const lot of lots.filter(({ lotId }) => facility.lots.has(lotId))) {
-      const isFree = lot.leasedUntilAt <= dueAt;
-      const isBought = isFree && lot.optionAssets > 0n && lot.optionAssets <= lot.bookAt(lot.leasedUntilAt);
-      const soldAt = [salesAt.get(lot.lotId), forcedAt].find((at) => at !== undefined && at <= dueAt);
-      if (!isBought && soldAt === undefined) continue;
-      const bidAssets = BigInt(Math.floor(lot.bidAt(soldAt ?? runAt)));
-      if (!releaseLot(facility, runAt, lot.lotId))
-        sell(facility, lot.lotId, isBought ? lot.optionAssets : bidAssets, runAt);
-      if (!isFree) coming = coming.filter(({ lotId }) => lotId !== lot.lotId);
-    }
-    distribute(facility, runAt);
-    for (const lot of model.areSeniorsWhole(facility) ? lots : [])
-      if (lot.leasedUntilAt <= dueAt && !salesAt.has(lot.lotId))
-        salesAt.set(lot.lotId, saleAt(lot, runAt + BigInt(RUN_LAG_SEC), Number(facility.terms.auction.durationSec)));
-    isOver = (facility.lots.size === 0 && coming.length === 0) || count === MAX_DATE_COUNT;
-    if (isOver) {
-      if (!model.areSeniorsWhole(facility)) facility.state = "Enforcement";
-      payLast(facility, runAt);
-    }
-    const assets = paidToEquity(facility) - paidAssets;
-    if (assets > 0n) payments.push({ dueAt: String(runAt), assets: String(assets) });
-    paidAssets += assets;
+/** A facility on the way to its end, between two payment dates. */
+export interface RunOff {
+  readonly facility: model.Facility;
+  readonly lots: readonly StressedLot[];
+  readonly salesAt: Map<string, bigint>;
+  /** What the equity has got on the way. */
+  payments: EquityOutcome["payments"];
+  /** The rent that no date has used. */
+  coming: readonly (Rent & { readonly lotId: string })[];
+  /** The end of the latest period whose rent a date has used. */
+  usedUntilAt: bigint;
+  nowAt: bigint;
+  paidAssets: bigint;
+  forcedAt: bigint | undefined;
+  dateCount: number;
+  isOver: boolean;
+}
+
+/** Starts a run on a copy of the facility. */
+export function openRunOff(
+  facility: model.Facility,
+  lots: readonly StressedLot[],
+  nowAt: bigint,
+  paidAssets: bigint,
+): RunOff {
+  return {
+    facility: model.cloneFacility(facility),
+    lots,
+    salesAt: new Map(),
+    payments: [],
+    coming: lots.flatMap(({ lotId, rents }) => rents.map((rent) => ({ ...rent, lotId }))),
+    usedUntilAt: 0n,
+    nowAt,
+    paidAssets,
+    forcedAt: facility.state === "Enforcement" ? nowAt + SALE_SEC : undefined,
+    dateCount: 0,
+    isOver: false,
+  };
+}
+
+/** Runs the next payment date, with the defaults and sales that come before it. */
+export function runDate(run: RunOff): void {
+  const { facility, lots, salesAt } = run;
+  const dueAt = model.paymentAt(facility, facility.nextIndex);
+  const [runAt, laterAt] = [max(run.nowAt, dueAt), (model.dayOf(model.cutOffAt(facility)) + 1n) * DAY_SEC];
+  if (declaresDefault(facility, runAt - 1n)) run.forcedAt = runAt + SALE_SEC;
+  for (const { assets, periodEndAt = 0n } of run.coming.filter(({ belongsAt }) => belongsAt < laterAt)) {
+    model.collect(facility, assets);
+    run.usedUntilAt = max(run.usedUntilAt, periodEndAt);
   }
-  const unpaid = facility.classes.slice(0, -1).map((book) => book.outstandingAssets + book.interestDueAssets);
-  return { payments, seniorLossAssets: String(sum(unpaid)), classLossAssets: unpaid.map(String) };
+  run.coming = run.coming.filter(({ belongsAt }) => belongsAt >= laterAt);
+  for (const lot of lots.filter(({ lotId }) => facility.lots.has(lotId))) {
+    const isFree = lot.leasedUntilAt <= dueAt;
+    const isBought = isFree && lot.optionAssets > 0n && lot.optionAssets <= lot.bookAt(lot.leasedUntilAt);
+    const soldAt = [salesAt.get(lot.lotId), run.forcedAt].find((at) => at !== undefined && at <= dueAt);
+    if (!isBought && soldAt === undefined) continue;
+    const bidAssets = BigInt(Math.floor(lot.bidAt(soldAt ?? runAt)));
+    if (!releaseLot(facility, runAt, lot.lotId))
+      sell(facility, lot.lotId, isBought ? lot.optionAssets : bidAssets, runAt);
+    if (!isFree) run.coming = run.coming.filter(({ lotId }) => lotId !== lot.lotId);
+  }
+  distribute(facility, runAt);
+  for (const lot of model.areSeniorsWhole(facility) ? lots : [])
+    if (lot.leasedUntilAt <= dueAt && !salesAt.has(lot.lotId))
+      salesAt.set(lot.lotId, saleAt(lot, runAt + BigInt(RUN_LAG_SEC), Number(facility.terms.auction.durationSec)));
+  run.isOver = ++run.dateCount === MAX_DATE_COUNT || (facility.lots.size === 0 && run.coming.length === 0);
+  if (run.isOver) {
+    if (!model.areSeniorsWhole(facility)) facility.state = "Enforcement";
+    payLast(facility, runAt);
+  }
+  const assets = paidToEquity(facility) - run.paidAssets;
+  if (assets > 0n) run.payments = [...run.payments, { dueAt: String(runAt), assets: String(assets) }];
+  run.paidAssets += assets;
+  run.nowAt = runAt;
+}
+
+function runOff(run: RunOff) {
+  while (!run.isOver) runDate(run);
+  const unpaid = run.facility.classes.slice(0, -1).map((book) => book.outstandingAssets + book.interestDueAssets);
+  return { payments: run.payments, seniorLossAssets: String(sum(unpaid)), classLossAssets: unpaid.map(String) };
 }
 
 function declaresDefault(facility: model.Facility, timeAt: bigint): boolean {

@@ -5,12 +5,19 @@ import { Address, Amount, oneOf, strict, UnixTime } from "../protocol/schemaType
 
 export const EQUITY_SCENARIOS = ["Strong", "Base", "Default", "Downturn"] as const;
 
+const Payments = Type.Array(Type.Object({ dueAt: UnixTime, assets: Amount }, strict), {
+  description: "to the whole residual class",
+});
+
+const PayoffSchema = Type.Object(
+  { payoffAt: UnixTime, state: oneOf(["Performing", "CashTrap", "EarlyAmortisation"] as const), payments: Payments },
+  strict,
+);
+
 const OutcomeSchema = Type.Object(
   {
     scenario: oneOf(EQUITY_SCENARIOS),
-    payments: Type.Array(Type.Object({ dueAt: UnixTime, assets: Amount }, strict), {
-      description: "to the whole residual class",
-    }),
+    payments: Payments,
     seniorLossAssets: Type.String({
       ...Amount,
       description: "principal and interest that the senior classes never get",
@@ -32,9 +39,16 @@ export const EquityOutcomesSchema = Type.Object(
       description:
         "what each senior tranche loses if the largest lessee stops paying now; also for a loan, and otherwise empty when the outcomes are",
     }),
+    payoffs: Type.Optional(
+      Type.Array(PayoffSchema, {
+        description:
+          "for a callable purchase, unless they are not known: the payoffs that can be the worst for its equity, each with the facility's state then; the yield to worst is the lowest yield of these and the base case",
+      }),
+    ),
   },
   strict,
 );
 
+export type Payoff = Static<typeof PayoffSchema>;
 export type EquityOutcome = Static<typeof OutcomeSchema>;
 export type EquityOutcomes = Static<typeof EquityOutcomesSchema>;

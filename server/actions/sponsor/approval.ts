@@ -10,10 +10,12 @@ import { demand } from "../../protocol/refusal.ts";
 import { AUTHORITY_ROLES } from "../../protocol/roles.ts";
 import { chainTimeAt, stepOf, type ActionContext, type Call, type CallStep, type Plan } from "../action.ts";
 import { figureText, time, type Text } from "../figures.ts";
+import { formerLeasesBefore, formerWarnings } from "../formerLeases.ts";
 import { lendersOf } from "../operator/lenders.ts";
 import { clausesOf, type Clause } from "./callWords.ts";
 import { demandOpen, differencesOf, lettingsOf, type Dossier } from "./dossier.ts";
 import { demandSuitableLots } from "./lotChecks.ts";
+import { callWarnings } from "./platform.ts";
 
 // An approval is an ordinary call of an office, with its delay. Each party derives the call from the application, so
 // the server stores none, and refuses another list of lots while the issuer's proposal is open.
@@ -43,9 +45,6 @@ export async function requestOf(context: ActionContext, dossier: Dossier): Promi
   if (calls.length > 0) return { office: "risk", calls };
   if (lotIds.length === 0 || (await lettingsOf(context, dossier)).some(({ leaseId }) => leaseId === 0n))
     return undefined;
-  const listings = lotIds
-    .map(BigInt)
-    .map(async (lotId) => ({ lotId, leaseId: await listableLeaseOf(contracts, lotId, asset) }));
   const data = creationOf({
     addresses,
     deal,
@@ -56,9 +55,14 @@ export async function requestOf(context: ActionContext, dossier: Dossier): Promi
     terms: facilityTermsOf(deal, payees),
     raiseUntilAt: calendarOf(deal).fundedAt,
     facilityNumber: Number(dossier.applicationId),
-    listings: await Promise.all(listings),
+    listings: await listingsOf(context, dossier),
   });
   return { office: "issuer", calls: [{ to: addresses.facilities, data }] };
+}
+
+function listingsOf({ contracts }: ActionContext, { lotIds, asset }: Dossier) {
+  const listingOf = async (lotId: bigint) => ({ lotId, leaseId: await listableLeaseOf(contracts, lotId, asset) });
+  return Promise.all(lotIds.map(BigInt).map(listingOf));
 }
 
 export async function requestClauses(context: ActionContext, { deal }: Dossier, { calls }: Request): Promise<Clause[]> {
@@ -144,11 +148,17 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
     en: `The office has a delay. Approve again from ${from}, to make the call.`,
     ja: `この役職には待機期間があります。${from} 以降に再度承認すると実行されます。`,
   };
+  const listings = office === "issuer" ? await listingsOf(context, dossier) : [];
   const clauses = await requestClauses(context, dossier, request);
   return {
     steps,
     effects: clauses.map(({ label, text }) => ({ label, after: text })),
-    warnings: [...(await differencesOf(context, dossier)), ...(doneAt > nowAt ? [again] : [])],
+    warnings: [
+      ...(await differencesOf(context, dossier)),
+      ...formerWarnings(await formerLeasesBefore(context, listings, dossier.asset)),
+      ...callWarnings(dossier.deal),
+      ...(doneAt > nowAt ? [again] : []),
+    ],
     preview: { office, readyAt: doneAt, calls: steps.map(({ to, data }) => ({ to, data })) },
   };
 }

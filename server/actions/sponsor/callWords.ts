@@ -15,6 +15,7 @@ import { OWNERSHIP_WORDS } from "../../model/deal/ownership.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { answerOr, INTERFACES } from "../../protocol/contracts.ts";
 import { facilityNameOf } from "../../protocol/deal.ts";
+import { CAUTION_WORDS } from "../../protocol/financing/cautions.ts";
 import { GPU_MODELS } from "../../protocol/hardware/gpuModels.ts";
 import { NO_NOTICE_SEC } from "../../protocol/leaseTerms.ts";
 import { gradeText } from "../../wording/ratingScale.ts";
@@ -140,6 +141,7 @@ async function creationClauses(
       ),
     ),
     ...(await ownerClauses(chain, listings, isPurchase, borrower)),
+    ...(isPurchase && settings.callableAt > 0n ? [clause(both("Buy-out", "買取り"), CAUTION_WORDS.Callable)] : []),
     ...classes.map((one, index) => classClause(one, index, floating[index], money)),
     datesClause(settings, [...(terms?.datesAt ?? [])], debt?.cutOffDayCount ?? 0n),
     ...lots,

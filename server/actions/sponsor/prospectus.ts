@@ -1,3 +1,4 @@
+import { yieldToWorstOf } from "../../model/call/dealWorst.ts";
 import { callAtOf, NO_CALL } from "../../model/deal/closing.ts";
 import { OWNERSHIP_WORDS } from "../../model/deal/ownership.ts";
 import { vendorTieLines, vendorTiesOf } from "../../model/deal/vendorTies.ts";
@@ -151,7 +152,7 @@ function risksOf({ deal, lessees, sponsor, operator }: Dossier): Prospectus["ris
     deal.ownership === "purchase" &&
       deal.callableMonth !== undefined && {
         title: "The sponsor may buy you out",
-        text: `From month ${deal.callableMonth} it can end the deal at the appraised value. The equity may then get far less than by holding on.`,
+        text: `From month ${deal.callableMonth} it can end the deal at the appraised value. ${yieldToWorstOf(deal)!.text.en}`,
       },
     deal.callableMonth === undefined && { title: "There is no call date", text: NO_CALL.en },
     deal.leases.some(({ pricing }) => pricing === "Metered") && {

@@ -61,7 +61,7 @@ function check(file: string, isJson: boolean): void {
   } catch (error) {
     throw new Failure("Config_Deal", unreadableText(file, error));
   }
-  const { faults, deal, summary, notes } = reviewOf(json);
+  const { faults, deal, summary, notes, yieldToWorst } = reviewOf(json);
   // So many lots are also a fault of the file. But a facility that lists none could still be given them all.
   const { lots } = Object(json) as { lots?: unknown };
   if (Array.isArray(lots))
@@ -73,6 +73,8 @@ function check(file: string, isJson: boolean): void {
         ...faults.map(({ path, value, rule }) => faultText(path, value, rule)),
         `${file} has ${faults.length} ${faults.length === 1 ? "fault" : "faults"}.`,
       ];
-  process.stdout.write(isJson ? `${jsonText({ faults, ...(isSound && { notes, deal }) })}\n` : plainLines(lines));
+  process.stdout.write(
+    isJson ? `${jsonText({ faults, ...(isSound && { notes, yieldToWorst, deal }) })}\n` : plainLines(lines),
+  );
   if (!isSound) process.exitCode = 1;
 }

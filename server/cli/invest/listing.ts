@@ -1,6 +1,6 @@
 import { formatterOf } from "../../actions/operator/amounts.ts";
 import type { ApiClient } from "../../base/apiClient.ts";
-import { plantingCautions } from "../../protocol/financing/cautions.ts";
+import { callCautions, plantingCautions } from "../../protocol/financing/cautions.ts";
 import type { Facility } from "../../schemas/api.ts";
 import type { FacilityListing } from "../../schemas/listing.ts";
 import { termText } from "../../wording/shownAmounts.ts";
@@ -14,7 +14,7 @@ import { unitAt } from "./units.ts";
 export async function listingOf(api: ApiClient, address: string): Promise<VerbResult> {
   const facility = await api.request<Facility>("GET", `v1/facilities/${address}`);
   const { cautions, assetSymbol, assetDecimalCount } = facility;
-  const { ruleCautions = [], plantedLeaseIds } = facility as Partial<Facility>; // the API of an older version lacks them
+  const { ruleCautions = [], plantedLeaseIds, formerLeases } = facility as Partial<Facility>; // the API of an older version lacks them
   const listing = await api.request<FacilityListing>("GET", `v1/facilities/${address}/listing`);
   const format = {
     ...formatterOf({ symbol: assetSymbol, decimalCount: assetDecimalCount }),
@@ -35,9 +35,11 @@ export async function listingOf(api: ApiClient, address: string): Promise<VerbRe
     ]),
   ];
   return {
-    json: { facility: address, cautions, ruleCautions, plantedLeaseIds, ...listing },
+    json: { facility: address, cautions, ruleCautions, plantedLeaseIds, formerLeases, ...listing },
     lines: [
-      ...[...plantingCautions(facility), ...cautions, ...ruleCautions].map(({ text }) => `WARNING: ${text}`),
+      ...[...plantingCautions(facility), ...cautions, ...ruleCautions, ...callCautions(facility)].map(
+        ({ text }) => `WARNING: ${text}`,
+      ),
       ...debtLines(facility, DEBT_WORDS.en, format.amount).map(({ label, text }) => `${label}: ${text}`),
       ...listing.lots.flatMap(lotLines),
       ...listing.subordinateLeases.map(({ leaseId, lotId }) => `Lease ${leaseId} of lot ${lotId} is subordinate.`),

@@ -98,6 +98,7 @@ export function addOrders(invest: Command): void {
   verb("fill", "fill an order that somebody else signed")
     .requiredOption("--order <file>", "file with the signed order")
     .option("--shares <amount>", "how many shares to trade; default: all that the order still offers")
+    .addOption(typedApiOption("which knows the yield to worst of callable equity"))
     .option(...ACCEPT_PRICE)
     .action(sending(async (context, options) => context.carryOut(await fillPlan(context, options))));
   withFields(verb(cancel.name, cancel.about), cancel.fields)

@@ -3,10 +3,13 @@ import { writeFileSync } from "node:fs";
 import { InvalidArgumentError, Option, type Command } from "commander";
 
 import { buyingQuote, maturityOf } from "../../model/buying.ts";
+import { worstAt, type Endings } from "../../model/call/worst.ts";
+import { WORST_WORDS, worstText } from "../../model/call/worstWords.ts";
+import { WAD } from "../../protocol/units.ts";
 import { taxNotesOf, taxSumsOf, UNKNOWN } from "../../wording/portfolioFigures.ts";
 import { amount, figureText } from "../../actions/figures.ts";
 import { apiAt, type ApiClient } from "../../base/apiClient.ts";
-import { plantingCautions } from "../../protocol/financing/cautions.ts";
+import { callCautions, isCallablePurchase, plantingCautions } from "../../protocol/financing/cautions.ts";
 import type { Facility } from "../../schemas/api.ts";
 import type { OrderRecord, Vault, VaultHolding } from "../../schemas/exchange.ts";
 import type { CalendarDate } from "../../schemas/facilities.ts";
@@ -93,6 +96,15 @@ function yearIn(text: string): string {
   return text;
 }
 
+/** The yield to worst of a whole equity at this price of a share. */
+async function worstLine(api: ApiClient, facility: Facility, priceWad = 0n): Promise<string> {
+  const { address, state, classes, assetSymbol: symbol, assetDecimalCount: decimalCount } = facility;
+  const shares = BigInt(classes.at(-1)![state === "Raising" ? "targetAssets" : "totalShares"]);
+  const endings = await api.request<Endings>("GET", `v1/facilities/${address}/outcomes`).catch(() => undefined);
+  const worst = worstAt(endings, (shares * priceWad) / WAD);
+  return (worst ? worstText(worst, (assets) => money(assets, { symbol, decimalCount })) : WORST_WORDS.notComputed).en;
+}
+
 async function facilities(api: ApiClient): Promise<VerbResult> {
   const shown = [];
   const lines: string[] = [];
@@ -139,7 +151,9 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
         ...(arrears === null
           ? []
           : [`IN ARREARS: ${figureText(amount(BigInt(arrears.totalAssets), unit))} since ${moment(arrears.sinceAt)}`]),
-        ...[...plantingCautions(facility), ...cautions, ...ruleCautions].map(({ text }) => `WARNING: ${text}`),
+        ...[...plantingCautions(facility), ...cautions, ...ruleCautions, ...callCautions(facility)].map(
+          ({ text }) => `WARNING: ${text}`,
+        ),
         `state: ${state}`,
         `listed lots: ${listedLotIds.join(", ") || "none"}`,
         `collateral value: ${money(netAssets, unit)}`,
@@ -151,6 +165,7 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
           ["tranche", "kind", "coupon", "price", "shares offered", "of par", "yield", "maturity", "still open"],
           rows,
         ),
+        ...(isCallablePurchase(facility) ? [await worstLine(api, facility, quotes.at(-1)?.dirtyWad)] : []),
       ]),
     );
     shown.push({
@@ -161,6 +176,7 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
       cautions,
       ruleCautions,
       plantedLeaseIds: facility.plantedLeaseIds,
+      formerLeases: facility.formerLeases,
       listedLotIds,
       assetSymbol,
       assetDecimalCount,

@@ -53,7 +53,7 @@ export function ownershipNotesOf({
       "The loan has no call date, so it can never be paid off early or refinanced. Set callableMonth.",
     ownership === "purchase" &&
       callableMonth !== undefined &&
-      `From month ${callableMonth} the sponsor can buy the investors out at the appraised value, which can be far less than their rent and hardware would bring. Leave callableMonth out, unless the equity's holders control the sponsor.`,
+      `From month ${callableMonth} the sponsor can buy the investors out at the appraised value, which can be far less than their rent and hardware would bring: see the yield to worst. Leave callableMonth out, unless the equity's holders control the sponsor.`,
     ownership === "loan" &&
       assetsOf(residual.target) > assetsOf("1") &&
       "The lots stay pledged until the equity is repaid too, and can be sold for it. Leave the equity out, so that it is one token.",

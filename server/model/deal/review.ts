@@ -1,4 +1,6 @@
+import { yieldToWorstOf } from "../call/dealWorst.ts";
 import { parseDeal } from "../dealFile.ts";
+import type { YieldToWorst } from "../risk/reportData.ts";
 import { startOf } from "../risk/start.ts";
 import { baseCaseOf } from "./baseCase.ts";
 import { exposureNotesOf } from "./exposures.ts";
@@ -12,6 +14,8 @@ export interface Review {
   readonly deal: Deal | undefined;
   readonly summary: readonly string[];
   readonly notes: readonly string[];
+  /** Only a purchase with a call date has it. The summary ends with its text. */
+  readonly yieldToWorst?: YieldToWorst;
 }
 
 /** As `parseDeal`, but with all notes of the check. */
@@ -26,10 +30,12 @@ export function reviewOf(json: unknown): Review {
   if (reading.faults.length > 0) return { faults: reading.faults, deal: undefined, summary: [], notes: [] };
   const start = startOf(deal);
   const { line, notes } = baseCaseOf(deal, timetable, start);
+  const yieldToWorst = yieldToWorstOf(deal, start);
   return {
     faults: [],
     deal,
-    summary: [...summaryLines(resolved), line],
+    summary: [...summaryLines(resolved), line, ...(yieldToWorst ? [yieldToWorst.text.en] : [])],
+    ...(yieldToWorst && { yieldToWorst }),
     notes: [...reading.notes, ...notes, ...exposureNotesOf(start, timetable)],
   };
 }

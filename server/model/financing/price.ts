@@ -126,7 +126,15 @@ async function priceOf(contracts: Contracts, offer: Offer, question: PriceQuesti
 }
 
 /** The facility at the start of its funding. One that still raises reaches its targets now. */
-async function fundedFacility(contracts: Contracts, { advance, settings, datesAt, nowAt }: Offer) {
+export async function fundedFacility(
+  contracts: Contracts,
+  {
+    advance,
+    settings,
+    datesAt,
+    nowAt,
+  }: FacilityRecord & { advance: Pick<Advance, "facility" | "state">; nowAt: bigint },
+) {
   const onChain = contracts.facility(advance.facility);
   const isRaising = advance.state === "Raising";
   const debt = await answerOr(onChain.debtTerms(), NO_DEBT_TERMS);

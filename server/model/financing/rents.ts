@@ -19,6 +19,8 @@ export interface Rent {
   readonly belongsAt: bigint;
   readonly paidAt: bigint;
   readonly assets: bigint;
+  /** The end of its period, if it is still to be invoiced. */
+  readonly periodEndAt?: bigint;
 }
 
 /** A live lease. */
@@ -46,8 +48,8 @@ export function leaseRents(lease: Letting, nowAt: bigint, assumedAssets = 0n): R
       return { paidAt, belongsAt: isInTime ? min(ceilDiv(endAt, DAY_SEC) * DAY_SEC, paidAt) : paidAt };
     };
     rents.push(
-      { ...paid(invoicedAt), assets: prepaidAssets },
-      { ...paid(invoicedAt + lease.dueSec), assets: assets - prepaidAssets },
+      { ...paid(invoicedAt), assets: prepaidAssets, periodEndAt: endAt },
+      { ...paid(invoicedAt + lease.dueSec), assets: assets - prepaidAssets, periodEndAt: endAt },
     );
   }
   return rents.filter(({ assets }) => assets > 0n);

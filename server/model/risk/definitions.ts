@@ -12,6 +12,12 @@ export const DEFINITIONS = {
     "利回り",
     "トランシェへの全支払いの現在価値が払込額に等しくなる年率（XIRR、実日数/365）。複利のため、クーポンを少し上回ります。",
   ),
+  yieldToWorst: defined(
+    "Yield to worst",
+    "The equity's lowest yield in a purchase with a call date, if all rent is paid but no lessee is rated, and the sponsor chooses when to breach a covenant and when to pay off. It is at most the base yield. A default or lower hardware values can leave less.",
+    "最低利回り",
+    "期限前償還が可能な買取で、賃料は全額支払われるものの賃借人に格付けがなく、スポンサーがコベナンツ違反と償還の時期を選ぶ場合の、劣後持分の最も低い利回り。基本シナリオの利回りを上限とします。債務不履行やハードウェアの値下がりがあれば、さらに下回ります。",
+  ),
   averageLifeYears: defined(
     "Average life",
     "The years from funding to each repayment of principal, weighted by its amount. For the equity every payment counts, until it has its money back.",

@@ -1,3 +1,4 @@
+import { yieldToWorstOf } from "../call/dealWorst.ts";
 import { amountOf, type Deal } from "../dealFile.ts";
 import { seniorOwedAssets } from "../facility.ts";
 import type { StepKind } from "../types.ts";
@@ -35,6 +36,7 @@ export function creditReport(deal: Deal, { paths = REPORT_PATHS, seed = "1" } = 
   const { losses, ...shares } = sampleOf(start, paths, seed);
   const unlinked = sampleOf(start, paths, seed, 0);
   const breakEvens = breakEvensOf(start);
+  const yieldToWorst = yieldToWorstOf(deal, start);
   return {
     deal: deal.name,
     currency: deal.currency?.code ?? "USD",
@@ -54,6 +56,7 @@ export function creditReport(deal: Deal, { paths = REPORT_PATHS, seed = "1" } = 
       unlinkedLoss: meanOf(unlinked.losses[index]!),
       ...breakEvens[index]!,
     })),
+    ...(yieldToWorst && { yieldToWorst }),
     scenarios: runs.map(({ scenario }) => scenario),
     dates: runs[0]!.dates,
     paths: { count: paths, seed, ...shares },

@@ -31,7 +31,9 @@ export function reportBooklet(
   { content: deal, figures, notes = [] }: Marked<Deal> & { notes?: readonly string[] },
   report: CreditReport,
 ): Booklet {
-  const names = (Object.keys(DEFINITIONS) as FigureName[]).filter((name) => !UNUSED.includes(name));
+  const worst = report.yieldToWorst;
+  const unused = worst === undefined ? [...UNUSED, "yieldToWorst"] : UNUSED;
+  const names = (Object.keys(DEFINITIONS) as FigureName[]).filter((name) => !unused.includes(name));
   const points = [...pointsOf(deal, report), ...notes].map((point) => [point]);
   const about = deal.about === "" ? [] : [["About", deal.about]];
   return {
@@ -46,6 +48,7 @@ export function reportBooklet(
         cashTable(deal, report),
         coverTable(report),
         classTable(deal, report),
+        ...(worst === undefined ? [] : [{ title: term("yieldToWorst"), widths: [1], rows: [[worst.text.en]] }]),
         ...(points.length === 0 ? [] : [{ title: "Points to note", widths: [1], rows: points }]),
       ],
       [

@@ -17,11 +17,29 @@ export interface CreditReport {
   collateral: Collateral;
   /** The most senior first, the residual class last. */
   classes: ClassRisk[];
+  /** Only a purchase with a call date has it. */
+  yieldToWorst?: YieldToWorst;
   /** The first is the base case. */
   scenarios: ScenarioReport[];
   /** The payment dates of the base case. */
   dates: DateReport[];
   paths: { count: number; seed: string; trappedShare: number; amortisedShare: number; enforcedShare: number };
+}
+
+/** What the equity gets in one ending. Day and state are those of the payoff, and null in the base case. */
+export interface EndingReport {
+  yield: number;
+  amount: number;
+  on: string | null;
+  state: "Performing" | "CashTrap" | "EarlyAmortisation" | null;
+}
+
+/** The ending with the lowest yield, beside the base case and the ending with the least amount. */
+export interface YieldToWorst extends EndingReport {
+  stake: number;
+  base: EndingReport;
+  least: EndingReport;
+  text: Bilingual;
 }
 
 /** The base case from rent to the cash for debt service, summed over the deal's life. */

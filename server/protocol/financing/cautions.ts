@@ -1,3 +1,5 @@
+import { formerLeaseWords, type FormerLease } from "./formerLeases.ts";
+
 // The protections that a facility lacks. The API, the portal and the commands all warn with these sentences.
 
 export const CAUTIONS = ["OlderContracts", "NothingListed", "NoReserve", "NoLtvCovenant", "NoBonds"] as const;
@@ -44,16 +46,47 @@ export function ruleCautionsOf(facts: Readonly<Record<"isOlder" | "hasWorkout" |
   return RULE_CAUTIONS.filter((caution) => applies[caution]);
 }
 
-/** The caution for a facility with `plantedLeaseIds`, in the form of the others. An older API lacks that field. */
-export function plantingCautions({ plantedLeaseIds = [] }: { readonly plantedLeaseIds?: readonly string[] }) {
-  return plantedLeaseIds.length === 0 ? [] : [{ code: "PlantedLease", text: CAUTION_WORDS.PlantedLease.en } as const];
+interface StrayLeases {
+  readonly plantedLeaseIds?: readonly string[];
+  readonly formerLeases?: readonly FormerLease[];
+}
+
+/** The cautions for planted and former leases, in the form of the others. An older API lacks both fields. */
+export function plantingCautions({ plantedLeaseIds = [], formerLeases = [] }: StrayLeases) {
+  const planted =
+    plantedLeaseIds.length === 0 ? [] : [{ code: "PlantedLease", words: CAUTION_WORDS.PlantedLease } as const];
+  return [...planted, ...formerLeaseWords(formerLeases)].map((one) => ({ ...one, text: one.words.en }));
+}
+
+/** The states in which a payoff is still to come or possible. */
+export const CALLABLE_STATES: readonly string[] = ["Raising", "Funding", "Performing", "CashTrap", "EarlyAmortisation"];
+
+type Callable = { readonly state: string } & Partial<
+  Readonly<Record<"ownership" | "callableAt" | "paidOffAt" | "unwoundAt", string | null>>
+>;
+
+/** Whether the sponsor can still buy the equity out. The API of an older version lacks some of these fields. */
+export function isCallablePurchase({ state, ownership, callableAt, paidOffAt, unwoundAt }: Callable): boolean {
+  return ownership === "purchase" && Boolean(callableAt) && !paidOffAt && !unwoundAt && CALLABLE_STATES.includes(state);
+}
+
+/** The caution for such a facility, in the form of the others. */
+export function callCautions(facility: Callable) {
+  return isCallablePurchase(facility) ? [{ code: "Callable", text: CAUTION_WORDS.Callable.en } as const] : [];
 }
 
 /** What each caution means for a holder. */
-export const CAUTION_WORDS: Record<Caution | RuleCaution | "PlantedLease", Readonly<Record<"en" | "ja", string>>> = {
+export const CAUTION_WORDS: Record<
+  Caution | RuleCaution | "PlantedLease" | "Callable",
+  Readonly<Record<"en" | "ja", string>>
+> = {
   PlantedLease: {
     en: "A lease was assigned to this facility before its creation, and the facility never accepted it. Its lessee can pay in money that counts as the facility's cash and is later refunded. That can hold off enforcement while the hardware loses its value, and falsify the share prices and the payoff price. This cannot be repaired. Do not invest; the deal needs a new facility.",
     ja: "このファシリティには、作成前に、ファシリティの承諾のないリースが譲渡されています。その賃借人は、ファシリティの現金として計上され、後で返金される資金を払い込むことができます。これにより、ハードウェアの価値が下がる間も担保権の実行が妨げられ、持分の価格や一括返済額が歪められるおそれがあります。修復はできません。投資しないでください。この案件には新しいファシリティが必要です。",
+  },
+  Callable: {
+    en: "From the call date, the sponsor can buy the equity out. A staged breach or a lapsed rating lowers that price, and can take the equity's whole profit although all rent is paid. Unless you control the sponsor, judge the equity by its yield to worst.",
+    ja: "期限前償還の開始日以降、スポンサーは劣後持分を買い取れます。意図的なコベナンツ違反や格付けの失効でその価格は下がり、賃料が全額支払われても劣後持分の利益がすべて失われることがあります。スポンサーを支配していない場合は、最低利回りで判断してください。",
   },
   OlderContracts: {
     en: "This facility runs on older contracts, which have known errors and cannot be changed. Its sponsor, an operator or a lessee can use them to take collateral or cash that should repay the holders, for example by letting a pledged lot to a friend for nothing. Loans against its shares can be liquidated far below their value. A holder has to trust these parties.",

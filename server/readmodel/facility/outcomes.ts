@@ -1,21 +1,19 @@
-import { ZeroAddress } from "ethers";
 import { LRUCache } from "lru-cache";
 
 import { atMost } from "../../chain/atMost.ts";
 import type { BlockRow } from "../../chain/events.ts";
-import { equityOutcomes, netOptionAssets, paidToEquity, type LotAhead } from "../../model/equityOutcomes.ts";
+import { cheapestPayoffs } from "../../model/call/payoffs.ts";
+import { equityOutcomes, paidToEquity } from "../../model/equityOutcomes.ts";
 import * as model from "../../model/facility.ts";
 import { limitOf } from "../../model/financing/advance.ts";
-import { residualAt } from "../../model/financing/loanValue.ts";
-import { lettingOf } from "../../model/financing/price.ts";
 import { leaseRents } from "../../model/financing/rents.ts";
-import { leaseEndAt } from "../../model/lease.ts";
-import { max, min, minus } from "../../model/waterfall.ts";
+import { isHourly, payoffValuerOf, readLot, startNow, type ReadLot } from "../../model/lotsAhead.ts";
 import { replayFor } from "../../older/replay.ts";
-import { answerOr, type Contracts } from "../../protocol/contracts.ts";
-import { convertedAssets, rateRayOf } from "../../protocol/currencies.ts";
+import type { Contracts } from "../../protocol/contracts.ts";
+import { rateRayOf } from "../../protocol/currencies.ts";
 import { PAYING_STATES } from "../../protocol/deal.ts";
 import type { EventArgs } from "../../protocol/eventJson.ts";
+import { isCallablePurchase } from "../../protocol/financing/cautions.ts";
 import type { Lease } from "../../schemas/leases.ts";
 import type { EquityOutcomes } from "../../schemas/outcomes.ts";
 import { pastMetersOf } from "../telemetry/pastMeters.ts";
@@ -75,61 +73,44 @@ async function outcomesOf(view: InView, contracts: Contracts, stored: Stored): P
   books.receipts = books.receipts.map((receipt) => ({ ...receipt, dayIndex: 0n }));
   model.collect(books, waiting.rentAssets);
   model.bookSale(books, waiting.priceAssets);
-  const lots = await atMost(AT_ONCE, [...books.lots.keys()], (lotId) => lotAhead(facts, leases, lotId, rateRay));
+  const source = { contracts, address, asset: facility.asset, rateRay, nowAt: head.time };
+  const lots = await atMost(AT_ONCE, [...books.lots.keys()], async (lotId) =>
+    withAllRent(facts, leases, await readLot(source, lotId)),
+  );
   const outcomes = equityOutcomes(books, lots, head.time, paidAssets);
   const defaultLossAssets = outcomes.find(({ scenario }) => scenario === "Default")!.classLossAssets;
   // A loan's equity is its borrower, whose return is the hardware.
-  return { ...none, outcomes: facility.ownership === "loan" ? [] : outcomes, defaultLossAssets };
+  const answer = { ...none, outcomes: facility.ownership === "loan" ? [] : outcomes, defaultLossAssets };
+  const isRentKnown = (lot: ReadLot) => !isHourly(lot) || leases.some(({ leaseId }) => leaseId === String(lot.leaseId));
+  if (!isCallablePurchase(facility) || !lots.every(isRentKnown)) return answer;
+  const valued = await atMost(AT_ONCE, lots, await payoffValuerOf(source));
+  return { ...answer, payoffs: cheapestPayoffs(books, valued, head.time, paidAssets) };
 }
 
 /** Completes the raise now, and draws as much as the listed lots allow. */
 async function start({ contracts, facility, nowAt }: RentFacts, books: model.Facility, advanceBps: bigint) {
-  if (facility.state === "Raising") {
-    books.classes.forEach(({ terms, raisedAssets }, index) =>
-      model.subscribe(books, index, ZeroAddress, minus(terms.targetAssets, raisedAssets)),
-    );
-    model.startFunding(books, nowAt);
-  }
   const lender = { address: facility.address, advanceBps, isOlder: false };
   const undrawn = facility.listedLotIds.filter((lotId) => !books.lots.has(lotId));
   const limits = await atMost(AT_ONCE, undrawn, (lotId) => limitOf(contracts, lender, BigInt(lotId)));
-  undrawn.forEach((lotId, place) => {
-    const freeAssets = minus(books.escrowAssets, books.terms.initialReserveAssets);
-    model.draw(books, lotId, 0n, min(limits[place]!.limitAssets, freeAssets)); // no date reads a cost
-  });
-  model.startPerforming(books, nowAt);
+  startNow(books, new Map(undrawn.map((lotId, place) => [lotId, limits[place]!.limitAssets])), nowAt);
 }
 
-async function lotAhead(facts: RentFacts, leases: Lease[], lotId: string, rateRay: bigint): Promise<LotAhead> {
-  const { contracts, facility, unpaid, nowAt } = facts;
-  const [letting, leaseId, lot, bookAssets] = await Promise.all([
-    lettingOf(contracts, BigInt(lotId), facility.asset),
-    contracts.leases.leaseOf(lotId),
-    contracts.registry.lot(lotId),
-    answerOr(contracts.valuation.bookAssets(lotId), 0n),
-  ]);
-  const { residualBps } = await contracts.valuation.curve(lot.modelId);
-  const curve = { commissionedAt: Number(lot.commissionedAt), residualBps: [...residualBps].map(Number) };
-  const book = Number(convertedAssets(bookAssets, rateRay));
-  const bookAt = (timeAt: bigint) =>
-    book === 0 ? 0 : (book * residualAt(curve, Number(timeAt))) / residualAt(curve, Number(nowAt));
-  const hardware = { lotId, bookAt };
-  if (letting === undefined)
-    return { ...hardware, lessee: undefined, rents: [], leasedUntilAt: nowAt, optionAssets: 0n };
-
+/** Adds a lot's lessee, its open invoices and an estimate of its metered rent. */
+async function withAllRent(facts: RentFacts, leases: Lease[], lot: ReadLot): Promise<ReadLot> {
+  const { contracts, unpaid, nowAt } = facts;
+  const { letting, leaseId } = lot;
+  if (letting === undefined) return lot;
   const lease = leases.find((one) => one.leaseId === String(leaseId));
   const isMetered = lease !== undefined && !letting.isFixed && lease.settledCount < lease.endCount;
   const invoiced = unpaid
     .filter((one) => one.leaseId === String(leaseId) && one.state === "Open")
     .map(({ leftAssets }) => ({ belongsAt: 0n, paidAt: nowAt, assets: BigInt(leftAssets) }));
   return {
-    ...hardware,
+    ...lot,
     lessee: lease?.lessee ?? (await contracts.leases.standing(leaseId)).lessee,
     rents: [
       ...invoiced,
       ...leaseRents(letting, nowAt, isMetered ? await estimateOf(facts, lease, lease.settledCount) : 0n),
     ],
-    leasedUntilAt: max(nowAt, leaseEndAt(letting)),
-    optionAssets: netOptionAssets(letting, nowAt),
   };
 }

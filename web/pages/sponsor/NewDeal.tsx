@@ -35,7 +35,7 @@ export function NewDeal({ startOn }: { startOn: string }) {
   const forget = useRef<() => void>(null);
   const { attempt, failure } = useAttempt();
   const text = file ?? textOf(typed);
-  const { deal, faults, summary, notes } = useMemo(() => readText(text), [text]);
+  const { deal, faults, summary, notes, yieldToWorst } = useMemo(() => readText(text), [text]);
   const asTyped = useMemo(() => (file === undefined ? undefined : typedOf(file)), [file]);
   const toggle = () => {
     if (asTyped !== undefined) setTyped(asTyped);
@@ -76,6 +76,11 @@ export function NewDeal({ startOn }: { startOn: string }) {
             </Alert>
           )}
           {deal?.ownership && <Text size="sm">{OWNERSHIP_WORDS[deal.ownership][language]}</Text>}
+          {yieldToWorst && (
+            <Text size="sm" className="warn">
+              {yieldToWorst.text[language]}
+            </Text>
+          )}
           {notes.map((note, index) => (
             <Text key={index} size="sm" lang="en" className="warn">
               {note}

@@ -79,7 +79,8 @@ function Saving({ text, report }: { text: string; report: CreditReport }) {
   );
 }
 
-function Report({ report: { currency, sources, uses, collateral, classes, scenarios } }: { report: CreditReport }) {
+function Report({ report }: { report: CreditReport }) {
+  const { currency, sources, uses, collateral, classes, scenarios, yieldToWorst } = report;
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
   const money = (amount: number) => wholeText(amount, currency);
@@ -118,6 +119,11 @@ function Report({ report: { currency, sources, uses, collateral, classes, scenar
         </Figure>
       </Figures>
       <DataTable caption={words.simulation} columns={columns} rows={classes} rowKey={({ name }) => name} />
+      {yieldToWorst && (
+        <Text size="sm" className="warn">
+          {yieldToWorst.text[language]}
+        </Text>
+      )}
       <SimpleGrid cols={{ base: 1, md: 2 }}>
         {scenarios.map(({ name, title, story }) => (
           <Text key={name} size="sm">

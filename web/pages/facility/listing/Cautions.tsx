@@ -1,6 +1,6 @@
 import { Alert, Text } from "@mantine/core";
 import type { Facility } from "../../../../server/schemas/api.ts";
-import { CAUTION_WORDS, plantingCautions } from "../../../../server/protocol/financing/cautions.ts";
+import { callCautions, CAUTION_WORDS, plantingCautions } from "../../../../server/protocol/financing/cautions.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { listingWords } from "./listingWords.ts";
 
@@ -8,7 +8,12 @@ import { listingWords } from "./listingWords.ts";
 export function Cautions({ facility }: { facility: Facility }) {
   const words = useWords(listingWords);
   const { language } = useLanguage();
-  return [...plantingCautions(facility), ...facility.cautions, ...facility.ruleCautions].map(({ code }) => (
+  const { cautions, ruleCautions } = facility;
+  const others = [...cautions, ...ruleCautions, ...callCautions(facility)].map(({ code }) => ({
+    code,
+    words: CAUTION_WORDS[code],
+  }));
+  return [...plantingCautions(facility), ...others].map(({ code, words: text }) => (
     <Alert
       key={code}
       color={code === "OlderContracts" || code === "PlantedLease" ? "red" : "yellow"}
@@ -18,7 +23,7 @@ export function Cautions({ facility }: { facility: Facility }) {
       role="note"
       styles={{ title: { color: "var(--mantine-color-text)" } }}
     >
-      <Text size="sm">{CAUTION_WORDS[code][language]}</Text>
+      <Text size="sm">{text[language]}</Text>
     </Alert>
   ));
 }

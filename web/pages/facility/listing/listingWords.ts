@@ -4,6 +4,9 @@ import { inBoth } from "../../../language.tsx";
 export const listingWords = inBoth({
   en: {
     PlantedLease: "A lease that it never accepted",
+    FormerLeaseOwes: "A former lease owes it rent",
+    FormerLeaseOpen: "A former lease lacks its last invoice",
+    Callable: "The sponsor can buy the equity out",
     OlderContracts: "Contracts before 0.3.0",
     NoWorkout: "Contracts of 0.3.0",
     NoOwner: "No declared owner",
@@ -30,6 +33,9 @@ export const listingWords = inBoth({
   },
   ja: {
     PlantedLease: "承諾のないリース",
+    FormerLeaseOwes: "旧リースの未払賃料",
+    FormerLeaseOpen: "未請求の旧リース",
+    Callable: "スポンサーによる劣後持分の買取り",
     OlderContracts: "バージョン0.3.0より前のコントラクト",
     NoWorkout: "バージョン0.3.0のコントラクト",
     NoOwner: "所有者の定めなし",

@@ -1,6 +1,10 @@
 import { Stack, Text } from "@mantine/core";
 import type { ReactNode } from "react";
 import { buyingQuote, maturityOf, resultsOf, type TrancheResult } from "../../../../server/model/buying.ts";
+import { worstAt } from "../../../../server/model/call/worst.ts";
+import { WORST_WORDS, worstStory, yieldText } from "../../../../server/model/call/worstWords.ts";
+import { isCallablePurchase } from "../../../../server/protocol/financing/cautions.ts";
+import { WAD } from "../../../../server/protocol/units.ts";
 import type { FacilityClass } from "../../../../server/schemas/facilities.ts";
 import { rateBpsOf } from "../../../../server/wording/debtTerms.ts";
 import { useAnswer } from "../../../api/api.tsx";
@@ -32,6 +36,11 @@ export function TrancheFigures({ facts, of, children }: TrancheProps) {
   const results = resultsOf(facility, of, answer.data, quote?.dirtyWad);
   const { Base: base, Default: stopped, Downturn: downturn } = results;
   const isSenior = of.kind === "Senior";
+  const isCallable = !isSenior && isCallablePurchase(facility);
+  const shares = BigInt(facility.state === "Raising" ? of.targetAssets : of.totalShares);
+  const worst = isCallable ? worstAt(answer.data, (shares * (quote?.dirtyWad ?? 0n)) / WAD) : undefined;
+  const perShare = (assets: bigint) =>
+    `${amountText((assets * WAD) / shares, 18, language, 4)} ${facility.assetSymbol}`;
   const percent = (bps: number | null = null, digitCount = 2) =>
     bps === null ? "—" : percentText(bps, language, digitCount);
   const priceNotes = [
@@ -47,7 +56,7 @@ export function TrancheFigures({ facts, of, children }: TrancheProps) {
   ];
   return (
     <Stack gap="xs" mb="xl" className="offer">
-      <Figures perRow={3}>
+      <Figures perRow={isCallable ? 4 : 3}>
         <Figure
           label={quote?.basis === "mark" ? words.value : words.price}
           note={isFailed ? words.noBook : priceNotes.filter(Boolean).join(" · ")}
@@ -59,8 +68,21 @@ export function TrancheFigures({ facts, of, children }: TrancheProps) {
           )}
         </Figure>
         <Figure label={isSenior ? words.yield : words.baseYield} note={yieldNote(facts, of)}>
-          {isSenior ? percent(quote?.yieldBps) : base?.multipleBps === 0 ? words.totalLoss : percent(base?.yieldBps, 1)}
+          {isSenior
+            ? percent(quote?.yieldBps)
+            : base?.multipleBps === 0
+              ? words.totalLoss
+              : percent(base?.yieldBps, isCallable ? 2 : 1)}
         </Figure>
+        {isCallable && (
+          <Figure
+            label={WORST_WORDS.title[language]}
+            note={withSigns((worst ? worstStory(worst, perShare) : WORST_WORDS.notComputed)[language], facts.signs)}
+            tone={worst !== undefined && worst.lowest.rate < 0 ? "bad" : "warn"}
+          >
+            {worst === undefined ? words.unknown : yieldText(worst)[language].replace(" %", "%")}
+          </Figure>
+        )}
         <Figure label={words.defaultLoss} note={lossNotes.filter(Boolean).join(" ")} tone={toneOf(stopped)}>
           {stopped === undefined ? words.unknown : percent(stopped.lossBps, 1)}
         </Figure>

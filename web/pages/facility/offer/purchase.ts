@@ -1,6 +1,7 @@
 import type { Effect, Plan } from "../../../../server/actions/action.ts";
 import { percent } from "../../../../server/actions/figures.ts";
 import { resultsOf } from "../../../../server/model/buying.ts";
+import { WORST_WORDS } from "../../../../server/model/call/worstWords.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import type { EquityOutcomes } from "../../../../server/schemas/outcomes.ts";
 import type { FacilityValue } from "../../../../server/schemas/values.ts";
@@ -23,9 +24,10 @@ export async function withResults(plan: Plan, facility: Facility, token: string,
     portalApi.request<Answer>("GET", `v1/facilities/${facility.address}/${part}`).catch(() => undefined);
   const { Base: base, Default: stopped } = resultsOf(facility, of, await read<EquityOutcomes>("outcomes"), priceWad);
   const effects = [...plan.effects];
-  if (of.kind !== "Senior")
+  // The plan for a callable purchase has the base yield already, beside its yield to worst.
+  if (of.kind !== "Senior" && !effects.some(({ label }) => label === WORST_WORDS.base))
     effects.push(rowOf("baseYield", base?.multipleBps === 0 ? -base.lossBps : base?.yieldBps, 1));
-  else if (facility.state === "Raising")
+  else if (of.kind === "Senior" && facility.state === "Raising")
     effects.push(rowOf("yield", (await read<FacilityValue>("value"))?.classes[of.classIndex]?.scheduledYieldBps, 2));
   effects.push({ ...rowOf("defaultLoss", stopped?.lossBps, 1), tone: stopped?.lossBps === 0 ? undefined : "bad" });
   // No loss in one scenario must not read as no risk.

@@ -1,0 +1,105 @@
+import type { Payoff } from "../../schemas/outcomes.ts";
+import { close, redeem, redemptionPrice } from "../enforcement.ts";
+import { openRunOff, paidToEquity, runDate, type LotAhead, type RunOff } from "../equityOutcomes.ts";
+import { cloneFacility, paymentAt, type Facility } from "../facility.ts";
+import { INVOICE_SEC } from "../financing/rents.ts";
+import { BID_SHARE } from "../risk/bids.ts";
+import { declareCountry } from "../triggers.ts";
+import { max, min, sum } from "../waterfall.ts";
+import type { PayoffValue } from "./payoffValue.ts";
+
+// The payoffs with which the sponsor of a callable purchase can leave its equity the least (docs/rules/deal.md §6).
+//
+// A breach need not be tried in every month. A cash trap from now on delays every payment and saves no interest, so no
+// later trap is worse. Early amortisation lowers the price's floor, and saves the least interest if it comes last.
+
+export interface CallableLot extends LotAhead {
+  readonly payoffValueAt: PayoffValue;
+}
+
+/** The payoffs that can be the worst at some price of the equity, the lowest sum first. All rent is paid as agreed. */
+export function cheapestPayoffs(
+  facility: Facility,
+  lots: readonly CallableLot[],
+  nowAt: bigint,
+  paidAssets = paidToEquity(facility),
+): Payoff[] {
+  const bidFor = lots.map((lot) => ({ ...lot, bidAt: (timeAt: bigint) => lot.bookAt(timeAt) * BID_SHARE }));
+  const curedAt = facility.state === "CashTrap" ? nowAt : nowAt + facility.terms.covenants.covenantCureSec;
+  const mayAmortise = (run: RunOff) => run.facility.state === "CashTrap" && nextDateAt(run) >= curedAt;
+  // Every purchase has terms, but a replay of its events does not say so.
+  const terms = { ...facility.terms, ownership: "purchase", paysSurplus: true } as const;
+  const payoffs: Payoff[] = [];
+  for (const breach of ["none", "trap", "amortisation"]) {
+    const run = openRunOff({ ...facility, terms }, bidFor, nowAt, paidAssets);
+    if (breach !== "none") for (const { lotId } of lots) declareCountry(run.facility, nowAt, lotId, false);
+    while (!run.isOver && run.facility.state !== "Enforcement") {
+      payoffs.push(...payoffsBeforeNextDate(run, lots));
+      if (breach === "trap" && mayAmortise(run)) payoffs.push(...payoffsBeforeNextDate(amortisedOnce(run), lots));
+      if (breach === "amortisation" && mayAmortise(run)) run.facility.state = "EarlyAmortisation";
+      runDate(run);
+    }
+  }
+  return undominated(payoffs);
+}
+
+function nextDateAt({ facility }: RunOff): bigint {
+  return paymentAt(facility, facility.nextIndex);
+}
+
+/** A copy of a run after one more date, on which the trapped cash repays debt. */
+function amortisedOnce(run: RunOff): RunOff {
+  const copy = { ...run, facility: cloneFacility(run.facility), salesAt: new Map(run.salesAt) };
+  copy.facility.state = "EarlyAmortisation";
+  runDate(copy);
+  return copy;
+}
+
+/**
+ * The equity's part of a payoff falls as interest accrues and the lots age, until an invoice or a date changes it. So a
+ * payoff is tried at the last moment before each of these. The rent of a period that is not invoiced goes to the operator.
+ */
+function payoffsBeforeNextDate(run: RunOff, lots: readonly CallableLot[]): Payoff[] {
+  const { facility } = run;
+  const { state } = facility;
+  const [fromAt, untilAt] = [max(run.nowAt, facility.terms.callableAt), nextDateAt(run) - 1n];
+  const pledged = lots.filter(({ lotId }) => facility.lots.has(lotId));
+  if (state !== "Performing" && state !== "CashTrap" && state !== "EarlyAmortisation") return [];
+  if (fromAt > untilAt || pledged.length === 0) return [];
+  const ended = run.coming.filter(({ periodEndAt = 0n }) => periodEndAt <= untilAt);
+  const invoicesAt = ended.map(({ periodEndAt = 0n }) => min(periodEndAt + INVOICE_SEC, untilAt));
+  return [...new Set([...invoicesAt.filter((at) => at >= fromAt), untilAt])].map((payoffAt) => {
+    const invoicedUntilAt = max(run.usedUntilAt, payoffAt - INVOICE_SEC - 1n);
+    const invoiced = ended.filter(({ periodEndAt = 0n }) => periodEndAt <= invoicedUntilAt);
+    const value = pledged.reduce((total, lot) => total + lot.payoffValueAt(payoffAt, invoicedUntilAt), 0);
+    // A payoff reads neither the lots nor past rent, which are costly to copy.
+    const called = cloneFacility({ ...facility, lots: new Map(), drawnAssets: new Map(), rents: [] });
+    redeem(called, payoffAt, redemptionPrice(called, payoffAt, BigInt(Math.floor(value))));
+    const closedAt = invoiced.map(({ paidAt }) => paidAt).reduce(max, payoffAt);
+    close(called, closedAt, sum(invoiced.map(({ assets }) => assets)));
+    const last = { dueAt: String(closedAt), assets: String(paidToEquity(called) - run.paidAssets) };
+    return { payoffAt: String(payoffAt), state, payments: [...run.payments, last] };
+  });
+}
+
+/** Leaves out each payoff that has, at all times, paid at least as much as another one. */
+function undominated(payoffs: readonly Payoff[]): Payoff[] {
+  const courses = payoffs.map((payoff) => {
+    let total = 0n;
+    const sums = payoff.payments.map(({ dueAt, assets }) => ({ at: Number(dueAt), total: (total += BigInt(assets)) }));
+    return { payoff, sums, total };
+  });
+  type Course = (typeof courses)[number];
+  const isBehind = (one: Course, other: Course) => {
+    let place = -1;
+    return one.sums.every(({ at, total }) => {
+      while ((other.sums[place + 1]?.at ?? Infinity) <= at) place++;
+      return total <= (other.sums[place]?.total ?? 0n);
+    });
+  };
+  let kept: Course[] = [];
+  for (const course of courses.sort((one, other) => Number(one.total - other.total)))
+    if (!kept.some((one) => isBehind(one, course)))
+      kept = [...kept.filter((one) => one.total < course.total || !isBehind(course, one)), course];
+  return kept.map(({ payoff }) => payoff);
+}

@@ -1,0 +1,70 @@
+import { dayText } from "../risk/figureWords.ts";
+import type { Bilingual } from "../risk/reportData.ts";
+import type { Ending, Worst } from "./worst.ts";
+
+// The yield to worst in the words that every output uses.
+
+export const WORST_WORDS = {
+  title: { en: "Yield to worst", ja: "最低利回り" },
+  base: { en: "Yield in the base case", ja: "基本シナリオの利回り" },
+  unknown: { en: "not known", ja: "不明" },
+  notComputed: {
+    en: "The yield to worst is not known now. If the sponsor pays off early, that can leave the equity far less than the base case.",
+    ja: "最低利回りは現在計算できません。スポンサーが期限前償還を行うと、劣後持分の回収額は基本シナリオを大きく下回るおそれがあります。",
+  },
+};
+
+const AFTER = {
+  Performing: { en: "", ja: "" },
+  CashTrap: { en: ", after a cash trap", ja: "キャッシュトラップの後、" },
+  EarlyAmortisation: {
+    en: ", after a cash trap and early amortisation",
+    ja: "キャッシュトラップと早期償還の後、",
+  },
+};
+
+type Money = (assets: bigint) => string;
+
+const monthOf = ({ payoffAt }: { payoffAt: string }) => dayText(BigInt(payoffAt)).slice(0, 7);
+
+/** A loss is given as a part of the price, because its yearly rate would say only how soon it comes. */
+export function yieldText({ priceAssets, lowest }: Worst, { rate, backAssets }: Ending = lowest): Bilingual {
+  if (backAssets >= priceAssets) {
+    const percent = (100 * rate).toFixed(2);
+    return { en: `${percent} %`, ja: `${percent}%` };
+  }
+  const percent = (Number(10_000n - (backAssets * 10_000n) / priceAssets) / 100).toFixed(2);
+  return { en: `a loss of ${percent} %`, ja: `${percent}% の損失` };
+}
+
+/** When the worst comes, and what it leaves. `money` words an amount of the whole equity. */
+export function worstStory({ priceAssets, base, lowest, least }: Worst, money: Money): Bilingual {
+  const [price, back, held] = [priceAssets, lowest.backAssets, base.backAssets].map(money);
+  const { payoff } = lowest;
+  const isOnlyLater = lowest.backAssets >= base.backAssets;
+  const { en, ja } =
+    payoff === undefined
+      ? {
+          en: `No payoff yields less than the base case, in which ${price} brings back ${held}.`,
+          ja: `基本シナリオより利回りの低い期限前償還はありません。基本シナリオでは ${price} に対して ${held} を回収します。`,
+        }
+      : {
+          en: `At worst, the sponsor pays off in ${monthOf(payoff)} with no lessee rated${AFTER[payoff.state].en}. Then ${price} brings back ${back}, ${isOnlyLater ? "but later than the" : "instead of the"} ${held} of the base case.`,
+          ja: `最悪の場合、${AFTER[payoff.state].ja}賃借人に格付けがない状態で、スポンサーが ${monthOf(payoff)} に期限前償還を行います。${price} に対する回収額は ${back}（基本シナリオでは ${held}）${isOnlyLater ? "ですが、回収が遅くなります" : "です"}。`,
+        };
+  if (least.payoff === undefined || least.backAssets === lowest.backAssets) return { en, ja };
+  const [month, sum] = [monthOf(least.payoff), money(least.backAssets)];
+  return {
+    en: `${en} A payoff in ${month} brings back the least, ${sum}.`,
+    ja: `${ja}回収額が最も少ないのは ${month} の期限前償還で、${sum} です。`,
+  };
+}
+
+/** Both yields and the story. */
+export function worstText(worst: Worst, money: Money): Bilingual {
+  const [lowest, base, story] = [yieldText(worst), yieldText(worst, worst.base), worstStory(worst, money)];
+  return {
+    en: `With all rent paid, the equity's yield to worst is ${lowest.en}, against ${base.en} in the base case. ${story.en}`,
+    ja: `賃料が全額支払われる場合、劣後持分の最低利回りは ${lowest.ja}（基本シナリオでは ${base.ja}）です。${story.ja}`,
+  };
+}

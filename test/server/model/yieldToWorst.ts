@@ -1,0 +1,42 @@
+import { readFileSync } from "node:fs";
+
+import { expect } from "chai";
+
+import { callWarnings } from "../../../server/actions/sponsor/platform.ts";
+import { yieldToWorstOf } from "../../../server/model/call/dealWorst.ts";
+import { worstOf } from "../../../server/model/call/worst.ts";
+import { yieldText } from "../../../server/model/call/worstWords.ts";
+import { reviewOf } from "../../../server/model/deal/review.ts";
+import { creditReport } from "../../../server/model/risk/report.ts";
+import { reportBooklet } from "../../../server/model/risk/reportBooklet.ts";
+import { YEAR_SEC } from "../../../server/protocol/seconds.ts";
+
+describe("the yield to worst", () => {
+  const file = JSON.parse(readFileSync("simulate/deals/xai-2026.json", "utf8")) as object;
+
+  it("stands beside the base yield in the check, the report and the issuer's warning", () => {
+    const { deal, summary } = reviewOf(file);
+    const report = creditReport(deal!, { paths: 1 });
+    const { base, text } = report.yieldToWorst!;
+    expect(Math.abs(base.yield - report.classes.at(-1)!.yield)).to.be.below(1e-6);
+    expect(text.en).to.match(/yield to worst is 1\.\d\d %, against 18\.\d\d %.*early amortisation.*\$2,067,000,000/);
+    const tables = reportBooklet({ content: deal!, figures: [] }, report).parts[0]!;
+    for (const shown of [summary.at(-1), JSON.stringify(tables), callWarnings(deal!)[0]!.en])
+      expect(shown).to.contain(text.en);
+  });
+
+  it("is not shown for a loan, or without a call date", () => {
+    const { deal, summary } = reviewOf({ ...file, callableMonth: undefined });
+    expect(summary.join()).not.to.contain("worst");
+    expect(yieldToWorstOf({ ...deal!, ownership: "loan", callableMonth: 24 })).to.equal(undefined);
+  });
+
+  it("comes from the ending that is the worst at the price", () => {
+    const paid = (years: number, assets: number) => [{ dueAt: String(years * YEAR_SEC), assets: String(assets) }];
+    const payoffs = [paid(1, 110), paid(2, 144)].map(
+      (payments) => ({ payoffAt: payments[0]!.dueAt, state: "CashTrap", payments }) as const,
+    );
+    const texts = [125n, 100n, 64n, 8n].map((price) => yieldText(worstOf(paid(3, 512), payoffs, price, 0)).en);
+    expect(texts).to.deep.equal(["a loss of 12.00 %", "10.00 %", "50.00 %", "300.00 %"]);
+  });
+});
