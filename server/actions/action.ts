@@ -1,7 +1,9 @@
 import type { Provider, Signer, TransactionReceipt } from "ethers";
 
+import type { Hex } from "../protocol/bytes.ts";
 import type { Contracts } from "../protocol/contracts.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
+import type { Board } from "../protocol/telemetry/boardNames.ts";
 import type { Unit } from "../wording/refusals/telling.ts";
 import type { Figure, Text } from "./figures.ts";
 
@@ -15,6 +17,9 @@ export interface PortalApi {
   list<T>(path: string, cursor: "before" | "after", query?: Record<string, string>): Promise<T[]>;
 }
 
+/** The published boards under an identity root; undefined if no source has them. */
+export type BoardsOf = (identityRoot: Hex) => Promise<readonly Board[] | undefined>;
+
 /** An account on a chain. A plan only reads through it. */
 export interface ActionContext {
   readonly deployment: PublicDeployment;
@@ -25,6 +30,8 @@ export interface ActionContext {
   readonly asset: Unit;
   /** Always there in the portal; on the command line only with `--api`. */
   readonly api?: PortalApi | undefined;
+  /** Without it, a plan warns that it could not compare a lot with the others. */
+  readonly boardsOf?: BoardsOf | undefined;
   /** How long a multisig or a custodian may take to send a plan. Limits and approvals allow for it. A key has none. */
   readonly signingDelaySec?: bigint | undefined;
   /** Whether those signers approve each step by itself, and not all as one batch. */
@@ -32,7 +39,7 @@ export interface ActionContext {
   /** Only in a dry run: takes the refusal of a short balance, so that the plan can still be made and shown. */
   readonly onShortfall?: ((refusal: Error) => void) | undefined;
   /** See `pinned`. */
-  readonly pinned?: (<Value>(name: string, value: Value) => Value) | undefined;
+  readonly pinned?: (<Value>(name: string, value: Value, isEarly?: boolean) => Value) | undefined;
 }
 
 /** The usual `signingDelaySec`: seven days. */
@@ -40,10 +47,16 @@ export const SIGNING_DELAY_SEC = 604_800n;
 
 /**
  * For the parts of a signed message that differ each time, such as a salt or the time. While the message waits for its
- * signature, this returns the value that it was made with.
+ * signature, this returns the value that it was made with. An early value is already kept while the calls before the
+ * message wait.
  */
-export function pinned<Value>(context: Pick<ActionContext, "pinned">, name: string, value: Value): Value {
-  return context.pinned === undefined ? value : context.pinned(name, value);
+export function pinned<Value>(
+  context: Pick<ActionContext, "pinned">,
+  name: string,
+  value: Value,
+  isEarly = false,
+): Value {
+  return context.pinned === undefined ? value : context.pinned(name, value, isEarly);
 }
 
 /** A call to a contract. */
@@ -163,6 +176,8 @@ export interface Action<Of extends Fields = Fields> {
   readonly fields: Of;
   /** Gives the verb the flag `--api`. */
   readonly api?: "required" | "optional";
+  /** The plan uses `boardsOf`. Gives the verb the flags that name sources of device lists. */
+  readonly readsLists?: boolean;
   /** The plan can have a `farPrice`. Gives the verb the flag `--accept-price`. */
   readonly hasPrice?: boolean;
   /** The plan holds only what is still to do, so the verb may go on after an interruption. */

@@ -6,6 +6,7 @@ import type { Addresses } from "../protocol/deployment.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { identifiedLeaf, type IdentifiedDevice, type IdentifiedLeaf } from "../protocol/telemetry/identityTree.ts";
 import { BPS } from "../protocol/units.ts";
+import { rootsBefore, type Listing, type Overlap } from "./listings.ts";
 
 // The proof that a board is in two places, and what it would do. The contracts are asked who is at fault; nothing is
 // decided here. `rackbond prove` and the portal both show this before they send anything.
@@ -59,6 +60,30 @@ export async function stayOf(leaf: IdentifiedLeaf, earlierRoots: readonly Hex[],
     if (deviceIndex < 0) break;
   }
   return stay;
+}
+
+/** The stay of the device at an index of a listing. */
+export function stayIn(
+  listing: Listing,
+  devices: readonly IdentifiedDevice[],
+  deviceIndex: number,
+  devicesOf: DevicesOf,
+): Promise<Stay> {
+  return stayOf(identifiedLeaf(listing.lotId, devices, deviceIndex), rootsBefore(listing), devicesOf);
+}
+
+/** The stays of the first of these anchors that both sides have; undefined if there is none. */
+export async function staysOfOverlap(
+  [{ listing: a }, { listing: b }]: Overlap["sides"],
+  anchors: readonly string[],
+  devicesOf: DevicesOf,
+): Promise<[Stay, Stay] | undefined> {
+  const [inA = [], inB = []] = await Promise.all([devicesOf(a.root), devicesOf(b.root)]);
+  const wanted = new Set(anchors);
+  const indexes = new Map(inB.map(({ anchor }, index) => [anchor, index]));
+  const index = inA.findIndex(({ anchor }) => wanted.has(anchor) && indexes.has(anchor));
+  if (index < 0) return undefined;
+  return [await stayIn(a, inA, index, devicesOf), await stayIn(b, inB, indexes.get(inA[index]!.anchor)!, devicesOf)];
 }
 
 /** Asks the contracts what the proof would do. Returns their refusal if they would not accept it. */

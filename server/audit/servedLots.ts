@@ -1,6 +1,8 @@
 import type { LotDetail } from "../schemas/api.ts";
+import type { Hex } from "../protocol/bytes.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { parseIdentities, type NamedDevice } from "../protocol/telemetry/identityTree.ts";
+import { isInUse, onceByRoot, overlapsAmong, type Listing, type Presence } from "./listings.ts";
 
 // The live lots with their boards, as an API serves them, and the boards that are in two of them. The portal and the
 // auditor's commands both read them like this.
@@ -28,6 +30,8 @@ export interface DoubledBoard {
 export interface BoardPlace {
   readonly lot: LotDetail;
   readonly deviceIndex: number;
+  /** The root that has the board, if the lot no longer uses it. */
+  readonly formerRoot?: Hex;
 }
 
 /** All items of a list of the API that is paged by `after`. */
@@ -101,4 +105,58 @@ export function doubledBoards(lots: readonly ServedLot[]): DoubledBoard[] {
     }
   }
   return [...found.values()];
+}
+
+/**
+ * The further pairs of lots that only former lists show, where a proof can use these. `counting` are the listings that
+ * still count, `served` the live lots, and `present` what was found among those.
+ */
+export async function formerDoubles(
+  counting: readonly Listing[],
+  { served, present }: { readonly served: readonly ServedLot[]; readonly present: readonly DoubledBoard[] },
+  boardsOf: (root: Hex) => Promise<readonly NamedDevice[] | undefined>,
+  lotOf: (lotId: bigint) => Promise<LotDetail>,
+): Promise<{ doubled: DoubledBoard[]; uncomparedIds: bigint[] }> {
+  const known = new Map(served.map(({ lot, boards }) => [lot.identityRoot, boards]));
+  let leftCount = served.reduce((left, { boards = [] }) => left - boards.length, MAX_COMPARED_BOARDS);
+  const namesUnder = onceByRoot(async (root) => {
+    if (!known.has(root) && leftCount > 0) {
+      known.set(root, await boardsOf(root));
+      leftCount -= known.get(root)?.length ?? 0;
+    }
+    const boards = known.get(root);
+    return boards && new Set(boards.map(({ name }) => name));
+  });
+  const listings = counting.toSorted(
+    (a, b) => Number(b.mayHaveEvidence) - Number(a.mayHaveEvidence) || b.start.order - a.start.order,
+  );
+  const pairs = new Set(
+    present.map(({ places }) =>
+      places
+        .map(({ lot }) => lot.lotId)
+        .toSorted()
+        .join(),
+    ),
+  );
+  const doubled: DoubledBoard[] = [];
+  for (const { sides, names } of await overlapsAmong(listings, ({ root }) => namesUnder(root))) {
+    const pair = sides
+      .map(({ listing }) => String(listing.lotId))
+      .toSorted()
+      .join();
+    if (pairs.has(pair) || !sides.some(({ wasAttested }) => wasAttested)) continue;
+    pairs.add(pair);
+    const placeOf = async ({ listing }: Presence): Promise<BoardPlace> => ({
+      lot: await lotOf(listing.lotId),
+      deviceIndex: known.get(listing.root)!.findIndex(({ name }) => name === names[0]),
+      ...(!isInUse(listing) && { formerRoot: listing.root }),
+    });
+    doubled.push({
+      name: names[0]!,
+      boardCount: names.length,
+      places: [await placeOf(sides[0]), await placeOf(sides[1])],
+    });
+  }
+  const unknown = listings.filter(({ root, mayHaveEvidence }) => mayHaveEvidence && known.get(root) === undefined);
+  return { doubled, uncomparedIds: unknown.map(({ lotId }) => lotId) };
 }

@@ -37,6 +37,7 @@ import {
   type SendingOptions,
   type SendingStyle,
 } from "./commandContext.ts";
+import { deviceLists, withListSources, type ListSources } from "./deviceLists.ts";
 import { feeRules } from "./gasKey.ts";
 import { invocationOf, type VerbSender } from "./interruption.ts";
 import { absentSigner } from "./multisig/absentSigner.ts";
@@ -128,6 +129,7 @@ export function addAction(command: Command, style: VerbStyle, action: Action): C
   const verb = command.command(action.name).description(action.about);
   withFields(withKey(verb.aliases(action.aliases ?? []), style.whose, style.stateFile), action.fields);
   if (action.api !== undefined) verb.addOption(apiOption().makeOptionMandatory(action.api === "required"));
+  if (action.readsLists === true) withListSources(verb);
   if (action.hasPrice === true) verb.option(...ACCEPT_PRICE);
   return verb.action((options: SendingOptions) => {
     const texts = textsOf(options, action.fields);
@@ -293,14 +295,14 @@ function savingSender(address: string, verb: string, save: (call: CallStep) => P
 }
 
 async function chainContext(
-  options: PlaceOptions & { readonly api?: string },
+  options: PlaceOptions & ListSources,
   deployment: Deployment,
   provider: JsonRpcProvider,
 ): Promise<ChainContext> {
   const contracts = contractsAt(deployment.addresses, provider);
   const asset = await unitOf({ contracts }, deployment.addresses.asset);
   const api = options.api === undefined ? undefined : apiAt(options.api);
-  return { deployment, provider, contracts, asset, api, isJson: options.json === true };
+  return { deployment, provider, contracts, asset, api, boardsOf: deviceLists(options), isJson: options.json === true };
 }
 
 async function printed<Context extends ChainContext>(context: Context, formats: Formats, work: Work<Context>) {
@@ -413,7 +415,7 @@ export async function demandGas(
   if (heldWei >= LEAST_GAS_UNITS * BigInt(calls.length) * baseFeeWei) {
     // A node wants the balance to cover all that a transaction offers, although less is paid.
     const { to, data } = calls[0]!;
-    const offer = await offerFor(provider, feeRules(), await provider.estimateGas({ from: account, to, data }));
+    const offer = await offerFor(provider, feeRules(), await provider.estimateGas({ from: account, to, data }), data);
     if (heldWei >= offer.gasLimit * offer.maxFeePerGas) return;
   }
   const refusal = new Refusal(code, { account, heldWei });

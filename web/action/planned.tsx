@@ -9,6 +9,7 @@ import { useLanguage, type Language } from "../language.tsx";
 import { useSentence } from "../signs.tsx";
 import type { Chain } from "../wallet/chain.ts";
 import type { Action, Planning } from "./action.tsx";
+import { deviceLists } from "./deviceLists.ts";
 import { portalApi } from "./portalApi.ts";
 
 /** The connected account as the actions of server/actions see it. */
@@ -20,6 +21,7 @@ export async function contextOf(chain: Chain & Partial<Planning>): Promise<Actio
     contracts,
     account,
     api,
+    boardsOf: deviceLists(),
     signingDelaySec,
     signsEachStep,
     asset: await unitOf(chain, deployment.addresses.asset),

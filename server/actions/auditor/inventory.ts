@@ -8,6 +8,7 @@ import { demand, Refusal } from "../../protocol/refusal.ts";
 import type { NamedDevice } from "../../protocol/telemetry/identityTree.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import { chainTimeAt, type ActionContext, type Plan } from "../action.ts";
+import { demandNoDuplicate } from "../duplicates/check.ts";
 import { time } from "../figures.ts";
 import { folded } from "../ranks.ts";
 import { costCheckOf, costEffects, demandSupported, invoicesIn } from "./costs.ts";
@@ -75,6 +76,7 @@ export async function planInventory(
   const answer = await answerOrRefusal(provider.call({ ...call, from: account }));
   if (answer instanceof Refusal) throw auditorRefusal(answer, account);
   const crowded = await demandReportRoom(context, [lotId]);
+  const shared = await demandNoDuplicate(context, { lotId, purpose: "attest", boards });
   const { expiresAt: untilAt } = await registry.attestations(lotId, INVENTORY_LEVEL);
   const { commissionedAt } = await registry.lot(lotId);
   const frozen = (await registry.isFrozen(lotId)) ? [WORDS.frozen] : [];
@@ -95,7 +97,7 @@ export async function planInventory(
       },
       ...folded({ label: WORDS.evidenceHash, after: evidenceHash }),
     ],
-    warnings: [...crowded, ...frozen, ...(cost === undefined ? [WORDS.unchecked] : []), WORDS.keep],
+    warnings: [...crowded, ...shared, ...frozen, ...(cost === undefined ? [WORDS.unchecked] : []), WORDS.keep],
     preview: { expiresAt, evidenceHash, invoicesHash: cost?.invoicesHash ?? null },
     evidence,
     evidenceHash,

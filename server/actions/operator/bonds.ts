@@ -1,6 +1,7 @@
 import { nextUnbonding } from "../../protocol/hardware/unbonding.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { defineAction, stepOf } from "../action.ts";
+import { demandNoDuplicate } from "../duplicates/check.ts";
 import { optional } from "../fields.ts";
 import { change, time } from "../figures.ts";
 import { leading } from "../ranks.ts";
@@ -33,6 +34,8 @@ export const postBond = defineAction({
     lot: lotField,
     amount: optional(assetsField({ en: "Amount", ja: "金額" }, "amount to pay, in the settlement asset")),
   },
+  api: "optional",
+  readsLists: true,
   isRepeatable: ({ amount }) => amount === undefined,
   async plan(context, { lot: lotId, amount }) {
     const { registry, bonds } = context.contracts;
@@ -44,6 +47,7 @@ export const postBond = defineAction({
       bonds.requiredLotAssets(lotId),
     ]);
     const assets = amount ?? (requiredAssets > standingAssets ? requiredAssets - standingAssets : 0n);
+    const shared = assets === 0n ? [] : await demandNoDuplicate(context, { lotId, purpose: "bond" });
     const held = await coveringHolding(context, addresses.asset, assets);
     const label = amount === undefined ? WORDS.post : WORDS.pay;
     const approvals = await approvalSteps(context, held, assets, addresses.bonds, WORDS.bonds);
@@ -54,7 +58,7 @@ export const postBond = defineAction({
         { label: WORDS.standing, ...change(standingAssets, assets, held), tone: "good" },
         walletEffect(held, -assets),
       ],
-      warnings: strangerWarnings(context, operator),
+      warnings: [...shared, ...strangerWarnings(context, operator)],
       preview: { lotId, bondId, requiredAssets, postedAssets: 0n, standingAssets },
       outcome: async () => ({ postedAssets: assets, standingAssets: await bonds.standingAssets(bondId) }),
     };

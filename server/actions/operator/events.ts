@@ -111,7 +111,7 @@ export async function liveLotWith(
  * answer. Otherwise they double, so that years of blocks take about twenty searches.
  */
 export async function eachRange(
-  { provider, deployment }: EventSource,
+  { provider, deployment }: Pick<EventSource, "provider"> & { readonly deployment: { readonly startBlock: number } },
   read: (fromBlock: number, toBlock: number) => Promise<number>,
 ): Promise<void> {
   const head = await provider.getBlockNumber();

@@ -8,6 +8,7 @@ import { LOAN_WORDS } from "../../wording/loanWords.ts";
 import type { AnyObstacle } from "../../wording/obstacleWords.ts";
 import type { PriceFormatter } from "../../wording/priceWords.ts";
 import { chainTimeAt, stepOf, type ActionContext, type Effect, type Plan, type Step } from "../action.ts";
+import { demandNoDuplicate } from "../duplicates/check.ts";
 import { folded } from "../ranks.ts";
 import { subscribe } from "../shares.ts";
 import { dossierOf, type Dossier } from "../sponsor/dossier.ts";
@@ -60,7 +61,7 @@ function chained(...plans: readonly Plan[]): Plan {
   return {
     steps: plans.flatMap(({ steps }) => steps),
     effects: plans.flatMap(({ effects }) => effects),
-    warnings: plans.flatMap(({ warnings = [] }) => warnings),
+    warnings: [...new Map(plans.flatMap(({ warnings = [] }) => warnings).map((text) => [text.en, text])).values()],
   };
 }
 
@@ -185,10 +186,10 @@ export async function planRestOfApply(
 
 async function planDeposit(context: ActionContext, lot: bigint): Promise<Plan> {
   const assets = await missingDepositOf(context, lot);
-  if (assets === 0n) return NOTHING;
-  const { steps } = await postBond.plan(context, { lot, amount: assets });
+  if (assets === 0n) return { ...NOTHING, warnings: await demandNoDuplicate(context, { lotId: lot, purpose: "bond" }) };
+  const { steps, warnings = [] } = await postBond.plan(context, { lot, amount: assets });
   const effects = [{ label: WORDS.deposit, after: inCents(assets, context.asset) }];
-  return { steps, effects, warnings: [WORDS.depositWarning] };
+  return { steps, effects, warnings: [...warnings, WORDS.depositWarning] };
 }
 
 async function planEquity(context: ActionContext, { raise, unit }: AppliedLoan): Promise<Plan> {

@@ -3,6 +3,7 @@ import type { ApplicationHead } from "../../schemas/applications.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
 import { demand } from "../../protocol/refusal.ts";
 import type { ActionContext, LateStep, Plan } from "../action.ts";
+import { demandNoDuplicate } from "../duplicates/check.ts";
 import { planSubmission } from "../sponsor/applying.ts";
 import { bothLanguages } from "./amounts.ts";
 import { demandNoObstacle, waitingIn } from "./financing.ts";
@@ -52,6 +53,7 @@ export async function planLoanApplication(
     en: `Application ${openId} has this lot already. Go on with it, or close it first.`,
     ja: `このロットは申請 ${openId} に含まれています。その申請を進めるか、先に終了してください。`,
   });
+  const shared = await demandNoDuplicate(context, { lotId, purpose: "bond" });
   const parties = { operator, lessees: [clauses.lessee], payees: clauses.tripleNet ? [] : [operator] };
   const submission = await planSubmission(context, { deal: dealTextOf(proposal), ...parties }, asset);
   const outcome = async () => (await submission.outcome!([])) as { applicationId: string };
@@ -74,7 +76,11 @@ export async function planLoanApplication(
   return {
     steps: [...submission.steps, naming],
     effects: sheetEffects(proposal, format),
-    warnings: [...sheets.en.warnings.map((_, place) => bothLanguages((to) => sheets[to].warnings[place]!)), unbound],
+    warnings: [
+      ...shared,
+      ...sheets.en.warnings.map((_, place) => bothLanguages((to) => sheets[to].warnings[place]!)),
+      unbound,
+    ],
     preview: { lotId, asset, ...proposal.loan },
     outcome,
   };

@@ -3,12 +3,14 @@ import { ZeroAddress } from "ethers";
 import type { Hex } from "../../protocol/bytes.ts";
 import { REPLACEMENT_FAULT_WORDS, replaceBoard, type ReplacedRow } from "../../protocol/hardware/replacement.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
-import type { Board } from "../../protocol/telemetry/boardNames.ts";
+import { namesOf, type Board } from "../../protocol/telemetry/boardNames.ts";
 import type { KnownNode } from "../../protocol/telemetry/enrolment.ts";
 import { namedIdentityRoot } from "../../protocol/telemetry/identityTree.ts";
 import { demandTyped } from "../../wording/typed.ts";
 import { typedDayStart } from "../../wording/typedTime.ts";
 import { chainTimeAt, defineAction, stepOf, type ActionContext, type Field, type Plan } from "../action.ts";
+import { demandFreeGpus } from "../duplicates/check.ts";
+import { DUPLICATE_WORDS } from "../duplicates/words.ts";
 import { optional, wholeField } from "../fields.ts";
 import { time } from "../figures.ts";
 import { assetsField, bothLanguages, inCents, finalEffect } from "./amounts.ts";
@@ -123,6 +125,8 @@ export const correctLot = defineAction({
     cost: optional(assetsField(WORDS.cost, "the right purchase price of the whole lot")),
     commissioned: optional(dayField),
   },
+  api: "optional",
+  readsLists: true,
   isRepeatable: true,
   async plan(context, { lot: lotId, cost, commissioned }) {
     demand(cost !== undefined || commissioned !== undefined, "Config_Missing", {
@@ -171,6 +175,12 @@ export async function planCorrection(
     demand((await leases.leaseOf(lotId)) === 0n, "Operator_CostCounts", WORDS.leased);
     demand((await registry.lienOfferedTo(lotId)) === ZeroAddress, "Operator_CostCounts", WORDS.offered);
   }
+  // The new lot gets the GPUs later than any other that lists them.
+  const gpus = (await context.boardsOf?.(lot.identityRoot as Hex))?.map(namesOf);
+  const unchecked =
+    gpus === undefined
+      ? DUPLICATE_WORDS.unknown([{ lotId }])
+      : await demandFreeGpus(context, { gpus, retiredLotId: lotId });
   const figures = [lot.siteId, lot.modelId, lot.gpuCount, costAssets, commissionedAt, lot.identityRoot] as const;
   const steps = [
     ...(isRetired ? [] : [await stepOf(WORDS.retire, registry.retireLot.populateTransaction(lotId))]),
@@ -180,7 +190,7 @@ export async function planCorrection(
     steps,
     trials: steps, // a lot is not retired if it cannot be registered again
     effects: [...effects, { label: LOT, before: String(lotId), after: WORDS.newLot }],
-    warnings: [WORDS.correctWarning],
+    warnings: [WORDS.correctWarning, ...unchecked],
     preview: { lotId: null, costAssets, retiredLotId: lotId },
     outcome: (receipts) => ({ lotId: registeredId(context, "LotRegistered", receipts) }),
   };
@@ -223,6 +233,7 @@ export async function planReplacement(context: ActionContext, { lotId, row, befo
   const identityRoot = rootOf(boards);
   const isSwapped = identityRoot === lot.identityRoot;
   demand(isSwapped || formerRoot === lot.identityRoot, "Identities_WrongRoot", wrongRoot);
+  const unchecked = isSwapped ? [] : await demandFreeGpus(context, { gpus: [namesOf(boards[deviceIndex]!)], lotId });
   const evidenceClass = String(await registry.evidenceClass(lotId));
   const plan: Plan = {
     steps: isSwapped ? [] : [await stepOf(WORDS.swap, registry.swapDevices.populateTransaction(lotId, identityRoot))],
@@ -234,7 +245,7 @@ export async function planReplacement(context: ActionContext, { lotId, row, befo
       },
       { label: WORDS.evidence, before: evidenceClass, after: isSwapped ? evidenceClass : "0", tone: "warn" },
     ],
-    warnings: [WORDS.keptWarning],
+    warnings: [WORDS.keptWarning, ...unchecked],
     preview: { lotId, deviceIndex, name, nodeId, identityRoot },
   };
   return { plan, boards, board: boards[deviceIndex]!, identityRoot };

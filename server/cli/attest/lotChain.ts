@@ -25,6 +25,8 @@ const DEPLOYMENT_LIMIT_BYTES = 8 << 20;
 /** The chain with the lot that is attested. */
 export interface LotChain {
   readonly contracts: Contracts;
+  /** Where searches for events begin; by default at the first block. */
+  readonly startBlock?: number;
   /** Whether there is a key that can send the attestation. */
   readonly hasKey: boolean;
   /** How often the lot has changed; undefined if the registry does not count it. */
@@ -85,6 +87,7 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
     const newest = await provider.getBlock("latest");
     return {
       contracts,
+      startBlock: deployment.startBlock,
       hasKey: signer !== undefined,
       changeCount,
       domain: readingDomain(BigInt(deployment.chainId), deployment.addresses.telemetry),

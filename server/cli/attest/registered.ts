@@ -1,13 +1,13 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 
-import { ZeroAddress } from "ethers";
-
+import { compareLot } from "../../actions/duplicates/check.ts";
 import { requireModel, type AttestedDevice } from "../../audit/attestation.ts";
 import type { Seen } from "../../audit/inventory.ts";
+import { isHolding, isInUse } from "../../audit/listings.ts";
+import { Failure } from "../../base/failure.ts";
 import type { Hex } from "../../protocol/bytes.ts";
-import { answerOr, type Contracts } from "../../protocol/contracts.ts";
-import { MissingHistory } from "../../protocol/history.ts";
+import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { keccakText } from "../../protocol/keccak.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
 import { namesOf, parseBoards, type Board } from "../../protocol/telemetry/boardNames.ts";
@@ -37,59 +37,62 @@ export async function requireRegistered(
   const { identityRoot: registered, siteId, modelId } = await registry.lot(BigInt(lot));
   demand(identityRoot === registered, "Directory_WrongRoot", { lotId: lot, identityRoot, registered });
   requireModel(attested, (await registry.models(modelId)).name, chip);
-  await requireAlone(options, registry, { devices, attested }, keyHashOf);
+  await requireAlone(options, chain, { devices, attested }, keyHashOf);
   const { changeCount } = chain;
   return changeCount === undefined ? undefined : { identityRoot, siteId, changeCount };
 }
 
-/**
- * Refuses a device that an auditor has attested in another live lot, or in one that it was swapped out of while a lien
- * still holds it. Anyone can register the names of other people's boards, so a lot that was never attested with them is
- * only named.
- */
+/** Compares the boards with the published lists of other lots, and with this auditor's evidence for them. */
 async function requireAlone(
   { lot, files: sources, allowPrivate, out }: AttestOptions,
-  registry: Contracts["registry"],
+  { contracts, startBlock = 0 }: LotChain,
   { devices, attested }: { readonly devices: readonly Board[]; readonly attested: readonly AttestedDevice[] },
   keyHashOf: (nodeId: bigint) => Hex,
 ): Promise<void> {
-  const own = new Map(devices.flatMap((device, index) => namesOf(device).map((name) => [name, index] as const)));
+  const [{ registry }, lotId] = [contracts, BigInt(lot)];
   const published = await fileSources({ sources, isPrivateAllowed: allowPrivate });
-  const rootsOf = await rootsByLot(registry);
-  for (const [other, roots] of rootsOf) {
-    if (other === BigInt(lot) || (await registry.isRetired(other))) continue;
+  const reasons = new Map<Hex, Refusal>();
+  const boardsOf = async (root: Hex) => {
+    const read = published.file("identities", root, async (lines) => {
+      const named = await parseIdentities(lines);
+      const found = namedIdentityRoot(named, keyHashOf);
+      demand(found === root, "Identities_WrongRoot", { root, found });
+      return named;
+    });
+    const boards = await answerOrRefusal(read);
+    if (!(boards instanceof Refusal)) return boards;
+    reasons.set(root, boards);
+    return undefined;
+  };
+  const chain = { contracts, provider: registry.runner!.provider!, deployment: { startBlock }, boardsOf };
+  const check = { lotId, purpose: "attest", boards: devices, withClaims: true } as const;
+  const { warnings, others, unknown, hadEvidence } = await compareLot(chain, check).catch((error: unknown) => {
+    if (!(error instanceof Refusal && "en" in error.facts)) throw error;
+    throw new Failure(error.code, `${error.facts["en"]} (${error.code})`);
+  });
+
+  // Only the evidence shows a board that another lot registered under an unrelated name.
+  const own = new Map(devices.flatMap((device, index) => namesOf(device).map((name) => [name, index] as const)));
+  for (const { lotId: other } of others.filter((one) => isInUse(one) && one.wasAttested)) {
     const { evidenceHash } = await registry.attestations(other, VENDOR_LEVEL);
     const { boards, keys } = await earlierEvidence(out, evidenceHash as Hex);
-    requireOthers(own, boards, other);
+    const [isUnrelated, otherKeys] = [boards.map(({ name }) => !own.has(name)), new Set<string>()];
+    requireOthers(
+      own,
+      boards.filter((_, index) => isUnrelated[index]),
+      other,
+    );
+    for (const [index, key] of keys.entries())
+      if (keys.length !== boards.length || isUnrelated[index]) otherKeys.add(key);
     for (const { ueid, boardKey } of attested)
-      if (boardKey !== undefined && keys.includes(boardKey))
+      if (boardKey !== undefined && otherKeys.has(boardKey))
         throw new Refusal("Attestation_OtherLot", { ueid, boardKey, lotId: other });
-    for (const { root, wasAttested } of await boundRoots(registry, other, roots)) {
-      const read = published.file("identities", root, async (lines) => {
-        const named = await parseIdentities(lines);
-        const found = namedIdentityRoot(named, keyHashOf);
-        demand(found === root, "Directory_WrongRoot", { lotId: other, found });
-        return named;
-      });
-      const others = await read.catch((error: unknown) => {
-        if (!(error instanceof Refusal) || wasAttested) throw error;
-        process.stderr.write(`lot ${other}, which no auditor has attested, was not compared: ${error.message}\n`);
-        return [];
-      });
-      if (wasAttested) requireOthers(own, others, other);
-      else nameClaims(own, others, other);
-    }
   }
-}
 
-/** Says which own boards another lot names too, although no auditor has attested it with them. */
-function nameClaims(own: ReadonlyMap<string, number>, others: readonly Board[], lotId: bigint): void {
-  const names = others.flatMap(namesOf).filter((name) => own.has(name));
-  if (names.length === 0) return;
-  const shown = names.slice(0, 5).join(", ");
-  process.stderr.write(
-    `lot ${lotId}, which no auditor has attested, names ${names.length} of these boards too (${shown}); anyone can prove this with rackbond prove once this lot is attested\n`,
-  );
+  // A withheld list must not stop the renewals and repairs of others. A lot's first evidence waits for it.
+  const unseen = unknown.find((one) => one.lotId !== lotId && one.wasAttested && isHolding(one));
+  if (unseen !== undefined && (sources.length === 0 || !hadEvidence)) throw reasons.get(unseen.root)!;
+  for (const { en } of warnings) process.stderr.write(`Warning: ${en}\n`);
 }
 
 /** Refuses boards of another lot that have a name of an own one. */
@@ -113,43 +116,4 @@ export async function earlierEvidence(
   const header = JSON.parse(text.slice(0, text.indexOf("\n"))) as { boards?: unknown[]; boardKeys?: string[] };
   const boards = await parseBoards((header.boards ?? []).map((board) => JSON.stringify(board)));
   return { boards, keys: header.boardKeys ?? [] };
-}
-
-interface Root {
-  readonly root: Hex;
-  /** Whether an auditor attested the lot while it had this root. */
-  wasAttested: boolean;
-}
-
-/** The identity roots that each lot has had, oldest first. The last one is the current one. */
-async function rootsByLot(registry: Contracts["registry"]): Promise<Map<bigint, Root[]>> {
-  const { LotRegistered, DevicesSwapped, Attested } = registry.filters;
-  const lotCount = await registry.lotCount();
-  const [registered, swapped, attested] = await Promise.all([
-    registry.queryFilter(LotRegistered()),
-    registry.queryFilter(DevicesSwapped()),
-    registry.queryFilter(Attested()),
-  ]);
-  if (registered.length < lotCount) throw new MissingHistory("it does not give the events that registered the lots");
-  const lots = new Map<bigint, Root[]>();
-  const begin = (lotId: bigint, root: string) =>
-    lots.set(lotId, [...(lots.get(lotId) ?? []), { root: root as Hex, wasAttested: false }]);
-  const changes = [
-    ...registered.map((event) => ({ event, apply: () => begin(event.args.lotId, event.args[3].identityRoot) })),
-    ...swapped.map((event) => ({ event, apply: () => begin(event.args.lotId, event.args.identityRoot) })),
-    ...attested.map((event) => ({ event, apply: () => (lots.get(event.args.lotId)!.at(-1)!.wasAttested = true) })),
-  ];
-  changes.sort((a, b) => a.event.blockNumber - b.event.blockNumber || a.event.index - b.event.index);
-  for (const { apply } of changes) apply();
-  return lots;
-}
-
-/** The current root of a lot, and those it had before swaps under its current lien. The lien still holds their devices. */
-async function boundRoots(registry: Contracts["registry"], lotId: bigint, roots: readonly Root[]): Promise<Root[]> {
-  const current = roots.slice(-1);
-  if (roots.length === 1 || (await registry.lienHolder(lotId)) === ZeroAddress) return current;
-  const bound: Root[] = [];
-  for (const former of roots.slice(0, -1))
-    if (await answerOr(registry.isBound(lotId, former.root), false)) bound.push(former);
-  return [...current, ...bound];
 }

@@ -1,12 +1,15 @@
 import { AbiCoder, keccak256, toBeHex } from "ethers";
 
 import { demandReportRoom, inventoriedBy } from "../../actions/auditor/reportRoom.ts";
+import { demandNoDuplicate } from "../../actions/duplicates/check.ts";
+import { unfrozenWarnings } from "../../actions/staff/lostWallet.ts";
 import { inTurn } from "../../chain/events.ts";
 import { ROLES, delayText, isWorkoutFunction } from "../../deploy/governance.ts";
 import { Failure } from "../../base/failure.ts";
 import { lacksWorkout } from "../../older/marks.ts";
 import { INTERFACES, contractsAt } from "../../protocol/contracts.ts";
 import { plain } from "../deploy/run.ts";
+import { deviceLists } from "../deviceLists.ts";
 import { accessOf, holdersOf, proposalId, type Governance, type OfficeCall } from "./authority.ts";
 import { inWordsOf } from "./inWords.ts";
 import { markdownWarnings } from "./markdown.ts";
@@ -177,7 +180,16 @@ export async function review(governance: Governance, from: string, { to, data }:
   const acts = actsOf(governance, { to, data });
   const lotIds = acts.filter(({ verb }) => verb !== "cancel").flatMap((act) => inventoriedBy(governance, act) ?? []);
   const crowded = await demandReportRoom(governance, lotIds);
-  const warnings = [...crowded.map(({ en }) => en), ...(await markdownWarnings(governance, from, acts))];
+  const boardsOf = deviceLists({ api: process.env["RACKBOND_API"] });
+  const shared = await Promise.all(
+    lotIds.map((lotId) => demandNoDuplicate({ ...governance, boardsOf }, { lotId, purpose: "attest" })),
+  );
+  const warnings = [
+    ...[...crowded, ...shared.flat()].map(({ en }) => en),
+    ...(await markdownWarnings(governance, from, acts)),
+  ];
+  for (const act of acts.filter(({ verb }) => verb === "propose"))
+    warnings.push(...(await unfrozenWarnings(governance, act)).map(({ en }) => en));
   for (const warning of warnings) process.stderr.write(`Warning: ${warning}\n`);
   return {
     calls: await describeActs(governance, from, { to, data }),

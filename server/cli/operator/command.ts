@@ -55,7 +55,6 @@ import { addFinancing } from "./financing.ts";
 import { addFleet } from "./fleet.ts";
 import { handFile, handOver, oracleUrls, requireReachable } from "./handOver.ts";
 import { nameHosts } from "./hostnames.ts";
-import { knownBoards } from "./knownBoards.ts";
 import { addLeasing } from "./leasing.ts";
 import { replace, type Replacing } from "./replacing.ts";
 import { OPERATOR, withLot } from "./style.ts";
@@ -214,7 +213,7 @@ async function enrolList(context: VerbContext, options: ListOptions, goal: Goal)
     goal,
     operator: signer.address,
     hostsPerTransaction: Number(options.batch),
-    boardsOf: (identityRoot) => knownBoards(identityRoot, options.publish, { oracles, isPrivateAllowed }),
+    boardsOf: context.boardsOf,
     async onPlanned(plan) {
       await demandGas(context, plan.steps, OPERATOR.noGasCode);
       if (context.isJson) {

@@ -1,16 +1,13 @@
 import type { JsonRpcProvider } from "ethers";
 
-import type { ActionContext } from "../../actions/action.ts";
-import { demandUnbound, type BoardsOf } from "../../actions/operator/boundBoards.ts";
+import type { ActionContext, BoardsOf } from "../../actions/action.ts";
+import { demandFreeGpus, intakeOf } from "../../actions/duplicates/check.ts";
 import { planEnrolment, type EnrolmentPlan, type Goal } from "../../actions/operator/enrolment.ts";
-import { eachRange, liveLotWith, readNodes, registeredId } from "../../actions/operator/events.ts";
+import { liveLotWith, readNodes, registeredId } from "../../actions/operator/events.ts";
 import { tryPlan } from "../../actions/trial.ts";
 import { unitOf } from "../../actions/wallet.ts";
-import { Failure } from "../../base/failure.ts";
-import type { Hex } from "../../protocol/bytes.ts";
 import { contractsAt } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
-import { knownNames, namesOf } from "../../protocol/telemetry/boardNames.ts";
 import type { DeviceList } from "../../protocol/telemetry/deviceList.ts";
 import { listedDevices, takeNodeIds } from "../../protocol/telemetry/enrolment.ts";
 import { identityLines } from "../../protocol/telemetry/identityTree.ts";
@@ -28,13 +25,11 @@ export interface Enrolment {
   /** The account that registers: the site's operator. */
   readonly operator: string;
   readonly hostsPerTransaction: number;
-  readonly boardsOf?: BoardsOf;
+  readonly boardsOf?: BoardsOf | undefined;
   /** Called before anything is sent. */
   readonly onPlanned?: (plan: EnrolmentPlan) => Promise<void>;
   readonly onProgress?: (what: string, count: number, total: number) => void;
 }
-
-const SHOWN_COUNT = 20;
 
 /** Compares the list with the chain and with the other lots, and tries what would be sent. */
 export async function triedEnrolment(context: ActionContext, enrolment: Enrolment): Promise<EnrolmentPlan> {
@@ -43,9 +38,10 @@ export async function triedEnrolment(context: ActionContext, enrolment: Enrolmen
   let plan = await planEnrolment(context, { ...enrolment, nodes, lotId });
   if (lotId === undefined && boardsOf !== undefined) {
     const ownLotId = goal.kind === "swap" ? goal.lotId : undefined;
-    await requireNewBoards(context, list, boardsOf, ownLotId);
-    const names = [...list.names, ...list.boards.flatMap(knownNames)];
-    plan = { ...plan, warnings: await demandUnbound(context, { names, lotId: ownLotId, boardsOf }) };
+    plan = {
+      ...plan,
+      warnings: await demandFreeGpus({ ...context, boardsOf }, { ...intakeOf(list), lotId: ownLotId }),
+    };
   }
   await tryPlan(context, plan);
   await enrolment.onPlanned?.(plan);
@@ -89,46 +85,4 @@ async function findLot(context: ActionContext, { goal, list }: Enrolment): Promi
     return await liveLotWith(context, context.account, goal.terms.siteId, list.identityRoot);
   const { identityRoot } = await context.contracts.registry.lot(goal.lotId);
   return identityRoot === list.identityRoot ? goal.lotId : undefined;
-}
-
-/**
- * Refuses boards that are in another live lot of the operator, under whatever name. Lots whose boards are not known here
- * are not compared.
- */
-export async function requireNewBoards(
-  context: ActionContext,
-  list: Pick<DeviceList, "names" | "boards" | "lines">,
-  boardsOf: BoardsOf,
-  ownLotId: bigint | undefined,
-): Promise<void> {
-  const { registry } = context.contracts;
-  const lotIds: bigint[] = [];
-  await eachRange(context, async (from, to) => {
-    const events = await registry.queryFilter(
-      registry.filters.LotRegistered(undefined, undefined, context.account),
-      from,
-      to,
-    );
-    lotIds.push(...events.map(({ args }) => args.lotId));
-    return events.length;
-  });
-  const indexes = new Map<string, number>();
-  for (const [index, name] of list.names.entries())
-    for (const one of [name, ...knownNames(list.boards[index] ?? {})]) indexes.set(one, index);
-  for (const lotId of lotIds) {
-    if (lotId === ownLotId || (await registry.isRetired(lotId))) continue;
-    const others = (await boardsOf((await registry.lot(lotId)).identityRoot as Hex)) ?? [];
-    const found = others.flatMap((board) => {
-      const name = namesOf(board).find((one) => indexes.has(one));
-      return name === undefined ? [] : [{ name, line: list.lines[indexes.get(name)!]! }];
-    });
-    if (found.length === 0) continue;
-    const shown = found.slice(0, SHOWN_COUNT).map(({ name, line }) => `line ${line} (${name})`);
-    const rest = found.length > shown.length ? ` and ${found.length - shown.length} more` : "";
-    throw new Failure(
-      "DeviceList_InOtherLot",
-      `DeviceList_InOtherLot: these GPUs of the list are already in lot ${lotId}: ${shown.join(", ")}${rest}. ` +
-        `A GPU can be in one lot only. To add names to the GPUs of lot ${lotId}, use: rackbond operator names --lot ${lotId}`,
-    );
-  }
 }

@@ -1,5 +1,4 @@
 import type { LateStep } from "../../actions/action.ts";
-import { demandUnbound } from "../../actions/operator/boundBoards.ts";
 import { readNodes } from "../../actions/operator/events.ts";
 import { ownLot, planReplacement, PUBLISH } from "../../actions/operator/lots.ts";
 import { Failure } from "../../base/failure.ts";
@@ -9,10 +8,8 @@ import { identityLines } from "../../protocol/telemetry/identityTree.ts";
 import { filesIn, openFiles } from "../../store/files.ts";
 import { commandLine } from "../multisig/turn.ts";
 import type { VerbContext, VerbResult } from "../verb.ts";
-import { keepBoards, keptBoards } from "./boardFiles.ts";
-import { requireNewBoards } from "./enrol.ts";
+import { keepBoards } from "./boardFiles.ts";
 import { handOver, requireReachable, type HandOver } from "./handOver.ts";
-import { knownBoards } from "./knownBoards.ts";
 
 export interface Replacing {
   readonly lot: bigint;
@@ -31,8 +28,7 @@ export async function replace(context: VerbContext, options: Replacing, handing:
   requireReachable(handing.oracles, handing.isPrivateAllowed);
   const { siteId, identityRoot: formerRoot } = await ownLot(context, lotId);
   const nodes = await readNodes(context, (await context.contracts.registry.sites(siteId)).operator);
-  const boardsOf = (root: Hex) => knownBoards(root, folder, handing);
-  const before = await boardsOf(formerRoot as Hex);
+  const before = await context.boardsOf?.(formerRoot as Hex);
   if (before === undefined)
     throw new Failure(
       "Operator_NoIdentities",
@@ -40,9 +36,6 @@ export async function replace(context: VerbContext, options: Replacing, handing:
     );
   const replacing = { lotId, row: { old, uuid, serial }, before, formerRoot, nodes };
   const { plan, boards, board, identityRoot } = await planReplacement(context, replacing);
-  const list = { names: [board.name], boards: [board], lines: Uint32Array.of(1) };
-  await requireNewBoards(context, list, (root) => keptBoards(folder, root), lotId);
-  const unchecked = await demandUnbound(context, { names: namesOf(board), lotId, boardsOf });
   // The identities are on the disk before the chain has their root.
   const keep: LateStep = {
     label: { en: `Write the new identities to ${folder}`, ja: `新しい識別子を ${folder} に保存` },
@@ -66,7 +59,6 @@ export async function replace(context: VerbContext, options: Replacing, handing:
   const handedTo = handing.oracles.length; // the step fails unless all of them take the identities
   const result = await context.carryOut({
     ...plan,
-    warnings: [...(plan.warnings ?? []), ...unchecked],
     steps: [keep, ...plan.steps, ...(handedTo > 0 || context.saveBatch !== undefined ? [publish] : [])],
     outcome: () => ({ identityRoot, nodeId: board.nodeId, handedTo }),
   });

@@ -1,6 +1,7 @@
 import { contractsAt } from "../../protocol/contracts.ts";
 import { sharedBoards, type NamedLot } from "../../audit/boardClaims.ts";
 import type { Place } from "../../audit/duplicates.ts";
+import { isHolding } from "../../audit/listings.ts";
 import { namesDomain, parseNames, type ReadNames } from "../../audit/signedNames.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
 import { namesOf } from "../../protocol/telemetry/boardNames.ts";
@@ -47,10 +48,10 @@ interface KnownLot extends RootedLot, NamedLot {
 }
 
 /** Compares all lots by all names of their boards. */
-export async function claimedBoards(search: Search, { current, bound }: RootedLots): Promise<BoardClaims> {
+export async function claimedBoards(search: Search, { lots: counting }: RootedLots): Promise<BoardClaims> {
   const { registry } = contractsAt(search.deployment.addresses, search.provider);
   const lots: KnownLot[] = [];
-  for (const lot of [...current, ...bound]) {
+  for (const lot of counting.filter(({ listing }) => isHolding(listing))) {
     const { operator } = await registry.lot(lot.lotId);
     const { boards, signer } = (await namesOfLot(search, lot, operator)) ?? {};
     lots.push({ ...lot, operator, boards, isSigned: signer !== undefined });

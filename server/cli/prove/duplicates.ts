@@ -1,76 +1,96 @@
+import { blockTimesOf } from "../../actions/duplicates/lists.ts";
 import type { Hex } from "../../protocol/bytes.ts";
-import { answerOr, contractsAt } from "../../protocol/contracts.ts";
+import { contractsAt } from "../../protocol/contracts.ts";
 import {
   freezeCall,
   slashCall,
   slashOwed,
-  stayOf,
+  stayIn,
+  staysOfOverlap,
   verdictOn,
   type DevicesOf,
   type Slash,
   type Stay,
 } from "../../audit/duplicateProof.ts";
-import { doubledDevices, type Place, type PublishedLot } from "../../audit/duplicates.ts";
+import { doubledDevices, type PublishedLot } from "../../audit/duplicates.ts";
+import {
+  isHolding,
+  isInUse,
+  listingsIn,
+  onceByRoot,
+  overlapsAmong,
+  stillCounting,
+  type Listing,
+} from "../../audit/listings.ts";
 import { devicesUnder } from "../../audit/lotRecord.ts";
-import { identifiedLeaf, parseIdentities, type IdentifiedDevice } from "../../protocol/telemetry/identityTree.ts";
+import { parseIdentities } from "../../protocol/telemetry/identityTree.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import type { Found, Search, Trial } from "./search.ts";
 
 // Finds devices that are in two lots (docs/rules/telemetry.md §1), and since when.
 
-/**
- * A lot with one of its roots: the current one, or one before a swap under a lien that still holds the removed devices.
- */
+/** A lot with one of the roots that count in a proof. */
 export interface RootedLot extends PublishedLot {
   readonly root: Hex;
+  readonly listing: Listing;
 }
 
-/** The lots in which a device can be, as far as their identities are published. */
+/** The lots in which a device can be, as far as their identities are published. Roots in use come first. */
 export interface RootedLots {
-  readonly current: readonly RootedLot[];
-  readonly bound: readonly RootedLot[];
-  /** The roots of every lot, the oldest first. */
-  readonly roots: ReadonlyMap<bigint, readonly Hex[]>;
+  readonly lots: readonly RootedLot[];
   readonly devicesOf: DevicesOf;
 }
 
+/** With these refusals, a former root can still turn out to be at fault. */
+const UNDECIDED = new Set(["Registry_InDoubt", "Registry_Undecided"]);
+
 /** Reads the published identities of all lots in which a device can be. */
 export async function rootedLots(search: Search): Promise<RootedLots> {
-  const { deployment, provider, registry } = search;
-  const contracts = contractsAt(deployment.addresses, provider);
   const devicesOf = devicesIn(search);
-  const roots = rootsIn(search);
-  // A new lot may lack a list, but it is no collateral before an auditor has attested it.
-  const attestedIds = new Set(search.events.filter(({ name }) => name === "Attested").map(({ args }) => args["lotId"]));
-  const [current, bound]: [RootedLot[], RootedLot[]] = [[], []];
-  for (const [lotId, list] of roots) {
-    for (const root of new Set(list.toReversed())) {
-      const isCurrent = root === list.at(-1) && registry.lot(lotId)?.isRetired === false;
-      if (!isCurrent && !(await answerOr(contracts.registry.isBound(lotId, root), false))) continue;
-      const devices = await devicesOf(root);
-      if (devices !== undefined) (isCurrent ? current : bound).push({ lotId, devices, root });
-      else if (attestedIds.has(lotId))
-        search.unseen.push(`duplicates of lot ${lotId}: no source has its device list ${root}; add one with --files`);
-    }
+  const all = listingsIn(search.events.filter(({ contract }) => contract === "registry"));
+  const counting = await stillCounting(all, blockTimesOf(search.provider));
+  const rankOf = (listing: Listing) => Number(isInUse(listing)) + Number(isHolding(listing));
+  const lots: RootedLot[] = [];
+  for (const listing of counting.toSorted((a, b) => rankOf(b) - rankOf(a) || Number(a.lotId - b.lotId))) {
+    const { lotId, root } = listing;
+    const devices = await devicesOf(root);
+    if (devices !== undefined) lots.push({ lotId, devices, root, listing });
+    // A new lot may lack a list, but it is no collateral before an auditor has attested it.
+    else if (listing.mayHaveEvidence)
+      search.unseen.push(`duplicates of lot ${lotId}: no source has its device list ${root}; add one with --files`);
   }
-  return { current, bound, roots, devicesOf };
+  return { lots, devicesOf };
 }
 
-/** Devices that are in two places, one for each pair of lots. Lots without published identities are skipped. */
-export async function duplicates(search: Search, { current, bound, roots, devicesOf }: RootedLots): Promise<Found[]> {
-  const stayAt = ({ lot, deviceIndex }: Place) => {
-    const { lotId, devices, root } = lot as RootedLot;
-    const list = roots.get(lotId) ?? [];
-    return stayOf(identifiedLeaf(lotId, devices, deviceIndex), list.slice(0, list.lastIndexOf(root)), devicesOf);
-  };
+/** Devices that are in two places, one for each pair of lots: if possible, one whose proof the registry accepts. */
+export async function duplicates(search: Search, { lots, devicesOf }: RootedLots): Promise<Found[]> {
   const found = new Map<string, Found>();
-  for (const [a, b] of doubledDevices([...current, ...bound])) {
-    const key = `${a.lot.lotId} ${b.lot.lotId}`;
-    const isSwapped = a.lot.lotId === b.lot.lotId && a.lot !== b.lot; // a board that stayed or came back
-    if (found.has(key) || isSwapped) continue;
-    const says = `one device in ${[a, b].map(({ lot, deviceIndex }) => `lot ${lot.lotId}, index ${deviceIndex}`).join(" and ")}`;
-    const stays = [await stayAt(a), await stayAt(b)] as const;
+  const accepted = new Set<string>();
+  const consider = async (pair: readonly Listing[], staysOf: () => Promise<readonly [Stay, Stay]>) => {
+    const key = pair
+      .map(({ lotId }) => String(lotId))
+      .toSorted()
+      .join();
+    if (accepted.has(key)) return;
+    const stays = await staysOf();
+    const tried = await trialOf(search, stays);
+    if (!(tried instanceof Refusal)) accepted.add(key);
+    else if (found.has(key) || !(pair.every(isHolding) || UNDECIDED.has(tried.code))) return;
+    const says = `one device in ${stays.map((stay) => `lot ${stay.at(-1)!.lotId}, index ${stay.at(-1)!.deviceIndex}`).join(" and ")}`;
+    // It is tried again before it is sent, because an earlier proof can make it void.
     found.set(key, { kind: "proveDuplicate", epoch: undefined, says, trial: () => trialOf(search, stays) });
+  };
+  const anchorsUnder = onceByRoot(async (root) => {
+    const devices = await devicesOf(root);
+    return devices && new Set(devices.map(({ anchor }) => anchor));
+  });
+  const listings = lots.map(({ listing }) => listing);
+  for (const { sides, names } of await overlapsAmong(listings, ({ root }) => anchorsUnder(root)))
+    await consider([sides[0].listing, sides[1].listing], async () => (await staysOfOverlap(sides, names, devicesOf))!);
+  for (const lot of lots) {
+    const [twice] = doubledDevices([lot]);
+    const stayAt = (side: 0 | 1) => stayIn(lot.listing, lot.devices, twice![side].deviceIndex, devicesOf);
+    if (twice !== undefined) await consider([lot.listing], async () => [await stayAt(0), await stayAt(1)]);
   }
   return [...found.values()];
 }
@@ -114,21 +134,9 @@ function slashText({ moneyText, nameOf }: Search, slash: Slash, bountyTo: string
   );
 }
 
-/** The roots of every lot, the oldest first. */
-function rootsIn({ events }: Search): Map<bigint, Hex[]> {
-  const roots = new Map<bigint, Hex[]>();
-  for (const { name, args } of events) {
-    const lotId = args["lotId"] as bigint;
-    if (name === "LotRegistered") roots.set(lotId, [(args["lot"] as { identityRoot: Hex }).identityRoot]);
-    if (name === "DevicesSwapped") roots.get(lotId)?.push(args["identityRoot"] as Hex);
-  }
-  return roots;
-}
-
 /** Reads each file of published identities once. Undefined if no source has a complete one. */
 function devicesIn({ files, registry }: Search): DevicesOf {
-  const known = new Map<Hex, Promise<readonly IdentifiedDevice[] | undefined>>();
-  const read = async (root: Hex) => {
+  return onceByRoot(async (root) => {
     try {
       return await files.file("identities", root, async (lines) =>
         devicesUnder(root, await parseIdentities(lines), (nodeId) => registry.node(nodeId)?.keyHash),
@@ -137,10 +145,5 @@ function devicesIn({ files, registry }: Search): DevicesOf {
       if (error instanceof Refusal) return undefined;
       throw error;
     }
-  };
-  return (root) => {
-    const devices = known.get(root) ?? read(root);
-    known.set(root, devices);
-    return devices;
-  };
+  });
 }

@@ -69,7 +69,7 @@ export const AUDITS = {
   Attestation_DeviceTwice:
     "Two entries of the lot are the same GPU. Have the operator correct the list with `rackbond operator swap`.",
   Attestation_OtherLot:
-    "One of these GPUs is also in another lot. Do not attest it until `rackbond auditor search` shows it in only one.",
+    "One of these GPUs is, or lately was, in another lot too. Wait until 30 days after one of the lots gave it up, or have this lot retired and registered anew once the other has given it up.",
   Attestation_DeviceMissing: "There is no evidence for the registered GPU {name}. Add the evidence of its host.",
   Attestation_ForeignDevice:
     "The evidence includes a GPU that is not in the lot. Check --lot, and give only the evidence of its GPUs.",

@@ -89,6 +89,10 @@ export const HARDWARE = {
     "The old GPU is not in the lot, or the new one is misnamed or in it already. Check both names against the lot's device list.",
   Operator_BoardBound:
     "Some of these GPUs are registered in another lot, or still bound by its lien. Leave them out until that lot has given them up.",
+  Operator_Duplicate:
+    "The lot shares a GPU with another, or did so lately, and a proof could take its performance deposit. Wait until 30 days after one of the lots gave it up, or retire the lot and register it anew once the other has given it up.",
+  DeviceList_InOtherLot:
+    "Some of these GPUs are in another of your lots. Replace them there, or retire that lot first.",
   Operator_OtherBoards:
     "A line of the list does not match exactly one GPU of the lot. Give the list that the lot was registered with, or change GPUs with `rackbond operator swap`.",
   Operator_NotHandedOver:

@@ -1,7 +1,7 @@
 import { Stack, Text } from "@mantine/core";
 import { EvidenceText } from "../../../components/Badges.tsx";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
-import { doubledBoards, withBoards, type DoubledBoard } from "../../../../server/audit/servedLots.ts";
+import type { DoubledBoard } from "../../../../server/audit/servedLots.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
@@ -9,8 +9,8 @@ import { Section } from "../../../components/Section.tsx";
 import { Answered } from "../../../components/States.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
+import { useChain } from "../../../wallet/useChain.ts";
 import { useComputed, useLiveLots } from "../computed.ts";
-import { readPath } from "../evidence.ts";
 import { Notice } from "../Notice.tsx";
 import { duplicatesWords } from "./duplicatesWords.ts";
 import { ProofForm } from "./ProofForm.tsx";
@@ -30,27 +30,25 @@ export default function DuplicatesPage() {
 function Search({ lots }: { lots: readonly LotDetail[] }) {
   const words = useWords(duplicatesWords);
   const { language } = useLanguage();
+  const openChain = useChain();
   // Boards are compared again only if a root has changed. The rest of a lot is taken from the newest list.
-  const searched = useComputed(["doubled boards", lots.map(({ identityRoot }) => identityRoot).join()], async () => {
-    const served = await withBoards(readPath, lots);
-    return {
-      doubled: doubledBoards(served),
-      boardCount: served.reduce((sum, { boards }) => sum + (boards?.length ?? 0), 0),
-      uncomparedIds: served.filter(({ boards }) => boards === undefined).map(({ lotId }) => lotId),
-    };
-  });
+  const searched = useComputed(
+    ["doubled boards", lots.map(({ identityRoot }) => identityRoot).join(), openChain !== undefined],
+    async () => await (await import("./search.ts")).searchDuplicates(lots, openChain),
+  );
   const newest = (lot: LotDetail) => lots.find(({ lotId }) => lotId === lot.lotId) ?? lot;
   return (
     <Answered of={searched}>
-      {({ doubled, boardCount, uncomparedIds }) => (
+      {({ doubled, boardCount, lotCount, uncomparedIds, lacksFormer }) => (
         <>
           <Stack gap="xs" mb="xl">
             <Notice
-              tone={doubled.length > 0 ? "bad" : uncomparedIds.length > 0 ? "warn" : "good"}
+              tone={doubled.length > 0 ? "bad" : uncomparedIds.length > 0 || lacksFormer ? "warn" : "good"}
               title={doubled.length > 0 ? words.found(countText(doubled.length, language)) : words.none}
             >
-              {words.noneHint(countText(boardCount, language), countText(lots.length - uncomparedIds.length, language))}{" "}
-              {uncomparedIds.length > 0 && words.uncompared(uncomparedIds.join(", "))}
+              {words.noneHint(countText(boardCount, language), countText(lotCount, language))}{" "}
+              {uncomparedIds.length > 0 && words.uncompared(uncomparedIds.join(", "))}{" "}
+              {lacksFormer && words.lacksFormer}
             </Notice>
             <Text size="sm" c="dimmed">
               {words.beyond}
@@ -109,7 +107,14 @@ function Pair({ name, boardCount, places }: DoubledBoard) {
             {
               key: "state",
               title: words.state,
-              cell: ({ lot }) => (lot.isFrozen ? <span className="bad">{words.frozen}</span> : words.active),
+              cell: ({ lot, formerRoot }) =>
+                lot.isFrozen ? (
+                  <span className="bad">{words.frozen}</span>
+                ) : formerRoot === undefined ? (
+                  words.active
+                ) : (
+                  words.former
+                ),
             },
           ]}
         />

@@ -5,14 +5,15 @@ import { inBoth } from "../../../language.tsx";
 export const duplicatesWords = inBoth({
   en: {
     title: "Double registrations",
-    lead: "Your browser compares the published GPUs of all active lots. Anyone can prove a double registration on the chain. The contracts decide which lot is the copy, and you see that before you send anything.",
+    lead: "Your browser compares the published GPUs of all active lots, and the former lists that still count. Anyone can prove a double registration on the chain. The contracts decide which lot is the copy, and you see that before you send anything.",
     none: "No GPU is registered twice",
     noneHint: (gpus: string, lots: string) =>
       `${counted(gpus, "GPU")} of ${counted(lots, "lot")} ${plural(gpus, "was", "were")} compared by their registered names.`,
     found: (count: string) => `Double registrations: ${count}`,
     uncompared: (lots: string) => `Not compared: lots ${lots}, whose GPUs could not be read.`,
-    beyond:
-      "The command rackbond prove also compares other names of the GPUs, and GPUs that were swapped out under a lien.",
+    beyond: "The command rackbond prove also compares other names of the GPUs.",
+    lacksFormer: "Former lists were not compared, because the chain's events could not be read. Use rackbond prove.",
+    former: "former list, which still counts",
     pair: (a: string, b: string) => `Lots ${a} and ${b}`,
     within: (lot: string) => `Within lot ${lot}`,
     shared: (count: string) => `GPUs registered twice: ${count}. The first:`,
@@ -55,12 +56,15 @@ export const duplicatesWords = inBoth({
   },
   ja: {
     title: "二重登録",
-    lead: "有効なすべてのロットの公開された GPU を、ブラウザ内で比較します。二重登録は誰でもチェーン上で証明できます。どちらのロットが複製かはコントラクトが判定し、その結果は送信前に表示されます。",
+    lead: "有効なすべてのロットの公開された GPU と、判定の対象に残る過去の一覧を、ブラウザ内で比較します。二重登録は誰でもチェーン上で証明できます。どちらのロットが複製かはコントラクトが判定し、その結果は送信前に表示されます。",
     none: "二重に登録された GPU はありません",
     noneHint: (gpus: string, lots: string) => `${lots} 個のロットの GPU ${gpus} 台を、登録名で比較しました。`,
     found: (count: string) => `二重登録: ${count} 件`,
     uncompared: (lots: string) => `ロット ${lots} は GPU の一覧を読み込めないため、比較していません。`,
-    beyond: "rackbond prove コマンドは、GPU のほかの名前や、担保設定中に交換された GPU も比較します。",
+    beyond: "rackbond prove コマンドは、GPU のほかの名前も比較します。",
+    lacksFormer:
+      "チェーンのイベントを読み込めないため、過去の一覧は比較していません。rackbond prove を使ってください。",
+    former: "過去の一覧（判定の対象）",
     pair: (a: string, b: string) => `ロット ${a} と ${b}`,
     within: (lot: string) => `ロット ${lot} の内部`,
     shared: (count: string) => `二重に登録された GPU: ${count} 台。最初の1台:`,

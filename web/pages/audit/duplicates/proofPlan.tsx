@@ -67,8 +67,8 @@ async function staysOf({ contracts: { registry } }: Chain, [a, b]: Places, words
     const boards = await identitiesUnder(root);
     return boards && devicesUnder(root, boards, (nodeId) => keyHashes.get(nodeId));
   };
-  const stayAt = async ({ lot, deviceIndex }: BoardPlace) => {
-    const [lotId, root] = [BigInt(lot.lotId), lot.identityRoot as Hex];
+  const stayAt = async ({ lot, deviceIndex, formerRoot }: BoardPlace) => {
+    const [lotId, root] = [BigInt(lot.lotId), formerRoot ?? (lot.identityRoot as Hex)];
     const [devices, roots] = await Promise.all([devicesOf(root), rootsOfLot(registry, lotId)]);
     if (devices === undefined) throw new FailedAction("Inventory_NotPublished", {}, words.unreadable);
     return await stayOf(

@@ -2,10 +2,10 @@ import type { ActionContext, LateStep, Plan } from "../../../../server/actions/a
 import { planReplacement, PUBLISH } from "../../../../server/actions/operator/lots.ts";
 import type { ReplacedRow } from "../../../../server/protocol/hardware/replacement.ts";
 import { demand } from "../../../../server/protocol/refusal.ts";
-import { namesOf } from "../../../../server/protocol/telemetry/boardNames.ts";
+import { parseBoards, type Board } from "../../../../server/protocol/telemetry/boardNames.ts";
 import { identityAnchor } from "../../../../server/protocol/telemetry/identity.ts";
+import { timedFetch, TRANSFER_MS } from "../../../../server/protocol/timedFetch.ts";
 import { ask } from "../../../api/api.tsx";
-import { boardsUnder, checkBoards } from "../boundBoards.ts";
 import { handOver, identitiesOf, knownNodes } from "../register/enrolAction.ts";
 import { correctionWords } from "./correctionWords.ts";
 
@@ -22,15 +22,13 @@ export async function planReplacing(context: ActionContext, lotId: bigint, row: 
   const before = present ?? (await boardsUnder(formerRoot));
   demand(before !== undefined, "Operator_NoIdentities", NO_IDENTITIES);
   const nodes = await knownNodes((await registry.sites(siteId)).operator);
-  const { plan, boards, board, identityRoot } = await planReplacement(context, {
+  const { plan, boards, identityRoot } = await planReplacement(context, {
     lotId,
     row,
     before,
     formerRoot,
     nodes,
   });
-  // An attempt that ended after its swap has only the identities left to send.
-  const unchecked = plan.steps.length === 0 ? [] : await checkBoards(context, namesOf(board), lotId);
   const publish: LateStep = {
     label: PUBLISH,
     afterwards: {
@@ -39,7 +37,16 @@ export async function planReplacing(context: ActionContext, lotId: bigint, row: 
     },
     run: () => handOver(identityRoot, identitiesOf(boards)).then(() => undefined),
   };
-  return { ...plan, steps: [...plan.steps, publish], warnings: [...(plan.warnings ?? []), ...unchecked] };
+  return { ...plan, steps: [...plan.steps, publish] };
+}
+
+/** The boards under a root, with all their names if these are published. */
+async function boardsUnder(identityRoot: string): Promise<Board[] | undefined> {
+  for (const kind of ["boards", "identities"]) {
+    const response = await timedFetch(`/v1/files/${kind}/${identityRoot}`, {}, TRANSFER_MS);
+    if (response.ok) return await parseBoards((await response.text()).trimEnd().split("\n"));
+  }
+  return undefined;
 }
 
 /** The newest root of a lot that had a board; undefined if no root that is known here had it. */

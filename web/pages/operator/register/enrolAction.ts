@@ -1,4 +1,5 @@
 import { callsOf, type ActionContext, type LateStep, type Plan } from "../../../../server/actions/action.ts";
+import { demandFreeGpus, intakeOf } from "../../../../server/actions/duplicates/check.ts";
 import { planEnrolment } from "../../../../server/actions/operator/enrolment.ts";
 import { registeredId } from "../../../../server/actions/operator/events.ts";
 import { PUBLISH } from "../../../../server/actions/operator/lots.ts";
@@ -7,7 +8,6 @@ import { timedFetch, TRANSFER_MS } from "../../../../server/protocol/timedFetch.
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { NodeRecord } from "../../../../server/schemas/registry.ts";
 import type { Hex } from "../../../../server/protocol/bytes.ts";
-import { knownNames } from "../../../../server/protocol/telemetry/boardNames.ts";
 import type { DeviceList } from "../../../../server/protocol/telemetry/deviceList.ts";
 import {
   HOSTS_PER_TRANSACTION,
@@ -20,7 +20,6 @@ import {
 import { identityLines } from "../../../../server/protocol/telemetry/identityTree.ts";
 import { portalApi } from "../../../action/portalApi.ts";
 import { ApiProblem, tell } from "../../../api/api.tsx";
-import { checkBoards } from "../boundBoards.ts";
 import { HOSTS_PER_REQUEST } from "../useHostnames.ts";
 
 // Registers a list without faults: hosts, lot and identities. What is already registered is not sent again.
@@ -60,8 +59,7 @@ export async function planEnrolling(context: ActionContext, enrolling: Enrolling
     isSiteNew,
     hostsPerTransaction: HOSTS_PER_TRANSACTION,
   });
-  const names = [...list.names, ...list.boards.flatMap(knownNames)];
-  const warnings = lotId === undefined ? await checkBoards(context, names) : [];
+  const warnings = lotId === undefined ? await demandFreeGpus(context, intakeOf(list)) : [];
   const { nodeIds, portions } = plan;
   const publish: LateStep = {
     label: PUBLISH,
