@@ -10,8 +10,8 @@ import type { PayoffValue } from "./payoffValue.ts";
 
 // The payoffs with which the sponsor of a callable purchase can leave its equity the least (docs/rules/deal.md §6).
 //
-// A breach need not be tried in every month. A cash trap from now on delays every payment and saves no interest, so no
-// later trap is worse. Early amortisation lowers the price's floor, and saves the least interest if it comes last.
+// A cash trap from now on delays every payment and saves no interest, so it lowers the yield most. Early amortisation
+// lowers the price's floor, and saves the least interest if it comes last.
 
 export interface CallableLot extends LotAhead {
   readonly payoffValueAt: PayoffValue;
@@ -29,18 +29,59 @@ export function cheapestPayoffs(
   const mayAmortise = (run: RunOff) => run.facility.state === "CashTrap" && nextDateAt(run) >= curedAt;
   // Every purchase has terms, but a replay of its events does not say so.
   const terms = { ...facility.terms, ownership: "purchase", paysSurplus: true } as const;
+  const open = () => openRunOff({ ...facility, terms }, bidFor, nowAt, paidAssets);
+  const valueOf = poolValuer(lots);
+  /** The payoffs before the next date, and those after it if it amortises early. */
+  const tried = (run: RunOff) =>
+    [run, ...(mayAmortise(run) ? [amortisedOnce(run)] : [])].flatMap((one) => payoffsBeforeNextDate(one, valueOf));
+
   const payoffs: Payoff[] = [];
   for (const breach of ["none", "trap", "amortisation"]) {
-    const run = openRunOff({ ...facility, terms }, bidFor, nowAt, paidAssets);
-    if (breach !== "none") for (const { lotId } of lots) declareCountry(run.facility, nowAt, lotId, false);
-    while (!run.isOver && run.facility.state !== "Enforcement") {
-      payoffs.push(...payoffsBeforeNextDate(run, lots));
-      if (breach === "trap" && mayAmortise(run)) payoffs.push(...payoffsBeforeNextDate(amortisedOnce(run), lots));
+    const run = open();
+    if (breach !== "none") trap(run);
+    for (; isCallable(run); runDate(run)) {
+      payoffs.push(...tried(run));
       if (breach === "amortisation" && mayAmortise(run)) run.facility.state = "EarlyAmortisation";
-      runDate(run);
     }
   }
-  return undominated(payoffs);
+
+  // Cash beyond what lowers the floor only saves interest. So the trap is put off while that lowers the least sum.
+  let kept = undominated(payoffs);
+  for (const honest = open(); kept[0] !== undefined && isCallable(honest);) {
+    const [least, untilAt] = [kept[0], BigInt(kept[0].payoffAt)];
+    runDate(honest);
+    const run = copyOf(honest);
+    const later: Payoff[] = [];
+    for (trap(run); isCallable(run) && run.nowAt <= untilAt; runDate(run))
+      if (paymentAt(run.facility, run.facility.nextIndex + 1) > untilAt) later.push(...tried(run));
+    kept = undominated([...kept, ...later]);
+    if (kept[0] === least) break;
+  }
+  return kept;
+}
+
+function isCallable({ isOver, facility }: RunOff): boolean {
+  return !isOver && facility.state !== "Enforcement";
+}
+
+function trap({ facility, nowAt }: RunOff): void {
+  for (const lotId of facility.lots.keys()) declareCountry(facility, nowAt, lotId, false);
+}
+
+function copyOf(run: RunOff): RunOff {
+  return { ...run, facility: cloneFacility(run.facility), salesAt: new Map(run.salesAt) };
+}
+
+/** Values the pledged lots. All runs ask for the same times, so each is computed once. */
+function poolValuer(lots: readonly CallableLot[]) {
+  const known = new Map<string, number[]>();
+  return (facility: Facility, timeAt: bigint, invoicedUntilAt: bigint): bigint => {
+    const key = `${timeAt} ${invoicedUntilAt}`;
+    const values = known.get(key) ?? lots.map((lot) => lot.payoffValueAt(timeAt, invoicedUntilAt));
+    known.set(key, values);
+    const pledged = values.filter((_, place) => facility.lots.has(lots[place]!.lotId));
+    return BigInt(Math.floor(pledged.reduce((total, value) => total + value, 0)));
+  };
 }
 
 function nextDateAt({ facility }: RunOff): bigint {
@@ -49,7 +90,7 @@ function nextDateAt({ facility }: RunOff): bigint {
 
 /** A copy of a run after one more date, on which the trapped cash repays debt. */
 function amortisedOnce(run: RunOff): RunOff {
-  const copy = { ...run, facility: cloneFacility(run.facility), salesAt: new Map(run.salesAt) };
+  const copy = copyOf(run);
   copy.facility.state = "EarlyAmortisation";
   runDate(copy);
   return copy;
@@ -59,22 +100,20 @@ function amortisedOnce(run: RunOff): RunOff {
  * The equity's part of a payoff falls as interest accrues and the lots age, until an invoice or a date changes it. So a
  * payoff is tried at the last moment before each of these. The rent of a period that is not invoiced goes to the operator.
  */
-function payoffsBeforeNextDate(run: RunOff, lots: readonly CallableLot[]): Payoff[] {
+function payoffsBeforeNextDate(run: RunOff, valueOf: ReturnType<typeof poolValuer>): Payoff[] {
   const { facility } = run;
   const { state } = facility;
   const [fromAt, untilAt] = [max(run.nowAt, facility.terms.callableAt), nextDateAt(run) - 1n];
-  const pledged = lots.filter(({ lotId }) => facility.lots.has(lotId));
   if (state !== "Performing" && state !== "CashTrap" && state !== "EarlyAmortisation") return [];
-  if (fromAt > untilAt || pledged.length === 0) return [];
+  if (fromAt > untilAt || facility.lots.size === 0) return [];
   const ended = run.coming.filter(({ periodEndAt = 0n }) => periodEndAt <= untilAt);
   const invoicesAt = ended.map(({ periodEndAt = 0n }) => min(periodEndAt + INVOICE_SEC, untilAt));
   return [...new Set([...invoicesAt.filter((at) => at >= fromAt), untilAt])].map((payoffAt) => {
     const invoicedUntilAt = max(run.usedUntilAt, payoffAt - INVOICE_SEC - 1n);
     const invoiced = ended.filter(({ periodEndAt = 0n }) => periodEndAt <= invoicedUntilAt);
-    const value = pledged.reduce((total, lot) => total + lot.payoffValueAt(payoffAt, invoicedUntilAt), 0);
     // A payoff reads neither the lots nor past rent, which are costly to copy.
     const called = cloneFacility({ ...facility, lots: new Map(), drawnAssets: new Map(), rents: [] });
-    redeem(called, payoffAt, redemptionPrice(called, payoffAt, BigInt(Math.floor(value))));
+    redeem(called, payoffAt, redemptionPrice(called, payoffAt, valueOf(facility, payoffAt, invoicedUntilAt)));
     const closedAt = invoiced.map(({ paidAt }) => paidAt).reduce(max, payoffAt);
     close(called, closedAt, sum(invoiced.map(({ assets }) => assets)));
     const last = { dueAt: String(closedAt), assets: String(paidToEquity(called) - run.paidAssets) };

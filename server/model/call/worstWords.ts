@@ -55,7 +55,7 @@ export function worstStory({ priceAssets, base, lowest, least }: Worst, money: M
   if (least.payoff === undefined || least.backAssets === lowest.backAssets) return { en, ja };
   const [month, sum] = [monthOf(least.payoff), money(least.backAssets)];
   return {
-    en: `${en} A payoff in ${month} brings back the least, ${sum}.`,
+    en: `${en} The least that any payoff brings back is ${sum}, in ${month}.`,
     ja: `${ja}回収額が最も少ないのは ${month} の期限前償還で、${sum} です。`,
   };
 }

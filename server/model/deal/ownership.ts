@@ -51,9 +51,7 @@ export function ownershipNotesOf({
     ownership === "loan" &&
       callableMonth === undefined &&
       "The loan has no call date, so it can never be paid off early or refinanced. Set callableMonth.",
-    ownership === "purchase" &&
-      callableMonth !== undefined &&
-      `From month ${callableMonth} the sponsor can buy the investors out at the appraised value, which can be far less than their rent and hardware would bring: see the yield to worst. Leave callableMonth out, unless the equity's holders control the sponsor.`,
+    ownership === "purchase" && callableMonth !== undefined && buyOutNote({ callableMonth }),
     ownership === "loan" &&
       assetsOf(residual.target) > assetsOf("1") &&
       "The lots stay pledged until the equity is repaid too, and can be sold for it. Leave the equity out, so that it is one token.",
@@ -68,4 +66,9 @@ export function ownershipNotesOf({
         `The fixed fee of ${name} is paid before interest even while no rent comes, and lowers the collateral's value. A part of the rent (collectionsBps) stops with the rent.`,
     ),
   ].filter((note) => note !== false);
+}
+
+/** The risk of a purchase's call date, and its remedy. */
+export function buyOutNote({ callableMonth }: Pick<Deal, "callableMonth">): string {
+  return `From month ${callableMonth} the sponsor can buy the investors out at the appraised value, which can be far less than their rent and hardware would bring: see the yield to worst. Leave callableMonth out, unless the equity's holders control the sponsor.`;
 }

@@ -19,7 +19,7 @@ import { leaseRents, reletRents, type Letting } from "./rents.ts";
 
 /** What only the events of a facility tell. */
 export interface FacilityRecord {
-  readonly settings: SettingsJson & { readonly raiseUntilAt: string };
+  readonly settings: SettingsJson & { readonly raiseUntilAt: string; readonly advanceBps: string };
   readonly datesAt: readonly bigint[];
   /** The lots that it lists or has drawn on. */
   readonly lotIds: readonly bigint[];

@@ -1,5 +1,6 @@
 import type { Booklet, BookletTable } from "../../wording/papers/booklet.ts";
 import { counted } from "../../protocol/plural.ts";
+import { buyOutNote } from "../deal/ownership.ts";
 import type { Figure, Marked } from "../dealFigures.ts";
 import type { Deal } from "../dealFile.ts";
 import { cashTable } from "./cashTable.ts";
@@ -31,10 +32,11 @@ export function reportBooklet(
   { content: deal, figures, notes = [] }: Marked<Deal> & { notes?: readonly string[] },
   report: CreditReport,
 ): Booklet {
-  const worst = report.yieldToWorst;
-  const unused = worst === undefined ? [...UNUSED, "yieldToWorst"] : UNUSED;
+  const unused = report.yieldToWorst === undefined ? [...UNUSED, "yieldToWorst"] : UNUSED;
   const names = (Object.keys(DEFINITIONS) as FigureName[]).filter((name) => !unused.includes(name));
-  const points = [...pointsOf(deal, report), ...notes].map((point) => [point]);
+  // The yield to worst is among the points, and replaces the note that only refers to it.
+  const others = notes.filter((note) => note !== buyOutNote(deal));
+  const points = [...pointsOf(deal, report), ...others].map((point) => [point]);
   const about = deal.about === "" ? [] : [["About", deal.about]];
   return {
     kind: "Report for the credit committee",
@@ -48,7 +50,6 @@ export function reportBooklet(
         cashTable(deal, report),
         coverTable(report),
         classTable(deal, report),
-        ...(worst === undefined ? [] : [{ title: term("yieldToWorst"), widths: [1], rows: [[worst.text.en]] }]),
         ...(points.length === 0 ? [] : [{ title: "Points to note", widths: [1], rows: points }]),
       ],
       [
@@ -73,10 +74,12 @@ export function reportBooklet(
 const NOTABLE_TRAP_SHARE = 0.25;
 
 /** What the summary's figures show only to those who compare them. */
-function pointsOf(deal: Deal, { classes, dates, collateral, currency, cashFlow, paths }: CreditReport): string[] {
+function pointsOf(deal: Deal, report: CreditReport): string[] {
+  const { classes, dates, collateral, currency, cashFlow, paths, yieldToWorst } = report;
   const points = classes
     .filter(({ loss }) => loss > 0)
     .map(({ name, loss }) => `${className(name)} loses ${lossText(loss)} although every lessee pays as agreed.`);
+  if (yieldToWorst !== undefined) points.push(yieldToWorst.text.en);
   const { maxLtvBps } = deal.covenants;
   if (maxLtvBps > 0 && (collateral.loanToValue ?? Infinity) > maxLtvBps / 10_000)
     points.push("The loan to value is above its covenant from the first day.");
