@@ -3,7 +3,8 @@ import { answerOr } from "../protocol/contracts.ts";
 import { FACILITY_STATES, PAYING_STATES } from "../protocol/deal.ts";
 import type { ActionContext, Plan } from "./action.ts";
 import { figureText, price, type Text } from "./figures.ts";
-import { plantedLeasesOf, plantingWarnings, type PlantingSource } from "./plantedLeases.ts";
+import { strayLeaseWarnings } from "./formerLeases.ts";
+import type { PlantingSource } from "./plantedLeases.ts";
 
 // The one rule for every price of shares that a person names or takes. All prices here include accrued interest.
 
@@ -110,17 +111,17 @@ export function farSideOf(atWad: bigint, { exitWad, entryWad }: ShareValue): "be
   return atWad * 100n > entryWad * (100n + FAR_PERCENT) ? "above" : undefined;
 }
 
-/** Judges a trade's price. A buyer is also asked to agree if a planted lease can falsify the value. */
+/** Judges a trade's price. A buyer is also asked to agree if a planted or former lease can falsify the value. */
 export async function priceCheck(
   context: PlantingSource,
   trade: Trade,
   warnings: readonly Text[] = [],
 ): Promise<Pick<Plan, "warnings" | "farPrice" | "needsConsent">> {
   const facility = trade.isBuying ? await facilityOf(context, trade.shareToken) : undefined;
-  const planted = facility === undefined ? [] : plantingWarnings(await plantedLeasesOf(context, facility));
+  const stray = facility === undefined ? [] : await strayLeaseWarnings(context, facility);
   return {
-    ...(await judged(context, trade, [...planted, ...warnings])),
-    ...(planted.length > 0 && { needsConsent: true }),
+    ...(await judged(context, trade, [...stray, ...warnings])),
+    ...(stray.length > 0 && { needsConsent: true }),
   };
 }
 

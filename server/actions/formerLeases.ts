@@ -1,4 +1,4 @@
-import { answerOr } from "../protocol/contracts.ts";
+import { answerOr, type Contracts } from "../protocol/contracts.ts";
 import { formerLeaseWords, type FormerLease } from "../protocol/financing/formerLeases.ts";
 import type { Listing } from "../protocol/financing/listing.ts";
 import { eventsIn } from "../protocol/history.ts";
@@ -20,6 +20,8 @@ const NOT_CHECKED = {
 
 /** What to tell anyone who would put money into a facility about its planted and former leases. */
 export async function strayLeaseWarnings(source: PlantingSource, facility: string): Promise<Text[]> {
+  // A program written for 0.5.0 can check a price without the address of the leases.
+  if ((source.contracts as Partial<Contracts>).leases === undefined) return [];
   const [planted, former] = await Promise.all([plantedLeasesOf(source, facility), formerLeasesOf(source, facility)]);
   return [...plantingWarnings(planted), ...formerWarnings(former)];
 }
@@ -85,7 +87,7 @@ async function candidateIds({ contracts: { leases }, deployment, provider }: Pla
   const read = async (from: number, to: number) => [await leases.queryFilter(leases.filters.Defaulted(), from, to)];
   const leaseIds: bigint[] = [];
   let rangeCount = 0;
-  for await (const events of eventsIn([deployment.startBlock, await provider.getBlockNumber()], read)) {
+  for await (const events of eventsIn([deployment?.startBlock ?? 0, await provider.getBlockNumber()], read)) {
     for (const { args } of events) if (args.leaseId <= lastId) leaseIds.push(args.leaseId);
     if (++rangeCount > MOST_RANGES || leaseIds.length > MOST_COUNT) return null;
   }

@@ -7,7 +7,8 @@ import type { Text } from "./figures.ts";
 
 // Before version 0.6.0, anyone could assign a lease to the address of a future facility. Only events show that.
 
-export type PlantingSource = Pick<ActionContext, "contracts" | "deployment" | "provider" | "api">;
+export type PlantingSource = Pick<ActionContext, "contracts" | "provider" | "api"> &
+  Partial<Pick<ActionContext, "deployment">>;
 
 /** Some nodes give the events of only a few blocks at a time, and a whole search would then take days. */
 export const MOST_RANGES = 200;
@@ -38,7 +39,7 @@ async function searched({ contracts, deployment, provider }: PlantingSource, fac
       leases.queryFilter(leases.filters.Assigned(undefined, undefined, facility), from, to),
       facilities.queryFilter(facilities.filters.FacilityCreated(facility), from, to),
     ]);
-  const blocks = [deployment.startBlock, await provider.getBlockNumber()] as const;
+  const blocks = [deployment?.startBlock ?? 0, await provider.getBlockNumber()] as const;
   const leaseIds: string[] = [];
   let rangeCount = 0;
   for await (const [assigned, [created]] of eventsIn(blocks, async (from, to) => [await read(from, to)])) {

@@ -5,7 +5,7 @@ import { FACILITY_STATES } from "../../protocol/deal.ts";
 import { formatAssets } from "../../protocol/units.ts";
 import { chainTimeAt, type ActionContext, type Plan } from "../action.ts";
 import type { Text } from "../figures.ts";
-import { plantedLeasesOf, plantingWarnings } from "../plantedLeases.ts";
+import { strayLeaseWarnings } from "../formerLeases.ts";
 import { formatterOf } from "../operator/amounts.ts";
 import { drawOnLot, pledgeLot, START_ACTIONS } from "../operator/financing.ts";
 import { lienOf } from "../operator/lenders.ts";
@@ -84,8 +84,8 @@ export async function progressOf(context: ActionContext, dossier: Dossier): Prom
       await setupStage(context, dossier, state),
       ...(await facilityStages(context, dossier, facility, state)),
     ];
-    const planted = plantingWarnings(await plantedLeasesOf(context, facility));
-    return { stages, warnings: [...planted, ...(state === "Raising" ? await differencesOf(context, dossier) : [])] };
+    const stray = await strayLeaseWarnings(context, facility);
+    return { stages, warnings: [...stray, ...(state === "Raising" ? await differencesOf(context, dossier) : [])] };
   }
   if (closing !== null)
     return ended({

@@ -1,5 +1,6 @@
 import { ZeroAddress, id } from "ethers";
 
+import { formerLeasesBefore, formerWarnings } from "../../actions/formerLeases.ts";
 import { hasOlderFactory } from "../../actions/sponsor/platform.ts";
 import { Failure } from "../../base/failure.ts";
 import { inTurn } from "../../chain/events.ts";
@@ -98,7 +99,9 @@ export async function warningsOf(
     hasLtvCovenant: deal.covenants.maxLtvBps > 0,
   });
   const lacks = cautions.map((caution) => `${CAUTION_WORDS[caution].en} ${REMEDIES[caution]}`);
-  return listings.length === 0 ? lacks : [...lacks, ...(await shortfallsOf(governance, deal, asset, listings))];
+  if (listings.length === 0) return lacks;
+  const former = formerWarnings(await formerLeasesBefore(governance, listings, asset)).map(({ en }) => en);
+  return [...lacks, ...former, ...(await shortfallsOf(governance, deal, asset, listings))];
 }
 
 async function shortfallsOf(

@@ -1,5 +1,6 @@
 import { isError, type JsonRpcProvider } from "ethers";
 
+import { formerLeasesOf, formerWarnings } from "../../actions/formerLeases.ts";
 import { plantedLeasesOf, plantingWarnings } from "../../actions/plantedLeases.ts";
 import { giveCoverState, OPEN_COVER } from "../../actions/staff/openCover.ts";
 import { connectFirst } from "../../chain/provider.ts";
@@ -76,12 +77,13 @@ async function warnOfCover({ contracts }: Governance): Promise<"open" | "closed"
   return "open";
 }
 
-/** The facilities with a planted lease; null if that is not known of each. */
+/** Warns of planted and former leases. Returns the facilities with a planted one; null if that is not known of each. */
 async function warnOfPlanted(governance: Governance): Promise<string[] | null> {
   let planted: string[] | null = [];
   for (const { address } of await facilitiesOf(governance, {})) {
     const leaseIds = await plantedLeasesOf(governance, address);
-    for (const { en } of plantingWarnings(leaseIds)) process.stderr.write(`Warning: ${address}: ${en}\n`);
+    const warnings = [...plantingWarnings(leaseIds), ...formerWarnings(await formerLeasesOf(governance, address))];
+    for (const { en } of warnings) process.stderr.write(`Warning: ${address}: ${en}\n`);
     if (leaseIds === null) planted = null;
     else if (leaseIds.length > 0) planted?.push(address);
   }

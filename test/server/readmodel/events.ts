@@ -475,6 +475,38 @@ describe("read model out of events", () => {
       expect((await model.facility(second))!.plantedLeaseIds).to.deep.equal(["71"]);
     });
 
+    it("names a listed lot's former lease while it lacks an invoice or owes the facility", async () => {
+      const [third, before] = [account(70), block];
+      const lotIds = { 80: "8", 81: "8", 82: "8", 83: "9", 84: "10" };
+      for (const [leaseId, lotId] of Object.entries(lotIds)) {
+        await lease("Opened", { leaseId, lotId, terms: { asset: leaseId === "82" ? lessee : asset } });
+        await lease("Defaulted", { leaseId, endCount: "1" });
+      }
+      const created = (await model.history(facility, { limit: 1 }))![0]!.args;
+      await tell("facilities", account(7), "FacilityCreated", { ...created, facility: third });
+      const place = {
+        block,
+        txHash: word(Number(block)),
+        address: account(7),
+        contract: "facilities",
+        name: "LotListed",
+      } as const;
+      await insertEvents(store.db, [
+        { ...place, logIndex: 1, args: { facility: third, lotId: "8", leaseId: "85" } },
+        { ...place, logIndex: 2, args: { facility: third, lotId: "9", leaseId: "0" } },
+      ]);
+      const former = async () => (await model.facility(third))!.formerLeases;
+      expect(await former()).to.deep.equal(["80", "81"].map((leaseId) => ({ leaseId, isOwing: false })));
+      const payment = { ...paid("0", "0"), leftAssets: "9" };
+      await lease("Invoiced", { leaseId: "80", payee: operator, payment });
+      await lease("Invoiced", { leaseId: "81", payee: third, payment });
+      await lease("Paid", { leaseId: "81", reduction: reduced(operator, "9", "0") });
+      expect(await former()).to.deep.equal([{ leaseId: "81", isOwing: true }]);
+      await lease("Paid", { leaseId: "81", reduction: reduced(third, "9", "0") });
+      expect(await former()).to.deep.equal([]);
+      await store.db.query("delete from events where block > $1", [before]);
+    });
+
     it("is marked for its undeclared owner, and on contracts of 0.3.0 for these too", async () => {
       const reverted = Object.assign(makeError("reverted", "CALL_EXCEPTION"), { data: "0x" });
       const call = ({ data }: { data: string }) =>
