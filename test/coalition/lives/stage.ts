@@ -3,6 +3,7 @@ import { creationOf } from "../../../server/model/deal/creation.ts";
 import { leaseTermsOf } from "../../../server/model/deal/leases.ts";
 import { amountOf, parseDeal, type Deal, type DealLease } from "../../../server/model/dealFile.ts";
 import { calendarOf, facilityTermsOf, later } from "../../../server/model/dealTerms.ts";
+import { BASE_RATE_BPS, SPREAD_BPS } from "../../../server/model/risk/valueInputs.ts";
 import type { Ownership } from "../../../server/protocol/deal.ts";
 import type { Addresses } from "../../../server/protocol/deployment.ts";
 import { contractTerms, countryBytes, signTerms } from "../../../server/protocol/leaseTerms.ts";
@@ -41,6 +42,8 @@ export async function lifeStage(prepare?: (system: System) => Promise<unknown>) 
   for (const operator of [people.operator, people.partner])
     for (const country of ["US", "CA"])
       await registry.connect(operator).registerSite(countryBytes(country), id(country + operator.address));
+  // The default covenants are made for a deployment's rates. At 45 %, a lean unrated lease breaks the LTV from the start.
+  await system.valuation.setDiscount(BASE_RATE_BPS, [...SPREAD_BPS]);
   await prepare?.(system);
   return { ...system, people, domain: (await domainOf(leases)) as Domain, restore: await clock.mark() };
 }

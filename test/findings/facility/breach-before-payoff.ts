@@ -18,8 +18,8 @@ describe("a breach before a purchase's payoff", () => {
     const lifeWith = (...moves: Move[]) => live(stage, { ...STORY, moves }, new Counts(), 0);
     const [paying, breaching] = [await lifeWith(PAYOFF), await lifeWith(DARK, PAYOFF)];
     const gainedAssets = breaching.worth.operator - paying.worth.operator;
-    expect(gainedAssets / 1_000_000n).to.be.closeTo(905_056, 2);
-    expect((paying.worth.residualHolder - breaching.worth.residualHolder) / 1_000_000n).to.be.closeTo(690_260, 2);
+    expect(gainedAssets / 1_000_000n).to.be.closeTo(893_066, 2);
+    expect((paying.worth.residualHolder - breaching.worth.residualHolder) / 1_000_000n).to.be.closeTo(678_270, 2);
     expect(cheaperCallAssets(breaching.life, paying.life)).to.be.closeTo(gainedAssets, 1_000_000n);
     // A late breach saves too little interest to make up for the price.
     const counts = new Counts();
