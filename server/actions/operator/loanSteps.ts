@@ -223,8 +223,9 @@ export async function planLoanDraw(
     ja: `ロットの価値が下がり、全額は引き出せません。申請 ${applicationId} のページで、より少ない額を引き出してください。`,
   });
   const paidAssets = drawAssets + (await context.contracts.facility(advance.facility).claimableAssets(context.account));
+  const shared = drawAssets === 0n ? [] : await demandNoDuplicate(context, { lotId: leased.lotId, purpose: "bond" });
   const plan = chained(
-    { steps: [], effects: sheetEffects(applied, format), warnings: commitmentsOf(leased, format) },
+    { steps: [], effects: sheetEffects(applied, format), warnings: [...shared, ...commitmentsOf(leased, format)] },
     await timingOf(context, applied, format),
     await planDeposit(context, leased.lotId),
     await planEquity(context, applied),

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import { concat, id, type Provider, type Wallet } from "ethers";
+import { concat, id, makeError, type Provider, type Wallet } from "ethers";
 
 import type { ActionContext } from "../../../server/actions/action.ts";
 import { planInventory } from "../../../server/actions/auditor/inventory.ts";
@@ -87,7 +87,9 @@ describe("A GPU that another lot lists", function () {
     },
     release: (lot) => send(as(w.cast.equity).releaseLien(lot)),
     strike: async (lot) => send(as(w.cast.admin).strikeRoot(lot, (await rootsOfLot(ownerOf(lot), BigInt(lot)))[0]!)),
-    wait: async (dayCount) => w.provider.send("evm_mine", [(await headAt(w.provider)) + dayCount * DAY]),
+    wait: async (dayCount) => {
+      await w.provider.send("evm_mine", [(await headAt(w.provider)) + dayCount * DAY]);
+    },
   };
   async function play(history: string) {
     for (const [move, n] of history.split(", ").map((one) => one.split(" "))) await MOVES[move!]!(Number(n));
@@ -229,6 +231,18 @@ describe("A GPU that another lot lists", function () {
   it("blocks no repair if it stays", async () => {
     await play("take 2, attest 1");
     expect(await intake()).to.equal("passes");
+  });
+
+  it("is found without isBound and proveCopy, which the oldest contracts lack", async () => {
+    const lacking = () => Promise.reject(Object.assign(makeError("reverted", "CALL_EXCEPTION"), { data: "0x" }));
+    const contracts = contractsAt(w.deployment.addresses, w.provider);
+    Object.defineProperty(contracts.registry, "isBound", { value: lacking });
+    Object.defineProperty(contracts.bonds, "proveCopy", { value: { staticCall: lacking } });
+    const older = { ...context, contracts };
+    await play("attest 1, pledge 1, repair 1, attest 1");
+    expect(await intake(older)).to.equal("refuses");
+    await play("take 2, drop 1");
+    expect(await checked("bond", older)).to.equal("refuses");
   });
 
   it("is never passed as clean without the lists or the events", async () => {
