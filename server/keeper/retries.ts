@@ -5,6 +5,7 @@ import { codeOf } from "../base/failure.ts";
 import { max, min } from "../model/waterfall.ts";
 import { send } from "../protocol/contracts.ts";
 import { gasLimitOf, isChainNode, mostGasOf, newestBlock, TRANSACTION_GAS } from "../protocol/gasLimit.ts";
+import { nodeErrorOf } from "../protocol/nodeError.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { DAY_SEC, HOUR_SEC } from "../protocol/units.ts";
 import { Postponed, type KeeperAction, type Sending } from "./action.ts";
@@ -60,7 +61,10 @@ export function isMinedFailure(error: unknown): error is Refusal {
 
 /** Whether a call offers more than the fee cap or the keeper's balance. A call with less gas may still be sent. */
 export function isUnaffordable(error: unknown): boolean {
-  return isError(error, "INSUFFICIENT_FUNDS") || codeOf(error) === "Send_FeesTooHigh";
+  if (isError(error, "INSUFFICIENT_FUNDS") || codeOf(error) === "Send_FeesTooHigh") return true;
+  // Nodes say this in many ways, and some have a lower cap of their own.
+  const answer = nodeErrorOf(error);
+  return answer?.kind === "rejected" && /funds|balance|gas|fee/i.test(answer.reason);
 }
 
 /** Sends a call whose cost others can change. `spareGas` is added to its estimate, and the limit is then doubled. */

@@ -15,7 +15,8 @@ describe("Finding: strangers' leases spent the keeper's gas", function () {
     () => Promise.resolve(),
   );
   const letPaper = async (count: number, change = {}) => {
-    for (let i = 0; i < count; i++) await w.letLot(w.stranger, w.stranger, (terms) => ({ ...terms, ...change }));
+    for (let i = 0; i < count; i++)
+      await w.letLot(w.stranger, w.stranger, <T extends object>(terms: T) => ({ ...terms, ...change }));
   };
   const invoiced = ({ did }: { did: string[] }) =>
     did.flatMap((line) => /^settle lease (\d+)/.exec(line)?.slice(1).map(Number) ?? []);

@@ -23,7 +23,10 @@ describe("Finding: money that returns to its payer stopped every default", funct
   /** A lender winds the facility up, and agrees to every step. Returns the notes. */
   const exitNotes = async () => {
     const provider = new Proxy(w.ethers.provider, {
-      get: (target: any, name) => (name === "call" ? w.call : (target[name]?.bind?.(target) ?? target[name])),
+      get(target, name): unknown {
+        const member: unknown = name === "call" ? w.call : Reflect.get(target, name);
+        return typeof member === "function" ? member.bind(target) : member;
+      },
     });
     const holder = await openHolder(await w.deployment(), provider, w.alice.address);
     const notes: string[] = [];
@@ -171,8 +174,8 @@ describe("Finding: money that returns to its payer stopped every default", funct
 
     it("declares no silence for a lease without escrow, or for a stranger's escrow", async () => {
       await w.park(undefined, 0n);
-      const hourly = { ...(await w.hourly()), startAt: String(dayAt(120)) };
-      await w.letLot(w.stranger, w.stranger, (terms) => ({ ...terms, ...hourly }));
+      const hourly: object = { ...(await w.hourly()), startAt: String(dayAt(120)) };
+      await w.letLot(w.stranger, w.stranger, <T extends object>(terms: T) => ({ ...terms, ...hourly }));
       await w.leases.connect(w.stranger).prepay(3, 1_000n * w.unit);
       expect(await w.enforcedOn(await w.keeper(), 180, 210, true)).to.equal(210);
       expect(await w.telemetry.silentUntilEpoch()).to.equal(0n);

@@ -20,6 +20,7 @@ const DEAL = parseDeal("deal", dealTemplate("2027-02-01")).content;
 const RATE = "2400000";
 /** The telemetry keeps its newest recorded hour in the top 64 bits of this slot. */
 const CLOCK_SLOT = 261;
+const NO_FUNDS = { code: -32_003, message: "Insufficient funds for gas * price + value" };
 export const ENFORCEMENT = 5n;
 
 /** The code of indexes that tell an estimate from a block by the gas price. */
@@ -38,7 +39,7 @@ export async function keeperWorld(...given: Parameters<typeof guardedWorld>) {
   const { provider } = ethers;
   const { networkHelpers } = w.connection;
   const telemetry = await ethers.getContractAt("Telemetry", addresses.telemetry);
-  const asNode = (error: any) => Promise.reject(AbiCoder.getBuiltinCallException("call", {}, error.data));
+  const asNode = (error: { data: string }) => Promise.reject(AbiCoder.getBuiltinCallException("call", {}, error.data));
   const call = (request: TransactionRequest) => provider.call(request).catch(asNode);
   const estimateGas = ({ to, data }: TransactionRequest) =>
     provider.send("eth_estimateGas", [{ from: w.admin.address, to, data, gasPrice: "0x0" }]).then(BigInt, asNode);
@@ -73,7 +74,8 @@ export async function keeperWorld(...given: Parameters<typeof guardedWorld>) {
       },
       async sendTransaction(request) {
         const gasLimit = BigInt(request.gasLimit ?? gasLimitOf(await estimateGas(request)));
-        if (!(await isAffordable(request.data!, gasLimit))) throw makeError("no funds", "INSUFFICIENT_FUNDS");
+        if (!(await isAffordable(request.data!, gasLimit)))
+          throw makeError("rejected", "UNKNOWN_ERROR", { info: { error: NO_FUNDS } });
         await w.admin.sendTransaction({ ...request, gasLimit }).catch(() => seen.failedLimits.push(gasLimit));
         return await (await provider.getBlock("latest"))!.getTransaction(0);
       },
@@ -90,22 +92,22 @@ export async function keeperWorld(...given: Parameters<typeof guardedWorld>) {
 
   /** The terms of rent by the hour; with `code`, at the rate of such an index. */
   const hourly = async (code?: string) => {
-    if (code === undefined) return { baseRentAssets: "0", pricing: "Metered", gpuHourRateAssets: RATE };
+    if (code === undefined) return { baseRentAssets: "0", pricing: "Metered" as const, gpuHourRateAssets: RATE };
     const index = { source: toBeHex(0x123456, 20), participationBps: 10_000, floorAssets: RATE, capAssets: RATE };
     await networkHelpers.setCode(index.source, code);
-    return { baseRentAssets: "0", pricing: "IndexLinked", index };
+    return { baseRentAssets: "0", pricing: "IndexLinked" as const, index };
   };
 
   /** The operator lets the lot to itself by the hour for a month from today, and prepays most of its advance. */
   const park = async (code?: string, assets = 8_000_000n * unit) => {
     const place = { lotId: 1n, lessee: operator.address, payee: w.facility.target as string, asset: addresses.asset };
     const startAt = String(Math.floor((await time.latest()) / DAY) * DAY);
-    const terms: any = {
+    const terms = {
       ...leaseTermsOf(DEAL, DEAL.leases[0]!, place),
       startAt,
       periodCount: 1,
       ...(await hourly(code)),
-    };
+    } as ReturnType<typeof leaseTermsOf>;
     const signature = await signTerms(operator, (await domainOf(leases)) as never, terms);
     await operator.sendTransaction({ to: leases, data: openingData(terms, signature) });
     if (assets > 0n) await leases.connect(operator).prepay(await leases.leaseCount(), assets);
