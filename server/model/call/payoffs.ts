@@ -39,9 +39,10 @@ export function cheapestPayoffs(
   for (const breach of ["none", "trap", "amortisation"]) {
     const run = open();
     if (breach !== "none") trap(run);
-    for (; isCallable(run); runDate(run)) {
+    while (isCallable(run)) {
       payoffs.push(...tried(run));
       if (breach === "amortisation" && mayAmortise(run)) run.facility.state = "EarlyAmortisation";
+      runDate(run);
     }
   }
 
@@ -52,8 +53,11 @@ export function cheapestPayoffs(
     runDate(honest);
     const run = copyOf(honest);
     const later: Payoff[] = [];
-    for (trap(run); isCallable(run) && run.nowAt <= untilAt; runDate(run))
+    trap(run);
+    while (isCallable(run) && run.nowAt <= untilAt) {
       if (paymentAt(run.facility, run.facility.nextIndex + 1) > untilAt) later.push(...tried(run));
+      runDate(run);
+    }
     kept = undominated([...kept, ...later]);
     if (kept[0] === least) break;
   }

@@ -18,7 +18,7 @@ const net = (rent: string, callableMonth: number) => ({
 });
 const SHIPPED = "xai-2026 xai-2026-balloon xai-quarterly ddtl ddtl-floating equipment-abs crusoe-2023 h200-japan";
 
-export const CALLABLE: Record<string, object> = JSON.parse(
+export const CALLABLE = JSON.parse(
   JSON.stringify({
     lean: net("220,000", 24),
     template: { ...PURCHASE, callableMonth: 12 },
@@ -33,7 +33,7 @@ export const CALLABLE: Record<string, object> = JSON.parse(
     },
     turbo: { ...net("220,000", 24), anticipatedRepaymentMonth: 24 },
   }),
-);
+) as Record<string, object>;
 
 export const LIVES = ["honest", "amortise", "trap", "cured"] as const;
 

@@ -12,7 +12,7 @@ import { rateRayOf } from "../../../server/protocol/currencies.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import type { EquityOutcomes } from "../../../server/schemas/outcomes.ts";
 import { createdIn, facilitySettings, PLAIN_DEBT } from "../../../world/facility.ts";
-import { gpuModel, SITE_FACTORS } from "../../../world/catalogue.ts";
+import { gpuModel } from "../../../world/catalogue.ts";
 import { generateHost } from "../../../world/exporter.ts";
 import { fund } from "../../../world/seed.ts";
 import { runHere } from "../../worlds/commands.ts";
