@@ -15,7 +15,10 @@ import type { System } from "./system.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const areBuilt = process.env["MUTATED"] === "true";
-const PLANTED = areBuilt ? FAULTS : FAULTS.filter(({ file }) => file === PAYMENTS);
+/** A part of a fault's name, to check only that one. */
+const ONLY = process.env["COALITION_FAULT"] ?? "";
+const PLANTED = FAULTS.filter(({ name, file }) => (areBuilt || file === PAYMENTS) && name.includes(ONLY));
+if (PLANTED.length === 0) throw new Error(`No fault of this build has "${ONLY}" in its name. Correct COALITION_FAULT.`);
 
 describe("Planted fault", () => {
   let game: Game;
