@@ -44,8 +44,8 @@ export type Isolate = (subject: string, keep: () => Promise<void>) => Promise<un
 /** Sends the call of an action. After failures in blocks, it is told how often to double its gas limit. */
 export type Sending = (doublingCount?: number) => Promise<unknown>;
 
-/** Does one action and notes it. In a dry run it is only noted. */
-export type Act = (action: KeeperAction, send: Sending) => Promise<void>;
+/** Does one action and notes it. In a dry run it is only noted. An urgent one is sent even if it rests. */
+export type Act = (action: KeeperAction, send: Sending, isUrgent?: boolean) => Promise<void>;
 
 /** Thrown by an action that is left to a later turn. It ends the work on its subject, and is no failure. */
 export class Postponed extends Error {

@@ -97,7 +97,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
     return older.get(address)!;
   };
   const parts = { recorder, dustAssets, pledgedTo };
-  const review = facilityWarden(contracts, parts);
+  const review = facilityWarden(contracts, { ...parts, prepare: (address, turn) => catchUp(address, turn) });
 
   const listedBy = listedLots(contracts);
   const readRoll = leaseRoll(contracts, deployment, async (address) => {
@@ -122,6 +122,9 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
     return rents;
   };
 
+  /** The facilities whose money the last attempt has left unbooked. */
+  const behind = new Set<string>();
+
   /** Collects and books a facility's money. Returns whether a payment date may follow. */
   const gather = async (address: string, turn: Turn): Promise<boolean> => {
     const watched = { address, isOlder: await isOlderFacility(address), lotIds: () => pledgedTo(address) };
@@ -132,8 +135,16 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
       return obstacles.at(-1);
     };
     await keepFacility({ ...caller, attempt }, watched, ({ kind }) => kind === "money");
+    if (obstacles.includes(FAILED)) behind.add(address);
+    else behind.delete(address);
     // The date of an older facility does not collect by itself, and would run without the rent.
-    return !watched.isOlder || !obstacles.includes(FAILED);
+    return !watched.isOlder || !behind.has(address);
+  };
+
+  /** Strangers can make the booking rest, but a date or a default must not miss money that has arrived. */
+  const catchUp = async (address: string, turn: Turn): Promise<void> => {
+    const act: Act = (action, sending) => turn.act(action, sending, true);
+    if (behind.has(address)) await gather(address, { ...turn, act });
   };
 
   /** Runs the payment dates of a facility that have come, and notes what the next one waits for. */
@@ -184,6 +195,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         }
         return;
       }
+      await catchUp(address, turn);
       const facility = contracts.facility(address);
       const method = facility.getFunction<DueCall["method"]>("distribute");
       await act({ verb: "distribute", subject: address }, withGrowingGas(facility, method, []));
@@ -195,10 +207,10 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
     async run(nowAt) {
       const actions: KeeperAction[] = [];
       const waiting = new Map<string, Wait>(); // by text: several borrowers may wait for one price
-      const act: Act = async (action, sending) => {
+      const act: Act = async (action, sending, isUrgent = false) => {
         const isNoted = actions.some(({ verb, subject }) => verb === action.verb && subject === action.subject);
         if (isDryRun && isNoted) return; // the first one would have done it
-        if (!isDryRun) await sendUnlessResting(action, sending, nowAt);
+        if (!isDryRun) await (isUrgent ? sending() : sendUnlessResting(action, sending, nowAt));
         actions.push(action);
       };
       const defer = (wait: Wait) => void waiting.set(waitText(wait), wait);
@@ -218,6 +230,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
       await isolate("currencies", () => keepCurrencies(turn));
       const roll = await readRoll(turn);
       const rents = await settleFinanced(roll, turn);
+      const financedIds = roll.financed.map(({ leaseId }) => leaseId);
       let incomes = new Set<LotWait>();
       await isolate("compute market", async () => void (incomes = new Set(await keepCompute(turn))));
       await isolate("power programmes", () => keepPower(turn));
@@ -229,7 +242,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         await keepValue(address, turn);
         // On older contracts these steps can lose money: prices fall outside enforcement, and a close ends collecting.
         if (options.isWarden === true && !(await isOlderFacility(address)))
-          await isolate(`covenants of ${address}`, () => review(address, roll, turn));
+          await isolate(`covenants of ${address}`, () => review(address, roll.leaseIds, turn, financedIds));
       }
       // Rent and other income that no payment date waits for.
       for (const { rent, cause } of [...rents.waiting.values()].flat()) defer({ rent, cause });

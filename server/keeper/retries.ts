@@ -22,14 +22,33 @@ const DOUBLING_COUNT = 6;
 /** A call that was not tried for this long has been sent by somebody else. */
 const KEPT_SEC = 45n * DAY_SEC;
 
-/** Returns a function that sends an action, unless that rests after a failure in a block. */
+/** Anybody can make these calls due again by paying in a small sum. */
+const PROVOKED: readonly KeeperAction["verb"][] = ["collect", "sync", "pay", "claim"];
+/** After so many attempts in a UTC day, such a call is sent only once an hour. */
+const DAY_COUNT = 12;
+
+/** Returns a function that counts an attempt, or says that it must wait. */
+function openPacing() {
+  let today = { index: -1n, sent: new Map<string, { readonly count: number; readonly at: bigint }>() };
+  return (subject: string, nowAt: bigint): boolean => {
+    if (today.index !== nowAt / DAY_SEC) today = { index: nowAt / DAY_SEC, sent: new Map() };
+    const { count, at } = today.sent.get(subject) ?? { count: 0, at: 0n };
+    if (count >= DAY_COUNT && nowAt < at + HOUR_SEC) return false;
+    today.sent.set(subject, { count: count + 1, at: nowAt });
+    return true;
+  };
+}
+
+/** Returns a function that sends an action, unless that rests after a failure in a block or after many repeats. */
 export function openRetries() {
+  const mayRepeat = openPacing();
   const failures = new Map<string, { readonly count: number; readonly untilAt: bigint }>();
 
   return async (action: KeeperAction, sending: Sending, nowAt: bigint): Promise<void> => {
     const subject = `${action.verb} ${action.subject}`;
     const { count, untilAt } = failures.get(subject) ?? { count: 0, untilAt: 0n };
     if (nowAt < untilAt) throw new Postponed({ subject, cause: { kind: "FailedInBlock", untilAt } });
+    if (PROVOKED.includes(action.verb) && !mayRepeat(subject, nowAt)) throw new Postponed();
     try {
       await sendAffordably(sending, count);
       failures.delete(subject);

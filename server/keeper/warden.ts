@@ -5,7 +5,6 @@ import { unpackMeter } from "../protocol/telemetry/meter.ts";
 import { BPS, DAY_SEC, EPOCH_SEC, HOUR_SEC } from "../protocol/units.ts";
 import type { Turn } from "./action.ts";
 import { callerOf, type CallerParts } from "./caller.ts";
-import type { Roll } from "./leases/roll.ts";
 
 // Sends the permissionless calls for a facility's raise, covenants, defaults, sales and close.
 
@@ -15,9 +14,11 @@ const COVERAGE_DAY_COUNT = 7;
 /** What the warden shares with the rest of the keeper. */
 export interface WardenParts extends CallerParts {
   readonly pledgedTo: (facility: string) => Promise<bigint[]>;
+  /** Runs before each review. */
+  readonly prepare?: (facility: string, turn: Turn) => Promise<void>;
 }
 
-/** Reviews each facility once an hour. */
+/** Reviews each facility once an hour. `leaseIds` has the leases of each lot, the newest first. */
 export function facilityWarden(contracts: Contracts, parts: WardenParts) {
   const reviewedAt = new Map<string, bigint>();
 
@@ -36,15 +37,21 @@ export function facilityWarden(contracts: Contracts, parts: WardenParts) {
     return false;
   };
 
-  return async (address: string, { leaseIds, financed }: Roll, turn: Turn): Promise<void> => {
+  return async (
+    address: string,
+    leaseIds: ReadonlyMap<bigint, readonly bigint[]>,
+    turn: Turn,
+    knownLeaseIds: readonly bigint[] = [],
+  ): Promise<void> => {
     if (turn.nowAt < (reviewedAt.get(address) ?? 0n) + HOUR_SEC) return;
     reviewedAt.set(address, turn.nowAt);
+    await parts.prepare?.(address, turn);
     const watched = {
       address,
       isOlder: false,
       lotIds: () => parts.pledgedTo(address),
       leaseIdsOf: (lotId: bigint) => leaseIds.get(lotId)?.slice(0, 1) ?? [],
-      knownLeaseIds: financed.map(({ leaseId }) => leaseId),
+      knownLeaseIds,
       reports: { finalDayAt: () => finalDayAt(contracts, turn.nowAt), mayBeLow },
     };
     const caller = callerOf(contracts, parts, turn);

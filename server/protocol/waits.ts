@@ -35,6 +35,7 @@ type MarketCause =
 /** Why the keeper holds a call back, or cannot declare a default. */
 type KeeperCause =
   | { readonly kind: "FailedInBlock" | "SilenceAhead"; readonly untilAt: bigint }
+  | { readonly kind: "PriceHeld" }
   | { readonly kind: "RentStalled"; readonly lotIds: readonly bigint[]; readonly isHalted: boolean };
 
 /** The kinds of reasons for which a payment date waits. */
@@ -55,7 +56,7 @@ export type Cause = RentCause | DateCause | CapitalCause | MarketCause | KeeperC
 
 /** Whether somebody loses money unless a person acts. */
 export function isAlert({ kind }: Cause): boolean {
-  return kind === "RentStalled" || kind === "SilenceAhead";
+  return kind === "RentStalled" || kind === "PriceHeld" || kind === "SilenceAhead";
 }
 
 /** Something that waits, and the reason. */
@@ -142,6 +143,8 @@ function causeText(cause: Cause): string {
       return `it failed in its block; the keeper tries again at ${minuteText(cause.untilAt)}, and anyone else can send it`;
     case "SilenceAhead":
       return `unless the oracles file again, the keeper declares their silence at ${minuteText(cause.untilAt)}, and the hourly rent of unreported hours is lost in every deal; restore the oracles`;
+    case "PriceHeld":
+      return 'only a purchase price that the leases hold prevents it; if "rackbond deploy verify" names a planted lease, that price returns to its payer, who may do this again, so enforce under the legal documents';
     case "RentStalled":
       return `only stalled rent prevents it: the escrow for ${cause.lotIds.map((lotId) => `lot ${lotId}`).join(", ")} counts as cash until the overdue invoice is made; ${cause.isHalted ? "telemetry is halted, so ask the risk office to resolve the halt" : 'send it with "rackbond exit settle --lease", which says what it lacks'}`;
     case "ErrandsUsedUp":

@@ -76,11 +76,10 @@ export function leaseRoll(
     return Array.from({ length }, (_, place) => BigInt(((from + place) % leaseCount) + 1));
   };
 
-  /** Whether a lease concerns a facility, and can still need a call. */
+  /** Whether a lease concerns a facility, and can still need a call other than its refund. */
   const isFinanced = async ({ leaseId, lease: { status }, facilities }: ReadLease, isOfLot: boolean) => {
     if (isOfLot || facilities.includes(status.payee)) {
-      const leftAssets = status.owedAssets + status.prepaidAssets + status.depositAssets;
-      if (status.settledCount < status.endCount || leftAssets > 0n) return true;
+      if (status.settledCount < status.endCount || status.owedAssets > 0n) return true;
       return status.purchaser !== ZeroAddress && (await leases.purchaserOf(leaseId)) !== ZeroAddress;
     }
     if (status.owedAssets === 0n) return false;

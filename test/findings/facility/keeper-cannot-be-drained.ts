@@ -70,6 +70,35 @@ describe("Finding: strangers' leases spent the keeper's gas", function () {
     expect(invoiced(await (await w.keeper())())).to.deep.equal([2]);
   });
 
+  it("moves small sums for a facility only hourly, once it has done so often in a day", async () => {
+    await w.perform();
+    const turn = await w.keeper({ isWarden: false });
+    await w.reach(45).then(turn);
+    const did: string[] = [];
+    for (let count = 0; count < 15; count++) {
+      await w.asset.transfer(w.facility, w.unit);
+      await w.leases.connect(w.stranger).prepay(1, w.unit);
+      await w.leases.connect(w.stranger).pay(1, 0, 1);
+      did.push(...(await turn()).did);
+    }
+    const countsIn = (lines: string[]) =>
+      ["pay", "collect", "sync"].map((verb) => lines.filter((line) => line.startsWith(verb)).length);
+    expect(countsIn(did)).to.deep.equal([12, 12, 12]);
+    await w.time.increase(3_600);
+    expect(countsIn((await turn()).did)).to.deep.equal([1, 1, 1]);
+  });
+
+  it("takes the refund of a facility's finished lease for an errand", async () => {
+    await w.perform();
+    await w.enforcedOn(await w.keeper(), 15, 120);
+    await w.park();
+    await w.reach(165);
+    await w.leases.settle(2, 0);
+    const refunds = async (dayErrandCount: number) =>
+      (await (await w.keeper({ dayErrandCount }))()).did.filter((line) => line.startsWith("refund")).length;
+    expect([await refunds(0), await refunds(1)]).to.deep.equal([0, 1]);
+  });
+
   it("never limits a lease that a raising facility lists", async () => {
     await letPaper(1);
     await w.create();

@@ -38,6 +38,37 @@ describe("Finding: money that returns to its payer stopped every default", funct
     return notes.join("\n");
   };
 
+  /** When the missed instalments allow a default, to the minute. */
+  const firstDefaultAt = async () => {
+    let [fromAt, untilAt] = [await w.time.latest(), Number(dayAt(211))];
+    while (untilAt - fromAt > 60) {
+      const [mark, midAt] = [await w.mark(), Math.floor((fromAt + untilAt) / 2)];
+      await w.time.increaseTo(midAt);
+      if (await accepted(w.facility.declareMaturityDefault.staticCall(0))) untilAt = midAt;
+      else fromAt = midAt;
+      await mark.restore();
+    }
+    return untilAt;
+  };
+
+  /** A stranger gets in ahead of four calls of `sync` before a time. A million arrives, and that time passes. */
+  const restingSync = async (dueAt: number, options = {}) => {
+    const syncing = w.facility.interface.encodeFunctionData("sync");
+    let count = 0;
+    const turn = await w.keeper(
+      options,
+      (data) => data !== syncing || ++count > 4 || accepted(w.facility.connect(w.stranger).sync()),
+    );
+    for (const beforeSec of [7_300, 6_000, 3_590, 1_800]) {
+      await w.time.increaseTo(dueAt - beforeSec);
+      await w.asset.transfer(w.facility, w.unit);
+      await turn();
+    }
+    await w.asset.transfer(w.facility, 1_000_000n * w.unit);
+    await w.time.increaseTo(dueAt + 400);
+    return turn;
+  };
+
   describe("after the lessee's default, with a lease from day 120 to day 150", () => {
     eachFrom(world, async () => {
       await w.perform();
@@ -107,6 +138,19 @@ describe("Finding: money that returns to its payer stopped every default", funct
       expect(failedLimits).to.have.length(1);
       expect(did).to.include("distribute");
       expect(await w.facility.state()).to.equal(ENFORCEMENT);
+    });
+
+    it("books a cure before it tests for a default, although a stranger has made that call rest", async () => {
+      await w.enforcedOn(await w.keeper(), 180, 195);
+      const turn = await restingSync(await firstDefaultAt());
+      await turn();
+      expect(await w.facility.state()).not.to.equal(ENFORCEMENT);
+    });
+
+    it("does so before a payment date too", async () => {
+      await w.enforcedOn(await w.keeper(), 180, 195);
+      const turn = await restingSync(Number(await w.facility.nextPaymentAt()), { isWarden: false });
+      expect((await turn()).did).to.include.ordered.members(["sync", "distribute"]);
     });
 
     it("goes on after a call that it cannot afford, and alerts only if the stalled rent decides", async () => {
@@ -201,6 +245,18 @@ describe("Finding: money that returns to its payer stopped every default", funct
       await plantAndPerform();
       expect(w.facility.target).to.equal(predicted.target);
       expect(await w.enforcedOn(await w.keeper(), 15, 210)).to.equal(210);
+    });
+
+    it("can only alert on an older deployment while a newer purchase holds its price", async () => {
+      await w.forgetAssignments();
+      const leaseId = await w.plant(8_000_000n * w.unit);
+      await w.leases.connect(w.stranger).prepay(leaseId, 100);
+      await w.perform();
+      const turn = await w.keeper();
+      await w.enforcedOn(turn, 15, 195);
+      await w.leases.connect(w.stranger).purchase(leaseId);
+      expect((await w.reach(210).then(turn)).causes).to.deep.include({ kind: "PriceHeld" });
+      expect(await w.enforcedOn(turn, 226, 226)).to.equal(226);
     });
 
     it("lets a lender end them with the exit", async () => {

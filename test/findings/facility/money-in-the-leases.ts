@@ -52,10 +52,11 @@ describe("Finding: a price that the leases held was no cash", () => {
         request: ({ method, params }) => ethers.provider.send(method, params as unknown[]),
       }).getSigner(),
     );
-    const review = facilityWarden({ facility: () => asNode } as never, parts as never);
+    const review = facilityWarden({ facility: () => asNode, leases: {} } as never, parts as never);
     const turn = {
       nowAt: BigInt(await networkHelpers.time.latest()),
       act: (_: unknown, send: () => unknown) => send(),
+      isolate: (_: unknown, keep: () => unknown) => keep(),
     };
     await review(await facility.getAddress(), new Map(), turn as never);
     await expect(facility.auctionPriceAssets(LOT_2)).to.be.revertedWithCustomError(facility, "Facility_NoAuction");
