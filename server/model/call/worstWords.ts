@@ -25,7 +25,7 @@ const AFTER = {
 
 type Money = (assets: bigint) => string;
 
-const monthOf = ({ payoffAt }: { payoffAt: string }) => dayText(BigInt(payoffAt)).slice(0, 7);
+const dayOf = ({ payoffAt }: { payoffAt: string }) => dayText(BigInt(payoffAt));
 
 /** A loss is given as a part of the price, because its yearly rate would say only how soon it comes. */
 export function yieldText({ priceAssets, lowest }: Worst, { rate, backAssets }: Ending = lowest): Bilingual {
@@ -49,14 +49,14 @@ export function worstStory({ priceAssets, base, lowest, least }: Worst, money: M
           ja: `基本シナリオより利回りの低い期限前償還はありません。基本シナリオでは ${price} に対して ${held} を回収します。`,
         }
       : {
-          en: `At worst, the sponsor pays off in ${monthOf(payoff)} with no lessee rated${AFTER[payoff.state].en}. Then ${price} brings back ${back}, ${isOnlyLater ? "but later than the" : "instead of the"} ${held} of the base case.`,
-          ja: `最悪の場合、${AFTER[payoff.state].ja}賃借人に格付けがない状態で、スポンサーが ${monthOf(payoff)} に期限前償還を行います。${price} に対する回収額は ${back}（基本シナリオでは ${held}）${isOnlyLater ? "ですが、回収が遅くなります" : "です"}。`,
+          en: `In the worst payoff, the sponsor pays on ${dayOf(payoff)} with no lessee rated${AFTER[payoff.state].en}. Then ${price} brings back ${back}, ${isOnlyLater ? "but later than the" : "instead of the"} ${held} of the base case.`,
+          ja: `最も不利な期限前償還では、${AFTER[payoff.state].ja}賃借人に格付けがない状態で、スポンサーが ${dayOf(payoff)} に償還します。${price} に対する回収額は ${back}（基本シナリオでは ${held}）${isOnlyLater ? "ですが、回収が遅くなります" : "です"}。`,
         };
   if (least.payoff === undefined || least.backAssets === lowest.backAssets) return { en, ja };
-  const [month, sum] = [monthOf(least.payoff), money(least.backAssets)];
+  const [day, sum] = [dayOf(least.payoff), money(least.backAssets)];
   return {
-    en: `${en} The least that any payoff brings back is ${sum}, in ${month}.`,
-    ja: `${ja}回収額が最も少ないのは ${month} の期限前償還で、${sum} です。`,
+    en: `${en} The least that any payoff brings back is ${sum}, on ${day}.`,
+    ja: `${ja}回収額が最も少ないのは ${day} の期限前償還で、${sum} です。`,
   };
 }
 
@@ -64,7 +64,7 @@ export function worstStory({ priceAssets, base, lowest, least }: Worst, money: M
 export function worstText(worst: Worst, money: Money): Bilingual {
   const [lowest, base, story] = [yieldText(worst), yieldText(worst, worst.base), worstStory(worst, money)];
   return {
-    en: `With all rent paid, the equity's yield to worst is ${lowest.en}, against ${base.en} in the base case. ${story.en}`,
-    ja: `賃料が全額支払われる場合、劣後持分の最低利回りは ${lowest.ja}（基本シナリオでは ${base.ja}）です。${story.ja}`,
+    en: `With all rent paid, the equity's yield to worst is ${lowest.en}, against ${base.en} in the base case. ${story.en} A default, or a cash trap that ends in an auction, can yield less.`,
+    ja: `賃料が全額支払われる場合、劣後持分の最低利回りは ${lowest.ja}（基本シナリオでは ${base.ja}）です。${story.ja}債務不履行や、競売まで続くキャッシュトラップがあれば、さらに下回ることがあります。`,
   };
 }

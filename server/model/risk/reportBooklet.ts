@@ -174,7 +174,7 @@ function coverTable({ collateral, scenarios, currency }: CreditReport): BookletT
   };
 }
 
-function classTable(deal: Deal, { classes, paths }: CreditReport): BookletTable {
+function classTable(deal: Deal, { classes, paths, yieldToWorst }: CreditReport): BookletTable {
   const names = [
     "yield",
     "averageLifeYears",
@@ -196,7 +196,9 @@ function classTable(deal: Deal, { classes, paths }: CreditReport): BookletTable 
     heads: ["Tranche", ...names.map(term)],
     rows: classes.map((one) => [
       className(one.name),
-      percentOf(one.yield),
+      yieldToWorst !== undefined && one === classes.at(-1)
+        ? `${percentOf(one.yield)}; ${percentOf(yieldToWorst.yield)} to worst`
+        : percentOf(one.yield),
       life(one),
       one.expectedLoss < 0.0001
         ? lossText(one.expectedLoss)
