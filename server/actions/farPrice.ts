@@ -56,7 +56,7 @@ const WORDS = {
   },
 };
 
-async function facilityOf({ contracts }: Pick<ActionContext, "contracts">, shareToken: string) {
+export async function facilityOfToken({ contracts }: Pick<ActionContext, "contracts">, shareToken: string) {
   const address = await answerOr(contracts.classToken(shareToken).facility(), undefined);
   // A vault names itself as its facility.
   return address?.toLowerCase() === shareToken.toLowerCase() ? undefined : address;
@@ -68,7 +68,7 @@ export async function shareValueOf(
   { shareToken, asset }: Pick<Trade, "shareToken" | "asset">,
 ): Promise<ShareValue | undefined> {
   const token = contracts.classToken(shareToken);
-  const address = await facilityOf({ contracts }, shareToken);
+  const address = await facilityOfToken({ contracts }, shareToken);
   if (address === undefined) return undefined;
   const facility = contracts.facility(address);
   const [shares, ownAsset, state, classCount] = await Promise.all([
@@ -117,7 +117,7 @@ export async function priceCheck(
   trade: Trade,
   warnings: readonly Text[] = [],
 ): Promise<Pick<Plan, "warnings" | "farPrice" | "needsConsent">> {
-  const facility = trade.isBuying ? await facilityOf(context, trade.shareToken) : undefined;
+  const facility = trade.isBuying ? await facilityOfToken(context, trade.shareToken) : undefined;
   const stray = facility === undefined ? [] : await strayLeaseWarnings(context, facility);
   return {
     ...(await judged(context, trade, [...stray, ...warnings])),

@@ -17,6 +17,7 @@ import { contractBy, officeFunctionOf, roleName, type NamedContract } from "./na
 import { timeText } from "./outline.ts";
 import { readableCall } from "./readableCall.ts";
 import { actsOf, authorityCallOf, toAuthority, together, type Act } from "./transactions.ts";
+import { vaultPurchaseWarnings } from "./vaultPurchase.ts";
 import { demandUnwindable, unwoundBy } from "./unwinding.ts";
 
 // What happens before anyone signs: a transaction is described, and tried on the node. Keys, multisigs and dry runs all
@@ -190,6 +191,8 @@ export async function review(governance: Governance, from: string, { to, data }:
   ];
   for (const act of acts.filter(({ verb }) => verb === "propose"))
     warnings.push(...(await unfrozenWarnings(governance, act)).map(({ en }) => en));
+  for (const act of acts.filter(({ verb }) => verb === "call"))
+    warnings.push(...(await vaultPurchaseWarnings(governance, act)).map(({ en }) => en));
   for (const warning of warnings) process.stderr.write(`Warning: ${warning}\n`);
   return {
     calls: await describeActs(governance, from, { to, data }),

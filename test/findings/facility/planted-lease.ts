@@ -1,8 +1,10 @@
 import { expect } from "chai";
 import { AbiCoder, makeError, type Filter, type TransactionRequest } from "ethers";
+import type { ActionContext } from "../../../server/actions/action.ts";
 import { priceCheck } from "../../../server/actions/farPrice.ts";
 import { plantedLeasesOf } from "../../../server/actions/plantedLeases.ts";
 import { subscribe } from "../../../server/actions/shares.ts";
+import { vaultPurchaseWarnings } from "../../../server/cli/govern/vaultPurchase.ts";
 import { contractsAt } from "../../../server/protocol/contracts.ts";
 import { CAUTION_WORDS } from "../../../server/protocol/financing/cautions.ts";
 import { accepted } from "../../contracts/deal-file-world.ts";
@@ -17,7 +19,7 @@ describe("Finding: a planted lease", () => {
   const million = () => 1_000_000n * w.unit;
 
   /** `mostBlocks` is how many blocks the node searches at a time. */
-  function contextOf(mostBlocks = Infinity): any {
+  function contextOf(mostBlocks = Infinity): ActionContext {
     const node = w.ethers.provider;
     const getLogs = (filter: Filter) =>
       Number(filter.toBlock) - Number(filter.fromBlock) < mostBlocks
@@ -33,7 +35,7 @@ describe("Finding: a planted lease", () => {
       provider: { getLogs, getCode: node.getCode.bind(node) } as never,
       call,
     });
-    const deployment = { addresses: w.addresses, startBlock: 0, facilities: [] };
+    const deployment = { addresses: w.addresses, startBlock: 0, facilities: [] } as never;
     return {
       contracts,
       deployment,
@@ -44,7 +46,7 @@ describe("Finding: a planted lease", () => {
   }
 
   /** The plans of a subscription, a purchase and a sale. */
-  async function plansOf(context: any) {
+  async function plansOf(context: ActionContext) {
     const [facility, token] = [await w.facility.getAddress(), await w.facility.classToken(0)];
     const trade = { shareToken: token, asset: w.addresses.asset, pricesWad: [10n ** 18n] };
     return [
@@ -91,8 +93,13 @@ describe("Finding: a planted lease", () => {
       ({ warnings, needsConsent }) => warnings![0] === CAUTION_WORDS.PlantedLease && needsConsent,
     );
     expect(flags).to.deep.equal([true, true, false]);
+    const byVault = await contextOf().contracts.vault.subscribe.populateTransaction(await w.facility.classToken(0), 1);
+    expect(await vaultPurchaseWarnings(contextOf() as never, byVault)).to.deep.equal([CAUTION_WORDS.PlantedLease]);
     const beside = (shown: object) =>
-      plantedLeasesOf({ ...contextOf(), api: { request: () => Promise.resolve(shown) } }, w.facility.target as string);
+      plantedLeasesOf(
+        { ...contextOf(), api: { request: () => Promise.resolve(shown) } as never },
+        w.facility.target as string,
+      );
     expect([await beside({}), await beside({ plantedLeaseIds: ["9"] })]).to.deep.equal([["2"], ["9"]]);
   });
 
