@@ -19,7 +19,7 @@ describe("Stated risk of an auditor's key", () => {
       return { identityRoot, siteId, changeCount: await registry.changeCount(lotId) };
     };
     const bond = async () => (await bonds.standingAssets(await bonds.lotBondIdIn(1, 0))) / unit;
-    // The world's lot has a placeholder for its list.
+    // The world's lot has no real list.
     await registry.connect(w.operator).swapDevices(1, ROOT);
     await registry.strikeRoot(1, id("root"));
     await registry.attestSeen(1, 2, 2n ** 40n, id("original"), await seenOf(1));
