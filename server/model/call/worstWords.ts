@@ -55,7 +55,7 @@ export function worstStory({ priceAssets, base, lowest, least }: Worst, money: M
   if (least.payoff === undefined || least.backAssets === lowest.backAssets) return { en, ja };
   const [day, sum] = [dayOf(least.payoff), money(least.backAssets)];
   return {
-    en: `${en} The least that any payoff brings back is ${sum}, on ${day}.`,
+    en: `${en} With other timing, a payoff on ${day} brings back as little as ${sum}.`,
     ja: `${ja}回収額が最も少ないのは ${day} の期限前償還で、${sum} です。`,
   };
 }

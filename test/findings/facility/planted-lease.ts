@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { AbiCoder, makeError, type Filter, type TransactionRequest } from "ethers";
+import { AbiCoder, type Filter, type TransactionRequest } from "ethers";
 import type { ActionContext } from "../../../server/actions/action.ts";
 import { priceCheck } from "../../../server/actions/farPrice.ts";
 import { plantedLeasesOf } from "../../../server/actions/plantedLeases.ts";
@@ -25,7 +25,10 @@ describe("Finding: a planted lease", () => {
       Number(filter.toBlock) - Number(filter.fromBlock) < mostBlocks
         ? node.getLogs(filter)
         : Promise.reject(
-            makeError("refused", "UNKNOWN_ERROR", { error: { code: -32600, message: "range too large" } }),
+            Object.assign(new Error("refused"), {
+              code: "UNKNOWN_ERROR",
+              error: { code: -32600, message: "range too large" },
+            }),
           );
     const call = (request: TransactionRequest) =>
       node.call(request).catch((error: unknown) => {
@@ -50,7 +53,7 @@ describe("Finding: a planted lease", () => {
     const [facility, token] = [await w.facility.getAddress(), await w.facility.classToken(0)];
     const trade = { shareToken: token, asset: w.addresses.asset, pricesWad: [10n ** 18n] };
     return [
-      await subscribe.plan(context, { class: { facility, classIndex: 0n, token }, amount: w.unit } as never),
+      await subscribe.plan(context, { class: { facility, classIndex: 0n, token }, amount: w.unit }),
       await priceCheck(context, { ...trade, isBuying: true }),
       await priceCheck(context, { ...trade, isBuying: false }),
     ];
