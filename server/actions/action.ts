@@ -17,8 +17,11 @@ export interface PortalApi {
   list<T>(path: string, cursor: "before" | "after", query?: Record<string, string>): Promise<T[]>;
 }
 
-/** The published boards under an identity root; undefined if no source has them. */
-export type BoardsOf = (identityRoot: Hex) => Promise<readonly Board[] | undefined>;
+/** The boards published under a root; undefined if no source has them. With several sources, `accepts` chooses. */
+export type BoardsOf = (
+  identityRoot: Hex,
+  accepts?: (boards: readonly Board[]) => boolean | Promise<boolean>,
+) => Promise<readonly Board[] | undefined>;
 
 /** An account on a chain. A plan only reads through it. */
 export interface ActionContext {
@@ -32,6 +35,8 @@ export interface ActionContext {
   readonly api?: PortalApi | undefined;
   /** Without it, a plan warns that it could not compare a lot with the others. */
   readonly boardsOf?: BoardsOf | undefined;
+  /** The caller has to search all blocks anyway, so that comparison does too, however many requests it takes. */
+  readonly searchesAllEvents?: boolean;
   /** How long a multisig or a custodian may take to send a plan. Limits and approvals allow for it. A key has none. */
   readonly signingDelaySec?: bigint | undefined;
   /** Whether those signers approve each step by itself, and not all as one batch. */

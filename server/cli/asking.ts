@@ -21,6 +21,17 @@ export function demandTerminal({
     );
 }
 
+/** A script is not asked for consent, so that a new question does not stop it. */
+export const isAtTerminal = () => process.stdin.isTTY && process.stderr.isTTY;
+
+export async function demandConsent(): Promise<void> {
+  if (!(await agrees()))
+    throw new Failure(
+      "Send_Declined",
+      "you did not agree, so nothing was sent; run the command again to be asked again",
+    );
+}
+
 export async function agrees(): Promise<boolean> {
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   try {

@@ -1,4 +1,4 @@
-import { Option, type Command } from "commander";
+import type { Command } from "commander";
 
 import type { BoardsOf } from "../actions/action.ts";
 import { printable } from "../base/apiClient.ts";
@@ -7,6 +7,8 @@ import { outboundUrl } from "../base/outbound.ts";
 import { askPatiently } from "../base/retryAfter.ts";
 import { parseBoards } from "../protocol/telemetry/boardNames.ts";
 import { FILE_LIMITS } from "../protocol/telemetry/publication.ts";
+import { apiOption } from "./apiOption.ts";
+import { MannerOption } from "./interruption.ts";
 import { keptBoards } from "./operator/boardFiles.ts";
 import { oracleUrls } from "./operator/handOver.ts";
 
@@ -23,24 +25,38 @@ export interface ListSources {
   readonly api?: string | undefined;
 }
 
-/** Adds the flags for a verb that only reads lists. */
+/** Adds the flags that a verb lacks for reading lists. */
 export function withListSources(command: Command): Command {
-  return command
-    .option("--publish <folder>", "folder with published identities, to compare with other lots; default: published")
-    .addOption(
-      new Option("--oracles <urls>", "addresses of oracles that have the other lots' identities, comma-separated").env(
-        "RACKBOND_ORACLE_URLS",
-      ),
-    )
-    .option("--allow-private", "allow oracles on this machine or in a private network");
+  for (const option of [
+    apiOption("which has the other lots' identities"),
+    new MannerOption(
+      "--publish <folder>",
+      "folder with published identities, to compare with other lots; default: published",
+    ),
+    new MannerOption(
+      "--oracles <urls>",
+      "addresses of oracles that have the other lots' identities, comma-separated",
+    ).env("RACKBOND_ORACLE_URLS"),
+    new MannerOption("--allow-private", "allow oracles on this machine or in a private network"),
+  ])
+    if (!command.options.some(({ long }) => long === option.long)) command.addOption(option);
+  return command;
 }
 
-/** Reads a list from the folder, or else from the first oracle that has it, or else from the portal. */
-export function deviceLists({ publish = "published", oracles, allowPrivate = false, api }: ListSources): BoardsOf {
+/**
+ * Reads a list from the folder, or else from the first oracle that has it, or else from the portal. Reading hands nothing
+ * to the portal, so RACKBOND_API also serves the verbs whose `--api` has no default.
+ */
+export function deviceLists({
+  publish = "published",
+  oracles,
+  allowPrivate = false,
+  api = process.env["RACKBOND_API"],
+}: ListSources): BoardsOf {
   const failureCounts = new Map<string, number>();
-  return async (root) => {
+  return async (root, accepts = () => true) => {
     const kept = await keptBoards(publish, root);
-    if (kept !== undefined) return kept;
+    if (kept !== undefined && (await accepts(kept))) return kept;
     const sources = oracleUrls(oracles).map((base) => ({ base, isPrivateAllowed: allowPrivate }));
     if (api) sources.push({ base: outboundUrl(api.endsWith("/") ? api : `${api}/`, "--api"), isPrivateAllowed: true });
     for (const { base, isPrivateAllowed } of sources) {
@@ -50,7 +66,10 @@ export function deviceLists({ publish = "published", oracles, allowPrivate = fal
         const url = new URL(`v1/files/identities/${root}`, base);
         const { status, body } = await askPatiently(url, { ...LIMITS, isPrivateAllowed });
         failureCounts.delete(key);
-        if (status === 200) return await parseBoards(body.toString("utf8").trimEnd().split("\n"));
+        if (status !== 200) continue;
+        const boards = await parseBoards(body.toString("utf8").trimEnd().split("\n"));
+        if (await accepts(boards)) return boards;
+        process.stderr.write(`${base.origin} did not give the identities ${root}: its list has another root\n`);
       } catch (error) {
         failureCounts.set(key, (failureCounts.get(key) ?? 0) + 1);
         process.stderr.write(`${base.origin} did not give the identities ${root}: ${printable(messageOf(error))}\n`);

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 
-import type { Command } from "commander";
+import { Option, type Command } from "commander";
 import { id, type TransactionResponse } from "ethers";
 
 import type { Closing } from "../base/closing.ts";
@@ -59,12 +59,16 @@ const MANNER = ["api", "confirmations", "deployment", "dryRun", "gasKey", "json"
 /** Further such options, which are part of the literal digest. */
 const FURTHER_MANNER = ["acceptPrice", "acceptRate", "folder", "out", "wait"];
 
+/** An option that changes nothing of what this verb asks, although it does in other verbs. */
+export class MannerOption extends Option {}
+
 /** Identifies what a command asks of one account in one deployment. */
 export function invocationOf(command: Command, deploymentId: string, account: string): Asked {
   const verb = verbName(command);
   const options = command.opts<Record<string, unknown>>();
+  const ownManner = command.options.flatMap((one) => (one instanceof MannerOption ? one.attributeName() : []));
   const names = Object.keys(options)
-    .filter((name) => !MANNER.includes(name) && !KEYLESS_OPTIONS.includes(name))
+    .filter((name) => !MANNER.includes(name) && !ownManner.includes(name) && !KEYLESS_OPTIONS.includes(name))
     .sort();
   const files = command.options.filter(({ flags }) => flags.includes("<file")).map((one) => one.attributeName());
   const literal = names.map((name) => [name, options[name]]);

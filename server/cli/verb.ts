@@ -27,7 +27,7 @@ import { DAY_SEC } from "../protocol/units.ts";
 import { ALL_REFUSALS } from "../wording/refusals/explain.ts";
 import { sentenceOf, type Sentences } from "../wording/refusals/telling.ts";
 import { apiOption } from "./apiOption.ts";
-import { agrees } from "./asking.ts";
+import { demandConsent, isAtTerminal } from "./asking.ts";
 import {
   readDeployment,
   withContext,
@@ -354,16 +354,9 @@ async function carryOut(
   if (!context.isJson) process.stdout.write(plainLines(planLines(plan)));
   // The signers decide on a batch, so nobody is asked here.
   const isSaved = context.saveBatch !== undefined && calls.length > 0;
-  if (
-    !isSaved &&
-    (style.isAsking === true || (plan.needsConsent === true && process.stdin.isTTY && process.stderr.isTTY))
-  ) {
+  if (!isSaved && (style.isAsking === true || (plan.needsConsent === true && isAtTerminal()))) {
     if (context.isJson) process.stderr.write(plainLines(planLines({ ...plan, warnings: [] })));
-    if (!(await agrees()))
-      throw new Failure(
-        "Send_Declined",
-        "you did not agree, so nothing was sent; run the command again to be asked again",
-      );
+    await demandConsent();
   }
   const receipts = await (context.saveBatch === undefined
     ? sendSteps(context, sender, plan)

@@ -98,6 +98,7 @@ export async function planInventory(
       ...folded({ label: WORDS.evidenceHash, after: evidenceHash }),
     ],
     warnings: [...crowded, ...shared, ...frozen, ...(cost === undefined ? [WORDS.unchecked] : []), WORDS.keep],
+    needsConsent: shared.length > 0,
     preview: { expiresAt, evidenceHash, invoicesHash: cost?.invoicesHash ?? null },
     evidence,
     evidenceHash,

@@ -15,6 +15,7 @@ import {
   type Overlap,
 } from "../../audit/listings.ts";
 import { devicesUnder, nodeKeyHashes } from "../../audit/lotRecord.ts";
+import type { Hex } from "../../protocol/bytes.ts";
 import { answerOr } from "../../protocol/contracts.ts";
 import { missingHistoryIn } from "../../protocol/history.ts";
 import { Refusal } from "../../protocol/refusal.ts";
@@ -23,11 +24,14 @@ import { canonicalDeviceName, identityAnchor } from "../../protocol/telemetry/id
 import type { DeviceList } from "../../protocol/telemetry/deviceList.ts";
 import type { Text } from "../figures.ts";
 import { blockTimesOf, readListings, searchLists, type ListedChain } from "./lists.ts";
+import { withVerifiedLists } from "./verified.ts";
 import { DUPLICATE_WORDS as WORDS } from "./words.ts";
 
 // The check for a GPU that another lot lists: before a lot takes it in, and before a lot is attested or bonded. Anyone
 // can list the GPUs of others, so only a GPU that an auditor has attested in the other lot stops anything. For the same
 // reason, only the name under which that lot registered it is compared.
+
+type OperatorsChain = ListedChain & { readonly account: string };
 
 export interface Intake {
   /** The names of each GPU, the one to register first. */
@@ -49,10 +53,21 @@ export function intakeOf({ names, boards, lines }: DeviceList): Intake {
  * Refuses GPUs that another lot still holds, and returns warnings about what was not compared. A GPU that was given up
  * may be taken in at once, because the two lots then never have it together.
  */
-export async function demandFreeGpus(
-  chain: ListedChain & { readonly account: string },
-  intake: Intake,
-): Promise<Text[]> {
+export function demandFreeGpus(chain: OperatorsChain, intake: Intake): Promise<Text[]> {
+  return withVerifiedLists(chain, (verified) => compareIntake(verified, intake));
+}
+
+/** Like `demandFreeGpus`, for the GPUs of a lot that is retired and registered again. */
+export function demandFreeAgain(chain: OperatorsChain, lotId: bigint, root: Hex): Promise<Text[]> {
+  return withVerifiedLists(chain, async (verified) => {
+    const gpus = (await verified.boardsOf?.(root))?.map(namesOf);
+    return gpus === undefined
+      ? WORDS.unknown([{ lotId }])
+      : await compareIntake(verified, { gpus, retiredLotId: lotId });
+  });
+}
+
+async function compareIntake(chain: OperatorsChain, intake: Intake): Promise<Text[]> {
   const { lotId, retiredLotId, lines } = intake;
   const holding = (await readListings(chain).catch(unlessNoEvents))?.filter(isHolding);
   if (holding === undefined) return [WORDS.noEvents];
@@ -120,7 +135,10 @@ export interface LotCheck {
 
 /** Refuses a lot that shares a GPU with another, or did so in lists that still count. Returns warnings. */
 export async function demandNoDuplicate(chain: ListedChain, check: LotCheck): Promise<Text[]> {
-  return (await compareLot(chain, check).catch(unlessNoEvents))?.warnings ?? [WORDS.noEvents];
+  return await withVerifiedLists(
+    chain,
+    async (verified) => (await compareLot(verified, check).catch(unlessNoEvents))?.warnings ?? [WORDS.noEvents],
+  );
 }
 
 interface Comparison {
@@ -133,7 +151,7 @@ interface Comparison {
   readonly hadEvidence: boolean;
 }
 
-/** Like `demandNoDuplicate`, but it fails without events, and says what it compared. */
+/** Like `demandNoDuplicate`, but it believes the lists, fails without events, and says what it compared. */
 export async function compareLot(given: ListedChain, check: LotCheck): Promise<Comparison> {
   const { lotId, purpose, boards, withClaims = false } = check;
   const timeOf = blockTimesOf(given.provider);
@@ -143,9 +161,10 @@ export async function compareLot(given: ListedChain, check: LotCheck): Promise<C
   const hadEvidence = own.some(({ mayHaveEvidence }) => mayHaveEvidence);
   if (others.length === 0) return { warnings: [], others, unknown: [], hadEvidence };
   const presentRoot = own.find(isInUse)?.root;
+  const ownBoardsOf = onceByRoot(async (root) => boards ?? (await given.boardsOf?.(root)));
   const chain: ListedChain = {
     ...given,
-    boardsOf: async (root) => (root === presentRoot && boards !== undefined ? boards : await given.boardsOf?.(root)),
+    boardsOf: async (root) => await (root === presentRoot ? ownBoardsOf : given.boardsOf)?.(root),
   };
   const registered = await registeredNames(chain, own);
   const listings = registered.size === 0 ? own : [...own, ...others];

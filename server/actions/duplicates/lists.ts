@@ -1,4 +1,4 @@
-import type { Provider } from "ethers";
+import type { Log, Provider } from "ethers";
 
 import {
   LISTING_EVENTS,
@@ -15,25 +15,34 @@ import { eachRange } from "../operator/events.ts";
 
 // Reads the lots' listings from a node, and their GPUs from the published lists.
 
-export interface ListedChain extends Pick<ActionContext, "provider" | "contracts" | "boardsOf"> {
+export interface ListedChain extends Pick<ActionContext, "provider" | "contracts" | "boardsOf" | "searchesAllEvents"> {
   readonly deployment: { readonly startBlock: number };
 }
 
 const AT_ONCE = 8;
+/** A node without a limit on ranges needs about twenty. One that gives ten blocks at a time needs thousands a day. */
+const MAX_SEARCH_COUNT = 200;
+
+/** Visits the registry's events of some kinds, the oldest first. */
+export async function eachRegistryLog(chain: ListedChain, topicHashes: string[], visit: (log: Log) => void) {
+  const filter = { address: chain.contracts.registry.target, topics: [topicHashes] };
+  const read = async (fromBlock: number, toBlock: number) => {
+    const logs = await chain.provider.getLogs({ ...filter, fromBlock, toBlock });
+    for (const log of logs) visit(log);
+    return logs.length;
+  };
+  await eachRange(chain, read, chain.searchesAllEvents === true ? Infinity : MAX_SEARCH_COUNT);
+}
 
 /** Every listing that any lot has had. The number of requests does not grow with the lots. */
 export async function readListings(chain: ListedChain): Promise<Listing[]> {
-  const { interface: abi, target: address, lotCount } = chain.contracts.registry;
+  const { interface: abi, lotCount } = chain.contracts.registry;
   const knownCount = await lotCount();
   const fragments = new Map(LISTING_EVENTS.map((name) => abi.getEvent(name)).map((one) => [one.topicHash, one]));
   const events: ListingEvent[] = [];
-  await eachRange(chain, async (fromBlock, toBlock) => {
-    const logs = await chain.provider.getLogs({ address, topics: [[...fragments.keys()]], fromBlock, toBlock });
-    for (const { topics, data, blockNumber: block } of logs) {
-      const fragment = fragments.get(topics[0]!)!;
-      events.push({ name: fragment.name, args: abi.decodeEventLog(fragment, data, topics).toObject(), block });
-    }
-    return logs.length;
+  await eachRegistryLog(chain, [...fragments.keys()], ({ topics, data, blockNumber: block }) => {
+    const fragment = fragments.get(topics[0]!)!;
+    events.push({ name: fragment.name, args: abi.decodeEventLog(fragment, data, topics).toObject(), block });
   });
   if (events.filter(({ name }) => name === "LotRegistered").length < knownCount)
     throw new MissingHistory("it does not give the events that registered the lots");

@@ -34,8 +34,8 @@ function duplicateText({ lotId, otherId, names, untilAt, isBound }: Shared): Tex
 
 export const DUPLICATE_WORDS = {
   noEvents: {
-    en: "The node does not give the registry's events, so the GPUs were not compared with those of other lots. A used GPU can cost the lot its performance deposit. Use another node to check this.",
-    ja: "ノードからレジストリのイベントを取得できないため、他のロットの GPU とは照合していません。中古の GPU があると、保証金を失うおそれがあります。別のノードで確認してください。",
+    en: "The node does not give the registry's events, or too few at a time, so the GPUs were not compared with those of other lots. A used GPU can cost the lot its performance deposit. Use another node to check this.",
+    ja: "ノードからレジストリのイベントを取得できないか、一度に取得できる範囲が狭すぎるため、他のロットの GPU とは照合していません。中古の GPU があると、保証金を失うおそれがあります。別のノードで確認してください。",
   },
 
   unknown(listings: readonly { readonly lotId: bigint }[]): Text[] {

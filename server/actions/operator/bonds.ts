@@ -59,6 +59,7 @@ export const postBond = defineAction({
         walletEffect(held, -assets),
       ],
       warnings: [...shared, ...strangerWarnings(context, operator)],
+      needsConsent: shared.length > 0,
       preview: { lotId, bondId, requiredAssets, postedAssets: 0n, standingAssets },
       outcome: async () => ({ postedAssets: assets, standingAssets: await bonds.standingAssets(bondId) }),
     };
@@ -100,16 +101,24 @@ export const keepBond = defineAction({
   title: WORDS.keep,
   about: "cancel the notice that unbond gave, so that the money counts as the lot's performance deposit again",
   fields: { lot: lotField },
-  async plan({ contracts: { bonds }, account, asset }, { lot: lotId }) {
+  api: "optional",
+  readsLists: true,
+  async plan(context, { lot: lotId }) {
+    const { account, asset } = context;
+    const { bonds } = context.contracts;
     const bondId = await bonds.lotBondId(lotId);
     const { unbondingAssets: assets } = await bonds.stakeOf(bondId, account);
     demand(assets > 0n, "Bonds_NotUnbonding", {
       en: `This account has given no notice for the present performance deposit of lot ${lotId}. Check the lot and the account.`,
       ja: `このアカウントは、ロット ${lotId} の現在の保証金について引き出しを予告していません。ロットとアカウントを確認してください。`,
     });
+    // The money is liable during its notice too, but without the notice it cannot be withdrawn.
+    const shared = await demandNoDuplicate(context, { lotId, purpose: "bond" });
     return {
       steps: [await stepOf(WORDS.keep, bonds.cancelUnbonding.populateTransaction(bondId))],
       effects: [{ label: WORDS.standing, ...change(await bonds.standingAssets(bondId), assets, asset), tone: "good" }],
+      warnings: shared,
+      needsConsent: shared.length > 0,
       preview: { lotId, assets },
     };
   },

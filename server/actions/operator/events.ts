@@ -1,6 +1,7 @@
 import { toBeHex, type TransactionReceipt } from "ethers";
 
 import type { Hex } from "../../protocol/bytes.ts";
+import { MissingHistory } from "../../protocol/history.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import type { KnownNode } from "../../protocol/telemetry/enrolment.ts";
 import { nodeKeyHash } from "../../protocol/telemetry/identity.ts";
@@ -113,10 +114,12 @@ export async function liveLotWith(
 export async function eachRange(
   { provider, deployment }: Pick<EventSource, "provider"> & { readonly deployment: { readonly startBlock: number } },
   read: (fromBlock: number, toBlock: number) => Promise<number>,
+  maxSearchCount = Infinity,
 ): Promise<void> {
   const head = await provider.getBlockNumber();
   let blockCount = FIRST_BLOCKS;
-  for (let from = deployment.startBlock; from <= head;) {
+  for (let [from, searchCount] = [deployment.startBlock, 0]; from <= head; searchCount++) {
+    if (searchCount === maxSearchCount) throw new MissingHistory("it gives the events of too few blocks at a time");
     try {
       const to = Math.min(from + blockCount - 1, head);
       const logCount = await read(from, to);

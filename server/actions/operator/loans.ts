@@ -81,6 +81,7 @@ export async function planLoanApplication(
       ...sheets.en.warnings.map((_, place) => bothLanguages((to) => sheets[to].warnings[place]!)),
       unbound,
     ],
+    needsConsent: shared.length > 0,
     preview: { lotId, asset, ...proposal.loan },
     outcome,
   };

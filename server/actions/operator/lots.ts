@@ -9,8 +9,7 @@ import { namedIdentityRoot } from "../../protocol/telemetry/identityTree.ts";
 import { demandTyped } from "../../wording/typed.ts";
 import { typedDayStart } from "../../wording/typedTime.ts";
 import { chainTimeAt, defineAction, stepOf, type ActionContext, type Field, type Plan } from "../action.ts";
-import { demandFreeGpus } from "../duplicates/check.ts";
-import { DUPLICATE_WORDS } from "../duplicates/words.ts";
+import { demandFreeAgain, demandFreeGpus } from "../duplicates/check.ts";
 import { optional, wholeField } from "../fields.ts";
 import { time } from "../figures.ts";
 import { assetsField, bothLanguages, inCents, finalEffect } from "./amounts.ts";
@@ -176,11 +175,7 @@ export async function planCorrection(
     demand((await registry.lienOfferedTo(lotId)) === ZeroAddress, "Operator_CostCounts", WORDS.offered);
   }
   // The new lot gets the GPUs later than any other that lists them.
-  const gpus = (await context.boardsOf?.(lot.identityRoot as Hex))?.map(namesOf);
-  const unchecked =
-    gpus === undefined
-      ? DUPLICATE_WORDS.unknown([{ lotId }])
-      : await demandFreeGpus(context, { gpus, retiredLotId: lotId });
+  const unchecked = await demandFreeAgain(context, lotId, lot.identityRoot as Hex);
   const figures = [lot.siteId, lot.modelId, lot.gpuCount, costAssets, commissionedAt, lot.identityRoot] as const;
   const steps = [
     ...(isRetired ? [] : [await stepOf(WORDS.retire, registry.retireLot.populateTransaction(lotId))]),
@@ -191,6 +186,7 @@ export async function planCorrection(
     trials: steps, // a lot is not retired if it cannot be registered again
     effects: [...effects, { label: LOT, before: String(lotId), after: WORDS.newLot }],
     warnings: [WORDS.correctWarning, ...unchecked],
+    needsConsent: unchecked.length > 0,
     preview: { lotId: null, costAssets, retiredLotId: lotId },
     outcome: (receipts) => ({ lotId: registeredId(context, "LotRegistered", receipts) }),
   };
@@ -246,6 +242,7 @@ export async function planReplacement(context: ActionContext, { lotId, row, befo
       { label: WORDS.evidence, before: evidenceClass, after: isSwapped ? evidenceClass : "0", tone: "warn" },
     ],
     warnings: [WORDS.keptWarning, ...unchecked],
+    needsConsent: unchecked.length > 0,
     preview: { lotId, deviceIndex, name, nodeId, identityRoot },
   };
   return { plan, boards, board: boards[deviceIndex]!, identityRoot };

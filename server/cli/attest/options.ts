@@ -4,10 +4,11 @@ import { Failure } from "../../base/failure.ts";
 import { MAX_VALID_DAYS, VALID_DAYS } from "../../audit/attestation.ts";
 import { typedTime } from "../../wording/typedTime.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
+import { withListSources, type ListSources } from "../deviceLists.ts";
 import { withKeyless, type KeylessOptions } from "../multisig/flags.ts";
 
 /** What `rackbond attest` was given. */
-export interface AttestOptions extends KeylessOptions {
+export interface AttestOptions extends KeylessOptions, ListSources {
   readonly lot: string;
   readonly identities: string;
   readonly tokens?: readonly string[];
@@ -33,7 +34,7 @@ export interface AttestOptions extends KeylessOptions {
 
 /** The command with its options, without what it does. */
 export function attestOptions(): Command {
-  return withKeyless(new Command("attest"))
+  const command = withKeyless(new Command("attest"))
     .description(DESCRIPTIONS.attest)
     .requiredOption("--lot <id>", "id of the lot")
     .requiredOption(
@@ -98,6 +99,7 @@ export function attestOptions(): Command {
     )
     .option("--dry-run", "check and store the evidence and, with a key, ask the registry; but send nothing", false)
     .option("--json", "print the result as JSON", false);
+  return withListSources(command);
 }
 
 export function lotIdOf({ lot }: AttestOptions): bigint {

@@ -14,6 +14,8 @@ import { namesOf, parseBoards, type Board } from "../../protocol/telemetry/board
 import { nodeKeyHash } from "../../protocol/telemetry/identity.ts";
 import { namedIdentityRoot, parseIdentities } from "../../protocol/telemetry/identityTree.ts";
 import { fileSources } from "../../store/fileSources.ts";
+import { demandConsent, isAtTerminal } from "../asking.ts";
+import { deviceLists } from "../deviceLists.ts";
 import { VENDOR_LEVEL, type LotChain } from "./lotChain.ts";
 import type { AttestOptions } from "./options.ts";
 
@@ -44,13 +46,15 @@ export async function requireRegistered(
 
 /** Compares the boards with the published lists of other lots, and with this auditor's evidence for them. */
 async function requireAlone(
-  { lot, files: sources, allowPrivate, out }: AttestOptions,
+  options: AttestOptions,
   { contracts, startBlock = 0 }: LotChain,
   { devices, attested }: { readonly devices: readonly Board[]; readonly attested: readonly AttestedDevice[] },
   keyHashOf: (nodeId: bigint) => Hex,
 ): Promise<void> {
+  const { lot, files: sources, allowPrivate, out, api, oracles, publish } = options;
   const [{ registry }, lotId] = [contracts, BigInt(lot)];
   const published = await fileSources({ sources, isPrivateAllowed: allowPrivate });
+  const further = [api, oracles, publish].some(Boolean) ? deviceLists(options) : undefined;
   const reasons = new Map<Hex, Refusal>();
   const boardsOf = async (root: Hex) => {
     const read = published.file("identities", root, async (lines) => {
@@ -62,9 +66,15 @@ async function requireAlone(
     const boards = await answerOrRefusal(read);
     if (!(boards instanceof Refusal)) return boards;
     reasons.set(root, boards);
-    return undefined;
+    return await further?.(root, (named) => namedIdentityRoot(named, keyHashOf) === root);
   };
-  const chain = { contracts, provider: registry.runner!.provider!, deployment: { startBlock }, boardsOf };
+  const chain = {
+    contracts,
+    provider: registry.runner!.provider!,
+    deployment: { startBlock },
+    boardsOf,
+    searchesAllEvents: true,
+  };
   const check = { lotId, purpose: "attest", boards: devices, withClaims: true } as const;
   const { warnings, others, unknown, hadEvidence } = await compareLot(chain, check).catch((error: unknown) => {
     if (!(error instanceof Refusal && "en" in error.facts)) throw error;
@@ -91,8 +101,12 @@ async function requireAlone(
 
   // A withheld list must not stop the renewals and repairs of others. A lot's first evidence waits for it.
   const unseen = unknown.find((one) => one.lotId !== lotId && one.wasAttested && isHolding(one));
-  if (unseen !== undefined && (sources.length === 0 || !hadEvidence)) throw reasons.get(unseen.root)!;
+  if (unseen !== undefined && ((sources.length === 0 && further === undefined) || !hadEvidence))
+    throw reasons.get(unseen.root)!;
   for (const { en } of warnings) process.stderr.write(`Warning: ${en}\n`);
+  const isSendingOnce =
+    options.key !== undefined && options.as === undefined && !options.dryRun && options.every === undefined;
+  if (isSendingOnce && unknown.some((one) => one.mayHaveEvidence) && isAtTerminal()) await demandConsent();
 }
 
 /** Refuses boards of another lot that have a name of an own one. */

@@ -10,6 +10,7 @@ import { typedDay, typedTime } from "../../wording/typedTime.ts";
 import { apiOption, usingDefaultApiIf } from "../apiOption.ts";
 import { wholeNumber, wholeOption, withKey, withPlace, type SendingOptions } from "../commandContext.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
+import { withListSources } from "../deviceLists.ts";
 import { argumentOf } from "../typedArgument.ts";
 import {
   addActions,
@@ -69,7 +70,7 @@ export function auditorCommand(): Command {
       .option("--json", "print the result as one line of JSON")
       .action(printing(work));
 
-  sending(
+  const inventory = sending(
     "inventory",
     "compare your own list of GPUs with a lot, and attest level 1 if nothing differs",
     attestInventory,
@@ -85,6 +86,7 @@ export function auditorCommand(): Command {
       ),
     )
     .option("--out <folder>", "folder for the evidence; its hash is the file's name", "evidence");
+  withListSources(inventory);
   reading("search", "show the lots in which a GPU is and was registered", searchBoard).requiredOption(...GPU);
   withPlace(command.command("hour"))
     .description("prove one GPU's hour against your own node of the chain")

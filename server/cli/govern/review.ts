@@ -9,7 +9,8 @@ import { Failure } from "../../base/failure.ts";
 import { lacksWorkout } from "../../older/marks.ts";
 import { INTERFACES, contractsAt } from "../../protocol/contracts.ts";
 import { plain } from "../deploy/run.ts";
-import { deviceLists } from "../deviceLists.ts";
+import { demandConsent, isAtTerminal } from "../asking.ts";
+import { deviceLists, type ListSources } from "../deviceLists.ts";
 import { accessOf, holdersOf, proposalId, type Governance, type OfficeCall } from "./authority.ts";
 import { inWordsOf } from "./inWords.ts";
 import { markdownWarnings } from "./markdown.ts";
@@ -175,13 +176,19 @@ async function keepAdministrator(governance: Governance, from: string, calls: re
 }
 
 /** What a transaction does, after the chain has been asked whether it takes it. */
-export async function review(governance: Governance, from: string, { to, data }: OfficeCall, isRehearsed: boolean) {
+export async function review(
+  governance: Governance,
+  from: string,
+  { to, data }: OfficeCall,
+  isRehearsed: boolean,
+  options: ListSources & { readonly isSending?: boolean } = {},
+) {
   const gasUnits = await simulate(governance, from, { to, data });
   const rehearsal = isRehearsed ? await rehearse(governance, from, { to, data }) : undefined;
   const acts = actsOf(governance, { to, data });
   const lotIds = acts.filter(({ verb }) => verb !== "cancel").flatMap((act) => inventoriedBy(governance, act) ?? []);
   const crowded = await demandReportRoom(governance, lotIds);
-  const boardsOf = deviceLists({ api: process.env["RACKBOND_API"] });
+  const boardsOf = deviceLists(options);
   const shared = await Promise.all(
     lotIds.map((lotId) => demandNoDuplicate({ ...governance, boardsOf }, { lotId, purpose: "attest" })),
   );
@@ -194,6 +201,7 @@ export async function review(governance: Governance, from: string, { to, data }:
   for (const act of acts.filter(({ verb }) => verb === "call"))
     warnings.push(...(await vaultPurchaseWarnings(governance, act)).map(({ en }) => en));
   for (const warning of warnings) process.stderr.write(`Warning: ${warning}\n`);
+  if (options.isSending === true && shared.flat().length > 0 && isAtTerminal()) await demandConsent();
   return {
     calls: await describeActs(governance, from, { to, data }),
     rehearsal,

@@ -12,6 +12,7 @@ import { Failure, messageOf } from "../../base/failure.ts";
 import { LOAN_COLUMNS, LOAN_WORDS } from "../../wording/loanWords.ts";
 import { apiOption } from "../apiOption.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
+import { withListSources } from "../deviceLists.ts";
 import { indented, tableLines } from "../printer.ts";
 import { runSending, runWithKey, signedIn, textsOf, withFields, type KeyContext } from "../verb.ts";
 import { OPERATOR, withLot } from "./style.ts";
@@ -25,12 +26,13 @@ interface BorrowOptions extends SendingOptions {
 
 /** Adds the verb `borrow`. */
 export function addBorrow(command: Command): void {
-  withFields(withLot(withKey(command.command("borrow"), "operator")), LOAN_FIELDS)
+  const borrow = withFields(withLot(withKey(command.command("borrow"), "operator")), LOAN_FIELDS)
     .description("propose a loan of your own on a leased lot: its amount, rate, payments and the end of its lien")
     .option("--save <file>", "write the loan's deal to this new file")
     .option("--apply", "submit the loan to the issuer, with this key as its sponsor")
     .addOption(apiOption("needed with --apply"))
     .action((options: BorrowOptions, own: Command) => (options.apply === true ? apply : show)(options, own));
+  withListSources(borrow);
 }
 
 async function proposed(context: KeyContext, options: BorrowOptions): Promise<Proposal> {

@@ -22,6 +22,7 @@ import { HOSTS_PER_TRANSACTION } from "../../protocol/telemetry/enrolment.ts";
 import { filesIn, openFiles } from "../../store/files.ts";
 import { typedDayStart } from "../../wording/typedTime.ts";
 import { apiOption, typedApiOption } from "../apiOption.ts";
+import { demandConsent, isAtTerminal } from "../asking.ts";
 import {
   wholeNumber,
   wholeOption,
@@ -31,6 +32,7 @@ import {
   type SendingOptions,
 } from "../commandContext.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
+import { withListSources } from "../deviceLists.ts";
 import { openGasKey } from "../gasKey.ts";
 import { withoutKeyless } from "../multisig/flags.ts";
 import { plainLines, planLines, warningLines } from "../printer.ts";
@@ -104,7 +106,7 @@ export function operatorCommand(): Command {
     .requiredOption("--cost <amount>", "purchase price of the whole lot, in the settlement asset")
     .requiredOption("--commissioned <date>", "day on which the lot went into service, YYYY-MM-DD (UTC)", dayStart)
     .action(register);
-  withLot(withOracles(withOperatorKey(command.command("replace"))))
+  withLot(withListSources(withOracles(withOperatorKey(command.command("replace")))))
     .description("replace one GPU of a lot by a new one in the same host; the other GPUs keep reporting")
     .requiredOption("--old <name>", "UUID or serial of the GPU that was taken out")
     .option("--uuid <uuid>", "UUID of the new GPU")
@@ -176,7 +178,9 @@ function columnOf(text: string, before: ColumnChoice | undefined): ColumnChoice 
 
 function withList(command: Command): Command {
   return withColumns(withOracles(withOperatorKey(command)))
-    .addOption(typedApiOption("which then shows you the host names beside your nodes"))
+    .addOption(
+      typedApiOption("which then shows you the host names beside your nodes; RACKBOND_API only serves to compare GPUs"),
+    )
     .addOption(wholeOption("--batch <count>", "hosts to register in one transaction", BigInt(HOSTS_PER_TRANSACTION)));
 }
 
@@ -216,12 +220,11 @@ async function enrolList(context: VerbContext, options: ListOptions, goal: Goal)
     boardsOf: context.boardsOf,
     async onPlanned(plan) {
       await demandGas(context, plan.steps, OPERATOR.noGasCode);
-      if (context.isJson) {
-        process.stderr.write(plainLines(warningLines(plan)));
-        return;
-      }
       bar.end();
-      process.stdout.write(plainLines(planLines({ ...plan, steps: [] })));
+      if (context.isJson) process.stderr.write(plainLines(warningLines(plan)));
+      else process.stdout.write(plainLines(planLines({ ...plan, steps: [] })));
+      const isSending = sender !== undefined && context.saveBatch === undefined;
+      if (isSending && plan.needsConsent === true && isAtTerminal()) await demandConsent();
     },
     onProgress,
   };

@@ -38,10 +38,9 @@ export async function triedEnrolment(context: ActionContext, enrolment: Enrolmen
   let plan = await planEnrolment(context, { ...enrolment, nodes, lotId });
   if (lotId === undefined && boardsOf !== undefined) {
     const ownLotId = goal.kind === "swap" ? goal.lotId : undefined;
-    plan = {
-      ...plan,
-      warnings: await demandFreeGpus({ ...context, boardsOf }, { ...intakeOf(list), lotId: ownLotId }),
-    };
+    const chain = { ...context, boardsOf, searchesAllEvents: true };
+    const warnings = await demandFreeGpus(chain, { ...intakeOf(list), lotId: ownLotId });
+    plan = { ...plan, warnings, needsConsent: warnings.length > 0 };
   }
   await tryPlan(context, plan);
   await enrolment.onPlanned?.(plan);

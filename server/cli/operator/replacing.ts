@@ -1,4 +1,5 @@
 import type { LateStep } from "../../actions/action.ts";
+import { givesRoot } from "../../actions/duplicates/verified.ts";
 import { readNodes } from "../../actions/operator/events.ts";
 import { ownLot, planReplacement, PUBLISH } from "../../actions/operator/lots.ts";
 import { Failure } from "../../base/failure.ts";
@@ -8,7 +9,7 @@ import { identityLines } from "../../protocol/telemetry/identityTree.ts";
 import { filesIn, openFiles } from "../../store/files.ts";
 import { commandLine } from "../multisig/turn.ts";
 import type { VerbContext, VerbResult } from "../verb.ts";
-import { keepBoards } from "./boardFiles.ts";
+import { keepBoards, keptBoards } from "./boardFiles.ts";
 import { handOver, requireReachable, type HandOver } from "./handOver.ts";
 
 export interface Replacing {
@@ -28,14 +29,21 @@ export async function replace(context: VerbContext, options: Replacing, handing:
   requireReachable(handing.oracles, handing.isPrivateAllowed);
   const { siteId, identityRoot: formerRoot } = await ownLot(context, lotId);
   const nodes = await readNodes(context, (await context.contracts.registry.sites(siteId)).operator);
-  const before = await context.boardsOf?.(formerRoot as Hex);
+  const keyHashes = new Map([...nodes].map(([keyHash, { nodeId }]) => [nodeId, keyHash]));
+  // If no source has the right list, the plan says what is wrong with the one in the folder.
+  const before =
+    (await context.boardsOf?.(formerRoot as Hex, (found) => givesRoot(found, formerRoot, keyHashes))) ??
+    (await keptBoards(folder, formerRoot as Hex));
   if (before === undefined)
     throw new Failure(
       "Operator_NoIdentities",
       `the lot's identities (${formerRoot}) are not below ${folder}; name their folder with --publish, or an oracle that has them with --oracles`,
     );
   const replacing = { lotId, row: { old, uuid, serial }, before, formerRoot, nodes };
-  const { plan, boards, board, identityRoot } = await planReplacement(context, replacing);
+  const { plan, boards, board, identityRoot } = await planReplacement(
+    { ...context, searchesAllEvents: true },
+    replacing,
+  );
   // The identities are on the disk before the chain has their root.
   const keep: LateStep = {
     label: { en: `Write the new identities to ${folder}`, ja: `新しい識別子を ${folder} に保存` },

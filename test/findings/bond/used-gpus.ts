@@ -1,9 +1,13 @@
 import { rejects } from "node:assert/strict";
+import { once } from "node:events";
 import { writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 
 import { expect } from "chai";
-import { concat, id, makeError, type Provider, type Wallet } from "ethers";
+import { concat, id, makeError, type Filter, type Provider, type Wallet } from "ethers";
 
 import type { ActionContext } from "../../../server/actions/action.ts";
 import { planInventory } from "../../../server/actions/auditor/inventory.ts";
@@ -15,6 +19,7 @@ import { FORMER_ROOT_SEC, stillCounting } from "../../../server/audit/listings.t
 import { rootsOfLot } from "../../../server/audit/lotRecord.ts";
 import { formerDoubles } from "../../../server/audit/servedLots.ts";
 import { requireRegistered } from "../../../server/cli/attest/registered.ts";
+import { program } from "../../../server/cli/program.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { utcText } from "../../../server/protocol/calendar.ts";
 import { answerOrRefusal, contractsAt, send } from "../../../server/protocol/contracts.ts";
@@ -120,15 +125,17 @@ describe("A GPU that another lot lists", function () {
   const checked = (purpose: "bond" | "attest", chain = context) =>
     answerOf(demandNoDuplicate(chain, { lotId: 2n, purpose }));
   const intake = (chain = context) => answerOf(demandFreeGpus(chain, { gpus: [[USED]], lotId: 2n }));
-  const run = (line: string, by = w.cast.operator) =>
+  const run = (line: string, by = w.cast.operator, variables = {}, commands = program) =>
     runHere(
       w.folder,
       {
         RACKBOND_DEPLOYMENT: "deployment.json",
         RACKBOND_RPC_URL: w.chain.url,
         RACKBOND_GAS_KEY: `plain:${by.privateKey}`,
+        ...variables,
       },
       line.split(" "),
+      commands,
     );
   const register = () => {
     writeFileSync(
@@ -137,9 +144,9 @@ describe("A GPU that another lot lists", function () {
     );
     return run(`operator register --devices used.csv --site 2 --model ${MODEL} --cost 30000 --commissioned 2026-01-01`);
   };
-  const audit = async (folder = join(w.folder, "published")) =>
+  const audit = async (folder = join(w.folder, "published"), api?: string) =>
     await requireRegistered(
-      { lot: "2", files: [folder], out: w.folder } as never,
+      { lot: "2", files: [folder], out: w.folder, api } as never,
       { contracts: context.contracts, pointOf: () => POINT } as never,
       lists.get(await rootOf(2))!,
       [],
@@ -304,6 +311,122 @@ describe("A GPU that another lot lists", function () {
     await send(ownerOf(2).registerLot(2, id(MODEL), 1, 1, 1, await publish(USED)));
     const { said } = await run(`govern call registry.attest 3 2 2027-01-01 ${id("seen")} --dry-run`, w.cast.auditor);
     expect(said).to.contain("Lots 3 and 1 both hold");
+  });
+
+  it("is refused by rebond, which gives up the withdrawal", async () => {
+    for (const verb of ["bond", "unbond"]) expect((await run(`operator ${verb} --lot 2`)).code).to.equal(0);
+    await play("attest 1, take 2");
+    expect((await run("operator rebond --lot 2")).said).to.contain("Operator_Duplicate");
+  });
+
+  it("is not searched for without end on a node that gives ten blocks at a time", async () => {
+    await play("attest 1");
+    const head = await w.provider.getBlockNumber();
+    let searchCount = 0;
+    const provider = {
+      getBlockNumber: () => Promise.resolve(head + 43_200),
+      async getLogs(filter: Filter & { fromBlock: number; toBlock: number }) {
+        searchCount++;
+        if (filter.toBlock - filter.fromBlock >= 10) throw new Error("the range is too long");
+        return filter.fromBlock > head
+          ? []
+          : await w.provider.getLogs({ ...filter, toBlock: Math.min(head, filter.toBlock) });
+      },
+    } as unknown as Provider;
+    expect([await checked("bond", { ...context, provider }), searchCount]).to.deep.equal(["warns", 200]);
+    expect(await intake({ ...context, provider, searchesAllEvents: true })).to.equal("refuses");
+  });
+
+  it("is not passed as clean by a list that omits it, or that cannot be verified", async () => {
+    await play("attest 1");
+    const short = { ...context, boardsOf: (root: Hex) => Promise.resolve(lists.get(root)!.slice(1)) };
+    const { topicHash } = context.contracts.registry.interface.getEvent("NodeRegistered");
+    const provider = {
+      getBlockNumber: () => w.provider.getBlockNumber(),
+      getLogs: async (filter: Filter) =>
+        (await w.provider.getLogs(filter)).filter(({ topics }) => topics[0] !== topicHash),
+    } as unknown as Provider;
+    for (const chain of [short, { ...short, provider }])
+      expect([await intake(chain), await checked("bond", chain)]).to.deep.equal(["warns", "warns"]);
+    expect(await intake({ ...context, provider })).to.equal("refuses");
+  });
+
+  describe("in a list that only a server has", () => {
+    const SOLD = "SOLD-0001";
+    const boards = [SOLD, "SOLD-0002"].map((name) => ({ name, nodeId: 1n }));
+    const root = namedIdentityRoot(boards, () => KEY_HASH);
+    const REPLACE = `operator replace --lot 2 --old BROKEN-1 --serial ${SOLD}`;
+    const INTAKES = [
+      REPLACE,
+      "operator swap --lot 2 --devices sold.csv",
+      `operator register --devices sold.csv --site 2 --model ${MODEL} --cost 30000 --commissioned 2026-01-01`,
+    ];
+    const GOVERN = `govern call registry.attest 2 2 2027-01-01 ${id("seen")}`;
+    const server = createServer(({ url: path = "" }, response) => {
+      response.statusCode = path.endsWith(root) ? 200 : 404;
+      response.end([...identityLines(boards.slice(path.startsWith("/short") ? 1 : 0)), ""].join("\n"));
+    });
+    let url: string;
+    before(async () => {
+      await once(server.listen(0, "127.0.0.1"), "listening");
+      url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+      const rows = [SOLD, "NEW-0001"].map((name) => `${name},host,${concat([POINT.x, POINT.y])}\n`);
+      writeFileSync(join(w.folder, "sold.csv"), `serial,hostname,node_point\n${rows.join("")}`);
+    });
+    beforeEach(async () => {
+      await send(ownerOf(1).swapDevices(1, root));
+      await play("attest 1");
+    });
+    after(() => void server.close());
+
+    // This server refuses a sign-in, so these commands also show that the variable sends no host names.
+    for (const line of INTAKES)
+      it(`is found through RACKBOND_API by ${line.split(" ")[1]}`, async () => {
+        expect((await run(line, undefined, { RACKBOND_API: url })).said).to.contain(`attested with ${SOLD}`);
+      });
+
+    it("is found through --api after an oracle has omitted it", async () => {
+      const { said } = await run(`${REPLACE} --oracles ${url}/short/ --allow-private --api ${url}`);
+      expect(said).to.contain("another root").and.contain(`attested with ${SOLD}`);
+    });
+
+    it("is found through --api by attest", async () => {
+      await swap(2, 0, SOLD);
+      await rejects(audit(w.folder, url), /Attestation_OtherLot/);
+    });
+
+    it("can be named in the same way to every command that compares", async () => {
+      const verbs = ["register", "swap", "replace", "correct", "bond", "rebond", "borrow"].map(
+        (verb) => `operator ${verb}`,
+      );
+      for (const verb of [
+        ...verbs,
+        "auditor inventory",
+        "attest",
+        "govern call",
+        "govern propose",
+        "govern execute",
+        "govern send",
+      ])
+        expect((await run(`${verb} --help`)).out, verb)
+          .to.contain("--api <")
+          .and.contain("--oracles <");
+    });
+
+    for (const line of [...INTAKES, "operator bond --lot 2", "operator correct --lot 2 --cost 50000", GOVERN])
+      it(`makes ${line.split(" ")[1]} ask a person who names no server, but not a script`, async () => {
+        const by = line === GOVERN ? w.cast.auditor : w.cast.operator;
+        const sentCount = await w.provider.getTransactionCount(by);
+        const real = Object.getOwnPropertyDescriptor(process, "stdin")!;
+        const { said } = await run(line, by, {}, (name) => {
+          Object.defineProperty(process, "stdin", { value: Object.assign(Readable.from(["n\n"]), { isTTY: true }) });
+          process.stderr.isTTY = true;
+          return program(name);
+        }).finally(() => Object.defineProperty(process, "stdin", real));
+        expect(said).to.contain("you did not agree");
+        expect(await w.provider.getTransactionCount(by)).to.equal(sentCount);
+        expect((await run(line, by)).code).to.equal(0);
+      });
   });
 
   it("may hide in a withheld list, which delays a first attestation but no repair", async () => {
