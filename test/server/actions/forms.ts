@@ -3,6 +3,7 @@ import type { Wallet } from "ethers";
 
 import type { Action, Plan } from "../../../server/actions/action.ts";
 import { BUY } from "../../../server/actions/compute/buying.ts";
+import { DUPLICATE_WORDS } from "../../../server/actions/duplicates/words.ts";
 import { planFromTexts } from "../../../server/actions/fields.ts";
 import { figureText } from "../../../server/actions/figures.ts";
 import { payInvoice } from "../../../server/actions/lessee/paying.ts";
@@ -33,13 +34,14 @@ describe("a plan from typed texts", () => {
   const figuresOf = ({ effects }: Plan) => effects.map(({ after }) => figureText(after)).join("\n");
 
   it("warns before it pays somebody else's invoice or bond", async () => {
-    const cases: [Action, Wallet, Record<string, string>][] = [
-      [payInvoice, s.cast.lessees[0]!, { lease: "1", month: "1" }],
-      [postBond, s.cast.operator, { lot: "3", amount: "5" }],
+    const uncompared = DUPLICATE_WORDS.unknown([{ lotId: 3n }])[0]!.en; // these plans have no device lists
+    const cases: [Action, Wallet, Record<string, string>, string][] = [
+      [payInvoice, s.cast.lessees[0]!, { lease: "1", month: "1" }, ""],
+      [postBond, s.cast.operator, { lot: "3", amount: "5" }, uncompared],
     ];
-    for (const [action, owner, texts] of cases) {
+    for (const [action, owner, texts, toOwner] of cases) {
       expect(warningsOf(await planOf(action, s.bob, texts)), action.name).to.include(owner.address);
-      expect(warningsOf(await planOf(action, owner, texts)), action.name).to.equal("");
+      expect(warningsOf(await planOf(action, owner, texts)), action.name).to.equal(toOwner);
     }
   });
 

@@ -41,6 +41,7 @@ describe("options from the environment", () => {
       options.some(({ long, envVar }) => long === "--api" && envVar !== "RACKBOND_API"),
     );
     expect(without.map((verb) => `${verb.parent!.name()} ${verb.name()}`)).to.have.members([
+      "invest fill",
       "invest order",
       "operator register",
       "operator swap",
