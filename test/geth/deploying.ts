@@ -42,7 +42,7 @@ describe("deploying to Geth under Amsterdam", () => {
   }
 
   const refusals: [string, RegExp, Partial<GethOptions>, string, object][] = [
-    ["a later step fits no block", /step valuation .* chain holds 60000000/, { blockGas: 60_000_000 }, "10", {}],
+    ["a later step fits no block", /step facilities .* chain holds 60000000/, { blockGas: 60_000_000 }, "10", {}],
     ["a later call is above the gas cap", /step roles .* 5000000 gas/, { flags: ["--rpc.gascap=5000000"] }, "10", {}],
     [
       "a later step is above the fee cap",
