@@ -188,7 +188,9 @@ describe("what a facility lists", function () {
         );
         expect(said).to.not.contain("no rated");
         listing = facility;
-        expect([listed, warnings]).to.deep.equal([[{ lotId: String(lotId), leaseId: String(leaseId) }], []]);
+        expect(listed).to.deep.equal([{ lotId: String(lotId), leaseId: String(leaseId) }]);
+        expect(warnings).to.have.length(1);
+        expect(warnings[0]).to.contain("yield to worst");
         const own = as(world.cast.admin).facility(facility);
         expect(await own.isPurchase()).to.equal(true);
         expect(await own.listedLeaseOf(lotId)).to.equal(leaseId);
