@@ -214,6 +214,7 @@ export const FacilitySchema = Type.Object(
     ruleCautions: Type.Array(Type.Object({ code: oneOf(RULE_CAUTIONS), text: Type.String() }, strict), {
       description: "further cautions: what contracts of version 0.3.0 and an undeclared owner mean for a holder",
     }),
+    ...WorkoutSchema.properties,
     plantedLeaseIds: Type.Array(U64, {
       description:
         "leases that were assigned to it before its creation, as contracts before 0.6.0 allow; do not invest if there is one",
@@ -222,7 +223,6 @@ export const FacilitySchema = Type.Object(
       description:
         "leases from before a lot's listed lease that owe the facility, or else still lack an invoice; such a debt can lower its appraised value",
     }),
-    ...WorkoutSchema.properties,
   },
   strict,
 );

@@ -82,7 +82,7 @@ describe("the help of a command", () => {
 
   it("begins with the required options, and ends with the shared ones", async () => {
     expect(await helpOf("invest", "subscribe")).to.match(
-      /Options: --amount <amount> \(required\).* --facility <address> address.* --as <address>.* Shared options \S+ --deployment .* --json /,
+      /Options: --amount <amount> \(required\).* --facility <address> address.* --as <address>.* Shared options \S+ --api .* --deployment .* --json /,
     );
   });
 
