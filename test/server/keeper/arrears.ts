@@ -149,7 +149,7 @@ describe("the keeper and unpaid rent", function () {
     const { leases } = s.contracts;
     for (const call of [leases.foreclose.populateTransaction(PLEDGED), leases.endSubordinate.populateTransaction(2)])
       await s.provider.send("eth_sendTransaction", [{ ...(await call), from: s.facility }]);
-    expect(await turnAt()).to.deep.equal(["refund deposit of lease 2", `void series ${seriesName(seriesId)}`]);
+    expect(await turnAt()).to.deep.equal([`void series ${seriesName(seriesId)}`, "refund deposit of lease 2"]);
     expect(await leases.collectableAssets(s.bob, s.deployment.addresses.asset)).to.equal(DEPOSIT);
     expect(await turnAt()).to.deep.equal([]);
   });
