@@ -33,7 +33,7 @@ describe("portal: the form of a deal", () => {
 
   it("limits later leases by the typed term", () => {
     const { deal } = readText(textOf({ ...FIRST, calendar: "none", termMonths: "84" }));
-    expect(deal?.letting?.maxMonths).to.equal(119);
+    expect(deal?.letting?.maxMonths).to.equal(131);
   });
 
   it("refuses a file that gives a field two values", () => {

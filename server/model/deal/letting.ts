@@ -13,9 +13,9 @@ import type { Deal, DealLease, DealLetting, DealLot } from "./types.ts";
 export const USUAL_LETTING: DealLetting = { minRentBps: 500, maxUnpaidDays: 90, maxMonths: 0 };
 /**
  * How long a later lease may outlast a deal that the tools write. A lease can hold off the facility's close, but a lot
- * that falls idle late in the term must still be able to get a usual one.
+ * that falls idle at the end must have a year to find a usual lease of three.
  */
-export const EXTRA_MONTHS = 36;
+export const EXTRA_MONTHS = 48;
 const MAX_MONTHS = 240;
 /** The contracts count a credit that is due at this availability as a lower rent. */
 const DELIVERED_BPS = 9_900;

@@ -93,7 +93,7 @@ describe("the loan on a leased lot", () => {
       const { file } = largestLoan(lotWith({ exit: { ...EXIT, renewalPeriodCount, renewalRentBps: 10_000n } }));
       return parseDeal("loan", file).content.letting?.maxMonths;
     });
-    expect(limits).to.deep.equal([71, 95]);
+    expect(limits).to.deep.equal([83, 95]);
   });
 
   it("is at most 70 % of the book value, and stays below the falling value after haircuts", () => {
