@@ -1,3 +1,4 @@
+import { allDeadlines } from "../actions/allDeadlines.ts";
 import { SINGLE_TRY, apiAt, printable } from "../base/apiClient.ts";
 import { atMost } from "../chain/atMost.ts";
 import { inTurn } from "../chain/events.ts";
@@ -5,7 +6,6 @@ import { connectFirst } from "../chain/provider.ts";
 import { codeOf, messageOf } from "../base/failure.ts";
 import { ask } from "../base/outbound.ts";
 import type { Facility, LotDetail, LotMeterRecord, Summary } from "../schemas/api.ts";
-import type { Deadline } from "../schemas/deadlines.ts";
 import type { EnergyMonth } from "../schemas/energy.ts";
 import type { NextPayment } from "../schemas/facilities.ts";
 import type { Invoice, Lease } from "../schemas/leases.ts";
@@ -97,9 +97,9 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
       ...facilities.map((facility) => ({ facility })),
     ];
     const signedIn = await signedInApi(watched);
-    const lists = await inTurn(filters, (filter) =>
-      (signedIn ?? api).list<Deadline>("v1/deadlines", "after", { ...filter, isNear: "true" }),
-    ).catch(unlessOlder(undefined));
+    const lists = await inTurn(filters, (filter) => allDeadlines(signedIn ?? api, { ...filter, isNear: "true" })).catch(
+      unlessOlder(undefined),
+    );
     if (lists === undefined) {
       const text =
         "This server has no list of deadlines, so invoices, ratings and curves are not watched. It is an oracle, or needs an upgrade.";

@@ -29,7 +29,7 @@ const TONES = { critical: "bad", warning: "warn", notice: "" };
 export function Deadlines({ title, limit = 10, ...filter }: DeadlinesProps) {
   const words = useWords(deadlineWords);
   const { language } = useLanguage();
-  const deadlines = useList("/v1/deadlines", "after", { query: { ...filter, limit } });
+  const deadlines = useList("/v1/deadlines", "after", { query: { ...filter, limit, allKinds: "true" } });
   const feed = hrefOf("/v1/deadlines", { query: { ...filter, language } }).replace("?", ".ics?");
   const columns: Column<Deadline>[] = [
     { key: "what", title: words.what, wraps: true, cell: (one) => <Task deadline={one} /> },

@@ -1,5 +1,6 @@
 import { Command, Option } from "commander";
 
+import { allDeadlines } from "../../actions/allDeadlines.ts";
 import { apiAt } from "../../base/apiClient.ts";
 import { replaceFile } from "../../base/disk.ts";
 import { utcText } from "../../protocol/calendar.ts";
@@ -52,7 +53,7 @@ async function run({ api: address, near, json, ics, ...filters }: Options): Prom
     process.stdout.write(plainLines([`Saved ${ics}. To keep a calendar up to date, subscribe to ${feed}`]));
     return;
   }
-  const deadlines = await api.list<Deadline>("v1/deadlines", "after", query);
+  const deadlines = await allDeadlines(api, query);
   if (json === true) process.stdout.write(`${jsonText({ deadlines })}\n`);
   else process.stdout.write(deadlines.map((one) => plainLines(deadlineLines(one))).join("\n") || "No deadlines.\n");
 }

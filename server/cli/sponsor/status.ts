@@ -1,12 +1,12 @@
 import { Command } from "commander";
 
+import { allDeadlines } from "../../actions/allDeadlines.ts";
 import { formatterOf } from "../../actions/operator/amounts.ts";
 import { servicingSheet, type SheetPart } from "../../actions/sponsor/servicingSheet.ts";
 import { apiAt } from "../../base/apiClient.ts";
 import { Failure } from "../../base/failure.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 import type { Facility } from "../../schemas/api.ts";
-import type { Deadline } from "../../schemas/deadlines.ts";
 import type { NextPayment } from "../../schemas/facilities.ts";
 import type { ReportListItem } from "../../schemas/reports.ts";
 import type { Servicing } from "../../schemas/servicing.ts";
@@ -43,7 +43,7 @@ async function status(flags: Flags): Promise<void> {
   const path = `v1/facilities/${address}`;
   const servicing = await api.request<Servicing>("GET", `${path}/servicing`);
   const { wait } = await api.request<NextPayment>("GET", `${path}/next-payment`);
-  const deadlines = await api.list<Deadline>("v1/deadlines", "after", { facility: address });
+  const deadlines = await allDeadlines(api, { facility: address });
   const { items: months } = await api.request<{ items: ReportListItem[] }>("GET", `${path}/reports`);
   const reports = months.map(({ month }) => `${flags.api.replace(/\/$/, "")}/${path}/reports/${month}.pdf`).sort();
   const isHeldUp = wait !== null && wait.kind !== "DateToCome" && wait.kind !== "NotPaying";

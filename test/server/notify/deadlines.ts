@@ -60,7 +60,7 @@ describe("deadlines: on a chain", () => {
   };
   const listed = async (query: string) => {
     await program.follow();
-    return (await getJson<Page<Deadline>>(program, `/v1/deadlines?limit=200&${query}`)).items;
+    return (await getJson<Page<Deadline>>(program, `/v1/deadlines?limit=200&allKinds=true&${query}`)).items;
   };
   const told = async (wallet: Wallet, subject: Subject, idPart = "") => {
     const recipients = [{ email: "a@example.org", subjects: [subject] }];
