@@ -1,4 +1,4 @@
-import { allDeadlines } from "../actions/allDeadlines.ts";
+import { allDeadlines } from "../schemas/allDeadlines.ts";
 import { SINGLE_TRY, apiAt, printable } from "../base/apiClient.ts";
 import { atMost } from "../chain/atMost.ts";
 import { inTurn } from "../chain/events.ts";

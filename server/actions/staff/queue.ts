@@ -6,7 +6,7 @@ import type { Deadline } from "../../schemas/deadlines.ts";
 import { countryName } from "../../wording/countries.ts";
 import type { ActionContext } from "../action.ts";
 import { clausesOf } from "../sponsor/callWords.ts";
-import { allDeadlines } from "../allDeadlines.ts";
+import { allDeadlines } from "../../schemas/allDeadlines.ts";
 import { inputOf, modelNameOf } from "./inputs.ts";
 import { unfrozenWarnings } from "./lostWallet.ts";
 import { dealItems } from "./queuedDeals.ts";

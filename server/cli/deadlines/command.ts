@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 
-import { allDeadlines } from "../../actions/allDeadlines.ts";
+import { allDeadlines } from "../../schemas/allDeadlines.ts";
 import { apiAt } from "../../base/apiClient.ts";
 import { replaceFile } from "../../base/disk.ts";
 import { utcText } from "../../protocol/calendar.ts";

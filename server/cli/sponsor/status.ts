@@ -1,6 +1,6 @@
 import { Command } from "commander";
 
-import { allDeadlines } from "../../actions/allDeadlines.ts";
+import { allDeadlines } from "../../schemas/allDeadlines.ts";
 import { formatterOf } from "../../actions/operator/amounts.ts";
 import { servicingSheet, type SheetPart } from "../../actions/sponsor/servicingSheet.ts";
 import { apiAt } from "../../base/apiClient.ts";

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 
 import type { PortalApi } from "../../../server/actions/action.ts";
-import { allDeadlines } from "../../../server/actions/allDeadlines.ts";
+import { allDeadlines } from "../../../server/schemas/allDeadlines.ts";
 import { Failure } from "../../../server/base/failure.ts";
 
 describe("asking for the deadlines of all kinds", () => {

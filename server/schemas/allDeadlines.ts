@@ -1,8 +1,11 @@
-import type { Deadline } from "../schemas/deadlines.ts";
-import type { PortalApi } from "./action.ts";
+import type { Deadline } from "./deadlines.ts";
+
+interface Lists {
+  list<T>(path: string, cursor: "after", query: Record<string, string>): Promise<T[]>;
+}
 
 /** A portal's deadlines of every kind. One before version 0.6.0 refuses that parameter, and lists all without it. */
-export async function allDeadlines(api: Pick<PortalApi, "list">, filter: Record<string, string>): Promise<Deadline[]> {
+export async function allDeadlines(api: Lists, filter: Record<string, string>): Promise<Deadline[]> {
   try {
     return await api.list<Deadline>("v1/deadlines", "after", { ...filter, allKinds: "true" });
   } catch (error) {
