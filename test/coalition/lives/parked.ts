@@ -106,9 +106,9 @@ export async function checkCapital(life: Life): Promise<void> {
 }
 
 /** Runs `declare`. If the facility refuses the default as covered, its own money must cover it. */
-export async function watchCover(life: Life, declare: () => Promise<unknown>): Promise<void> {
+export async function watchCover(life: Life, declare: () => Promise<unknown>): Promise<unknown> {
   const { facility, stage } = life;
-  await declare().catch(async (error: unknown) => {
+  const declared = await declare().catch(async (error: unknown) => {
     const [, needed] = /Facility_CashCovers\(\w{64}(\w{64})\)/.exec(String(error)) ?? [];
     if (needed === undefined) throw error;
     let shortAssets = BigInt(`0x${needed}`) - (await stage.leases.collectableAssets(facility, stage.asset));
@@ -120,4 +120,5 @@ export async function watchCover(life: Life, declare: () => Promise<unknown>): P
   if (await isPriceParked(life)) life.happenings.add(PARKED_DEFAULT);
   for (const { leaseId } of life.lettings)
     if ((await stage.leases.lease(leaseId)).status.prepaidAssets >= PARKED_ASSETS) life.happenings.add(PARKED_DEFAULT);
+  return declared;
 }
