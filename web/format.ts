@@ -29,6 +29,12 @@ export function amountText(assets: bigint | string, decimalCount: number, _spoke
   return decimalText(BigInt(assets), decimalCount, digitCount).replace("-", "−");
 }
 
+/** 2.84M in English. Japanese has three digits, or four before its unit: 284万, 1,235万, 1.23億. */
+const SHORT_DIGITS = {
+  en: { minimumFractionDigits: 2, maximumFractionDigits: 2 },
+  ja: { maximumSignificantDigits: 3, maximumFractionDigits: 0, roundingPriority: "morePrecision" },
+} as const;
+
 /**
  * A large amount in short form, such as 1.2M. It is for headings and never for tables; the exact figure is shown beside
  * it or in the title.
@@ -38,11 +44,7 @@ export function amountShort(assets: bigint | string, decimalCount: number, spoke
   const whole = (value < 0n ? -value : value) / 10n ** BigInt(decimalCount);
   if (whole < 10_000n) return amountText(value, decimalCount, spoken, whole < 100n ? 2 : 0);
   if (value < 0n) return `−${amountShort(-value, decimalCount, spoken)}`;
-  return numberFormat(spoken, {
-    notation: "compact",
-    minimumFractionDigits: 2,
-    maximumFractionDigits: 2,
-  }).format(whole);
+  return numberFormat(spoken, { notation: "compact", useGrouping: true, ...SHORT_DIGITS[spoken] }).format(whole);
 }
 
 /** The currency signs of tokens, by the token's symbol. Tokens that share a sign need their symbol beside it. */
@@ -61,9 +63,13 @@ export function signsOf(currencies: readonly Pick<Currency, "code" | "assetSymbo
   );
 }
 
-/** A figure with a currency's sign, which follows a minus: −€12.50. */
+/**
+ * A figure with a currency's sign, which follows a minus: −€12.50. The yen has no cents, so it keeps hundredths only in
+ * a figure below 10,000, which may be a rate.
+ */
 export function signedText(figure: string, sign: string): string {
-  return figure.replace(/\d/, (digit) => sign + digit);
+  const shown = sign === "¥" ? figure.replace(/(?:\.00|(?<=[\d,]{6})\.\d\d)(?= |$)/, "") : figure;
+  return shown.replace(/\d/, (digit) => sign + digit);
 }
 
 /** A text in which each "12.50 EURC" has become "€12.50". */
@@ -83,32 +89,47 @@ export function countText(count: bigint | number | string, spoken: Spoken): stri
   return numberFormat(spoken).format(typeof count === "string" ? BigInt(count) : count);
 }
 
+/** A measurement, such as kWh or years, rounded to `digitCount` places. */
+export function numberText(value: number, spoken: Spoken, digitCount = 2): string {
+  const digits = { minimumFractionDigits: digitCount, maximumFractionDigits: digitCount };
+  return numberFormat(spoken, { signDisplay: "negative", ...digits })
+    .format(value)
+    .replace("-", "−");
+}
+
 /** Basis points as a percentage. */
 export function percentText(bps: bigint | number | string, spoken: Spoken, digitCount = 2): string {
-  const format = {
-    style: "percent",
-    signDisplay: "negative",
-    minimumFractionDigits: digitCount,
-    maximumFractionDigits: digitCount,
-  } as const;
-  return numberFormat(spoken, format)
-    .format(Number(bps) / 10_000)
-    .replace("-", "−");
+  return `${numberText(Number(bps) / 100, spoken, digitCount)}%`;
 }
 
 /** Basis points as a multiple: 1.43×. */
 export function timesText(ratioBps: bigint | number | string, spoken: Spoken): string {
-  const format = { minimumFractionDigits: 2, maximumFractionDigits: 2 };
-  return `${numberFormat(spoken, format).format(Number(ratioBps) / 10_000)}×`;
+  return numberText(Number(ratioBps) / 10_000, spoken) + (spoken === "ja" ? "倍" : "×");
+}
+
+const DATE_PARTS = {
+  date: { year: "numeric", month: "short", day: "numeric" },
+  day: { month: "short", day: "numeric" },
+  month: { year: "numeric", month: "short" },
+  year: { year: "numeric" },
+  clock: { hour: "2-digit", minute: "2-digit", hourCycle: "h23" },
+} as const;
+
+/** Unix seconds as a date of UTC, or a part of it: Jan 28, 2027; Jan 28; Jan 2027; 2027; 09:00. */
+export function dateText(at: bigint | number | string, spoken: Spoken, part: keyof typeof DATE_PARTS = "date"): string {
+  return dateFormat(spoken, { ...DATE_PARTS[part], timeZone: "UTC" }).format(Number(at) * 1000);
+}
+
+/** The value of a date field, which the browser shows in its own way: 2027-01-28. */
+export function dateValue(at: bigint | number | string): string {
+  return new Date(Number(at) * 1000).toISOString().slice(0, 10);
 }
 
 /** Unix seconds as a UTC date and time, or as the date only. */
 export function timeText(at: bigint | number | string, spoken: Spoken, isDateOnly = false): string {
-  const date = new Date(Number(at) * 1000);
-  const day = { year: "numeric", month: "short", day: "numeric", timeZone: "UTC" } as const;
-  if (isDateOnly) return dateFormat(spoken, day).format(date);
-  const clock = { ...day, hour: "2-digit", minute: "2-digit", hourCycle: "h23" } as const;
-  return `${dateFormat(spoken, clock).format(date)} UTC`;
+  if (isDateOnly) return dateText(at, spoken);
+  const parts = { ...DATE_PARTS.date, ...DATE_PARTS.clock, timeZone: "UTC" };
+  return `${dateFormat(spoken, parts).format(Number(at) * 1000)} UTC`;
 }
 
 /**
@@ -122,14 +143,18 @@ export function localTimeText(
   year?: "numeric",
 ): string {
   const date = new Date(Number(at) * 1000);
-  const day = { month: "short", day: "numeric" } as const;
-  const clock = { hour: "2-digit", minute: "2-digit", hourCycle: "h23" } as const;
+  const { day, clock } = DATE_PARTS;
   const [local, utc] = [timeZone, "UTC"].map((zone) => {
     const text = (parts: Intl.DateTimeFormatOptions) => dateFormat(spoken, { ...parts, timeZone: zone }).format(date);
     return { day: text(day), clock: text(clock), zoned: text({ ...day, ...clock, year, timeZoneName: "short" }) };
   });
   if (local!.clock === utc!.clock) return timeText(at, spoken);
-  return `${local!.zoned} (${local!.day === utc!.day ? "" : `${utc!.day} `}${utc!.clock} UTC)`;
+  return local!.zoned + bracketed(`${local!.day === utc!.day ? "" : `${utc!.day} `}${utc!.clock} UTC`, spoken);
+}
+
+/** A remark in its language's brackets, to append to a text. */
+export function bracketed(remark: string, spoken: Spoken): string {
+  return spoken === "ja" ? `（${remark}）` : ` (${remark})`;
 }
 
 /** A local time with its year, because a deadline can be far ahead. */
@@ -145,6 +170,28 @@ export function withLocalTimes(text: string, spoken: Spoken, timeZone?: string):
   });
 }
 
+/** Quotations, commands and examples of what to type stay as they are. So does all that follows a refused input. */
+const VERBATIM = /(^(?:"[^"]*":|「[^」]*」：).*|"[^"]*"|「[^」]*」|`[^`]*`|(?:--[\w-]+|such as) [!-~]+)/s;
+/** A day or a month in a sentence. After a capitalised word it is part of a name, as in "GPU Trust 2027-01". */
+const ISO_DATE =
+  /(?<![\w/.=-]|\b(?!(?:On|In|By|From|Until) )[A-Z]\w* )\d{4}-(?:0[1-9]|1[0-2])(-\d\d)?(?![\w/-]|\.\w| \d\d:|や|の形)/g;
+
+/** A sentence of the command line with the page's forms of amounts, percentages, dates and times. */
+export function sentenceText(text: string, spoken: Spoken, signs: Signs, timeZone?: string): string {
+  const rewritten = (prose: string) =>
+    withLocalTimes(withSigns(prose, signs), spoken, timeZone)
+      .replace(/(?<=\d) %/g, "%")
+      .replace(ISO_DATE, (whole, day?: string) => {
+        const at = Date.parse(whole) / 1000;
+        const isDate = !Number.isNaN(at) && dateValue(at).startsWith(whole);
+        return isDate ? dateText(at, spoken, day === undefined ? "month" : "date") : whole;
+      });
+  return text
+    .split(VERBATIM)
+    .map((part, place) => (place % 2 === 0 ? rewritten(part) : part))
+    .join("");
+}
+
 /** The hours from one time until another in a time zone, by default the visitor's, which it names. */
 export function periodText(
   fromAt: bigint | number | string,
@@ -152,9 +199,9 @@ export function periodText(
   spoken: Spoken,
   timeZone?: string,
 ): string {
-  const [from = "", until = ""] = [fromAt, untilAt].map((at) => deadlineText(at, spoken, timeZone).split(" (")[0]);
+  const [from = "", until = ""] = [fromAt, untilAt].map((at) => deadlineText(at, spoken, timeZone).split(/ \(|（/)[0]);
   const zone = until.slice(until.lastIndexOf(" "));
-  return `${from.endsWith(zone) ? from.slice(0, -zone.length) : from} – ${until}`;
+  return `${from.endsWith(zone) ? from.slice(0, -zone.length) : from}${spoken === "ja" ? "〜" : " – "}${until}`;
 }
 
 /** The start of an epoch, which is an hour of UTC. */
@@ -180,7 +227,7 @@ export function spanText(seconds: bigint | number | string, spoken: Spoken): str
     if (count === 0 && place > 0) return [];
     return [numberFormat(spoken, { style: "unit", unit, unitDisplay: "short" }).format(count)];
   });
-  return parts.join(" ");
+  return spoken === "ja" ? parts.join("").replaceAll(" ", "") : parts.join(" ");
 }
 
 /** The beginning and end of an address or hash. */

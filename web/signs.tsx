@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { createContext, use, type ReactNode } from "react";
 import { ask } from "./api/api.tsx";
-import { signsOf, withLocalTimes, withSigns, type Signs } from "./format.ts";
+import { sentenceText, signsOf, type Signs } from "./format.ts";
 import { useLanguage } from "./language.tsx";
 
 const NO_SIGNS: Signs = new Map();
@@ -31,9 +31,9 @@ export function useUnitText(): (unit: string) => string {
   return (unit) => (signs.get(unit)?.isShared === false ? signs.get(unit)!.sign : unit);
 }
 
-/** Rewrites a sentence that the command line prints too: amounts get their sign, and times the visitor's zone. */
+/** Rewrites a sentence that the command line prints too, so that its figures look like the page's. */
 export function useSentence(): (text: string) => string {
   const signs = useSigns();
   const { language } = useLanguage();
-  return (text) => withLocalTimes(withSigns(text, signs), language);
+  return (text) => sentenceText(text, language, signs);
 }

@@ -5,11 +5,13 @@ import {
   amountText,
   bpsOfWad,
   countText,
+  dateText,
   epochText,
   localTimeText,
   percentText,
   periodText,
   priceText,
+  sentenceText,
   shortHex,
   signsOf,
   spanText,
@@ -25,7 +27,7 @@ describe("what the portal shows", () => {
     const at = Date.UTC(2026, 10, 1, 5) / 1000;
 
     it("is the visitor's time with UTC beside it, and UTC's date if that is another", () => {
-      expect(localTimeText(at, "ja", "Asia/Tokyo")).to.equal("11月1日 14:00 JST (05:00 UTC)");
+      expect(localTimeText(at, "ja", "Asia/Tokyo")).to.equal("11月1日 14:00 JST（05:00 UTC）");
       expect(localTimeText(at, "en", "Asia/Kolkata")).to.equal("Nov 1, 10:30 GMT+5:30 (05:00 UTC)");
       expect(localTimeText(at, "en", "America/Los_Angeles")).to.equal("Oct 31, 22:00 PDT (Nov 1 05:00 UTC)");
       expect(localTimeText(at, "en", "Europe/London")).to.equal(timeText(at, "en"));
@@ -43,7 +45,7 @@ describe("what the portal shows", () => {
     it("is local in a sentence, and written like the times beside it", () => {
       const text = "Locked until 2026-12-31 20:00 UTC.";
       expect(withLocalTimes(text, "ja", "Asia/Tokyo")).to.equal(
-        "Locked until 2027年1月1日 05:00 JST (12月31日 20:00 UTC).",
+        "Locked until 2027年1月1日 05:00 JST（12月31日 20:00 UTC）.",
       );
       expect(withLocalTimes(text, "en", "UTC")).to.equal("Locked until Dec 31, 2026, 20:00 UTC.");
       expect(withLocalTimes("2026-99-99 20:00 UTC", "en", "Asia/Tokyo")).to.equal("2026-99-99 20:00 UTC");
@@ -58,6 +60,30 @@ describe("what the portal shows", () => {
     });
   });
 
+  describe("of a sentence that a command prints too", () => {
+    const shown = (text: string, spoken: "en" | "ja" = "en") => sentenceText(text, spoken, new Map(), "UTC");
+
+    it("has the page's percentages, days and months", () => {
+      expect(shown("From 2027-04-14 it pays 9.96 %, and ends in 2031-11.")).to.equal(
+        "From Apr 14, 2027 it pays 9.96%, and ends in Nov 2031.",
+      );
+      expect(shown("債務は2027-04-14に完済されます。", "ja")).to.equal("債務は2027年4月14日に完済されます。");
+    });
+
+    it("keeps names, files, commands, quotations and what is to be typed", () => {
+      for (const text of [
+        "Subscribe to GPU Trust 2027-01.",
+        "Keep lease-2027-04-14 and 2027-04-14.pdf.",
+        "Run `rackbond fix 2027-04-14`, or add --closing 2027-04-14.",
+        'The reason is "5 % late on 2027-04-14".',
+        '"1/2/2027": It can mean 2027-01-02 or 2027-02-01.',
+        "Write a day, such as 2027-02-01.",
+        "There is no 2027-02-30 and no 2027-02-99.",
+      ])
+        expect(shown(text)).to.equal(text);
+    });
+  });
+
   describe("of a currency", () => {
     const listed = (...tokens: [string, string][]) =>
       signsOf(tokens.map(([code, assetSymbol]) => ({ code, assetSymbol })));
@@ -66,6 +92,13 @@ describe("what the portal shows", () => {
       const signs = listed(["USD", "tUSD"], ["EUR", "tEUR"], ["JPY", "JPYC"]);
       expect(withSigns("−1,200.50 tEUR. 2.50万 JPYCは 3 tUSD, 4 tEURO, 5 RB1A", signs)).to.equal(
         "−€1,200.50. ¥2.50万は 3 tUSD, 4 tEURO, 5 RB1A",
+      );
+    });
+
+    it("has no hundredths of a yen, unless the figure may be a rate or is exact", () => {
+      const text = "12,345.67 JPYC, 500.00 JPYC, 1,200.50 JPYC, 12,345.678 JPYC, 1.00M JPYC, 12,345.00 tEUR";
+      expect(withSigns(text, listed(["JPY", "JPYC"], ["EUR", "tEUR"]))).to.equal(
+        "¥12,345, ¥500, ¥1,200.50, ¥12,345.678, ¥1.00M, €12,345.00",
       );
     });
 
@@ -113,7 +146,10 @@ describe("what the portal shows", () => {
 
     it("is short in its language when it is large", () => {
       expect(amountShort("2859264000000", 6, "en")).to.equal("2.86M");
-      expect(amountShort("2859264000000", 6, "ja")).to.equal("285.93万");
+      const japanese = ["25000", "2859264", "10000000", "12345678", "123456789"].map((one) =>
+        amountShort(one, 0, "ja"),
+      );
+      expect(japanese).to.deep.equal(["2.5万", "286万", "1,000万", "1,235万", "1.23億"]);
       expect(amountShort("-2859264000000", 6, "en")).to.equal("−2.86M");
       expect(amountShort("9999990000", 6, "en")).to.equal("9,999");
       expect(amountShort("99990000", 6, "en")).to.equal("99.99");
@@ -124,6 +160,7 @@ describe("what the portal shows", () => {
     expect(percentText(950, "en")).to.equal("9.50%");
     expect(percentText(-25, "en")).to.equal("−0.25%");
     expect(timesText(13_500, "en")).to.equal("1.35×");
+    expect(timesText(13_500, "ja")).to.equal("1.35倍");
     expect(bpsOfWad("999999999999999999")).to.equal(9999);
     expect(priceText("1034567890000000000", "en")).to.equal("1.0345");
   });
@@ -140,11 +177,16 @@ describe("what the portal shows", () => {
       expect(epochText("491688", "en")).to.equal("Feb 3, 2026, 00:00 UTC");
     });
 
+    it("can be a part of its date", () => {
+      const parts = (["day", "month", "year", "clock"] as const).map((part) => dateText(1_770_076_799, "en", part));
+      expect(parts).to.deep.equal(["Feb 2", "Feb 2026", "2026", "23:59"]);
+    });
+
     it("is a span in its two largest units", () => {
       expect(spanText(90_061, "en")).to.equal("1 day 1 hr");
       expect(spanText(2_592_000, "en")).to.equal("30 days");
       expect(spanText(0, "en")).to.equal("0 sec");
-      expect(spanText(3665, "ja")).to.equal("1 時間 1 分");
+      expect(spanText(3665, "ja")).to.equal("1時間1分");
     });
   });
 

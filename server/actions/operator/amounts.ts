@@ -28,7 +28,7 @@ export function inCents(assets: bigint, unit: Unit): Figure {
   return amount(assets, unit, shownDigitCount(assets, unit.decimalCount));
 }
 
-/** An amount that is final once it is sent: in digits, and beside them in words. */
+/** An amount that is final once it is sent: in digits, and in English also in words. */
 export function finalEffect(
   label: Text,
   assets: bigint,
@@ -36,9 +36,8 @@ export function finalEffect(
   digitCount = shownDigitCount(assets, unit.decimalCount),
 ): Effect {
   const shown = assets - (assets % centOf(unit.decimalCount, digitCount));
-  const inWords = (language: Language) => `${amountWords(shown, unit.decimalCount, language)} ${unit.symbol}`;
   return {
-    label: bothLanguages((language) => `${label[language]} (${inWords(language)})`),
+    label: { ...label, en: `${label.en} (${amountWords(shown, unit.decimalCount)} ${unit.symbol})` },
     after: amount(assets, unit, digitCount),
     rank: "leading",
   };

@@ -5,24 +5,24 @@ import { LOT_STATUS_WORDS, lotStatus } from "../../../server/wording/lotStatus.t
 import { amountIn } from "../../../server/wording/typedAmount.ts";
 
 describe("an amount in words", () => {
-  const cases: [units: bigint, en: string, ja: string][] = [
-    [0n, "zero", "〇"],
-    [5n, "zero point zero five", "〇点〇五"],
-    [1_300n, "thirteen", "十三"],
-    [24_000n, "two hundred forty", "二百四十"],
-    [100_100n, "one thousand one", "千一"],
-    [24_000_000n, "two hundred forty thousand", "二十四万"],
-    [1_000_000_050n, "ten million point five", "一千万点五"],
-    [31_250_009_900n, "three hundred twelve million five hundred thousand ninety-nine", "三億一千二百五十万九十九"],
-    [10n ** 14n, "one trillion", "一兆"],
+  const cases: [units: bigint, en: string][] = [
+    [0n, "zero"],
+    [5n, "zero point zero five"],
+    [1_300n, "thirteen"],
+    [24_000n, "two hundred forty"],
+    [100_100n, "one thousand one"],
+    [24_000_000n, "two hundred forty thousand"],
+    [1_000_000_050n, "ten million point five"],
+    [31_250_009_900n, "three hundred twelve million five hundred thousand ninety-nine"],
+    [10n ** 14n, "one trillion"],
   ];
-  for (const [units, en, ja] of cases)
+  for (const [units, en] of cases)
     it(`is "${en}"`, () => {
-      expect([amountWords(units, 2, "en"), amountWords(units, 2, "ja")]).to.deep.equal([en, ja]);
+      expect(amountWords(units, 2)).to.equal(en);
     });
 
   it("stays in digits where there are no words", () => {
-    expect(amountWords(10n ** 30n, 0, "en")).to.equal(String(10n ** 30n));
+    expect(amountWords(10n ** 30n, 0)).to.equal(String(10n ** 30n));
   });
 });
 

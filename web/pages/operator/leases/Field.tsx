@@ -2,6 +2,7 @@ import { TextInput } from "@mantine/core";
 import type { DraftFields, DraftField } from "../../../../server/wording/draftFields.ts";
 import { amountWords } from "../../../../server/wording/amountWords.ts";
 import { typedInUnit } from "../../../amount.ts";
+import { bracketed } from "../../../format.ts";
 import { useLanguage } from "../../../language.tsx";
 import { useUnitText } from "../../../signs.tsx";
 import type { Money } from "../money.ts";
@@ -25,17 +26,17 @@ interface FieldProps {
   description?: string;
 }
 
-/** A field for a number or an amount. It says in words how it has read an amount. */
+/** A field for a number or an amount. In English, it says in words how it has read an amount. */
 export function Field({ hold, name, label, isMoney = false, description: hint }: FieldProps) {
   const { language } = useLanguage();
   const unitText = useUnitText();
   const { decimalCount, unit } = hold.money;
   const typed = isMoney ? typedInUnit(hold.fields[name], decimalCount, unit) : undefined;
   const isAmount = typed?.kind === "amount" && typed.units > 0n;
-  const description = isAmount ? `${amountWords(typed.units, decimalCount, language)} ${unit}` : hint;
+  const description = isAmount && language === "en" ? `${amountWords(typed.units, decimalCount)} ${unit}` : hint;
   return (
     <TextInput
-      label={isMoney ? `${label} (${unitText(unit)})` : label}
+      label={isMoney ? label + bracketed(unitText(unit), language) : label}
       inputMode={name === "rentSteps" ? "text" : "decimal"}
       value={hold.fields[name]}
       onChange={(event) => hold.change({ [name]: event.currentTarget.value })}

@@ -1,0 +1,20 @@
+/** Japanese terms for which brokers have other words. */
+export const RETIRED_JAPANESE =
+  /運用者|オペレーター|ファシリティ|賃借人|デバイス|クラス(?!タ)|デフォルト|コベナンツ|役職|支払い中の|自分の持分|与えられます/;
+
+const OLD = [
+  RETIRED_JAPANESE,
+  /(?<![\w/.=-])(?:devices?|class(?:es)?|offices?)(?![\w/=-]|\.\w)/i,
+  /\d %/,
+  /(?<![\w/.=-]|such as |--[\w-]+ |例：)\d{4}-\d\d-\d\d(?![\w/-]|\.\w|や|の形|のように)/,
+  /\d\.00[万億]/,
+  /¥[\d,]{6,}\.\d\d(?![\dKMBT万億])/,
+];
+
+/** Each old format or word in a text that people read, with what stands around it. */
+export function oldWordingIn(text: string): string[] {
+  return OLD.flatMap((pattern) => {
+    const at = text.search(pattern);
+    return at === -1 ? [] : [`old wording: ${text.slice(Math.max(0, at - 30), at + 30).trim()}`];
+  });
+}
