@@ -43,8 +43,14 @@ export async function answersAt(url: string, paths: string[], cookie: string): P
   return answers;
 }
 
-/** Where today's value is not the older one. Objects may have more fields; lists must have the same items. */
+const figuresOf = (value: unknown) => (typeof value === "string" ? value.match(/\d+/g)?.join(" ") || "" : value);
+
+/**
+ * Where today's value is not the older one. Objects may have more fields; lists must have the same items. A Japanese
+ * translation may have other words, but must have the same figures.
+ */
 export function differences(older: unknown, today: unknown, at = ""): string[] {
+  if (at.endsWith(".ja") && figuresOf(older) === figuresOf(today)) return [];
   if (typeof older !== "object" || older === null || typeof today !== "object" || today === null)
     return older === today ? [] : [`${at} was ${JSON.stringify(older)}, is ${JSON.stringify(today)}`];
   const keys = Array.isArray(older) ? ["length", ...Object.keys(older)] : Object.keys(older);

@@ -160,7 +160,7 @@ export type Input<Of extends Fields> = {
 /** The commands that have actions, with their titles in the portal. */
 export const GROUPS = {
   invest: { en: "Investing", ja: "投資" },
-  compute: { en: "GPU-hours", ja: "GPU 時間" },
+  compute: { en: "GPU-hours", ja: "GPU時間" },
   operator: { en: "Operating", ja: "運用" },
   lease: { en: "Leases", ja: "リース" },
   power: { en: "Power", ja: "電力" },

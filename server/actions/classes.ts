@@ -27,10 +27,7 @@ const classField: Field<ClassPlace> = {
 /** The fields that name a class. */
 export const CLASS_FIELDS = {
   facility: optional(
-    addressField(
-      { en: "Facility", ja: "ファシリティ" },
-      "address of the facility; needed with an index if there are several",
-    ),
+    addressField({ en: "Facility", ja: "案件" }, "address of the facility; needed with an index if there are several"),
   ),
   class: classField,
 };

@@ -66,7 +66,7 @@ export const revokeCredential = defineAction({
   async plan({ contracts: { gate }, account }, { holder }) {
     demand(await gate.isProvider(account), "Credential_NotProvider", {
       en: `The gate does not list ${account} as a KYC provider. Use the account that signed the credential.`,
-      ja: `${account} は KYC プロバイダーとして登録されていません。資格証明に署名したアカウントを使ってください。`,
+      ja: `${account}はKYCプロバイダーとして登録されていません。資格証明に署名したアカウントを使ってください。`,
     });
     const { provider, expiresAt, listed } = await gate.holderOf(holder);
     const isOurs = provider.toLowerCase() === account.toLowerCase();

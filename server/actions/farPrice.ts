@@ -40,7 +40,7 @@ const WORDS = {
   },
   short: (at: string, covered: string) => ({
     en: `You would pay ${at} for a share, but this tranche is not covered in full. By the last appraisal, a share would get only ${covered}.`,
-    ja: `1口あたり ${at} を支払いますが、このトランシェは全額は保全されていません。直近の評価では、1口あたりの回収額は ${covered} にとどまります。`,
+    ja: `1口あたり${at}を支払いますが、このトランシェは全額は保全されていません。直近の評価では、1口あたりの回収額は${covered}にとどまります。`,
   }),
   noPrice: {
     en: "These shares have no price now, because the last appraisal is outdated or leaves out what is in doubt.",
@@ -48,7 +48,7 @@ const WORDS = {
   },
   closed: {
     en: "This facility has closed. Its shares have no collateral, and get only what is still recovered.",
-    ja: "このファシリティは終了しています。持分に担保はなく、今後の回収分しか受け取れません。",
+    ja: "この案件は終了しています。持分に担保はなく、今後の回収分しか受け取れません。",
   },
   notCompared: {
     en: "No value is known for these shares in this currency, so the price was not checked. Check it yourself.",
@@ -159,7 +159,7 @@ async function judged(
   const measure = value.isAppraised ? WORDS.value : WORDS.owed;
   const text = {
     en: `You would ${isBuying ? "pay" : "get"} ${at} for a share. That is more than ${FAR_PERCENT} % ${side} ${measure.en}, ${worth}.`,
-    ja: `1口あたりの${isBuying ? "支払額" : "受取額"} ${at} は、${measure.ja} ${worth} を${FAR_PERCENT}%超${side === "below" ? "下回り" : "上回り"}ます。`,
+    ja: `1口あたりの${isBuying ? "支払額" : "受取額"} ${at}は、${measure.ja} ${worth}を${FAR_PERCENT}%超${side === "below" ? "下回り" : "上回り"}ます。`,
   };
   return side === (isBuying ? "above" : "below") ? { warnings: notes, farPrice: text } : { warnings: [...notes, text] };
 }

@@ -15,7 +15,7 @@ const MOST_COUNT = 200;
 
 const NOT_CHECKED = {
   en: "It is not known whether a listed lot has a former lease that could lower the facility's appraised value, because the search on the node failed or would take too long. Look at the facility in a portal of version 0.6.0 or later, or use another node.",
-  ja: "ノードでの検索が失敗したか、時間がかかりすぎるため、ファシリティの評価額を下げうる旧リースが対象ロットにあるかどうかは不明です。バージョン0.6.0以降のポータルで確認するか、別のノードを使用してください。",
+  ja: "ノードでの検索が失敗したか、時間がかかりすぎるため、案件の評価額を下げうる旧リースが対象ロットにあるかどうかは不明です。バージョン0.6.0以降のポータルで確認するか、別のノードを使用してください。",
 };
 
 /** What to tell anyone who would put money into a facility about its planted and former leases. */

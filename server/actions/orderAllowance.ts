@@ -17,7 +17,7 @@ const LIVE: readonly (OrderRecord["status"] | undefined)[] = ["Open", "MakerShor
 const WORDS = {
   revived: (hash: string) => ({
     en: `Your earlier order ${hash} lacks an allowance. With this approval, others can fill it at its old price, in place of this trade. Cancel it first if you no longer want it.`,
-    ja: `以前の注文 ${hash} は使用許可が不足しています。今回の許可により、この取引の代わりに以前の価格で約定する可能性があります。不要であれば先に取り消してください。`,
+    ja: `以前の注文${hash}は使用許可が不足しています。今回の許可により、この取引の代わりに以前の価格で約定する可能性があります。不要であれば先に取り消してください。`,
   }),
   unknown: {
     en: "No order book was read. This approval also serves any earlier order of yours that has not ended, so cancel those that you no longer want.",

@@ -15,7 +15,7 @@ export const MOST_RANGES = 200;
 
 const NOT_CHECKED = {
   en: "It is not known whether a lease was assigned to this facility before its creation, because the node did not give all earlier events. On these older contracts, such a lease can hold off enforcement. Look at the facility in a portal of version 0.6.0 or later, or use another node.",
-  ja: "ノードから過去のイベントをすべて取得できなかったため、このファシリティの作成前にリースが譲渡されていたかどうかは不明です。この旧版のコントラクトでは、そのようなリースにより担保権の実行が妨げられることがあります。バージョン0.6.0以降のポータルで確認するか、別のノードを使用してください。",
+  ja: "ノードから過去のイベントをすべて取得できなかったため、この案件の作成前にリースが譲渡されていたかどうかは不明です。この旧版のコントラクトでは、そのようなリースにより担保権の実行が妨げられることがあります。バージョン0.6.0以降のポータルで確認するか、別のノードを使用してください。",
 };
 
 /** The leases that were assigned to a facility before its creation; null if neither portal nor node can tell. */

@@ -15,7 +15,7 @@ const WORDS = {
   },
   unprintable: (printed: string) => ({
     en: `The font of invoices lacks some of these letters, so a PDF may print "${printed}". Issued invoices keep their names. To avoid that, spell the name in plain Latin or Japanese letters.`,
-    ja: `請求書のフォントにない文字があるため、PDF では「${printed}」と表示されることがあります。発行済みの請求書の名前は変更できません。避けるには、英字または日本語で入力してください。`,
+    ja: `請求書のフォントにない文字があるため、PDFでは「${printed}」と表示されることがあります。発行済みの請求書の名前は変更できません。避けるには、英字または日本語で入力してください。`,
   }),
 };
 

@@ -19,7 +19,7 @@ export function countField(label: Text, about: string, least: number, most: numb
     const count = typedCount(text, least, most);
     if (count !== undefined) return BigInt(count);
     const en = `${label.en} must be a whole number from ${least} to ${most}.`;
-    throw badValue(text, en, `${label.ja}は ${least} から ${most} までの整数です。`);
+    throw badValue(text, en, `${label.ja}は${least}から${most}までの整数です。`);
   };
   return { kind, label, about, read };
 }
@@ -38,7 +38,7 @@ export function hourField(label: Text, about: string, kind = "time"): Field<bigi
 export function lengthIn(text: string): bigint {
   const [, count, unit] = LENGTH.exec(plainValue(text)) ?? [];
   if (count !== undefined) return BigInt(count) * (/^h/i.test(unit!) ? HOUR_SEC : DAY_SEC);
-  throw badValue(text, 'Write it in hours or days, such as 36h or "2 days".', "36h や 2d の形で入力してください。");
+  throw badValue(text, 'Write it in hours or days, such as 36h or "2 days".', "36hや2dの形で入力してください。");
 }
 
 /** A full hour. It is in UTC unless it has a zone. `now` is the next full hour, and `+3h` three hours after that. */
@@ -57,7 +57,7 @@ export function hourIn(given: string, nowAt: bigint): bigint {
 function wholeHourOf(moment: string, typed: string): bigint {
   const { value: at, fault, meanings } = typedTime(moment);
   if (meanings !== undefined) throw badValue(typed, fault.en, fault.ja);
-  const ja = "2027-01-04 14:00 の形で、UTC の正時を入力してください。";
+  const ja = "2027-01-04 14:00の形で、UTCの正時を入力してください。";
   if (at === undefined)
     throw badValue(typed, 'Write it like 2027-01-04, "4 Jan 2027 14:00", "tomorrow 09:00", now or +3h.', ja);
   if (BigInt(at) % HOUR_SEC !== 0n) throw badValue(typed, "It must be the start of a UTC hour.", ja);

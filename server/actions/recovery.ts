@@ -27,7 +27,7 @@ const WORDS = {
   },
   notListed: (symbol: string) => ({
     en: `The lost wallet's ${symbol} stay behind, because that vault does not list this tranche. Name a tranche that it lists.`,
-    ja: `このトランシェはボールトの対象外のため、${symbol} は引き継がれません。対象のトランシェを指定してください。`,
+    ja: `このトランシェはボールトの対象外のため、${symbol}は引き継がれません。対象のトランシェを指定してください。`,
   }),
 };
 
@@ -43,7 +43,7 @@ export const recoverWallet = defineAction({
     const successor = await contracts.classToken(token).successorOf(lost);
     demand(successor.toLowerCase() === account.toLowerCase(), "Invest_NotSuccessor", {
       en: `${account} does not replace ${lost} in this tranche. Ask the compliance office to call the tranche token's recover first.`,
-      ja: `このトランシェでは、${account} は ${lost} の後継として登録されていません。先にコンプライアンス担当に recover を依頼してください。`,
+      ja: `このトランシェでは、${account}は${lost}の後継として登録されていません。先にコンプライアンス担当にrecoverを依頼してください。`,
     });
     const steps: CallStep[] = [];
     const effects: Effect[] = [{ label: WORDS.lost, after: lost }];

@@ -38,7 +38,7 @@ export async function signingWarnings(
   return [
     {
       en: `Your signers have to be done before ${when}, when ${ENDS[end].en}.`,
-      ja: `${when} に${ENDS[end].ja}します。それまでに署名と実行を完了してください。`,
+      ja: `${when}に${ENDS[end].ja}します。それまでに署名と実行を完了してください。`,
     },
   ];
 }

@@ -26,10 +26,10 @@ const SLIPPAGE_BPS = 50n;
 const WORDS = {
   vault: { en: "the vault", ja: "ボールト" },
   deposit: { en: "Deposit", ja: "預け入れる" },
-  ownWorth: { en: "Value of your shares", ja: "自分の持分の評価額" },
+  ownWorth: { en: "Value of your shares", ja: "保有持分の評価額" },
   lossNote: (loss: string) => ({
     en: `If you redeemed right away, you would get ${loss} less than you deposit, because redemptions are valued after haircuts.`,
-    ja: `償還は掛目後の評価額で行われるため、すぐに償還すると、受取額は預入額を ${loss} 下回ります。`,
+    ja: `償還は掛目後の評価額で行われるため、すぐに償還すると、受取額は預入額を${loss}下回ります。`,
   }),
   residuals: {
     en: "This vault may hold equity, whose value has no upper bound. Others can gain at your cost by depositing just before money arrives, and its allocator can sell them too cheaply.",

@@ -24,7 +24,7 @@ const WORDS = {
   limit: { en: "You pay at most", ja: "支払いの上限" },
   risk: {
     en: "The facility is closed and has no lots. You get only what it recovers after your purchase, which may be nothing.",
-    ja: "このファシリティは終了しており、ロットはありません。受け取れるのは購入後に回収された分だけで、ゼロの場合もあります。",
+    ja: "この案件は終了しており、ロットはありません。受け取れるのは購入後に回収された分だけで、ゼロの場合もあります。",
   },
 };
 

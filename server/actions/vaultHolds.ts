@@ -9,15 +9,15 @@ import { unitOf } from "./wallet.ts";
 const WORDS = {
   suspended: (until: string) => ({
     en: `The guardian has suspended redemptions until ${until}, as it does ahead of a markdown. Your shares bear any loss until they are redeemed.`,
-    ja: `ガーディアンが ${until} まで償還を停止しています。通常は評価の引き下げが続きます。支払いまでの損失は持分が負担します。`,
+    ja: `ガーディアンが${until}まで償還を停止しています。通常は評価の引き下げが続きます。支払いまでの損失は持分が負担します。`,
   }),
   undrawn: (symbol: string) => ({
     en: `The vault holds ${symbol} at par. Your request waits until that facility has ended its draws, up to 31 days after its raise, and the tranche may be worth less then.`,
-    ja: `ボールトは ${symbol} を額面で保有しています。申請は、そのファシリティの引き出しが終わるまで（募集終了から最長31日）待機し、その時点で価値が下がっていることがあります。`,
+    ja: `ボールトは${symbol}を額面で保有しています。申請は、その案件の引き出しが終わるまで（募集終了から最長31日）待機し、その時点で価値が下がっていることがあります。`,
   }),
   inDoubt: (symbol: string) => ({
     en: `${symbol} has no price while its rent or a lot is in doubt. Your request waits until that ends, for example by a payment, a repair or the lot's sale.`,
-    ja: `${symbol} は賃料またはロットに疑義があるため価格がありません。申請は、支払い、復旧、ロットの売却などで疑義が解消するまで待機します。`,
+    ja: `${symbol}は賃料またはロットに疑義があるため価格がありません。申請は、支払い、復旧、ロットの売却などで疑義が解消するまで待機します。`,
   }),
 };
 

@@ -74,7 +74,7 @@ export async function approvalSteps(
   if (allowedUnits >= units) return [];
   const [en, ja] = [
     `Allow ${spenderName.en} to use your ${symbol}`,
-    `${spenderName.ja}が ${symbol} を使用することを許可`,
+    `${spenderName.ja}が${symbol}を使用することを許可`,
   ];
   const approval = await stepOf({ en, ja }, coin.approve.populateTransaction(spender, units));
   // Tether's token refuses to change an allowance that is not zero, so that one is set to zero first.
@@ -85,18 +85,18 @@ export async function approvalSteps(
       () => false,
     ));
   if (mayChange) return [approval];
-  return [await stepOf({ en: `${en} (0)`, ja: `${ja} (0)` }, coin.approve.populateTransaction(spender, 0n)), approval];
+  return [await stepOf({ en: `${en} (0)`, ja: `${ja}（0）` }, coin.approve.populateTransaction(spender, 0n)), approval];
 }
 
 /** The effect of getting so much of a token, or below zero of paying it. */
 export function walletEffect(held: Holding, addedUnits: bigint): Effect {
-  const label = { en: `${held.symbol} in your wallet`, ja: `ウォレット内の ${held.symbol}` };
+  const label = { en: `${held.symbol} in your wallet`, ja: `ウォレット内の${held.symbol}` };
   return balanceEffect(label, held, addedUnits, YOU_PAY);
 }
 
 /** The effect of getting so many shares, or below zero of giving them. */
 export function sharesEffect(held: Holding, addedShares: bigint): Effect {
-  return balanceEffect({ en: `Your ${held.symbol}`, ja: `保有 ${held.symbol}` }, held, addedShares, YOU_GIVE);
+  return balanceEffect({ en: `Your ${held.symbol}`, ja: `保有${held.symbol}` }, held, addedShares, YOU_GIVE);
 }
 
 function balanceEffect(label: Text, held: Holding, addedUnits: bigint, giving: Text): Effect {

@@ -14,7 +14,7 @@ export interface FeedOptions {
   readonly language: "en" | "ja";
 }
 
-const NAME = { en: "Rackbond deadlines", ja: "Rackbond の期限" };
+const NAME = { en: "Rackbond deadlines", ja: "Rackbondの期限" };
 /** Some programs drop an event without an end, and the end must be after the start. */
 const EVENT_SEC = 60;
 /** A year has four digits. */

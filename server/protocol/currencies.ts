@@ -74,7 +74,7 @@ export async function tokenNamed(provider: Provider, deployment: Place, name: st
   const [shown, all] = [name.slice(0, 60), listed.map(({ token, code }) => `${code} ${token}`).join(", ")];
   throw new Refusal("Config_NoCurrency", {
     en: `"${shown}" names ${found.length} listed tokens. Give the address of one of these, or have the risk office list yours: ${all}.`,
-    ja: `「${shown}」に該当する登録済みトークンは ${found.length} 件です。次のいずれかのアドレスを指定するか、リスク担当に登録を依頼してください: ${all}。`,
+    ja: `「${shown}」に該当する登録済みトークンは${found.length}件です。次のいずれかのアドレスを指定するか、リスク担当に登録を依頼してください：${all}。`,
   });
 }
 
@@ -110,7 +110,7 @@ export function vaultIn(deployment: Vaults, currency = DOLLAR): VaultPlace {
   const [shown, all] = [currency.slice(0, 60), vaults.map(({ code }) => code).join(", ")];
   throw new Refusal("Config_NoVault", {
     en: `There is no vault in "${shown}". Choose one of these currencies: ${all}.`,
-    ja: `「${shown}」建てのボールトはありません。次の通貨から選んでください: ${all}。`,
+    ja: `「${shown}」建てのボールトはありません。次の通貨から選んでください：${all}。`,
   });
 }
 

@@ -7,7 +7,7 @@ import type { Deadline } from "../schemas/deadlines.ts";
 export const ROLE_WORDS: Record<Deadline["role"], { readonly en: string; readonly ja: string }> = {
   operator: { en: "Operator", ja: "GPU事業者" },
   sponsor: { en: "Sponsor", ja: "スポンサー" },
-  lessee: { en: "Lessee", ja: "賃借人" },
+  lessee: { en: "Lessee", ja: "リース先" },
   investor: { en: "Investor", ja: "投資家" },
   provider: { en: "Credential provider", ja: "資格証明の発行者" },
   insurer: { en: "Insurer", ja: "保険者" },
@@ -17,7 +17,7 @@ export const ROLE_WORDS: Record<Deadline["role"], { readonly en: string; readonl
   slasher: { en: "Slasher", ja: "没収担当" },
   halter: { en: "Halter", ja: "停止担当" },
   arbiter: { en: "Arbiter", ja: "裁定者" },
-  risk: { en: "Risk office", ja: "リスク管理担当" },
+  risk: { en: "Risk office", ja: "リスク担当" },
   rater: { en: "Rater", ja: "格付け担当" },
   curator: { en: "Curator", ja: "キュレーター" },
   allocator: { en: "Allocator", ja: "アロケーター" },

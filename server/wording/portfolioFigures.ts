@@ -18,7 +18,7 @@ const TAX_SUMS = [
   ["principalAssets", "Principal repaid", "元本の償還"],
   ["proceedsAssets", "Proceeds of shares sold", "売却代金"],
   ["basisAssets", "Cost of shares sold", "売却した持分の取得原価"],
-  ["gainAssets", "Gain on tranches, with write-offs", "トランシェの損益(償却を含む)"],
+  ["gainAssets", "Gain on tranches, with write-offs", "トランシェの損益（償却を含む）"],
   ["lossAssets", "Cost written off", "償却した取得原価"],
   ["feeAssets", "Fees", "手数料"],
   ["vaultGainAssets", "Gain on the vault", "ボールトの損益"],
@@ -62,6 +62,6 @@ export const TAX_NOTES = {
   },
   claimed: {
     en: "Claimed cash is not counted again: interest and principal count on their payment date, for the holder of that day. After a recovery, as in the demo, the lost wallet's unclaimed interest counts for the new wallet. Its trades, repaid principal and claimed interest stay in its own records.",
-    ja: "受取額は重ねて計上しません。利息と元本は、支払日にその日の保有者に計上されます。アカウントの復旧(デモの付与を含む)で引き継いだ未受取の利息は、新しいウォレットに計上されます。紛失したウォレットの売買、元本の償還、受取済みの利息は、元のウォレットの記録に残ります。",
+    ja: "受取額は重ねて計上しません。利息と元本は、支払日にその日の保有者に計上されます。アカウントの復旧（デモの付与を含む）で引き継いだ未受取の利息は、新しいウォレットに計上されます。紛失したウォレットの売買、元本の償還、受取済みの利息は、元のウォレットの記録に残ります。",
   },
 };

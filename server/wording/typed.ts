@@ -13,7 +13,7 @@ export type Typed<T> =
 /** The refusal of a typed text. */
 export function badValue(text: string, en: string, ja: string, code = "Config_BadValue"): Refusal {
   const shown = text.slice(0, 60);
-  return new Refusal(code, { en: `"${shown}": ${en}`, ja: `「${shown}」: ${ja}` });
+  return new Refusal(code, { en: `"${shown}": ${en}`, ja: `「${shown}」：${ja}` });
 }
 
 /** The value that `read` finds in a text. Refuses a text with a fault. */

@@ -24,7 +24,7 @@ export function typedAddress(text: string): Typed<string> {
     );
   return faulty(
     "It is not an address. Copy all of it: 0x and 40 hexadecimal digits. Names such as example.eth are not looked up.",
-    "アドレスではありません。0x と16進数40桁の全体をコピーしてください。example.eth のような名前は使えません。",
+    "アドレスではありません。0xと16進数40桁の全体をコピーしてください。example.ethのような名前は使えません。",
   );
 }
 

@@ -62,16 +62,16 @@ export function amountFault(typed: Exclude<TypedAmount, { kind: "amount" }>, dec
   if (typed.kind === "two")
     return {
       en: `It ${twoMeanings(typed.meanings)}.`,
-      ja: `${typed.meanings.join(" とも ")} とも読めます。桁区切りを省くか、小数の後に 0 を加えてください。`,
+      ja: `${typed.meanings.join("とも")}とも読めます。桁区切りを省くか、小数の後に0を加えてください。`,
     };
   if (typed.currency !== undefined)
     return {
       en: `It names ${typed.currency}, and nothing is converted. Write the number${symbol && ` of ${symbol}`} without a currency.`,
-      ja: `${typed.currency} からの換算は行いません。通貨を付けずに${symbol && ` ${symbol} の`}数値を入力してください。`,
+      ja: `${typed.currency}からの換算は行いません。通貨を付けずに${symbol && ` ${symbol}の`}数値を入力してください。`,
     };
   return {
     en: `It is not an amount${symbol && ` of ${symbol}`} with at most ${counted(decimalCount, "decimal")}, such as 2.50 or 240000.`,
-    ja: `2.50 や 240000 のように、小数 ${decimalCount} 桁以内の数値を入力してください。`,
+    ja: `2.50や240000のように、小数${decimalCount}桁以内の数値を入力してください。`,
   };
 }
 
@@ -90,7 +90,7 @@ export function typedNumber(text: string, least: number, most: number): Typed<nu
   const value = plain.startsWith("-") ? -size : size;
   if (value >= least && value <= most) return { value };
   const en = `It must be a number from ${least} to ${most}, written as 1234.5.`;
-  return { fault: { en, ja: `${least} から ${most} までの数値です。` } };
+  return { fault: { en, ja: `${least}から${most}までの数値です。` } };
 }
 
 /** An id or a count. Marks between thousands are refused, because 1,234 can also be a list of two ids. */

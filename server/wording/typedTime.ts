@@ -7,7 +7,7 @@ import type { Typed } from "./typed.ts";
 
 const NO_DAY = {
   en: 'It must name a day of the calendar after 1970, with a year of four digits, such as 2027-02-01 or "1 Feb 2027".',
-  ja: "1970 年より後の日付を、2027-02-01 や 2027年2月1日 の形で入力してください。",
+  ja: "1970年より後の日付を、2027-02-01や2027年2月1日 の形で入力してください。",
 };
 
 const dayOf = (ms: number) => new Date(ms).toISOString().slice(0, 10);
@@ -18,12 +18,12 @@ export function typedTime(text: string): Typed<number> {
   const [ms = -1, otherMs = ms] = [first, second].flatMap((moment) => moment?.ms ?? []);
   if (ms < 0) {
     const en = "It is not a time in UTC or with its offset, such as 2027-03-01T12:00.";
-    return { fault: { en, ja: "2027-03-01T12:00 のように、UTC の日付と時刻を入力してください。" } };
+    return { fault: { en, ja: "2027-03-01T12:00のように、UTCの日付と時刻を入力してください。" } };
   }
   if (ms === otherMs) return { value: Math.floor(ms / 1000) };
   const meanings = [dayOf(ms), dayOf(otherMs)] as const;
   const en = `Either number could be the month, so it can mean ${meanings.join(" or ")}. Write the year first.`;
-  return { meanings, fault: { en, ja: `${meanings.join(" とも ")} とも読めます。年から順に入力してください。` } };
+  return { meanings, fault: { en, ja: `${meanings.join("とも")}とも読めます。年から順に入力してください。` } };
 }
 
 /** A day, as 2027-02-01. */

@@ -14,7 +14,7 @@ export const documentWords = inBoth({
     title: "法的文書",
     none: "なし",
     check: "手元のファイルを照合",
-    staysHere: "ハッシュはブラウザー内で計算され、ファイルは送信されません。",
+    staysHere: "ハッシュはブラウザ内で計算され、ファイルは送信されません。",
     others: "その他の法的文書",
     namesPublic: "ファイル名とハッシュは公開されます。ファイルは送信されません。",
     remove: "ファイルの選択を解除",

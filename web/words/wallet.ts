@@ -28,8 +28,8 @@ export const walletWords = inBoth({
       Wallet_NoGas:
         "このアカウントにはガス代を支払う残高が足りません。チェーンの通貨を送金してから、もう一度お試しください。",
     },
-    chainId: (id: string) => `チェーン ID: ${id}`,
+    chainId: (id: string) => `チェーンID：${id}`,
     toPermission: "資格証明の取得方法",
-    needsChain: (name, id) => `閲覧はそのままできます。操作するには ${name}（ID ${id}）に切り替えてください。`,
+    needsChain: (name, id) => `閲覧はそのままできます。操作するには${name}（ID ${id}）に切り替えてください。`,
   },
 });

@@ -30,7 +30,7 @@ export function invoicesIn({ asset }: ActionContext, files: readonly InvoiceFile
     return readInvoices(files, asset.decimalCount);
   } catch (error) {
     if (!(error instanceof FileFault)) throw error;
-    throw new Refusal("Invoices_Unreadable", { en: error.message, ja: `請求書を読み込めません (${error.message})。` });
+    throw new Refusal("Invoices_Unreadable", { en: error.message, ja: `請求書を読み込めません（${error.message}）。` });
   }
 }
 
@@ -39,7 +39,7 @@ export async function costCheckOf({ contracts }: ActionContext, { sums }: Invoic
   const lot = await answerOrRefusal(contracts.registry.lot(lotId));
   demand(!(lot instanceof Refusal), "Invoices_UnknownLot", {
     en: `The list of invoices names lot ${lotId}, which does not exist. Correct the id.`,
-    ja: `請求書の一覧にあるロット ${lotId} は存在しません。ID を修正してください。`,
+    ja: `請求書の一覧にあるロット${lotId}は存在しません。IDを修正してください。`,
   });
   return { lotId, costAssets: lot.costAssets, invoicedAssets: sums.get(lotId) ?? 0n };
 }
@@ -51,7 +51,7 @@ export function demandSupported({ asset }: ActionContext, check: CostCheck, reme
   );
   demand(!isOverstated(check), "Invoices_BelowCost", {
     en: `Lot ${check.lotId} is registered with a cost of ${cost}, but its invoices show ${invoiced}. Add the missing invoices, or ${remedy.en}.`,
-    ja: `ロット ${check.lotId} の取得原価は ${cost} と登録されていますが、請求書の合計は ${invoiced} です。不足している請求書を追加するか、${remedy.ja}。`,
+    ja: `ロット${check.lotId}の取得原価は${cost}と登録されていますが、請求書の合計は${invoiced}です。不足している請求書を追加するか、${remedy.ja}。`,
   });
 }
 
@@ -84,7 +84,7 @@ export async function findingsWithCosts(
   const text = `${findings.trimEnd()}\n\n${costsText(invoices, checks, context.asset)}`;
   demand(text.length <= MAX_FINDINGS_LENGTH, "Findings_BadLength", {
     en: `With the lines of ${counted(checks.length, "lot")}, the findings have more than ${MAX_FINDINGS_LENGTH} characters. Shorten them, or list fewer lots.`,
-    ja: `${checks.length} 件のロットの行を加えると、所見が ${MAX_FINDINGS_LENGTH} 文字を超えます。所見を短くするか、ロットを減らしてください。`,
+    ja: `${checks.length}件のロットの行を加えると、所見が${MAX_FINDINGS_LENGTH}文字を超えます。所見を短くするか、ロットを減らしてください。`,
   });
   return text;
 }

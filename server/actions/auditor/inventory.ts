@@ -17,7 +17,7 @@ import { auditorRefusal } from "./role.ts";
 
 const WORDS = {
   lot: { en: "Lot", ja: "ロット" },
-  seenCount: { en: "GPUs that you saw", ja: "確認した GPU" },
+  seenCount: { en: "GPUs that you saw", ja: "確認したGPU" },
   root: { en: "Identity root", ja: "識別子ルート" },
   site: { en: "Site", ja: "サイト" },
   commissioned: { en: "In service since", ja: "稼働開始日" },

@@ -40,12 +40,12 @@ export async function demandReportRoom(chain: Chain, wantedIds: readonly bigint[
   if (lotCount === placedIds.size || lotCount <= WARNED_REPORTED_LOTS) return [];
   demand(lotCount <= MAX_REPORTED_LOTS || isLocalChain(chain.deployment.chainId), "Attest_ReportFull", {
     en: `This would put ${counted(lotCount, "lot")} into each hourly report, and the limit is ${MAX_REPORTED_LOTS}. A report that is too large for the network stops the meters of all deals. Use another deployment, or ask operators to retire unused lots, which leave the reports 32 days later.`,
-    ja: `毎時のレポートのロット数が ${lotCount} 件になり、上限の ${MAX_REPORTED_LOTS} 件を超えます。レポートが大きすぎてネットワークに受け付けられないと、すべての案件の計測が止まります。別のデプロイメントを使うか、使っていないロットの除却をGPU事業者に依頼してください。除却したロットは32日後にレポートから外れます。`,
+    ja: `毎時のレポートのロット数が${lotCount}件になり、上限の${MAX_REPORTED_LOTS}件を超えます。レポートが大きすぎてネットワークに受け付けられないと、すべての案件の計測が止まります。別のデプロイメントを使うか、使っていないロットの除却をGPU事業者に依頼してください。除却したロットは32日後にレポートから外れます。`,
   });
   return [
     {
       en: `Each hourly report will have ${counted(lotCount, "lot")}, not counting attestations that still wait to be sent. On a public network, new lots are refused beyond ${MAX_REPORTED_LOTS}. Ask operators to register larger lots, and to retire unused ones.`,
-      ja: `毎時のレポートのロット数は ${lotCount} 件になります（送信待ちの証明を除く）。公開ネットワークでは、${MAX_REPORTED_LOTS} 件を超える新しいロットは証明できません。ロットを大きくまとめ、使っていないロットを除却するようGPU事業者に依頼してください。`,
+      ja: `毎時のレポートのロット数は${lotCount}件になります（送信待ちの証明を除く）。公開ネットワークでは、${MAX_REPORTED_LOTS}件を超える新しいロットは証明できません。ロットを大きくまとめ、使っていないロットを除却するようGPU事業者に依頼してください。`,
     },
   ];
 }

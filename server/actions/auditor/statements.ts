@@ -114,7 +114,7 @@ export async function planStatement(context: ActionContext, stating: Stating): P
         const why = error instanceof Error ? error.message : String(error);
         throw new Refusal("Findings_NotPublished", {
           en: `The statement was recorded in ${receipt!.hash}, but its text was not taken (${why}). Hand it in on the portal's page of statements, or with: rackbond auditor publish`,
-          ja: `監査意見は ${receipt!.hash} で記録されましたが、所見は受理されませんでした (${why})。所見をもう一度提出してください。`,
+          ja: `監査意見は${receipt!.hash}で記録されましたが、所見は受理されませんでした（${why}）。所見をもう一度提出してください。`,
         });
       });
       return undefined;
@@ -177,7 +177,7 @@ async function reportHashOf({ contracts: { telemetry }, deployment }: ActionCont
   const hour = utcText(epochStartAt(epoch));
   demand(newest !== undefined && epoch <= lastEpoch, "Statement_NoReport", {
     en: `The last hour must be a reported one; there is no report for ${hour}.`,
-    ja: `${hour} の報告はありません。別の時間を選択してください。`,
+    ja: `${hour}の報告はありません。別の時間を選択してください。`,
   });
   return newest.hash;
 }
@@ -195,7 +195,7 @@ export const withdrawStatement = defineAction({
     const statement = own.map(statementCall).find((one) => statementHash(domain, one) === hash.toLowerCase());
     demand(statement !== undefined, "Statement_Unknown", {
       en: `${account} has recorded no statement with this hash. List them with: rackbond auditor statements`,
-      ja: `${account} は、このハッシュの監査意見を記録していません。`,
+      ja: `${account}は、このハッシュの監査意見を記録していません。`,
     });
     const step = await stepOf(WORDS.withdraw, statements.withdraw.populateTransaction(statement, ZeroHash));
     const answer = await answerOrRefusal(statements.withdraw.staticCall(statement, ZeroHash, { from: account }));

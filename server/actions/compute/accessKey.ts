@@ -15,11 +15,11 @@ const RFC_4716 = /---- BEGIN SSH2 PUBLIC KEY ----([^]*?)---- END SSH2 PUBLIC KEY
 export const KEY_FAULTS = {
   Private: {
     en: "This is a private key. Never share it. Use the file that ends in .pub.",
-    ja: "これは秘密鍵です。絶対に共有しないでください。.pub で終わるファイルの内容を使用してください。",
+    ja: "これは秘密鍵です。絶対に共有しないでください。.pubで終わるファイルの内容を使用してください。",
   },
   Malformed: {
     en: "This is not a public SSH key. It must begin with its type, such as ssh-ed25519.",
-    ja: "SSH公開鍵ではありません。ssh-ed25519 などの種類で始まる必要があります。",
+    ja: "SSH公開鍵ではありません。ssh-ed25519などの種類で始まる必要があります。",
   },
   Several: {
     en: "This text has more than one key. Give only the one that you will log in with.",
@@ -27,23 +27,23 @@ export const KEY_FAULTS = {
   },
   Damaged: {
     en: "This key is incomplete or was changed. Copy the whole .pub file again.",
-    ja: "この鍵は途中で切れているか、変更されています。.pub ファイルの全体をもう一度コピーしてください。",
+    ja: "この鍵は途中で切れているか、変更されています。.pubファイルの全体をもう一度コピーしてください。",
   },
   OtherType: {
     en: "Hosts take neither DSA keys nor certificates. Use an Ed25519 key.",
-    ja: "DSA 鍵と証明書は使用できません。Ed25519 の鍵を使用してください。",
+    ja: "DSA鍵と証明書は使用できません。Ed25519の鍵を使用してください。",
   },
   Pem: {
     en: "This public key is in PEM format. Print it in SSH's format with ssh-keygen -y -f and your private key's file.",
-    ja: "PEM 形式の公開鍵です。ssh-keygen -y -f に秘密鍵のファイルを指定して、SSH 形式で出力してください。",
+    ja: "PEM形式の公開鍵です。ssh-keygen -y -fに秘密鍵のファイルを指定して、SSH形式で出力してください。",
   },
   Weak: {
     en: "No bastion takes this key: it is damaged, or an RSA key of fewer than 2,048 bits. Use an Ed25519 key.",
-    ja: "この鍵は破損しているか、2,048 ビット未満の RSA 鍵のため使用できません。Ed25519 の鍵を使用してください。",
+    ja: "この鍵は破損しているか、2,048ビット未満のRSA鍵のため使用できません。Ed25519の鍵を使用してください。",
   },
   TooLong: {
     en: "This key is too long for the market. Use an Ed25519 key.",
-    ja: "この鍵は長すぎます。Ed25519 の鍵を使用してください。",
+    ja: "この鍵は長すぎます。Ed25519の鍵を使用してください。",
   },
 };
 

@@ -42,7 +42,7 @@ export async function boundHoursWarnings(context: ActionContext, lotId: bigint):
   if (!((await answerOrRefusal(compute.requireUnissued(lotId, nowAt, MaxUint256))) instanceof Refusal)) return [];
   const offered = {
     en: `The operator has offered GPU-hours of lot ${lotId}, and can sell more until it hands the lot over. Sold hours bind you at their price, however low, for a notice of up to 30 days. Check them with: rackbond compute list`,
-    ja: `GPU事業者はロット ${lotId} のGPU時間を出品しており、引き渡しまでは追加で販売できます。販売済みの分は、価格が低くても最長30日の予告期間中は引き継がれます。rackbond compute list で確認してください。`,
+    ja: `GPU事業者はロット${lotId}のGPU時間を出品しており、引き渡しまでは追加で販売できます。販売済みの分は、価格が低くても最長30日の予告期間中は引き継がれます。rackbond compute list で確認してください。`,
   };
   // A node may refuse to search so many blocks. That must not stop a purchase, because its option has a deadline.
   const market = await bookOf(context).catch(() => undefined);
@@ -67,14 +67,14 @@ export async function boundHoursWarnings(context: ActionContext, lotId: bigint):
         }
       : {
           en: `At the latest index of ${index} per GPU-hour, the amount at risk is ${risk}.`,
-          ja: `直近の指数(1 GPU時間あたり ${index})で計算すると、失うおそれのある金額は ${risk} です。`,
+          ja: `直近の指数（1 GPU時間あたり${index}）で計算すると、失うおそれのある金額は${risk}です。`,
         };
   const count = units.toLocaleString("en-US");
   return [
     offered,
     {
       en: `GPU-hours that are sold or bid for, and that a notice given now would not reach: ${count}, for ${sold} in all. ${worth.en}`,
-      ja: `販売済みまたは入札済みで、今予告しても回収できない分は ${count} GPU時間(合計 ${sold})です。${worth.ja}`,
+      ja: `販売済みまたは入札済みで、今予告しても回収できない分は${count} GPU時間（合計${sold}）です。${worth.ja}`,
     },
   ];
 }

@@ -78,7 +78,7 @@ export async function purchasePlan(context: ActionContext, wanted: readonly Purc
   const effects = purchases.map((one, at) => {
     const { label, after } = hoursEffect(context, one, one.gpuCount, one.priceAssets);
     const { lotId, country } = wanted[at]!.series;
-    const placed = { en: `${label.en}, lot ${lotId}, ${country}`, ja: `${label.ja}, ロット ${lotId}・${country}` };
+    const placed = { en: `${label.en}, lot ${lotId}, ${country}`, ja: `${label.ja},ロット${lotId}・${country}` };
     return { label: numbered(placed, at, purchases), after };
   });
   const most = { label: { en: "Paid at most", ja: "支払額の上限" }, after: amount(mostAssets, context.asset) };
@@ -120,12 +120,12 @@ async function resalePlan(context: ActionContext, listing: ListingFacts, gpuCoun
   const heldCount = (await market.balanceOf(seller, rightId)) / unitsOf(listing, 1n);
   demand(heldCount >= min(gpuCount, listedCount), "Compute_NotEnough", {
     en: `The seller of listing ${listingId} has only ${heldCount} of its GPUs left. Buy that many or fewer.`,
-    ja: `出品 ${listingId} の売り手に残っているGPUは ${heldCount} 基だけです。その数以下で購入してください。`,
+    ja: `出品${listingId}の売り手に残っているGPUは${heldCount}基だけです。その数以下で購入してください。`,
   });
   const paidAssets = unitsOf(listing, gpuCount) * priceAssets;
   const premiumAssets = unitsOf(listing, gpuCount) * max(priceAssets - firstPriceAssets, 0n);
   const premium = {
-    label: { en: "Premium, at your risk", ja: "上乗せ分(停止時は返金対象外)" },
+    label: { en: "Premium, at your risk", ja: "上乗せ分（停止時は返金対象外）" },
     after: amount(premiumAssets, context.asset),
   };
   const dearer = (await lacksPremiums(market))
@@ -231,12 +231,12 @@ export const ORDER = defineAction({
     const cap = figureText(hourPrice(context, capAssets));
     const aboveCap = {
       en: `Your limit is above this series' cap of ${cap}. Check the amount.`,
-      ja: `指定の価格がこのシリーズの上限価格 ${cap} を超えています。金額を確認してください。`,
+      ja: `指定の価格がこのシリーズの上限価格${cap}を超えています。金額を確認してください。`,
     };
     const paid = figureText(amount(paidAssets, context.asset));
     const unattended = {
       en: `Anyone can fill the order while you are away, even if no host would open. Unless you then stop the hours, you can lose up to ${paid}.`,
-      ja: `この注文は、ホストを利用できない場合でも、不在の間に誰でも約定させることができます。その際に停止しなければ、最大 ${paid} を失います。`,
+      ja: `この注文は、ホストを利用できない場合でも、不在の間に誰でも約定させることができます。その際に停止しなければ、最大${paid}を失います。`,
     };
     return await marketPlan(context, ORDER.title, {
       calls: [await marketOf(context).placeOrder.populateTransaction(terms, accessKey)],
@@ -337,7 +337,7 @@ async function lockoutWarning(context: ActionContext, right: Omit<Stoppable, "is
   const lost = figureText(amount(feeAssets + premiumAssets, context.asset));
   return {
     en: `If the operator does not let you in, you get no damages, and lose ${lost} even if you leave at once.`,
-    ja: `GPU事業者にアクセスを拒否されても損害賠償はなく、直ちに停止しても ${lost} を失います。`,
+    ja: `GPU事業者にアクセスを拒否されても損害賠償はなく、直ちに停止しても${lost}を失います。`,
   };
 }
 

@@ -37,7 +37,7 @@ export function assetsIn(text: string, { decimalCount, symbol }: Unit, most = MA
 export function priceIn(text: string, asset: Unit): bigint {
   const assets = assetsIn(text, asset, MAX_PRICE_ASSETS);
   if (assets > 0n) return assets;
-  throw badValue(text, "The price of a GPU-hour must be above 0.", "価格は 0 より大きい値です。", "Config_NoAmount");
+  throw badValue(text, "The price of a GPU-hour must be above 0.", "価格は0より大きい値です。", "Config_NoAmount");
 }
 
 /** Per cent in a range, as basis points. */
@@ -46,7 +46,7 @@ export function percentIn(text: string, leastBps: bigint, mostBps: bigint): bigi
   if (typed.kind === "amount" && leastBps <= typed.units && typed.units <= mostBps) return typed.units;
   const [least, most] = [formatAssets(leastBps, 2), formatAssets(mostBps, 2)];
   const en = `It must be per cent from ${least} to ${most}, with at most two decimals.`;
-  throw badValue(text, en, `${least} % から ${most} % まで、小数点以下2桁までです。`);
+  throw badValue(text, en, `${least}%から${most}%まで、小数点以下2桁までです。`);
 }
 
 /** Dollars for a MWh, in cents. No price has three decimals, so 1,234 may be a slip or two prices, and is refused. */
@@ -63,7 +63,7 @@ export function powerPricesIn(text: string): readonly bigint[] {
   if (prices.every((cents) => cents !== undefined))
     return Array.from({ length: 24 }, (_, hour) => prices[hour % prices.length]!);
   const en = "Give dollars for a MWh like 45.50: one price, or 24 with commas or semicolons between them.";
-  throw badValue(text, en, "MWhあたりのドルを 45.50 の形で、1個、またはカンマ区切りで24個入力してください。");
+  throw badValue(text, en, "MWhあたりのドルを45.50の形で、1個、またはカンマ区切りで24個入力してください。");
 }
 
 export function assetsField(label: Text, about: string): Field<bigint> {
@@ -125,7 +125,7 @@ export const SERIES: Field<SeriesFacts> = {
       found.length === 0
         ? 'There is no such series; "rackbond compute list --all" shows their names.'
         : 'Several series begin so. Give the whole id, which "rackbond compute list --json" shows.';
-    throw badValue(text, en, "シリーズを特定できません。ID 全体を入力してください。", "Compute_UnknownSeries");
+    throw badValue(text, en, "シリーズを特定できません。ID全体を入力してください。", "Compute_UnknownSeries");
   },
 };
 
@@ -144,7 +144,7 @@ export const RIGHT: Field<RightFacts> = {
       found.length === 0
         ? `${context.account} holds no right of this name; "rackbond compute positions" shows its rights.`
         : `${context.account} holds several rights of this name; "rackbond compute positions --json" shows their ids.`;
-    throw badValue(text, en, "保有GPU時間を特定できません。ID を入力してください。", "Compute_UnknownRight");
+    throw badValue(text, en, "保有GPU時間を特定できません。IDを入力してください。", "Compute_UnknownRight");
   },
 };
 
@@ -166,7 +166,7 @@ export const LISTING: Field<ListingFacts> = {
 export function notListed(listingId: bigint): Refusal {
   return new Refusal("Compute_NotListed", {
     en: `Listing ${listingId} is not open; "rackbond compute list" shows the others.`,
-    ja: `出品 ${listingId} は終了しています。`,
+    ja: `出品${listingId}は終了しています。`,
   });
 }
 

@@ -27,7 +27,7 @@ function partOf({ right, gpus: gpuCount = right.gpuCount }: Input<typeof HELD>) 
   const { rightId, fromAt, untilAt } = right;
   demand(gpuCount <= right.gpuCount, "Compute_NotEnough", {
     en: `The account has ${counted(right.gpuCount, "GPU")} of this right, not ${gpuCount}. Choose fewer GPUs.`,
-    ja: `保有しているGPUは ${right.gpuCount} 基です。GPU の数を減らしてください。`,
+    ja: `保有しているGPUは${right.gpuCount}基です。GPUの数を減らしてください。`,
   });
   return { right: rightName(rightId), rightId, fromAt, untilAt, gpuCount };
 }
@@ -48,7 +48,7 @@ export const SPLIT = defineAction({
   async plan(context, { at: splitAt, ...input }): Promise<Plan> {
     const part = partOf(input);
     const { rightId, gpuCount, fromAt, untilAt } = part;
-    const after = { en: `GPUs: ${gpuCount}`, ja: `GPU数: ${gpuCount}` };
+    const after = { en: `GPUs: ${gpuCount}`, ja: `GPU数：${gpuCount}` };
     return await marketPlan(context, SPLIT.title, {
       calls: [await marketOf(context).split.populateTransaction(rightId, gpuCount, splitAt)],
       effects: [
@@ -78,13 +78,13 @@ export const RESELL = defineAction({
     const first = figureText(hourPrice(context, input.right.priceAssets));
     const cheap = {
       en: `This is less than half of the first price of ${first}. Anyone can buy at once.`,
-      ja: `当初価格 ${first} の半額未満です。誰でもすぐに購入できます。`,
+      ja: `当初価格${first}の半額未満です。誰でもすぐに購入できます。`,
     };
     const premiumAssets = totalAssets - unitsOf(part, part.gpuCount) * input.right.priceAssets;
     const premium = figureText(amount(premiumAssets, context.asset));
     const held = {
       en: `Of this, ${premium} is above the first price. You get it when the hours are settled, less what goes back for missed hours. You can lose all of it if the operator takes the hours back.`,
-      ja: `このうち ${premium} は当初価格への上乗せ分です。すべての時間の精算後に、未提供分を差し引いて支払われます。GPU事業者が時間を回収すると、全額を失うことがあります。`,
+      ja: `このうち${premium}は当初価格への上乗せ分です。すべての時間の精算後に、未提供分を差し引いて支払われます。GPU事業者が時間を回収すると、全額を失うことがあります。`,
     };
     const isHeld = premiumAssets > 0n && !(await lacksPremiums(marketOf(context)));
     return await marketPlan(context, RESELL.title, {
@@ -140,7 +140,7 @@ export const USE = defineAction({
     const part = { ...partOf(input), fromAt: max(fromAt, nextHourAt(await chainTimeAt(context))), untilAt: endAt };
     const late = {
       en: "The present hour has begun, so you get the devices from the next one on.",
-      ja: "現在の時間はすでに始まっているため、デバイスは次の正時から利用できます。",
+      ja: "現在の時間はすでに始まっているため、GPUは次の正時から利用できます。",
     };
     return await marketPlan(context, USE.title, {
       calls: [await marketOf(context).allocate.populateTransaction(part.rightId, part.gpuCount, accessKey)],
@@ -148,7 +148,7 @@ export const USE = defineAction({
       warnings: [
         {
           en: "Used hours cannot be resold or transferred. The operator lets the holder of this key onto the devices.",
-          ja: "使用を申し込んだGPU時間は転売も譲渡もできません。GPU事業者はこの鍵の保有者にデバイスへのアクセスを許可します。",
+          ja: "使用を申し込んだGPU時間は転売も譲渡もできません。GPU事業者はこの鍵の保有者にGPUへのアクセスを許可します。",
         },
         ...(part.fromAt > fromAt ? [late] : []),
         ...keyWarnings(accessKey),
@@ -165,7 +165,7 @@ export const USE = defineAction({
 const ASSIGN = defineAction({
   group: "compute",
   name: "assign",
-  title: { en: "Name the devices", ja: "デバイスを指定する" },
+  title: { en: "Name the devices", ja: "GPUを指定する" },
   about: "name the devices of an allocation without waiting for the keeper",
   fields: { allocation: ALLOCATION },
   plan: async (context, { allocation: allocationId }): Promise<Plan> =>
@@ -221,7 +221,7 @@ export async function refundPlan(
       ...premiums.map(({ premiumId, heldAssets }) => ({
         label: {
           en: `Premium ${premiumId}, divided between reseller and buyer`,
-          ja: `上乗せ分 ${premiumId}(出品者と買い手に配分)`,
+          ja: `上乗せ分${premiumId}（出品者とGPU利用者に配分）`,
         },
         after: amount(heldAssets, context.asset),
       })),
@@ -286,7 +286,7 @@ export const COLLECT = defineAction({
     const incomeAssets = to === account ? await contracts.leases.collectableAssets(account, asset) : 0n;
     demand(keptAssets + incomeAssets > 0n, "Compute_NothingHeld", {
       en: `Nothing waits for ${account}. Check that this is the account that bought or sold.`,
-      ja: `${account} が受け取れるものはありません。売買に使ったアカウントか確認してください。`,
+      ja: `${account}が受け取れるものはありません。売買に使ったアカウントか確認してください。`,
     });
     const calls = [];
     if (keptAssets > 0n) calls.push(await marketOf(context).collect.populateTransaction(to));

@@ -29,7 +29,7 @@ const NEWER_PROVIDER = {
   label: { en: "Provider that you must run", ja: "必要なプロバイダー" },
   after: {
     en: "version 0.4.0 or later, because you describe the hosts",
-    ja: "バージョン 0.4.0 以降(ホストの仕様を申告するため)",
+    ja: "バージョン0.4.0以降（ホストの仕様を申告するため）",
   },
 };
 
@@ -42,7 +42,7 @@ export const HOST_KEY: Field<string> = {
     const key = sshKeyIn(text);
     demand(key !== undefined, "Config_NoHostKey", {
       en: "This is not a public SSH host key. Use a file such as ssh_host_ed25519_key.pub.",
-      ja: "SSHのホスト公開鍵ではありません。ssh_host_ed25519_key.pub などの内容を使用してください。",
+      ja: "SSHのホスト公開鍵ではありません。ssh_host_ed25519_key.pubなどの内容を使用してください。",
     });
     return key;
   },
@@ -87,7 +87,7 @@ function bastionOf({ bastion, hostKey, daemon, ...stated }: Input<typeof BASTION
   if (login !== undefined)
     return { endpoint: `${login.user}@${addressOf(login)}`, hostKey: withMachine(login.hostKey, machine), daemon };
   const example = "bastion.example.com:2222";
-  throw badValue(bastion, `Write the bastion like ${example}.`, `${example} の形で入力してください。`);
+  throw badValue(bastion, `Write the bastion like ${example}.`, `${example}の形で入力してください。`);
 }
 
 /** The last argument of `issueHosted`; undefined for an offer without a bastion. */
@@ -109,7 +109,7 @@ export async function hostingOf(context: ActionContext, input: Input<typeof HOST
 }
 
 function bastionEffects({ endpoint, hostKey, daemon }: ReturnType<typeof bastionOf>): Effect[] {
-  const nobody = { en: "none: nobody pauses sales if a host fails", ja: "なし(ホストの障害時も販売は止まりません)" };
+  const nobody = { en: "none: nobody pauses sales if a host fails", ja: "なし（ホストの障害時も販売は止まりません）" };
   return [
     { label: BASTION_FIELDS.bastion.label, after: endpoint },
     { label: HOST_KEY.label, after: `…${sshKeyIn(hostKey)!.slice(-12)}` },
@@ -148,7 +148,7 @@ export const BASTION = defineAction({
 export const LIST_BUYERS = defineAction({
   group: "compute",
   name: "buyers",
-  title: { en: "Change the list of buyers", ja: "購入者リストを変更" },
+  title: { en: "Change the list of buyers", ja: "利用者リストを変更" },
   about: "change who may buy a series that has a list of buyers",
   fields: {
     series: SERIES,
@@ -202,7 +202,7 @@ export const RESUME = salesAction(
 const MARK_FIELDS = {
   series: SERIES,
   firstDevice: countField(
-    { en: "First device", ja: "最初のデバイス" },
+    { en: "First device", ja: "最初のGPU" },
     "index of the first device in the lot",
     0,
     2 ** 32 - 1,
@@ -213,7 +213,7 @@ const MARK_FIELDS = {
 
 const STILL_PROMISED = {
   en: "Hours that are sold or bid for stay promised, and get marked devices when no others are free.",
-  ja: "販売済みまたは入札済みの時間は引き続き有効で、ほかに空きがなければ使用停止中のデバイスが割り当てられます。",
+  ja: "販売済みまたは入札済みの時間は引き続き有効で、ほかに空きがなければ使用停止中のGPUが割り当てられます。",
 };
 
 function markAction(name: "mark" | "unmark", title: Field["label"], about: string) {
@@ -242,12 +242,12 @@ function markAction(name: "mark" | "unmark", title: Field["label"], about: strin
 
 const MARK = markAction(
   "mark",
-  { en: "Mark as out of service", ja: "デバイスを使用停止にする" },
+  { en: "Mark as out of service", ja: "GPUを使用停止にする" },
   "mark devices of your series as out of service, so that they are not sold",
 );
 const UNMARK = markAction(
   "unmark",
-  { en: "Put back in service", ja: "デバイスの使用を再開" },
+  { en: "Put back in service", ja: "GPUの使用を再開" },
   "put marked devices of your series back in service",
 );
 
@@ -265,7 +265,7 @@ export const WAIVE = defineAction({
       warnings: [
         {
           en: "Its buyer can then stop it at any time, and gets back the whole price of the hours that have not begun. On a pledged lot, an auction's buyer can do so only once it has devices.",
-          ja: "買い手はいつでも停止でき、未開始の時間の代金が全額返金されます。担保に入っているロットのオークション分では、デバイスの指定後に限ります。",
+          ja: "GPU利用者はいつでも停止でき、未開始の時間の代金が全額返金されます。担保に入っているロットのオークション分では、GPUの指定後に限ります。",
         },
       ],
       preview: { allocationId },

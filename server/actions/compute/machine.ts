@@ -14,7 +14,7 @@ export const MACHINE_WORDS = {
   cuda: { en: "CUDA", ja: "CUDA", example: "12.8" },
 };
 
-export const AS_STATED = { en: "Each host, as stated by the seller", ja: "各ホストの仕様(売り手の申告)" };
+export const AS_STATED = { en: "Each host, as stated by the seller", ja: "各ホストの仕様（売り手の申告）" };
 
 const UNSTATED = { en: "not stated", ja: "申告なし" };
 

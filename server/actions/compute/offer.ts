@@ -88,7 +88,7 @@ export const POWER_PRICE = optional({
 
 const FIELDS = {
   lot: idField({ en: "Lot", ja: "ロット" }, "id of the lot"),
-  from: hourField({ en: "First day (UTC)", ja: "初日(UTC)" }, "first UTC day, such as 2027-01-04 or tomorrow", "day"),
+  from: hourField({ en: "First day (UTC)", ja: "初日（UTC）" }, "first UTC day, such as 2027-01-04 or tomorrow", "day"),
   days: countField({ en: "Days", ja: "日数" }, "number of days, at most 31", 1, 31),
   price: priceField(
     { en: "Start price per GPU-hour", ja: "GPU時間あたりの開始価格" },
@@ -99,7 +99,7 @@ const FIELDS = {
   powerPrice: POWER_PRICE,
   gpus: optional(gpusField("number of GPUs; default: all from the first device on")),
   firstDevice: {
-    ...countField({ en: "First device", ja: "最初のデバイス" }, "index of the first device", 0, 2 ** 32 - 1, "index"),
+    ...countField({ en: "First device", ja: "最初のGPU" }, "index of the first device", 0, 2 ** 32 - 1, "index"),
     byDefault: "0",
   },
   evidence: optional(
@@ -198,7 +198,7 @@ export const OFFER = defineAction({
           label: period(terms),
           after: {
             en: `${gpuCount} GPU · lot ${lotId}, ${country}`,
-            ja: `${gpuCount} GPU · ロット ${lotId}・${country}`,
+            ja: `${gpuCount} GPU · ロット${lotId}・${country}`,
           },
         },
         ...(forward.gpuCount === 0n ? [] : [{ label: { en: "Auction", ja: "オークション" }, after: auction }]),
@@ -231,7 +231,7 @@ export const OFFER = defineAction({
         },
         {
           en: "If the lot's attestation is withdrawn, even briefly, anyone can void a window that is running or near. Its buyers are refunded, an auction's with damages.",
-          ja: "ロットの証明が一時的にでも取り消されると、提供中または開始間近のシリーズを誰でも無効にできます。買い手には返金され、オークション分には補償も支払われます。",
+          ja: "ロットの証明が一時的にでも取り消されると、提供中または開始間近のシリーズを誰でも無効にできます。GPU利用者には返金され、オークション分には補償も支払われます。",
         },
         {
           en: "No lease can be opened over these hours while the series has them.",
@@ -273,7 +273,7 @@ async function bookingWarnings(context: ActionContext): Promise<Text[]> {
   return [
     {
       en: `A spot booking does not bind its buyer, who can leave at any time and pays only for the hours begun and ${fee.en}. If the buyer complains, you do not get that fee.`,
-      ja: `スポットの予約は買い手を拘束しません。買い手はいつでも停止でき、支払うのは開始済みの時間と、${fee.ja}だけです。苦情付きの停止では、この手数料は受け取れません。`,
+      ja: `スポットの予約はGPU利用者を拘束しません。GPU利用者はいつでも停止でき、支払うのは開始済みの時間と、${fee.ja}だけです。苦情付きの停止では、この手数料は受け取れません。`,
     },
   ];
 }
@@ -283,7 +283,7 @@ async function termsOf({ contracts, deployment, account, asset }: ActionContext,
   const { registry } = contracts;
   demand(fromAt % DAY_SEC === 0n, "Config_NoDay", {
     en: "A series begins at midnight UTC. Give --from a day, such as today or 2027-01-04.",
-    ja: "シリーズは UTC の 0 時に始まります。日付を入力してください。",
+    ja: "シリーズはUTCの0時に始まります。日付を入力してください。",
   });
   demand(auctionGpus > 0n || offer.auctionCloses === undefined, "Config_NoAuction", {
     en: "--auction-closes needs --auction-gpus.",

@@ -88,5 +88,5 @@ export function hourPrice({ asset }: Pick<ActionContext, "asset">, assets: bigin
 /** So many GPUs for some hours at a price. */
 export function hoursEffect(context: ActionContext, hours: Hours, gpuCount: bigint, priceAssets: bigint): Effect {
   const each = figureText(hourPrice(context, priceAssets));
-  return { label: period(hours), after: { en: `${gpuCount} × ${each}`, ja: `${gpuCount} 基 × ${each}` } };
+  return { label: period(hours), after: { en: `${gpuCount} × ${each}`, ja: `${gpuCount}基 × ${each}` } };
 }

@@ -43,7 +43,7 @@ const MUST_WATCH = {
 };
 const MUST_WATCH_OLDER = {
   en: "If you are not let in, stop the allocation. Hours that have not begun are refunded, less a tenth of them, rounded up to whole hours.",
-  ja: "ログインできない場合は割り当てを停止してください。未開始の時間は、その10分の1(1時間単位に切り上げ)を除いて返金されます。",
+  ja: "ログインできない場合は割り当てを停止してください。未開始の時間は、その10分の1（1時間単位に切り上げ）を除いて返金されます。",
 };
 
 /** The first hour for which so many hosts can still be bought and allocated. */
@@ -86,7 +86,7 @@ export async function rentPlan(
   }
   demand(hosts.length <= MAX_HOST_COUNT, "Compute_TooManyHosts", {
     en: `Each host takes a transaction, so rent at most ${MAX_HOST_COUNT} at a time.`,
-    ja: `一度に借りられるホストは ${MAX_HOST_COUNT} 台までです。`,
+    ja: `一度に借りられるホストは${MAX_HOST_COUNT}台までです。`,
   });
   const bought = await purchasePlan(context, purchases);
   const earliestAt = await firstHourAt(context, BigInt(hosts.length));
@@ -170,7 +170,7 @@ async function premiumWarnings(context: ActionContext, allocationId: bigint) {
   return [
     {
       en: `You have paid ${paid} above the first price in this series. A stop returns none of that.`,
-      ja: `このシリーズでは当初価格に ${paid} を上乗せして支払っています。停止してもこの分は戻りません。`,
+      ja: `このシリーズでは当初価格に${paid}を上乗せして支払っています。停止してもこの分は戻りません。`,
     },
   ];
 }
@@ -194,7 +194,7 @@ export const STOP = defineAction({
     const isOver = (await answerOrRefusal(market.stopOf(givenId))) instanceof Refusal;
     const allocationId = isOver ? await runningIdOf(context, givenId) : givenId;
     const { refundAssets, feeAssets } = await market.stopOf(allocationId, { from: context.account });
-    const burned = { en: "Fee, which is burned", ja: "停止手数料(焼却されます)" };
+    const burned = { en: "Fee, which is burned", ja: "停止手数料（焼却されます）" };
     return await marketPlan(context, STOP.title, {
       calls: [await market.stop.populateTransaction(allocationId, isComplaint)],
       paidAssets: -refundAssets,
@@ -223,7 +223,7 @@ export const STOP = defineAction({
 export function notOpen(allocationId: bigint): Refusal {
   return new Refusal("Compute_AllocationNotOpen", {
     en: `Allocation ${allocationId} is unknown, stopped or over; "rackbond compute positions" shows yours.`,
-    ja: `割り当て ${allocationId} は存在しないか、すでに終了しています。`,
+    ja: `割り当て${allocationId}は存在しないか、すでに終了しています。`,
   });
 }
 
@@ -251,7 +251,7 @@ function demandFollowing({ series, allocation }: Placed, right: RightFacts): voi
   demand(fromAt === allocation.untilAt, "Compute_NotFollowing", { rightId: right.rightId, fromAt: allocation.untilAt });
   demand(right.gpuCount >= allocation.gpuCount, "Compute_NotEnough", {
     en: `The account has ${counted(right.gpuCount, "GPU")} of this right, and the allocation has ${allocation.gpuCount}. Buy the missing GPUs first.`,
-    ja: `保有しているGPUは ${right.gpuCount} 基で、割り当ては ${allocation.gpuCount} 基です。先に不足分の GPU を購入してください。`,
+    ja: `保有しているGPUは${right.gpuCount}基で、割り当ては${allocation.gpuCount}基です。先に不足分のGPUを購入してください。`,
   });
 }
 

@@ -147,7 +147,7 @@ export async function takeBackPlan(context: ActionContext, series: SeriesFacts, 
   const fee = figureText(amount(feeAssets, context.asset));
   const fallen = {
     en: `The lot is pledged and the index has fallen, so you pay ${fee} to the holder of its lien.`,
-    ja: `ロットは担保に入っており、指数が下落しているため、担保権者に ${fee} を支払います。`,
+    ja: `ロットは担保に入っており、指数が下落しているため、担保権者に${fee}を支払います。`,
   };
   return await marketPlan(context, RECLAIM.title, {
     paidAssets: feeAssets,
@@ -159,7 +159,7 @@ export async function takeBackPlan(context: ActionContext, series: SeriesFacts, 
     warnings: [
       {
         en: "This cannot be undone. Buyers get their price back. Where your bond covers the hours, it pays what last week's index is above that.",
-        ja: "この操作は取り消せません。買い手には支払価格が返金されます。保証金の対象となる時間では、先週の指数が価格を上回った分を保証金から支払います。",
+        ja: "この操作は取り消せません。GPU利用者には支払価格が返金されます。保証金の対象となる時間では、先週の指数が価格を上回った分を保証金から支払います。",
       },
       ...(feeAssets > 0n ? [fallen] : []),
     ],

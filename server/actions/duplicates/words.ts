@@ -23,19 +23,19 @@ function duplicateText({ lotId, otherId, names, untilAt, isBound }: Shared): Tex
   if (untilAt === undefined)
     return {
       en: `Lots ${lotId} and ${otherId} both hold ${shown(names)}. This counts as a duplicate until 30 days after one of them has given these GPUs up.${isBound ? " A pledged lot holds a replaced GPU until its lien ends, or the risk office strikes that list." : ""}`,
-      ja: `ロット ${lotId} と ${otherId} の両方に ${shown(names)} があります。どちらかが手放してから30日間は、二重登録として扱われます。${isBound ? "担保ロットは、担保権が終了するかリスク担当がその一覧を抹消するまで、交換済みの GPU も拘束します。" : ""}`,
+      ja: `ロット${lotId}と${otherId}の両方に${shown(names)}があります。どちらかが手放してから30日間は、二重登録として扱われます。${isBound ? "担保ロットは、担保権が終了するかリスク担当がその一覧を抹消するまで、交換済みのGPUも拘束します。" : ""}`,
     };
   const until = utcText(untilAt + 59n); // the text has no seconds, and must not be early
   return {
     en: `Lots ${lotId} and ${otherId} held ${shown(names)} at the same time. This counts as a duplicate until ${until}.`,
-    ja: `ロット ${lotId} と ${otherId} に ${shown(names)} が同時に登録されていました。${until} までは二重登録として扱われます。`,
+    ja: `ロット${lotId}と${otherId}に${shown(names)}が同時に登録されていました。${until}までは二重登録として扱われます。`,
   };
 }
 
 export const DUPLICATE_WORDS = {
   noEvents: {
     en: "The node does not give the registry's events, or too few at a time, so the GPUs were not compared with those of other lots. A used GPU can cost the lot its performance deposit. Use another node to check this.",
-    ja: "ノードからレジストリのイベントを取得できないか、一度に取得できる範囲が狭すぎるため、他のロットの GPU とは照合していません。中古の GPU があると、保証金を失うおそれがあります。別のノードで確認してください。",
+    ja: "ノードからレジストリのイベントを取得できないか、一度に取得できる範囲が狭すぎるため、他のロットのGPUとは照合していません。中古のGPUがあると、保証金を失うおそれがあります。別のノードで確認してください。",
   },
 
   unknown(listings: readonly { readonly lotId: bigint }[]): Text[] {
@@ -44,32 +44,32 @@ export const DUPLICATE_WORDS = {
     return [
       {
         en: `The GPUs of these lots are not all known here, and were not compared: ${lotIds}. A GPU that is in two lots can cost the whole performance deposit. Ask their operators to publish their lists, and give a command the address of the portal or an oracle.`,
-        ja: `次のロットは GPU の一覧がそろわず、照合していません: ${lotIds}。同じ GPU が2つのロットにあると、保証金の全額を失うおそれがあります。各GPU事業者に一覧の公開を依頼してください。`,
+        ja: `次のロットはGPUの一覧がそろわず、照合していません：${lotIds}。同じGPUが2つのロットにあると、保証金の全額を失うおそれがあります。各GPU事業者に一覧の公開を依頼してください。`,
       },
     ];
   },
 
   own: (lotId: bigint, rows: readonly { name: string; line: number | undefined }[]): Text => ({
     en: `These GPUs of the list are already in lot ${lotId}: ${shown(rows.map(({ name, line }) => (line === undefined ? name : `line ${line} (${name})`)))}. A GPU can be in one lot only, so replace it there or retire that lot first. To add names to the GPUs of lot ${lotId}, use: rackbond operator names --lot ${lotId}`,
-    ja: `次の GPU はすでにロット ${lotId} にあります: ${shown(rows.map(({ name }) => name))}。GPU は1つのロットにしか登録できません。先にそちらで交換するか、そのロットを除却してください。`,
+    ja: `次のGPUはすでにロット${lotId}にあります：${shown(rows.map(({ name }) => name))}。GPUは1つのロットにしか登録できません。先にそちらで交換するか、そのロットを除却してください。`,
   }),
 
   listed: (lotId: bigint, names: readonly string[]): Text => ({
     en: `Lot ${lotId} was attested with ${shown(names)}, and its list is still in use. A lot that takes in such a GPU can be frozen and lose its performance deposit, even if lot ${lotId} gives it up afterwards. Use another GPU, or have that lot's operator replace it or retire the lot first, and then try again.`,
-    ja: `${shown(names)} はロット ${lotId} で証明され、現在も登録されています。取り込んだロットは、後からロット ${lotId} が手放しても、凍結されて保証金を失うおそれがあります。別の GPU を使うか、先にそのロットのGPU事業者に交換または除却を依頼してから、やり直してください。`,
+    ja: `${shown(names)}はロット${lotId}で証明され、現在も登録されています。取り込んだロットは、後からロット${lotId}が手放しても、凍結されて保証金を失うおそれがあります。別のGPUを使うか、先にそのロットのGPU事業者に交換または除却を依頼してから、やり直してください。`,
   }),
 
   bound(lotId: bigint, names: readonly string[], roots: readonly string[], isInUse: boolean): Text {
     const strikes = roots.map((root) => `rackbond govern propose registry.strikeRoot ${lotId} ${root}`).join("; ");
     return {
       en: `The lien on lot ${lotId} still binds ${shown(names)}. A lot that takes in a bound GPU can be frozen and lose its performance deposit. Use another GPU, or have ${isInUse ? "it replaced there and " : ""}lot ${lotId} attested again without it, and then ask the risk office to run: ${strikes}`,
-      ja: `${shown(names)} は、ロット ${lotId} の担保権に拘束されています。取り込んだロットは凍結され、保証金を失うおそれがあります。別の GPU を使うか、${isInUse ? "先にそちらで交換し、" : ""}この GPU を除いたロット ${lotId} の証明を受け直してから、リスク担当に次の実行を依頼してください: ${strikes}`,
+      ja: `${shown(names)}は、ロット${lotId}の担保権に拘束されています。取り込んだロットは凍結され、保証金を失うおそれがあります。別のGPUを使うか、${isInUse ? "先にそちらで交換し、" : ""}このGPUを除いたロット${lotId}の証明を受け直してから、リスク担当に次の実行を依頼してください：${strikes}`,
     };
   },
 
   claimed: (lotId: bigint, names: readonly string[]): Text => ({
     en: `The list of lot ${lotId}, which no auditor has attested, names ${shown(names)} too. Anyone can prove this against lot ${lotId} with rackbond prove once this lot is attested.`,
-    ja: `未証明のロット ${lotId} の一覧にも ${shown(names)} があります。このロットの証明後は、誰でも rackbond prove でロット ${lotId} の二重登録を証明できます。`,
+    ja: `未証明のロット${lotId}の一覧にも${shown(names)}があります。このロットの証明後は、誰でも rackbond prove でロット${lotId}の二重登録を証明できます。`,
   }),
 
   /** For the lot that got the GPUs later, or never had them attested. */
@@ -78,11 +78,11 @@ export const DUPLICATE_WORDS = {
     if (!isAtRisk)
       return {
         en: `${en} With today's evidence, lot ${lotId} is not at fault. Do not let its evidence expire before then.`,
-        ja: `${ja}現在の証拠では、ロット ${lotId} に責任はありません。それまで証明を失効させないでください。`,
+        ja: `${ja}現在の証拠では、ロット${lotId}に責任はありません。それまで証明を失効させないでください。`,
       };
     return {
       en: `${en} Until then, a proof can freeze lot ${lotId} and take its whole performance deposit. ${untilAt === undefined ? "Have the lot that lacks the GPUs give them up. " : ""}Wait until that time has passed before you pay a deposit or borrow. Or retire lot ${lotId}, and register a new lot with only GPUs that lot ${otherId} no longer holds. A deposit that is paid already stays at risk either way.`,
-      ja: `${ja}それまでは、ロット ${lotId} が凍結され、保証金の全額を没収されるおそれがあります。${untilAt === undefined ? "実際に GPU を持たないロットから登録を外してください。" : ""}保証金の預託と借り入れは、この期間が過ぎるまで待ってください。または、ロット ${lotId} を除却し、ロット ${otherId} に残っていない GPU だけで新しいロットを登録してください。預託済みの保証金は、どちらの場合も没収の対象のままです。`,
+      ja: `${ja}それまでは、ロット${lotId}が凍結され、保証金の全額を没収されるおそれがあります。${untilAt === undefined ? "実際にGPUを持たないロットから登録を外してください。" : ""}保証金の預託と借り入れは、この期間が過ぎるまで待ってください。または、ロット${lotId}を除却し、ロット${otherId}に残っていないGPUだけで新しいロットを登録してください。預託済みの保証金は、どちらの場合も没収の対象のままです。`,
     };
   },
 
@@ -91,7 +91,7 @@ export const DUPLICATE_WORDS = {
     const [{ lotId, otherId }, { en, ja }] = [shared, duplicateText(shared)];
     return {
       en: `${en} Lot ${lotId} had them first${isAtRisk ? ", but its evidence is weaker, so a proof would take its performance deposit" : ""}. If it still has them, have an auditor revoke the evidence of lot ${otherId} and then renew that of lot ${lotId}. See whom a proof would punish with: rackbond prove --dry-run`,
-      ja: `${ja}先に登録したのはロット ${lotId} です。${isAtRisk ? "ただし証拠が弱いため、保証金を没収されるおそれがあります。" : ""}GPU が現在もそこにある場合は、ロット ${otherId} の証明の取り消しと、ロット ${lotId} の証明の更新を監査人に依頼してください。どちらが処分されるかは rackbond prove --dry-run で確認できます。`,
+      ja: `${ja}先に登録したのはロット${lotId}です。${isAtRisk ? "ただし証拠が弱いため、保証金を没収されるおそれがあります。" : ""}GPUが現在もそこにある場合は、ロット${otherId}の証明の取り消しと、ロット${lotId}の証明の更新を監査人に依頼してください。どちらが処分されるかは rackbond prove --dry-run で確認できます。`,
     };
   },
 };

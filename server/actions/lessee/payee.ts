@@ -15,7 +15,7 @@ export async function payeeText({ contracts }: Pick<ActionContext, "contracts">,
     contracts.classToken(await facility.classToken(classIndex)).name(),
   );
   const name = facilityNameOf(await Promise.all(classNames));
-  return { en: `facility ${name}, ${payee}`, ja: `ファシリティ ${name}(${payee})` };
+  return { en: `facility ${name}, ${payee}`, ja: `案件${name}（${payee}）` };
 }
 
 /**

@@ -26,30 +26,30 @@ const WORDS = {
   escrow: { en: "In the lease's escrow", ja: "前払残高" },
   nothing: { en: "nothing is owed", ja: "未払いはありません" },
   unknownPayee: { en: "the payee on the invoice", ja: "請求書に記載の受取人" },
-  payee: (number: string) => ({ en: `Payee of ${number}`, ja: `${number} の受取人` }),
+  payee: (number: string) => ({ en: `Payee of ${number}`, ja: `${number}の受取人` }),
   pay: (number: string, payee: Text) => ({
     en: `Pay invoice ${number} to ${payee.en}`,
-    ja: `請求書 ${number} を ${payee.ja} に支払う`,
+    ja: `請求書${number}を${payee.ja}に支払う`,
   }),
   covered: (until: string) => ({
     en: `The payment includes late fees until ${until}. What is not needed goes to the lease's escrow.`,
-    ja: `支払額には ${until} までの遅延損害金が含まれます。不要になった分はリースの前払残高に入ります。`,
+    ja: `支払額には${until}までの遅延損害金が含まれます。不要になった分はリースの前払残高に入ります。`,
   }),
   uncovered: (lacking: string, until: string) => ({
     en: `Your balance lacks ${lacking} for late fees until ${until}, so a small rest may stay unpaid. Add that first.`,
-    ja: `${until} までの遅延損害金に対して残高が ${lacking} 不足しており、少額の未払いが残るおそれがあります。先に入金してください。`,
+    ja: `${until}までの遅延損害金に対して残高が${lacking}不足しており、少額の未払いが残るおそれがあります。先に入金してください。`,
   }),
   defaultNear: (at: string) => ({
     en: `A default can be declared from ${at} until this payment is executed.`,
-    ja: `${at} 以降、この支払いが実行されるまでは債務不履行を宣言されるおそれがあります。`,
+    ja: `${at}以降、この支払いが実行されるまでは債務不履行を宣言されるおそれがあります。`,
   }),
   locked: {
     en: "A prepayment cannot be taken back. What is left at the lease's end goes to the lessee, whoever paid it.",
-    ja: "前払いは取り消せません。リース終了時の残額は、支払った人にかかわらず賃借人に返還されます。",
+    ja: "前払いは取り消せません。リース終了時の残額は、支払った人にかかわらずリース先に返還されます。",
   },
   owing: (owed: string) => ({
     en: `Invoices of ${owed} are unpaid. The escrow pays them first, but not at once; if you have the whole sum, pay them directly to avoid late fees.`,
-    ja: `${owed} の請求が未払いです。前払残高は先にその支払いに充てられますが、即時ではありません。全額を用意できる場合は、遅延損害金を避けるため直接支払ってください。`,
+    ja: `${owed}の請求が未払いです。前払残高は先にその支払いに充てられますが、即時ではありません。全額を用意できる場合は、遅延損害金を避けるため直接支払ってください。`,
   }),
 };
 
@@ -65,7 +65,7 @@ const invoiceField: Field<{ leaseId: bigint; periodIndex: number }> = {
     const named = invoiceNamed(text);
     demand(named !== undefined, "Config_Invoice", {
       en: "An invoice number looks like RB-7-012. Copy it from the invoice.",
-      ja: "請求書番号は RB-7-012 の形式です。請求書からコピーしてください。",
+      ja: "請求書番号はRB-7-012の形式です。請求書からコピーしてください。",
     });
     return named;
   },
@@ -88,7 +88,7 @@ async function chosenInvoices({ contracts }: ActionContext, { invoice, lease, mo
   const canBeFee = period >= endCount && (endAt > 0n || isInDefault);
   demand(period < settledCount || canBeFee, "Config_Invoice", {
     en: `Invoice ${invoiceNumber(leaseId, period)} has not been issued. Check the number, or prepay the rent.`,
-    ja: `請求書 ${invoiceNumber(leaseId, period)} は発行されていません。番号を確認するか、賃料を前払いしてください。`,
+    ja: `請求書${invoiceNumber(leaseId, period)}は発行されていません。番号を確認するか、賃料を前払いしてください。`,
   });
   return { leaseId, periods: [period] };
 }
@@ -194,7 +194,7 @@ export const prepayRent = defineAction({
     const { terms, status } = await leases.lease(leaseId);
     demand(assets > 0n, "Config_Prepayment", {
       en: "Give an amount above zero.",
-      ja: "0 より大きい金額を指定してください。",
+      ja: "0より大きい金額を指定してください。",
     });
     const held = await coveringHolding(context, terms.asset, assets);
     const { owed } = await invoiceFiguresOf(context, terms.asset, held);

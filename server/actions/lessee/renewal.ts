@@ -12,13 +12,13 @@ import { signingWarnings } from "../signingDelay.ts";
 const WORDS = {
   renew: { en: "Renew the lease", ja: "リースを更新する" },
   endsAt: { en: "Ends", ja: "終了日" },
-  months: { en: "Months", ja: "期間(月)" },
+  months: { en: "Months", ja: "期間（月）" },
   rent: { en: "Rent of the last month", ja: "最終月の賃料" },
-  rate: { en: "Rate in the added months, of the present one", ja: "更新期間の単価(現在の単価比)" },
+  rate: { en: "Rate in the added months, of the present one", ja: "更新期間の単価（現在の単価比）" },
   added: { en: "Added commitment", ja: "追加の支払総額" },
   once: {
     en: "A lease can be renewed once, and the renewal cannot be taken back.",
-    ja: "更新は 1 回限りで、取り消すことはできません。",
+    ja: "更新は1回限りで、取り消すことはできません。",
   },
 };
 
@@ -35,15 +35,15 @@ export const renewLease = defineAction({
     const endAt = addMonths(terms.startAt, Number(status.periodCount));
     demand(status.periodCount === terms.periodCount, "Config_NoRenewal", {
       en: `Lease ${leaseId} has been renewed already, until ${utcText(endAt)}. For more time, ask the operator for a new lease.`,
-      ja: `リース ${leaseId} は ${utcText(endAt)} まで更新済みです。さらに延長するには、GPU事業者に新しいリースを依頼してください。`,
+      ja: `リース${leaseId}は${utcText(endAt)}まで更新済みです。さらに延長するには、GPU事業者に新しいリースを依頼してください。`,
     });
     demand(renewalPeriodCount > 0n, "Config_NoRenewal", {
       en: `Lease ${leaseId} has no option to renew. Ask its operator for a new lease.`,
-      ja: `リース ${leaseId} には更新オプションがありません。GPU事業者に新しいリースを依頼してください。`,
+      ja: `リース${leaseId}には更新オプションがありません。GPU事業者に新しいリースを依頼してください。`,
     });
     demand(status.endAt === 0n && (await chainTimeAt(context)) < endAt, "Config_NoRenewal", {
       en: `Lease ${leaseId} is over or ends early, so it cannot be renewed. Ask its operator for a new lease.`,
-      ja: `リース ${leaseId} は終了済みまたは中途終了の予定のため、更新できません。GPU事業者に新しいリースを依頼してください。`,
+      ja: `リース${leaseId}は終了済みまたは中途終了の予定のため、更新できません。GPU事業者に新しいリースを依頼してください。`,
     });
     const periodCount = Number(terms.periodCount + renewalPeriodCount);
     const renewedEndAt = addMonths(terms.startAt, periodCount);

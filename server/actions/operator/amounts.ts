@@ -84,7 +84,7 @@ export function strangerWarnings({ account }: ActionContext, owner: string): Tex
   return [
     {
       en: `You are paying for another account, ${owner}. Check the id.`,
-      ja: `別のアカウント ${owner} の分を支払います。ID を確認してください。`,
+      ja: `別のアカウント${owner}の分を支払います。IDを確認してください。`,
     },
   ];
 }

@@ -110,7 +110,7 @@ export const keepBond = defineAction({
     const { unbondingAssets: assets } = await bonds.stakeOf(bondId, account);
     demand(assets > 0n, "Bonds_NotUnbonding", {
       en: `This account has given no notice for the present performance deposit of lot ${lotId}. Check the lot and the account.`,
-      ja: `このアカウントは、ロット ${lotId} の現在の保証金について引き出しを予告していません。ロットとアカウントを確認してください。`,
+      ja: `このアカウントは、ロット${lotId}の現在の保証金について引き出しを予告していません。ロットとアカウントを確認してください。`,
     });
     // The money is liable during its notice too, but without the notice it cannot be withdrawn.
     const shared = await demandNoDuplicate(context, { lotId, purpose: "bond" });

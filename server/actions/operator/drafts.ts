@@ -23,13 +23,13 @@ import { LEASE, LEASE_CONTRACT } from "./leases.ts";
 
 const WORDS = {
   willPay: { en: "To pay at the start", ja: "開始時の支払額" },
-  lesseePays: { en: "The lessee pays at the start", ja: "開始時に賃借人が支払う額" },
+  lesseePays: { en: "The lessee pays at the start", ja: "開始時にリース先が支払う額" },
   rent: { en: "Rent", ja: "賃料" },
-  baseRent: { en: "Base rent, before its steps", ja: "基準賃料(段階適用前)" },
+  baseRent: { en: "Base rent, before its steps", ja: "基準賃料（段階適用前）" },
   digest: { en: "Hash of the terms", ja: "条件のハッシュ" },
   sign: { en: "Sign the terms", ja: "条件に署名" },
   open: { en: "Open", ja: "開始" },
-  lessee: { en: "Lessee", ja: "賃借人" },
+  lessee: { en: "Lessee", ja: "リース先" },
   payee: { en: "Rent goes to", ja: "受取人" },
   state: { en: "State", ja: "状態" },
   void: { en: "Void your signature", ja: "署名を無効にする" },
@@ -45,7 +45,7 @@ const WORDS = {
 };
 
 export const DRAFT_STATES = {
-  Drafted: { en: "waiting for the lessee", ja: "賃借人の署名待ち" },
+  Drafted: { en: "waiting for the lessee", ja: "リース先の署名待ち" },
   Signed: { en: "signed", ja: "署名済み" },
   Opened: { en: "opened", ja: "開始済み" },
   Withdrawn: { en: "withdrawn", ja: "取り下げ済み" },

@@ -58,7 +58,7 @@ const WORDS = {
   transactions: { en: "Transactions", ja: "トランザクション数" },
   lotNew: { en: "new", ja: "新規" },
   register: { en: "Register the lot", ja: "ロットを登録" },
-  swap: { en: "Replace the lot's devices", ja: "ロットのデバイスを入れ替える" },
+  swap: { en: "Replace the lot's devices", ja: "ロットのGPUを入れ替える" },
 };
 
 /** Refuses what the registry would refuse later, such as a host whose key was revoked. */
@@ -78,7 +78,7 @@ export async function planEnrolment(context: ActionContext, enrolling: Enrolling
   const hostSteps = portions.map((places): CallStep => {
     const [from, to] = [places[0]! + 1, places.at(-1)! + 1];
     return {
-      label: { en: `Register hosts ${from} to ${to}`, ja: `ホスト ${from}〜${to} を登録` },
+      label: { en: `Register hosts ${from} to ${to}`, ja: `ホスト${from}〜${to}を登録` },
       to: context.deployment.addresses.registry,
       // Encoded when it is sent, because a list can have a million devices.
       get data() {
@@ -95,7 +95,7 @@ export async function planEnrolment(context: ActionContext, enrolling: Enrolling
   const missingCount = portions.reduce((sum, places) => sum + places.length, 0);
   const known = {
     en: `lot ${lotId} already has these devices`,
-    ja: `これらのデバイスは既にロット ${lotId} にあります`,
+    ja: `これらのGPUは既にロット${lotId}にあります`,
   };
   const terms =
     goal.kind === "swap"
@@ -142,10 +142,10 @@ function demandModel({ models = [] }: DeviceList, lotModel: string): void {
       `${gpusText(count, name)} (${file === undefined ? "" : `${file}, `}${placeOf(line)})`;
     return wrong.map(textOf).join(", ");
   };
-  const [found, foundJa] = [listed((line) => `first in line ${line}`), listed((line) => `最初は ${line} 行目`)];
+  const [found, foundJa] = [listed((line) => `first in line ${line}`), listed((line) => `最初は${line}行目`)];
   demand(wrong.length === 0, "Enrol_OtherModel", {
     en: `A lot holds GPUs of one model, here ${lotModel}, but the list has ${found}. Register each model as a lot of its own, under its own name.`,
-    ja: `ロットの GPU は1つのモデル(${lotModel})に限られますが、一覧には ${foundJa} があります。モデルごとに、その名前で別のロットとして登録してください。`,
+    ja: `ロットのGPUは1つのモデル（${lotModel}）に限られますが、一覧には${foundJa}があります。モデルごとに、その名前で別のロットとして登録してください。`,
   });
 }
 
@@ -164,31 +164,31 @@ async function checkedSite(
   ]);
   demand(isSiteNew || operator.toLowerCase() === caller.toLowerCase(), "Registry_NotOperator", {
     en: `${caller} is not the operator of site ${siteId}. Name a site of this account, or register one (rackbond operator site).`,
-    ja: `${caller} は拠点 ${siteId} のGPU事業者ではありません。このアカウントの拠点を選ぶか、拠点を登録してください。`,
+    ja: `${caller}は拠点${siteId}のGPU事業者ではありません。このアカウントの拠点を選ぶか、拠点を登録してください。`,
   });
   if (model.tdpW === 0n) {
     const names = (await modelNames(context)).map((name) => JSON.stringify(name)).join(", ");
     demand(names !== "", "Registry_UnknownModel", {
       en: "The deployment has no GPU model yet. Its risk office adds one: with rackbond facility, or with rackbond govern call registry.addModel NAME WATTS.",
-      ja: "このデプロイメントには GPU モデルがまだありません。リスク担当が rackbond facility または rackbond govern call registry.addModel で追加します。",
+      ja: "このデプロイメントにはGPUモデルがまだありません。リスク担当が rackbond facility または rackbond govern call registry.addModel で追加します。",
     });
     throw new Refusal("Registry_UnknownModel", {
       en: `The model must be one of ${names}.`,
-      ja: `モデルは ${names} のいずれかです。`,
+      ja: `モデルは${names}のいずれかです。`,
     });
   }
   demand(costAssets > 0n, "Registry_BadLot", {
     en: "The cost must be above zero.",
-    ja: "取得原価は 0 より大きくしてください。",
+    ja: "取得原価は0より大きくしてください。",
   });
   const lot = lotId === undefined ? terms : await contracts.registry.lot(lotId);
   demand(lot.modelId === modelId, "Enrol_OtherTerms", {
     en: `Lot ${lotId} has these devices already, as another model. Name that model, or retire the lot first.`,
-    ja: `これらのデバイスは、別のモデルとして既にロット ${lotId} にあります。そのモデルを選ぶか、先にロットを廃止してください。`,
+    ja: `これらのGPUは、別のモデルとして既にロット${lotId}にあります。そのモデルを選ぶか、先にロットを廃止してください。`,
   });
   demand(lot.costAssets === costAssets && lot.commissionedAt === commissionedAt, "Enrol_OtherTerms", {
     en: `Lot ${lotId} has these devices already, with another cost or day. Correct that lot (rackbond operator correct --lot ${lotId}).`,
-    ja: `これらのデバイスは、別の取得原価または供用開始日で既にロット ${lotId} にあります。そのロットを訂正してください。`,
+    ja: `これらのGPUは、別の取得原価または供用開始日で既にロット${lotId}にあります。そのロットを訂正してください。`,
   });
   return siteId;
 }

@@ -36,22 +36,22 @@ const WORDS = {
   mayDraw: { en: "The sponsor may draw up to", ja: "スポンサーが引き出せる上限" },
   lienWarning: {
     en: "From the first draw on, the facility holds the lien: it gets the lot's rent, and may sell the lot if it is not repaid.",
-    ja: "最初の引き出し以降、ファシリティが担保権を持ちます。ロットの賃料を受け取り、返済されない場合はロットを売却できます。",
+    ja: "最初の引き出し以降、案件が担保権を持ちます。ロットの賃料を受け取り、返済されない場合はロットを売却できます。",
   },
   surplusWarning: {
     en: "If this facility sells the lot, its investors keep the whole price, also beyond what they are owed.",
-    ja: "このファシリティがロットを売却した場合、投資家は債権額を超える分も含めて代金の全額を受け取ります。",
+    ja: "この案件がロットを売却した場合、投資家は債権額を超える分も含めて代金の全額を受け取ります。",
   },
   movedWarning: {
     en: "This replaces your offer to another facility.",
-    ja: "他のファシリティへの申し出は、これに置き換わります。",
+    ja: "他の案件への申し出は、これに置き換わります。",
   },
   drawAmount: { en: "Amount to draw", ja: "引き出す額" },
   drawn: { en: "Drawn on this lot", ja: "このロットの引き出し額" },
-  escrow: { en: "The facility has left", ja: "ファシリティの残り資金" },
+  escrow: { en: "The facility has left", ja: "案件の残り資金" },
   paidTo: { en: "Paid to", ja: "支払先" },
-  withdrawClaim: { en: "Withdraw from a facility", ja: "ファシリティから資金を受け取る" },
-  claim: { en: "Waits for you in the facility", ja: "ファシリティで受け取りを待つ額" },
+  withdrawClaim: { en: "Withdraw from a facility", ja: "案件から資金を受け取る" },
+  claim: { en: "Waits for you in the facility", ja: "案件で受け取りを待つ額" },
   claimIncome: { en: "Claim the spare rent", ja: "余剰賃料を受け取る" },
   unpaidWarning: {
     en: "Nothing is drawn now, so the operator is paid nothing. If an earlier attempt ended before it paid the operator, transfer that amount yourself.",
@@ -59,7 +59,7 @@ const WORDS = {
   },
   poolWarning: {
     en: "The facility pays nothing until all its listed lots are drawn on. The draw on the last one withdraws the whole sum; pay this lot's operator yourself then.",
-    ja: "掲載されたすべてのロットで引き出すまで、ファシリティは支払いません。最後のロットでの引き出し時に全額を受け取ります。このロットのGPU事業者には、その際にご自身で送金してください。",
+    ja: "掲載されたすべてのロットで引き出すまで、案件は支払いません。最後のロットでの引き出し時に全額を受け取ります。このロットのGPU事業者には、その際にご自身で送金してください。",
   },
   drainWarning: {
     en: "This leaves no money for the listed lots that are missing, so the raise will fail. Draw less.",
@@ -67,7 +67,7 @@ const WORDS = {
   },
   breaching: {
     en: "I draw although this lot does not meet the covenants, which can trap the facility's cash",
-    ja: "このロットがコベナンツを満たさず、資金が留保されるおそれがあることを承知して引き出します",
+    ja: "このロットが財務制限条項を満たさず、資金が留保されるおそれがあることを承知して引き出します",
   },
   release: { en: "Release the lot", ja: "担保を解除" },
   lien: { en: "Lien", ja: "担保権" },
@@ -87,7 +87,7 @@ export const DRAW_STEPS = {
 };
 
 export const ONLY_ONE = "needed if the deployment file does not have exactly one";
-export const FACILITY = { en: "Facility", ja: "ファシリティ" };
+export const FACILITY = { en: "Facility", ja: "案件" };
 
 export function facilityField(byDefault: string) {
   const about = `address or name of the facility; ${byDefault}`;
@@ -118,7 +118,7 @@ export function countryWarnings(country: string, allowed: readonly string[]): Te
   return [
     {
       en: `A lot in ${own.en} breaks the facility's covenant on countries. It allows: ${all.en}.`,
-      ja: `${own.ja} にあるロットは、ファシリティの国に関するコベナンツに違反します。認められる国: ${all.ja}。`,
+      ja: `${own.ja}にあるロットは、案件の所在国に関する条項に違反します。認められる国：${all.ja}。`,
     },
   ];
 }
@@ -144,7 +144,7 @@ export const pledgeLot = defineAction({
     if (holder === undefined) return await planOffer(context, lot, await lenderNamed(context, facility, hint));
     demand(facility === undefined, "Config_BadValue", {
       en: "A lot has one lien. Name either a facility or a holder.",
-      ja: "ロットの担保権は1つです。ファシリティか担保権者のどちらかを指定してください。",
+      ja: "ロットの担保権は1つです。案件か担保権者のどちらかを指定してください。",
     });
     const lender = await lenderAt(context, holder);
     return await (lender === undefined ? planLienOffer(context, lot, holder) : planOffer(context, lot, lender));
@@ -183,7 +183,7 @@ export async function planOffer(context: ActionContext, lotId: bigint, lender: L
         : [
             {
               en: `The facility pays its sponsor ${sponsor}, and the sponsor pays you. No contract enforces that, so agree on it first.`,
-              ja: `ファシリティはスポンサー ${sponsor} に支払い、スポンサーがあなたに支払います。コントラクトはこれを強制しないため、事前に合意してください。`,
+              ja: `案件はスポンサー${sponsor}に支払い、スポンサーがあなたに支払います。コントラクトはこれを強制しないため、事前に合意してください。`,
             },
           ]),
       ...(lien === undefined || isOffered ? [] : [WORDS.movedWarning]),
@@ -415,7 +415,7 @@ export async function planStart(
   const left = formatterOf(await namedUnitOf(context, lender.asset)).amount(await facility.escrowAssets());
   const warning = {
     en: `Nothing can be drawn afterwards. The ${left} that are left fill the reserve or go back to the investors.`,
-    ja: `以後は引き出せません。残りの ${left} は準備金に充てられるか、投資家に返還されます。`,
+    ja: `以後は引き出せません。残りの${left}は準備金に充てられるか、投資家に返還されます。`,
   };
   return {
     steps: [await stepOf(title, facility[start].populateTransaction())],
@@ -454,7 +454,7 @@ export async function planRelease(context: ActionContext, lotId: bigint, lender:
   const isSold = releaseObstacles.some(({ code }) => code === "Sold");
   const lead = {
     en: `${lender.name} cannot release lot ${lotId}${isSold ? "" : " yet"}. Check the reasons that follow.`,
-    ja: `ロット ${lotId} の担保は${isSold ? "" : "まだ"}解除できません。次の理由を確認してください。`,
+    ja: `ロット${lotId}の担保は${isSold ? "" : "まだ"}解除できません。次の理由を確認してください。`,
   };
   demandNoObstacle("Operator_CannotRelease", lead, releaseObstacles, await namedUnitOf(context, lender.asset));
   return {

@@ -12,11 +12,11 @@ const WORDS = {
   revoked: { en: "revoked", ja: "失効" },
   isFinal: {
     en: "This cannot be undone. From the current hour on, the host's GPUs count as down, which can cost rent and break a coverage covenant. Earlier reports stay as they are.",
-    ja: "元に戻せません。現在の1時間から、このホストの GPU は停止として扱われ、賃料の減額やカバレッジのコベナンツ違反につながることがあります。過去のレポートは変わりません。",
+    ja: "元に戻せません。現在の1時間から、このホストのGPUは停止として扱われ、賃料の減額や元利金カバー率の条項違反につながることがあります。過去のレポートは変わりません。",
   },
   next: {
     en: "To report again, give the host a new key (rackbond agent enrol), put that into the lot's device list, run rackbond operator swap, and have the lot attested within 14 days.",
-    ja: "報告を再開するには、ホストに新しい鍵を作り(rackbond agent enrol)、ロットのデバイス一覧に記入して rackbond operator swap を実行し、14日以内にロットの証明を受けてください。",
+    ja: "報告を再開するには、ホストに新しい鍵を作り（rackbond agent enrol）、ロットのGPU一覧に記入して rackbond operator swap を実行し、14日以内にロットの証明を受けてください。",
   },
 };
 
@@ -32,7 +32,7 @@ export const revokeHost = defineAction({
     const found = [...(await readNodes(context, account))].find(([, node]) => node.nodeId === nodeId);
     demand(found !== undefined, "Operator_UnknownNode", {
       en: `${account} has registered no node ${nodeId}. Check the id, and use the account that registered the host.`,
-      ja: `${account} はノード ${nodeId} を登録していません。ID を確認し、ホストを登録したアカウントを使ってください。`,
+      ja: `${account}はノード${nodeId}を登録していません。IDを確認し、ホストを登録したアカウントを使ってください。`,
     });
     const [keyHash, { isRevoked }] = found;
     return {

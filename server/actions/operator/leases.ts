@@ -42,7 +42,7 @@ const WORDS = {
   },
   olderWarning: {
     en: "These contracts are from before version 0.3.0: a default frees the lessee from its firm months.",
-    ja: "このコントラクトはバージョン0.3.0より前のものです。債務不履行により、賃借人は最短契約期間の賃料を免れます。",
+    ja: "このコントラクトはバージョン0.3.0より前のものです。債務不履行により、リース先は最短契約期間の賃料を免れます。",
   },
   terminate: { en: "Give notice", ja: "解約を予告" },
   endsAt: { en: "Ends", ja: "終了日" },
@@ -80,7 +80,7 @@ export const monthField = wholeField({ en: "Month", ja: "月" }, "month of the l
 export function periodOf(month: bigint): bigint {
   demand(month > 0n, "Config_Month", {
     en: "The months of a lease count from 1. Give 1 for the first month.",
-    ja: "リースの月は 1 から数えます。最初の月は 1 と指定してください。",
+    ja: "リースの月は1から数えます。最初の月は1と指定してください。",
   });
   return month - 1n;
 }
@@ -114,7 +114,7 @@ export const terminateLease = defineAction({
     const { exit, asset } = terms;
     demand(exit.noticeSec < NO_NOTICE_SEC, "Config_NoNotice", {
       en: `The terms of lease ${leaseId} allow no notice. It runs to its end, unless you use an option to buy the lot. Check its terms for such an option.`,
-      ja: `リース ${leaseId} の条件では解約できません。購入オプションを行使しない限り、満了まで続きます。購入オプションの有無は契約条件で確認してください。`,
+      ja: `リース${leaseId}の条件では解約できません。購入オプションを行使しない限り、満了まで続きます。購入オプションの有無は契約条件で確認してください。`,
     });
     const endAt = epochEndAt(epochOf((await chainTimeAt(context)) + exit.noticeSec));
     const starts = Array.from({ length: Number(status.endCount) }, (_, index) => addMonths(terms.startAt, index));

@@ -54,7 +54,7 @@ export async function lenderNamed(context: EventSource, given: string | undefine
   const known = lenders.map(({ name, address }) => `${name} (${address})`).join(", ");
   demand(found !== undefined && others.length === 0, "Invest_UnknownFacility", {
     en: `Name one facility: ${known || "there is none yet"}.${hint}`,
-    ja: `ファシリティを1つ指定してください: ${known || "まだありません"}。`,
+    ja: `案件を1つ指定してください：${known || "まだありません"}。`,
   });
   return found;
 }

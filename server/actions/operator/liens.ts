@@ -16,7 +16,7 @@ const WORDS = {
   nobody: { en: "nobody", ja: "なし" },
   powerWarning: {
     en: "This address is not a facility, and no contract makes it pay you. Once it has taken the lien (rackbond operator take-lien), only it can release the lien, it gets the rent of new leases, and it can transfer the lot to anyone.",
-    ja: "このアドレスはファシリティではなく、支払いを強制するコントラクトはありません。担保権の取得（rackbond operator take-lien）後は、担保権者だけが解除でき、新しいリースの賃料を受け取り、ロットを第三者に移転することもできます。",
+    ja: "このアドレスは案件ではなく、支払いを強制するコントラクトはありません。担保権の取得（rackbond operator take-lien）後は、担保権者だけが解除でき、新しいリースの賃料を受け取り、ロットを第三者に移転することもできます。",
   },
   noteWarning: {
     en: "The lien is only a note in this registry. It neither perfects a security interest nor reveals pledges made elsewhere.",
@@ -68,7 +68,7 @@ export async function planLienRelease(
 ): Promise<Plan> {
   demand(holder.toLowerCase() === account.toLowerCase(), "Operator_CannotRelease", {
     en: `Only ${holder} can release its lien on lot ${lotId}. Ask it to run this command with its key.`,
-    ja: `ロット ${lotId} の担保権を解除できるのは ${holder} だけです。担保権者に解除を依頼してください。`,
+    ja: `ロット${lotId}の担保権を解除できるのは${holder}だけです。担保権者に解除を依頼してください。`,
   });
   return {
     steps: [await stepOf(WORDS.release, contracts.registry.releaseLien.populateTransaction(lotId))],

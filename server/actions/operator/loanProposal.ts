@@ -35,7 +35,7 @@ function couponIn(text: string): number {
   throw badValue(
     text,
     "The coupon must be from 1% to 50%, with at most two decimals.",
-    "表面利率は 1% から 50% まで、小数2桁以内で入力してください。",
+    "表面利率は1%から50%まで、小数2桁以内で入力してください。",
   );
 }
 
@@ -65,12 +65,9 @@ export const LOAN_FIELDS = {
     about: `earliest day of the draw; default: in ${counted(leadDays, "day")}`,
     read: (text) => demandTyped(typedDayStart, text),
   }),
-  powerPrice: optional(priceField({ en: "Price of a kWh", ja: "1 kWh の電力単価" }, "your price of a kWh")),
+  powerPrice: optional(priceField({ en: "Price of a kWh", ja: "1 kWhの電力単価" }, "your price of a kWh")),
   colocationPrice: optional(
-    priceField(
-      { en: "Colocation for a kW-month", ja: "1 kW あたりの月額コロケーション料" },
-      "your price of a kW-month",
-    ),
+    priceField({ en: "Colocation for a kW-month", ja: "1 kWあたりの月額コロケーション料" }, "your price of a kW-month"),
   ),
 };
 
@@ -87,13 +84,13 @@ export async function proposeLoan(context: ActionContext, lotId: bigint, wishes:
   const fromAt = wishes.start === undefined ? Number(nowAt) + leadDays * DAY_SEC : Number(wishes.start);
   demand(fromAt > nowAt, "Loan_BadTerms", {
     en: `The draw must be after ${dayOf(Number(nowAt))}, with time for the approval and the raise.`,
-    ja: `引き出し日は、承認と募集の期間を見込んで ${dayOf(Number(nowAt))} より後にしてください。`,
+    ja: `引き出し日は、承認と募集の期間を見込んで${dayOf(Number(nowAt))}より後にしてください。`,
   });
   const closing = closingOf(leased.lease, fromAt);
   const leftCount = closing === undefined ? 0 : monthsLeftOf(leased.lease, closing);
   demand(closing !== undefined && leftCount >= minMonths, "Loan_NoLease", {
     en: `A loan needs at least ${counted(minMonths, "month")} of rent after its draw, and lease ${leased.leaseId} has ${leftCount}. Borrow once it is renewed or replaced.`,
-    ja: `融資には引き出し後 ${minMonths} か月以上の賃料が必要ですが、リース ${leased.leaseId} の残りは ${leftCount} か月です。更新後または新しいリースで申し込んでください。`,
+    ja: `融資には引き出し後${minMonths}か月以上の賃料が必要ですが、リース${leased.leaseId}の残りは${leftCount}か月です。更新後または新しいリースで申し込んでください。`,
   });
   const sizing = sizingOf(leased, leftCount, wishes);
   const limits = loanLimitsOf(leased, closing, sizing);
@@ -111,7 +108,7 @@ export async function proposeLoan(context: ActionContext, lotId: bigint, wishes:
   const most = formatterOf(unit).amount(mostAssets);
   demand(assets >= 100n * tokenAssets && assets <= mostAssets && assets % tokenAssets === 0n, "Loan_BadTerms", {
     en: `The loan must be a whole amount from 100 to ${most}.`,
-    ja: `借入額は 100 から ${most} までの整数にしてください。`,
+    ja: `借入額は100から${most}までの整数にしてください。`,
   });
   const loan = { ...limits, ...loanOf(leased, closing, sizing, assets) };
   return { asset: token.token, unit, leased, loan, obstacles: await obstaclesOf(context, leased) };
@@ -123,11 +120,11 @@ function sizingOf({ clauses }: LeasedLot, leftCount: number, wishes: Input<typeo
   const couponBps = wishes.coupon ?? LOAN_TERMS.couponBps;
   demand(months >= minMonths && months <= leftCount, "Loan_BadTerms", {
     en: `The term must be from ${counted(minMonths, "month")} to the ${leftCount} that the lease has left.`,
-    ja: `期間は ${minMonths} か月から、リースの残りの ${leftCount} か月までにしてください。`,
+    ja: `期間は${minMonths}か月から、リースの残りの${leftCount}か月までにしてください。`,
   });
   demand(!clauses.tripleNet || (powerPerKWh ?? colocationPerKWMonth) === undefined, "Loan_BadTerms", {
     en: "The lease is triple-net, so its lessee pays for power and colocation. Leave their prices out.",
-    ja: "トリプルネットのリースでは、電力とコロケーションは賃借人の負担です。単価は指定しないでください。",
+    ja: "トリプルネットのリースでは、電力とコロケーションはリース先の負担です。単価は指定しないでください。",
   });
   const operatingCosts = {
     ...(powerPerKWh !== undefined && { powerPerKWh }),
@@ -144,18 +141,18 @@ async function tokenOfLoan(context: ActionContext, lotId: bigint) {
   demand(await takesOwnership(context), "Deploy_OlderContracts", NO_OWNERSHIP);
   demand((await registry.lienHolder(lotId)) === ZeroAddress, "Loan_Obstacles", {
     en: `Lot ${lotId} is pledged already. It can secure a new loan once its facility has released it. Wait for that, or choose another lot.`,
-    ja: `ロット ${lotId} はすでに担保提供されています。新しい融資は、担保の解除後に申し込めます。解除を待つか、別のロットを選んでください。`,
+    ja: `ロット${lotId}はすでに担保提供されています。新しい融資は、担保の解除後に申し込めます。解除を待つか、別のロットを選んでください。`,
   });
   const leaseId = await leases.leaseOf(lotId);
   const asset = leaseId === 0n ? undefined : (await leases.lease(leaseId)).terms.asset;
   demand(asset !== undefined && (await listableLeaseOf(contracts, lotId, asset)) !== 0n, "Loan_NoLease", {
     en: `A loan is repaid from a fixed rent, so lot ${lotId} needs a take-or-pay lease without a default or a notice. Open one first.`,
-    ja: `融資は固定賃料から返済されるため、ロット ${lotId} には債務不履行や解約予告のないテイク・オア・ペイのリースが必要です。先にリースを開始してください。`,
+    ja: `融資は固定賃料から返済されるため、ロット${lotId}には債務不履行や解約予告のないテイク・オア・ペイのリースが必要です。先にリースを開始してください。`,
   });
   const token = await listingOf(contracts, deployment, asset);
   demand(token !== undefined && DEAL_CURRENCIES.includes(token.code) && token.decimalCount >= 6, "Loan_NoLease", {
     en: `The rent is paid in ${asset}. A loan needs a lease in a token that is listed for dollars, euros or yen. Ask the platform to list the token.`,
-    ja: `賃料は ${asset} で支払われています。融資には、ドル、ユーロ、円の登録トークン建てのリースが必要です。プラットフォームにトークンの登録を依頼してください。`,
+    ja: `賃料は${asset}で支払われています。融資には、ドル、ユーロ、円の登録トークン建てのリースが必要です。プラットフォームにトークンの登録を依頼してください。`,
   });
   demand((await valuation.curve(modelId)).residualBps.length > 0, "Loan_TooSmall", {
     en: "The lot's model has no value curve, so the lot counts for nothing. Ask the risk office to set one.",

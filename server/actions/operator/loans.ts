@@ -41,7 +41,7 @@ export async function planLoanApplication(
   const { operator } = await context.contracts.registry.lot(lotId);
   demand(operator.toLowerCase() === context.account.toLowerCase(), "Application_NotOperator", {
     en: `Only its operator ${operator} can borrow on lot ${lotId}. Use that account.`,
-    ja: `ロット ${lotId} で借り入れできるのはGPU事業者 ${operator} だけです。そのアカウントを使ってください。`,
+    ja: `ロット${lotId}で借り入れできるのはGPU事業者${operator}だけです。そのアカウントを使ってください。`,
   });
   const lead = {
     en: "The lot is not ready for a loan. Resolve the following first.",
@@ -51,7 +51,7 @@ export async function planLoanApplication(
   const openId = await openApplicationOf(context, lotId);
   demand(openId === null, "Loan_Applied", {
     en: `Application ${openId} has this lot already. Go on with it, or close it first.`,
-    ja: `このロットは申請 ${openId} に含まれています。その申請を進めるか、先に終了してください。`,
+    ja: `このロットは申請${openId}に含まれています。その申請を進めるか、先に終了してください。`,
   });
   const shared = await demandNoDuplicate(context, { lotId, purpose: "bond" });
   const parties = { operator, lessees: [clauses.lessee], payees: clauses.tripleNet ? [] : [operator] };
@@ -71,7 +71,7 @@ export async function planLoanApplication(
   };
   const unbound = {
     en: "The lot stays free until you draw. The issuer and auditors can read the application, and its terms become public with the facility.",
-    ja: "引き出すまで、ロットに担保権は設定されません。申請は発行者と監査人が閲覧でき、条件はファシリティの作成時に公開されます。",
+    ja: "引き出すまで、ロットに担保権は設定されません。申請は発行者と監査人が閲覧でき、条件は案件の作成時に公開されます。",
   };
   return {
     steps: [...submission.steps, naming],

@@ -27,7 +27,7 @@ const WORDS = {
   retire: { en: "Retire the lot", ja: "ロットを除却" },
   leasedWarning: (leaseId: bigint) => ({
     en: `Lease ${leaseId} has this lot and loses it: all its later hours count as down. End the lease first.`,
-    ja: `このロットはリース ${leaseId} の対象です。除却すると以後の時間はすべて停止として扱われます。先にリースを終了してください。`,
+    ja: `このロットはリース${leaseId}の対象です。除却すると以後の時間はすべて停止として扱われます。先にリースを終了してください。`,
   }),
   retireWarning: {
     en: "A retired lot never comes back. Its GPUs can be registered in another lot.",
@@ -35,11 +35,11 @@ const WORDS = {
   },
   cost: { en: "Right cost of the lot", ja: "正しい取得原価" },
   day: { en: "Right first day of service", ja: "正しい供用開始日" },
-  newLot: { en: "a new id", ja: "新しい ID" },
+  newLot: { en: "a new id", ja: "新しいID" },
   register: { en: "Register the lot again", ja: "ロットを登録し直す" },
   correctWarning: {
     en: "The new lot needs its own attestation and performance deposit, and its agents need its id. You can take the performance deposit of the old lot back.",
-    ja: "新しいロットには改めて証明と保証金が必要で、エージェントには新しい ID が必要です。古いロットの保証金は取り戻せます。",
+    ja: "新しいロットには改めて証明と保証金が必要で、エージェントには新しいIDが必要です。古いロットの保証金は取り戻せます。",
   },
   pledged: {
     en: "The lot cannot be corrected: a lender has advanced money on its cost. Try again when the lot is released.",
@@ -55,7 +55,7 @@ const WORDS = {
   },
   offered: {
     en: "The lot is offered to a facility. Take the offer back first (rackbond operator pledge --withdraw).",
-    ja: "ロットはファシリティに申し出されています。先に申し出を取り下げてください。",
+    ja: "ロットは案件に申し出されています。先に申し出を取り下げてください。",
   },
   evidence: { en: "Evidence class", ja: "証拠レベル" },
   swap: { en: "Register the new GPU", ja: "新しいGPUを登録" },
@@ -166,7 +166,7 @@ export async function planCorrection(
   }
   demand(!isRetired || liveId === undefined, "Operator_Corrected", {
     en: `Lot ${liveId} has the devices of lot ${lotId} now. Correct that one.`,
-    ja: `これらのGPUは現在ロット ${liveId} にあります。そちらを訂正してください。`,
+    ja: `これらのGPUは現在ロット${liveId}にあります。そちらを訂正してください。`,
   });
   demand(!(await registry.isFrozen(lotId)), "Operator_CostCounts", WORDS.frozen);
   if (!isRetired) {
@@ -215,7 +215,7 @@ export async function planReplacement(context: ActionContext, { lotId, row, befo
     });
   const wrongRoot = {
     en: `These identities are not those of lot ${lotId}. If a replacement was interrupted, enter the same GPUs again.`,
-    ja: `この識別子はロット ${lotId} のものと一致しません。交換が中断された場合は、同じGPUをもう一度入力してください。`,
+    ja: `この識別子はロット${lotId}のものと一致しません。交換が中断された場合は、同じGPUをもう一度入力してください。`,
   };
   demand(rootOf(before) === formerRoot, "Identities_WrongRoot", wrongRoot);
   const replaced = replaceBoard(before, row);

@@ -22,15 +22,15 @@ const WORDS = {
   },
   down: (leaseId: bigint) => ({
     en: `Hours in transit count as down under lease ${leaseId}, unless they are agreed maintenance.`,
-    ja: `輸送中の時間は、合意済みの保守でない限り、リース ${leaseId} では停止として扱われます。`,
+    ja: `輸送中の時間は、合意済みの保守でない限り、リース${leaseId}では停止として扱われます。`,
   }),
   abroad: (leaseId: bigint, country: string) => ({
     en: `Lease ${leaseId} does not allow ${countryName(country, "en")}. If the lot is pledged, this breaks the facility's covenant on countries.`,
-    ja: `リース ${leaseId} は ${countryName(country, "ja")} を認めていません。ロットが担保に入っている場合、国に関するコベナンツに違反します。`,
+    ja: `リース${leaseId}は${countryName(country, "ja")}を認めていません。ロットが担保に入っている場合、所在国に関する条項に違反します。`,
   }),
   otherHosts: (lotId: bigint, former: string) => ({
     en: `The lot's hosts were registered by ${former}. They stop counting until you register them yourself: rackbond operator swap --lot ${lotId} --devices FILE.`,
-    ja: `このロットのホストは ${former} が登録したものです。ご自身で登録するまで報告は算入されません: rackbond operator swap --lot ${lotId} --devices FILE。`,
+    ja: `このロットのホストは${former}が登録したものです。ご自身で登録するまで報告は算入されません: rackbond operator swap --lot ${lotId} --devices FILE。`,
   }),
 };
 
@@ -48,7 +48,7 @@ export const moveLot = defineAction({
     const [former, site] = await Promise.all([registry.sites(formerSiteId), registry.sites(siteId)]);
     demand(site.operator.toLowerCase() === account.toLowerCase(), "Registry_NotOperator", {
       en: `Site ${siteId} is not a site of ${account}. Register the new site first (rackbond operator site).`,
-      ja: `拠点 ${siteId} は ${account} の拠点ではありません。先に新しい拠点を登録してください。`,
+      ja: `拠点${siteId}は${account}の拠点ではありません。先に新しい拠点を登録してください。`,
     });
     const placeOf = (id: bigint, { country }: typeof site) =>
       bothLanguages((to) => `${id} · ${countryName(countryText(country), to)}`);

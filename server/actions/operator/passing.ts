@@ -12,7 +12,7 @@ const WORDS = {
   operator: { en: "Operator", ja: "GPU事業者" },
   assign: (leaseId: bigint) => ({
     en: `Assign the future rent of lease ${leaseId}`,
-    ja: `リース ${leaseId} の今後の賃料を譲渡`,
+    ja: `リース${leaseId}の今後の賃料を譲渡`,
   }),
   isFinal: {
     en: "You receive no payment for this, and only the new operator can pass the lot back. Check the address.",
@@ -20,7 +20,7 @@ const WORDS = {
   },
   unused: {
     en: "This address has never sent a transaction on this chain and has no code. If it is a Safe, deploy it here first.",
-    ja: "このアドレスはこのチェーンで取引を送ったことがなく、コードもありません。Safe の場合は、先にこのチェーンにデプロイしてください。",
+    ja: "このアドレスはこのチェーンで取引を送ったことがなく、コードもありません。Safeの場合は、先にこのチェーンにデプロイしてください。",
   },
   site: {
     en: "The site and the hosts' keys do not pass with the lot. To control them, the new operator moves the lot to a site of its own and registers the hosts there.",
@@ -32,7 +32,7 @@ const WORDS = {
   },
   bond: (bond: string) => ({
     en: `The performance deposit of ${bond} does not pass. The new operator posts its own, and you take yours back with rackbond operator unbond.`,
-    ja: `保証金 ${bond} は引き継がれません。新しいGPU事業者が改めて預託し、あなたの分は rackbond operator unbond で取り戻せます。`,
+    ja: `保証金${bond}は引き継がれません。新しいGPU事業者が改めて預託し、あなたの分は rackbond operator unbond で取り戻せます。`,
   }),
 };
 
@@ -51,7 +51,7 @@ export const passLot = defineAction({
     const isPayee = leaseId !== 0n && (await leases.payeeOf(leaseId)).toLowerCase() === account.toLowerCase();
     demand(leaseId === 0n || (await leases.purchaserOf(leaseId)) === ZeroAddress, "Lease_Bought", {
       en: `The lessee has bought lot ${lotId}. Hand it over with: rackbond operator lease hand-over --lease ${leaseId}`,
-      ja: `賃借人がロット ${lotId} を購入しています。リース ${leaseId} の引き渡しを行ってください。`,
+      ja: `リース先がロット${lotId}を購入しています。リース${leaseId}の引き渡しを行ってください。`,
     });
     const assigning = isPayee
       ? [await stepOf(WORDS.assign(leaseId), leases.assign.populateTransaction(leaseId, to))]
@@ -87,7 +87,7 @@ export async function demandPassable(context: ActionContext, lotId: bigint): Pro
   const holder = await context.contracts.registry.lienHolder(lotId);
   demand(holder === ZeroAddress, "Registry_LienHeld", {
     en: `Lot ${lotId} is pledged to ${holder}, so it cannot pass until it is released. If its operator is a Safe, change the Safe's owners instead.`,
-    ja: `ロット ${lotId} は ${holder} の担保に入っているため、解除されるまで譲渡できません。GPU事業者が Safe の場合は、Safe の所有者を変更してください。`,
+    ja: `ロット${lotId}は${holder}の担保に入っているため、解除されるまで譲渡できません。GPU事業者がSafeの場合は、Safeの所有者を変更してください。`,
   });
 }
 
@@ -99,6 +99,6 @@ async function demandRecipient({ account, contracts, deployment }: ActionContext
   );
   demand(!isRefused && !(await contracts.facilities.isFacility(to)), "Operator_BadRecipient", {
     en: `${to} is your own account or a contract of the platform. Name the new operator's account. To finance a lot, pledge it instead.`,
-    ja: `${to} はご自身のアカウントかプラットフォームのコントラクトです。新しいGPU事業者のアカウントを指定してください。資金調達には担保の申し出を使います。`,
+    ja: `${to}はご自身のアカウントかプラットフォームのコントラクトです。新しいGPU事業者のアカウントを指定してください。資金調達には担保の申し出を使います。`,
   });
 }

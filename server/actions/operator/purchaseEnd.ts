@@ -41,7 +41,7 @@ export const handLotOver = defineAction({
     const { lotId, purchaser, payee, operator, isPassed, effects } = await openPurchase(context, leaseId);
     demand(payee.toLowerCase() === context.account.toLowerCase(), "Lease_NotPayee", {
       en: `Only ${payee}, the payee of lease ${leaseId}, can hand the lot over. For a facility, the keeper does that. Otherwise, use the payee's account.`,
-      ja: `引き渡しができるのは、リース ${leaseId} の受取人 ${payee} だけです。ファシリティの場合はキーパーが行います。それ以外の場合は、受取人のアカウントを使ってください。`,
+      ja: `引き渡しができるのは、リース${leaseId}の受取人${payee}だけです。案件の場合はキーパーが行います。それ以外の場合は、受取人のアカウントを使ってください。`,
     });
     if (!isPassed) await demandPassable(context, lotId);
     // By way of the lease contract, the buyer cannot resell the lot between the two steps and claim the price back. Some
@@ -73,7 +73,7 @@ export const endPurchase = defineAction({
       const until = utcText(BigInt(answer.facts["untilAt"]!));
       throw new Refusal(answer.code, {
         en: `The seller has until ${until} to hand lot ${lotId} over. Try again then.`,
-        ja: `売り手は ${until} までロット ${lotId} を引き渡せます。その後にもう一度お試しください。`,
+        ja: `売り手は${until}までロット${lotId}を引き渡せます。その後にもう一度お試しください。`,
       });
     }
     // A facility hands its lot over in this call.
@@ -94,7 +94,7 @@ async function openPurchase(context: ActionContext, leaseId: bigint) {
   const [{ terms, status }, purchaser] = await Promise.all([leases.lease(leaseId), leases.purchaserOf(leaseId)]);
   demand(purchaser !== ZeroAddress, "Lease_NotBought", {
     en: `No purchase waits under lease ${leaseId}: its lessee has not bought the lot, or has it already. Check the lease's number.`,
-    ja: `リース ${leaseId} に引き渡し待ちの購入はありません。賃借人が購入していないか、引き渡し済みです。リース番号を確認してください。`,
+    ja: `リース${leaseId}に引き渡し待ちの購入はありません。リース先が購入していないか、引き渡し済みです。リース番号を確認してください。`,
   });
   const { lotId } = terms;
   const { operator } = await registry.lot(lotId);

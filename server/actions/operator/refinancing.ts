@@ -14,7 +14,7 @@ import { successorWarnings } from "./selling.ts";
 const WORDS = {
   allow: { en: "Agree to a refinancing", ja: "借り換えに同意" },
   withdraw: { en: "Withdraw your consent", ja: "同意を取り下げる" },
-  from: { en: "Present facility", ja: "現在のファシリティ" },
+  from: { en: "Present facility", ja: "現在の案件" },
   to: { en: "Successor", ja: "借り換え先" },
   advance: { en: "The successor's advance rate", ja: "借り換え先の掛け目" },
   nobody: { en: "none", ja: "なし" },
@@ -55,7 +55,7 @@ export const allowMove = defineAction({
     const old = await lenderNamed(context, from);
     demand(await paysSurplus(old), "Operator_ConsentNotAsked", {
       en: `${old.name} can be refinanced without its operators' consent, so there is none to give or withdraw.`,
-      ja: `${old.name} はGPU事業者の同意なしに借り換えできるため、同意も取り下げもできません。`,
+      ja: `${old.name}はGPU事業者の同意なしに借り換えできるため、同意も取り下げもできません。`,
     });
     const consentTo = (address: string) => facility(old.address).allowSuccessor.populateTransaction(address);
     const present = { label: WORDS.from, after: named(old) };
@@ -68,7 +68,7 @@ export const allowMove = defineAction({
     const next = to === undefined ? old : await lenderNamed(context, to);
     demand(next.address !== old.address, "Operator_NoSuccessor", {
       en: "Name another facility as the successor.",
-      ja: "借り換え先として別のファシリティを指定してください。",
+      ja: "借り換え先として別の案件を指定してください。",
     });
     const losses = await successorWarnings(context, old.address, next);
     return {

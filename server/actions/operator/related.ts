@@ -7,12 +7,12 @@ import { inCents, namedUnitOf } from "./amounts.ts";
 import { LEASE } from "./leases.ts";
 
 const WORDS = {
-  declare: { en: "Declare the lessee a related party", ja: "賃借人を関連当事者として申告" },
-  lessee: { en: "Lessee", ja: "賃借人" },
-  paid: { en: "Rent paid to the facility so far", ja: "ファシリティへの支払済み賃料" },
+  declare: { en: "Declare the lessee a related party", ja: "リース先を関連当事者として申告" },
+  lessee: { en: "Lessee", ja: "リース先" },
+  paid: { en: "Rent paid to the facility so far", ja: "案件への支払済み賃料" },
   isFinal: {
     en: "All rent of this lease, past and future, then counts as a related party's. This cannot be undone, and can lower the facility's value.",
-    ja: "このリースの賃料は、過去の分も将来の分もすべて関連当事者からのものとして扱われます。元に戻せず、ファシリティの評価額が下がることがあります。",
+    ja: "このリースの賃料は、過去の分も将来の分もすべて関連当事者からのものとして扱われます。元に戻せず、案件の評価額が下がることがあります。",
   },
 };
 
@@ -33,7 +33,7 @@ export const declareRelated = defineAction({
       !((await answerOrRefusal(facility.declareRelated.staticCall(leaseId))) instanceof Refusal);
     demand(isRelated || (await isShown()), "Facility_NotRelated", {
       en: `The lessee of lease ${leaseId} holds no equity of a facility that gets its rent. Check the lease's number.`,
-      ja: `リース ${leaseId} の賃借人は、賃料を受け取るファシリティの劣後持分を保有していません。リース番号を確認してください。`,
+      ja: `リース${leaseId}のリース先は、賃料を受け取る案件の劣後持分を保有していません。リース番号を確認してください。`,
     });
     return {
       steps: isRelated ? [] : [await stepOf(WORDS.declare, facility.declareRelated.populateTransaction(leaseId))],

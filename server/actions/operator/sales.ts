@@ -16,13 +16,13 @@ import { lotField } from "./lots.ts";
 // The two ways to buy a lot: from the facility that offers it, or as its lessee by the lease's option.
 
 const WORDS = {
-  facility: { en: "the facility", ja: "ファシリティ" },
-  buy: { en: "Buy a lot from a facility", ja: "ファシリティからロットを購入" },
+  facility: { en: "the facility", ja: "案件" },
+  buy: { en: "Buy a lot from a facility", ja: "案件からロットを購入" },
   purchase: { en: "Buy the leased lot", ja: "リース中のロットを購入" },
   price: { en: "Price", ja: "価格" },
   limit: { en: "You pay at most", ja: "支払いの上限" },
   keepLease: { en: "Keep a subordinate lease", ja: "劣後するリースを存続させる" },
-  escrow: { en: "Prepaid rent in the lease, less its debts", ja: "リースの前払金(未払額控除後)" },
+  escrow: { en: "Prepaid rent in the lease, less its debts", ja: "リースの前払金（未払額控除後）" },
   release: { en: "Release price", ja: "担保解除価格" },
   held: {
     en: "The lease ends with this hour. The lot is not yours until its operator or the holder of its lien hands it over.",
@@ -58,7 +58,7 @@ export async function saleOf(
     (await facility.listedLeaseOf(lotId)) !== leaseId;
   demand(isEnforced || !isSubordinate || !keepsLease, "Operator_SoldVacant", {
     en: `A purchase sells lot ${lotId} vacant, so lease ${leaseId} ends within 30 days. Buy without keeping it, and offer its lessee a new lease.`,
-    ja: `買取型ではロット ${lotId} をリースなしで売却するため、リース ${leaseId} は30日以内に終了します。存続させずに購入し、賃借人と新しいリースを結んでください。`,
+    ja: `買取型ではロット${lotId}をリースなしで売却するため、リース${leaseId}は30日以内に終了します。存続させずに購入し、リース先と新しいリースを結んでください。`,
   });
   let fate: keyof typeof LEASE_FATES = leaseId === 0n ? "None" : "Binding";
   if (isSubordinate) fate = keepsLease ? "Kept" : "Ends";
@@ -86,7 +86,7 @@ export const buyPledgedLot = defineAction({
     const address = await registry.lienHolder(lotId);
     demand(await facilities.isFacility(address), "Operator_NotForSale", {
       en: `Lot ${lotId} is not pledged to a facility, so none can sell it. Choose a lot that is on auction.`,
-      ja: `ロット ${lotId} はファシリティの担保ではないため、ファシリティからは購入できません。競売中のロットを選んでください。`,
+      ja: `ロット${lotId}は案件の担保ではないため、案件からは購入できません。競売中のロットを選んでください。`,
     });
     const [priceAssets, token] = [await facility(address).auctionPriceAssets(lotId), await facility(address).asset()];
     const unit = await namedUnitOf(context, token);
@@ -94,7 +94,7 @@ export const buyPledgedLot = defineAction({
     const price = formatterOf(unit).amount(priceAssets);
     demand(priceAssets <= maxAssets, "Operator_PriceAbove", {
       en: `Lot ${lotId} costs ${price} now, which is above your limit. Raise the limit, or wait for the price to fall.`,
-      ja: `ロット ${lotId} の現在の価格は ${price} で、上限を超えています。上限を上げるか、価格が下がるのを待ってください。`,
+      ja: `ロット${lotId}の現在の価格は${price}で、上限を超えています。上限を上げるか、価格が下がるのを待ってください。`,
     });
     const held = await coveringHolding(context, token, priceAssets);
     const { call, leaseId, fate } = await saleOf(context, address, { lotId, maxAssets, keepsLease: keepLease });
@@ -135,16 +135,16 @@ export const purchaseLeasedLot = defineAction({
     const unit = await namedUnitOf(context, asset);
     demand(priceAssets > 0n && lessee.toLowerCase() === context.account.toLowerCase(), "Lease_NoPurchase", {
       en: `Lease ${leaseId} gives this account no option to buy its lot. Check its terms, and use the lessee's account.`,
-      ja: `リース ${leaseId} には、このアカウントがロットを購入できる権利がありません。契約条件を確認し、賃借人のアカウントを使ってください。`,
+      ja: `リース${leaseId}には、このアカウントがロットを購入できる権利がありません。契約条件を確認し、リース先のアカウントを使ってください。`,
     });
     demand(releaseAssets !== MaxUint256, "Lease_BelowRelease", {
       en: `The facility that holds lot ${lotId} accepts only an option that it has listed. Ask the operator to sell you the lot after its release.`,
-      ja: `ロット ${lotId} を担保に持つファシリティは、事前に指定した購入権しか認めません。担保の解除後に売却するようGPU事業者に依頼してください。`,
+      ja: `ロット${lotId}を担保に持つ案件は、事前に指定した購入権しか認めません。担保の解除後に売却するようGPU事業者に依頼してください。`,
     });
     const [price, least] = [priceAssets, releaseAssets ?? 0n].map(formatterOf(unit).amount);
     demand(priceAssets >= (releaseAssets ?? 0n), "Lease_BelowRelease", {
       en: `The option's price is ${price}, but the facility releases lot ${lotId} only for ${least} or more. That price falls as its debt is repaid. Try again after a later payment date.`,
-      ja: `購入価格は ${price} ですが、ファシリティは ${least} 以上でなければロット ${lotId} の担保を解除しません。この価格は返済が進むと下がります。今後の支払日の後にもう一度お試しください。`,
+      ja: `購入価格は${price}ですが、案件は${least}以上でなければロット${lotId}の担保を解除しません。この価格は返済が進むと下がります。今後の支払日の後にもう一度お試しください。`,
     });
     const held = await coveringHolding(context, asset, priceAssets);
     const approvals = await approvalSteps(

@@ -19,7 +19,7 @@ function borrowerWarnings(borrower: string | null, operator: string): Text[] {
   return [
     {
       en: `This is a loan to ${borrower}. Your hardware secures that debt, and all rent that fees and senior tranches leave goes to that borrower's equity, not to you.`,
-      ja: `これは ${borrower} へのローンです。あなたのハードウェアがその債務を担保し、手数料とシニアノートへの支払い後に残る賃料は、あなたではなく借り手の劣後持分に支払われます。`,
+      ja: `これは${borrower}へのローンです。あなたのハードウェアがその債務を担保し、手数料とシニアノートへの支払い後に残る賃料は、あなたではなく借り手の劣後持分に支払われます。`,
     },
   ];
 }
@@ -32,7 +32,7 @@ export function offerWarnings(advance: Advance, operator: string, amount: (asset
   const most = amount(advance.advanceAssets);
   const sale = {
     en: `You are SELLING this hardware. The price is what the sponsor draws, at most ${most}, and it is paid to the sponsor ${sponsor}. The first draw makes the sale, however small it is.`,
-    ja: `これはハードウェアの売却です。代金はスポンサーが引き出す額（最大 ${most}）で、スポンサー ${sponsor} に支払われます。金額にかかわらず、最初の引き出しで売却が成立します。`,
+    ja: `これはハードウェアの売却です。代金はスポンサーが引き出す額（最大${most}）で、スポンサー${sponsor}に支払われます。金額にかかわらず、最初の引き出しで売却が成立します。`,
   };
   return [sale, FOR_GOOD];
 }
@@ -60,7 +60,7 @@ export async function successorWarnings(
   const sponsor = await successor.sponsor();
   const sale = {
     en: `The successor is a purchase, so you are SELLING your hardware, for at most ${most}. That money pays the holders of the present facility, and any rest goes to the sponsor ${sponsor}.`,
-    ja: `借り換え先は買取型のため、これはハードウェアの売却です。代金は最大 ${most} で、現在のファシリティの保有者に支払われ、残額はスポンサー ${sponsor} が受け取ります。`,
+    ja: `借り換え先は買取型のため、これはハードウェアの売却です。代金は最大${most}で、現在の案件の保有者に支払われ、残額はスポンサー${sponsor}が受け取ります。`,
   };
   return [sale, FOR_GOOD];
 }

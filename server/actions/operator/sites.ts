@@ -24,7 +24,7 @@ const countryField: Field<string> = {
     const [code, shown] = [countryCodeOf(text), JSON.stringify(text.slice(0, 60))];
     demand(code !== undefined, "Config_Country", {
       en: `There is no country ${shown}. Give its English name, such as Finland, or its ISO 3166 code, such as FI.`,
-      ja: `${shown} という国はありません。FI のような ISO 3166 のコードを入力してください。`,
+      ja: `${shown}という国はありません。FIのようなISO 3166のコードを入力してください。`,
     });
     return code;
   },
@@ -38,7 +38,7 @@ const gridZoneField: Field<string> = {
     const { length } = new TextEncoder().encode(text.trim());
     demand(length > 0 && length <= MAX_ZONE_BYTES, "Config_GridZone", {
       en: `The grid zone must have 1 to ${MAX_ZONE_BYTES} bytes.`,
-      ja: `系統区域は 1〜${MAX_ZONE_BYTES} バイトで入力してください。`,
+      ja: `系統区域は1〜${MAX_ZONE_BYTES}バイトで入力してください。`,
     });
     return text.trim();
   },

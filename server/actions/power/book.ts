@@ -47,7 +47,7 @@ export function itemOf<Item>(items: readonly Item[], { en, ja }: Text, id: bigin
   const item = items[Number(id) - 1];
   demand(item !== undefined, "Config_Unknown", {
     en: `There is no ${en.toLowerCase()} ${id}; rackbond power list shows those that there are.`,
-    ja: `${ja} ${id} は存在しません。`,
+    ja: `${ja} ${id}は存在しません。`,
   });
   return item;
 }
@@ -71,7 +71,7 @@ export const COMMITMENT = itemField({ en: "Commitment", ja: "応募" }, (book) =
 export async function lotIn({ contracts: { registry } }: Pick<Place, "contracts">, lotId: bigint) {
   demand(lotId > 0n && lotId <= (await registry.lotCount()), "Config_Unknown", {
     en: `There is no lot ${lotId}; check the id and the deployment.`,
-    ja: `ロット ${lotId} は存在しません。`,
+    ja: `ロット${lotId}は存在しません。`,
   });
   return await registry.lot(lotId);
 }

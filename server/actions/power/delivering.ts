@@ -95,7 +95,7 @@ export const COMMIT = defineAction({
     event: EVENT,
     lot: wholeField(LOT, "id of the lot", "id"),
     kwh: energyField(
-      { en: "Offered, in kWh", ja: "応募量(kWh)" },
+      { en: "Offered, in kWh", ja: "応募量（kWh）" },
       "most energy for which the lot is paid, over all hours",
     ),
   },
@@ -113,7 +113,7 @@ export const COMMIT = defineAction({
     const offeredWh = askedWh < unsoldWh ? askedWh : unsoldWh;
     const lowered = {
       en: `${soldCount} of the lot's GPUs are sold in these hours, so it offers only the power of the others.`,
-      ja: `この時間帯は GPU ${soldCount} 基が販売済みのため、残りの GPU の電力だけで応募します。`,
+      ja: `この時間帯はGPU ${soldCount}基が販売済みのため、残りのGPUの電力だけで応募します。`,
     };
     const taking = {
       en: "The lot's hours cannot be let or sold while they are committed. You can withdraw until the event begins.",
@@ -122,7 +122,7 @@ export const COMMIT = defineAction({
     const mostAssets = earnedAssets(offeredWh, BigInt(mwhPriceAssets));
     const mining = {
       en: "Only GPUs that stay available and idle are paid for. Do not switch them off.",
-      ja: "支払の対象は、稼働可能なまま使われていない GPU だけです。電源を切らないでください。",
+      ja: "支払の対象は、稼働可能なまま使われていないGPUだけです。電源を切らないでください。",
     };
     const curtailing = {
       en: `Stop the work in these hours, but leave the hosts on: time that is not reported counts as three times the rated power. For the agents' file of committed hours, run: rackbond power windows --lots ${lotId}`,
@@ -169,7 +169,7 @@ export const UNCOMMIT = defineAction({
     });
     const warning = {
       en: `Hours that a lessee allowed are not given back. Renew the agents' file of committed hours: rackbond power windows --lots ${lotId}`,
-      ja: `賃借人が許可した時間数は戻りません。エージェント用の時間帯ファイルを更新してください: rackbond power windows --lots ${lotId}`,
+      ja: `リース先が許可した時間数は戻りません。エージェント用の時間帯ファイルを更新してください: rackbond power windows --lots ${lotId}`,
     };
     return {
       steps: [await stepOf(UNCOMMIT.title, power.uncommit.populateTransaction(commitmentId))],
@@ -209,7 +209,7 @@ export const SETTLE = defineAction({
       if (!((await answerOrRefusal(telemetry.meterAt(lotId, epoch))) instanceof Refusal)) continue;
       const filing = await filingAt(telemetry, epoch);
       const place = filing.meters.findIndex((meter) => meter.lotId === BigInt(lotId));
-      const label = { en: `Record the meter of epoch ${epoch}`, ja: `エポック ${epoch} のメーターを記録` };
+      const label = { en: `Record the meter of epoch ${epoch}`, ja: `エポック${epoch}のメーターを記録` };
       if (place !== -1)
         records.push(await stepOf(label, telemetry.record.populateTransaction(epoch, filingCall(filing), [place])));
     }

@@ -38,7 +38,7 @@ const TERMS = {
   site: wholeField(SITE, "id of the site", "id"),
   kind: choiceField(KIND, "what is paid for", Object.keys(KINDS) as (keyof typeof KINDS)[]),
   cap: amountField(
-    { en: "Highest price for a MWh", ja: "上限単価(MWh あたり)" },
+    { en: "Highest price for a MWh", ja: "上限単価（MWhあたり）" },
     "highest price of an event, for a MWh",
   ),
   name: { ...textField(NAME, "name of the programme, such as that of its OpenADR program"), byDefault: "" },
@@ -66,7 +66,7 @@ const TERMS = {
   utcOffset: {
     ...scaledField(
       "hours",
-      { en: "Hours ahead of UTC", ja: "UTC との時差" },
+      { en: "Hours ahead of UTC", ja: "UTCとの時差" },
       "the site's clock against UTC, which says what a weekend is",
       -14,
       14,
@@ -187,12 +187,12 @@ export const ANNOUNCE = defineAction({
   fields: {
     programme: PROGRAMME,
     price: amountField(
-      { en: "Price for a MWh", ja: "単価(MWh あたり)" },
+      { en: "Price for a MWh", ja: "単価（MWhあたり）" },
       "price of a MWh; with --vtn, for events that have none",
     ),
     from: hourField({ en: "Start", ja: "開始" }, "first hour, such as 2026-08-17T21:00Z"),
     hours: countField({ en: "Hours", ja: "時間数" }, "number of hours", 1, 24),
-    kwh: energyField({ en: "Wanted, in kWh", ja: "募集量(kWh)" }, "energy that is wanted over all hours"),
+    kwh: energyField({ en: "Wanted, in kWh", ja: "募集量（kWh）" }, "energy that is wanted over all hours"),
     name: { ...textField(NAME, "name of the event; a name is announced only once"), byDefault: "" },
   },
   async plan(context, { programme, price, from: fromAt, hours, kwh, name }): Promise<Plan> {
@@ -202,7 +202,7 @@ export const ANNOUNCE = defineAction({
     const known = announcedAs(book, programme, name);
     demand(known === undefined, "Power_Announced", {
       en: `Event ${known?.eventId} has this name already. Give a new event another name.`,
-      ja: `イベント ${known?.eventId} が同じ名称です。別の名称にしてください。`,
+      ja: `イベント${known?.eventId}が同じ名称です。別の名称にしてください。`,
     });
     checkAnnouncement(book, programme, event);
     return await announcePlan(context, programme, [event]);

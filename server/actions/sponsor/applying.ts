@@ -25,8 +25,8 @@ export const APPLYING = {
   reason: { en: "Reason", ja: "理由" },
 };
 
-const named = (en: string, ja: string) => (name: string) => ({ en: `${en}: ${name}`, ja: `${ja}: ${name}` });
-export const lesseeLabel = named("Lessee", "賃借人");
+const named = (en: string, ja: string) => (name: string) => ({ en: `${en}: ${name}`, ja: `${ja}：${name}` });
+export const lesseeLabel = named("Lessee", "リース先");
 export const contractLabel = named("Legal contract of the lease", "リースの契約書");
 export const payeeLabel = named("Payee", "受取人");
 
@@ -46,7 +46,7 @@ export async function planSubmission(
 ): Promise<Plan> {
   demand(given.deal.length <= MAX_DEAL_LENGTH, "Application_TooLong", {
     en: `A deal file may have ${MAX_DEAL_LENGTH} characters. Shorten its texts.`,
-    ja: `案件ファイルは ${MAX_DEAL_LENGTH} 文字までです。説明文を短くしてください。`,
+    ja: `案件ファイルは${MAX_DEAL_LENGTH}文字までです。説明文を短くしてください。`,
   });
   demand(!(await hasOlderFactory(context)), "Deploy_OlderContracts", {
     en: "The contracts of this deployment are from before version 0.3.0, and list no lots. Ask its issuer for `rackbond facility`.",
@@ -92,7 +92,7 @@ export async function planSubmission(
       ...payeeWarningsOf(deal, body.payees, body.operator),
       {
         en: "The operator, the offices and auditors can read the file. Its terms become public when they go on the chain.",
-        ja: "GPU事業者、各役職、監査人がファイルを閲覧できます。条件はチェーンに記録された時点で公開されます。",
+        ja: "GPU事業者、各役割、監査人がファイルを閲覧できます。条件はチェーンに記録された時点で公開されます。",
       },
     ],
     outcome: () => ({ applicationId: kept!.applicationId }),
@@ -105,14 +105,14 @@ export async function planDrafting(context: ActionContext, known: Dossier, lotId
   demandOpen(known);
   demand(operator.toLowerCase() === context.account.toLowerCase(), "Application_NotOperator", {
     en: `Only the operator ${operator} can name the lots. Use that account.`,
-    ja: `ロットを指定できるのはGPU事業者 ${operator} だけです。そのアカウントを使ってください。`,
+    ja: `ロットを指定できるのはGPU事業者${operator}だけです。そのアカウントを使ってください。`,
   });
   demand(
     lotIds.length === deal.lots.length && lotIds.every((one) => /^[1-9]\d{0,17}$/.test(one)),
     "Application_BadLots",
     {
       en: `Name one id for each lot of the deal, in its order. It has ${deal.lots.length}.`,
-      ja: `案件のロット ${deal.lots.length} 件それぞれに、順に ID を指定してください。`,
+      ja: `案件のロット${deal.lots.length}件それぞれに、順にIDを指定してください。`,
     },
   );
   const dossier = { ...known, lotIds };
@@ -129,7 +129,7 @@ export async function planDrafting(context: ActionContext, known: Dossier, lotId
 export function planClosing({ api }: ActionContext, applicationId: string, reason: string): Promise<Plan> {
   const warning = {
     en: "This cannot be undone. Leases, their drafts and an office's proposals stay until their parties end them.",
-    ja: "元に戻すことはできません。リース、その草案、役職の提案は、当事者が終了させるまで残ります。",
+    ja: "元に戻すことはできません。リース、その草案、役割の提案は、当事者が終了させるまで残ります。",
   };
   return Promise.resolve({
     steps: [

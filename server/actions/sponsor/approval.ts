@@ -90,7 +90,7 @@ export async function proposalTexts(context: ActionContext, { office, calls }: R
     const from = figureText(time(timesAt.reduce((last, at) => (at > last ? at : last))));
     texts.push({
       en: `${account} has proposed this, and can make the call from ${from}.`,
-      ja: `${account} が提案済みです。${from} から実行できます。`,
+      ja: `${account}が提案済みです。${from}から実行できます。`,
     });
   }
   return texts;
@@ -122,7 +122,7 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
   const { isMember, executionDelay } = await contracts.authority.hasRole(AUTHORITY_ROLES.indexOf(office), account);
   demand(isMember, "Application_OtherOffice", {
     en: `The next approval needs the role ${office.toUpperCase()}, which ${account} does not have. Ask a holder of that role.`,
-    ja: `次の承認には役割 ${office.toUpperCase()} が必要ですが、${account} にはありません。その役割の保有者に依頼してください。`,
+    ja: `次の承認には役割${office.toUpperCase()}が必要ですが、${account}にはありません。その役割の保有者に依頼してください。`,
   });
   if (office === "issuer") {
     demandOpen({ ...dossier, facility: await facilityOnChain(context, dossier) });
@@ -142,11 +142,11 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
   const from = figureText(time(doneAt));
   demand(doneAt < calendarOf(dossier.deal).fundedAt, "Application_Began", {
     en: `The raise would be over before ${from}, when this call can be made. The sponsor has to submit the deal with a later start.`,
-    ja: `呼び出しが可能になる ${from} より前に募集が終了します。スポンサーは開始日を遅らせて再申請する必要があります。`,
+    ja: `呼び出しが可能になる${from}より前に募集が終了します。スポンサーは開始日を遅らせて再申請する必要があります。`,
   });
   const again = {
     en: `The office has a delay. Approve again from ${from}, to make the call.`,
-    ja: `この役職には待機期間があります。${from} 以降に再度承認すると実行されます。`,
+    ja: `この役割には待機期間があります。${from}以降に再度承認すると実行されます。`,
   };
   const listings = office === "issuer" ? await listingsOf(context, dossier) : [];
   const clauses = await requestClauses(context, dossier, request);

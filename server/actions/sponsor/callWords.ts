@@ -66,10 +66,10 @@ export async function clausesOf(chain: Chain, { to, data }: Call, models: readon
       const [name, tdpW] = values as [string, bigint];
       return [
         clause(
-          both("GPU model", "GPU モデル"),
+          both("GPU model", "GPUモデル"),
           both(
             `${name} is added for good, with a design power of ${tdpW} W.`,
-            `${name} を設計電力 ${tdpW} W で恒久的に追加します。`,
+            `${name}を設計電力${tdpW} Wで恒久的に追加します。`,
           ),
         ),
       ];
@@ -82,10 +82,10 @@ export async function clausesOf(chain: Chain, { to, data }: Call, models: readon
           both("Value curve", "価値曲線"),
           both(
             `In every facility, ${model} counts at ${parts} of its cost, when new and after each year. This holds until ${until}.`,
-            `すべてのファシリティで、${model} を新品時と各年末に取得原価の ${parts} と評価します。${until} まで有効です。`,
+            `すべての案件で、${model}を新品時と各年末に取得原価の${parts}と評価します。${until}まで有効です。`,
           ),
           indexAt > 0n
-            ? both(`It follows the rent index from ${day(indexAt)}.`, `${day(indexAt)} 以降の賃料指数に連動します。`)
+            ? both(`It follows the rent index from ${day(indexAt)}.`, `${day(indexAt)}以降の賃料指数に連動します。`)
             : both(
                 "It follows no rent index, so values do not fall with the market.",
                 "賃料指数に連動しないため、市場が下落しても評価額は下がりません。",
@@ -98,8 +98,8 @@ export async function clausesOf(chain: Chain, { to, data }: Call, models: readon
       const [grade, until] = [gradeText(bucket), day(asOfAt + ageSec)];
       const text =
         ageSec === 0n
-          ? both(`The rating of ${lessee} is withdrawn.`, `${lessee} の格付けを撤回します。`)
-          : both(`${lessee} is rated ${grade.en} until ${until}.`, `${lessee} を ${until} まで${grade.ja}とします。`);
+          ? both(`The rating of ${lessee} is withdrawn.`, `${lessee}の格付けを撤回します。`)
+          : both(`${lessee} is rated ${grade.en} until ${until}.`, `${lessee}を${until}まで${grade.ja}とします。`);
       return [clause(both("Rating", "格付け"), text)];
     }
     case "create":
@@ -134,10 +134,10 @@ async function creationClauses(
   return [
     ...strangeContracts(chain, settings, terms),
     clause(
-      both("Facility", "ファシリティ"),
+      both("Facility", "案件"),
       both(
         `${name} raises ${unit.symbol} (${asset}) until ${when(settings.raiseUntilAt)}. Its sponsor ${sponsor} draws the money.`,
-        `${name} は ${when(settings.raiseUntilAt)} まで ${unit.symbol}（${asset}）を募集します。スポンサー ${sponsor} が資金を引き出します。`,
+        `${name}は${when(settings.raiseUntilAt)}まで${unit.symbol}（${asset}）を募集します。スポンサー${sponsor}が資金を引き出します。`,
       ),
     ),
     ...(await ownerClauses(chain, listings, isPurchase, borrower)),
@@ -149,7 +149,7 @@ async function creationClauses(
       both("Draws", "引き出し"),
       both(
         `Up to ${part(advanceBps)} of a lot's cost, from evidence class ${minEvidenceClass} on.`,
-        `証拠レベル ${minEvidenceClass} 以上のロットについて、取得原価の ${part(advanceBps)} まで。`,
+        `証拠レベル${minEvidenceClass}以上のロットについて、取得原価の${part(advanceBps)}まで。`,
       ),
       listings.length === 0 &&
         both("No lot is listed: the sponsor chooses them later.", "ロットの掲載はなく、スポンサーが後で選びます。"),
@@ -161,10 +161,10 @@ async function creationClauses(
     reserveClause(settings, debt, money),
     ...[...settings.fees].map(({ payee, fixedAssets, collectionsBps, capAssets }, index) =>
       clause(
-        both(`Fee ${index + 1}`, `手数料 ${index + 1}`),
+        both(`Fee ${index + 1}`, `手数料${index + 1}`),
         both(
           `${money(fixedAssets)} and ${part(collectionsBps)} of the rent on each date, to ${payee}. What is above ${money(capAssets)} is its excess.`,
-          `支払日ごとに ${money(fixedAssets)} と賃料の ${part(collectionsBps)} を ${payee} へ。${money(capAssets)} を超える部分は超過分です。`,
+          `支払日ごとに${money(fixedAssets)}と賃料の${part(collectionsBps)}を${payee}へ。${money(capAssets)}を超える部分は超過分です。`,
         ),
       ),
     ),
@@ -176,7 +176,7 @@ async function creationClauses(
       orderOf(settings.enforcementSteps),
       both(
         `A lot's auction starts at ${start} of its cost, and falls to ${floor} of that in ${duration.en}.`,
-        `ロットの競売は取得原価の ${start} で始まり、${duration.ja}でその ${floor} まで下がります。`,
+        `ロットの競売は取得原価の${start}で始まり、${duration.ja}でその${floor}まで下がります。`,
       ),
     ),
   ];
@@ -195,7 +195,7 @@ async function ownerClauses(
   const otherIds: bigint[] = [];
   for (const { lotId } of listings)
     if ((await contracts.registry.lot(lotId)).operator !== borrower) otherIds.push(lotId);
-  const named = both(`The borrower is ${borrower}.`, `借り手は ${borrower} です。`);
+  const named = both(`The borrower is ${borrower}.`, `借り手は${borrower}です。`);
   if (listings.length > 0 && otherIds.length === 0)
     return [
       clause(
@@ -214,7 +214,7 @@ async function ownerClauses(
         )
       : both(
           `The borrower does not operate these lots, but would get their spare rent: ${others}.`,
-          `借り手は次のロットのGPU事業者ではありませんが、その余剰賃料を受け取ります: ${others}。`,
+          `借り手は次のロットのGPU事業者ではありませんが、その余剰賃料を受け取ります：${others}。`,
         );
   return [clause(title, loan, named), clause(both("WARNING", "警告"), warning)];
 }
@@ -235,7 +235,7 @@ function strangeContracts(
     .join(", ");
   const warning = both(
     `These contracts are not this platform's, so what follows may not hold: ${strange}.`,
-    `次のコントラクトはこのプラットフォームのものではないため、以下の内容は保証されません: ${strange}。`,
+    `次のコントラクトはこのプラットフォームのものではないため、以下の内容は保証されません：${strange}。`,
   );
   return strange === "" ? [] : [clause(both("WARNING", "警告"), warning)];
 }
@@ -249,13 +249,13 @@ const REPAYMENTS = [
   both("whenever there is cash", "資金がある限り順次"),
 ];
 const STEPS = [
-  both("fee #", "手数料 #"),
-  both("interest of tranche #", "トランシェ # の利息"),
+  both("fee #", "手数料#"),
+  both("interest of tranche #", "トランシェ#の利息"),
   both("reserve", "準備金"),
-  both("principal of tranche #", "トランシェ # の元本"),
-  both("faster repayment of tranche #", "トランシェ # の加速返済"),
+  both("principal of tranche #", "トランシェ#の元本"),
+  both("faster repayment of tranche #", "トランシェ#の加速返済"),
   both("cash trap", "資金留保"),
-  both("excess of fee #", "手数料 # の超過分"),
+  both("excess of fee #", "手数料#の超過分"),
   both("the equity", "劣後持分"),
 ];
 
@@ -266,11 +266,11 @@ function classClause(
   money: Money,
 ): Clause {
   const { targetAssets, minimumAssets, balloonAssets, couponBps, callPremiumBps, termMonthCount: count } = terms;
-  const label = both(`Tranche ${index + 1}`, `トランシェ ${index + 1}`);
+  const label = both(`Tranche ${index + 1}`, `トランシェ${index + 1}`);
   const title = `${JSON.stringify(name)} (${JSON.stringify(symbol)})`;
   const size = [
-    both(`${title} raises ${money(targetAssets)}.`, `${title} の募集額は ${money(targetAssets)}。`),
-    minimumAssets < targetAssets && both(`${money(minimumAssets)} is enough.`, `最低額は ${money(minimumAssets)}。`),
+    both(`${title} raises ${money(targetAssets)}.`, `${title}の募集額は${money(targetAssets)}。`),
+    minimumAssets < targetAssets && both(`${money(minimumAssets)} is enough.`, `最低額は${money(minimumAssets)}。`),
   ];
   if (terms.kind !== 0n)
     return clause(
@@ -289,13 +289,13 @@ function classClause(
     ...size,
     both(
       `It pays ${rate.en} a year (${dayCount}) on ${counted(count, "date")}, and is repaid ${repayment.en}.`,
-      `年率 ${rate.ja}（${dayCount}）を ${count} 回支払い、${repayment.ja}返済します。`,
+      `年率${rate.ja}（${dayCount}）を${count}回支払い、${repayment.ja}返済します。`,
     ),
-    table !== "" && both(`Left after each date: ${table} %.`, `各支払日後の残高: ${table} %。`),
+    table !== "" && both(`Left after each date: ${table} %.`, `各支払日後の残高：${table}%。`),
     balloonAssets > 0n &&
-      both(`${money(balloonAssets)} stays until the last date.`, `${money(balloonAssets)} は最終回に返済します。`),
+      both(`${money(balloonAssets)} stays until the last date.`, `${money(balloonAssets)}は最終回に返済します。`),
     callPremiumBps > 0n &&
-      both(`A refinancing pays it ${part(callPremiumBps)} more.`, `借り換え時のプレミアムは ${part(callPremiumBps)}。`),
+      both(`A refinancing pays it ${part(callPremiumBps)} more.`, `借り換え時のプレミアムは${part(callPremiumBps)}。`),
   );
 }
 
@@ -303,7 +303,7 @@ function floatingRate({ indexId, floorBps, capBps }: FloatingStructOutput, sprea
   const [index, floor, cap] = [decodeBytes32String(indexId), part(floorBps), part(capBps)];
   return both(
     `${index} (at least ${floor}, at most ${cap}) plus ${part(spreadBps)}`,
-    `${index}（下限 ${floor}、上限 ${cap}）+ ${part(spreadBps)}`,
+    `${index}（下限${floor}、上限${cap}）+ ${part(spreadBps)}`,
   );
 }
 
@@ -319,15 +319,15 @@ function datesClause(
     cutOffDayCount > 0n &&
       both(
         `A date uses the rent up to ${counted(cutOffDayCount, "day")} before it.`,
-        `各支払日には、その ${cutOffDayCount} 日前までの賃料を充てます。`,
+        `各支払日には、その${cutOffDayCount}日前までの賃料を充てます。`,
       ),
     callableAt > 0n &&
-      both(`It can be redeemed from ${day(callableAt)}.`, `${day(callableAt)} から期限前償還が可能です。`),
+      both(`It can be redeemed from ${day(callableAt)}.`, `${day(callableAt)}から期限前償還が可能です。`),
     callableAt === 0n && NO_CALL,
     anticipatedRepaymentAt > 0n &&
       both(
         `Faster repayment begins on ${day(anticipatedRepaymentAt)}.`,
-        `${day(anticipatedRepaymentAt)} から加速返済します。`,
+        `${day(anticipatedRepaymentAt)}から加速返済します。`,
       ),
   );
 }
@@ -346,10 +346,10 @@ async function lotClause(
     unitOf(chain, chain.deployment.addresses.asset),
   ]);
   const [gpus, cost] = [`${lot.gpuCount} × ${modelOf(lot.modelId)}`, formatterOf(dollar).amount(lot.costAssets)];
-  const label = both(`Lot ${lotId}`, `ロット ${lotId}`);
+  const label = both(`Lot ${lotId}`, `ロット${lotId}`);
   const hardware = both(
     `${gpus} in ${countryText(code)}, at a cost of ${cost}, of evidence class ${evidence}, run by ${lot.operator}.`,
-    `${gpus}（${countryText(code)}）、取得原価 ${cost}、証拠レベル ${evidence}、GPU事業者 ${lot.operator}。`,
+    `${gpus}（${countryText(code)}）、取得原価${cost}、証拠レベル${evidence}、GPU事業者${lot.operator}。`,
   );
   if (leaseId === 0n) return clause(label, hardware, both("No lease is listed with it.", "リースの掲載はありません。"));
   const { lessee, startAt, periodCount, exit } = (await leases.lease(leaseId)).terms;
@@ -361,22 +361,22 @@ async function lotClause(
     hardware,
     both(
       `Under lease ${leaseId}, ${lessee} pays ${rent} in all for ${counted(periodCount, "month")} from ${day(startAt)}.`,
-      `リース ${leaseId} により、${lessee} が ${day(startAt)} から ${periodCount} か月で合計 ${rent} を支払います。`,
+      `リース${leaseId}により、${lessee}が${day(startAt)}から${periodCount}か月で合計${rent}を支払います。`,
     ),
     both(
       `A month costs ${steps.map(([month, assets]) => `${money(assets)} from month ${month + 1}`).join(", ")}.`,
-      `月額は ${steps.map(([month, assets]) => `${month + 1} か月目から ${money(assets)}`).join("、")}。`,
+      `月額は${steps.map(([month, assets]) => `${month + 1}か月目から${money(assets)}`).join("、")}。`,
     ),
     exit.minPeriodCount < periodCount &&
       exit.noticeSec < NO_NOTICE_SEC &&
       both(
         `It may leave after ${counted(exit.minPeriodCount, "month")}, for ${money(exit.terminationFeeAssets)} a month that is left.`,
-        `${exit.minPeriodCount} か月後から、残存1か月につき ${money(exit.terminationFeeAssets)} で解約できます。`,
+        `${exit.minPeriodCount}か月後から、残存1か月につき${money(exit.terminationFeeAssets)}で解約できます。`,
       ),
     exit.purchaseAssets > 0n &&
       both(
         `It may buy the lot for ${money(exit.purchaseAssets)}.`,
-        `${money(exit.purchaseAssets)} でロットを購入できます。`,
+        `${money(exit.purchaseAssets)}でロットを購入できます。`,
       ),
   );
 }
@@ -393,15 +393,15 @@ function lettingSentences({ minRentBps, minPurchaseBps, maxMonthCount, maxUnpaid
   const unpaid = span(maxUnpaidSec);
   return [
     minRentBps > 0n &&
-      both(`A lease must pay ${part(minRentBps)} of cost a year.`, `年間賃料は取得原価の ${part(minRentBps)} 以上。`),
+      both(`A lease must pay ${part(minRentBps)} of cost a year.`, `年間賃料は取得原価の${part(minRentBps)}以上。`),
     minPurchaseBps > 0n &&
       both(
         `A lessee's option must pay ${part(minPurchaseBps)} of cost.`,
-        `購入価格は取得原価の ${part(minPurchaseBps)} 以上。`,
+        `購入価格は取得原価の${part(minPurchaseBps)}以上。`,
       ),
     maxMonthCount > 0n &&
-      both(`A lease must end within ${counted(maxMonthCount, "month")}.`, `リース期間は ${maxMonthCount} か月以内。`),
-    maxUnpaidSec > 0n && both(`Rent may stay unpaid for ${unpaid.en}.`, `賃料の未払いは ${unpaid.ja}まで。`),
+      both(`A lease must end within ${counted(maxMonthCount, "month")}.`, `リース期間は${maxMonthCount}か月以内。`),
+    maxUnpaidSec > 0n && both(`Rent may stay unpaid for ${unpaid.en}.`, `賃料の未払いは${unpaid.ja}まで。`),
   ];
 }
 
@@ -409,12 +409,12 @@ function reserveClause(settings: SettingsStructOutput, debt: DebtTermsStructOutp
   const [target, initial] = [money(settings.reserveTargetAssets), money(settings.initialReserveAssets)];
   return clause(
     both("Reserve", "準備金"),
-    both(`${target}, of which the raise pays ${initial}.`, `${target}。うち ${initial} を募集資金から積み立てます。`),
+    both(`${target}, of which the raise pays ${initial}.`, `${target}。うち${initial}を募集資金から積み立てます。`),
     debt !== undefined &&
       debt.reserveBps > 0n &&
       both(
         `It shrinks to ${part(debt.reserveBps)} of the senior debt, but not below ${money(debt.reserveFloorAssets)}.`,
-        `シニア債務の ${part(debt.reserveBps)} まで減少します（下限 ${money(debt.reserveFloorAssets)}）。`,
+        `シニア債務の${part(debt.reserveBps)}まで減少します（下限${money(debt.reserveFloorAssets)}）。`,
       ),
   );
 }
@@ -425,27 +425,27 @@ function covenantClause({ covenants, ratchet }: SettingsStructOutput): Clause {
   const [cure, unpaid] = [span(covenants.covenantCureSec), span(covenants.interestCureSec)];
   const margins = [...ratchet].map((row) => `≤ ${times(row.maxPueE4)}: ${part(row.marginBps)}`).join(", ");
   return clause(
-    both("Covenants", "コベナンツ"),
+    both("Covenants", "財務制限条項"),
     trapDscrBps === 0n
-      ? both("Debt service cover is not tested.", "DSCR の判定はありません。")
+      ? both("Debt service cover is not tested.", "DSCRの判定はありません。")
       : both(
           `Debt service cover (dates summed: ${dscrPeriodCount}) traps cash below ${times(trapDscrBps)}, and starts early amortisation below ${times(amortiseDscrBps)}.`,
-          `直近 ${dscrPeriodCount} 回の DSCR が ${times(trapDscrBps)} 未満で資金を留保し、${times(amortiseDscrBps)} 未満で早期償還します。`,
+          `直近${dscrPeriodCount}回のDSCRが${times(trapDscrBps)}未満で資金を留保し、${times(amortiseDscrBps)}未満で早期償還します。`,
         ),
     maxLtvBps === 0n
-      ? both("Loan to value is not tested.", "LTV の判定はありません。")
-      : both(`Loan to value may be ${part(maxLtvBps)}.`, `LTV の上限は ${part(maxLtvBps)}。`),
+      ? both("Loan to value is not tested.", "LTVの判定はありません。")
+      : both(`Loan to value may be ${part(maxLtvBps)}.`, `LTVの上限は${part(maxLtvBps)}。`),
     minCoverageBps > 0n &&
       both(
         `${part(minCoverageBps)} of the GPUs must report.`,
-        `GPU の ${part(minCoverageBps)} 以上が報告する必要があります。`,
+        `GPUの${part(minCoverageBps)}以上が報告する必要があります。`,
       ),
-    countries !== "" && both(`Lots must stay in ${countries}.`, `ロットの所在国は ${countries} に限ります。`),
+    countries !== "" && both(`Lots must stay in ${countries}.`, `ロットの所在国は${countries}に限ります。`),
     both(
       `A breach has ${cure.en} to be cured, unpaid interest ${unpaid.en}.`,
-      `治癒期間は、違反が ${cure.ja}、利息の不払いが ${unpaid.ja}です。`,
+      `治癒期間は、違反が${cure.ja}、利息の不払いが${unpaid.ja}です。`,
     ),
-    margins !== "" && both(`The margin follows PUE: ${margins}.`, `マージンは PUE に連動します: ${margins}。`),
+    margins !== "" && both(`The margin follows PUE: ${margins}.`, `マージンはPUEに連動します：${margins}。`),
   );
 }
 

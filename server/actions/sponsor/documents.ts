@@ -29,7 +29,7 @@ export async function listedDocuments(
 export function documentEffects(documents: readonly LegalDocument[]): Plan["effects"] {
   if (documents.length === 0) return [{ label: { en: "Documents", ja: "文書" }, after: NONE }];
   return documents.map(({ title, url, hash }) => ({
-    label: { en: `Document: ${title}`, ja: `文書: ${title}` },
+    label: { en: `Document: ${title}`, ja: `文書：${title}` },
     after: `${hash} ${url}`.trim(),
   }));
 }

@@ -39,7 +39,7 @@ export async function dossierOf(context: ActionContext, applicationId: string): 
   const code = deal.currency?.code ?? "USD";
   demand((await codeOf(context, asset)) === code, "Application_OtherToken", {
     en: `The deal is in ${code}, but the platform does not list ${asset} for that currency. Close the application.`,
-    ja: `案件の通貨は ${code} ですが、${asset} はその通貨のトークンとして登録されていません。申請を終了してください。`,
+    ja: `案件の通貨は${code}ですが、${asset}はその通貨のトークンとして登録されていません。申請を終了してください。`,
   });
   return { ...application, file: application.deal, deal, unit: await unitOf(context, asset) };
 }
@@ -52,7 +52,7 @@ async function codeOf({ contracts, deployment }: ActionContext, asset: string): 
 export function demandOpen({ closing, facility }: Dossier): void {
   demand(closing === null && facility === null, "Application_NotOpen", {
     en: "This application is closed, or its facility exists already. Submit a new one for another facility.",
-    ja: "この申請は終了しているか、ファシリティが作成済みです。別のファシリティには新しく申請してください。",
+    ja: "この申請は終了しているか、案件が作成済みです。別の案件には新しく申請してください。",
   });
 }
 
@@ -104,12 +104,12 @@ export async function differencesOf(context: ActionContext, dossier: Dossier): P
     if (asFiled.join() !== [lot.modelId, lot.gpuCount, countryText(code), lot.costAssets].join())
       found.push({
         en: `Lot ${lotId} differs from the deal file, which has ${wanted}.`,
-        ja: `ロット ${lotId} は案件ファイル（${wanted}）と異なります。`,
+        ja: `ロット${lotId}は案件ファイル（${wanted}）と異なります。`,
       });
     if (holder !== ZeroAddress && holder !== dossier.facility)
       found.push({
         en: `Lot ${lotId} is pledged to ${holder}.`,
-        ja: `ロット ${lotId} は ${holder} に担保提供されています。`,
+        ja: `ロット${lotId}は${holder}に担保提供されています。`,
       });
   }
   for (const { terms, leaseId } of await lettingsOf(context, dossier)) {
@@ -119,7 +119,7 @@ export async function differencesOf(context: ActionContext, dossier: Dossier): P
     if (terms.documentHash !== ZeroHash && terms.documentHash !== documentHash)
       found.push({
         en: `Lease ${leaseId} of lot ${terms.lotId} does not name the legal contract of the deal file. Ask its parties which one they signed.`,
-        ja: `ロット ${terms.lotId} のリース ${leaseId} は、案件ファイルの契約書を指定していません。どの契約書に署名したかを当事者に確認してください。`,
+        ja: `ロット${terms.lotId}のリース${leaseId}は、案件ファイルの契約書を指定していません。どの契約書に署名したかを当事者に確認してください。`,
       });
     // The contract knows a lease by its terms without the steps, so the rents are compared apart.
     const isAsFiled =
@@ -130,7 +130,7 @@ export async function differencesOf(context: ActionContext, dossier: Dossier): P
     if (!isAsFiled && (await filedLoanOf(context, dossier)) === undefined)
       found.push({
         en: `Lease ${leaseId} of lot ${terms.lotId} was not drafted from this application. Compare its terms with the deal file.`,
-        ja: `ロット ${terms.lotId} のリース ${leaseId} は、この申請から作成されたものではありません。条件を案件ファイルと比較してください。`,
+        ja: `ロット${terms.lotId}のリース${leaseId}は、この申請から作成されたものではありません。条件を案件ファイルと比較してください。`,
       });
   }
   return found;

@@ -21,10 +21,10 @@ import { planProspectus, PUBLISH, versionCountOf } from "./prospectus.ts";
 // How far an application has come, and whose turn it is. It is read from the chain, for the portal and the command alike.
 
 export const STAGE_TITLES = {
-  risk: { en: "The risk office approves the GPU models", ja: "リスク担当が GPU モデルを承認" },
+  risk: { en: "The risk office approves the GPU models", ja: "リスク担当がGPUモデルを承認" },
   lots: { en: "The operator names the lots", ja: "GPU事業者がロットを指定" },
   leases: { en: "The leases are signed and opened", ja: "リースの署名と開始" },
-  issuer: { en: "The issuer creates the facility", ja: "発行者がファシリティを作成" },
+  issuer: { en: "The issuer creates the facility", ja: "発行者が案件を作成" },
   setup: { en: "Lots, ratings and roles are set up", ja: "ロット・格付け・権限の準備" },
   prospectus: { en: "The sponsor publishes the prospectus", ja: "スポンサーが目論見書を公開" },
   raise: { en: "Investors subscribe", ja: "投資家の申し込み" },
@@ -70,7 +70,7 @@ const ENDS = {
 
 const CREDENTIALS = {
   en: "Each investor needs a credential, which a KYC provider issues with rackbond credential sign.",
-  ja: "各投資家には、KYC 事業者が rackbond credential sign で発行する資格証明が必要です。",
+  ja: "各投資家には、KYC事業者が rackbond credential sign で発行する資格証明が必要です。",
 };
 
 export async function progressOf(context: ActionContext, dossier: Dossier): Promise<Progress> {
@@ -90,7 +90,7 @@ export async function progressOf(context: ActionContext, dossier: Dossier): Prom
   if (closing !== null)
     return ended({
       en: `Closed by ${closing.by}: ${closing.reason}`,
-      ja: `${closing.by} が終了しました: ${closing.reason}`,
+      ja: `${closing.by}が終了しました：${closing.reason}`,
     });
   if ((await chainTimeAt(context)) >= calendarOf(deal).fundedAt) return ended(ENDS.late);
   const later = (["prospectus", "raise", "draw"] as const).map((name): Stage => ({ name, state: "waiting" }));
@@ -131,8 +131,8 @@ async function approvalStages(context: ActionContext, dossier: Dossier): Promise
       lines: deal.lots.map((_, index) => {
         const [lotId, wanted] = [lotIds[index], wantedLot(context, deal, index)];
         return lotId === undefined
-          ? { en: `To register: ${wanted}`, ja: `登録するロット: ${wanted}` }
-          : { en: `Lot ${lotId} for ${wanted}`, ja: `ロット ${lotId}: ${wanted}` };
+          ? { en: `To register: ${wanted}`, ja: `登録するロット：${wanted}` }
+          : { en: `Lot ${lotId} for ${wanted}`, ja: `ロット${lotId}：${wanted}` };
       }),
       moves:
         mayName && request === undefined
@@ -150,11 +150,11 @@ async function approvalStages(context: ActionContext, dossier: Dossier): Promise
       state: lotIds.length === 0 ? "waiting" : unlet.length > 0 ? "open" : "done",
       lines: unlet.map(({ terms: { lotId, lessee } }) => ({
         en: `Lot ${lotId}: ${lessee} signs the draft, then the operator opens it.`,
-        ja: `ロット ${lotId}: ${lessee} が草案に署名し、GPU事業者が開始します。`,
+        ja: `ロット${lotId}：${lessee}が草案に署名し、GPU事業者が開始します。`,
       })),
       moves: unlet.map(({ terms: { lotId } }) => ({
         by: "operator",
-        title: { en: `Open the lease of lot ${lotId}`, ja: `ロット ${lotId} のリースを開始` },
+        title: { en: `Open the lease of lot ${lotId}`, ja: `ロット${lotId}のリースを開始` },
         command: `operator lease open --lot ${lotId} --api`,
       })),
     },
@@ -179,7 +179,7 @@ async function curveLines({ contracts }: ActionContext, { deal }: Dossier): Prom
     const parts = points.map((bps) => Number(bps) / 100).join(", ");
     lines.push({
       en: `The platform values ${model} by its own curve, not by the file's: ${parts} % of cost, year by year.`,
-      ja: `${model} は、ファイルではなくプラットフォームの曲線で評価されます: 各年に取得原価の ${parts} %。`,
+      ja: `${model}は、ファイルではなくプラットフォームの曲線で評価されます：各年に取得原価の${parts}%。`,
     });
   }
   return lines;
@@ -208,18 +208,18 @@ async function facilityStages(
   };
   const isPublished = (await versionCountOf(context, address)) > 0;
   const names = [
-    ...deal.classes.map(({ name }) => ({ en: `Tranche ${name}`, ja: `トランシェ ${name}` })),
+    ...deal.classes.map(({ name }) => ({ en: `Tranche ${name}`, ja: `トランシェ${name}` })),
     { en: "Equity", ja: "劣後持分" },
   ];
   const classes = await Promise.all(names.map((_, index) => facility.classAt(index)));
   const raised = classes.map(({ raisedAssets, terms: { targetAssets } }, index) => ({
     en: `${names[index]!.en}: ${amount(raisedAssets)} of ${amount(targetAssets)}`,
-    ja: `${names[index]!.ja}: ${amount(raisedAssets)} / ${amount(targetAssets)}`,
+    ja: `${names[index]!.ja}：${amount(raisedAssets)} / ${amount(targetAssets)}`,
   }));
   const until = time(BigInt(calendarOf(deal).fundedAt));
   const deadline = {
     en: `The raise is open until ${until}. Interest runs from the day on which it ends, also before the leases begin.`,
-    ja: `募集期限は ${until} です。利息は、リース開始前でも募集終了日から発生します。`,
+    ja: `募集期限は${until}です。利息は、リース開始前でも募集終了日から発生します。`,
   };
   const isFull = classes.every(({ raisedAssets, terms }) => raisedAssets >= terms.targetAssets);
   const [isRaising, isFunding] = [state === "Raising", state === "Funding"];
@@ -235,23 +235,23 @@ async function facilityStages(
     if (drawnAssets > 0n)
       lines.push({
         en: `Lot ${lot}: ${amount(drawnAssets)} drawn`,
-        ja: `ロット ${lot}: ${amount(drawnAssets)} を引き出し済み`,
+        ja: `ロット${lot}：${amount(drawnAssets)}を引き出し済み`,
       });
     if ((isRaising || isFunding) && (await lienOf(context, lot)) !== address) {
       lines.push({
         en: `Lot ${lot} waits for its operator's pledge.`,
-        ja: `ロット ${lot} はGPU事業者の担保提供を待っています。`,
+        ja: `ロット${lot}はGPU事業者の担保提供を待っています。`,
       });
       moves.push({
         by: "operator",
-        title: { en: `Pledge lot ${lot}`, ja: `ロット ${lot} を担保提供` },
+        title: { en: `Pledge lot ${lot}`, ja: `ロット${lot}を担保提供` },
         command: `operator pledge --lot ${lot} --facility ${address}`,
         plan: (own) => pledgeLot.plan(own, { lot, facility: address }),
       });
     } else if (isFunding && (drawnAssets === 0n || hasClaim))
       moves.push({
         by: "sponsor",
-        title: { en: `Draw on lot ${lot}`, ja: `ロット ${lot} で引き出す` },
+        title: { en: `Draw on lot ${lot}`, ja: `ロット${lot}で引き出す` },
         command: `sponsor draw --lot ${lot} --pay-operator`,
         plan: (own) => drawOnLot.plan(own, { lot, payOperator: true }),
       });
@@ -288,7 +288,7 @@ async function borrowerTurn(
   const token = await contracts.facility(facility).classToken(classIndex);
   const line = {
     en: `Only the borrower ${operator} can subscribe to the equity. It needs a credential, like any holder.`,
-    ja: `劣後持分に申し込めるのは借り手 ${operator} だけです。他の保有者と同じく、資格証明が必要です。`,
+    ja: `劣後持分に申し込めるのは借り手${operator}だけです。他の保有者と同じく、資格証明が必要です。`,
   };
   const move: Move = {
     by: "operator",

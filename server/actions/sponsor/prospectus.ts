@@ -39,7 +39,7 @@ export async function planProspectus(
   const { facility, unit } = dossier;
   demand(facility !== null && (await versionCountOf(context, facility)) === 0, "Prospectus_NotFirst", {
     en: "This needs a facility that the issuer has created, and that has no prospectus yet. Publish a later version from a file of your own.",
-    ja: "作成済みで、目論見書がまだないファシリティが必要です。次の版は、ご自身のファイルから公開してください。",
+    ja: "作成済みで、目論見書がまだない案件が必要です。次の版は、ご自身のファイルから公開してください。",
   });
   const documents = await listedDocuments(context, dossier, added);
   const budgets = budgetRowsOf(dossier.deal, dossier.lotIds, unit.decimalCount);

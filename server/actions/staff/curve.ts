@@ -28,19 +28,19 @@ export function curvePointsIn(text: string): bigint[] {
     throw badValue(
       text,
       `Give 2 to ${MAX_POINT_COUNT} percentages with at most two decimals, such as "100 62.5 42.5 30".`,
-      `「100 62.5 42.5 30」のように、小数2桁までの百分率を 2〜${MAX_POINT_COUNT} 個指定してください。`,
+      `「100 62.5 42.5 30」のように、小数2桁までの百分率を2〜${MAX_POINT_COUNT}個指定してください。`,
     );
   if (points.some((bps, year) => bps > (points[year - 1] ?? BPS)))
     throw badValue(
       text,
       "No value may exceed 100 % or the value before it.",
-      "100 % や前年の値を超えることはできません。",
+      "100%や前年の値を超えることはできません。",
     );
   if (points[0]! <= BPS / 100n && !plain.includes("%"))
     throw badValue(
       text,
       "These look like fractions. Write 62.5 for 62.5 %, or add % if you mean so little.",
-      "百分率で指定してください（62.5 % は 62.5）。この値で正しい場合は % を付けてください。",
+      "百分率で指定してください（62.5%は62.5）。この値で正しい場合は%を付けてください。",
     );
   return points;
 }
@@ -58,7 +58,7 @@ const modelField: Field<string> = {
       : names.filter((name) => [name.toLowerCase(), id(name)].includes(wanted));
     demand(found.length === 1, "Staff_UnknownModel", {
       en: `Name one GPU model of the registry: ${names.join(", ") || "it has none yet"}.`,
-      ja: `登録済みの GPU モデルを1つ指定してください: ${names.join("、") || "まだありません"}。`,
+      ja: `登録済みのGPUモデルを1つ指定してください：${names.join("、") || "まだありません"}。`,
     });
     return found[0]!;
   },
@@ -77,13 +77,13 @@ export const setCurve = defineAction({
       about: `parts of cost in today's market, when new and after each year, as "100 62.5 42.5"; without them, today's values are renewed`,
       hint: {
         en: "In today's market, such as 100 60 40 28 16 10. The last one holds for all later years. Leave this empty to renew today's values.",
-        ja: "現在の市況での値（例: 100 60 40 28 16 10）。最後の値は以後の年にも適用されます。空欄の場合は現在の値で更新します。",
+        ja: "現在の市況での値（例：100 60 40 28 16 10）。最後の値は以後の年にも適用されます。空欄の場合は現在の値で更新します。",
       },
       read: curvePointsIn,
     }),
     days: validityField,
     ignoreIndex: switchField(
-      { en: "Do not follow the GPU price index", ja: "GPU 価格指数に連動させない" },
+      { en: "Do not follow the GPU price index", ja: "GPU価格指数に連動させない" },
       "do not follow the GPU price index, even if it is being published",
     ),
   },

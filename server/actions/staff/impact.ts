@@ -37,27 +37,27 @@ export interface Impact {
 const SHOWN_LOT_COUNT = 10;
 
 const WORDS = {
-  lot: (lotId: bigint) => ({ en: `Value of lot ${lotId}`, ja: `ロット ${lotId} の評価額` }),
-  value: (name: string) => ({ en: `Collateral value of ${name}`, ja: `${name} の担保価値` }),
-  ltv: (limit: string) => ({ en: `Loan to value (limit ${limit})`, ja: `LTV（上限 ${limit}）` }),
+  lot: (lotId: bigint) => ({ en: `Value of lot ${lotId}`, ja: `ロット${lotId}の評価額` }),
+  value: (name: string) => ({ en: `Collateral value of ${name}`, ja: `${name}の担保価値` }),
+  ltv: (limit: string) => ({ en: `Loan to value (limit ${limit})`, ja: `LTV（上限${limit}）` }),
   freeLtv: { en: "Loan to value (no limit)", ja: "LTV（上限なし）" },
-  price: (symbol: string) => ({ en: `Value of one ${symbol} after haircuts`, ja: `${symbol} の掛目後の評価単価` }),
+  price: (symbol: string) => ({ en: `Value of one ${symbol} after haircuts`, ja: `${symbol}の掛目後の評価単価` }),
   noPrice: { en: "no price", ja: "価格なし" },
   none: {
     en: "This concerns no pledged lot, so no facility's value changes today.",
-    ja: "担保提供中のロットには関係しないため、現時点でファシリティの評価額は変わりません。",
+    ja: "担保提供中のロットには関係しないため、現時点で案件の評価額は変わりません。",
   },
   unknown: (name: string) => ({
     en: `The effect on ${name} is not known, because the node could not simulate the change. Try again with a node that has state overrides for eth_call.`,
-    ja: `ノードが変更を試算できなかったため、${name} への影響は不明です。eth_call の状態上書きに対応したノードで再度お試しください。`,
+    ja: `ノードが変更を試算できなかったため、${name}への影響は不明です。eth_callの状態上書きに対応したノードで再度お試しください。`,
   }),
   more: (name: string, count: number) => ({
     en: `The table shows ${SHOWN_LOT_COUNT} of the ${counted(count, "lot")} concerned in ${name}. Its other figures include all of them.`,
-    ja: `${name} の対象ロット ${count} 件のうち ${SHOWN_LOT_COUNT} 件を表示しています。他の数値はすべてのロットを含みます。`,
+    ja: `${name}の対象ロット${count}件のうち${SHOWN_LOT_COUNT}件を表示しています。他の数値はすべてのロットを含みます。`,
   }),
   breach: (name: string) => ({
     en: `${name} would be above its limit on loan to value. That traps its cash, and allows early amortisation after the cure period.`,
-    ja: `${name} は LTV の上限を超えます。資金が留保され、治癒期間の後は早期償還が可能になります。`,
+    ja: `${name}はLTVの上限を超えます。資金が留保され、治癒期間の後は早期償還が可能になります。`,
   }),
 };
 

@@ -40,9 +40,9 @@ interface Review {
 }
 
 export const INPUT_WORDS = {
-  lessee: { en: "Lessee", ja: "賃借人" },
+  lessee: { en: "Lessee", ja: "リース先" },
   grade: { en: "Grade", ja: "格付け" },
-  model: { en: "GPU model", ja: "GPU モデル" },
+  model: { en: "GPU model", ja: "GPUモデル" },
   unrated: { en: "not rated", ja: "格付けなし" },
 };
 
@@ -50,20 +50,20 @@ const WORDS = {
   ...INPUT_WORDS,
   spread: { en: "Spread at which its rent is discounted", ja: "賃料の割引スプレッド" },
   until: { en: "Valid until", ja: "有効期限" },
-  follows: { en: "Follows the GPU price index", ja: "GPU 価格指数への連動" },
+  follows: { en: "Follows the GPU price index", ja: "GPU価格指数への連動" },
   yes: { en: "yes", ja: "あり" },
   no: { en: "no", ja: "なし" },
   age: (year: number) =>
     year === 0
       ? { en: "Part of cost when new", ja: "新品時の対原価比" }
-      : { en: `Part of cost after year ${year}`, ja: `${year} 年後の対原価比` },
+      : { en: `Part of cost after year ${year}`, ja: `${year}年後の対原価比` },
   meaning: (grade: Text, meaning: Text) => ({
     en: `The grade ${grade.en} says that the lessee ${meaning.en}.`,
-    ja: `${grade.ja}の意味: ${meaning.ja}。`,
+    ja: `${grade.ja}の意味：${meaning.ja}。`,
   }),
   capped: (leaseId: bigint, grade: Text) => ({
     en: `Lease ${leaseId} names the grade ${grade.en} in its own terms, and the worse grade counts.`,
-    ja: `リース ${leaseId} の条件には${grade.ja}と記載されており、低い方の格付けが適用されます。`,
+    ja: `リース${leaseId}の条件には${grade.ja}と記載されており、低い方の格付けが適用されます。`,
   }),
   unlinked: {
     en: "This ends the link to the index, and linking again later does not make up for the moves in between. The index also stops after a sharp fall of prices, so check that these values fit today's market.",
@@ -71,7 +71,7 @@ const WORDS = {
   },
   moved: (part: string) => ({
     en: `The index stands at ${part} of the present curve's reference. The parts of cost in the table include that.`,
-    ja: `指数は現在の曲線の基準値の ${part} です。表の対原価比はこれを反映しています。`,
+    ja: `指数は現在の曲線の基準値の${part}です。表の対原価比はこれを反映しています。`,
   }),
 };
 

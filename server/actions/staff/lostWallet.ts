@@ -12,7 +12,7 @@ export async function unfrozenWarnings({ contracts }: Pick<ActionContext, "contr
   return [
     {
       en: `The lost wallet is not frozen. Until it is recovered, anyone can send its unclaimed income to it or fill its open orders, and that money is gone. Have the freezer run ${command} before the recovery is announced, or else at once.`,
-      ja: `紛失したウォレットが凍結されていません。回復までの間、誰でも未請求の収益をそこへ送金したり、有効な注文を約定させたりでき、その資金は戻りません。回復を提案する前に（提案済みなら直ちに）、凍結担当に ${command} を実行してもらってください。`,
+      ja: `紛失したウォレットが凍結されていません。回復までの間、誰でも未請求の収益をそこへ送金したり、有効な注文を約定させたりでき、その資金は戻りません。回復を提案する前に（提案済みなら直ちに）、凍結担当に${command}を実行してもらってください。`,
     },
   ];
 }

@@ -21,7 +21,7 @@ const LOWER = {
 };
 export const WITHDRAWAL = {
   en: "Without a rating, this lessee's dark or unattested lots count as nothing in every facility, except that listed lots stay in doubt on contracts from 0.5.0 on. Where they count as nothing, loans on their tranches can be liquidated for very little. Withdraw a rating because the lessee fails, not to end the doubt about a lot whose rent is paid.",
-  ja: "格付けがなくなると、この賃借人の停止中または未証明のロットは、すべてのファシリティでゼロと評価されます（0.5.0 以降のコントラクトでは、条件に記載されたロットは疑義のままです）。ゼロと評価されると、そのトランシェを担保とする借入は、ごく低い価格で清算されるおそれがあります。撤回は賃借人が支払えない場合に限ってください。",
+  ja: "格付けがなくなると、このリース先の停止中または未証明のロットは、すべての案件でゼロと評価されます（0.5.0以降のコントラクトでは、条件に記載されたロットは疑義のままです）。ゼロと評価されると、そのトランシェを担保とする借入は、ごく低い価格で清算されるおそれがあります。撤回はリース先が支払えない場合に限ってください。",
 };
 
 /** Says what the guardian can pause before a markdown, and when each vault needs a suspension. */
@@ -40,7 +40,7 @@ export async function markdownAdvice({ deployment, provider }: Chain, nowAt: num
 function adviceOf(name: string, untilAt: number | undefined, nowAt: number, readyAt: number): Text {
   const withRisk = (en: string, ja: string) => ({
     en: `Depositors of ${name} who read the proposal can leave within an hour, at the cost of those who stay. ${en}`,
-    ja: `提案を見た ${name} の預入者は1時間以内に償還でき、損失は残る預入者が負担します。${ja}`,
+    ja: `提案を見た${name}の預入者は1時間以内に償還でき、損失は残る預入者が負担します。${ja}`,
   });
   if (untilAt === undefined)
     return withRisk(
@@ -51,18 +51,18 @@ function adviceOf(name: string, untilAt: number | undefined, nowAt: number, read
   if (untilAt > readyAt)
     return {
       en: `Execute the proposal before ${end}, when the suspension of ${name} ends.`,
-      ja: `${name} の停止が終わる ${end} より前に実行してください。`,
+      ja: `${name}の停止が終わる${end}より前に実行してください。`,
     };
   const command = `\`rackbond govern call ${name}.suspend\``;
   if (untilAt + SUSPENSION_SEC > nowAt)
     return withRisk(
       `The last suspension does not cover the delay. If the change can wait, have the guardian run ${command} from ${next} on, and propose it then.`,
-      `前回の停止は待機期間より先に終わります。待てる場合は、${next} 以降にガーディアンが ${command} を実行してから提案してください。`,
+      `前回の停止は待機期間より先に終わります。待てる場合は、${next}以降にガーディアンが${command}を実行してから提案してください。`,
     );
   const isLate = readyAt >= nowAt + SUSPENSION_SEC;
   return withRisk(
     `Have the guardian run ${command} first, or at once if the proposal is sent. A suspension lasts three days${isLate ? ", so this proposal needs an earlier time" : ""}.`,
-    `先にガーディアンが ${command} を実行してください。停止は3日間です。${isLate ? "提案の実行時刻を早める必要があります。" : ""}`,
+    `先にガーディアンが${command}を実行してください。停止は3日間です。${isLate ? "提案の実行時刻を早める必要があります。" : ""}`,
   );
 }
 

@@ -41,7 +41,7 @@ const WORDS = {
   }),
   gap: (untilAt: bigint) => ({
     en: `The present one is valid only until ${when(untilAt)}, which is before this proposal can be executed. Shares can be without a price in between.`,
-    ja: `現在の設定の有効期限は ${when(untilAt)} で、この提案が実行可能になるより前です。その間、持分の価格がなくなることがあります。`,
+    ja: `現在の設定の有効期限は${when(untilAt)}で、この提案が実行可能になるより前です。その間、持分の価格がなくなることがあります。`,
   }),
 };
 
@@ -72,7 +72,7 @@ export async function delaySecOf(
   const office = AUTHORITY_ROLES[Number(roleId)]?.toUpperCase() ?? String(roleId);
   demand(isMember, "Staff_NoOffice", {
     en: `This needs the office ${office}, which ${account} does not hold. "rackbond govern offices" lists the holders.`,
-    ja: `この操作には役割 ${office} が必要ですが、${account} にはありません。担当者は rackbond govern offices で確認できます。`,
+    ja: `この操作には役割${office}が必要ですが、${account}にはありません。担当者は rackbond govern offices で確認できます。`,
   });
   return executionDelay;
 }
@@ -90,7 +90,7 @@ export async function planInput(context: ActionContext, step: CallStep): Promise
     ) ?? {};
   demand(earlierId === undefined, "Staff_Proposed", {
     en: `You have proposed a change of this already. Execute or cancel it first, in the queue or with "rackbond staff execute --proposal ${earlierId}".`,
-    ja: `同じ対象への提案 ${earlierId} があります。先に実行するか、取り消してください。`,
+    ja: `同じ対象への提案${earlierId}があります。先に実行するか、取り消してください。`,
   });
   const { effects, warnings, impacts, formerUntilAt } = await reviewOf(context, step);
   if (delaySec === 0n) return { steps: [step], effects, warnings, needsConsent: true, preview: { impacts } };
@@ -120,7 +120,7 @@ const proposalField: Field<OpenProposal> = {
     const found = (await openProposals(context)).find(({ proposalId }) => proposalId === text.trim().toLowerCase());
     demand(found !== undefined, "Staff_NoProposal", {
       en: 'No open proposal has this id. "rackbond govern list --all" shows whether it was executed or cancelled, or has expired.',
-      ja: "この ID の有効な提案はありません。実行済み、取消済み、期限切れのいずれかは rackbond govern list --all で確認できます。",
+      ja: "このIDの有効な提案はありません。実行済み、取消済み、期限切れのいずれかは rackbond govern list --all で確認できます。",
     });
     return found;
   },
@@ -141,11 +141,11 @@ export const executeProposal = defineAction({
     });
     demand(proposer === getAddress(context.account), "Staff_NotProposer", {
       en: `Only ${proposer}, which made this proposal, can execute it. Use that account.`,
-      ja: `実行できるのは提案者 ${proposer} だけです。そのアカウントを使ってください。`,
+      ja: `実行できるのは提案者${proposer}だけです。そのアカウントを使ってください。`,
     });
     demand(readyAt <= (await chainTimeAt(context)), "Staff_TooEarly", {
       en: `This proposal can be executed from ${when(readyAt)} on. Try again then.`,
-      ja: `この提案は ${when(readyAt)} から実行できます。その時刻以降にもう一度お試しください。`,
+      ja: `この提案は${when(readyAt)}から実行できます。その時刻以降にもう一度お試しください。`,
     });
     await delaySecOf(context, proposal);
     const { execute } = context.contracts.authority;

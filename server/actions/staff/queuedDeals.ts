@@ -27,7 +27,7 @@ const FREEZING = INTERFACES.classToken.getFunction("setFrozenTokens").selector;
 const WORDS = {
   risk: (title: string) => ({
     en: `Approve the new GPU models of "${title}".`,
-    ja: `「${title}」の新しい GPU モデルを審査してください。`,
+    ja: `「${title}」の新しいGPUモデルを審査してください。`,
   }),
   issuer: (title: string) => ({
     en: `Approve or decline the deal "${title}".`,
@@ -35,19 +35,19 @@ const WORDS = {
   }),
   close: (title: string) => ({ en: `Close the application "${title}".`, ja: `申請「${title}」を終了してください。` }),
   setUp: (title: string) => ({ en: `Finish the set-up of "${title}".`, ja: `「${title}」の設定を完了してください。` }),
-  sponsor: (account: string) => ({ en: `Its sponsor is ${account}.`, ja: `スポンサーは ${account} です。` }),
+  sponsor: (account: string) => ({ en: `Its sponsor is ${account}.`, ja: `スポンサーは${account}です。` }),
   proposed: (from: string) => ({
     en: `The approval is proposed. Approve again from ${from} to execute it.`,
-    ja: `承認は提案済みです。${from} 以降に再度承認すると実行されます。`,
+    ja: `承認は提案済みです。${from}以降に再度承認すると実行されます。`,
   }),
   late: { en: "Its start has passed, so it cannot be approved.", ja: "開始日を過ぎたため、承認できません。" },
   noRoles: {
     en: "The facility exists, but the offices have no powers over it yet: the agent cannot grant a standstill. The same commands add it to the keeper's deployment file.",
-    ja: "ファシリティは作成済みですが、各役割の権限が未設定で、エージェントはスタンドスティルを付与できません。同じコマンドでキーパーのデプロイファイルにも追加されます。",
+    ja: "案件は作成済みですが、各役割の権限が未設定で、エージェントはスタンドスティルを付与できません。同じコマンドでキーパーのデプロイファイルにも追加されます。",
   },
   more: {
     en: `Only the ${CHECKED_COUNT} oldest open applications are checked here. Close those that will not go on.`,
-    ja: `未完了の申請は古い順に ${CHECKED_COUNT} 件だけ確認しています。進める予定のないものは終了してください。`,
+    ja: `未完了の申請は古い順に${CHECKED_COUNT}件だけ確認しています。進める予定のないものは終了してください。`,
   },
 };
 

@@ -7,17 +7,17 @@ import { INPUT_WORDS } from "./inputs.ts";
 import { planInput } from "./proposals.ts";
 import { validityField } from "./validity.ts";
 
-const TITLE = { en: "Rate a lessee", ja: "賃借人を格付け" };
+const TITLE = { en: "Rate a lessee", ja: "リース先を格付け" };
 
 const gradeField = optional({
   ...choiceField(INPUT_WORDS.grade, "the new grade; without it, the present one is renewed", [...GRADES, "withdrawn"]),
   hint: {
     en: "If the lessee has a grade, leave this empty to renew it.",
-    ja: "格付け済みの賃借人では、空欄にすると現在の格付けを更新します。",
+    ja: "格付け済みのリース先では、空欄にすると現在の格付けを更新します。",
   },
   choiceLabels: [
     ...GRADE_MEANINGS.map((meaning, bucket) => bothLanguages((to) => `${gradeText(bucket)[to]}: ${meaning[to]}`)),
-    { en: "withdrawn: its rent no longer counts", ja: "撤回: 賃料を評価に含めない" },
+    { en: "withdrawn: its rent no longer counts", ja: "撤回：賃料を評価に含めない" },
   ],
 });
 
@@ -33,7 +33,7 @@ export const rateLessee = defineAction({
     const isGraded = grade !== undefined && grade !== "withdrawn";
     demand(isGraded || old.maxAgeSec > 0n, "Staff_NotRated", {
       en: `${lessee} has no rating to renew or withdraw. Choose a grade: ${GRADES.join(", ")}.`,
-      ja: `${lessee} には更新や撤回の対象となる格付けがありません。格付けを選んでください。`,
+      ja: `${lessee}には更新や撤回の対象となる格付けがありません。格付けを選んでください。`,
     });
     const rating = {
       asOfAt: await chainTimeAt(context),

@@ -18,7 +18,7 @@ export const validityField: Field<bigint> = {
     throw badValue(
       text,
       `Give ${LEAST_DAYS} to ${MOST_DAYS} days.`,
-      `${LEAST_DAYS}〜${MOST_DAYS} 日で指定してください。`,
+      `${LEAST_DAYS}〜${MOST_DAYS}日で指定してください。`,
     );
   },
 };

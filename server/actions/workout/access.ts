@@ -29,7 +29,7 @@ export async function demandState(
   const state = FACILITY_STATES[Number(await contracts.facility(address).state())]!;
   demand(states.includes(state), "Facility_WrongState", {
     en: `The facility is in the state ${state}. This is possible only in these states: ${states.join(", ")}. Check that you chose the right facility.`,
-    ja: `ファシリティの状態は ${state} です。この操作ができるのは ${states.join("、")} の場合だけです。ファシリティの選択が正しいか確認してください。`,
+    ja: `案件の状態は${state}です。この操作ができるのは${states.join("、")}の場合だけです。案件の選択が正しいか確認してください。`,
   });
 }
 
@@ -38,6 +38,6 @@ export async function demandRole({ provider, account }: ActionContext, { to, dat
   const answer = await answerOrRefusal(provider.call({ from: account, to, data }));
   demand(!(answer instanceof Refusal && answer.code.startsWith("AccessManage")), "Workout_NotAllowed", {
     en: `${account} cannot act as ${role.en} at once. Use that office's account; a Safe or a role with a delay uses "rackbond govern".`,
-    ja: `${account} は${role.ja}として直ちに操作できません。その役割のアカウントを使ってください。Safe や遅延のある役割では rackbond govern を使います。`,
+    ja: `${account}は${role.ja}として直ちに操作できません。その役割のアカウントを使ってください。Safeや遅延のある役割では rackbond govern を使います。`,
   });
 }

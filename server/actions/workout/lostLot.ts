@@ -15,15 +15,15 @@ const WORDS = {
   },
   kept: {
     en: "The lien and the lot's breaches end. The money stays in the facility as collateral for its tranches. You have no claim to it. If no lot is left, the next payment date repays the senior tranches from it at par.",
-    ja: "担保権とロットのコベナンツ違反は終了します。代金は各トランシェの担保としてファシリティに残ります。返還は請求できません。ロットが残らない場合は、次の支払日にシニアノートを額面で返済します。",
+    ja: "担保権とロットの財務制限条項違反は終了します。代金は各トランシェの担保として案件に残ります。返還は請求できません。ロットが残らない場合は、次の支払日にシニアノートを額面で返済します。",
   },
   wholeDebt: {
     en: "This price covers the facility's whole net debt, as it must once more than a tenth of the pool is lost. If the insurance pays less, you can leave the lot pledged and have the insurer pay the facility. The debt then amortises early.",
-    ja: "この代金はファシリティの純債務の全額を賄います。プールの1割超が滅失した場合はその必要があります。保険金が足りない場合は、ロットを担保のままにして保険会社からファシリティへ支払わせることもできます。その場合、債務は早期償還されます。",
+    ja: "この代金は案件の純債務の全額を賄います。プールの1割超が滅失した場合はその必要があります。保険金が足りない場合は、ロットを担保のままにして保険会社から案件へ支払わせることもできます。その場合、債務は早期償還されます。",
   },
   lease: (leaseId: bigint) => ({
     en: `Lease ${leaseId} goes on, and its rent goes to the facility until its end.`,
-    ja: `リース ${leaseId} は存続し、終了まで賃料はファシリティに支払われます。`,
+    ja: `リース${leaseId}は存続し、終了まで賃料は案件に支払われます。`,
   }),
 };
 
@@ -39,7 +39,7 @@ export const releaseLost = defineAction({
     const address = await registry.lienHolder(lotId);
     demand(await facilities.isFacility(address), "Workout_NotPledged", {
       en: `Lot ${lotId} is not pledged to a facility, so there is nothing to pay. You can retire it.`,
-      ja: `ロット ${lotId} はファシリティの担保ではないため、支払いは不要です。ロットは除却できます。`,
+      ja: `ロット${lotId}は案件の担保ではないため、支払いは不要です。ロットは除却できます。`,
     });
     const facility = context.contracts.facility(address);
     await demandWorkout("facility", facility, WORDS.older);
@@ -50,7 +50,7 @@ export const releaseLost = defineAction({
     )) as Refusal;
     demand(refusal.code !== "Facility_NoBreach", "Facility_NoBreach", {
       en: `Lot ${lotId} has no open breach of a coverage covenant. The keeper declares one when too few of its GPUs have reported over a week; try again then.`,
-      ja: `ロット ${lotId} にはカバレッジ・コベナンツの違反がありません。1週間の報告GPUが不足するとキーパーが違反を宣言します。その後にお試しください。`,
+      ja: `ロット${lotId}には元利金カバー率の条項の違反がありません。1週間の報告GPUが不足するとキーパーが違反を宣言します。その後にお試しください。`,
     });
     if (refusal.code !== "Facility_PriceAbove") throw refusal;
     const priceAssets = BigInt(refusal.facts["priceAssets"]!);

@@ -13,7 +13,7 @@ import { signingMarginAssets } from "../signingDelay.ts";
 const MARGIN_PARTS = 2_000n;
 
 const WORDS = {
-  facility: { en: "the facility", ja: "ファシリティ" },
+  facility: { en: "the facility", ja: "案件" },
   price: { en: "Price", ja: "価格" },
   limit: { en: "You pay at most", ja: "支払いの上限" },
   tight: {
@@ -38,7 +38,7 @@ export async function paymentOf(context: ActionContext, address: string, priceAs
   const price = formatterOf(held).amount(priceAssets);
   demand(priceAssets <= maxAssets, "Operator_PriceAbove", {
     en: `The price is ${price} now, which is above your limit. Raise the limit if you accept that price.`,
-    ja: `現在の価格は ${price} で、上限を超えています。この価格でよければ、上限を上げてください。`,
+    ja: `現在の価格は${price}で、上限を超えています。この価格でよければ、上限を上げてください。`,
   });
   return {
     unit: held,

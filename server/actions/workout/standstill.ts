@@ -13,26 +13,26 @@ import { demandRole, demandState, demandWorkout } from "./access.ts";
 const WORDS = {
   grant: { en: "Grant a standstill", ja: "スタンドスティル（猶予）を付与" },
   end: { en: "End the standstill", ja: "スタンドスティルを終了" },
-  days: { en: "Days from now (0 ends it)", ja: "今からの日数（0 で終了）" },
+  days: { en: "Days from now (0 ends it)", ja: "今からの日数（0で終了）" },
   until: { en: "Standstill until", ja: "猶予の期限" },
   left: { en: `Days left of ${MAX_STANDSTILL_DAYS}`, ja: `${MAX_STANDSTILL_DAYS}日のうち残りの日数` },
   agent: { en: "the security agent", ja: "担保エージェント" },
-  older: { en: "Only a payment holds back a default there.", ja: "デフォルトを避けるには支払いが必要です。" },
+  older: { en: "Only a payment holds back a default there.", ja: "債務不履行を避けるには支払いが必要です。" },
   granted: {
     en: "Until then nobody can start early amortisation, enforcement or an auction, or declare a lessee's default. Running auctions keep their prices, and anyone can still buy. Interest, late fees, payment dates and cure periods go on, and the hardware loses value.",
-    ja: "期限までは、早期償還、担保権の実行、競売の開始、賃借人のデフォルト宣言ができません。進行中の競売は価格が止まりますが、購入はできます。利息、遅延損害金、支払日、治癒期間は進行し、ハードウェアの価値は下がります。",
+    ja: "期限までは、早期償還、担保権の実行、競売の開始、リース先の債務不履行の宣言ができません。進行中の競売は価格が止まりますが、購入はできます。利息、遅延損害金、支払日、治癒期間は進行し、ハードウェアの価値は下がります。",
   },
   doubt: {
     en: "Overdue rent stays in doubt until it is paid, the lease is in default or the lessee's rating is withdrawn. Meanwhile tranches that are not covered without it have no price, and a vault that holds one pays no redemption.",
-    ja: "延滞賃料の疑義は、支払い、デフォルト、格付けの撤回まで続きます。その間、その賃料なしでは保全されないトランシェには価格がなく、それを保有するボールトは償還を支払いません。",
+    ja: "延滞賃料の疑義は、支払い、債務不履行、格付けの撤回まで続きます。その間、その賃料なしでは保全されないトランシェには価格がなく、それを保有するボールトは償還を支払いません。",
   },
   uncured: (leaseId: bigint) => ({
     en: `Lease ${leaseId} has arrears whose cure period is over. Its default would end it for good, so have them paid first.`,
-    ja: `リース ${leaseId} には治癒期間を過ぎた延滞があります。デフォルトになるとリースは終了するため、先に支払いを受けてください。`,
+    ja: `リース${leaseId}には治癒期間を過ぎた延滞があります。債務不履行になるとリースは終了するため、先に支払いを受けてください。`,
   }),
   ended: {
     en: "Anyone can then declare each default whose cure period is over, and the keeper does so at once.",
-    ja: "治癒期間を過ぎたデフォルトは誰でも宣言できるようになり、キーパーは直ちに宣言します。",
+    ja: "治癒期間を過ぎた債務不履行は誰でも宣言できるようになり、キーパーは直ちに宣言します。",
   },
 };
 
@@ -65,11 +65,11 @@ export const standstill = defineAction({
     const unused = figureText(days(unusedSec));
     demand(durationSec <= unusedSec, "Facility_StandstillSpent", {
       en: `Only ${unused} of the facility's ${MAX_STANDSTILL_DAYS} days of standstill are left. Grant no more than that.`,
-      ja: `${MAX_STANDSTILL_DAYS}日の猶予のうち、残りは ${unused} 日です。それ以下の日数を指定してください。`,
+      ja: `${MAX_STANDSTILL_DAYS}日の猶予のうち、残りは${unused}日です。それ以下の日数を指定してください。`,
     });
     demand(!isEnding || runningSec > 0n, "Workout_NoStandstill", {
       en: `${name} is not in a standstill, so there is none to end. No action is needed.`,
-      ja: `${name} は猶予中ではないため、終了できません。対応は不要です。`,
+      ja: `${name}は猶予中ではないため、終了できません。対応は不要です。`,
     });
     const [untilAt, leftSec] = [nowAt + durationSec, unusedSec - durationSec];
     return {

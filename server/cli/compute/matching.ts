@@ -53,7 +53,7 @@ export const CONDITIONS = {
       throw badValue(
         text,
         "Give names or codes of countries, such as US,CA.",
-        "US,CA のように国名か国コードを入力してください。",
+        "US,CAのように国名か国コードを入力してください。",
       );
     },
   }),
@@ -84,7 +84,7 @@ export const REQUEST = { model: MODEL, ...SPAN, gpus: GPUS, price: optional(LIMI
 
 export const MATCH = {
   ...REQUEST,
-  buyer: optional(addressField({ en: "Buyer", ja: "買い手" }, "also series whose list of buyers has this account")),
+  buyer: optional(addressField({ en: "Buyer", ja: "GPU利用者" }, "also series whose list of buyers has this account")),
 };
 
 /** What the command reads of an answer. An older API tells no records, and a newer one may tell more. */

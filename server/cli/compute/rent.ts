@@ -110,7 +110,7 @@ function withMachines(plan: Plan, offers: readonly Series[]): Plan {
   // As notes, because they are too long for the table of effects.
   const notes = machines.map((machine, at) => {
     const [label, text] = [numbered(AS_STATED, at, machines), machineText(machine)];
-    return { en: `${label.en}: ${text.en}`, ja: `${label.ja}: ${text.ja}` };
+    return { en: `${label.en}: ${text.en}`, ja: `${label.ja}：${text.ja}` };
   });
   return { ...plan, warnings: [...notes, ...(plan.warnings ?? [])], preview: { ...plan.preview, machines } };
 }

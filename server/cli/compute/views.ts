@@ -209,7 +209,7 @@ export const ALLOCATIONS = {
   lot: optional(idField({ en: "Lot", ja: "ロット" }, "id of the lot")),
   series: optional(SERIES),
   device: optional(
-    countField({ en: "Device", ja: "デバイス" }, "only the allocations of this device", 0, 2 ** 32 - 1, "index"),
+    countField({ en: "Device", ja: "GPU" }, "only the allocations of this device", 0, 2 ** 32 - 1, "index"),
   ),
   authorizedKeys: switchField({ en: "Keys", ja: "鍵" }, "print the key that has the device now, for sshd"),
 };

@@ -11,14 +11,14 @@ import { allDisputes } from "./records.ts";
 
 // What the parties of a dispute send (docs/rules/telemetry.md §9).
 
-const CONTRACT = { en: "the contract Disputes", ja: "Disputes コントラクト" };
+const CONTRACT = { en: "the contract Disputes", ja: "Disputesコントラクト" };
 const STAKE_NOTE = {
   en:
     "You lose the stake if the arbiter rules against you, and a twentieth of it if the arbiter does not rule. " +
     "If you win, you get it back with at most half as much again; a pledged lot may pay you nothing. " +
     "A dispute cannot be withdrawn, and corrects no meter.",
   ja:
-    "裁定で負けると供託金の全額を、裁定がなければその 20 分の 1 を失います。" +
+    "裁定で負けると供託金の全額を、裁定がなければその20分の1を失います。" +
     "勝てば供託金が戻り、最大でその半額を受け取りますが、担保のロットからは受け取れないことがあります。" +
     "異議は取り下げられず、メーターも訂正されません。",
 };
@@ -54,7 +54,7 @@ export async function opening(
     steps: [
       ...(await approvalSteps(context, cash, stakeAssets, spender, CONTRACT)),
       await stepOf(
-        { en: `Dispute lot ${lotId} in epoch ${epoch}`, ja: `ロット ${lotId} のエポック ${epoch} に異議を申し立て` },
+        { en: `Dispute lot ${lotId} in epoch ${epoch}`, ja: `ロット${lotId}のエポック${epoch}に異議を申し立て` },
         disputes.dispute.populateTransaction(lotId, epoch, reportHash, words, meterIndex, submittedAt, evidenceHash),
       ),
     ],
@@ -81,7 +81,7 @@ export async function answering(context: ActionContext, disputeId: bigint, answe
   const { lotId, epoch, deadlineAt } = await disputeOf(context, disputeId);
   const label = {
     en: `Answer dispute ${disputeId} about lot ${lotId} in epoch ${epoch}; the answer cannot be changed`,
-    ja: `ロット ${lotId}、エポック ${epoch} の異議 ${disputeId} に回答 (変更不可)`,
+    ja: `ロット${lotId}、エポック${epoch}の異議${disputeId}に回答（変更不可）`,
   };
   return {
     steps: [await stepOf(label, disputes.answer.populateTransaction(disputeId, answerHash))],
@@ -97,7 +97,7 @@ export async function answering(context: ActionContext, disputeId: bigint, answe
 export async function closing(context: ActionContext, disputeId: bigint): Promise<Plan> {
   const { state } = await disputeOf(context, disputeId);
   const ending = state === "Open" ? "DisputerWon" : "Undecided";
-  const label = { en: `Close dispute ${disputeId}`, ja: `異議 ${disputeId} を終了` };
+  const label = { en: `Close dispute ${disputeId}`, ja: `異議${disputeId}を終了` };
   return {
     steps: [await stepOf(label, context.contracts.disputes.close.populateTransaction(disputeId))],
     effects: [{ label: { en: "State", ja: "状態" }, before: state, after: ending }],
@@ -125,7 +125,7 @@ export async function claiming(context: ActionContext): Promise<Plan> {
 function repeatNote(disputeId: bigint): Text {
   return {
     en: `Dispute ${disputeId} is about the same hour. The lot's bond pays only once for a report.`,
-    ja: `異議 ${disputeId} も同じ時間が対象です。ロットの保証金からの支払いは報告ごとに 1 回だけです。`,
+    ja: `異議${disputeId}も同じ時間が対象です。ロットの保証金からの支払いは報告ごとに1回だけです。`,
   };
 }
 

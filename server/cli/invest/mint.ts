@@ -25,7 +25,7 @@ export const mint = defineAction({
   async plan({ contracts, account, asset, deployment }, { amount, to = account }) {
     demand(asset.symbol === TEST_SYMBOL, "Invest_NoTestMoney", {
       en: `This deployment pays in ${asset.symbol}, which is no test money. Get it from its issuer or an exchange.`,
-      ja: `このデプロイメントの通貨 ${asset.symbol} はテスト資金ではありません。発行体または取引所から入手してください。`,
+      ja: `このデプロイメントの通貨${asset.symbol}はテスト資金ではありません。発行体または取引所から入手してください。`,
     });
     const [token, assets] = [deployment.addresses.asset, amountOf(amount, asset.decimalCount, asset.symbol)];
     const heldAssets = await contracts.classToken(token).balanceOf(to);

@@ -46,7 +46,7 @@ export async function fixDays(context: VerbContext, flags: FixingFlags): Promise
     steps: await Promise.all(
       fixings.map((day) =>
         stepOf(
-          { en: `Fix ${nameOf(day)}`, ja: `${nameOf(day)} を確定` },
+          { en: `Fix ${nameOf(day)}`, ja: `${nameOf(day)}を確定` },
           computeIndex.fix.populateTransaction(...fixArguments(day.quotes)),
         ),
       ),

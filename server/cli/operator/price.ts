@@ -48,7 +48,7 @@ async function showPrice(options: PriceOptions): Promise<void> {
     );
     demand(drawAssets !== 0n && rentAssets !== 0n, "Amount_Malformed", {
       en: "--amount and --rent must be more than 0, or be left out.",
-      ja: "--amount と --rent は 0 より大きくするか、省略してください。",
+      ja: "--amount と --rent は0より大きくするか、省略してください。",
     });
     await chain.contracts.registry.lot(options.lot); // refuses an unknown lot
     const json = await priceNow(chain, lender, { lotId: options.lot, drawAssets, rentAssets });

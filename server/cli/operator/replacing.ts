@@ -46,7 +46,7 @@ export async function replace(context: VerbContext, options: Replacing, handing:
   );
   // The identities are on the disk before the chain has their root.
   const keep: LateStep = {
-    label: { en: `Write the new identities to ${folder}`, ja: `新しい識別子を ${folder} に保存` },
+    label: { en: `Write the new identities to ${folder}`, ja: `新しい識別子を${folder}に保存` },
     async run() {
       await (await openFiles(folder)).put("identities", identityRoot, identityLines(boards));
       if (boards.some((one) => namesOf(one).length > 1)) await keepBoards(folder, identityRoot, boards);

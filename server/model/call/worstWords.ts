@@ -34,7 +34,7 @@ export function yieldText({ priceAssets, lowest }: Worst, { rate, backAssets }: 
     return { en: `${percent} %`, ja: `${percent}%` };
   }
   const percent = (Number(10_000n - (backAssets * 10_000n) / priceAssets) / 100).toFixed(2);
-  return { en: `a loss of ${percent} %`, ja: `${percent}% の損失` };
+  return { en: `a loss of ${percent} %`, ja: `${percent}%の損失` };
 }
 
 /** When the worst comes, and what it leaves. `money` words an amount of the whole equity. */
@@ -46,17 +46,17 @@ export function worstStory({ priceAssets, base, lowest, least }: Worst, money: M
     payoff === undefined
       ? {
           en: `No payoff yields less than the base case, in which ${price} brings back ${held}.`,
-          ja: `基本シナリオより利回りの低い期限前償還はありません。基本シナリオでは ${price} に対して ${held} を回収します。`,
+          ja: `基本シナリオより利回りの低い期限前償還はありません。基本シナリオでは${price}に対して${held}を回収します。`,
         }
       : {
           en: `In the worst payoff, the sponsor pays on ${dayOf(payoff)} with no lessee rated${AFTER[payoff.state].en}. Then ${price} brings back ${back}, ${isOnlyLater ? "but later than the" : "instead of the"} ${held} of the base case.`,
-          ja: `最も不利な期限前償還では、${AFTER[payoff.state].ja}賃借人に格付けがない状態で、スポンサーが ${dayOf(payoff)} に償還します。${price} に対する回収額は ${back}（基本シナリオでは ${held}）${isOnlyLater ? "ですが、回収が遅くなります" : "です"}。`,
+          ja: `最も不利な期限前償還では、${AFTER[payoff.state].ja}リース先に格付けがない状態で、スポンサーが${dayOf(payoff)}に償還します。${price}に対する回収額は${back}（基本シナリオでは${held}）${isOnlyLater ? "ですが、回収が遅くなります" : "です"}。`,
         };
   if (least.payoff === undefined || least.backAssets === lowest.backAssets) return { en, ja };
   const [day, sum] = [dayOf(least.payoff), money(least.backAssets)];
   return {
     en: `${en} With other timing, a payoff on ${day} brings back as little as ${sum}.`,
-    ja: `${ja}回収額が最も少ないのは ${day} の期限前償還で、${sum} です。`,
+    ja: `${ja}回収額が最も少ないのは${day}の期限前償還で、${sum}です。`,
   };
 }
 
@@ -65,6 +65,6 @@ export function worstText(worst: Worst, money: Money): Bilingual {
   const [lowest, base, story] = [yieldText(worst), yieldText(worst, worst.base), worstStory(worst, money)];
   return {
     en: `With all rent paid, the equity's yield to worst is ${lowest.en}, against ${base.en} in the base case. ${story.en} A default, or a cash trap that ends in an auction, can yield less.`,
-    ja: `賃料が全額支払われる場合、劣後持分の最低利回りは ${lowest.ja}（基本シナリオでは ${base.ja}）です。${story.ja}債務不履行や、競売まで続くキャッシュトラップがあれば、さらに下回ることがあります。`,
+    ja: `賃料が全額支払われる場合、劣後持分の最低利回りは${lowest.ja}（基本シナリオでは${base.ja}）です。${story.ja}債務不履行や、競売まで続くキャッシュトラップがあれば、さらに下回ることがあります。`,
   };
 }

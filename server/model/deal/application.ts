@@ -35,12 +35,12 @@ export function checkApplication({ deal: text, operator, lessees, payees }: NewA
     "Application_BadParties",
     {
       en: `Name one lessee for each lease (${deal.leases.length}) and one payee for each fee (${deal.fees.length}). No party can be the zero address.`,
-      ja: `リース（${deal.leases.length} 件）ごとに賃借人を、手数料（${deal.fees.length} 件）ごとに受取人を指定してください。ゼロアドレスは使えません。`,
+      ja: `リース（${deal.leases.length}件）ごとにリース先を、手数料（${deal.fees.length}件）ごとに受取人を指定してください。ゼロアドレスは使えません。`,
     },
   );
   demand(Date.parse(deal.startOn) / 1000 > nowAt, "Application_Began", {
     en: `${deal.startOn} has begun by the chain's clock. Let the deal start on a later day, with time for the approvals and the raise.`,
-    ja: `チェーンの時刻では ${deal.startOn} をすでに迎えています。承認と募集の期間を見込んで、開始日を遅らせてください。`,
+    ja: `チェーンの時刻では${deal.startOn}をすでに迎えています。承認と募集の期間を見込んで、開始日を遅らせてください。`,
   });
   const lastAt = later(calendarOf(deal).startAt, Math.max(...deal.leases.map(({ startMonth }) => startMonth)));
   demand(lastAt <= Number(nowAt) + MAX_AHEAD_SEC, "Application_TooFar", {

@@ -33,7 +33,7 @@ export function withDocuments(text: string, { contracts, documents }: DealFiles)
     const { name } = deal.lots[lot]!;
     demand(documentHash === contract.hash, "Document_Differs", {
       en: `${contract.title} is not the contract that the deal file names for ${name}. Choose that one, or remove the lease's documentHash.`,
-      ja: `${contract.title} は、案件ファイルが ${name} に指定する契約書と異なります。その契約書を選ぶか、リースの documentHash を削除してください。`,
+      ja: `${contract.title}は、案件ファイルが${name}に指定する契約書と異なります。その契約書を選ぶか、リースのdocumentHashを削除してください。`,
     });
     bare(leases[index]!).documentHash ??= contract.hash;
   }

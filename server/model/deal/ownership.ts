@@ -22,7 +22,7 @@ export const OWNERSHIP_WORDS = {
 
 export const DECLARE_OWNER = {
   en: 'Set "ownership" in the deal file to "purchase" if outside equity pays for the hardware, or to "loan" if the operator borrows against it.',
-  ja: '案件ファイルの "ownership" を、外部の出資でハードウェアを購入する場合は "purchase"、GPU事業者が担保にして借り入れる場合は "loan" にしてください。',
+  ja: '案件ファイルの"ownership"を、外部の出資でハードウェアを購入する場合は"purchase"、GPU事業者が担保にして借り入れる場合は"loan"にしてください。',
 };
 
 /**

@@ -16,7 +16,7 @@ export const DEFINITIONS = {
     "Yield to worst",
     "The equity's lowest yield in a purchase with a call date, if all rent is paid but no lessee is rated, and the sponsor chooses when to breach a covenant and when to pay off. It is at most the base yield. A default or lower hardware values can leave less.",
     "最低利回り",
-    "期限前償還が可能な買取で、賃料は全額支払われるものの賃借人に格付けがなく、スポンサーがコベナンツ違反と償還の時期を選ぶ場合の、劣後持分の最も低い利回り。基本シナリオの利回りを上限とします。債務不履行やハードウェアの値下がりがあれば、さらに下回ります。",
+    "期限前償還が可能な買取で、賃料は全額支払われるもののリース先に格付けがなく、スポンサーが財務制限条項違反と償還の時期を選ぶ場合の、劣後持分の最も低い利回り。基本シナリオの利回りを上限とします。債務不履行やハードウェアの値下がりがあれば、さらに下回ります。",
   ),
   averageLifeYears: defined(
     "Average life",
@@ -57,26 +57,26 @@ export const DEFINITIONS = {
   tailLoss: defined(
     "Loss in the worst 1 %",
     "The mean loss on the tranche's worst hundredth of the paths.",
-    "最悪 1 % の損失",
-    "トランシェにとって最悪の 1 % のパスにおける損失の平均。",
+    "最悪1%の損失",
+    "トランシェにとって最悪の1%のパスにおける損失の平均。",
   ),
   breakEvenDefault: defined(
     "Break-even default",
     "The lowest yearly default rate, in whole percents, at which the tranche has a loss. Each year this part of the remaining rent stops for good, and no deposit or purchase option pays.",
     "損失が始まる債務不履行率",
-    "トランシェに損失が生じる最小の年間債務不履行率（1 % 刻み）。毎年、残る賃料のこの割合が止まり、保証金と購入オプションは見込みません。",
+    "トランシェに損失が生じる最小の年間債務不履行率（1%刻み）。毎年、残る賃料のこの割合が止まり、保証金と購入オプションは見込みません。",
   ),
   breakEvenRentFall: defined(
     "Break-even fall of rents",
     "The smallest fall, in whole percents, at which the tranche has a loss, if all rents and resale prices fall by it from the first month and purchase options lapse. Budgeted operating costs are still paid in full. A take-or-pay rent falls only if it is renegotiated.",
     "損失が始まる賃料下落率",
-    "初月からすべての賃料と中古価格が下落し、購入オプションが失効する場合に、損失が生じる最小の下落率（1 % 刻み）。予算上の運営費は全額支払われるものとします。固定賃料は再交渉がなければ下がりません。",
+    "初月からすべての賃料と中古価格が下落し、購入オプションが失効する場合に、損失が生じる最小の下落率（1%刻み）。予算上の運営費は全額支払われるものとします。固定賃料は再交渉がなければ下がりません。",
   ),
   exposedUntilMonth: defined(
     "Exposed until",
     "The last month in which the tranche has a loss if all lessees stop paying then and no lot is let again. With few lessees it says more than a default rate.",
     "損失リスクが続く月",
-    "全賃借人がその月に支払いを止め、再リースもない場合に、トランシェに損失が生じる最後の月。",
+    "全リース先がその月に支払いを止め、再リースもない場合に、トランシェに損失が生じる最後の月。",
   ),
   forDebtService: defined(
     "Cash for debt service",
@@ -94,7 +94,7 @@ export const DEFINITIONS = {
     "Debt service cover (DSCR)",
     "Rent after capped fees ÷ interest and scheduled principal, over as many dates as the covenant averages. The balloon of a LevelPay tranche does not count. Balloon and Sequential tranches count as repaid in equal parts, but no principal counts that was repaid ahead of time.",
     "DSCR",
-    "上限内の手数料控除後の賃料 ÷ 利息と約定元本（コベナンツが平均する回数分）。元利均等のバルーンは含めず、一括返済とシーケンシャルは均等返済とみなします。前倒しで返済済みの元本は数えません。",
+    "上限内の手数料控除後の賃料 ÷ 利息と約定元本（財務制限条項が平均する回数分）。元利均等のバルーンは含めず、一括返済とシーケンシャルは均等返済とみなします。前倒しで返済済みの元本は数えません。",
   ),
   coverage: defined(
     "Coverage over life",
@@ -112,13 +112,13 @@ export const DEFINITIONS = {
     "Loan to value (LTV)",
     'What the senior tranches are owed ÷ the collateral value. It is above the loan to cost where haircuts and age take more from the value than rent and reserve add. "Without leases" counts every lot as empty.',
     "LTV",
-    "シニアトランシェへの債務 ÷ 担保価値。ヘアカットと経年による減額が賃料と準備金を上回ると、対取得原価の比率より高くなります。",
+    "シニアトランシェへの債務 ÷ 担保価値。掛目と経年による減額が賃料と準備金を上回ると、対取得原価の比率より高くなります。",
   ),
   value: defined(
     "Collateral value",
     "The reserve, prices not yet paid out, and the lots. A lot counts with its book value less the haircut. If a rated lessee has it under take-or-pay, it counts with the discounted firm rent, after the largest service credit, plus the discounted hardware after the lease less the haircut; at most with its cost. Overdue rent does not count. Senior fees come off: their share of the rent, and their fixed part until 270 days after the last lease.",
     "担保価値",
-    "準備金、未分配の売却代金、ロットの合計。ロットは簿価からヘアカットを引いた額です。格付けのある賃借人の固定賃料リースがあれば、最大の SLA 減額後の確定賃料と、ヘアカット後のリース終了時価値の現在価値（取得原価が上限）です。延滞中の賃料は数えません。優先する手数料（賃料に比例する分と、最後のリース終了の 270 日後までの固定分）を差し引きます。",
+    "準備金、未分配の売却代金、ロットの合計。ロットは簿価から掛目を引いた額です。格付けのあるリース先の固定賃料リースがあれば、最大のSLA減額後の確定賃料と、掛目後のリース終了時価値の現在価値（取得原価が上限）です。延滞中の賃料は数えません。優先する手数料（賃料に比例する分と、最後のリース終了の270日後までの固定分）を差し引きます。",
   ),
   bookValue: defined(
     "Book value",
@@ -129,8 +129,8 @@ export const DEFINITIONS = {
   haircut: defined(
     "Haircut",
     "The part of the hardware's value that does not count. The weaker the evidence that the GPUs exist, the larger it is.",
-    "ヘアカット",
-    "ハードウェアの価値のうち評価に含めない割合。GPU の実在の証拠が弱いほど大きくなります。",
+    "掛目",
+    "ハードウェアの価値のうち評価に含めない割合。GPUの実在の証拠が弱いほど大きくなります。",
   ),
   worstState: defined(
     "Worst state",

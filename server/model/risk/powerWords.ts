@@ -19,24 +19,24 @@ export function dearPowerWords(deal: Deal, fromMonth: number): Bilingual {
   const sentences = [
     {
       en: `The price of power doubles in month ${fromMonth + 1}.`,
-      ja: `${fromMonth + 1} か月目に電力価格が 2 倍になります。`,
+      ja: `${fromMonth + 1}か月目に電力価格が2倍になります。`,
     },
   ];
   if (net.length > 0)
     sentences.push({
       en: `Triple-net lessees bear ${billOf(net)} more a month, at the default price.`,
-      ja: `トリプルネットの賃借人の負担は、既定の単価で月 ${billOf(net)} 増えます。`,
+      ja: `トリプルネットのリース先の負担は、既定の単価で月${billOf(net)}増えます。`,
     });
   if (unsaid.length > 0)
     sentences.push({
       en: `Lots without a budget cost the operator ${billOf(unsaid)} more a month, at the default price, and no budget pays it for any of their power.`,
-      ja: `予算のないロットでは、事業者の負担が既定の単価で月 ${billOf(unsaid)} 増えます。その電力費を賄う予算はありません。`,
+      ja: `予算のないロットでは、事業者の負担が既定の単価で月${billOf(unsaid)}増えます。その電力費を賄う予算はありません。`,
     });
   if (budgeted.length > 0)
     sentences.push(
       {
         en: `The operator bears ${billOf(budgeted)} more a month, because its fee does not rise.`,
-        ja: `手数料は増えないため、事業者の負担が月 ${billOf(budgeted)} 増えます。`,
+        ja: `手数料は増えないため、事業者の負担が月${billOf(budgeted)}増えます。`,
       },
       ...lossWords(deal, fromMonth),
     );
@@ -57,14 +57,14 @@ function lossWords(deal: Deal, fromMonth: number): Bilingual[] {
       ? { en: "The fee still covers its costs in each of these months.", ja: "それでも手数料は毎月の費用を賄えます。" }
       : {
           en: `It starts to lose money in month ${first}, when it lacks ${lack}.`,
-          ja: `事業者は ${first} か月目に ${lack} の赤字になります。`,
+          ja: `事業者は${first}か月目に${lack}の赤字になります。`,
         },
   ];
   const [margin, power] = [totalOf(months.map((one) => one.margin)), totalOf(months.map((one) => one.power))];
   if (margin > 0 && power > 0)
     sentences.push({
       en: `Over the whole term it breaks even at a price ${percentOf(margin / power, 0)} above the budget's.`,
-      ja: `全期間の損益分岐点は、予算より ${percentOf(margin / power, 0)} 高い電力価格です。`,
+      ja: `全期間の損益分岐点は、予算より${percentOf(margin / power, 0)}高い電力価格です。`,
     });
   return sentences;
 }

@@ -8,35 +8,35 @@ import type { Happening, Run } from "./run.ts";
 const SENTENCES: Record<Happening["kind"], (month: string, amount: string) => Bilingual> = {
   CashTrap: (month) => ({
     en: `A covenant fails in ${month}, and cash is trapped.`,
-    ja: `${month} にコベナンツに抵触し、キャッシュトラップが始まります。`,
+    ja: `${month}に財務制限条項に抵触し、キャッシュトラップが始まります。`,
   }),
   EarlyAmortisation: (month) => ({
     en: `Early amortisation begins in ${month}.`,
-    ja: `${month} に早期償還が始まります。`,
+    ja: `${month}に早期償還が始まります。`,
   }),
   Enforcement: (month) => ({
     en: `Missed payments lead to enforcement in ${month}.`,
-    ja: `支払いの遅延により、${month} に担保実行が始まります。`,
+    ja: `支払いの遅延により、${month}に担保実行が始まります。`,
   }),
   relet: (month) => ({
     en: `A new lessee is found in ${month}.`,
-    ja: `${month} に新しい賃借人が見つかります。`,
+    ja: `${month}に新しいリース先が見つかります。`,
   }),
   bought: (month, amount) => ({
     en: `Purchase options bring ${amount} by ${month}.`,
-    ja: `${month} までに購入オプションの行使で ${amount} が入ります。`,
+    ja: `${month}までに購入オプションの行使で${amount}が入ります。`,
   }),
   declined: (_, amount) => ({
     en: `Purchase options of ${amount} are not used, because the hardware is worth less.`,
-    ja: `ハードウェアの価値が下回るため、${amount} の購入オプションは行使されません。`,
+    ja: `ハードウェアの価値が下回るため、${amount}の購入オプションは行使されません。`,
   }),
   released: (month, amount) => ({
     en: `Lots that would sell for ${amount} go back to the operator by ${month}.`,
-    ja: `${month} までに、売却すれば ${amount} になるロットが事業者に戻ります。`,
+    ja: `${month}までに、売却すれば${amount}になるロットが事業者に戻ります。`,
   }),
   sold: (month, amount) => ({
     en: `Lots are sold for ${amount} by ${month}.`,
-    ja: `${month} までにロットが ${amount} で売却されます。`,
+    ja: `${month}までにロットが${amount}で売却されます。`,
   }),
 };
 
@@ -55,7 +55,7 @@ export function storyOf(
     return { on, ...SENTENCES[kind](on.slice(0, 7), amount) };
   });
   const on = dates.find(({ debt }) => debt === 0)?.on;
-  if (on !== undefined) turns.push({ on, en: `The debt is repaid on ${on}.`, ja: `債務は ${on} に完済されます。` });
+  if (on !== undefined) turns.push({ on, en: `The debt is repaid on ${on}.`, ja: `債務は${on}に完済されます。` });
   const sentences = [premise, ...turns.sort((one, other) => one.on.localeCompare(other.on)), ...endOf(deal, path)];
   return { en: sentences.map(({ en }) => en).join(" "), ja: sentences.map(({ ja }) => ja).join("") };
 }
@@ -64,10 +64,10 @@ function endOf({ classes, ownership }: Deal, path: Run): Bilingual[] {
   const sentences = classes.flatMap(({ name }, index) => {
     if (lossOf(path, index) === 0) return [];
     const loss = lossText(lossOf(path, index));
-    return { en: `Tranche ${name} loses ${loss}.`, ja: `トランシェ ${name} の損失は ${loss} です。` };
+    return { en: `Tranche ${name} loses ${loss}.`, ja: `トランシェ${name}の損失は${loss}です。` };
   });
   const multiple = multipleOf(path).toFixed(2);
   const [en, ja] = ownership === "loan" ? ["The operator", "事業者は自己資金"] : ["The equity", "劣後持分は払込額"];
-  sentences.push({ en: `${en} gets back ${multiple} times its money.`, ja: `${ja}の ${multiple} 倍を回収します。` });
+  sentences.push({ en: `${en} gets back ${multiple} times its money.`, ja: `${ja}の${multiple}倍を回収します。` });
   return sentences;
 }

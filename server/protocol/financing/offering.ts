@@ -9,7 +9,7 @@ export const TRADE_REFUSAL_WORDS = {
   },
   Order_Unwound: {
     en: "This facility was unwound, so its shares have no collateral and no future rent, and are not traded here. Cancel any order that you have signed for them.",
-    ja: "このファシリティは解消済みで、持分には担保も将来の賃料もないため、ここでは売買できません。署名済みの注文があれば取り消してください。",
+    ja: "この案件は解消済みで、持分には担保も将来の賃料もないため、ここでは売買できません。署名済みの注文があれば取り消してください。",
   },
 } as const;
 

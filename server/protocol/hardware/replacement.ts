@@ -25,13 +25,11 @@ const ENGLISH = {
 export const REPLACEMENT_FAULT_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
   en: ENGLISH,
   ja: {
-    BadName: (name: string) => `${name} は UUID でもシリアル番号でもありません。`,
-    NoName: (name: string) => `${name} と交換する GPU の UUID またはシリアル番号を入力してください。`,
-    NotInLot: (name: string) =>
-      `ロットに GPU ${name} はありません。シリアル番号が未登録の場合は UUID を入力してください。`,
-    InLot: (name: string) => `GPU ${name} は既にロットにあります。`,
-    SharedSerial: (name: string) =>
-      `シリアル番号 ${name} は複数の GPU に共通です。UUID を指定して1台ずつ交換してください。`,
+    BadName: (name: string) => `${name}はUUIDでもシリアル番号でもありません。`,
+    NoName: (name: string) => `${name}と交換するGPUのUUIDまたはシリアル番号を入力してください。`,
+    NotInLot: (name: string) => `ロットにGPU ${name}はありません。シリアル番号が未登録の場合はUUIDを入力してください。`,
+    InLot: (name: string) => `GPU ${name}は既にロットにあります。`,
+    SharedSerial: (name: string) => `シリアル番号${name}は複数のGPUに共通です。UUIDを指定して1台ずつ交換してください。`,
   },
 };
 

@@ -65,7 +65,7 @@ export function credentialDuties({
           },
       otherwise: {
         en: `The present one is valid until ${utc(dueAt)}. Without it you cannot subscribe, buy or receive shares, but can still sell and claim.`,
-        ja: `有効期限は ${utc(dueAt)} です。失効後は持分の申込、購入、受領ができません。売却と支払いの受け取りは可能です。`,
+        ja: `有効期限は${utc(dueAt)}です。失効後は持分の申込、購入、受領ができません。売却と支払いの受け取りは可能です。`,
       },
       command: [
         "credential",
@@ -91,7 +91,7 @@ export function credentialDuties({
       },
       otherwise: {
         en: `Nobody can invest without a valid credential. The oldest request lapses at ${utc(dueAt)}.`,
-        ja: `有効な資格証明がなければ投資できません。最も古い申請は ${utc(dueAt)} に失効します。`,
+        ja: `有効な資格証明がなければ投資できません。最も古い申請は${utc(dueAt)}に失効します。`,
       },
       command: ["credential", "list", "--api", PORTAL],
       page: "staff",

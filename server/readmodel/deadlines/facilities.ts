@@ -55,10 +55,10 @@ const raise: Rule = ({ address, classes, raiseUntilAt, createdAt, dates }, name,
         kind: "RaiseEnding",
         dueAt,
         stages: { notice: createdAt, warning: raiseUntilAt, critical: dueAt - days(7) },
-        what: { en: `Start the funding of ${name}.`, ja: `${name} の募集を終了し、資金の引き出しに進んでください。` },
+        what: { en: `Start the funding of ${name}.`, ja: `${name}の募集を終了し、資金の引き出しに進んでください。` },
         otherwise: {
           en: `Enough is subscribed, but the raise fails unless the funding starts before ${utc(dueAt)}.`,
-          ja: `申込額は足りていますが、${utc(dueAt)} までに進まなければ募集は不成立になります。`,
+          ja: `申込額は足りていますが、${utc(dueAt)}までに進まなければ募集は不成立になります。`,
         },
         command: ["sponsor", "start-funding", "--facility", address],
         page,
@@ -74,10 +74,10 @@ const raise: Rule = ({ address, classes, raiseUntilAt, createdAt, dates }, name,
       isChoice: true,
       dueAt: raiseUntilAt,
       stages: { notice: raiseUntilAt - days(14), ...(short && { warning: raiseUntilAt - days(7) }) },
-      what: { en: `Complete the subscriptions of ${name}.`, ja: `${name} の申込を完了してください。` },
+      what: { en: `Complete the subscriptions of ${name}.`, ja: `${name}の申込を完了してください。` },
       otherwise: {
         en: `They end at ${utc(raiseUntilAt)}. If a class is below its minimum then, the raise fails and the subscribers get their money back.`,
-        ja: `申込期限は ${utc(raiseUntilAt)} です。最低額に届かないクラスがあれば募集は不成立となり、申込金は返金されます。`,
+        ja: `申込期限は${utc(raiseUntilAt)}です。最低額に届かないトランシェがあれば募集は不成立となり、申込金は返金されます。`,
       },
       command: ["invest", "subscribe", "--facility", address, "--class", blank("CLASS"), "--amount", blank("AMOUNT")],
       page,
@@ -94,10 +94,10 @@ const funding: Rule = ({ address, dates, periodStartAt, isFundingShort, undrawnL
       kind: "FundingEnding",
       dueAt,
       stages: { notice: periodStartAt, warning: dueAt - days(14), critical: dueAt - days(3) },
-      what: { en: `Finish the draws of ${name}.`, ja: `${name} の資金の引き出しを完了してください。` },
+      what: { en: `Finish the draws of ${name}.`, ja: `${name}の資金の引き出しを完了してください。` },
       otherwise: {
         en: `From ${utc(dueAt)} anyone can end the funding. Undrawn money then goes back to the investors, and the raise can fail if too little was drawn.`,
-        ja: `${utc(dueAt)} 以降は誰でも引き出しを終了できます。残額は投資家に戻り、引き出しが足りなければ募集は不成立になることがあります。`,
+        ja: `${utc(dueAt)}以降は誰でも引き出しを終了できます。残額は投資家に戻り、引き出しが足りなければ募集は不成立になることがあります。`,
       },
       command: [
         "sponsor",
@@ -120,7 +120,7 @@ const paymentDate: Rule = ({ address, sponsor, dates, paymentCount }, name) => [
     parties: [sponsor],
     dueAt: Number(dateAt(dates, paymentCount)),
     stages: {},
-    what: { en: `Run the next payment date of ${name}.`, ja: `${name} の次の支払日を実行します。` },
+    what: { en: `Run the next payment date of ${name}.`, ja: `${name}の次の支払日を実行します。` },
     otherwise: {
       en: "The keeper does this. Holders are not paid until it is run.",
       ja: "通常はキーパーが実行します。実行されるまで保有者への支払いはありません。",
@@ -139,15 +139,15 @@ const cures: Rule = (deal, name, { lots }) => {
     const what = {
       Ltv: {
         en: `Bring the loan to value of ${name} back within its limit.`,
-        ja: `${name} の LTV を上限内に戻してください。`,
+        ja: `${name}のLTVを上限内に戻してください。`,
       },
       Coverage: {
         en: `Restore the telemetry of lot ${subjectId} in ${name}.`,
-        ja: `${name} のロット ${subjectId} の計測を復旧してください。`,
+        ja: `${name}のロット${subjectId}の計測を復旧してください。`,
       },
       Country: {
         en: `Move lot ${subjectId} of ${name} to an allowed country.`,
-        ja: `${name} のロット ${subjectId} を認められた国に移設してください。`,
+        ja: `${name}のロット${subjectId}を認められた国に移設してください。`,
       },
     };
     const commands = {
@@ -168,7 +168,7 @@ const cures: Rule = (deal, name, { lots }) => {
         what: what[trigger],
         otherwise: {
           en: `The covenant has been broken since ${utc(openedAt)}. From ${utc(dueAt)} anyone can start early amortisation, which cannot be undone.`,
-          ja: `${utc(openedAt)} からコベナンツに抵触しています。${utc(dueAt)} 以降は誰でも早期償還を開始でき、元には戻りません。`,
+          ja: `${utc(openedAt)}から財務制限条項に抵触しています。${utc(dueAt)}以降は誰でも早期償還を開始でき、元には戻りません。`,
         },
         command: commands[trigger],
       },
@@ -182,7 +182,7 @@ const cures: Rule = (deal, name, { lots }) => {
     kind: "LowDscr",
     dueAt: Number(amortisesAt),
     stages: { critical: Number(sinceAt) },
-    what: { en: `Restore the debt service cover of ${name}.`, ja: `${name} の DSCR を回復させてください。` },
+    what: { en: `Restore the debt service cover of ${name}.`, ja: `${name}のDSCRを回復させてください。` },
     otherwise: { en: HOLDER_WORDS.en.lowDscr(...times), ja: HOLDER_WORDS.ja.lowDscr(...times) },
     command: statusCommand(deal),
   });
@@ -210,11 +210,11 @@ const missedPayments: Rule = (deal, name) => {
         stages: { warning: Math.min(...clocks.map(([sinceAt]) => sinceAt)), critical: dueAt - days(14) },
         what: {
           en: `Make good the arrears of ${className} in ${name}.`,
-          ja: `${name} の ${className} の延滞を解消してください。`,
+          ja: `${name}の${className}の延滞を解消してください。`,
         },
         otherwise: {
           en: `Unless the facility's cash covers them, anyone can start enforcement and have its lots sold, at the earliest from ${utc(dueAt)}.`,
-          ja: `ファシリティの資金で賄えなければ、早くて ${utc(dueAt)} から誰でも担保権を実行し、ロットを売却できます。`,
+          ja: `案件の資金で賄えなければ、早くて${utc(dueAt)}から誰でも担保権を実行し、ロットを売却できます。`,
         },
         command: statusCommand(deal),
       },
@@ -237,7 +237,7 @@ const standstill: Rule = (deal, name, facts) => {
       stages: (actByAt) => ({ notice: dueAt - MAX_STANDSTILL_SEC, warning: actByAt - days(7) }),
       what: {
         en: `Review the standstill of ${name} before it ends.`,
-        ja: `${name} のスタンドスティルを終了前に見直してください。`,
+        ja: `${name}のスタンドスティルを終了前に見直してください。`,
       },
       otherwise: { en: HOLDER_WORDS.en.standstill(...about), ja: HOLDER_WORDS.ja.standstill(...about) },
       command: about[1] === 0 ? null : ["workout", "standstill", "--facility", deal.address, "--days", blank("DAYS")],
@@ -263,11 +263,11 @@ const repayment: Rule = (deal, name, { nowAt }) => {
         stages: { notice: dueAt - days(90) },
         what: {
           en: `Check that ${className} will be repaid by its maturity.`,
-          ja: `${className} が満期までに完済されることを確認してください。`,
+          ja: `${className}が満期までに完済されることを確認してください。`,
         },
         otherwise: {
           en: `Principal that is left after ${utc(dueAt)} and the cure period lets anyone start the enforcement of ${name}.`,
-          ja: `${utc(dueAt)} と治癒期間を過ぎて元本が残ると、誰でも ${name} の担保権を実行できます。`,
+          ja: `${utc(dueAt)}と治癒期間を過ぎて元本が残ると、誰でも${name}の担保権を実行できます。`,
         },
         command: statusCommand(deal),
       };
@@ -279,10 +279,10 @@ const repayment: Rule = (deal, name, { nowAt }) => {
       isChoice: true,
       dueAt: callableAt,
       stages: { notice: callableAt },
-      what: { en: `Decide whether to pay off ${name}.`, ja: `${name} を一括返済するか判断してください。` },
+      what: { en: `Decide whether to pay off ${name}.`, ja: `${name}を一括返済するか判断してください。` },
       otherwise: {
         en: `That is possible from ${utc(callableAt)}. Otherwise the deal runs on.`,
-        ja: `${utc(callableAt)} から可能です。返済しなければ案件は継続します。`,
+        ja: `${utc(callableAt)}から可能です。返済しなければ案件は継続します。`,
       },
       command: payOff,
     });
@@ -293,10 +293,10 @@ const repayment: Rule = (deal, name, { nowAt }) => {
       isChoice: true,
       dueAt: turboAt,
       stages: { notice: turboAt - days(90) },
-      what: { en: `Plan for the anticipated repayment date of ${name}.`, ja: `${name} の予定償還日に備えてください。` },
+      what: { en: `Plan for the anticipated repayment date of ${name}.`, ja: `${name}の予定償還日に備えてください。` },
       otherwise: {
         en: `From ${utc(turboAt)} its turbo steps use spare cash to repay the senior classes.`,
-        ja: `${utc(turboAt)} 以降、余剰資金はターボ償還によりシニアクラスの返済に充てられます。`,
+        ja: `${utc(turboAt)}以降、余剰資金はターボ償還によりシニアトランシェの返済に充てられます。`,
       },
       command: canPayOff && callableAt <= nowAt ? payOff : statusCommand(deal),
     });
@@ -317,10 +317,10 @@ const releases: Rule = ({ releasableLotIds, sponsor, periodStartAt }, name, { lo
       lotId,
       dueAt: periodStartAt,
       stages: { notice: periodStartAt },
-      what: { en: `Release lot ${lotId} from ${name}.`, ja: `${name} のロット ${lotId} の担保を解除してください。` },
+      what: { en: `Release lot ${lotId} from ${name}.`, ja: `${name}のロット${lotId}の担保を解除してください。` },
       otherwise: {
         en: "The investors are repaid, and anyone can do this. Until then the lot's performance deposit stays locked, a new lease pays the facility, and the facility cannot close.",
-        ja: "投資家への返済は完了しており、誰でも解除できます。解除するまで保証金は拘束され、新しいリースの賃料はファシリティに支払われ、ファシリティも終了できません。",
+        ja: "投資家への返済は完了しており、誰でも解除できます。解除するまで保証金は拘束され、新しいリースの賃料は案件に支払われ、案件も終了できません。",
       },
       command: ["operator", "release", "--lot", lotId],
       page: "operator",

@@ -16,7 +16,7 @@ const FIXING_SEC = days(5);
 
 const NO_VALUE = {
   en: "Without it these lots have no current value, so share prices, vault redemptions and the loan-to-value test stop.",
-  ja: "その後はロットの評価が更新されず、持分の価格、ボールトの償還、LTV の判定が止まります。",
+  ja: "その後はロットの評価が更新されず、持分の価格、ボールトの償還、LTVの判定が止まります。",
 };
 
 /** A missing input is needed by the end of the raise, when the first draw values the lots. Later it is told once. */
@@ -35,7 +35,7 @@ function cheaperCall(facts: Facts, callable: readonly Deal[]) {
   const names = callable.map(({ address }) => facts.nameOf(address));
   return {
     en: ` It can also lower the price at which the sponsor may pay off ${names.join(" and ")}, at the cost of any other holder of the equity.`,
-    ja: `スポンサーが ${names.join("、")} を一括返済する際の価格も下がり、スポンサー以外のエクイティ保有者が損をするおそれがあります。`,
+    ja: `スポンサーが${names.join("、")}を一括返済する際の価格も下がり、スポンサー以外のエクイティ保有者が損をするおそれがあります。`,
   };
 }
 
@@ -67,10 +67,10 @@ export function ratingDuties(facts: Facts): Duty[] {
         ...missingFor(deals),
         kind: "RatingMissing",
         isChoice: isWithdrawn,
-        what: { en: `Rate the lessee ${name}.`, ja: `賃借人 ${name} に格付けを付与してください。` },
+        what: { en: `Rate the lessee ${name}.`, ja: `リース先${name}に格付けを付与してください。` },
         otherwise: {
           en: `Without a rating its future rent adds nothing to the facility's value, which raises the loan to value.${payoff.en}`,
-          ja: `格付けがない間は将来の賃料がファシリティの評価額に加算されず、LTV が高くなります。${payoff.ja}`,
+          ja: `格付けがない間は将来の賃料が案件の評価額に加算されず、LTVが高くなります。${payoff.ja}`,
         },
         command: [...command, "--grade", blank("GRADE")],
       });
@@ -83,10 +83,10 @@ export function ratingDuties(facts: Facts): Duty[] {
       kind: "RatingExpiring",
       sinceAt,
       dueAt,
-      what: { en: `Review and renew the rating of ${name}.`, ja: `${name} の格付けを見直し、更新してください。` },
+      what: { en: `Review and renew the rating of ${name}.`, ja: `${name}の格付けを見直し、更新してください。` },
       otherwise: {
         en: `It is valid until ${utc(dueAt)}. Without it the rent is in doubt, and within 30 days it no longer counts. That can break the loan-to-value covenant and trap cash.${payoff.en}`,
-        ja: `有効期限は ${utc(dueAt)} です。失効すると賃料に疑義が生じ、30日以内に評価から外れます。LTV コベナンツに抵触し、資金が留保されるおそれがあります。${payoff.ja}`,
+        ja: `有効期限は${utc(dueAt)}です。失効すると賃料に疑義が生じ、30日以内に評価から外れます。LTV条項に抵触し、資金が留保されるおそれがあります。${payoff.ja}`,
       },
       command,
     });
@@ -108,7 +108,7 @@ export function curveDuties(facts: Facts): Duty[] {
         ...shared,
         ...missingFor(deals),
         kind: "CurveMissing",
-        what: { en: `Set a value curve for ${name}.`, ja: `${name} の価値曲線を設定してください。` },
+        what: { en: `Set a value curve for ${name}.`, ja: `${name}の価値曲線を設定してください。` },
         otherwise: {
           en: "Without it the value of these lots is unknown.",
           ja: "設定するまでロットの評価額は不明です。",
@@ -126,11 +126,11 @@ export function curveDuties(facts: Facts): Duty[] {
         dueAt,
         what: {
           en: `Review and renew the value curve of ${name}.`,
-          ja: `${name} の価値曲線を見直し、更新してください。`,
+          ja: `${name}の価値曲線を見直し、更新してください。`,
         },
         otherwise: {
           en: `It is valid until ${utc(dueAt)}. ${NO_VALUE.en}`,
-          ja: `有効期限は ${utc(dueAt)} です。${NO_VALUE.ja}`,
+          ja: `有効期限は${utc(dueAt)}です。${NO_VALUE.ja}`,
         },
         command,
       }),
@@ -151,11 +151,11 @@ export function curveDuties(facts: Facts): Duty[] {
         stages: { warning: staleAt - days(3), critical: staleAt - Math.min(delaySec, days(3)) },
         what: {
           en: `Fix the price index of ${name} from the publishers' quotes.`,
-          ja: `公表者の気配から ${name} の価格指数を確定してください。`,
+          ja: `公表者の気配から${name}の価格指数を確定してください。`,
         },
         otherwise: {
           en: `The newest fixing is valid until ${utc(staleAt)}. ${NO_VALUE.en} If the publishers have stopped, propose a curve without the index by ${utc(staleAt - delaySec)}.`,
-          ja: `直近の確定値は ${utc(staleAt)} まで有効です。${NO_VALUE.ja}公表が止まった場合は、${utc(staleAt - delaySec)} までに指数に連動しない価値曲線を提案してください。`,
+          ja: `直近の確定値は${utc(staleAt)}まで有効です。${NO_VALUE.ja}公表が止まった場合は、${utc(staleAt - delaySec)}までに指数に連動しない価値曲線を提案してください。`,
         },
         command: ["index", "fix", "--quotes", blank("FOLDER")],
         page: "staff",
@@ -185,10 +185,10 @@ export function fixingDuties(facts: Facts): Duty[] {
       ...concerning(deals),
       dueAt,
       stages: (actByAt) => ({ notice: actByAt - FIXING_SEC, warning: actByAt - days(2) }),
-      what: { en: `Publish the current ${name} rate.`, ja: `${name} の最新の金利を公表してください。` },
+      what: { en: `Publish the current ${name} rate.`, ja: `${name}の最新の金利を公表してください。` },
       otherwise: {
         en: `An interest period starts at ${utc(dueAt)}. It would keep the rate of ${utc(publishedAt)}, and that cannot be corrected later.`,
-        ja: `${utc(dueAt)} に利息期間が始まります。公表がなければ ${utc(publishedAt)} の金利が適用され、後から訂正できません。`,
+        ja: `${utc(dueAt)}に利息期間が始まります。公表がなければ${utc(publishedAt)}の金利が適用され、後から訂正できません。`,
       },
       command: [
         "govern",
@@ -224,7 +224,7 @@ export function oracleDuties(facts: Facts): Duty[] {
       what: { en: "Renew the set of oracles.", ja: "オラクルの構成を更新してください。" },
       otherwise: {
         en: `Its signatures are accepted until ${utc(dueAt)}. After that no hour is reported, so invoices wait for their meters and values go stale.`,
-        ja: `署名が受理されるのは ${utc(dueAt)} までです。その後は報告が止まり、請求は計測値を待ち、評価も更新されません。`,
+        ja: `署名が受理されるのは${utc(dueAt)}までです。その後は報告が止まり、請求は計測値を待ち、評価も更新されません。`,
       },
       command: ["govern", verb, "telemetry.setConfig", signers.join(","), faultyCount, utc(nextAt).slice(0, 10)],
     });

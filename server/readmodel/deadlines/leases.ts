@@ -29,10 +29,10 @@ export function invoiceDuties(facts: Facts): Duty[] {
           ? { en: "; after that a late fee is added to this amount", ja: "以後はこの金額に遅延損害金が加算されます。" }
           : { en: "", ja: "" };
       const result = isInDefault
-        ? { en: `Lease ${leaseId} is already in default.`, ja: `リース ${leaseId} はすでに債務不履行です。` }
+        ? { en: `Lease ${leaseId} is already in default.`, ja: `リース${leaseId}はすでに債務不履行です。` }
         : {
             en: `From ${utc(dueAt)} lease ${leaseId} can be put in default, which ends it for good.`,
-            ja: `${utc(dueAt)} 以降はリース ${leaseId} の債務不履行が宣言され、リースが終了するおそれがあります。`,
+            ja: `${utc(dueAt)}以降はリース${leaseId}の債務不履行が宣言され、リースが終了するおそれがあります。`,
           };
       return {
         deadlineId: `invoice/${number}`,
@@ -55,11 +55,11 @@ export function invoiceDuties(facts: Facts): Duty[] {
         },
         what: {
           en: `Pay invoice ${number}: ${sum} to ${to}.`,
-          ja: `請求書 ${number}（${sum}、支払先 ${to}）をお支払いください。`,
+          ja: `請求書${number}（${sum}、支払先${to}）をお支払いください。`,
         },
         otherwise: {
           en: `Its due date is ${utc(actByAt)}${fee.en}. ${result.en}`,
-          ja: `支払期日は ${utc(actByAt)} です。${fee.ja}${result.ja}`,
+          ja: `支払期日は${utc(actByAt)}です。${fee.ja}${result.ja}`,
         },
         command: ["lessee", "pay", "--invoice", number],
         page: `lessee?lease=${leaseId}`,
@@ -80,11 +80,11 @@ export function invoiceDuties(facts: Facts): Duty[] {
       stages: (actByAt) => ({ warning: actByAt - days(7) }),
       what: {
         en: `Decide whether to grant ${name} a standstill.`,
-        ja: `${name} にスタンドスティルを付与するか判断してください。`,
+        ja: `${name}にスタンドスティルを付与するか判断してください。`,
       },
       otherwise: {
         en: `The rent of ${facts.nameOf(lessee)} is overdue. From ${utc(dueAt)} lease ${leaseId} can be put in default, which nobody can undo.`,
-        ja: `${facts.nameOf(lessee)} の賃料が延滞しています。${utc(dueAt)} 以降はリース ${leaseId} の債務不履行を宣言でき、取り消せません。`,
+        ja: `${facts.nameOf(lessee)}の賃料が延滞しています。${utc(dueAt)}以降はリース${leaseId}の債務不履行を宣言でき、取り消せません。`,
       },
       command: ["workout", "standstill", "--facility", deal.address, "--days", blank("DAYS")],
     });
@@ -103,10 +103,10 @@ export function endDuties(facts: Facts): Duty[] {
     const choices = {
       renew: {
         en: `Decide whether to renew lease ${leaseId} for ${counted(monthCount, "month")}.`,
-        ja: `リース ${leaseId} を ${monthCount} か月更新するか判断してください。`,
+        ja: `リース${leaseId}を${monthCount}か月更新するか判断してください。`,
       },
-      purchase: { en: `Decide whether to buy lot ${lotId}.`, ja: `ロット ${lotId} を買い取るか判断してください。` },
-      none: { en: `Prepare for the end of lease ${leaseId}.`, ja: `リース ${leaseId} の終了に備えてください。` },
+      purchase: { en: `Decide whether to buy lot ${lotId}.`, ja: `ロット${lotId}を買い取るか判断してください。` },
+      none: { en: `Prepare for the end of lease ${leaseId}.`, ja: `リース${leaseId}の終了に備えてください。` },
     };
     const cause = endAt === null ? "end" : endCause === "Sale" ? "sale" : "notice";
     const { en, ja } = END_CAUSES[cause];
@@ -133,7 +133,7 @@ export function endDuties(facts: Facts): Duty[] {
         what: choices[verb ?? "none"],
         otherwise: {
           en: `Lease ${leaseId} on lot ${lotId} ends at ${utc(dueAt)}${en}.${options.en}`,
-          ja: `${ja}ロット ${lotId} のリース ${leaseId} は ${utc(dueAt)} に終了します。${options.ja}`,
+          ja: `${ja}ロット${lotId}のリース${leaseId}は${utc(dueAt)}に終了します。${options.ja}`,
         },
         command: verb === undefined ? null : ["lessee", verb, "--lease", leaseId],
         page: `lessee?lease=${leaseId}`,
@@ -144,7 +144,7 @@ export function endDuties(facts: Facts): Duty[] {
 
 const END_CAUSES = {
   end: { en: "", ja: "" },
-  notice: { en: ", because its lessee has given notice", ja: "賃借人の解約通知により、" },
+  notice: { en: ", because its lessee has given notice", ja: "リース先の解約通知により、" },
   sale: {
     en: ", because its lot was sold and the buyer does not keep the lease",
     ja: "ロットの買主が引き継がないため、",
@@ -186,11 +186,11 @@ export function handOverDuties(facts: Facts): Duty[] {
         stages: { notice: at, warning: dueAt - days(14), critical: dueAt },
         what: {
           en: `Hand lot ${lotId} over to its lessee, who has bought it.`,
-          ja: `買い取った賃借人にロット ${lotId} を引き渡してください。`,
+          ja: `買い取ったリース先にロット${lotId}を引き渡してください。`,
         },
         otherwise: {
           en: `From ${utc(dueAt)} the purchase of a lot that is not handed over can be undone, and the price goes back to the lessee.`,
-          ja: `引き渡しがなければ ${utc(dueAt)} 以降に買取が取り消され、代金は賃借人に戻ります。`,
+          ja: `引き渡しがなければ${utc(dueAt)}以降に買取が取り消され、代金はリース先に戻ります。`,
         },
         command: isPledged ? ["keeper", "--once"] : ["operator", "lease", "hand-over", "--lease", leaseId],
         page: "operator/leases",
@@ -202,10 +202,10 @@ export function handOverDuties(facts: Facts): Duty[] {
 
 function confirmationOf(lotId: string, leaseId: string, dueAt: number) {
   return {
-    what: { en: `Confirm the hand-over of lot ${lotId}.`, ja: `ロット ${lotId} の引き渡しを確定してください。` },
+    what: { en: `Confirm the hand-over of lot ${lotId}.`, ja: `ロット${lotId}の引き渡しを確定してください。` },
     otherwise: {
       en: `Its buyer has it, but the price is still held. A buyer that passes the lot on can take the price back from ${utc(dueAt)}.`,
-      ja: `ロットは買主に移転済みですが、代金は保留中です。買主がロットを譲渡すると、${utc(dueAt)} 以降に代金を取り戻せます。`,
+      ja: `ロットは買主に移転済みですが、代金は保留中です。買主がロットを譲渡すると、${utc(dueAt)}以降に代金を取り戻せます。`,
     },
     command: ["operator", "lease", "hand-over", "--lease", leaseId],
     page: "operator/leases",
@@ -216,11 +216,11 @@ function undoingOf(lotId: string, leaseId: string, dueAt: number) {
   return {
     what: {
       en: `Decide whether to take back the price of lot ${lotId}.`,
-      ja: `ロット ${lotId} の代金を取り戻すか判断してください。`,
+      ja: `ロット${lotId}の代金を取り戻すか判断してください。`,
     },
     otherwise: {
       en: `That is possible from ${utc(dueAt)}, unless the lot is handed over. Otherwise the price stays held.`,
-      ja: `引き渡しがなければ ${utc(dueAt)} から可能です。取り戻さなければ、代金は保留されたままです。`,
+      ja: `引き渡しがなければ${utc(dueAt)}から可能です。取り戻さなければ、代金は保留されたままです。`,
     },
     command: ["lessee", "end-purchase", "--lease", leaseId],
     page: `lessee?lease=${leaseId}`,

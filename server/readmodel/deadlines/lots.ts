@@ -31,9 +31,9 @@ export function evidenceDuties(facts: Facts): Duty[] {
     const until = isVoid
       ? {
           en: `It was voided, and counts in values only until ${utc(dueAt)}.`,
-          ja: `証明は無効になり、評価に算入されるのは ${utc(dueAt)} までです。`,
+          ja: `証明は無効になり、評価に算入されるのは${utc(dueAt)}までです。`,
         }
-      : { en: `It is valid until ${utc(dueAt)}.`, ja: `有効期限は ${utc(dueAt)} です。` };
+      : { en: `It is valid until ${utc(dueAt)}.`, ja: `有効期限は${utc(dueAt)}です。` };
     const result =
       level === "1"
         ? {
@@ -42,7 +42,7 @@ export function evidenceDuties(facts: Facts): Duty[] {
           }
         : {
             en: "Without it the lot falls to a lower evidence class, with a larger haircut.",
-            ja: "失効すると証拠レベルが下がり、ヘアカットが大きくなります。",
+            ja: "失効すると証拠レベルが下がり、掛目が大きくなります。",
           };
     return [
       {
@@ -58,7 +58,7 @@ export function evidenceDuties(facts: Facts): Duty[] {
           voiding === undefined ? renewalStages(at, actByAt) : { warning: voiding.at, critical: actByAt - days(3) },
         what: {
           en: `Attest level ${level} of the evidence of lot ${lotId} again.`,
-          ja: `ロット ${lotId} の証拠レベル ${level} を改めて証明してください。`,
+          ja: `ロット${lotId}の証拠レベル${level}を改めて証明してください。`,
         },
         otherwise: { en: `${until.en} ${result.en}`, ja: until.ja + result.ja },
         command: attestCommand(lotId, level),
@@ -81,7 +81,7 @@ export function disputeDuties(facts: Facts): Duty[] {
     const [sinceAt, dueAt] = [Number(dispute.disputedAt), Number(dispute.deadlineAt)];
     const name = {
       en: `dispute ${disputeId} about lot ${lotId} in the hour from ${utc(Number(epoch) * HOUR_SEC)}`,
-      ja: `ロット ${lotId} の ${utc(Number(epoch) * HOUR_SEC)} からの1時間に関する異議 ${disputeId}`,
+      ja: `ロット${lotId}の${utc(Number(epoch) * HOUR_SEC)}からの1時間に関する異議${disputeId}`,
     };
     const shared = {
       deadlineId: `dispute/${disputeId}`,
@@ -97,10 +97,10 @@ export function disputeDuties(facts: Facts): Duty[] {
         role: "anyone",
         accounts: [],
         stages: { warning: dueAt },
-        what: { en: `Close ${name.en}.`, ja: `${name.ja} を終了してください。` },
+        what: { en: `Close ${name.en}.`, ja: `${name.ja}を終了してください。` },
         otherwise: {
           en: `Its time ran out at ${utc(dueAt)}. The stakes stay locked until it is closed.`,
-          ja: `期限の ${utc(dueAt)} を過ぎました。終了するまで保証金は拘束されます。`,
+          ja: `期限の${utc(dueAt)}を過ぎました。終了するまで保証金は拘束されます。`,
         },
         command: ["dispute", "close", "--dispute", disputeId],
         page: "operator",
@@ -111,10 +111,10 @@ export function disputeDuties(facts: Facts): Duty[] {
         role: "operator",
         accounts: [operator],
         stages: { critical: sinceAt },
-        what: { en: `Answer ${name.en}.`, ja: `${name.ja} に回答してください。` },
+        what: { en: `Answer ${name.en}.`, ja: `${name.ja}に回答してください。` },
         otherwise: {
           en: `Without an answer by ${utc(dueAt)}, the lot's performance deposit pays.`,
-          ja: `${utc(dueAt)} までに回答がなければ、ロットの保証金から支払われます。`,
+          ja: `${utc(dueAt)}までに回答がなければ、ロットの保証金から支払われます。`,
         },
         command: ["dispute", "answer", "--dispute", disputeId, "--evidence", blank("FILE")],
         page: "operator",
@@ -122,10 +122,10 @@ export function disputeDuties(facts: Facts): Duty[] {
     return officeDuty(facts, callOf(facts, "rule", disputeId), {
       ...shared,
       stages: (actByAt) => ({ warning: sinceAt, critical: actByAt - days(1) }),
-      what: { en: `Decide ${name.en}.`, ja: `${name.ja} を裁定してください。` },
+      what: { en: `Decide ${name.en}.`, ja: `${name.ja}を裁定してください。` },
       otherwise: {
         en: `It is answered. Without a ruling by ${utc(dueAt)} it ends undecided, and a part of the disputer's stake is burned.`,
-        ja: `回答済みです。${utc(dueAt)} までに裁定がなければ未決のまま終了し、申立人の保証金の一部が焼却されます。`,
+        ja: `回答済みです。${utc(dueAt)}までに裁定がなければ未決のまま終了し、申立人の保証金の一部が焼却されます。`,
       },
       command: ["staff", "rule", "--dispute", disputeId, "--winner", blank("WINNER")],
     });
@@ -149,11 +149,11 @@ export function unbondingDuties(facts: Facts): Duty[] {
         stages: { notice: dueAt },
         what: {
           en: `Withdraw the performance deposit of lot ${lotId}.`,
-          ja: `ロット ${lotId} の保証金を引き出せます。`,
+          ja: `ロット${lotId}の保証金を引き出せます。`,
         },
         otherwise: {
           en: `That is possible from ${utc(dueAt)}. The money can be slashed until it is withdrawn.`,
-          ja: `${utc(dueAt)} から可能です。引き出すまでは没収の対象です。`,
+          ja: `${utc(dueAt)}から可能です。引き出すまでは没収の対象です。`,
         },
         command: ["operator", "unbond", "--lot", lotId],
         page: "operator",
@@ -179,11 +179,11 @@ export function coverDuties(facts: Facts): Duty[] {
         stages: { notice: dueAt - days(30) },
         what: {
           en: `Decide whether to give lot ${lotId} a new cover.`,
-          ja: `ロット ${lotId} に新しい補償を付けるか判断してください。`,
+          ja: `ロット${lotId}に新しい補償を付けるか判断してください。`,
         },
         otherwise: {
           en: `The present one does not pay for duplicates that are proven after ${utc(dueAt)}.`,
-          ja: `現在の補償は、${utc(dueAt)} より後に証明された重複には支払われません。`,
+          ja: `現在の補償は、${utc(dueAt)}より後に証明された重複には支払われません。`,
         },
         command: null,
         page: "deadlines",
@@ -211,11 +211,11 @@ export function hearingDuties(facts: Facts): Duty[] {
       stages: (actByAt) => ({ notice: at, warning: actByAt - days(7) }),
       what: {
         en: `Decide whether to dismiss the claim on the covers of lot ${lotId}.`,
-        ja: `ロット ${lotId} の補償への請求を棄却するか判断してください。`,
+        ja: `ロット${lotId}の補償への請求を棄却するか判断してください。`,
       },
       otherwise: {
         en: `From ${utc(dueAt)} the covers pay the lenders' final loss.`,
-        ja: `${utc(dueAt)} 以降、貸し手の確定した損失が補償から支払われます。`,
+        ja: `${utc(dueAt)}以降、貸し手の確定した損失が補償から支払われます。`,
       },
       command: ["govern", verb, "bonds.judgeLoss", lossId, "true", blank("HASH")],
     });

@@ -62,7 +62,7 @@ export function officeDuty(facts: Facts, call: OfficeCall, { sinceAt = 0, stages
   const ready = utc(proposal.readyAt);
   const what = {
     en: `${duty.what.en} This is proposed, and can be executed from ${ready}.`,
-    ja: `${duty.what.ja}提案済みで、${ready} から実行できます。`,
+    ja: `${duty.what.ja}提案済みで、${ready}から実行できます。`,
   };
   return { ...whole, what, actByAt: duty.dueAt, command: null };
 }
@@ -89,10 +89,10 @@ export function proposalDuties(facts: Facts): Duty[] {
           ...shared,
           kind: "ProposalReady",
           stages: { warning: readyAt, critical: dueAt - days(2) },
-          what: { en: `Execute the proposal ${name}.`, ja: `提案 ${name} を実行してください。` },
+          what: { en: `Execute the proposal ${name}.`, ja: `提案${name}を実行してください。` },
           otherwise: {
             en: `It is ready from ${utc(readyAt)}, and changes nothing until it is executed. At ${utc(dueAt)} it lapses.`,
-            ja: `${utc(readyAt)} から実行でき、実行するまで効力はありません。${utc(dueAt)} に失効します。`,
+            ja: `${utc(readyAt)}から実行でき、実行するまで効力はありません。${utc(dueAt)}に失効します。`,
           },
           command: ["govern", "execute", operationId],
         },
@@ -104,10 +104,10 @@ export function proposalDuties(facts: Facts): Duty[] {
         kind: "ProposalLapsed",
         isChoice: true,
         stages: { notice: dueAt },
-        what: { en: `Propose ${name} again if it is still wanted.`, ja: `必要であれば ${name} を再提案してください。` },
+        what: { en: `Propose ${name} again if it is still wanted.`, ja: `必要であれば${name}を再提案してください。` },
         otherwise: {
           en: `The proposal lapsed at ${utc(dueAt)} without being executed.`,
-          ja: `提案は実行されないまま ${utc(dueAt)} に失効しました。`,
+          ja: `提案は実行されないまま${utc(dueAt)}に失効しました。`,
         },
         command: ["govern", "show", operationId],
       },

@@ -29,7 +29,7 @@ export function searchDuties(facts: Facts): Duty[] {
       stages: { notice: sinceAt },
       what: {
         en: "Search for false reports and for GPUs in two lots, unless that was done this week.",
-        ja: "今週まだであれば、虚偽の報告と、複数のロットに登録された GPU を検索してください。",
+        ja: "今週まだであれば、虚偽の報告と、複数のロットに登録されたGPUを検索してください。",
       },
       otherwise: {
         en: "The keeper does not do this. Until a fault is proven, no bond or cover pays for it. To send the proofs, leave out `--dry-run`.",
@@ -56,7 +56,7 @@ export function haltDuties(facts: Facts): Duty[] {
       what: { en: "Resolve the halt of telemetry.", ja: "計測の停止を解除してください。" },
       otherwise: {
         en: `No report counts from ${from} on, so values go stale and hourly rent is not invoiced.`,
-        ja: `${from} 以降の報告は算入されないため、評価は更新されず、時間単位の賃料も請求されません。`,
+        ja: `${from}以降の報告は算入されないため、評価は更新されず、時間単位の賃料も請求されません。`,
       },
     }),
   ];
@@ -82,7 +82,7 @@ export function silenceDuties(facts: Facts): Duty[] {
       },
       otherwise: {
         en: `The first missing hour can be reported until ${utc(tooLateAt)}. From ${utc(silentAt)} anyone can declare the oracles silent, as the keeper does if a facility's rent is stalled. The hourly rent of the missed hours is then lost for good, in every lease.`,
-        ja: `最初の未報告の時間を報告できるのは ${utc(tooLateAt)} までです。${utc(silentAt)} 以降は誰でもオラクルの沈黙を宣言でき、ファシリティの賃料請求が滞っていればキーパーが宣言します。宣言されると、すべてのリースで未報告分の時間単位の賃料が失われます。`,
+        ja: `最初の未報告の時間を報告できるのは${utc(tooLateAt)}までです。${utc(silentAt)}以降は誰でもオラクルの沈黙を宣言でき、案件の賃料請求が滞っていればキーパーが宣言します。宣言されると、すべてのリースで未報告分の時間単位の賃料が失われます。`,
       },
       command: null,
     }),
@@ -98,9 +98,9 @@ export function stalledRentDuties(facts: Facts): Duty[] {
     const result = stall.preventsDefault
       ? {
           en: "Only stalled rent now prevents a default, so enforcement cannot start while the lots lose value.",
-          ja: "現在、デフォルトの宣言を妨げているのはこの前払金だけです。担保権を実行できない間も、ロットの価値は下がります。",
+          ja: "現在、債務不履行の宣言を妨げているのはこの前払金だけです。担保権を実行できない間も、ロットの価値は下がります。",
         }
-      : { en: "That can hold off a default.", ja: "そのため、デフォルトの宣言が遅れるおそれがあります。" };
+      : { en: "That can hold off a default.", ja: "そのため、債務不履行の宣言が遅れるおそれがあります。" };
     return stall.lotIds.map((lotId): Duty => {
       const lease = facts.leases.findLast((one) => one.lotId === lotId)!;
       const { leaseId, startAt, settledCount, endAt } = lease;
@@ -116,7 +116,7 @@ export function stalledRentDuties(facts: Facts): Duty[] {
         dueAt,
         otherwise: {
           en: `Its period that ended at ${utc(endedAt)} has no invoice. So its whole escrow counts as cash of ${name}, although it may return to the lessee. ${result.en}`,
-          ja: `${utc(endedAt)} に終了した期間が未請求です。前払金は賃借人に戻る可能性がありますが、全額が ${name} の資金とみなされます。${result.ja}`,
+          ja: `${utc(endedAt)}に終了した期間が未請求です。前払金はリース先に戻る可能性がありますが、全額が${name}の資金とみなされます。${result.ja}`,
         },
       } as const;
       if (facts.halt !== undefined && needsMeters(lease))
@@ -125,7 +125,7 @@ export function stalledRentDuties(facts: Facts): Duty[] {
           stages: () => stages,
           what: {
             en: `Resolve the halt of telemetry, so that lease ${leaseId} can be invoiced.`,
-            ja: `リース ${leaseId} の請求ができるよう、計測の停止を解除してください。`,
+            ja: `リース${leaseId}の請求ができるよう、計測の停止を解除してください。`,
           },
         });
       return {
@@ -135,7 +135,7 @@ export function stalledRentDuties(facts: Facts): Duty[] {
         stages,
         what: {
           en: `Have the keeper invoice lease ${leaseId}, or say what it waits for.`,
-          ja: `キーパーでリース ${leaseId} の請求を行うか、請求できない理由を確認してください。`,
+          ja: `キーパーでリース${leaseId}の請求を行うか、請求できない理由を確認してください。`,
         },
         command: ["keeper", "--once"],
         page: `facilities/${address}`,

@@ -15,7 +15,7 @@ export function stuckDateDuties(facts: Facts): Duty[] {
       const page = `facilities/${deal.address}`;
       const cause = {
         en: `Its payment date of ${utc(dueAt)} waits for no rent, but fails. The token is probably paused or has blocklisted it, which values do not show.`,
-        ja: `${utc(dueAt)} の支払日は、賃料待ちではないのに実行できません。トークンの停止やブロックリスト登録が疑われますが、評価額には反映されません。`,
+        ja: `${utc(dueAt)}の支払日は、賃料待ちではないのに実行できません。トークンの停止やブロックリスト登録が疑われますが、評価額には反映されません。`,
       };
       const pause = officeDuty(facts, callOf(facts, "pauseBorrowing"), {
         ...shared,
@@ -23,7 +23,7 @@ export function stuckDateDuties(facts: Facts): Duty[] {
         stages: () => ({ critical: dueAt }),
         what: {
           en: `Pause borrowing against ${name} and deposits in a vault that holds it, and ask the security agent for a standstill.`,
-          ja: `${name} を担保とする借入と、これを保有するボールトへの預入を停止し、担保エージェントにスタンドスティルを依頼してください。`,
+          ja: `${name}を担保とする借入と、これを保有するボールトへの預入を停止し、担保エージェントにスタンドスティルを依頼してください。`,
         },
         otherwise: {
           en: `${cause.en} Use \`rackbond govern call markets.pauseBorrowing MARKET\` and \`rackbond govern call vault.pause\`.`,
@@ -44,11 +44,11 @@ export function stuckDateDuties(facts: Facts): Duty[] {
         stages: () => ({ warning: dueAt }),
         what: {
           en: `If this lasts and a vault holds shares of ${name}, revoke the attestations of its lots, so that nobody redeems at par.`,
-          ja: `この状態が続き、ボールトが ${name} の持分を保有している場合は、額面での償還を防ぐため、ロットの証明を取り消してください。`,
+          ja: `この状態が続き、ボールトが${name}の持分を保有している場合は、額面での償還を防ぐため、ロットの証明を取り消してください。`,
         },
         otherwise: {
           en: `${cause.en} The readings of a revoked lot do not count. Leave a lot without a rated lessee attested if it is not listed or the contracts are of 0.4.0, because it would count as nothing. For the others, use \`rackbond govern call registry.revokeAttestation LOT 1\`.`,
-          ja: `${cause.ja}証明を取り消したロットの計測値は算入されません。格付けのある賃借人がいないロットは、条件に未記載の場合やコントラクトが 0.4.0 の場合にはゼロと評価されるため、取り消さないでください。それ以外は \`rackbond govern call registry.revokeAttestation LOT 1\` で取り消せます。`,
+          ja: `${cause.ja}証明を取り消したロットの計測値は算入されません。格付けのあるリース先がいないロットは、条件に未記載の場合やコントラクトが0.4.0の場合にはゼロと評価されるため、取り消さないでください。それ以外は \`rackbond govern call registry.revokeAttestation LOT 1\` で取り消せます。`,
         },
         // The auditor must choose the lots, because revoking a wrong one liquidates sound loans.
         command: null,

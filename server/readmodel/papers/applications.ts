@@ -122,7 +122,7 @@ export function applicationSources({ store, deployment }: Pick<FactsOptions, "st
       const proposal = lotIds.join() === known.lotIds.join() ? undefined : await proposalOf(known);
       demand(proposal === undefined, "Application_Proposed", {
         en: `The issuer has proposed the facility with the lots named so far. To name others, ask it to cancel proposal ${proposal?.operationId}.`,
-        ja: `発行者は、指定済みのロットでファシリティを提案しています。変更するには、提案 ${proposal?.operationId} の取り消しを依頼してください。`,
+        ja: `発行者は、指定済みのロットで案件を提案しています。変更するには、提案${proposal?.operationId}の取り消しを依頼してください。`,
       });
       return await change(known, "lot_ids", lotIds.map(String));
     },

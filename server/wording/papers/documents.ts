@@ -17,7 +17,7 @@ export async function documentOf(name: string, pieces: AsyncIterable<Uint8Array>
   }
   demand(byteCount > 0, "Document_Empty", {
     en: `${title} is empty. Choose the file that has the document.`,
-    ja: `${title} は空です。文書の入ったファイルを選んでください。`,
+    ja: `${title}は空です。文書の入ったファイルを選んでください。`,
   });
   return { title, url: "", hash: `0x${hasher.digest("hex")}` };
 }
@@ -29,13 +29,13 @@ export function joinDocuments(listed: readonly LegalDocument[], added: readonly 
     if (all.some(({ hash }) => hash === one.hash)) continue;
     demand(!all.some(({ title }) => title === one.title), "Document_SameTitle", {
       en: `Another file is listed as ${one.title}. Rename this one, or write a list of "documents" without the other.`,
-      ja: `別のファイルが ${one.title} として記載されています。名前を変えるか、そのファイルを除いた "documents" を記述してください。`,
+      ja: `別のファイルが${one.title}として記載されています。名前を変えるか、そのファイルを除いた"documents"を入力してください。`,
     });
     all.push(one);
   }
   demand(all.length <= MAX_ROW_COUNT, "Document_TooMany", {
     en: `A prospectus lists at most ${MAX_ROW_COUNT} documents. Put some of them into one archive.`,
-    ja: `目論見書に記載できる文書は ${MAX_ROW_COUNT} 件までです。一部を1つのアーカイブにまとめてください。`,
+    ja: `目論見書に記載できる文書は${MAX_ROW_COUNT}件までです。一部を1つのアーカイブにまとめてください。`,
   });
   return all;
 }

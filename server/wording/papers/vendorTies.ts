@@ -21,13 +21,13 @@ export const VENDOR_TIE_WORDS = {
     caveat: "スポンサーの申告であり、検証されていません。各数値には反映していません。",
     kinds: {
       investment: "この案件に出資します",
-      stake: "賃借人またはGPU事業者に出資します",
+      stake: "リース先またはGPU事業者に出資します",
       guarantee: "GPUの再販価格を保証します",
       offtake: "計算能力を借り戻します",
     },
-    size: (amount: string, share: string) => `${amount}、募集額の ${share} に相当`,
+    size: (amount: string, share: string) => `${amount}、募集額の${share}に相当`,
     unsized: "金額は非開示",
-    sentence: (vendor: string, deed: string, size: string) => `ベンダーの ${vendor} は${deed}（${size}）。`,
+    sentence: (vendor: string, deed: string, size: string) => `ベンダーの${vendor}は${deed}（${size}）。`,
   },
 };
 

@@ -51,7 +51,7 @@ export function prospectusVerdict(hash: string, versions: readonly SignedProspec
     return {
       isMatch: false,
       en: "The sponsor lists no documents for this facility.",
-      ja: "スポンサーは、このファシリティの文書を記載していません。",
+      ja: "スポンサーは、この案件の文書を記載していません。",
     };
   return {
     isMatch: false,

@@ -78,7 +78,7 @@ describe("Attesting on a public network with 249 attested lots of 353", () => {
     expect((await roomFor(250, 251))[0]!.en).to.include("251 lots");
     await fill(349);
     await rejects(roomFor(350, 351), /Attest_ReportFull/);
-    expect((await planInventory(context, inventoryOf(350))).warnings![0]!.ja).to.include("350 件になります");
+    expect((await planInventory(context, inventoryOf(350))).warnings![0]!.ja).to.include("350件になります");
     await sendAll(site, auditor, attesting(350));
     await rejects(planInventory(context, inventoryOf(351)), /Attest_ReportFull/);
   });

@@ -26,7 +26,7 @@ const incomeWords = inBoth({
   ja: {
     title: "種類別の収入",
     lead: "担保ロットの収入を、支払われた月ごとに示します。すべて同じ支払順位に従って分配されます。",
-    ofLot: (lotId: string) => `ロット ${lotId} の収入`,
+    ofLot: (lotId: string) => `ロット${lotId}の収入`,
     none: "支払いはまだありません",
     month: "月",
     lease: "リース",

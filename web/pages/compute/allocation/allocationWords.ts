@@ -68,38 +68,38 @@ export const allocationWords = inBoth({
   },
   ja: {
     endsEarly: (time: string) =>
-      `シリーズの早期終了により、${time} 以降は利用できません。それまでにファイルを取り出してください。予告がなかった場合、ホストには短い猶予があり、期限は「rackbond compute ssh」で確認できます。`,
+      `シリーズの早期終了により、${time}以降は利用できません。それまでにファイルを取り出してください。予告がなかった場合、ホストには短い猶予があり、期限は「rackbond compute ssh」で確認できます。`,
     deleted: (time: string) =>
-      `${time} にプロセスが終了し、ファイルが削除されます。それまでにファイルを取り出すか、延長してください。`,
+      `${time}にプロセスが終了し、ファイルが削除されます。それまでにファイルを取り出すか、延長してください。`,
     lastHour: "残り1時間を切りました",
     mayBeBroken:
       "売り手が停止手数料を免除しました。ホストを用意できていない可能性があります。開始前に停止すると全額が返金されます。",
     takenBack: "以降の時間は回収されました",
     refund: "未提供分の返金",
     refundNote: "精算済みの日の分",
-    stopped: (refund: string, fee: string) => `停止により ${refund} が返金されました。手数料は ${fee} です。`,
+    stopped: (refund: string, fee: string) => `停止により${refund}が返金されました。手数料は${fee}です。`,
     besideExtensions: "延長分の金額は、それぞれのページに表示されます。",
     complained: "苦情付きの停止のため、手数料は焼却されました。",
     notYours: "停止や延長には、この割り当ての利用者のウォレットを接続してください。",
-    previous: "延長元:",
-    next: "延長先:",
+    previous: "延長元：",
+    next: "延長先：",
 
     connect: "接続",
     connectLead: "この割り当ての公開鍵に対応する秘密鍵を使用してください。売り手はホスト上のデータを閲覧できます。",
     notYet: "ホストは開始の1時間前に指定されます。以下のコマンドはその後に使えます。",
-    noBastion: "このシリーズには踏み台がありません。デバイスへの接続方法は売り手に確認してください。",
+    noBastion: "このシリーズには踏み台がありません。GPUへの接続方法は売り手に確認してください。",
     badBastion: "売り手の踏み台の設定が不正なため、ログインできません。苦情を付けて停止できます。",
     simulated:
       "接続はシミュレーションです。このデモではSSHサーバーを起動できなかったため、以下のコマンドでは接続できません。支払い、計測、停止はデモのチェーン上で実際に行われます。",
     demoHost:
       "このデモは、このマシン上で実際の踏み台を動かしています。GPUはシミュレーションのため、ログインすると1行が表示されるだけで、シェルは使えません。",
     withCommand: "コマンドラインで接続",
-    withSsh: "ssh だけで接続",
+    withSsh: "sshだけで接続",
     askBastion: "1. 踏み台にチケットを問い合わせる",
     paste: "2. 表示された内容を貼り付ける",
     badTickets: "チケットの一覧ではありません。行全体を貼り付けてください。",
     noTicket: "この割り当てのチケットはまだありません。1分後にもう一度問い合わせてください。",
-    logIn: (device: string) => `3. デバイス ${device} のホストにログインする`,
+    logIn: (device: string) => `3. GPU ${device}のホストにログインする`,
 
     measured: "時間ごとの計測結果",
     measuredLead:
@@ -109,11 +109,11 @@ export const allocationWords = inBoth({
     available: "稼働率",
     missing: "未提供のGPU時間",
     proven: "証明済み",
-    unmeasured: { Waiting: "報告待ち", Skipped: "報告なし(返金対象)", Unpublished: "計測値が未公開" },
+    unmeasured: { Waiting: "報告待ち", Skipped: "報告なし（返金対象）", Unpublished: "計測値が未公開" },
 
     extend: "延長",
-    extendLead: "続く時間を現在の価格で購入します。デバイスとファイルはそのまま使えます。",
-    extendLater: "デバイスが指定された後に延長できます。",
+    extendLead: "続く時間を現在の価格で購入します。GPUとファイルはそのまま使えます。",
+    extendLater: "GPUが指定された後に延長できます。",
     moreHours: "延長する時間数",
 
     stop: "停止",
@@ -122,7 +122,7 @@ export const allocationWords = inBoth({
     stopFee: "手数料",
     waived: "売り手が免除しました",
     withExtensions: "延長分も同時に停止されます。金額には延長分が含まれます。",
-    complain: "苦情を付ける(ログインできなかった、またはホストが動かなかった)",
-    complainHint: "支払額は変わりません。手数料は売り手に渡らず焼却され、他の買い手にも表示されます。",
+    complain: "苦情を付ける（ログインできなかった、またはホストが動かなかった）",
+    complainHint: "支払額は変わりません。手数料は売り手に渡らず焼却され、他のGPU利用者にも表示されます。",
   },
 });
