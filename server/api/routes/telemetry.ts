@@ -6,11 +6,12 @@ import {
   NoQuerySchema,
   pageOf as pageSchemaOf,
 } from "../../schemas/api.ts";
+import { LastHourQuerySchema, LastHourSchema } from "../../schemas/lastHour.ts";
 import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
-import { numberOf, pageOf } from "./parameters.ts";
+import { givenAddress, givenNumber, numberOf, pageOf } from "./parameters.ts";
 
 /** The reports, epoch by epoch. */
 export function telemetryRoutes(app: Api, sources: Sources): void {
@@ -53,5 +54,24 @@ export function telemetryRoutes(app: Api, sources: Sources): void {
       if (detail === undefined) throw unknown("Epoch", { epoch });
       return detail;
     },
+  );
+
+  app.get(
+    "/v1/last-hour",
+    {
+      schema: {
+        operationId: "getLastHour",
+        summary:
+          "Use and energy in the newest report, in total and by lot; can be limited to a facility or an operator",
+        tags: ["telemetry"],
+        querystring: LastHourQuerySchema,
+        response: answers({ 200: LastHourSchema }),
+      },
+    },
+    ({ query }) =>
+      sources.lastHour(
+        { facility: givenAddress(query.facility, "facility"), operator: givenAddress(query.operator, "operator") },
+        Number(givenNumber(query.pageIndex, "pageIndex") ?? 0n),
+      ),
   );
 }
