@@ -1,5 +1,5 @@
 import { useQuery } from "@tanstack/react-query";
-import { useChain } from "./wallet/useChain.ts";
+import { useChainReader } from "./wallet/useChain.ts";
 import { API_KEY } from "./api/api.tsx";
 import { READS_CHAIN } from "./api/pace.ts";
 import type { Chain } from "./wallet/chain.ts";
@@ -11,12 +11,12 @@ import { useWallet } from "./wallet/wallet.tsx";
  */
 export function useOwn<T>(key: readonly string[], read: (chain: Chain) => Promise<T>): T | undefined {
   const { account, isOnChain } = useWallet();
-  const openChain = useChain();
+  const readChain = useChainReader();
   const query = useQuery({
     queryKey: [API_KEY, "own", account ?? "", ...key],
-    queryFn: async () => read(await openChain!()),
+    queryFn: () => readChain!(read),
     meta: READS_CHAIN,
-    enabled: openChain !== undefined && isOnChain === true,
+    enabled: readChain !== undefined && isOnChain === true,
     staleTime: 2000,
     retry: false,
   });

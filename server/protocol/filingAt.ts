@@ -25,16 +25,22 @@ const FIRST_COUNT = 64;
 
 async function standingFiling(telemetry: Telemetry, epoch: bigint): Promise<Filing> {
   const none: Filing = { reportHash: ZERO_BYTES32, submittedAt: 0n, meters: [] };
-  if (epoch < (await answerOr(telemetry.startEpoch(), 0n))) return none;
   const provider = telemetry.runner!.provider!;
+  const [startEpoch, rollbackCount, head] = await Promise.all([
+    answerOr(telemetry.startEpoch(), 0n),
+    answerOr(telemetry.rollbackCount(), undefined),
+    provider.getBlockNumber(),
+  ]);
+  if (epoch < startEpoch) return none;
   // Without a rollback each epoch is filed once. An older deployment does not report its rollbacks.
-  const isOnce = (await answerOr(telemetry.rollbackCount(), undefined)) === 0n;
-  const head = await provider.getBlockNumber();
+  const isOnce = rollbackCount === 0n;
   let from = await firstBlockSince(provider, Number(epochEndAt(epoch)), [0, head]);
   for (let count = isOnce ? FIRST_COUNT : head + 1; from <= head; count *= 2) {
     const to = Math.min(from + count - 1, head);
-    const submitted = (await telemetry.queryFilter(telemetry.filters.Submitted(epoch), from, to)).at(-1);
-    const skipped = (await telemetry.queryFilter(telemetry.filters.Skipped(epoch), from, to)).at(-1);
+    const [submitted, skipped] = await Promise.all([
+      telemetry.queryFilter(telemetry.filters.Submitted(epoch), from, to).then((events) => events.at(-1)),
+      telemetry.queryFilter(telemetry.filters.Skipped(epoch), from, to).then((events) => events.at(-1)),
+    ]);
     if (submitted !== undefined && !isBefore(submitted, skipped)) {
       const { reportHash, submittedAt, report } = submitted.args;
       return { reportHash: reportHash as Hex, submittedAt, meters: metersOfWords(report.meterWords) };

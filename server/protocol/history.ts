@@ -105,7 +105,7 @@ export async function firstBlockSince(
   [low, high]: readonly [number, number],
 ): Promise<number> {
   const timeOf = async (number: number) => (await blockTimeOf(provider, number)) ?? Infinity;
-  let [lowAt, highAt] = [await timeOf(low), await timeOf(high)];
+  let [lowAt, highAt] = await Promise.all([timeOf(low), timeOf(high)]);
   if (lowAt >= at) return low;
   for (let turn = 0; high - low > 1; turn++) {
     // Every third guess is the midpoint, in case the intervals between blocks vary a lot.

@@ -40,3 +40,18 @@ export function isDue(query: Asked, nowMs = Date.now()): boolean {
 export function pacedInterval(usualMs: number): (query: Asked) => number {
   return (query) => (isBudgeted(query) ? IDLE_MS : usualMs);
 }
+
+/** A preview can wait for a locked wallet, or for a slow search, also after its dialog is closed. */
+const PREVIEW_MS = 10_000;
+let previewing: Promise<unknown> = Promise.resolve();
+
+/** Lets a dialog's preview have the wallet's node to itself, for a limited time. */
+export function beforeRefreshes<T>(preview: Promise<T>): Promise<T> {
+  previewing = Promise.race([Promise.allSettled([preview]), new Promise((end) => setTimeout(end, PREVIEW_MS))]);
+  return preview;
+}
+
+/** Resolves once the page may read the chain again. */
+export function previewEnded(): Promise<unknown> {
+  return previewing;
+}

@@ -3,6 +3,7 @@ import { contractsAt, explainRevert, type Contracts } from "../../server/protoco
 import type { Addresses, PublicDeployment } from "../../server/protocol/deployment.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
 import type { Eip1193Provider } from "./eip1193.ts";
+import { gatheredReads } from "./gatheredReads.ts";
 import { sinceDeployment } from "./sinceDeployment.ts";
 import { timedWallet } from "./timedWallet.ts";
 import { walletFaultOf, WalletProblem } from "./walletFault.ts";
@@ -20,6 +21,8 @@ export interface Chain {
   signer: WalletSigner;
   account: string;
   chainId: number;
+  /** Runs work that only reads, with few requests. Each question keeps its first answer until the work ends. */
+  reading: <T>(work: () => Promise<T>) => Promise<T>;
 }
 
 /** Opens the chain through a wallet's provider. */
@@ -29,14 +32,26 @@ export async function openChain(
   deployment: PublicDeployment,
 ): Promise<Chain> {
   const node = timedWallet(sinceDeployment(wallet, deployment.startBlock));
-  const provider = new BrowserProvider(node, deployment.chainId, { cacheTimeout: -1 });
+  let asked = node;
+  const switching: Eip1193Provider = { request: (call) => asked.request(call) };
+  const provider = new BrowserProvider(switching, deployment.chainId, { cacheTimeout: -1 });
+  const reading = async <T>(work: () => Promise<T>) => {
+    asked = gatheredReads(node);
+    try {
+      return await work();
+    } finally {
+      asked = node;
+      await provider.getNetwork(); // throws if the wallet has changed to another chain meanwhile
+    }
+  };
   if (!(await provider.hasSigner(account))) {
     await provider.send("eth_requestAccounts", []); // opens a wallet that is locked
     if (!(await provider.hasSigner(account))) throw new WalletProblem("Wallet_Locked");
   }
   const signer = new WalletSigner(provider, account);
   const { addresses, chainId } = deployment;
-  return { contracts: contractsAt(addresses, signer), deployment, addresses, provider, signer, account, chainId };
+  const contracts = contractsAt(addresses, signer);
+  return { contracts, deployment, addresses, provider, signer, account, chainId, reading };
 }
 
 /**

@@ -1,4 +1,5 @@
 import { useAnswer } from "../api/api.tsx";
+import { previewEnded } from "../api/pace.ts";
 import type { Chain } from "./chain.ts";
 import { readingWallet } from "./namedAccount.ts";
 import { useWallet } from "./wallet.tsx";
@@ -11,5 +12,16 @@ export function useChain(): (() => Promise<Chain>) | undefined {
   return async () => {
     const { openChain } = await import("./chain.ts");
     return openChain(wallet?.provider ?? readingWallet(account, deployment.chainId), account, deployment);
+  };
+}
+
+/** Like `useChain`, for a page's queries. They only read, and wait for a dialog's preview. */
+export function useChainReader(): (<T>(read: (chain: Chain) => Promise<T>) => Promise<T>) | undefined {
+  const openChain = useChain();
+  if (openChain === undefined) return undefined;
+  return async (read) => {
+    await previewEnded();
+    const chain = await openChain();
+    return await chain.reading(() => read(chain));
   };
 }

@@ -24,7 +24,11 @@ export class WalletSigner extends JsonRpcSigner {
     const gasLimit = BigInt(
       request.gasLimit ?? (await gasLimitOn(provider, await this.estimateGas(request), request.data)),
     );
-    const hash = await ((await this.isContract()) ? this.#propose({ ...request, to }) : this.#send(request, gasLimit));
+    const isContract = await this.isContract();
+    // This asks the wallet for its chain, and throws if that is another one. A wallet that switches later still refuses,
+    // because the transaction names the chain.
+    const checked = { ...request, to, chainId: (await provider.getNetwork()).chainId };
+    const hash = await (isContract ? this.#propose(checked) : this.#send(checked, gasLimit));
     const known = { hash, from: address, to, data: request.data ?? "0x", value: BigInt(request.value ?? 0), nonce };
     return new TransactionResponse(known as TransactionResponseParams, provider);
   }

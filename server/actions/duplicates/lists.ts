@@ -24,14 +24,20 @@ const AT_ONCE = 8;
 const MAX_SEARCH_COUNT = 200;
 
 /** Visits the registry's events of some kinds, the oldest first. */
-export async function eachRegistryLog(chain: ListedChain, topicHashes: string[], visit: (log: Log) => void) {
+export async function eachRegistryLog(
+  chain: ListedChain,
+  topicHashes: string[],
+  expectedCount: bigint,
+  visit: (log: Log) => void,
+) {
   const filter = { address: chain.contracts.registry.target, topics: [topicHashes] };
   const read = async (fromBlock: number, toBlock: number) => {
     const logs = await chain.provider.getLogs({ ...filter, fromBlock, toBlock });
     for (const log of logs) visit(log);
     return logs.length;
   };
-  await eachRange(chain, read, chain.searchesAllEvents === true ? Infinity : MAX_SEARCH_COUNT);
+  const maxSearchCount = chain.searchesAllEvents === true ? Infinity : MAX_SEARCH_COUNT;
+  await eachRange(chain, read, { maxSearchCount, expectedCount: Number(expectedCount) });
 }
 
 /** Every listing that any lot has had. The number of requests does not grow with the lots. */
@@ -40,7 +46,7 @@ export async function readListings(chain: ListedChain): Promise<Listing[]> {
   const knownCount = await lotCount();
   const fragments = new Map(LISTING_EVENTS.map((name) => abi.getEvent(name)).map((one) => [one.topicHash, one]));
   const events: ListingEvent[] = [];
-  await eachRegistryLog(chain, [...fragments.keys()], ({ topics, data, blockNumber: block }) => {
+  await eachRegistryLog(chain, [...fragments.keys()], knownCount, ({ topics, data, blockNumber: block }) => {
     const fragment = fragments.get(topics[0]!)!;
     events.push({ name: fragment.name, args: abi.decodeEventLog(fragment, data, topics).toObject(), block });
   });

@@ -42,9 +42,14 @@ async function readKeyHashes(chain: ListedChain): Promise<Map<bigint, Hex>> {
   const { registry } = chain.contracts;
   const nodeCount = await registry.nodeCount();
   const keyHashes = new Map<bigint, Hex>();
-  await eachRegistryLog(chain, [registry.interface.getEvent("NodeRegistered").topicHash], ({ topics, data }) => {
-    keyHashes.set(BigInt(topics[1]!), nodeKeyHash(data.slice(0, 66) as Hex, `0x${data.slice(66, 130)}`));
-  });
+  await eachRegistryLog(
+    chain,
+    [registry.interface.getEvent("NodeRegistered").topicHash],
+    nodeCount,
+    ({ topics, data }) => {
+      keyHashes.set(BigInt(topics[1]!), nodeKeyHash(data.slice(0, 66) as Hex, `0x${data.slice(66, 130)}`));
+    },
+  );
   if (keyHashes.size < nodeCount)
     throw new MissingHistory("it does not give the events that registered the hosts' keys");
   return keyHashes;

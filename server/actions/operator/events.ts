@@ -64,26 +64,30 @@ export async function readNodes(chain: EventSource, operator: string): Promise<M
   const siteIds: bigint[] = [];
   const nodes = new Map<Hex, KnownNode>();
   const byId = new Map<bigint, Hex>();
-  await eachRange(chain, async (from, to) => {
-    const sites = await registry.queryFilter(registry.filters.SiteRegistered(undefined, operator), from, to);
-    for (const { args } of sites) if (!siteIds.includes(args.siteId)) siteIds.push(args.siteId);
-    if (siteIds.length === 0) return 0;
-    // Decoded by hand, because the library takes minutes for the hosts of a million devices.
-    const siteTopics = siteIds.map((siteId) => toBeHex(siteId, 32));
-    const topics = [registry.interface.getEvent("NodeRegistered").topicHash, null, siteTopics];
-    const logs = await chain.provider.getLogs({ address: registry.target, topics, fromBlock: from, toBlock: to });
-    for (const { data, topics: subjects } of logs) {
-      const nodeId = BigInt(subjects[1] as string);
-      const keyHash = nodeKeyHash(data.slice(0, 66) as Hex, `0x${data.slice(66, 130)}`);
-      nodes.set(keyHash, { nodeId, isRevoked: false });
-      byId.set(nodeId, keyHash);
-    }
-    for (const { args } of await registry.queryFilter(registry.filters.NodeRevoked(), from, to)) {
-      const keyHash = byId.get(args.nodeId);
-      if (keyHash !== undefined) nodes.set(keyHash, { nodeId: args.nodeId, isRevoked: true });
-    }
-    return logs.length;
-  });
+  await eachRange(
+    chain,
+    async (from, to) => {
+      const sites = await registry.queryFilter(registry.filters.SiteRegistered(undefined, operator), from, to);
+      for (const { args } of sites) if (!siteIds.includes(args.siteId)) siteIds.push(args.siteId);
+      if (siteIds.length === 0) return 0;
+      // Decoded by hand, because the library takes minutes for the hosts of a million devices.
+      const siteTopics = siteIds.map((siteId) => toBeHex(siteId, 32));
+      const topics = [registry.interface.getEvent("NodeRegistered").topicHash, null, siteTopics];
+      const logs = await chain.provider.getLogs({ address: registry.target, topics, fromBlock: from, toBlock: to });
+      for (const { data, topics: subjects } of logs) {
+        const nodeId = BigInt(subjects[1] as string);
+        const keyHash = nodeKeyHash(data.slice(0, 66) as Hex, `0x${data.slice(66, 130)}`);
+        nodes.set(keyHash, { nodeId, isRevoked: false });
+        byId.set(nodeId, keyHash);
+      }
+      for (const { args } of await registry.queryFilter(registry.filters.NodeRevoked(), from, to)) {
+        const keyHash = byId.get(args.nodeId);
+        if (keyHash !== undefined) nodes.set(keyHash, { nodeId: args.nodeId, isRevoked: true });
+      }
+      return logs.length;
+    },
+    { expectedCount: Infinity },
+  );
   return nodes;
 }
 
@@ -109,15 +113,16 @@ export async function liveLotWith(
 
 /**
  * Reads the chain's events in ranges of blocks. Ranges get shorter if there are many events or the node does not
- * answer. Otherwise they double, so that years of blocks take about twenty searches.
+ * answer. Otherwise they double, so that years of blocks take about twenty searches. Unless many events are expected,
+ * one search of all blocks is tried first.
  */
 export async function eachRange(
   { provider, deployment }: Pick<EventSource, "provider"> & { readonly deployment: { readonly startBlock: number } },
   read: (fromBlock: number, toBlock: number) => Promise<number>,
-  maxSearchCount = Infinity,
+  { maxSearchCount = Infinity, expectedCount = 0 } = {},
 ): Promise<void> {
   const head = await provider.getBlockNumber();
-  let blockCount = FIRST_BLOCKS;
+  let blockCount = expectedCount <= MANY_LOGS ? Infinity : FIRST_BLOCKS;
   for (let [from, searchCount] = [deployment.startBlock, 0]; from <= head; searchCount++) {
     if (searchCount === maxSearchCount) throw new MissingHistory("it gives the events of too few blocks at a time");
     try {
@@ -130,7 +135,7 @@ export async function eachRange(
       const refusal = (error as { error?: { code?: unknown; message?: string } }).error;
       if (refusal?.code === "Chain_BudgetSpent") throw new Error(refusal.message, { cause: error });
       if (blockCount === 1) throw new Refusal("Enrol_NoEvents", { blockNumber: from, reason: String(error) });
-      blockCount >>= 1;
+      blockCount = blockCount === Infinity ? FIRST_BLOCKS : blockCount >> 1;
     }
   }
 }

@@ -1,6 +1,7 @@
 import { MaxUint256, ZeroAddress } from "ethers";
 
 import type { Advance } from "../../schemas/operators.ts";
+import { begun } from "../../protocol/begun.ts";
 import { addMonths } from "../../protocol/calendar.ts";
 import { answerOr, answerOrRefusal, type Contracts } from "../../protocol/contracts.ts";
 import { convertedAssets } from "../../protocol/currencies.ts";
@@ -65,27 +66,39 @@ export async function advanceOf(
   const { registry, facilities, leases } = contracts;
   const { address, advanceBps, minEvidenceClass } = lender;
   const facility = contracts.facility(address);
-  const [lot, evidenceClass, isFrozen, isRetired, holder, offeredTo, leaseId] = await Promise.all([
-    registry.lot(lotId),
-    registry.evidenceClass(lotId),
-    registry.isFrozen(lotId),
-    registry.isRetired(lotId),
-    registry.lienHolder(lotId),
-    registry.lienOfferedTo(lotId),
-    leases.leaseOf(lotId),
-  ]);
-  const [stateIndex, escrowAssets, drawnAssets, lotCount, isPaused, steppedCount, steps] = await Promise.all([
-    facility.state(),
-    facility.escrowAssets(),
-    facility.drawnAssets(lotId),
-    facility.lotCount(),
-    answerOr(facilities.isPaused(), false),
-    answerOr(facility.steppedCount(), 0n),
-    answerOr(leases.stepBitsOf(leaseId), 0n).then(stepsIn),
+  const limit = begun(limitOf(contracts, lender, lotId));
+  const [
+    [lot, evidenceClass, isFrozen, isRetired, holder, offeredTo, leaseId],
+    [stateIndex, escrowAssets, drawnAssets, lotCount, isPaused, steppedCount, ownership],
+  ] = await Promise.all([
+    Promise.all([
+      registry.lot(lotId),
+      registry.evidenceClass(lotId),
+      registry.isFrozen(lotId),
+      registry.isRetired(lotId),
+      registry.lienHolder(lotId),
+      registry.lienOfferedTo(lotId),
+      leases.leaseOf(lotId),
+    ]),
+    Promise.all([
+      facility.state(),
+      facility.escrowAssets(),
+      facility.drawnAssets(lotId),
+      facility.lotCount(),
+      answerOr(facilities.isPaused(), false),
+      answerOr(facility.steppedCount(), 0n),
+      ownershipOf(facility),
+    ]),
   ]);
   const state = FACILITY_STATES[Number(stateIndex)]!;
   const isPledged = holder === address;
-  const { costAssets, bookAssets, limitAssets, isListing, freshUntilAt } = await limitOf(contracts, lender, lotId);
+  const isTested = meterOf !== undefined && !isPledged && (state === "Raising" || state === "Funding");
+  const tested = isTested && begun(Promise.all([meterOf(), lender.isOlder ? undefined : facility.covenants()]));
+  const [{ costAssets, bookAssets, limitAssets, isListing, freshUntilAt }, steps, isIssued] = await Promise.all([
+    limit,
+    answerOr(leases.stepBitsOf(leaseId), 0n).then(stepsIn),
+    !isPledged && isIssuedAfter(contracts, lotId, nowAt + ISSUED_SEC),
+  ]);
   const keptAssets = lender.isOlder ? 0n : lender.initialReserveAssets;
   const freeAssets = escrowAssets > keptAssets ? escrowAssets - keptAssets : 0n;
   const openAssets = limitAssets > drawnAssets ? limitAssets - drawnAssets : 0n;
@@ -105,15 +118,19 @@ export async function advanceOf(
     !isPledged && placeCount > MAX_LOT_COUNT && obstacle("Full", lotCount, MAX_LOT_COUNT),
     evidenceClass < minEvidenceClass && obstacle("WeakEvidence", evidenceClass, minEvidenceClass),
     openAssets === 0n && obstacle("AllDrawn", drawnAssets, limitAssets),
-    !isPledged && (await isIssuedAfter(contracts, lotId, nowAt + ISSUED_SEC)) && obstacle("HoursIssued"),
+    isIssued && obstacle("HoursIssued"),
   ].filter((one) => one !== false);
-  if (!lender.isOlder) obstacles.push(...(await bondObstacles(contracts, address, lotId)));
-  if (isListing) obstacles.push(...(await listingObstacles(contracts, address, lotId)));
-  if (leaseId !== 0n) obstacles.push(...(await leaseObstacles(contracts, lender, leaseId, steps, lot)));
+  const others = await Promise.all([
+    lender.isOlder ? [] : bondObstacles(contracts, address, lotId),
+    isListing ? listingObstacles(contracts, address, lotId) : [],
+    leaseId === 0n ? [] : leaseObstacles(contracts, lender, leaseId, steps, lot),
+  ]);
+  obstacles.push(...others.flat());
   const covenantObstacles: Advance["covenantObstacles"] = [];
-  if (meterOf !== undefined && !isPledged && (state === "Raising" || state === "Funding")) {
-    const minCoverageBps = lender.isOlder ? 0n : (await facility.covenants()).minCoverageBps;
-    covenantObstacles.push(...(await siteObstacles(contracts, lotId, await meterOf(), { ...lender, minCoverageBps })));
+  if (tested !== false) {
+    const [meter, covenants] = await tested;
+    const minCoverageBps = covenants?.minCoverageBps ?? 0n;
+    covenantObstacles.push(...(await siteObstacles(contracts, lotId, meter, { ...lender, minCoverageBps })));
     if (!lender.isOlder && !isListing) {
       const terms = leaseId === 0n ? undefined : (await leases.lease(leaseId)).terms;
       const yearRentAssets = terms?.asset === lender.asset ? lettingOf(terms, steps, lot.gpuCount).yearRentAssets : 0n;
@@ -126,7 +143,7 @@ export async function advanceOf(
     name: lender.name,
     state,
     sponsor: lender.sponsor,
-    ...(await ownershipOf(facility)),
+    ...ownership,
     asset: lender.asset,
     stage: isPledged ? "Pledged" : offeredTo === address ? "Offered" : "Open",
     costAssets: String(costAssets),
@@ -164,10 +181,15 @@ export async function limitOf(
   const byCost = { costAssets, freshUntilAt, limitAssets: (costAssets * advanceBps) / BPS, bookAssets: undefined };
   // Older facilities list nothing, and limit a draw only by the lot's cost and their escrow.
   if (isOlder) return { ...byCost, isListing: false };
-  const isListing = (await facility.listedCount()) > 0n;
-  const acceptedBps = isListing ? await facility.listedBookBps(lotId) : BPS;
-  const dollarAssets = (await contracts.valuation.bookAssets(lotId)) - (lot.costAssets * BOOK_MARGIN_BPS) / BPS;
-  const workingBps = await contracts.valuation.workingShareBps(lotId);
+  const [listedCount, listedBps, valuedAssets, workingBps] = await Promise.all([
+    facility.listedCount(),
+    facility.listedBookBps(lotId),
+    contracts.valuation.bookAssets(lotId),
+    contracts.valuation.workingShareBps(lotId),
+  ]);
+  const isListing = listedCount > 0n;
+  const acceptedBps = isListing ? listedBps : BPS;
+  const dollarAssets = valuedAssets - (lot.costAssets * BOOK_MARGIN_BPS) / BPS;
   const bookAssets = dollarAssets > 0n ? (convertedAssets(dollarAssets, rateRay) * workingBps) / BPS : 0n;
   const isByBook = bookAssets * BPS * BPS < costAssets * acceptedBps * KEPT_BPS && bookAssets < byCost.limitAssets;
   return isByBook ? { ...byCost, isListing, bookAssets, limitAssets: bookAssets } : { ...byCost, isListing };
@@ -175,8 +197,8 @@ export async function limitOf(
 
 async function listingObstacles(contracts: Contracts, address: string, lotId: bigint): Promise<Obstacle[]> {
   const facility = contracts.facility(address);
-  if (!(await facility.isListed(lotId))) return [obstacle("NotListed")];
-  const leaseId = await facility.listedLeaseOf(lotId);
+  const [isListed, leaseId] = await Promise.all([facility.isListed(lotId), facility.listedLeaseOf(lotId)]);
+  if (!isListed) return [obstacle("NotListed")];
   if (leaseId === 0n) return [];
   if (!(await contracts.leases.isIntact(lotId, leaseId))) return [obstacle("ListedLeaseEnded", leaseId)];
   const owedAssets = await contracts.leases.arrearsAssets(leaseId);

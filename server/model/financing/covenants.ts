@@ -15,8 +15,9 @@ type CovenantObstacle = Advance["covenantObstacles"][number];
 
 /** A lot's meter in the newest report; null if that does not name the lot. */
 export async function newestMeterOf({ telemetry }: Contracts, lotId: bigint): Promise<Meter | null> {
-  if ((await telemetry.firstEpoch(lotId)) === 0n) return null;
-  const { meters } = await filingAt(telemetry, await telemetry.lastEpoch());
+  const [firstEpoch, lastEpoch] = await Promise.all([telemetry.firstEpoch(lotId), telemetry.lastEpoch()]);
+  if (firstEpoch === 0n) return null;
+  const { meters } = await filingAt(telemetry, lastEpoch);
   const words = meters.find((one) => one.lotId === lotId);
   return words === undefined ? null : unpackMeter(words);
 }

@@ -1,6 +1,6 @@
 import { useQuery } from "@tanstack/react-query";
 import type { ActionContext } from "../../../../server/actions/action.ts";
-import { useChain } from "../../../wallet/useChain.ts";
+import { useChainReader } from "../../../wallet/useChain.ts";
 import { contextOf } from "../../../action/planned.tsx";
 import { API_KEY } from "../../../api/api.tsx";
 import { pacedInterval, READS_CHAIN } from "../../../api/pace.ts";
@@ -12,14 +12,14 @@ export function useChainQuery<Answer>(
   read: (context: ActionContext) => Promise<Answer>,
   againMs?: number,
 ) {
-  const openChain = useChain();
+  const readChain = useChainReader();
   const { account } = useWallet();
   return useQuery({
     queryKey: [API_KEY, ...key, account],
     meta: READS_CHAIN,
-    enabled: openChain !== undefined,
+    enabled: readChain !== undefined,
     refetchInterval: againMs === undefined ? false : pacedInterval(againMs),
     retry: false,
-    queryFn: async () => await read(await contextOf(await openChain!())),
+    queryFn: () => readChain!(async (chain) => await read(await contextOf(chain))),
   });
 }
