@@ -2,6 +2,7 @@ import {
   effectOf,
   healthOf,
   MARKET_VERBS,
+  mostOf,
   owedAssets,
   PRICE_SCALE,
   suppliedAssets,
@@ -10,6 +11,8 @@ import {
   type MarketAmount,
   type MarketHealth,
   type MarketPosition,
+  type MarketPrice,
+  type MarketTotals,
   type MarketVerb,
 } from "../model/market.ts";
 import { answerOr } from "../protocol/contracts.ts";
@@ -21,7 +24,7 @@ import { centOf } from "../wording/shownAmounts.ts";
 import { defineAction, stepOf, type ActionContext, type Effect, type Field, type Plan } from "./action.ts";
 import { AMOUNT, CLASS_FIELDS, SHARES, type ClassPlace } from "./classes.ts";
 import { amountField, optional, orAll } from "./fields.ts";
-import { amount, change, percent, price, ratio, type Figure, type Text } from "./figures.ts";
+import { amount, change, figureText, percent, price, ratio, type Figure, type Text } from "./figures.ts";
 import { marketNow, rateAfterWad, type MarketPlace } from "./marketNow.ts";
 import { demandOpenLending } from "./modules.ts";
 import { assetOfClass, inAsset } from "./planAsset.ts";
@@ -66,7 +69,7 @@ const WORDS = {
   noPrice: { en: "no price", ja: "価格なし" },
   liquidationPrice: { en: "Liquidated if the price falls below", ja: "この価格を下回ると清算" },
   utilization: { en: "Utilization", ja: "利用率" },
-  rate: { en: "Variable yearly rate right after this", ja: "取引直後の年利(変動)" },
+  rate: { en: "Variable yearly rate right after this", ja: "取引直後の年利（変動）" },
   income: { en: "Income of the collateral", ja: "担保の収益" },
   lendingRisk: {
     en: "If a borrower's collateral does not cover its debt, all lenders share the loss.",
@@ -76,9 +79,13 @@ const WORDS = {
     en: "The collateral has no usable price, so no loan can be liquidated. You would share in losses that have happened and are not booked yet, while other lenders withdraw your money.",
     ja: "担保に有効な価格がないため、貸付は清算できません。すでに発生し未計上の損失も分担することになり、その間に他の貸し手があなたの資金を引き出せます。",
   },
-  nearLiquidation: {
-    en: "If the share price falls a little, this position can be liquidated. Repay or add collateral.",
-    ja: "価格がわずかに下落すると、このポジションは清算の対象になります。返済するか、担保を追加してください。",
+  nearLiquidation: (fall: string) => ({
+    en: `If the share price falls by ${fall}, this position can be liquidated. Repay or add collateral.`,
+    ja: `価格が${fall}下落すると、このポジションは清算の対象になります。返済するか、担保を追加してください。`,
+  }),
+  atLiquidation: {
+    en: "This takes the position to its liquidation line. Interest alone soon carries it over. Choose a smaller amount.",
+    ja: "このポジションは清算ラインに達します。利息だけでもまもなく清算の対象になるため、数量を減らしてください。",
   },
 };
 
@@ -92,6 +99,24 @@ const TIGHT_WAD = (WAD * 110n) / 100n;
 export function toneOf({ healthWad }: Pick<MarketHealth, "healthWad">): "warn" | "bad" | undefined {
   if (healthWad === null || healthWad >= CALM_WAD) return undefined;
   return healthWad >= TIGHT_WAD ? "warn" : "bad";
+}
+
+/** How far the price can fall before a position can be liquidated, rounded down to a tenth of a percent. */
+export function roomBpsOf({ healthWad }: Pick<MarketHealth, "healthWad">): number {
+  if (healthWad === null || healthWad <= WAD) return 0;
+  return 10 * Number((1000n * (healthWad - WAD)) / healthWad);
+}
+
+/** Like `mostOf`, but a loan or a withdrawal of collateral stops where the warning of a liquidation would begin. */
+export function calmMostOf(verb: MarketVerb, totals: MarketTotals, position: MarketPosition, market: MarketPrice) {
+  // The debt grows until the block of the transaction.
+  const lltvWad = (market.lltvWad * WAD) / (CALM_WAD + CALM_WAD / MARGIN_PARTS);
+  return mostOf(verb, totals, position, { ...market, lltvWad });
+}
+
+function liquidationWarning(health: MarketHealth): Text {
+  const roomBps = roomBpsOf(health);
+  return roomBps === 0 ? WORDS.atLiquidation : WORDS.nearLiquidation(figureText(percent(BigInt(roomBps), 1)));
 }
 
 /** The markets in a deployment file. */
@@ -163,7 +188,7 @@ export async function marketPlan(
     const pricedIn = vault?.asset ?? (await answerOr(assetOfClass(context, collateralToken), loanToken));
     demand(pricedIn.toLowerCase() === loanToken.toLowerCase(), "Invest_OtherCurrency", {
       en: "This market lends another token than its collateral is priced in, so you could lose all. Lend in the facility's own market.",
-      ja: "この市場の貸出トークンは担保の価格の通貨と異なり、全額を失うおそれがあります。ファシリティ本来の市場で貸し出してください。",
+      ja: "この市場の貸出トークンは担保の価格の通貨と異なり、全額を失うおそれがあります。案件本来の市場で貸し出してください。",
     });
   }
   const debtAssets = owedAssets(before.totals, before.position.borrowShares);
@@ -222,7 +247,7 @@ export async function marketPlan(
     effects: isOfShares(verb)
       ? [wallet, collateral, ...(debtAssets > 0n ? loan : folded(...loan))]
       : [wallet, ...rates, ...(isLender ? [lent] : loan), ...folded(utilization)],
-    warnings: verb === "supply" ? lendingRisks : isRisky ? [WORDS.nearLiquidation] : [],
+    warnings: verb === "supply" ? lendingRisks : isRisky ? [liquidationWarning(is)] : [],
     preview: {
       verb,
       market: market.id,

@@ -5,10 +5,18 @@ import type { Portfolio, PortfolioTotal } from "../../server/schemas/money.ts";
 import {
   earningsOf,
   equityPayments,
+  knownSum,
   ownPayments,
   ownShares,
   scheduledPayments,
 } from "../../web/pages/portfolio/figures.ts";
+
+describe("a portfolio's net value", () => {
+  it("adds the cash, and is unknown without it or without a price", () => {
+    expect(knownSum(["387782", 600_000n], 2)).to.equal(987_782n);
+    expect([knownSum(["387782", undefined], 2), knownSum([null, 600_000n], 2)]).to.deep.equal([null, null]);
+  });
+});
 
 describe("a portfolio's earnings", () => {
   const asset = "coin";

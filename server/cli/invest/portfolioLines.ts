@@ -47,7 +47,7 @@ export function portfolioLines(portfolio: Portfolio, usual: Unit): string[] {
     `Portfolio of ${account} on ${moment(asOfAt)}${isEmpty ? ": it has nothing yet" : ""}`,
     ...section(
       "In all",
-      ["net worth", "tranches", "vault", "lent", "to claim", "debt"],
+      ["net, without cash", "tranches", "vault", "lent", "to claim", "debt"],
       wealth
         .map(roundedWealth)
         .map((one) =>

@@ -1,6 +1,6 @@
 import { Group, Progress, Slider, Stack, Text } from "@mantine/core";
 import { useState } from "react";
-import { toneOf } from "../../../server/actions/markets.ts";
+import { roomBpsOf, toneOf } from "../../../server/actions/markets.ts";
 import {
   healthOf,
   type MarketHealth,
@@ -46,7 +46,7 @@ export function HealthPanel({ totals, position, price, after, formatter }: Healt
           price: (price.price * (BPS - BigInt(fallBps))) / BPS,
         });
   const usedBps = usedOf(shown);
-  const roomBps = roomOf(shown);
+  const roomBps = roomBpsOf(shown);
   const percent = (bps: number) => percentText(bps, language, 1);
   return (
     <Stack gap="sm" aria-live="polite">
@@ -54,7 +54,7 @@ export function HealthPanel({ totals, position, price, after, formatter }: Healt
         <Text size="sm" c="dimmed">
           {words.health}
         </Text>
-        <Text fz="1.6rem" fw={650} className={`figures ${toneOf(shown) ?? ""}`} lh={1.2}>
+        <Text fz={28} fw={500} className={`figures ${toneOf(shown) ?? ""}`} lh={1.2}>
           {next !== undefined && formatter.health(now) !== formatter.health(next) && (
             <Text span c="dimmed" fz="1rem" fw={500}>
               {formatter.health(now)} →{" "}
@@ -82,7 +82,7 @@ export function HealthPanel({ totals, position, price, after, formatter }: Healt
           </Group>
         </div>
       )}
-      <dl className="pairs">
+      <dl className="facts">
         <dt>{words.collateral}</dt>
         <dd>{formatter.shares(of.position.collateralShares)}</dd>
         {shown.owedAssets > 0n && (
@@ -119,7 +119,7 @@ export function HealthPanel({ totals, position, price, after, formatter }: Healt
             mt={6}
           />
           <Text size="xs" c="dimmed" mt={8}>
-            {words.fallRoom(percent(roomBps))}
+            {roomBps === 0 ? words.noRoom : words.fallRoom(percent(roomBps))}
           </Text>
         </div>
       )}
@@ -131,10 +131,4 @@ export function HealthPanel({ totals, position, price, after, formatter }: Healt
 function usedOf({ owedAssets, maxAssets }: MarketHealth): number | undefined {
   if (maxAssets === null || (maxAssets === 0n && owedAssets === 0n)) return undefined;
   return maxAssets === 0n ? Number(BPS) : Number((owedAssets * BPS) / maxAssets);
-}
-
-/** How far the price can fall before the position can be liquidated, in basis points, rounded down. */
-function roomOf({ healthWad }: MarketHealth): number {
-  if (healthWad === null || healthWad <= WAD) return 0;
-  return Number(BPS - (BPS * WAD + healthWad - 1n) / healthWad);
 }

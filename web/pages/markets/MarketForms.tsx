@@ -1,5 +1,5 @@
 import { SegmentedControl, Slider, Stack, Tabs, Text } from "@mantine/core";
-import { MARKET_TITLES, marketPlan, movedOf } from "../../../server/actions/markets.ts";
+import { calmMostOf, MARKET_TITLES, marketPlan, movedOf } from "../../../server/actions/markets.ts";
 import {
   effectOf,
   mostOf,
@@ -17,6 +17,7 @@ import { AmountField, type AmountInput } from "../../components/AmountField.tsx"
 import { clearing } from "../../components/clearing.ts";
 import { useRefusalSentence } from "../../action/refusal.ts";
 import { planned } from "../../action/planned.tsx";
+import { percentText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
 import { marketOf, placeOf, type OwnMarket } from "./marketNow.ts";
 import type { MarketFormatter } from "./marketFormatter.tsx";
@@ -109,9 +110,11 @@ function VerbForm({ market, own, input, verb, formatter }: Omit<MarketFormsProps
   const { words, coin } = formatter;
   const isOfShares = verb === "supplyCollateral" || verb === "withdrawCollateral";
   const most = own === undefined ? undefined : mostFor(verb, market, own);
+  const all = own === undefined ? undefined : mostFor(verb, market, own, calmMostOf);
   const ask = own === undefined ? undefined : askOf(verb, input, market, own);
   const refusal = ask === undefined || own === undefined ? undefined : outcomeOf(ask, market, own).refusal;
-  const title = MARKET_TITLES[verb][useLanguage().language];
+  const { language } = useLanguage();
+  const title = MARKET_TITLES[verb][language];
   const action = planned(`${title} · ${market.symbol}`, (context) =>
     marketPlan(context, placeOf(market), verb, ask?.asked ?? 0n),
   );
@@ -119,28 +122,31 @@ function VerbForm({ market, own, input, verb, formatter }: Omit<MarketFormsProps
   return (
     <>
       <AmountField
-        label={words.amount}
+        isLarge
+        label={isOfShares ? words.shares : words.amount}
         input={input}
         unit={isOfShares ? market.symbol : coin.unit}
         most={most}
+        all={all}
+        hint={all === most ? undefined : words.keepsRoom}
         {...(verb === "borrow" ? { mostLabel: words.mayBorrow } : {})}
       />
-      {verb === "borrow" && own !== undefined && most !== undefined && most > 0n && (
+      {verb === "borrow" && all !== undefined && all > 0n && (
         <div>
           <Text size="sm" c="dimmed" mb={4}>
             {words.partOfMost}
           </Text>
           <Slider
-            value={Math.min(100, Number(((input.units ?? 0n) * 100n) / most))}
-            onChange={(part) => input.fill((most * BigInt(part)) / 100n)}
+            value={Math.min(100, Number(((input.units ?? 0n) * 100n) / all))}
+            onChange={(part) => input.fill((all * BigInt(part)) / 100n)}
             thumbLabel={words.partOfMost}
-            label={(part) => `${String(part)} %`}
+            label={(part) => percentText(100 * part, language, 0)}
             marks={[25, 50, 75].map((value) => ({ value }))}
           />
         </div>
       )}
       {refusal !== undefined && <RefusalLine refusal={refusal} coin={coin} />}
-      <ActionButton action={clearing(action, input)} disabled={ask === undefined || isPaused} fullWidth>
+      <ActionButton action={clearing(action, input)} disabled={ask === undefined || isPaused} size="md" fullWidth>
         {title}
       </ActionButton>
     </>
@@ -157,9 +163,9 @@ function RefusalLine({ refusal, coin }: { refusal: Refusal; coin: MarketFormatte
 }
 
 /** The highest amount for an action that the market and the wallet allow. */
-export function mostFor(verb: MarketVerb, market: Market, own: OwnMarket): bigint {
+export function mostFor(verb: MarketVerb, market: Market, own: OwnMarket, limitOf = mostOf): bigint {
   const { totals, price } = marketOf(market);
-  const ofMarket = mostOf(verb, totals, own.position, price);
+  const ofMarket = limitOf(verb, totals, own.position, price);
   const held = verb === "supplyCollateral" ? own.walletShares : own.cashAssets;
   if (ofMarket === null) return held;
   return verb === "repay" && held < ofMarket ? held : ofMarket;

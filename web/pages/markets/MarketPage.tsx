@@ -5,7 +5,6 @@ import { liquidAssets, suppliedAssets, type MarketVerb } from "../../../server/m
 import type { Market } from "../../../server/schemas/markets.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { useAnswer } from "../../api/api.tsx";
-import { useCoins } from "../../api/coins.ts";
 import { AddressText } from "../../components/AddressText.tsx";
 import { useAmountInput } from "../../components/AmountField.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
@@ -18,6 +17,7 @@ import { countText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
+import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
 import { marketsWords } from "./marketsWords.ts";
 import { HealthAhead } from "./HealthAhead.tsx";
 import { HealthPanel } from "./HealthPanel.tsx";
@@ -37,13 +37,13 @@ export default function MarketPage() {
   const words = useWords(marketsWords);
   const answer = useAnswer("/v1/markets/:id", { params: { id } });
   const formatter = useMarketFormatter(answer.data?.params.loanToken, answer.data?.symbol ?? "");
-  const { facilityOf } = useCoins();
+  const tranche = useTrancheTitle()(answer.data?.params.collateralToken);
   const title = answer.data === undefined ? words.title : `${answer.data.symbol} / ${formatter.coin.unit}`;
   return (
     <>
       <PageHead
-        title={title}
-        lead={facilityOf(answer.data?.params.collateralToken)?.name}
+        title={tranche === undefined ? title : words.against(tranche)}
+        lead={tranche && title}
         above={
           <Link href="/markets" style={{ fontSize: 14 }}>
             {words.toMarkets}
@@ -157,23 +157,19 @@ function AccountSection({ market, formatter }: { market: Market; formatter: Mark
   const ask = own === undefined ? undefined : askOf(verb, input, market, own);
   const after = ask === undefined || own === undefined ? undefined : outcomeOf(ask, market, own).effect;
   return (
-    <Section title={words.position} isBare>
-      <Grid gap="md">
+    <Section title={words.position}>
+      <Grid gap={32}>
         <Grid.Col span={{ base: 12, md: 5 }}>
-          <div className="surface" style={{ padding: "8px 18px 18px", height: "100%" }}>
-            <MarketForms market={market} own={own} input={input} verb={verb} onVerb={setVerb} formatter={formatter} />
-          </div>
+          <MarketForms market={market} own={own} input={input} verb={verb} onVerb={setVerb} formatter={formatter} />
         </Grid.Col>
         <Grid.Col span={{ base: 12, md: 7 }}>
-          <div className="surface" style={{ padding: "16px 18px", height: "100%" }}>
-            {account === undefined ? (
-              <Empty title={words.connect} />
-            ) : own === undefined ? (
-              <Loading lineCount={5} />
-            ) : (
-              <Own market={market} own={own} after={after} formatter={formatter} />
-            )}
-          </div>
+          {account === undefined ? (
+            <Empty title={words.connect} />
+          ) : own === undefined ? (
+            <Loading lineCount={5} />
+          ) : (
+            <Own market={market} own={own} after={after} formatter={formatter} />
+          )}
         </Grid.Col>
       </Grid>
     </Section>
@@ -198,7 +194,7 @@ function Own({ market, own, after, formatter }: OwnProps) {
     <Stack>
       {own.flaggedAt > 0n && <OwnFlag market={market} own={own} formatter={formatter} />}
       {position.supplyShares > 0n && (
-        <dl className="pairs">
+        <dl className="facts">
           <dt>{words.supplied}</dt>
           <dd>{formatter.cash(suppliedAssets(totals, position.supplyShares))}</dd>
         </dl>
@@ -275,7 +271,7 @@ function OwnFlag({ market, own: { sale }, formatter }: Omit<OwnProps, "after">) 
           <Text size="sm" my="xs">
             {words.offered}
           </Text>
-          <dl className="pairs">
+          <dl className="facts">
             <dt>{words.asked}</dt>
             <dd>{formatter.price(sale.askedPrice)}</dd>
             <dt>{words.paidPrice}</dt>
@@ -299,7 +295,7 @@ function Terms({ market }: { market: Market }) {
   const { params } = market;
   return (
     <Fold title={words.terms} lead={words.termsLead} isSection>
-      <dl className="pairs">
+      <dl className="facts">
         <dt>{words.loan}</dt>
         <dd>
           <AddressText value={params.loanToken} />

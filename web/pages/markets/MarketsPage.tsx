@@ -10,6 +10,7 @@ import { PageHead } from "../../components/PageHead.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
+import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
 import { marketsWords } from "./marketsWords.ts";
 import { PRICE_DECIMALS } from "./marketFormatter.tsx";
 import { UtilizationBar } from "./UtilizationBar.tsx";
@@ -23,7 +24,7 @@ export default function MarketsPage() {
     <>
       <PageHead title={words.title} lead={words.lead} />
       <IfOpen module="lending" />
-      <div className="surface" style={{ padding: "6px 16px 14px" }}>
+      <div className="card">
         <Answered of={markets} empty={<Empty title={words.none}>{words.noneHint}</Empty>}>
           {(rows) => (
             <DataTable
@@ -44,7 +45,8 @@ export default function MarketsPage() {
 function useColumns(): Column<Market>[] {
   const words = useWords(marketsWords);
   const { language } = useLanguage();
-  const { coinOf, facilityOf } = useCoins();
+  const { coinOf } = useCoins();
+  const titleOf = useTrancheTitle();
   const cash = ({ params }: Market, assets: string) => {
     const { decimalCount, unit } = coinOf(params.loanToken);
     return <Amount assets={assets} decimalCount={decimalCount} unit={unit} />;
@@ -55,13 +57,13 @@ function useColumns(): Column<Market>[] {
       title: words.market,
       cell: (market) => (
         <>
-          <Text component="span" fw={600}>
+          <Text component="span" fw={500}>
             <Link href={`/markets/${market.id}`}>
               {market.symbol} / {coinOf(market.params.loanToken).unit}
             </Link>
           </Text>
           <Text size="xs" c="dimmed">
-            {facilityOf(market.params.collateralToken)?.name}
+            {titleOf(market.params.collateralToken)}
           </Text>
         </>
       ),

@@ -62,11 +62,11 @@ export function ComingSection({ portfolio }: { portfolio: Portfolio }) {
     ["raising", held.filter((one) => !paying.includes(one))],
   ] as const;
   return (
-    <Section title={words.coming} lead={words.comingLead} isBare>
+    <Section title={words.coming} lead={words.comingLead}>
       {notes
         .filter(([, some]) => some.length > 0)
         .map(([kind, some]) => (
-          <Text key={kind} size="sm" className={kind === "arrears" || kind === "failed" ? "bad" : ""}>
+          <Text key={kind} size="sm" mb="sm" className={kind === "arrears" || kind === "failed" ? "bad" : ""}>
             {some.map(({ symbol }) => symbol).join(", ")}: {words.comingNotes[kind]}
           </Text>
         ))}
@@ -113,13 +113,12 @@ function Payments({ coin, nowAt, payments }: { coin: Wealth; nowAt: number; paym
             <Money assets={totalOf(payments)} />
           </Figure>
         </Figures>
-        <div className="surface" style={{ padding: "14px 16px" }}>
-          <Chart
-            label={words.comingChart}
-            times={payments.map(({ dueAt }) => Number(dueAt))}
-            series={[bars(words.payment, "assets"), bars(words.income, "interestAssets")]}
-          />
-        </div>
+
+        <Chart
+          label={words.comingChart}
+          times={payments.map(({ dueAt }) => Number(dueAt))}
+          series={[bars(words.payment, "assets"), bars(words.income, "interestAssets")]}
+        />
       </Stack>
     </InMoney>
   );

@@ -66,7 +66,8 @@ function ClaimButton({ symbol, of }: { symbol: string; of: Claimable }) {
   );
 }
 
-function To({ href, text }: { href: string; text: string }) {
+/** A button in a row that leads to another page. */
+export function To({ href, text }: { href: string; text: string }) {
   return (
     <Button component={Link} href={href} size="xs" variant="default">
       {text}

@@ -11,6 +11,7 @@ import { Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { amountText, percentText, priceText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
+import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
 import { ownShares, vaultsIn } from "./figures.ts";
 import { portfolioWords } from "./portfolioWords.ts";
 import { TrancheActions, VaultActions } from "./PositionActions.tsx";
@@ -52,6 +53,7 @@ function useRows(portfolio: Portfolio): Row[] {
   const words = useWords(portfolioWords);
   const { language } = useLanguage();
   const { coinOf, facilityOf } = useCoins();
+  const titleOf = useTrancheTitle();
   const allMarkets = useWholeList("/v1/markets", "after", { query: { limit: 200 } }).data ?? [];
   const moneyCells = (
     of: Pick<Position, "asset" | "costAssets" | "valueAssets" | "unknownCostShares">,
@@ -79,8 +81,8 @@ function useRows(portfolio: Portfolio): Row[] {
         key: token,
         holding: (
           <>
-            <Link href={`/facilities/${position.facility}`}>{position.symbol}</Link>
-            <span className="unit">{position.facilityName}</span>
+            <Link href={`/facilities/${position.facility}`}>{titleOf(token) ?? position.facilityName}</Link>
+            <small>{position.symbol}</small>
           </>
         ),
         shares: <Shares position={position} />,
@@ -105,8 +107,8 @@ function useRows(portfolio: Portfolio): Row[] {
         key: vault.asset,
         holding: (
           <>
-            {vault.symbol}
-            <span className="unit">{words.vault}</span>
+            {words.vault}
+            <small>{vault.symbol}</small>
           </>
         ),
         shares: (

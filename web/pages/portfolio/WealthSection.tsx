@@ -15,6 +15,8 @@ import { priceText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { toneOf } from "../../../server/actions/markets.ts";
 import { useOwn } from "../../own.ts";
+import { knownSum } from "./figures.ts";
+import { To } from "./PositionActions.tsx";
 import { portfolioWords } from "./portfolioWords.ts";
 import { PositionsTable } from "./PositionsTable.tsx";
 
@@ -30,11 +32,11 @@ export function WealthSection({ portfolio }: { portfolio: Portfolio }) {
     </ActionButton>
   );
   return (
-    <Section title={words.have} actions={claimAll} isBare>
-      {[...wealth, ...uninvested].map((one) => (
-        <WealthFigures key={one.asset} of={one} />
-      ))}
-      <Stack className="surface" p="14px 16px">
+    <Section title={words.have} actions={claimAll}>
+      <Stack gap="xl">
+        {[...wealth, ...uninvested].map((one) => (
+          <WealthFigures key={one.asset} of={one} />
+        ))}
         <PositionsTable portfolio={portfolio} />
         <LoansTable portfolio={portfolio} />
       </Stack>
@@ -59,8 +61,17 @@ function WealthFigures({ of }: { of: Pick<Wealth, "asset" | "assetSymbol" | "ass
     <InMoney of={{ decimalCount: of.assetDecimalCount, unit: of.assetSymbol }}>
       <Figures>
         {netAssets !== undefined && (
-          <Figure label={words.net} note={netAssets === null ? words.noValue : words.netNote}>
-            <Money assets={netAssets} />
+          <Figure
+            label={words.net}
+            note={netAssets === null ? words.noValue : cashAssets === undefined ? words.noCash : words.netNote}
+            isLarge
+          >
+            <Money assets={knownSum([netAssets, cashAssets], of.assetDecimalCount)} />
+          </Figure>
+        )}
+        {netAssets !== undefined && (
+          <Figure label={words.invested}>
+            <Money assets={knownSum([of.classAssets, of.vaultAssets], of.assetDecimalCount)} />
           </Figure>
         )}
         {parts.map(
@@ -113,6 +124,12 @@ function LoansTable({ portfolio: { loans, wealth } }: { portfolio: Portfolio }) 
         ) : (
           <span className={toneOf({ healthWad: BigInt(healthWad) }) ?? ""}>{priceText(healthWad, language, 2)}</span>
         ),
+    },
+    {
+      key: "repay",
+      title: "",
+      cell: ({ marketId, borrowAssets }) =>
+        borrowAssets !== "0" && <To href={`/markets/${marketId}?tab=repay`} text={words.repay} />,
     },
   ];
   const lends = loans.some(({ supplyAssets }) => supplyAssets !== "0");

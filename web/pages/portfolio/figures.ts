@@ -20,6 +20,11 @@ export function isNothing(assets: bigint | string | null, decimalCount: number):
   return assets !== null && shownSum([assets], decimalCount) === 0n;
 }
 
+/** The sum of amounts as they are shown; null if one of them is not known. */
+export function knownSum(parts: readonly (bigint | string | null | undefined)[], decimalCount: number): bigint | null {
+  return parts.every((assets) => assets !== null && assets !== undefined) ? shownSum(parts, decimalCount) : null;
+}
+
 /** The earnings in one token since the start. A figure is null if it needs a cost or a value that is not known. */
 export function earningsOf(
   portfolio: Portfolio,
