@@ -48,6 +48,7 @@ import {
   type MeterRange,
 } from "./registry/lots.ts";
 import { profilesAfter } from "./registry/profiles.ts";
+import { lastHourReader } from "./telemetry/lastHour.ts";
 import type { PlacedReport } from "./telemetry/proofs.ts";
 import { proveIn, type ProvenHour } from "./telemetry/provenHour.ts";
 import { sealedHostCounter } from "./telemetry/sealedHosts.ts";
@@ -235,6 +236,7 @@ export function readModel(options: ReadModelOptions) {
     lot: async (lotId: bigint) => (await withSealedHosts(await view((now) => lotsWith(now, [String(lotId)]))))[0],
     meters: (lotId: bigint, range: MeterRange) => view((now) => metersOf(now, lotId, range)),
     epochs: (page: PageBefore<bigint>) => view((now) => epochsBefore(now, page)),
+    lastHour: lastHourReader(view, withSealedHosts),
 
     async epoch(epoch: bigint): Promise<EpochDetail | undefined> {
       const found = await view((now) => epochAt(now, epoch));

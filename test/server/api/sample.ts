@@ -14,6 +14,7 @@ import type { Api } from "../../../server/api/http.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import type { EvidenceSink, ReadingReceipt, ReadingSink, Sinks, Taken } from "../../../server/ingest/sinks.ts";
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
+import { usesOf } from "../../../server/readmodel/telemetry/lastHour.ts";
 import { sampleAbsence, sampleAudit } from "./sampleAudit.ts";
 import { deadlinesAt, NOW_AT } from "./sampleDeadlines.ts";
 import { sampleCapital } from "./sampleCapital.ts";
@@ -329,6 +330,7 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
     takesSignIn: () => give(false),
     isContract: () => give(false),
     ownersHashOf: () => give(undefined),
+    documentCount: () => give(0n),
     newestOrder: () => give(0n),
     useNonce: (nonce) => give(endedSessions.size < endedSessions.add(nonce).size),
     endSession: (sessionId) => give(void endedSessions.add(sessionId)),
@@ -379,6 +381,12 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
     deviceProof: (number, deviceId) => give(number === 490_001n && deviceId === HASH ? proof : undefined),
     absenceProof: (number, lotId) => give(number === 490_001n && lotId === 1n ? sampleAbsence(proof, HASH) : undefined),
     lotProof: (number) => give(number === 490_001n ? ["{}", JSON.stringify(proof.leaf)] : undefined),
+    lastHour: (_filter, pageIndex) =>
+      give({
+        chainTimeAt: "1764007200",
+        report: null,
+        ...usesOf(LOTS.map(lot), { newest: new Map(), allocated: [] }, [], pageIndex),
+      }),
     lotHour: (number, lotId) =>
       give(
         number === 490_001n

@@ -1,0 +1,129 @@
+import { LRUCache } from "lru-cache";
+
+import type { View } from "../../chain/events.ts";
+import { emptyMeter, subtractMeter, unpackMeter, type Meter } from "../../protocol/telemetry/meter.ts";
+import { metersOfWords } from "../../protocol/telemetry/report.ts";
+import { BPS, EPOCH_SEC } from "../../protocol/units.ts";
+import type { LotDetail } from "../../schemas/api.ts";
+import type { HourUse, LastHour, LotUse } from "../../schemas/lastHour.ts";
+import { ALL } from "../pages.ts";
+import { disputesBefore } from "../registry/bonds.ts";
+import { lotsAfter, type LotFilter } from "../registry/lots.ts";
+import type { InView } from "../views.ts";
+import { epochAt, haltOf, newestEpochs } from "./epochs.ts";
+import { reportsUpTo } from "./telemetry.ts";
+
+// The newest report's figures for some lots. The lots come from the registry and not from the report, so that one
+// which the report does not name still counts in the totals.
+
+const HOUR_COUNT = 48n;
+const PAGE_LOT_COUNT = 24;
+
+/** What the last hours added to the meters, by lot. */
+export interface Growths {
+  readonly newest: ReadonlyMap<string, Meter>;
+  /** For each hour, the oldest first: the allocated seconds of the lots that reported. */
+  readonly allocated: readonly ReadonlyMap<string, bigint>[];
+}
+
+/** Returns the query of the last hour. The meters are read once for each report, whose hash covers all earlier ones. */
+export function lastHourReader(view: InView, withSealedHosts: (lots: LotDetail[]) => Promise<LotDetail[]>) {
+  const kept = new LRUCache<string, Growths, () => Promise<Growths>>({
+    max: 2,
+    ignoreFetchAbort: true,
+    fetchMethod: (_hash, _old, { context }) => context(),
+  });
+  return async (filter: Pick<LotFilter, "facility" | "operator">, pageIndex: number): Promise<LastHour> => {
+    const { lots, growths, disputes, ...head } = await view(async (now) => {
+      const report = await newestReport(now);
+      return {
+        chainTimeAt: String(now.head.time),
+        report,
+        lots: await lotsAfter(now, { limit: ALL }, { ...filter, isRetired: false }),
+        disputes: await disputesBefore(now, { limit: ALL }, {}),
+        growths: report && (await kept.fetch(report.reportHash, { context: () => growthsUpTo(now, report.epoch) })),
+      };
+    });
+    // A lost dispute does not correct the meter, so its hour stays in doubt.
+    const disputedIds = disputes
+      .filter(({ epoch, winner, operator }) => epoch === head.report?.epoch && winner !== operator)
+      .map(({ lotId }) => lotId);
+    const known = growths ?? { newest: new Map<string, Meter>(), allocated: [] };
+    return { ...head, ...usesOf(await withSealedHosts(lots), known, disputedIds, pageIndex) };
+  };
+}
+
+async function newestReport(view: View): Promise<LastHour["report"]> {
+  const { lastEpoch } = await newestEpochs(view);
+  const epoch = lastEpoch === null ? null : (await reportsUpTo(view, [lastEpoch]))[0]!.epoch;
+  if (epoch === null) return null;
+  const { state, reportHash, signatures } = (await epochAt(view, epoch))!.detail;
+  const halt = await haltOf(view);
+  return {
+    epoch: String(epoch),
+    reportHash,
+    state: halt !== undefined && halt.fromEpoch <= epoch ? "Halted" : state === "Final" ? state : "Submitted",
+    signerCount: signatures.length,
+  };
+}
+
+/** Reads one report at a time: with 2,000 lots each has half a megabyte, and other requests must get their turn. */
+async function growthsUpTo(view: View, epoch: string): Promise<Growths> {
+  const allocated: Map<string, bigint>[] = [];
+  const meters = new Map<string, Meter>();
+  const newest = new Map<string, Meter>();
+  for (let mark = BigInt(epoch) - HOUR_COUNT; mark <= BigInt(epoch); mark++) {
+    const [report] = await reportsUpTo(view, [mark]);
+    newest.clear();
+    for (const words of metersOfWords(report!.words ?? [])) {
+      const [lotId, meter] = [String(words.lotId), unpackMeter(words)];
+      if (report!.epoch === mark && meter.reportingCount > 0n)
+        newest.set(lotId, subtractMeter(meter, meters.get(lotId) ?? emptyMeter(0n)));
+      meters.set(lotId, meter);
+    }
+    allocated.push(new Map([...newest].map(([lotId, growth]) => [lotId, growth.allocatedGpuSec])));
+  }
+  return { newest, allocated: allocated.slice(1) };
+}
+
+type Lot = Pick<LotDetail, "lotId" | "modelName" | "gpuCount" | "isFrozen" | "evidenceClass" | "sealedHostCount">;
+
+/** The totals and the trend of all these lots, and one page of them. */
+export function usesOf(
+  lots: readonly Lot[],
+  { newest, allocated }: Growths,
+  disputedIds: readonly string[],
+  pageIndex: number,
+): Omit<LastHour, "chainTimeAt" | "report"> {
+  const sumOf = (some: readonly Lot[]): HourUse => {
+    const added = (name: keyof Meter) => some.reduce((sum, { lotId }) => sum + (newest.get(lotId)?.[name] ?? 0n), 0n);
+    return {
+      gpuCount: some.reduce((sum, { gpuCount }) => sum + gpuCount, 0),
+      reportingCount: Number(added("reportingCount")),
+      allocatedGpuSec: String(added("allocatedGpuSec")),
+      smActiveGpuSec: String(added("smActiveGpuSec")),
+      gpuEnergyWh: String(added("gpuEnergyWh")),
+      facilityEnergyWh: String(added("facilityEnergyWh")),
+    };
+  };
+  const doubtOf = ({ lotId, isFrozen, evidenceClass }: Lot): LotUse["doubt"] =>
+    isFrozen ? "Frozen" : disputedIds.includes(lotId) ? "Disputed" : evidenceClass === 0 ? "Unattested" : null;
+  const uses = lots.map((lot): LotUse => {
+    const { lotId, modelName, sealedHostCount } = lot;
+    return { lotId, modelName, ...sumOf([lot]), isSealed: sealedHostCount !== undefined, doubt: doubtOf(lot) };
+  });
+  const isWell = (lot: LotUse) => lot.doubt === null && lot.reportingCount === lot.gpuCount;
+  uses.sort((one, other) => Number(isWell(one)) - Number(isWell(other)));
+  const total = sumOf(lots);
+  return {
+    total,
+    trendBps: allocated.map((hour) => {
+      const seconds = lots.flatMap(({ lotId }) => hour.get(lotId) ?? []);
+      if (seconds.length === 0) return null;
+      return Number((seconds.reduce((sum, sec) => sum + sec) * BPS) / (BigInt(total.gpuCount) * EPOCH_SEC));
+    }),
+    lotCount: lots.length,
+    pageCount: Math.ceil(lots.length / PAGE_LOT_COUNT),
+    lots: uses.slice(pageIndex * PAGE_LOT_COUNT, (pageIndex + 1) * PAGE_LOT_COUNT),
+  };
+}

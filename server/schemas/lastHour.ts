@@ -1,0 +1,60 @@
+import { Type, type Static } from "typebox";
+import { Address, Bps, Count, Hash, U64, UnixTime, oneOf, orNull, strict } from "../protocol/schemaTypes.ts";
+
+// The newest report for any number of lots, in an answer of bounded size.
+
+/** What the hour added to meters. `gpuCount` includes the GPUs that did not report. */
+const HourUseSchema = Type.Object(
+  {
+    gpuCount: Count,
+    reportingCount: Count,
+    allocatedGpuSec: U64,
+    smActiveGpuSec: U64,
+    gpuEnergyWh: U64,
+    facilityEnergyWh: U64,
+  },
+  strict,
+);
+
+const LotUseSchema = Type.Object(
+  {
+    lotId: U64,
+    modelName: Type.String(),
+    ...HourUseSchema.properties,
+    isSealed: Type.Boolean({ description: "true if any of its hosts is sealed" }),
+    doubt: orNull(oneOf(["Frozen", "Disputed", "Unattested"])),
+  },
+  strict,
+);
+
+export const LastHourQuerySchema = Type.Object(
+  { facility: Type.Optional(Address), operator: Type.Optional(Address), pageIndex: Type.Optional(U64) },
+  strict,
+);
+
+export const LastHourSchema = Type.Object(
+  {
+    chainTimeAt: UnixTime,
+    report: orNull(
+      Type.Object(
+        { epoch: U64, reportHash: Hash, state: oneOf(["Submitted", "Final", "Halted"]), signerCount: Count },
+        {
+          ...strict,
+          description: "the newest that was not rolled back; signerCount counts the signatures stored here",
+        },
+      ),
+    ),
+    total: HourUseSchema,
+    trendBps: Type.Array(orNull(Bps), {
+      description: "allocated time over all time of these GPUs, for 48 hours up to the report; null without a reading",
+    }),
+    lotCount: Count,
+    pageCount: Count,
+    lots: Type.Array(LotUseSchema, { description: "24 a page; those with a doubt or a silent GPU first, then by id" }),
+  },
+  strict,
+);
+
+export type HourUse = Static<typeof HourUseSchema>;
+export type LotUse = Static<typeof LotUseSchema>;
+export type LastHour = Static<typeof LastHourSchema>;

@@ -1,0 +1,261 @@
+import { Button, SegmentedControl } from "@mantine/core";
+import { useQueries } from "@tanstack/react-query";
+import { useRef, useState, type CSSProperties, type KeyboardEvent, type MouseEvent } from "react";
+import { flushSync } from "react-dom";
+import { Link } from "wouter";
+import type { LastHour } from "../../server/schemas/lastHour.ts";
+import { askFile, useAnswer } from "../api/api.tsx";
+import { Glyph } from "../components/Glyph.tsx";
+import { Answered } from "../components/States.tsx";
+import { useWords } from "../language.tsx";
+import {
+  KINDS,
+  leavesIn,
+  lotCell,
+  measuresOf,
+  MOST_GPU_COUNT,
+  proofHref,
+  TRAY_COUNT,
+  traysOf,
+  type Cell,
+  type Kind,
+} from "./cells.ts";
+import { gpuWords } from "./gpuWords.ts";
+import { Reading, useTexts } from "./Reading.tsx";
+
+const MARKS = {
+  used: "",
+  idle: "",
+  sealed: <Glyph name="lock" size={13} />,
+  absent: "×",
+  unknown: "?",
+  down: "↓",
+  doubted: "!",
+  unread: "",
+};
+const ALWAYS_EXPLAINED = new Set<Kind>(["used", "idle", "absent"]);
+
+interface RacksProps {
+  query: Record<string, string | undefined>;
+  hour: LastHour;
+  report: NonNullable<LastHour["report"]>;
+  /** Each GPU has a cell. Otherwise each lot has one, and a small lot opens into its GPUs. */
+  isSmall: boolean;
+  isCompact: boolean;
+}
+
+const keyOf = ({ lot, index }: Cell) => `${lot.lotId} ${index ?? ""}`;
+
+/** The cells, with their legend and the reading of the chosen one. */
+export function Racks({ query, hour, report: firstReport, isSmall, isCompact }: RacksProps) {
+  const words = useWords(gpuWords);
+  const textsOf = useTexts();
+  const root = useRef<HTMLDivElement>(null);
+  const isTouched = useRef(false);
+  const [askedIndex, setPageIndex] = useState(0);
+  const [openId, setOpenId] = useState<string>();
+  const [chosenKey, choose] = useState<string>();
+  const [isEfficiency, setEfficiency] = useState(false);
+  const pageIndex = Math.min(askedIndex, hour.pageCount - 1);
+  const page = useAnswer("/v1/last-hour", { query: { ...query, pageIndex: pageIndex || undefined } });
+  const report = page.data?.report ?? firstReport;
+  const lots = page.data?.lots ?? [];
+  const opened = lots
+    .filter(({ lotId }) => isSmall || lotId === openId)
+    .sort((one, other) => Number(one.lotId) - Number(other.lotId));
+  const leaves = useQueries({
+    queries: opened.map((lot) => ({
+      queryKey: ["leaves", report.reportHash, lot.lotId],
+      queryFn: async () =>
+        leavesIn(await (await askFile(`/v1/epochs/${report.epoch}/lots/${lot.lotId}/proof`)).text(), lot),
+      enabled: lot.reportingCount > 0,
+      staleTime: Infinity,
+      retry: 1,
+    })),
+  });
+  const racks = opened.map((lot, at) => traysOf(lot, leaves[at]!.data));
+  const isByLot = opened.length === 0;
+  const cells = isByLot ? lots.map(lotCell) : racks.flat(2);
+  const chosen = cells.find((cell) => keyOf(cell) === chosenKey) ?? cells[0];
+  const bestPerMWh = Math.max(1, ...cells.map(({ perMWh = 0 }) => perMWh));
+  const kindOf = ({ kind, perMWh }: Cell) =>
+    isEfficiency && kind === "used" && perMWh === undefined ? "unknown" : kind;
+
+  const open = (lotId: string | undefined) => {
+    flushSync(() => {
+      setOpenId(lotId);
+      choose(`${lotId ?? openId} `);
+    });
+    root.current?.querySelector<HTMLElement>(".gpu-cell[tabindex='0']")?.focus();
+  };
+  const openerOf = ({ lot }: Cell) => (isByLot && lot.gpuCount <= MOST_GPU_COUNT ? () => open(lot.lotId) : undefined);
+  const onClick = (event: MouseEvent, cell: Cell) => {
+    // A finger cannot hover, so its tap only fills the panel.
+    const panel = isTouched.current && event.detail > 0 ? root.current?.querySelector(".gpu-reading") : undefined;
+    const instead = panel ? () => panel.scrollIntoView({ block: "nearest" }) : openerOf(cell);
+    choose(keyOf(cell));
+    if (instead !== undefined) event.preventDefault();
+    instead?.();
+  };
+  const drawn = (cell: Cell) => {
+    const { lot, index, useBps = 0, activityBps = 0, perMWh = 0 } = cell;
+    const [kind, texts] = [kindOf(cell), textsOf(cell, isByLot ? lot : undefined)];
+    const load = isEfficiency ? perMWh / bestPerMWh : (isByLot ? useBps : activityBps) / 10_000;
+    const shown = isEfficiency ? "perMWh" : isByLot ? "use" : "activity";
+    const state =
+      kind === "used"
+        ? `${words[shown]} ${texts[shown]}`
+        : isByLot && kind === "absent"
+          ? `${words.reported} ${texts.reported}`
+          : words.kinds[kind];
+    const label = [words.lot(lot.lotId), ...(index === undefined ? [] : [`GPU ${index + 1}`]), state].join(" · ");
+    return (
+      <Link
+        key={keyOf(cell)}
+        href={proofHref(cell, report.epoch)}
+        className="gpu-cell"
+        data-kind={kind}
+        style={{ "--load": `${load * 100}%` } as CSSProperties}
+        aria-label={label}
+        title={isCompact ? label : undefined}
+        tabIndex={cell === chosen ? 0 : -1}
+        onFocus={() => choose(keyOf(cell))}
+        onMouseMove={() => choose(keyOf(cell))}
+        onPointerDown={({ pointerType }) => (isTouched.current = pointerType === "touch")}
+        onKeyDown={moveFocus}
+        onClick={(event) => onClick(event, cell)}
+      >
+        {MARKS[kind]}
+        {isByLot && <small>{words.lot(lot.lotId)}</small>}
+      </Link>
+    );
+  };
+  const hostsOf = (trays: Cell[][]) => (
+    <div
+      className="gpu-hosts"
+      style={{ "--across": Math.min(TRAY_COUNT, Math.max(...trays.map(({ length }) => length))) } as CSSProperties}
+    >
+      {trays.map((tray) => (
+        <div key={keyOf(tray[0]!)}>{tray.map(drawn)}</div>
+      ))}
+    </div>
+  );
+  const named = opened.map((lot, at) => {
+    const texts = textsOf(measuresOf(lot), lot);
+    const isWhole = leaves[at]!.data?.length === lot.gpuCount;
+    return (
+      <div key={lot.lotId}>
+        <small className="spread">
+          <span>
+            <b>{words.lot(lot.lotId)}</b> · {words.gpus(lot.gpuCount)}
+            {lot.isSealed ? words.sealedLot : isWhole && words.inHosts(racks[at]!.length)}
+            {lot.doubt !== null && <span className="warn"> · {words.doubts[lot.doubt]}</span>}
+          </span>
+          {lot.reportingCount === 0 ? words.kinds.absent : words.inUse(texts.use)}
+        </small>
+        {hostsOf(racks[at]!)}
+      </div>
+    );
+  });
+  const usedText = isEfficiency
+    ? words.byEfficiency(textsOf({ perMWh: bestPerMWh }).perMWh)
+    : isByLot
+      ? words.byUse
+      : words.kinds.used;
+  const legend = { ...words.kinds, used: usedText, ...(isByLot && { absent: words.someAbsent }) };
+  const turn = (step: number) => setPageIndex((pageIndex + step + hour.pageCount) % hour.pageCount);
+
+  return (
+    <div className="gpu-racks" ref={root}>
+      <div
+        className="gpu-lots"
+        role="group"
+        aria-label={words.keys}
+        aria-busy={leaves.some(({ isLoading }) => isLoading)}
+      >
+        <Answered of={{ ...page, isStale: page.isStale && pageIndex > 0 }}>
+          {() =>
+            isByLot ? <div className="gpu-tiles">{cells.map(drawn)}</div> : isCompact ? hostsOf(racks.flat()) : named
+          }
+        </Answered>
+        {leaves.some(({ isError }) => isError) && (
+          <div className="spread warn" role="alert">
+            {words.failed}
+            <Button
+              size="xs"
+              variant="default"
+              onClick={() => leaves.forEach((one) => one.isError && void one.refetch())}
+            >
+              {words.retry}
+            </Button>
+          </div>
+        )}
+        {!isSmall && !isByLot && (
+          <Button size="xs" variant="default" me="auto" onClick={() => open(undefined)}>
+            {words.allLots}
+          </Button>
+        )}
+        {isByLot && hour.pageCount > 1 && (
+          <div className="spread">
+            <Button size="xs" variant="default" onClick={() => turn(-1)}>
+              {words.previous}
+            </Button>
+            <small role="status">{words.page(pageIndex + 1, hour.pageCount)}</small>
+            <Button size="xs" variant="default" onClick={() => turn(1)}>
+              {words.next}
+            </Button>
+          </div>
+        )}
+      </div>
+      <div className="gpu-key spread">
+        <ul className="legend">
+          {KINDS.filter((kind) => ALWAYS_EXPLAINED.has(kind) || cells.some((cell) => kindOf(cell) === kind)).map(
+            (kind) => (
+              <li key={kind}>
+                <i className="gpu-cell" data-kind={kind} aria-hidden="true">
+                  {MARKS[kind]}
+                </i>
+                {legend[kind]}
+              </li>
+            ),
+          )}
+        </ul>
+        {!isCompact && (
+          <SegmentedControl
+            size="xs"
+            aria-label={words.height}
+            data={[words.useSwitch, words.efficiency]}
+            value={isEfficiency ? words.efficiency : words.useSwitch}
+            onChange={(value) => setEfficiency(value === words.efficiency)}
+          />
+        )}
+      </div>
+      {!isCompact && chosen !== undefined && <Reading cell={chosen} report={report} onOpen={openerOf(chosen)} />}
+    </div>
+  );
+}
+
+/** Arrow keys, Home and End. Up and down go by the cells' places on the screen, since trays wrap. */
+function moveFocus(event: KeyboardEvent<HTMLElement>): void {
+  if (event.altKey || event.metaKey) return;
+  const cells = [...event.currentTarget.closest(".gpu-lots")!.querySelectorAll<HTMLElement>(".gpu-cell")];
+  const [at, from] = [cells.indexOf(event.currentTarget), event.currentTarget.getBoundingClientRect()];
+  const nearest = (sign: number) => {
+    const distances = cells.map((cell) => {
+      const { x, y } = cell.getBoundingClientRect();
+      return (y - from.y) * sign > 1 ? Math.abs(y - from.y) * 100 + Math.abs(x - from.x) : Infinity;
+    });
+    return distances.some(Number.isFinite) ? distances.indexOf(Math.min(...distances)) : at;
+  };
+  const to = {
+    ArrowLeft: at - 1,
+    ArrowRight: at + 1,
+    ArrowUp: nearest(-1),
+    ArrowDown: nearest(1),
+    Home: 0,
+    End: cells.length - 1,
+  }[event.key];
+  if (to === undefined) return;
+  event.preventDefault();
+  cells[to]?.focus();
+}

@@ -1,0 +1,104 @@
+import type { DeviceLeafJson } from "../../server/protocol/telemetry/proof.ts";
+import type { FLAG_SEALED, FLAG_SM_FROM_ENGINE, FLAG_SM_UNKNOWN } from "../../server/protocol/telemetry/reading.ts";
+import type { HourUse, LotUse } from "../../server/schemas/lastHour.ts";
+
+// What the map's cells show. A figure that nobody knows is undefined, never 0.
+
+// The module of readings is too heavy for the first page, so only its types are imported.
+const FROM_ENGINE: typeof FLAG_SM_FROM_ENGINE = 2;
+const UNKNOWN: typeof FLAG_SM_UNKNOWN = 4;
+const SEALED: typeof FLAG_SEALED = 16;
+export const HOUR_SEC = 3600;
+/** A page reads the leaves or identities of at most this many GPUs without being asked to. */
+export const MOST_GPU_COUNT = 256;
+export const TRAY_COUNT = 8;
+
+/** `down`: reported, but never available. `unknown`: activity is not measured. `unread`: the page lacks the reading. */
+export const KINDS = ["used", "idle", "sealed", "absent", "unknown", "down", "doubted", "unread"] as const;
+export type Kind = (typeof KINDS)[number];
+
+export interface Measures {
+  readonly useBps?: number | undefined;
+  readonly activityBps?: number | undefined;
+  readonly energyWh?: number | undefined;
+  /** GPU-hours in use for each MWh of the site's energy, as in `Telemetry.ratios`. */
+  readonly perMWh?: number | undefined;
+}
+
+/** A GPU, or a whole lot if it has no `index`. */
+export interface Cell extends Measures {
+  readonly lot: LotUse;
+  readonly kind: Kind;
+  readonly index?: number;
+  readonly leaf?: DeviceLeafJson;
+  readonly isFromEngine?: boolean;
+}
+
+function measured(gpuCount: number, usedSec: number, activeSec: number, energyWh: number, siteWh: number): Measures {
+  const bpsOf = (sec: number) => (sec * 10_000) / (gpuCount * HOUR_SEC);
+  const perMWh = siteWh > 0 ? Math.floor((usedSec * 1e6) / (siteWh * HOUR_SEC)) : undefined;
+  return { useBps: bpsOf(usedSec), activityBps: bpsOf(activeSec), energyWh, perMWh };
+}
+
+/** The figures of a meter. Shares are of the whole hour of all GPUs, so that silence cannot raise them. */
+export function measuresOf(use: HourUse): Measures {
+  if (use.reportingCount === 0) return {};
+  const [usedSec, activeSec] = [Number(use.allocatedGpuSec), Number(use.smActiveGpuSec)];
+  const measures = measured(use.gpuCount, usedSec, activeSec, Number(use.gpuEnergyWh), Number(use.facilityEnergyWh));
+  // A meter does not tell no activity from activity that is not measured.
+  return activeSec === 0 ? { ...measures, activityBps: undefined } : measures;
+}
+
+/** A lot as one cell. Its totals are public even if it is sealed. */
+export function lotCell(lot: LotUse): Cell {
+  const measures = measuresOf(lot);
+  const kind = lot.reportingCount < lot.gpuCount ? "absent" : measures.useBps === 0 ? "idle" : "used";
+  return { lot, ...measures, kind: lot.doubt !== null && kind !== "absent" ? "doubted" : kind };
+}
+
+function gpuCell(lot: LotUse, leaf: DeviceLeafJson): Cell {
+  const { deviceIndex: index, flagsBitmap, ...hour } = leaf.device;
+  const has = (flag: number) => (flagsBitmap & flag) !== 0;
+  const fault = lot.doubt !== null ? "doubted" : hour.availableSec === "0" ? "down" : undefined;
+  if (has(SEALED)) return { lot, index, leaf, kind: fault ?? "sealed" };
+  const energyWh = Number(BigInt(hour.energyEndMJ) - BigInt(hour.energyStartMJ)) / 3_600_000;
+  // Host and cooling are known only for the lot. A GPU bears them in proportion to its own energy.
+  const siteWh = lot.gpuEnergyWh === "0" ? 0 : (energyWh * Number(lot.facilityEnergyWh)) / Number(lot.gpuEnergyWh);
+  const measures = measured(1, Number(hour.allocatedSec), Number(hour.smActiveMilliSec) / 1000, energyWh, siteWh);
+  const cell = { lot, index, leaf, ...measures, isFromEngine: has(FROM_ENGINE) };
+  if (has(UNKNOWN)) return { ...cell, activityBps: undefined, kind: fault ?? "unknown" };
+  return { ...cell, kind: fault ?? (measures.useBps === 0 && measures.activityBps === 0 ? "idle" : "used") };
+}
+
+/** The leaves in the text of a lot's proof. It throws if the text has fewer or more of the lot's than the meter says. */
+export function leavesIn(text: string, { lotId, reportingCount }: LotUse): DeviceLeafJson[] {
+  const lines = text.trim().split("\n").slice(1);
+  const leaves = lines.map((line) => JSON.parse(line) as DeviceLeafJson).filter((leaf) => leaf.lotId === lotId);
+  if (leaves.length !== reportingCount) throw new Error(`the readings of lot ${lotId} are incomplete; try again`);
+  return leaves;
+}
+
+/** All GPUs of a lot, by host. A report names no host for an absent GPU, so these have trays of their own. */
+export function traysOf(lot: LotUse, leaves: readonly DeviceLeafJson[] | undefined): Cell[][] {
+  const byIndex = new Map(leaves?.map((leaf) => [leaf.device.deviceIndex, leaf]));
+  const kind = leaves === undefined && lot.reportingCount > 0 ? "unread" : "absent";
+  const trays = new Map<string | number, Cell[]>();
+  for (let index = 0, looseCount = 0; index < lot.gpuCount; index++) {
+    const leaf = byIndex.get(index);
+    const host = leaf?.nodeId ?? Math.floor(looseCount++ / TRAY_COUNT);
+    trays.set(host, [...(trays.get(host) ?? []), leaf === undefined ? { lot, index, kind } : gpuCell(lot, leaf)]);
+  }
+  return [...trays.values()];
+}
+
+/** The page that proves a cell's hour, or that its GPU is absent. */
+export function proofHref({ lot, leaf, index, kind }: Cell, epoch: string): string {
+  const href = `/audit?lot=${lot.lotId}&epoch=${epoch}`;
+  if (leaf !== undefined) return `${href}&device=${leaf.device.deviceId}`;
+  return kind === "absent" && (index !== undefined || lot.reportingCount === 0) ? `${href}&absent=${index ?? 0}` : href;
+}
+
+/** Whether an hour ended more than two hours ago by either clock. A chain that has stopped keeps its old time. */
+export function isOverdue(epoch: string, chainTimeAt: string, nowAt: number): boolean {
+  return Math.max(Number(chainTimeAt), nowAt) > (Number(epoch) + 3) * HOUR_SEC;
+}
