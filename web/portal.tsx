@@ -1,5 +1,8 @@
 import "@mantine/core/styles.css";
+import "./tokens.css";
+import "./controls.css";
 import "./portal.css";
+import "./menu/frame.css";
 import { MantineProvider } from "@mantine/core";
 import { QueryClient, QueryClientProvider } from "@tanstack/react-query";
 import { StrictMode } from "react";
@@ -8,7 +11,7 @@ import { FreshnessProvider } from "./api/freshness.tsx";
 import { LanguageProvider } from "./language.tsx";
 import { Shell } from "./shell.tsx";
 import { SignsProvider } from "./signs.tsx";
-import { theme, variables } from "./theme.ts";
+import { theme } from "./theme.ts";
 import { WalletProvider } from "./wallet/wallet.tsx";
 
 const client = new QueryClient();
@@ -17,7 +20,7 @@ if (place === null) throw new Error("the page has no place for the portal");
 
 createRoot(place).render(
   <StrictMode>
-    <MantineProvider theme={theme} cssVariablesResolver={variables} defaultColorScheme="auto">
+    <MantineProvider theme={theme} defaultColorScheme="auto">
       <LanguageProvider>
         <QueryClientProvider client={client}>
           <FreshnessProvider>

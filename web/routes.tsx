@@ -58,8 +58,11 @@ export const ROUTES: readonly PageRoute[] = [
   { path: "/audit/statements", page: lazily(() => import("./pages/audit/StatementsPage.tsx")) },
 ];
 
-export const PORTAL_ROLES = ["investor", "buyer", "lessee", "operator", "sponsor", "auditor", "staff"] as const;
+export const PORTAL_ROLES = ["investor", "operator", "auditor", "buyer", "lessee", "sponsor", "staff"] as const;
 export type PortalRole = (typeof PORTAL_ROLES)[number];
+
+/** The roles that the menu always shows, with their glyphs. */
+export const MAIN_ROLES = { investor: "bars", operator: "rack", auditor: "shield" } as const;
 
 export interface MenuLink {
   href: string;
@@ -68,24 +71,14 @@ export interface MenuLink {
   module?: Module;
 }
 
-/** The links of the menu: those of each role, those of a visitor without one, and everybody's first and last. */
-export const MENU: Record<PortalRole | "visitor" | "first" | "last", readonly MenuLink[]> = {
-  first: [
-    { href: "/", name: "overview" },
-    { href: "/start", name: "start" },
-  ],
-  visitor: [
-    { href: "/trade", name: "trade" },
-    { href: "/vault", name: "vault", module: "vault" },
-    { href: "/compute", name: "buyHours", module: "spot" },
-    { href: "/audit", name: "prove" },
-  ],
+/** The links of the menu: those of each role, which opens its first, and everybody's. */
+export const MENU: Record<PortalRole | "more", readonly MenuLink[]> = {
   investor: [
+    { href: "/", name: "facilities" },
     { href: "/portfolio", name: "portfolio" },
     { href: "/trade", name: "trade" },
     { href: "/vault", name: "vault", module: "vault" },
     { href: "/markets", name: "markets", module: "lending" },
-    { href: "/profile", name: "profile" },
   ],
   sponsor: [{ href: "/sponsor", name: "raise" }],
   buyer: [
@@ -97,32 +90,33 @@ export const MENU: Record<PortalRole | "visitor" | "first" | "last", readonly Me
     { href: "/operator", name: "fleet" },
     { href: "/operator/register", name: "register" },
     { href: "/operator/agent", name: "agent" },
-    { href: "/operator/compute", name: "sellHours", module: "spot" },
-    { href: "/operator/financing", name: "financing" },
     { href: "/operator/leases", name: "leases" },
+    { href: "/operator/financing", name: "financing" },
+    { href: "/operator/compute", name: "sellHours", module: "spot" },
     { href: "/operator/power", name: "power", module: "power" },
   ],
   auditor: [
-    { href: "/audit/attest", name: "attest" },
     { href: "/audit", name: "prove" },
+    { href: "/audit/waterfall", name: "waterfall" },
+    { href: "/audit/reserves", name: "reserves" },
+    { href: "/audit/attest", name: "attest" },
     { href: "/audit/search", name: "search" },
     { href: "/audit/duplicates", name: "duplicates" },
-    { href: "/audit/reserves", name: "reserves" },
-    { href: "/audit/waterfall", name: "waterfall" },
-    { href: "/audit/access", name: "access" },
-    { href: "/audit/statements", name: "statements" },
     { href: "/audit/papers", name: "papers" },
+    { href: "/audit/statements", name: "statements" },
+    { href: "/audit/access", name: "access" },
   ],
   staff: [{ href: "/staff", name: "queue" }],
-  last: [
+  more: [
+    { href: "/start", name: "start" },
     { href: "/deadlines", name: "deadlines" },
-    { href: "/multisig", name: "multisig" },
     { href: "/actions", name: "allActions" },
   ],
 };
 
 /** The link of the menu that a page belongs to: its own, or the nearest one above it. */
 export function menuHrefOf(location: string): string | undefined {
+  if (location.startsWith("/facilities/")) return "/";
   const hrefs = Object.values(MENU).flatMap((links) => links.map(({ href }) => href));
   return hrefs
     .filter((href) => `${location}/`.startsWith(`${href}/`))

@@ -1,31 +1,24 @@
 import {
   ActionIcon,
-  AppShell,
-  Box,
-  Burger,
+  Alert,
+  Button,
   Group,
-  ScrollArea,
-  SegmentedControl,
-  Stack,
-  Text,
+  MantineThemeProvider,
   useComputedColorScheme,
   useMantineColorScheme,
 } from "@mantine/core";
-import { useDisclosure } from "@mantine/hooks";
-import { lazy, Suspense, useEffect, useRef } from "react";
+import { lazy, Suspense, useEffect, useMemo, useRef } from "react";
 import { Link, Route, Switch, useLocation } from "wouter";
 import { DialogPlace } from "./components/DialogPlace.tsx";
 import { Glyph } from "./components/Glyph.tsx";
-import { Empty, Loading } from "./components/States.tsx";
+import { Loading } from "./components/States.tsx";
 import { PageFence } from "./components/PageFence.tsx";
-import { WalletMenu } from "./components/WalletMenu.tsx";
+import { PageHead } from "./components/PageHead.tsx";
 import { WrongChain } from "./components/WrongChain.tsx";
-import { DemoBanner } from "./demo/DemoBanner.tsx";
 import { useDemo } from "./demo/useDemo.ts";
 import { countText } from "./format.ts";
 import { useFreshness } from "./api/freshness.tsx";
 import { useLanguage, useWords } from "./language.tsx";
-import { MenuLinks } from "./menu/links.tsx";
 import { Menu } from "./menu/Menu.tsx";
 import { ROUTES } from "./routes.tsx";
 import { useWallet } from "./wallet/wallet.tsx";
@@ -41,182 +34,123 @@ const PAGES = IS_MONITOR ? [{ path: "*", page: lazy(() => import("./pages/monito
  */
 export function Shell() {
   const words = useWords(shellWords);
-  const [isOpen, { toggle, close }] = useDisclosure();
   const [location] = useLocation();
-  const demo = useDemo();
   const { account, isOnChain } = useWallet();
-  const burger = useRef<HTMLButtonElement>(null);
-  const navigation = useRef<HTMLDivElement>(null);
-  const content = useRef<HTMLDivElement>(null);
+  const content = useRef<HTMLElement>(null);
   const shownLocation = useRef(location);
   useEffect(() => {
-    close();
     window.scrollTo(0, 0);
     if (shownLocation.current !== location) content.current?.focus({ preventScroll: true });
     shownLocation.current = location;
-  }, [location, close]);
-  useEffect(() => {
-    if (!isOpen) return;
-    const links = navigation.current;
-    const current = links?.querySelector<HTMLElement>("[aria-current=page]:not(details:not([open]) *)");
-    (current ?? links?.querySelector("a"))?.focus();
-  }, [isOpen]);
-  const closeByKey = ({ key }: { key: string }) => {
-    if (key !== "Escape" || !isOpen) return;
-    close();
-    burger.current?.focus();
-  };
+  }, [location]);
+  const translated = useMemo(() => {
+    const defaultProps = { placeholder: words.chooseFile, leftSection: <Glyph name="paper" /> };
+    return { components: { FileInput: { defaultProps: { ...defaultProps, leftSectionPointerEvents: "none" } } } };
+  }, [words]);
+  const brand = (
+    <Link href="/" className="row brand">
+      <img src="/rackbond.svg" width={28} height={28} alt="" />
+      Rackbond
+    </Link>
+  );
   return (
-    <AppShell
-      header={{ height: 56 }}
-      navbar={{ width: 220, breakpoint: "sm", collapsed: { mobile: !isOpen } }}
-      padding={{ base: "md", sm: "lg" }}
-    >
+    <MantineThemeProvider theme={translated}>
       <a className="skip" href="#content">
         {words.skip}
       </a>
-      <AppShell.Header>
-        <Group h="100%" px="md" justify="space-between" wrap="nowrap" gap="xs">
-          <Group gap="xs" wrap="nowrap">
-            <Burger
-              ref={burger}
-              aria-expanded={isOpen}
-              opened={isOpen}
-              onClick={toggle}
-              hiddenFrom="sm"
-              size="sm"
-              aria-label={words.openNavigation}
-            />
-            <Link href="/" className="brand">
-              <img src="/rackbond.svg" width={26} height={26} alt="" />
-              <span>Rackbond</span>
-            </Link>
-          </Group>
-          <Group gap="xs" wrap="nowrap">
-            <Box visibleFrom="sm">
-              <LanguageSwitch />
-            </Box>
-            <SchemeSwitch />
-            {!IS_MONITOR && <WalletMenu />}
-          </Group>
-        </Group>
-      </AppShell.Header>
-      <AppShell.Navbar
-        ref={navigation}
-        className={isOpen ? "" : "folded"}
-        onKeyDown={closeByKey}
-        p="sm"
-        aria-label={words.navigation}
-      >
-        <AppShell.Section grow component={ScrollArea} type="auto">
-          {IS_MONITOR ? (
-            <Box onClick={close}>
-              <MenuLinks links={[{ href: "/", name: "fleet" }]} />
-            </Box>
-          ) : (
-            <Menu onChosen={close} />
-          )}
-        </AppShell.Section>
-        <AppShell.Section pt="sm">
-          <Stack gap="xs">
-            <Box hiddenFrom="sm">
-              <LanguageSwitch />
-            </Box>
-            <ContactLine />
-          </Stack>
-        </AppShell.Section>
-      </AppShell.Navbar>
-      <AppShell.Main ref={content} className="takes-focus" id="content" tabIndex={-1}>
-        <Box maw={1240} mx="auto">
+      <header className="frame no-print">
+        {IS_MONITOR ? (
+          <div className="wrap frame-top">
+            {brand}
+            <Switches />
+          </div>
+        ) : (
+          <Menu brand={brand} switches={<Switches />} />
+        )}
+        <div className="wrap frame-alerts">
           <LostContact />
           {!IS_MONITOR && account !== undefined && isOnChain === false && <WrongChain />}
-          {demo !== undefined && <DemoBanner demo={demo} isAtStart={location === "/start"} />}
-          <PageFence key={location}>
-            <DialogPlace>
-              <Suspense fallback={<Loading lineCount={6} />}>
-                <Switch>
-                  {PAGES.map(({ path, page }) => (
-                    <Route key={path} path={path} component={page} />
-                  ))}
-                  <Route>
-                    <Empty title={words.notFound}>
-                      {words.notFoundHint} <Link href="/">{words.toOverview}</Link>
-                    </Empty>
-                  </Route>
-                </Switch>
-              </Suspense>
-            </DialogPlace>
-          </PageFence>
-        </Box>
-      </AppShell.Main>
-    </AppShell>
+        </div>
+      </header>
+      <main ref={content} className="takes-focus" id="content" tabIndex={-1}>
+        <PageFence key={location}>
+          <DialogPlace>
+            <Suspense fallback={<Loading lineCount={6} />}>
+              <Switch>
+                {PAGES.map(({ path, page }) => (
+                  <Route key={path} path={path} component={page} />
+                ))}
+                <Route>
+                  <PageHead title={words.notFound} lead={words.notFoundHint} />
+                  <Link href="/">{words.toOverview}</Link>
+                </Route>
+              </Switch>
+            </Suspense>
+          </DialogPlace>
+        </PageFence>
+      </main>
+      <Footer />
+    </MantineThemeProvider>
   );
 }
 
-function LanguageSwitch() {
+/** The buttons for the other language and the other colours. */
+function Switches() {
   const words = useWords(shellWords);
   const { language, choose } = useLanguage();
-  return (
-    <SegmentedControl
-      size="xs"
-      aria-label={words.language}
-      value={language}
-      onChange={(chosen) => choose(chosen)}
-      data={[
-        { value: "en", label: <span lang="en">English</span> },
-        { value: "ja", label: <span lang="ja">日本語</span> },
-      ]}
-    />
-  );
-}
-
-function SchemeSwitch() {
-  const words = useWords(shellWords);
   const { setColorScheme } = useMantineColorScheme();
   const isDark = useComputedColorScheme("light") === "dark";
+  const other = language === "en" ? "ja" : "en";
   return (
-    <ActionIcon
-      variant="default"
-      size="lg"
-      aria-label={isDark ? words.toLight : words.toDark}
-      onClick={() => setColorScheme(isDark ? "light" : "dark")}
-    >
-      <Glyph name={isDark ? "sun" : "moon"} />
-    </ActionIcon>
+    <>
+      <Button variant="subtle" c="dimmed" fw={400} px={6} lang={other} onClick={() => choose(other)}>
+        {other === "en" ? "English" : "日本語"}
+      </Button>
+      <ActionIcon
+        variant="subtle"
+        c="dimmed"
+        size="lg"
+        aria-label={isDark ? words.toLight : words.toDark}
+        onClick={() => setColorScheme(isDark ? "light" : "dark")}
+      >
+        <Glyph name={isDark ? "sun" : "moon"} />
+      </ActionIcon>
+    </>
   );
 }
 
-function ContactLine() {
+function Footer() {
   const words = useWords(shellWords);
   const { language } = useLanguage();
   const { contact, headBlock } = useFreshness();
+  const isDemo = useDemo() !== undefined;
+  const background = { live: "var(--good)", polled: "var(--control)", lost: "var(--loss)" }[contact];
   return (
-    <Stack gap={2} px="sm">
-      <Text size="xs" className={contact === "live" ? "good" : contact === "lost" ? "bad" : ""} role="status">
-        ● {words[contact]}
-      </Text>
-      {headBlock !== undefined && (
-        <Text size="xs" c="dimmed" className="figures">
-          {words.block(countText(headBlock, language))}
-        </Text>
-      )}
-      <Text size="xs" c="dimmed">
-        <a href="/docs" style={{ color: "inherit" }}>
-          {words.apiExplorer}
-        </a>
-      </Text>
-    </Stack>
+    <footer style={{ borderTop: "1px solid var(--line)" }}>
+      <Group className="wrap" justify="space-between" py="xl">
+        <small>
+          {isDemo && words.sample}
+          {!IS_MONITOR && words.unaudited}
+        </small>
+        <small className="row">
+          <i className="dot" style={{ background }} />
+          <span role="status">{words[contact]}</span>
+          {headBlock !== undefined && <span>· {words.block(countText(headBlock, language))}</span>}
+          <a href="/docs">{words.apiExplorer}</a>
+        </small>
+      </Group>
+    </footer>
   );
 }
 
 function LostContact() {
   const words = useWords(shellWords);
   const { contact } = useFreshness();
-  if (contact !== "lost") return null;
   return (
-    <Group gap={8} wrap="nowrap" mb="md" p="sm" className="surface warn" role="alert">
-      <Glyph name="warn" />
-      <Text size="sm">{words.lostHint}</Text>
-    </Group>
+    contact === "lost" && (
+      <Alert color="yellow" icon={<Glyph name="warn" />} mb="md">
+        {words.lostHint}
+      </Alert>
+    )
   );
 }

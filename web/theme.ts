@@ -1,74 +1,52 @@
-import { createTheme, type CSSVariablesResolver, type MantineColorsTuple } from "@mantine/core";
+import { colorsTuple, createTheme, type VariantColorsResolver } from "@mantine/core";
 
-const rack: MantineColorsTuple = [
-  "#eef6f6",
-  "#d9eaea",
-  "#b3d4d5",
-  "#86bbbe",
-  "#5fa3a8",
-  "#43919a",
-  "#2b7d86",
-  "#1c6670",
-  "#12525b",
-  "#073b43",
-];
+/** The tokens of tokens.css for each name of a colour: the text's and the background's. Any other name is teal. */
+const TONES: Record<string, [string, string]> = {
+  red: ["var(--loss)", "var(--loss-soft)"],
+  yellow: ["var(--warn)", "var(--warn-soft)"],
+  green: ["var(--good)", "var(--good-soft)"],
+  blue: ["var(--info)", "var(--info-soft)"],
+  gray: ["var(--ink)", "var(--line)"],
+};
 
-const dark: MantineColorsTuple = [
-  "#d5dadd",
-  "#b4bcc1",
-  "#929ca3",
-  "#66727a",
-  "#3a454c",
-  "#2c363c",
-  "#1f272c",
-  "#171d21",
-  "#12171a",
-  "#0c1012",
-];
+const variantColorResolver: VariantColorsResolver = ({ color = "", variant }) => {
+  const [strong, soft] = TONES[color] ?? ["var(--teal)", "var(--tint)"];
+  const plain = { background: "transparent", hover: soft, color: strong, border: "1px solid transparent" };
+  const darker = `color-mix(in srgb, ${strong} 80%, var(--ink))`;
+  const border = "1px solid color-mix(in srgb, var(--control) 50%, transparent)";
+  if (variant === "filled") return { ...plain, background: strong, hover: darker, color: "var(--on-teal)" };
+  if (variant === "default") return { ...plain, background: "var(--surface)", color: "var(--ink)", border };
+  return variant === "light" ? { ...plain, background: soft } : plain;
+};
 
-const SYSTEM =
-  'system-ui, -apple-system, "Segoe UI", Roboto, "Noto Sans", "Noto Sans CJK JP", "Hiragino Sans", sans-serif';
+const fontFamily = 'Geist, "Hiragino Sans", "Noto Sans CJK JP", system-ui, sans-serif';
 
-/** The portal's own look for Mantine's components: one colour, system fonts, small radii, and digits of equal width. */
+/** The sizes and defaults of Mantine's components. What a theme cannot say is in controls.css. */
 export const theme = createTheme({
-  colors: { rack, dark },
+  colors: { rack: colorsTuple("#1c6670") },
   primaryColor: "rack",
-  primaryShade: { light: 7, dark: 6 },
-  fontFamily: SYSTEM,
+  variantColorResolver,
+  fontFamily,
   fontFamilyMonospace: 'ui-monospace, "SF Mono", Menlo, Consolas, "DejaVu Sans Mono", "Liberation Mono", monospace',
-  headings: { fontFamily: SYSTEM, fontWeight: "600" },
-  defaultRadius: "sm",
+  fontSizes: { xs: "0.8125rem", sm: "0.875rem", md: "0.875rem", lg: "1rem", xl: "1.25rem" },
+  lineHeights: { xs: "1.45", sm: "1.5", md: "1.5" },
+  spacing: { xl: "1.5rem" },
+  headings: { fontFamily, fontWeight: "500" },
+  defaultRadius: "md",
   cursorType: "pointer",
   respectReducedMotion: true,
-  // Colour alone would not tell a link from the text around it.
-  components: { Anchor: { defaultProps: { underline: "always" } } },
-});
-
-const FILLED_RED = { "--mantine-color-red-filled": "#c92a2a", "--mantine-color-red-filled-hover": "#a8261c" };
-
-/** Colours with enough contrast in both schemes, also for dimmed text. */
-export const variables: CSSVariablesResolver = ({ colors }) => ({
-  variables: {},
-  light: {
-    ...FILLED_RED,
-    "--mantine-color-body": "#fbfcfc",
-    "--mantine-color-dimmed": "#56636b",
-    "--mantine-color-anchor": colors.rack![7],
-    "--portal-surface": "#ffffff",
-    "--portal-line": "#dfe5e7",
-    "--portal-good": "#1d6b3c",
-    "--portal-bad": "#a8261c",
-    "--portal-warn": "#855000",
-  },
-  dark: {
-    ...FILLED_RED,
-    "--mantine-color-body": "#12171a",
-    "--mantine-color-dimmed": "#9ba6ad",
-    "--mantine-color-anchor": colors.rack![3],
-    "--portal-surface": "#171d21",
-    "--portal-line": "#2c363c",
-    "--portal-good": "#6cc78f",
-    "--portal-bad": "#f08a80",
-    "--portal-warn": "#e2a94f",
+  components: {
+    // Colour alone would not tell a link from the text around it.
+    Anchor: { defaultProps: { underline: "always" } },
+    Alert: { defaultProps: { variant: "light", radius: 10 }, styles: { message: { color: "var(--ink)" } } },
+    Badge: { defaultProps: { variant: "light", component: "span", tt: "none", fz: 12, fw: 500, lts: 0, h: 22, px: 8 } },
+    Button: { defaultProps: { variant: "filled" } },
+    Checkbox: { defaultProps: { radius: "sm", iconColor: "var(--on-teal)" } },
+    Radio: { defaultProps: { iconColor: "var(--on-teal)" } },
+    Menu: { defaultProps: { radius: 14, shadow: "md", withInitialFocusPlaceholder: false } },
+    Modal: { defaultProps: { radius: 14, padding: "min(32px, 5vw)", xOffset: 8, centered: true } },
+    ModalOverlay: { defaultProps: { color: "#0d2327", blur: 5 } },
+    SegmentedControl: { defaultProps: { withItemsBorders: false, radius: 10, bg: "var(--page)" } },
+    Table: { defaultProps: { borderColor: "var(--line)" } },
   },
 });

@@ -5,9 +5,12 @@ import { rolldown } from "rolldown";
 
 import { withoutBytecode } from "./withoutBytecode.ts";
 
-/** An HTML page with its script and `licences` inside it, so that it loads nothing else. */
+/** An HTML page with its styles, its script and `licences` inside it, so that it loads nothing else. */
 export async function selfContained(file: string, licences: string): Promise<string> {
-  const html = readFileSync(file, "utf8");
+  const html = readFileSync(file, "utf8").replace(
+    /<link rel="stylesheet" href="(.+)" \/>/,
+    (_link, path: string) => `<style>${readFileSync(join(dirname(file), path), "utf8")}</style>`,
+  );
   const [tag, source] = /<script type="module" src="(.+)"><\/script>/.exec(html)!;
   const build = await rolldown({
     input: join(dirname(file), source!),

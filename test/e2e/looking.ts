@@ -7,6 +7,7 @@ import { expect } from "chai";
 
 import { scaledMs } from "../../server/base/timeLimit.ts";
 import { clipped, settled, unfoldAll } from "./visiting.ts";
+import { oldWording } from "./wording.ts";
 
 // Looks at a page as people see it: at desktop and phone width, light and dark.
 
@@ -25,7 +26,9 @@ const WORDS = ["undefined", "NaN", "[object", "Invalid Date"];
 /** What is wrong with any tab of the page. The page stays in this language. */
 export async function faultsIn(language: keyof typeof LANGUAGES, page: Page, pageName: string): Promise<string[]> {
   await page.setViewportSize(DESKTOP);
-  await page.getByRole("banner").getByText(LANGUAGES[language]).click();
+  await settled(page);
+  if ((await page.getAttribute("html", "lang")) !== language)
+    await page.getByRole("banner").getByText(LANGUAGES[language]).click();
   await settled(page);
   expect(await page.getAttribute("html", "lang")).to.equal(language);
   if (language === "ja") expect(await page.innerText("main")).to.match(/[\u3040-\u30ff\u4e00-\u9fff]/);
@@ -35,7 +38,7 @@ export async function faultsIn(language: keyof typeof LANGUAGES, page: Page, pag
   for (const [place, tab] of tabs.slice(1).entries()) {
     await tab.click();
     await settled(page);
-    faults.push(...(await faultsOf(page, `${name}-tab${place + 2}`, false)));
+    faults.push(...(await faultsOf(page, `${name}-tab${place + 2}`, language === "en")));
   }
   await tabs[0]?.click();
   return faults;
@@ -50,6 +53,7 @@ export async function lookAt(page: Page, name: string): Promise<void> {
 async function faultsOf(page: Page, name: string, asksAxe: boolean): Promise<string[]> {
   const faults: string[] = [];
   await unfoldAll(page);
+  faults.push(...(await oldWording(page)).map((fault) => `${name}: ${fault}`));
   for (const size of SIZES) {
     await page.setViewportSize(size);
     const found = await clipped(page);
@@ -64,21 +68,27 @@ async function faultsOf(page: Page, name: string, asksAxe: boolean): Promise<str
         if (SCREENS !== undefined) await keep(page, `${name}-${size === PHONE ? "phone" : "desktop"}-${scheme}`);
         if (!asksAxe) continue;
         await settled(page);
-        found.push(...(await seriousFindings(page, scheme === "dark" ? COLOUR_RULES : undefined)));
+        found.push(...(await axeFindings(page, scheme === "dark" ? COLOUR_RULES : undefined)));
       }
     faults.push(...found.map((fault) => `${name} at ${size.width} px: ${fault}`));
   }
   return faults;
 }
 
-async function seriousFindings(page: Page, runOnly?: string[]): Promise<string[]> {
+/** Every violation of WCAG 2.2 A and AA, and the serious ones of axe's other rules. */
+export async function axeFindings(page: Page, runOnly?: string[]): Promise<string[]> {
   if (await page.evaluate<boolean>("window.axe === undefined")) await page.evaluate(AXE);
-  const options = JSON.stringify({ resultTypes: ["violations"], runOnly });
+  // axe leaves the size of targets out unless it is asked.
+  const rules = { "target-size": { enabled: runOnly === undefined } };
+  const options = JSON.stringify({ resultTypes: ["violations"], runOnly, rules });
   const violations = await page.evaluate<AxeResults["violations"]>(
     `axe.run(document, ${options}).then((found) => found.violations)`,
   );
   return violations
-    .filter(({ impact }) => impact === "serious" || impact === "critical")
+    .filter(
+      ({ impact, tags }) =>
+        tags.some((tag) => /^wcag2\d?aa?$/.test(tag)) || impact === "serious" || impact === "critical",
+    )
     .map(({ id, nodes }) => `${id}: ${nodes.map(({ target }) => target.join(" ")).join(", ")}`);
 }
 

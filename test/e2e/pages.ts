@@ -2,11 +2,12 @@ import { expect } from "chai";
 import type { Wallet } from "ethers";
 
 import { scaledMs } from "../../server/base/timeLimit.ts";
-import { faultsIn } from "./looking.ts";
+import { axeFindings, faultsIn } from "./looking.ts";
 import { theStage, type Stage, type Visitor } from "./stage.ts";
-import { connect } from "./visiting.ts";
+import { byMenu, connect } from "./visiting.ts";
 
-// Every page and tab as people see it: at desktop and phone width, light and dark, in both languages.
+// Every page and tab as people see it: at desktop and phone width, light and dark, in both languages. The deadlines,
+// an application, a series and an allocation are looked at in their stories.
 
 const USABLE_MS = 1_500;
 /** The time limit assumes a machine that runs this loop in this time. A slower or busier one gets longer. */
@@ -35,6 +36,9 @@ const PAGES: readonly Shown[] = [
   { name: "facility-raising", path: ({ raising }) => `/facilities/${raising}`, wallet: investor },
   { name: "portfolio", path: fixed("/portfolio"), wallet: investor, main: "tr:has-text('RB1') .mantine-Button-root" },
   { name: "profile", path: fixed("/profile"), wallet: investor },
+  { name: "multisig-none", path: fixed("/multisig") },
+  { name: "not-found", path: fixed("/nowhere") },
+  { name: "facility-visitor", path: ({ performing }) => `/facilities/${performing}` },
   { name: "trade", path: fixed("/trade"), wallet: investor },
   { name: "vault", path: fixed("/vault"), wallet: ({ job }) => job.world.cast.saver },
   { name: "markets", path: fixed("/markets") },
@@ -51,10 +55,12 @@ const PAGES: readonly Shown[] = [
   { name: "operator-agent", path: fixed("/operator/agent"), wallet: operator },
   { name: "operator-financing", path: fixed("/operator/financing"), wallet: operator },
   { name: "staff", path: fixed("/staff") },
+  { name: "lessee", path: fixed("/lessee") },
   { name: "lessee-lease", path: fixed("/lessee?lease=1") },
   { name: "operator-leases", path: fixed("/operator/leases"), wallet: operator },
   { name: "operator-power", path: fixed("/operator/power"), wallet: operator },
   { name: "sponsor", path: fixed("/sponsor"), wallet: operator },
+  { name: "sponsor-servicing", path: ({ performing }) => `/sponsor/facilities/${performing}` },
   { name: "audit", path: fixed("/audit") },
   { name: "audit-attest", path: fixed("/audit/attest"), wallet: auditor },
   { name: "audit-duplicates", path: fixed("/audit/duplicates") },
@@ -87,6 +93,33 @@ describe("every page", function () {
       .finally(() => context.close());
   });
 
+  for (const [width, opener, clickCounts] of [
+    [1440, "more", [1, 2, 1, 3, 2]],
+    [360, "burger", [2, 3, 2, 3, 2]],
+  ] as const)
+    it(`is reached by a menu without a violation of WCAG, at ${width} px`, async () => {
+      const { page, context } = await stage.visit("/");
+      try {
+        await page.setViewportSize({ width, height: 800 });
+        await page.emulateMedia({ reducedMotion: "reduce" });
+        for (const [place, href] of [
+          "/trade",
+          "/audit/papers",
+          "/audit/access",
+          "/compute/hours",
+          "/deadlines",
+        ].entries()) {
+          expect(await byMenu(page, href), href).to.equal(clickCounts[place]);
+          expect(new URL(page.url()).pathname).to.equal(href);
+        }
+        await page.getByTestId(opener).click();
+        await page.getByText("All actions").waitFor();
+        expect(await axeFindings(page)).to.deep.equal([]);
+      } finally {
+        await context.close();
+      }
+    });
+
   // An account keeps its browser from page to page, and with it its session and the compiled code.
   const visitors = new Map<string | undefined, Visitor>();
   after(() => Promise.all([...visitors.values()].map(({ context }) => context.close())));
@@ -108,7 +141,7 @@ describe("every page", function () {
       after(() => visitor.page.goto("/health"));
 
       for (const language of ["en", "ja"] as const)
-        it(`${shown.name}, ${language}: every tab fits, with no serious finding and no complaint`, async () => {
+        it(`${shown.name}, ${language}: every tab fits, with no violation of WCAG and no complaint`, async () => {
           const { page, complaints } = visitor;
           if (shown.main !== undefined) await page.locator(shown.main).first().waitFor({ timeout: SHOWN_MS });
           const faults = await faultsIn(language, page, shown.name);

@@ -28,6 +28,32 @@ export async function settled(page: Page): Promise<void> {
   await page.waitForTimeout(300);
 }
 
+/** Opens a page of the menu as a visitor does, at any width and in either language. Returns the number of clicks. */
+export async function byMenu(page: Page, href: string): Promise<number> {
+  await settled(page);
+  const link = (to: string) => page.locator(`:is(header nav, [role=menu]) a[href="${to}"]:visible`).first();
+  const [burger, more] = [page.getByTestId("burger"), page.getByTestId("more")];
+  let clickCount = 0;
+  const click = async (target: Locator) => {
+    await target.click({ timeout: SHOWN_MS });
+    clickCount++;
+  };
+  if (["/profile", "/multisig"].includes(href)) await click(page.getByTestId("wallet"));
+  else if (await burger.isVisible()) {
+    await click(burger);
+    const fold = page.locator(`header details:not([open]):has(a[href="${href}"]) > summary`);
+    if (await fold.isVisible()) await click(fold);
+  } else if (!(await link(href).isVisible())) {
+    // A role's pages lie below its first one, except the investor's.
+    const first = /^\/(portfolio|trade|vault|markets)$/.test(href) ? "/" : `/${href.split("/")[1]!}`;
+    if (!(await link(first).isVisible())) await click(more);
+    if (first !== href) await click(link(first));
+  }
+  await click(link(href));
+  await settled(page);
+  return clickCount;
+}
+
 /** Opens the fold with this title, if it is closed. */
 export async function unfold(within: Page | Locator, title: string | RegExp = "Details"): Promise<void> {
   const summary = within.locator("summary", { hasText: title }).first();
@@ -47,7 +73,7 @@ export async function unfoldAll(page: Page): Promise<void> {
 /** Runs in the page. Code may scroll sideways, and what is one pixel wide is there for screen readers. */
 const CLIPPED = `(async () => {
   for (let frame = 0; frame < 3; frame++) {
-    // The page's margin slides when the window changes its size.
+    // A segment's mark slides when the window changes its size.
     for (const moving of document.getAnimations()) if (moving instanceof CSSTransition) moving.finish();
     await new Promise(requestAnimationFrame);
   }
@@ -64,8 +90,8 @@ const CLIPPED = `(async () => {
     if (frames.some((frame) => frame.width <= 1)) return false;
     return frames.some((frame) => left < frame.left - 1 || right > frame.right + 1);
   };
-  const parts = "td, dd, h1, h2, p, a, button, input, select, textarea, canvas, svg, .figures, [class*=-label]";
-  const found = [...document.querySelectorAll(":is(header, main, [role=dialog]) :is(" + parts + ")")]
+  const parts = "td, dd, h1, h2, p, a, button, input, select, textarea, canvas, svg, .figures, .figure, [class*=-label]";
+  const found = [...document.querySelectorAll(":is(header, main, footer, [role=dialog]) :is(" + parts + ")")]
     .filter(isClipped)
     .map((element) => element.localName + ": " + element.textContent.slice(0, 40));
   return [...new Set(found), ...(scrollWidth > clientWidth ? ["the page scrolls sideways"] : [])];
@@ -96,7 +122,7 @@ export async function confirmClosing(page: Page): Promise<void> {
 /** Waits until all steps of the open dialog are in their blocks, and closes it. */
 export async function closeWhenDone(page: Page): Promise<void> {
   const dialog = page.getByRole("dialog");
-  await dialog.getByText("The figures here follow").waitFor({ timeout: SENT_MS });
+  await dialog.getByTestId("done").waitFor({ timeout: SENT_MS });
   await dialog.getByRole("button", { name: "Close" }).last().click();
   await dialog.waitFor({ state: "detached", timeout: SHOWN_MS });
 }

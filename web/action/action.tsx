@@ -5,6 +5,7 @@ import { lazy, Suspense, useEffect, useEffectEvent, useRef, useState, type React
 import { Link } from "wouter";
 import { SIGNING_DELAY_SEC, type PortalApi } from "../../server/actions/action.ts";
 import { API_KEY } from "../api/api.tsx";
+import { beforeRefreshes } from "../api/pace.ts";
 import type { Chain, FailedAction } from "../wallet/chain.ts";
 import { AddressText } from "../components/AddressText.tsx";
 import { useShowDialog } from "../components/DialogPlace.tsx";
@@ -22,6 +23,7 @@ import { useChain } from "../wallet/useChain.ts";
 import { useWallet } from "../wallet/wallet.tsx";
 import { partsWords } from "../words/parts.ts";
 import { Effects, type Effect } from "./Effects.tsx";
+import { DoneMark, Ending } from "./Ending.tsx";
 import { Failure } from "./Failure.tsx";
 import { useLabels } from "./labels.ts";
 import { portalApi } from "./portalApi.ts";
@@ -50,6 +52,8 @@ export interface Plan {
   explain?: (error: unknown) => Promise<never>;
   /** Called after the last step, unless the steps were saved. */
   finish?: ((receipts: readonly TransactionReceipt[]) => Promise<void>) | undefined;
+  /** What the dialog shows when the action is done, with a heading. By default it says what the wallet paid and got. */
+  ending?: ((receipts: readonly TransactionReceipt[]) => ReactNode) | undefined;
 }
 
 /** What a plan is made with. */
@@ -78,7 +82,7 @@ type Stage =
   | { name: "planned"; plan: Plan; account: string; isSlow: boolean; deferral: Deferral | undefined }
   | { name: "saved"; plan: Plan; key: string }
   | { name: "running"; plan: Plan; place: number; waitsFor?: "wallet" | "block" | "owners"; hashes: string[] }
-  | { name: "done"; plan: Plan; hashes: string[] }
+  | { name: "done"; plan: Plan; hashes: string[]; chain: Chain; receipts: TransactionReceipt[] }
   | { name: "failed"; plan: Plan | undefined; place: number; failure: FailedAction };
 
 interface ActionButtonProps extends Omit<ButtonProps, "children"> {
@@ -155,7 +159,7 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
     ((plan.farPrice ?? plan.consent) === undefined || plan === accepted) &&
     (repeated.length === 0 || plan === repeating);
   const canConfirm = stage.name === "planned" && hasWork(stage.plan) && isAccepted(stage.plan) && isOnChain !== false;
-  const isOver = stage.name === "done" || stage.name === "saved" || stage.name === "failed";
+  const isOver = stage.name === "saved" || stage.name === "failed";
   useEffect(() => {
     if (isOver) closeButton.current?.focus(); // the button that had the focus is gone
   }, [isOver]);
@@ -167,16 +171,29 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
     return () => returnFocus(opener);
   }, []);
   const plan = stage.name === "planning" ? undefined : stage.plan;
+  const previewed = plan && (
+    <>
+      <Effects effects={plan.effects} />
+      {plan.warnings?.map(say).map((warning) => (
+        <Alert key={warning} color="yellow">
+          {warning}
+        </Alert>
+      ))}
+    </>
+  );
+  const modal = { opened: true, onClose, returnFocus: false, closeButtonProps: { "aria-label": words.close } };
+  if (stage.name === "done")
+    return (
+      <Modal {...modal} title={<DoneMark title={title} />} size={520}>
+        <Ending {...stage} title={title} ending={stage.plan.ending} onClose={onClose}>
+          <Steps stage={stage} plan={stage.plan} />
+          {stage.plan.effects.length > 0 && <h3>{words.confirmed}</h3>}
+          {previewed}
+        </Ending>
+      </Modal>
+    );
   return (
-    <Modal
-      opened
-      onClose={onClose}
-      title={title}
-      size="lg"
-      returnFocus={false}
-      closeOnClickOutside={!isBusy}
-      closeButtonProps={{ "aria-label": words.close }}
-    >
+    <Modal {...modal} title={title} size={640} closeOnClickOutside={!isBusy}>
       <Stack>
         {isOnChain === false ? (
           <WrongChain onSwitched={onSwitched} />
@@ -190,12 +207,7 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
                 <Loading lineCount={3} />
               </>
             )}
-            {plan !== undefined && <Effects effects={plan.effects} />}
-            {plan?.warnings?.map(say).map((warning) => (
-              <Alert key={warning} color="yellow" variant="light">
-                {warning}
-              </Alert>
-            ))}
+            {previewed}
             {stage.name === "planned" && (stage.plan.farPrice ?? stage.plan.consent) !== undefined && (
               <Alert color="red" variant="light">
                 {stage.plan.farPrice && (
@@ -250,11 +262,6 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
               </Text>
             )}
             {stage.name === "failed" && <Failure failure={stage.failure} />}
-            {stage.name === "done" && (
-              <Text size="sm" c="dimmed" role="status">
-                {words.doneHint}
-              </Text>
-            )}
           </>
         )}
         <Group justify="flex-end">
@@ -264,7 +271,7 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
             </Button>
           )}
           <Button ref={closeButton} variant="default" onClick={onClose} disabled={isBusy}>
-            {stage.name === "done" || stage.name === "saved" ? words.close : words.cancel}
+            {stage.name === "saved" ? words.close : words.cancel}
           </Button>
           {(stage.name === "planned" || stage.name === "planning" || stage.name === "running") && (
             <Button onClick={() => void confirm()} disabled={!canConfirm}>
@@ -302,7 +309,8 @@ function useAction(action: RefObject<Action>, openChain: () => Promise<Chain>) {
         signingDelaySec: isSlow ? SIGNING_DELAY_SEC : undefined,
         signsEachStep: isSlow && !isNamed,
       };
-      return { name: "planned", plan: await action.current.plan(planning, mined.current), account, isSlow, deferral };
+      const plan = await chain.reading(() => action.current.plan(planning, mined.current));
+      return { name: "planned", plan, account, isSlow, deferral };
     } catch (error) {
       const { failureOf } = await import("../wallet/chain.ts");
       return { name: "failed", plan: undefined, place: 0, failure: failureOf(error) };
@@ -311,7 +319,7 @@ function useAction(action: RefObject<Action>, openChain: () => Promise<Chain>) {
 
   const preview = async () => {
     setStage({ name: "planning" });
-    setStage(await planned());
+    setStage(await beforeRefreshes(planned()));
   };
 
   const confirm = async () => {
@@ -354,7 +362,7 @@ function useAction(action: RefObject<Action>, openChain: () => Promise<Chain>) {
         hashes.push(receipt.hash);
         mined.current.add(englishOf(step.label));
       }
-      setStage({ name: "done", plan, hashes });
+      setStage({ name: "done", plan, hashes, chain, receipts });
       void client.invalidateQueries({ queryKey: [API_KEY] }).then(() => setPageRead(true));
       confirmed.onDone?.();
       // The action is done. Showing it as failed would invite the visitor to send it again.
@@ -366,7 +374,7 @@ function useAction(action: RefObject<Action>, openChain: () => Promise<Chain>) {
 
   const begin = useEffectEvent(planned);
   useEffect(() => {
-    void begin().then(setStage);
+    void beforeRefreshes(begin()).then(setStage);
   }, []);
   return { stage, isPageRead, preview, confirm };
 }

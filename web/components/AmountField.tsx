@@ -52,15 +52,20 @@ interface AmountFieldProps {
   unit: string;
   /** The maximum. A higher amount shows an error, but can still be typed. */
   most?: bigint | undefined;
+  /** What the button fills in and the label shows, if that is less than the maximum. */
+  all?: bigint | undefined;
   /** The label of the maximum. */
   mostLabel?: string;
   hint?: ReactNode;
   /** The field has the focus when it appears. */
   isFocused?: boolean;
+  /** The main amount of a form: large digits, in one frame with the label and the maximum. */
+  isLarge?: boolean;
 }
 
 /** A field for an amount, with its unit and the maximum. It says in words how it has read the amount. */
-export function AmountField({ label, input, unit, most, mostLabel, hint, isFocused }: AmountFieldProps) {
+export function AmountField(props: AmountFieldProps) {
+  const { label, input, unit, most, all = most, mostLabel, hint, isFocused, isLarge } = props;
   const signs = useSigns();
   const unitText = useUnitText();
   const words = useWords(fieldWords);
@@ -69,15 +74,18 @@ export function AmountField({ label, input, unit, most, mostLabel, hint, isFocus
   const isForeign = typed.kind === "none" && typed.currency !== undefined;
   const malformed = isForeign ? amountFault(typed, decimalCount, unit)[language] : words.malformed(decimalCount);
   const isOver = most !== undefined && input.units !== undefined && input.units > most;
-  const mostText = most === undefined ? "" : withSigns(`${amountText(most, decimalCount, language)} ${unit}`, signs);
-  const inWords = input.units === undefined ? undefined : `${amountWords(input.units, decimalCount, language)} ${unit}`;
+  const textOf = (units: bigint) => withSigns(`${amountText(units, decimalCount, language)} ${unit}`, signs);
+  // A large field spells out only an amount whose digits are hard to count.
+  const isSpelled = language === "en" && (!isLarge || /^\d{5}/.test(input.text));
+  const inWords =
+    isSpelled && input.units !== undefined ? `${amountWords(input.units, decimalCount)} ${unit}` : undefined;
   const error =
     input.meanings !== undefined
       ? words.twoMeanings(...input.meanings)
       : input.isMalformed
         ? malformed
         : isOver
-          ? words.over(mostText)
+          ? words.over(textOf(most))
           : undefined;
   return (
     <TextInput
@@ -89,28 +97,39 @@ export function AmountField({ label, input, unit, most, mostLabel, hint, isFocus
       value={input.text}
       onChange={(event) => input.set(event.currentTarget.value, unit)}
       error={error}
-      classNames={{ input: "figures" }}
+      {...(isLarge && {
+        className: "amount-large",
+        variant: "unstyled",
+        placeholder: "0",
+        styles: { input: { fontSize: input.text.length > 10 ? "1.5rem" : "2.25rem" } },
+      })}
       rightSection={
-        <Text size="sm" c="dimmed" pe="sm" style={{ whiteSpace: "nowrap" }}>
+        <Text
+          size={isLarge ? "lg" : "sm"}
+          c="dimmed"
+          ms="auto"
+          pe={isLarge ? 6 : "sm"}
+          style={{ whiteSpace: "nowrap" }}
+        >
           {unitText(unit)}
         </Text>
       }
       rightSectionWidth={`${Math.max(unit.length, 3) + 3}ch`}
       description={
-        most === undefined && hint === undefined && inWords === undefined ? undefined : (
+        all === undefined && hint === undefined && inWords === undefined ? undefined : (
           <Group component="span" gap={6} justify="space-between">
             {inWords !== undefined && <span style={{ width: "100%" }}>{inWords}</span>}
-            <span>
-              {most !== undefined && `${mostLabel ?? words.most}: ${mostText}`}
-              {most !== undefined && hint !== undefined && " · "}
+            <span className="grow">
+              {all !== undefined && `${mostLabel ?? words.most}${language === "en" ? ": " : "："}${textOf(all)}`}
+              {all !== undefined && hint !== undefined && " · "}
               {hint}
             </span>
-            {most !== undefined && most > 0n && (
+            {all !== undefined && all > 0n && (
               <Button
                 variant="subtle"
                 size="compact-xs"
-                onClick={() => input.fill(most, true)}
-                aria-label={words.takeMost(label, mostText)}
+                onClick={() => input.fill(all, all === most)}
+                aria-label={words.takeMost(label, textOf(all))}
               >
                 {words.max}
               </Button>

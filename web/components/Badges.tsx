@@ -9,9 +9,9 @@ type FacilityState = Facility["state"];
 const STATE_COLORS: Record<FacilityState, string> = {
   Raising: "blue",
   Funding: "blue",
-  Performing: "teal",
+  Performing: "green",
   CashTrap: "yellow",
-  EarlyAmortisation: "orange",
+  EarlyAmortisation: "red",
   Enforcement: "red",
   Closed: "gray",
   Refunding: "gray",
@@ -37,7 +37,7 @@ export function StateBadge({
       : { color: STATE_COLORS[state], hint: words.stateHint[state], text: name };
   return (
     <Tooltip label={shown.hint} multiline maw={320}>
-      <Badge component="span" variant="light" color={shown.color} tt="none" className="badge" tabIndex={0}>
+      <Badge color={shown.color} className="badge" tabIndex={0}>
         {shown.text}
       </Badge>
     </Tooltip>

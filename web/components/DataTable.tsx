@@ -42,7 +42,7 @@ export function DataTable<Row>({ caption, columns, rows, rowKey, empty, listHref
   return (
     <>
       <TableFrame label={caption}>
-        <Table className="table figures" verticalSpacing={8} horizontalSpacing="sm" highlightOnHover>
+        <Table className="table figures" verticalSpacing={11} horizontalSpacing="sm">
           <caption style={{ display: "contents" }}>
             <VisuallyHidden>{caption}</VisuallyHidden>
           </caption>
@@ -63,6 +63,7 @@ export function DataTable<Row>({ caption, columns, rows, rowKey, empty, listHref
                       fz="inherit"
                       fw="inherit"
                       c="inherit"
+                      mih={24}
                       onClick={() => setSort({ key, isDown: sort?.key === key ? !sort.isDown : (isFigure ?? false) })}
                     >
                       <Group gap={2} wrap="nowrap" justify={isFigure ? "flex-end" : "flex-start"}>

@@ -21,15 +21,20 @@ interface DeadlinesProps {
   title?: string;
   /** How many are shown at first. */
   limit?: number;
+  /** Leaves out what others must do for `account`, until it needs attention. */
+  isOwnOnly?: boolean;
 }
 
 const TONES = { critical: "bad", warning: "warn", notice: "" };
 
 /** The deadlines of an account, a role or a facility, with their calendar. */
-export function Deadlines({ title, limit = 10, ...filter }: DeadlinesProps) {
+export function Deadlines({ title, limit = 10, isOwnOnly = false, ...filter }: DeadlinesProps) {
   const words = useWords(deadlineWords);
   const { language } = useLanguage();
   const deadlines = useList("/v1/deadlines", "after", { query: { ...filter, limit, allKinds: "true" } });
+  const data = deadlines.data?.filter(
+    (one) => !isOwnOnly || one.severity !== null || one.accounts.includes(filter.account!),
+  );
   const feed = hrefOf("/v1/deadlines", { query: { ...filter, language } }).replace("?", ".ics?");
   const columns: Column<Deadline>[] = [
     { key: "what", title: words.what, wraps: true, cell: (one) => <Task deadline={one} /> },
@@ -55,7 +60,11 @@ export function Deadlines({ title, limit = 10, ...filter }: DeadlinesProps) {
   );
   return (
     <Section title={title ?? words.title} lead={words.feedHint} actions={actions}>
-      <Answered of={deadlines} empty={<Empty title={words.none}>{words.noneHint}</Empty>}>
+      <Answered
+        of={{ ...deadlines, data }}
+        isEmpty={({ length }) => length === 0 && !deadlines.hasMore}
+        empty={<Empty title={words.none}>{words.noneHint}</Empty>}
+      >
         {(items) => (
           <DataTable
             caption={words.title}

@@ -6,28 +6,20 @@ interface FigureProps {
   children: ReactNode;
   /** The parts of the figure, or its source. */
   note?: ReactNode;
-  tone?: "good" | "bad" | "warn" | undefined;
+  tone?: "good" | "bad" | "warn" | "yield" | undefined;
   /** The content is words or a time, in a smaller size. */
   isText?: boolean;
+  isLarge?: boolean;
 }
 
 /** One figure with its name. Several are placed in a <Figures>. */
-export function Figure({ label, children, note, tone, isText = false }: FigureProps) {
+export function Figure({ label, children, note, tone, isText = false, isLarge = false }: FigureProps) {
   return (
     <div>
-      <Text component="dt" size="sm" c="dimmed">
+      <Text component="dt" size="xs" c="dimmed">
         {label}
       </Text>
-      <Text
-        component="dd"
-        className={`figures ${tone ?? ""}`}
-        fz={isText ? "1.05rem" : "clamp(0.9rem, 12cqi, 1.35rem)"}
-        fw={600}
-        lh={1.35}
-        m={0}
-      >
-        {children}
-      </Text>
+      <dd className={`${isText ? "name" : isLarge ? "figure" : "figure small"} ${tone ?? ""}`}>{children}</dd>
       {note !== undefined && (
         <Text component="dd" size="xs" c="dimmed" m={0}>
           {note}

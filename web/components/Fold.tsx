@@ -4,20 +4,26 @@ import "./fold.css";
 
 interface FoldProps {
   title: ReactNode;
-  /** The fold stands for a whole part of a page, and looks like its heading. */
+  /** The fold stands for a whole part of a page, and forms one card with such folds beside it. */
   isSection?: boolean;
   /** A sentence above the details. */
   lead?: ReactNode;
   /** Opens the fold, which the visitor can still close. */
   isOpen?: boolean;
+  id?: string;
   children: ReactNode;
 }
 
 /** Details that the visitor can unfold. They are not rendered before that, so they send no requests. */
-export function Fold({ title, lead, isSection = false, isOpen = false, children }: FoldProps) {
+export function Fold({ title, lead, isSection = false, isOpen = false, id, children }: FoldProps) {
   const [wasOpened, setOpened] = useState(false);
   return (
-    <details className={isSection ? "fold fold-section" : "fold"} open={isOpen} onToggle={() => setOpened(true)}>
+    <details
+      id={id}
+      className={isSection ? "card fold fold-section" : "fold"}
+      open={isOpen}
+      onToggle={() => setOpened(true)}
+    >
       <summary onClick={() => setOpened(true)}>{title}</summary>
       {(isOpen || wasOpened) && (
         <div>

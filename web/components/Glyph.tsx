@@ -11,6 +11,14 @@ const PATHS = {
   up: "M4 10l4-4 4 4",
   down: "M4 6l4 4 4-4",
   warn: "M8 2.5L14.5 13.5H1.5zM8 6.5v3.2M8 11.4v.4",
+  arrow: "M3 8h10M9 4l4 4-4 4",
+  bars: "M3 13.5V9M8 13.5V6M13 13.5v-11",
+  lock: "M3.5 7.5h9v6h-9zM5.5 7.5V5a2.5 2.5 0 0 1 5 0v2.5",
+  menu: "M2.5 4h11M2.5 8h11M2.5 12h11",
+  order: "M2.5 4h11M2.5 8h11M2.5 12h6",
+  paper: "M3.5 2h6l3 3v9h-9zM6 8h4M6 11h4",
+  rack: "M2.5 2.5h11v4.5h-11zM2.5 9h11v4.5h-11zM5 4.75h.1M5 11.25h.1",
+  shield: "M8 1.8l5.2 1.9v4c0 3-2.2 5.3-5.2 6.5-3-1.2-5.2-3.5-5.2-6.5v-4zM5.8 8l1.6 1.6 2.8-3.2",
 } as const;
 
 /** A small icon beside words that say the same. */

@@ -4,8 +4,11 @@ import { useWords } from "../language.tsx";
 import { shellWords } from "../words/shell.ts";
 import { Empty } from "./States.tsx";
 
-/** Shows an error in place of a page that fails, and leaves the rest of the portal working. */
-export class PageFence extends Component<{ children: ReactNode }, { failure: string | undefined }> {
+/** Shows an error, or the fallback, in place of a page that fails, and leaves the rest of the portal working. */
+export class PageFence extends Component<
+  { children: ReactNode; fallback?: ReactNode },
+  { failure: string | undefined }
+> {
   override state: { failure: string | undefined } = { failure: undefined };
 
   static getDerivedStateFromError(error: unknown) {
@@ -14,7 +17,7 @@ export class PageFence extends Component<{ children: ReactNode }, { failure: str
 
   override render() {
     const { failure } = this.state;
-    return failure === undefined ? this.props.children : <FailedPage message={failure} />;
+    return failure === undefined ? this.props.children : (this.props.fallback ?? <FailedPage message={failure} />);
   }
 }
 

@@ -4,7 +4,7 @@ import uPlot from "uplot";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import "uplot/dist/uPlot.min.css";
 import { useAnswer } from "../api/api.tsx";
-import { numberFormat, timeText, withSigns } from "../format.ts";
+import { dateText, numberFormat, timeText, withSigns } from "../format.ts";
 import { useLanguage, useWords, type Language } from "../language.tsx";
 import { useSigns, useUnitText } from "../signs.tsx";
 import { partsWords } from "../words/parts.ts";
@@ -34,8 +34,8 @@ export interface ChartProps {
 }
 
 const MONTH_SEC = 28 * DAY_SEC;
-const LIGHT = ["#1c6670", "#a8561c", "#5a4b9a", "#667079"];
-const DARK = ["#5fa3a8", "#e2a94f", "#a99be6", "#9ba6ad"];
+const LIGHT = ["#1c6670", "#b9791f", "#5a4b9a", "#667079"];
+const DARK = ["#86bbbe", "#e2a94f", "#a99be6", "#9ba6ad"];
 
 /** Draws series over time. A table with the same figures is below the chart, for visitors who cannot see it. */
 export default function Plot({ label, times, series, height = 220, range }: ChartProps) {
@@ -71,7 +71,7 @@ export default function Plot({ label, times, series, height = 220, range }: Char
     <figure style={{ margin: 0 }} className="chart">
       <div ref={place} role="img" aria-label={label} />
       <details className="no-print">
-        <Text component="summary" size="xs" c="dimmed" style={{ cursor: "pointer" }}>
+        <Text component="summary" size="xs" c="dimmed">
           {words.chartTable}
         </Text>
         <TableFrame label={label} maxHeight={260}>
@@ -149,18 +149,14 @@ function optionsOf(
   const colors = isDark ? DARK : LIGHT;
   const ink = isDark ? "#9ba6ad" : "#56636b";
   const grid = { stroke: isDark ? "#242d32" : "#e8edee", width: 1 };
-  const axis = { stroke: ink, grid, ticks: { show: false }, font: "12px system-ui, sans-serif" };
-  const compact = new Intl.NumberFormat(language, { notation: "compact", maximumSignificantDigits: 4 });
-  const day = new Intl.DateTimeFormat(language, { month: "short", day: "numeric", timeZone: "UTC" });
-  const month = new Intl.DateTimeFormat(language, { year: "numeric", month: "short", timeZone: "UTC" });
-  const clock = new Intl.DateTimeFormat(language, {
-    hour: "2-digit",
-    minute: "2-digit",
-    hourCycle: "h23",
-    timeZone: "UTC",
-  });
-  const tickText = (at: number, incrementSec: number) =>
-    (incrementSec >= MONTH_SEC ? month : incrementSec >= DAY_SEC || at % DAY_SEC === 0 ? day : clock).format(at * 1000);
+  const axis = { stroke: ink, grid, ticks: { show: false }, font: "12px Geist, system-ui, sans-serif" };
+  const compact = numberFormat(language, { notation: "compact", maximumSignificantDigits: 4 });
+  const tickText = (at: number, stepSec: number) =>
+    dateText(
+      Math.round(at),
+      language,
+      stepSec >= MONTH_SEC ? "month" : stepSec >= DAY_SEC || at % DAY_SEC === 0 ? "day" : "clock",
+    );
   const stepped = uPlot.paths.stepped?.({ align: 1 });
   const bars = uPlot.paths.bars?.({ size: [0.7, 32, 3] });
   return {
@@ -175,6 +171,7 @@ function optionsOf(
     axes: [
       {
         ...axis,
+        grid: { show: false },
         space: 84,
         size: 30,
         values: (_plot, ticks, _axis, _space, stepSec) => ticks.map((at) => tickText(at, stepSec)),

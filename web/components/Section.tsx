@@ -1,39 +1,36 @@
-import { Group, Stack, Text, Title } from "@mantine/core";
+import { Box, Group, Stack } from "@mantine/core";
 import type { ReactNode } from "react";
 
 interface SectionProps {
   title: string;
   lead?: ReactNode;
   actions?: ReactNode;
-  /** Without a frame, for content that has its own. */
+  /** Without a card, for content that is a list of cards. */
   isBare?: boolean;
+  /** A note at the foot of the card, below a line. */
+  footer?: ReactNode;
+  className?: string;
+  id?: string;
   children: ReactNode;
 }
 
-/** A part of a page with its heading. */
-export function Section({ title, lead, actions, isBare = false, children }: SectionProps) {
+/** A part of a page: one card with its heading inside. */
+export function Section({ title, lead, actions, isBare = false, footer, className = "", id, children }: SectionProps) {
   return (
-    <Stack component="section" gap="sm" mb="xl">
-      <Group justify="space-between" align="flex-end" gap="sm">
-        <Stack gap={2}>
-          <Title order={2} size="h4">
-            {title}
-          </Title>
+    <section id={id} className={`section ${isBare ? "" : "card"} ${className}`}>
+      <header>
+        <Box flex={lead === undefined ? "auto" : "1 1 12rem"} maw={760} miw={0}>
+          <h2>{title}</h2>
           {lead !== undefined && (
-            <Text size="sm" c="dimmed" maw={720} component="div">
+            <Box className="dim" mt={3}>
               {lead}
-            </Text>
+            </Box>
           )}
-        </Stack>
+        </Box>
         {actions !== undefined && <Group gap="xs">{actions}</Group>}
-      </Group>
-      {isBare ? (
-        children
-      ) : (
-        <div className="surface" style={{ padding: "14px 16px" }}>
-          {children}
-        </div>
-      )}
-    </Stack>
+      </header>
+      {isBare ? <Stack>{children}</Stack> : children}
+      {footer && <footer>{footer}</footer>}
+    </section>
   );
 }

@@ -33,20 +33,20 @@ export function WalletMenu() {
   const [only] = wallets;
   if (account === undefined && only !== undefined && wallets.length === 1 && failure === undefined)
     return (
-      <Button size="sm" px="sm" data-testid="connect" loading={isBusy} onClick={() => attempt(connect(only))}>
+      <Button variant="default" px="sm" data-testid="connect" loading={isBusy} onClick={() => attempt(connect(only))}>
         {words.connect}
       </Button>
     );
   return (
-    <Menu position="bottom-end" width={300} withArrow opened={isOpen} onChange={setOpen}>
+    <Menu position="bottom-end" width={300} opened={isOpen} onChange={setOpen}>
       <Menu.Target>
         <Button
-          variant={account === undefined ? "filled" : "default"}
-          size="sm"
+          variant="default"
           px="sm"
           loading={isBusy}
           data-testid={account === undefined ? "connect" : isBusy ? "connecting" : "wallet"}
         >
+          {account !== undefined && <i className="dot" />}
           {account === undefined ? (
             words.connect
           ) : demoRole === undefined ? (
@@ -58,6 +58,11 @@ export function WalletMenu() {
       </Menu.Target>
       <Menu.Dropdown>
         {account === undefined ? <Choices attempt={attempt} /> : <Account account={account} attempt={attempt} />}
+        {account !== undefined && (
+          <Menu.Item component={Link} href="/profile">
+            {words.profile}
+          </Menu.Item>
+        )}
         <Menu.Item component={Link} href="/multisig">
           {words.multisig}
         </Menu.Item>

@@ -1,35 +1,37 @@
-import { Badge, Group, Text } from "@mantine/core";
+import { Badge } from "@mantine/core";
 import { Link } from "wouter";
-import type { Demo } from "../../server/schemas/demo.ts";
-import { timeText } from "../format.ts";
+import { dateText } from "../format.ts";
 import { useLanguage, useWords } from "../language.tsx";
 import { useWallet } from "../wallet/wallet.tsx";
 import { shellWords } from "../words/shell.ts";
 import { demoWords } from "./demoWords.ts";
+import { useDemo } from "./useDemo.ts";
 
-/** Says on every page that this is the demo, whose wallet is in use, and whether time runs fast. */
-export function DemoBanner({ demo: { time }, isAtStart }: { demo: Demo; isAtStart: boolean }) {
+/** Says in the demo's header that it is one, whose wallet is in use, and whether time runs fast. */
+export function DemoBanner({ isCrowded }: { isCrowded: boolean }) {
   const words = useWords(demoWords);
   const shell = useWords(shellWords);
   const { language } = useLanguage();
   const { demoRole } = useWallet();
-  const dateOf = (at: string) => timeText(at, language, true);
+  const time = useDemo()?.time;
+  if (time === undefined) return null;
+  const racing =
+    time.pace === "Racing" && words.racing(dateText(time.nowAt, language), dateText(time.untilAt, language));
   return (
-    <Group component="aside" aria-label={words.demo} gap="xs" mb="md" px="sm" py={6} className="surface no-print">
-      <Badge variant="default" visibleFrom="xs">
+    <aside aria-label={words.demo} className="row frame-demo" data-fits={!isCrowded && !racing}>
+      <Badge component={Link} href="/start" color="gray" h={24} flex="none" style={{ cursor: "pointer" }}>
         {words.demo}
       </Badge>
-      <Text size="sm" style={{ flex: "1 1 11rem" }}>
-        {demoRole === undefined ? words.simulated : words.inUse(shell[demoRole])}{" "}
-        {time.pace === "Racing" && (
-          <span className="warn">{words.racing(dateOf(time.nowAt), dateOf(time.untilAt))}</span>
+      <small>
+        {demoRole === undefined ? (
+          words.simulated
+        ) : (
+          <>
+            {words.inUse(shell[demoRole])} <Link href="/start">{words.toSteps}</Link>
+          </>
         )}
-      </Text>
-      {!isAtStart && (
-        <Text size="sm" fw={600}>
-          <Link href="/start">{demoRole === undefined ? words.tryIt : words.toSteps}</Link>
-        </Text>
-      )}
-    </Group>
+        {racing && <div className="warn">{racing}</div>}
+      </small>
+    </aside>
   );
 }

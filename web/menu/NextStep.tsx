@@ -1,7 +1,7 @@
-import { Text } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { useAnswer } from "../api/api.tsx";
+import { Glyph } from "../components/Glyph.tsx";
 import { useDemo } from "../demo/useDemo.ts";
 import { inBoth, useWords } from "../language.tsx";
 import type { PortalRole } from "../routes.tsx";
@@ -9,7 +9,7 @@ import { useOwnViewer } from "../wallet/ownViewer.ts";
 
 const stepWords = inBoth({
   en: {
-    next: "Next step",
+    next: "Next: ",
     invest: "Choose a facility",
     claim: "Claim your payments",
     hold: "Follow your holdings",
@@ -30,8 +30,8 @@ const stepWords = inBoth({
     connect: "Open your rental",
   },
   ja: {
-    next: "次のステップ",
-    invest: "ファシリティを選ぶ",
+    next: "次へ：",
+    invest: "案件を選ぶ",
     claim: "分配金を受け取る",
     hold: "保有状況を見る",
     register: "GPUを登録する",
@@ -76,11 +76,9 @@ export default function NextStep({ role }: { role: PortalRole }): ReactNode {
 function Step({ name, href }: { name: keyof (typeof stepWords)["en"]; href: string }) {
   const words = useWords(stepWords);
   return (
-    <Link href={href} className="surface card next-step" data-testid="next-step">
-      <Text size="xs" c="dimmed">
-        {words.next}
-      </Text>
-      {words[name]}
+    <Link href={href} className="link" data-testid="next-step">
+      <span>{words.next + words[name]}</span>
+      <Glyph name="arrow" />
     </Link>
   );
 }

@@ -1,33 +1,24 @@
-import { NavLink, Stack, Text } from "@mantine/core";
-import type { ReactNode } from "react";
 import { Link, useLocation } from "wouter";
+import { useModules } from "../api/modules.ts";
 import { useWords } from "../language.tsx";
-import { menuHrefOf, type MenuLink } from "../routes.tsx";
+import { MENU, menuHrefOf, type MenuLink } from "../routes.tsx";
 import { shellWords } from "../words/shell.ts";
 
-export function MenuGroup({ title, children }: { title: string; children: ReactNode }) {
-  return (
-    <Stack gap={2} role="group" aria-label={title}>
-      <Text size="xs" fw={600} c="dimmed" px="sm">
-        {title}
-      </Text>
-      {children}
-    </Stack>
-  );
+/** The links of each group of the menu, without those of closed modules. */
+export function useMenu() {
+  const { isInUse, isLoading } = useModules();
+  const linksOf = (group: keyof typeof MENU) =>
+    MENU[group].filter(({ module }) => module === undefined || isInUse(module));
+  return { linksOf, isLoading };
 }
 
 export function MenuLinks({ links }: { links: readonly MenuLink[] }) {
   const words = useWords(shellWords);
   const [location] = useLocation();
+  const current = menuHrefOf(location);
   return links.map(({ href, name }) => (
-    <NavLink
-      key={href}
-      component={Link}
-      href={href}
-      label={words[name]}
-      active={href === menuHrefOf(location)}
-      aria-current={href === location ? "page" : undefined}
-      className="menu-line"
-    />
+    <Link key={href} href={href} aria-current={href === location ? "page" : href === current || undefined}>
+      {words[name]}
+    </Link>
   ));
 }

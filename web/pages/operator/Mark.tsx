@@ -1,12 +1,12 @@
 import { Badge } from "@mantine/core";
 import type { ReactNode } from "react";
 
-const COLORS = { good: "teal", bad: "red", warn: "yellow", plain: "gray", news: "blue" } as const;
+const COLORS = { good: "green", bad: "red", warn: "yellow", plain: "gray", news: "blue" } as const;
 
 /** A state in one word. */
 export function Mark({ tone, children }: { tone: keyof typeof COLORS; children: ReactNode }) {
   return (
-    <Badge component="span" variant="light" color={COLORS[tone]} tt="none" className="badge">
+    <Badge component="span" color={COLORS[tone]}>
       {children}
     </Badge>
   );
