@@ -147,7 +147,7 @@ async function valueLines({ valuation, vault }: Contracts, place: Deployment["fa
   const share = await vault.convertToAssets(10n ** (await vault.decimals()));
   const paid = await vault.queryFilter(vault.filters.Fulfilled());
   return [
-    `  class A worth ${dollars(exitAssets)} at exit, ${dollars(entryAssets)} at entry · valued ${dateText(computedAt)}`,
+    `  tranche A worth ${dollars(exitAssets)} at exit, ${dollars(entryAssets)} at entry · valued ${dateText(computedAt)}`,
     `  vault ${dollars(await vault.totalAssets())}, of it cash ${dollars(await vault.cashAssets())} · a share ` +
       `${ratio(share, 10n ** BigInt(DECIMALS), 4)} · redeemed ${dollars(sum(paid.map(({ args }) => args.assets)))}`,
   ];

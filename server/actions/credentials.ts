@@ -22,7 +22,7 @@ const WORDS = {
   holder: { en: "Holder", ja: "保有者" },
   revoked: { en: "revoked", ja: "取り消し済み" },
   isNoFreeze: (holder: string) => ({
-    en: `A revoked holder can still sell its shares and claim their income. For sanctions, the compliance office must also freeze it: rackbond govern call gate.freeze ${holder} true`,
+    en: `A revoked holder can still sell its shares and claim their income. For sanctions, the compliance officer must also freeze it: rackbond govern call gate.freeze ${holder} true`,
     ja: `取り消し後も、保有者は持分の売却と収益の受け取りができます。制裁の場合は、コンプライアンス担当による凍結も必要です: rackbond govern call gate.freeze ${holder} true`,
   }),
   isNotOurs: {
@@ -30,7 +30,7 @@ const WORDS = {
     ja: "このアカウントはあなたの資格証明を使っていないため、保有の許可は変わりません。これまでにあなたが署名した資格証明だけが無効になります。アドレスを確認してください。",
   },
   isListed: {
-    en: "The compliance office has listed this account, so it can receive shares without a credential.",
+    en: "The compliance officer has listed this account, so it can receive shares without a credential.",
     ja: "このアカウントはコンプライアンス担当が登録しているため、資格証明がなくても持分を受け取れます。",
   },
 };

@@ -35,14 +35,14 @@ export const recoverWallet = defineAction({
   group: "invest",
   name: "recover",
   title: WORDS.recover,
-  about: "take over a lost wallet's collateral, loans and vault shares, after the compliance office has replaced it",
+  about: "take over a lost wallet's collateral, loans and vault shares, after the compliance officer has replaced it",
   fields: { ...CLASS_FIELDS, lost: addressField(WORDS.lost, "address of the lost wallet") },
   isRepeatable: true,
   async plan(context, { class: { token }, lost }) {
     const { account, contracts, deployment, provider } = context;
     const successor = await contracts.classToken(token).successorOf(lost);
     demand(successor.toLowerCase() === account.toLowerCase(), "Invest_NotSuccessor", {
-      en: `${account} does not replace ${lost} in this tranche. Ask the compliance office to call the tranche token's recover first.`,
+      en: `${account} does not replace ${lost} in this tranche. Ask the compliance officer to call the tranche token's recover first.`,
       ja: `このトランシェでは、${account}は${lost}の後継として登録されていません。先にコンプライアンス担当にrecoverを依頼してください。`,
     });
     const steps: CallStep[] = [];

@@ -171,8 +171,7 @@ function falseLeaf(config: ConfigCall, filed: FiledStatement, { leaves, tree }: 
     const { lotId, device, nodeId, epoch } = leaf;
     const meter = meters.get(lotId);
     let reason = meter === undefined ? `lot ${lotId} is not in the report` : undefined;
-    if (leaf.leafIndex >= report.devicesReportingCount)
-      reason = `only ${report.devicesReportingCount} devices reported`;
+    if (leaf.leafIndex >= report.devicesReportingCount) reason = `only ${report.devicesReportingCount} GPUs reported`;
     if (meter !== undefined) {
       try {
         checkDevice({ nodeId, epoch }, device, { gpuCount: unpackMeter(meter).gpuCount, tdpW: meter.tdpW }, EPOCH_SEC);
@@ -195,8 +194,8 @@ function doubled(config: ConfigCall, filed: FiledStatement, { leaves, tree }: Pl
   for (const leaf of leaves) {
     const { deviceId, deviceIndex } = leaf.device;
     for (const name of [
-      `device ${deviceId} of lot ${leaf.lotId}`,
-      `the device at index ${deviceIndex} of lot ${leaf.lotId}`,
+      `GPU ${deviceId} of lot ${leaf.lotId}`,
+      `the GPU at index ${deviceIndex} of lot ${leaf.lotId}`,
     ]) {
       const other = seen.get(name);
       if (other !== undefined) {
@@ -258,7 +257,7 @@ function fallenCounter(
     const isKnown = epoch - before.report.epoch <= KNOWN_EPOCHS;
     if (epoch !== before.report.epoch + 1n && !(isKnown && sequenceIndex === last.sequenceIndex + 1n)) continue;
     const counters = `from ${last.device.energyEndMJ} to ${device.energyStartMJ} mJ`;
-    const says = `the energy counter of device ${device.deviceId} of node ${nodeId} fell ${counters}`;
+    const says = `the energy counter of GPU ${device.deviceId} of node ${nodeId} fell ${counters}`;
     const args: Extract<FaultProof, { verb: "proveFallenCounter" }>["args"] = [
       ...([config, statementCall(filed), deviceCall(later.tree, leaf)] as const),
       ...([reportCall(before.report), before.submittedAt, deviceCall(earlier.tree, last)] as const),

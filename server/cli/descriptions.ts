@@ -3,7 +3,7 @@ export const DESCRIPTIONS = {
   agent: "run on a GPU host: collect the GPUs' metrics, sign one reading per hour and send it to every oracle",
   api: "serve the API and the portal without running an oracle",
   archive: "check an oracle's archive, a backup or an auditor's copy",
-  attest: "check NVIDIA's attestation of all devices of a lot, and attest evidence level 2 of the lot",
+  attest: "check NVIDIA's attestation of all GPUs of a lot, and attest evidence level 2 of the lot",
   audit:
     "recompute every report, meter and income from the chain's events and the published files, and show what differs",
   auditor: "attest inventories, check hours, payments and reserves, record statements, save working papers",
@@ -12,15 +12,15 @@ export const DESCRIPTIONS = {
   credential: "ask for, sign, present and revoke permission to hold shares",
   deadlines: "list who must act by when, what happens otherwise, and the command; needs no key",
   deal: "write a template of a deal file, or check a deal file (docs/reference/deal-file.md)",
-  deploy: "deploy the contracts to a network, compare their code with the build, hand the offices over",
+  deploy: "deploy the contracts to a network, compare their code with the build, hand the roles over",
   dispute: "dispute an hour of a lot, or answer a dispute as its operator",
   document: "hash a legal document, or check your copy of one",
   exit: "get your money out with the chain and the deployment file alone",
   facility:
-    "create a facility from a deal file, with its prices and markets, and add it to the deployment file. Run the same command again after an interruption, a delay, or the signature of another office",
+    "create a facility from a deal file, with its prices and markets, and add it to the deployment file. Run the same command again after an interruption, a delay, or the signature of another role",
   gateway:
     "pull or receive the metrics of several hosts from Prometheus, sign one reading per host and hour, and send it to every oracle",
-  govern: "make, propose, read, execute and cancel the calls of the offices, with a key or for a multisig",
+  govern: "make, propose, read, execute and cancel the calls of the roles, with a key or for a multisig",
   index: "quote, fix and show the daily price of a GPU-hour",
   intake: "accept readings for an oracle, without its keys; several can share the oracle's database",
   invest: "invest in the tranches of facilities and in the income vault: buy, trade, lend and borrow",
@@ -40,8 +40,8 @@ export const DESCRIPTIONS = {
   provider: "let the buyers of your GPU-hours onto their hosts, and off again",
   seal: "make the keys that hide a lot's hosts, and share them",
   sponsor:
-    "submit a deal, follow its approval and its raise, draw, and watch its payments; also for its operator and the offices",
-  staff: "see what waits for the offices; rate lessees, set value curves and rule on disputes",
+    "submit a deal, follow its approval and its raise, draw, and watch its payments; also for its operator and the staff",
+  staff: "see what waits for the staff; rate lessees, set value curves and rule on disputes",
   workout: "handle a deal in trouble: give it time, pay it off, settle a lost lot, or suspend the vault",
 };
 

@@ -45,17 +45,17 @@ export function defaultClassesOf(deal: Deal, hasListing = true): number[] {
 export function collateralRiskOf(deal: Deal, hasListing = true): string | undefined {
   const { classes, lots, leases } = deal;
   if (classes.some(({ months }, index) => months < (classes[index - 1]?.months ?? 0)))
-    return "A junior class of this deal matures before a senior one, so money that counts for the senior can be paid to the junior.";
+    return "A junior tranche of this deal matures before a senior one, so money that counts for the senior can be paid to the junior.";
   const firmLots = new Set(leases.filter(({ pricing }) => pricing === "TakeOrPay").map(({ lot }) => lot));
   if (firmLots.size < lots.length)
-    return "A lot of this deal has no take-or-pay lease. While it is dark or unattested, a class that is still paid can lose its price or its value.";
+    return "A lot of this deal has no take-or-pay lease. While it is dark or unattested, a tranche that is still paid can lose its price or its value.";
   const cover = classes[0] && balloonCoverOf(deal, classes[0]);
   if (cover !== undefined && cover.balloonAssets > cover.hardwareAssets) {
     const shown = (assets: bigint) => (assets / amountOf(deal, "1")).toLocaleString("en-US");
-    return `The balloon of ${shown(cover.balloonAssets)} exceeds the hardware's exit value at maturity, ${shown(cover.hardwareAssets)}. The class can fall below par although all rent is paid.`;
+    return `The balloon of ${shown(cover.balloonAssets)} exceeds the hardware's exit value at maturity, ${shown(cover.hardwareAssets)}. The tranche can fall below par although all rent is paid.`;
   }
   if (!hasListing)
-    return "This facility lists no lots, so a lease that is signed later and never paid can raise the price of its classes.";
+    return "This facility lists no lots, so a lease that is signed later and never paid can raise the price of its tranches.";
   return undefined;
 }
 

@@ -130,7 +130,7 @@ export const FUNCTIONS = {
     attest: ["AUDITOR", "like attestSeen, for a lot that never changed"],
     renew: ["AUDITOR", "like renewSeen, for a lot that never changed"],
     revokeAttestation: ["AUDITOR", "ends one level of the evidence of a lot"],
-    unfreeze: ["RISK", "ends the freeze of a lot with a duplicate, after its devices were swapped"],
+    unfreeze: ["RISK", "ends the freeze of a lot with a duplicate, after its GPUs were swapped"],
     strikeRoot: ["RISK", "strikes a root of a lot that is withheld or was attested wrongly"],
   },
   telemetry: {

@@ -190,7 +190,7 @@ export const FORMULA_WORDS: Readonly<Record<Formula["kind"], string>> = {
   fee: "fixed fee + income × rate + arrears, at most the cap",
   feeExcess: "fixed fee + income × rate + arrears, above the cap",
   scheduled: "balance - balance that the schedule leaves",
-  lowered: "balance - balance that may stay after sales and senior classes",
+  lowered: "balance - balance that may stay after sales and senior tranches",
   prepaid: "balance - balance that may stay + prepayment from prices",
   whole: "the whole balance that is left",
   reserve: "target of the reserve, at most the senior balance",

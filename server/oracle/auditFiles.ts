@@ -56,7 +56,7 @@ export function neededFiles(events: readonly RegistryEvent[]) {
         const roots = [lot.identityRoot, ...(isKept(lot, endAt) ? [lot.kept!.identityRoot] : [])];
         // A lot without readings needs no list, and its operator may never have published one.
         if (roots.every((root) => needed.has(root)) || unpackMeter(meter).reportingCount === 0n) continue;
-        for (const root of roots) need("identities", root, `the device list of lot ${meter.lotId}`);
+        for (const root of roots) need("identities", root, `the GPU list of lot ${meter.lotId}`);
       }
     },
 

@@ -73,7 +73,7 @@ export async function tokenNamed(provider: Provider, deployment: Place, name: st
   if (found.length === 1) return found[0]!;
   const [shown, all] = [name.slice(0, 60), listed.map(({ token, code }) => `${code} ${token}`).join(", ")];
   throw new Refusal("Config_NoCurrency", {
-    en: `"${shown}" names ${found.length} listed tokens. Give the address of one of these, or have the risk office list yours: ${all}.`,
+    en: `"${shown}" names ${found.length} listed tokens. Give the address of one of these, or have the risk manager list yours: ${all}.`,
     ja: `「${shown}」に該当する登録済みトークンは${found.length}件です。次のいずれかのアドレスを指定するか、リスク担当に登録を依頼してください：${all}。`,
   });
 }

@@ -122,7 +122,7 @@ function causeText(cause: Cause): string {
     case "Suspended":
       return `the guardian has suspended redemptions until ${minuteText(cause.untilAt)}`;
     case "NotDrawn":
-      return `the vault holds the class ${cause.classToken} at par, and pays once its facility has ended its draws`;
+      return `the vault holds the tranche ${cause.classToken} at par, and pays once its facility has ended its draws`;
     case "TooDear":
       return "buying the collateral would cost more than it is worth";
     case "MayNotHold":
@@ -146,7 +146,7 @@ function causeText(cause: Cause): string {
     case "PriceHeld":
       return 'only a purchase price that the leases hold prevents it; if "rackbond deploy verify" names a planted lease, that price returns to its payer, who may do this again, so enforce under the legal documents';
     case "RentStalled":
-      return `only stalled rent prevents it: the escrow for ${cause.lotIds.map((lotId) => `lot ${lotId}`).join(", ")} counts as cash until the overdue invoice is made; ${cause.isHalted ? "telemetry is halted, so ask the risk office to resolve the halt" : 'send it with "rackbond exit settle --lease", which says what it lacks'}`;
+      return `only stalled rent prevents it: the escrow for ${cause.lotIds.map((lotId) => `lot ${lotId}`).join(", ")} counts as cash until the overdue invoice is made; ${cause.isHalted ? "telemetry is halted, so ask the risk manager to resolve the halt" : 'send it with "rackbond exit settle --lease", which says what it lacks'}`;
     case "ErrandsUsedUp":
       return `the keeper has paid for as many of these as it may in a day, and goes on at ${minuteText(cause.untilAt)}; anyone else can send it, or raise --errands`;
   }

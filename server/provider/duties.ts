@@ -81,7 +81,7 @@ export function openDuties({ address, market }: Daemon, { note, alert }: Telling
   };
 
   const naming = ({ allocation: { allocationId }, fromAt }: Booking, nowAt: bigint): Duty => ({
-    what: `name the devices of allocation ${allocationId}`,
+    what: `name the GPUs of allocation ${allocationId}`,
     isAlarming: fromAt <= nowAt,
     call: () => market.assign(allocationId),
   });

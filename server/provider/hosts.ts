@@ -80,7 +80,7 @@ const FAILED_CHECK_COUNT = 3;
 const FAILED_CALL_COUNT = 14;
 
 const fileOf = (folder: string) => join(folder, "hosts.json");
-const devicesOf = ({ lot, firstDevice, gpus }: Host) => `${gpus} GPUs from device ${firstDevice} of lot ${lot}`;
+const devicesOf = ({ lot, firstDevice, gpus }: Host) => `${gpus} GPUs from GPU ${firstDevice} of lot ${lot}`;
 
 /** What the provider last knew of its hosts, by name. */
 export function readHostStates(folder: string): Map<string, HostState> {

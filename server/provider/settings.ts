@@ -47,7 +47,7 @@ export function readProviderSettings(file: string): ProviderSettings {
     const before = hosts[at - 1];
     if (names.has(name.toLowerCase())) throw refuse(`two hosts have the name ${name}; list each machine once`);
     if (before?.lot === lot && before.firstDevice + before.gpus > firstDevice)
-      throw refuse(`${before.name} and ${name} both have device ${firstDevice} of lot ${lot}; correct firstDevice`);
+      throw refuse(`${before.name} and ${name} both have GPU ${firstDevice} of lot ${lot}; correct firstDevice`);
     names.add(name.toLowerCase());
   }
   return { ...settings, data: resolve(dirname(file), settings.data) };

@@ -26,13 +26,13 @@ export function mismatchesOf({ book, nowAt }: BookAt, hosts: readonly Host[], ad
         ? []
         : [`${name} names another daemon than ${address}; see "compute bastion"`];
     if (lacking.length === 0) return [];
-    return [`${name} sells a host of ${gpuCount} GPUs from device ${lacking[0]!} on, which the settings do not list`];
+    return [`${name} sells a host of ${gpuCount} GPUs from GPU ${lacking[0]!} on, which the settings do not list`];
   });
 }
 
 /** A buyer who silences the agent has its hours refunded, and still computes. */
 export function silenceText({ allocation }: Booking, hourAt: bigint | string): string {
-  const what = `devices of allocation ${allocation.allocationId} were missing in the hour from ${utcText(hourAt)}`;
+  const what = `GPUs of allocation ${allocation.allocationId} were missing in the hour from ${utcText(hourAt)}`;
   return `${what}, and its buyer gets a refund; if the buyer has silenced the agent, set isClosed for its host`;
 }
 

@@ -17,7 +17,7 @@ export const ROLE_WORDS: Record<Deadline["role"], { readonly en: string; readonl
   slasher: { en: "Slasher", ja: "没収担当" },
   halter: { en: "Halter", ja: "停止担当" },
   arbiter: { en: "Arbiter", ja: "裁定者" },
-  risk: { en: "Risk office", ja: "リスク担当" },
+  risk: { en: "Risk manager", ja: "リスク担当" },
   rater: { en: "Rater", ja: "格付け担当" },
   curator: { en: "Curator", ja: "キュレーター" },
   allocator: { en: "Allocator", ja: "アロケーター" },

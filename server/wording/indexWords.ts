@@ -6,7 +6,7 @@ export const CURVE_LINK_WORDS = {
     ja: "価値はGPU価格指数に連動します。最後に確定した日から5日が過ぎると、評価は期限切れになります。",
   },
   fixed: {
-    en: "The value does not follow the GPU price index. A fall in market prices shows only when the risk office sets a new curve.",
+    en: "The value does not follow the GPU price index. A fall in market prices shows only when the risk manager sets a new curve.",
     ja: "価値はGPU価格指数に連動しません。市場価格の下落は、リスク担当が新しいカーブを設定して初めて反映されます。",
   },
 };

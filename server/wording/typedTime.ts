@@ -7,7 +7,7 @@ import type { Typed } from "./typed.ts";
 
 const NO_DAY = {
   en: 'It must name a day of the calendar after 1970, with a year of four digits, such as 2027-02-01 or "1 Feb 2027".',
-  ja: "1970年より後の日付を、2027-02-01や2027年2月1日 の形で入力してください。",
+  ja: "1970年より後の日付を、2027-02-01や2027年2月1日の形で入力してください。",
 };
 
 const dayOf = (ms: number) => new Date(ms).toISOString().slice(0, 10);

@@ -168,7 +168,7 @@ describe("the compute market", function () {
     await rowsOf(page, "Hours in use").getByRole("link", { name: "Allocation 1" }).click();
     await page.getByText("This series has no bastion.").waitFor();
     await page.getByTestId("stop").getByText("The seller has waived it").waitFor();
-    expect(await page.getByTestId("stop").locator("dd.figures").allInnerTexts()).to.deep.equal([
+    expect(await page.getByTestId("stop").locator("dt + dd").allInnerTexts()).to.deep.equal([
       "32.00 tUSD",
       "0.00 tUSD",
     ]);
@@ -275,7 +275,7 @@ describe("the compute market", function () {
     await page.goto("/health");
     await stage.passHours(7);
     await page.goto("/compute/allocations/1");
-    await page.getByText("Devices: 0–3").waitFor();
+    await page.getByText("GPUs: 0–3").waitFor();
     await rowsOf(page, "Measured hours").getByText("0.00%").first().waitFor();
     await act(page, "Prove the missing hours");
     const proven = rowsOf(page, "Measured hours").last().locator("td").last();

@@ -134,7 +134,7 @@ describe("governing by command", function () {
   });
 
   it("makes a call without a delay, and refuses what the chain would refuse", async () => {
-    expect(await refusal(DEPLOYER, "call vault.pause")).to.contain("needs the office GUARDIAN");
+    expect(await refusal(DEPLOYER, "call vault.pause")).to.contain("needs the role GUARDIAN");
     expect(await refusal(OFFICER, "propose vault.pause")).to.contain("has no delay");
     expect(await govern(OFFICER, "call vault.pause --dry-run")).to.include({ isSent: false });
     expect(await contracts().vault.isPaused()).to.equal(false);
@@ -205,7 +205,7 @@ describe("governing by command", function () {
   });
 
   it("changes offices, but never removes the last administrator", async () => {
-    expect(await refusal(MULTISIG, `revoke RISK ${AUDITOR}`)).to.contain("does not hold the office RISK");
+    expect(await refusal(MULTISIG, `revoke RISK ${AUDITOR}`)).to.contain("does not hold the role RISK");
     for (const line of ["renounce ADMIN", `revoke ADMIN ${MULTISIG}`])
       expect(await refusal(MULTISIG, line)).to.contain("without an administrator");
     const { calls, transaction } = await govern(MULTISIG, `replace ADMIN ${MULTISIG} ${DEPLOYER.address}`);

@@ -167,7 +167,7 @@ describe("the sponsor's way", function () {
       vendorTies: [{ vendor: "Maker", kind: "guarantee", amount: "2m" }],
     };
     expect(await run(SPONSOR, writeDeal(lot, changes), 2))
-      .to.contain("have the risk office list yours")
+      .to.contain("have the risk manager list yours")
       .and.contain("Note on own.json: TONA is assumed at 1%");
     const yen = await new MockCoin__factory(usher.connect(job.provider)).deploy(18);
     const feed = await new MockFeed__factory(usher.connect(job.provider)).deploy(18, WAD / 160n);

@@ -62,6 +62,14 @@ describe("the check against an older main", () => {
     expect(differences({ a: ["1"] }, { a: ["2", "3"] })).to.deep.equal(["a.length was 1, is 2", 'a.0 was "1", is "2"']);
   });
 
+  it("lets a Japanese translation change its words, but not its figures", () => {
+    const older = { what: { en: "Pay 12.", ja: "12 を支払う" } };
+    const found = (what: object) => differences(older, { what: { ...older.what, ...what } }).length;
+    expect(
+      [{ ja: "12の支払い" }, { ja: "13の支払い" }, { ja: undefined }, { en: "Send 12." }].map(found),
+    ).to.deep.equal([0, 1, 1, 1]);
+  });
+
   it("finds answers that the older schemas refuse", () => {
     const found = (status: number, json: unknown) =>
       misfits(api({ a: text }), { "/a/1?b=2": { status, mediaType: "application/json", json } });

@@ -4,7 +4,7 @@ export const RETIRED_JAPANESE =
 
 const OLD = [
   RETIRED_JAPANESE,
-  /(?<![\w/.=-])(?:devices?|class(?:es)?|offices?)(?![\w/=-]|\.\w)/i,
+  /(?<![\w/.=-]|evidence |govern )(?:devices?|class(?:es)?|offices?)(?![\w/=-]|\.\w| [0-4])/i,
   /\d %/,
   /(?<![\w/.=-]|such as |--[\w-]+ |例：)\d{4}-\d\d-\d\d(?![\w/-]|\.\w|や|の形|のように)/,
   /\d\.00[万億]/,

@@ -55,7 +55,7 @@ function runningProspectusOf(facility: Facility, lots: readonly LotDetail[]): Pr
     version: 1,
     summary:
       "This facility is simulated. It has bought leased GPU servers. The operator pays for power, space and staff, and " +
-      "gets a share of the rent for that before the classes are paid.",
+      "gets a share of the rent for that before the tranches are paid.",
     gpus: [...byModel].map(([model, own]) => ({
       model,
       gpuCount: own.reduce((sum, lot) => sum + lot.gpuCount, 0),
@@ -85,8 +85,8 @@ function prospectusOf({ model }: Scene, facility: Facility): Prospectus {
     version: 1,
     summary:
       "This facility is simulated. It is to buy GPU servers for a site in Texas and let them for five years under " +
-      "take-or-pay. The rent pays fees first, then interest, the reserve and principal of the senior class; the " +
-      "residual class gets the rest and takes the first loss.",
+      "take-or-pay. The rent pays fees first, then interest, the reserve and principal of the senior tranche; the " +
+      "equity gets the rest and takes the first loss.",
     gpus: [{ model: model.name, gpuCount, country: "US" }],
     uses: [
       { purpose: `${hostCount} servers, delivered and installed`, assets: String(costAssets) },
@@ -102,11 +102,11 @@ function prospectusOf({ model }: Scene, facility: Facility): Prospectus {
       },
       {
         title: "GPUs lose value quickly",
-        text: "A new generation can halve rents and resale prices within two years, before the senior class is repaid.",
+        text: "A new generation can halve rents and resale prices within two years, before the senior tranche is repaid.",
       },
       {
         title: "The raise or the delivery may fail",
-        text: "If a class misses its target, or nothing is drawn by the first payment date, you get your money back without interest.",
+        text: "If a tranche misses its target, or nothing is drawn by the first payment date, you get your money back without interest.",
       },
       {
         title: "You may find no buyer",

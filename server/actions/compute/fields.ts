@@ -100,7 +100,7 @@ export const LIMIT = priceField(LABELS.maxPrice, "most to pay for one GPU-hour")
 export const KEY: Field<string> = {
   kind: "file",
   label: LABELS.accessKey,
-  about: "public SSH key that the operator lets onto the devices; everybody can see it",
+  about: "public SSH key that the operator lets onto the GPUs; everybody can see it",
   read(text) {
     const { key, fault } = accessKeyIn(text);
     if (key === undefined) throw new Refusal("Config_NoAccessKey", KEY_FAULTS[fault!]);

@@ -133,13 +133,13 @@ export const USE = defineAction({
   group: "compute",
   name: "use",
   title: { en: "Use these hours", ja: "このGPU時間を使用" },
-  about: "turn a right into an allocation of devices; this cannot be undone",
+  about: "turn a right into an allocation of GPUs; this cannot be undone",
   fields: { ...HELD, key: KEY },
   async plan(context, { key: accessKey, ...input }): Promise<Plan> {
     const { fromAt, endAt } = input.right;
     const part = { ...partOf(input), fromAt: max(fromAt, nextHourAt(await chainTimeAt(context))), untilAt: endAt };
     const late = {
-      en: "The present hour has begun, so you get the devices from the next one on.",
+      en: "The present hour has begun, so you get the GPUs from the next one on.",
       ja: "現在の時間はすでに始まっているため、GPUは次の正時から利用できます。",
     };
     return await marketPlan(context, USE.title, {
@@ -147,7 +147,7 @@ export const USE = defineAction({
       effects: [...partEffects(part), { label: LABELS.accessKey, after: `…${accessKey.slice(-12)}` }],
       warnings: [
         {
-          en: "Used hours cannot be resold or transferred. The operator lets the holder of this key onto the devices.",
+          en: "Used hours cannot be resold or transferred. The operator lets the holder of this key onto the GPUs.",
           ja: "使用を申し込んだGPU時間は転売も譲渡もできません。GPU事業者はこの鍵の保有者にGPUへのアクセスを許可します。",
         },
         ...(part.fromAt > fromAt ? [late] : []),
@@ -165,8 +165,8 @@ export const USE = defineAction({
 const ASSIGN = defineAction({
   group: "compute",
   name: "assign",
-  title: { en: "Name the devices", ja: "GPUを指定する" },
-  about: "name the devices of an allocation without waiting for the keeper",
+  title: { en: "Name the GPUs", ja: "GPUを指定する" },
+  about: "name the GPUs of an allocation without waiting for the keeper",
   fields: { allocation: ALLOCATION },
   plan: async (context, { allocation: allocationId }): Promise<Plan> =>
     await marketPlan(context, ASSIGN.title, {

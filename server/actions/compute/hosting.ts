@@ -202,8 +202,8 @@ export const RESUME = salesAction(
 const MARK_FIELDS = {
   series: SERIES,
   firstDevice: countField(
-    { en: "First device", ja: "最初のGPU" },
-    "index of the first device in the lot",
+    { en: "First GPU", ja: "最初のGPU" },
+    "index of the first GPU in the lot",
     0,
     2 ** 32 - 1,
     "index",
@@ -212,7 +212,7 @@ const MARK_FIELDS = {
 };
 
 const STILL_PROMISED = {
-  en: "Hours that are sold or bid for stay promised, and get marked devices when no others are free.",
+  en: "Hours that are sold or bid for stay promised, and get marked GPUs when no others are free.",
   ja: "販売済みまたは入札済みの時間は引き続き有効で、ほかに空きがなければ使用停止中のGPUが割り当てられます。",
 };
 
@@ -243,12 +243,12 @@ function markAction(name: "mark" | "unmark", title: Field["label"], about: strin
 const MARK = markAction(
   "mark",
   { en: "Mark as out of service", ja: "GPUを使用停止にする" },
-  "mark devices of your series as out of service, so that they are not sold",
+  "mark GPUs of your series as out of service, so that they are not sold",
 );
 const UNMARK = markAction(
   "unmark",
   { en: "Put back in service", ja: "GPUの使用を再開" },
-  "put marked devices of your series back in service",
+  "put marked GPUs of your series back in service",
 );
 
 export const WAIVE = defineAction({
@@ -264,7 +264,7 @@ export const WAIVE = defineAction({
       effects: [{ label: LABELS.allocation, after: String(allocationId) }],
       warnings: [
         {
-          en: "Its buyer can then stop it at any time, and gets back the whole price of the hours that have not begun. On a pledged lot, an auction's buyer can do so only once it has devices.",
+          en: "Its buyer can then stop it at any time, and gets back the whole price of the hours that have not begun. On a pledged lot, an auction's buyer can do so only once it has GPUs.",
           ja: "GPU利用者はいつでも停止でき、未開始の時間の代金が全額返金されます。担保に入っているロットのオークション分では、GPUの指定後に限ります。",
         },
       ],

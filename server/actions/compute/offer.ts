@@ -97,9 +97,9 @@ const FIELDS = {
   floor: optional(priceField(LEAST_PRICE, "least price of one GPU-hour; default: half of --price")),
   cap: optional(priceField({ en: "Cap", ja: "上限価格" }, "highest price of one GPU-hour; default: twice --price")),
   powerPrice: POWER_PRICE,
-  gpus: optional(gpusField("number of GPUs; default: all from the first device on")),
+  gpus: optional(gpusField("number of GPUs; default: all from the first GPU on")),
   firstDevice: {
-    ...countField({ en: "First device", ja: "最初のGPU" }, "index of the first device", 0, 2 ** 32 - 1, "index"),
+    ...countField({ en: "First GPU", ja: "最初のGPU" }, "index of the first GPU", 0, 2 ** 32 - 1, "index"),
     byDefault: "0",
   },
   evidence: optional(

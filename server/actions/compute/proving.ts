@@ -81,7 +81,7 @@ export const PROVE = defineAction({
   group: "compute",
   name: "prove",
   title: { en: "Prove the missing hours", ja: "未提供の時間を証明" },
-  about: "prove the time that your own devices were missing, before its day is settled",
+  about: "prove the time that your own GPUs were missing, before its day is settled",
   fields: { allocation: ALLOCATION },
   api: "required",
   isRepeatable: true,

@@ -259,7 +259,7 @@ export const EXTEND = defineAction({
   group: "compute",
   name: "extend",
   title: { en: "Extend this allocation", ja: "この割り当てを延長" },
-  about: "keep the devices of an allocation for more hours, without a wipe",
+  about: "keep the GPUs of an allocation for more hours, without a wipe",
   fields: {
     allocation: ALLOCATION,
     hours: { ...SPAN.hours, about: "number of hours to buy" },

@@ -22,7 +22,7 @@ interface Shared {
 function duplicateText({ lotId, otherId, names, untilAt, isBound }: Shared): Text {
   if (untilAt === undefined)
     return {
-      en: `Lots ${lotId} and ${otherId} both hold ${shown(names)}. This counts as a duplicate until 30 days after one of them has given these GPUs up.${isBound ? " A pledged lot holds a replaced GPU until its lien ends, or the risk office strikes that list." : ""}`,
+      en: `Lots ${lotId} and ${otherId} both hold ${shown(names)}. This counts as a duplicate until 30 days after one of them has given these GPUs up.${isBound ? " A pledged lot holds a replaced GPU until its lien ends, or the risk manager strikes that list." : ""}`,
       ja: `ロット${lotId}と${otherId}の両方に${shown(names)}があります。どちらかが手放してから30日間は、二重登録として扱われます。${isBound ? "担保ロットは、担保権が終了するかリスク担当がその一覧を抹消するまで、交換済みのGPUも拘束します。" : ""}`,
     };
   const until = utcText(untilAt + 59n); // the text has no seconds, and must not be early
@@ -62,7 +62,7 @@ export const DUPLICATE_WORDS = {
   bound(lotId: bigint, names: readonly string[], roots: readonly string[], isInUse: boolean): Text {
     const strikes = roots.map((root) => `rackbond govern propose registry.strikeRoot ${lotId} ${root}`).join("; ");
     return {
-      en: `The lien on lot ${lotId} still binds ${shown(names)}. A lot that takes in a bound GPU can be frozen and lose its performance deposit. Use another GPU, or have ${isInUse ? "it replaced there and " : ""}lot ${lotId} attested again without it, and then ask the risk office to run: ${strikes}`,
+      en: `The lien on lot ${lotId} still binds ${shown(names)}. A lot that takes in a bound GPU can be frozen and lose its performance deposit. Use another GPU, or have ${isInUse ? "it replaced there and " : ""}lot ${lotId} attested again without it, and then ask the risk manager to run: ${strikes}`,
       ja: `${shown(names)}は、ロット${lotId}の担保権に拘束されています。取り込んだロットは凍結され、保証金を失うおそれがあります。別のGPUを使うか、${isInUse ? "先にそちらで交換し、" : ""}このGPUを除いたロット${lotId}の証明を受け直してから、リスク担当に次の実行を依頼してください：${strikes}`,
     };
   },

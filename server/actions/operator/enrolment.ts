@@ -58,7 +58,7 @@ const WORDS = {
   transactions: { en: "Transactions", ja: "トランザクション数" },
   lotNew: { en: "new", ja: "新規" },
   register: { en: "Register the lot", ja: "ロットを登録" },
-  swap: { en: "Replace the lot's devices", ja: "ロットのGPUを入れ替える" },
+  swap: { en: "Replace the lot's GPUs", ja: "ロットのGPUを入れ替える" },
 };
 
 /** Refuses what the registry would refuse later, such as a host whose key was revoked. */
@@ -94,7 +94,7 @@ export async function planEnrolment(context: ActionContext, enrolling: Enrolling
   const steps = [...hostSteps, ...lotSteps];
   const missingCount = portions.reduce((sum, places) => sum + places.length, 0);
   const known = {
-    en: `lot ${lotId} already has these devices`,
+    en: `lot ${lotId} already has these GPUs`,
     ja: `これらのGPUは既にロット${lotId}にあります`,
   };
   const terms =
@@ -169,7 +169,7 @@ async function checkedSite(
   if (model.tdpW === 0n) {
     const names = (await modelNames(context)).map((name) => JSON.stringify(name)).join(", ");
     demand(names !== "", "Registry_UnknownModel", {
-      en: "The deployment has no GPU model yet. Its risk office adds one: with rackbond facility, or with rackbond govern call registry.addModel NAME WATTS.",
+      en: "The deployment has no GPU model yet. Its risk manager adds one: with rackbond facility, or with rackbond govern call registry.addModel NAME WATTS.",
       ja: "このデプロイメントにはGPUモデルがまだありません。リスク担当が rackbond facility または rackbond govern call registry.addModel で追加します。",
     });
     throw new Refusal("Registry_UnknownModel", {
@@ -183,11 +183,11 @@ async function checkedSite(
   });
   const lot = lotId === undefined ? terms : await contracts.registry.lot(lotId);
   demand(lot.modelId === modelId, "Enrol_OtherTerms", {
-    en: `Lot ${lotId} has these devices already, as another model. Name that model, or retire the lot first.`,
+    en: `Lot ${lotId} has these GPUs already, as another model. Name that model, or retire the lot first.`,
     ja: `これらのGPUは、別のモデルとして既にロット${lotId}にあります。そのモデルを選ぶか、先にロットを廃止してください。`,
   });
   demand(lot.costAssets === costAssets && lot.commissionedAt === commissionedAt, "Enrol_OtherTerms", {
-    en: `Lot ${lotId} has these devices already, with another cost or day. Correct that lot (rackbond operator correct --lot ${lotId}).`,
+    en: `Lot ${lotId} has these GPUs already, with another cost or day. Correct that lot (rackbond operator correct --lot ${lotId}).`,
     ja: `これらのGPUは、別の取得原価または供用開始日で既にロット${lotId}にあります。そのロットを訂正してください。`,
   });
   return siteId;

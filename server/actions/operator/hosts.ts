@@ -15,7 +15,7 @@ const WORDS = {
     ja: "元に戻せません。現在の1時間から、このホストのGPUは停止として扱われ、賃料の減額や元利金カバー率の条項違反につながることがあります。過去のレポートは変わりません。",
   },
   next: {
-    en: "To report again, give the host a new key (rackbond agent enrol), put that into the lot's device list, run rackbond operator swap, and have the lot attested within 14 days.",
+    en: "To report again, give the host a new key (rackbond agent enrol), put that into the lot's GPU list, run rackbond operator swap, and have the lot attested within 14 days.",
     ja: "報告を再開するには、ホストに新しい鍵を作り（rackbond agent enrol）、ロットのGPU一覧に記入して rackbond operator swap を実行し、14日以内にロットの証明を受けてください。",
   },
 };

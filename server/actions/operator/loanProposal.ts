@@ -155,7 +155,7 @@ async function tokenOfLoan(context: ActionContext, lotId: bigint) {
     ja: `賃料は${asset}で支払われています。融資には、ドル、ユーロ、円の登録トークン建てのリースが必要です。プラットフォームにトークンの登録を依頼してください。`,
   });
   demand((await valuation.curve(modelId)).residualBps.length > 0, "Loan_TooSmall", {
-    en: "The lot's model has no value curve, so the lot counts for nothing. Ask the risk office to set one.",
+    en: "The lot's model has no value curve, so the lot counts for nothing. Ask the risk manager to set one.",
     ja: "このモデルには価値曲線がないため、ロットを評価できません。リスク担当に設定を依頼してください。",
   });
   return token;

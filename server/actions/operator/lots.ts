@@ -94,7 +94,7 @@ export const retireLot = defineAction({
   group: "operator",
   name: "retire",
   title: WORDS.retire,
-  about: "retire a lot permanently; its devices may then be registered in another lot",
+  about: "retire a lot permanently; its GPUs may then be registered in another lot",
   fields: { lot: lotField },
   isRepeatable: true,
   async plan(context, { lot: lotId }) {
@@ -165,7 +165,7 @@ export async function planCorrection(
     return { steps: [], effects, preview, outcome: () => ({ lotId: liveId }) };
   }
   demand(!isRetired || liveId === undefined, "Operator_Corrected", {
-    en: `Lot ${liveId} has the devices of lot ${lotId} now. Correct that one.`,
+    en: `Lot ${liveId} has the GPUs of lot ${lotId} now. Correct that one.`,
     ja: `これらのGPUは現在ロット${liveId}にあります。そちらを訂正してください。`,
   });
   demand(!(await registry.isFrozen(lotId)), "Operator_CostCounts", WORDS.frozen);

@@ -11,6 +11,7 @@ import type { Text } from "../figures.ts";
 import { finalEffect } from "../operator/amounts.ts";
 import { termEffects } from "../operator/drafts.ts";
 import { unitOf } from "../wallet.ts";
+import { shownName } from "../../wording/givenNames.ts";
 import { documentEffects, NONE } from "./documents.ts";
 import { demandOpen, differencesOf, inToken, lettingsOf, type Dossier } from "./dossier.ts";
 import { dealOn, demandTerms, hasOlderFactory, ownerWarnings, tokenOfDeal } from "./platform.ts";
@@ -25,7 +26,10 @@ export const APPLYING = {
   reason: { en: "Reason", ja: "理由" },
 };
 
-const named = (en: string, ja: string) => (name: string) => ({ en: `${en}: ${name}`, ja: `${ja}：${name}` });
+const named = (en: string, ja: string) => (name: string) => ({
+  en: `${en}: ${name}`,
+  ja: `${ja}：${shownName(name, "ja")}`,
+});
 export const lesseeLabel = named("Lessee", "リース先");
 export const contractLabel = named("Legal contract of the lease", "リースの契約書");
 export const payeeLabel = named("Payee", "受取人");
@@ -91,7 +95,7 @@ export async function planSubmission(
       ...(await ownerWarnings(context, deal)),
       ...payeeWarningsOf(deal, body.payees, body.operator),
       {
-        en: "The operator, the offices and auditors can read the file. Its terms become public when they go on the chain.",
+        en: "The operator, the platform's staff and auditors can read the file. Its terms become public when they go on the chain.",
         ja: "GPU事業者、各役割、監査人がファイルを閲覧できます。条件はチェーンに記録された時点で公開されます。",
       },
     ],
@@ -128,7 +132,7 @@ export async function planDrafting(context: ActionContext, known: Dossier, lotId
 
 export function planClosing({ api }: ActionContext, applicationId: string, reason: string): Promise<Plan> {
   const warning = {
-    en: "This cannot be undone. Leases, their drafts and an office's proposals stay until their parties end them.",
+    en: "This cannot be undone. Leases, their drafts and the staff's proposals stay until their parties end them.",
     ja: "元に戻すことはできません。リース、その草案、役割の提案は、当事者が終了させるまで残ります。",
   };
   return Promise.resolve({

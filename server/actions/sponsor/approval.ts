@@ -145,7 +145,7 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
     ja: `呼び出しが可能になる${from}より前に募集が終了します。スポンサーは開始日を遅らせて再申請する必要があります。`,
   });
   const again = {
-    en: `The office has a delay. Approve again from ${from}, to make the call.`,
+    en: `The role has a delay. Approve again from ${from}, to make the call.`,
     ja: `この役割には待機期間があります。${from}以降に再度承認すると実行されます。`,
   };
   const listings = office === "issuer" ? await listingsOf(context, dossier) : [];

@@ -12,6 +12,8 @@ import { lettingsOf, type Dossier } from "./dossier.ts";
 
 // What a deal needs beside its approvals, its raise and its draws. These steps have no order among themselves.
 
+export const AGENT_PAGE = "/operator/agent";
+
 export interface Preparation {
   readonly by: "operator" | "auditor" | "rater" | "admin";
   /** What is missing, and why it matters. */
@@ -20,6 +22,8 @@ export interface Preparation {
   readonly commands: readonly string[];
   /** The portal's page for it. */
   readonly page?: string;
+  /** For whoever runs the commands. */
+  readonly hint?: Text;
 }
 
 const FREEZING = INTERFACES.classToken.getFunction("setFrozenTokens").selector;
@@ -84,7 +88,7 @@ async function lotSteps(
         ja: `最新のレポートに含まれるロット ${lotId} の GPU が不足しています。GPU事業者は各ホストでエージェントを実行してください。`,
       },
       commands: ["operator status --api $API"],
-      page: "/operator/agent",
+      page: AGENT_PAGE,
     });
   return steps;
 }
@@ -145,8 +149,12 @@ async function roleSteps({ contracts, api }: ActionContext, dossier: Dossier): P
       steps.push({
         by: "admin",
         text: {
-          en: `The platform must add the facility to the keeper's deployment file, and give the offices their roles on it.${isAgentBarred ? " Until then the security agent cannot grant a standstill." : ""} If the deployer still holds the offices, the roles come only with rackbond deploy handover.`,
-          ja: `プラットフォームは、ファシリティをキーパーのデプロイファイルに追加し、各役割の権限を設定する必要があります。${isAgentBarred ? "それまで担保エージェントはスタンドスティルを付与できません。" : ""}役割の引き継ぎ前であれば、権限は rackbond deploy handover で設定されます。`,
+          en: `The platform must add the facility to the keeper's deployment file, and give the staff their roles on it.${isAgentBarred ? " Until then the security agent cannot grant a standstill." : ""}`,
+          ja: `プラットフォームは、ファシリティをキーパーのデプロイファイルに追加し、各役割の権限を設定する必要があります。${isAgentBarred ? "それまで担保エージェントはスタンドスティルを付与できません。" : ""}`,
+        },
+        hint: {
+          en: "If the deployer still holds all roles, they are given only by rackbond deploy handover.",
+          ja: "役割の引き継ぎ前であれば、権限は rackbond deploy handover で設定されます。",
         },
         commands: [
           `sponsor show --application ${applicationId} --save ${file} --api $API`,

@@ -21,7 +21,7 @@ import { planProspectus, PUBLISH, versionCountOf } from "./prospectus.ts";
 // How far an application has come, and whose turn it is. It is read from the chain, for the portal and the command alike.
 
 export const STAGE_TITLES = {
-  risk: { en: "The risk office approves the GPU models", ja: "リスク担当がGPUモデルを承認" },
+  risk: { en: "The risk manager approves the GPU models", ja: "リスク担当がGPUモデルを承認" },
   lots: { en: "The operator names the lots", ja: "GPU事業者がロットを指定" },
   leases: { en: "The leases are signed and opened", ja: "リースの署名と開始" },
   issuer: { en: "The issuer creates the facility", ja: "発行者が案件を作成" },
@@ -69,8 +69,8 @@ const ENDS = {
 };
 
 const CREDENTIALS = {
-  en: "Each investor needs a credential, which a KYC provider issues with rackbond credential sign.",
-  ja: "各投資家には、KYC事業者が rackbond credential sign で発行する資格証明が必要です。",
+  en: "Each investor needs a credential from a KYC provider.",
+  ja: "各投資家には、KYC事業者が発行する資格証明が必要です。",
 };
 
 export async function progressOf(context: ActionContext, dossier: Dossier): Promise<Progress> {
@@ -98,6 +98,11 @@ export async function progressOf(context: ActionContext, dossier: Dossier): Prom
     stages: [...(await approvalStages(context, dossier)), await setupStage(context, dossier), ...later],
     warnings: [...(await ownerWarnings(context, deal)), ...(await differencesOf(context, dossier))],
   };
+}
+
+/** The one stage that the application waits for. The set-up goes on beside the others, so it is never that one. */
+export function currentStageOf(stages: readonly Stage[]): Stage | undefined {
+  return stages.find(({ name, state }) => state === "open" && name !== "setup");
 }
 
 async function approvalStages(context: ActionContext, dossier: Dossier): Promise<Stage[]> {

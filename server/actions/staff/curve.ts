@@ -68,7 +68,7 @@ export const setCurve = defineAction({
   group: "staff",
   name: "curve",
   title: TITLE,
-  about: "set or renew the value of a GPU model by its age; proposes that if the office has a delay",
+  about: "set or renew the value of a GPU model by its age; proposes that if the role has a delay",
   fields: {
     model: modelField,
     values: optional({

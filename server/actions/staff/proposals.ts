@@ -71,7 +71,7 @@ export async function delaySecOf(
   const { isMember, executionDelay } = await authority.hasRole(roleId, account);
   const office = AUTHORITY_ROLES[Number(roleId)]?.toUpperCase() ?? String(roleId);
   demand(isMember, "Staff_NoOffice", {
-    en: `This needs the office ${office}, which ${account} does not hold. "rackbond govern offices" lists the holders.`,
+    en: `This needs the role ${office}, which ${account} does not hold. "rackbond govern offices" lists the holders.`,
     ja: `この操作には役割${office}が必要ですが、${account}にはありません。担当者は rackbond govern offices で確認できます。`,
   });
   return executionDelay;

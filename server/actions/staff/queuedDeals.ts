@@ -42,7 +42,7 @@ const WORDS = {
   }),
   late: { en: "Its start has passed, so it cannot be approved.", ja: "開始日を過ぎたため、承認できません。" },
   noRoles: {
-    en: "The facility exists, but the offices have no powers over it yet: the agent cannot grant a standstill. The same commands add it to the keeper's deployment file.",
+    en: "The facility exists, but the staff have no powers over it yet: the agent cannot grant a standstill. The same commands add it to the keeper's deployment file.",
     ja: "案件は作成済みですが、各役割の権限が未設定で、エージェントはスタンドスティルを付与できません。同じコマンドでキーパーのデプロイファイルにも追加されます。",
   },
   more: {

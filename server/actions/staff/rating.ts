@@ -25,7 +25,7 @@ export const rateLessee = defineAction({
   group: "staff",
   name: "rate",
   title: TITLE,
-  about: "rate a lessee, or renew or withdraw its rating; proposes that if the office has a delay",
+  about: "rate a lessee, or renew or withdraw its rating; proposes that if the role has a delay",
   fields: { lessee: addressField(INPUT_WORDS.lessee, "account of the lessee"), grade: gradeField, days: validityField },
   async plan(context, { lessee, grade, days: validSec }) {
     const { valuation } = context.contracts;

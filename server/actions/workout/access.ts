@@ -37,7 +37,7 @@ export async function demandState(
 export async function demandRole({ provider, account }: ActionContext, { to, data }: Call, role: Text): Promise<void> {
   const answer = await answerOrRefusal(provider.call({ from: account, to, data }));
   demand(!(answer instanceof Refusal && answer.code.startsWith("AccessManage")), "Workout_NotAllowed", {
-    en: `${account} cannot act as ${role.en} at once. Use that office's account; a Safe or a role with a delay uses "rackbond govern".`,
+    en: `${account} cannot act as ${role.en} at once. Use that role's account; a Safe or a role with a delay uses "rackbond govern".`,
     ja: `${account}は${role.ja}として直ちに操作できません。その役割のアカウントを使ってください。Safeや遅延のある役割では rackbond govern を使います。`,
   });
 }

@@ -45,7 +45,8 @@ function printedTable(table: PaperTable, number: number, { assetDecimalCount, as
     widths: shown.map(({ width }) => width),
     isFigure: (column) => hasFigures[column]!,
     isSubtotal: (row) => table.rows[row]?.isTotal === true,
-    heads: shown.map(({ title }) => title),
+    // Programs look up the columns of the CSV files, so only the PDF says "Tranche".
+    heads: shown.map(({ title }) => (title === "Class" ? "Tranche" : title)),
     rows: texts.length === 0 ? [["None"]] : texts,
   };
 }

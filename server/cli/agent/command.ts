@@ -64,7 +64,7 @@ export function agentCommand(): Command {
     });
   command
     .command("enrol")
-    .description("make the host's node key if there is none, and print the host's rows for the list of devices")
+    .description("make the host's node key if there is none, and print the host's rows for the list of GPUs")
     .action(async () => {
       const given = command.opts<AgentFlags>();
       if ((given.key as string | undefined) === undefined)
@@ -290,7 +290,7 @@ export async function devicesOf(
   if (own.length === 0)
     throw new Failure(
       "Config_Devices",
-      `${file}: it has no device of node ${nodeId}; check the node id, or get the lot's newest identities`,
+      `${file}: it has no GPU of node ${nodeId}; check the node id, or get the lot's newest identities`,
     );
   return {
     lotHostCount: new Set(boards.map((board) => board.nodeId)).size,

@@ -107,8 +107,7 @@ async function check(flags: Flags): Promise<void> {
     missing.length > 0 && `Missing, ${hoursText(missing)}`,
     ...damaged.map(({ epoch, reason }) => `Damaged, epoch ${epoch}: ${reason}`),
     ...faults.map(faultText),
-    !hasFiles &&
-      `Device lists and methodologies were not checked, because ${place.filesFolder} has no published files.`,
+    !hasFiles && `GPU lists and methodologies were not checked, because ${place.filesFolder} has no published files.`,
     isComplete ? "No hour is missing." : "docs/guide/running/archive.md says how to get these back.",
   ];
   process.stdout.write(`${flags.json === true ? JSON.stringify(result) : lines.filter(Boolean).join("\n")}\n`);

@@ -102,7 +102,7 @@ async function attest(command: Command, chain: LotChain | undefined, rootFingerp
     const renewAt = untilAt - (validDays * DAY_SEC) / 2n;
     if (nowAt < renewAt || expiresAt <= untilAt) {
       process.stderr.write(
-        `lot ${lotId}: the evidence of all ${devices.length} devices is in order; attested until ${untilAt}, to be renewed from ${renewAt} on\n`,
+        `lot ${lotId}: the evidence of all ${devices.length} GPUs is in order; attested until ${untilAt}, to be renewed from ${renewAt} on\n`,
       );
       return;
     }
@@ -136,10 +136,10 @@ async function attest(command: Command, chain: LotChain | undefined, rootFingerp
     txHash,
   };
   const sent = txHash === null ? "nothing was sent" : `sent in ${txHash}`;
-  const summary = `lot ${lotId}: ${devices.length} devices attested until ${expiresAt}, evidence ${evidenceHash}; ${verb}: ${sent}`;
+  const summary = `lot ${lotId}: ${devices.length} GPUs attested until ${expiresAt}, evidence ${evidenceHash}; ${verb}: ${sent}`;
   if (notChecked !== undefined) process.stderr.write(`${notChecked}\n`);
   if (options.as !== undefined) {
-    const en = `Attest ${devices.length} devices of lot ${lotId} until ${utcText(String(expiresAt))}, with the evidence in ${file}`;
+    const en = `Attest ${devices.length} GPUs of lot ${lotId} until ${utcText(String(expiresAt))}, with the evidence in ${file}`;
     const steps = [{ label: { en, ja: en }, to: await chain!.contracts.registry.getAddress(), data }];
     const place = { as: options.as, deployment: options.deployment!, rpc: options.rpcUrl! };
     await runSaving({ ...options, ...place }, command, { steps, effects: [], preview: result });

@@ -67,7 +67,7 @@ export function attestOptions(): Command {
       "address of the attestation service that issued the tokens",
       "https://nras.attestation.nvidia.com",
     )
-    .option("--others <files...>", "identity files of other lots; a device that is also in one of them is refused", [])
+    .option("--others <files...>", "identity files of other lots; a GPU that is also in one of them is refused", [])
     .option(
       "--files <sources...>",
       "with --rpc: addresses of oracles, or a folder, with the identities of all other lots and the nodes' evidence",

@@ -78,7 +78,7 @@ async function inEach(
       if (error instanceof Refusal) throw new Refusal(error.code, { file, ...error.facts });
       throw error;
     }
-    process.stderr.write(`${file}: ${attested.length} devices so far\n`);
+    process.stderr.write(`${file}: ${attested.length} GPUs so far\n`);
   }
   return attested;
 }

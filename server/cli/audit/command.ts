@@ -303,14 +303,14 @@ function resultText(result: AuditResult): string {
     );
   if (result.engineBusyCount > 0)
     lines.push(
-      `${result.engineBusyCount} device hours have engine-busy time in place of SM-active time, which their exporters do not measure`,
+      `${result.engineBusyCount} GPU-hours have engine-busy time in place of SM-active time, which their exporters do not measure`,
     );
   lines.push(
     ...disputeLines(differences),
     ...sealedLines(result, result.unusedKeys),
     ...incomeLines(result.income),
     `${range}: ${reportCount} reports, ${skipCount} skips, ${result.rolledBackCount} rolled back, ` +
-      `${result.readingCount} readings, ${result.deviceHourCount} device hours, ` +
+      `${result.readingCount} readings, ${result.deviceHourCount} GPU-hours, ` +
       `${result.recordedCount} recorded meters; ${took}: ${outcome}`,
     "payments of facilities are not part of this audit",
   );

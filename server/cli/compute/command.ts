@@ -237,7 +237,7 @@ function addViews(parent: Command): void {
   addView(parent, "match", "find the cheapest hours that meet a request", MATCH, shownMatch).addOption(
     apiOption(FINDS_HOURS),
   );
-  const about = "show who may use which devices, with their access keys";
+  const about = "show who may use which GPUs, with their access keys";
   optionOf(addView(parent, "allocations", about, ALLOCATIONS, allocations), "authorizedKeys").conflicts("json");
 
   const verb = keyed(parent, "positions", "show an account's rights, allocations, orders, bids, series and refunds");

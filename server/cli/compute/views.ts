@@ -208,10 +208,8 @@ export async function positions(context: MarketContext): Promise<object> {
 export const ALLOCATIONS = {
   lot: optional(idField({ en: "Lot", ja: "ロット" }, "id of the lot")),
   series: optional(SERIES),
-  device: optional(
-    countField({ en: "Device", ja: "GPU" }, "only the allocations of this device", 0, 2 ** 32 - 1, "index"),
-  ),
-  authorizedKeys: switchField({ en: "Keys", ja: "鍵" }, "print the key that has the device now, for sshd"),
+  device: optional(countField({ en: "GPU", ja: "GPU" }, "only the allocations of this GPU", 0, 2 ** 32 - 1, "index")),
+  authorizedKeys: switchField({ en: "Keys", ja: "鍵" }, "print the key that has the GPU now, for sshd"),
 };
 
 /** The allocations of a lot or a series that have not ended, with the keys that its operator has to let in. */
@@ -220,7 +218,7 @@ export function allocations(context: MarketContext, options: Input<typeof ALLOCA
   if ((lot === undefined) === (options.series === undefined))
     throw new Failure("Config_NoSource", "say whose allocations with either --lot or --series");
   if (authorizedKeys === true && device === undefined)
-    throw new Failure("Config_NoDevice", "--authorized-keys needs --device, because each key has only its own devices");
+    throw new Failure("Config_NoDevice", "--authorized-keys needs --device, because each key has only its own GPUs");
   const chosen =
     options.series === undefined
       ? [...context.book.series.values()].filter(({ terms }) => terms.lotId === lot)

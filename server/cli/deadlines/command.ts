@@ -32,7 +32,9 @@ export function deadlinesCommand(): Command {
     .addOption(apiOption().makeOptionMandatory())
     .option("--account <address>", "only what this account must do, or what concerns it", address)
     .addOption(
-      new Option("--role <role>", "only the duties of this role; staff means the offices").choices(ROLE_FILTERS),
+      new Option("--role <role>", "only the duties of this role; staff means the platform's roles").choices(
+        ROLE_FILTERS,
+      ),
     )
     .option("--facility <address>", "only what concerns this facility", address)
     .addOption(new Option("--kind <kind>", "only deadlines of this kind").choices(DEADLINE_KINDS))

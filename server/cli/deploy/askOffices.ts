@@ -34,7 +34,9 @@ export async function askOffices(
   const isComplete = assignments.length === 0;
   if (isComplete) record.complete();
   else
-    process.stderr.write("Offices have calls left to make. Run this command again after each signature and delay.\n");
+    process.stderr.write(
+      "Holders of roles have calls left to make. Run this command again after each signature and delay.\n",
+    );
   return {
     isComplete,
     open: openSteps(governance, assignments),

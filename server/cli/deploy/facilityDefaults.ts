@@ -59,7 +59,7 @@ export async function notesOf(
     const isLinked = residualBps.length > 0 ? referenceWad > 0n : (referenceDaysAt.get(model) ?? 0) > 0;
     if (!isLinked)
       notes.push(
-        `The value curve of ${model} follows no rent index, so its values do not fall with the market. While publishers fix that index daily, the risk office can link the curve to it (rackbond staff curve).`,
+        `The value curve of ${model} follows no rent index, so its values do not fall with the market. While publishers fix that index daily, the risk manager can link the curve to it (rackbond staff curve).`,
       );
   }
   const rateModel = contracts.rateModel(deployment.addresses.rateModel);

@@ -20,7 +20,7 @@ export async function handOverOffices(flags: HandOverFlags, command: Command): P
     if (own !== undefined)
       throw new Failure(
         "Deploy_BadSeats",
-        `${flags.seats}: ${own} is the deployer itself, which keeps no office; name another account`,
+        `${flags.seats}: ${own} is the deployer itself, which keeps no role; name another account`,
       );
     if (seats.AGENT === undefined && !(await lacksWorkout("vault", contracts.vault)))
       process.stderr.write(
@@ -38,13 +38,13 @@ export async function handOverOffices(flags: HandOverFlags, command: Command): P
       if (areSeated) return { handedOver: true, ...shown };
       throw new Failure(
         "Deploy_NoAdministrator",
-        `${signer.address} is not the administrator of this deployment, so it cannot hand the offices over; use the administrator's key`,
+        `${signer.address} is not the administrator of this deployment, so it cannot hand the roles over; use the administrator's key`,
       );
     }
     if ((await contracts.authority.hasRole(ROLES.ADMIN.roleId, signer.address)).executionDelay > 0n)
       throw new Failure(
         "Deploy_HandedOver",
-        "the offices have been handed over before; change their holders with `rackbond govern replace`",
+        "the roles have been handed over before; change their holders with `rackbond govern replace`",
       );
     const call = { to: deployment.addresses.authority, data: handOverCall(deployment, signer.address, seats) };
     const gasUnits = await provider.estimateGas({ from: signer.address, ...call }).catch((error: unknown) => {
@@ -78,12 +78,12 @@ export function readSeats(file: string): Seats {
       .map((office) => `${office} has no valid address${causeOf(given[office])}`),
     ...Object.keys(given)
       .filter((name) => !OFFICES.includes(name as Office))
-      .map((name) => `${name} is no office`),
+      .map((name) => `${name} is no role`),
   ];
   if (faults.length > 0)
     throw new Failure(
       "Config_Seats",
-      `${file}: ${faults.join("; ")}. Correct the file; the offices are ${OFFICES.join(", ")}`,
+      `${file}: ${faults.join("; ")}. Correct the file; the roles are ${OFFICES.join(", ")}`,
     );
   return Object.fromEntries(accounts) as Seats;
 }

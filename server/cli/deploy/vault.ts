@@ -73,7 +73,7 @@ export async function deployVault(flags: VaultFlags, command: Command): Promise<
       (known !== undefined && (await switches.isPaused(known)));
     if (isClosed)
       process.stderr.write(
-        `Note: this vault starts closed. To open it, have the offices call gate.listHolder vault${code} true and vault${code}.resume (docs/guide/running/govern.md#modules).\n`,
+        `Note: this vault starts closed. To open it, have the staff call gate.listHolder vault${code} true and vault${code}.resume (docs/guide/running/govern.md#modules).\n`,
       );
     await checkCost(run, steps, flags, { currency: code, asset });
     if (flags.dryRun === true) return;

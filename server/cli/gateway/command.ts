@@ -70,7 +70,7 @@ export function gatewayCommand(): Command {
     .description(DESCRIPTIONS.gateway)
     .requiredOption(
       "--config <file>",
-      "settings file (JSON) with the hosts, their keys and devices, and the oracles; docs/guide/running/gateway.md has an example",
+      "settings file (JSON) with the hosts, their keys and GPUs, and the oracles; docs/guide/running/gateway.md has an example",
     )
     .option("--data <folder>", "folder for the gateway's data; only one gateway can use it at a time", ".gateway")
     .option(

@@ -110,7 +110,7 @@ async function checkAct(governance: Governance, from: string, act: Act): Promise
   if (contract === undefined || found === undefined)
     throw new Failure(
       "Govern_UnknownCall",
-      `the call to ${act.to} is no function of an office in this deployment; if it belongs to a new facility, use the newest deployment file`,
+      `the call to ${act.to} is no function of a role in this deployment; if it belongs to a new facility, use the newest deployment file`,
     );
   const name = `${contract.name}.${found.fragment.name}`;
   if (isWorkoutFunction(found.fragment.name) && (await isBeforeWorkout(governance, contract)))
@@ -122,7 +122,7 @@ async function checkAct(governance: Governance, from: string, act: Act): Promise
   if (!isMember)
     throw new Failure(
       "Govern_NoOffice",
-      `${name} needs the office ${roleName(roleId)}, which ${from} does not hold; \`rackbond govern offices\` lists the holders`,
+      `${name} needs the role ${roleName(roleId)}, which ${from} does not hold; \`rackbond govern offices\` lists the holders`,
     );
   const id = proposalId(from, act);
   const readyAt = Number(await contracts.authority.getSchedule(id));

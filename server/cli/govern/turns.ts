@@ -50,7 +50,7 @@ export async function assign(
   if (first !== undefined) return first;
   throw new Failure(
     "Govern_NoHolder",
-    `the step ${call.name} needs the office ${role}, and no holder of it was found; see \`rackbond govern offices\`, and correct --seats or have the office granted`,
+    `the step ${call.name} needs the role ${role}, and no holder of it was found; see \`rackbond govern offices\`, and correct --seats or have the role granted`,
   );
 }
 

@@ -20,7 +20,7 @@ export function typedCall(deployment: Deployment, name: string, texts: readonly 
   if (contract === undefined || found === undefined)
     throw new Failure(
       "Config_Function",
-      `${name} is no function of an office in this deployment; \`rackbond govern functions\` lists them`,
+      `${name} is no function of a role in this deployment; \`rackbond govern functions\` lists them`,
     );
   const { inputs, selector } = found.fragment;
   if (texts.length !== inputs.length)

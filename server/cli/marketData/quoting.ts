@@ -38,7 +38,7 @@ export async function quoteDay(context: KeyContext, flags: QuotingFlags): Promis
   if (!(await computeIndex.isPublisher(publisher)))
     throw new Failure(
       "Index_NotPublisher",
-      `${publisher} is not a listed publisher; the risk office lists it with: rackbond govern list-publisher ${publisher}`,
+      `${publisher} is not a listed publisher; the risk manager lists it with: rackbond govern list-publisher ${publisher}`,
     );
   const nowAt = await chainTimeAt(context);
   const dayAt = flags.day ?? pinned(context, "dayAt", nowAt - (nowAt % DAY_SEC) - DAY_SEC);

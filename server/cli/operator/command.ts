@@ -100,8 +100,8 @@ export function operatorCommand(): Command {
   const command = new Command("operator").description(DESCRIPTIONS.operator);
   addBeginning(command);
   withList(command.command("register"))
-    .description("register a lot from a CSV file of its devices, together with their hosts")
-    .requiredOption("--site <id>", "id of the site where the devices are", wholeNumber)
+    .description("register a lot from a CSV file of its GPUs, together with their hosts")
+    .requiredOption("--site <id>", "id of the site where the GPUs are", wholeNumber)
     .requiredOption("--model <name>", "name of the GPU model, as `rackbond operator models` lists it")
     .requiredOption("--cost <amount>", "purchase price of the whole lot, in the settlement asset")
     .requiredOption("--commissioned <date>", "day on which the lot went into service, YYYY-MM-DD (UTC)", dayStart)
@@ -117,7 +117,7 @@ export function operatorCommand(): Command {
       ),
     );
   withList(command.command("swap"))
-    .description("replace the devices of a lot by those of a CSV file; its evidence of levels 1 and 2 becomes invalid")
+    .description("replace the GPUs of a lot by those of a CSV file; its evidence of levels 1 and 2 becomes invalid")
     .requiredOption("--lot <id>", "id of the lot", wholeNumber)
     .action(swap);
   withOracles(withoutKeyless(withPlace(command.command("publish")), NAMES_NEED_KEY))
@@ -205,7 +205,7 @@ async function swap(options: ListOptions & { readonly lot: bigint }, command: Co
 async function enrolList(context: VerbContext, options: ListOptions, goal: Goal): Promise<VerbResult> {
   const bar = startBar();
   const onProgress = (what: string, count: number, total: number | undefined) => bar.show(count, total, what);
-  const list = await readList(options, (count) => onProgress("devices read", count, undefined));
+  const list = await readList(options, (count) => onProgress("GPUs read", count, undefined));
   demand(options.batch > 0n && options.batch <= 10_000n, "Operator_BadBatch", { batch: options.batch });
   const { deployment, provider, signer, sender, api: portal } = context;
   const [oracles, isPrivateAllowed] = [oracleUrls(options.oracles), options.allowPrivate === true];

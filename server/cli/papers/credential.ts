@@ -92,7 +92,7 @@ const request: Verb = async ({ contact, country, category, provider: named, dryR
     throw new Failure(
       "Credential_UnknownProvider",
       providers.length === 0
-        ? "the gate lists no KYC provider yet; ask the compliance office"
+        ? "the gate lists no KYC provider yet; ask the compliance officer"
         : `name one of the gate's KYC providers with --provider: ${printable(providers.join(", "))}`,
     );
   const body = { provider, contact, country: country!, category: category! };

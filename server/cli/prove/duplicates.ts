@@ -57,7 +57,7 @@ export async function rootedLots(search: Search): Promise<RootedLots> {
     if (devices !== undefined) lots.push({ lotId, devices, root, listing });
     // A new lot may lack a list, but it is no collateral before an auditor has attested it.
     else if (listing.mayHaveEvidence)
-      search.unseen.push(`duplicates of lot ${lotId}: no source has its device list ${root}; add one with --files`);
+      search.unseen.push(`duplicates of lot ${lotId}: no source has its GPU list ${root}; add one with --files`);
   }
   return { lots, devicesOf };
 }
@@ -76,7 +76,7 @@ export async function duplicates(search: Search, { lots, devicesOf }: RootedLots
     const tried = await trialOf(search, stays);
     if (!(tried instanceof Refusal)) accepted.add(key);
     else if (found.has(key) || !(pair.every(isHolding) || UNDECIDED.has(tried.code))) return;
-    const says = `one device in ${stays.map((stay) => `lot ${stay.at(-1)!.lotId}, index ${stay.at(-1)!.deviceIndex}`).join(" and ")}`;
+    const says = `one GPU in ${stays.map((stay) => `lot ${stay.at(-1)!.lotId}, index ${stay.at(-1)!.deviceIndex}`).join(" and ")}`;
     // It is tried again before it is sent, because an earlier proof can make it void.
     found.set(key, { kind: "proveDuplicate", epoch: undefined, says, trial: () => trialOf(search, stays) });
   };

@@ -53,7 +53,7 @@ export function sealCommand(): Command {
       listIn,
     )
     .option("--months <list>", "months in UTC, as 2026-11,2026-12; default: all, future ones too", monthsIn)
-    .option("--devices <file>", "the lot's list of devices (CSV), which has the hostnames")
+    .option("--devices <file>", "the lot's list of GPUs (CSV), which has the hostnames")
     .addOption(apiOption("which lists the nodes; needed unless all hosts are given by id"))
     .requiredOption(...OUT)
     .hook(

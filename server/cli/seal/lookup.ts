@@ -59,7 +59,7 @@ export async function nodesNamed(
 /** The hash of each host's node key, by hostname. */
 async function keyHashesIn(file: string | undefined): Promise<Map<string, string>> {
   if (file === undefined)
-    throw new Failure("Config_Missing", "hostnames are in the lot's list of devices: set --devices, or give node ids");
+    throw new Failure("Config_Missing", "hostnames are in the lot's list of GPUs: set --devices, or give node ids");
   const options = { folder: dirname(resolve(file)), columns: { model: "" } };
   const { hosts, faults } = await readDeviceList(createReadStream(file), options).catch((error: unknown) => {
     throw new Failure("Config_Devices", unreadableText(file, error));

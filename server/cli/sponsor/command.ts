@@ -65,7 +65,7 @@ export function sponsorCommand(): Command {
     verb(name, about).requiredOption("--application <id>", "id of the application", wholeNumber);
   const named = (context: KeyContext, { application }: Flags) => dossierOf(context, String(application));
 
-  verb("submit", "submit a deal file to the risk office and the issuer")
+  verb("submit", "submit a deal file to the risk manager and the issuer")
     .requiredOption("--deal <file>", "deal file; `rackbond deal` writes and checks one")
     .requiredOption("--lessees <addresses>", "account of each lease's lessee, comma-separated", accountsIn)
     .option("--operator <address>", "account that registers and runs the lots; default: this key", accountIn)
@@ -78,7 +78,7 @@ export function sponsorCommand(): Command {
     .option("--contracts <files...>", "legal contract of each lease, or the word none; only its hash is sent")
     .option(...DOCUMENTS_OPTION)
     .action(sending(submission));
-  verb("list", "list this key's applications; an office sees all").action(reading(list));
+  verb("list", "list this key's applications; the staff see all").action(reading(list));
   verbOfOne("show", "say how far an application has come, and whose turn it is")
     .option("--save <file>", "write its deal to this new file")
     .action(reading(show));
@@ -87,10 +87,9 @@ export function sponsorCommand(): Command {
     .action(
       sending(async (context, flags) => planDrafting(context, await named(context, flags), flags.lots.map(String))),
     );
-  verbOfOne(
-    "approve",
-    "propose what an application asks of this key's office, or make the call after the delay",
-  ).action(sending(async (context, flags) => planApproval(context, await named(context, flags))));
+  verbOfOne("approve", "propose what an application asks of this key's role, or make the call after the delay").action(
+    sending(async (context, flags) => planApproval(context, await named(context, flags))),
+  );
   verbOfOne("close", "withdraw or decline an application")
     .requiredOption("--reason <text>", "one line for the other parties")
     .action(sending((context, { application, reason }) => planClosing(context, String(application), reason)));
@@ -187,8 +186,8 @@ function stageLines({ lines = [], clauses = [], moves = [], preparations = [] }:
   return [
     ...clauses.map(({ label, text }) => `${label.en}: ${text.en}`),
     ...lines.map(({ en }) => en),
-    ...preparations.flatMap(({ by, text, commands }) => [
-      text.en,
+    ...preparations.flatMap(({ by, text, hint, commands }) => [
+      hint === undefined ? text.en : `${text.en} ${hint.en}`,
       ...commands.map((command) => `Meanwhile (${by}): rackbond ${command.replace("$API", () => api)}`),
     ]),
     ...moves.map(({ by, command }) => `Next (${by}): rackbond ${command.replace(/ --api$/, () => ` --api ${api}`)}`),

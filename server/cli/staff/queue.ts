@@ -40,7 +40,7 @@ async function listing(context: ChainContext, { api, all }: Flags, account?: str
   const scope =
     account === undefined
       ? "Admissions and deals are private, and are left out."
-      : "Admissions are listed only for their KYC provider, and deals for the issuer and the risk office.";
+      : "Admissions are listed only for their KYC provider, and deals for the issuer and the risk manager.";
   return { json: { items }, lines: [...(items.length === 0 ? ["Nothing waits."] : lines), scope] };
 }
 

@@ -93,11 +93,11 @@ export const CAUTION_WORDS: Record<
     ja: "この案件は旧版のコントラクトで動作しており、既知の不具合があり、変更もできません。スポンサー、GPU事業者、リース先は、担保ロットを知人に無償で貸すなどして、保有者への返済に充てるべき担保や現金を奪うことができます。持分を担保とする借入は、価値を大きく下回る価格で清算されるおそれがあります。保有者はこれらの当事者を信頼するほかありません。",
   },
   NoWorkout: {
-    en: "This facility runs on contracts of version 0.3.0, which cannot be changed. One late rent can start early amortisation for good, and a deal with several senior classes can then be enforced although all rent is paid. Its values ignore senior fees, and count future rent in full even if the lessee is in arrears or the GPUs are down. Nobody can grant a standstill, pay it off in cash, settle a lost lot or unwind it.",
+    en: "This facility runs on contracts of version 0.3.0, which cannot be changed. One late rent can start early amortisation for good, and a deal with several senior tranches can then be enforced although all rent is paid. Its values ignore senior fees, and count future rent in full even if the lessee is in arrears or the GPUs are down. Nobody can grant a standstill, pay it off in cash, settle a lost lot or unwind it.",
     ja: "この案件はバージョン0.3.0のコントラクトで動作しており、変更できません。一度の賃料の遅れで早期償還が始まって元に戻らず、シニアトランシェが複数ある場合は、賃料が全額支払われていても担保権が実行されることがあります。評価額は優先費用を考慮せず、リース先の延滞中やGPUの停止中も将来賃料を全額算入します。スタンドスティル、現金での一括返済、滅失ロットの精算、解消はできません。",
   },
   NoOwner: {
-    en: "This facility does not say who owns the hardware. Its lots go back to their operator once all principal is repaid. The operator can bring that about early, for example by breaking a covenant, and keep hardware that the residual class paid for. That class is safe from this only if the operator holds it.",
+    en: "This facility does not say who owns the hardware. Its lots go back to their operator once all principal is repaid. The operator can bring that about early, for example by breaking a covenant, and keep hardware that the equity paid for. That tranche is safe from this only if the operator holds it.",
     ja: "この案件はハードウェアの所有者を定めていません。元本がすべて返済されると、ロットはGPU事業者に戻ります。GPU事業者は財務制限条項違反などでその時期を早め、劣後持分の資金で購入したハードウェアを手元に残すことができます。この危険がないのは、GPU事業者自身が劣後持分を保有する場合だけです。",
   },
   NothingListed: {
@@ -109,7 +109,7 @@ export const CAUTION_WORDS: Record<
     ja: "この案件には、開始時に積み立てられる準備金がありません。賃料で準備金が積み立てられるまでは、一度の賃料の遅れで不払いとなるおそれがあります。",
   },
   NoLtvCovenant: {
-    en: "This facility has no loan-to-value covenant. The residual class goes on being paid even if the collateral is worth less than the senior debt.",
+    en: "This facility has no loan-to-value covenant. The equity goes on being paid even if the collateral is worth less than the senior debt.",
     ja: "この案件にはLTV条項がありません。担保の価値がシニア債務を下回っても、劣後持分への支払いは続きます。",
   },
   NoBonds: {

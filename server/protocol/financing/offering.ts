@@ -4,7 +4,7 @@ import type { Ownership } from "../deal.ts";
 
 export const TRADE_REFUSAL_WORDS = {
   Order_LoanEquity: {
-    en: "This class is the borrower's own stake in a loan, and is not traded here: its buyer would get no claim to the hardware, which the operator keeps. Choose a senior class.",
+    en: "This tranche is the borrower's own stake in a loan, and is not traded here: its buyer would get no claim to the hardware, which the operator keeps. Choose a senior tranche.",
     ja: "このトランシェはローンにおける借入人自身の持分であり、ここでは売買できません。ハードウェアはGPU事業者のもので、買主には権利がないためです。シニアトランシェを選んでください。",
   },
   Order_Unwound: {

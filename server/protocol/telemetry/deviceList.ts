@@ -163,7 +163,7 @@ export class DeviceListReader {
       this.fault(
         line,
         "DeviceList_TooMany",
-        `the list has more than ${MAX_LIST_DEVICES} devices; split it into several lots`,
+        `the list has more than ${MAX_LIST_DEVICES} GPUs; split it into several lots`,
       );
       return false;
     }
@@ -178,8 +178,8 @@ export class DeviceListReader {
         1,
         "DeviceList_Empty",
         this.#columns === undefined
-          ? "the file is empty; it needs a header and one line per device"
-          : "there are no devices after the header; add one line for each",
+          ? "the file is empty; it needs a header and one line per GPU"
+          : "there are no GPUs after the header; add one line for each",
       );
     for (const { hostname, line, key } of this.#hosts) {
       if (key === undefined)
@@ -285,7 +285,7 @@ export class DeviceListReader {
       this.fault(
         line,
         "DeviceList_HostTooLarge",
-        `the host ${host.hostname} has more than ${MAX_HOST_DEVICES} devices; check the column of host names`,
+        `the host ${host.hostname} has more than ${MAX_HOST_DEVICES} GPUs; check the column of host names`,
       );
     this.#names.push(name);
     this.#lines[index] = line;

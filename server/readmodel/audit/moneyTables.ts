@@ -125,8 +125,8 @@ export function classesTable({ opening, closing, replayed }: PeriodBooks): Paper
   });
   return {
     name: "classes",
-    title: "Classes",
-    lead: "The principal that the facility owes each class: opening + raised + repaid + written off = closing.",
+    title: "Tranches",
+    lead: "The principal that the facility owes each tranche: opening + raised + repaid + written off = closing.",
     columns: columnsOf({
       Class: 2,
       Opening: 3,

@@ -76,7 +76,7 @@ const raise: Rule = ({ address, classes, raiseUntilAt, createdAt, dates }, name,
       stages: { notice: raiseUntilAt - days(14), ...(short && { warning: raiseUntilAt - days(7) }) },
       what: { en: `Complete the subscriptions of ${name}.`, ja: `${name}の申込を完了してください。` },
       otherwise: {
-        en: `They end at ${utc(raiseUntilAt)}. If a class is below its minimum then, the raise fails and the subscribers get their money back.`,
+        en: `They end at ${utc(raiseUntilAt)}. If a tranche is below its minimum then, the raise fails and the subscribers get their money back.`,
         ja: `申込期限は${utc(raiseUntilAt)}です。最低額に届かないトランシェがあれば募集は不成立となり、申込金は返金されます。`,
       },
       command: ["invest", "subscribe", "--facility", address, "--class", blank("CLASS"), "--amount", blank("AMOUNT")],
@@ -295,7 +295,7 @@ const repayment: Rule = (deal, name, { nowAt }) => {
       stages: { notice: turboAt - days(90) },
       what: { en: `Plan for the anticipated repayment date of ${name}.`, ja: `${name}の予定償還日に備えてください。` },
       otherwise: {
-        en: `From ${utc(turboAt)} its turbo steps use spare cash to repay the senior classes.`,
+        en: `From ${utc(turboAt)} its turbo steps use spare cash to repay the senior tranches.`,
         ja: `${utc(turboAt)}以降、余剰資金はターボ償還によりシニアトランシェの返済に充てられます。`,
       },
       command: canPayOff && callableAt <= nowAt ? payOff : statusCommand(deal),

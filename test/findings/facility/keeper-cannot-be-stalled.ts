@@ -180,7 +180,7 @@ describe("Finding: money that returns to its payer stopped every default", funct
         await w.reach(day, true);
         expect((await turn()).causes).to.deep.include({ kind: "RentStalled", lotIds: [1n], isHalted: true });
       }
-      expect(await exitNotes()).to.match(/only stalled rent prevents it.*ask the risk office/);
+      expect(await exitNotes()).to.match(/only stalled rent prevents it.*ask the risk manager/);
       await w.telemetry.resolve(false);
       expect(await w.enforcedOn(turn, 932, 932, true)).to.equal(undefined);
       expect(await w.enforcedOn(turn, 934, 934, true)).to.equal(934);

@@ -59,7 +59,7 @@ describe("the device lists and methodologies of reported hours", function () {
     for (const line of ["archive check --quick", "backup save saved", "backup save saved --allow-missing"])
       expect(await run(line))
         .to.contain(line.endsWith("missing") ? "exit 0" : "exit 1")
-        .and.contain(`Missing, the device list of lot 1: identities/${used}`)
+        .and.contain(`Missing, the GPU list of lot 1: identities/${used}`)
         .and.contain(`Missing, the methodology of epoch ${FIRST_EPOCH}: methodologies/${methodologyHash}`);
   });
 
@@ -69,7 +69,7 @@ describe("the device lists and methodologies of reported hours", function () {
     truncateSync(methodology, 20);
     await (await openFiles(at("saved/files"))).put("identities", used, stage.files.open("identities", unused));
     for (const line of ["archive check --files saved/files", "backup save saved"])
-      expect(await run(line)).to.match(/^exit 1.*Damaged, the methodology.*Damaged, the device list of lot 1/s);
+      expect(await run(line)).to.match(/^exit 1.*Damaged, the methodology.*Damaged, the GPU list of lot 1/s);
     for (const path of [methodology, pathOf("saved/files/identities", used)]) rmSync(path);
     expect(await run("backup save saved")).to.contain("exit 0");
   });

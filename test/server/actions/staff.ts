@@ -202,7 +202,7 @@ describe("the staff's commands", () => {
   });
 
   it("refuse an account without the office, a renewal of nothing, and an unknown model", async () => {
-    expect(await run(s.bob, `${rate} --grade prime`, 1)).to.contain("needs the office RATER");
+    expect(await run(s.bob, `${rate} --grade prime`, 1)).to.contain("needs the role RATER");
     expect(await run(s.alice, rate, 1)).to.contain("Choose a grade");
     expect(await run(s.alice, "staff curve --model H1000", 1)).to.contain(MODEL.name);
   });

@@ -97,10 +97,10 @@ describe("rackbond audit", () => {
     expect(part.differences).to.deep.equal([]);
   });
 
-  it("says how many device hours have engine-busy time in place of SM-active time, as the API does for a lot's hour", async () => {
+  it("says how many GPU-hours have engine-busy time in place of SM-active time, as the API does for a lot's hour", async () => {
     const count = world.fleet[1]!.gpuCount;
     expect((await run()).engineBusyCount).to.equal(count);
-    expect((await command(["--files", copy])).stdout).to.contain(`${count} device hours have engine-busy time`);
+    expect((await command(["--files", copy])).stdout).to.contain(`${count} GPU-hours have engine-busy time`);
     const hour = await getJson<LotHour>(program, `/v1/epochs/${epochs[1]}/lots/2`);
     const busy = { engineBusyCount: count, engineBusyGpuSec: String(900 * count), smActiveGpuSec: String(900 * count) };
     expect(hour).to.include(busy);

@@ -146,7 +146,7 @@ describe("yen beside dollars", () => {
 
   it("the guide lists the yen, publishes a rate and deploys a vault", async () => {
     const { admin } = world.cast;
-    expect(await refused(admin, "deploy vault --currency JPY")).to.include("have the risk office list yours");
+    expect(await refused(admin, "deploy vault --currency JPY")).to.include("have the risk manager list yours");
     expect(await refused(admin, "govern list-currency JPY $TOKEN")).to.include("needs each of --feed");
     expect(await refused(admin, "govern publish-rate SOFR --rate 0.04")).to.include("such as 4.25%");
     const { code, said } = await shell(admin, /## Currencies.*?```sh\n(.*?)```/s.exec(GUIDE)![1]!);

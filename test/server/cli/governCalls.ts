@@ -39,7 +39,7 @@ describe("the calls of rackbond govern", () => {
 
   it("refuses what could be taken for something else", () => {
     const faults = {
-      "vault.transfer gate 1": "is no function of an office",
+      "vault.transfer gate 1": "is no function of a role",
       "gate.freeze gate": "takes 2 arguments, not 1",
       "gate.freeze gate no": "true or false",
       "gate.freeze 0x12 true": "an address",

@@ -67,7 +67,7 @@ describe("governing a deal in trouble", function () {
     expect(await handOver("AGENT")).to.contain("names no AGENT");
     expect((await as(admin).authority.hasRole(ROLES.AGENT.roleId, admin)).isMember).to.equal(false);
     const line = `call facility1.standstill ${30 * DAY_SEC}`;
-    expect((await prepare("ADMIN", line)).said).to.contain("needs the office AGENT");
+    expect((await prepare("ADMIN", line)).said).to.contain("needs the role AGENT");
     const grant = await bySafe("ADMIN", `grant AGENT ${offices.AGENT.address}`);
     await passDays(5);
     await bySafe("ADMIN", `execute ${grant.id}`);

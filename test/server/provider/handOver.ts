@@ -155,7 +155,7 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
     expect(next.waits).to.contain("its host opens at");
     for (let count = 0; count < 2; count++) await s.nextHour();
     // No keeper runs, so the provider names the next buyer's devices.
-    await until("the devices are named", () => told().includes(`name the devices of allocation ${next.id}`), told);
+    await until("the devices are named", () => told().includes(`name the GPUs of allocation ${next.id}`), told);
     expect((await shell(`${await lineOf(s.alice, String(Number(id) + 1))} ls`)).out).to.equal("kept\n");
     expect(child.exitCode).to.equal(null);
     expect((await s.compute(s.bob, `ssh --allocation ${next.id}`)).said).to.contain("the host is not open yet");
@@ -302,7 +302,7 @@ describe("the hand-over, with a chain, oracles, an agent and two real sshd", fun
     await usual.sees(600);
     await s.nextHour({ isDown: true });
     await usual.said(`proved ${8 * 3600} missing GPU-seconds`);
-    await until("the seller's alert", () => alerts().includes(`devices of allocation ${id} were missing`), told);
+    await until("the seller's alert", () => alerts().includes(`GPUs of allocation ${id} were missing`), told);
     expect((await usual.stop()).said).not.to.contain("complaint");
 
     // ssh refuses a key that has the usual mode of a copied file. That time does not count.

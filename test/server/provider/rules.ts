@@ -225,7 +225,7 @@ describe("the rules of the hand-over", () => {
     it("do not begin with settings that move a rented host", async () => {
       const move = () => demandUnmoved(folder, [{ ...HOST, lot: 2 }]);
       await callsFor(alice);
-      expect(move).to.throw("gpu-1 is rented as 2 GPUs from device 2 of lot 1");
+      expect(move).to.throw("gpu-1 is rented as 2 GPUs from GPU 2 of lot 1");
       await callsFor(undefined);
       expect(move).not.to.throw();
     });

@@ -8,8 +8,8 @@ export const CAPITAL = {
   ShareExchange_NotCrossing: "The seller asks more than the buyer offers. Choose orders whose prices meet.",
   Order_OutOfRange: "The order's {field} is too large for the contract. Check its unit, and sign again.",
   Order_UnknownClass:
-    "{shareToken} is not a class of this deployment. Check the address with `rackbond invest facilities`.",
-  Order_OtherAsset: "The order is not in the token of its class. Price it in {expectedAsset}.",
+    "{shareToken} is not a tranche of this deployment. Check the address with `rackbond invest facilities`.",
+  Order_OtherAsset: "The order is not in the token of its tranche. Price it in {expectedAsset}.",
   Invest_NotFillable: "The order cannot be filled with this many shares. Take fewer, or choose another order.",
   Invest_UnknownToken:
     "This order would give you a token that does not belong to this deployment, and may be an imitation. Check the order and the deployment file.",

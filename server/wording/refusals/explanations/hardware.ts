@@ -7,11 +7,11 @@ export const HARDWARE = {
   "Registry_BadNodeKey NodeKey_OffCurve":
     "The node key is not a point on the curve P-256. Copy it again from the output of `rackbond agent enrol`.",
   Registry_BadProof:
-    "The proof does not place device {deviceIndex} in a current or recent device list of lot {lotId}. Build it again from the published identities.",
+    "The proof does not place GPU {deviceIndex} in a current or recent GPU list of lot {lotId}. Build it again from the published identities.",
   Registry_BadRoot:
-    "The hash of the device list does not fit lot {lotId}. A swap needs a list that differs from the current one, and only a list that the lot has or once had can be struck. Check the lot and the list.",
+    "The hash of the GPU list does not fit lot {lotId}. A swap needs a list that differs from the current one, and only a list that the lot has or once had can be struck. Check the lot and the list.",
   Registry_BadStay:
-    "Leaf {leafIndex} does not continue the device's history in lot {lotId}. Build the proof again with `rackbond prove`.",
+    "Leaf {leafIndex} does not continue the GPU's history in lot {lotId}. Build the proof again with `rackbond prove`.",
   Registry_InDoubt:
     "It is not yet clear which lot had the GPU first. Add its history in lot {lotId} to the proof, or try again after {untilAt}.",
   Registry_KeyKnown:
@@ -27,14 +27,13 @@ export const HARDWARE = {
   Registry_NotLienHolder:
     "{caller} does not hold the lien on lot {lotId}. Use the holder's account, or `rackbond operator release` if a facility holds it.",
   Registry_NotSwapped:
-    "Lot {lotId} still has the device list with the duplicate. Have its operator run `rackbond operator swap` first.",
+    "Lot {lotId} still has the GPU list with the duplicate. Have its operator run `rackbond operator swap` first.",
   Registry_OneDevice: "Both sides of the proof are the same entry. Give two different entries of the GPU.",
   Registry_OtherDevice:
     "The two entries are different GPUs. Give two with the same identity; `rackbond auditor search` finds them.",
-  Registry_ProvenBefore:
-    "A duplicate has been proven for this device list of lot {lotId} already. No action is needed.",
+  Registry_ProvenBefore: "A duplicate has been proven for this GPU list of lot {lotId} already. No action is needed.",
   Registry_Unattested:
-    "No auditor has attested these device lists, so neither lot can be held at fault. Ask an auditor to attest the lot that really has the GPU.",
+    "No auditor has attested these GPU lists, so neither lot can be held at fault. Ask an auditor to attest the lot that really has the GPU.",
   Registry_Undecided:
     "The proof does not show which lot had the GPU first. Add its history in lot {lotId}, as `rackbond prove` does.",
   Registry_UnknownKey:
@@ -71,12 +70,12 @@ export const HARDWARE = {
   Device_BadName:
     "This is not a GPU's UUID or serial number. Give it as nvidia-smi prints it for the whole GPU, and not for a MIG instance.",
   DeviceList_BadHeader:
-    "The device list lacks a column that it needs. Give it a header with hostname, and uuid or serial.",
+    "The GPU list lacks a column that it needs. Give it a header with hostname, and uuid or serial.",
   DeviceList_BadKey:
     "A host's key is missing or not a P-256 public key. Copy it from the output of `rackbond agent enrol`.",
   DeviceList_NotCsv:
-    "The device list cannot be read as a table. Correct the line that is named, or export the list again as CSV.",
-  DeviceList_Refused: "The device list has faults, so nothing was registered. Correct the lines listed above.",
+    "The GPU list cannot be read as a table. Correct the line that is named, or export the list again as CSV.",
+  DeviceList_Refused: "The GPU list has faults, so nothing was registered. Correct the lines listed above.",
   Enrol_OtherCount: "A swap cannot change the size of a lot. Give a list of exactly {gpuCount}, or register a new lot.",
   Enrol_NotAnnounced:
     "The transaction's receipt lacks the event of the registration. Check with `rackbond operator status` what was registered before you repeat it.",
@@ -86,7 +85,7 @@ export const HARDWARE = {
   Host_NotOwnNode: "Node {nodeId} does not belong to this operator.",
   Operator_BadBatch: "The batch size is out of range. Give --batch from 1 to 10,000.",
   Operator_BadReplacement:
-    "The old GPU is not in the lot, or the new one is misnamed or in it already. Check both names against the lot's device list.",
+    "The old GPU is not in the lot, or the new one is misnamed or in it already. Check both names against the lot's GPU list.",
   Operator_BoardBound:
     "Some of these GPUs are registered in another lot, or still bound by its lien. Leave them out until that lot has given them up.",
   Operator_Duplicate:
@@ -96,9 +95,9 @@ export const HARDWARE = {
   Operator_OtherBoards:
     "A line of the list does not match exactly one GPU of the lot. Give the list that the lot was registered with, or change GPUs with `rackbond operator swap`.",
   Operator_NotHandedOver:
-    "Some oracles did not receive the device list of lot {lotId}. Send it again with `rackbond operator publish`.",
+    "Some oracles did not receive the GPU list of lot {lotId}. Send it again with `rackbond operator publish`.",
   Operator_NotTaken:
-    "An oracle refused the device list. Correct what its answer names, then run `rackbond operator publish`.",
+    "An oracle refused the GPU list. Correct what its answer names, then run `rackbond operator publish`.",
   "NodeKey_BadCoordinate NodeKey_OtherKey":
     "The key is not an uncompressed P-256 public key. Create one with `rackbond agent enrol`.",
   NodeKey_NotPoint: "The text is not a node's public key. Copy it whole from the output of `rackbond agent enrol`.",
@@ -106,23 +105,23 @@ export const HARDWARE = {
     "The file is not a public key in PEM. Give the file that begins with BEGIN PUBLIC KEY.",
   NodeKey_Private: "This is a private key, which should never leave its host. Give the public key instead.",
   Identities_UnknownNode:
-    "The device list names node {nodeId}, which is not registered. Register the host first, or wait until the server has read its block.",
+    "The GPU list names node {nodeId}, which is not registered. Register the host first, or wait until the server has read its block.",
   "Identities_WrongRoot Directory_WrongRoot":
-    "The device list does not match the identity root on the chain. Use the file of the lot's registration or latest swap; its operator sends it with `rackbond operator publish`.",
+    "The GPU list does not match the identity root on the chain. Use the file of the lot's registration or latest swap; its operator sends it with `rackbond operator publish`.",
   "Identities_None Identities_CutOff":
-    "The uploaded device list is empty or incomplete. Send it again with `rackbond operator publish`.",
-  Identities_TooMany: "The file has more devices than the {maxCount} allowed for it. Send only the list of this lot.",
+    "The uploaded GPU list is empty or incomplete. Send it again with `rackbond operator publish`.",
+  Identities_TooMany: "The file has more GPUs than the {maxCount} allowed for it. Send only the list of this lot.",
   "Identities_Malformed Identities_NotCanonical":
     "A line of the identity file is not in its exact format. Use the file as `rackbond operator register` wrote it, without editing it.",
   Directory_UnknownNode:
     "The chain shows no key for node {nodeId}. Check the deployment file, and use a chain node that has all events.",
-  Lot_NoDevice: "Lot {lotId} has no device {deviceIndex}. Choose a number below {count}.",
+  Lot_NoDevice: "Lot {lotId} has no GPU {deviceIndex}. Choose a number below {count}.",
   "Names_BadSignatureLine Names_NotSigned Names_Changed":
     "The file of board names is not signed, or was changed afterwards. Have the operator send it again with `rackbond operator publish --names`.",
   "Names_OtherBoards Names_OtherRoot":
-    "The board names belong to another device list. Write them again for the lot's current list, with `rackbond operator names`.",
+    "The board names belong to another GPU list. Write them again for the lot's current list, with `rackbond operator names`.",
   Names_NotOperator: "The board names are not signed by the lot's operator. Have {operator} sign and publish them.",
-  Names_NoIdentities: "The oracle does not have the device list that these names belong to. Publish that list first.",
+  Names_NoIdentities: "The oracle does not have the GPU list that these names belong to. Publish that list first.",
   Names_FromFuture: "The board names are dated in the future. Correct this machine's clock, and publish them again.",
   Names_Older: "The oracle has board names that were signed later. To replace them, sign and publish yours again.",
 };

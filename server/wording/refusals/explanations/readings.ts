@@ -44,7 +44,7 @@ export const READINGS = {
   Reading_LotNotInForce:
     "The lot is not counted in this hour, for example because it is new or retired. Check it with `rackbond operator status`.",
   "Reading_WrongDevice Reading_IndexBeyondLot":
-    "The reading has a GPU that is not registered for this node at that place. Give the agent the lot's current device list, and register a new board with `rackbond operator replace`.",
+    "The reading has a GPU that is not registered for this node at that place. Give the agent the lot's current GPU list, and register a new board with `rackbond operator replace`.",
   Reading_TooLarge: "The reading is larger than this oracle accepts. Put only one host's GPUs in each reading.",
   Reading_TooOften: "The node has sent too many readings. Try again later, and check that only one agent uses its key.",
   Reading_TooManyFailures:

@@ -48,7 +48,7 @@ export const REPORTS = {
   "Telemetry_LotChanged Aggregate_LotChanged": `The size or design power of lot {lotId} differs from its record. ${AUDIT}`,
   "Telemetry_LotMissing Aggregate_LotMissing": `The report leaves out lot {lotId}, which is still in service. ${AUDIT}`,
   Telemetry_LotsUnsorted: `The report has lot {lotId} twice or out of order. ${AUDIT}`,
-  Telemetry_WrongDeviceCount: `The report's device counts do not add up. ${AUDIT}`,
+  Telemetry_WrongDeviceCount: `The report's GPU counts do not add up. ${AUDIT}`,
   Telemetry_WrongPeriod: `The report's start and end are not those of its epoch. ${AUDIT}`,
   Aggregate_TotalsUnmatched: `Lot {lotId} has sealed readings without totals, or totals without sealed readings. ${AUDIT}`,
   "Aggregate_DeviceTwice Aggregate_NodeTwice": `The hour's readings count a GPU or a host twice. ${AUDIT}`,

@@ -24,7 +24,7 @@ export const allocationWords = inBoth({
     connectLead:
       "Use the private key that belongs to the public key of this allocation. The seller can read your data.",
     notYet: "Your host is named in the hour before the start. These lines work from then on.",
-    noBastion: "This series has no bastion. Ask its seller how to reach the devices.",
+    noBastion: "This series has no bastion. Ask its seller how to reach the GPUs.",
     badBastion: "The seller's bastion is malformed, so there is no way to log in. You can stop with a complaint.",
     simulated:
       "The connection is simulated: this demo could not start an SSH server, so the lines below reach nothing. Payment, meters and stops are real on its chain.",
@@ -36,7 +36,7 @@ export const allocationWords = inBoth({
     paste: "2. Paste what it printed",
     badTickets: "This is not a list of tickets. Paste the whole line.",
     noTicket: "The bastion has no ticket for this allocation yet. Ask it again in a minute.",
-    logIn: (device: string) => `3. Log in on the host of device ${device}`,
+    logIn: (device: string) => `3. Log in on the host of GPU ${device}`,
 
     measured: "Measured hours",
     measuredLead:
@@ -53,8 +53,8 @@ export const allocationWords = inBoth({
     },
 
     extend: "Extend",
-    extendLead: "Buy the following hours at the present price, and keep your devices and your files.",
-    extendLater: "You can extend once the devices are named.",
+    extendLead: "Buy the following hours at the present price, and keep your GPUs and your files.",
+    extendLater: "You can extend once the GPUs are named.",
     moreHours: "More hours",
 
     stop: "Stop",

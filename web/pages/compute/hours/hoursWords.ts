@@ -15,7 +15,7 @@ export const hoursWords = inBoth({
     refunded: "paid",
 
     rights: "Hours that you hold",
-    rightsLead: "They are paid for. To get onto the devices, use them before the hour begins.",
+    rightsLead: "They are paid for. To get onto the GPUs, use them before the hour begins.",
     noRights: "You hold no hours",
     manage: "Use or pass on…",
     use: "Use",
@@ -30,7 +30,7 @@ export const hoursWords = inBoth({
     allocationsLead: "Open an allocation to connect, to see its measured hours, and to stop or extend it.",
     number: "Number",
     allocation: (allocationId: string) => `Allocation ${allocationId}`,
-    devices: "Devices",
+    devices: "GPUs",
     unnamed: "not named yet",
     user: "User",
 

@@ -50,7 +50,7 @@ export const seriesWords = inBoth({
 
     terms: "Terms",
     seller: "Seller",
-    devices: "Devices of the lot",
+    devices: "GPUs of the lot",
     evidence: "Evidence class",
     energy: "Energy per GPU-hour",
     flexibility: "May be curtailed",

@@ -20,7 +20,7 @@ export const sellingWords = inBoth({
     leasedHint: "This lot is leased. You can offer only days after the lease and its renewals.",
     firstDay: "First day (UTC)",
     dayCount: "Days",
-    firstDevice: "First device",
+    firstDevice: "First GPU",
     startPrice: "Start price per GPU-hour",
     index: (price: string) => `The index is ${price}`,
     leastPrice: "Least price per GPU-hour",
