@@ -13,15 +13,15 @@ import { holdingOf, walletEffect } from "./wallet.ts";
 // One plan for all money that is ready: from shares in the wallet, from shares posted as collateral, and from vaults.
 
 const WORDS = {
-  held: (symbol: string) => ({ en: `Payments of ${symbol}`, ja: `${symbol}の支払い` }),
+  held: (symbol: string) => ({ en: `Payments of ${symbol}`, ja: `${symbol}の分配金` }),
   posted: (symbol: string) => ({
     en: `Payments of ${symbol} in collateral`,
-    ja: `担保に差し入れた${symbol}の支払い`,
+    ja: `担保に差し入れた${symbol}の分配金`,
   }),
   redeemed: (symbol: string) => ({ en: `Redemption of ${symbol}`, ja: `${symbol}の償還金` }),
   refused: (source: Text) => ({
     en: `${source.en}: this cannot be claimed now, and stays yours. Claim again afterwards to see the reason.`,
-    ja: `${source.ja}は現在受け取れませんが、権利は残ります。完了後にもう一度受け取りを行うと、理由が表示されます。`,
+    ja: `${source.ja}は現在受け取れませんが、受け取る権利は失われません。完了後に再度お手続きいただくと、理由が表示されます。`,
   }),
 };
 

@@ -20,7 +20,7 @@ const WORDS = {
   },
   revoke: { en: "Revoke a credential", ja: "資格証明を取り消す" },
   holder: { en: "Holder", ja: "保有者" },
-  revoked: { en: "revoked", ja: "取り消し済み" },
+  revoked: { en: "revoked", ja: "取消済み" },
   isNoFreeze: (holder: string) => ({
     en: `A revoked holder can still sell its shares and claim their income. For sanctions, the compliance officer must also freeze it: rackbond govern call gate.freeze ${holder} true`,
     ja: `取り消し後も、保有者は持分の売却と収益の受け取りができます。制裁の場合は、コンプライアンス担当による凍結も必要です: rackbond govern call gate.freeze ${holder} true`,

@@ -40,11 +40,11 @@ const WORDS = {
   },
   short: (at: string, covered: string) => ({
     en: `You would pay ${at} for a share, but this tranche is not covered in full. By the last appraisal, a share would get only ${covered}.`,
-    ja: `1口あたり${at}を支払いますが、このトランシェは全額は保全されていません。直近の評価では、1口あたりの回収額は${covered}にとどまります。`,
+    ja: `購入単価は${at}ですが、このトランシェは全額は保全されていません。直近の評価では、1口あたりの回収額は${covered}にとどまります。`,
   }),
   noPrice: {
     en: "These shares have no price now, because the last appraisal is outdated or leaves out what is in doubt.",
-    ja: "直近の評価が失効しているか、疑義のある部分を除いているため、この持分には現在価格がありません。",
+    ja: "直近の評価が失効しているか、疑義のある部分を除いているため、現在この持分の価格を算出できません。",
   },
   closed: {
     en: "This facility has closed. Its shares have no collateral, and get only what is still recovered.",

@@ -27,7 +27,7 @@ const WORDS = {
   flag: { en: "Flag the loan", ja: "清算対象として記録" },
   step: { en: "Lower the asked price", ja: "提示価格を引き下げる" },
   unflag: { en: "Remove the flag", ja: "清算対象の記録を解除" },
-  bid: { en: "Buy the collateral", ja: "担保を購入する" },
+  bid: { en: "Buy the collateral", ja: "担保の購入" },
   flaggedSince: { en: "Flagged since", ja: "清算対象の記録日時" },
   asked: { en: "Asked price", ja: "提示価格" },
   paid: { en: "Price after the bonus", ja: "割増控除後の価格" },
@@ -35,15 +35,15 @@ const WORDS = {
   debt: { en: "Borrower's debt", ja: "借り手の債務" },
   aboveExit: {
     en: "You pay more than the value after haircuts, which is what the shares count for today.",
-    ja: "現在の評価である掛目後の評価単価より高い価格を支払います。",
+    ja: "購入単価が、現在の掛目後の評価単価を上回ります。",
   },
   noSeat: {
     en: "The tranche has no room for another holder. Your shares stay in the market as your collateral, and earn their income there.",
-    ja: "このトランシェは保有者数が上限に達しています。購入した持分はあなたの担保として市場に残り、収益はそこで受け取れます。",
+    ja: "このトランシェは保有者数が上限に達しています。購入した持分はお客さまの担保として市場に残り、収益はそこで受け取れます。",
   },
   incomeFirst: {
     en: "The income of the collateral repays the debt first. If that makes the loan healthy, you get and pay nothing.",
-    ja: "担保の収益が先に返済に充てられます。それで健全に戻る場合、購入も支払いも発生しません。",
+    ja: "担保の収益が先に返済に充てられます。これにより清算の対象から外れた場合、購入も支払いも発生しません。",
   },
 };
 

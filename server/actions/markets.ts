@@ -35,14 +35,14 @@ import { signingMarginAssets } from "./signingDelay.ts";
 // An account's actions in a lending market.
 
 export const MARKET_TITLES: Readonly<Record<MarketVerb | "claimIncome" | "repayFromIncome", Text>> = {
-  supply: { en: "Lend", ja: "貸し出す" },
-  withdraw: { en: "Withdraw what was lent", ja: "貸出金を引き出す" },
-  supplyCollateral: { en: "Post collateral", ja: "担保を差し入れる" },
-  withdrawCollateral: { en: "Take collateral out", ja: "担保を引き出す" },
-  borrow: { en: "Borrow", ja: "借り入れる" },
-  repay: { en: "Repay", ja: "返済する" },
+  supply: { en: "Lend", ja: "貸出" },
+  withdraw: { en: "Withdraw what was lent", ja: "貸出金の引出" },
+  supplyCollateral: { en: "Post collateral", ja: "担保の差入" },
+  withdrawCollateral: { en: "Take collateral out", ja: "担保の引出" },
+  borrow: { en: "Borrow", ja: "借入" },
+  repay: { en: "Repay", ja: "返済" },
   claimIncome: { en: "Pay the income out", ja: "収益を受け取る" },
-  repayFromIncome: { en: "Repay with the income", ja: "収益で返済する" },
+  repayFromIncome: { en: "Repay with the income", ja: "収益で返済" },
 };
 
 const VERBS: Readonly<Record<MarketVerb, { name: string; aliases?: string[]; about: string }>> = {

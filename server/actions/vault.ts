@@ -25,7 +25,7 @@ const SLIPPAGE_BPS = 50n;
 
 const WORDS = {
   vault: { en: "the vault", ja: "ボールト" },
-  deposit: { en: "Deposit", ja: "預け入れる" },
+  deposit: { en: "Deposit", ja: "預入" },
   ownWorth: { en: "Value of your shares", ja: "保有持分の評価額" },
   lossNote: (loss: string) => ({
     en: `If you redeemed right away, you would get ${loss} less than you deposit, because redemptions are valued after haircuts.`,
@@ -33,27 +33,27 @@ const WORDS = {
   }),
   residuals: {
     en: "This vault may hold equity, whose value has no upper bound. Others can gain at your cost by depositing just before money arrives, and its allocator can sell them too cheaply.",
-    ja: "このボールトは、価値に上限のない劣後持分を保有できます。入金の直前に預け入れた人があなたの負担で利益を得たり、アロケーターが不当に安く売却したりするおそれがあります。",
+    ja: "このボールトは、価値に上限のない劣後持分を保有できます。入金の直前に預け入れた人がお客さまの負担で利益を得たり、アロケーターが不当に安く売却したりするおそれがあります。",
   },
   redeem: { en: "Request redemption", ja: "償還を申請" },
-  inWaiting: { en: "Your shares in the queue", ja: "待機中の自分の口数" },
+  inWaiting: { en: "Your shares in the queue", ja: "申請中の口数" },
   ahead: { en: "Whole queue", ja: "待機中の合計" },
   worthAtExit: { en: "Worth now", ja: "現在の評価額" },
-  fillableFrom: { en: "Paid at the earliest", ja: "最も早い支払日時" },
+  fillableFrom: { en: "Paid at the earliest", ja: "最短の支払日時" },
   notKnown: { en: "not known yet", ja: "未定" },
   expected: { en: "Expected to be paid in full", ja: "全額支払いの見込み" },
   estimateNote: {
     en: "The price is set when the batch is paid, not now.",
-    ja: "価格は現在ではなく、バッチの支払時に確定します。",
+    ja: "償還価格は申請時ではなく、バッチの支払時に確定します。",
   },
   lowExit: {
     en: "The redemption price is far below the deposit price, so the batch waits a day for each per cent beyond the allowed discount. With a valid credential you can cancel until it is paid; if you do not, you get the low price.",
     ja: "償還価格が預入価格を大きく下回るため、バッチは許容幅を超える差の1%につき1日待機します。有効な資格証明があれば、支払いまでは取り消せます。取り消さない場合は、低い価格で支払われます。",
   },
   claim: { en: "Claim", ja: "受け取る" },
-  claimable: { en: "Ready to claim", ja: "受取可能" },
-  cancel: { en: "Cancel", ja: "取り消す" },
-  takeBack: { en: "Take the shares back", ja: "持分を取り戻す" },
+  claimable: { en: "Ready to claim", ja: "受取可能額" },
+  cancel: { en: "Cancel", ja: "取消" },
+  takeBack: { en: "Take the shares back", ja: "持分の返還" },
   request: { en: "Request", ja: "申請" },
 };
 

@@ -9,7 +9,7 @@ import { unitOf } from "./wallet.ts";
 const WORDS = {
   suspended: (until: string) => ({
     en: `The guardian has suspended redemptions until ${until}, as it does ahead of a markdown. Your shares bear any loss until they are redeemed.`,
-    ja: `ガーディアンが${until}まで償還を停止しています。通常は評価の引き下げが続きます。支払いまでの損失は持分が負担します。`,
+    ja: `ガーディアンが${until}まで償還を停止しています。通常、この後に評価額が引き下げられます。支払いまでに生じた損失は、申請中の持分にも及びます。`,
   }),
   undrawn: (symbol: string) => ({
     en: `The vault holds ${symbol} at par. Your request waits until that facility has ended its draws, up to 31 days after its raise, and the tranche may be worth less then.`,
@@ -17,7 +17,7 @@ const WORDS = {
   }),
   inDoubt: (symbol: string) => ({
     en: `${symbol} has no price while its rent or a lot is in doubt. Your request waits until that ends, for example by a payment, a repair or the lot's sale.`,
-    ja: `${symbol}は賃料またはロットに疑義があるため価格がありません。申請は、支払い、復旧、ロットの売却などで疑義が解消するまで待機します。`,
+    ja: `${symbol}は賃料またはロットに疑義があるため価格を算出できません。申請は、支払い、復旧、ロットの売却などで疑義が解消するまで待機します。`,
   }),
 };
 

@@ -72,10 +72,7 @@ export async function approvalSteps(
   const coin = contracts.classToken(token);
   const allowedUnits = await coin.allowance(account, spender);
   if (allowedUnits >= units) return [];
-  const [en, ja] = [
-    `Allow ${spenderName.en} to use your ${symbol}`,
-    `${spenderName.ja}が${symbol}を使用することを許可`,
-  ];
+  const [en, ja] = [`Allow ${spenderName.en} to use your ${symbol}`, `${spenderName.ja}による${symbol}の使用を許可`];
   const approval = await stepOf({ en, ja }, coin.approve.populateTransaction(spender, units));
   // Tether's token refuses to change an allowance that is not zero, so that one is set to zero first.
   const mayChange =
@@ -90,13 +87,13 @@ export async function approvalSteps(
 
 /** The effect of getting so much of a token, or below zero of paying it. */
 export function walletEffect(held: Holding, addedUnits: bigint): Effect {
-  const label = { en: `${held.symbol} in your wallet`, ja: `ウォレット内の${held.symbol}` };
+  const label = { en: `${held.symbol} in your wallet`, ja: `${held.symbol}の残高` };
   return balanceEffect(label, held, addedUnits, YOU_PAY);
 }
 
 /** The effect of getting so many shares, or below zero of giving them. */
 export function sharesEffect(held: Holding, addedShares: bigint): Effect {
-  return balanceEffect({ en: `Your ${held.symbol}`, ja: `保有${held.symbol}` }, held, addedShares, YOU_GIVE);
+  return balanceEffect({ en: `Your ${held.symbol}`, ja: `${held.symbol}の保有口数` }, held, addedShares, YOU_GIVE);
 }
 
 function balanceEffect(label: Text, held: Holding, addedUnits: bigint, giving: Text): Effect {

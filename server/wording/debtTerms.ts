@@ -44,15 +44,15 @@ export const DEBT_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
     counted: (dayCount) => `日数計算は${dayCount}です。`,
     fixed: (rate) => `年${rate}の固定金利です。`,
     floating: (index, spread, floor, cap) =>
-      `${index}に年${spread}を加えた変動金利です。${index}の下限は${floor}、上限は${cap}です。各期間には、開始前に最後に公表された値を、古さにかかわらず適用します。`,
+      `${index}に年${spread}を加えた変動金利です。${index}の下限は${floor}、上限は${cap}です。各期間には、開始前に最後に公表された値を、公表時期にかかわらず適用します。`,
     rate: (symbol) => `${symbol}の適用利率`,
-    current: (rate, fixing) => `次回支払日の利率は${rate}で、${fixing}に基づきます。`,
-    ifNow: (rate) => `今から期間が始まる場合は${rate}です。`,
+    current: (rate, fixing) => `次回分配日の利率は${rate}で、${fixing}に基づきます。`,
+    ifNow: (rate) => `現時点で利率を決める場合は${rate}です。`,
     fixing: (index, rate, dayCount) => `${index} ${rate}（${dayCount === 0 ? "1日以内" : `${dayCount}日前`}に公表）`,
-    latest: (fixing) => `最新の値は${fixing}です。利回りとその後の支払いは、この値が続くと仮定しています。`,
+    latest: (fixing) => `最新の値は${fixing}です。利回りとその後の分配金は、この値が続くと仮定しています。`,
     cutOff: "賃料の締め日",
     cutOffRule: (dayCount) =>
-      `各支払日には、その${dayCount}日前までに終了した月の賃料を充てます。それ以降の賃料は、後の支払日に回ります。`,
+      `各分配日には、その${dayCount}日前までに終了した月の賃料を充てます。それ以降の賃料は、次回以降の分配に充てます。`,
     reserve: "準備金",
     shrinking: (part, floor, target, due) =>
       `債務とともに減少します。シニア元本の${part}（下限${floor}、上限${target}、ただし元本まで）で、現在の必要額は${due}です。超過分は未払額の支払い、または元本の期限前返済に充てられます。`,

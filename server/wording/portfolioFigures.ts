@@ -25,7 +25,7 @@ const TAX_SUMS = [
   ["knownGainAssets", "Of these gains, on shares of known cost", "損益のうち取得原価が判明している分"],
   ["lendingInterestAssets", "Interest on money lent", "貸出の受取利息"],
   ["loanInterestAssets", "Interest paid on loans", "借入の支払利息"],
-  ["claimedAssets", "Cash claimed from tranches", "トランシェからの受取額"],
+  ["claimedAssets", "Cash claimed from tranches", "受取済みの分配金"],
 ] as const;
 
 /** The sums of a tax year with their titles. One that depends on an unknown cost is null. */
@@ -40,7 +40,7 @@ export const UNKNOWN = { en: "unknown", ja: "不明" };
 
 export const UNKNOWN_COST_NOTE = {
   en: "Some shares came from another account without a price, so their cost and the gain on them are unknown. Take the cost from your own records.",
-  ja: "他のアカウントから価格なしで受領した持分は、取得原価と損益が不明です。取得原価はお手元の記録でご確認ください。",
+  ja: "他のアカウントから価格の記録なく受領した持分は、取得原価と損益が不明です。取得原価はお手元の記録でご確認ください。",
 };
 
 /** The notes below the totals of a tax year. `entries` are those that stand beside them. */
@@ -58,10 +58,10 @@ export function taxNotesOf(
 export const TAX_NOTES = {
   interest: {
     en: "Interest is net of the accrued interest that you paid to sellers, so it can be negative until the next payment date.",
-    ja: "利息は購入時に支払った経過利息を差し引いた額のため、次の支払日まではマイナスになることがあります。",
+    ja: "利息は購入時に支払った経過利息を差し引いた額のため、次回の分配日まではマイナスになることがあります。",
   },
   claimed: {
     en: "Claimed cash is not counted again: interest and principal count on their payment date, for the holder of that day. After a recovery, as in the demo, the lost wallet's unclaimed interest counts for the new wallet. Its trades, repaid principal and claimed interest stay in its own records.",
-    ja: "受取額は重ねて計上しません。利息と元本は、支払日にその日の保有者に計上されます。アカウントの復旧（デモの付与を含む）で引き継いだ未受取の利息は、新しいウォレットに計上されます。紛失したウォレットの売買、元本の償還、受取済みの利息は、元のウォレットの記録に残ります。",
+    ja: "受取額は重ねて計上しません。利息と元本は、分配日時点の保有者に計上されます。アカウントの復旧（デモの付与を含む）で引き継いだ未受取の利息は、新しいウォレットに計上されます。紛失したウォレットの売買、元本の償還、受取済みの利息は、元のウォレットの記録に残ります。",
   },
 };

@@ -106,7 +106,7 @@ export const TERM_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
     sla: "サービス水準",
     slaStep: (availability: string, credit: string) => `利用可能率${availability}未満：${credit}減額`,
     documentHash: "契約書のハッシュ",
-    salt: "草案ID（署名はこの草案にのみ有効）",
+    salt: "契約案ID（署名はこの契約案にのみ有効）",
     grade: (bucket) => gradeText(bucket).ja,
     none: "なし",
     anywhere: "制限なし",

@@ -17,6 +17,7 @@ import {
   spanText,
   timesText,
   timeText,
+  withDollarsAs,
   withLocalTimes,
   withSigns,
 } from "../../web/format.ts";
@@ -68,6 +69,10 @@ describe("what the portal shows", () => {
         "From Apr 14, 2027 it pays 9.96%, and ends in Nov 2031.",
       );
       expect(shown("債務は2027-04-14に完済されます。", "ja")).to.equal("債務は2027年4月14日に完済されます。");
+    });
+
+    it("names the token of a credit report's dollars", () => {
+      expect(withDollarsAs("Of $6,500,000, it pays $2.50.", "tUSD")).to.equal("Of 6,500,000 tUSD, it pays 2.50 tUSD.");
     });
 
     it("keeps names, files, commands, quotations and what is to be typed", () => {

@@ -45,6 +45,6 @@ export const deadlineWords = inBoth({
     facility: "案件",
     all: "すべて",
     staff: "スタッフ全体",
-    onlyMine: "自分のアカウントのみ",
+    onlyMine: "このアカウントのみ",
   },
 });

@@ -7,16 +7,16 @@ import type { FactFormatter } from "../../server/wording/refusals/telling.ts";
 export const JAPANESE_STATUSES: Record<OrderStatus, string> = {
   Open: "有効",
   Expired: "期限切れ",
-  OtherTaker: "別の相手向け",
+  OtherTaker: "取引相手の指定あり",
   FeeAboveLimit: "手数料が上限超過",
   NonceVoid: "無効",
   Cancelled: "取消済み",
   Filled: "約定済み",
   BadSignature: "署名が無効",
-  NoClass: "経過利息が不明",
+  NoClass: "経過利息の算出不可",
   MakerShort: "発注者の残高不足",
   MayNotTransfer: "譲渡制限により拒否",
-  Repaid: "保有者への支払いにより終了",
+  Repaid: "分配により失効",
 };
 
 const statusText = (f: FactFormatter) => statusIn(f, JAPANESE_STATUSES);
@@ -37,14 +37,13 @@ export const JAPANESE_REFUSALS = withSynonyms({
   Invest_WhichMarket: () => "レンディング市場を特定できません。担保のトランシェか市場のIDを指定してください。",
   Config_NoOrder: () => "注文のハッシュを入力するか、すべての注文を選択してください。",
   Invest_BookTooThin: (f) =>
-    `指値の範囲内にある注文は${f.amount("offeredShares", "down")}です。口数を減らすか、指値を変えるか、注文を出してください。`,
+    `指値の範囲内にある注文は${f.amount("offeredShares", "down")}です。口数または指値を変更するか、指値注文をご利用ください。`,
   Invest_NoVaultShares: () =>
-    "償還できる持分がありません。ボールトの持分がないか、口数が0です。アカウントと数量を確認してください。",
-  Invest_NoIncome: () =>
-    "担保に受け取れる収益はありません。収益は次の支払日に入ります。その後にもう一度お試しください。",
+    "償還できる持分がありません。ボールトの持分がないか、口数が0です。アカウントと口数を確認してください。",
+  Invest_NoIncome: () => "担保の持分に未受取の分配金はありません。次回の分配日以降にお試しください。",
   Wallet_NotEnough: (f) =>
-    `${f.amount("askedUnits", "up")}が必要ですが、残高は${f.number("heldUnits", "down")}です。不足分を用意してください。`,
-  ERC20InsufficientBalance: () => "トークンの残高が足りません。不足分を用意してください。",
+    `${f.amount("askedUnits", "up")}が必要ですが、残高は${f.number("heldUnits", "down")}です。不足分を入金してください。`,
+  ERC20InsufficientBalance: () => "トークンの残高が不足しています。不足分を入金してください。",
   ERC20InsufficientAllowance: () => "トークンの使用許可が足りません。最初からやり直し、先に使用を許可してください。",
   ERC20InvalidReceiver: () => "このアドレスはトークンを受け取れません。アドレスを確認してください。",
   SafeERC20FailedOperation: () =>
@@ -56,18 +55,17 @@ export const JAPANESE_REFUSALS = withSynonyms({
   ERC7943CannotTransfer: () =>
     "トランシェの規則により、この譲渡はできません。双方に有効な資格証明が必要で、凍結中や譲渡制限中の持分は移転できません。保有者数の上限も確認してください。",
   ERC7943InsufficientUnfrozenBalance: (f) =>
-    `凍結されていない持分が${f.number("amount", "up", "asset")}口必要ですが、${f.number("unfrozen", "down", "asset")}口しかありません。数量を減らすか、凍結についてプラットフォームにお問い合わせください。`,
+    `凍結されていない持分が${f.number("amount", "up", "asset")}口必要ですが、${f.number("unfrozen", "down", "asset")}口しかありません。口数を減らすか、凍結についてプラットフォームにお問い合わせください。`,
   // Names
   Profile_BadName: () =>
     "この名前は表示されません。紛らわしい文字の混在や記号、アドレスに見える文字列は避けてください。",
   Profile_BadWebsite: () => "ウェブサイトは https:// で始まり、ユーザー名を含まないアドレスにしてください。",
   Profile_TooLong: (f) => `${f.text("byteCount")}バイトあります。${f.text("maxCount")}バイト以内に短くしてください。`,
   // Classes
-  ClassToken_NothingToClaim: () =>
-    "受取可能額はありません。利息と元本は次回の支払日に支払われます。その後にもう一度お試しください。",
+  ClassToken_NothingToClaim: () => "未受取の分配金はありません。次回の分配日以降にお試しください。",
   ClassToken_LockedUp: (f) => `この持分は${f.time("unlockAt")}まで譲渡できません。その後にもう一度お試しください。`,
   ClassToken_TooManyHolders: (f) =>
-    `このトランシェの保有者数は上限の${f.text("maxHolderCount")}に達しています。空きが出るまで参加できません。空きを待つか、別のトランシェを選んでください。`,
+    `このトランシェの保有者数は上限の${f.text("maxHolderCount")}に達しています。空きが出るまでお待ちいただくか、別のトランシェを選んでください。`,
   ClassToken_NoSeatKept: () => "このアカウントのために確保されている枠はありません。対応は不要です。",
   Facility_WrongState: () =>
     "案件の現在の状態では実行できません。申込は募集中のみ、返金は募集が不成立の場合のみ可能です。案件のページで状態を確認してください。",
@@ -75,17 +73,18 @@ export const JAPANESE_REFUSALS = withSynonyms({
   Facility_NoAmount: () => "0より大きい数量を入力してください。",
   Facility_RaiseOver: (f) => `申込は${f.time("raiseUntilAt")}に締め切られました。保有者から購入することはできます。`,
   Facility_OverTarget: (f) =>
-    `このトランシェの残りの募集額は${f.amount("openAssets", "down")}です。それ以下で申し込んでください。`,
+    `このトランシェの募集残額は${f.amount("openAssets", "down")}です。この金額以下でお申し込みください。`,
   Facility_Reserved: (f) =>
     `ローン型のため、劣後持分に申し込めるのは借り手${f.text("borrower")}だけです。シニアノートを選んでください。`,
   Facility_NothingToRefund: () =>
-    "このアカウントには返金対象の申込がありません。持分を保有するアカウントを使ってください。",
+    "このアカウントには返金対象の申込がありません。持分を保有するアカウントをご利用ください。",
   // Values
   Valuation_Stale: () => "現在、有効な評価額がありません。次回の評価の後にお試しください。",
-  Valuation_DrawsOpen: () => "資金の引出し期間中は、このトランシェに価格がありません。引出しの終了後にお試しください。",
+  Valuation_DrawsOpen: () =>
+    "資金の引き出し期間中は、このトランシェの価格を算出できません。引き出しの終了後にお試しください。",
   Valuation_RentInDoubt: () =>
-    "請求の延滞、ロットの停止、証拠の欠如、格付けの失効により賃料やロットに疑義がある間、このトランシェには価格がありません。解消後にお試しください。返済は可能です。",
-  Valuation_NoCurve: () => "担保ロットの価格が不明です。リスク担当がカーブを設定した後にお試しください。",
+    "請求の延滞、ロットの停止、証拠の欠如、格付けの失効により賃料やロットに疑義がある間、このトランシェの価格を算出できません。解消後にお試しください。返済は可能です。",
+  Valuation_NoCurve: () => "担保ロットの価格が不明です。リスク担当が価値曲線を設定した後にお試しください。",
   Valuation_IndexOutOfRange: () =>
     "指数が範囲を下回っているため、担保ロットの価格が不明です。後でもう一度お試しください。",
   Valuation_Held: (f) => `評価額が急変したため、${f.time("heldUntilAt")}まで保留されています。その後にお試しください。`,
@@ -100,18 +99,18 @@ export const JAPANESE_REFUSALS = withSynonyms({
   Order_NotFillable: (f) =>
     `この注文は注文板に掲載できません（${statusText(f)}）。原因を解消してから、新しい注文に署名してください。`,
   ShareExchange_WrongShares: (f) =>
-    `この注文の残りは${f.number("openShares", "down", "asset")}口です。その数量以下を指定してください。`,
+    `この注文の残りは${f.number("openShares", "down", "asset")}口です。この口数以下を指定してください。`,
   ShareExchange_OtherAsset: (f) =>
     `経過利息付きの注文は、トランシェのトークン${f.text("classAsset")}建てに限られます。注文の出し直しを依頼してください。`,
   ShareExchange_OverLimit: (f) =>
     `現在の代金${f.amount("assets", "up")}は上限の${f.number("limitAssets", "down")}を超えています。最初からやり直してください。`,
   ShareExchange_UnderLimit: (f) =>
     `現在の受取額${f.amount("assets", "down")}は下限の${f.number("limitAssets", "up")}を下回っています。最初からやり直してください。`,
-  ShareExchange_SameAccount: () => "自分の注文とは取引できません。注文を取り消してください。",
+  ShareExchange_SameAccount: () => "ご自身の注文とは約定できません。注文を取り消してください。",
   ShareExchange_NotMaker: (f) =>
-    `この注文を取り消せるのは、署名した${f.text("maker")}だけです。そのアカウントを使ってください。`,
+    `この注文を取り消せるのは、署名した${f.text("maker")}だけです。そのアカウントをご利用ください。`,
   ShareExchange_NonceNotAbove: () => "これらの注文はすでに取り消されています。対応は不要です。",
-  Order_NoPrice: () => "この価格では注文の総額が0になります。価格か口数を増やしてください。",
+  Order_NoPrice: () => "この価格では注文の総額が0になります。単価を上げるか、口数を増やしてください。",
   Order_TooMany: (f) => `有効な注文は1アカウントあたり${f.text("maxCount")}件までです。先に一部を取り消してください。`,
   Order_TooShort: () => "注文の有効期間は5分以上にしてください。",
   Order_LoanEquity: () => TRADE_REFUSAL_WORDS.Order_LoanEquity.ja,
@@ -127,7 +126,7 @@ export const JAPANESE_REFUSALS = withSynonyms({
     `停止と停止の間には3日間の償還期間が必要です。${f.time("nextAt")}以降にお試しください。`,
   Vault_NotDrawn: (f) =>
     `ボールトはトランシェ${f.text("classToken")}を額面で保有しています。その案件の引き出し終了後にお試しください。`,
-  Vault_NoShares: () => "数量が小さすぎて、ボールトの持分になりません。金額を増やしてください。",
+  Vault_NoShares: () => "金額が小さいため、ボールトの持分を取得できません。金額を増やしてください。",
   Vault_OverLimit: () => "ボールトの上限を超えます。預入額を減らしてください。",
   Vault_TooFewShares: () => "確認後に預入価格が上がりました。価格を確認してから、もう一度預け入れてください。",
   Vault_SeniorsShort: () =>
@@ -135,9 +134,9 @@ export const JAPANESE_REFUSALS = withSynonyms({
   Vault_ResidualClass: () =>
     "シニアトランシェ専用のボールトには劣後持分を登録できません。シニアトランシェを選んでください。",
   Vault_Worthless: () =>
-    "現在ボールトの評価額が0のため、持分に価格がありません。保有資産の価値が戻るまでお待ちください。",
+    "現在ボールトの評価額が0のため、持分の価格を算出できません。保有資産の価値が戻るまでお待ちください。",
   Vault_ExitTooLow: (f) =>
-    `償還価格が預入価格を大きく下回るため、このバッチは支払えません。次の引き下げは${f.time("nextStepAt")}から可能です。申請は取り消せます。次の段階を待つか、申請を取り消してください。`,
+    `償還価格が預入価格を大きく下回るため、このバッチは支払えません。次の引き下げは${f.time("nextStepAt")}から可能です。次の引き下げを待つか、申請を取り消してください。`,
   Vault_NotApproved: (f) =>
     `${f.text("account")}に代わって操作する権限がありません。そのアカウントを使用してください。`,
   Vault_TooManyRequests: () => "未完了の申請が多すぎます。支払済みの分を受け取ってから申請してください。",
@@ -145,34 +144,34 @@ export const JAPANESE_REFUSALS = withSynonyms({
   Vault_NotOffered: () =>
     "ボールトはこのトランシェを売りに出していないか、すでに売却しました。保有状況を確認してください。",
   Vault_PriceAbove: (f) =>
-    `持分の価格は${f.amount("paidAssets", "up")}で、上限を超えています。上限を上げるか、価格が下がるのを待ってください。`,
-  Vault_NothingCancelled: () => "取り戻せる持分はありません。先に待機中の申請を取り消してください。",
+    `持分の価格は${f.amount("paidAssets", "up")}で、上限を超えています。上限を上げるか、価格が下がるまでお待ちください。`,
+  Vault_NothingCancelled: () => "返還できる持分はありません。先に待機中の申請を取り消してください。",
   Invest_NothingReady: () =>
     "受取可能額はありません。申請は、バッチの開始から1時間が経過し、ボールトに現金があるときに支払われます。その後にもう一度お試しください。",
   // Lending markets
   Market_Unhealthy: (f) =>
-    `債務が${f.amount("owedAssets", "up")}になりますが、担保による借入上限は${f.number("maxAssets", "down")}です。借入を減らすか、返済するか、担保を追加してください。`,
+    `借入残高が${f.amount("owedAssets", "up")}になりますが、担保による借入上限は${f.number("maxAssets", "down")}です。借入を減らすか、返済するか、担保を追加してください。`,
   Market_Healthy: () =>
-    "この借入は担保の範囲内のため、清算対象の記録も清算もできません。上限を超えているローンを選んでください。",
+    "この借入は担保の範囲内のため、清算対象の記録も清算もできません。上限を超えている借入を選んでください。",
   Market_AlreadyFlagged: () =>
-    "この借入はすでに清算対象です。提示価格の引き下げは1時間に1回だけ可能です。掛目後の評価単価まで下がった後は、12時間ごとに記録を更新できます。今入札するか、次の段階をお待ちください。",
+    "この借入はすでに清算対象です。提示価格の引き下げは1時間に1回だけ可能です。掛目後の評価単価まで下がった後は、12時間ごとに記録を更新できます。現在の価格で入札するか、次の引き下げをお待ちください。",
   Market_NotFlagged: () => "この借入には、解除する清算対象の記録がありません。対応は不要です。",
   Shares_PaidSince: () =>
-    "価格の確認後にこのトランシェの支払いがあり、持分の価値が下がりました。価格をもう一度ご確認ください。",
+    "価格の確認後にこのトランシェの分配があり、持分の価値が下がりました。価格をもう一度ご確認ください。",
   Market_PriceAbove: () =>
     "担保の価格が上限（指定がない場合は掛目後の評価単価）を超えています。上限を上げるか、次の引き下げをお待ちください。",
   Lease_CurtailmentNotCapped: () =>
     "バージョン0.3.0より前のコントラクトでは出力抑制の時間に上限がないため、同意は不要です。対応は不要です。",
   Market_TakesNoBids: () =>
-    "この市場はバージョン0.3.0より前のコントラクトのため、段階的な引き下げも上限付きの入札もできません。清算はキーパーが行います。このローンはキーパーに任せてください。",
+    "この市場はバージョン0.3.0より前のコントラクトのため、段階的な引き下げも上限付きの入札もできません。清算はキーパーが行います。完了をお待ちください。",
   Market_NoBorrower: () => "ウォレットのノードに、借り手を示すイベントがありません。しばらくしてからお試しください。",
   Market_MayNotHold: (f) =>
     `${f.text("account")}はこの持分を保有できません。有効な資格証明と、保有者数に上限がある場合は名簿の枠が必要です。まず資格を確認してください。`,
-  Market_NotEnoughLiquidity: () => "市場の資金が足りません。金額を減らすか、借り手の返済をお待ちください。",
+  Market_NotEnoughLiquidity: () => "市場の資金が不足しています。金額を減らすか、借り手の返済をお待ちください。",
   Market_NotEnoughShares: () =>
     "この市場での担保、貸出金または債務を超えています。数量を減らすか、全額を選んでください。",
   Market_NotOneAmount: () => "金額、またはこの市場での債務や貸出金が0です。金額とポジションを確認してください。",
-  Market_TooMuchCollateral: () => "担保が市場の上限を超えます。数量を減らしてください。",
+  Market_TooMuchCollateral: () => "担保が市場の上限を超えます。口数を減らしてください。",
   Market_BorrowingPaused: () => "この市場では新規の借入が停止されています。返済と引き出しは可能です。",
   Market_NoIncome: () => "この市場の担保には収益がありません。市場の選択が正しいか確認してください。",
   Market_IncomeNotLoanToken: () => "収益と債務のトークンが異なるため、返済には使えません。収益を受け取ってください。",

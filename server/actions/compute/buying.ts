@@ -196,7 +196,7 @@ export const BUY = defineAction({
 export const ORDER = defineAction({
   group: "compute",
   name: "order",
-  title: { en: "Place the order", ja: "注文する" },
+  title: { en: "Place the order", ja: "注文" },
   about: "place a standing order, which buys and allocates as soon as the price allows",
   fields: {
     series: SERIES,
@@ -344,7 +344,7 @@ async function lockoutWarning(context: ActionContext, right: Omit<Stoppable, "is
 export const BID = defineAction({
   group: "compute",
   name: "bid",
-  title: { en: "Place the bid", ja: "入札する" },
+  title: { en: "Place the bid", ja: "入札" },
   about: "bid for GPUs over the whole window of a series; a bid cannot be withdrawn",
   fields: { series: SERIES, gpus: GPUS, price: LIMIT },
   async plan(context, { series, gpus: gpuCount, price: priceAssets }): Promise<Plan> {

@@ -15,7 +15,7 @@ export async function sourceWarnings(
   return [
     {
       en: `The rent follows ${source}, which is not this deployment's price index in the lease's currency. It can give any rate, so expect to pay the cap, or ask the operator for a new draft.`,
-      ja: `賃料は${source}に連動しますが、これはこのデプロイのリース通貨建て価格指数ではありません。任意の単価になり得るため、上限単価の支払いを想定するか、GPU事業者に新しい草案を依頼してください。`,
+      ja: `賃料は${source}に連動しますが、これはこのデプロイのリース通貨建て価格指数ではありません。任意の単価になり得るため、上限単価の支払いを想定するか、GPU事業者に新しい契約案を依頼してください。`,
     },
   ];
 }

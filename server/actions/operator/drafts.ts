@@ -40,7 +40,7 @@ const WORDS = {
   },
   otherTerms: {
     en: "The server gave terms that are not those of this draft. Nothing was signed. Ask the operator for the draft again, or use another server.",
-    ja: "サーバーが返した条件は、この草案のものではありません。署名は行われていません。GPU事業者に草案を再度依頼するか、別のサーバーを使ってください。",
+    ja: "サーバーが返した条件は、この契約案のものではありません。署名は行われていません。GPU事業者に契約案を再度依頼するか、別のサーバーを使ってください。",
   },
 };
 

@@ -81,7 +81,7 @@ export const LIEN_WARNING = WORDS.lienWarning;
 
 /** The steps of a draw. */
 export const DRAW_STEPS = {
-  draw: { en: "Draw", ja: "引き出す" },
+  draw: { en: "Draw", ja: "引出" },
   withdraw: { en: "Withdraw what was drawn", ja: "引き出した資金を受け取る" },
   pay: { en: "Pay the amount to the lot's operator", ja: "ロットのGPU事業者に支払う" },
 };

@@ -20,7 +20,7 @@ import { dealOn, demandTerms, hasOlderFactory, ownerWarnings, tokenOfDeal } from
 
 export const APPLYING = {
   submit: { en: "Submit the deal", ja: "案件を申請" },
-  draft: { en: "Name the lots and draft the leases", ja: "ロットを指定してリースの草案を作成" },
+  draft: { en: "Name the lots and draft the leases", ja: "ロットを指定してリース契約案を作成" },
   close: { en: "Close the application", ja: "申請を終了" },
   operator: { en: "Operator", ja: "GPU事業者" },
   reason: { en: "Reason", ja: "理由" },
@@ -133,7 +133,7 @@ export async function planDrafting(context: ActionContext, known: Dossier, lotId
 export function planClosing({ api }: ActionContext, applicationId: string, reason: string): Promise<Plan> {
   const warning = {
     en: "This cannot be undone. Leases, their drafts and the staff's proposals stay until their parties end them.",
-    ja: "元に戻すことはできません。リース、その草案、役割の提案は、当事者が終了させるまで残ります。",
+    ja: "元に戻すことはできません。リース、その契約案、役割の提案は、当事者が終了させるまで残ります。",
   };
   return Promise.resolve({
     steps: [

@@ -70,7 +70,7 @@ const ENDS = {
 
 const CREDENTIALS = {
   en: "Each investor needs a credential from a KYC provider.",
-  ja: "各投資家には、KYC事業者が発行する資格証明が必要です。",
+  ja: "各投資家には、KYCプロバイダーが発行する資格証明が必要です。",
 };
 
 export async function progressOf(context: ActionContext, dossier: Dossier): Promise<Progress> {
@@ -155,7 +155,7 @@ async function approvalStages(context: ActionContext, dossier: Dossier): Promise
       state: lotIds.length === 0 ? "waiting" : unlet.length > 0 ? "open" : "done",
       lines: unlet.map(({ terms: { lotId, lessee } }) => ({
         en: `Lot ${lotId}: ${lessee} signs the draft, then the operator opens it.`,
-        ja: `ロット${lotId}：${lessee}が草案に署名し、GPU事業者が開始します。`,
+        ja: `ロット${lotId}：${lessee}が契約案に署名し、GPU事業者が開始します。`,
       })),
       moves: unlet.map(({ terms: { lotId } }) => ({
         by: "operator",

@@ -136,7 +136,7 @@ export const DEFINITIONS = {
     "Worst state",
     "The furthest that the facility goes while it has senior debt. A cash trap holds back the equity's money, early amortisation repays debt with it, and enforcement sells the lots.",
     "最悪の状態",
-    "シニア債務がある間に達する最も悪い状態。キャッシュトラップは劣後持分への支払いを留保し、早期償還はそれで債務を返済し、担保実行はロットを売却します。",
+    "シニア債務がある間に達する最も悪い状態。キャッシュトラップは劣後持分への支払いを留保し、早期償還はそれで債務を返済し、担保権の実行はロットを売却します。",
   ),
 };
 

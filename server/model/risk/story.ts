@@ -16,7 +16,7 @@ const SENTENCES: Record<Happening["kind"], (month: string, amount: string) => Bi
   }),
   Enforcement: (month) => ({
     en: `Missed payments lead to enforcement in ${month}.`,
-    ja: `支払いの遅延により、${month}に担保実行が始まります。`,
+    ja: `支払いの遅延により、${month}に担保権の実行が始まります。`,
   }),
   relet: (month) => ({
     en: `A new lessee is found in ${month}.`,
@@ -24,15 +24,15 @@ const SENTENCES: Record<Happening["kind"], (month: string, amount: string) => Bi
   }),
   bought: (month, amount) => ({
     en: `Purchase options bring ${amount} by ${month}.`,
-    ja: `${month}までに購入オプションの行使で${amount}が入ります。`,
+    ja: `${month}までに購入オプションの行使で${amount}を回収します。`,
   }),
   declined: (_, amount) => ({
     en: `Purchase options of ${amount} are not used, because the hardware is worth less.`,
-    ja: `ハードウェアの価値が下回るため、${amount}の購入オプションは行使されません。`,
+    ja: `ハードウェアの価値が行使価格を下回るため、${amount}の購入オプションは行使されません。`,
   }),
   released: (month, amount) => ({
     en: `Lots that would sell for ${amount} go back to the operator by ${month}.`,
-    ja: `${month}までに、売却すれば${amount}になるロットが事業者に戻ります。`,
+    ja: `${month}までに、売却すれば${amount}になるロットがGPU事業者に戻ります。`,
   }),
   sold: (month, amount) => ({
     en: `Lots are sold for ${amount} by ${month}.`,
@@ -67,7 +67,7 @@ function endOf({ classes, ownership }: Deal, path: Run): Bilingual[] {
     return { en: `Tranche ${name} loses ${loss}.`, ja: `トランシェ${name}の損失は${loss}です。` };
   });
   const multiple = multipleOf(path).toFixed(2);
-  const [en, ja] = ownership === "loan" ? ["The operator", "事業者は自己資金"] : ["The equity", "劣後持分は払込額"];
+  const [en, ja] = ownership === "loan" ? ["The operator", "GPU事業者は自己資金"] : ["The equity", "劣後持分は払込額"];
   sentences.push({ en: `${en} gets back ${multiple} times its money.`, ja: `${ja}の${multiple}倍を回収します。` });
   return sentences;
 }

@@ -90,7 +90,7 @@ export const CAUTION_WORDS: Record<
   },
   OlderContracts: {
     en: "This facility runs on older contracts, which have known errors and cannot be changed. Its sponsor, an operator or a lessee can use them to take collateral or cash that should repay the holders, for example by letting a pledged lot to a friend for nothing. Loans against its shares can be liquidated far below their value. A holder has to trust these parties.",
-    ja: "この案件は旧版のコントラクトで動作しており、既知の不具合があり、変更もできません。スポンサー、GPU事業者、リース先は、担保ロットを知人に無償で貸すなどして、保有者への返済に充てるべき担保や現金を奪うことができます。持分を担保とする借入は、価値を大きく下回る価格で清算されるおそれがあります。保有者はこれらの当事者を信頼するほかありません。",
+    ja: "この案件は旧版のコントラクトで動作しており、既知の不具合があり、変更もできません。スポンサー、GPU事業者、リース先は、担保ロットを関係者に無償で貸すなどして、保有者への返済に充てるべき担保や現金を奪うことができます。持分を担保とする借入は、価値を大きく下回る価格で清算されるおそれがあります。保有者はこれらの当事者を信頼するほかありません。",
   },
   NoWorkout: {
     en: "This facility runs on contracts of version 0.3.0, which cannot be changed. One late rent can start early amortisation for good, and a deal with several senior tranches can then be enforced although all rent is paid. Its values ignore senior fees, and count future rent in full even if the lessee is in arrears or the GPUs are down. Nobody can grant a standstill, pay it off in cash, settle a lost lot or unwind it.",
@@ -98,11 +98,11 @@ export const CAUTION_WORDS: Record<
   },
   NoOwner: {
     en: "This facility does not say who owns the hardware. Its lots go back to their operator once all principal is repaid. The operator can bring that about early, for example by breaking a covenant, and keep hardware that the equity paid for. That tranche is safe from this only if the operator holds it.",
-    ja: "この案件はハードウェアの所有者を定めていません。元本がすべて返済されると、ロットはGPU事業者に戻ります。GPU事業者は財務制限条項違反などでその時期を早め、劣後持分の資金で購入したハードウェアを手元に残すことができます。この危険がないのは、GPU事業者自身が劣後持分を保有する場合だけです。",
+    ja: "この案件はハードウェアの所有者を定めていません。元本がすべて返済されると、ロットはGPU事業者に戻ります。GPU事業者は財務制限条項違反などでその時期を早め、劣後持分の資金で購入したハードウェアを手元に残すことができます。このリスクがないのは、GPU事業者自身が劣後持分を保有する場合だけです。",
   },
   NothingListed: {
     en: "This facility lists no lots and no leases. Its sponsor can choose the hardware after the subscribers have paid, and the lots can be let to anyone at any rent. Such a lease can be ended only by a sale in enforcement.",
-    ja: "この案件はロットもリースも掲載していません。スポンサーは申込金の払込後にハードウェアを選ぶことができ、ロットは誰にでも任意の賃料で貸し出せます。そのようなリースは、担保権実行による売却でしか終了させられません。",
+    ja: "この案件は、投資対象のロットとリースを特定していません。スポンサーは申込金の払込後にハードウェアを選ぶことができ、ロットは誰にでも任意の賃料で貸し出せます。そのようなリースは、担保権実行による売却でしか終了させられません。",
   },
   NoReserve: {
     en: "This facility has no reserve that is funded at closing. Until rent has filled one, a single late rent can make it miss a payment.",
@@ -110,10 +110,10 @@ export const CAUTION_WORDS: Record<
   },
   NoLtvCovenant: {
     en: "This facility has no loan-to-value covenant. The equity goes on being paid even if the collateral is worth less than the senior debt.",
-    ja: "この案件にはLTV条項がありません。担保の価値がシニア債務を下回っても、劣後持分への支払いは続きます。",
+    ja: "この案件にはLTV条項がありません。担保の価値がシニア債務を下回っても、劣後持分への分配は続きます。",
   },
   NoBonds: {
     en: "This facility can draw on a lot that has no bond. If the lot's boards are pledged twice, no bond makes up for a part of the loss.",
-    ja: "この案件は、保証金のないロットでも引き出せます。ロットのGPUが二重に担保提供されても、損失の一部を補填する保証金はありません。",
+    ja: "この案件は、保証金のないロットにも資金を実行できます。ロットのGPUが二重に担保提供されても、損失の一部を補填する保証金はありません。",
   },
 };

@@ -5,7 +5,7 @@ import type { Ownership } from "../deal.ts";
 export const TRADE_REFUSAL_WORDS = {
   Order_LoanEquity: {
     en: "This tranche is the borrower's own stake in a loan, and is not traded here: its buyer would get no claim to the hardware, which the operator keeps. Choose a senior tranche.",
-    ja: "このトランシェはローンにおける借入人自身の持分であり、ここでは売買できません。ハードウェアはGPU事業者のもので、買主には権利がないためです。シニアトランシェを選んでください。",
+    ja: "このトランシェはローンにおける借り手自身の持分であり、ここでは売買できません。ハードウェアはGPU事業者のもので、買い手には権利がないためです。シニアトランシェを選んでください。",
   },
   Order_Unwound: {
     en: "This facility was unwound, so its shares have no collateral and no future rent, and are not traded here. Cancel any order that you have signed for them.",

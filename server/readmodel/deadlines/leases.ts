@@ -147,7 +147,7 @@ const END_CAUSES = {
   notice: { en: ", because its lessee has given notice", ja: "リース先の解約通知により、" },
   sale: {
     en: ", because its lot was sold and the buyer does not keep the lease",
-    ja: "ロットの買主が引き継がないため、",
+    ja: "ロットの買い手が引き継がないため、",
   },
 };
 
@@ -205,7 +205,7 @@ function confirmationOf(lotId: string, leaseId: string, dueAt: number) {
     what: { en: `Confirm the hand-over of lot ${lotId}.`, ja: `ロット${lotId}の引き渡しを確定してください。` },
     otherwise: {
       en: `Its buyer has it, but the price is still held. A buyer that passes the lot on can take the price back from ${utc(dueAt)}.`,
-      ja: `ロットは買主に移転済みですが、代金は保留中です。買主がロットを譲渡すると、${utc(dueAt)}以降に代金を取り戻せます。`,
+      ja: `ロットは買い手に移転済みですが、代金は保留中です。買い手がロットを譲渡すると、${utc(dueAt)}以降に代金を取り戻せます。`,
     },
     command: ["operator", "lease", "hand-over", "--lease", leaseId],
     page: "operator/leases",

@@ -12,6 +12,7 @@ import { typedCount } from "../../../server/wording/typedAmount.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { Fold } from "../../components/Fold.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
@@ -96,10 +97,7 @@ export function FindPart({ model, allowsSilent }: { model: string; allowsSilent:
           <HourField label={words.start} input={start} />
           <AmountField label={words.maxPrice} input={limit} unit={money.unit} hint={words.optional} />
         </Fields>
-        <details>
-          <Text component="summary" size="sm" mb="xs" style={{ cursor: "pointer" }}>
-            {words.conditions}
-          </Text>
+        <Fold title={words.conditions}>
           <Fields>
             <TextInput
               label={words.countries}
@@ -143,7 +141,7 @@ export function FindPart({ model, allowsSilent }: { model: string; allowsSilent:
               onChange={(event) => setValues({ ...values, isUnbroken: event.currentTarget.checked })}
             />
           </Fields>
-        </details>
+        </Fold>
         {isComplete && (
           <Answered of={{ ...answer, data: match }}>
             {(found) => <Found match={found} gpuCount={gpus.count!} onCount={(count) => gpus.set(String(count))} />}

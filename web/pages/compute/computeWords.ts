@@ -113,8 +113,8 @@ export const computeWords = inBoth({
   ja: {
     title: "GPU時間",
     lead: "GPUを1時間単位で購入できます。代金は前払いでエスクローに預けられ、未提供と確認された時間の分は返金されます。",
-    noMarket: "このデプロイにはGPU時間市場がありません",
-    noMarketHint: "バージョン0.1.0で作成されたデプロイです。このバージョンのデプロイには市場があります。",
+    noMarket: "この環境にはGPU時間市場がありません",
+    noMarketHint: "バージョン0.1.0で構築された環境です。市場の利用には、現在のバージョンで構築した環境が必要です。",
     yourHours: "保有GPU時間",
     model: "GPUモデル",
     gpus: "GPU数",
@@ -133,7 +133,7 @@ export const computeWords = inBoth({
     accessKeyHint:
       "ログインに必要です。id_ed25519.pubなどのファイルの1行です。コメントを除いてチェーン上に公開されます。",
     sampleKey: "サンプルの鍵を使う（ログイン不可）",
-    rented: "ホストを借りました。接続方法はこちら：",
+    rented: "ホストを確保しました。接続方法はこちら：",
 
     measured: "実測稼働率（7日 / 28日）",
     overHours: (count: string) => `計測${count}時間`,
@@ -147,8 +147,7 @@ export const computeWords = inBoth({
     hostsOf: (count: string) => `ホスト単位（${count}基）`,
 
     find: "GPU時間を探す",
-    findLead:
-      "すべてのシリーズから、条件を満たす最安の組み合わせを探します。全部まとめて購入するか、何も購入しないかのどちらかです。",
+    findLead: "すべてのシリーズから、条件を満たす最安の組み合わせを探します。一部のみの約定はありません。",
     maxPrice: "GPU時間あたりの上限価格",
     optional: "任意",
     conditions: "その他の条件",
@@ -197,7 +196,7 @@ export const computeWords = inBoth({
     firstPrice: "当初価格",
     premium: "上乗せ分（停止時は返金対象外）",
     choose: "購入…",
-    gone: "このGPU時間はもうありません。",
+    gone: "このGPU時間は現在ご利用いただけません。",
 
     history: "約定価格",
     historyLead: "スポット購入の価格を購入時刻ごとに示します。",

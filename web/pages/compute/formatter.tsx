@@ -5,6 +5,7 @@ import { InMoney } from "../../components/Money.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { amountText, deadlineText, localTimeText, periodText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
+import { useSentence } from "../../signs.tsx";
 import { useMoney, type Money } from "../operator/money.ts";
 import { computeWords } from "./computeWords.ts";
 
@@ -40,6 +41,7 @@ export function useFormatter(): Formatter {
 export function InMarket({ children }: { children: ReactNode }) {
   const words = useWords(computeWords) as Formatter["words"];
   const { language } = useLanguage();
+  const sentence = useSentence();
   const money = useMoney();
   const deployment = useAnswer("/v1/deployment").data;
   const summary = useAnswer("/v1/summary");
@@ -56,8 +58,8 @@ export function InMarket({ children }: { children: ReactNode }) {
           money,
           nowAt: Number(chainTimeAt),
           nextAt: Number(nextHourAt(BigInt(chainTimeAt))),
-          cash: (assets) => `${amountText(assets, decimalCount, language)} ${unit}`,
-          price: (assets) => `${amountText(assets, decimalCount, language, PRICE_DIGIT_COUNT)} ${unit}`,
+          cash: (assets) => sentence(`${amountText(assets, decimalCount, language)} ${unit}`),
+          price: (assets) => sentence(`${amountText(assets, decimalCount, language, PRICE_DIGIT_COUNT)} ${unit}`),
           time,
           localTime: (at) => localTimeText(at, language),
           period: ({ fromAt, untilAt }) => periodText(fromAt, untilAt, language),

@@ -2,16 +2,20 @@ import { Button, Group, SimpleGrid, Stack, Text } from "@mantine/core";
 import { useEffect, useRef, useState } from "react";
 import { reviewedDeal } from "../../../server/model/deal/review.ts";
 import { DEFINITIONS } from "../../../server/model/risk/definitions.ts";
-import { lossText, percentOf, wholeText } from "../../../server/model/risk/figureWords.ts";
+import { lossText, wholeText } from "../../../server/model/risk/figureWords.ts";
 import { reportBooklet } from "../../../server/model/risk/reportBooklet.ts";
 import type { ClassRisk, CreditReport } from "../../../server/model/risk/reportData.ts";
 import { bookletHtml } from "../../../server/wording/papers/booklet.ts";
+import { useAnswer } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
+import { Fold } from "../../components/Fold.tsx";
 import { Section } from "../../components/Section.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
+import { numberText, percentText, timesText, withDollarsAs } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { saveFile } from "../../save.ts";
+import { useSentence } from "../../signs.tsx";
 import { useAttempt } from "../start/useAttempt.ts";
 import type { ReportReply } from "./reportWorker.ts";
 import { sponsorWords } from "./sponsorWords.ts";
@@ -83,12 +87,17 @@ function Report({ report }: { report: CreditReport }) {
   const { currency, sources, uses, collateral, classes, scenarios, yieldToWorst } = report;
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
-  const money = (amount: number) => wholeText(amount, currency);
+  const sentence = useSentence();
+  const tokens = useAnswer("/v1/currencies").data?.items.filter(({ code }) => code === "USD");
+  const say = (text: string) => sentence(withDollarsAs(text, tokens?.length === 1 ? tokens[0]!.assetSymbol : "USD"));
+  const money = (amount: number) => say(wholeText(amount, currency));
+  const percentOf = (ratio: number | null, digitCount = 2) =>
+    ratio === null ? "–" : percentText(ratio * 10_000, language, digitCount);
   const cover = scenarios[0]!.lowestCover;
   const cellOf = (key: (typeof CLASS_FIGURES)[number], figure: number | null) => {
     if (key === "yield") return percentOf(figure);
-    if (key === "averageLifeYears") return figure === null ? "–" : words.years(figure.toFixed(1));
-    if (key === "expectedLoss") return figure ? lossText(figure) : words.never;
+    if (key === "averageLifeYears") return figure === null ? "–" : words.years(numberText(figure, language, 1));
+    if (key === "expectedLoss") return figure ? say(lossText(figure)) : words.never;
     if (figure === null) return words.never;
     return key === "breakEvenDefault" ? words.aYear(percentOf(figure, 0)) : percentOf(figure, 0);
   };
@@ -108,8 +117,8 @@ function Report({ report }: { report: CreditReport }) {
         <Figure label={words.toRaise} note={words.uses(money(uses.lots), money(uses.reserve))}>
           {money(sources.reduce((sum, { amount }) => sum + amount, 0))}
         </Figure>
-        <Figure label={words.lowestCover} note={cover?.on}>
-          {cover === null ? "–" : `${cover.ratio.toFixed(2)}×`}
+        <Figure label={words.lowestCover} note={cover ? say(cover.on) : undefined}>
+          {cover === null ? "–" : timesText(cover.ratio * 10_000, language)}
         </Figure>
         <Figure
           label={DEFINITIONS.loanToValue.term[language]}
@@ -121,7 +130,7 @@ function Report({ report }: { report: CreditReport }) {
       <DataTable caption={words.simulation} columns={columns} rows={classes} rowKey={({ name }) => name} />
       {yieldToWorst && (
         <Text size="sm" className="warn">
-          {yieldToWorst.text[language]}
+          {say(yieldToWorst.text[language])}
         </Text>
       )}
       <SimpleGrid cols={{ base: 1, md: 2 }}>
@@ -129,20 +138,17 @@ function Report({ report }: { report: CreditReport }) {
           <Text key={name} size="sm">
             <b>{title[language]}</b>
             <br />
-            {story[language]}
+            {say(story[language])}
           </Text>
         ))}
       </SimpleGrid>
-      <details>
-        <Text component="summary" size="sm">
-          {words.definitions}
-        </Text>
+      <Fold title={words.definitions}>
         {(["cover", "loanToValue", ...CLASS_FIGURES] as const).map((key) => (
           <Text key={key} size="sm" mt="xs">
-            <b>{DEFINITIONS[key].term[language]}:</b> {DEFINITIONS[key].text[language]}
+            <b>{DEFINITIONS[key].term[language]}:</b> {say(DEFINITIONS[key].text[language])}
           </Text>
         ))}
-      </details>
+      </Fold>
     </Stack>
   );
 }

@@ -1,7 +1,8 @@
-import { Alert, Stack, Text, Textarea } from "@mantine/core";
+import { Alert, Stack, Textarea } from "@mantine/core";
 import { useState } from "react";
 import type { AllocationDetail } from "../../../../server/schemas/compute/allocation.ts";
 import { bastionIn, sshLine, ticketsIn, ticketsLine, type Login } from "../../../../server/protocol/compute/ssh.ts";
+import { Fold } from "../../../components/Fold.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useDemo } from "../../../demo/useDemo.ts";
 import { useWords } from "../../../language.tsx";
@@ -33,12 +34,9 @@ export function ConnectPart({ allocation }: { allocation: AllocationDetail }) {
           title={words.withCommand}
           text={`rackbond compute ssh --allocation ${BigInt(allocationId)} --identity ~/.ssh/id_ed25519`}
         />
-        <details>
-          <Text component="summary" size="sm" mb="xs" style={{ cursor: "pointer" }}>
-            {words.withSsh}
-          </Text>
+        <Fold title={words.withSsh}>
           <PlainSsh allocationId={allocationId} bastion={bastion} />
-        </details>
+        </Fold>
       </Stack>
     </Section>
   );

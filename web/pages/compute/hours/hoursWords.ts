@@ -81,7 +81,7 @@ export const hoursWords = inBoth({
     listings: "出品中の転売",
     withdraw: "取り下げ…",
     orders: "指値注文",
-    orderStates: { Open: "有効", Expired: "期限切れ", Filled: "約定済み", Closed: "取り消し済み" },
+    orderStates: { Open: "有効", Expired: "期限切れ", Filled: "約定済み", Closed: "取消済み" },
     filled: "約定GPU数",
     bids: "入札",
     bidStates: { Open: "入札中", Won: "落札", Lost: "不落札" },

@@ -1,4 +1,4 @@
-import { Alert, Checkbox, Group, NativeSelect, Stack, Text, TextInput } from "@mantine/core";
+import { Alert, Checkbox, Group, NativeSelect, Stack, TextInput } from "@mantine/core";
 import { useState } from "react";
 import { HOSTING } from "../../../../server/actions/compute/hosting.ts";
 import { OFFER, PARTS } from "../../../../server/actions/compute/offer.ts";
@@ -10,6 +10,7 @@ import { planned } from "../../../action/planned.tsx";
 import { useAnswer, useWholeList } from "../../../api/api.tsx";
 import { useModules } from "../../../api/modules.ts";
 import { AmountField } from "../../../components/AmountField.tsx";
+import { Fold } from "../../../components/Fold.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../../components/States.tsx";
 import { percentText } from "../../../format.ts";
@@ -134,10 +135,7 @@ function OfferForm({ lot, indexAssets }: { lot: LotDetail; indexAssets: bigint |
           <AccountsField label={HOSTING.buyers.label[language]} hint={words.buyersHint} input={inputs.buyers} />
         </>
       )}
-      <details>
-        <Text component="summary" size="sm" mb="xs" style={{ cursor: "pointer" }}>
-          {words.moreTerms}
-        </Text>
+      <Fold title={words.moreTerms}>
         <Fields>
           <CountField label={words.firstDevice} input={inputs.firstDevice} />
           <CountField label={named.evidence} input={inputs.evidence} />
@@ -146,7 +144,7 @@ function OfferForm({ lot, indexAssets }: { lot: LotDetail; indexAssets: bigint |
           <CountField label={words.maintenanceCount} input={inputs.maintenanceCount} />
           <CountField label={words.maintenanceHours} input={inputs.maintenanceHours} />
         </Fields>
-      </details>
+      </Fold>
       <Group>
         <ActionButton action={action} disabled={offer === undefined} />
       </Group>

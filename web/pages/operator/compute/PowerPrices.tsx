@@ -1,7 +1,8 @@
-import { SimpleGrid, Text, TextInput } from "@mantine/core";
+import { SimpleGrid, TextInput } from "@mantine/core";
 import { useState } from "react";
 import { powerCentsIn } from "../../../../server/actions/compute/fields.ts";
 import { textOfAmount } from "../../../amount.ts";
+import { Fold } from "../../../components/Fold.tsx";
 import { amountText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { sellingWords } from "./sellingWords.ts";
@@ -50,10 +51,7 @@ export function PowerPriceField({ input: { texts, set, centsPerMWh, rangeText } 
 export function HourlyPowerFields({ input: { texts, set } }: { input: PowerInput }) {
   const words = useWords(sellingWords);
   return (
-    <details>
-      <Text component="summary" size="sm" mb="xs" style={{ cursor: "pointer" }}>
-        {words.powerByHour}
-      </Text>
+    <Fold title={words.powerByHour}>
       <SimpleGrid cols={{ base: 3, sm: 6, md: 8 }} spacing="xs">
         {texts.map((text, hour) => (
           <TextInput
@@ -67,6 +65,6 @@ export function HourlyPowerFields({ input: { texts, set } }: { input: PowerInput
           />
         ))}
       </SimpleGrid>
-    </details>
+    </Fold>
   );
 }

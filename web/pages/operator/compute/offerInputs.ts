@@ -7,6 +7,7 @@ import { AHEAD_HOUR_COUNT } from "../../../../server/protocol/compute/sale.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import { textOfAmount } from "../../../amount.ts";
 import { useAmountInput } from "../../../components/AmountField.tsx";
+import { dateValue } from "../../../format.ts";
 import { useOwn } from "../../../own.ts";
 import { unitsOr, useCount } from "../../compute/fields.tsx";
 import { useFormatter } from "../../compute/formatter.tsx";
@@ -41,7 +42,7 @@ export function useOfferInputs(lot: LotDetail, indexAssets: bigint | undefined) 
   const { money, nextAt } = useFormatter();
   const { decimalCount } = money;
   const todayAt = nextAt - (nextAt % DAY_SEC);
-  const [firstDay, setFirstDay] = useState(new Date(todayAt * 1000).toISOString().slice(0, 10));
+  const [firstDay, setFirstDay] = useState(dateValue(todayAt));
   const [interconnect, setInterconnect] = useState<string>(INTERCONNECTS[0]);
   const canHost = useHandOver() === true;
   const [isHosted, setHosted] = useState(false);

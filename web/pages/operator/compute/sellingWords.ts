@@ -70,7 +70,7 @@ export const sellingWords = inBoth({
     title: "GPU時間の販売",
     lead: "リースされていないGPUを販売します。収入はロットの賃料の受取人に支払われます。",
     connect: "GPU時間を販売するにはGPU事業者のウォレットを接続してください",
-    yours: "自分のシリーズ",
+    yours: "販売シリーズ",
     manage: "管理",
     sellable: "保証金で可能な販売額",
 

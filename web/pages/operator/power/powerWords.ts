@@ -105,8 +105,8 @@ export const powerWords = inBoth({
     evidence: "必要な証拠レベル",
     joined: "参加中",
     offered: "未参加",
-    join: "参加する",
-    leave: "脱退する",
+    join: "参加",
+    leave: "脱退",
     joinTitle: (id: string) => `プログラム${id}に参加`,
     leaveTitle: (id: string) => `プログラム${id}から脱退`,
 
@@ -140,7 +140,7 @@ export const powerWords = inBoth({
     paidEnergy: "支払対象量",
     income: "収益",
     commitmentStates: { Committed: "応募済み", Settled: "精算済み", Lapsed: "失効", Withdrawn: "取消済み" },
-    withdraw: "取り消す",
+    withdraw: "取消",
     withdrawTitle: (lotId: string, eventId: string) => `イベント${eventId}へのロット${lotId}の応募を取り消す`,
     flagged: "ベースラインに乖離",
 
