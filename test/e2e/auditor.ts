@@ -169,7 +169,7 @@ describe("an auditor", function () {
     await page.goto("/audit/waterfall");
     await verdict("good");
     const steps = page.getByRole("region", { name: "Order of payments" });
-    expect(await steps.innerText()).to.match(/[\d,.]+ × [\d.]+ % × \d+ \/ 360/);
+    expect(await steps.innerText()).to.match(/[\d,.]+ × [\d.]+% × \d+ \/ 360/);
     const paid = (await steps.locator("tbody td:nth-child(4)").allInnerTexts()).map((text) =>
       parseAssets(text.replace(/[^\d.]/g, ""), 6),
     );

@@ -27,7 +27,7 @@ describe("a sealed lot", function () {
 
   const served = async (path: string) => await (await fetch(`${stage.url}${path}`)).text();
   const shown = (text: string) => page.getByText(text).first().waitFor({ timeout: SHOWN_MS });
-  const figure = (label: string) => page.locator(`dt:text-is("${label}") + dd`).innerText();
+  const figure = (label: string) => page.locator(`section:not(#gpus) dt:text-is("${label}") + dd`).innerText();
   const step = (name: string, state: string) => page.locator(`[data-step=${name}][data-state=${state}]`);
   const stepsIn = async (state: string) => {
     const counts = await Promise.all(LOT_HOUR_STEPS.map((name) => step(name, state).count()));
@@ -77,7 +77,7 @@ describe("a sealed lot", function () {
   it("shows a GPU's hidden figures as sealed, and proves the meter without a key", async () => {
     await page.goto(`/audit?lot=${LOT}&epoch=${epoch}`);
     await page.locator("[data-tone=good]").waitFor({ timeout: SHOWN_MS });
-    for (const label of ["Allocated", "Compute activity", "Energy", "Work reported by the host"])
+    for (const label of ["In use", "Compute activity", "Energy", "Work reported by the host"])
       expect(await figure(label)).to.equal("sealed");
     await page.getByRole("link", { name: "Verify the lot's meter" }).click();
     await shown("The meter is proven");

@@ -61,6 +61,7 @@ import type {
 } from "../../server/schemas/facilities.ts";
 import type { HistoryEventSchema, ReserveSchema } from "../../server/schemas/history.ts";
 import type { NumberedInvoiceSchema } from "../../server/schemas/invoices.ts";
+import type { LastHourSchema } from "../../server/schemas/lastHour.ts";
 import type { InvoiceSchema, LeaseSchema, ReceivableSchema } from "../../server/schemas/leases.ts";
 import type { FacilityListingSchema } from "../../server/schemas/listing.ts";
 import type {
@@ -80,6 +81,7 @@ import type {
 import type { EquityOutcomesSchema } from "../../server/schemas/outcomes.ts";
 import type { FindingsSchema } from "../../server/schemas/papers.ts";
 import type { PaymentFlowSchema } from "../../server/schemas/paymentFlow.ts";
+import type { FacilityPoolSchema } from "../../server/schemas/pool.ts";
 import type {
   AllowanceSchema,
   CommitmentSchema,
@@ -183,6 +185,7 @@ export interface Answers {
   "/v1/facilities/:address/outcomes": Static<typeof EquityOutcomesSchema>;
   "/v1/facilities/:address/payments": Page<Static<typeof PaymentSchema>>;
   "/v1/facilities/:address/payments/:paymentIndex/flow": Static<typeof PaymentFlowSchema>;
+  "/v1/facilities/:address/pool": Static<typeof FacilityPoolSchema>;
   "/v1/facilities/:address/prospectus": { versions: Static<typeof PublishedProspectusSchema>[] };
   "/v1/facilities/:address/receivables": Page<Static<typeof ReceivableSchema>>;
   "/v1/facilities/:address/release-prices": Static<typeof ReleasePricesSchema>;
@@ -201,6 +204,7 @@ export interface Answers {
   "/v1/indexes/:model/history": Page<Static<typeof IndexDaySchema>>;
   "/v1/invoices": Page<Static<typeof NumberedInvoiceSchema>>;
   "/v1/invoices/:number": Static<typeof NumberedInvoiceSchema>;
+  "/v1/last-hour": Static<typeof LastHourSchema>;
   "/v1/lease-drafts": Page<Static<typeof LeaseDraftSchema>>;
   "/v1/lease-drafts/:draftId": Static<typeof LeaseDraftSchema>;
   "/v1/leases": Page<Static<typeof LeaseSchema>>;

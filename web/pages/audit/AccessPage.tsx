@@ -30,7 +30,7 @@ export default function AccessPage() {
       </Group>
       <Answered of={access}>
         {(rows) => (
-          <div className="surface" style={{ padding: "14px 16px" }}>
+          <div className="card">
             <DataTable
               caption={words.access}
               rows={rows.filter((row) => searchText(row).includes(wanted))}

@@ -14,10 +14,10 @@ const invoiceWords = inBoth({
   },
   ja: {
     label: "請求書",
-    hint: "lot、invoice、amount 列のある CSV の一覧と、請求書のファイルです。合計を登録された取得原価と比較します。ファイルはブラウザの外に送信されません。",
+    hint: "lot、invoice、amount列のあるCSVの一覧と、請求書のファイルです。合計を登録された取得原価と比較します。ファイルはブラウザの外に送信されません。",
     choose: "請求書を選択",
     clear: "請求書の選択を解除",
-    tooLarge: `ファイルは合計 ${MAX_MEGABYTES} MB までです。`,
+    tooLarge: `ファイルは合計${MAX_MEGABYTES} MBまでです。`,
   },
 });
 

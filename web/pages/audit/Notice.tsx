@@ -1,5 +1,6 @@
-import { Text } from "@mantine/core";
 import type { ReactNode } from "react";
+import { Glyph } from "../../components/Glyph.tsx";
+import "./audit.css";
 
 interface NoticeProps {
   tone: "good" | "warn" | "bad";
@@ -7,25 +8,24 @@ interface NoticeProps {
   children?: ReactNode;
 }
 
-const LINES = { good: "var(--portal-good)", warn: "var(--portal-warn)", bad: "var(--portal-bad)" } as const;
+const FILLS = { good: "var(--good-soft)", warn: "var(--warn-soft)", bad: "var(--loss-soft)" } as const;
 
 /** The result of a check in one line, with its reasons. */
 export function Notice({ tone, title, children }: NoticeProps) {
   return (
     <div
-      className="surface"
+      className="notice"
       role={tone === "bad" ? "alert" : "status"}
       data-tone={tone}
-      style={{ padding: "12px 16px", borderInlineStart: `4px solid ${LINES[tone]}` }}
+      style={{ background: FILLS[tone] }}
     >
-      <Text fw={600} fz="lg" className={tone} component="div">
-        {title}
-      </Text>
-      {children !== undefined && (
-        <Text size="sm" component="div">
-          {children}
-        </Text>
-      )}
+      <span className={tone}>
+        <Glyph name={tone === "good" ? "check" : "warn"} size={20} />
+      </span>
+      <div>
+        <div className={`name ${tone}`}>{title}</div>
+        {children}
+      </div>
     </div>
   );
 }

@@ -1,11 +1,11 @@
-import { Anchor, Stack, Table, Text } from "@mantine/core";
-import type { ReactNode } from "react";
+import { Anchor, Button, Stack, Table, Text } from "@mantine/core";
 import { Link } from "wouter";
 import type { ProofEvidence, ProofStepName, ProvenHour } from "../../../server/audit/proofSteps.ts";
-import { FLAG_SM_FROM_ENGINE, isSealed } from "../../../server/protocol/telemetry/reading.ts";
+import { FLAG_SM_FROM_ENGINE, FLAG_SM_UNKNOWN, isSealed } from "../../../server/protocol/telemetry/reading.ts";
 import { MJ_PER_WH } from "../../../server/protocol/units.ts";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
+import { Fold } from "../../components/Fold.tsx";
 import { Section } from "../../components/Section.tsx";
 import { TableFrame } from "../../components/TableFrame.tsx";
 import { countText, epochText } from "../../format.ts";
@@ -35,15 +35,21 @@ interface OutcomeProps {
   evidence: ProofEvidence;
   /** The chain's facts are still being requested. */
   isAsking: boolean;
+  /** Downloads the identities of a large lot. */
+  onIdentities: (() => void) | undefined;
 }
 
 /** The result of a proof, and every step of it. */
-export function Outcome({ hour, evidence, isAsking }: OutcomeProps) {
+export function Outcome({ hour, evidence, isAsking, onIdentities }: OutcomeProps) {
   const words = useWords(proofWords);
-  const { steps } = hour;
+  const { language } = useLanguage();
+  const { steps, leaf } = hour;
   return (
     <>
-      <Section title={words.verdict} isBare>
+      <Section
+        title={words.verdict}
+        lead={leaf && words.placeOf(leaf.device.deviceIndex + 1, String(leaf.lotId), epochText(leaf.epoch, language))}
+      >
         {hour.verdict === "open" && evidence.missingHistory !== undefined ? <NoHistory /> : <Verdict hour={hour} />}
         {hour.leaf !== undefined && <Hour hour={hour} />}
       </Section>
@@ -62,6 +68,11 @@ export function Outcome({ hour, evidence, isAsking }: OutcomeProps) {
                 isAsking={isAsking}
               >
                 <Shown name={step.name} hour={hour} evidence={evidence} />
+                {step.name === "identity" && step.state === "open" && !isAsking && onIdentities && (
+                  <Button variant="default" size="xs" me="auto" onClick={onIdentities}>
+                    {words.getIdentities}
+                  </Button>
+                )}
               </CheckedStep>
             );
           })}
@@ -77,6 +88,7 @@ function Verdict({ hour: { verdict, steps } }: { hour: ProvenHour }) {
     return (
       <Notice tone="good" title={words.proven}>
         {words.provenHint}
+        {steps.some(({ state }) => state === "open") && <div>{words.identityOpen}</div>}
       </Notice>
     );
   }
@@ -114,21 +126,20 @@ function Hour({ hour }: { hour: ProvenHour }) {
   );
   const hidden = isSealed(device) ? () => sealed : figure;
   return (
-    <Stack gap={6}>
-      <Text size="sm" component="div">
-        {words.hourOf(epochText(leaf.epoch, language))} · {words.lot} {String(leaf.lotId)} ·{" "}
-        {words.node(String(leaf.nodeId))} · <AddressText value={device.deviceId} />
-      </Text>
+    <Stack gap="sm" mt="lg">
       <Figures>
         <Figure label={words.available}>{figure(device.availableSec, words.sec)}</Figure>
         <Figure label={words.allocated}>{hidden(device.allocatedSec, words.sec)}</Figure>
         <Figure label={isFromEngine ? words.engineActive : words.smActive}>
-          {hidden(device.smActiveMilliSec / 1000n, words.sec)}
+          {(device.flagsBitmap & FLAG_SM_UNKNOWN) !== 0
+            ? words.notMeasured
+            : hidden(device.smActiveMilliSec / 1000n, words.sec)}
         </Figure>
         <Figure label={words.energy}>{hidden((device.energyEndMJ - device.energyStartMJ) / MJ_PER_WH, "Wh")}</Figure>
         {device.curtailedSec > 0n && <Figure label={words.curtailed}>{figure(device.curtailedSec, words.sec)}</Figure>}
         {(isSealed(device) || device.workUnits > 0n) && <Figure label={words.work}>{hidden(device.workUnits)}</Figure>}
       </Figures>
+      <Line label={`${words.node(String(leaf.nodeId))} · ${words.device}`} value={device.deviceId} />
       <PaidFor lotId={String(leaf.lotId)} epoch={String(leaf.epoch)} />
       {isSealed(device) && (
         <>
@@ -163,11 +174,9 @@ function Shown({ name, hour, evidence }: { name: ProofStepName; hour: ProvenHour
           {evidence.nodeKey !== undefined && evidence.nodeKey !== null && (
             <Line label={words.nodeKey} value={evidence.nodeKey.x} />
           )}
-          <Folded summary={words.showReading}>
-            <pre className="mono" style={{ margin: 0, overflowX: "auto" }}>
-              {JSON.stringify(proof.signed.reading, null, 1)}
-            </pre>
-          </Folded>
+          <Fold title={words.showReading}>
+            <pre className="mono proof-text">{JSON.stringify(proof.signed.reading, null, 1)}</pre>
+          </Fold>
         </>
       );
     case "hour":
@@ -241,7 +250,7 @@ function Path({ hashes, siblings, leafIndex, leafCount }: PathProps) {
         {words.leafPlace(countText(leafIndex, language), countText(leafCount, language))}
       </Text>
       <Line label={words.rootHash} value={root} />
-      <Folded summary={words.showPath(String(hashes.length))}>
+      <Fold title={words.showPath(String(hashes.length))}>
         <TableFrame label={words.stepPath}>
           <Table className="table" verticalSpacing={4} fz="xs">
             <Table.Thead>
@@ -267,16 +276,7 @@ function Path({ hashes, siblings, leafIndex, leafCount }: PathProps) {
             </Table.Tbody>
           </Table>
         </TableFrame>
-      </Folded>
+      </Fold>
     </>
-  );
-}
-
-function Folded({ summary, children }: { summary: ReactNode; children: ReactNode }) {
-  return (
-    <details>
-      <summary style={{ cursor: "pointer", fontSize: "var(--mantine-font-size-sm)" }}>{summary}</summary>
-      <div style={{ paddingTop: 6, maxHeight: 320, overflow: "auto" }}>{children}</div>
-    </details>
   );
 }

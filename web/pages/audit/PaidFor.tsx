@@ -1,5 +1,6 @@
 import { Text } from "@mantine/core";
 import { Link, useSearchParams } from "wouter";
+import { shownName } from "../../../server/wording/givenNames.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { amountText, timeText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
@@ -21,7 +22,7 @@ export function PaidFor({ lotId, epoch }: { lotId: string; epoch: string }) {
   const amount = sentence(`${amountText(rent.assets, facility.assetDecimalCount, language)} ${facility.assetSymbol}`);
   return (
     <Text size="sm">
-      {words.paidFor(lotId, amount, facility.name, timeText(flow.dueAt, language, true))}{" "}
+      {words.paidFor(lotId, amount, shownName(facility.name, language), timeText(flow.dueAt, language, true))}{" "}
       <a href={`/facilities/${facility.address}#/collateral`}>{words.invoices}</a> ·{" "}
       <Link href={`/audit/waterfall?facility=${facility.address}&date=${flow.paymentIndex}`}>{words.payout}</Link>
     </Text>

@@ -1,6 +1,6 @@
 import { useQuery } from "@tanstack/react-query";
-import { Button, SimpleGrid, Stack, Text } from "@mantine/core";
-import { useMemo, useState } from "react";
+import { Button, Stack, Text } from "@mantine/core";
+import { useMemo, useRef, useState, type MouseEvent } from "react";
 import { Link, useSearchParams } from "wouter";
 import { DeviceProofSchema, requireForm, type DeviceProof } from "../../../server/protocol/telemetry/proof.ts";
 import { readProofFile, type ProofOrigin } from "../../../server/audit/proofFile.ts";
@@ -10,12 +10,15 @@ import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
-import { Empty, Loading } from "../../components/States.tsx";
+import { Loading } from "../../components/States.tsx";
+import { MOST_GPU_COUNT } from "../../gpus/cells.ts";
+import { GpuMap } from "../../gpus/GpuMap.tsx";
 import { useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { proofWords } from "./auditProofWords.ts";
+import { Absence } from "./Absence.tsx";
 import { Against, type AgainstWhat } from "./Against.tsx";
-import { domainIn, evidenceOfApi, evidenceOfFacts, NO_FACTS } from "./evidence.ts";
+import { domainIn, evidenceOfApi, evidenceOfFacts, NO_FACTS, reportOfApi, type NamedReport } from "./evidence.ts";
 import { Notice } from "./Notice.tsx";
 import { Outcome } from "./Outcome.tsx";
 import { ProofSource } from "./ProofSource.tsx";
@@ -25,12 +28,17 @@ const LOCAL = { networkMode: "always", retry: false, gcTime: 0, structuralSharin
 
 export default function ProofPage() {
   const words = useWords(proofWords);
-  const [text, setText] = useState("");
+  const [link] = useSearchParams();
+  const [clickCount, setClickCount] = useState(0);
+  // A proof belongs to the link under which it was taken, so that it never stands for the next GPU.
+  const visit = `${clickCount} ${link.toString()}`;
+  const [taken, setTaken] = useState({ visit, text: "" });
+  const text = taken.visit === visit ? taken.text : "";
+  const [wholeLotId, setWholeLotId] = useState<string>();
+  const result = useRef<HTMLDivElement>(null);
   const [against, setAgainst] = useState<AgainstWhat>("api");
   const [facts, setFacts] = useState(NO_FACTS);
   const [isAwaited, setAwaited] = useState(false);
-  // A visitor who follows a link to an hour sees the result first. On a phone it would be below the forms.
-  const isLinked = useSearchParams()[0].has("epoch") && (isAwaited || text !== "");
   const { wallet } = useWallet();
   const deployment = useAnswer("/v1/deployment").data;
   const read = useMemo(() => readText(text), [text]);
@@ -41,12 +49,13 @@ export default function ProofPage() {
   };
   const origin = ownOrigin ?? read.origin;
   const { whole } = read;
+  const isWholeLot = wholeLotId === whole?.leaf.lotId;
 
   const asked = useQuery({
-    queryKey: ["proof evidence", against, wallet?.info.uuid, origin, whole && placeOf(whole)],
+    queryKey: ["proof evidence", against, wallet?.info.uuid, origin, whole && placeOf(whole), isWholeLot],
     queryFn: async (): Promise<ProofEvidence> => {
       if (whole === undefined || origin === undefined) return {};
-      if (against === "api") return await evidenceOfApi(whole, origin);
+      if (against === "api") return await evidenceOfApi(whole, origin, isWholeLot ? Infinity : MOST_GPU_COUNT);
       if (wallet === undefined) return domainIn(origin);
       const { evidenceOfChain } = await import("./chainEvidence.ts");
       return await evidenceOfChain(wallet.provider, { ...origin, startBlock: deployment?.startBlock }, whole);
@@ -56,7 +65,7 @@ export default function ProofPage() {
   });
   const evidence =
     against === "facts" && whole !== undefined
-      ? evidenceOfFacts(whole, origin, facts)
+      ? evidenceOfFacts(whole.leaf.epoch, origin, facts)
       : (asked.data ?? domainIn(origin));
   const outcome = useQuery({
     queryKey: ["proof", text, against, against === "facts" ? facts : asked.dataUpdatedAt, origin],
@@ -65,6 +74,26 @@ export default function ProofPage() {
     ...LOCAL,
   });
   const isOtherSystem = read.origin !== undefined && ownOrigin !== undefined && !isSameOrigin(read.origin, ownOrigin);
+
+  const [lotId, epoch, deviceIndex] = ["lot", "epoch", "absent"].map(
+    (name) => /^\d{1,9}$/.exec(link.get(name) ?? "")?.[0],
+  );
+  const reportOf = async (named: NamedReport) => {
+    if (against === "api") return await reportOfApi(named);
+    if (against === "facts") return evidenceOfFacts(named.epoch, origin, facts);
+    if (wallet === undefined || origin === undefined) return {};
+    const { reportOfChain } = await import("./chainEvidence.ts");
+    return await reportOfChain(wallet.provider, { ...origin, startBlock: deployment?.startBlock }, named);
+  };
+  const reveal = () => {
+    result.current?.focus({ preventScroll: true });
+    scrollTo(0, 0);
+  };
+  const onMapClick = ({ target }: MouseEvent) => {
+    if ((target as Element).closest("a")?.href !== location.href) return;
+    setClickCount(clickCount + 1);
+    reveal();
+  };
 
   return (
     <>
@@ -77,10 +106,45 @@ export default function ProofPage() {
           </Button>
         }
       />
-      <SimpleGrid cols={{ base: 1, lg: 2 }} spacing="xl" verticalSpacing={0}>
-        <div>
+      <div className="proof-page">
+        <div ref={result} tabIndex={-1} style={{ outline: 0 }}>
+          {text === "" && isAwaited && <Loading lineCount={8} />}
+          {text === "" && lotId !== undefined && epoch !== undefined && deviceIndex !== undefined && (
+            <Absence
+              params={{ lotId, epoch, deviceIndex }}
+              reportOf={reportOf}
+              source={[against, facts, origin, wallet?.info.uuid]}
+            />
+          )}
+          {text !== "" && read.refusal !== undefined && (
+            <Section title={words.verdict}>
+              <Notice tone="bad" title={words.broken}>
+                <span className="mono" style={{ wordBreak: "break-all" }}>
+                  {read.refusal.message}
+                </span>
+              </Notice>
+            </Section>
+          )}
+          {text !== "" && read.refusal === undefined && outcome.data === undefined && <Loading lineCount={8} />}
+          {text !== "" && read.refusal === undefined && outcome.data !== undefined && (
+            <Outcome
+              hour={outcome.data}
+              evidence={evidence}
+              isAsking={asked.isFetching}
+              onIdentities={against === "api" && !isWholeLot ? () => setWholeLotId(whole?.leaf.lotId) : undefined}
+            />
+          )}
+        </div>
+        <div className="proof-forms">
           <Section title={words.source}>
-            <ProofSource text={text} onText={setText} onAwaited={setAwaited} origin={ownOrigin} />
+            <ProofSource
+              key={visit}
+              text={text}
+              onText={(next) => setTaken({ visit, text: next })}
+              onTaken={reveal}
+              onAwaited={setAwaited}
+              origin={ownOrigin}
+            />
           </Section>
           <Section title={words.against}>
             <Stack gap="sm">
@@ -106,26 +170,10 @@ export default function ProofPage() {
             </Stack>
           </Section>
         </div>
-        <div style={{ order: isLinked ? -1 : 0 }}>
-          {text === "" && isAwaited && <Loading lineCount={8} />}
-          {text === "" && !isAwaited && (
-            <div className="surface">
-              <Empty title={words.emptyTitle}>{words.emptyHint}</Empty>
-            </div>
-          )}
-          {text !== "" && read.refusal !== undefined && (
-            <Notice tone="bad" title={words.broken}>
-              <span className="mono" style={{ wordBreak: "break-all" }}>
-                {read.refusal.message}
-              </span>
-            </Notice>
-          )}
-          {text !== "" && read.refusal === undefined && outcome.data === undefined && <Loading lineCount={8} />}
-          {text !== "" && read.refusal === undefined && outcome.data !== undefined && (
-            <Outcome hour={outcome.data} evidence={evidence} isAsking={asked.isFetching} />
-          )}
+        <div role="presentation" onClick={onMapClick}>
+          <GpuMap />
         </div>
-      </SimpleGrid>
+      </div>
     </>
   );
 }

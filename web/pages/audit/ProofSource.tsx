@@ -2,13 +2,16 @@ import { useQuery } from "@tanstack/react-query";
 import { Autocomplete, Button, Group, Select, Stack, Tabs, Text, Textarea, TextInput } from "@mantine/core";
 import { useEffect, useRef, useState, type DragEvent, type SyntheticEvent } from "react";
 import { useSearchParams } from "wouter";
+import type { LotDetail } from "../../../server/schemas/api.ts";
 import type { DeviceProof } from "../../../server/protocol/telemetry/proof.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import { isSealed } from "../../../server/protocol/telemetry/reading.ts";
 import { proofFileText, type ProofOrigin } from "../../../server/audit/proofFile.ts";
-import { ApiProblem, ask, useAnswer, useWholeList } from "../../api/api.tsx";
+import { ApiProblem, ask, useAnswer } from "../../api/api.tsx";
+import { Fold } from "../../components/Fold.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { epochText } from "../../format.ts";
+import { MOST_GPU_COUNT } from "../../gpus/cells.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { saveFile } from "../../save.ts";
 import { proofWords } from "./auditProofWords.ts";
@@ -24,6 +27,8 @@ const MOST_FILE_BYTES = 4 << 20;
 interface ProofSourceProps {
   text: string;
   onText: (text: string) => void;
+  /** Called when a whole proof has arrived, rather than a change of its text. */
+  onTaken: () => void;
   /** Called with whether the proof that the page's address names is still on its way. */
   onAwaited: (isAwaited: boolean) => void;
   /** The contracts that this server belongs to. */
@@ -34,13 +39,14 @@ interface ProofSourceProps {
  * Lets the visitor choose a proof, by GPU and hour from this server or from a file, and shows its text, which can be
  * changed.
  */
-export function ProofSource({ text, onText, onAwaited, origin }: ProofSourceProps) {
+export function ProofSource({ text, onText, onTaken, onAwaited, origin }: ProofSourceProps) {
   const words = useWords(proofWords);
   // The text as it was received, before any change.
   const [fetched, setFetched] = useState("");
   const take = (taken: string) => {
     setFetched(taken);
     onText(taken);
+    onTaken();
   };
   return (
     <Stack gap="md">
@@ -56,27 +62,31 @@ export function ProofSource({ text, onText, onAwaited, origin }: ProofSourceProp
           <DropFile onText={take} />
         </Tabs.Panel>
       </Tabs>
-      <Textarea
-        label={words.text}
-        description={words.textHint}
-        value={text}
-        onChange={(event) => onText(event.currentTarget.value)}
-        rows={8}
-        spellCheck={false}
-        classNames={{ input: "mono" }}
-        styles={{ input: { fontSize: "0.75rem", whiteSpace: "pre", overflowX: "auto" } }}
-      />
-      <Group gap="xs">
-        <Button variant="default" size="xs" disabled={text === ""} onClick={() => saveFile(proofFile(text))}>
-          <Glyph name="download" size={14} />
-          <span style={{ marginInlineStart: 6 }}>{words.save}</span>
-        </Button>
-        {fetched !== "" && text !== fetched && (
-          <Button variant="subtle" size="xs" onClick={() => onText(fetched)}>
-            {words.restore}
+      <Fold title={words.text}>
+        <Textarea
+          aria-label={words.text}
+          description={words.textHint}
+          value={text}
+          onChange={(event) => onText(event.currentTarget.value)}
+          rows={8}
+          spellCheck={false}
+          classNames={{ input: "mono" }}
+          styles={{ input: { fontSize: "0.75rem", whiteSpace: "pre", overflowX: "auto" } }}
+        />
+      </Fold>
+      {text !== "" && (
+        <Group gap="xs">
+          <Button variant="default" size="xs" onClick={() => saveFile(proofFile(text))}>
+            <Glyph name="download" size={14} />
+            <span style={{ marginInlineStart: 6 }}>{words.save}</span>
           </Button>
-        )}
-      </Group>
+          {fetched !== "" && text !== fetched && (
+            <Button variant="subtle" size="xs" onClick={() => onText(fetched)}>
+              {words.restore}
+            </Button>
+          )}
+        </Group>
+      )}
     </Stack>
   );
 }
@@ -89,38 +99,50 @@ function PickHour({ onProof, onAwaited, origin }: PickHourProps) {
   const words = useWords(proofWords);
   const { language } = useLanguage();
   const optionOf = useLotOption();
-  const { data: lots = [], isLoading: areLotsLoading } = useWholeList("/v1/lots", "after", { query: { limit: 200 } });
+  const listed = useAnswer("/v1/lots", { query: { limit: SUGGESTED_COUNT } });
+  const lots = listed.data?.items ?? [];
   const lastEpoch = useAnswer("/v1/summary").data?.lastEpoch ?? null;
   const [asked] = useSearchParams();
   const askedEpoch = /^\d{1,7}$/.exec(asked.get("epoch") ?? "")?.[0];
   const [chosenLot, setLot] = useState(asked.get("lot"));
-  const [typed, setTyped] = useState<string>();
+  const [typed, setTyped] = useState(asked.get("device") ?? undefined);
   const [chosenHour, setHour] = useState(askedEpoch === undefined ? "" : hourText(BigInt(askedEpoch)));
   const [failure, setFailure] = useState("");
   const [isGetting, setGetting] = useState(false);
-  const lot = lots.find(({ lotId }) => lotId === chosenLot) ?? lots[0];
+  const lotId = chosenLot ?? (lots.find(({ evidenceClass }) => evidenceClass > 0) ?? lots[0])?.lotId ?? "";
+  const { data: lot, isLoading: isLotLoading } = useAnswer(
+    "/v1/lots/:lotId",
+    lotId === "" ? null : { params: { lotId } },
+  );
+  const isLarge = lot !== undefined && lot.gpuCount > MOST_GPU_COUNT;
+  const chooseLot = (chosen: string | null) => {
+    setLot(chosen);
+    setTyped(undefined);
+  };
   const hour = chosenHour || (lastEpoch === null ? "" : hourText(BigInt(lastEpoch)));
   const { data: names, isLoading: areNamesLoading } = useQuery({
     queryKey: ["identities", lot?.identityRoot],
     queryFn: async () => (await identitiesUnder(lot?.identityRoot ?? ""))?.map(({ name }) => name) ?? [],
-    enabled: lot !== undefined,
+    enabled: lot !== undefined && !isLarge && typed !== asked.get("device"),
     staleTime: Infinity,
   });
 
   const device = typed ?? names?.[0] ?? "";
   // A link that names a lot and an hour proves that hour of one of the lot's GPUs without a further click.
   const form = useRef<HTMLFormElement>(null);
-  const isAsked =
-    askedEpoch !== undefined && lot?.lotId === asked.get("lot") && names?.[0] !== undefined && origin !== undefined;
+  const isLinked = askedEpoch !== undefined && !asked.has("absent");
+  const isAsked = isLinked && lot?.lotId === asked.get("lot") && !areNamesLoading && origin !== undefined;
+  const wasAsked = useRef(false);
   useEffect(() => {
-    if (isAsked) form.current?.requestSubmit();
+    if (isAsked && !wasAsked.current) form.current?.requestSubmit();
+    wasAsked.current ||= isAsked;
   }, [isAsked]);
-  const isAwaited = askedEpoch !== undefined && (areLotsLoading || areNamesLoading || isGetting);
+  const isAwaited = isLinked && (isLotLoading || areNamesLoading || isGetting);
   useEffect(() => onAwaited(isAwaited), [isAwaited, onAwaited]);
   const prove = async (event: SyntheticEvent) => {
     event.preventDefault();
     setFailure("");
-    const typedBoard = boardIn(device);
+    const typedBoard = device === "" ? { anchor: undefined } : boardIn(device);
     if ("fault" in typedBoard) {
       setFailure(typedBoard.fault === "digitsLost" ? words.digitsLost : words.deviceBad);
       return;
@@ -128,9 +150,15 @@ function PickHour({ onProof, onAwaited, origin }: PickHourProps) {
     setGetting(true);
     try {
       const epoch = String(epochIn(hour));
-      const example = isAsked && typed === undefined ? await exampleOf(epoch, names) : undefined;
+      const example = isAsked && typed === undefined ? await exampleOf(epoch, names ?? []) : undefined;
       if (example !== undefined) setTyped(example.name);
-      const proof = example?.proof ?? (await proofOf(epoch, typedBoard.anchor, lot?.lotId));
+      const anchor = typedBoard.anchor ?? (lot && (await lastReported(epoch, lot)));
+      if (anchor === undefined) {
+        setFailure(words.noneReported);
+        return;
+      }
+      const proof = example?.proof ?? (await proofOf(epoch, anchor, lot?.lotId));
+      if (form.current === null) return; // The visitor has chosen another GPU meanwhile.
       onProof(origin === undefined ? JSON.stringify(proof, null, 2) : proofFileText(origin, proof));
     } catch (error) {
       const isAbsent = error instanceof ApiProblem && error.status === 404;
@@ -143,19 +171,27 @@ function PickHour({ onProof, onAwaited, origin }: PickHourProps) {
   return (
     <form ref={form} onSubmit={(event) => void prove(event)}>
       <Stack gap="sm">
-        <Select
-          label={words.lot}
-          data={lots.map(optionOf)}
-          value={lot?.lotId ?? null}
-          onChange={(value) => {
-            setLot(value);
-            setTyped(undefined);
-          }}
-          allowDeselect={false}
-        />
+        {typeof listed.data?.next === "string" ? (
+          <TextInput
+            label={words.lot}
+            description={lot && optionOf(lot).label}
+            inputMode="numeric"
+            value={lotId}
+            onChange={({ currentTarget }) => chooseLot(currentTarget.value.replace(/\D/g, ""))}
+          />
+        ) : (
+          <Select
+            label={words.lot}
+            data={lots.map(optionOf)}
+            value={lotId}
+            onChange={chooseLot}
+            allowDeselect={false}
+          />
+        )}
         <Autocomplete
           label={words.device}
           description={words.deviceHint}
+          placeholder={words.anyDevice}
           data={names ?? []}
           limit={SUGGESTED_COUNT}
           value={device}
@@ -175,14 +211,24 @@ function PickHour({ onProof, onAwaited, origin }: PickHourProps) {
             {failure}
           </Text>
         )}
-        <Group>
-          <Button type="submit" loading={isGetting} disabled={hour === "" || device === ""}>
-            {words.get}
-          </Button>
-        </Group>
+        <Button
+          type="submit"
+          size="md"
+          loading={isGetting}
+          disabled={hour === "" || (device === "" && (lot === undefined || areNamesLoading))}
+        >
+          {words.get}
+        </Button>
       </Stack>
     </form>
   );
+}
+
+/** A GPU of a lot that reported, found without the lot's identities: it precedes the empty place after the lot's end. */
+async function lastReported(epoch: string, { lotId, gpuCount }: LotDetail): Promise<string | undefined> {
+  const params = { epoch, lotId, deviceIndex: String(gpuCount) };
+  const { below } = await ask("/v1/epochs/:epoch/lots/:lotId/devices/:deviceIndex/absence", { params });
+  return below?.leaf.lotId === lotId ? below.leaf.device.deviceId : undefined;
 }
 
 /** A GPU that was in use, among a few from all over the lot; or else one of these that reported at all. */
@@ -233,7 +279,7 @@ function DropFile({ onText }: { onText: (text: string) => void }) {
       gap={6}
       p="lg"
       style={{
-        border: `1px dashed ${isOver ? "var(--mantine-primary-color-filled)" : "var(--portal-line)"}`,
+        border: `1px dashed ${isOver ? "var(--mantine-primary-color-filled)" : "var(--line)"}`,
         borderRadius: "var(--mantine-radius-md)",
       }}
       onDragOver={(event) => {

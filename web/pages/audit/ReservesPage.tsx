@@ -2,6 +2,7 @@ import type { ReactNode } from "react";
 import { ledgerOf } from "../../../server/model/replay.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { Reserve } from "../../../server/schemas/history.ts";
+import { shownName } from "../../../server/wording/givenNames.ts";
 import { hrefOf, useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";
@@ -140,7 +141,7 @@ function OneFacility({ facility, reserve }: OneFacilityProps) {
   const signs = useSigns();
   const money = { decimalCount, digitCount: decimalCount, unit };
   return (
-    <Section title={facility.name} actions={<AddressText value={facility.address} />} isBare>
+    <Section title={shownName(facility.name, language)} actions={<AddressText value={facility.address} />}>
       <Answered of={replayed}>
         {(data) => {
           const claims = ledgerOf(data.facility);
@@ -160,7 +161,7 @@ function OneFacility({ facility, reserve }: OneFacilityProps) {
               <Notice tone={isWhole ? "good" : "bad"} title={isWhole ? words.whole : words.short}>
                 {isWhole ? words.wholeHint : words.shortHint} {words.replayed(countText(data.eventCount, language))}.
               </Notice>
-              <div className="surface" style={{ padding: "14px 16px" }}>
+              <div style={{ marginTop: 20 }}>
                 <DataTable
                   caption={facility.name}
                   rows={[...parts, { name: words.sum, claimed: sum, booked, balance }]}

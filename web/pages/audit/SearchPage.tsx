@@ -50,7 +50,7 @@ export default function SearchPage() {
         </Group>
       </form>
       {anchor === undefined ? (
-        <div className="surface">
+        <div className="card">
           <Empty title={words.noSearch}>{words.noSearchHint}</Empty>
         </div>
       ) : (

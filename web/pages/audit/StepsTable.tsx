@@ -7,7 +7,8 @@ import { exactDigitCount, exactText } from "../../../server/audit/exactAmounts.t
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { shortHex } from "../../format.ts";
-import { useWords } from "../../language.tsx";
+import { useLanguage, useWords } from "../../language.tsx";
+import { trancheName } from "../facility/offer/trancheTexts.ts";
 import { booksWords } from "./auditBooksWords.ts";
 import type { Replayed } from "./replayed.ts";
 
@@ -37,7 +38,7 @@ export function StepsTable({ date: { steps, cashAssets }, replayed, facility }: 
   const lines: Line[] = [
     ...steps.map((step) => ({
       ...step,
-      name: <StepName step={step} replayed={replayed} decimalCount={decimalCount} />,
+      name: <StepName step={step} replayed={replayed} facility={facility} />,
     })),
     ...(keptAssets === 0n ? [] : [sumOf(words.kept, keptAssets, keptAssets)]),
     sumOf(<strong>{words.cash}</strong>, cashAssets, paidOf("onChain") + keptAssets),
@@ -81,29 +82,34 @@ export function StepsTable({ date: { steps, cashAssets }, replayed, facility }: 
   );
 }
 
-function StepName({ step, replayed, decimalCount }: { step: ReplayedStep; replayed: Replayed; decimalCount: number }) {
+type NameProps = Omit<StepsTableProps, "date"> & { step: ReplayedStep };
+
+function StepName({ step, replayed, facility }: NameProps) {
   const words = useWords(booksWords);
   const { formula } = step;
   return (
     <Stack gap={0} miw={240}>
-      <LineName step={step} replayed={replayed} />
+      <LineName step={step} replayed={replayed} facility={facility} />
       <Text size="xs" c="dimmed">
         {words.formulas[formula.kind]}
       </Text>
       {formula.kind !== "none" && (
-        <Text size="xs">{formulaText(formula, (assets) => exactText(assets, decimalCount))}</Text>
+        <Text size="xs">
+          {formulaText(formula, (assets) => exactText(assets, facility.assetDecimalCount)).replaceAll(" %", "%")}
+        </Text>
       )}
     </Stack>
   );
 }
 
-function LineName({ step: { step }, replayed }: { step: ReplayedStep; replayed: Replayed }) {
+function LineName({ step: { step }, replayed, facility }: NameProps) {
+  const { language } = useLanguage();
   const words = useWords(booksWords);
   const { kind, subjectIndex } = step;
   if (kind === "Reserve" || kind === "Trap") return words[kind];
-  const { classes, fees } = replayed.settings;
+  const { fees } = replayed.settings;
   if (kind === "Fee" || kind === "FeeExcess") return words[kind](shortHex(fees[subjectIndex]?.payee ?? ""));
-  return words[kind](classes[subjectIndex]?.symbol ?? "");
+  return words[kind](trancheName(facility, facility.classes[subjectIndex]!, language));
 }
 
 /** The tone of a figure that differs from the chain's. */

@@ -4,6 +4,7 @@ import { useSearchParams } from "wouter";
 import type { ComparedFigure, ReplayedDate } from "../../../server/model/replay.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import { BPS } from "../../../server/protocol/units.ts";
+import { shownName } from "../../../server/wording/givenNames.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";
@@ -73,7 +74,10 @@ function FacilityReplay({ facility, facilities, onFacility }: FacilityReplayProp
         <Select
           label={words.facility}
           w={{ base: "100%", xs: 320 }}
-          data={facilities.map(({ address, name }) => ({ value: address, label: `${name} · ${shortHex(address)}` }))}
+          data={facilities.map(({ address, name }) => ({
+            value: address,
+            label: `${shownName(name, language)} · ${shortHex(address)}`,
+          }))}
           value={facility.address}
           onChange={onFacility}
           allowDeselect={false}
@@ -149,7 +153,7 @@ function OneDate({ date, replayed, facility }: DateProps & { date: ReplayedDate 
   ];
   return (
     <>
-      <Section title={timeText(date.dueAt, language, true)} isBare>
+      <Section title={timeText(date.dueAt, language, true)}>
         <Figures>
           <Figure label={words.cash} note={words.cashNote}>
             <Amount assets={date.cashAssets} {...money} isShort />

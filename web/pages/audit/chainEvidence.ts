@@ -7,7 +7,7 @@ import { demand } from "../../../server/protocol/refusal.ts";
 import type { Report } from "../../../server/protocol/telemetry/report.ts";
 import type { Eip1193Provider } from "../../wallet/eip1193.ts";
 import { timedWallet } from "../../wallet/timedWallet.ts";
-import { identitiesUnder } from "./evidence.ts";
+import { identitiesUnder, type NamedReport } from "./evidence.ts";
 
 /** The chain's facts about a proof, through the node that the visitor's wallet uses. */
 export function evidenceOfChain(
@@ -21,6 +21,15 @@ export function evidenceOfChain(
     proof,
     identitiesUnder,
   );
+}
+
+/** One report, through the node that the visitor's wallet uses. */
+export function reportOfChain(
+  wallet: Eip1193Provider,
+  origin: SearchOrigin,
+  named: NamedReport,
+): Promise<ProofEvidence> {
+  return filedReport(new BrowserProvider(timedWallet(wallet), undefined, { cacheTimeout: -1 }), origin, named);
 }
 
 /** The reports that the API names for an hour and the one before it, and all nodes' keys, as the chain has them. */

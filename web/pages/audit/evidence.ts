@@ -1,3 +1,4 @@
+import type { LotDetail } from "../../../server/schemas/api.ts";
 import type { NodeRecord } from "../../../server/schemas/registry.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";
@@ -34,25 +35,43 @@ export function domainIn(origin: ProofOrigin | undefined): Pick<ProofEvidence, "
   return origin === undefined ? {} : { domain: readingDomain(BigInt(origin.chainId), origin.telemetry) };
 }
 
+/** A report as a proof names it. */
+export type NamedReport = Record<"epoch" | "reportHash" | "transactionHash", string>;
+
+/** What the API says about a report; nothing if it lacks the hour. */
+export async function reportOfApi({ epoch, reportHash }: NamedReport): Promise<ProofEvidence> {
+  const detail = await found(ask("/v1/epochs/:epoch", { params: { epoch } }));
+  if (detail === undefined) return {};
+  if (detail.report === null) return { standing: null };
+  const state = detail.state === "Final" ? "Final" : "Submitted";
+  return { standing: detail.reportHash === reportHash ? state : null, report: factsIn({ ...detail.report, epoch }) };
+}
+
 /**
  * What the API says about the chain. Identities are checked against their root, so they need not come from a trusted
- * source.
+ * source. They are left out for a lot of more than `mostGpuCount` GPUs.
  */
-export async function evidenceOfApi(proof: DeviceProof, origin: ProofOrigin): Promise<ProofEvidence> {
+export async function evidenceOfApi(
+  proof: DeviceProof,
+  origin: ProofOrigin,
+  mostGpuCount = Infinity,
+): Promise<ProofEvidence> {
   const { epoch, lotId, nodeId } = proof.leaf;
-  const [detail, node] = await Promise.all([found(ask("/v1/epochs/:epoch", { params: { epoch } })), nodeOf(nodeId)]);
-  const report = detail?.report ?? undefined;
-  const isReport = report !== undefined && detail?.reportHash === proof.reportHash;
-  const state = detail?.state === "Final" ? "Final" : "Submitted";
-  const root = detail && (await rootOf(lotId, proof.leaf.device.deviceId as Hex, BigInt(epoch)));
+  const [filed, node, lot] = await Promise.all([
+    reportOfApi({ ...proof, epoch }),
+    nodeOf(nodeId),
+    found(ask("/v1/lots/:lotId", { params: { lotId } })),
+  ]);
+  const hasHour = filed.standing !== undefined;
+  const isRead = hasHour && lot !== undefined && lot.gpuCount <= mostGpuCount;
+  const root = isRead ? await rootOf(lot, proof.leaf.device.deviceId as Hex, BigInt(epoch)) : undefined;
   const named = root === undefined ? undefined : await identitiesUnder(root);
   const devices = named && identified(named, await nodeKeys(lotId, proof));
   return {
     ...domainIn(origin),
-    ...(detail !== undefined && { standing: isReport ? state : null }),
-    ...(report !== undefined && { report: factsIn({ ...report, epoch }) }),
+    ...filed,
     // An API that lacks the hour may not have seen the registration of its node yet.
-    ...(node !== undefined && (node !== null || detail !== undefined) && { nodeKey: node }),
+    ...(node !== undefined && (node !== null || hasHour) && { nodeKey: node }),
     ...(root !== undefined && devices !== undefined && { identity: { root, devices } }),
   };
 }
@@ -72,14 +91,13 @@ function factsIn(report: {
 }
 
 /** The facts that the visitor typed, as far as they are complete and have the right form. */
-export function evidenceOfFacts(proof: DeviceProof, origin: ProofOrigin | undefined, facts: TypedFacts): ProofEvidence {
+export function evidenceOfFacts(epoch: string, origin: ProofOrigin | undefined, facts: TypedFacts): ProofEvidence {
   const { readingsRoot, dataHash, devicesReportingCount, publicX, publicY } = facts;
   const isReport = [readingsRoot, dataHash].every(isHash) && /^[0-9]{1,10}$/.test(devicesReportingCount);
-  const report = factsIn({ epoch: proof.leaf.epoch, readingsRoot, dataHash, devicesReportingCount });
   return {
     ...domainIn(origin),
     // Someone who reads the report's event on the chain knows that the report is there.
-    ...(isReport && { report, standing: "Submitted" as const }),
+    ...(isReport && { report: factsIn({ ...facts, epoch }), standing: "Submitted" as const }),
     ...(isHash(publicX) && isHash(publicY) && { nodeKey: { x: publicX, y: publicY } }),
   };
 }
@@ -107,16 +125,14 @@ async function nodeOf(nodeId: string): Promise<{ x: Hex; y: Hex } | null | undef
 }
 
 /** The identity root that the lot had in an hour. */
-async function rootOf(lotId: string, anchor: Hex, epoch: bigint): Promise<Hex | undefined> {
+async function rootOf({ lotId, identityRoot }: LotDetail, anchor: Hex, epoch: bigint): Promise<Hex> {
   const search = await found(ask("/v1/search/identity/:anchor", { params: { anchor } }));
   const endAt = (epoch + 1n) * 3600n;
   const place = search?.places.find(
     (one) =>
       one.lotId === lotId && BigInt(one.fromAt) <= endAt && (one.untilAt === null || BigInt(one.untilAt) > endAt),
   );
-  if (place !== undefined) return place.identityRoot as Hex;
-  const lot = await found(ask("/v1/lots/:lotId", { params: { lotId } }));
-  return lot?.identityRoot as Hex | undefined;
+  return (place?.identityRoot ?? identityRoot) as Hex;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { Alert, Stack, Text } from "@mantine/core";
+import { Alert, Stack } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import type { LotDetail } from "../../../server/schemas/api.ts";
@@ -7,6 +7,7 @@ import { useAnswer, useWholeList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
+import { Glyph } from "../../components/Glyph.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
@@ -30,9 +31,10 @@ export default function MonitorPage() {
   return (
     <>
       <PageHead title={words.title} lead={words.lead} />
-      <Text size="sm" className="surface" p="sm" mb="md">
+      <p className="card caution" style={{ marginBottom: 24 }}>
+        <Glyph name="warn" />
         {words.limits}
-      </Text>
+      </p>
       <Answered of={lots} empty={<Empty title={words.noLotsAnyone} />}>
         {(list) => (
           <Answered of={summary}>

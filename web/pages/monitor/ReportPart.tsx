@@ -4,7 +4,8 @@ import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import type { LotDetail } from "../../../server/schemas/api.ts";
 import { Section } from "../../components/Section.tsx";
 import { FileLink } from "../../components/TableLink.tsx";
-import { useWords } from "../../language.tsx";
+import { dateText, dateValue } from "../../format.ts";
+import { useLanguage, useWords } from "../../language.tsx";
 import { fleetWords } from "../operator/fleetWords.ts";
 import { monitorWords } from "./monitorWords.ts";
 
@@ -19,13 +20,16 @@ interface ReportPartProps {
 export function ReportPart({ lots, sinceAt, untilAt, lenderOf }: ReportPartProps) {
   const words = { ...useWords(fleetWords), ...useWords(monitorWords) };
   const [period, setPeriod] = useState("");
-  const dayOf = (at: number) => new Date(at * 1000).toISOString().slice(0, 10);
+  const { language } = useLanguage();
   const months = [];
-  for (let to = dayOf(untilAt); to >= dayOf(sinceAt);) {
-    const label = to.slice(0, 7);
+  for (let to = dateValue(untilAt); to >= dateValue(sinceAt);) {
+    const monthAt = Date.parse(to.slice(0, 7)) / 1000;
     // The route's default is the newest month.
-    months.push({ label, value: to === dayOf(untilAt) ? "" : `&from=${label}-01&to=${to}` });
-    to = dayOf(Date.parse(label) / 1000 - DAY_SEC);
+    months.push({
+      label: dateText(monthAt, language, "month"),
+      value: to === dateValue(untilAt) ? "" : `&from=${dateValue(monthAt)}&to=${to}`,
+    });
+    to = dateValue(monthAt - DAY_SEC);
   }
   const subjects = new Map<string, ReactNode>(
     lots.map(({ lotId, lienHolder }) =>

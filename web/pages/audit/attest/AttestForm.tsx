@@ -1,14 +1,16 @@
 import { Button, Group, Stack, TextInput } from "@mantine/core";
 import { useState } from "react";
+import { Link } from "wouter";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import { INVENTORY_DAYS, MAX_INVENTORY_DAYS, type SeenBoard } from "../../../../server/audit/inventory.ts";
 import type { NamedDevice } from "../../../../server/protocol/telemetry/identityTree.ts";
 import { typedCount } from "../../../../server/wording/typedAmount.ts";
-import { ActionButton } from "../../../action/action.tsx";
+import { ActionButton, type Action } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { useWords } from "../../../language.tsx";
 import { saveFile } from "../../../save.ts";
 import { areTooLarge, invoiceFilesOf, InvoicesField } from "../InvoicesField.tsx";
+import { Notice } from "../Notice.tsx";
 import { attestWords } from "./attestWords.ts";
 
 interface AttestFormProps {
@@ -27,7 +29,8 @@ export function AttestForm({ lot, listed, boards }: AttestFormProps) {
   const dayCount = typedCount(days, 1, MAX_INVENTORY_DAYS) ?? 0;
   const isValid = dayCount > 0;
 
-  const action = planned(
+  let planFile: File;
+  const attesting = planned(
     words.title,
     async (context) => {
       const { planInventory } = await import("../../../../server/actions/auditor/inventory.ts");
@@ -40,11 +43,35 @@ export function AttestForm({ lot, listed, boards }: AttestFormProps) {
         invoiceFiles: await invoiceFilesOf(invoices),
       };
       const { evidence, evidenceHash, ...plan } = await planInventory(context, inventory);
-      return { ...plan, outcome: () => new File([evidence], `${evidenceHash}.ndjson`) };
+      planFile = new File([evidence], `${evidenceHash}.ndjson`);
+      return { ...plan, outcome: () => planFile };
     },
     (file) => setEvidenceFile(file as File),
   );
+  const saving = (file: File) => <Button onClick={() => saveFile(file)}>{words.save}</Button>;
+  const ending = () => (
+    <>
+      <div>
+        <h2>{words.attested(lot.lotId)}</h2>
+        <p className="dim">{words.attestedHint(dayCount)}</p>
+      </div>
+      {saving(planFile)}
+    </>
+  );
+  const action: Action = { ...attesting, plan: async (...given) => ({ ...(await attesting.plan(...given)), ending }) };
 
+  if (evidenceFile !== undefined)
+    return (
+      <Notice tone="good" title={words.attested(lot.lotId)}>
+        {words.attestedHint(dayCount)}
+        <Group mt="sm">
+          {saving(evidenceFile)}
+          <Button component={Link} href="/audit" variant="default">
+            {words.toProof}
+          </Button>
+        </Group>
+      </Notice>
+    );
   return (
     <Stack>
       <InvoicesField files={invoices} onChange={setInvoices} />
@@ -57,14 +84,9 @@ export function AttestForm({ lot, listed, boards }: AttestFormProps) {
           onChange={(event) => setDays(event.currentTarget.value)}
           error={!isValid && words.daysBad(String(MAX_INVENTORY_DAYS))}
         />
-        <ActionButton
-          action={action}
-          disabled={!isValid || areTooLarge(invoices)}
-          variant={evidenceFile === undefined ? "filled" : "default"}
-        >
+        <ActionButton action={action} disabled={!isValid || areTooLarge(invoices)}>
           {words.attest}
         </ActionButton>
-        {evidenceFile !== undefined && <Button onClick={() => saveFile(evidenceFile)}>{words.save}</Button>}
       </Group>
     </Stack>
   );

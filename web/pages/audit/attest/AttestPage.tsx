@@ -6,15 +6,18 @@ import { MAX_INVENTORY_BYTES, readInventory, type SeenBoard } from "../../../../
 import { someOf } from "../../../../server/protocol/files/records.ts";
 import { FileFault } from "../../../../server/protocol/files/text.ts";
 import { counted } from "../../../../server/protocol/plural.ts";
+import { askFile } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
+import { useDemo } from "../../../demo/useDemo.ts";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
+import { saveFile } from "../../../save.ts";
 import { SealedNote } from "../../../sealed/SealedNote.tsx";
-import { useLiveLots } from "../computed.ts";
+import { useComputed, useLiveLots } from "../computed.ts";
 import { Notice } from "../Notice.tsx";
 import { attestWords } from "./attestWords.ts";
 import { Compared } from "./Compared.tsx";
@@ -47,6 +50,12 @@ function Inventory({ lots }: { lots: readonly LotDetail[] }) {
   );
   const [listed, setListed] = useState<Listed>();
   const lot = lots.find((one) => one.lotId === lotId) ?? lots[0]!;
+  const isSampled = useDemo()?.waitingLotId === lot.lotId;
+  const sample = useComputed(
+    ["demo inventory", lot.lotId],
+    async () => await askFile(`/v1/demo/lots/${lot.lotId}/inventory`),
+    isSampled,
+  ).data;
   const labelOf = ({ lotId: id, gpuCount, modelName, evidenceClass }: LotDetail) =>
     `${words.lotOf(id, countText(gpuCount, language), modelName)}${evidenceClass === 0 ? ` · ${words.waits}` : ""}`;
   const take = async (file: File | null | undefined) => {
@@ -56,7 +65,7 @@ function Inventory({ lots }: { lots: readonly LotDetail[] }) {
   };
   return (
     <>
-      <Stack mb="xl">
+      <Stack className="card" mb={24}>
         <Select
           label={words.lot}
           w={{ base: "100%", sm: 480 }}
@@ -76,50 +85,68 @@ function Inventory({ lots }: { lots: readonly LotDetail[] }) {
         </Text>
         <SealedNote lots={[lot]} />
       </Stack>
-      <Section title={words.list} lead={words.listLead} isBare>
-        <Group
-          className="surface"
-          justify="space-between"
-          style={{ padding: "20px 16px", borderStyle: "dashed" }}
-          onDragOver={(event) => event.preventDefault()}
-          onDrop={(event) => {
-            event.preventDefault();
-            void take(event.dataTransfer.files[0]);
-          }}
-        >
-          <Text
-            size="sm"
-            {...(listed === undefined ? { c: "dimmed" } : { fw: 600 })}
-            style={{ overflowWrap: "anywhere" }}
+      <Section title={words.list} lead={words.listLead}>
+        <Stack>
+          <Group
+            className="surface"
+            justify="space-between"
+            style={{ padding: "20px 16px", borderStyle: "dashed" }}
+            onDragOver={(event) => event.preventDefault()}
+            onDrop={(event) => {
+              event.preventDefault();
+              void take(event.dataTransfer.files[0]);
+            }}
           >
-            {listed?.name ?? words.drop}
-          </Text>
-          <FileButton
-            onChange={(file) => void take(file)}
-            accept=".csv,.tsv,.txt,text/csv"
-            // A browser reports no change if the same file is chosen again after it was corrected.
-            inputProps={{ "aria-label": words.choose, onClick: (event) => (event.currentTarget.value = "") }}
-          >
-            {(props) => (
-              <Button {...props} variant="default" size="xs">
-                {words.choose}
-              </Button>
-            )}
-          </FileButton>
-        </Group>
-        {listed !== undefined && "boards" in listed && listed.unusedColumns.length > 0 && (
-          <Text size="sm" role="note">
-            {words.unusedColumns(someOf(listed.unusedColumns))}
-          </Text>
-        )}
-        {listed !== undefined &&
-          ("fault" in listed ? (
-            <Notice tone="bad" title={words.unreadable}>
-              {listed.fault}
-            </Notice>
-          ) : (
-            <Compared key={lot.lotId} lot={lot} listed={listed.boards} readCount={listed.readCount} />
-          ))}
+            <Text
+              size="sm"
+              {...(listed === undefined ? { c: "dimmed" } : { fw: 600 })}
+              style={{ overflowWrap: "anywhere" }}
+            >
+              {listed?.name ?? words.drop}
+            </Text>
+            <Group gap="xs">
+              {sample !== undefined && lot.evidenceClass === 0 && (
+                <>
+                  <Button
+                    size="xs"
+                    variant={listed === undefined ? "filled" : "default"}
+                    onClick={() => void take(sample)}
+                  >
+                    {words.useDemo}
+                  </Button>
+                  <Button size="xs" variant="default" onClick={() => saveFile(sample)}>
+                    {words.saveDemo}
+                  </Button>
+                </>
+              )}
+              <FileButton
+                onChange={(file) => void take(file)}
+                accept=".csv,.tsv,.txt,text/csv"
+                // A browser reports no change if the same file is chosen again after it was corrected.
+                inputProps={{ "aria-label": words.choose, onClick: (event) => (event.currentTarget.value = "") }}
+              >
+                {(props) => (
+                  <Button {...props} variant="default" size="xs">
+                    {words.choose}
+                  </Button>
+                )}
+              </FileButton>
+            </Group>
+          </Group>
+          {listed !== undefined && "boards" in listed && listed.unusedColumns.length > 0 && (
+            <Text size="sm" role="note">
+              {words.unusedColumns(someOf(listed.unusedColumns))}
+            </Text>
+          )}
+          {listed !== undefined &&
+            ("fault" in listed ? (
+              <Notice tone="bad" title={words.unreadable}>
+                {listed.fault}
+              </Notice>
+            ) : (
+              <Compared key={lot.lotId} lot={lot} listed={listed.boards} readCount={listed.readCount} />
+            ))}
+        </Stack>
       </Section>
     </>
   );

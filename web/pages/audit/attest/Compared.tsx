@@ -77,7 +77,7 @@ function Differences({ of: differences }: { of: readonly BoardDifference[] }) {
     return one.kind === "elsewhere" ? words.elsewhere(String(one.lotId)) : words[one.kind];
   };
   return (
-    <div className="surface" style={{ padding: "14px 16px" }}>
+    <div>
       <DataTable
         caption={words.differences}
         rows={differences.slice(0, SHOWN_COUNT).map((one, place) => ({ one, place }))}

@@ -3,12 +3,13 @@ import { useState } from "react";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import { MAX_SAMPLE_COUNT, SAMPLE_COUNT, SEED_PATTERN } from "../../../../server/schemas/papers.ts";
 import { typedCount } from "../../../../server/wording/typedAmount.ts";
+import { shownName } from "../../../../server/wording/givenNames.ts";
 import { askFile, useAnswer } from "../../../api/api.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
-import { shortHex } from "../../../format.ts";
-import { useWords } from "../../../language.tsx";
+import { shortHex, dateValue } from "../../../format.ts";
+import { useLanguage, useWords } from "../../../language.tsx";
 import { saveFile } from "../../../save.ts";
 import { booksWords } from "../auditBooksWords.ts";
 import { Notice } from "../Notice.tsx";
@@ -33,7 +34,7 @@ export default function PapersPage() {
         >
           {({ items }) => (
             <Answered of={summary}>
-              {({ chainTimeAt }) => <PapersForm facilities={items} today={dayOf(chainTimeAt)} />}
+              {({ chainTimeAt }) => <PapersForm facilities={items} today={dateValue(chainTimeAt)} />}
             </Answered>
           )}
         </Answered>
@@ -50,6 +51,7 @@ export default function PapersPage() {
 }
 
 function PapersForm({ facilities, today }: { facilities: readonly Facility[]; today: string }) {
+  const { language } = useLanguage();
   const words = useWords(papersWords);
   const [chosen, setChosen] = useState<string | null>(null);
   const [typedFrom, setFrom] = useState<string>();
@@ -61,7 +63,7 @@ function PapersForm({ facilities, today }: { facilities: readonly Facility[]; to
     facilities.find(({ address }) => address === chosen) ??
     facilities.find(({ paymentCount }) => paymentCount > 0) ??
     facilities[0]!;
-  const firstDay = dayOf(facility.createdAt);
+  const firstDay = dateValue(facility.createdAt);
   const [from, to] = [typedFrom ?? firstDay, typedTo ?? today];
   const isPeriod = from !== "" && from <= to && to >= firstDay && from <= today;
   const sampleCount = typedCount(samples, 0, 999) ?? Infinity;
@@ -91,7 +93,10 @@ function PapersForm({ facilities, today }: { facilities: readonly Facility[]; to
       <SimpleGrid cols={{ base: 1, sm: 3 }}>
         <Select
           label={words.facility}
-          data={facilities.map(({ address, name }) => ({ value: address, label: `${name} · ${shortHex(address)}` }))}
+          data={facilities.map(({ address, name }) => ({
+            value: address,
+            label: `${shownName(name, language)} · ${shortHex(address)}`,
+          }))}
           value={facility.address}
           onChange={setChosen}
           allowDeselect={false}
@@ -145,9 +150,4 @@ function PapersForm({ facilities, today }: { facilities: readonly Facility[]; to
       )}
     </Stack>
   );
-}
-
-/** A time's day in UTC, as a date field has it. */
-function dayOf(timeAt: string): string {
-  return new Date(Number(timeAt) * 1000).toISOString().slice(0, 10);
 }

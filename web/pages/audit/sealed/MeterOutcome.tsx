@@ -20,7 +20,7 @@ export function MeterOutcome({ result, hasKeys }: { result: MeterResult; hasKeys
   const count = (value: bigint | number) => countText(value, language);
   if (result.verdict === "broken" || growth === undefined) {
     return (
-      <Section title={proof.verdict} isBare>
+      <Section title={proof.verdict}>
         <Notice tone="bad" title={proof.broken}>
           {steps
             .filter(({ state }) => state === "failed")
@@ -43,29 +43,31 @@ export function MeterOutcome({ result, hasKeys }: { result: MeterResult; hasKeys
   ] as const;
   const cappedWh = ((totals?.cappedE4MJ ?? 0n) + E4 * MJ_PER_WH - 1n) / (E4 * MJ_PER_WH);
   return (
-    <Section title={proof.verdict} isBare>
-      <Notice tone="good" title={words.proven}>
-        {words.hosts(count(hostCount), count(sealedCount))} {isFinal ? proof.stateFinal : proof.stateSubmitted}
-      </Notice>
-      {hasKeys && sealedCount > 0 && (
-        <Text size="sm" fw={600} role="status" className={opened.length === 0 ? "warn" : "good"}>
-          {opened.length === 0 ? words.opensNone : words.opens(count(opened.length), count(sealedCount))}
-        </Text>
-      )}
-      <Figures perRow={3}>
-        {figures.map(([label, value, unit]) => (
-          <Figure key={label} label={label}>
-            {count(value)}
-            <span className="unit">{unit}</span>
-          </Figure>
-        ))}
-      </Figures>
-      {cappedWh > 0n && opened.length < sealedCount && (
-        <Text size="sm" className="warn">
-          {words.capped(count(cappedWh))}
-        </Text>
-      )}
-      {sealedCount > 0 && <WhoSees hostCount={sealedCount} />}
+    <Section title={proof.verdict}>
+      <Stack>
+        <Notice tone="good" title={words.proven}>
+          {words.hosts(count(hostCount), count(sealedCount))} {isFinal ? proof.stateFinal : proof.stateSubmitted}
+        </Notice>
+        {hasKeys && sealedCount > 0 && (
+          <Text size="sm" fw={600} role="status" className={opened.length === 0 ? "warn" : "good"}>
+            {opened.length === 0 ? words.opensNone : words.opens(count(opened.length), count(sealedCount))}
+          </Text>
+        )}
+        <Figures perRow={3}>
+          {figures.map(([label, value, unit]) => (
+            <Figure key={label} label={label}>
+              {count(value)}
+              <span className="unit">{unit}</span>
+            </Figure>
+          ))}
+        </Figures>
+        {cappedWh > 0n && opened.length < sealedCount && (
+          <Text size="sm" className="warn">
+            {words.capped(count(cappedWh))}
+          </Text>
+        )}
+        {sealedCount > 0 && <WhoSees hostCount={sealedCount} />}
+      </Stack>
     </Section>
   );
 }

@@ -1,7 +1,11 @@
 import { Button } from "@mantine/core";
 import { useState } from "react";
 import { OPENED_COLUMNS, openedRows } from "../../../../server/audit/openedFigures.ts";
-import { FLAG_SM_FROM_ENGINE, type DeviceHour } from "../../../../server/protocol/telemetry/reading.ts";
+import {
+  FLAG_SM_FROM_ENGINE,
+  FLAG_SM_UNKNOWN,
+  type DeviceHour,
+} from "../../../../server/protocol/telemetry/reading.ts";
 import { MILLI, MJ_PER_WH } from "../../../../server/protocol/units.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
@@ -62,7 +66,7 @@ export function OpenedFigures({ result: { opened, verdict } }: { result: MeterRe
             ...active,
             cell: (device) => (
               <>
-                {active.cell(device)}
+                {(device.flagsBitmap & FLAG_SM_UNKNOWN) === 0 ? active.cell(device) : proof.notMeasured}
                 {(device.flagsBitmap & FLAG_SM_FROM_ENGINE) !== 0 && <div className="unit">{proof.engineActive}</div>}
               </>
             ),
