@@ -1,4 +1,4 @@
-import { DAY_SEC } from "../protocol/units.ts";
+import { BPS, DAY_SEC } from "../protocol/units.ts";
 import { EQUITY_SCENARIOS, type EquityOutcome } from "../schemas/outcomes.ts";
 import { RUN_LAG_SEC } from "./dealTerms.ts";
 import { leave, payLast, PURCHASE_FLOOR_BPS, releaseLot } from "./enforcement.ts";
@@ -6,7 +6,8 @@ import * as model from "./facility.ts";
 import type { Letting, Rent } from "./financing/rents.ts";
 import { periodStartAt, rentAt } from "./lease.ts";
 import { distribute } from "./payment.ts";
-import { BID_SHARE, meetsBidAt } from "./risk/bids.ts";
+import { PREMISES } from "./premises.ts";
+import { meetsBidAt } from "./risk/bids.ts";
 import { OPERATOR } from "./risk/sales.ts";
 import { declareInterestDefault, declareMaturityDefault } from "./triggers.ts";
 import { max, min, sum } from "./waterfall.ts";
@@ -29,15 +30,6 @@ export interface LotAhead {
 }
 
 type StressedLot = LotAhead & { readonly bidAt: (timeAt: bigint) => number };
-type Scenario = EquityOutcome["scenario"];
-
-/** Which lessees stop paying now, and the market price of the lots as a part of their book value. */
-const PREMISES: Record<Scenario, { stopping: "none" | "largest" | "all"; resale: number }> = {
-  Strong: { stopping: "none", resale: 1 },
-  Base: { stopping: "none", resale: 1 },
-  Default: { stopping: "largest", resale: 1 },
-  Downturn: { stopping: "all", resale: 0.5 },
-};
 
 /** The time from a lessee's or the facility's default to a sale. */
 const SALE_SEC = 90n * DAY_SEC;
@@ -53,15 +45,13 @@ export function equityOutcomes(
   nowAt: bigint,
   paidAssets = paidToEquity(facility),
 ): EquityOutcome[] {
-  const byLessee = Map.groupBy(lots, ({ lessee }) => lessee);
-  const rents = [...byLessee.values()].map((own) => sum(own.flatMap((lot) => lot.rents.map(({ assets }) => assets))));
-  const largest = [...byLessee.keys()][rents.indexOf(rents.reduce(max, 0n))];
+  const largest = largestLesseeOf(lots).lessee;
   return EQUITY_SCENARIOS.map((scenario) => {
-    const { stopping, resale } = PREMISES[scenario];
+    const { stopping, resale, bid } = PREMISES[scenario];
     const stressed = lots.map((lot) => ({
       ...lot,
       bookAt: (timeAt: bigint) => lot.bookAt(timeAt) * resale,
-      bidAt: (timeAt: bigint) => lot.bookAt(timeAt) * resale * (scenario === "Strong" ? 1 : BID_SHARE),
+      bidAt: (timeAt: bigint) => lot.bookAt(timeAt) * resale * bid,
       ...((stopping === "all" || (stopping === "largest" && lot.lessee === largest)) && {
         rents: [],
         optionAssets: 0n,
@@ -70,6 +60,31 @@ export function equityOutcomes(
     }));
     return { scenario, ...runOff(openRunOff(facility, stressed, nowAt, paidAssets)) };
   });
+}
+
+/** The lessee with the most rent still to pay, and its part of all that rent. */
+export function largestLesseeOf(lots: readonly Pick<LotAhead, "lessee" | "rents">[]) {
+  const byLessee = Map.groupBy(lots, ({ lessee }) => lessee);
+  const rents = [...byLessee.values()].map((own) => sum(own.flatMap((lot) => lot.rents.map(({ assets }) => assets))));
+  const mostAssets = rents.reduce(max, 0n);
+  return {
+    lessee: [...byLessee.keys()][rents.indexOf(mostAssets)],
+    rentBps: Number((mostAssets * BPS) / max(1n, sum(rents))),
+  };
+}
+
+/** The equity's payments in the base case, for a facility that draws only at `startAt`. Earlier rent stays the operator's. */
+export function basePaymentsFrom(
+  facility: model.Facility,
+  lots: readonly LotAhead[],
+  startAt: bigint,
+): EquityOutcome["payments"] {
+  const later = lots.map((lot) => ({
+    ...lot,
+    rents: lot.rents.filter(({ periodEndAt = 0n }) => periodEndAt > startAt),
+    bidAt: (timeAt: bigint) => lot.bookAt(timeAt) * BID_SHARE,
+  }));
+  return runOff(openRunOff(facility, later, startAt, 0n)).payments;
 }
 
 /** When a lot is sold outside enforcement. Its first auction ends at its book value, and each further one falls lower. */

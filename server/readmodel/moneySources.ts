@@ -12,6 +12,7 @@ import { energyAt } from "./facility/energy.ts";
 import { facilityAt } from "./facility/facilities.ts";
 import { holdersAfter } from "./facility/holders.ts";
 import { listingAt } from "./facility/listing.ts";
+import { poolAt } from "./facility/pool.ts";
 import { invoicesAfter, receivablesAfter, type ReceivableFilter } from "./lease/invoices.ts";
 import { leaseAt, leasesAfter, type LeaseFilter } from "./lease/leases.ts";
 import { numberedInvoicesAfter } from "./lease/numberedInvoices.ts";
@@ -130,6 +131,7 @@ export function moneySources({ view, deployment, tokens, pastPrices, vaultPrices
       }),
     energy: (address: string, month?: string) => view((now) => energyAt(now, address, month)),
     listing: (address: string) => view((now) => listingAt(now, tokens, address)),
+    facilityPool: (address: string) => view((now) => poolAt(now, tokens, address)),
     calendar: (address: string) => view((now) => calendarOf(now, address)),
     nextPayment: (address: string) => nextPaymentAt(view, contractsAfter, address),
     servicing: (address: string) => servicingAt(view, tokens, contractsAfter, address),

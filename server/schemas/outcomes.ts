@@ -1,5 +1,5 @@
 import { Type, type Static } from "typebox";
-import { Address, Amount, oneOf, strict, UnixTime } from "../protocol/schemaTypes.ts";
+import { Address, Amount, Count, oneOf, strict, UnixTime } from "../protocol/schemaTypes.ts";
 
 // What a facility's equity would still get in a few scenarios. docs/reference/portal.md defines them.
 
@@ -27,6 +27,18 @@ const OutcomeSchema = Type.Object(
   strict,
 );
 
+const DefaulterSchema = Type.Object(
+  {
+    lessee: Address,
+    rentBps: Type.Integer({ minimum: 0, description: "its part of all rent that is still to come" }),
+    leaseBucket: Type.Integer({ minimum: 0, description: "the worst grade that its leases of these lots state" }),
+    ratedBucket: Type.Union([Count, Type.Null()], { description: "the last grade from the platform's rater" }),
+    isRated: Type.Boolean({ description: "false if that rating is missing or expired, or it is a related party" }),
+    isOverdue: Type.Boolean({ description: "it owes the facility overdue rent" }),
+  },
+  { ...strict, description: "the lessee that stops paying in the scenario Default; left out if there is none" },
+);
+
 export const EquityOutcomesSchema = Type.Object(
   {
     address: Address,
@@ -45,10 +57,12 @@ export const EquityOutcomesSchema = Type.Object(
           "for a callable purchase, unless they are not known: the payoffs that can be the worst for its equity, each with the facility's state then; the yield to worst is the lowest yield of these and the base case",
       }),
     ),
+    defaulter: Type.Optional(DefaulterSchema),
   },
   strict,
 );
 
+export type Defaulter = Static<typeof DefaulterSchema>;
 export type Payoff = Static<typeof PayoffSchema>;
 export type EquityOutcome = Static<typeof OutcomeSchema>;
 export type EquityOutcomes = Static<typeof EquityOutcomesSchema>;

@@ -18,6 +18,7 @@ import { FacilityReceivablesQuerySchema, ReceivableSchema } from "../../schemas/
 import { FacilityListingSchema } from "../../schemas/listing.ts";
 import { PaymentFlowSchema, PaymentParamsSchema } from "../../schemas/paymentFlow.ts";
 import { EquityOutcomesSchema } from "../../schemas/outcomes.ts";
+import { FacilityPoolSchema } from "../../schemas/pool.ts";
 import { ServicingSchema } from "../../schemas/servicing.ts";
 import {
   AppraisalSchema,
@@ -105,6 +106,24 @@ export function facilityRoutes(app: Api, sources: Sources): void {
     async ({ params }) => {
       const address = addressOf(params.address, "address");
       return known(await sources.listing(address), address);
+    },
+  );
+
+  app.get(
+    "/v1/facilities/:address/pool",
+    {
+      schema: {
+        operationId: "getFacilityPool",
+        summary: "Totals of the facility's lots and lessees, and its largest lots",
+        tags: ["facilities"],
+        params: FacilityParamsSchema,
+        querystring: NoQuerySchema,
+        response: answers({ 200: FacilityPoolSchema }, 404),
+      },
+    },
+    async ({ params }) => {
+      const address = addressOf(params.address, "address");
+      return known(await sources.facilityPool(address), address);
     },
   );
 
@@ -287,7 +306,7 @@ export function facilityRoutes(app: Api, sources: Sources): void {
     "/v1/facilities/:address/energy",
     {
       // A budget is published without a new block.
-      config: { isLive: true },
+      config: { readsDocuments: true },
       schema: {
         operationId: "getEnergy",
         summary: "A month's budgeted and metered energy, and its operating costs against their fee",

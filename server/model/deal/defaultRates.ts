@@ -9,7 +9,9 @@ export const GRADE_DEFAULT_BPS = [5, 10, 30, 100, 300, 600, 1_200, 2_500] as con
 const BEST_UNRATED_BUCKET = 4;
 
 /** Each lessee with its grade, which is the worst of its leases, and that grade's default rate. */
-export function gradedLesseesOf(leases: readonly DealLease[]): { lessee: string; bucket: number; bps: number }[] {
+export function gradedLesseesOf(
+  leases: readonly Pick<DealLease, "lessee" | "bucket" | "unrated">[],
+): { lessee: string; bucket: number; bps: number }[] {
   return [...Map.groupBy(leases, ({ lessee }) => lessee)].map(([lessee, own]) => {
     const worst = Math.max(...own.map((one) => Math.max(one.bucket, one.unrated ? BEST_UNRATED_BUCKET : 0)));
     const bucket = Math.min(worst, GRADE_DEFAULT_BPS.length - 1);

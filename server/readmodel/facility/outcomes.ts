@@ -3,11 +3,12 @@ import { LRUCache } from "lru-cache";
 import { atMost } from "../../chain/atMost.ts";
 import type { BlockRow } from "../../chain/events.ts";
 import { cheapestPayoffs } from "../../model/call/payoffs.ts";
-import { equityOutcomes, paidToEquity } from "../../model/equityOutcomes.ts";
+import { basePaymentsFrom, equityOutcomes, largestLesseeOf, paidToEquity } from "../../model/equityOutcomes.ts";
 import * as model from "../../model/facility.ts";
 import { limitOf } from "../../model/financing/advance.ts";
 import { leaseRents } from "../../model/financing/rents.ts";
 import { isHourly, payoffValuerOf, readLot, startNow, type ReadLot } from "../../model/lotsAhead.ts";
+import { max } from "../../model/waterfall.ts";
 import { replayFor } from "../../older/replay.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { rateRayOf } from "../../protocol/currencies.ts";
@@ -15,7 +16,7 @@ import { PAYING_STATES } from "../../protocol/deal.ts";
 import type { EventArgs } from "../../protocol/eventJson.ts";
 import { isCallablePurchase } from "../../protocol/financing/cautions.ts";
 import type { Lease } from "../../schemas/leases.ts";
-import type { EquityOutcomes } from "../../schemas/outcomes.ts";
+import type { Defaulter, EquityOutcomes } from "../../schemas/outcomes.ts";
 import { pastMetersOf } from "../telemetry/pastMeters.ts";
 import type { Tokens } from "../tokens.ts";
 import type { InView } from "../views.ts";
@@ -64,7 +65,14 @@ async function outcomesOf(view: InView, contracts: Contracts, stored: Stored): P
   const books = replayFor(facility)(events).facility;
   const { settings } = events[0]!.args as EventArgs<"facilities", "FacilityCreated">;
   const paidAssets = paidToEquity(books);
-  if (!isStarted) await start(facts, books, BigInt(settings.advanceBps));
+  const lateAt = max(head.time, BigInt(facility.raiseUntilAt));
+  const late =
+    facility.state === "Raising" && facility.ownership !== "loan" ? replayFor(facility)(events).facility : undefined;
+  if (!isStarted) {
+    const limits = await limitsOf(facts, books, BigInt(settings.advanceBps));
+    startNow(books, limits, head.time);
+    if (late !== undefined) startNow(late, limits, lateAt);
+  }
   const [waiting, rateRay] = await Promise.all([
     contracts.leases.collectableOf(address, facility.asset),
     rateRayOf(contracts, facility.asset),
@@ -79,20 +87,46 @@ async function outcomesOf(view: InView, contracts: Contracts, stored: Stored): P
   );
   const outcomes = equityOutcomes(books, lots, head.time, paidAssets);
   const defaultLossAssets = outcomes.find(({ scenario }) => scenario === "Default")!.classLossAssets;
+  const defaulter = await defaulterOf(facts, lots);
   // A loan's equity is its borrower, whose return is the hardware.
-  const answer = { ...none, outcomes: facility.ownership === "loan" ? [] : outcomes, defaultLossAssets };
+  const answer = {
+    ...none,
+    outcomes: facility.ownership === "loan" ? [] : outcomes,
+    defaultLossAssets,
+    ...(defaulter && { defaulter }),
+    ...(late && { lateBasePayments: basePaymentsFrom(late, lots, lateAt) }),
+  };
   const isRentKnown = (lot: ReadLot) => !isHourly(lot) || leases.some(({ leaseId }) => leaseId === String(lot.leaseId));
   if (!isCallablePurchase(facility) || !lots.every(isRentKnown)) return answer;
   const valued = await atMost(AT_ONCE, lots, await payoffValuerOf(source));
   return { ...answer, payoffs: cheapestPayoffs(books, valued, head.time, paidAssets) };
 }
 
-/** Completes the raise now, and draws as much as the listed lots allow. */
-async function start({ contracts, facility, nowAt }: RentFacts, books: model.Facility, advanceBps: bigint) {
+async function defaulterOf({ contracts, unpaid, nowAt }: RentFacts, lots: ReadLot[]): Promise<Defaulter | undefined> {
+  const { lessee, rentBps } = largestLesseeOf(lots);
+  if (lessee === undefined || rentBps === 0) return undefined;
+  const own = lots.filter((lot) => lot.lessee === lessee);
+  const [rating, standings] = await Promise.all([
+    contracts.valuation.ratingOf(lessee),
+    atMost(AT_ONCE, own, ({ leaseId }) => contracts.leases.standing(leaseId)),
+  ]);
+  const wasRated = rating.maxAgeSec > 0n;
+  return {
+    lessee,
+    rentBps,
+    leaseBucket: Math.max(...standings.map(({ lesseeBucket }) => Number(lesseeBucket))),
+    ratedBucket: wasRated ? Number(rating.lesseeBucket) : null,
+    isRated: wasRated && nowAt <= rating.asOfAt + rating.maxAgeSec && !standings.some(({ isRelated }) => isRelated),
+    isOverdue: unpaid.some((one) => one.lessee === lessee && one.state === "Overdue"),
+  };
+}
+
+/** The most that can be drawn today on each listed lot that is not pledged yet. */
+async function limitsOf({ contracts, facility }: RentFacts, books: model.Facility, advanceBps: bigint) {
   const lender = { address: facility.address, advanceBps, isOlder: false };
   const undrawn = facility.listedLotIds.filter((lotId) => !books.lots.has(lotId));
   const limits = await atMost(AT_ONCE, undrawn, (lotId) => limitOf(contracts, lender, BigInt(lotId)));
-  startNow(books, new Map(undrawn.map((lotId, place) => [lotId, limits[place]!.limitAssets])), nowAt);
+  return new Map(undrawn.map((lotId, place) => [lotId, limits[place]!.limitAssets]));
 }
 
 /** Adds a lot's lessee, its open invoices and an estimate of its metered rent. */

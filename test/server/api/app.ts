@@ -64,6 +64,7 @@ describe("api", () => {
       `/v1/facilities/${ADDRESS}/release-prices`,
       `/v1/facilities/${ADDRESS}/servicing`,
       `/v1/facilities/${ADDRESS}/outcomes`,
+      `/v1/facilities/${ADDRESS}/pool`,
       `/v1/facilities/${ADDRESS}/auctions`,
       `/v1/facilities/${ADDRESS}/senior-fees`,
       `/v1/facilities/${ADDRESS}/energy?month=2026-03`,

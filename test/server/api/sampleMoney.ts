@@ -1,3 +1,4 @@
+import { totalsOf } from "../../../server/readmodel/facility/pool.ts";
 import type { CalendarDate, Holder, NextPayment } from "../../../server/schemas/facilities.ts";
 import type { NumberedInvoice } from "../../../server/schemas/invoices.ts";
 import type { Invoice, Lease, Receivable } from "../../../server/schemas/leases.ts";
@@ -371,6 +372,8 @@ export function sampleMoney(): MoneySources {
     appraisals: (address, { before = 100n }) => of(address, before > 99n ? [appraisal] : []),
     facilityTelemetry: (address) => of(address, [telemetry]),
     listing: (address) => of(address, { lots: [], subordinateLeases: [lease] }),
+    facilityPool: (address) =>
+      of(address, { ...totalsOf([], [lease], []), gridZones: [], shortBondCount: 0, listingWarningCount: 1 }),
     calendar: (address) => of(address, [date]),
     nextPayment: (address) => of(address, next),
     energy: (address, month = "2026-03") =>

@@ -5,7 +5,12 @@ import { expect } from "chai";
 
 import { equityReturn, ofParBps, resultsOf } from "../../../server/model/buying.ts";
 import { amountOf, type DealLease } from "../../../server/model/dealFile.ts";
-import { equityOutcomes, netOptionAssets, type LotAhead } from "../../../server/model/equityOutcomes.ts";
+import {
+  equityOutcomes,
+  largestLesseeOf,
+  netOptionAssets,
+  type LotAhead,
+} from "../../../server/model/equityOutcomes.ts";
 import type { Letting } from "../../../server/model/financing/rents.ts";
 import { calmCourse } from "../../../server/model/risk/course.ts";
 import { totalOf } from "../../../server/model/risk/lettings.ts";
@@ -71,6 +76,18 @@ describe("the outcomes of a facility's equity", () => {
     const paid = outcomes.map((one) => paidIn(one) - Number(one.seniorLossAssets));
     expect(paid.slice(1).map((amount, place) => amount < paid[place]!)).to.deep.equal([true, true, true]);
     expect([paidIn(outcomes[3]!), BigInt(outcomes[3]!.seniorLossAssets) > 0n]).to.deep.equal([0, true]);
+  });
+
+  it("let the lessee default that owes the most over all its lots and months", () => {
+    const lot = (lessee: string, ...amounts: bigint[]) => ({
+      lessee,
+      rents: amounts.map((assets) => ({ belongsAt: 0n, paidAt: 0n, assets })),
+    });
+    expect(largestLesseeOf([lot("A", 40n), lot("B", 10n, 20n), lot("B", 30n)])).to.deep.equal({
+      lessee: "B",
+      rentBps: 6000,
+    });
+    expect(largestLesseeOf([])).to.deep.equal({ lessee: undefined, rentBps: 0 });
   });
 
   it("give each senior tranche its own loss, the lowest first", () => {

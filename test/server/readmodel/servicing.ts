@@ -12,6 +12,7 @@ import { contractsAt, send, sendAppraisal } from "../../../server/protocol/contr
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { Payment } from "../../../server/schemas/facilities.ts";
 import type { EquityOutcomes } from "../../../server/schemas/outcomes.ts";
+import type { FacilityPool } from "../../../server/schemas/pool.ts";
 import type { FacilityValue } from "../../../server/schemas/values.ts";
 import type { DateForecast, Servicing } from "../../../server/schemas/servicing.ts";
 import { startKeeper } from "../../../server/keeper/keeper.ts";
@@ -194,6 +195,7 @@ describe("a running facility, as its sponsor sees it", () => {
       const paid = await servicing();
       expect(paid).to.deep.include({ unpaid: [], uncollectedAssets: assets, collectedAssets: "0" });
       expect((await get<FacilityValue>("/value")).parts.uncollectedAssets).to.equal(assets);
+      expect((await get<EquityOutcomes>("/outcomes")).defaulter).to.include({ rentBps: 10_000, isOverdue: false });
       const waiting = await outcomes();
       await send(facility().collect());
       expect(await servicing()).to.include({ uncollectedAssets: "0", collectedAssets: assets });
@@ -212,6 +214,15 @@ describe("a running facility, as its sponsor sees it", () => {
       await keep();
       await goTo("04-17");
       const overdue = await forecast();
+      const lessee = world.cast.lessees[0]!.address;
+      expect((await get<EquityOutcomes>("/outcomes")).defaulter).to.include({ lessee, isOverdue: true });
+      const { largestLots } = await get<FacilityPool>("/pool");
+      expect(largestLots[0]).to.nested.include({
+        "lease.lessee": lessee,
+        invoiceCount: 3,
+        paidCount: 2,
+        overdueCount: 1,
+      });
       expect(await status()).to.match(
         /In arrears since[^]*From the principal account +100\.00 [^]*RB-1-003.*\(overdue\)[^]*Run: rackbond lessee pay[^]*2026-04\.pdf/,
       );

@@ -1,0 +1,68 @@
+import { inTurn, type View } from "../../chain/events.ts";
+import type { LotDetail } from "../../schemas/api.ts";
+import type { Lease, Receivable } from "../../schemas/leases.ts";
+import type { FacilityListing } from "../../schemas/listing.ts";
+import { LARGEST_LOT_COUNT, type FacilityPool } from "../../schemas/pool.ts";
+import { receivablesAfter } from "../lease/invoices.ts";
+import { leasesAfter } from "../lease/leases.ts";
+import { ALL } from "../pages.ts";
+import { bondsOf } from "../registry/bonds.ts";
+import { lotsWith } from "../registry/lots.ts";
+import { sitesAfter } from "../registry/sites.ts";
+import type { Tokens } from "../tokens.ts";
+import { booksOf } from "./books.ts";
+import { listingAt } from "./listing.ts";
+
+const distinct = (values: readonly string[]) => [...new Set(values)];
+
+/** The totals of a facility's lots; undefined for an address that is no facility. */
+export async function poolAt(view: View, tokens: Tokens, address: string): Promise<FacilityPool | undefined> {
+  const listing = await listingAt(view, tokens, address);
+  if (listing === undefined) return undefined;
+  const { lotIds, state } = await booksOf(view, address);
+  const listed = state === "Raising" || state === "Funding" ? listing.lots.map(({ lot }) => lot.lotId) : [];
+  const lots = await lotsWith(view, distinct([...lotIds, ...listed]));
+  const leases = await leasesAfter(view, { limit: ALL }, { leaseIds: lots.flatMap(({ leaseId }) => leaseId ?? []) });
+  const invoices = await receivablesAfter(view, { limit: ALL }, { payee: address, hasPrepaid: true });
+  const sites = await inTurn(distinct(lots.map(({ siteId }) => siteId)), (siteId) =>
+    sitesAfter(view, { limit: 1, after: BigInt(siteId) - 1n }),
+  );
+  return {
+    ...totalsOf(lots, leases, invoices),
+    gridZones: distinct(sites.flat().map(({ gridZone }) => gridZone)),
+    shortBondCount: (await bondsOf(view, address)).filter(({ isMet }) => !isMet).length,
+    listingWarningCount: listing.subordinateLeases.length + listing.lots.filter(isTroubled).length,
+  };
+}
+
+/** The totals cover all lots, although only the largest are given in full. */
+export function totalsOf(lots: readonly LotDetail[], leases: readonly Lease[], invoices: readonly Receivable[]) {
+  const running = leases.filter(({ state }) => state === "Running");
+  const least = (values: number[]) => (values.length === 0 ? null : Math.min(...values));
+  const bySize = lots.toSorted((a, b) => b.gpuCount - a.gpuCount || Number(a.lotId) - Number(b.lotId));
+  return {
+    lotCount: lots.length,
+    gpuCount: lots.reduce((sum, { gpuCount }) => sum + gpuCount, 0),
+    models: distinct(bySize.map(({ modelName }) => modelName)),
+    countries: distinct(bySize.map(({ country }) => country)),
+    operators: distinct(bySize.map(({ operator }) => operator)),
+    firstCommissionedAt: least(lots.map(({ commissionedAt }) => Number(commissionedAt)))?.toString() ?? null,
+    lowestEvidenceClass: least(lots.map(({ evidenceClass }) => evidenceClass)),
+    lesseeCount: distinct(running.map(({ lessee }) => lessee)).length,
+    optionCount: running.filter(({ exit }) => exit.purchaseAssets !== "0").length,
+    largestLots: bySize.slice(0, LARGEST_LOT_COUNT).map((lot) => {
+      const own = invoices.filter(({ lotId }) => lotId === lot.lotId);
+      return {
+        lot,
+        lease: leases.find(({ leaseId }) => leaseId === lot.leaseId) ?? null,
+        invoiceCount: own.length,
+        paidCount: own.filter(({ state }) => state === "Paid").length,
+        overdueCount: own.filter(({ state }) => state === "Overdue").length,
+      };
+    }),
+  };
+}
+
+function isTroubled({ lot, lease }: FacilityListing["lots"][number]): boolean {
+  return lot.isFrozen || lot.isRetired || (lease !== null && (lease.state !== "Running" || lease.endAt !== null));
+}

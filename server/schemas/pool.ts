@@ -1,0 +1,45 @@
+import { Type, type Static } from "typebox";
+import { Address, Count, CountryCode, orNull, strict, UnixTime } from "../protocol/schemaTypes.ts";
+import { LotSchema } from "./api.ts";
+import { LeaseSchema } from "./leases.ts";
+
+// The totals of a facility's lots, for a client that should not have to read them all.
+
+export const LARGEST_LOT_COUNT = 4;
+
+const count = (description: string) => Type.Integer({ minimum: 0, description });
+
+const PoolLotSchema = Type.Object(
+  {
+    lot: LotSchema,
+    lease: orNull(LeaseSchema),
+    invoiceCount: count("the lot's invoices that are payable to the facility"),
+    paidCount: Count,
+    overdueCount: Count,
+  },
+  strict,
+);
+
+export const FacilityPoolSchema = Type.Object(
+  {
+    lotCount: count("the pledged lots and, until the draws end, the listed ones"),
+    gpuCount: Count,
+    models: Type.Array(Type.String()),
+    countries: Type.Array(CountryCode),
+    gridZones: Type.Array(Type.String()),
+    operators: Type.Array(Address),
+    firstCommissionedAt: orNull(UnixTime),
+    lowestEvidenceClass: orNull(Count),
+    lesseeCount: count("the lessees of running leases"),
+    optionCount: count("running leases with a purchase option"),
+    shortBondCount: count("lots whose performance deposit is too small"),
+    listingWarningCount: count(
+      "subordinate leases, and listed lots that are frozen or retired or whose listed lease is over or ends early",
+    ),
+    largestLots: Type.Array(PoolLotSchema, { description: `the ${LARGEST_LOT_COUNT} lots with the most GPUs` }),
+  },
+  strict,
+);
+
+export type PoolLot = Static<typeof PoolLotSchema>;
+export type FacilityPool = Static<typeof FacilityPoolSchema>;
