@@ -110,7 +110,7 @@ describe("a figure that is shown in several places", function () {
       leases: sumOf(await amounts("Leases", "Invoiced")),
     });
     const paid = sumOf(await amounts("Invoices", "Paid"));
-    await openTab("overview");
+    await openTab("payments");
     agree({ paid, ...inReport("Rent collected"), income: sumOf(await amounts("Income by category", "Total")) });
     agree({ API: (await get("/v1/summary")).cash.received, parts: paid + inReport("At the start").workbook });
   });
@@ -142,6 +142,7 @@ describe("a figure that is shown in several places", function () {
     const [outstanding] = await amounts("Tranches", "Outstanding");
     const coupon = unitsIn(await (await column("Tranches", "Coupon")).first().innerText());
     agree({ coupon, ...inReport("Coupon") });
+    await openTab("collateral");
     const [exit] = await amountsIn(table("Collateral value").locator("tfoot"));
     const parts = sumOf(await amounts("Collateral value", "After haircuts"));
     agree({ API: (await get("/v1/facilities/:address/value")).exitAssets, page: exit!, parts });
@@ -224,7 +225,7 @@ describe("a figure that is shown in several places", function () {
       return (JSON.parse(out) as EnergyMonth).comparison!;
     };
     const { metered, feeAssets, feePaidAssets } = await audited(month);
-    await openTab("overview");
+    await openTab("collateral");
     await page.getByRole("combobox", { name: "Month", exact: true }).selectOption(month);
     await page.getByText("not all invoiced yet").waitFor();
     for (const [item, auditor] of Object.entries({

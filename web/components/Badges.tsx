@@ -45,23 +45,9 @@ export function StateBadge({
 }
 
 /** An evidence class with its meaning, from 0 (self-reported) to 4 (audited on site). */
-export function EvidenceText({
-  evidenceClass,
-  isWordOnly = false,
-}: {
-  evidenceClass: number | null;
-  isWordOnly?: boolean;
-}) {
+export function EvidenceText({ evidenceClass }: { evidenceClass: number | null }) {
   const words = useWords(dealWords);
   if (evidenceClass === null) return <>—</>;
-  const key = `c${evidenceClass}` as keyof typeof words.evidence;
-  if (isWordOnly) return <>{words.evidence[key]}</>;
-  return (
-    <>
-      {evidenceClass}
-      <span className="unit" style={{ whiteSpace: "normal" }}>
-        {words.evidence[key]}
-      </span>
-    </>
-  );
+  const meaning = words.evidence[`c${evidenceClass}` as keyof typeof words.evidence];
+  return <span style={{ whiteSpace: "normal" }}>{words.evidenceOf(evidenceClass, meaning)}</span>;
 }

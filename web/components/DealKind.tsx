@@ -1,9 +1,8 @@
-import { Text } from "@mantine/core";
 import type { Facility } from "../../server/schemas/api.ts";
 import { useWords } from "../language.tsx";
 import { dealWords } from "../words/deal.ts";
 
-/** One line that says whether a facility is a loan or a purchase, and what its state alone does not tell. */
+/** A sentence that says whether a facility is a loan or a purchase, and what its state alone does not tell. */
 export function DealKind({ facility }: { facility: Facility }) {
   const words = useWords(dealWords);
   const { ownership, isOlder, hasWorkout } = facility;
@@ -16,9 +15,9 @@ export function DealKind({ facility }: { facility: Facility }) {
     !hasWorkout && (isOlder ? words.mark.older : words.mark.noWorkout),
   ].filter((mark) => typeof mark === "string");
   return (
-    <Text span display="block" w="100%" size="sm" fw={600} c="var(--mantine-color-text)">
+    <>
       <span className={ownership === null ? "warn" : ""}>{words.ownership[ownership ?? "undeclared"]}</span>
-      {marks.length > 0 && <span className="warn"> · {marks.join(" · ")}</span>}
-    </Text>
+      {marks.length > 0 && <span className="warn"> {marks.join(" · ")}</span>}
+    </>
   );
 }

@@ -12,10 +12,10 @@ export const arrearsWords = inBoth({
   },
   ja: {
     title: "延滞",
-    hint: "直近の支払日に、支払うべき額の全額を支払えませんでした。未払い分は次の支払日に繰り越されます。",
-    since: (day: string) => `(${day}から)`,
-    Fee: (number: string) => `費用 ${number}`,
-    Interest: (symbol: string) => `${symbol} の利息`,
-    Principal: (symbol: string) => `${symbol} の約定元本`,
+    hint: "直近の分配日に、支払うべき額の全額を支払えませんでした。未払い分は次の分配日に繰り越されます。",
+    since: (day: string) => `（${day}から）`,
+    Fee: (number: string) => `費用${number}`,
+    Interest: (symbol: string) => `${symbol}の利息`,
+    Principal: (symbol: string) => `${symbol}の約定元本`,
   },
 });

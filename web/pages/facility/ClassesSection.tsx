@@ -10,6 +10,7 @@ import { bpsOfWad, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { dealWords } from "../../words/deal.ts";
 import { facilityWords } from "./facilityWords.ts";
+import { trancheName } from "./offer/trancheTexts.ts";
 
 /** The classes in the order in which they are paid. */
 export function ClassesSection({ facility }: { facility: Facility }) {
@@ -23,9 +24,9 @@ export function ClassesSection({ facility }: { facility: Facility }) {
       title: words.className,
       cell: (of) => (
         <>
-          <strong>{of.symbol}</strong>
+          <b>{trancheName(facility, of, language)}</b>
           <span className="unit">
-            {deal.classKind[of.kind]}
+            {of.symbol}
             {of.kind === "Senior" && `, ${deal.principal[of.principalKind]}, ${DEBT_WORDS[language][of.dayCount]}`}
           </span>
         </>

@@ -15,27 +15,36 @@ import { SealedMark, SealedNote } from "../../sealed/SealedNote.tsx";
 import { BondsSection } from "./BondsSection.tsx";
 import { collateralWords } from "./collateralWords.ts";
 import { dealWords } from "../../words/deal.ts";
+import { EnergySection } from "./energy/EnergySection.tsx";
 import { facilityWords } from "./facilityWords.ts";
 import { ListingSection } from "./listing/ListingSection.tsx";
 import { listingWords } from "./listing/listingWords.ts";
 import { LotValuesSection } from "./LotValuesSection.tsx";
+import { PricesSection } from "./PricesSection.tsx";
+import { QuotesSection } from "./QuotesSection.tsx";
 import { TelemetrySection } from "./TelemetrySection.tsx";
+import { ValueSection } from "./ValueSection.tsx";
 
-/** The collateral of a facility: its lots, their telemetry, who rents them and what is owed. */
+/** The collateral of a facility: its value, its lots, who rents them, what is owed, and their use and energy. */
 export function CollateralTab({ facility }: { facility: Facility }) {
+  const hasStarted = facility.state !== "Raising" && facility.state !== "Refunding";
   return (
     <>
-      {facility.state !== "Raising" && (
-        <>
-          <TelemetrySection facility={facility} />
-          <LotsSection facility={facility} />
-        </>
-      )}
-      <BondsSection facility={facility} />
-      {facility.state !== "Raising" && <ListingSection facility={facility} />}
-      {!facility.isOlder && <LotValuesSection facility={facility} />}
+      {hasStarted && <ValueSection facility={facility} />}
+      {hasStarted && <LotsSection facility={facility} />}
       <LeasesSection facility={facility} />
       <InvoicesSection facility={facility} />
+      <ListingSection facility={facility} />
+      <BondsSection facility={facility} />
+      {!facility.isOlder && <LotValuesSection facility={facility} />}
+      {hasStarted && (
+        <>
+          {facility.unwoundAt === null && <QuotesSection facility={facility} />}
+          <PricesSection facility={facility} />
+          <TelemetrySection facility={facility} />
+          <EnergySection facility={facility} />
+        </>
+      )}
     </>
   );
 }

@@ -1,34 +1,25 @@
-import { Alert, Anchor, Group, Tabs, Text } from "@mantine/core";
-import { useState } from "react";
+import { Alert, Anchor, Tabs, Text } from "@mantine/core";
 import { useParams } from "wouter";
 import { useHashLocation } from "wouter/use-hash-location";
 import type { Facility } from "../../../server/schemas/api.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { ArrearsAlert } from "../../components/Arrears.tsx";
-import { StateBadge } from "../../components/Badges.tsx";
-import { DealKind } from "../../components/DealKind.tsx";
 import { InMoney } from "../../components/Money.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Answered } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
-import { countText } from "../../format.ts";
-import { useLanguage, useWords } from "../../language.tsx";
+import { useWords } from "../../language.tsx";
 import { collateralWords } from "./collateralWords.ts";
 import { dealWords } from "../../words/deal.ts";
+import { FacilityHead } from "./FacilityHead.tsx";
 import { facilityWords } from "./facilityWords.ts";
-import { homeWords } from "../../words/home.ts";
-import { OwnShares } from "./actions/OwnShares.tsx";
-import { SubscribePanel } from "./actions/SubscribePanel.tsx";
 import { CollateralTab } from "./CollateralTab.tsx";
 import { CostAlert } from "./energy/CostAlert.tsx";
 import { HoldersTab } from "./HoldersTab.tsx";
 import { Cautions } from "./listing/Cautions.tsx";
-import { ListingSection } from "./listing/ListingSection.tsx";
-import { WithFacts } from "./minute/WithFacts.tsx";
-import { Offer } from "./offer/Offer.tsx";
 import { OverviewTab } from "./OverviewTab.tsx";
 import { PaymentsTab } from "./PaymentsTab.tsx";
-import { ProspectusSection } from "./prospectus/ProspectusSection.tsx";
+import { MissingProspectus } from "./prospectus/ProspectusSection.tsx";
 import { VendorTies } from "./prospectus/VendorTies.tsx";
 import { ReportsTab } from "./ReportsTab.tsx";
 import { HolderNotes } from "./workout/HolderNotes.tsx";
@@ -44,66 +35,36 @@ const TABS = [
 
 /** The page of one facility, for investors. */
 export default function FacilityPage() {
-  const home = useWords(homeWords);
+  const words = useWords(facilityWords);
   const { address = "" } = useParams();
   const facility = useAnswer("/v1/facilities/:address", { params: { address } });
   return (
     <>
-      {facility.data === undefined && <PageHead title={home.facilities} />}
-      <Answered of={facility}>{(shown) => <Shown facility={shown} />}</Answered>
+      {facility.data === undefined && <PageHead title={words.address} />}
+      <Answered of={facility}>{(shown) => <Shown key={address} facility={shown} />}</Answered>
     </>
   );
 }
 
 function Shown({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
-  const { language } = useLanguage();
-  const { noLots } = useWords(homeWords);
   const [hash, navigate] = useHashLocation();
-  const [classIndex, setClassIndex] = useState(0);
   const hasCollateral = facility.state !== "Raising" || facility.listedLotIds.length > 0;
   const tabs = TABS.filter(([name]) => hasCollateral || name !== "collateral");
   const tab = tabs.find(([name]) => hash === `/${name}`)?.[0] ?? "overview";
   return (
     <InMoney of={{ decimalCount: facility.assetDecimalCount, unit: facility.assetSymbol }}>
-      <PageHead
-        title={facility.name}
-        above={
-          <StateBadge
-            state={facility.state}
-            isInArrears={facility.arrears !== null}
-            isUnwound={facility.unwoundAt !== null}
-          />
-        }
-        lead={
-          <Group gap="xs" style={{ rowGap: 0 }}>
-            <DealKind facility={facility} />
-            <span>
-              {facility.lotIds.length === 0
-                ? noLots
-                : words.lots(facility.lotIds.length, countText(facility.gpuCount, language))}
-            </span>
-          </Group>
-        }
-      />
+      <FacilityHead facility={facility} />
       {facility.arrears !== null && <ArrearsAlert arrears={facility.arrears} classes={facility.classes} />}
       <HolderNotes facility={facility} />
       <CostAlert facility={facility} />
       <Breaches facility={facility} />
       <Cautions facility={facility} />
       <VendorTies facility={facility} />
-      {facility.state !== "Closed" && facility.state !== "Refunding" && (
-        <WithFacts facility={facility}>{(facts) => <Offer facts={facts} onSubscribe={setClassIndex} />}</WithFacts>
-      )}
-      {facility.state === "Raising" && <ListingSection facility={facility} />}
-      <ProspectusSection facility={facility} />
-      <div id="subscribe" className="takes-focus">
-        <SubscribePanel facility={facility} classIndex={classIndex} onClassIndex={setClassIndex} />
-      </div>
-      <OwnShares facility={facility} />
+      {facility.state === "Raising" && <MissingProspectus facility={facility} />}
       <WorkoutSection facility={facility} />
       <Tabs value={tab} onChange={(chosen) => navigate(`/${chosen ?? "overview"}`)} keepMounted={false}>
-        <Tabs.List mb="lg" aria-label={words.tabs}>
+        <Tabs.List mb="var(--pad)" aria-label={words.tabs}>
           {tabs.map(([name]) => (
             <Tabs.Tab key={name} value={name}>
               {words[name]}

@@ -10,13 +10,14 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { collateralWords } from "./collateralWords.ts";
 import { dealWords } from "../../words/deal.ts";
 import { facilityWords } from "./facilityWords.ts";
+import { trancheName } from "./offer/trancheTexts.ts";
 
 /** How concentrated the classes are and, for those who may see it, who holds them. */
 export function HoldersTab({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const { language } = useLanguage();
   const columns: Column<FacilityClass>[] = [
-    { key: "class", title: words.className, cell: ({ symbol }) => <strong>{symbol}</strong> },
+    { key: "class", title: words.className, cell: (of) => <b>{trancheName(facility, of, language)}</b> },
     { key: "count", title: words.holderCount, isFigure: true, cell: (one) => countText(one.holderCount, language) },
     {
       key: "largest",
@@ -48,9 +49,12 @@ function HolderList({ facility }: { facility: Facility }) {
   const { language } = useLanguage();
   const asked = { params: { address: facility.address } };
   const holders = useList("/v1/facilities/:address/holders", "after", asked);
-  const symbolOf = (classIndex: number) => facility.classes.find((one) => one.classIndex === classIndex)?.symbol;
   const columns: Column<Holder>[] = [
-    { key: "class", title: words.className, cell: ({ classIndex }) => symbolOf(classIndex) },
+    {
+      key: "class",
+      title: words.className,
+      cell: (of) => trancheName(facility, facility.classes[of.classIndex]!, language),
+    },
     { key: "account", title: words.account, cell: ({ account }) => <AddressText value={account} /> },
     {
       key: "shares",

@@ -1,73 +1,105 @@
-import { Group } from "@mantine/core";
+import { Box } from "@mantine/core";
+import { useElementSize } from "@mantine/hooks";
+import { useSearchParams } from "wouter";
 import type { Facility } from "../../../server/schemas/api.ts";
 import { AddressText } from "../../components/AddressText.tsx";
+import { useAmountInput } from "../../components/AmountField.tsx";
+import { Figure, Figures } from "../../components/Figure.tsx";
 import { Fold } from "../../components/Fold.tsx";
+import { GpuMap } from "../../gpus/GpuMap.tsx";
 import { useWords } from "../../language.tsx";
-import { IncomeSection } from "../compute/IncomeSection.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
+import { BuyPanel } from "./actions/BuyPanel.tsx";
+import { OwnShares } from "./actions/OwnShares.tsx";
 import { ClassesSection } from "./ClassesSection.tsx";
+import { ComingPayments, EXAMPLE_AMOUNT } from "./coming/ComingPayments.tsx";
 import { CovenantsSection } from "./CovenantsSection.tsx";
 import { DebtTermsSection } from "./DebtTermsSection.tsx";
-import { EnergySection } from "./energy/EnergySection.tsx";
 import { facilityWords } from "./facilityWords.ts";
-import { FlowSection } from "./flow/FlowSection.tsx";
-import { KeyFigures } from "./KeyFigures.tsx";
+import { HardwareSection } from "./hardware/HardwareSection.tsx";
+import { ListingSection } from "./listing/ListingSection.tsx";
+import type { Facts } from "./minute/explained.ts";
 import { InAMinute } from "./minute/InAMinute.tsx";
 import { WithFacts } from "./minute/WithFacts.tsx";
-import { PricesSection } from "./PricesSection.tsx";
-import { QuotesSection } from "./QuotesSection.tsx";
-import { Ratios } from "./Ratios.tsx";
-import { ValueSection } from "./ValueSection.tsx";
+import { Assumptions } from "./offer/Assumptions.tsx";
+import { CapitalStack } from "./offer/CapitalStack.tsx";
+import { whyNotOffered } from "./offer/stack.ts";
+import "./overview.css";
+import { ProspectusSection } from "./prospectus/ProspectusSection.tsx";
+import { useAnchor } from "./useAnchor.ts";
+import { AuctionsSection } from "./workout/AuctionsSection.tsx";
 
-/** A facility's ratios and parties. Its risks, payments, terms, value and energy are folded. */
+/** What an investor decides on, beside the panel that buys the chosen tranche. */
 export function OverviewTab({ facility }: { facility: Facility }) {
-  const words = useWords(facilityWords);
-  const { address, state, unwoundAt } = facility;
-  const hasStarted = state !== "Raising" && state !== "Refunding";
   return (
-    <>
-      {state !== "Closed" && state !== "Refunding" && (
-        <WithFacts facility={facility}>{(facts) => <Ratios facts={facts} />}</WithFacts>
-      )}
-      <Group gap="0 24px" my="md" c="dimmed">
-        {(["address", "sponsor", "borrower"] as const).map((party) => {
-          const account = facility[party];
-          return (
-            account !== null && (
-              <span key={party}>
-                {words[party]} <AddressText value={account} />
-              </span>
-            )
-          );
-        })}
-      </Group>
-      {unwoundAt === null && (
-        <Fold title={words.folds.risks} isSection>
-          <InAMinute facility={facility}>{facility.lotIds.length > 0 && <KeyFigures facility={facility} />}</InAMinute>
-        </Fold>
-      )}
-      {facility.paymentCount + facility.lotIds.length > 0 && (
-        <Fold title={words.folds.flow} isSection>
-          <FlowSection key={address} facility={facility} />
-          <IncomeSection address={address} />
-        </Fold>
-      )}
-      <Fold title={words.folds.terms} isSection>
-        <ClassesSection facility={facility} />
-        <DebtTermsSection facility={facility} />
-        <CovenantsSection facility={facility} />
-      </Fold>
-      {hasStarted && (
-        <>
-          <Fold title={words.folds.value} isSection>
-            {unwoundAt === null && <QuotesSection facility={facility} />}
-            <ValueSection facility={facility} />
-            <PricesSection facility={facility} />
+    <WithFacts facility={facility} without={<OwnShares facility={facility} />}>
+      {(facts) => <Overview facts={facts} />}
+    </WithFacts>
+  );
+}
+
+function Overview({ facts }: { facts: Facts }) {
+  const words = useWords(facilityWords);
+  const { facility } = facts;
+  const { state, classes } = facility;
+  const [query, setQuery] = useSearchParams();
+  const input = useAmountInput(facility.assetDecimalCount, String(EXAMPLE_AMOUNT));
+  const { ref, height } = useElementSize<HTMLDivElement>();
+  const isSponsor = useWallet().account?.toLowerCase() === facility.sponsor.toLowerCase();
+  useAnchor();
+  const offered = classes.filter((one) => whyNotOffered(facility, one) === undefined);
+  const of = classes.find(({ classIndex }) => String(classIndex) === query.get("tranche")) ?? offered[0] ?? classes[0]!;
+  const hardware = <HardwareSection facts={facts} />;
+  return (
+    <div className="overview">
+      <CapitalStack
+        facts={facts}
+        chosen={of}
+        onChoose={(index) => setQuery({ tranche: String(index) }, { replace: true })}
+      />
+      {/* A panel that is higher than the window sticks by its lower edge, so that its button can be reached. */}
+      <div className="overview-side" ref={ref} style={{ top: `min(24px, 100vh - ${height + 24}px)` }}>
+        <BuyPanel facts={facts} of={of} input={input} />
+        <OwnShares facility={facility} />
+      </div>
+      <div>
+        {facility.lotIds.length > 0 ? <GpuMap facility={facility.address} /> : hardware}
+        {state === "Enforcement" ? (
+          <AuctionsSection facility={facility} />
+        ) : (
+          offered.includes(of) && <ComingPayments facts={facts} of={of} assets={input.units} />
+        )}
+        {facility.lotIds.length > 0 && hardware}
+        <div>
+          {state === "Raising" && <ListingSection facility={facility} />}
+          {facility.unwoundAt === null && (
+            <Fold id="assumptions" title={words.folds.risks} isSection>
+              {offered.length > 0 && <Assumptions facts={facts} of={offered.includes(of) ? of : offered[0]!} />}
+              <InAMinute facts={facts} />
+            </Fold>
+          )}
+          <Fold title={words.folds.terms} isSection>
+            <ClassesSection facility={facility} />
+            <DebtTermsSection facility={facility} />
+            <CovenantsSection facility={facility} />
           </Fold>
-          <Fold title={words.folds.energy} isSection>
-            <EnergySection key={address} facility={facility} />
+          <Fold id="prospectus" title={words.folds.parties} isSection isOpen={isSponsor}>
+            <Box mb="lg">
+              <Figures perRow={2}>
+                {(["sponsor", "borrower", "address"] as const).map(
+                  (party) =>
+                    facility[party] !== null && (
+                      <Figure key={party} label={words[party]} isText>
+                        <AddressText value={facility[party]} />
+                      </Figure>
+                    ),
+                )}
+              </Figures>
+            </Box>
+            <ProspectusSection facility={facility} />
           </Fold>
-        </>
-      )}
-    </>
+        </div>
+      </div>
+    </div>
   );
 }

@@ -14,9 +14,12 @@ import { Answered, Empty } from "../../components/States.tsx";
 import { TableLink } from "../../components/TableLink.tsx";
 import { When } from "../../components/When.tsx";
 import { TableFrame } from "../../components/TableFrame.tsx";
-import { useWords } from "../../language.tsx";
+import { useLanguage, useWords } from "../../language.tsx";
 import { dealWords } from "../../words/deal.ts";
+import { IncomeSection } from "../compute/IncomeSection.tsx";
 import { facilityWords } from "./facilityWords.ts";
+import { FlowSection } from "./flow/FlowSection.tsx";
+import { trancheName } from "./offer/trancheTexts.ts";
 import { usePaymentWait } from "./paymentWait.ts";
 
 const PAST_DATES = 6;
@@ -31,6 +34,7 @@ export function PaymentsTab({ facility }: { facility: Facility }) {
   const paymentWait = usePaymentWait(facility);
   return (
     <>
+      <FlowSection facility={facility} />
       <CashSection facility={facility} />
       <Section title={words.history} lead={words.historyLead}>
         <Answered of={payments} empty={<Empty title={words.noPayments}>{words.noPaymentsHint}</Empty>}>
@@ -58,6 +62,7 @@ export function PaymentsTab({ facility }: { facility: Facility }) {
           {({ items }) => <Calendar facility={facility} dates={items} />}
         </Answered>
       </Section>
+      {facility.paymentCount + facility.lotIds.length > 0 && <IncomeSection address={facility.address} />}
     </>
   );
 }
@@ -65,11 +70,12 @@ export function PaymentsTab({ facility }: { facility: Facility }) {
 /** The money that is not paid out yet, by kind. After the close, what came in since and was paid at once. */
 function CashSection({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
+  const { language } = useLanguage();
   const { state, isOlder, collectionsAssets, principalAssets, reserveAssets, trappedAssets, classes } = facility;
   if (isOlder) return null;
   const shown: [label: string, assets: string, note?: string][] =
     state === "Closed"
-      ? classes.map(({ symbol, recoveredAssets }) => [symbol, recoveredAssets])
+      ? classes.map((of) => [trancheName(facility, of, language), of.recoveredAssets])
       : [
           [words.rentHeld, String(BigInt(collectionsAssets) - BigInt(principalAssets))],
           [words.principalAccount, principalAssets, words.principalAccountNote],
@@ -79,13 +85,18 @@ function CashSection({ facility }: { facility: Facility }) {
   if (facility.deficiencyAssets !== "0")
     shown.push([words.deficiency, facility.deficiencyAssets, words.deficiencyNote]);
   return (
-    <Section title={state === "Closed" ? words.afterClose : words.cashHeld} isBare>
+    <Section title={state === "Closed" ? words.afterClose : words.cashHeld}>
       <Figures>
         {shown.map(([label, assets, note]) => (
           <Figure key={label} label={label} note={note}>
             <Money assets={assets} isShort />
           </Figure>
         ))}
+        {facility.nextPaymentAt !== null && (
+          <Figure label={words.nextPayment} note={words.nextPaymentNote(String(facility.paymentCount))}>
+            <When at={facility.nextPaymentAt} isDateOnly />
+          </Figure>
+        )}
       </Figures>
     </Section>
   );
@@ -94,9 +105,10 @@ function CashSection({ facility }: { facility: Facility }) {
 function PaymentItem({ payment, facility }: { payment: Payment; facility: Facility }) {
   const words = useWords(facilityWords);
   const deal = useWords(dealWords);
+  const { language } = useLanguage();
   const subjectOf = ({ kind, subjectIndex }: Payment["steps"][number]) => {
-    const isOfClass = kind === "Interest" || kind === "Principal" || kind === "Turbo" || kind === "Residual";
-    return isOfClass ? facility.classes[subjectIndex]?.symbol : undefined;
+    const isOfClass = kind === "Interest" || kind === "Principal" || kind === "Turbo";
+    return isOfClass ? trancheName(facility, facility.classes[subjectIndex]!, language) : undefined;
   };
   const paid = roundedParts(
     payment.steps.map(({ paidAssets }) => paidAssets),
@@ -109,23 +121,19 @@ function PaymentItem({ payment, facility }: { payment: Payment; facility: Facili
           <Text fw={600}>
             <When at={payment.dueAt} isDateOnly />
           </Text>
-          <Text size="sm">
-            <Text span size="sm" c="dimmed">
-              {words.net}{" "}
-            </Text>
+          <span>
+            <small>{words.net}</small>
             <Money assets={payment.netAssets} />
-          </Text>
-          <Text size="sm">
-            <Text span size="sm" c="dimmed">
-              {words.service}{" "}
-            </Text>
+          </span>
+          <span>
+            <small>{words.service}</small>
             <Money assets={payment.serviceAssets} />
-          </Text>
+          </span>{" "}
         </Group>
       </Accordion.Control>
       <Accordion.Panel>
         <TableFrame label={words.steps(payment.paymentIndex)}>
-          <Table className="table figures" verticalSpacing={5}>
+          <Table className="table" verticalSpacing={5}>
             <Table.Thead>
               <Table.Tr>
                 <Table.Th scope="col">{words.stepKind}</Table.Th>
@@ -193,7 +201,7 @@ function Calendar({ facility, dates }: { facility: Facility; dates: CalendarDate
     ? dates
     : dates.slice(Math.max(0, next - PAST_DATES), next < 0 ? dates.length : next + COMING_DATES);
   const rows = shown.flatMap((date) => date.classes.filter(isShown).map((of): Row => ({ date, of })));
-  const symbolOf = (classIndex: number) => facility.classes.find((one) => one.classIndex === classIndex)?.symbol;
+  const { language } = useLanguage();
   const isPaid = ({ date }: Row) => date.state === "Paid";
   const amount = (assets: string | null, missedAssets: string) => (
     <>
@@ -221,7 +229,11 @@ function Calendar({ facility, dates }: { facility: Facility; dates: CalendarDate
           </span>
         ),
     },
-    { key: "class", title: words.className, cell: ({ of }) => symbolOf(of.classIndex) },
+    {
+      key: "class",
+      title: words.className,
+      cell: ({ of }) => trancheName(facility, facility.classes[of.classIndex]!, language),
+    },
     {
       key: "interest",
       title: words.interest,
@@ -268,6 +280,7 @@ function isShown({
 
 function ScheduleChart({ facility, dates }: { facility: Facility; dates: CalendarDate[] }) {
   const words = useWords(facilityWords);
+  const { language } = useLanguage();
   const { decimalCount, unit } = useMoney();
   const { times, series } = useMemo(() => {
     const leftOf = (date: CalendarDate, classIndex: number) => {
@@ -278,15 +291,15 @@ function ScheduleChart({ facility, dates }: { facility: Facility; dates: Calenda
       times: dates.map(({ dueAt }) => Number(dueAt)),
       series: facility.classes
         .filter(({ kind }) => kind === "Senior")
-        .map(({ classIndex, symbol }) => ({
-          label: symbol,
+        .map((of) => ({
+          label: trancheName({ classes: facility.classes }, of, language),
           unit,
           isStepped: true,
           isFilled: true,
-          values: dates.map((date) => leftOf(date, classIndex)),
+          values: dates.map((date) => leftOf(date, of.classIndex)),
         })),
     };
-  }, [dates, facility.classes, decimalCount, unit]);
+  }, [dates, facility.classes, decimalCount, unit, language]);
   if (times.length < 2) return null;
   return <Chart label={words.scheduleChart} times={times} series={series} height={180} />;
 }

@@ -7,8 +7,9 @@ import { Chart } from "../../components/Chart.tsx";
 import { useMoney } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
-import { useWords } from "../../language.tsx";
+import { useLanguage, useWords } from "../../language.tsx";
 import { facilityWords } from "./facilityWords.ts";
+import { trancheName } from "./offer/trancheTexts.ts";
 
 /** The number of appraisals shown. Each needs a question to the chain at its own block. */
 const APPRAISAL_COUNT = 45;
@@ -31,6 +32,7 @@ export function PricesSection({ facility }: { facility: Facility }) {
 
 function PriceChart({ facility, appraisals }: { facility: Facility; appraisals: Appraisal[] }) {
   const words = useWords(facilityWords);
+  const { language } = useLanguage();
   const { decimalCount, unit } = useMoney();
   const { times, prices, worth } = useMemo(() => {
     const rising = [...new Map(appraisals.toReversed().map((one) => [Number(one.at), one])).entries()];
@@ -43,11 +45,11 @@ function PriceChart({ facility, appraisals }: { facility: Facility; appraisals: 
     return {
       times: rising.map(([at]) => at),
       prices: facility.classes
-        .map(({ classIndex, symbol }) => ({
-          label: symbol,
+        .map((of) => ({
+          label: trancheName({ classes: facility.classes }, of, language),
           unit,
           isStepped: true,
-          values: rising.map(([, one]) => priceAt(one, classIndex)),
+          values: rising.map(([, one]) => priceAt(one, of.classIndex)),
         }))
         .filter(({ values }) => values.some((value) => value !== null)),
       worth: [
@@ -62,7 +64,7 @@ function PriceChart({ facility, appraisals }: { facility: Facility; appraisals: 
         { label: words.contractedAside, unit, isStepped: true, values: assetsOf((one) => one.contractedAssets) },
       ],
     };
-  }, [appraisals, facility.classes, decimalCount, unit, words]);
+  }, [appraisals, facility.classes, decimalCount, unit, words, language]);
   return (
     <SimpleGrid cols={{ base: 1, md: prices.length > 0 ? 2 : 1 }}>
       {prices.length > 0 && (

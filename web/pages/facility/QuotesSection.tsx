@@ -1,4 +1,4 @@
-import { ofParBps } from "../../../server/model/buying.ts";
+import { ofParBps, resultsOf } from "../../../server/model/buying.ts";
 import { quoteOfDirty, type Quote } from "../../../server/model/quote.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import { useAnswer } from "../../api/api.tsx";
@@ -8,18 +8,23 @@ import { percentText, priceText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useClassPlans } from "./classPlan.ts";
 import { facilityWords } from "./facilityWords.ts";
+import { trancheName } from "./offer/trancheTexts.ts";
+import { trancheWords } from "./offer/trancheWords.ts";
 
 interface Row extends Quote {
-  symbol: string;
+  name: string;
+  lossBps: number | undefined;
   parBps: number | null;
   side: "entryPrice" | "exitPrice";
 }
 
-/** The two marks of each class, with and without accrued interest, and the yield at each. */
+/** The two marks of each class, with and without accrued interest, and the yield and loss at each. */
 export function QuotesSection({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const { language } = useLanguage();
   const value = useAnswer("/v1/facilities/:address/value", { params: { address: facility.address } }).data;
+  const { defaultLoss, unknown } = useWords(trancheWords);
+  const outcomes = useAnswer("/v1/facilities/:address/outcomes", { params: { address: facility.address } }).data;
   const plans = useClassPlans(facility.classes[0]?.token);
   if (value === undefined || value.computedAt === null) return null;
   const rows = value.classes.flatMap((one) =>
@@ -27,14 +32,16 @@ export function QuotesSection({ facility }: { facility: Facility }) {
       const [plan, priceWad] = [plans.get(one.token), one[`${side}Wad`]];
       if (plan === undefined || priceWad === null) return [];
       const quote = quoteOfDirty(plan, BigInt(priceWad));
+      const of = facility.classes[one.classIndex]!;
+      const lossBps = resultsOf(facility, of, outcomes, quote.dirtyWad).Default?.lossBps;
       return [
-        { ...quote, parBps: ofParBps(quote.cleanWad, facility.classes[one.classIndex]!), symbol: one.symbol, side },
+        { ...quote, parBps: ofParBps(quote.cleanWad, of), name: trancheName(facility, of, language), lossBps, side },
       ];
     }),
   );
   if (rows.length === 0) return null;
   const columns: Column<Row>[] = [
-    { key: "class", title: words.className, cell: ({ symbol }) => <strong>{symbol}</strong> },
+    { key: "class", title: words.className, cell: ({ name }) => <b>{name}</b> },
     { key: "side", title: words.price, cell: ({ side }) => words[side] },
     {
       key: "par",
@@ -50,15 +57,16 @@ export function QuotesSection({ facility }: { facility: Facility }) {
       isFigure: true,
       cell: ({ yieldBps }) => (yieldBps === null ? "—" : percentText(yieldBps, language)),
     },
+    {
+      key: "loss",
+      title: defaultLoss,
+      isFigure: true,
+      cell: ({ lossBps }) => (lossBps === undefined ? unknown : percentText(-lossBps, language, 1)),
+    },
   ];
   return (
     <Section title={words.quotes} lead={words.quotesLead}>
-      <DataTable
-        caption={words.quotes}
-        columns={columns}
-        rows={rows}
-        rowKey={({ symbol, side }) => `${symbol} ${side}`}
-      />
+      <DataTable caption={words.quotes} columns={columns} rows={rows} rowKey={({ name, side }) => `${name} ${side}`} />
     </Section>
   );
 }

@@ -6,7 +6,8 @@ import { ArrearsAmount } from "../../components/Arrears.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
-import { useWords } from "../../language.tsx";
+import { dateText } from "../../format.ts";
+import { useLanguage, useWords } from "../../language.tsx";
 import { facilityWords } from "./facilityWords.ts";
 
 /** The endings of the files, with the names that people know them by. */
@@ -15,6 +16,7 @@ const FORMATS = { pdf: "PDF", xlsx: "Excel", json: "JSON" };
 /** Monthly reports, to read and to download. */
 export function ReportsTab({ facility: { address } }: { facility: Facility }) {
   const words = useWords(facilityWords);
+  const { language } = useLanguage();
   const reports = useAnswer("/v1/facilities/:address/reports", { params: { address } });
   const columns: Column<ReportListItem>[] = [
     {
@@ -22,7 +24,7 @@ export function ReportsTab({ facility: { address } }: { facility: Facility }) {
       title: words.monthColumn,
       cell: ({ month, isOver }) => (
         <>
-          {month}
+          {dateText(Date.parse(month) / 1000, language, "month")}
           {!isOver && <span className="unit">{words.partOfMonth}</span>}
         </>
       ),

@@ -8,7 +8,7 @@ import { Chart } from "../../components/Chart.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
-import { countText, percentText } from "../../format.ts";
+import { countText, numberText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { collateralWords } from "./collateralWords.ts";
 import { facilityWords } from "./facilityWords.ts";
@@ -113,7 +113,7 @@ function Charts({ points }: { points: FacilityTelemetry[] }) {
       </SimpleGrid>
       <Figures>
         <Figure label={coverage}>{percentText(newest.coverageBps, language)}</Figure>
-        <Figure label={words.pue}>{perEnergy((newest.pueE4 / 10_000).toFixed(3))}</Figure>
+        <Figure label={words.pue}>{perEnergy(numberText(newest.pueE4 / 10_000, language, 3))}</Figure>
         <Figure label={words.carbonFree}>{perEnergy(percentText(newest.cfeBps, language, 1))}</Figure>
         <Figure label={words.carbon}>
           {perEnergy(countText(newest.gCO2ePerKWh, language))}

@@ -1,11 +1,11 @@
-import { Group, Stack, Table, Text } from "@mantine/core";
-import type { ReactNode } from "react";
+import { Stack, Table, Text } from "@mantine/core";
 import { max, min, sum } from "../../../server/model/waterfall.ts";
 import { roundedParts } from "../../../server/wording/shownAmounts.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { FacilityValue } from "../../../server/schemas/values.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { Parts } from "../../components/Bar.tsx";
+import { Figure, Figures } from "../../components/Figure.tsx";
 import { Money } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
@@ -88,7 +88,7 @@ function ValueTable({ facility, value }: { facility: Facility; value: FacilityVa
         parts={colored.filter(({ exit }) => exit > 0n).map(({ label, exit, color }) => ({ label, size: exit, color }))}
       />
       <TableFrame label={words.value}>
-        <Table className="table figures" verticalSpacing={6}>
+        <Table className="table" verticalSpacing={6}>
           <Table.Thead>
             <Table.Tr>
               <Table.Th scope="col">{words.part}</Table.Th>
@@ -117,7 +117,7 @@ function ValueTable({ facility, value }: { facility: Facility; value: FacilityVa
             ))}
           </Table.Tbody>
           <Table.Tfoot>
-            <Table.Tr style={{ borderTop: "1px solid var(--portal-line)" }}>
+            <Table.Tr style={{ borderTop: "1px solid var(--line)" }}>
               <Table.Td fw={600}>{words.sum}</Table.Td>
               <Table.Td className="end" fw={600}>
                 <Money assets={isAppraised ? value.exitAssets : null} />
@@ -129,25 +129,25 @@ function ValueTable({ facility, value }: { facility: Facility; value: FacilityVa
           </Table.Tfoot>
         </Table>
       </TableFrame>
-      <Group gap="xl" style={{ rowGap: 8 }}>
-        <Aside label={words.hardwareAside}>
+      <Figures perRow={4}>
+        <Figure isText label={words.hardwareAside}>
           <Money assets={parts.hardwareAssets} isShort />
-        </Aside>
-        <Aside label={words.contractedAside}>
+        </Figure>
+        <Figure isText label={words.contractedAside}>
           <Money assets={parts.contractedAssets} isShort />
-        </Aside>
-        <Aside label={words.computed}>
+        </Figure>
+        <Figure isText label={words.computed}>
           <When at={value.computedAt} />
-        </Aside>
-        <Aside label={words.expires}>
+        </Figure>
+        <Figure isText label={words.expires}>
           <When at={value.expiresAt} isLocal />
-        </Aside>
+        </Figure>
         {value.heldUntilAt !== null && (
-          <Aside label={words.held}>
+          <Figure isText label={words.held}>
             <When at={value.heldUntilAt} isLocal />
-          </Aside>
+          </Figure>
         )}
-      </Group>
+      </Figures>
       {!facility.isOlder && (
         <Text size="sm">{facility.ownership === "purchase" ? words.ownedLots : words.returningLots}</Text>
       )}
@@ -160,16 +160,5 @@ function ValueTable({ facility, value }: { facility: Facility; value: FacilityVa
           ),
       )}
     </Stack>
-  );
-}
-
-function Aside({ label, children }: { label: string; children: ReactNode }) {
-  return (
-    <Text size="sm" component="div">
-      <Text span size="sm" c="dimmed">
-        {label}{" "}
-      </Text>
-      {children}
-    </Text>
   );
 }

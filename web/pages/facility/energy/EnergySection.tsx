@@ -11,7 +11,7 @@ import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Money, useMoney } from "../../../components/Money.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
-import { amountText, countText, percentText, timeText } from "../../../format.ts";
+import { amountText, countText, dateText, percentText, timeText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { energyWords } from "./energyWords.ts";
 import { useAmountText } from "./useAmountText.ts";
@@ -19,6 +19,7 @@ import { useAmountText } from "./useAmountText.ts";
 /** A month of the operating budget beside the meters and the fee. */
 export function EnergySection({ facility: { address } }: { facility: Facility }) {
   const words = useWords(energyWords);
+  const { language } = useLanguage();
   const [chosen, choose] = useState<string>();
   const energy = useAnswer("/v1/facilities/:address/energy", { params: { address }, query: { month: chosen } });
   const reports = useAnswer("/v1/facilities/:address/reports", { params: { address } }).data?.items ?? [];
@@ -33,7 +34,10 @@ export function EnergySection({ facility: { address } }: { facility: Facility })
             aria-label={words.month}
             value={chosen ?? energy.data?.month ?? ""}
             onChange={(event) => choose(event.currentTarget.value)}
-            data={reports.map(({ month }) => month)}
+            data={reports.map(({ month }) => ({
+              value: month,
+              label: dateText(Date.parse(month) / 1000, language, "month"),
+            }))}
           />
         )
       }

@@ -18,36 +18,35 @@ import { listingWords } from "./listingWords.ts";
 
 /** The lots that a facility lists, with the whole terms of their listed leases. Shows nothing if it lists none. */
 export function ListingSection({ facility }: { facility: Facility }) {
-  return facility.listedLotIds.length === 0 ? null : <Listed facility={facility} />;
+  const words = useWords(listingWords);
+  const pool = useAnswer("/v1/facilities/:address/pool", { params: { address: facility.address } }).data;
+  if (facility.listedLotIds.length === 0) return null;
+  return (
+    <Fold title={words.title} isSection isOpen={Boolean(pool?.listingWarningCount)} lead={words.lead}>
+      <Listed facility={facility} />
+    </Fold>
+  );
 }
 
 function Listed({ facility }: { facility: Facility }) {
   const words = useWords(listingWords);
   const listing = useAnswer("/v1/facilities/:address/listing", { params: { address: facility.address } });
-  const hasWarning =
-    listing.data !== undefined && (listing.data.subordinateLeases.length > 0 || listing.data.lots.some(isTroubled));
   return (
-    <Fold title={words.title} isSection isOpen={hasWarning} lead={words.lead}>
-      <Answered of={listing}>
-        {({ lots, subordinateLeases }) => (
-          <Stack gap="lg" data-testid="listing">
-            {lots.map((listed) => (
-              <ListedLot key={listed.lot.lotId} facility={facility} {...listed} />
-            ))}
-            {subordinateLeases.map(({ leaseId, lotId }) => (
-              <Text key={leaseId} size="sm">
-                <span className="warn">{words.subordinate(leaseId, lotId)}</span> {words.subordinateHint}
-              </Text>
-            ))}
-          </Stack>
-        )}
-      </Answered>
-    </Fold>
+    <Answered of={listing}>
+      {({ lots, subordinateLeases }) => (
+        <Stack gap="lg" data-testid="listing">
+          {lots.map((listed) => (
+            <ListedLot key={listed.lot.lotId} facility={facility} {...listed} />
+          ))}
+          {subordinateLeases.map(({ leaseId, lotId }) => (
+            <Text key={leaseId} size="sm">
+              <span className="warn">{words.subordinate(leaseId, lotId)}</span> {words.subordinateHint}
+            </Text>
+          ))}
+        </Stack>
+      )}
+    </Answered>
   );
-}
-
-function isTroubled({ lot, lease }: FacilityListing["lots"][number]): boolean {
-  return lot.isFrozen || lot.isRetired || (lease !== null && (lease.state !== "Running" || lease.endAt !== null));
 }
 
 function ListedLot({ facility, lot, lease }: { facility: Facility } & FacilityListing["lots"][number]) {
@@ -58,15 +57,29 @@ function ListedLot({ facility, lot, lease }: { facility: Facility } & FacilityLi
     <Stack gap={6}>
       <Title order={3} size="h5">
         {words.lot(lot.lotId, countText(lot.gpuCount, language), lot.modelName)}
-      </Title>
-      <Text size="sm" component="div">
-        {collateral.cost} <Dollars assets={lot.costAssets} /> · {countryName(lot.country, language)} ·{" "}
-        {words.commissioned} <When at={lot.commissionedAt} isDateOnly /> · {collateral.operator}{" "}
-        <AddressText value={lot.operator} /> · {collateral.evidenceColumn}{" "}
-        <EvidenceText evidenceClass={lot.evidenceClass} />
         {lot.isFrozen && <span className="unit bad">{collateral.frozen}</span>}
         {lot.isRetired && <span className="unit warn">{collateral.retired}</span>}
-      </Text>
+      </Title>
+      <dl className="facts">
+        <dt>{collateral.cost}</dt>
+        <dd>
+          <Dollars assets={lot.costAssets} />
+        </dd>
+        <dt>{collateral.country}</dt>
+        <dd>{countryName(lot.country, language)}</dd>
+        <dt>{words.commissioned}</dt>
+        <dd>
+          <When at={lot.commissionedAt} isDateOnly />
+        </dd>
+        <dt>{collateral.operator}</dt>
+        <dd>
+          <AddressText value={lot.operator} />
+        </dd>
+        <dt>{collateral.evidenceColumn}</dt>
+        <dd>
+          <EvidenceText evidenceClass={lot.evidenceClass} />
+        </dd>
+      </dl>
       {lease === null ? <Text size="sm">{words.noLease}</Text> : <ListedLease facility={facility} lease={lease} />}
     </Stack>
   );

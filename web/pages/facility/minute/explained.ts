@@ -6,6 +6,7 @@ import { BPS } from "../../../../server/protocol/units.ts";
 import { amountShort, amountText, percentText, timesText, withSigns, type Signs } from "../../../format.ts";
 import type { Language } from "../../../language.tsx";
 import { dealWords } from "../../../words/deal.ts";
+import { facilityWords } from "../facilityWords.ts";
 import { minuteWords } from "./minuteWords.ts";
 
 // The figures of a facility that a newcomer needs, each with the sentence that says how its parts make it, and
@@ -26,12 +27,38 @@ export interface Explained {
   readonly tone?: "bad" | "warn" | undefined;
 }
 
-/** Collateral value, reserve and coverage. */
+/** Collateral value, reserve and coverage, and what is known about the pledged lots. */
 export function explainedOf(facts: Facts): Explained[] {
-  return [navOf(facts), reserveOf(facts), coverageOf(facts)];
+  return [
+    navOf(facts),
+    reserveOf(facts),
+    coverageOf(facts),
+    ...(facts.facility.lotIds.length > 0 ? lotFiguresOf(facts) : []),
+  ];
 }
 
-function moneyOf({ facility, language, signs }: Facts, write = amountShort): (assets: bigint | string) => string {
+function lotFiguresOf({ facility, language }: Facts): Explained[] {
+  const words = facilityWords[language];
+  const { coverageBps, evidenceClass, relatedPartyBps } = facility;
+  const { minCoverageBps } = facility.covenants;
+  const evidence = Object.values(dealWords[language].evidence)[evidenceClass ?? -1] ?? "";
+  return [
+    {
+      label: words.coverage,
+      figure: coverageBps === null ? "—" : percentText(coverageBps, language),
+      sentence: minCoverageBps === 0 ? words.untested : words.coverageNote(percentText(minCoverageBps, language, 0)),
+      tone: coverageBps !== null && coverageBps < minCoverageBps ? "bad" : undefined,
+    },
+    { label: words.evidence, figure: evidenceClass === null ? "—" : `${evidenceClass} / 4`, sentence: evidence },
+    { label: words.related, figure: percentText(relatedPartyBps, language, 1), sentence: words.relatedNote },
+  ];
+}
+
+/** Writes amounts of the facility's token for a sentence, by default in short form. */
+export function moneyOf(
+  { facility, language, signs }: Facts,
+  write = amountShort,
+): (assets: bigint | string) => string {
   return (assets) => withSigns(`${write(assets, facility.assetDecimalCount, language)} ${facility.assetSymbol}`, signs);
 }
 

@@ -10,6 +10,7 @@ export const minuteWords = inBoth({
         "Investors buy GPUs, and lessees pay rent for them. In the end the GPUs are auctioned, and the price goes to the investors.",
       undeclared: "Investors' money pays for GPUs, and lessees pay rent for them.",
     },
+    works: "How it works",
     how: "On each payment date the rent pays fees, then interest and principal of the senior tranche. The equity gets what is left, and loses first.",
     nav: "Collateral value",
     navParts: (lots: string, cash: string, invoices: string, owed: string) =>
@@ -61,53 +62,54 @@ export const minuteWords = inBoth({
   },
   ja: {
     kind: {
-      loan: "投資家は GPU を担保に融資し、賃借人がその賃料を支払います。完済後も GPU はGPU事業者のもので、劣後持分は借入人自身の持分です。",
+      loan: "投資家はGPUを担保に融資し、リース先がその賃料を支払います。完済後もGPUはGPU事業者のもので、劣後持分は借り手自身の持分です。",
       purchase:
-        "投資家が GPU を購入し、賃借人がその賃料を支払います。GPU は最後に競売され、代金は投資家のものになります。",
-      undeclared: "投資家の資金で GPU を購入し、賃借人がその賃料を支払います。",
+        "投資家がGPUを購入し、リース先がその賃料を支払います。GPUは最後に競売され、代金は投資家のものになります。",
+      undeclared: "投資家の資金でGPUを購入し、リース先がその賃料を支払います。",
     },
-    how: "賃料は支払日ごとに、費用、シニアトランシェの利息と元本の順に充てられます。劣後持分は残りを受け取り、損失を最初に負担します。",
-    nav: "担保価値",
+    works: "仕組み",
+    how: "賃料は分配日ごとに、費用、シニアトランシェの利息と元本の順に充てられます。劣後持分は残りを受け取り、損失を最初に負担します。",
+    nav: "担保評価額",
     navParts: (lots: string, cash: string, invoices: string, owed: string) =>
-      `将来賃料を含む GPU ロット(${lots})、現金(${cash})、未収賃料(${invoices})の合計です。うち ${owed} はシニアトランシェへの債務です。`,
+      `将来賃料を含むGPUロット（${lots}）、現金（${cash}）、未収賃料（${invoices}）の合計です。うち${owed}はシニアトランシェへの債務です。`,
     navRaising: (raised: string, target: string) =>
-      `現在は申込金のみで、目標 ${target} のうち ${raised} です。募集が不成立の場合は返金されます。`,
-    navWaiting: (paid: string) => `このほか、賃借人が支払済みの ${paid} が支払日を待っています。`,
+      `現在は申込金のみで、目標${target}のうち${raised}です。募集が不成立の場合は返金されます。`,
+    navWaiting: (paid: string) => `このほか、リース先が支払済みの${paid}が分配日を待っています。`,
     navNone: "有効な評価がありません。評価は誰でも開始できます。",
     navStale: "この評価額は現在利用できないため、借入や預入に使われません。",
     reserve: "準備金",
     reserveCovers: (target: string, count: string, service: string) =>
-      `賃料が不足したときにシニアトランシェへ支払う現金です。1回の支払い ${service} の ${count} 回分にあたり、目標額は ${target} です。`,
+      `賃料が不足したときにシニアトランシェへ支払う現金です。1回の支払い${service}の${count}回分にあたり、目標額は${target}です。`,
     reserveTarget: (target: string) =>
-      `賃料が不足したときにシニアトランシェへ支払う現金です。劣後持分への支払いより先に、${target} まで積み立てられます。`,
-    reserveNone: "このファシリティに準備金はありません。賃料が不足すると、シニアトランシェへの支払いが直ちに減ります。",
-    dscr: "DSCR",
+      `賃料が不足したときにシニアトランシェへ支払う現金です。劣後への分配より先に、${target}まで積み立てられます。`,
+    reserveNone: "この案件に準備金はありません。賃料が不足すると、シニアトランシェへの支払いが直ちに減ります。",
+    dscr: "元利金カバー率",
     dscrParts: (net: string, service: string, count: number) =>
-      `直近 ${count} 回の支払日について、費用控除後賃料(${net})をシニア元利払い(${service})で割った値です。`,
-    dscrNone: "費用控除後賃料をシニア元利払いで割った値です。最初の支払日の後に表示されます。",
-    dscrTrap: (trap: string) => `${trap} 未満では劣後持分への支払いを留保します。`,
-    dscrLater: (count: number) => `コベナンツの判定は、支払日が ${count} 回に達してから行われます。`,
+      `直近${count}回の分配日について、費用控除後賃料（${net}）をシニア元利払い（${service}）で割った値です。`,
+    dscrNone: "費用控除後賃料をシニア元利払いで割った値です。最初の分配日の後に表示されます。",
+    dscrTrap: (trap: string) => `${trap}未満では劣後への分配を留保します。`,
+    dscrLater: (count: number) => `財務制限条項の判定は、分配日が${count}回に達してから行われます。`,
     risks: "想定されるリスク",
     rentRisk:
-      "賃借人が支払いを止める。しばらくは準備金から支払われますが、その後は不払いとなり、GPU が売却されることがあります。",
+      "リース先が支払いを止める。しばらくは準備金から支払われますが、その後は不払いとなり、GPUが売却されることがあります。",
     valueRisk: (room: string) =>
-      `GPU の価値が下がる。担保価値が ${room} 下落すると、シニアトランシェへの債務を下回ります。`,
+      `GPUの価値が下がる。担保評価額が${room}下落すると、シニアトランシェへの債務を下回ります。`,
     valueRiskPlain:
-      "GPU の価値が下がる。賃料とハードウェアの売却代金が債務に満たない場合、差額は保有者の損失になります。",
+      "GPUの価値が下がる。賃料とハードウェアの売却代金が債務に満たない場合、差額は保有者の損失になります。",
     relatedRisk: (part: string) =>
-      `賃料の ${part} はスポンサーの関連会社からのもので、スポンサーと同時に破綻するおそれがあります。`,
-    evidenceRisk: (evidence: string) => `GPU が申告どおりでない。ロットのうち最も弱い証拠は「${evidence}」です。`,
+      `賃料の${part}はスポンサーの関連会社からのもので、スポンサーと同時に破綻するおそれがあります。`,
+    evidenceRisk: (evidence: string) => `GPUが申告どおりでない。ロットのうち最も弱い証拠は「${evidence}」です。`,
     bondRisk: (count: number) =>
-      `GPU事業者の保証金が不足しているロットが ${count} 件あります。GPU が二重に登録されても、ほとんど補償されません。`,
+      `GPU事業者の保証金が不足しているロットが${count}件あります。GPUが二重に登録されても、ほとんど補償されません。`,
     rateRisk: "金利が変動する。指標が下がると利息が減り、上がると支払額は増えますが、その原資の賃料は増えません。",
-    bidderRisk: "GPU に他の入札者が現れない。価格は競売のたびに下がり、GPU事業者が安く購入できます。",
-    standstillRisk: "担保エージェントは担保権実行を通算180日まで遅らせることができ、その間も GPU の価値は下がります。",
-    saleRisk: "買い手が見つからない。最終支払日より前に換金するには、他の保有者に売却するしかありません。",
+    bidderRisk: "GPUに他の入札者が現れない。価格は競売のたびに下がり、GPU事業者が安く購入できます。",
+    standstillRisk: "担保エージェントは担保権実行を通算180日まで遅らせることができ、その間もGPUの価値は下がります。",
+    saleRisk: "買い手が見つからない。最終分配日より前に換金するには、他の保有者に売却するしかありません。",
     codeRisk: "コントラクト、オラクル、決済トークンに障害が起きる。預金保険の対象ではありません。",
     simulated: "シミュレーションの範囲",
     onLocalChain:
-      "これはローカルのテストチェーンです。資金に価値はなく、GPU・賃借人・他の投資家はプログラムが演じ、時計は先に進められます。コントラクトとすべての計算は本物です。",
+      "これはローカルのテストチェーンです。資金に価値はなく、GPU・リース先・他の投資家はプログラムが演じ、時計は先に進められます。コントラクトとすべての計算は本物です。",
     projected:
-      "過去の支払いと残高はチェーンから読み取った値です。利回り、今後の支払い、GPU の評価額は見積もりであり、保証ではありません。",
+      "過去の支払いと残高はチェーンから読み取った値です。利回り、今後の支払い、GPUの評価額は見積もりであり、保証ではありません。",
   },
 });

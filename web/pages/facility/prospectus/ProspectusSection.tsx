@@ -1,12 +1,12 @@
-import { NativeSelect, SimpleGrid, Stack, Text, Title } from "@mantine/core";
+import { Alert, NativeSelect, SimpleGrid, Stack, Text, Title } from "@mantine/core";
 import { Fragment, useState, type ReactNode } from "react";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import type { Prospectus } from "../../../../server/schemas/prospectus.ts";
 import { countryName } from "../../../../server/wording/countries.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
-import { Fold } from "../../../components/Fold.tsx";
 import { Money } from "../../../components/Money.tsx";
+import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
 import { countText, timeText } from "../../../format.ts";
@@ -18,23 +18,27 @@ import { prospectusWords } from "./prospectusWords.ts";
 import { PublishForm } from "./PublishForm.tsx";
 import { VendorTiesPart } from "./VendorTies.tsx";
 
-/** What the sponsor says about its facility. It is folded, but a missing prospectus is not. */
+/** Warns subscribers if there is no prospectus. */
+export function MissingProspectus({ facility: { address } }: { facility: Facility }) {
+  const words = useWords(prospectusWords);
+  const { data } = useAnswer("/v1/facilities/:address/prospectus", { params: { address } });
+  if (data?.versions.length !== 0) return null;
+  return (
+    <Alert color="yellow" mb="sm" role="note" title={words.none}>
+      {words.noneHint}
+    </Alert>
+  );
+}
+
+/** What the sponsor says about its facility. */
 export function ProspectusSection({ facility }: { facility: Facility }) {
   const words = useWords(prospectusWords);
   const { language } = useLanguage();
   const answer = useAnswer("/v1/facilities/:address/prospectus", { params: { address: facility.address } });
   const isSponsor = useWallet().account?.toLowerCase() === facility.sponsor.toLowerCase();
   const [chosen, choose] = useState<string>();
-  const isRaising = facility.state === "Raising";
-  const versionCount = answer.data?.versions.length ?? 0;
-  if (!isRaising && !isSponsor && versionCount === 0) return null;
-
   const content = (
-    <Answered
-      of={answer}
-      isEmpty={({ versions }) => versions.length === 0}
-      empty={<Empty title={words.none}>{words.noneHint}</Empty>}
-    >
+    <Answered of={answer} isEmpty={({ versions }) => versions.length === 0} empty={<Empty title={words.none} />}>
       {({ versions }) => {
         const { prospectus, sponsor, digest, receivedAt } =
           versions.find((one) => one.digest === chosen) ?? versions[0]!;
@@ -67,18 +71,12 @@ export function ProspectusSection({ facility }: { facility: Facility }) {
     </Answered>
   );
   return (
-    <Stack gap={0} mb="md">
-      {versionCount === 0 ? (
-        content
-      ) : (
-        <Fold title={words.show} isSection lead={words.lead}>
-          {content}
-        </Fold>
-      )}
+    <Section title={words.title} lead={answer.data?.versions[0] && words.lead}>
+      {content}
       {isSponsor && answer.data !== undefined && (
         <PublishForm facility={facility} last={answer.data.versions[0]?.prospectus} />
       )}
-    </Stack>
+    </Section>
   );
 }
 
@@ -135,7 +133,7 @@ function Pairs({ title, rows }: { title: string; rows: [string, ReactNode][] }) 
       <Title order={3} size="h6">
         {title}
       </Title>
-      <dl className="pairs" style={{ gridTemplateColumns: "1fr auto" }}>
+      <dl className="facts" style={{ gridTemplateColumns: "1fr auto" }}>
         {rows.map(([name, value], place) => (
           <Fragment key={place}>
             <dt>{name}</dt>

@@ -3,7 +3,9 @@ import type { Facility } from "../../../../server/schemas/api.ts";
 import type { VendorTie } from "../../../../server/schemas/prospectus.ts";
 import { VENDOR_TIE_WORDS, vendorTieText } from "../../../../server/wording/papers/vendorTies.ts";
 import { useAnswer } from "../../../api/api.tsx";
+import { amountText, withSigns } from "../../../format.ts";
 import { useLanguage } from "../../../language.tsx";
+import { useSigns } from "../../../signs.tsx";
 
 /** The vendors' ties that the newest prospectus declares. Their notes are left to the prospectus itself. */
 export function VendorTies({ facility }: { facility: Facility }) {
@@ -14,11 +16,12 @@ export function VendorTies({ facility }: { facility: Facility }) {
 
 export function VendorTiesPart({ facility, ties = [] }: { facility: Facility; ties: VendorTie[] | undefined }) {
   const { language } = useLanguage();
+  const signs = useSigns();
   if (ties.length === 0) return null;
   const { title, caveat } = VENDOR_TIE_WORDS[language];
   const targetAssets = facility.classes.reduce((sum, one) => sum + BigInt(one.targetAssets), 0n);
   const money = (assets: bigint) =>
-    `${(assets / 10n ** BigInt(facility.assetDecimalCount)).toLocaleString(language)} ${facility.assetSymbol}`;
+    withSigns(`${amountText(assets, facility.assetDecimalCount, language, 0)} ${facility.assetSymbol}`, signs);
   return (
     <Alert
       color="yellow"

@@ -4,7 +4,6 @@ export const prospectusWords = inBoth({
   en: {
     title: "Prospectus",
     lead: "The sponsor wrote and signed these plans, and nobody has checked them. Only the target, the end of the raise and the first payment date are fixed on the chain.",
-    show: "Show the prospectus",
     none: "The sponsor has published no prospectus",
     noneHint: "Ask it what the money is for before you subscribe.",
     target: "Target",
@@ -24,8 +23,7 @@ export const prospectusWords = inBoth({
   },
   ja: {
     title: "目論見書",
-    lead: "この計画はスポンサーが作成して署名したもので、第三者は検証していません。チェーン上で確定しているのは、募集目標、募集期限、最初の支払日だけです。",
-    show: "目論見書を表示",
+    lead: "この計画はスポンサーが作成して署名したもので、第三者は検証していません。チェーン上で確定しているのは、募集目標、募集期限、最初の分配日だけです。",
     none: "スポンサーは目論見書を公開していません",
     noneHint: "申し込む前に、資金の使途をスポンサーに確認してください。",
     target: "募集目標",
@@ -34,7 +32,7 @@ export const prospectusWords = inBoth({
     dates: "日程",
     risks: "スポンサーが挙げるリスク",
     raiseEnds: "募集期限",
-    firstPayment: "最初の支払日",
+    firstPayment: "最初の分配日",
     version: (version, date) => `第${version}版（${date}）`,
     versions: "版",
     signedBy: "署名者",

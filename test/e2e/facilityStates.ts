@@ -1,0 +1,115 @@
+import { expect } from "chai";
+import type { Page } from "playwright-core";
+
+import type { Stage } from "./stage.ts";
+import { clipped, settled } from "./visiting.ts";
+
+// The states of a facility's page that the demo does not reach. Each changes some fields of the API's real answers.
+
+interface State {
+  /** By the last part of a route's path; "facility" is the facility itself. */
+  readonly changes: Record<string, object>;
+  readonly shows: RegExp;
+  readonly hides: RegExp;
+}
+
+const AT = "1790000000";
+const ASSETS = "5000000000";
+const arrears = {
+  totalAssets: ASSETS,
+  sinceAt: AT,
+  parts: [{ kind: "Interest", subjectIndex: 0, assets: ASSETS, sinceAt: AT }],
+};
+const defaulter = {
+  lessee: `0x${"1".repeat(40)}`,
+  rentBps: 8000,
+  leaseBucket: 0,
+  ratedBucket: null,
+  isRated: false,
+  isOverdue: false,
+};
+const auction = {
+  lotId: "1",
+  startedAt: AT,
+  priceAssets: ASSETS,
+  startAssets: ASSETS,
+  floorAssets: "0",
+  endsAt: AT,
+  stoppedUntilAt: null,
+};
+
+const STATES: Record<string, State> = {
+  unrated: {
+    changes: { outcomes: { defaulter } },
+    shows: /Assumed chance: 3\.00% a year[^]+0x1111…1111[^]+no valid rating/,
+    hides: /rater set/,
+  },
+  arrears: {
+    changes: { facility: { arrears }, outcomes: { defaulter: { ...defaulter, isOverdue: true } } },
+    shows: /In arrears: 5,000[^]+Who is paid first[^]+already overdue[^]+late or not at all/,
+    hides: /Assumed chance|Performing/,
+  },
+  enforcement: {
+    changes: { facility: { state: "Enforcement" }, auctions: { items: [auction] } },
+    shows: /—\s+In enforcement[^]+Auctions of the GPUs[^]+Buy lot 1/,
+    hides: /Coming payments/,
+  },
+  closed: {
+    changes: { facility: { state: "Closed" } },
+    shows: /ended without repaying/,
+    hides: /a year|Repaid in full/,
+  },
+  cancelled: { changes: { facility: { state: "Refunding" } }, shows: /take their money back/, hides: /a year/ },
+  unoffered: {
+    changes: { orders: { items: [] } },
+    shows: /At the estimated value; none on offer/,
+    hides: /Review purchase/,
+  },
+  expired: {
+    changes: { value: { computedAt: null, isUsable: false } },
+    shows: /Collateral\s+—\s+value out of date/,
+    hides: /valued on/,
+  },
+  unknown: {
+    changes: { outcomes: { outcomes: [], defaultLossAssets: [], defaulter: undefined } },
+    shows: /Chance: not known[^]+defaults\s+not known/,
+    hides: /defaults\s+0\.0%|Assumed chance/,
+  },
+};
+
+/** Fails if a state is shown wrongly on a phone, or if the tranche in the address is not the chosen one. */
+export async function checkFacilityStates(stage: Stage): Promise<void> {
+  const { page, context } = await stage.visit(`/facilities/${stage.performing}?tranche=1`, { width: 390, height: 844 });
+  try {
+    await page.getByText(/In the base case, .+ of Equity brings/).waitFor();
+    await page.getByRole("radio", { name: /^Senior/ }).click();
+    await page.getByText(/of Senior is scheduled to bring/).waitFor();
+    await page.getByRole("link", { name: "Assumptions" }).click();
+    await page.getByText("Scenarios and assumptions: Senior").waitFor();
+    for (const [name, { changes, shows, hides }] of Object.entries(STATES)) {
+      await openChanged(page, stage.performing, changes);
+      expect(await page.innerText("main"), name)
+        .to.match(shows)
+        .and.not.match(hides);
+      expect(await clipped(page), name).to.deep.equal([]);
+    }
+  } finally {
+    await page.unrouteAll({ behavior: "ignoreErrors" });
+    await context.close();
+  }
+}
+
+async function openChanged(page: Page, address: string, changes: State["changes"]): Promise<void> {
+  await page.unrouteAll({ behavior: "ignoreErrors" });
+  for (const [part, fields] of Object.entries(changes))
+    await page.route(
+      new RegExp(String.raw`/v1/.*\b${part === "facility" ? `facilities/${address}` : part}(\?|$)`),
+      async (route) => {
+        const answer = (await (await fetch(route.request().url())).json()) as object;
+        await route.fulfill({ json: { ...answer, ...fields } });
+      },
+    );
+  await page.goto(`/facilities/${address}`);
+  await page.getByTestId("stack").waitFor();
+  await settled(page);
+}

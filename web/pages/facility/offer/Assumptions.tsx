@@ -1,0 +1,55 @@
+import { Text } from "@mantine/core";
+import type { FacilityClass } from "../../../../server/schemas/facilities.ts";
+import { useAnswer } from "../../../api/api.tsx";
+import { Figure, Figures } from "../../../components/Figure.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Loading } from "../../../components/States.tsx";
+import { percentText, timesText } from "../../../format.ts";
+import { moneyOf, type Facts } from "../minute/explained.ts";
+import { offerWords } from "./offerWords.ts";
+import { saleIn, type Scenario } from "./stack.ts";
+import { trancheName } from "./trancheTexts.ts";
+import { useTranche } from "./useTranche.ts";
+
+/** Says what becomes of this facility's GPUs in a scenario. */
+export function useSaleText({ facility, language }: Facts): (scenario: Scenario) => string | undefined {
+  const words = offerWords[language];
+  const pool = useAnswer("/v1/facilities/:address/pool", { params: { address: facility.address } }).data;
+  return (scenario) => {
+    if (pool === undefined) return undefined;
+    const { kind, bps } = saleIn(scenario, facility, pool.optionCount);
+    return kind === "returned" ? words.returned : words[kind](percentText(bps, language, bps % 100 === 0 ? 0 : 1));
+  };
+}
+
+/** A tranche's result in every scenario, and what they all assume. */
+export function Assumptions({ facts, of }: { facts: Facts; of: FacilityClass }) {
+  const { facility, language } = facts;
+  const words = offerWords[language];
+  const { results, isLoading } = useTranche(facts, of);
+  const saleText = useSaleText(facts);
+  if (isLoading) return <Loading />;
+  return (
+    <Section title={words.resultsOf(trancheName(facility, of, language))}>
+      <Figures perRow={2}>
+        {Object.values(results).map(({ scenario, lossBps, multipleBps, yieldBps, unpaidAssets }) => {
+          const back = multipleBps !== null && words.back(timesText(multipleBps, language));
+          const notes = [saleText(scenario), unpaidAssets > 0n ? words.unpaid(moneyOf(facts)(unpaidAssets)) : back];
+          return (
+            <Figure
+              key={scenario}
+              label={words.scenarios[scenario]}
+              note={notes.filter(Boolean).join(" · ")}
+              tone={lossBps > 0 ? "bad" : undefined}
+            >
+              {lossBps > 0 || yieldBps === null
+                ? words.loss(percentText(lossBps, language, 1))
+                : words.yearly(percentText(yieldBps, language, 1))}
+            </Figure>
+          );
+        })}
+      </Figures>
+      <Text mt="md">{results.Default === undefined ? words.noOutcomes : words.assumed}</Text>
+    </Section>
+  );
+}

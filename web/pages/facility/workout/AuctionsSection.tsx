@@ -1,0 +1,43 @@
+import type { Facility } from "../../../../server/schemas/api.ts";
+import { useWholeList } from "../../../api/api.tsx";
+import { DataTable } from "../../../components/DataTable.tsx";
+import { Money } from "../../../components/Money.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { Answered, Empty } from "../../../components/States.tsx";
+import { When } from "../../../components/When.tsx";
+import { useWords } from "../../../language.tsx";
+import { ActionLink } from "../../actions/ActionLink.tsx";
+import { workoutWords } from "./workoutWords.ts";
+
+/** The lots that are for sale. In enforcement their prices decide what holders get. */
+export function AuctionsSection({ facility: { address } }: { facility: Facility }) {
+  const words = useWords(workoutWords);
+  const auctions = useWholeList("/v1/facilities/:address/auctions", "after", { params: { address } });
+  return (
+    <Section title={words.auctions} lead={words.auctionsLead}>
+      <Answered of={auctions} empty={<Empty title={words.noAuction} />}>
+        {(rows) => (
+          <DataTable
+            caption={words.auctions}
+            rows={rows}
+            rowKey={({ lotId }) => lotId}
+            columns={[
+              {
+                key: "lot",
+                title: words.lot,
+                cell: ({ lotId }) => (
+                  <ActionLink action="operator buy" fields={{ lot: lotId }}>
+                    {words.buy(lotId)}
+                  </ActionLink>
+                ),
+              },
+              { key: "price", title: words.price, isFigure: true, cell: (one) => <Money assets={one.priceAssets} /> },
+              { key: "floor", title: words.floor, isFigure: true, cell: (one) => <Money assets={one.floorAssets} /> },
+              { key: "until", title: words.until, cell: ({ endsAt }) => <When at={endsAt} isLocal /> },
+            ]}
+          />
+        )}
+      </Answered>
+    </Section>
+  );
+}
