@@ -55,6 +55,13 @@ const OUTCOME = {
   defaultAt: orNull(Type.String({ ...UnixTime, description: "by when anyone can start an enforcement" })),
 };
 
+const allInRateBps = orNull(
+  Type.Integer({
+    ...Bps,
+    description: "as rateBps, with depositAssets locked from the draw until it can be withdrawn",
+  }),
+);
+
 const PriceSchema = Type.Object(
   {
     drawnAt: UnixTime,
@@ -63,7 +70,9 @@ const PriceSchema = Type.Object(
     ...OUTCOME,
     unpaidAssets: amount("the lot's part of poolUnpaidAssets, without what is owed to the operator"),
     poolUnpaidAssets: amount("what the facility owes beyond its cash after the last of the dates"),
-    atCap: orNull(Type.Object(OUTCOME, { ...strict, description: "if each index is at its cap from now on" })),
+    atCap: orNull(
+      Type.Object({ ...OUTCOME, allInRateBps }, { ...strict, description: "if each index is at its cap from now on" }),
+    ),
     coupons: Type.Array(Type.Object({ name: Type.String(), couponBps: Bps, isFloating: Type.Boolean() }, strict), {
       description: "of the senior classes, from the second period on",
     }),
@@ -76,6 +85,8 @@ const PriceSchema = Type.Object(
     dates: Type.Array(
       Type.Object({ dueAt: UnixTime, ...USES, owedAssets: amount("to all classes and payees afterwards") }, strict),
     ),
+    depositAssets: amount("the lot's required performance deposit, posted or not, at today's exchange rate"),
+    allInRateBps,
   },
   strict,
 );

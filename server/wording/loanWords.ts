@@ -3,14 +3,16 @@ import { counted } from "../protocol/plural.ts";
 // A proposed loan in words, for the portal and the command line.
 
 const en = {
-  received: "You receive",
-  receivedNote: (principal: string, reserve: string) =>
-    `a loan of ${principal}, less a reserve of ${reserve} that comes back at the end`,
+  received: "Cash after deposit",
+  receivedNote: (principal: string, reserve: string, deposit: string) =>
+    `${principal} loan, less ${reserve} reserve and ${deposit} deposit; both come back`,
+  deposit: "Performance deposit, locked during the loan",
   debt: "You owe",
   debtText: (principal: string, coupon: string, count: number, first: string) =>
-    `${principal} at ${coupon}, in ${counted(count, "payment")} from ${first}`,
+    `${principal} at ${coupon}, ${counted(count, "payment")} from ${first}`,
   rate: "All-in rate",
-  rateNote: (coupon: string, interest: string) => `the coupon is ${coupon}, and the interest ${interest} in all`,
+  rateNote: (coupon: string, interest: string) =>
+    `with reserve and deposit; coupon ${coupon}, total interest ${interest}`,
   payment: "Monthly payment",
   paymentNote: (count: number, first: string) => `taken from the rent ${counted(count, "time")}, first on ${first}`,
   back: "Back to you each month",
@@ -18,7 +20,7 @@ const en = {
   backNote: (costs: string) => `${costs} of it is for your operating costs, and is paid before the lenders`,
   netNote: "the lessee pays the operating costs",
   lienEnd: "The lien ends by",
-  lienNote: "you release the lot then, or pay the loan off at any time after its first month, without a premium",
+  lienNote: "or pay off sooner, after the first month, without a premium",
   date: "Payment date",
   columns: {
     rentAssets: "Rent",
@@ -43,7 +45,8 @@ const en = {
   costs: (power: string, space: string) =>
     `Operating costs assume ${power} for a kWh and ${space} for a kW-month of colocation, with staff, spares and insurance. You bear any difference.`,
   punctual:
-    "The lessee pays in full when due, and gets no service credits. Taxes, gas, the auditor's fees and the lot's performance deposit are left out.",
+    "The lessee pays in full when due, and gets no service credits. The performance deposit is held in dollars, earns nothing, and counts from the draw until you can withdraw it. Taxes, gas and the auditor's fees are left out.",
+  noCash: "The performance deposit locks as much as this loan pays out, or more, so the loan leaves you no cash.",
   covenants: (cover: string, ltv: string, coverage: string) =>
     `You get only the operating costs while the cover is below ${cover}, the debt is above ${ltv} of the value after haircuts, under ${coverage} of the GPUs report, or the lot is in another country. A falling rent index or a lapsed attestation lowers that value. If a breach lasts, all spare rent can go to repay the loan. If the loan is not paid, the lot can be sold.`,
   mayLeave: (day: string) =>
@@ -62,20 +65,22 @@ const en = {
 };
 
 const ja: typeof en = {
-  received: "手取額",
-  receivedNote: (principal, reserve) => `借入額 ${principal} から、最後に返還される準備金 ${reserve} を差し引いた額`,
+  received: "保証金差引後の手取額",
+  receivedNote: (principal, reserve, deposit) =>
+    `借入額${principal}から準備金${reserve}と保証金${deposit}を控除（いずれも完済後に返還）`,
+  deposit: "借入期間中に拘束される保証金",
   debt: "借入額",
-  debtText: (principal, coupon, count, first) => `${principal}（表面利率 ${coupon}、${first} から ${count} 回返済）`,
+  debtText: (principal, coupon, count, first) => `${principal}（表面利率${coupon}、${first}から${count}回返済）`,
   rate: "実質年率",
-  rateNote: (coupon, interest) => `表面利率は ${coupon}、利息の総額は ${interest}`,
+  rateNote: (coupon, interest) => `準備金と保証金を含む。表面利率${coupon}、利息総額${interest}`,
   payment: "毎月の返済額",
-  paymentNote: (count, first) => `賃料から ${count} 回返済、初回は ${first}`,
+  paymentNote: (count, first) => `賃料から${count}回返済、初回は${first}`,
   back: "毎月の受取額",
   leastBack: "毎月の最低受取額",
-  backNote: (costs) => `うち ${costs} は運営費で、貸し手より先に支払われます`,
-  netNote: "運営費は賃借人が負担します",
+  backNote: (costs) => `うち${costs}は運営費で、貸し手より先に支払われます`,
+  netNote: "運営費はリース先が負担します",
   lienEnd: "担保権の最終日",
-  lienNote: "この日までに解除できます。1か月経過後は、手数料なしで期限前に完済できます",
+  lienNote: "1か月経過後は、手数料なしで繰上完済できます",
   date: "支払日",
   columns: {
     rentAssets: "賃料",
@@ -88,32 +93,33 @@ const ja: typeof en = {
   terms: "条件と前提",
   inTheWay: "先に解消が必要な事項",
   size: (byCover, byValue, cover, ltv, book) =>
-    `借入の上限は、運営費控除後の賃料からは ${byCover}、ロットの価値からは ${byValue} です。この融資の DSCR は ${cover}、簿価 ${book} に対する比率は ${ltv} です。`,
+    `借入の上限は、運営費控除後の賃料からは${byCover}、ロットの価値からは${byValue}です。この融資のDSCRは${cover}、簿価${book}に対する比率は${ltv}です。`,
   closing: (day, interest) =>
-    `${day} に募集を終了して引き出す前提です。1日早めるごとに、初回の利息が約 ${interest} 増えます。引き出し後の賃料はすべてファシリティを経由します。`,
+    `${day}に募集を終了して引き出す前提です。1日早めるごとに、初回の利息が約${interest}増えます。引き出し後の賃料はすべて案件を経由します。`,
   window: (earlyDays, last) =>
-    `募集の終了と引き出しは、予定日の ${earlyDays} 日前から ${last} までの同じ日に行ってください。この期間を外れると、初回の利息が過大になるか初回の賃料がなくなり、余剰賃料が数か月留保されることがあります。`,
+    `募集の終了と引き出しは、予定日の${earlyDays}日前から${last}までの同じ日に行ってください。この期間を外れると、初回の利息が過大になるか初回の賃料がなくなり、余剰賃料が数か月留保されることがあります。`,
   evidence: (day) =>
-    `${day === null ? "" : `ロットの証明は ${day} に失効します。`}証明は、通常 30 日から 90 日ごとに監査人による更新が必要です。失効するとロットの価値がゼロになり、余剰賃料の留保や早期償還につながることがあります。`,
+    `${day === null ? "" : `ロットの証明は${day}に失効します。`}証明は、通常30日から90日ごとに監査人による更新が必要です。失効するとロットの価値がゼロになり、余剰賃料の留保や早期償還につながることがあります。`,
   proposal:
     "表面利率はあなたの提示条件です。発行者の承認と、投資家による全額の申し込みが必要です。劣後持分を保有するため、あなたにも資格証明が必要です。",
   costs: (power, space) =>
-    `運営費は、電力を 1 kWh あたり ${power}、コロケーションを 1 kW あたり月額 ${space} とし、人件費、予備部品、保険料を含みます。差額はあなたの負担です。`,
+    `運営費は、電力を1 kWhあたり${power}、コロケーションを1 kWあたり月額${space}とし、人件費、予備部品、保険料を含みます。差額はあなたの負担です。`,
   punctual:
-    "賃借人は期日に全額を支払い、SLA による減額はないものとします。税金、ガス代、監査人の報酬、ロットの保証金は含みません。",
+    "リース先は期日に全額を支払い、SLAによる減額はないものとします。保証金は米ドル建て・無利息で、借入日から返還可能日までを算入します。税金、ガス代、監査人の報酬は含みません。",
+  noCash: "保証金が入金額以上となるため、この融資では手元資金が増えません。",
   covenants: (cover, ltv, coverage) =>
-    `DSCR が ${cover} 未満、債務が掛目適用後の価値の ${ltv} 超、報告する GPU が ${coverage} 未満、またはロットが国外にある間は、運営費だけが支払われます。賃料指数の下落や証明の失効は価値を下げます。違反が続くと、余剰賃料はすべて返済に充てられることがあります。返済が滞ると、ロットは売却されることがあります。`,
-  mayLeave: (day) => `賃借人は ${day} 以降に解約できます。その場合は、再リースするか完済する必要があります。`,
-  mayRenew: "賃借人が更新した場合、担保権は更新後のリースの終了または期限前完済まで続きます。",
+    `DSCRが${cover}未満、債務が掛目適用後の価値の${ltv}超、報告するGPUが${coverage}未満、またはロットが国外にある間は、運営費だけが支払われます。賃料指数の下落や証明の失効は価値を下げます。違反が続くと、余剰賃料はすべて返済に充てられることがあります。返済が滞ると、ロットは売却されることがあります。`,
+  mayLeave: (day) => `リース先は${day}以降に解約できます。その場合は、再リースするか完済する必要があります。`,
+  mayRenew: "リース先が更新した場合、担保権は更新後のリースの終了または期限前完済まで続きます。",
   mayBuy: (price, day) =>
-    `賃借人は ${day} 以降、ロットを ${price} で購入できます。その場合は賃料が終了し、代金はまず返済に充てられます。`,
-  expiresFirst: (day) => `ロットの証明は、引き出し前の ${day} に失効します。監査人が更新しないと引き出せません。`,
+    `リース先は${day}以降、ロットを${price}で購入できます。その場合は賃料が終了し、代金はまず返済に充てられます。`,
+  expiresFirst: (day) => `ロットの証明は、引き出し前の${day}に失効します。監査人が更新しないと引き出せません。`,
   slowPayer: (count, total) =>
-    `賃借人が支払期日に支払う場合、引き出し日には ${count} 件、合計約 ${total} の請求が未払いです。未払いの請求がある間は引き出せないため、申し込む前に早期の支払いを取り決めてください。`,
+    `リース先が支払期日に支払う場合、引き出し日には${count}件、合計約${total}の請求が未払いです。未払いの請求がある間は引き出せないため、申し込む前に早期の支払いを取り決めてください。`,
   tooEarly: (day) =>
-    `この融資の実行予定日は ${day} ですが、利息は募集終了時から発生します。その全額が初回の返済に加わり、借り手の余剰賃料が留保されることがあります。予定日が近づくまでお待ちください。`,
+    `この融資の実行予定日は${day}ですが、利息は募集終了時から発生します。その全額が初回の返済に加わり、借り手の余剰賃料が留保されることがあります。予定日が近づくまでお待ちください。`,
   tooLate: (lotId) =>
-    `この融資が見込むロット ${lotId} の賃料は引き出し前に請求済みのため、ファシリティには入りません。初回の返済が不足し、借り手の余剰賃料が数か月留保されることがあります。`,
+    `この融資が見込むロット${lotId}の賃料は引き出し前に請求済みのため、案件には入りません。初回の返済が不足し、借り手の余剰賃料が数か月留保されることがあります。`,
 };
 
 export const LOAN_WORDS = { en, ja };

@@ -5,6 +5,7 @@ import { counted } from "../protocol/plural.ts";
 
 const en = {
   draw: "Assumed draw",
+  deposit: "Locked deposit, counted in the rate",
   rate: "Effective yearly rate",
   cost: "Total cost",
   free: "Lien released",
@@ -60,11 +61,12 @@ const en = {
   fixed: (name: string, rate: string) => `${name} earns ${rate} a year.`,
   floating: (name: string, rate: string) => `${name} earns ${rate} a year while its index stays as last published.`,
   covenants:
-    "Of the covenants only the debt service cover is tested. Taxes, gas and the lot's performance deposit are left out.",
+    "Of the covenants only the debt service cover is tested. The performance deposit comes back in full. Taxes and gas are left out.",
 };
 
 const ja: typeof en = {
   draw: "想定する引き出し額",
+  deposit: "保証金（実質年率に算入）",
   rate: "実質年率",
   cost: "総コスト",
   free: "担保を解除できる日",
@@ -85,40 +87,39 @@ const ja: typeof en = {
   },
   gaps: {
     OlderContracts:
-      "バージョン0.3.0より前のコントラクトのファシリティではコストを計算しません。スポンサーにお問い合わせください。",
+      "バージョン0.3.0より前のコントラクトの案件ではコストを計算しません。スポンサーにお問い合わせください。",
     Purchase:
-      "このファシリティはハードウェアを買い取ります。ロットは戻らないため、金利はありません。スポンサーが引き出す額と引き換えに、ロットとその賃料のすべてを手放します。",
-    Pledged: "ロットは担保提供済みです。支払いはファシリティのページで確認できます。",
+      "この案件はハードウェアを買い取ります。ロットは戻らないため、金利はありません。スポンサーが引き出す額と引き換えに、ロットとその賃料のすべてを手放します。",
+    Pledged: "ロットは担保提供済みです。支払いは案件のページで確認できます。",
     CannotDraw: "このロットでは引き出せないため、コストを計算できません。満たされていない条件を確認してください。",
     OverLimit: "このロットではその額を引き出せません。より少ない額を指定するか、指定を外してください。",
     NoFixedRent:
-      "コストはファシリティが受け取る賃料で決まりますが、このロットには固定賃料のリースがありません。見込みの月額賃料を指定してください。",
+      "コストは案件が受け取る賃料で決まりますが、このロットには固定賃料のリースがありません。見込みの月額賃料を指定してください。",
   },
   noneBack: (rent) =>
-    `ファシリティは賃料の全額 ${rent} を受け取ります。手数料とシニアノートへの支払いの残りは劣後持分のものです。GPU事業者は劣後持分を保有していないため、電気代や人件費に充てる資金は戻りません。`,
-  feesBack: (rent, back) =>
-    `ファシリティは賃料の全額 ${rent} を受け取ります。GPU事業者に戻るのは手数料の ${back} だけです。`,
+    `案件は賃料の全額${rent}を受け取ります。手数料とシニアノートへの支払いの残りは劣後持分のものです。GPU事業者は劣後持分を保有していないため、電気代や人件費に充てる資金は戻りません。`,
+  feesBack: (rent, back) => `案件は賃料の全額${rent}を受け取ります。GPU事業者に戻るのは手数料の${back}だけです。`,
   someBack: (rent, back, stake) =>
-    `ファシリティは賃料の全額 ${rent} を受け取ります。劣後持分を保有し続ければ、GPU事業者に ${back} が戻ります。その額面のうちこのロットの分 ${stake} は調達額から差し引いています。`,
+    `案件は賃料の全額${rent}を受け取ります。劣後持分を保有し続ければ、GPU事業者に${back}が戻ります。その額面のうちこのロットの分${stake}は調達額から差し引いています。`,
   unpaid: (day, pool, own) =>
-    `賃料だけでは完済できません。${day} の時点で ${pool} が不足し、ロットが売却されるおそれがあります。コストにはこのロットの負担分 ${own} を含みますが、その後の利息、手数料、売却損は含みません。`,
+    `賃料だけでは完済できません。${day}の時点で${pool}が不足し、ロットが売却されるおそれがあります。コストにはこのロットの負担分${own}を含みますが、その後の利息、手数料、売却損は含みません。`,
   defaults: (day) =>
-    `ファシリティは不払いとなります。${day} までに誰でも担保権を実行できるようになり、実行されるとロットは売却されます。数値は実行されない場合のものです。`,
-  atCap: (cost, rate, free) => `指標金利が上限の場合、コストは ${cost}、年率は ${rate} です。担保の解除: ${free}。`,
-  defaultsAtCap: (day) => `指標金利が上限の場合、${day} までに誰でも担保権を実行できるようになります。`,
+    `案件は不払いとなります。${day}までに誰でも担保権を実行できるようになり、実行されるとロットは売却されます。数値は実行されない場合のものです。`,
+  atCap: (cost, rate, free) => `指標金利が上限の場合、コストは${cost}、年率は${rate}です。担保の解除：${free}。`,
+  defaultsAtCap: (day) => `指標金利が上限の場合、${day}までに誰でも担保権を実行できるようになります。`,
   drawn: (draw) =>
-    `スポンサーは今 ${draw} を引き出し、全額をGPU事業者に渡します。引き出しがこれより少なくても、ファシリティは賃料の全額を受け取ります。`,
+    `スポンサーは今${draw}を引き出し、全額をGPU事業者に渡します。引き出しがこれより少なくても、案件は賃料の全額を受け取ります。`,
   raising: "募集は今、目標額に達します。",
   alone: "他のロットは加わらず、引き出しは今終了します。手数料と準備金はすべてこのロットが負担します。",
   pool: (count, draws) =>
-    `判明している ${count} 件のロットで計 ${draws} を引き出し、引き出しは今終了します。支払いは引き出し額で按分しますが、各ロットは債務の全額を担保します。`,
-  rentless: (count) => `固定賃料のない他のロット ${count} 件の収入はゼロとします。`,
+    `判明している${count}件のロットで計${draws}を引き出し、引き出しは今終了します。支払いは引き出し額で按分しますが、各ロットは債務の全額を担保します。`,
+  rentless: (count) => `固定賃料のない他のロット${count}件の収入はゼロとします。`,
   paid: "賃料は各月の終了時に請求され、期日に全額支払われます。解約、更新、購入、賃料の減額、その他の収入はありません。",
   notRelet: "リースの終了後、ロットに収入はありません。",
-  assumed: (rent) => `リースで賃料が固定されていない月の収入は ${rent} とします。`,
-  fixed: (name, rate) => `${name} の利率は年 ${rate} です。`,
-  floating: (name, rate) => `指標金利は直近の公表値のままとし、${name} の利率は年 ${rate} です。`,
-  covenants: "コベナンツは DSCR のみを判定します。税金、ガス代、ロットの保証金は含みません。",
+  assumed: (rent) => `リースで賃料が固定されていない月の収入は${rent}とします。`,
+  fixed: (name, rate) => `${name}の利率は年${rate}です。`,
+  floating: (name, rate) => `指標金利は直近の公表値のままとし、${name}の利率は年${rate}です。`,
+  covenants: "財務制限条項は元利金カバー率のみを判定します。保証金は全額返還されるものとし、税金とガス代は含みません。",
 };
 
 export const PRICE_WORDS = { en, ja };
@@ -148,7 +149,7 @@ export function priceWarnings(price: Price, { words, amount, day, percent }: Pri
   if (defaultAt !== null) lines.push(words.defaults(day(defaultAt)));
   if (atCap === null) return lines;
   const free = atCap.freeAt === null ? words.notFree : day(atCap.freeAt);
-  lines.push(words.atCap(amount(atCap.totalCostAssets), percent(atCap.rateBps), free));
+  lines.push(words.atCap(amount(atCap.totalCostAssets), percent(atCap.allInRateBps), free));
   if (atCap.defaultAt !== null && defaultAt === null) lines.push(words.defaultsAtCap(day(atCap.defaultAt)));
   return lines;
 }

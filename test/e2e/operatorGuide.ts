@@ -115,10 +115,10 @@ describe("the guide for operators", function () {
       "[done] The sponsor draws",
     ])
       expect(told).to.contain(line);
-    const promised = BigInt(/You receive: ([\d,]+)\.00 tUSD\n/.exec(told)![1]!.replaceAll(",", ""));
+    const promised = BigInt(/Cash after deposit: ([\d,]+)\.00 tUSD\n/.exec(told)![1]!.replaceAll(",", ""));
     const { registry } = job.program.contracts;
     expect(await registry.lienHolder(shell["LOT"]!)).to.equal(shell["FACILITY"]);
-    expect(await balanceOf(shell["ADDRESS"]!)).to.equal((1_000_000n - 12_000n + promised) * UNITS);
+    expect(await balanceOf(shell["ADDRESS"]!)).to.equal((1_000_000n + promised) * UNITS);
   });
 
   describe("beyond the guide", () => {

@@ -79,8 +79,8 @@ describe('a newcomer who presses "Try it"', function () {
     const lotId = await leaseNewLot(stage, visitor, "8400");
     await stage.passHours(1);
     await page.getByText("The lot has never reported").waitFor({ state: "detached" });
-    const before = (await balance()) - (await contracts().bonds.requiredLotAssets(lotId));
-    const promised = await figureOf(page, "You receive");
+    const before = await balance();
+    const promised = await figureOf(page, "Cash after deposit");
     await borrow(stage, page);
     expect(
       await contracts()

@@ -6,13 +6,13 @@ import { LOAN_WORDS } from "../../wording/loanWords.ts";
 import type { PriceFormatter } from "../../wording/priceWords.ts";
 import type { Effect } from "../action.ts";
 import type { Language } from "../figures.ts";
-import { leading } from "../ranks.ts";
+import { folded, leading } from "../ranks.ts";
 import { bothLanguages } from "./amounts.ts";
 import type { Proposal } from "./loanProposal.ts";
 
 type Formatter = Omit<PriceFormatter, "words">;
 
-const times = (bps: number | bigint) => `${(Math.floor(Number(bps) / 100) / 100).toFixed(2)}x`;
+const times = (bps: number | bigint) => `${(Math.floor(Number(bps) / 100) / 100).toFixed(2)}×`;
 
 /** The five main figures of a loan. The offer and every dialog take them from here. */
 export function loanFiguresOf(loan: Loan, language: Language, format: Formatter) {
@@ -27,12 +27,12 @@ export function loanFiguresOf(loan: Loan, language: Language, format: Formatter)
   return [
     {
       label: words.received,
-      value: amount(loan.receivedAssets),
-      note: words.receivedNote(amount(loan.principalAssets), amount(loan.reserveAssets)),
+      value: amount(loan.netCashAssets),
+      note: words.receivedNote(amount(loan.principalAssets), amount(loan.reserveAssets), amount(loan.depositAssets)),
     },
     {
       label: words.rate,
-      value: format.percent(loan.rateBps),
+      value: format.percent(loan.allInRateBps),
       note: words.rateNote(format.percent(loan.couponBps), amount(loan.interestAssets)),
     },
     {
@@ -63,7 +63,11 @@ export function sheetEffects({ loan }: { loan: Loan }, format: Formatter): Effec
       LOAN_WORDS[to].debtText(principal, format.percent(loan.couponBps), loan.monthCount, first),
     ),
   };
-  return [...effects.slice(0, -1).map(leading), debt, ...effects.slice(-1)];
+  const deposit = {
+    label: bothLanguages((to) => LOAN_WORDS[to].deposit),
+    after: bothLanguages(() => format.amount(String(loan.depositAssets))),
+  };
+  return [...effects.slice(0, -1).map(leading), debt, ...effects.slice(-1), ...folded(deposit)];
 }
 
 export function covenantsText(language: Language, format: Formatter): string {
@@ -119,6 +123,7 @@ export function termSheetOf(
     covenantsText(language, format),
   ];
   const warnings = [
+    loan.netCashAssets <= 0n && words.noCash,
     attestedUntilAt !== null && attestedUntilAt <= loan.closingAt && words.expiresFirst(day(attestedUntilAt)),
     openInvoices.count > 0 && words.slowPayer(openInvoices.count, amount(openInvoices.assets)),
   ].filter((line) => line !== false);

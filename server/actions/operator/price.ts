@@ -55,13 +55,15 @@ export function priceFormatter(unit: Unit, language: Language = "en"): PriceForm
   };
 }
 
-/** The draw, the rate, the cost, and when the lot is free. */
-export function priceEffects({ drawAssets, rateBps, totalCostAssets, freeAt }: Price, unit: Unit): Effect[] {
-  const text = (name: "draw" | "rate" | "cost" | "free" | "notFree") =>
+/** The draw, the deposit, the rate, the cost, and when the lot is free. */
+export function priceEffects(price: Price, unit: Unit): Effect[] {
+  const { drawAssets, depositAssets, allInRateBps, totalCostAssets, freeAt } = price;
+  const text = (name: "draw" | "deposit" | "rate" | "cost" | "free" | "notFree") =>
     bothLanguages((language) => PRICE_WORDS[language][name]);
   return [
     { label: text("draw"), after: amount(BigInt(drawAssets), unit, 2) },
-    { label: text("rate"), after: rateBps === null ? null : percent(BigInt(rateBps)) },
+    { label: text("deposit"), after: amount(BigInt(depositAssets), unit, 2) },
+    { label: text("rate"), after: allInRateBps === null ? null : percent(BigInt(allInRateBps)) },
     { label: text("cost"), after: amount(BigInt(totalCostAssets), unit, 2) },
     freeAt === null
       ? { label: text("free"), after: text("notFree"), tone: "bad" }

@@ -15,6 +15,14 @@ import { WAIT_SEC, type Rent } from "./rents.ts";
 /** The longest table of dates, and the monthly dates of a long lease after it. */
 const MAX_DATE_COUNT = 900;
 
+/** A lot's whole performance deposit, posted or not. It earns nothing, and no draw is possible without it. */
+export interface LockedDeposit {
+  /** Its worth in the facility's token. */
+  readonly assets: bigint;
+  /** How long its withdrawal takes once the lien has ended. */
+  readonly noticeSec: bigint;
+}
+
 /** One lot of a facility, and the rent of all its lots. */
 export interface Pledge {
   readonly lotId: string;
@@ -30,6 +38,7 @@ export interface Pledge {
   readonly otherRents: readonly Rent[];
   /** The operator's shares of the residual class. */
   readonly heldShares: bigint;
+  readonly deposit: LockedDeposit;
 }
 
 export type Uses = Record<RentUse, bigint>;
@@ -37,7 +46,7 @@ export type Uses = Record<RentUse, bigint>;
 /** Runs a copy of a facility that has just started performing, until the lot is free or can only be sold. */
 export function forecast(started: model.Facility, pledge: Pledge) {
   const facility = model.cloneFacility(started);
-  const { nowAt, letUntilAt, leaseRents } = pledge;
+  const { nowAt, letUntilAt, leaseRents, deposit } = pledge;
   const residual = model.residualOf(facility);
   const drawAssets = facility.drawnAssets.get(pledge.lotId)!;
   const poolDrawAssets = sum([...facility.drawnAssets.values()]);
@@ -104,11 +113,17 @@ export function forecast(started: model.Facility, pledge: Pledge) {
   const poolUnpaidAssets = repaidAt === null ? minus(owedOf(facility), model.cashAssets(facility)) : 0n;
   const unpaidAssets = lotPart(poolUnpaidAssets - heldPart(min(poolUnpaidAssets, residual.outstandingAssets)));
   flows.push(...own.filter((rent) => !isToCome(rent)), { paidAt: runAt, assets: unpaidAssets });
+  const freeAt = repaidAt === null ? null : max(repaidAt, letUntilAt);
+  const locked = [
+    { paidAt: nowAt, assets: deposit.assets },
+    { paidAt: (freeAt ?? runAt) + deposit.noticeSec, assets: -deposit.assets },
+  ];
   return {
     amounts: { drawAssets, poolDrawAssets, stakeAssets, unpaidAssets, poolUnpaidAssets },
     totalCostAssets: sum(flows.map(({ assets }) => assets)),
     rateBps: rateBpsOf(flows, nowAt),
-    freeAt: repaidAt === null ? null : max(repaidAt, letUntilAt),
+    allInRateBps: rateBpsOf([...flows, ...locked], nowAt),
+    freeAt,
     defaultAt,
     totals: Object.fromEntries(RENT_USES.map((use) => [use, sum(dates.map((date) => date[use]))])) as Uses,
     dates,

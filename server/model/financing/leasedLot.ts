@@ -9,7 +9,7 @@ import { max, min, minus } from "../waterfall.ts";
 import { isRentCounted } from "./covenants.ts";
 import { LOAN_TERMS, type LeasedLot } from "./loanFile.ts";
 import { residualAt } from "./loanValue.ts";
-import { lettingOf } from "./price.ts";
+import { lettingOf, lockedDepositOf } from "./price.ts";
 
 /** On exit, the contracts count an index for at most twice its reference. */
 const MAX_INDEX_FACTOR = 2;
@@ -25,18 +25,21 @@ export async function leasedLotOf(
   nowAt: bigint,
 ): Promise<LeasedLot> {
   const { registry, leases, valuation } = contracts;
-  const [lot, country, level, leaseId, rates, workingBps, bookAssets, rateRay, lease, isRated] = await Promise.all([
-    registry.lot(lotId),
-    registry.country(lotId),
-    registry.evidenceClass(lotId),
-    leases.leaseOf(lotId),
-    valuation.rates(),
-    valuation.workingShareBps(lotId),
-    valuation.bookAssets(lotId),
-    rateRayOf(contracts, token.token),
-    lettingOf(contracts, lotId, token.token),
-    isRentCounted(contracts, lotId, nowAt),
-  ]);
+  const rate = rateRayOf(contracts, token.token);
+  const [lot, country, level, leaseId, rates, workingBps, bookAssets, rateRay, lease, isRated, lockedDeposit] =
+    await Promise.all([
+      registry.lot(lotId),
+      registry.country(lotId),
+      registry.evidenceClass(lotId),
+      leases.leaseOf(lotId),
+      valuation.rates(),
+      valuation.workingShareBps(lotId),
+      valuation.bookAssets(lotId),
+      rate,
+      lettingOf(contracts, lotId, token.token),
+      isRentCounted(contracts, lotId, nowAt),
+      lockedDepositOf(contracts, lotId, rate),
+    ]);
   const [{ name }, curve, { terms, status }] = await Promise.all([
     registry.models(lot.modelId),
     valuation.curve(lot.modelId),
@@ -93,6 +96,7 @@ export async function leasedLotOf(
       sla: sla.map((step) => ({ availabilityBps: Number(step.availabilityBps), creditBps: Number(step.creditBps) })),
     },
     depositAssets: status.depositAssets,
+    lockedDeposit,
     unpaidAssets: minus(status.owedAssets, status.prepaidAssets),
     attestedUntilAt: level < LOAN_TERMS.minEvidenceClass ? null : expiries.reduce(min),
     isRated,

@@ -51,11 +51,12 @@ export function loanOf(
   principalAssets: bigint,
   file = loanFileOf(leased, closing, { ...sizing, principalAssets, reserveMonths: LOAN_TERMS.reserveMonths }),
 ) {
-  const { deal, dates, netRentOf, rateBps } = run(leased, closing, file, principalAssets);
+  const { deal, dates, netRentOf, rateBps, allInRateBps } = run(leased, closing, file, principalAssets);
   const repaying = dates.slice(0, sizing.months);
   const covers = repaying.map((date) => (netRentOf(date) * BPS) / max(1n, date.paymentAssets));
   const bookAssets = BigInt(Math.floor(bookValueAt(leased.collateral, closing.dayAt)));
   const closingAt = BigInt(calendarOf(deal).fundedAt);
+  const receivedAssets = principalAssets - amountOf(deal, deal.reserve.initial);
   return {
     file,
     closingAt,
@@ -67,7 +68,8 @@ export function loanOf(
     principalAssets,
     reserveAssets: amountOf(deal, deal.reserve.initial),
     /** The draw, less the one token that the borrower pays for the residual class. */
-    receivedAssets: principalAssets - amountOf(deal, deal.reserve.initial),
+    receivedAssets,
+    /** Without the performance deposit. */
     rateBps,
     interestAssets: sum(dates.map(({ interestAssets }) => interestAssets)),
     dscrBps: covers.reduce(min),
@@ -76,6 +78,10 @@ export function loanOf(
     lienEndAt: lienEndOf(leased.lease, repaying.at(-1)!.dueAt),
     operatingCosts: deal.lots[0]!.operatingCosts ?? null,
     dates,
+    depositAssets: leased.lockedDeposit.assets,
+    /** Negative if the deposit is more than the draw. */
+    netCashAssets: receivedAssets - leased.lockedDeposit.assets,
+    allInRateBps,
   };
 }
 
@@ -112,6 +118,7 @@ function run(leased: LeasedLot, closing: Closing, file: object, loanAssets: bigi
     reletRents: [],
     otherRents: [],
     heldShares: amountOf(deal, deal.residual.target),
+    deposit: leased.lockedDeposit,
   });
   let owedAssets = loanAssets;
   const dates = expected.dates.map(({ dueAt, rentAssets, interestAssets, principalAssets, backAssets }, index) => ({
@@ -129,7 +136,7 @@ function run(leased: LeasedLot, closing: Closing, file: object, loanAssets: bigi
   const budgetAssets = lot.operatingCosts ? monthlyBudgetOf(lot, lot.operatingCosts).totalAssets * scale : 0n;
   // The fee is a share of rent, so it is below the costs in a month of low rent.
   const netRentOf = (date: (typeof dates)[number]) => minus(date.rentAssets, max(date.costsAssets, budgetAssets));
-  return { deal, dates, netRentOf, rateBps: expected.rateBps };
+  return { deal, dates, netRentOf, rateBps: expected.rateBps, allInRateBps: expected.allInRateBps };
 }
 
 function drawnFacility(deal: Deal, nowAt: bigint): model.Facility {

@@ -7,6 +7,7 @@ import type { DealCurrency, DealLease, DealLot } from "../deal/types.ts";
 import { decimalOf, groupedOf } from "../dealFigures.ts";
 import { periodStartAt, rentAt } from "../lease.ts";
 import { min } from "../waterfall.ts";
+import type { LockedDeposit } from "./forecast.ts";
 import { bookValueAt, type Collateral } from "./loanValue.ts";
 import { AWAITED_DUE_SEC, INVOICE_SEC, type Letting } from "./rents.ts";
 
@@ -48,7 +49,9 @@ export interface LeasedLot {
     DealLease,
     "lessee" | "bucket" | "lateFeeBps" | "cureDays" | "tripleNet" | "sla" | "documentHash"
   >;
+  /** The lessee's deposit. */
   readonly depositAssets: bigint;
+  readonly lockedDeposit: LockedDeposit;
   /** What the lessee still has to pay of its invoices. */
   readonly unpaidAssets: bigint;
   /** When the evidence that a loan needs expires; null if the lot lacks it. */

@@ -3,6 +3,7 @@ import { ZeroAddress } from "ethers";
 import type { Advance } from "../../schemas/operators.ts";
 import type { LotPrice, Price, PriceGap } from "../../schemas/price.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
+import { convertedAssets, rateRayOf } from "../../protocol/currencies.ts";
 import { limitOf } from "./advance.ts";
 import { PRICINGS } from "../../protocol/lease.ts";
 import { stepsIn } from "../../protocol/leasing/rentSteps.ts";
@@ -12,7 +13,7 @@ import { leaseEndAt } from "../lease.ts";
 import { ceilDiv } from "../schedule.ts";
 import { termsOf, withDebtTerms, type SettingsJson } from "../settings.ts";
 import { max, min, minus, sum } from "../waterfall.ts";
-import { forecast } from "./forecast.ts";
+import { forecast, type LockedDeposit } from "./forecast.ts";
 import { leaseRents, reletRents, type Letting } from "./rents.ts";
 
 // The price of pledging a lot: puts a facility and its leases into the model as the chain has them, and draws on the lot.
@@ -103,6 +104,7 @@ async function priceOf(contracts: Contracts, offer: Offer, question: PriceQuesti
       isRaising && advance.borrower === operator
         ? facility.terms.classes.at(-1)!.targetAssets
         : await contracts.classToken(residualToken).balanceOf(operator),
+    deposit: await lockedDepositOf(contracts, lotId, rateRayOf(contracts, advance.asset)),
   };
   const expected = forecast(facility, pledge);
   const coupons = facility.terms.classes.slice(0, -1).map((terms, index) => ({
@@ -122,7 +124,18 @@ async function priceOf(contracts: Contracts, offer: Offer, question: PriceQuesti
     assumedRentAssets: rentAssets?.toString() ?? null,
     totals: asTexts(expected.totals),
     dates: expected.dates.map(asTexts),
+    depositAssets: String(pledge.deposit.assets),
   };
+}
+
+/** The deposit is held in dollars, so `rate` converts it to the facility's token. */
+export async function lockedDepositOf(
+  { bonds }: Contracts,
+  lotId: bigint,
+  rate: Promise<bigint>,
+): Promise<LockedDeposit> {
+  const [assets, noticeSec, rateRay] = await Promise.all([bonds.requiredLotAssets(lotId), bonds.unbondingSec(), rate]);
+  return { assets: convertedAssets(assets, rateRay), noticeSec };
 }
 
 /** The facility at the start of its funding. One that still raises reaches its targets now. */
@@ -224,12 +237,13 @@ function atCaps(facility: model.Facility, nowAt: bigint): model.Facility {
   return copy;
 }
 
-function outcomeOf({ totalCostAssets, rateBps, freeAt, defaultAt }: ReturnType<typeof forecast>) {
+function outcomeOf({ totalCostAssets, rateBps, freeAt, defaultAt, allInRateBps }: ReturnType<typeof forecast>) {
   return {
     totalCostAssets: String(totalCostAssets),
     rateBps,
     freeAt: freeAt?.toString() ?? null,
     defaultAt: defaultAt?.toString() ?? null,
+    allInRateBps,
   };
 }
 

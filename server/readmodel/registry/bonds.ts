@@ -224,15 +224,17 @@ export interface BondFilter {
   readonly operator?: string | undefined;
   readonly lotId?: bigint | undefined;
   readonly kind?: "lot" | "oracle" | undefined;
+  readonly isMet?: boolean | undefined;
   /** Applied by `bondsOf`. */
   readonly facility?: string | undefined;
 }
 
 /** A page of bonds, by id. */
 export function bondPage(bonds: readonly Bond[], { limit, after }: PageAfter<Hex>, filter: BondFilter): Bond[] {
-  const { operator, lotId, kind } = filter;
+  const { operator, lotId, kind, isMet } = filter;
   return bonds
     .filter((bond) => kind === undefined || bond.kind === kind)
+    .filter((bond) => isMet === undefined || bond.isMet === isMet)
     .filter((bond) => operator === undefined || bond.operator === operator)
     .filter((bond) => lotId === undefined || bond.lotId === String(lotId))
     .filter(({ bondId }) => after === undefined || bondId > after)

@@ -56,6 +56,7 @@ function lotWith(terms: Partial<Letting["terms"]> = {}, dueDays = 10, unitAssets
     },
     clauses: { lessee: "Lessee", bucket: 7, lateFeeBps: 1_200, cureDays: 30, tripleNet: false, sla: [] },
     depositAssets: 0n,
+    lockedDeposit: { assets: 14_000n * unitAssets, noticeSec: BigInt(14 * DAY_SEC) },
     unpaidAssets: 0n,
     attestedUntilAt: BigInt(at("2027-06-30")),
     isRated: false,
@@ -88,6 +89,38 @@ function expectSound(loan: ReturnType<typeof largestLoan>, subject = ""): void {
 }
 
 describe("the loan on a leased lot", () => {
+  it("leads with the cash and the rate that the performance deposit leaves", () => {
+    // Rent is due at once and not prepaid, so it does not wait for its payment date.
+    const lot = lotWith({}, 0);
+    const leased = { ...lot, lease: { ...lot.lease, escrowAssets: 0n } };
+    const loan = largestLoan(leased);
+    const [principal, reserve] = [Number(loan.principalAssets / USD), Number(loan.reserveAssets / USD)];
+    const monthly = (principal * (0.1 / 12)) / (1 - (1 + 0.1 / 12) ** -36);
+    const bpsWith = (deposit: number) => {
+      for (let bps = 1; ; bps++) {
+        const year = 1 + bps / 10_000;
+        const paid = (monthly * (1 - year ** -3)) / (year ** (1 / 12) - 1);
+        if (paid - reserve / year ** 3 - deposit / year ** (3 + 14 / 365) <= principal - reserve - deposit) return bps;
+      }
+    };
+    expect(loan.rateBps).to.be.closeTo(bpsWith(0), 10);
+    expect(loan.allInRateBps! - loan.rateBps!).to.be.closeTo(bpsWith(14_000) - bpsWith(0), 3);
+    const { figures, warnings } = sheetOf(leased, "2027-01-01");
+    expect(figures.slice(0, 2).map(({ value }) => parseFloat(value.replaceAll(",", "")))).to.deep.equal([
+      principal - reserve - 14_000,
+      loan.allInRateBps! / 100,
+    ]);
+    expect(warnings).to.deep.equal([]);
+  });
+
+  it("has no rate, and says why, if the deposit takes all of its cash", () => {
+    const leased = { ...lotWith(), lockedDeposit: { assets: 280_000n * USD, noticeSec: 0n } };
+    const { figures, warnings } = sheetOf(leased, "2027-01-01");
+    expect(figures[0]!.value).to.match(/^-\d/);
+    expect(figures[1]!.value).not.to.match(/\d/);
+    expect(warnings.join()).to.contain("leaves you no cash");
+  });
+
   it("limits later leases, but leaves room for the renewal of its own", () => {
     const limits = [0, 60].map((renewalPeriodCount) => {
       const { file } = largestLoan(lotWith({ exit: { ...EXIT, renewalPeriodCount, renewalRentBps: 10_000n } }));

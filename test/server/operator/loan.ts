@@ -73,6 +73,7 @@ interface Proposed {
   receivedAssets: string;
   byCoverAssets: string;
   rateBps: number;
+  allInRateBps: number;
   dates: Record<"dueAt" | "paymentAssets" | "backAssets" | "costsAssets" | "owedAssets", string>[];
 }
 
@@ -308,6 +309,8 @@ describe("operator borrow", function () {
       expect((await as(lessee).leases.lease(leaseId)).status.settledCount).to.equal(1n);
       loan = await proposed("--save loan.json");
       expect(loan.rateBps).to.be.within(1_000, 1_300);
+      // The deposit is posted by now, and still counts.
+      expect(loan.allInRateBps - loan.rateBps).to.be.within(150, 300);
       expect(await run("deal --check loan.json"))
         .to.contain("no faults")
         .and.contain(id("lease"));
@@ -329,7 +332,8 @@ describe("operator borrow", function () {
         const plan = await planOf(context, applicationId, FORMAT);
         await tryPlan(context, plan);
         expect(plan.effects.map(({ after }) => figureText(after))).to.include.members([
-          FORMAT.amount(loan.receivedAssets),
+          FORMAT.amount(String(BigInt(loan.receivedAssets) - 14_000n * USD)),
+          FORMAT.percent(loan.allInRateBps),
           FORMAT.day(loan.lienEndAt),
         ]);
         return plan.steps.map(({ label }) => label.en.split(" ")[0]);
@@ -345,10 +349,9 @@ describe("operator borrow", function () {
       await next(); // the prospectus
       await next(); // the residual class
       // The fee for operating costs is no cost of the loan in the preview of the pledge either.
-      expect(await next())
-        .to.match(/Effective yearly rate: 1[0-2]\.\d\d %/)
-        .and.contain(FORMAT.day(loan.lienEndAt))
-        .and.not.contain("280,000");
+      const pledge = await next();
+      expect(100 * Number(/Effective yearly rate: ([\d.]+)/.exec(pledge)![1])).to.be.closeTo(loan.allInRateBps, 15);
+      expect(pledge).to.contain(FORMAT.day(loan.lienEndAt)).and.not.contain("280,000");
       await give(lender, facility, BigInt(loan.principalAssets));
       await send(as(lender).facility(facility).subscribe(0, loan.principalAssets));
       const silent = { ...as(operator), telemetry: { firstEpoch: () => Promise.resolve(0n) } } as unknown as Contracts;

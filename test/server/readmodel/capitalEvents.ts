@@ -158,6 +158,9 @@ describe("capital out of events", () => {
       const bondId = lotBondId(1n);
       await bonds("Posted", { bondId, owner: operator, assets: "150", shares: "150" });
       expect(await one(1n)).to.include({ assets: "150", requiredAssets: "101", isMet: true });
+      const lotsWith = async (isMet: boolean) =>
+        (await capital.bonds({ limit: 9 }, { kind: "lot", isMet })).map(({ lotId }) => lotId);
+      expect([await lotsWith(true), await lotsWith(false)]).to.deep.equal([["1"], ["2"]]);
       await bonds("UnbondingStarted", { bondId, owner: operator, shares: "50", unbondsAt: "9" });
       expect(await one(1n)).to.include({ unbondingAssets: "50", isMet: false });
       await bonds("UnbondingCancelled", { bondId, owner: operator, shares: "50" });
