@@ -224,6 +224,7 @@ export const BondsQuerySchema = Type.Object(
     facility: Type.Optional(
       Type.String({ ...Address, description: "only the present bonds of the lots that this facility lists or holds" }),
     ),
+    isMet: Type.Optional(Flag),
   },
   strict,
 );

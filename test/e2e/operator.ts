@@ -31,6 +31,7 @@ describe("an operator", function () {
   const contracts = () => stage.job.program.contracts;
   const dialog = () => page.getByRole("dialog");
   const button = (name: string, within: Page | Locator = page) => within.getByRole("button", { name, exact: true });
+  const tab = (name: string) => page.getByRole("tab", { name }).click();
   const balance = () => contracts().classToken(stage.job.world.deployment.addresses.asset).balanceOf(visitor.account);
 
   before(async () => {
@@ -38,7 +39,7 @@ describe("an operator", function () {
     visitor = await stage.tryAs("operator");
     page = visitor.page;
     page.setDefaultTimeout(SHOWN_MS);
-    rows = readFileSync(await stage.download(visitor, /device list/i), "utf8")
+    rows = readFileSync(await stage.download(visitor, /GPU list/), "utf8")
       .trimEnd()
       .split("\n")
       .slice(1);
@@ -118,6 +119,7 @@ describe("an operator", function () {
   it("corrects the cost before it counts, and posts the bond", async () => {
     await open("/operator");
     await page.getByText("registered, not attested, 0 of 8 reporting").waitFor();
+    await tab("Changes");
     await page.getByLabel("Right cost of the lot").fill("240,000");
     await button("Correct the lot").click();
     await dialog().getByText("two hundred forty thousand tUSD").waitFor();
@@ -130,6 +132,7 @@ describe("an operator", function () {
     expect([await registry.isRetired(wrongId), right.costAssets]).to.deep.equal([true, 240_000n * UNITS]);
     expect(right.identityRoot).to.equal(wrong.identityRoot);
     await open("/operator");
+    await tab("Deposits");
     await button("Add what is missing").click();
     await confirmAll(page);
   });
@@ -234,6 +237,8 @@ describe("an operator", function () {
     const telemetry = page.getByTestId("telemetry");
     await telemetry.getByText("In the challenge window").waitFor();
     expect(await telemetry.getByTestId("newest-final").innerText()).to.equal("—");
+    await page.locator("#gpus").getByText("8 of 8").first().waitFor();
+    await tab("Comparison");
     await page.getByTestId("comparison").getByText("this lot", { exact: true }).waitFor();
     expect(await page.getByTestId("comparison").locator("tbody tr").count()).to.be.above(1);
     await stage.passChallenge();
@@ -243,6 +248,7 @@ describe("an operator", function () {
 
   it("replaces one board with one row, also if the connection is lost between its two steps", async () => {
     const [old = ""] = rows[2]!.split(",");
+    await tab("Changes");
     await page.getByLabel("Old GPU (UUID or serial)").fill(old);
     await page.getByLabel("UUID of the new GPU").fill(NEW_BOARD);
     await button("Replace the GPU").click();

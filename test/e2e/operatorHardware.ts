@@ -106,13 +106,16 @@ describe("an operator with hardware of its own", function () {
     await state("register", "done");
     await page.reload();
     await state("attest", "the auditor's turn");
-    await state("bond", "your turn");
+    await state("bond", "not needed yet");
     await state("reading", "later");
   });
 
   it("reads in the fleet's summary what its rows say", async () => {
     await page.goto("/operator");
-    for (const row of ["too small", "not reported yet"]) await page.getByText(row, { exact: true }).waitFor();
+    for (const [name, row] of Object.entries({ Deposits: "too small", Nodes: "not reported yet" })) {
+      await page.getByRole("tab", { name }).click();
+      await page.getByText(row, { exact: true }).waitFor();
+    }
     const alerts = page.getByTestId("alerts");
     for (const line of [
       "No auditor has attested",
@@ -120,9 +123,8 @@ describe("an operator with hardware of its own", function () {
       "Not all nodes are reporting",
     ])
       await alerts.getByText(line).waitFor();
-    expect(await page.locator("main").innerText())
-      .to.contain("no reading for")
-      .and.not.match(/Nothing needs attention|all nodes in lots/);
+    await page.locator("#gpus").getByText("0 of 4").first().waitFor();
+    expect(await page.locator("main").innerText()).not.to.contain("Nothing needs attention");
     await alerts.getByRole("link").first().click();
   });
 
@@ -166,8 +168,8 @@ describe("an operator with hardware of its own", function () {
     await stage.job.program.follow();
     await page.goto("/operator");
     await settled(page);
-    for (const text of ["4 of 4 reporting", "Nothing needs attention", "all nodes in lots reported"])
-      await page.getByText(text).waitFor();
+    for (const text of ["4 of 4 reporting", "Nothing needs attention"]) await page.getByText(text).waitFor();
+    await page.locator("#gpus").getByText("4 of 4").first().waitFor();
     expect(visitor.complaints).to.deep.equal([]);
   });
 });

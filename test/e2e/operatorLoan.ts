@@ -15,8 +15,7 @@ import { clipped, confirm, confirmClosing, unfold } from "./visiting.ts";
 
 const SHOWN_MS = scaledMs(90_000);
 const MAX_CLICK_COUNT = 20;
-const DEPOSIT = 14_000;
-const FIGURES = ["You receive", "All-in rate", "Monthly payment", "Back to you each month", "The lien ends by"];
+const FIGURES = ["Cash after deposit", "All-in rate", "Monthly payment", "Back to you each month", "The lien ends by"];
 const CENT = 0.01;
 const dayAtOf = (shown: string) => Date.parse(`${shown} UTC`) / 1000;
 
@@ -110,21 +109,21 @@ describe("an operator's own loan", function () {
   it("follows the operator's own amount, and refuses too much", async () => {
     await uncounted(() => page.getByText("Change the amount").click());
     await page.getByLabel("Loan amount").fill("100,000");
-    await page.getByText("97,500.00").waitFor();
+    await page.getByText("83,500.00").waitFor(); // less 2,500 of reserve and 14,000 of deposit
     await page.getByLabel("Loan amount").fill("280,000");
     await page.getByText("The loan must be a whole amount from 100 to").waitFor();
     await page.getByLabel("Loan amount").fill("");
   });
 
-  it("costs less than three points above its coupon", async () => {
+  it("counts its deposit in its rate", async () => {
     const loan = page.getByTestId("loan");
-    expect(numberOf(await figureOf(page, "All-in rate"))).to.be.within(10, 13);
-    await loan.getByText("the coupon is 10.00%").waitFor();
+    expect(numberOf(await figureOf(page, "All-in rate"))).to.be.within(12.5, 14);
+    await loan.getByText("coupon 10.00%").waitFor();
     await look("loan-proposed");
     await uncounted(() => unfold(loan, "What becomes of the rent"));
     await loan.locator("tbody tr").first().waitFor();
     promised = {
-      received: numberOf(await figureOf(page, "You receive")),
+      received: numberOf(await figureOf(page, "Cash after deposit")),
       closingAt: dayAtOf(/subscribe until (.*?)\./.exec(await loan.innerText())![1]!),
       figures: await Promise.all(FIGURES.map((label) => figureOf(page, label))),
       balance: await balance(),
@@ -177,8 +176,10 @@ describe("an operator's own loan", function () {
     await page.unrouteAll({ behavior: "wait" });
     expect([...new Set(visitor.complaints.splice(0).map((line) => line.split(": ").at(-1)))]).to.deep.equal(["503"]);
     await confirmClosing(page);
-    await page.getByText(`the draw gave you ${promised.figures[0]}`).waitFor();
-    expect((await balance()) - promised.balance).to.equal(promised.received - DEPOSIT);
+    await page.getByTestId("own-loan").getByText(`due ${promised.rows[0]![0]}`).waitFor();
+    expect(await figureOf(page, "Interest rate")).to.equal("10.00%");
+    expect(numberOf(await figureOf(page, "Next payment"))).to.be.closeTo(numberOf(promised.rows[0]![2]!), 2 * CENT);
+    expect((await balance()) - promised.balance).to.equal(promised.received);
   });
 
   it("runs after twenty clicks at most, and adds no other role to the menu", async () => {
@@ -195,7 +196,14 @@ describe("an operator's own loan", function () {
     expect(await figureOf(page, "The lien ends by")).to.equal(promised.lienEnd);
     await page.getByText(`${costs} tUSD of it is your fee for operating costs`).waitFor();
     expect(await page.getByRole("button", { name: "Withdraw your money" }).count()).to.equal(1);
+    expect(await figureOf(page, "Loan balance")).to.contain(promised.rows[0]![6]);
     await lookAt(page, "loan-running");
+    await page.getByRole("link", { name: "Next payment and covenants" }).click();
+    for (const own of ["fee for operating costs", "spare rent"]) await page.getByText(`To you: ${own}`).waitFor();
+    await page.getByText("No invoice is unpaid").waitFor();
+    await lookAt(page, "loan-servicing");
+    expect(await page.getByRole("link", { name: /^Review and renew/ }).count()).to.equal(0);
+    await page.goto("/operator/financing");
     await act(page, "Withdraw your money");
     expect((await balance()) - before).to.be.closeTo(numberOf(back!), CENT);
   });

@@ -43,8 +43,9 @@ describe("a sponsor", function () {
     page.setDefaultTimeout(SHOWN_MS);
     await connect(visitor);
     await page.getByRole("main").getByRole("link", { name: "Rackbond One" }).click();
-    await page.getByTestId("forecast").getByText("Interest: RB1A").waitFor();
-    await page.getByTestId("rent").getByText("Paid, not yet collected").waitFor();
+    await page.getByTestId("forecast").getByText("Interest: Senior").waitFor();
+    expect(await page.getByTestId("rent").innerText()).not.to.match(/\s0\.00/);
+    await page.getByText("Loan balance").waitFor();
     await page.getByTestId("covenants").getByText("DSCR on the next date: cash trap").waitFor();
     await unfold(page, "Deadlines of all parties");
     await page.getByRole("columnheader", { name: "Act by" }).first().waitFor();
@@ -115,8 +116,8 @@ describe("a sponsor", function () {
     await page.getByTestId("next-step").getByText("Follow your deal").waitFor();
     await page.getByText("1 step done").waitFor();
     await stage.answer();
-    await unfold(page.getByTestId("issuer-open"), "What the office is asked");
-    await page.getByTestId("issuer-open").getByText("It pays 8.75 % a year").waitFor();
+    await unfold(page.getByTestId("issuer-open"), "What is to be signed");
+    await page.getByTestId("issuer-open").getByText("It pays 8.75% a year").waitFor();
     expect(await page.getByRole("button", { name: "Approve" }).count()).to.equal(0);
 
     const issuer = await stage.visit("/sponsor", { wallet: cast.offices.ISSUER });
@@ -131,6 +132,9 @@ describe("a sponsor", function () {
     await lookAt(page, "sponsor-proposed");
 
     await stage.answer();
+    await page.getByTestId("prospectus-open").waitFor();
+    expect(await page.locator("main [aria-current=step]").getAttribute("data-testid")).to.equal("prospectus-open");
+    expect(await page.locator("main").innerText()).not.to.match(/rackbond \w|must run the agent|giveCover/);
     await press(page, "Publish the prospectus");
     await confirmAll(page);
     await page.getByTestId("raise-open").getByText("Tranche A: 0.00 tUSD of 360,000.00").waitFor();

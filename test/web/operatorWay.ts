@@ -50,10 +50,20 @@ describe("portal: an operator's way", () => {
   });
 
   it("is not finished without the identities, or before every host has reported", () => {
-    expect(stepsOfLot({ evidenceClass: 0 }, { isMet: true }, [])).to.include({ register: "open", reading: "later" });
+    expect(stepsOfLot({ evidenceClass: 0, lienHolder: null }, { isMet: true }, [])).to.include({
+      register: "open",
+      reading: "later",
+    });
     const readingOf = (lastEpoch: string | null) =>
-      stepsOfLot({ evidenceClass: 1 }, { isMet: true }, [{ lastEpoch: "7" }, { lastEpoch }]).reading;
+      stepsOfLot({ evidenceClass: 1, lienHolder: null }, { isMet: true }, [{ lastEpoch: "7" }, { lastEpoch }]).reading;
     expect([readingOf(null), readingOf("7")]).to.deep.equal(["open", "done"]);
+  });
+
+  it("asks for a missing deposit only once the lot is pledged", () => {
+    const states = [null, "0x1"].map(
+      (lienHolder) => stepsOfLot({ evidenceClass: 2, lienHolder }, { isMet: false }, []).bond,
+    );
+    expect(states).to.deep.equal(["optional", "open"]);
   });
 
   it("needs attention for each row that is not in order, unless an alert names that row", () => {

@@ -1,4 +1,3 @@
-import { minus, sum } from "../../model/waterfall.ts";
 import type { ApplicationHead } from "../../schemas/applications.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
 import { demand } from "../../protocol/refusal.ts";
@@ -87,23 +86,11 @@ export async function planLoanApplication(
   };
 }
 
-/** How the account's loan on a lot stands. */
+/** What waits for the borrower of a running loan, and when the lien on its lot ends. */
 export async function standingOf(context: ActionContext, address: string, lotId: bigint) {
-  const facility = context.contracts.facility(address);
-  const indexes = Array.from({ length: Number(await facility.classCount()) - 1 }, (_, index) => index);
-  const seniors = await Promise.all(indexes.map((index) => facility.classAt(index)));
-  const [lienEndAt, nextAt, { claimAssets, incomeAssets }] = await Promise.all([
+  const [lienEndAt, { claimAssets, incomeAssets }] = await Promise.all([
     lienEndAtOf(context, address, lotId),
-    facility.nextPaymentAt(),
     waitingIn(context, address),
   ]);
-  const equity = await facility.classAt(seniors.length);
-  return {
-    receivedAssets: minus(await facility.totalDrawnAssets(), equity.raisedAssets),
-    owedAssets: sum(seniors.map(({ outstandingAssets }) => outstandingAssets)),
-    waitingAssets: claimAssets + incomeAssets,
-    feeAssets: claimAssets,
-    nextAt,
-    lienEndAt,
-  };
+  return { waitingAssets: claimAssets + incomeAssets, feeAssets: claimAssets, lienEndAt };
 }

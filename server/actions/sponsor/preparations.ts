@@ -65,7 +65,7 @@ async function lotSteps(
       by: "operator",
       text: {
         en: `Lot ${lotId} needs its performance deposit before the draw.`,
-        ja: `ロット ${lotId} には、引き出しの前に保証金が必要です。`,
+        ja: `ロット${lotId}には、引き出しの前に保証金が必要です。`,
       },
       commands: [`operator bond --lot ${lotId}`],
       page: "/operator",
@@ -75,7 +75,7 @@ async function lotSteps(
       by: "auditor",
       text: {
         en: `Lot ${lotId} needs an auditor's attestation of evidence level ${level}, and has level ${attested}.`,
-        ja: `ロット ${lotId} には監査人による証拠レベル ${level} の証明が必要です（現在はレベル ${attested}）。`,
+        ja: `ロット${lotId}には監査人による証拠レベル${level}の証明が必要です（現在はレベル${attested}）。`,
       },
       commands: [attestCommandOf(lotId, level)],
       page: "/audit/attest",
@@ -85,7 +85,7 @@ async function lotSteps(
       by: "operator",
       text: {
         en: `Too few GPUs of lot ${lotId} are in the newest report. Its operator must run the agent on each host.`,
-        ja: `最新のレポートに含まれるロット ${lotId} の GPU が不足しています。GPU事業者は各ホストでエージェントを実行してください。`,
+        ja: `最新のレポートに含まれるロット${lotId}のGPUが不足しています。GPU事業者は各ホストでエージェントを実行してください。`,
       },
       commands: ["operator status --api $API"],
       page: AGENT_PAGE,
@@ -103,7 +103,7 @@ async function borrowerSteps({ contracts }: ActionContext, { deal, operator }: D
   if (deal.ownership !== "loan" || (await contracts.gate.isVerified(operator))) return [];
   const text = {
     en: `The borrower ${operator} needs a credential. It requests one, and presents it once a KYC provider has run rackbond credential sign.`,
-    ja: `借り手 ${operator} には資格証明が必要です。申請し、KYC 事業者が rackbond credential sign で署名した後に提示してください。`,
+    ja: `借り手${operator}には資格証明が必要です。申請し、KYC事業者が rackbond credential sign で署名した後に提示してください。`,
   };
   const commands = [
     "credential request --contact CONTACT --country COUNTRY --category CATEGORY --api $API",
@@ -126,7 +126,7 @@ async function ratingSteps(context: ActionContext, dossier: Dossier): Promise<Pr
         by: "rater",
         text: {
           en: `The lessee ${lessee} has no valid rating, so its rent adds nothing to the collateral's value.`,
-          ja: `賃借人 ${lessee} には有効な格付けがないため、その賃料は担保価値に算入されません。`,
+          ja: `リース先${lessee}には有効な格付けがないため、その賃料は担保価値に算入されません。`,
         },
         commands: [`staff rate --lessee ${lessee} --grade GRADE`, "staff execute --proposal ID"],
         page: "/staff",
@@ -150,7 +150,7 @@ async function roleSteps({ contracts, api }: ActionContext, dossier: Dossier): P
         by: "admin",
         text: {
           en: `The platform must add the facility to the keeper's deployment file, and give the staff their roles on it.${isAgentBarred ? " Until then the security agent cannot grant a standstill." : ""}`,
-          ja: `プラットフォームは、ファシリティをキーパーのデプロイファイルに追加し、各役割の権限を設定する必要があります。${isAgentBarred ? "それまで担保エージェントはスタンドスティルを付与できません。" : ""}`,
+          ja: `プラットフォームは、案件をキーパーのデプロイファイルに追加し、各役割の権限を設定する必要があります。${isAgentBarred ? "それまで担保エージェントはスタンドスティルを付与できません。" : ""}`,
         },
         hint: {
           en: "If the deployer still holds all roles, they are given only by rackbond deploy handover.",

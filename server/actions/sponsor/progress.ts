@@ -183,7 +183,7 @@ async function curveLines({ contracts }: ActionContext, { deal }: Dossier): Prom
     if (points.join() === filed.join()) continue;
     const parts = points.map((bps) => Number(bps) / 100).join(", ");
     lines.push({
-      en: `The platform values ${model} by its own curve, not by the file's: ${parts} % of cost, year by year.`,
+      en: `The platform values ${model} by its own curve, not by the file's: ${parts}% of cost, year by year.`,
       ja: `${model}は、ファイルではなくプラットフォームの曲線で評価されます：各年に取得原価の${parts}%。`,
     });
   }

@@ -34,10 +34,17 @@ export interface SheetPart {
   readonly tables: readonly SheetTable[];
 }
 
+interface Reader {
+  readonly account: string;
+  /** It holds every share of the equity. A borrower can have sold some. */
+  readonly hasEquity: boolean;
+}
+
 interface Sheet {
   readonly facility: Facility;
   readonly servicing: Servicing;
   readonly language: Language;
+  readonly reader: Reader | undefined;
   readonly words: (typeof SERVICING_WORDS)[Language];
   readonly money: (assets: bigint | string) => string;
 }
@@ -48,12 +55,19 @@ const when = (at: string) => figureText(time(BigInt(at)));
 const percentText = (bps: number | bigint) => figureText(percent(BigInt(bps)));
 const timesText = (bps: number) => `${(Math.floor(bps / 100) / 100).toFixed(2)}×`;
 
-export function servicingSheet(facility: Facility, servicing: Servicing, language: Language = "en"): SheetPart[] {
+/** What goes to `reader` is named as its own. */
+export function servicingSheet(
+  facility: Facility,
+  servicing: Servicing,
+  language: Language = "en",
+  reader?: Reader,
+): SheetPart[] {
   const unit = { symbol: facility.assetSymbol, decimalCount: facility.assetDecimalCount };
   const sheet: Sheet = {
     facility,
     servicing,
     language,
+    reader,
     words: SERVICING_WORDS[language],
     money: (assets) => figureText(amount(BigInt(assets), unit, 2)),
   };
@@ -83,11 +97,11 @@ function forecastPart(sheet: Sheet): SheetPart {
     { label: words.estimatedRent, assets: BigInt(forecast.estimatedRentAssets) },
     ...BALANCES.map((name) => ({ label: words.from[name], assets: minus(0n, growth(name)) })),
   ];
-  const payments = forecast.steps.flatMap(({ kind, subjectIndex, payee, dueAssets, paidAssets }): Flow[] => {
+  const payments = forecast.steps.flatMap((step): Flow[] => {
+    const { kind, dueAssets, paidAssets } = step;
     if (kind === "Reserve" || kind === "Trap") return [];
-    const label = words.steps[kind] + (payee === null ? `: ${facility.classes[subjectIndex]!.symbol}` : "");
     const unpaidAssets = kind === "Turbo" ? 0n : BigInt(dueAssets) - BigInt(paidAssets);
-    return [{ label, account: payee, assets: BigInt(paidAssets), unpaidAssets }];
+    return [{ ...receiverOf(sheet, { ...step, kind }), assets: BigInt(paidAssets), unpaidAssets }];
   });
   const kept = BALANCES.map((name) => ({ label: words.to[name], assets: minus(growth(name), 0n) }));
   const isShort = payments.some(({ unpaidAssets }) => unpaidAssets !== 0n);
@@ -102,6 +116,18 @@ function forecastPart(sheet: Sheet): SheetPart {
       flowTable(sheet, words.outHeads.slice(0, isShort ? 3 : 2), [...payments, ...kept]),
     ],
   };
+}
+
+/** Who gets a payment, and for what. */
+function receiverOf(
+  { facility: { borrower, classes }, words, reader }: Sheet,
+  { kind, subjectIndex, payee }: DateForecast["steps"][number] & { kind: keyof Sheet["words"]["steps"] },
+): Pick<Flow, "label" | "account"> {
+  if (kind === "Interest" || kind === "Principal" || kind === "Turbo")
+    return { label: words.toLenders(words.steps[kind], words.senior(classes.length > 2 ? subjectIndex + 1 : null)) };
+  const isOwn = payee === null ? reader?.hasEquity : payee.toLowerCase() === reader?.account.toLowerCase();
+  if (isOwn !== true) return { label: words.steps[kind], account: payee };
+  return { label: words.toYou(words.own[kind === "Fee" && payee === borrower ? "costs" : kind]) };
 }
 
 function flowTable({ words, money, facility }: Sheet, heads: readonly string[], flows: readonly Flow[]): SheetTable {
@@ -122,12 +148,15 @@ function rentPart({ servicing, words, money }: Sheet): SheetPart {
   const { unpaid, uncollectedAssets, collectedAssets } = servicing;
   const leftIn = (state: string) =>
     sum(unpaid.filter((one) => one.state === state).map((one) => BigInt(one.leftAssets)));
-  const sums = [
-    { cells: [words.overdue, money(leftIn("Overdue"))], isAmiss: leftIn("Overdue") > 0n },
-    { cells: [words.open, money(leftIn("Open"))] },
-    { cells: [words.uncollected, money(uncollectedAssets)] },
-    { cells: [words.collected, money(collectedAssets)] },
-  ];
+  const parts = [
+    [words.overdue, leftIn("Overdue")],
+    [words.open, leftIn("Open")],
+    [words.uncollected, BigInt(uncollectedAssets)],
+    [words.collected, BigInt(collectedAssets)],
+  ] as const;
+  const sums = parts
+    .filter(([, assets]) => assets > 0n)
+    .map(([label, assets]) => ({ cells: [label, money(assets)], isAmiss: label === words.overdue }));
   const invoices = unpaid.map(({ leaseId, periodIndex, lessee, state, dueAt, leftAssets }) => {
     const due = state === "Overdue" ? words.late(when(dueAt)) : when(dueAt);
     const cells = [invoiceNumber(leaseId, periodIndex), due, money(leftAssets)];
@@ -140,7 +169,7 @@ function rentPart({ servicing, words, money }: Sheet): SheetPart {
   return {
     name: "rent",
     title: words.rent,
-    lead: words.rentLead,
+    lead: sums.length === 0 ? words.noRent : words.rentLead,
     tables: tables.filter(({ rows }) => rows.length > 0),
   };
 }

@@ -124,6 +124,7 @@ export function registryRoutes(app: Api, sources: Sources): void {
         operator: givenAddress(query.operator, "operator"),
         lotId: givenNumber(query.lotId, "lotId"),
         kind: query.kind,
+        isMet: flagOf(query.isMet),
         facility: givenAddress(query.facility, "facility"),
       };
       return pageOf(

@@ -2,6 +2,8 @@ import { Command } from "commander";
 
 import { allDeadlines } from "../../schemas/allDeadlines.ts";
 import { formatterOf } from "../../actions/operator/amounts.ts";
+import { priceFormatter } from "../../actions/operator/price.ts";
+import { debtFiguresOf } from "../../actions/sponsor/debtFigures.ts";
 import { servicingSheet, type SheetPart } from "../../actions/sponsor/servicingSheet.ts";
 import { apiAt } from "../../base/apiClient.ts";
 import { Failure } from "../../base/failure.ts";
@@ -53,6 +55,9 @@ async function status(flags: Flags): Promise<void> {
   const { amount, time } = formatterOf(unit);
   const lines = [
     `${name} (${address}): ${state}`,
+    ...debtFiguresOf(facility, servicing, "en", priceFormatter(unit)).map(
+      ({ label, value, note }) => `${label}: ${value} (${note})`,
+    ),
     ...(arrears === null ? [] : [`In arrears since ${time(arrears.sinceAt)}: ${amount(arrears.totalAssets)}`]),
     ...(isHeldUp ? [`The payment date is waiting: ${wait.text}`] : []),
     ...servicingSheet(facility, servicing).flatMap(partLines),

@@ -33,14 +33,16 @@ export function AgentSetup({ lot, nodeId }: AgentSetupProps) {
     <>
       <FilesPart lot={lot} />
       <SettingsPart lot={lot} nodeId={nodeId} exporter={exporter} onExporter={setExporter} />
-      <Section title={words.unitTitle} lead={words.unitLead} isBare>
-        <CopyBlock
-          title={words.unit}
-          text={unit}
-          place="/etc/systemd/system/rackbond-agent.service"
-          file="rackbond-agent.service"
-        />
-        <CopyBlock title={words.start} text={START} />
+      <Section title={words.unitTitle} lead={words.unitLead}>
+        <Stack>
+          <CopyBlock
+            title={words.unit}
+            text={unit}
+            place="/etc/systemd/system/rackbond-agent.service"
+            file="rackbond-agent.service"
+          />
+          <CopyBlock title={words.start} text={START} />
+        </Stack>
       </Section>
     </>
   );
@@ -49,45 +51,43 @@ export function AgentSetup({ lot, nodeId }: AgentSetupProps) {
 function FilesPart({ lot }: { lot: LotDetail }) {
   const words = useWords(agentWords);
   return (
-    <Section title={words.filesTitle} isBare>
-      <div className="surface" style={{ padding: "14px 16px" }}>
-        <Stack gap="md">
-          <Group justify="space-between" gap="sm" align="flex-start">
-            <Stack gap={2}>
-              <Text size="sm" fw={600}>
-                {words.identitiesFile}{" "}
-                <Text span size="sm" c="dimmed" fw={400} className="mono">
-                  {AGENT_PLACES.devices}
-                </Text>
-              </Text>
-              <Text size="sm" c="dimmed">
-                {words.identitiesHint}
-              </Text>
-            </Stack>
-            <Button
-              component="a"
-              href={`/v1/files/identities/${lot.identityRoot}`}
-              download="identities.ndjson"
-              variant="default"
-              size="xs"
-              leftSection={<Glyph name="download" size={14} />}
-            >
-              {words.download}
-            </Button>
-          </Group>
+    <Section title={words.filesTitle}>
+      <Stack gap="md">
+        <Group justify="space-between" gap="sm" align="flex-start">
           <Stack gap={2}>
             <Text size="sm" fw={600}>
-              {words.keyFile}{" "}
+              {words.identitiesFile}{" "}
               <Text span size="sm" c="dimmed" fw={400} className="mono">
-                {AGENT_PLACES.key}
+                {AGENT_PLACES.devices}
               </Text>
             </Text>
             <Text size="sm" c="dimmed">
-              {words.keyHint}
+              {words.identitiesHint}
             </Text>
           </Stack>
+          <Button
+            component="a"
+            href={`/v1/files/identities/${lot.identityRoot}`}
+            download="identities.ndjson"
+            variant="default"
+            size="xs"
+            leftSection={<Glyph name="download" size={14} />}
+          >
+            {words.download}
+          </Button>
+        </Group>
+        <Stack gap={2}>
+          <Text size="sm" fw={600}>
+            {words.keyFile}{" "}
+            <Text span size="sm" c="dimmed" fw={400} className="mono">
+              {AGENT_PLACES.key}
+            </Text>
+          </Text>
+          <Text size="sm" c="dimmed">
+            {words.keyHint}
+          </Text>
         </Stack>
-      </div>
+      </Stack>
     </Section>
   );
 }
@@ -127,66 +127,64 @@ function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) 
     wallMetric: wallMetric.trim(),
   });
   return (
-    <Section title={words.settingsTitle} lead={words.settingsLead} isBare>
-      <div className="surface" style={{ padding: "14px 16px" }}>
-        <Stack gap="sm">
-          <Group align="flex-start" gap="sm" grow preventGrowOverflow={false}>
-            <TextInput
-              label={words.oracles}
-              description={words.oraclesHint}
-              value={oracles}
-              onChange={(event) => setOracles(event.currentTarget.value)}
-              miw={260}
-            />
-            <TextInput
-              label={words.exporter}
-              description={words.exporterHint}
-              value={exporter}
-              onChange={(event) => onExporter(event.currentTarget.value)}
-              miw={260}
-            />
-            <Select
-              label={words.allocation}
-              description={<code>--allocation</code>}
-              data={[
-                { value: "pod", label: words.pod },
-                { value: "dedicated", label: words.dedicated },
-              ]}
-              value={allocation}
-              onChange={(chosen) => setAllocation(chosen ?? "pod")}
-              allowDeselect={false}
-              miw={220}
-            />
-          </Group>
-          <Group align="flex-start" gap="sm" grow preventGrowOverflow={false}>
-            <TextInput
-              label={words.wall}
-              description={words.wallHint}
-              value={wallUrl}
-              onChange={(event) => setWallUrl(event.currentTarget.value)}
-              miw={260}
-            />
-            <TextInput
-              label={words.wallMetric}
-              description={words.wallMetricHint}
-              value={wallMetric}
-              onChange={(event) => setWallMetric(event.currentTarget.value)}
-              miw={260}
-            />
-          </Group>
-          <Checkbox
-            label={words.isPrivate}
-            checked={isPrivate}
-            onChange={(event) => setPrivate(event.currentTarget.checked)}
+    <Section title={words.settingsTitle} lead={words.settingsLead}>
+      <Stack gap="sm" mb="lg">
+        <Group align="flex-start" gap="sm" grow preventGrowOverflow={false}>
+          <TextInput
+            label={words.oracles}
+            description={words.oraclesHint}
+            value={oracles}
+            onChange={(event) => setOracles(event.currentTarget.value)}
+            miw={260}
           />
-          <Checkbox
-            label={words.seal}
-            description={words.sealHint(AGENT_PLACES.seal)}
-            checked={isSealed}
-            onChange={(event) => setSealing({ ...sealing, [lot.lotId]: event.currentTarget.checked })}
+          <TextInput
+            label={words.exporter}
+            description={words.exporterHint}
+            value={exporter}
+            onChange={(event) => onExporter(event.currentTarget.value)}
+            miw={260}
           />
-        </Stack>
-      </div>
+          <Select
+            label={words.allocation}
+            description={<code>--allocation</code>}
+            data={[
+              { value: "pod", label: words.pod },
+              { value: "dedicated", label: words.dedicated },
+            ]}
+            value={allocation}
+            onChange={(chosen) => setAllocation(chosen ?? "pod")}
+            allowDeselect={false}
+            miw={220}
+          />
+        </Group>
+        <Group align="flex-start" gap="sm" grow preventGrowOverflow={false}>
+          <TextInput
+            label={words.wall}
+            description={words.wallHint}
+            value={wallUrl}
+            onChange={(event) => setWallUrl(event.currentTarget.value)}
+            miw={260}
+          />
+          <TextInput
+            label={words.wallMetric}
+            description={words.wallMetricHint}
+            value={wallMetric}
+            onChange={(event) => setWallMetric(event.currentTarget.value)}
+            miw={260}
+          />
+        </Group>
+        <Checkbox
+          label={words.isPrivate}
+          checked={isPrivate}
+          onChange={(event) => setPrivate(event.currentTarget.checked)}
+        />
+        <Checkbox
+          label={words.seal}
+          description={words.sealHint(AGENT_PLACES.seal)}
+          checked={isSealed}
+          onChange={(event) => setSealing({ ...sealing, [lot.lotId]: event.currentTarget.checked })}
+        />
+      </Stack>
       {"text" in written ? (
         <CopyBlock
           title={words.environment}

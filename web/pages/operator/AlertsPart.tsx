@@ -1,9 +1,11 @@
-import { Group, Stack, Text } from "@mantine/core";
+import { Button, Group, Stack, Text } from "@mantine/core";
+import type { ReactNode } from "react";
 import { Link } from "wouter";
-import type { Facility } from "../../../server/schemas/api.ts";
+import type { LotDetail } from "../../../server/schemas/api.ts";
 import type { Alert } from "../../../server/schemas/registry.ts";
 import { BUDGET_WORDS } from "../../../server/wording/budgetWords.ts";
-import type { Answer, ListAnswer } from "../../api/api.tsx";
+import { shownName } from "../../../server/wording/givenNames.ts";
+import { useList, type ListAnswer } from "../../api/api.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -14,26 +16,26 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { fleetWords } from "./fleetWords.ts";
 import { Mark } from "./Mark.tsx";
 import { useMoney } from "./money.ts";
+import { useCostOverruns } from "./useCostOverruns.ts";
 import { useHostnames } from "./useHostnames.ts";
-import type { OpenStep } from "./way/attention.ts";
 import { wayOf } from "./way/steps.ts";
+import { ROW_COUNT, useFleet } from "./way/useFleet.ts";
 import { wayWords } from "./way/wayWords.ts";
 
 const TONES = { critical: "bad", warning: "warn", notice: "plain" } as const;
 
-interface AlertsProps {
-  alerts: ListAnswer<Alert>;
-  open: Answer<OpenStep[]>;
-  /** The facilities whose operating costs are above their fee. */
-  overruns: readonly Facility[];
-}
-
 /** What needs attention now: the alerts, the most serious first, then the steps that are open. */
-export function AlertsPart({ alerts, open, overruns }: AlertsProps) {
+export function AlertsPart({ operator, lots }: { operator: string | undefined; lots: ListAnswer<LotDetail> }) {
   const words = useWords(fleetWords);
+  const way = useWords(wayWords);
+  const { language } = useLanguage();
+  const alerts = useList("/v1/alerts", "after", { query: { operator, limit: ROW_COUNT } });
+  const open = useFleet(operator, alerts.data);
+  const overruns = useCostOverruns(lots.data);
+  const unread = [alerts, open].find(({ hasMore }) => hasMore);
   const hostnames = useHostnames(alerts.data);
   return (
-    <Section title={words.alertsTitle}>
+    <Section title={words.alertsTitle} footer={lots.hasMore && <small>{words.costsOfShown}</small>}>
       <Answered of={alerts} isEmpty={() => false}>
         {(list) => (
           <Answered of={open} isEmpty={(steps) => list.length + overruns.length + steps.length === 0} empty={<Calm />}>
@@ -42,17 +44,28 @@ export function AlertsPart({ alerts, open, overruns }: AlertsProps) {
                 {list.map((alert) => (
                   <AlertLine key={alert.alertId} alert={alert} hostname={hostnames.get(alert.nodeId ?? "")} />
                 ))}
-                {overruns.map((facility) => (
-                  <OverrunLine key={facility.address} facility={facility} />
+                {overruns.map(({ address, name }) => (
+                  <Line key={address} severity="warning" title={BUDGET_WORDS[language].overFeeTitle}>
+                    {" · "}
+                    <Link href={`/facilities/${address}`}>{shownName(name, language)}</Link>
+                  </Line>
                 ))}
-                {steps.map((step) => (
-                  <StepLine key={`${step.kind} ${step.lotId}`} {...step} />
+                {steps.map(({ kind, lotId }) => (
+                  <Line key={`${kind} ${lotId}`} severity="notice" title={words[kind]}>
+                    {" · "}
+                    <Link href={wayOf(lotId)}>{way.title(lotId)}</Link>
+                  </Line>
                 ))}
               </Stack>
             )}
           </Answered>
         )}
       </Answered>
+      {unread && (
+        <Button variant="default" size="xs" mt="md" loading={unread.isLoadingMore} onClick={unread.more}>
+          {words.moreAlerts}
+        </Button>
+      )}
     </Section>
   );
 }
@@ -74,38 +87,17 @@ function Calm() {
   );
 }
 
-function OverrunLine({ facility: { address, name } }: { facility: Facility }) {
+function Line({ severity, title, children }: { severity: Alert["severity"]; title: string; children: ReactNode }) {
   const words = useWords(fleetWords);
-  const { overFeeTitle } = BUDGET_WORDS[useLanguage().language];
   return (
     <Group component="li" gap="sm" align="flex-start" wrap="nowrap">
-      <div style={{ minWidth: 84, flex: "none" }}>
-        <Mark tone={TONES.warning}>{words.warning}</Mark>
+      <div style={{ minWidth: 72, flex: "none" }}>
+        <Mark tone={TONES[severity]}>{words[severity]}</Mark>
       </div>
-      <Text size="sm">
-        <Text span inherit fw={600}>
-          {overFeeTitle}
-        </Text>{" "}
-        · <Link href={`/facilities/${address}`}>{name}</Link>
-      </Text>
-    </Group>
-  );
-}
-
-function StepLine({ kind, lotId }: OpenStep) {
-  const words = useWords(fleetWords);
-  const way = useWords(wayWords);
-  return (
-    <Group component="li" gap="sm" align="flex-start" wrap="nowrap">
-      <div style={{ minWidth: 84, flex: "none" }}>
-        <Mark tone={TONES.notice}>{words.notice}</Mark>
+      <div className="dim">
+        <b>{title}</b>
+        {children}
       </div>
-      <Text size="sm">
-        <Text span inherit fw={600}>
-          {words[kind]}
-        </Text>{" "}
-        · <Link href={wayOf(lotId)}>{way.title(lotId)}</Link>
-      </Text>
     </Group>
   );
 }
@@ -124,40 +116,27 @@ function AlertLine({ alert, hostname }: { alert: Alert; hostname: string | undef
     epoch !== null && epochText(epoch, language),
   ].filter((part) => part !== false);
   return (
-    <Group component="li" gap="sm" align="flex-start" wrap="nowrap">
-      <div style={{ minWidth: 84, flex: "none" }}>
-        <Mark tone={TONES[severity]}>{words[severity]}</Mark>
-      </div>
-      <Stack gap={0} style={{ minWidth: 0 }}>
-        <Text size="sm" fw={600}>
-          {words[kind]}
-          {about.length > 0 && (
-            <Text span size="sm" c="dimmed" fw={400}>
-              {" · "}
-              {about.join(" · ")}
-            </Text>
-          )}
-        </Text>
-        <Text size="xs" c="dimmed" component="div">
-          {assets !== null && money !== undefined && (
-            <>
-              <Amount assets={assets} {...money} />
-              {" · "}
-            </>
-          )}
-          {sinceAt !== null && (
-            <>
-              {words.since} <When at={sinceAt} />
-            </>
-          )}
-          {deadlineAt !== null && (
-            <>
-              {sinceAt !== null && " · "}
-              {words.until} <When at={deadlineAt} isLocal />
-            </>
-          )}
-        </Text>
-      </Stack>
-    </Group>
+    <Line severity={severity} title={words[kind]}>
+      {about.map((part) => ` · ${part}`)}
+      <Text size="xs" c="dimmed" component="div">
+        {assets !== null && money !== undefined && (
+          <>
+            <Amount assets={assets} {...money} />
+            {" · "}
+          </>
+        )}
+        {sinceAt !== null && (
+          <>
+            {words.since} <When at={sinceAt} />
+          </>
+        )}
+        {deadlineAt !== null && (
+          <>
+            {sinceAt !== null && " · "}
+            {words.until} <When at={deadlineAt} isLocal />
+          </>
+        )}
+      </Text>
+    </Line>
   );
 }

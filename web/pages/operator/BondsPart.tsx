@@ -1,7 +1,7 @@
 import type { Bond } from "../../../server/schemas/registry.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
-import { hrefOf, type ListAnswer } from "../../api/api.tsx";
+import { hrefOf, useList } from "../../api/api.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -13,11 +13,12 @@ import { useMoney } from "./money.ts";
 import { useIsOwn } from "./whose.ts";
 
 /** The bonds of lots, and how much is missing. */
-export function BondsPart({ operator, bonds }: { operator: string | undefined; bonds: ListAnswer<Bond> }) {
+export function BondsPart({ operator }: { operator: string | undefined }) {
   const words = useWords(fleetWords);
   const money = useMoney();
   const isOwn = useIsOwn();
   const query = { operator, kind: "lot" };
+  const bonds = useList("/v1/bonds", "after", { query });
   const shown = (assets: string) => (money === undefined ? "…" : <Amount assets={assets} {...money} digitCount={0} />);
   return (
     <Section title={words.bondsTitle} lead={words.bondsLead}>

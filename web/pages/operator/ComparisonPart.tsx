@@ -8,7 +8,7 @@ import { Amount } from "../../components/Amount.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
-import { countText, percentText } from "../../format.ts";
+import { countText, numberText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { fleetWords } from "./fleetWords.ts";
 import { Mark } from "./Mark.tsx";
@@ -74,7 +74,7 @@ export function ComparisonPart({ lotId, money }: { lotId: string; money: Money }
                   title: words.pue,
                   isFigure: true,
                   sortBy: ({ pueE4 }) => pueE4,
-                  cell: ({ pueE4 }) => (pueE4 === 0 ? "—" : (pueE4 / E4).toFixed(2)),
+                  cell: ({ pueE4 }) => (pueE4 === 0 ? "—" : numberText(pueE4 / E4, language)),
                 },
                 {
                   key: "energy",

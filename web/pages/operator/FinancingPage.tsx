@@ -80,7 +80,7 @@ export default function FinancingPage() {
 function ChosenLot({ lots, lot }: { lots: readonly LotDetail[]; lot: LotDetail }) {
   const words = useWords(financingWords);
   const { language } = useLanguage();
-  const statusOf = useLotStatus();
+  const status = useLotStatus(lot);
   const [, setSearch] = useSearchParams();
   return (
     <Box mb="lg">
@@ -97,7 +97,7 @@ function ChosenLot({ lots, lot }: { lots: readonly LotDetail[]; lot: LotDetail }
         maw={420}
       />
       <Text size="sm" c="dimmed" mt="xs" data-testid="lot-status">
-        {statusOf(lot)?.text ?? "…"}
+        {status?.text ?? "…"}
       </Text>
       <SealedNote lots={[lot]} mt="sm" />
     </Box>

@@ -1,7 +1,8 @@
-import { Anchor, UnstyledButton } from "@mantine/core";
+import { Anchor, TextInput, UnstyledButton } from "@mantine/core";
 import { Link } from "wouter";
 import type { LotDetail } from "../../../server/schemas/api.ts";
 import { countryName } from "../../../server/wording/countries.ts";
+import { wholeIn } from "../../../server/wording/typedAmount.ts";
 import { hrefOf, type ListAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";
@@ -16,9 +17,9 @@ import { useLotStatus } from "./useLotStatus.ts";
 
 interface LotsPartProps {
   lots: ListAnswer<LotDetail>;
-  query: { operator: string | undefined; limit: number };
+  query: { operator: string | undefined };
   chosenLotId: string | undefined;
-  onChoose: (lotId: string) => void;
+  onChoose: (lotId: string | undefined) => void;
 }
 
 /** The lots. The chosen one is shown in detail below. */
@@ -26,9 +27,17 @@ export function LotsPart({ lots, query, chosenLotId, onChoose }: LotsPartProps) 
   const words = useWords(fleetWords);
   const { language } = useLanguage();
   const money = useMoney();
-  const statusOf = useLotStatus();
+  const other = lots.hasMore && (
+    <TextInput
+      aria-label={words.lotNumber}
+      placeholder={words.lotNumber}
+      inputMode="numeric"
+      w={140}
+      onChange={({ currentTarget }) => onChoose(wholeIn(currentTarget.value)?.toString())}
+    />
+  );
   return (
-    <Section title={words.lotsTitle}>
+    <Section title={words.lotsTitle} actions={other}>
       <DataTable<LotDetail>
         caption={words.lotsTitle}
         rows={lots.data ?? []}
@@ -46,7 +55,9 @@ export function LotsPart({ lots, query, chosenLotId, onChoose }: LotsPartProps) 
                 aria-label={words.showLot(lotId)}
                 aria-pressed={lotId === chosenLotId}
                 fz="inherit"
-                fw={lotId === chosenLotId ? 700 : 400}
+                miw={24}
+                mih={24}
+                fw={lotId === chosenLotId ? 600 : 400}
                 c="var(--mantine-color-anchor)"
                 td={lotId === chosenLotId ? undefined : "underline"}
               >
@@ -59,17 +70,7 @@ export function LotsPart({ lots, query, chosenLotId, onChoose }: LotsPartProps) 
             title: words.state,
             wraps: true,
             sortBy: (lot) => lot.evidenceClass,
-            cell: (lot) => {
-              const status = statusOf(lot);
-              if (status === undefined) return "…";
-              const tone = lot.isRetired ? "" : lot.isFrozen ? "bad" : status.isWell ? "good" : "warn";
-              return (
-                <>
-                  <span className={tone}>{status.text}</span>
-                  <SealedMark lot={lot} />
-                </>
-              );
-            },
+            cell: (lot) => <Status lot={lot} />,
           },
           { key: "model", title: words.model, sortBy: (lot) => lot.modelName, cell: (lot) => lot.modelName },
           {
@@ -116,5 +117,16 @@ export function LotsPart({ lots, query, chosenLotId, onChoose }: LotsPartProps) 
       />
       <SealedNote lots={lots.data ?? []} mt="sm" />
     </Section>
+  );
+}
+
+function Status({ lot }: { lot: LotDetail }) {
+  const status = useLotStatus(lot);
+  const tone = lot.isRetired || status?.isWell !== false ? "" : "warn";
+  return (
+    <>
+      <span className={lot.isFrozen ? "bad" : tone}>{status?.text ?? "…"}</span>
+      <SealedMark lot={lot} />
+    </>
   );
 }

@@ -9,7 +9,7 @@ import { useWholeList } from "../../api/api.tsx";
 import { useAmountInput } from "../../components/AmountField.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
-import { countText } from "../../format.ts";
+import { countText, dateValue } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { registerWords } from "./register/registerWords.ts";
@@ -20,7 +20,6 @@ import type { EnrolledLot, Enrolling } from "./register/enrolAction.ts";
 import { LotPart, useDayOf, type LotFields } from "./register/LotPart.tsx";
 import { isGridZone, NOWHERE, SitePart } from "./register/SitePart.tsx";
 import { useDeviceList } from "./register/useDeviceList.ts";
-import { openSteps } from "./way/attention.ts";
 import { EnrolPart } from "./way/EnrolPart.tsx";
 import { LotWay } from "./way/LotWay.tsx";
 import { StepList } from "./way/StepList.tsx";
@@ -46,6 +45,7 @@ export default function RegisterPage() {
 /** Registers a site, its hosts and a lot, from files that are read in the browser. */
 function NewLot() {
   const words = useWords(registerWords);
+  const { steps } = useWords(wayWords);
   const { account, isNamed } = useWallet();
   const sites = useWholeList("/v1/sites", "after", account === undefined ? null : { query: { operator: account } });
   const models = useWholeList("/v1/models", "after");
@@ -86,10 +86,20 @@ function NewLot() {
     if (cost.text === "") cost.set(SIMULATED.cost);
     setEntered({
       modelId: entered.modelId ?? models.data?.find(({ name }) => name === SIMULATED.model)?.modelId ?? null,
-      day: entered.day || new Date((nowAt - SIMULATED.ageSec) * 1000).toISOString().slice(0, 10),
+      day: entered.day || dateValue(nowAt - SIMULATED.ageSec),
     });
   };
 
+  const send = (
+    <SendPart
+      missing={missing}
+      given={list === undefined || terms === undefined || site === undefined ? undefined : { list, terms, site }}
+      onEnrolled={({ lotId }) => {
+        navigate(wayOf(String(lotId)));
+        window.scrollTo(0, 0);
+      }}
+    />
+  );
   return (
     <>
       <PageHead title={words.title} lead={words.lead} />
@@ -97,31 +107,25 @@ function NewLot() {
       <StepList steps={stepsOfList(list !== undefined)} />
       <EnrolPart onSimulated={simulate} />
       <DevicesPart reading={reading} onFiles={add} onColumns={chooseColumns} onClear={clear} />
-      <SitePart
-        account={account}
-        sites={sites}
-        siteId={siteId}
-        onChoose={chooseSite}
-        place={place}
-        onPlace={setPlace}
-        isWithLot={isWithLot}
-      />
-      <LotPart
-        fields={fields}
-        cost={cost}
-        models={models}
-        money={money}
-        exported={exported}
-        onChange={(changed) => setEntered({ ...entered, ...changed })}
-      />
-      <SendPart
-        missing={missing}
-        given={list === undefined || terms === undefined || site === undefined ? undefined : { list, terms, site }}
-        onEnrolled={({ lotId }) => {
-          navigate(wayOf(String(lotId)));
-          window.scrollTo(0, 0);
-        }}
-      />
+      <Section title={steps.register} footer={send}>
+        <SitePart
+          account={account}
+          sites={sites}
+          siteId={siteId}
+          onChoose={chooseSite}
+          place={place}
+          onPlace={setPlace}
+          isWithLot={isWithLot}
+        />
+        <LotPart
+          fields={fields}
+          cost={cost}
+          models={models}
+          money={money}
+          exported={exported}
+          onChange={(changed) => setEntered({ ...entered, ...changed })}
+        />
+      </Section>
     </>
   );
 }
@@ -139,37 +143,34 @@ function SendPart({ missing, given, onEnrolled }: SendPartProps) {
   const isSignedIn = useIsOwn()(useWallet().viewer?.address);
   const lot = useRef<EnrolledLot>(undefined);
   return (
-    <Section title={words.sendTitle} lead={words.sendLead}>
-      <Group justify="space-between" gap="sm">
-        <Text size="sm" c="dimmed" role="status">
-          {missing.length > 0 && `${words.missing}: ${missing.join(", ")}`}
-        </Text>
-        <ActionButton
-          disabled={given === undefined}
-          action={{
-            // eslint-disable-next-line react-hooks/refs -- the plan is made when the dialog opens, not while rendering
-            ...planned(words.registerTitle(count(given?.list.names.length ?? 0)), async (context) => {
-              if (given === undefined) throw new Error(missing.join(", "));
-              const { planEnrolling } = await import("./register/enrolAction.ts");
-              const onEnrolledLot = (enrolled: EnrolledLot) => (lot.current = enrolled);
-              return await planEnrolling(context, { ...given, isSignedIn, onEnrolled: onEnrolledLot });
-            }),
-            closesWhenDone: true,
-            onDone: () => lot.current !== undefined && onEnrolled(lot.current),
-          }}
-        >
-          {words.register}
-        </ActionButton>
-      </Group>
-    </Section>
+    <Group justify="space-between" gap="sm">
+      <Text size="sm" c="dimmed" role="status" flex="1 1 16rem">
+        {missing.length > 0 ? `${words.missing}: ${missing.join(", ")}` : words.sendLead}
+      </Text>
+      <ActionButton
+        disabled={given === undefined}
+        action={{
+          // eslint-disable-next-line react-hooks/refs -- the plan is made when the dialog opens, not while rendering
+          ...planned(words.registerTitle(count(given?.list.names.length ?? 0)), async (context) => {
+            if (given === undefined) throw new Error(missing.join(", "));
+            const { planEnrolling } = await import("./register/enrolAction.ts");
+            const onEnrolledLot = (enrolled: EnrolledLot) => (lot.current = enrolled);
+            return await planEnrolling(context, { ...given, isSignedIn, onEnrolled: onEnrolledLot });
+          }),
+          closesWhenDone: true,
+          onDone: () => lot.current !== undefined && onEnrolled(lot.current),
+        }}
+      >
+        {words.register}
+      </ActionButton>
+    </Group>
   );
 }
 
 /** Leads back to the operator's lots that have steps left. */
 function Unfinished({ operator }: { operator: string }) {
   const words = useWords(wayWords);
-  const rows = useFleet(operator).rows.data;
-  const lotIds = [...new Set(rows && openSteps(rows).map(({ lotId }) => lotId))];
+  const lotIds = [...new Set(useFleet(operator).data?.map(({ lotId }) => lotId))];
   return (
     lotIds.length > 0 && (
       <Alert variant="light" color="gray" role="note" title={words.unfinished} mb="md">

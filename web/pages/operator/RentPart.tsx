@@ -1,4 +1,4 @@
-import { Group, Text } from "@mantine/core";
+import { Group } from "@mantine/core";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { useAnswer } from "../../api/api.tsx";
@@ -38,9 +38,9 @@ function Waiting({ account, money, texts }: RentPartProps) {
         collectableAssets !== "0" && (
           <Section title={words.rentTitle} lead={words.rentLead}>
             <Group justify="space-between" gap="sm">
-              <Text fw={600} component="div" data-testid="waiting-rent">
+              <b className="figure small" data-testid="waiting-rent">
                 <Amount assets={collectableAssets} {...money} />
-              </Text>
+              </b>
               <ActionButton action={action}>{words.collect}</ActionButton>
             </Group>
           </Section>

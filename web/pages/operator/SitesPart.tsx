@@ -1,6 +1,6 @@
 import type { Site } from "../../../server/schemas/registry.ts";
 import { countryName } from "../../../server/wording/countries.ts";
-import { hrefOf, type ListAnswer } from "../../api/api.tsx";
+import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -10,15 +10,11 @@ import { countText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { fleetWords } from "./fleetWords.ts";
 
-interface SitesPartProps {
-  sites: ListAnswer<Site>;
-  query: { operator: string | undefined; limit: number };
-}
-
 /** The sites of the hardware. */
-export function SitesPart({ sites, query }: SitesPartProps) {
+export function SitesPart(query: { operator: string | undefined }) {
   const words = useWords(fleetWords);
   const { language } = useLanguage();
+  const sites = useList("/v1/sites", "after", { query });
   if (sites.data?.length === 0) return null;
   return (
     <Section title={words.sitesTitle}>

@@ -1,4 +1,4 @@
-import { Stack } from "@mantine/core";
+import { SimpleGrid, Stack } from "@mantine/core";
 import { useMemo } from "react";
 import type { LotMeterRecord } from "../../../server/schemas/api.ts";
 import { hrefOf, useAnswer, useList } from "../../api/api.tsx";
@@ -7,7 +7,7 @@ import { TableLink } from "../../components/TableLink.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
-import { countText, epochText, percentText } from "../../format.ts";
+import { countText, epochText, numberText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { fleetWords } from "./fleetWords.ts";
 import { hoursOf } from "./hours.ts";
@@ -33,7 +33,6 @@ export function TelemetryPart({ lotId }: { lotId: string }) {
     <Section
       title={words.telemetryTitle(lotId)}
       lead={words.telemetryLead}
-      isBare
       {...(asked === null ? {} : { actions: <TableLink href={hrefOf("/v1/lots/:lotId/meters", asked)} /> })}
     >
       {isNever ? (
@@ -49,11 +48,7 @@ export function TelemetryPart({ lotId }: { lotId: string }) {
 
 function NoMeter() {
   const words = useWords(fleetWords);
-  return (
-    <div className="surface">
-      <Empty title={words.noMeter}>{words.noMeterHint}</Empty>
-    </div>
-  );
+  return <Empty title={words.noMeter}>{words.noMeterHint}</Empty>;
 }
 
 function Hours({ lotId, records }: { lotId: string; records: LotMeterRecord[] }) {
@@ -65,8 +60,17 @@ function Hours({ lotId, records }: { lotId: string; records: LotMeterRecord[] })
     return {
       times: shown.map(({ at }) => at),
       utilization: [
-        { label: words.allocated, unit: "%", values: shown.map((hour) => hour.allocatedPercent), isFilled: true },
-        { label: words.smActive, unit: "%", values: shown.map((hour) => hour.smActivePercent) },
+        {
+          label: words.allocated,
+          unit: "%",
+          values: shown.map((hour) => (hour.reportingCount === 0 ? null : hour.allocatedPercent)),
+          isFilled: true,
+        },
+        {
+          label: words.smActive,
+          unit: "%",
+          values: shown.map((hour) => (hour.reportingCount === 0 ? null : hour.smActivePercent)),
+        },
       ],
       powerRange: [0, 1.05 * Math.max(...shown.map(({ facilityKW }) => facilityKW ?? 0))] as [number, number],
       power: [
@@ -81,47 +85,35 @@ function Hours({ lotId, records }: { lotId: string; records: LotMeterRecord[] })
   const states = { Final: words.final, Submitted: words.submitted, Skipped: words.skipped };
   const { meter, ratios } = newest;
   const engineBusy = useEngineBusy(lotId, newest);
-  const isWhole = meter.reportingCount === meter.gpuCount;
   return (
-    <Stack gap="sm" data-testid="telemetry">
-      <Figures perRow={6}>
+    <Stack gap="xl" data-testid="telemetry">
+      <Figures perRow={4}>
         <Figure label={words.newestHour} note={states[newest.state]} isText>
           {epochText(newest.epoch, language)}
         </Figure>
-        <Figure label={words.untilFinal} tone={newestFinal === undefined ? undefined : "good"} isText>
+        <Figure label={words.untilFinal} isText>
           <span data-testid="newest-final">
             {newestFinal === undefined ? "—" : epochText(newestFinal.epoch, language)}
           </span>
         </Figure>
-        <Figure label={words.reporting} tone={isWhole ? "good" : "bad"}>
-          {words.reportingOf(countText(meter.reportingCount, language), countText(meter.gpuCount, language))}
-        </Figure>
-        <Figure label={words.allocated}>{percentText(ratios.allocationBps, language, 1)}</Figure>
         <Figure label={words.smActive} note={engineBusy}>
-          {percentText(ratios.smActiveBps, language, 1)}
+          {newest.state === "Skipped" || meter.reportingCount === 0
+            ? "—"
+            : percentText(ratios.smActiveBps, language, 1)}
         </Figure>
-        <Figure label={words.pue}>{ratios.pueE4 === 0 ? "—" : (ratios.pueE4 / E4).toFixed(2)}</Figure>
+        <Figure label={words.pue}>{ratios.pueE4 === 0 ? "—" : numberText(ratios.pueE4 / E4, language)}</Figure>
       </Figures>
       {charts.times.length > 1 && (
-        <>
-          <div className="surface" style={{ padding: "14px 16px" }}>
-            <Chart
-              label={words.utilizationChart(lotId)}
-              times={charts.times}
-              series={charts.utilization}
-              range={[0, 100]}
-            />
-          </div>
-          <div className="surface" style={{ padding: "14px 16px" }}>
-            <Chart
-              label={words.powerChart(lotId)}
-              times={charts.times}
-              series={charts.power}
-              range={charts.powerRange}
-              height={180}
-            />
-          </div>
-        </>
+        <SimpleGrid cols={{ base: 1, md: 2 }} spacing="xl">
+          <Chart
+            label={words.utilizationChart(lotId)}
+            times={charts.times}
+            series={charts.utilization}
+            range={[0, 100]}
+          />
+
+          <Chart label={words.powerChart(lotId)} times={charts.times} series={charts.power} range={charts.powerRange} />
+        </SimpleGrid>
       )}
     </Stack>
   );

@@ -1,9 +1,9 @@
+import { useQuery } from "@tanstack/react-query";
 import type { LotDetail } from "../../../server/schemas/api.ts";
-import { LOT_STATUS_WORDS, lotStatus, reportingCounts } from "../../../server/wording/lotStatus.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { LOT_STATUS_WORDS, lotStatus } from "../../../server/wording/lotStatus.ts";
+import { ask, useAnswer } from "../../api/api.tsx";
 import { countText } from "../../format.ts";
 import { inBoth, useLanguage, useWords } from "../../language.tsx";
-import { useState } from "react";
 
 const statusWords = inBoth({
   en: LOT_STATUS_WORDS,
@@ -12,8 +12,8 @@ const statusWords = inBoth({
     retired: "除却",
     frozen: "凍結",
     notAttested: "未証明",
-    attested: (evidenceClass: string) => `証明済み(証拠レベル ${evidenceClass})`,
-    reporting: (some: string, all: string) => `${all} 基中 ${some} 基が報告中`,
+    attested: (evidenceClass: string) => `証明済み（証拠レベル${evidenceClass}）`,
+    reporting: (some: string, all: string) => `${all}基中${some}基が報告中`,
     leased: "リース中",
     pledged: "担保提供中",
     separator: "、",
@@ -21,19 +21,20 @@ const statusWords = inBoth({
 });
 
 /** Says in a line how far a lot is, and whether all is well with it. Undefined until the newest report is read. */
-export function useLotStatus(): (lot: LotDetail) => { text: string; isWell: boolean } | undefined {
+export function useLotStatus(lot: LotDetail): { text: string; isWell: boolean } | undefined {
   const words = useWords(statusWords);
   const { language } = useLanguage();
   const epoch = useAnswer("/v1/summary").data?.lastEpoch;
-  const { data } = useAnswer("/v1/epochs/:epoch", epoch === undefined || epoch === null ? null : { params: { epoch } });
-  // The report before stays while the next one is read, so that the lines do not flicker.
-  const [newest, setNewest] = useState(data);
-  if (data !== undefined && data !== newest) setNewest(data);
-  const counts = reportingCounts(newest);
-  return (lot) => {
-    if (newest === undefined && epoch !== null) return undefined;
-    const count = counts.get(lot.lotId) ?? 0;
-    const text = lotStatus(lot, count, words, (value) => countText(value, language));
-    return { text, isWell: lot.evidenceClass > 0 && count === lot.gpuCount };
-  };
+  const asked = { params: { lotId: lot.lotId }, query: { from: epoch ?? "", to: epoch ?? "" } };
+  const { data } = useQuery({
+    queryKey: ["newest meter", asked],
+    queryFn: () => ask("/v1/lots/:lotId/meters", asked),
+    enabled: typeof epoch === "string",
+    // The hour before stays while the next one is read, so that the line does not flicker.
+    placeholderData: (before) => before,
+  });
+  if (data === undefined && epoch !== null) return undefined;
+  const count = data?.items.find(({ state }) => state !== "Skipped")?.meter.reportingCount ?? 0;
+  const text = lotStatus(lot, count, words, (value) => countText(value, language));
+  return { text, isWell: lot.evidenceClass > 0 && count === lot.gpuCount };
 }

@@ -4,6 +4,7 @@ import { Link, useParams } from "wouter";
 import { APPLYING, planClosing } from "../../../server/actions/sponsor/applying.ts";
 import { PAYING_STATES } from "../../../server/protocol/deal.ts";
 import { MAX_REASON_LENGTH, type Application } from "../../../server/schemas/applications.ts";
+import { shownName } from "../../../server/wording/givenNames.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { useAnswer } from "../../api/api.tsx";
@@ -29,7 +30,7 @@ export default function ApplicationPage() {
     <>
       <PageHead
         above={<Link href="/sponsor">{words.applications}</Link>}
-        title={known?.title ?? words.application(applicationId)}
+        title={shownName(known?.title ?? words.application(applicationId), language)}
         lead={
           known && (
             <>

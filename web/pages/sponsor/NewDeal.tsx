@@ -13,23 +13,27 @@ import {
 import { useMemo, useRef, useState } from "react";
 import type { CurrencyCode } from "../../../server/model/deal/markets.ts";
 import { OWNERSHIP_WORDS } from "../../../server/model/deal/ownership.ts";
+import { Fold } from "../../components/Fold.tsx";
 import { Section } from "../../components/Section.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
 import { saveFile } from "../../save.ts";
+import { useSentence } from "../../signs.tsx";
 import { useAttempt } from "../start/useAttempt.ts";
 import { inCurrency } from "./currencySwitch.ts";
-import { CHOICES, fileText, firstTyped, readText, textOf, typedOf, type Typed } from "./dealText.ts";
+import { CHOICES, fileText, firstTyped, GROUPS, readText, textOf, typedOf, type Typed } from "./dealText.ts";
 import { SimulationPart } from "./SimulationPart.tsx";
 import { sponsorWords } from "./sponsorWords.ts";
 import { SubmitPart } from "./SubmitPart.tsx";
 
+const RULED = { borderTop: "1px solid var(--line)" };
 const AMOUNTS: readonly (keyof Typed)[] = ["perDollar", "cost", "rentPerGpuHour", "principal"];
 
 /** A deal from a form or a file, with its faults, its simulation and its submission. */
 export function NewDeal({ startOn }: { startOn: string }) {
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
+  const sentence = useSentence();
   const [typed, setTyped] = useState(() => firstTyped(startOn));
   const [file, setFile] = useState<string>();
   const forget = useRef<() => void>(null);
@@ -78,19 +82,16 @@ export function NewDeal({ startOn }: { startOn: string }) {
           {deal?.ownership && <Text size="sm">{OWNERSHIP_WORDS[deal.ownership][language]}</Text>}
           {yieldToWorst && (
             <Text size="sm" className="warn">
-              {yieldToWorst.text[language]}
+              {sentence(yieldToWorst.text[language])}
             </Text>
           )}
           {notes.map((note, index) => (
             <Text key={index} size="sm" lang="en" className="warn">
-              {note}
+              {sentence(note)}
             </Text>
           ))}
           {deal !== undefined && (
-            <details open={file !== undefined}>
-              <Text component="summary" size="sm">
-                {words.terms}
-              </Text>
+            <Fold title={words.terms} isOpen={file !== undefined}>
               <Text
                 size="sm"
                 lang="en"
@@ -100,7 +101,7 @@ export function NewDeal({ startOn }: { startOn: string }) {
               >
                 {summary.join("\n")}
               </Text>
-            </details>
+            </Fold>
           )}
           <Group gap="xs">
             <FileButton accept=".json" resetRef={forget} onChange={load}>
@@ -135,27 +136,28 @@ function DealForm({ typed, onChange }: { typed: Typed; onChange: (typed: Typed) 
     ...words.costPayers,
   };
   const isForeign = typed.currency !== "USD";
-  const names = (Object.keys(words.fields) as (keyof Typed)[]).filter((name) => isForeign || name !== "perDollar");
-  return (
-    <>
-      <SimpleGrid cols={{ base: 1, xs: 2, md: 4 }} verticalSpacing="xs">
-        {names.map((name) => {
-          const data = CHOICES[name]?.map((value) => ({ value, label: labels[value] ?? value }));
-          const input = {
-            label: words.fields[name],
-            value: typed[name],
-            onChange: ({ currentTarget: { value } }: { currentTarget: { value: string } }) =>
-              onChange(name === "currency" ? inCurrency(typed, value as CurrencyCode) : { ...typed, [name]: value }),
-          };
-          const unit = AMOUNTS.includes(name) && <Text size="xs">{typed.currency}</Text>;
-          return data === undefined ? (
-            <TextInput key={name} rightSection={unit} {...input} />
-          ) : (
-            <NativeSelect key={name} data={data} {...input} />
-          );
-        })}
+  const fieldOf = (name: keyof Typed) => {
+    const data = CHOICES[name]?.map((value) => ({ value, label: labels[value] ?? value }));
+    const input = {
+      label: words.fields[name],
+      value: typed[name],
+      onChange: ({ currentTarget: { value } }: { currentTarget: { value: string } }) =>
+        onChange(name === "currency" ? inCurrency(typed, value as CurrencyCode) : { ...typed, [name]: value }),
+    };
+    const unit = AMOUNTS.includes(name) && <Text size="xs">{typed.currency}</Text>;
+    return data === undefined ? (
+      <TextInput key={name} rightSection={unit} rightSectionWidth={unit ? 48 : undefined} {...input} />
+    ) : (
+      <NativeSelect key={name} data={data} {...input} />
+    );
+  };
+  return (Object.keys(GROUPS) as (keyof typeof GROUPS)[]).map((group) => (
+    <Group key={group} role="group" aria-label={words.groups[group]} align="flex-start" pt="lg" pb="xs" style={RULED}>
+      <h3 style={{ width: 190 }}>{words.groups[group]}</h3>
+      <SimpleGrid cols={{ base: 1, xs: 2, md: 3 }} flex="1 1 36rem" miw={0}>
+        {GROUPS[group].filter((name) => isForeign || name !== "perDollar").map(fieldOf)}
       </SimpleGrid>
-      {isForeign && <Text size="sm">{words.converted}</Text>}
-    </>
-  );
+      {group === "deal" && isForeign && <small>{words.converted}</small>}
+    </Group>
+  ));
 }

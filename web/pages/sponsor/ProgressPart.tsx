@@ -1,15 +1,21 @@
-import { Alert, Anchor, Badge, Button, Code, Group, Stack, Text, TextInput } from "@mantine/core";
+import { Alert, Anchor, Badge, Box, Button, Code, Group, Stack, Text, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { Link } from "wouter";
 import { APPLYING, planDrafting } from "../../../server/actions/sponsor/applying.ts";
 import { dossierOf } from "../../../server/actions/sponsor/dossier.ts";
-import type { Preparation } from "../../../server/actions/sponsor/preparations.ts";
-import { progressOf, STAGE_TITLES, type Move, type Stage } from "../../../server/actions/sponsor/progress.ts";
+import { AGENT_PAGE, type Preparation } from "../../../server/actions/sponsor/preparations.ts";
+import {
+  currentStageOf,
+  progressOf,
+  STAGE_TITLES,
+  type Move,
+  type Stage,
+} from "../../../server/actions/sponsor/progress.ts";
 import type { Application } from "../../../server/schemas/applications.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import { ActionButton } from "../../action/action.tsx";
-import { useChain } from "../../wallet/useChain.ts";
+import { useChainReader } from "../../wallet/useChain.ts";
 import { contextOf, planned } from "../../action/planned.tsx";
 import { API_KEY } from "../../api/api.tsx";
 import { READS_CHAIN, pacedInterval } from "../../api/pace.ts";
@@ -18,9 +24,11 @@ import { Section } from "../../components/Section.tsx";
 import { Empty, Loading } from "../../components/States.tsx";
 import { Step } from "../../components/Step.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
+import { useDemo } from "../../demo/useDemo.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useSentence } from "../../signs.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
+import { SkipToReport } from "../operator/SkipToReport.tsx";
 import { sponsorWords } from "./sponsorWords.ts";
 
 /** Some stages end without a block. */
@@ -30,22 +38,29 @@ const ASK_MS = 15_000;
 export function ProgressPart({ application }: { application: Application }) {
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
-  const openChain = useChain();
+  const readChain = useChainReader();
   const { data, error, isPending } = useQuery({
     queryKey: [API_KEY, "progress", application.applicationId],
     meta: READS_CHAIN,
-    enabled: openChain !== undefined,
+    enabled: readChain !== undefined,
     refetchInterval: pacedInterval(ASK_MS),
     retry: false,
-    async queryFn() {
-      const context = await contextOf(await openChain!());
-      return await progressOf(context, await dossierOf(context, application.applicationId));
-    },
+    queryFn: () =>
+      readChain!(async (chain) => {
+        const context = await contextOf(chain);
+        return await progressOf(context, await dossierOf(context, application.applicationId));
+      }),
   });
   const stepsIn = (...states: Stage["state"][]) =>
     (data?.stages ?? []).flatMap((stage, index) =>
       states.includes(stage.state) ? (
-        <StageStep key={stage.name} application={application} stage={stage} place={index + 1} />
+        <StageStep
+          key={stage.name}
+          application={application}
+          stage={stage}
+          place={index + 1}
+          isNow={stage === currentStageOf(data!.stages)}
+        />
       ) : (
         []
       ),
@@ -63,7 +78,7 @@ export function ProgressPart({ application }: { application: Application }) {
   return (
     <Section title={words.progress}>
       <Stack style={{ overflowWrap: "anywhere" }}>
-        {openChain === undefined ? <Empty title={words.signInFirst} /> : isPending && <Loading />}
+        {readChain === undefined ? <Empty title={words.signInFirst} /> : isPending && <Loading />}
         {error !== null && (
           <WalletFailure error={error instanceof Refusal ? (error.facts[language] ?? error) : error} />
         )}
@@ -83,7 +98,14 @@ export function ProgressPart({ application }: { application: Application }) {
   );
 }
 
-function StageStep({ application, stage, place }: { application: Application; stage: Stage; place: number }) {
+interface StageProps {
+  application: Application;
+  stage: Stage;
+  place: number;
+  isNow: boolean;
+}
+
+function StageStep({ application, stage, place, isNow }: StageProps) {
   const sentence = useSentence();
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
@@ -91,27 +113,38 @@ function StageStep({ application, stage, place }: { application: Application; st
   const { name, state, lines = [], clauses = [], moves = [], preparations = [] } = stage;
   const isOwn = ({ by }: Move | Preparation) =>
     by === "sponsor" || by === "operator" ? application[by] === viewer?.address : viewer?.roles.includes(by);
+  const isSimulated = useDemo()?.operator === application.operator;
+  const skippable = preparations.filter(({ page }) => isSimulated && page === AGENT_PAGE);
+  const ofStaff = preparations.filter((one) => one.by === "admin" && !isOwn(one));
+  const lineOf = (one: Preparation) => (
+    <Text key={one.text.en} size="sm" mt={4} maw={860}>
+      {sentence(one.text[language])} {isOwn(one) && one.hint?.[language]} {isOwn(one) && <PreparationWay {...one} />}
+    </Text>
+  );
   const title = (
     <>
       {STAGE_TITLES[name][language]}{" "}
-      <Badge size="sm" variant={state === "open" ? "filled" : "default"}>
-        {words.stages[state]}
+      <Badge color={isNow ? "blue" : state === "done" ? "green" : "gray"} ml={4}>
+        {words.stages[isNow ? "now" : state]}
       </Badge>
     </>
   );
   return (
-    <div data-testid={`${name}-${state}`}>
+    <div data-testid={`${name}-${state}`} aria-current={isNow ? "step" : undefined}>
       <Step place={place} title={title} state={state === "done" ? "done" : "waiting"}>
         {lines.map((line, index) => (
           <Text key={index} size="sm">
             {sentence(line[language])}
           </Text>
         ))}
-        {preparations.map((one) => (
-          <Text key={one.text.en} size="sm" mt={4}>
-            {sentence(one.text[language])} {isOwn(one) && <PreparationWay {...one} />}
-          </Text>
-        ))}
+        {preparations.filter((one) => !skippable.includes(one) && !ofStaff.includes(one)).map(lineOf)}
+        {skippable.length > 0 && (
+          <Box mb="xs">
+            {words.simulatedLot}
+            <SkipToReport />
+          </Box>
+        )}
+        {ofStaff.length > 0 && <Fold title={words.platformTasks(ofStaff.length)}>{ofStaff.map(lineOf)}</Fold>}
         {clauses.length > 0 && (
           <Fold title={words.asked} isOpen={moves.some(isOwn)}>
             {clauses.map(({ label, text }, index) => (
@@ -124,7 +157,7 @@ function StageStep({ application, stage, place }: { application: Application; st
         {moves.filter(isOwn).map(({ title: label, plan }) => (
           <Group key={label.en} mt={6} gap="sm" align="flex-end">
             {plan !== undefined ? (
-              <ActionButton action={planned(label, plan)} variant={state === "open" ? "filled" : "default"} />
+              <ActionButton action={planned(label, plan)} variant={isNow ? "filled" : "default"} />
             ) : name === "lots" ? (
               <LotsForm application={application} />
             ) : (

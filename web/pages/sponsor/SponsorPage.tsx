@@ -1,6 +1,7 @@
 import { Link } from "wouter";
 import type { ApplicationHead } from "../../../server/schemas/applications.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
+import { shownName } from "../../../server/wording/givenNames.ts";
 import { useAnswer, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
@@ -8,7 +9,8 @@ import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
-import { useWords } from "../../language.tsx";
+import { dateValue } from "../../format.ts";
+import { useLanguage, useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { NewDeal } from "./NewDeal.tsx";
 import { SponsoredFacilities } from "./servicing/SponsoredFacilities.tsx";
@@ -26,9 +28,7 @@ export default function SponsorPage() {
       <SponsoredFacilities />
       <Applications />
       <Answered of={summary}>
-        {({ chainTimeAt }) => (
-          <NewDeal startOn={new Date((Number(chainTimeAt) + LEAD_SEC) * 1000).toISOString().slice(0, 10)} />
-        )}
+        {({ chainTimeAt }) => <NewDeal startOn={dateValue(Number(chainTimeAt) + LEAD_SEC)} />}
       </Answered>
     </>
   );
@@ -37,6 +37,7 @@ export default function SponsorPage() {
 /** The visitor's applications, or all of them for an office. */
 function Applications() {
   const words = useWords(sponsorWords);
+  const { language } = useLanguage();
   const isSignedIn = Boolean(useWallet().viewer);
   const list = useList("/v1/applications", "before", isSignedIn ? {} : null);
   if (!isSignedIn || list.isLoading || list.data?.length === 0) return null;
@@ -46,7 +47,7 @@ function Applications() {
       title: words.deal,
       wraps: true,
       cell: ({ applicationId, title }) => (
-        <Link href={`/sponsor/${applicationId}`}>{`${applicationId} · ${title}`}</Link>
+        <Link href={`/sponsor/${applicationId}`}>{`${applicationId} · ${shownName(title, language)}`}</Link>
       ),
     },
     {

@@ -26,6 +26,15 @@ export const CHOICES: Partial<Record<keyof Typed, readonly string[]>> = {
   calendar: ["US", "TARGET", "JP", "weekends", "none"],
 };
 
+/** The form's fields, by subject. */
+export const GROUPS = {
+  deal: ["title", "ownership", "currency", "perDollar", "start", "termMonths"],
+  hardware: ["model", "gpus", "country", "cost"],
+  lease: ["rentPerGpuHour", "freeMonths", "stepDownPerYear", "dueDays", "costPayer"],
+  debt: ["principal", "coupon", "paymentFrequency", "calendar"],
+  protection: ["reserveMonths", "minDscr", "callableMonth"],
+} as const satisfies Record<string, readonly (keyof Typed)[]>;
+
 export function firstTyped(startOn: string): Typed {
   return typedIn(dealTemplate(startOn));
 }

@@ -22,6 +22,8 @@ import { formOf } from "./commandForm.ts";
 import { DisputeFacts } from "./DisputeFacts.tsx";
 import { staffWords } from "./staffWords.ts";
 
+const ROW = { overflowWrap: "anywhere", borderTop: "1px solid var(--line)" } as const;
+
 /** One item. It opens to its forms for an account that can act on it, and to its commands for others. */
 export function QueueCard({ item, isOwn }: { item: QueueItem; isOwn: boolean }) {
   const words = useWords(staffWords);
@@ -30,12 +32,12 @@ export function QueueCard({ item, isOwn }: { item: QueueItem; isOwn: boolean }) 
   const [isOpen, setOpen] = useState(false);
   const { kind, state, role, actByAt, isOverdue = false, what, details, commands } = item;
   return (
-    <Stack className="surface" p="md" gap={6} data-testid={`${kind}-${state}`} style={{ overflowWrap: "anywhere" }}>
+    <Stack pt="md" mt="md" gap={6} data-testid={`${kind}-${state}`} style={ROW}>
       <Group justify="space-between" align="flex-start" wrap="nowrap">
         <Group gap="xs">
-          <Badge variant="default">{QUEUE_KINDS[kind][language]}</Badge>
+          <Badge color="gray">{QUEUE_KINDS[kind][language]}</Badge>
           {(state === "waiting" || state === "ready") && (
-            <Badge variant={state === "ready" ? "filled" : "default"}>{words.states[state]}</Badge>
+            <Badge color={state === "ready" ? "green" : "yellow"}>{words.states[state]}</Badge>
           )}
           <Text size="sm" c="dimmed">
             {ROLE_WORDS[role][language]}
@@ -52,10 +54,10 @@ export function QueueCard({ item, isOwn }: { item: QueueItem; isOwn: boolean }) 
           </Button>
         )}
       </Group>
-      <Text fw={600}>{sentence(what[language])}</Text>
+      <p className="name">{sentence(what[language])}</p>
       {(isOpen || state !== "later") &&
         details.map((detail) => (
-          <Text key={detail.en} size="sm" maw={860}>
+          <Text key={detail.en} c="dimmed" maw={860}>
             {sentence(detail[language])}
           </Text>
         ))}

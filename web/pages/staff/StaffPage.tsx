@@ -1,4 +1,4 @@
-import { Alert, Group, Stack, Text } from "@mantine/core";
+import { Alert, Group, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
 import { setCurve } from "../../../server/actions/staff/curve.ts";
@@ -8,7 +8,7 @@ import { rateLessee } from "../../../server/actions/staff/rating.ts";
 import { standstill } from "../../../server/actions/workout/standstill.ts";
 import { suspendVault } from "../../../server/actions/workout/suspension.ts";
 import { GRADE_MEANINGS, gradeText } from "../../../server/wording/ratingScale.ts";
-import { useChain } from "../../wallet/useChain.ts";
+import { useChainReader } from "../../wallet/useChain.ts";
 import { contextOf } from "../../action/planned.tsx";
 import { API_KEY } from "../../api/api.tsx";
 import { READS_CHAIN, pacedInterval } from "../../api/pace.ts";
@@ -34,10 +34,7 @@ export default function StaffPage() {
     <>
       <PageHead title={words.title} lead={words.lead} />
       <Queue />
-      <Fold title={words.unprompted} isSection>
-        <Text size="sm" c="dimmed" mb="xs">
-          {words.unpromptedLead}
-        </Text>
+      <Fold title={words.unprompted} lead={words.unpromptedLead} isSection>
         <Group gap="xs">
           {[rateLessee, setCurve, standstill, suspendVault].map(({ group, name, title }) => (
             <ActionLink key={name} action={`${group} ${name}`} fields={{}}>
@@ -46,10 +43,7 @@ export default function StaffPage() {
           ))}
         </Group>
       </Fold>
-      <Fold title={words.scale} isSection>
-        <Text size="sm" c="dimmed" mb="xs">
-          {words.scaleLead}
-        </Text>
+      <Fold title={words.scale} lead={words.scaleLead} isSection>
         {GRADE_MEANINGS.map((meaning, bucket) => (
           <Text key={bucket} size="sm" py={2}>
             <b>{gradeText(bucket)[language]}:</b> {meaning[language]}
@@ -64,16 +58,16 @@ function Queue() {
   const words = useWords(staffWords);
   const account = useWallet().account?.toLowerCase();
   const viewer = useOwnViewer()?.address;
-  const openChain = useChain();
+  const readChain = useChainReader();
   const { data, error } = useQuery({
     queryKey: [API_KEY, "queue", viewer],
     meta: READS_CHAIN,
-    enabled: openChain !== undefined,
+    enabled: readChain !== undefined,
     refetchInterval: pacedInterval(ASK_MS),
     retry: false,
-    queryFn: async () => queueOf(await contextOf(await openChain!()), location.origin, viewer),
+    queryFn: () => readChain!(async (chain) => queueOf(await contextOf(chain), location.origin, viewer)),
   });
-  if (openChain === undefined)
+  if (readChain === undefined)
     return (
       <Empty title={words.connect}>
         <Link href="/deadlines">{words.public}</Link>
@@ -100,14 +94,14 @@ function Queue() {
         const cards = items.map((item) => <QueueCard key={item.itemId} item={item} isOwn={isOwn(item)} />);
         if (place === "own")
           return (
-            <Section key={place} title={words.own} isBare>
+            <Section key={place} title={words.own}>
               {items.length === 0 ? <Empty title={words.nothing} /> : cards}
             </Section>
           );
         return (
           items.length > 0 && (
             <Fold key={place} title={`${words[place]} (${items.length})`} isSection>
-              <Stack gap="sm">{cards}</Stack>
+              {cards}
             </Fold>
           )
         );

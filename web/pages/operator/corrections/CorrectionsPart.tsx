@@ -1,4 +1,4 @@
-import { Divider, Group, SimpleGrid, Stack, Text, TextInput, Title } from "@mantine/core";
+import { Divider, Group, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { ReplacedRow } from "../../../../server/protocol/hardware/replacement.ts";
@@ -42,9 +42,7 @@ export function CorrectionsPart({ lot, money, onCorrected }: CorrectionsPartProp
 function Heading({ title, lead }: { title: string; lead: string }) {
   return (
     <div>
-      <Title order={3} size="h6">
-        {title}
-      </Title>
+      <h3>{title}</h3>
       <Text size="sm" c="dimmed">
         {lead}
       </Text>

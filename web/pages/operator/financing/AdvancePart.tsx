@@ -6,6 +6,7 @@ import { offerWarnings } from "../../../../server/actions/operator/selling.ts";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { Advance } from "../../../../server/schemas/operators.ts";
 import { OBSTACLE_WORDS, obstacleText, type AnyObstacle } from "../../../../server/wording/obstacleWords.ts";
+import { shownName } from "../../../../server/wording/givenNames.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
@@ -52,96 +53,99 @@ export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
   return (
     <div data-testid={`advance-${advance.facility}`}>
       <Section
-        title={advance.name}
+        title={shownName(advance.name, language)}
         lead={
           <>
-            <StateBadge state={state} /> {words.sponsor} <AddressText value={advance.sponsor} />{" "}
+            <StateBadge state={state} /> {words.sponsor}: <AddressText value={advance.sponsor} /> ·{" "}
             <Anchor component={Link} href={`/facilities/${advance.facility}`} fz="inherit">
               {words.toFacility}
             </Anchor>
           </>
         }
-        isBare
       >
-        {losses.length > 0 && (
-          <Alert color="yellow" role="note" data-testid="ownership">
-            {losses.join(" ")}
-          </Alert>
-        )}
-        <Figures perRow={2}>
-          <Figure
-            label={words.limit}
-            note={
-              advance.bookAssets === null
-                ? words.limitNote(percentText(advance.advanceBps, language), format.amount(advance.costAssets))
-                : words.bookNote
-            }
-          >
-            {amount(advance.limitAssets)}
-          </Figure>
-          <Figure label={words.drawn}>{amount(advance.drawnAssets)}</Figure>
-          <Figure
-            label={words.escrow}
-            note={advance.keptAssets === "0" ? undefined : words.keptNote(format.amount(advance.keptAssets))}
-          >
-            {amount(advance.escrowAssets)}
-          </Figure>
-          <Figure
-            label={missing.length === 0 ? words.advanceNow : words.advanceLater}
-            tone={isDrawnOut ? undefined : missing.length === 0 ? "good" : "warn"}
-            note={words.advanceNote}
-          >
-            {amount(isDrawnOut ? "0" : advance.advanceAssets)}
-          </Figure>
-        </Figures>
-        {stage !== "Pledged" && !isSale && <PricePart lotId={lot.lotId} advance={advance} money={money} />}
-        <Stack gap="md" className="surface" p="md">
-          <Step place={1} title={words.offerStep} state={stage === "Open" ? "waiting" : "done"}>
-            <Lines lines={[words.offerHint(String(advance.minEvidenceClass)), ...cautions]} />
-            <Group gap="xs">
-              {isOperator && stage === "Open" && (
-                <ActionButton variant="default" action={actions.offer}>
-                  {isSale ? words.sell : words.offer}
-                </ActionButton>
+        <Stack gap="lg">
+          {losses.length > 0 && (
+            <Alert color="yellow" role="note" data-testid="ownership">
+              {losses.join(" ")}
+            </Alert>
+          )}
+          <Figures perRow={4}>
+            <Figure
+              label={words.limit}
+              note={
+                advance.bookAssets === null
+                  ? words.limitNote(percentText(advance.advanceBps, language), format.amount(advance.costAssets))
+                  : words.bookNote
+              }
+            >
+              {amount(advance.limitAssets)}
+            </Figure>
+            <Figure label={words.drawn}>{amount(advance.drawnAssets)}</Figure>
+            <Figure
+              label={words.escrow}
+              note={advance.keptAssets === "0" ? undefined : words.keptNote(format.amount(advance.keptAssets))}
+            >
+              {amount(advance.escrowAssets)}
+            </Figure>
+            <Figure
+              label={missing.length === 0 ? words.advanceNow : words.advanceLater}
+              tone={isDrawnOut ? undefined : missing.length === 0 ? "good" : "warn"}
+              note={words.advanceNote}
+            >
+              {amount(isDrawnOut ? "0" : advance.advanceAssets)}
+            </Figure>
+          </Figures>
+          {stage !== "Pledged" && !isSale && <PricePart lotId={lot.lotId} advance={advance} money={money} />}
+          <Stack gap="md">
+            <Step place={1} title={words.offerStep} state={stage === "Open" ? "waiting" : "done"}>
+              <Lines lines={[words.offerHint(String(advance.minEvidenceClass)), ...cautions]} />
+              <Group gap="xs">
+                {isOperator && stage === "Open" && (
+                  <ActionButton variant="default" action={actions.offer}>
+                    {isSale ? words.sell : words.offer}
+                  </ActionButton>
+                )}
+                {isOperator && stage === "Offered" && (
+                  <ActionButton variant="default" action={actions.withdrawOffer}>
+                    {words.withdrawOffer}
+                  </ActionButton>
+                )}
+              </Group>
+            </Step>
+            <Step
+              place={2}
+              title={isSale ? words.saleStep : words.drawStep}
+              state={stage === "Pledged" ? "done" : "waiting"}
+            >
+              <Text size="sm" role="status">
+                {missing.length > 0
+                  ? words.missing
+                  : stage === "Pledged"
+                    ? words[isSale ? "sold" : "financed"](format.amount(advance.drawnAssets))
+                    : words.ready[stage]}
+              </Text>
+              {missing.length > 0 && (
+                <List size="sm" data-testid="obstacles">
+                  {missing.map((line) => (
+                    <List.Item key={line}>{line}</List.Item>
+                  ))}
+                </List>
               )}
-              {isOperator && stage === "Offered" && (
-                <ActionButton variant="default" action={actions.withdrawOffer}>
-                  {words.withdrawOffer}
-                </ActionButton>
+              {isOwn(advance.sponsor) && stage !== "Open" && state === "Funding" && (
+                <DrawForm lot={lot} advance={advance} money={money} />
               )}
-            </Group>
-          </Step>
-          <Step
-            place={2}
-            title={isSale ? words.saleStep : words.drawStep}
-            state={stage === "Pledged" ? "done" : "waiting"}
-          >
-            <Text size="sm" role="status">
-              {missing.length > 0
-                ? words.missing
-                : stage === "Pledged"
-                  ? words[isSale ? "sold" : "financed"](format.amount(advance.drawnAssets))
-                  : words.ready[stage]}
-            </Text>
-            {missing.length > 0 && (
-              <List size="sm" data-testid="obstacles">
-                {missing.map((line) => (
-                  <List.Item key={line}>{line}</List.Item>
-                ))}
-              </List>
-            )}
-            {isOwn(advance.sponsor) && stage !== "Open" && state === "Funding" && (
-              <DrawForm lot={lot} advance={advance} money={money} />
-            )}
-          </Step>
-          <Step place={3} title={isKept ? words.auctionStep : words.releaseStep} state="waiting">
-            <Lines lines={[isSale ? words.auctionHint : words.releaseHint, ...sentencesOf(advance.releaseObstacles)]} />
-            <Group>
-              {stage === "Pledged" && advance.releaseObstacles.length === 0 && (
-                <ActionButton action={actions.release}>{words.release}</ActionButton>
-              )}
-            </Group>
-          </Step>
+            </Step>
+            <Step place={3} title={isKept ? words.auctionStep : words.releaseStep} state="waiting">
+              <Lines
+                lines={[isSale ? words.auctionHint : words.releaseHint, ...sentencesOf(advance.releaseObstacles)]}
+              />
+              <Group>
+                {stage === "Pledged" && advance.releaseObstacles.length === 0 && (
+                  <ActionButton action={actions.release}>{words.release}</ActionButton>
+                )}
+              </Group>
+            </Step>
+          </Stack>
         </Stack>
       </Section>
     </div>

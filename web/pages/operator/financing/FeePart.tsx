@@ -1,12 +1,13 @@
 import { Group } from "@mantine/core";
 import { planDrawnWithdrawal, waitingIn } from "../../../../server/actions/operator/financing.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
+import { shownName } from "../../../../server/wording/givenNames.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { WalletFailure } from "../../../components/WalletFailure.tsx";
-import { useWords } from "../../../language.tsx";
+import { useLanguage, useWords } from "../../../language.tsx";
 import { financingWords } from "./financingWords.ts";
 import { useChainQuery } from "./useChainQuery.ts";
 
@@ -17,6 +18,7 @@ export function FeePart({
   facility: Facility;
 }) {
   const words = useWords(financingWords);
+  const { language } = useLanguage();
   const { data: assets = 0n, error } = useChainQuery(["fee", address], async (context) => {
     const { claimAssets, incomeAssets } = await waitingIn(context, address);
     return claimAssets + incomeAssets;
@@ -24,9 +26,11 @@ export function FeePart({
   if (error !== null) return <WalletFailure error={error} />;
   if (assets === 0n) return null;
   return (
-    <Section title={words.waiting} lead={words.feeLead(name)}>
+    <Section title={words.waiting} lead={words.feeLead(shownName(name, language))}>
       <Group justify="space-between" data-testid="fee">
-        <Amount assets={assets} unit={assetSymbol} decimalCount={assetDecimalCount} />
+        <b className="figure small">
+          <Amount assets={assets} unit={assetSymbol} decimalCount={assetDecimalCount} />
+        </b>
         <ActionButton action={planned(words.withdraw, (context) => planDrawnWithdrawal(context, address, asset))} />
       </Group>
     </Section>

@@ -1,19 +1,32 @@
 import { Alert } from "@mantine/core";
 import type { ReactNode } from "react";
-import type { loanFiguresOf } from "../../../../server/actions/operator/loanSheet.ts";
+import type { DebtFigure } from "../../../../server/actions/sponsor/debtFigures.ts";
 import { LOAN_WORDS } from "../../../../server/wording/loanWords.ts";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { useLanguage } from "../../../language.tsx";
+import "../operator.css";
 
-export function LoanFigures({ figures }: { figures: ReturnType<typeof loanFiguresOf> }) {
+/** The first three figures are large. `children` are further ones. */
+export function LoanFigures({ figures, children }: { figures: readonly DebtFigure[]; children?: ReactNode }) {
   return (
-    <Figures>
-      {figures.map(({ label, value, note }) => (
-        <Figure key={label} label={label} note={note} isText>
-          {value}
-        </Figure>
-      ))}
-    </Figures>
+    <div className="loan-figures">
+      <Figures perRow={3}>
+        {figures.map(({ value, ...figure }, place) => {
+          const [, digits = value, unit] = /^(\S*\d) (\D\S*)$/.exec(value) ?? [];
+          return (
+            <Figure key={figure.label} {...figure} isLarge={place < 3}>
+              {digits}{" "}
+              {unit && (
+                <span className="unit" style={{ margin: 0 }}>
+                  {unit}
+                </span>
+              )}
+            </Figure>
+          );
+        })}
+        {children}
+      </Figures>
+    </div>
   );
 }
 

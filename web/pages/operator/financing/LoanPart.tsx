@@ -23,20 +23,18 @@ import { badValue } from "../../../../server/wording/typed.ts";
 import { amountFault } from "../../../../server/wording/typedAmount.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
-import { tell } from "../../../api/api.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Fold } from "../../../components/Fold.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Empty, Loading } from "../../../components/States.tsx";
 import { WalletFailure } from "../../../components/WalletFailure.tsx";
-import { useDemo } from "../../../demo/useDemo.ts";
 import { amountText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { saveFile } from "../../../save.ts";
 import { useUnitText } from "../../../signs.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { fieldText } from "../../actions/formTexts.ts";
-import { useAttempt } from "../../start/useAttempt.ts";
+import { SkipToReport } from "../SkipToReport.tsx";
 import { AppliedPart } from "./AppliedPart.tsx";
 import { financingWords } from "./financingWords.ts";
 import { LoanFigures, Obstacles } from "./LoanFigures.tsx";
@@ -53,8 +51,8 @@ export function LoanPart({ lot }: { lot: LotDetail }) {
   const isOperator = useWallet().viewer?.address === lot.operator;
   return (
     <div data-testid="loan">
-      <Section title={words.loanTitle} lead={words.loanLead} isBare>
-        {isOperator ? <Standing lot={lot} /> : <Empty title={words.loanSignIn} />}
+      <Section title={words.loanTitle} lead={words.loanLead}>
+        <Stack gap="lg">{isOperator ? <Standing lot={lot} /> : <Empty title={words.loanSignIn} />}</Stack>
       </Section>
     </div>
   );
@@ -187,14 +185,14 @@ function TermSheet({ proposal, missing, deposit, hasCredential, isStale }: TermS
           {line}
         </Alert>
       ))}
-      <Stack gap="sm" className="surface" p="md">
-        <Text size="sm" maw={860}>
+      <Group className="surface" p="md" justify="space-between">
+        <Text flex="1 1 20rem" maw={760}>
           {applyHint(format.day(String(proposal.loan.closingAt)))} {deposit !== undefined && paysDeposit(deposit)}{" "}
           {!hasCredential && <Link href="/start">{needsCredential}</Link>}
         </Text>
-        <Group>
-          <ActionButton action={{ ...apply, closesWhenDone: true }} disabled={missing.length > 0 || isStale} />
-        </Group>
+        <ActionButton size="md" action={{ ...apply, closesWhenDone: true }} disabled={missing.length > 0 || isStale} />
+      </Group>
+      <div>
         <Fold title={words.terms}>
           <List size="sm" spacing={4} maw={860} pe="md">
             {terms.map((line) => (
@@ -221,28 +219,7 @@ function TermSheet({ proposal, missing, deposit, hasCredential, isStale }: TermS
             ]}
           />
         </Fold>
-      </Stack>
-    </>
-  );
-}
-
-/** Saves a visitor of the demo the wait for its simulated host's first hour. */
-function SkipToReport() {
-  const words = useWords(financingWords);
-  const pace = useDemo()?.time.pace;
-  const { attempt, busyWith, failure } = useAttempt();
-  if (pace === undefined || pace === "Driven") return null;
-  return (
-    <>
-      <Button
-        size="xs"
-        mt="xs"
-        loading={pace === "Racing" || busyWith !== undefined}
-        onClick={() => attempt("hour", () => tell("POST", "/v1/demo/skip", { until: "hour" }))}
-      >
-        {words.skip}
-      </Button>
-      {failure !== undefined && <WalletFailure error={failure.error} />}
+      </div>
     </>
   );
 }

@@ -1,7 +1,7 @@
-import { Text } from "@mantine/core";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { Advance, Financing } from "../../../../server/schemas/operators.ts";
 import { PAYING_STATES } from "../../../../server/protocol/deal.ts";
+import { shownName } from "../../../../server/wording/givenNames.ts";
 import { useAnswer, useWholeList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
@@ -9,7 +9,7 @@ import { DataTable } from "../../../components/DataTable.tsx";
 import { Fold } from "../../../components/Fold.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
-import { useWords } from "../../../language.tsx";
+import { useLanguage, useWords } from "../../../language.tsx";
 import { useIsOwn } from "../whose.ts";
 import { AdvancePart } from "./AdvancePart.tsx";
 import { FeePart } from "./FeePart.tsx";
@@ -25,6 +25,7 @@ type FinancingEvent = Financing["events"][number] & { readonly place: number };
  */
 export function LotFinancing({ lot, loans }: { lot: LotDetail; loans: readonly (string | null)[] }) {
   const words = useWords(financingWords);
+  const { language } = useLanguage();
   const financing = useAnswer("/v1/lots/:lotId/financing", { params: { lotId: lot.lotId } });
   const facilities = useWholeList("/v1/facilities", "after", { query: { limit: 200 } }).data;
   const facilityAt = (address: string | null) => facilities?.find((one) => one.address === address);
@@ -42,8 +43,9 @@ export function LotFinancing({ lot, loans }: { lot: LotDetail; loans: readonly (
     advances.filter((one) => one.stage === at && !isDrawing(one)).map(partOf);
   const partOf = (advance: Advance) => {
     const money = moneyOf(advance.facility);
-    const Part = isOwnLoan(advance) ? OwnLoanPart : AdvancePart;
-    return money && <Part key={advance.facility} lot={lot} advance={advance} money={money} />;
+    const of = facilityAt(advance.facility);
+    if (of && isOwnLoan(advance)) return <OwnLoanPart key={advance.facility} lot={lot} advance={advance} of={of} />;
+    return money && <AdvancePart key={advance.facility} lot={lot} advance={advance} money={money} />;
   };
   // The last fee can still wait in a facility that has released the lot.
   const payer = facilityAt(financing.data?.events.find(({ kind }) => kind === "Pledged")?.facility ?? null);
@@ -57,10 +59,7 @@ export function LotFinancing({ lot, loans }: { lot: LotDetail; loans: readonly (
           {partsAt(advances, isFree ? "Offered" : "Pledged")}
           {(isFree || advances.some((one) => one.stage === "Pledged" && isDrawing(one))) && <LoanPart lot={lot} />}
           {isFree && !advances.some(isDrawing) && (
-            <Fold title={words.othersTitle} isSection>
-              <Text size="sm" c="dimmed" mb="md" maw={720}>
-                {words.othersLead}
-              </Text>
+            <Fold title={words.othersTitle} lead={words.othersLead} isSection>
               {partsAt(advances, "Open").length === 0 && (
                 <Empty title={words.noFacilities}>{words.noFacilitiesHint}</Empty>
               )}
@@ -80,7 +79,8 @@ export function LotFinancing({ lot, loans }: { lot: LotDetail; loans: readonly (
                     key: "facility",
                     title: words.facility,
                     cell: ({ facility }) =>
-                      facilityAt(facility)?.name ?? (facility && <AddressText value={facility} />),
+                      shownName(facilityAt(facility)?.name ?? "", language) ||
+                      (facility && <AddressText value={facility} />),
                   },
                   {
                     key: "assets",

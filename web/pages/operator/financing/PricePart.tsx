@@ -9,6 +9,7 @@ import { Amount } from "../../../components/Amount.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
+import { Fold } from "../../../components/Fold.tsx";
 import { Answered } from "../../../components/States.tsx";
 import { amountText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
@@ -33,9 +34,7 @@ export function PricePart({ lotId, advance, money }: { lotId: string; advance: A
   });
   return (
     <Stack gap="sm" className="surface" p="md" data-testid="price">
-      <Text component="h3" fw={600}>
-        {words.priceTitle}
-      </Text>
+      <h3>{words.priceTitle}</h3>
       <Group align="flex-start">
         <AmountField label={words.priceDraw} input={draw} unit={money.unit} />
         <AmountField label={words.priceRent} input={rent} unit={money.unit} />
@@ -69,8 +68,11 @@ function Forecast({ name, price, money }: { name: string; price: Price; money: M
   }));
   return (
     <>
-      <Figures perRow={2}>
-        <Figure label={words.rate}>{format.percent(price.rateBps)}</Figure>
+      <Figures perRow={5}>
+        <Figure label={words.rate}>{format.percent(price.allInRateBps)}</Figure>
+        <Figure label={words.deposit}>
+          <Amount assets={price.depositAssets} {...money} />
+        </Figure>
         <Figure label={words.cost}>
           <Amount assets={price.totalCostAssets} {...money} />
         </Figure>
@@ -86,16 +88,13 @@ function Forecast({ name, price, money }: { name: string; price: Price; money: M
           {line}
         </Text>
       ))}
-      <Text size="sm" fw={600}>
-        {words.assumptions}
-      </Text>
+      <b>{words.assumptions}</b>
       <List size="sm" c="dimmed">
         {priceAssumptions(price, format).map((line, place) => (
           <List.Item key={place}>{line}</List.Item>
         ))}
       </List>
-      <details>
-        <summary>{caption}</summary>
+      <Fold title={caption}>
         <DataTable<Row>
           caption={`${name}: ${caption}`}
           rows={[...rows, { ...price.totals, title: words.total }]}
@@ -111,7 +110,7 @@ function Forecast({ name, price, money }: { name: string; price: Price; money: M
             { key: "owed", title: words.owed, isFigure: true, cell: (row) => row.owedAssets && digits(row.owedAssets) },
           ]}
         />
-      </details>
+      </Fold>
     </>
   );
 }

@@ -1,5 +1,6 @@
-import { SimpleGrid, Text } from "@mantine/core";
+import { Box } from "@mantine/core";
 import type { commitmentSummary } from "../../../../server/actions/lessee/commitment.ts";
+import { Figure, Figures } from "../../../components/Figure.tsx";
 import { useLanguage } from "../../../language.tsx";
 import { useSentence } from "../../../signs.tsx";
 
@@ -8,17 +9,14 @@ export function Commitment({ effects, mt }: Pick<ReturnType<typeof commitmentSum
   const { language } = useLanguage();
   const sentence = useSentence();
   return (
-    <SimpleGrid component="dl" cols={{ base: 1, sm: 2 }} spacing="sm" mb={0} mt={mt ?? 0}>
-      {effects.map(({ label, after }) => (
-        <div key={label.en}>
-          <Text component="dt" size="xs" c="dimmed">
-            {label[language]}
-          </Text>
-          <Text component="dd" fw={600} m={0} style={{ overflowWrap: "anywhere" }}>
+    <Box mt={mt}>
+      <Figures perRow={4}>
+        {effects.map(({ label, after }) => (
+          <Figure key={label.en} label={label[language]} isText>
             {sentence(after[language])}
-          </Text>
-        </div>
-      ))}
-    </SimpleGrid>
+          </Figure>
+        ))}
+      </Figures>
+    </Box>
   );
 }

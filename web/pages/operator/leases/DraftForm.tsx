@@ -20,7 +20,7 @@ import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { Fold } from "../../../components/Fold.tsx";
 import { Section } from "../../../components/Section.tsx";
-import { countText } from "../../../format.ts";
+import { countText, dateValue } from "../../../format.ts";
 import { useDemo } from "../../../demo/useDemo.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { fieldWords } from "../../../words/field.ts";
@@ -51,7 +51,7 @@ export function DraftForm({ lots, dollar, onDone }: DraftFormProps) {
   const summary = useAnswer("/v1/summary").data;
   const nowAt = BigInt(summary?.chainTimeAt ?? 0);
   const [entered, setEntered] = useState<Partial<DraftFields>>({});
-  const startDay = summary === undefined ? "" : new Date((Number(nowAt) + DAY_SEC) * 1000).toISOString().slice(0, 10);
+  const startDay = summary === undefined ? "" : dateValue(Number(nowAt) + DAY_SEC);
   const fields = { ...USUAL, lotId: lots[0]?.lotId ?? "", lessee: demo?.lessee ?? "", startDay, ...entered };
   const [salt] = useState(() => hexOf(crypto.getRandomValues(new Uint8Array(32))));
   const [isTried, setTried] = useState(false);

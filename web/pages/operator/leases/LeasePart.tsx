@@ -40,7 +40,7 @@ export function LeasePart({ leaseId }: { leaseId: string }) {
       <Answered of={lease}>
         {(data) => (
           <>
-            <Section title={words.leaseTitle(leaseId)} actions={<LeaseActs lease={data} />} isBare>
+            <Section title={words.leaseTitle(leaseId)} actions={<LeaseActs lease={data} />}>
               <Parties lease={data} />
               <EarlyEnd lease={data} />
               <Sums lease={data} money={moneyOf(data)} />
@@ -121,7 +121,7 @@ function Parties({ lease: { lessee, payee } }: { lease: Lease }) {
   const words = useWords(leasesWords);
   const name = useFacilityName(payee);
   return (
-    <Text size="sm" component="div">
+    <Text size="sm" component="div" mb="md">
       {words.lessee}: <AddressText value={lessee} />
       {name !== undefined && (
         <div data-testid="assignment">
@@ -137,9 +137,9 @@ function EarlyEnd({ lease: { endAt, endCause } }: { lease: Lease }) {
   const words = useWords(leasesWords);
   if (endCause === undefined) return null;
   return (
-    <p data-testid="early-end">
+    <Text mb="md" data-testid="early-end">
       {words.endsEarly} <When at={endAt} isLocal /> · {words.endCauses[endCause]}
-    </p>
+    </Text>
   );
 }
 

@@ -49,24 +49,26 @@ export function DevicesPart({ reading, onFiles, onColumns, onClear }: DevicesPar
     </Button>
   );
   return (
-    <Section title={steps.upload} lead={words.listLead} actions={template} isBare>
-      <Drop reading={reading} onFiles={onFiles} onClear={onClear} />
-      {reading.kind === "refused" && (
-        <Alert color="red" variant="light" role="alert" title={words.unreadable}>
-          {reading.what === "files" ? words.notOneList : reading.detail}
-        </Alert>
-      )}
-      {lacksKeys(reading) && (
-        <Alert color="yellow" variant="light" role="alert" title={words.noKeys}>
-          {words.noKeysHint}
-        </Alert>
-      )}
-      {"mapping" in reading && reading.mapping !== undefined && (
-        <ColumnsPart {...reading.mapping} onChoose={onColumns} />
-      )}
-      {reading.kind === "read" &&
-        !lacksKeys(reading) &&
-        (reading.list.faultCount > 0 ? <Faults list={reading.list} /> : <Sound list={reading.list} />)}
+    <Section title={steps.upload} lead={words.listLead} actions={template}>
+      <Stack>
+        <Drop reading={reading} onFiles={onFiles} onClear={onClear} />
+        {reading.kind === "refused" && (
+          <Alert color="red" variant="light" role="alert" title={words.unreadable}>
+            {reading.what === "files" ? words.notOneList : reading.detail}
+          </Alert>
+        )}
+        {lacksKeys(reading) && (
+          <Alert color="yellow" variant="light" role="alert" title={words.noKeys}>
+            {words.noKeysHint}
+          </Alert>
+        )}
+        {"mapping" in reading && reading.mapping !== undefined && (
+          <ColumnsPart {...reading.mapping} onChoose={onColumns} />
+        )}
+        {reading.kind === "read" &&
+          !lacksKeys(reading) &&
+          (reading.list.faultCount > 0 ? <Faults list={reading.list} /> : <Sound list={reading.list} />)}
+      </Stack>
     </Section>
   );
 }
@@ -85,7 +87,7 @@ function Drop({ reading, onFiles, onClear }: Omit<DevicesPartProps, "onColumns">
     <div
       className="surface"
       data-testid="drop"
-      style={{ padding: "20px 16px", borderStyle: "dashed", ...(isOver ? { borderColor: "currentColor" } : {}) }}
+      style={{ padding: "20px 16px", borderStyle: "dashed", borderColor: isOver ? "var(--teal)" : "var(--control)" }}
       onDragOver={(event) => {
         event.preventDefault();
         setOver(true);
@@ -152,11 +154,11 @@ function Faults({ list }: { list: JoinedList }) {
         variant="light"
         role="alert"
         title={words.faultsTitle(countText(faultCount, language))}
-        styles={{ root: { border: "1px solid var(--portal-line)" } }}
+        styles={{ root: { border: "1px solid var(--line)" } }}
       >
         {words.faultsLead}
       </Alert>
-      <div className="surface" style={{ maxHeight: 420, overflow: "auto" }}>
+      <div style={{ maxHeight: 420, overflow: "auto" }}>
         <DataTable<FileLineFault>
           caption={words.faultsTitle(countText(faultCount, language))}
           rows={[...faults]}
@@ -214,7 +216,7 @@ function Sound({ list }: { list: DeviceList }) {
           {words.withoutUuid(countText(list.withoutUuidCount, language))}
         </Text>
       )}
-      <div className="surface" style={{ maxHeight: 320, overflow: "auto" }}>
+      <div style={{ maxHeight: 320, overflow: "auto" }}>
         <DataTable<ListedHost & { boardCount: number }>
           caption={words.hostTable}
           rows={shown}

@@ -1,6 +1,7 @@
 import { Button, Text } from "@mantine/core";
 import { AGENT_PLACES } from "../../../../server/protocol/agentSettings.ts";
 import { askFile } from "../../../api/api.tsx";
+import { Fold } from "../../../components/Fold.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { WalletFailure } from "../../../components/WalletFailure.tsx";
 import { useDemo } from "../../../demo/useDemo.ts";
@@ -34,12 +35,20 @@ export function EnrolPart({ onSimulated }: { onSimulated: (file: File, nowAt: nu
     </Button>
   );
   return (
-    <Section title={words.steps.enrol} lead={words.enrolLead} actions={hasSimulated ? simulated : undefined} isBare>
+    <Section title={words.steps.enrol} lead={words.enrolLead} actions={hasSimulated ? simulated : undefined}>
       {failure !== undefined && <WalletFailure error={failure.error} />}
       <CopyBlock title={words.onEachHost} text={ENROL} />
-      <Text size="sm" c="dimmed">
+      <Text size="xs" c="dimmed" my="sm">
         {words.enrolHint}
       </Text>
+      <Fold title={words.install}>
+        <CopyBlock title={words.build} text="npm run package -- agent" />
+        <Text my="sm">{words.installHint}</Text>
+        <CopyBlock
+          title={words.onEachHost}
+          text="sudo npm install --global --prefix /usr/local ./rackbond-agent-*.tgz"
+        />
+      </Fold>
     </Section>
   );
 }

@@ -1,9 +1,10 @@
 import { Alert, Button, Group, Stack, Text } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
 import { useEffect } from "react";
 import { Link } from "wouter";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { Bond, NodeRecord } from "../../../../server/schemas/registry.ts";
-import { useAnswer, useList, useWholeList } from "../../../api/api.tsx";
+import { askFile, useAnswer, useList, useWholeList } from "../../../api/api.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -16,6 +17,7 @@ import { PostButton } from "../BondsPart.tsx";
 import { CopyBlock } from "../CopyBlock.tsx";
 import { fleetWords } from "../fleetWords.ts";
 import { useMoney } from "../money.ts";
+import { SkipToReport } from "../SkipToReport.tsx";
 import { useHostnames } from "../useHostnames.ts";
 import { useIsOwn } from "../whose.ts";
 import { StepList } from "./StepList.tsx";
@@ -110,58 +112,72 @@ function Way({ lot, bond, nodes }: { lot: LotDetail; bond: Bond; nodes: NodeReco
           </Stack>
         )}
       </Section>
-      <Section title={words.steps.bond} lead={bond.isMet ? fleet.bondsLead : `${fleet.bondsLead} ${words.bondLater}`}>
+      <Section title={words.steps.bond} lead={fleet.bondsLead} footer={steps.bond === "optional" && words.bondLater}>
         <Group justify="space-between" gap="sm">
           {money !== undefined && (
-            <Text size="sm" component="div">
-              {fleet.standing}: <Amount assets={bond.assets} {...money} /> · {fleet.required}:{" "}
-              <Amount assets={bond.requiredAssets} {...money} />
-            </Text>
+            <dl className="facts">
+              <dt>{fleet.standing}</dt>
+              <dd>
+                <Amount assets={bond.assets} {...money} />
+              </dd>
+              <dt>{fleet.required}</dt>
+              <dd>
+                <Amount assets={bond.requiredAssets} {...money} />
+              </dd>
+            </dl>
           )}
           {isOwn && <PostButton bond={bond} />}
         </Group>
       </Section>
-      {steps.register === "done" && <ReadingPart lotId={lotId} nodes={nodes} />}
-      {steps.register === "done" && steps.reading !== "done" && <AgentSetup lot={lot} nodeId="auto" />}
+      {steps.register === "done" && <ReadingPart lot={lot} nodes={nodes} />}
     </div>
   );
 }
 
-function ReadingPart({ lotId, nodes }: { lotId: string; nodes: NodeRecord[] }) {
+function ReadingPart({ lot, nodes }: { lot: LotDetail; nodes: NodeRecord[] }) {
   const words = useWords(wayWords);
   const fleet = useWords(fleetWords);
   const { language } = useLanguage();
   const isDemo = useDemo() !== undefined;
+  const { lotId, operator } = lot;
   const awaited = nodes.filter(({ lastEpoch }) => lastEpoch === null);
   const named = awaited.slice(0, NAMED_COUNT);
   const hostnames = useHostnames(named);
   const names = named.map(({ nodeId }) => hostnames.get(nodeId) ?? fleet.ofNode(nodeId)).join(", ");
+  // The demo also takes real hosts, so only its own list tells which one is simulated.
+  const { data: simulated } = useQuery({
+    queryKey: ["simulated host", operator],
+    queryFn: async () => await (await askFile(`/v1/demo/operators/${operator}/devices`)).text(),
+    enabled: isDemo,
+  });
+  const isSimulated = simulated?.includes(`,${names},`) === true;
+  const lead = isSimulated ? words.readingDemo : words.readingLead;
   return (
-    <Section title={words.steps.reading} lead={awaited.length > 0 ? words.readingLead : undefined}>
-      <Stack gap="sm">
-        <Text size="sm" fw={600} role="status">
-          {words.reported(countText(nodes.length - awaited.length, language), countText(nodes.length, language))}
-        </Text>
-        {awaited.length > 0 && (
-          <Text size="sm">{words.awaited(awaited.length > named.length ? `${names}, …` : names)}</Text>
-        )}
-        {awaited.length > 0 && isDemo && (
-          <Text size="sm" c="dimmed">
-            {words.readingDemo}
-          </Text>
-        )}
-        <Group gap="xs">
-          {[
-            ["/operator", words.toFleet],
-            [`/operator/financing?lot=${lotId}`, words.toFinancing],
-            [`/operator/agent?lot=${lotId}`, words.toAgent],
-          ].map(([href = "", label]) => (
-            <Button key={href} component={Link} href={href} size="xs" variant="default">
-              {label}
-            </Button>
-          ))}
-        </Group>
-      </Stack>
-    </Section>
+    <>
+      <Section
+        title={words.steps.reading}
+        lead={awaited.length > 0 ? lead : undefined}
+        actions={isSimulated && lot.evidenceClass > 0 && <SkipToReport />}
+      >
+        <Stack gap="sm">
+          <b role="status">
+            {words.reported(countText(nodes.length - awaited.length, language), countText(nodes.length, language))}
+          </b>
+          {awaited.length > 0 && <p>{words.awaited(awaited.length > named.length ? `${names}, …` : names)}</p>}
+          <Group gap="xs">
+            {[
+              ["/operator", words.toFleet],
+              [`/operator/financing?lot=${lotId}`, words.toFinancing],
+              [`/operator/agent?lot=${lotId}`, words.toAgent],
+            ].map(([href = "", label]) => (
+              <Button key={href} component={Link} href={href} size="xs" variant="default">
+                {label}
+              </Button>
+            ))}
+          </Group>
+        </Stack>
+      </Section>
+      {awaited.length > 0 && !isSimulated && <AgentSetup lot={lot} nodeId="auto" />}
+    </>
   );
 }

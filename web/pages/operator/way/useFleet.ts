@@ -1,19 +1,21 @@
-import { useList, useWholeList, type Answer } from "../../../api/api.tsx";
-import type { FleetRows } from "./attention.ts";
+import { useList, type ListAnswer } from "../../../api/api.tsx";
+import type { Alert } from "../../../../server/schemas/registry.ts";
+import { openSteps, type OpenStep } from "./attention.ts";
 
-/** The lists behind both the fleet's tables and their summaries. `rows` has no data until all of them are read. */
-export function useFleet(operator: string | undefined) {
-  const query = { operator, limit: 200 };
-  const lots = useWholeList("/v1/lots", "after", { query });
-  const bonds = useWholeList("/v1/bonds", "after", { query: { ...query, kind: "lot" } });
+/** A fleet can have thousands of lots, so its lists are read so many rows at a time. */
+export const ROW_COUNT = 12;
+
+/** The open steps of a whole fleet. Only rows that are not in order are requested. */
+export function useFleet(operator: string | undefined, alerts?: readonly Alert[]): ListAnswer<OpenStep> {
+  const query = { operator, limit: ROW_COUNT };
+  const unattested = { evidenceClass: 0, isRetired: "false", isFrozen: "false" };
+  const lots = useList("/v1/lots", "after", { query: { ...query, ...unattested } });
+  const bonds = useList("/v1/bonds", "after", { query: { ...query, kind: "lot", isMet: "false" } });
   const silent = useList("/v1/nodes", "after", { query: { ...query, isSilent: "true" } });
-  const isRead = !lots.hasMore && !bonds.hasMore;
-  const rows: Answer<FleetRows> = {
-    ...([bonds, silent].find(({ problem }) => problem !== undefined) ?? lots),
-    data:
-      isRead && lots.data && bonds.data && silent.data
-        ? { lots: lots.data, bonds: bonds.data, nodes: silent.data }
-        : undefined,
+  const lists = [lots, bonds, silent];
+  const rows = lots.data && bonds.data && silent.data && { lots: lots.data, bonds: bonds.data, nodes: silent.data };
+  return {
+    ...(lists.find(({ problem }) => problem !== undefined) ?? lists.find(({ hasMore }) => hasMore) ?? lots),
+    data: rows && openSteps(rows, alerts),
   };
-  return { lots, bonds, silent, rows };
 }

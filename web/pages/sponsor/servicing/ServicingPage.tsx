@@ -1,12 +1,13 @@
 import { Button, FileButton } from "@mantine/core";
 import { useRef, useState } from "react";
 import { Link, useParams } from "wouter";
+import { shownName } from "../../../../server/wording/givenNames.ts";
 import { useAnswer, useWholeList } from "../../../api/api.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered } from "../../../components/States.tsx";
 import { WalletFailure } from "../../../components/WalletFailure.tsx";
-import { useWords } from "../../../language.tsx";
+import { useLanguage, useWords } from "../../../language.tsx";
 import { useOwnViewer } from "../../../wallet/ownViewer.ts";
 import { useAttempt } from "../../start/useAttempt.ts";
 import { fileText, readText } from "../dealText.ts";
@@ -17,13 +18,14 @@ import { ServicingPart } from "./ServicingPart.tsx";
 /** Any facility as its sponsor sees it, whether or not it came from an application. */
 export default function ServicingPage() {
   const words = useWords(sponsorWords);
+  const { language } = useLanguage();
   const { address = "" } = useParams();
   const answer = useAnswer("/v1/facilities/:address", { params: { address } });
   return (
     <>
       <PageHead
         above={<Link href="/sponsor">{words.facilities}</Link>}
-        title={answer.data?.name ?? words.facilities}
+        title={shownName(answer.data?.name ?? words.facilities, language)}
         actions={
           <Button variant="default" component={Link} href={`/facilities/${address}`}>
             {words.toFacility}

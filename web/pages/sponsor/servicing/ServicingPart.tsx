@@ -1,4 +1,4 @@
-import { Alert, Group, SimpleGrid, Text } from "@mantine/core";
+import { Alert, Group, SimpleGrid } from "@mantine/core";
 import { planDrawnWithdrawal, waitingIn } from "../../../../server/actions/operator/financing.ts";
 import { servicingSheet, type SheetRow, type SheetTable } from "../../../../server/actions/sponsor/servicingSheet.ts";
 import { PAYING_STATES } from "../../../../server/protocol/deal.ts";
@@ -7,10 +7,10 @@ import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { useAnswer } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
-import { ArrearsAlert } from "../../../components/Arrears.tsx";
 import { StateBadge } from "../../../components/Badges.tsx";
 import { DataTable, type Column } from "../../../components/DataTable.tsx";
 import { Deadlines } from "../../../components/Deadlines.tsx";
+import { Figure } from "../../../components/Figure.tsx";
 import { Fold } from "../../../components/Fold.tsx";
 import { InMoney, Money } from "../../../components/Money.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -19,9 +19,9 @@ import { useLanguage, useWords } from "../../../language.tsx";
 import { useSentence } from "../../../signs.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { ActionLink } from "../../actions/ActionLink.tsx";
-import { usePaymentWait } from "../../facility/paymentWait.ts";
 import { ReportsTab } from "../../facility/ReportsTab.tsx";
 import { HolderNotes } from "../../facility/workout/HolderNotes.tsx";
+import { RunningDebt } from "../../operator/financing/RunningDebt.tsx";
 import { useChainQuery } from "../../operator/financing/useChainQuery.ts";
 import { sponsorWords } from "../sponsorWords.ts";
 
@@ -33,32 +33,42 @@ export function ServicingPart({ facility }: { facility: Facility }) {
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
   const sentence = useSentence();
-  const { address, arrears, classes } = facility;
+  const { address, borrower, sponsor } = facility;
+  const { account } = useWallet();
+  const { data: reader } = useChainQuery(["equity", address], async (context) => {
+    const { token, totalShares } = facility.classes.at(-1)!;
+    const shares = await context.contracts.classToken(token).balanceOf(context.account);
+    return { account: context.account, hasEquity: shares > 0n && shares === BigInt(totalShares) };
+  });
+  const party = borrower !== null && borrower.toLowerCase() === account?.toLowerCase() ? borrower : sponsor;
   const answer = useAnswer("/v1/facilities/:address/servicing", { params: { address } });
-  const wait = usePaymentWait(facility);
   return (
     <InMoney of={{ decimalCount: facility.assetDecimalCount, unit: facility.assetSymbol }}>
       <Standing facility={facility} nowAt={answer.data?.asOfAt} />
-      {arrears !== null && <ArrearsAlert arrears={arrears} classes={classes} />}
       <HolderNotes facility={facility} />
-      {wait !== undefined && <Alert mb="sm">{wait}</Alert>}
       <Answered of={answer}>
         {(servicing) =>
-          servicingSheet(facility, servicing, language).map(({ name, title, lead, warning, tables }) => (
+          servicingSheet(facility, servicing, language, reader).map(({ name, title, lead, warning, tables }) => (
             <div key={name} data-testid={name}>
-              <Section title={sentence(title)} lead={lead} isBare>
-                {warning !== undefined && <Alert color="yellow">{warning}</Alert>}
-                <SimpleGrid cols={{ base: 1, lg: name === "covenants" ? 1 : 2 }} style={{ alignItems: "start" }}>
-                  {tables.map((table) => (
-                    <SheetRows key={table.heads[0]} table={table} />
-                  ))}
-                </SimpleGrid>
+              <Section title={sentence(title)} lead={lead}>
+                {warning !== undefined && (
+                  <Alert color="yellow" mb="md">
+                    {warning}
+                  </Alert>
+                )}
+                {tables.length > 0 && (
+                  <SimpleGrid cols={{ base: 1, md: tables.length }} spacing={48} verticalSpacing="lg">
+                    {tables.map((table) => (
+                      <SheetRows key={table.heads[0]} table={table} />
+                    ))}
+                  </SimpleGrid>
+                )}
               </Section>
             </div>
           ))
         }
       </Answered>
-      <Deadlines facility={address} account={facility.sponsor} limit={5} />
+      <Deadlines facility={address} account={party} limit={50} isOwnOnly />
       <ReportsTab facility={facility} />
       <Fold title={words.allDeadlines} isSection>
         <Deadlines facility={address} />
@@ -78,32 +88,32 @@ function Standing({ facility, nowAt }: { facility: Facility; nowAt: string | und
   });
   const isOpen = paidOffAt === null && PAYING_STATES.includes(state) && state !== "Enforcement";
   const isCallable = facility.hasWorkout && isOpen && callableAt !== null && Number(callableAt) <= Number(nowAt);
-  return (
-    <Group gap="sm" mb="lg">
-      <StateBadge state={state} isInArrears={arrears !== null} isUnwound={unwoundAt !== null} />
-      <Text size="sm">
-        {words.seniorDebt}: <Money assets={facility.classes.reduce((sum, one) => sum + BigInt(one.owedAssets), 0n)} />
-      </Text>
-      <Text size="sm">
-        {words.reserve}: <Money assets={facility.reserveAssets} />
-      </Text>
-      {ownAssets > 0n && (
-        <>
-          <Text size="sm">
-            {words.yours}: <Money assets={ownAssets} />
-          </Text>
-          <ActionButton
-            size="xs"
-            action={planned(words.withdraw, (context) => planDrawnWithdrawal(context, address, asset))}
-          />
-        </>
-      )}
-      {isSponsor && isCallable && (
+  const mayPayOff = isSponsor && isCallable;
+  const withdraw = planned(words.withdraw, (context) => planDrawnWithdrawal(context, address, asset));
+  const buttons = (ownAssets > 0n || mayPayOff) && (
+    <Group gap="sm">
+      {ownAssets > 0n && <ActionButton size="xs" action={withdraw} />}
+      {mayPayOff && (
         <ActionLink action="workout pay-off" fields={{ facility: address }}>
           {words.payOff}
         </ActionLink>
       )}
     </Group>
+  );
+  const badge = <StateBadge state={state} isInArrears={arrears !== null} isUnwound={unwoundAt !== null} />;
+  return (
+    <Section title={words.fields.principal} actions={badge} footer={buttons}>
+      <RunningDebt facility={facility}>
+        <Figure label={words.reserve}>
+          <Money assets={facility.reserveAssets} />
+        </Figure>
+        {ownAssets > 0n && (
+          <Figure label={words.yours}>
+            <Money assets={ownAssets} />
+          </Figure>
+        )}
+      </RunningDebt>
+    </Section>
   );
 }
 
@@ -126,7 +136,7 @@ function SheetRows({ table: { heads, rows, firstFigure = Infinity } }: { table: 
     ),
   }));
   return (
-    <div className="surface" style={{ padding: "14px 16px", minWidth: 0 }}>
+    <div style={{ minWidth: 0 }}>
       <DataTable caption={heads[0]!} columns={columns} rows={[...rows]} rowKey={(row) => String(rows.indexOf(row))} />
     </div>
   );

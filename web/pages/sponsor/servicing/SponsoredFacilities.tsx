@@ -1,18 +1,20 @@
 import { Link } from "wouter";
 import type { Facility } from "../../../../server/schemas/api.ts";
+import { shownName } from "../../../../server/wording/givenNames.ts";
 import { useWholeList } from "../../../api/api.tsx";
 import { StateBadge } from "../../../components/Badges.tsx";
 import { DataTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
-import { useWords } from "../../../language.tsx";
+import { useLanguage, useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { sponsorWords } from "../sponsorWords.ts";
 
 /** The facilities whose sponsor or borrower the visitor is. */
 export function SponsoredFacilities() {
   const words = useWords(sponsorWords);
+  const { language } = useLanguage();
   const account = useWallet().account?.toLowerCase();
   const list = useWholeList("/v1/facilities", "after", account ? {} : null);
   const isOwn = ({ sponsor, borrower }: Facility) => [sponsor, borrower].some((one) => one?.toLowerCase() === account);
@@ -22,7 +24,7 @@ export function SponsoredFacilities() {
       key: "deal",
       title: words.deal,
       wraps: true,
-      cell: ({ address, name }) => <Link href={`/sponsor/facilities/${address}`}>{name}</Link>,
+      cell: ({ address, name }) => <Link href={`/sponsor/facilities/${address}`}>{shownName(name, language)}</Link>,
     },
     {
       key: "state",
