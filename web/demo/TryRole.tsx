@@ -1,4 +1,5 @@
 import { Button, type ButtonProps } from "@mantine/core";
+import { navigate } from "wouter/use-browser-location";
 import type { DemoRole } from "../../server/schemas/demo.ts";
 import { WalletFailure } from "../components/WalletFailure.tsx";
 import { useWords } from "../language.tsx";
@@ -7,8 +8,8 @@ import { useWallet } from "../wallet/wallet.tsx";
 import { demoWords } from "./demoWords.ts";
 import { useMayTry } from "./useDemo.ts";
 
-/** Connects the demo wallet of a role, and stays on the page. It is shown only to those who may try the role. */
-export function TryRole({ of: role, children, ...button }: ButtonProps & { of: DemoRole }) {
+/** Connects the demo wallet of a role, and then `opens` a page or stays. Only those who may try the role see it. */
+export function TryRole({ of: role, opens, children, ...button }: ButtonProps & { of: DemoRole; opens?: string }) {
   const { tryAs } = useWords(demoWords);
   const { tryDemo } = useWallet();
   const { attempt, busyWith, failure } = useAttempt();
@@ -18,7 +19,7 @@ export function TryRole({ of: role, children, ...button }: ButtonProps & { of: D
       <Button
         data-testid={`become-${role}`}
         loading={busyWith !== undefined}
-        onClick={() => attempt(role, () => tryDemo(role))}
+        onClick={() => attempt(role, () => tryDemo(role).then(() => opens && navigate(opens)))}
         {...button}
       >
         {children ?? tryAs[role]}

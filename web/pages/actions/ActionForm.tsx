@@ -30,7 +30,7 @@ export function ActionForm({ action, given = {}, fixed = {} }: ActionFormProps) 
   return (
     <>
       <Text size="sm" c="dimmed">
-        {words.command}:{" "}
+        {words.command}
         <Code>{`rackbond ${action.group === "lease" ? "operator lease" : action.group} ${action.name}`}</Code>
       </Text>
       {asked.map(([name, field]) => (
@@ -48,7 +48,8 @@ export function ActionForm({ action, given = {}, fixed = {} }: ActionFormProps) 
       </ActionButton>
       {results.length > 0 && (
         <Text size="sm" role="status" style={{ overflowWrap: "anywhere" }}>
-          {words.outcome}: <Code>{results.map(([name, value]) => `${name} ${String(value)}`).join(" · ")}</Code>
+          {words.outcome}
+          <Code>{results.map(([name, value]) => `${name} ${String(value)}`).join(" · ")}</Code>
         </Text>
       )}
     </>

@@ -36,7 +36,7 @@ export default function ActionsPage() {
   return (
     <>
       <PageHead title={words.title} lead={words.lead} />
-      <Stack maw={520}>
+      <Stack className="card" maw={600}>
         <Select
           label={words.action}
           placeholder={words.choose}

@@ -1,60 +1,139 @@
-import { Button, SimpleGrid } from "@mantine/core";
+import { Button, Group } from "@mantine/core";
+import { useDocumentTitle, useIntersection } from "@mantine/hooks";
+import { lazy, Suspense, useState } from "react";
 import { Link } from "wouter";
-import { useWholeList } from "../../api/api.tsx";
-import { PageHead } from "../../components/PageHead.tsx";
+import type { Facility } from "../../../server/schemas/api.ts";
+import { shownName } from "../../../server/wording/givenNames.ts";
+import { useAnswer, useWholeList } from "../../api/api.tsx";
 import { Section } from "../../components/Section.tsx";
-import { Answered, Empty } from "../../components/States.tsx";
+import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { demoWords } from "../../demo/demoWords.ts";
-import { useDemo } from "../../demo/useDemo.ts";
-import { useWords } from "../../language.tsx";
+import { TryRole } from "../../demo/TryRole.tsx";
+import { useDemo, useMayTry } from "../../demo/useDemo.ts";
+import { GpuMap } from "../../gpus/GpuMap.tsx";
+import { useLanguage, useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { homeWords } from "../../words/home.ts";
 import { shellWords } from "../../words/shell.ts";
-import { FlowSection } from "../facility/flow/FlowSection.tsx";
-import { FacilityCard } from "./FacilityCard.tsx";
+import { Doors } from "./Doors.tsx";
+import { FacilityTable } from "./FacilityTable.tsx";
+import "./home.css";
+import { featuredOf, isInTrouble, offerListOf, trancheHref, type Tranche } from "./offerList.ts";
+import { Offers } from "./Offers.tsx";
 import { PathOfAnHour } from "./PathOfAnHour.tsx";
 
-/** The home page: the last payment of the largest facility, and all facilities. */
+const FlowSection = lazy(async () => ({ default: (await import("../facility/flow/FlowSection.tsx")).FlowSection }));
+
+/** The first page: live GPUs, the tranches on offer, the last payout, and the pages of each role. */
 export default function HomePage() {
   const words = useWords(homeWords);
-  const facilities = useWholeList("/v1/facilities", "after");
-  const largestFirst = (facilities.data ?? []).toSorted((one, other) => Number(other.gpuCount) - Number(one.gpuCount));
-  const shown = largestFirst.find(({ paymentCount }) => paymentCount > 0);
+  const { language } = useLanguage();
+  useDocumentTitle(`${words.facilities} · Rackbond`);
+  const answer = useWholeList("/v1/facilities", "after");
+  // The newest orders only rank the rows. Each row reads its own book.
+  const asks = useAnswer("/v1/orders", { query: { side: "sell", limit: 100 } });
+  const summary = useAnswer("/v1/summary");
+  const facilities = answer.data ?? [];
+  const list = offerListOf(facilities, asks.data?.items ?? [], Number(summary.data?.chainTimeAt ?? 0));
+  const isLoading = !useOnce(!answer.isLoading && !asks.isLoading && !summary.isLoading);
+  const featured = featuredOf(facilities);
+  const hasPaid = featured !== undefined && featured.paymentCount > 0;
+  const troubled = facilities.filter(isInTrouble);
+  const loading = <Loading lineCount={10} />;
   return (
     <>
-      <PageHead title={words.title} lead={words.lead} actions={<WayIn />} />
-      {shown !== undefined && (
-        <FlowSection
-          key={shown.address}
-          facility={shown}
-          actions={<Link href={`/facilities/${shown.address}`}>{shown.name} →</Link>}
-        />
-      )}
-      <Section title={words.facilities} lead={words.facilitiesLead} isBare>
-        <Answered of={facilities} empty={<Empty title={words.noFacility}>{words.noFacilityHint}</Empty>}>
-          {() => (
-            <SimpleGrid cols={{ base: 1, md: 2 }}>
-              {largestFirst.map((facility) => (
-                <FacilityCard key={facility.address} facility={facility} />
-              ))}
-            </SimpleGrid>
+      <section className="home-hero deep full-width">
+        <div className="wrap">
+          <div>
+            <h1>
+              {words.invest} <br />
+              {words.check}
+            </h1>
+            <p className="dim">{words.lead}</p>
+            <Group gap={8} mih={46} className="no-print">
+              {!isLoading && <WayIn offer={list.rows.find(({ isOffered }) => isOffered)} />}
+              {!isLoading && hasPaid && (
+                <Button component="a" href="#flow" variant="default" size="md">
+                  {words.toPayout}
+                </Button>
+              )}
+            </Group>
+          </div>
+          {!isLoading && (
+            <GpuMap
+              isCompact
+              {...(featured && { facility: featured.address, name: shownName(featured.name, language) })}
+            />
           )}
-        </Answered>
-      </Section>
-      <PathOfAnHour />
+        </div>
+      </section>
+      <div className="wrap">
+        <section className="section card home-offers">
+          <Answered
+            of={answer}
+            loading={loading}
+            empty={<Empty title={words.noFacility}>{words.noFacilityHint}</Empty>}
+          >
+            {() =>
+              isLoading ? loading : <Offers facilities={facilities} {...list} isWhole={asks.data?.next === null} />
+            }
+          </Answered>
+        </section>
+        {troubled.length > 0 && (
+          <Section title={words.trouble} lead={words.troubleLead} id="trouble">
+            <FacilityTable caption={words.trouble} facilities={troubled} />
+          </Section>
+        )}
+        {hasPaid ? (
+          <Payout key={featured.address} facility={featured} />
+        ) : (
+          <div className="section card">
+            <PathOfAnHour />
+          </div>
+        )}
+        <Doors />
+      </div>
     </>
   );
 }
 
-/** The offer to a visitor without a wallet. */
-function WayIn() {
+/** The main button. In the demo it makes an investor's wallet and opens the first offer. */
+function WayIn({ offer }: { offer: Tranche | undefined }) {
   const { tryIt } = useWords(demoWords);
+  const { toPortfolio } = useWords(homeWords);
   const { start } = useWords(shellWords);
-  const hasDemo = useDemo() !== undefined;
-  if (useWallet().account !== undefined) return null;
+  const demo = useDemo();
+  const isNew = useWallet().account === undefined;
+  const href = offer ? trancheHref(offer) : `/facilities/${demo?.performing}`;
+  if (useMayTry("investor"))
+    return (
+      <TryRole of="investor" opens={href} size="md" data-testid="way-in">
+        {tryIt}
+      </TryRole>
+    );
   return (
-    <Button component={Link} href="/start" size="md" data-testid="way-in">
-      {hasDemo ? tryIt : start}
+    <Button component={Link} href={isNew ? "/start" : "/portfolio"} size="md" data-testid="way-in">
+      {isNew ? start : toPortfolio}
     </Button>
   );
+}
+
+/** The picture's code and figures are loaded when the visitor scrolls near it. */
+function Payout({ facility }: { facility: Facility }) {
+  const { ref, entry } = useIntersection({ rootMargin: "100px" });
+  const isSeen = useOnce(entry?.isIntersecting === true);
+  return (
+    <div id="flow" ref={ref} style={{ minHeight: 480 }}>
+      <Suspense fallback={<Loading />}>
+        {isSeen && <FlowSection facility={facility} footer={<PathOfAnHour />} />}
+      </Suspense>
+    </div>
+  );
+}
+
+/** Whether a condition has held at any time. */
+function useOnce(holds: boolean): boolean {
+  const [hasHeld, setHeld] = useState(holds);
+  if (holds && !hasHeld) setHeld(true);
+  return hasHeld;
 }

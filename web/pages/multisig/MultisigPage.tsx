@@ -1,4 +1,4 @@
-import { Alert, Button, Group, Stack, Text, TextInput, Title } from "@mantine/core";
+import { Alert, Badge, Button, Group, Stack, Text, TextInput } from "@mantine/core";
 import { lazy, Suspense, useState } from "react";
 import { useLabels } from "../../action/labels.ts";
 import { useAnswer } from "../../api/api.tsx";
@@ -19,7 +19,7 @@ import { shellWords } from "../../words/shell.ts";
 import { useAttempt } from "../start/useAttempt.ts";
 
 const SavedSteps = lazy(() => import("../../saved/SavedSteps.tsx"));
-const TONES = { open: "warn", done: "good", failed: "bad" };
+const TONES = { open: "yellow", done: "green", failed: "red" };
 
 /** Where a visitor names its Safe or custody account, and follows what it has saved for the signers. */
 export default function MultisigPage() {
@@ -35,7 +35,7 @@ export default function MultisigPage() {
         <Answered of={deployment}>{({ chainId }) => (isNamed ? <Named /> : <NameForm chainId={chainId} />)}</Answered>
       </Section>
       {(isNamed || actions.length > 0) && deployment.data !== undefined && (
-        <Section title={words.saved} lead={words.savedLead} isBare>
+        <Section title={words.saved} lead={words.savedLead} isBare={actions.length > 0}>
           {actions.length === 0 && <Empty title={words.nothingSaved}>{words.nothingSavedHint}</Empty>}
           <Suspense fallback={<Loading />}>
             {actions.map((action) => (
@@ -128,14 +128,12 @@ function Saved({ action, onRemove }: { action: SavedAction; onRemove: () => void
   const state = isOpen(action) ? "open" : action.hasFailed ? "failed" : "done";
   const remove = () => (state === "open" && !isRemoving ? setRemoving(true) : onRemove());
   return (
-    <Stack className="surface" p="md" gap="sm" data-testid="saved">
+    <Stack className="card" gap="sm" data-testid="saved">
       <Group justify="space-between" gap="xs">
-        <Title order={3} size="h5">
-          {say(action.title)}
-        </Title>
-        <Text size="sm" fw={600} className={TONES[state]} role="status">
+        <h3>{say(action.title)}</h3>
+        <Badge color={TONES[state]} role="status">
           {words.states[state]}
-        </Text>
+        </Badge>
       </Group>
       <Text size="sm" c="dimmed">
         {words.savedAt} <When at={action.savedAt} isLocal />

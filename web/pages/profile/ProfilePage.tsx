@@ -47,9 +47,10 @@ function ProfileForm({ account }: { account: string }) {
   const setting = (title: string, givenName: string) =>
     planned(title, (context) => profilePlan(context, { name: givenName, website }, present));
   return (
-    <Stack maw={520}>
+    <Stack className="card" maw={600}>
       <Text component="div">
-        {words.shown}: <AddressText value={account} />
+        <small>{words.shown}</small>
+        <AddressText value={account} />
       </Text>
       <TextInput label={words.name} value={name} onChange={(event) => setName(event.currentTarget.value)} />
       <TextInput

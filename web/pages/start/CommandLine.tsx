@@ -1,6 +1,6 @@
 import type { DemoRole } from "../../../server/schemas/demo.ts";
 import { useAnswer } from "../../api/api.tsx";
-import { Section } from "../../components/Section.tsx";
+import { Fold } from "../../components/Fold.tsx";
 import { keptWallet } from "../../demo/keptWallet.ts";
 import { useWords } from "../../language.tsx";
 import { CopyBlock } from "../operator/CopyBlock.tsx";
@@ -19,8 +19,8 @@ export function CommandLine({ role }: { role: DemoRole }) {
     `export RACKBOND_GAS_KEY=plain:${key}`,
   ];
   return (
-    <Section title={words.commands} lead={words.commandsLead} isBare>
+    <Fold title={words.commands} lead={words.commandsLead} isSection>
       <CopyBlock title={words.shell} text={lines.join("\n")} />
-    </Section>
+    </Fold>
   );
 }

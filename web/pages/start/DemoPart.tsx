@@ -1,11 +1,14 @@
-import { Button, Group, SimpleGrid, Stack, Text, Title } from "@mantine/core";
-import { useState, type ReactNode } from "react";
-import { DEMO_ROLES, type DemoRole } from "../../../server/schemas/demo.ts";
+import { Button, Group, SimpleGrid, Stack } from "@mantine/core";
+import { navigate } from "wouter/use-browser-location";
+import { DEMO_ROLES, type Demo, type DemoRole } from "../../../server/schemas/demo.ts";
 import { useAnswer } from "../../api/api.tsx";
+import { Glyph } from "../../components/Glyph.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
+import { demoWords } from "../../demo/demoWords.ts";
 import { useWords } from "../../language.tsx";
+import { MAIN_ROLES, MENU } from "../../routes.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { shellWords } from "../../words/shell.ts";
 import { CommandLine } from "./CommandLine.tsx";
@@ -18,56 +21,14 @@ import { useAttempt } from "./useAttempt.ts";
 export function DemoPart() {
   const words = useWords(startWords);
   const demo = useAnswer("/v1/demo");
-  const { account, demoRole, chosenRole: role, isOnChain, tryDemo, tryOwn, switchChain } = useWallet();
-  const { attempt, busyWith, failure } = useAttempt();
-  const [isChosenHere, setChosenHere] = useState(false);
-  const hasOwnWallet = account !== undefined && demoRole === undefined;
-
-  const withDemoWallet = (chosen: DemoRole) =>
-    attempt(`demo ${chosen}`, async () => {
-      await tryDemo(chosen);
-      setChosenHere(true);
-    });
-  const withOwnWallet = (chosen: DemoRole) =>
-    attempt(`own ${chosen}`, async () => {
-      if (isOnChain === false) await switchChain();
-      await tryOwn(chosen);
-      setChosenHere(true);
-    });
-
+  const { account, demoRole, chosenRole: role } = useWallet();
   return (
     <Answered of={demo}>
       {(state) => (
         <>
-          {role !== undefined && account !== undefined && busyWith === undefined && (
-            <RoleSteps key={role} demo={state} role={role} account={account} takesFocus={isChosenHere} />
-          )}
+          {role !== undefined && account !== undefined && <RoleSteps demo={state} role={role} account={account} />}
           <Section title={role === undefined ? words.choose : words.chooseOther} lead={words.chooseLead} isBare>
-            <SimpleGrid cols={{ base: 1, sm: 2, lg: 3 }}>
-              {DEMO_ROLES.map((one) => (
-                <RoleCard key={one} role={one}>
-                  <Button
-                    variant={role === undefined && !hasOwnWallet ? "filled" : "default"}
-                    data-testid={`try-${one}`}
-                    loading={busyWith === `demo ${one}`}
-                    onClick={() => withDemoWallet(one)}
-                  >
-                    {words.tryAs[one]}
-                  </Button>
-                  {hasOwnWallet && (
-                    <Button loading={busyWith === `own ${one}`} onClick={() => withOwnWallet(one)}>
-                      {words.ownAs[one]}
-                    </Button>
-                  )}
-                </RoleCard>
-              ))}
-            </SimpleGrid>
-            {failure !== undefined && <WalletFailure error={failure.error} />}
-            {!hasOwnWallet && (
-              <Text size="sm" c="dimmed">
-                {words.ownHint}
-              </Text>
-            )}
+            <RoleChoice demo={state} />
           </Section>
           <TimePart time={state.time} />
           {demoRole !== undefined && <CommandLine role={demoRole} />}
@@ -77,18 +38,66 @@ export function DemoPart() {
   );
 }
 
-function RoleCard({ role, children }: { role: DemoRole; children: ReactNode }) {
+/** Where a role's job begins. A new operator has no fleet to look at yet. */
+function firstPageOf(role: DemoRole, { performing }: Demo): string {
+  if (role === "investor") return `/facilities/${performing}`;
+  return role === "operator" ? "/operator/register" : MENU[role][0]!.href;
+}
+
+/** The three main roles as cards, and the others below them. */
+function RoleChoice({ demo }: { demo: Demo }) {
   const words = useWords(startWords);
   const shell = useWords(shellWords);
+  const { tryAs } = useWords(demoWords);
+  const { account, demoRole, isOnChain, tryDemo, tryOwn, switchChain } = useWallet();
+  const { attempt, busyWith, failure } = useAttempt();
+  const hasOwnWallet = account !== undefined && demoRole === undefined;
+  const choosing = (role: DemoRole, wallet: "own" | "demo") => ({
+    loading: busyWith === wallet + role,
+    onClick: () =>
+      attempt(wallet + role, async () => {
+        if (wallet === "own" && isOnChain === false) await switchChain();
+        await (wallet === "own" ? tryOwn : tryDemo)(role);
+        navigate(firstPageOf(role, demo));
+      }),
+  });
+  const offer = (role: DemoRole, variant: "filled" | "default") => (
+    <>
+      <h3>{shell[role]}</h3>
+      <p className="dim grow">{words.jobs[role]}</p>
+      <Group gap="xs" mt={6}>
+        <Button variant={hasOwnWallet ? "default" : variant} data-testid={`try-${role}`} {...choosing(role, "demo")}>
+          {tryAs[role]}
+        </Button>
+        {hasOwnWallet && (
+          <Button variant={variant} {...choosing(role, "own")}>
+            {words.ownAs[role]}
+          </Button>
+        )}
+      </Group>
+    </>
+  );
   return (
-    <Stack className="surface" p="md" gap="xs">
-      <Title order={3} size="h5">
-        {shell[role]}
-      </Title>
-      <Text size="sm" style={{ flex: 1 }}>
-        {words.jobs[role]}
-      </Text>
-      <Group gap="xs">{children}</Group>
-    </Stack>
+    <>
+      <SimpleGrid cols={{ base: 1, sm: 3 }}>
+        {(["investor", "operator", "auditor"] as const).map((role) => (
+          <Stack key={role} className="card" gap="xs">
+            <span className="disc">
+              <Glyph name={MAIN_ROLES[role]} />
+            </span>
+            {offer(role, "filled")}
+          </Stack>
+        ))}
+      </SimpleGrid>
+      {failure !== undefined && <WalletFailure error={failure.error} />}
+      <SimpleGrid cols={{ base: 1, xs: 2, md: 4 }} spacing="xl" px="var(--pad)" py="sm">
+        {DEMO_ROLES.filter((role) => !(role in MAIN_ROLES)).map((role) => (
+          <Stack key={role} gap={4} fz="xs">
+            {offer(role, "default")}
+          </Stack>
+        ))}
+      </SimpleGrid>
+      {!hasOwnWallet && <small>{words.ownHint}</small>}
+    </>
   );
 }

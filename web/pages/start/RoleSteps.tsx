@@ -1,9 +1,8 @@
-import { List, Stack, Text } from "@mantine/core";
+import { Stack, Text } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import type { Demo, DemoNote, DemoRole } from "../../../server/schemas/demo.ts";
 import { useAnswer } from "../../api/api.tsx";
-import { Opened } from "../../components/Opened.tsx";
 import { Section } from "../../components/Section.tsx";
 import { When } from "../../components/When.tsx";
 import { amountText } from "../../format.ts";
@@ -14,18 +13,16 @@ interface RoleStepsProps {
   demo: Demo;
   role: DemoRole;
   account: string;
-  /** Whether the steps have just appeared, so that the keyboard goes on from them. */
-  takesFocus: boolean;
 }
 
 type StepName = keyof (typeof startWords)["en"]["steps"];
 
 /** The steps of a role's job, each with a link to its page. */
-export function RoleSteps({ demo, role, account, takesFocus }: RoleStepsProps) {
+export function RoleSteps({ demo, role, account }: RoleStepsProps) {
   const words = useWords(startWords);
 
   const step = (name: StepName, href: string, more?: ReactNode) => (
-    <List.Item key={name}>
+    <li key={name} style={{ display: "block" }}>
       <Text span fw={600}>
         {href.startsWith("/v1/") ? (
           <a href={href} download>
@@ -38,7 +35,7 @@ export function RoleSteps({ demo, role, account, takesFocus }: RoleStepsProps) {
       <Text size="sm" c="dimmed" component="div">
         {words.hints[name]} {more}
       </Text>
-    </List.Item>
+    </li>
   );
   const lotId = demo.waitingLotId ?? "";
   const steps = {
@@ -86,14 +83,14 @@ export function RoleSteps({ demo, role, account, takesFocus }: RoleStepsProps) {
     ],
   };
   return (
-    <Opened takesFocus={takesFocus}>
+    <>
       <Section title={words.stepsOf[role]} lead={words.given[role]}>
-        <List type="ordered" spacing="sm" data-testid="steps" data-account={account}>
+        <ol className="timeline" data-testid="steps" data-account={account}>
           {steps[role]}
-        </List>
+        </ol>
       </Section>
       {role === "operator" && demo.notes.length > 0 && <Notes notes={demo.notes} />}
-    </Opened>
+    </>
   );
 }
 

@@ -4,10 +4,12 @@ import { hrefOf, useList } from "../../api/api.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Fold } from "../../components/Fold.tsx";
+import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { percentText } from "../../format.ts";
 import { useLanguage, type Language } from "../../language.tsx";
+import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
 import { useVaultQuery, type VaultFormatter } from "./vaultFormatter.tsx";
 import { VaultOffers } from "./VaultOffers.tsx";
 
@@ -15,18 +17,19 @@ import { VaultOffers } from "./VaultOffers.tsx";
 export function VaultLists({ formatter }: { formatter: VaultFormatter }) {
   const { words } = formatter;
   const { language } = useLanguage();
+  const titleOf = useTrancheTitle();
   const asked = useVaultQuery();
   const holdings = useList("/v1/vault/holdings", "after", asked);
   const requests = useList("/v1/vault/requests", "after", asked);
   return (
     <>
       <VaultOffers holdings={holdings.data ?? []} formatter={formatter} />
-      <Fold title={words.holdings} lead={words.holdingsLead} isSection>
+      <Section title={words.holdings} lead={words.holdingsLead}>
         <Answered of={holdings} empty={<Empty title={words.noHoldings} />}>
           {(rows) => (
             <DataTable
               caption={words.holdings}
-              columns={holdingColumns(formatter)}
+              columns={holdingColumns(formatter, titleOf)}
               rows={rows}
               rowKey={({ classToken }) => classToken}
               listHref={hrefOf("/v1/vault/holdings", asked)}
@@ -34,7 +37,7 @@ export function VaultLists({ formatter }: { formatter: VaultFormatter }) {
             />
           )}
         </Answered>
-      </Fold>
+      </Section>
       {requests.data?.length !== 0 && (
         <Fold title={words.queue} lead={words.queueLead} isSection>
           <Answered of={requests}>
@@ -55,7 +58,10 @@ export function VaultLists({ formatter }: { formatter: VaultFormatter }) {
   );
 }
 
-function holdingColumns({ words, cash, coin }: VaultFormatter): Column<VaultHolding>[] {
+function holdingColumns(
+  { words, cash, coin }: VaultFormatter,
+  titleOf: (token: string) => string | undefined,
+): Column<VaultHolding>[] {
   const figure = (key: string, title: string, of: (holding: VaultHolding) => string): Column<VaultHolding> => ({
     key,
     title,
@@ -67,12 +73,12 @@ function holdingColumns({ words, cash, coin }: VaultFormatter): Column<VaultHold
     {
       key: "class",
       title: words.class,
-      cell: ({ symbol, facility }) => (
+      cell: ({ symbol, facility, classToken }) => (
         <Link href={`/facilities/${facility}`} style={{ fontWeight: 600 }}>
-          {symbol}
+          {titleOf(classToken) ?? symbol}
         </Link>
       ),
-      sortBy: ({ symbol }) => symbol,
+      sortBy: ({ symbol, classToken }) => titleOf(classToken) ?? symbol,
     },
     {
       key: "shares",

@@ -4,15 +4,17 @@ import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
+import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
 import type { VaultFormatter } from "./vaultFormatter.tsx";
 
 /** The claims on closed facilities that the vault offers. Without any, nothing is shown. */
 export function VaultOffers({ holdings, formatter }: { holdings: readonly VaultHolding[]; formatter: VaultFormatter }) {
   const { words, cash } = formatter;
+  const titleOf = useTrancheTitle();
   const offers = holdings.filter(({ offeredAssets }) => offeredAssets !== null);
   if (offers.length === 0) return null;
   const columns: Column<VaultHolding>[] = [
-    { key: "class", title: words.class, cell: ({ symbol }) => symbol },
+    { key: "class", title: words.class, cell: ({ symbol, classToken }) => titleOf(classToken) ?? symbol },
     { key: "owed", title: words.offerClaim, isFigure: true, cell: (one) => cash(BigInt(one.entryAssets)) },
     { key: "price", title: words.offerPrice, isFigure: true, cell: (one) => cash(BigInt(one.offeredAssets!)) },
     {

@@ -1,4 +1,4 @@
-import { Alert, Box, Grid, SegmentedControl, Stack, Text } from "@mantine/core";
+import { Alert, Grid, SegmentedControl, Stack, Text } from "@mantine/core";
 import { useState } from "react";
 import { useSearchParams } from "wouter";
 import { cancelRedemption, deposit, inVault, redeem, redeemPlan, take } from "../../../server/actions/vault.ts";
@@ -19,6 +19,7 @@ import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Loading } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
+import { TryRole } from "../../demo/TryRole.tsx";
 import { amountText, percentText, withSigns } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
@@ -73,48 +74,43 @@ function Whole({ vault }: { vault: Vault }) {
   const formatter = useVaultFormatter(vault);
   const { words } = formatter;
   const { steps } = vault;
-  const isSeniorOnly = vault.isSeniorOnly === true;
-  const isPlain = !vault.isPaused && vault.isUsable && steps?.neededStepCount === 0 && isSeniorOnly;
+  const { account } = useWallet();
+  const own = useOwn(["vault", vault.address], (chain) => ownVault(chain, formatter.place));
+  const warnings = [
+    steps === undefined && words.older,
+    vault.isSeniorOnly !== true && words.residuals,
+    isShort(vault) && words.short,
+    vault.isPaused && words.paused,
+    !vault.isUsable && words.notUsable,
+  ].filter((text) => text !== false);
   return (
     <>
       <VaultHolds formatter={formatter} />
-      <Stack gap="xs" mb={isPlain ? 0 : "md"}>
-        {steps === undefined ? (
-          <Alert color="yellow" variant="light">
-            {words.older}
-          </Alert>
-        ) : (
-          steps.neededStepCount > 0 && <LowExit steps={steps} formatter={formatter} />
-        )}
-        {!isSeniorOnly && (
-          <Alert color="yellow" variant="light">
-            {words.residuals}
-          </Alert>
-        )}
-        {isShort(vault) && (
-          <Alert color="yellow" variant="light">
-            {words.short}
-          </Alert>
-        )}
-        {vault.isPaused && (
-          <Alert color="yellow" variant="light">
-            {words.paused}
-          </Alert>
-        )}
-        {!vault.isUsable && (
-          <Alert color="yellow" variant="light">
-            {words.notUsable}
-          </Alert>
-        )}
-      </Stack>
-      {formatter.outlook !== undefined && (
-        <Box mb="md">
-          <VaultRecord outlook={formatter.outlook} formatter={formatter} />
-        </Box>
-      )}
-      <AccountSection vault={vault} formatter={formatter} />
-      <Totals vault={vault} formatter={formatter} />
+      {steps !== undefined && steps.neededStepCount > 0 && <LowExit steps={steps} formatter={formatter} />}
+      {warnings.map((text) => (
+        <Alert key={text} color="yellow" mb="md">
+          {text}
+        </Alert>
+      ))}
+      <Grid columnGap={24} rowGap={0}>
+        <Grid.Col span={{ base: 12, md: 8 }}>
+          <VaultRecord formatter={formatter} />
+          {own !== undefined && (own.shares > 0n || own.requests.length > 0) && (
+            <Section title={words.own}>
+              <Own own={own} formatter={formatter} />
+            </Section>
+          )}
+        </Grid.Col>
+        <Grid.Col span={{ base: 12, md: 4 }}>
+          <Stack className="section card">
+            <Forms own={own} vault={vault} formatter={formatter} />
+            {account === undefined && <small>{words.connect}</small>}
+            {account === undefined && <TryRole of="investor" variant="default" />}
+          </Stack>
+        </Grid.Col>
+      </Grid>
       <VaultLists formatter={formatter} />
+      <Totals vault={vault} formatter={formatter} />
       {formatter.outlook !== undefined && <VaultOffices outlook={formatter.outlook} formatter={formatter} />}
     </>
   );
@@ -129,11 +125,11 @@ function isShort({ shortAssets = "0", entryAssets, maxDiscountBps }: Vault): boo
 function LowExit({ steps, formatter }: { steps: NonNullable<Vault["steps"]>; formatter: VaultFormatter }) {
   const { words, coin } = formatter;
   return (
-    <Alert color="yellow" variant="light">
+    <Alert color="yellow" mb="md">
       <Text size="sm" mb="xs">
         {words.lowExit}
       </Text>
-      <dl className="pairs">
+      <dl className="facts">
         <dt>{words.leastPrice}</dt>
         <dd>
           <Amount assets={steps.leastWad} decimalCount={WAD_DECIMALS} unit={coin.unit} digitCount={4} />
@@ -187,36 +183,11 @@ function Totals({ vault, formatter }: { vault: Vault; formatter: VaultFormatter 
   );
 }
 
-/** The visitor's shares beside the actions for them. */
-function AccountSection({ vault, formatter }: { vault: Vault; formatter: VaultFormatter }) {
-  const { words } = formatter;
-  const { account } = useWallet();
-  const own = useOwn(["vault", vault.address], (chain) => ownVault(chain, formatter.place));
-  const holds = own !== undefined && (own.shares > 0n || own.requests.length > 0);
-  return (
-    <Grid gap="md" mb="xl">
-      <Grid.Col span={{ base: 12, md: 5 }}>
-        <Stack className="surface" p="md">
-          <Forms own={own} vault={vault} formatter={formatter} />
-          {account === undefined && <Text size="sm">{words.connect}</Text>}
-        </Stack>
-      </Grid.Col>
-      {holds && (
-        <Grid.Col span={{ base: 12, md: 7 }}>
-          <Section title={words.own}>
-            <Own own={own} formatter={formatter} />
-          </Section>
-        </Grid.Col>
-      )}
-    </Grid>
-  );
-}
-
 function Own({ own, formatter }: { own: OwnVault; formatter: VaultFormatter }) {
   const { words, field, vault, place, cash, shares } = formatter;
   return (
     <Stack>
-      <dl className="pairs">
+      <dl className="facts">
         {own.shares > 0n && (
           <>
             <dt>{field.yourShares(vault.symbol)}</dt>
@@ -314,7 +285,7 @@ function Forms({ own, vault, formatter }: { own: OwnVault | undefined; vault: Va
       <Text size="sm" c="dimmed">
         {isIn ? words.depositLead : words.redeemLead}
       </Text>
-      <dl className="pairs">
+      <dl className="facts">
         <dt>{isIn ? words.entryPrice : words.exitPrice}</dt>
         <dd>
           <Amount
@@ -327,19 +298,20 @@ function Forms({ own, vault, formatter }: { own: OwnVault | undefined; vault: Va
       </dl>
       {isIn ? (
         <IfOpen module="vault">
-          <AmountField label={words.amount} input={assets} unit={coin.unit} most={own?.cashAssets} />
+          <AmountField isLarge label={words.amount} input={assets} unit={coin.unit} most={own?.cashAssets} />
           <ActionButton
             action={clearing(depositing, assets)}
             disabled={assets.units === undefined || vault.isPaused || isShort(vault)}
             fullWidth
+            size="md"
           >
             {words.deposit}
           </ActionButton>
         </IfOpen>
       ) : (
         <>
-          <AmountField label={words.sharesLabel} input={shares} unit={vault.symbol} most={own?.shares} />
-          <ActionButton action={clearing(redeeming, shares)} disabled={shares.units === undefined} fullWidth>
+          <AmountField isLarge label={words.sharesLabel} input={shares} unit={vault.symbol} most={own?.shares} />
+          <ActionButton action={clearing(redeeming, shares)} disabled={shares.units === undefined} fullWidth size="md">
             {words.redeem}
           </ActionButton>
         </>

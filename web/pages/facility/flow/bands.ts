@@ -33,10 +33,14 @@ export interface Ribbon {
 /** Further lots share one band. */
 const MOST_LOTS = 5;
 /** The thickness of all money together. */
-const POOL_PX = 170;
+export const POOL_PX = 170;
 /** The room of a label. */
 const ROW_PX = 46;
 const GAP_PX = 12;
+
+export function sumOf(uses: readonly FlowUse[], name: "assets" | "unpaidAssets"): bigint {
+  return uses.reduce((sum, use) => sum + BigInt(use[name]), 0n);
+}
 
 export function payeeOf({ kind, classIndex }: FlowUse): Payee {
   if (kind === "Fee" || kind === "FeeExcess") return "fees";

@@ -1,0 +1,88 @@
+import { Button } from "@mantine/core";
+import { Fragment, useState } from "react";
+import { Link } from "wouter";
+import type { Facility } from "../../../server/schemas/api.ts";
+import { shownName } from "../../../server/wording/givenNames.ts";
+import { Fold } from "../../components/Fold.tsx";
+import { Glyph } from "../../components/Glyph.tsx";
+import { bracketed } from "../../format.ts";
+import { useLanguage, useWords } from "../../language.tsx";
+import { homeWords } from "../../words/home.ts";
+import { partsWords } from "../../words/parts.ts";
+import { trancheName } from "../facility/offer/trancheTexts.ts";
+import { trancheWords } from "../facility/offer/trancheWords.ts";
+import { FacilityTable } from "./FacilityTable.tsx";
+import { trancheHref, type Tranche } from "./offerList.ts";
+import { OfferRow } from "./OfferRow.tsx";
+
+/** Each row sends requests of its own, so only this many are added at a time. */
+const ROW_COUNT = 5;
+const MOST_NAMED = 3;
+
+interface OffersProps {
+  facilities: Facility[];
+  rows: Tranche[];
+  full: Tranche[];
+  /** All sell orders were read, so a tranche without one is known not to be offered. */
+  isWhole: boolean;
+}
+
+/** The tranches that can be bought, and below them the list of all facilities. */
+export function Offers({ facilities, rows, full, isWhole }: OffersProps) {
+  const words = useWords(homeWords);
+  const labels = useWords(trancheWords);
+  const { more } = useWords(partsWords);
+  const { language } = useLanguage();
+  const [count, setCount] = useState(ROW_COUNT);
+  const nameOf = ({ facility, of }: Tranche) =>
+    shownName(facility.name, language) +
+    (rows.some((row) => row.facility === facility) ? ` · ${trancheName(facility, of, language)}` : "");
+  const named = [...new Map(full.toReversed().map((one) => [nameOf(one), trancheHref(one)]))].slice(-MOST_NAMED);
+  return (
+    <>
+      <div className="offer-row">
+        <h2>{rows[0]?.isOffered === true ? words.onOffer : isWhole ? words.noOffer : words.facilities}</h2>
+        {rows.length > 0 &&
+          [labels.yield, labels.defaultLoss, words.available].map((label) => (
+            <b key={label} aria-hidden="true">
+              {label}
+            </b>
+          ))}
+      </div>
+      <ul>
+        {rows.slice(0, count).map((row) => (
+          <OfferRow key={row.of.token} row={row} />
+        ))}
+      </ul>
+      {rows.length > count && (
+        <Button variant="default" mb="md" onClick={() => setCount(count + ROW_COUNT)}>
+          {more}
+        </Button>
+      )}
+      <footer>
+        {rows.length > 0 && (
+          <p className="caution">
+            <Glyph name="warn" />
+            <span>
+              <b>{words.loseAll}</b> {words.assumes} {words.noAdvice}
+            </span>
+          </p>
+        )}
+        {named.length > 0 && (
+          <small>
+            {words.full}
+            {named.map(([name, href], place) => (
+              <Fragment key={href}>
+                {place > 0 && " / "}
+                <Link href={href}>{name}</Link>
+              </Fragment>
+            ))}
+          </small>
+        )}
+        <Fold title={words.all + bracketed(String(facilities.length), language)} isOpen={rows.length === 0}>
+          <FacilityTable caption={words.all} facilities={facilities} />
+        </Fold>
+      </footer>
+    </>
+  );
+}

@@ -1,0 +1,34 @@
+import { callCautions, plantingCautions } from "../../../server/protocol/financing/cautions.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
+import type { FacilityPool } from "../../../server/schemas/pool.ts";
+import { percentText, timesText } from "../../format.ts";
+import { useLanguage, useWords } from "../../language.tsx";
+import { dealWords } from "../../words/deal.ts";
+import { homeWords } from "../../words/home.ts";
+import { listingWords } from "../facility/listing/listingWords.ts";
+
+/** One line with all that speaks against a facility. Its page explains each point. */
+export function Warnings({ facility, pool }: { facility: Facility; pool?: FacilityPool | undefined }) {
+  const words = useWords(homeWords);
+  const { mark, trigger, evidence } = useWords(dealWords);
+  const titles = useWords(listingWords);
+  const { language } = useLanguage();
+  const { cautions, ruleCautions, dscrBps, relatedPartyBps } = facility;
+  const evidenceClass = pool?.lowestEvidenceClass ?? facility.evidenceClass;
+  const warnings = [
+    facility.unwoundAt && mark.unwound,
+    facility.unwindableAt && mark.unwindable,
+    facility.paidOffAt && mark.paidOff,
+    facility.standstill?.untilAt && mark.standstill,
+    facility.lowDscr && mark.lowDscr,
+    ...facility.breaches.map((breach) => words.broken(trigger[breach.trigger])),
+    dscrBps !== null && dscrBps < facility.covenants.trapDscrBps && `${words.dscr} ${timesText(dscrBps, language)}`,
+    ...[...plantingCautions(facility), ...cautions, ...ruleCautions, ...callCautions(facility)].map(
+      ({ code }) => titles[code],
+    ),
+    (evidenceClass === 0 || evidenceClass === 1) && words.weak(evidence[`c${evidenceClass}`]),
+    relatedPartyBps > 0 && words.related(percentText(relatedPartyBps, language, 1)),
+    (pool?.listingWarningCount ?? 0) > 0 && words.changed,
+  ].filter(Boolean);
+  return warnings.length > 0 && <small className="warn">{[...new Set(warnings)].join(" · ")}</small>;
+}
