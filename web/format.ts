@@ -1,4 +1,5 @@
 import { decimalText } from "../server/wording/shownAmounts.ts";
+import { withJapaneseLoans } from "../server/wording/givenNames.ts";
 import { signOf } from "../server/model/risk/figureWords.ts";
 import type { Currency } from "../server/schemas/money.ts";
 import { BPS, WAD } from "../server/protocol/units.ts";
@@ -184,7 +185,7 @@ const ISO_DATE =
 /** A sentence of the command line with the page's forms of amounts, percentages, dates and times. */
 export function sentenceText(text: string, spoken: Spoken, signs: Signs, timeZone?: string): string {
   const rewritten = (prose: string) =>
-    withLocalTimes(withSigns(prose, signs), spoken, timeZone)
+    withLocalTimes(withSigns(spoken === "ja" ? withJapaneseLoans(prose) : prose, signs), spoken, timeZone)
       .replace(/(?<=\d) %/g, "%")
       .replace(ISO_DATE, (whole, day?: string) => {
         const at = Date.parse(whole) / 1000;

@@ -259,7 +259,7 @@ describe("the compute market", function () {
     await press(page, "Rent these hosts");
     await confirm(page);
     await page.waitForURL("/compute/allocations/2");
-    await page.getByRole("group", { name: "Buyer" }).getByText("Open your rental").waitFor();
+    await page.getByTestId("next-step").getByText("Open your rental").waitFor();
     await page.getByText("your files are deleted at").waitFor();
     await page.getByText("With ssh alone").click();
     const ticket = { allocationId: "2", firstDevice: 0, address: "10.0.0.11:2222", user: "rb-2", hostKey: KEY };

@@ -152,7 +152,7 @@ export function FindPart({ model, allowsSilent }: { model: string; allowsSilent:
           isHosted={match?.isMatched === true && match.purchases.every(({ hasBastion }) => hasBastion)}
         >
           {match?.isMatched === true && (
-            <Text fw={600} className="figures" role="status">
+            <Text fw={500} size="xl" me="auto" className="figures" role="status">
               {words.total}: {formatter.cash(match.totalAssets)}
             </Text>
           )}

@@ -54,7 +54,7 @@ export function CurvesPart({ model }: { model: string }) {
   const mostCount = Math.max(1, ...(points.data ?? []).flatMap((one) => [one.supplyGpuCount, one.demandGpuCount]));
   const side = (name: "supply" | "demand", tone: "good" | "warn"): Column<CurvePoint> => ({
     key: name,
-    title: `${words[name]} (${words.gpus})`,
+    title: `${words[name]} · ${words.gpus}`,
     cell: (row) => (
       <div style={{ minWidth: "min(22vw, 320px)" }}>
         {row[`${name}GpuCount`]}

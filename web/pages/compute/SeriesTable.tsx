@@ -5,6 +5,9 @@ import type { ListAnswer } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Answered } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
+import { useWords } from "../../language.tsx";
+import { Mark } from "../operator/Mark.tsx";
+import { computeWords } from "./computeWords.ts";
 import { AccessText, useRecordColumns } from "./record.tsx";
 import { SeriesLink } from "./SeriesLink.tsx";
 import { useFormatter } from "./formatter.tsx";
@@ -14,6 +17,19 @@ interface SeriesTableProps {
   empty: ReactNode;
   /** Columns that take the place of those that buyers compare. */
   own?: Column<Series>[];
+}
+
+const TONES = {
+  Auction: "news",
+  Upcoming: "news",
+  Selling: "good",
+  Suspended: "warn",
+  Ended: "plain",
+  Settled: "plain",
+} as const;
+
+export function SeriesState({ state }: Pick<Series, "state">) {
+  return <Mark tone={TONES[state]}>{useWords(computeWords).states[state]}</Mark>;
 }
 
 /** Series with their next price. */
@@ -36,11 +52,11 @@ export function SeriesTable({ of: answer, empty, own }: SeriesTableProps) {
       cell: (row) => (
         <>
           <SeriesLink of={{ ...row, country: row.grade.country }} />
-          <div>{row.grade.interconnect}</div>
+          <small>{row.grade.interconnect}</small>
         </>
       ),
     },
-    { key: "state", title: words.state, cell: ({ state }) => words.states[state] },
+    { key: "state", title: words.state, cell: ({ state }) => <SeriesState state={state} /> },
     {
       key: "price",
       title: words.price,

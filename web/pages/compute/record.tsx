@@ -30,7 +30,7 @@ export function useRecordColumns(): Column<{ lotRecord: LotRecord }>[] {
       cell: ({ lotRecord: { isSilent, week, fourWeeks } }) => (
         <>
           {`${available(week)} / ${available(fourWeeks)}`}
-          {fourWeeks.hourCount < 4 * WEEK_HOUR_COUNT && <div className="unit">{over(fourWeeks)}</div>}
+          {fourWeeks.hourCount < 4 * WEEK_HOUR_COUNT && <small>{over(fourWeeks)}</small>}
           {isSilent && <div className="bad">{words.silent}</div>}
         </>
       ),
@@ -57,7 +57,7 @@ export function AccessText({ hasBastion, hostGpuCount }: { hasBastion: boolean; 
   return (
     <>
       {hasBastion ? words.byBastion : <span className="warn">{words.noBastion}</span>}
-      {hostGpuCount > 1 && <div className="unit">{words.hostsOf(String(hostGpuCount))}</div>}
+      {hostGpuCount > 1 && <small>{words.hostsOf(String(hostGpuCount))}</small>}
     </>
   );
 }

@@ -11,6 +11,7 @@ import { useWords } from "../../../language.tsx";
 import { computeWords } from "../computeWords.ts";
 import { AccessText, useRecordTexts } from "../record.tsx";
 import { ResalesPart } from "../ResalesPart.tsx";
+import { SeriesState } from "../SeriesTable.tsx";
 import { InMarket, useFormatter } from "../formatter.tsx";
 import { AuctionPart, DaysPart, SalesPart, TermsPart } from "./SeriesParts.tsx";
 import { seriesWords } from "./seriesWords.ts";
@@ -27,6 +28,7 @@ export default function SeriesPage() {
     <>
       <PageHead
         title={series === undefined ? market.series : words.title(seriesName(BigInt(series.seriesId)))}
+        badge={series && <SeriesState state={series.state} />}
         lead={series && `${series.grade.modelName} · ${market.lotIn(series.lotId, series.grade.country)}`}
         above={
           <Anchor component={Link} href="/compute" size="sm">
@@ -49,14 +51,14 @@ function OneSeries({ series }: { series: Series }) {
   return (
     <>
       <Stack mb="xl">
-        <Figures>
-          <Figure label={market.state} isText note={period({ fromAt: series.fromAt, untilAt: series.endAt })}>
-            {market.states[series.state]}
-          </Figure>
+        <Figures perRow={4}>
           <Figure label={market.price} note={spot === null ? words.posted : words.forHour(time(spot.hourAt))}>
             {price(spot?.priceAssets ?? series.pricing.postedAssets)}
           </Figure>
-          <Figure label={market.free}>{`${spot?.freeGpuCount ?? "—"} / ${series.gpuCount}`}</Figure>
+          <Figure
+            label={market.free}
+            note={period({ fromAt: series.fromAt, untilAt: series.endAt })}
+          >{`${spot?.freeGpuCount ?? "—"} / ${series.gpuCount}`}</Figure>
           <Figure label={words.floor} note={`${words.cap}: ${price(series.pricing.capAssets)}`}>
             {price(series.floor.dayAssets)}
           </Figure>
@@ -84,7 +86,7 @@ function OneSeries({ series }: { series: Series }) {
           </Alert>
         )}
         {series.suspendedBy !== null && (
-          <Alert color="yellow" title={series.suspendedBy}>
+          <Alert color="yellow" title={`${market.states.Suspended} · ${series.suspendedBy}`}>
             {hosting?.isPaused === true
               ? words.paused
               : series.suspendedBy === "Compute_Unreported"
