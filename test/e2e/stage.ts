@@ -66,7 +66,7 @@ export interface Stage {
   waitingLot(): Promise<string>;
   /** Lets the simulated auditor, lessees and sponsor do what is open. */
   answer(): Promise<void>;
-  /** A fresh browser without a wallet presses "Try it" and chooses a role. It is left on the page with its steps. */
+  /** A fresh browser without a wallet chooses a role, and goes back from its first page to the page with its steps. */
   tryAs(role: DemoRole, options?: Omit<VisitOptions, "wallet">): Promise<Newcomer>;
   /** Downloads a file from the visitor's steps, and returns its path. */
   download(visitor: Visitor, link: RegExp): Promise<string>;
@@ -160,7 +160,7 @@ export async function startStage(hasMonth: boolean): Promise<Stage> {
     lessee,
     waitingLot: async () => (await demo.state()).waitingLotId!,
     answer: () => demo.answer(),
-    tryAs: async (role, options = {}) => await tryAs(await visit(browser, job, "/", options), role),
+    tryAs: async (role, options = {}) => await tryAs(await visit(browser, job, "/start", options), role),
     async download({ page }, link) {
       if (!page.url().endsWith("/start")) await page.goto("/start");
       const downloading = page.waitForEvent("download", { timeout: SHOWN_MS });
@@ -246,8 +246,10 @@ async function deliver(job: Job, readings: Awaited<ReturnType<AgentHost["closeEp
 
 export async function tryAs(visitor: Visitor, role: DemoRole): Promise<Newcomer> {
   const { page } = visitor;
-  await page.getByTestId("way-in").click({ timeout: SHOWN_MS });
+  if (!page.url().endsWith("/start")) await page.goto("/start");
   await page.getByTestId(`try-${role}`).click({ timeout: SHOWN_MS });
+  await page.waitForURL(({ pathname }) => pathname !== "/start", { timeout: SHOWN_MS });
+  await page.goBack();
   const account = await page.getByTestId("steps").getAttribute("data-account", { timeout: SHOWN_MS });
   return { ...visitor, account: account! };
 }

@@ -3,8 +3,10 @@ import { id, Wallet } from "ethers";
 import type { Page } from "playwright-core";
 
 import { scaledMs } from "../../server/base/timeLimit.ts";
+import { checkFirstPageStates } from "./firstPage.ts";
+import { axeFindings } from "./looking.ts";
 import { theStage, type Stage, type Visitor } from "./stage.ts";
-import { confirmAll, connect, settled } from "./visiting.ts";
+import { confirm, confirmAll, connect, settled } from "./visiting.ts";
 
 // The way in, and the frame around all pages: the demo wallet, one's own wallet, credentials, the keyboard.
 
@@ -30,17 +32,37 @@ describe("the way in", function () {
   const button = (page: Page, name: string | RegExp) => page.getByRole("button", { name, exact: true });
   const focused = (page: Page, selector: string) => page.locator(`${selector}:focus`).waitFor({ state: "attached" });
   const nextStep = (page: Page, text: string) => page.getByTestId("next-step").getByText(text).waitFor();
-  const groupsOf = async (page: Page) => {
-    await settled(page);
-    return await page.getByTestId("menu").locator("[role=group] > p").allInnerTexts();
-  };
+  const roleLinks = (page: Page) => page.getByRole("navigation", { name: "Roles", exact: true }).getByRole("link");
   const coin = () => stage.job.program.contracts.classToken(stage.job.world.deployment.addresses.asset);
+
+  it("leads from the first page to a purchase in four clicks, and from an offer's row in five", async () => {
+    for (const isByRow of [false, true]) {
+      const { page } = kept(await stage.visit("/"));
+      if (isByRow) await page.getByRole("link", { name: "Buy · Rackbond One · Senior" }).click();
+      await page.getByTestId(isByRow ? "become-investor" : "way-in").click();
+      await page.getByRole("textbox", { name: "You invest" }).click();
+      await page.getByRole("textbox", { name: "You invest" }).fill("100");
+      await button(page, "Review purchase").click();
+      await confirm(page);
+      await page
+        .getByRole("dialog")
+        .getByText(/^You invested (99|100)\.\d\d/)
+        .waitFor();
+    }
+  });
+
+  it("shows fifty facilities, one in trouble, unknown figures and an empty platform", async () => {
+    const { page } = kept(await stage.visit("/health", PHONE));
+    await checkFirstPageStates(page, stage.performing, async (state) => {
+      expect(await axeFindings(page), state).to.deep.equal([]);
+    });
+  });
 
   it("gives an investor a claim that waits, and keeps the demo wallet over a reload", async () => {
     const { page, account } = kept(await stage.tryAs("investor"));
     await page.getByRole("link", { name: "Claim your income" }).click();
     await page.reload();
-    await page.getByRole("complementary").getByText("Demo wallet: Investor").waitFor();
+    await page.getByRole("complementary").getByText("Investor, with test money").waitFor();
     await nextStep(page, "Claim your payments");
     const before = await coin().balanceOf(account);
     await button(page, /^Claim.* RB1A/).click();
@@ -51,27 +73,31 @@ describe("the way in", function () {
     await nextStep(page, "Follow your holdings");
   });
 
-  it("shows a visitor what to look at, and opens the pages of any role", async () => {
+  it("shows a visitor three roles, and offers each one's demo wallet on its pages", async () => {
     const { page } = kept(await stage.visit("/"));
     const menu = page.getByTestId("menu");
-    expect(await groupsOf(page)).to.deep.equal(["Look around", "Other pages"]);
-    expect(await menu.getByRole("link").count()).to.equal(9);
-    await menu.getByText("Auditor").click();
+    await settled(page);
+    expect(await roleLinks(page).allInnerTexts()).to.deep.equal(["Investor", "Operator", "Auditor"]);
+    for (const role of ["Operator", "Auditor"]) {
+      await roleLinks(page).getByText(role).click();
+      await menu.getByRole("button", { name: `Try it as ${role}` }).click();
+      await page.getByRole("complementary").getByText(`${role}, with test money`).waitFor();
+    }
     await menu.getByRole("link", { name: "Reserves" }).click();
     await page.reload();
     await menu.locator("[aria-current=page]").getByText("Reserves").waitFor();
   });
 
-  it("gives an account the menu of the role that it has, and not of the others", async () => {
-    const { saver, operator, auditor } = stage.job.world.cast;
-    for (const [role, wallet] of Object.entries({ Investor: saver, Operator: operator, Auditor: auditor })) {
-      const visitor = kept(await stage.visit("/profile", { wallet }));
+  it("adds to the menu the role that an account has, and never offers to replace its wallet", async () => {
+    const { saver, operator, auditor, sponsor } = stage.job.world.cast;
+    for (const wallet of [saver, operator, auditor, sponsor]) {
+      const visitor = kept(await stage.visit("/audit/reserves", { wallet }));
+      const { page } = visitor;
       await connect(visitor);
-      await visitor.page.getByRole("group", { name: role }).getByTestId("next-step").waitFor();
-      // The demo's operator also holds shares: the residual class of its loan.
-      const roles = role === "Operator" ? ["Investor", role] : [role];
-      await visitor.page.getByRole("group", { name: roles[0] }).waitFor();
-      expect(await groupsOf(visitor.page)).to.deep.equal([...roles, "Other pages"]);
+      await page.getByTestId("next-step").waitFor();
+      await settled(page);
+      expect((await roleLinks(page).allInnerTexts()).slice(3)).to.deep.equal(wallet === sponsor ? ["Sponsor"] : []);
+      expect(await page.getByTestId("become-auditor").count()).to.equal(0);
     }
   });
 
@@ -84,22 +110,25 @@ describe("the way in", function () {
     await settled(page);
     expect(isLoaded()).to.equal(false);
     await page.getByTestId("try-operator").click();
-    await page.getByTestId("steps").waitFor();
+    await page.waitForURL("/operator/register");
     expect(isLoaded()).to.equal(true);
   });
 
   it("takes one role after another without a refused request", async () => {
     const { page, complaints } = kept(await stage.visit("/start"));
     page.on("response", (response) => response.status() >= 400 && complaints.push(response.url()));
-    for (const role of ["Buyer", "Sponsor"]) {
-      await page.getByTestId(`try-${role.toLowerCase()}`).click();
-      await page.getByRole("complementary").getByText(`Demo wallet: ${role}`).waitFor();
+    for (const [role, path] of Object.entries({ buyer: "/compute", sponsor: "/sponsor" })) {
+      await page.getByTestId(`try-${role}`).click();
+      await page.waitForURL(path);
+      await page.getByRole("complementary").getByText(`${role}, with test money`).waitFor();
       await settled(page);
+      await page.getByRole("link", { name: "What to do" }).click();
     }
   });
 
   it("leads from a payout to an hour in which a GPU worked, and names that payout", async () => {
     const { page } = kept(await stage.visit("/"));
+    await page.locator("#flow").scrollIntoViewIfNeeded();
     await page.getByRole("link", { name: "Verify a signed GPU-hour" }).click();
     await page.getByText("Proven", { exact: true }).waitFor();
     await page.getByText(/that lot 1 earned for the payout of Rackbond One/).waitFor();
@@ -113,7 +142,7 @@ describe("the way in", function () {
     await connect(visitor);
     await page.getByTestId("wrong-chain").getByText("ID 31337").waitFor();
     await button(page, "Operate with my wallet").click();
-    await page.getByTestId("steps").waitFor();
+    await page.waitForURL("/operator/register");
     expect(await page.getByTestId("wrong-chain").count()).to.equal(0);
     expect(visitor.wallet!.offered).to.deep.equal([stage.job.chainUrl]);
     expect(await coin().balanceOf(wallet.address)).to.equal(1_000_000_000_000n);
@@ -183,7 +212,6 @@ describe("the way in", function () {
     await button(page, "Cancel").click();
     await publish("10000000");
     await confirmAll(page);
-    await page.getByText("Show the prospectus").click();
     await page.getByTestId("prospectus").getByText("H100 · Finland").waitFor();
     const documents = page.getByTestId("documents");
     await documents.getByText("none").waitFor();
@@ -205,7 +233,7 @@ describe("the way in", function () {
 
   it("moves the focus to what opens and back, on a phone", async () => {
     const { page } = kept(await stage.tryAs("investor", PHONE));
-    await focused(page, "div:has(> section [data-testid=steps])");
+    await focused(page, "main");
     const navigation = page.getByRole("navigation");
     expect(await navigation.isVisible()).to.equal(false);
     await button(page, "Open or close the navigation").press("Enter");
@@ -217,11 +245,11 @@ describe("the way in", function () {
 
     await page.getByRole("link", { name: "Subscribe to a facility that raises" }).press("Enter");
     await focused(page, "main");
-    await page.getByRole("textbox", { name: "Amount" }).fill("1");
-    await button(page, "Subscribe").press("Enter");
+    await page.getByRole("textbox", { name: "You subscribe" }).fill("1");
+    await page.getByRole("button", { name: "Review subscription", disabled: false }).press("Enter");
     await focused(page, "[role=dialog] *");
     await page.keyboard.press("Escape");
-    await focused(page, 'button:has-text("Subscribe")');
+    await focused(page, 'button:has-text("Review subscription")');
     expect(await page.evaluate("document.documentElement.scrollWidth")).to.be.at.most(PHONE.width);
   });
 });

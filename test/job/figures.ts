@@ -117,6 +117,7 @@ describe("a figure that is shown in several places", function () {
 
   it("is the same rent in each column of the first page's picture, which leads to its checks by one click", async () => {
     await open("/");
+    await page.locator("#flow").scrollIntoViewIfNeeded();
     const picture = page.getByRole("group", { name: "From rent to payout" });
     await picture.waitFor();
     const inPicture = async (bands: Locator) => sumOf(await amountsIn(bands));
@@ -125,11 +126,12 @@ describe("a figure that is shown in several places", function () {
       lots: await inPicture(picture.getByRole("button", { name: /^Rent of lot/ })),
       steps: await inPicture(picture.locator(".use")),
       payees: await inPicture(picture.locator(".payee")),
-      trend: await inPicture(page.locator(".trends table")),
+      lead: await inPicture(page.locator("#flow header")),
     });
-    await page.getByRole("link", { name: "Recompute this date" }).click();
+    await page.getByRole("link", { name: "Recompute this payout" }).click();
     await page.getByText("The payment date is correct").waitFor();
     await page.goBack();
+    await page.locator("#flow").scrollIntoViewIfNeeded();
     await picture.getByRole("button", { name: /^Rent of lot 2/ }).press("Enter");
     await page.getByRole("link", { name: "Verify a signed GPU-hour" }).click();
     await page.getByText("Proven", { exact: true }).waitFor();

@@ -53,10 +53,10 @@ describe('a newcomer who presses "Try it"', function () {
   it("as investor reads a prospectus, subscribes, and gets money into the vault and out again", async () => {
     await tryAs("investor");
     await step("Subscribe to a facility that raises");
-    await page.getByText("Show the prospectus").click();
+    await page.getByText("Prospectus, sponsor and addresses").click();
     await page.getByTestId("prospectus").getByText("GPUs lose value quickly").waitFor();
-    await page.getByRole("textbox", { name: "Amount" }).fill("10000");
-    await act("Subscribe");
+    await page.getByRole("textbox", { name: "You subscribe" }).fill("10000");
+    await act("Review subscription");
     const senior = contracts().classToken(await contracts().facility(stage.raising).classToken(0));
     expect(await senior.balanceOf(visitor.account)).to.equal(10_000n * UNITS);
 

@@ -40,7 +40,8 @@ export const homeWords = inBoth({
     evidence: "Evidence",
     weak: (evidence: string) => `GPUs: ${evidence} only`,
     related: (part: string) => `${part} of the rent is from related parties`,
-    changed: "A listed lot or lease has changed",
+    noPool: "GPUs and lessees could not be loaded",
+    changed: "Lots or leases differ from the listing",
     nextPayment: "Next payment",
     path: {
       rack: { title: "Signed at the host", text: "Every hour, for each of its GPUs." },
@@ -92,6 +93,7 @@ export const homeWords = inBoth({
     evidence: "証拠レベル",
     weak: (evidence) => `GPUの証拠は${evidence}のみ`,
     related: (part) => `賃料の${part}は関連当事者から`,
+    noPool: "GPUとリース先を読み込めませんでした",
     changed: "掲載したロットまたはリースに変更あり",
     nextPayment: "次回分配日",
     path: {

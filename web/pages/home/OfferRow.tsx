@@ -20,7 +20,7 @@ export function OfferRow({ row }: { row: Tranche }) {
   const words = useWords(homeWords);
   const { language } = useLanguage();
   const { facility, of } = row;
-  const pool = useAnswer("/v1/facilities/:address/pool", { params: { address: facility.address } }).data;
+  const { data: pool, problem } = useAnswer("/v1/facilities/:address/pool", { params: { address: facility.address } });
   const title = `${shownName(facility.name, language)} · ${trancheName(facility, of, language)}`;
   const above = facility.classes[of.classIndex - 1];
   const first = words.ranks[facility.ownership === "loan" ? "loan" : "first"];
@@ -48,6 +48,7 @@ export function OfferRow({ row }: { row: Tranche }) {
           </Group>
           <small>{notes.join(" · ")}</small>
           <Warnings facility={facility} pool={pool} />
+          {pool === undefined && problem !== undefined && <small className="warn">{words.noPool}</small>}
         </div>
       </Group>
       <div className="offer-terms">

@@ -22,13 +22,16 @@ export function DemoPart() {
   const words = useWords(startWords);
   const demo = useAnswer("/v1/demo");
   const { account, demoRole, chosenRole: role } = useWallet();
+  const choice = useAttempt();
   return (
     <Answered of={demo}>
       {(state) => (
         <>
-          {role !== undefined && account !== undefined && <RoleSteps demo={state} role={role} account={account} />}
+          {role !== undefined && account !== undefined && choice.busyWith === undefined && (
+            <RoleSteps demo={state} role={role} account={account} />
+          )}
           <Section title={role === undefined ? words.choose : words.chooseOther} lead={words.chooseLead} isBare>
-            <RoleChoice demo={state} />
+            <RoleChoice demo={state} {...choice} />
           </Section>
           <TimePart time={state.time} />
           {demoRole !== undefined && <CommandLine role={demoRole} />}
@@ -45,12 +48,11 @@ function firstPageOf(role: DemoRole, { performing }: Demo): string {
 }
 
 /** The three main roles as cards, and the others below them. */
-function RoleChoice({ demo }: { demo: Demo }) {
+function RoleChoice({ demo, attempt, busyWith, failure }: { demo: Demo } & ReturnType<typeof useAttempt>) {
   const words = useWords(startWords);
   const shell = useWords(shellWords);
   const { tryAs } = useWords(demoWords);
   const { account, demoRole, isOnChain, tryDemo, tryOwn, switchChain } = useWallet();
-  const { attempt, busyWith, failure } = useAttempt();
   const hasOwnWallet = account !== undefined && demoRole === undefined;
   const choosing = (role: DemoRole, wallet: "own" | "demo") => ({
     loading: busyWith === wallet + role,

@@ -14,7 +14,7 @@ export const startWords = inBoth({
     choose: "Choose a role",
     chooseOther: "Try another role",
     chooseLead:
-      "Each role gets a new key that stays in this browser, with gas, 1,000,000 tUSD of test money and permission to hold shares.",
+      "Each role gets a key in this browser, with gas, 1,000,000 tUSD of test money and permission to hold shares.",
     jobs: {
       investor: "Buy a share of the rent of leased GPUs, claim its income, or subscribe to a new facility.",
       operator: "Register GPUs, lease them, and borrow against them.",
