@@ -1,23 +1,24 @@
-import { roundedParts } from "../wording/shownAmounts.ts";
-import { bookOf, planOf, priceWad, type Book } from "../model/book.ts";
+import { centOf, upToCents } from "../wording/shownAmounts.ts";
+import { bookOf, planOf, priceWad, type Book, type Offer, type PlannedFill } from "../model/book.ts";
 import { offerOf, type SignedOffer } from "../model/offers.ts";
-import type { Quote } from "../model/quote.ts";
 import { isOlder } from "../older/marks.ts";
 import type { OrderRecord } from "../schemas/exchange.ts";
-import type { Order } from "../protocol/fill.ts";
+import type { Fill as FillAmounts, Order } from "../protocol/fill.ts";
 import { demand, Refusal } from "../protocol/refusal.ts";
-import { assetFacts, type Unit } from "../wording/refusals/telling.ts";
+import { assetFacts } from "../wording/refusals/telling.ts";
 import { demandEligible } from "../wording/papers/credential.ts";
-import { defineAction, stepOf, type ActionContext, type Effect, type Field, type Plan } from "./action.ts";
-import { CLASS_FIELDS, SHARES_FIELD } from "./classes.ts";
+import { defineAction, stepOf, type ActionContext, type Field, type Plan } from "./action.ts";
+import { askingOnce } from "./askingOnce.ts";
+import { CLASS_FIELDS, SHARES_FIELD, type ClassPlace } from "./classes.ts";
 import { priceCheck } from "./farPrice.ts";
 import { amountOf } from "./fields.ts";
-import { amount, percent, price, type Text } from "./figures.ts";
+import { amount, price, type Text } from "./figures.ts";
 import { demandOffered } from "./offered.ts";
 import { exchangeApproval } from "./orderAllowance.ts";
 import { paidRayOf } from "./paidPerShare.ts";
 import { assetOfClass } from "./planAsset.ts";
 import { folded } from "./ranks.ts";
+import { withReturns } from "./returns.ts";
 import { demandHeld, holdingOf, sharesEffect, unitOf, walletEffect } from "./wallet.ts";
 import { signingMarginAssets, signingWarnings } from "./signingDelay.ts";
 import { withYieldToWorst } from "./yieldToWorst.ts";
@@ -35,30 +36,18 @@ export const WITH_ACCRUED = { en: "With accrued interest", ja: "経過利息を�
 const WORDS = {
   limitPrice: { en: "Limit price", ja: "指値" },
   averagePrice: { en: "Average price", ja: "平均価格" },
-  yieldAtPrice: { en: "Yield at this price", ja: "この価格での利回り" },
   priceAssets: { en: "For the shares", ja: "代金" },
   accruedAssets: { en: "Accrued interest", ja: "経過利息" },
-  feeBySeller: { en: "Fee, paid by the seller", ja: "手数料(売り手負担)" },
+  feeBySeller: { en: "Fee, paid by the seller", ja: "手数料（売り手負担）" },
   pays: { en: "You pay", ja: "支払額" },
   gets: { en: "You get", ja: "受取額" },
-  atMost: { en: "At most, because interest grows", ja: "上限(利息が増えるため)" },
+  atMost: { en: "At most, because interest grows", ja: "上限（利息が増えるため）" },
 };
 
 /** Shares to take from a signed order. */
 export interface Fill {
   readonly offer: { readonly order: Order; readonly signature: string };
   readonly fillShares: bigint;
-}
-
-/** Gives the yield at a price, for a caller that knows the coming payments of the class. */
-export type Quoter = (cleanWad: bigint, maxAccruedWad: bigint) => Quote | undefined;
-
-/** The price with accrued interest, and the buyer's yield at it. */
-export function quoteEffects(quote: Quote | undefined, cash: Unit, isBuying = true): Effect[] {
-  if (quote === undefined) return [];
-  const dirty = { label: WITH_ACCRUED, after: price(quote.dirtyWad, cash) };
-  const earned = { label: WORDS.yieldAtPrice, after: quote.yieldBps === null ? null : percent(BigInt(quote.yieldBps)) };
-  return isBuying ? [...folded(dirty), earned] : folded(dirty, earned);
 }
 
 /** The price of one share, with 18 decimals. */
@@ -75,8 +64,71 @@ export async function bookIn(context: ActionContext, shareToken: string): Promis
   return bookOf(offers.filter(({ order }) => order.shareToken === shareToken && order.asset === asset));
 }
 
+type Signers = Pick<ActionContext, "signingDelaySec">;
+
+function slackOf(signers: Signers, { maxAccruedAssets }: Order, priceAssets: bigint): bigint {
+  return maxAccruedAssets === 0n ? 0n : priceAssets / SLACK_PARTS + signingMarginAssets(signers, priceAssets) + 1n;
+}
+
+/** The most that the exchange may take for these fills of a purchase. */
+export function mostChargedAssets(signers: Signers, fills: readonly PlannedFill<Offer>[]): bigint {
+  return fills.reduce(
+    (total, { offer, priceAssets, accruedAssets }) =>
+      total + priceAssets + accruedAssets + slackOf(signers, offer.order, priceAssets),
+    0n,
+  );
+}
+
+/** The amount that can be spent on these asks so that even the most that is charged stays within a balance. */
+export function spendableAssets(
+  signers: Signers,
+  cashAssets: bigint,
+  asks: readonly Offer[],
+  decimalCount: number,
+): bigint {
+  const accruing = asks.filter(({ order }) => order.maxAccruedAssets > 0n);
+  if (accruing[0] === undefined) return cashAssets;
+  const assets = cashAssets - slackOf(signers, accruing[0].order, cashAssets) - BigInt(accruing.length);
+  return assets < 0n ? 0n : assets - (assets % centOf(decimalCount));
+}
+
+/**
+ * A trade's parts in cents. They add up to what the buyer pays and the seller gets. Accrued interest also stands alone in
+ * an account's history, so it is cut as it is there, and the other parts take up the rounding.
+ */
+export function shownFill({ priceAssets, accruedAssets, feeAssets }: FillAmounts, decimalCount: number): FillAmounts {
+  const cut = (assets: bigint) => assets - (assets % centOf(decimalCount));
+  const paidAssets = priceAssets + accruedAssets;
+  return {
+    priceAssets: cut(paidAssets) - cut(accruedAssets),
+    accruedAssets: cut(accruedAssets),
+    feeAssets: cut(paidAssets) - cut(paidAssets - feeAssets),
+  };
+}
+
+/** `fillsPlan` with a buyer's yield and loss. `mined` has the labels of the steps that an earlier attempt completed. */
+export async function tradePlan(
+  asker: ActionContext,
+  { facility, classIndex }: ClassPlace,
+  fills: readonly Fill[],
+  mined: ReadonlySet<string> = new Set(),
+): Promise<Plan> {
+  // Planning the whole amount again would trade more than was asked for.
+  demand(![...mined].some((label) => label.startsWith("Fill ")), "Invest_PartlyFilled", {
+    en: "A part of this trade is done, and the rest failed. Check your shares, and enter only the amount that is left.",
+    ja: "一部のみ約定しました。保有口数を確認し、残りの数量だけを入力し直してください。",
+  });
+  const context = askingOnce(asker);
+  const { dirtyWad, ...plan } = await fillsPlan(context, fills);
+  if (!fills[0]!.offer.order.isSell) return plan;
+  return await withReturns(context, { facility, classIndex: Number(classIndex), dirtyWad }, plan);
+}
+
+/** A plan with the average price of a share, including accrued interest. */
+type PricedPlan = Plan & { readonly dirtyWad: bigint };
+
 /** Fills orders of one side of one class, one after the other, with one approval for all. */
-export async function fillsPlan(context: ActionContext, fills: readonly Fill[], quoter?: Quoter): Promise<Plan> {
+export async function fillsPlan(context: ActionContext, fills: readonly Fill[]): Promise<PricedPlan> {
   const { contracts, account } = context;
   demand(fills[0] !== undefined, "Order_NoShares", {});
   const { isSell: isBuying, shareToken, asset } = fills[0].offer.order;
@@ -100,8 +152,9 @@ export async function fillsPlan(context: ActionContext, fills: readonly Fill[], 
   const pricesWad = quotes.map((one) => priceWad({ assets: one.priceAssets + one.accruedAssets, shares: one.shares }));
   const expiresAt = fills.map(({ offer }) => offer.order.expiresAt).reduce((first, at) => (at < first ? at : first));
   const warnings = await signingWarnings(context, "order", () => expiresAt);
-  const parts = roundedParts([priceAssets, accruedAssets, isBuying ? 0n : -feeAssets], cash.decimalCount);
-  const plan: Plan = {
+  const shown = shownFill({ priceAssets, accruedAssets, feeAssets }, cash.decimalCount);
+  const plan: PricedPlan = {
+    dirtyWad: priceWad({ assets: priceAssets + accruedAssets, shares }),
     ...(approval.isReviving && { needsConsent: true }),
     ...(await priceCheck(context, { shareToken, asset, isBuying, pricesWad }, [...approval.warnings, ...warnings])),
     steps: [...approval.steps, ...quotes.map(({ step }) => step)],
@@ -109,14 +162,15 @@ export async function fillsPlan(context: ActionContext, fills: readonly Fill[], 
       sharesEffect(held, isBuying ? shares : -shares),
       walletEffect(cash, isBuying ? -totalAssets : totalAssets),
       { label: WORDS.averagePrice, after: price(pricePerShareWad, cash) },
-      ...quoteEffects(quoter?.(pricePerShareWad, priceWad({ assets: accruedAssets, shares })), cash, isBuying),
-      { label: WORDS.priceAssets, after: amount(parts[0]!, cash) },
-      { label: WORDS.accruedAssets, after: amount(parts[1]!, cash) },
+      { label: WORDS.priceAssets, after: amount(shown.priceAssets, cash) },
+      { label: WORDS.accruedAssets, after: amount(shown.accruedAssets, cash) },
       ...(isBuying
-        ? folded({ label: WORDS.feeBySeller, after: amount(feeAssets, cash, 2) })
-        : [{ label: FEE, after: amount(-parts[2]!, cash, 2) }]),
+        ? folded({ label: WORDS.feeBySeller, after: amount(shown.feeAssets, cash, 2) })
+        : [{ label: FEE, after: amount(shown.feeAssets, cash, 2) }]),
       ...folded({ label: isBuying ? WORDS.pays : WORDS.gets, after: amount(totalAssets, cash, 2) }),
-      ...(limitAssets > totalAssets ? [{ label: WORDS.atMost, after: amount(limitAssets, cash) }] : []),
+      ...(limitAssets > totalAssets
+        ? [{ label: WORDS.atMost, after: amount(upToCents(limitAssets, cash.decimalCount), cash) }]
+        : []),
     ],
     preview: {
       you: isBuying ? "buy" : "sell",
@@ -133,7 +187,7 @@ export async function fillsPlan(context: ActionContext, fills: readonly Fill[], 
 
 function fillLabel(place: number, count: number): Text {
   if (count === 1) return { en: "Fill the order", ja: "注文を約定" };
-  return { en: `Fill order ${place} of ${count}`, ja: `注文 ${place} / ${count} を約定` };
+  return { en: `Fill order ${place} of ${count}`, ja: `注文${place} / ${count}を約定` };
 }
 
 /** Asks the exchange for a fill's present price. Its limit is the most that a purchase costs, or the least that a sale brings. */
@@ -153,9 +207,7 @@ async function quoteOf(context: ActionContext, fill: Fill, label: Text) {
     throw refusal;
   }
   const { priceAssets, accruedAssets, feeAssets } = await exchange.quote(order, shares);
-  const slackAssets =
-    order.maxAccruedAssets === 0n ? 0n : priceAssets / SLACK_PARTS + signingMarginAssets(context, priceAssets) + 1n;
-  const limitAssets = priceAssets + accruedAssets + (order.isSell ? slackAssets : -feeAssets);
+  const limitAssets = priceAssets + accruedAssets + (order.isSell ? slackOf(context, order, priceAssets) : -feeAssets);
   const taken = [order, signature, shares, limitAssets, account] as const;
   const call =
     order.isSell && !(await isOlder("exchange", exchange))
@@ -175,7 +227,8 @@ function trading(side: "buy" | "sell", title: Text) {
     api: "required",
     hasPrice: true,
     fields: { ...CLASS_FIELDS, shares: SHARES_FIELD, limitPrice: priceField(WORDS.limitPrice, limit) },
-    async plan(context, { class: { token }, shares, limitPrice }) {
+    async plan(context, { class: place, shares, limitPrice }) {
+      const { token } = place;
       // The book of such a class is empty, which would hide the reason.
       await demandOffered(context, token);
       const { asks, bids } = await bookIn(context, token);
@@ -185,12 +238,12 @@ function trading(side: "buy" | "sell", title: Text) {
         askedShares: shares,
         offeredShares: found.shares,
       });
-      return await fillsPlan(context, found.fills);
+      return await tradePlan(context, place, found.fills);
     },
   });
 }
 
 export const FILL_ACTIONS = [
-  trading("buy", { en: "Buy shares", ja: "持分を買う" }),
-  trading("sell", { en: "Sell shares", ja: "持分を売る" }),
+  trading("buy", { en: "Buy shares", ja: "持分の購入" }),
+  trading("sell", { en: "Sell shares", ja: "持分の売却" }),
 ];

@@ -1,5 +1,5 @@
 import { assetsAt, MAX_ACCRUED_PARTS, priceWad } from "../model/book.ts";
-import { maxAccruedWadOf, orderOfTerms, termsOf } from "../model/offers.ts";
+import { orderOfTerms, termsOf } from "../model/offers.ts";
 import { isOlder } from "../older/marks.ts";
 import type { OrderRecord, SignedOrder } from "../schemas/exchange.ts";
 import type { Order } from "../protocol/fill.ts";
@@ -11,7 +11,7 @@ import { CLASS_FIELDS, SHARES, SHARES_FIELD } from "./classes.ts";
 import { priceCheck } from "./farPrice.ts";
 import { choiceField, optional, switchField, textField, wholeField } from "./fields.ts";
 import { amount, change, figureText, percent, price, time } from "./figures.ts";
-import { FEE, priceField, quoteEffects, WITH_ACCRUED, type Quoter } from "./fills.ts";
+import { FEE, priceField, WITH_ACCRUED } from "./fills.ts";
 import { demandOffered } from "./offered.ts";
 import { exchangeApproval } from "./orderAllowance.ts";
 import { assetOfClass } from "./planAsset.ts";
@@ -29,15 +29,15 @@ const ANYONE = `0x${"00".repeat(20)}`;
 
 const WORDS = {
   side: { en: "Side", ja: "売買" },
-  buy: { en: "Buy", ja: "買う" },
-  sell: { en: "Sell", ja: "売る" },
+  buy: { en: "Buy", ja: "購入" },
+  sell: { en: "Sell", ja: "売却" },
   price: { en: "Price", ja: "価格" },
   orderPrice: { en: "Price per share", ja: "1口あたりの価格" },
-  asked: { en: "You ask for", ja: "受け取る希望額" },
-  bidFor: { en: "You pay", ja: "支払う額" },
-  accruedMost: { en: "Interest on top, at most", ja: "別途支払う利息(上限)" },
+  asked: { en: "You ask for", ja: "受取希望額" },
+  bidFor: { en: "You pay", ja: "支払額" },
+  accruedMost: { en: "Interest on top, at most", ja: "別途支払う利息（上限）" },
   none: { en: "none", ja: "なし" },
-  days: { en: "Valid for (days)", ja: "有効期間(日)" },
+  days: { en: "Valid for (days)", ja: "有効期間（日）" },
   expiresAt: { en: "Expires", ja: "有効期限" },
   sign: { en: "Sign the order", ja: "注文に署名" },
   publish: { en: "Sign and publish the order", ja: "注文に署名して公開" },
@@ -49,8 +49,8 @@ const WORDS = {
     en: "A buy order also ends when the tranche repays principal, because each share is then worth less. Except on contracts from before version 0.3.0, a payment of income ends it too.",
     ja: "買い注文は、トランシェの元本が返済された時点でも終了します。返済により1口あたりの価値が下がるためです。バージョン0.3.0より前のコントラクトを除き、収益の支払いでも終了します。",
   },
-  cancel: { en: "Cancel", ja: "取り消す" },
-  cancelAll: { en: "Cancel all", ja: "すべて取り消す" },
+  cancel: { en: "Cancel", ja: "取消" },
+  cancelAll: { en: "Cancel all", ja: "すべて取消" },
   hash: { en: "Hash of the order", ja: "注文のハッシュ" },
   isFillable: { en: "Can be filled", ja: "約定可能" },
   yes: { en: "yes", ja: "はい" },
@@ -82,8 +82,8 @@ export function amountsAt(shares: bigint, atPriceWad: bigint, isSell: boolean, h
 export async function orderPlan(
   context: ActionContext,
   { dayCount, ...placement }: Placement,
-  { quoter, onSigned }: { readonly quoter?: Quoter; readonly onSigned?: (signed: SignedOrder) => void } = {},
-): Promise<Plan & { readonly orderHash: string }> {
+  { onSigned }: { readonly onSigned?: (signed: SignedOrder) => void } = {},
+): Promise<Plan & { readonly orderHash: string; readonly dirtyWad: bigint }> {
   const { contracts, account, api } = context;
   const { shareToken, isSell, shares, assets, maxAccruedAssets } = placement;
   demand(shares > 0n, "Order_NoShares", {});
@@ -135,8 +135,9 @@ export async function orderPlan(
   const pricePerShareWad = priceWad(order);
   const { accruedAssets } = await contracts.exchange.quote(order, shares);
   const trade = { ...placement, isBuying: !isSell, pricesWad: [priceWad({ assets: assets + accruedAssets, shares })] };
-  const plan: Plan & { readonly orderHash: string } = {
+  const plan: Plan & { readonly orderHash: string; readonly dirtyWad: bigint } = {
     orderHash: orderHash(domain, order),
+    dirtyWad: trade.pricesWad[0]!,
     steps: [
       ...approval.steps,
       {
@@ -157,7 +158,6 @@ export async function orderPlan(
       ...folded({ label: WORDS.side, after: isSell ? WORDS.sell : WORDS.buy }),
       leading({ label: SHARES, after: amount(shares, held) }),
       { label: WORDS.orderPrice, after: price(pricePerShareWad, cash) },
-      ...quoteEffects(quoter?.(pricePerShareWad, maxAccruedWadOf(order)), cash, !isSell),
       leading({ label: isSell ? WORDS.asked : WORDS.bidFor, after: amount(assets, cash) }),
       { label: WORDS.accruedMost, after: amount(maxAccruedAssets, cash) },
       { label: FEE, after: isSell ? `≤ ${figureText(percent(maxFeeBps)).replace(" ", "")}` : WORDS.none },

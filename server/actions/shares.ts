@@ -3,16 +3,18 @@ import { answerOr } from "../protocol/contracts.ts";
 import { CAUTION_WORDS } from "../protocol/financing/cautions.ts";
 import { ownershipOf } from "../protocol/financing/ownershipOf.ts";
 import { demand, Refusal } from "../protocol/refusal.ts";
-import { BPS } from "../protocol/units.ts";
+import { BPS, WAD } from "../protocol/units.ts";
 import { DEBT_WORDS, floatingText, indexNameOf } from "../wording/debtTerms.ts";
 import { demandEligible } from "../wording/papers/credential.ts";
 import { defineAction, stepOf, type ActionContext, type Effect, type Plan } from "./action.ts";
+import { askingOnce } from "./askingOnce.ts";
 import { AMOUNT, CLASS_FIELDS, SHARES_FIELD, type ClassPlace } from "./classes.ts";
 import { addressField, amountField } from "./fields.ts";
 import { change, percent, type Text } from "./figures.ts";
 import { assetOfClass, inAsset } from "./planAsset.ts";
 import { strayLeaseWarnings } from "./formerLeases.ts";
 import { folded } from "./ranks.ts";
+import { withReturns } from "./returns.ts";
 import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect } from "./wallet.ts";
 import { signingWarnings } from "./signingDelay.ts";
 import { withYieldToWorst } from "./yieldToWorst.ts";
@@ -27,14 +29,14 @@ const WORDS = {
     en: "Take your collateral out first. Without a seat it cannot return to you while the tranche has its limit of holders.",
     ja: "先に担保を引き出してください。枠がないと、保有者数が上限に達している間は担保を受け取れません。",
   },
-  facility: { en: "the facility", ja: "ファシリティ" },
-  subscribe: { en: "Subscribe", ja: "申し込む" },
+  facility: { en: "the facility", ja: "案件" },
+  subscribe: { en: "Subscribe", ja: "申込" },
   raised: { en: "Raised by the tranche", ja: "トランシェの調達額" },
   part: { en: "Your share of the tranche", ja: "トランシェに占める割合" },
   refund: { en: "Take the refund", ja: "返金を受け取る" },
   claim: { en: "Claim", ja: "受け取る" },
   claimable: { en: "Ready to claim", ja: "受取可能額" },
-  transfer: { en: "Transfer", ja: "譲渡する" },
+  transfer: { en: "Transfer", ja: "譲渡" },
   to: { en: "To", ja: "譲渡先" },
   theirShares: { en: "The receiver's shares", ja: "譲渡先の口数" },
   staysClaimable: { en: "You can still claim", ja: "引き続き受取可能な額" },
@@ -78,7 +80,7 @@ async function floatingEffects(
 export const subscribe = defineAction({
   group: "invest",
   name: "subscribe",
-  title: { en: "Subscribe to a tranche", ja: "トランシェに申し込む" },
+  title: { en: "Subscribe to a tranche", ja: "トランシェの申込" },
   about: "buy new shares of a tranche while the facility raises money",
   api: "optional",
   fields: {
@@ -87,7 +89,8 @@ export const subscribe = defineAction({
       assetOfClass(context, earlier.class.token),
     ),
   },
-  async plan(context, { class: { facility, classIndex, token }, amount: assets }) {
+  async plan(asker, { class: { facility, classIndex, token }, amount: assets }) {
+    const context = askingOnce(asker);
     const { contracts, account } = context;
     const [{ terms, raisedAssets }, cash, shares, mayHold] = await Promise.all([
       contracts.facility(facility).classAt(classIndex),
@@ -96,15 +99,15 @@ export const subscribe = defineAction({
       contracts.classToken(token).canReceive(account),
     ]);
     const { borrower } = await ownershipOf(contracts.facility(facility));
-    if (borrower !== null && classIndex + 1n === (await contracts.facility(facility).classCount()))
-      demand(borrower.toLowerCase() === account.toLowerCase(), "Facility_Reserved", { borrower });
+    const isOwnStake = borrower !== null && classIndex + 1n === (await contracts.facility(facility).classCount());
+    if (isOwnStake) demand(borrower.toLowerCase() === account.toLowerCase(), "Facility_Reserved", { borrower });
     if (!mayHold) await demandEligible(contracts.gate, account);
     demand(mayHold, "Invest_NoCredential", { account, token });
     demandHeld(cash, assets);
     const stray = await strayLeaseWarnings(context, facility);
     const part = (own: bigint, all: bigint) => percent(all === 0n ? 0n : (own * BPS) / all);
     const bought = { shareToken: token, asset: await assetOfClass(context, token), shares: assets, assets };
-    return await withYieldToWorst(context, bought, {
+    const plan = await withYieldToWorst(context, bought, {
       steps: [
         ...(await approvalSteps(context, cash, assets, facility, WORDS.facility)),
         await stepOf(WORDS.subscribe, contracts.facility(facility).subscribe.populateTransaction(classIndex, assets)),
@@ -137,6 +140,13 @@ export const subscribe = defineAction({
         leftToRaiseAssets: terms.targetAssets - raisedAssets - assets,
       },
     });
+    // A loan's equity is its borrower's own stake, and no investment.
+    if (isOwnStake) return plan;
+    return await withReturns(
+      context,
+      { facility, classIndex: Number(classIndex), dirtyWad: WAD, isSubscription: true },
+      plan,
+    );
   },
 });
 
@@ -174,7 +184,7 @@ const refund = defineAction({
 export const claim = defineAction({
   group: "invest",
   name: "claim",
-  title: { en: "Claim the payments of a tranche", ja: "トランシェの支払いを受け取る" },
+  title: { en: "Claim the payments of a tranche", ja: "分配金の受取" },
   about: "claim the payments of a tranche",
   fields: CLASS_FIELDS,
   isRepeatable: true,
@@ -197,7 +207,7 @@ export const claim = defineAction({
 export const transfer = defineAction({
   group: "invest",
   name: "transfer",
-  title: { en: "Transfer shares", ja: "持分を譲渡する" },
+  title: { en: "Transfer shares", ja: "持分の譲渡" },
   about: "send shares to another holder",
   fields: { ...CLASS_FIELDS, shares: SHARES_FIELD, to: addressField(WORDS.to, "address that receives the shares") },
   async plan(context, { class: { facility, token }, shares, to }) {

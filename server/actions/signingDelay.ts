@@ -9,7 +9,7 @@ const DAILY_PARTS = 2_000n;
 
 /** Room for the interest that accrues on an amount while the signers are awaited. */
 export function signingMarginAssets(
-  { signingDelaySec = 0n }: ActionContext,
+  { signingDelaySec = 0n }: Pick<ActionContext, "signingDelaySec">,
   assets: bigint,
   dailyParts = DAILY_PARTS,
 ): bigint {

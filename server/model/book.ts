@@ -85,7 +85,7 @@ export function planOf<T extends Offer>(
     if (missingShares === 0n) break;
     const { order, fillableShares, accruedAssets } = offer;
     if (limitWad !== null && (order.isSell ? isDearer(order, limitWad) : isCheaper(order, limitWad))) break;
-    if (isSame(order.maker, taker) || !mayTake(order, taker)) continue;
+    if (!mayTake(order, taker)) continue;
     const fillShares = missingShares < fillableShares ? missingShares : fillableShares;
     fills.push({ offer, fillShares, ...fillOf(order, fillShares, accruedAssets, feeBps) });
     missingShares -= fillShares;
@@ -103,4 +103,8 @@ export function planOf<T extends Offer>(
 const isDearer = (order: Order, limitWad: bigint) => order.assets * WAD > limitWad * order.shares;
 const isCheaper = (order: Order, limitWad: bigint) => order.assets * WAD < limitWad * order.shares;
 const isSame = (a: string, b: string) => a.toLowerCase() === b.toLowerCase();
-const mayTake = ({ taker }: Order, account: string) => BigInt(taker) === 0n || isSame(taker, account);
+
+/** Whether an order is somebody else's, and open to this account. */
+export function mayTake({ maker, taker }: Pick<Order, "maker" | "taker">, account: string): boolean {
+  return !isSame(maker, account) && (BigInt(taker) === 0n || isSame(taker, account));
+}

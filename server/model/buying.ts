@@ -1,3 +1,4 @@
+import { isCallablePurchase } from "../protocol/financing/cautions.ts";
 import { BPS, WAD } from "../protocol/units.ts";
 import type { Facility } from "../schemas/api.ts";
 import type { OrderRecord } from "../schemas/exchange.ts";
@@ -5,6 +6,7 @@ import type { CalendarDate, FacilityClass } from "../schemas/facilities.ts";
 import type { EquityOutcome, EquityOutcomes } from "../schemas/outcomes.ts";
 import type { FacilityValue } from "../schemas/values.ts";
 import { bookOf, priceWad } from "./book.ts";
+import { worstAt, type Worst } from "./call/worst.ts";
 import { maxAccruedWadOf, offerOf } from "./offers.ts";
 import { classPlanOf, quoteOfClean, quoteOfDirty, type Quote } from "./quote.ts";
 
@@ -71,7 +73,12 @@ export function maturityOf(calendar: readonly CalendarDate[], classIndex: number
 }
 
 /** What a buyer of the equity gets back in a scenario as a part of the price, and the yearly return. */
-export function equityReturn({ payments }: EquityOutcome, shares: bigint, dirtyWad: bigint, nowAt: bigint) {
+export function equityReturn(
+  { payments }: Pick<EquityOutcome, "payments">,
+  shares: bigint,
+  dirtyWad: bigint,
+  nowAt: bigint,
+) {
   const dates = payments.map(({ dueAt, assets }) => ({ dueAt: BigInt(dueAt), assets: BigInt(assets), leftAssets: 0n }));
   const backAssets = dates.reduce((sum, { assets }) => sum + assets, 0n);
   return {
@@ -120,4 +127,82 @@ export function resultsOf(
       results.push({ scenario: outcome.scenario, lossBps, unpaidAssets: 0n, ...back });
     }
   return Object.fromEntries(results.map((result) => [result.scenario, result]));
+}
+
+/** The shares among which a tranche's coming payments are divided. A raise is projected at its target. */
+export function allSharesOf({ state }: Pick<Facility, "state">, of: FacilityClass): bigint {
+  return BigInt(state === "Raising" ? of.targetAssets : of.totalShares);
+}
+
+function scheduleOf({ facility, value, calendar }: FacilityMarket, of: FacilityClass) {
+  const plan = classPlanOf(value.classes[of.classIndex]!, calendar, BigInt(value.asOfAt));
+  return { ...plan, shares: allSharesOf(facility, of) };
+}
+
+/** What a tranche returns to somebody who pays a price today. */
+export interface Returns {
+  /** By the schedule, or for the equity in the base case. For a subscription it leaves out the wait. */
+  readonly yieldBps: number | null;
+  /** Only for a subscription: the yield from today if the raise lasts until its deadline. */
+  readonly waitedYieldBps: number | null;
+  readonly isCallable: boolean;
+  readonly worst: Worst | undefined;
+  readonly results: ReturnType<typeof resultsOf>;
+}
+
+/** `dirtyWad` includes accrued interest. Without it, only a senior tranche's losses are known. */
+export function returnsOf(
+  market: FacilityMarket,
+  of: FacilityClass,
+  outcomes: EquityOutcomes | undefined,
+  dirtyWad = 0n,
+): Returns {
+  const { facility, value } = market;
+  const shares = allSharesOf(facility, of);
+  const isCallable = of.kind !== "Senior" && isCallablePurchase(facility);
+  const results = resultsOf(facility, of, outcomes, dirtyWad);
+  const worst = isCallable ? worstAt(outcomes, (shares * dirtyWad) / WAD) : undefined;
+  const rest = { yieldBps: null, waitedYieldBps: null, isCallable, worst, results };
+  if (facility.state === "Enforcement") return rest;
+  if (of.kind !== "Senior") {
+    const payments = outcomes?.lateBasePayments;
+    const late = payments && equityReturn({ payments }, shares, dirtyWad, BigInt(outcomes.asOfAt));
+    const waitedYieldBps = late?.multipleBps === 0 ? -Number(BPS) : (late?.yieldBps ?? null);
+    return { ...rest, yieldBps: results.Base?.yieldBps ?? null, waitedYieldBps };
+  }
+  const { yieldBps } = quoteOfDirty(scheduleOf(market, of), dirtyWad);
+  if (facility.state !== "Raising") return { ...rest, yieldBps };
+  // A raise's calendar has interest from the deadline on, so discounting it from today includes the wait.
+  const unwaitedBps = dirtyWad === WAD ? value.classes[of.classIndex]!.scheduledYieldBps : null;
+  return { ...rest, yieldBps: unwaitedBps, waitedYieldBps: yieldBps };
+}
+
+/**
+ * The coming payments to some shares: by the schedule, or for the equity in the base case. A raise is taken to last
+ * until its deadline. In enforcement no payment is known.
+ */
+export function paymentsOf(
+  market: FacilityMarket,
+  of: FacilityClass,
+  outcomes: EquityOutcomes | undefined,
+  shares: bigint,
+): { dueAt: bigint; assets: bigint }[] {
+  const schedule = scheduleOf(market, of);
+  if (market.facility.state === "Enforcement" || schedule.shares === 0n) return [];
+  const base = outcomes?.lateBasePayments ?? outcomes?.outcomes.find(({ scenario }) => scenario === "Base")?.payments;
+  return (of.kind === "Senior" ? schedule.dates : (base ?? []))
+    .map(({ dueAt, assets }) => ({ dueAt: BigInt(dueAt), assets: (BigInt(assets) * shares) / schedule.shares }))
+    .filter(({ assets }) => assets > 0n);
+}
+
+/** A scenario's loss for some shares: their part of a senior tranche's unpaid debt, or the lost part of the equity's price. */
+export function lostAssetsOf(
+  facility: Pick<Facility, "state">,
+  of: FacilityClass,
+  { lossBps, unpaidAssets }: TrancheResult,
+  { shares, paidAssets }: { shares: bigint; paidAssets: bigint },
+): bigint {
+  return of.kind === "Senior"
+    ? (unpaidAssets * shares) / allSharesOf(facility, of)
+    : (paidAssets * BigInt(lossBps)) / BPS;
 }

@@ -82,7 +82,7 @@ export function basePaymentsFrom(
   const later = lots.map((lot) => ({
     ...lot,
     rents: lot.rents.filter(({ periodEndAt = 0n }) => periodEndAt > startAt),
-    bidAt: (timeAt: bigint) => lot.bookAt(timeAt) * BID_SHARE,
+    bidAt: (timeAt: bigint) => lot.bookAt(timeAt) * PREMISES.Base.bid,
   }));
   return runOff(openRunOff(facility, later, startAt, 0n)).payments;
 }

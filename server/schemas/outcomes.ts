@@ -58,6 +58,12 @@ export const EquityOutcomesSchema = Type.Object(
       }),
     ),
     defaulter: Type.Optional(DefaulterSchema),
+    lateBasePayments: Type.Optional(
+      Type.Array(Payments.items, {
+        description:
+          "during a raise, whose outcomes assume that it ends now: what the equity gets in the base case if it ends at its deadline",
+      }),
+    ),
   },
   strict,
 );

@@ -6,6 +6,8 @@ import { readSheet } from "read-excel-file/node";
 
 import { scaledMs } from "../../server/base/timeLimit.ts";
 import type { EquityOutcomes } from "../../server/schemas/outcomes.ts";
+import { checkFacilityStates } from "./facilityStates.ts";
+import { axeFindings } from "./looking.ts";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";
 import { settled, unfold, unfoldAll } from "./visiting.ts";
 
@@ -15,8 +17,7 @@ import { settled, unfold, unfoldAll } from "./visiting.ts";
 
 const SHOWN_MS = scaledMs(120_000);
 const POLL_MS = 500;
-const MAX_WORD_COUNT = 600;
-const LOSS = /Loss if the largest lessee defaults\s+([\d.]+)%/;
+const LOSS = /Loss if the largest lessee defaults\s+−([\d.]+)%/;
 const UNIT = 1_000_000n;
 
 describe("investor's story", function () {
@@ -40,6 +41,16 @@ describe("investor's story", function () {
   const cash = () => contracts().classToken(stage.job.world.deployment.addresses.asset).balanceOf(first.account);
   const field = (name: string, on = page) => on.getByRole("textbox", { name, exact: true });
 
+  const panel = (on = page) => on.locator("#buy");
+
+  /** Counts the clicks from now until the page is loaded again. The one that closes an ending is left out. */
+  const countClicks = async (on: Page) => {
+    await on.evaluate(
+      `window.clickCount = 0; addEventListener("pointerdown", () => { if (!document.querySelector("[data-testid=done]")) clickCount++; }, true)`,
+    );
+    return () => on.evaluate<number>("clickCount");
+  };
+
   /** The text of the page, once it has this in it. */
   const shown = async (text: string | RegExp): Promise<string> => {
     await page.getByRole("main").getByText(text).first().waitFor();
@@ -52,75 +63,99 @@ describe("investor's story", function () {
     return { dialog, failed: dialog.getByRole("alert").filter({ hasText: "This did not happen" }) };
   };
 
-  /** Clicks what opens the preview, reads it, confirms, and waits until all is in a block. */
+  /** Clicks what opens the preview, reads it, confirms, and waits for the ending. Returns the texts of both. */
   const act = async (button: string | RegExp, on = page): Promise<string> => {
     const { dialog, failed } = await open(button, on);
     await dialog.getByRole("button", { name: "Confirm in the wallet", disabled: false }).or(failed).first().waitFor();
     expect(await failed.allInnerTexts()).to.deep.equal([]);
     const said = await dialog.innerText();
     await dialog.getByRole("button", { name: "Confirm in the wallet" }).click();
-    const end = dialog.getByText("The figures here follow within a block.").or(failed).first();
+    const end = on.getByTestId("done").or(failed).first();
     for (let waitedMs = 0; waitedMs < SHOWN_MS && !(await end.isVisible()); waitedMs += POLL_MS) {
       await stage.job.program.follow();
       await on.waitForTimeout(POLL_MS);
     }
     expect(await failed.allInnerTexts()).to.deep.equal([]);
+    const ending = await dialog.innerText();
+    if (String(button).startsWith("Review")) expect(await axeFindings(on)).to.deep.equal([]);
     await dialog.getByRole("button", { name: "Close" }).last().click();
     await stage.job.program.follow();
-    return said;
+    return `${said}\n${ending}`;
   };
 
-  it("has little to read on a facility's page before it unfolds anything", async () => {
-    for (const address of [stage.raising, stage.funding, stage.performing]) {
-      await page.goto(`/facilities/${address}`);
-      await shown("Main risk");
-      await settled(page);
-      expect((await page.innerText("main")).split(/\s+/).length).to.be.within(50, MAX_WORD_COUNT);
-    }
+  it("sees each state of a facility", () => checkFacilityStates(stage));
+
+  it("gets from the first page to a purchase in five clicks, and is told what the chain did", async () => {
+    const { page: on, context, complaints } = await stage.visit("/");
+    const clickCount = await countClicks(on);
+    await on.locator(`a[href="/facilities/${stage.performing}?tranche=0#buy"]`).click();
+    await field("You invest", on).click();
+    await field("You invest", on).fill("500");
+    await panel(on).getByTestId("become-investor").click();
+    const said = await act("Review purchase", on);
+    expect(await clickCount()).to.be.within(1, 5);
+    const { exchange } = contracts();
+    const { args } = (await exchange.queryFilter(exchange.filters.Traded())).at(-1)!;
+    const cents = (units: bigint) => (Number(units / 10_000n) / 100).toFixed(2);
+    const paidAssets = args.priceAssets + args.accruedAssets;
+    expect(paidAssets).to.be.closeTo(500n * UNIT, UNIT / 2n);
+    expect(said).to.match(
+      new RegExp(`You invested ${cents(paidAssets)} tUSD[^]+${cents(args.shares)}[^]+First payment is due`),
+    );
+    const orders = await on.request.get(`/v1/orders?maker=${args.buyer}&status=all`);
+    expect(await orders.json()).to.deep.include({ items: [] });
+    expect(complaints).to.deep.equal([]);
+    await context.close();
   });
 
   it("reads how a facility's figures come about, what can go wrong, and who its sponsor says it is", async () => {
     await page.goto(`/facilities/${stage.performing}`);
-    await shown("(self-declared)");
+    await shown("Main risk");
     await unfoldAll(page);
-    await shown("Without accrued interest");
+    await shown("(self-declared)");
+    await settled(page);
     const text = await shown("This is a local test chain.");
     expect(text).to.match(
       /Collateral value\s+\S+ tUSD\s+GPU lots with their future rent \(.+\), cash \(.+\) and unpaid/,
     );
     expect(text).to.match(/Reserve\s+\S+ tUSD\s+Cash that pays the senior tranche when rent is short/);
     expect(text).to.match(/Debt service coverage\s+\d\.\d\d×\s+Rent after fees \(.+\) divided by/);
-    expect(text).to.contain("Purchase: the investors own the hardware");
+    expect(text).to.contain("The investors own the hardware");
     expect(text).to.match(/What can go wrong[^]+The collateral value can fall by \d+%/);
     expect(text).to.match(/Demo Sponsor\s*\(self-declared\)\s+0x\w{4}…\w{4}/);
+    await page.getByRole("tab", { name: "Collateral" }).click();
+    await shown("Without accrued interest");
   });
 
   it("finds the price, yield and loss of the best ask, and the main risk on a phone's first screen", async () => {
     await page.goto("/trade");
-    await unfold(page, "Order book");
     const asks = page.getByRole("region", { name: "Asks" }).getByText(/^\d+\.\d\d%$/);
     await asks.first().waitFor();
     const best = Math.max(...(await asks.allInnerTexts()).map(parseFloat));
     const phone = await stage.visit(`/facilities/${stage.performing}`, { width: 390, height: 844 });
-    const offer = phone.page.getByRole("region", { name: "RB1A", exact: true });
-    const risk = (await offer.locator("p", { hasText: "Main risk" }).boundingBox())!;
+    await settled(phone.page);
+    const offer = panel(phone.page);
+    const risk = (await phone.page.locator("p", { hasText: "Main risk" }).boundingBox())!;
     expect(risk.y + risk.height).to.be.below(844);
     const text = await offer.innerText();
-    expect(/Yield\s+([\d.]+)%/.exec(text)![1]).to.equal(best.toFixed(2));
-    expect(text).to.match(/Price per share\s+0\.9\d{3}[^]+100\.\d\d% of par[^]+until \w+ \d+, 20\d\d/);
+    expect(/is paid\s+([\d.]+)%/.exec(text)![1]).to.equal(best.toFixed(2));
+    expect(text).to.match(
+      /Compounded, until \w+ 20\d\d[^]+Shares, at 0\.9\d{3}[^]+100\.\d\d% of the 0\.9\d{3} of principal/,
+    );
     const { outcomes } = (await (
       await fetch(`${stage.url}/v1/facilities/${stage.performing}/outcomes`)
     ).json()) as EquityOutcomes;
     const { outstandingAssets } = await contracts().facility(stage.performing).classAt(0);
     const loss = (100 * Number(outcomes[2]!.seniorLossAssets)) / Number(outstandingAssets);
     for (const said of [text, await shown("Loss if")]) expect(Number(LOSS.exec(said)![1])).to.be.closeTo(loss, 0.3);
-    const equity = phone.page.getByRole("region", { name: "RB1R", exact: true });
-    await equity.getByRole("link", { name: "Buy" }).waitFor();
-    expect(await equity.innerText())
-      .to.match(/Yield in the base case\s+\d/)
+    await phone.page.getByRole("radio", { name: /^Equity/ }).click();
+    await offer.getByText("nothing is promised").waitFor();
+    expect(await offer.innerText())
+      .to.match(/is paid\s+\d/)
       .and.match(LOSS);
-    await unfold(equity, "Scenarios");
-    expect(await equity.innerText()).to.match(/Base case\s+[\d.]+% a year[^]+Downturn\s+100\.0% loss/);
+    await unfold(phone.page, "How it works");
+    await settled(phone.page);
+    expect(await phone.page.innerText("#assumptions")).to.match(/is paid\s+[\d.]+% a year[^]+default\s+100\.0% loss/);
     await phone.context.close();
   });
 
@@ -128,26 +163,31 @@ describe("investor's story", function () {
     // Nothing is traded during a raise, and this one ends when an operator comes.
     await stage.job.demo!.admit(new Wallet(id("an operator")).address, "operator");
     await page.goto(`/facilities/${stage.funding}`);
-    await shown("Loan: the operator owns the hardware");
+    await shown("The operator owns the hardware");
     await shown("Main risk");
-    expect(await page.getByRole("main").getByRole("link", { name: "Buy", exact: true }).count()).to.equal(1);
+    await panel().getByRole("link", { name: "Place an order" }).waitFor();
+    await page.goto(`/facilities/${stage.funding}?tranche=1`);
+    await panel().getByText("is not traded here").waitFor();
     await page.goto(`/trade?class=${await contracts().facility(stage.funding).classToken(1)}`);
     expect(await shown("is not traded here")).to.not.contain("Order book");
   });
 
   it("is told in words what it lacks, then subscribes to a facility that raises", async () => {
     await page.goto(`/facilities/${stage.raising}`);
-    const [, rate] = /Yield\s+(\d+\.\d\d%)/.exec(await shown("Price per share"))!;
-    await field("Amount").fill("1000103.02");
-    const { dialog, failed } = await open("Subscribe");
-    expect(await failed.innerText()).to.include("You need 1,000,103.02 tUSD; you have 1,000,000.");
-    await dialog.getByRole("button", { name: "Cancel" }).click();
+    const text = await shown("cannot be withdrawn");
+    const [low, high] = /(\d+\.\d)–(\d+\.\d)%/.exec(text)!.slice(1).map(Number);
+    await field("You subscribe").fill("1000103.02");
+    await shown("The amount is too high. Available: 1,000,000.00");
+    expect(await panel().getByRole("button", { name: "Review subscription" }).isDisabled()).to.equal(true);
 
-    await field("Amount").fill("10000");
-    expect(await act("Subscribe")).to.match(
-      new RegExp(String.raw`You pay\s+10,000.00\s*tUSD\s+You get\s+10,000.00\s*RB2A\s+Yield\s+${rate}\s+Loss if`),
+    await field("You subscribe").fill("10000");
+    const said = await act("Review subscription");
+    expect(said).to.match(
+      /You pay\s+10,000.00\s*tUSD\s+You get\s+10,000.00\s*RB2A[^]+Loss if[^]+You subscribed 10,000.00/,
     );
-    expect(await field("Amount").inputValue(), "the form is empty again").to.equal("");
+    expect(Number(/its deadline\s+([\d.]+)%/.exec(said)![1])).to.be.closeTo(low!, 0.07);
+    expect(Number(/without the wait\s+([\d.]+)%/.exec(said)![1])).to.be.closeTo(high!, 0.07);
+    expect(await field("You subscribe").inputValue(), "the form is empty again").to.equal("");
     const token = await contracts().facility(stage.raising).classToken(0);
     expect(await contracts().classToken(token).balanceOf(first.account)).to.equal(10_000n * UNIT);
   });
@@ -160,7 +200,9 @@ describe("investor's story", function () {
     expect(await shown("990,000.00"))
       .to.match(/Cash\s+990,000\.00/)
       .and.not.include("unknown");
+    const clickCount = await countClicks(page);
     await act("Claim all");
+    expect(await clickCount()).to.equal(2);
     expect((await cash()) - before).to.equal(claimable);
   });
 
@@ -199,19 +241,20 @@ describe("investor's story", function () {
     expect((await contracts().markets.position(id, first.account)).borrowShares).to.equal(0n);
   });
 
-  it("buys from the simulated dealer and sells to it, from the head of the facility's page", async () => {
+  it("buys from the simulated dealer on the facility's page, and sells to it in four clicks from Portfolio", async () => {
     const [heldShares, before] = [await senior().balanceOf(first.account), await cash()];
-    for (const [side, addedShares] of [
-      ["Buy", 100n * UNIT],
-      ["Sell", 0n],
-    ] as const) {
-      await page.goto(`/facilities/${stage.performing}`);
-      await page.getByRole("group", { name: "RB1A", exact: true }).getByRole("link", { name: side }).click();
-      await shown(side === "Buy" ? "offered" : "Best bid");
-      await page.keyboard.type("100");
-      expect(await act(`${side} RB1A`)).to.match(side === "Buy" ? LOSS : /You give\s+100\.00\s*RB1A\s+You get\s+9\d\./);
-      expect(await senior().balanceOf(first.account)).to.equal(heldShares + addedShares);
-    }
+    await page.goto(`/facilities/${stage.performing}`);
+    await field("You invest").fill("100");
+    expect(await act("Review purchase")).to.match(LOSS);
+    const boughtShares = (await senior().balanceOf(first.account)) - heldShares;
+    await page.goto("/portfolio");
+    const clickCount = await countClicks(page);
+    await page.getByRole("main").getByRole("link", { name: "Sell", exact: true }).click();
+    await field("You sell").waitFor();
+    await page.keyboard.type((Number(boughtShares) / Number(UNIT)).toFixed(6));
+    expect(await act("Review sale")).to.match(/You get\s+99\.[^]+You received 99\./);
+    expect(await clickCount(), "without the one that closes the ending").to.equal(3);
+    expect(await senior().balanceOf(first.account)).to.equal(heldShares);
     expect(before - (await cash()), "the spread").to.be.within(1n, UNIT);
   });
 
@@ -233,8 +276,8 @@ describe("investor's story", function () {
     const path = `/trade?class=${place().classTokens[0]!}`;
     const before = await cash();
     await page.goto(path);
-    await page.getByText("Sell", { exact: true }).first().click();
     await page.getByText("Place an order", { exact: true }).first().click();
+    await page.getByText("Sell", { exact: true }).first().click();
     await field("Shares").fill("40"); // all are bought, so only the dealer's orders stay
     await field("Price per share").fill("0.98");
     expect(await act("Place an order")).to.match(/You ask for[^]*39\.20/);
@@ -244,19 +287,19 @@ describe("investor's story", function () {
       second.page.setDefaultTimeout(SHOWN_MS);
       const heldShares = await senior().balanceOf(second.account);
       await second.page.goto(path);
-      await unfold(second.page, "Order book");
       await second.page
         .getByRole("region", { name: "Asks" })
         .getByRole("row", { name: /^0\.9800.* 0\.98\d\d.* \d+\.\d\d%/ })
         .waitFor();
-      await field("Shares", second.page).fill("40");
-      await second.page
-        .locator("dl", { hasText: /For the shares39\.20.*Accrued interest0\.\d\d.*You pay39\.\d\d/ })
+      // Half of the money goes to this order, and the rest to the dealer's.
+      await field("You invest", second.page).fill("80");
+      await panel(second.page)
+        .getByText(/^Shares, at 0\.98\d\d on average/)
         .waitFor();
-      expect(await act("Buy RB1A", second.page)).to.match(
-        /Average price\s+0\.9800[^]*Yield at this price\s+\d+\.\d\d%/,
+      expect(await act("Review purchase", second.page)).to.match(
+        /compounded\s+\d+\.\d\d%[^]+You invested (80\.0\d|79\.99)/,
       );
-      expect((await senior().balanceOf(second.account)) - heldShares).to.equal(40n * UNIT);
+      expect((await senior().balanceOf(second.account)) - heldShares).to.be.within(80n * UNIT, 82n * UNIT);
     } finally {
       await second.context.close();
     }

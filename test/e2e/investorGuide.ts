@@ -5,6 +5,7 @@ import { expect } from "chai";
 import { readSheet } from "read-excel-file/node";
 
 import { theStage } from "./stage.ts";
+import { unfold } from "./visiting.ts";
 import { runShell } from "../worlds/commands.ts";
 
 // The guide for investors, followed to the letter: it begins in a browser, and goes on in one shell.
@@ -31,6 +32,7 @@ describe("the guide for investors", function () {
     const stage = await theStage();
     const { contracts } = stage.job.program;
     const { page, context, account } = await stage.tryAs("investor");
+    await unfold(page, "The same account on the command line");
     const lines = await page.getByText(/^curl --fail --output deployment\.json/).innerText();
     await context.close();
     await shell(lines);

@@ -66,8 +66,8 @@ describe("story of an investor with a Safe", function () {
   };
   const subscribe = async () => {
     await page.goto(`/facilities/${stage.raising}`);
-    await page.getByRole("textbox", { name: "Amount", exact: true }).fill("10,000 tUSD");
-    await button(main(), "Subscribe").click();
+    await page.getByRole("textbox", { name: "You subscribe", exact: true }).fill("10,000 tUSD");
+    await button(main(), "Review subscription").click();
   };
 
   it("names its Safe, which shows nothing private", async () => {
@@ -152,7 +152,7 @@ describe("story of an investor with a Safe", function () {
     await stateIs("Done");
     expect(await (await seniorOf(stage.raising)).balanceOf(safe.address)).to.equal(10_000n * UNIT);
     expect(await coin().balanceOf(safe.address)).to.equal(0n);
-    await page.getByRole("group", { name: "Investor" }).waitFor();
+    await page.getByRole("navigation", { name: "Roles" }).getByRole("link", { name: "Investor" }).waitFor();
   });
 
   it("claims income", async () => {

@@ -2,7 +2,8 @@ import { writeFileSync } from "node:fs";
 
 import { InvalidArgumentError, Option, type Command } from "commander";
 
-import { buyingQuote, maturityOf } from "../../model/buying.ts";
+import { waitText } from "../../actions/returns.ts";
+import { buyingQuote, maturityOf, returnsOf } from "../../model/buying.ts";
 import { worstAt, type Endings } from "../../model/call/worst.ts";
 import { WORST_WORDS, worstText } from "../../model/call/worstWords.ts";
 import { WAD } from "../../protocol/units.ts";
@@ -133,6 +134,9 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
         return buyingQuote({ facility, value, calendar }, one, asks);
       }),
     );
+    const waitedBps = facility.classes.map(
+      (one) => returnsOf({ facility, value, calendar }, one, undefined, WAD).waitedYieldBps,
+    );
     const rows = classes.map((one, place) => [
       one.symbol,
       one.kind === "Residual" ? "Equity" : one.kind,
@@ -140,7 +144,7 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
       quotes[place]?.basis ?? "-",
       number(quotes[place]?.shares ?? null, assetDecimalCount),
       rate(quotes[place]?.ofParBps ?? null),
-      rate(quotes[place]?.yieldBps ?? null),
+      `${waitedBps[place] === null ? "" : `${rate(waitedBps[place]!)} to `}${rate(quotes[place]?.yieldBps ?? null)}`,
       moment(maturityOf(calendar, place) ?? null).slice(0, 10),
       money(one.openAssets, unit),
     ]);
@@ -162,10 +166,24 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
         `debt service cover: ${coverBps === null ? "-" : `${number(coverBps, 4)} times`}`,
         `next payment: ${moment(nextPaymentAt)}`,
         ...tableLines(
-          ["tranche", "kind", "coupon", "price", "shares offered", "of par", "yield", "maturity", "still open"],
+          [
+            "tranche",
+            "kind",
+            "coupon",
+            "price",
+            "shares offered",
+            "of principal left",
+            "yield",
+            "maturity",
+            "still open",
+          ],
           rows,
         ),
         ...(isCallablePurchase(facility) ? [await worstLine(api, facility, quotes.at(-1)?.dirtyWad)] : []),
+        "Yields are compounded, so they can exceed the coupon.",
+        ...(state === "Raising"
+          ? [waitText(facility.raiseUntilAt).en, "A range's first yield includes that wait; other yields leave it out."]
+          : []),
       ]),
     );
     shown.push({
@@ -184,7 +202,7 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
       reserveAssets,
       coverBps,
       nextPaymentAt,
-      classes,
+      classes: classes.map((one, place) => (state === "Raising" ? { ...one, waitedYieldBps: waitedBps[place] } : one)),
     });
   }
   return {

@@ -56,9 +56,9 @@ describe("the yield to worst of a live facility", () => {
   const figureIn = (said: string) => /Yield to worst:? +(.*)/.exec(said)?.[1];
 
   /** A second purchase of the world's lot, in its raise. */
-  const raising = async (callDayCount?: number) => {
+  const raising = async (callDayCount?: number, raiseDayCount = 1) => {
     const { cast, deployment } = world;
-    const raiseUntilAt = (await now()) + DAY_SEC;
+    const raiseUntilAt = (await now()) + raiseDayCount * DAY_SEC;
     const { costAssets } = await program.contracts.registry.lot(1);
     const settings = facilitySettings(deployment.addresses, cast, {
       name: "Second",
@@ -111,6 +111,20 @@ describe("the yield to worst of a live facility", () => {
       expect(await invest(other))
         .to.contain("Subscribe")
         .and.not.contain("worst");
+  });
+
+  it("comes with the wait of a long raise, which lowers the yields of both tranches", async () => {
+    const subscribe = await raising(undefined, 265);
+    const api = `--api ${program.apiUrl}`;
+    const rateIn = (said: string, label: string) => Number(new RegExp(`${label}:? +(-?[\\d.]+) %`).exec(said)![1]);
+    const [senior, equity] = [await invest(`${subscribe} 0 ${api}`), await invest(`${subscribe} 1 ${api}`)];
+    const [waited, unwaited] = [rateIn(senior, "its deadline"), rateIn(senior, "without the wait")];
+    // The money works for about 2.5 years on average, after lying idle for 0.73.
+    expect(waited / unwaited).to.be.closeTo(2.5 / 3.23, 0.03);
+    expect(rateIn(equity, "its deadline")).to.be.below(rateIn(equity, "in the base case"));
+    expect(senior).to.match(/Loss if[^]+cannot be withdrawn[^]+20\d\d-\d\d-\d\d[^]+minimum/);
+    expect(await invest(`${subscribe} 0`)).to.match(/cannot be withdrawn[^]+Add --api/);
+    expect(await invest(`facilities ${api}`)).to.contain(`${waited.toFixed(2)} % to ${unwaited.toFixed(2)} %`);
   });
 
   it("follows a buyer's price, and is not known without a portal", async () => {

@@ -1,29 +1,33 @@
-import { Alert, Grid, SegmentedControl, Select, Text } from "@mantine/core";
-import { useEffect, useMemo, useState } from "react";
-import { useSearchParams } from "wouter";
-import { bookOf, priceWad } from "../../../server/model/book.ts";
+import { Alert, Grid, SegmentedControl, Select, Stack } from "@mantine/core";
+import { useEffect, useMemo } from "react";
+import { Link, useSearchParams } from "wouter";
+import { bookOf } from "../../../server/model/book.ts";
+import { buyingQuote } from "../../../server/model/buying.ts";
 import { TRADE_REFUSAL_WORDS, tradeRefusalOf, type TradeRefusal } from "../../../server/protocol/financing/offering.ts";
 import { useAnswer, useList } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
-import { Figure, Figures } from "../../components/Figure.tsx";
-import { Fold } from "../../components/Fold.tsx";
+import { useAmountInput } from "../../components/AmountField.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
+import { Section } from "../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
 import { WithFacts } from "../facility/minute/WithFacts.tsx";
-import { Risk } from "../facility/offer/Offer.tsx";
-import { Appraised, TrancheFigures } from "../facility/offer/TrancheFigures.tsx";
+import { BuyPanel } from "../facility/actions/BuyPanel.tsx";
+import { Risk } from "../facility/offer/Risk.tsx";
+import { fullName } from "../facility/offer/trancheTexts.ts";
+import { useTranche, type TrancheProps } from "../facility/offer/useTranche.ts";
 import { tradeWords } from "./tradeWords.ts";
 import { BookTables } from "./BookTables.tsx";
 import { offerOf } from "../../../server/model/offers.ts";
 import { OwnOrders } from "./OwnOrders.tsx";
-import { TradeForm } from "./TradeForm.tsx";
-import { useTradeFormatter, type TradedClass } from "./tradeFormatter.tsx";
+import { OrderForm } from "./OrderForm.tsx";
+import { useTradeFormatter, type TradedClass, type TradeFormatter } from "./tradeFormatter.tsx";
 import { Trades } from "./Trades.tsx";
 
 /** Trading of one class: its prices, the order book, the visitor's actions and past trades. */
 export default function TradePage() {
   const words = useWords(tradeWords);
+  const { language } = useLanguage();
   const { facilities } = useCoins();
   const [search, setSearch] = useSearchParams();
   // The page opens with the facility that has paid longest.
@@ -31,17 +35,17 @@ export default function TradePage() {
     () =>
       (facilities ?? [])
         .toSorted((one, other) => other.paymentCount - one.paymentCount)
-        .flatMap(({ asset, assetSymbol, assetDecimalCount, classes: own, ...facility }) =>
-          own.map(({ token, symbol, name, kind }) => ({
-            token,
-            symbol,
-            name,
-            asset,
-            coin: { unit: assetSymbol, decimalCount: assetDecimalCount },
-            refusal: tradeRefusalOf(facility, { kind }),
+        .flatMap((facility) =>
+          facility.classes.map((of) => ({
+            token: of.token,
+            symbol: of.symbol,
+            name: fullName({ facility, language }, of),
+            asset: facility.asset,
+            coin: { unit: facility.assetSymbol, decimalCount: facility.assetDecimalCount },
+            refusal: tradeRefusalOf(facility, of),
           })),
         ),
-    [facilities],
+    [facilities, language],
   );
   const named = classes.find(({ token }) => token.toLowerCase() === search.get("class")?.toLowerCase());
   const listed = classes.filter((one) => one.refusal === undefined || one === named);
@@ -56,7 +60,7 @@ export default function TradePage() {
             <Select
               aria-label={words.class}
               w={280}
-              data={listed.map(({ token, symbol, name }) => ({ value: token, label: `${symbol} · ${name}` }))}
+              data={listed.map(({ token, symbol, name }) => ({ value: token, label: `${name} · ${symbol}` }))}
               value={chosen.token}
               onChange={(token) => setSearch(token === null ? {} : { class: token }, { replace: true })}
               allowDeselect={false}
@@ -99,8 +103,9 @@ function TradedPlace({ of }: { of: TradedClass }) {
   const formatter = useTradeFormatter(of);
   const { words } = formatter;
   const facility = useCoins().facilityOf(of.token);
-  const [search] = useSearchParams();
-  const [isBuying, setBuying] = useState(search.get("side") !== "sell");
+  const [search, setSearch] = useSearchParams();
+  const form = search.get("form") === "order" ? "order" : "now";
+  const input = useAmountInput(of.coin.decimalCount);
   const hasDemo = useAnswer("/v1/chain").data?.hasDemo === true;
   const orders = useList("/v1/orders", "before", { query: { shareToken: of.token, limit: BOOK_COUNT } });
   // A page of the list may be short or empty if many of its orders cannot be filled. So more pages are read until the
@@ -113,62 +118,69 @@ function TradedPlace({ of }: { of: TradedClass }) {
   const book = useMemo(() => bookOf((orders.data ?? []).toReversed().map(offerOf)), [orders.data]);
   if (facility === undefined) return <Loading />;
   const tranche = facility.classes.find(({ token }) => token === of.token)!;
-  const [bestBid] = book.bids;
   return (
-    <>
-      <SegmentedControl
-        fullWidth
-        maw={360}
-        mb="md"
-        aria-label={words.side}
-        value={isBuying ? "buy" : "sell"}
-        onChange={(value) => setBuying(value === "buy")}
-        data={[
-          { value: "buy", label: words.buy },
-          { value: "sell", label: words.sell },
-        ]}
-      />
-      <Grid gap="md" mb="xl">
-        <Grid.Col span={{ base: 12, md: 7 }}>
-          {isBuying ? (
-            <WithFacts facility={facility}>
-              {(facts) => (
-                <TrancheFigures facts={facts} of={tranche}>
-                  <Risk facts={facts} />
-                </TrancheFigures>
-              )}
-            </WithFacts>
+    <Grid gap={24}>
+      <Grid.Col span={{ base: 12, md: 5, lg: 4 }}>
+        <Stack>
+          <SegmentedControl
+            aria-label={words.kind}
+            value={form}
+            onChange={(chosen) => setSearch({ ...Object.fromEntries(search), form: chosen }, { replace: true })}
+            data={[
+              { value: "now", label: words.now },
+              { value: "order", label: words.later },
+            ]}
+          />
+          {form === "order" ? (
+            <OrderForm formatter={formatter} facility={facility.address} classIndex={tranche.classIndex} />
           ) : (
-            <Answered of={orders} isEmpty={() => bestBid === undefined} empty={<Empty title={words.emptyBids} />}>
-              {() => (
-                <Figures>
-                  <Figure label={words.bid} note={formatter.shares(bestBid!.fillableShares)}>
-                    {formatter.price(priceWad(bestBid!.order))}
-                  </Figure>
-                </Figures>
-              )}
-            </Answered>
+            <WithFacts facility={facility}>
+              {(facts) => <BuyPanel facts={facts} of={tranche} input={input} />}
+            </WithFacts>
           )}
-        </Grid.Col>
-        <Grid.Col span={{ base: 12, md: 5 }}>
-          <div className="surface card">
-            <TradeForm {...{ book, formatter, facility, isBuying }} />
-          </div>
-          {hasDemo && (
-            <Text size="xs" c="dimmed" mt="xs">
-              {words.dealer}
-            </Text>
-          )}
-        </Grid.Col>
-      </Grid>
-      <OwnOrders formatter={formatter} />
-      <Fold title={words.book} lead={words.bookLead} isSection isOpen={problem !== undefined}>
-        <WithFacts facility={facility}>{(facts) => <Appraised facts={facts} of={tranche} />}</WithFacts>
-        <Answered of={orders} isEmpty={() => false}>
-          {() => <BookTables book={book} formatter={formatter} />}
-        </Answered>
-      </Fold>
-      <Trades formatter={formatter} />
-    </>
+          {hasDemo && <small>{words.dealer}</small>}
+        </Stack>
+      </Grid.Col>
+      <Grid.Col span={{ base: 12, md: 7, lg: 8 }}>
+        <Section
+          title={words.book}
+          lead={words.bookLead}
+          actions={
+            <Link className="link" href={`/facilities/${facility.address}?tranche=${tranche.classIndex}`}>
+              {of.name}
+            </Link>
+          }
+          footer={
+            <WithFacts facility={facility}>
+              {(facts) => <Worth facts={facts} of={tranche} formatter={formatter} />}
+            </WithFacts>
+          }
+        >
+          <Answered of={orders} isEmpty={() => false}>
+            {() => <BookTables book={book} formatter={formatter} />}
+          </Answered>
+        </Section>
+        <OwnOrders formatter={formatter} />
+        <Trades formatter={formatter} />
+      </Grid.Col>
+    </Grid>
+  );
+}
+
+/** What an order can be priced by: the loss that goes with the book's yields, the appraised value, and the main risk. */
+function Worth({ facts, of, formatter }: TrancheProps & { formatter: TradeFormatter }) {
+  const { loss, isLoading } = useTranche(facts, of);
+  const quote = buyingQuote(facts, of, []);
+  if (isLoading) return <Loading />;
+  return (
+    <Stack>
+      <dl className="facts">
+        <dt>{loss.label}</dt>
+        <dd className="bad">{loss.text}</dd>
+        <dt>{formatter.words.value}</dt>
+        <dd>{quote?.basis === "mark" ? formatter.price(quote.cleanWad) : "—"}</dd>
+      </dl>
+      <Risk facts={facts} />
+    </Stack>
   );
 }

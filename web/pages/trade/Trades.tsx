@@ -1,3 +1,4 @@
+import { shownFill } from "../../../server/actions/fills.ts";
 import { priceWad } from "../../../server/model/book.ts";
 import type { FillRecord } from "../../../server/schemas/exchange.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
@@ -32,7 +33,12 @@ export function Trades({ formatter }: { formatter: TradeFormatter }) {
   );
 }
 
-function columnsOf({ words, price, shares, cash }: TradeFormatter): Column<FillRecord>[] {
+function columnsOf({ words, price, shares, cash, of }: TradeFormatter): Column<FillRecord>[] {
+  const shown = ({ priceAssets, accruedAssets, feeAssets }: FillRecord) =>
+    shownFill(
+      { priceAssets: BigInt(priceAssets), accruedAssets: BigInt(accruedAssets), feeAssets: BigInt(feeAssets) },
+      of.coin.decimalCount,
+    );
   return [
     { key: "when", title: words.when, cell: ({ filledAt }) => <When at={filledAt} /> },
     {
@@ -42,9 +48,9 @@ function columnsOf({ words, price, shares, cash }: TradeFormatter): Column<FillR
       cell: (fill) => price(priceWad({ assets: BigInt(fill.priceAssets), shares: BigInt(fill.shares) })),
     },
     { key: "shares", title: words.shares, isFigure: true, cell: (fill) => shares(BigInt(fill.shares)) },
-    { key: "paid", title: words.priceAssets, isFigure: true, cell: (fill) => cash(BigInt(fill.priceAssets)) },
-    { key: "accrued", title: words.accruedAssets, isFigure: true, cell: (fill) => cash(BigInt(fill.accruedAssets)) },
-    { key: "fee", title: words.fee, isFigure: true, cell: (fill) => cash(BigInt(fill.feeAssets)) },
+    { key: "paid", title: words.priceAssets, isFigure: true, cell: (fill) => cash(shown(fill).priceAssets) },
+    { key: "accrued", title: words.accruedAssets, isFigure: true, cell: (fill) => cash(shown(fill).accruedAssets) },
+    { key: "fee", title: words.fee, isFigure: true, cell: (fill) => cash(shown(fill).feeAssets) },
     {
       key: "transaction",
       title: "",

@@ -3,10 +3,8 @@ import { quoteOfClean, type Quote } from "../../../server/model/quote.ts";
 import { useCoins } from "../../api/coins.ts";
 import type { MoneyUnit } from "../../components/Money.tsx";
 import { Amount } from "../../components/Amount.tsx";
-import { When } from "../../components/When.tsx";
 import { percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { fieldWords } from "../../words/field.ts";
 import { useClassPlans } from "../facility/classPlan.ts";
 import { tradeWords } from "./tradeWords.ts";
 
@@ -22,13 +20,10 @@ export interface TradedClass {
 /** The texts and formats that the components and actions of trading use. */
 export interface TradeFormatter {
   words: (typeof tradeWords)["en"];
-  field: (typeof fieldWords)["en"];
   of: TradedClass;
   cash: (assets: bigint) => ReactNode;
   shares: (shares: bigint) => ReactNode;
   price: (wad: bigint) => ReactNode;
-  percent: (bps: bigint) => string;
-  when: (at: bigint) => ReactNode;
   /** The quote for a price without accrued interest; undefined while the class's payments are not known. */
   quote: (cleanWad: bigint, maxAccruedWad?: bigint) => Quote | undefined;
   /** The yield of a quote as text. */
@@ -40,7 +35,6 @@ export const WAD_DECIMALS = 18;
 /** The texts and formats for one class. */
 export function useTradeFormatter(of: TradedClass): TradeFormatter {
   const words = useWords(tradeWords) as TradeFormatter["words"];
-  const field = useWords(fieldWords) as TradeFormatter["field"];
   const { language } = useLanguage();
   const plan = useClassPlans(of.token).get(of.token);
   const facility = useCoins().facilityOf(of.token);
@@ -50,17 +44,14 @@ export function useTradeFormatter(of: TradedClass): TradeFormatter {
     const { decimalCount, unit } = of.coin;
     return {
       words,
-      field,
       of,
       cash: (assets) => <Amount assets={assets} decimalCount={decimalCount} unit={unit} />,
       shares: (shares) => <Amount assets={shares} decimalCount={decimalCount} unit={of.symbol} />,
       price: (wad) => <Amount assets={wad} decimalCount={WAD_DECIMALS} unit={unit} digitCount={4} />,
-      percent: (bps) => percentText(bps, language),
-      when: (at) => <When at={at} isLocal />,
       quote: (cleanWad, maxAccruedWad) =>
         plan && { ...quoteOfClean(plan, cleanWad, maxAccruedWad), ...(!hasYield && { yieldBps: null }) },
       yieldOf: (quote) =>
         quote === undefined || quote.yieldBps === null ? "—" : percentText(quote.yieldBps, language),
     };
-  }, [words, field, of, language, plan, hasYield]);
+  }, [words, of, language, plan, hasYield]);
 }

@@ -1,4 +1,4 @@
-import { Button, Group, Modal, Stack, Text, TextInput, type ButtonProps } from "@mantine/core";
+import { Button, Modal, Stack, Text, TextInput } from "@mantine/core";
 import { useState } from "react";
 import { claim, transfer } from "../../../../server/actions/shares.ts";
 import { typedAccount } from "../../../../server/wording/typedAddress.ts";
@@ -10,9 +10,8 @@ import { clearing } from "../../../components/clearing.ts";
 import { amountText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useOwn } from "../../../own.ts";
-import { useWallet } from "../../../wallet/wallet.tsx";
 import { partsWords } from "../../../words/parts.ts";
-import { useSharesFormatter, type SharesFormatter } from "./sharesFormatter.tsx";
+import { sharesWords } from "../sharesWords.ts";
 
 interface ClassPlace {
   facility: string;
@@ -26,51 +25,27 @@ const classOf = (place: ClassPlace) => ({ ...place, classIndex: BigInt(place.cla
 interface HoldingActionsProps {
   place: ClassPlace;
   coin: MoneyUnit;
-  /** The claimable amount, if the page knows it. Otherwise the button is always enabled. */
-  claimableAssets?: bigint;
-  size?: ButtonProps["size"];
 }
 
-/** The actions for an account's shares of a class: claim their income or transfer them. */
-export function HoldingActions({ place, coin, claimableAssets, size = "xs" }: HoldingActionsProps) {
-  const formatter = useSharesFormatter(coin);
-  return (
-    <Group gap="xs" wrap="nowrap">
-      <ActionButton
-        action={planned(formatter.words.claimTitle(place.symbol), (context) =>
-          claim.plan(context, { class: classOf(place) }),
-        )}
-        size={size}
-        disabled={claimableAssets === 0n}
-        aria-label={formatter.words.claimTitle(place.symbol)}
-      >
-        {formatter.words.claim}
-      </ActionButton>
-      <TransferButton place={place} formatter={formatter} size={size} />
-    </Group>
-  );
-}
-
-function TransferButton({
-  place,
-  formatter,
-  size,
-}: {
-  place: ClassPlace;
-  formatter: SharesFormatter;
-  size: ButtonProps["size"];
-}) {
-  const { account } = useWallet();
-  const { words } = formatter;
+/** The actions for an account's shares of a tranche: claim their income or transfer them. */
+export function HoldingActions({ place, coin, claimableAssets }: HoldingActionsProps & { claimableAssets: bigint }) {
+  const words = useWords(sharesWords);
   const parts = useWords(partsWords);
   const [isOpen, setOpen] = useState(false);
+  const title = words.claimTitle(place.symbol);
   return (
-    <>
-      <Button
+    <Stack gap={4} flex="none">
+      <ActionButton
+        action={planned(title, (context) => claim.plan(context, { class: classOf(place) }))}
         variant="default"
-        size={size}
-        disabled={account === undefined}
-        title={account === undefined ? parts.connectFirst : undefined}
+        disabled={claimableAssets === 0n}
+        aria-label={title}
+      >
+        {words.claim}
+      </ActionButton>
+      <Button
+        variant="subtle"
+        size="compact-sm"
         onClick={() => setOpen(true)}
         aria-label={words.transferTitle(place.symbol)}
       >
@@ -82,14 +57,14 @@ function TransferButton({
         title={words.transferTitle(place.symbol)}
         closeButtonProps={{ "aria-label": parts.close }}
       >
-        {isOpen && <TransferForm place={place} formatter={formatter} />}
+        {isOpen && <TransferForm place={place} coin={coin} />}
       </Modal>
-    </>
+    </Stack>
   );
 }
 
-function TransferForm({ place, formatter }: { place: ClassPlace; formatter: SharesFormatter }) {
-  const { words, coin } = formatter;
+function TransferForm({ place, coin }: HoldingActionsProps) {
+  const words = useWords(sharesWords);
   const { language } = useLanguage();
   const [to, setTo] = useState("");
   const input = useAmountInput(coin.decimalCount);

@@ -1,60 +1,45 @@
-import { Link } from "wouter";
-import { tradeRefusalOf } from "../../../../server/protocol/financing/offering.ts";
+import { refundPlan } from "../../../../server/actions/shares.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
-import { DataTable } from "../../../components/DataTable.tsx";
-import { Section } from "../../../components/Section.tsx";
+import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
+import { useLanguage, useWords } from "../../../language.tsx";
 import { useOwn } from "../../../own.ts";
+import { useSigns } from "../../../signs.tsx";
+import { trancheName } from "../offer/trancheTexts.ts";
+import { sharesWords } from "../sharesWords.ts";
+import { textsOf } from "./figureTexts.ts";
 import { HoldingActions } from "./HoldingActions.tsx";
-import { useSharesFormatter } from "./sharesFormatter.tsx";
 
-/** The connected account's shares of a facility's classes, with the actions for them. Shows nothing if it has none. */
+/** The connected account's shares of a facility with their actions, and the refund of a failed raise. */
 export function OwnShares({ facility }: { facility: Facility }) {
-  const { asset, assetSymbol, assetDecimalCount, address, classes } = facility;
-  const coin = { unit: assetSymbol, decimalCount: assetDecimalCount };
-  const { words, amount } = useSharesFormatter(coin);
+  const { address, classes } = facility;
+  const words = useWords(sharesWords);
+  const { language } = useLanguage();
+  const { coin, count, money } = textsOf({ facility, language, signs: useSigns() });
   const own = useOwn(["holdings", address], ({ contracts, account }) =>
     Promise.all(
       classes.map(async ({ token, symbol, classIndex }) => {
         const held = contracts.classToken(token);
         const [shares, claimableAssets] = await Promise.all([held.balanceOf(account), held.claimableAssets(account)]);
-        return { shares, claimableAssets, place: { facility: address, asset, token, symbol, classIndex } };
+        return { shares, claimableAssets, place: { facility: address, token, symbol, classIndex } };
       }),
     ),
   );
   const rows = (own ?? []).filter(({ shares, claimableAssets }) => shares + claimableAssets > 0n);
-  if (rows.length === 0) return null;
+  const cards = rows.map(({ shares, claimableAssets, place }) => (
+    <div key={place.token} className="card spread" style={{ paddingBlock: 16 }}>
+      <div>
+        <b>{words.toClaim(money(claimableAssets))}</b>
+        <small>{words.held(count(shares), trancheName(facility, classes[place.classIndex]!, language))}</small>
+      </div>
+      <HoldingActions place={place} coin={coin} claimableAssets={claimableAssets} />
+    </div>
+  ));
+  const refund = planned(words.refund, (context) => refundPlan(context, address));
   return (
-    <Section title={words.own}>
-      <DataTable
-        caption={words.own}
-        rows={rows}
-        rowKey={({ place }) => place.token}
-        columns={[
-          { key: "class", title: words.class, cell: ({ place }) => <strong>{place.symbol}</strong> },
-          { key: "shares", title: words.shares, isFigure: true, cell: (one) => amount(one.shares, one.place.symbol) },
-          {
-            key: "claimable",
-            title: words.claimable,
-            isFigure: true,
-            cell: ({ claimableAssets }) => amount(claimableAssets, assetSymbol),
-          },
-          {
-            key: "actions",
-            title: "",
-            cell: ({ place, claimableAssets }) => (
-              <HoldingActions place={place} coin={coin} claimableAssets={claimableAssets} />
-            ),
-          },
-          {
-            key: "trade",
-            title: "",
-            cell: ({ place }) =>
-              tradeRefusalOf(facility, classes[place.classIndex]!) === undefined && (
-                <Link href={`/trade?class=${place.token}`}>{words.trade}</Link>
-              ),
-          },
-        ]}
-      />
-    </Section>
+    <>
+      {facility.state === "Refunding" && <ActionButton size="md" action={refund} />}
+      {cards}
+    </>
   );
 }

@@ -1,0 +1,59 @@
+import { SegmentedControl, Stack } from "@mantine/core";
+import { useState } from "react";
+import { useSearchParams } from "wouter";
+import { depthOf } from "../../../../server/model/spending.ts";
+import { TRADE_REFUSAL_WORDS, tradeRefusalOf } from "../../../../server/protocol/financing/offering.ts";
+import type { AmountInput } from "../../../components/AmountField.tsx";
+import { useWallet } from "../../../wallet/wallet.tsx";
+import { trancheName } from "../offer/trancheTexts.ts";
+import { useTranche, type TrancheProps } from "../offer/useTranche.ts";
+import { BuyForm } from "./BuyForm.tsx";
+import { textsOf } from "./figureTexts.ts";
+import { SellForm } from "./SellForm.tsx";
+
+/** The card in which a tranche is bought, sold or subscribed to. The page holds the amount to invest. */
+export function BuyPanel({ facts, of, input }: TrancheProps & { input: AmountInput }) {
+  const { facility, language } = facts;
+  const { words, roughly } = textsOf(facts);
+  const { account = "" } = useWallet();
+  const [search] = useSearchParams();
+  const [side, setSide] = useState<string>(search.get("side") === "sell" ? "sell" : "buy");
+  const tranche = useTranche(facts, of, input.units);
+  const { availableAssets, asks } = tranche;
+  const [isRaising, isRefunding] = [facility.state === "Raising", facility.state === "Refunding"];
+  const isBorrower = facility.borrower?.toLowerCase() === account.toLowerCase();
+  const refusal = isRaising && isBorrower ? undefined : tradeRefusalOf(facility, of);
+  const isTraded = !isRaising && !isRefunding && refusal === undefined;
+  const offered = depthOf(asks).allAssets > availableAssets ? words.offeredAtBest : words.offered;
+  return (
+    <Stack component="section" id="buy" className="card" aria-label={of.symbol} style={{ boxShadow: "var(--lift)" }}>
+      <div className="spread" id="subscribe">
+        <div>
+          <h2>{trancheName(facility, of, language)}</h2>
+          <small>
+            {of.symbol}
+            {availableAssets > 0n && refusal === undefined && offered(roughly(availableAssets))}
+          </small>
+        </div>
+        {isTraded && (
+          <SegmentedControl
+            flex="none"
+            aria-label={words.side}
+            value={side}
+            onChange={setSide}
+            data={Object.entries(words.sides).map(([value, label]) => ({ value, label }))}
+          />
+        )}
+      </div>
+      {isRefunding ? (
+        <p>{words.refundLead}</p>
+      ) : refusal !== undefined ? (
+        <p className="dim">{isRaising ? words.reserved : TRADE_REFUSAL_WORDS[refusal][language]}</p>
+      ) : isTraded && side === "sell" ? (
+        <SellForm key={of.token} facts={facts} of={of} />
+      ) : (
+        <BuyForm {...{ facts, of, input, tranche }} />
+      )}
+    </Stack>
+  );
+}

@@ -1,0 +1,98 @@
+import { Button, Group } from "@mantine/core";
+import { useId, type ReactNode } from "react";
+import { Link } from "wouter";
+import type { Traded } from "../../../../server/actions/traded.ts";
+import { priceWad } from "../../../../server/model/book.ts";
+import { paymentsOf, returnsOf } from "../../../../server/model/buying.ts";
+import { sum } from "../../../../server/model/waterfall.ts";
+import type { EquityOutcomes } from "../../../../server/schemas/outcomes.ts";
+import { Amount } from "../../../components/Amount.tsx";
+import { priceText } from "../../../format.ts";
+import { useOwn } from "../../../own.ts";
+import { fullName, headlinesOf } from "../offer/trancheTexts.ts";
+import type { TrancheProps } from "../offer/useTranche.ts";
+import { anchorOn, textsOf } from "./figureTexts.ts";
+import { YieldAndLoss } from "./YieldAndLoss.tsx";
+
+export interface Trade extends TrancheProps {
+  side: "buy" | "sell" | "subscribe";
+  outcomes?: EquityOutcomes | undefined;
+}
+
+/** What a finished trade gave and cost, and what the new shares are to be paid. */
+export function Ending({ facts, of, side, outcomes, traded }: Trade & { traded: Traded }) {
+  const { words, coin, count, money, date } = textsOf(facts);
+  // With a key of its own, no balance from before the trade is shown.
+  const held = useOwn(["held", useId()], ({ contracts, account }) => contracts.classToken(of.token).balanceOf(account));
+  const { shares, priceAssets, accruedAssets, feeAssets } = traded;
+  if (shares === 0n) return <p className="warn">{words.noTrade}</p>;
+  const [isSale, isSenior, paidAssets] = [side === "sell", of.kind === "Senior", priceAssets + accruedAssets];
+  const returns = returnsOf(facts, of, outcomes, priceWad({ assets: paidAssets, shares }));
+  const payments = isSale ? [] : paymentsOf(facts, of, outcomes, shares);
+  const figures = { ...headlinesOf(facts, of, returns), ...returns, shares, paidAssets, payments };
+  const price = priceText(priceWad({ assets: priceAssets, shares }), facts.language);
+  const [first, last] = [payments[0], payments.at(-1)];
+  const title = { buy: words.bought, sell: words.received, subscribe: words.hasSubscribed }[side];
+  return (
+    <>
+      <div>
+        <h2>{title(money(paidAssets - (isSale ? feeAssets : 0n)))}</h2>
+        <p className="dim">
+          <b>{fullName(facts, of)}</b>
+          {held !== undefined && words.nowHeld(count(held))}
+        </p>
+      </div>
+      <ol className="timeline">
+        <Moment
+          when={words.today}
+          what={
+            (isSale ? words.soldAt : words.boughtAt)(price) +
+            (accruedAssets > 0n ? words.plusAccrued(money(accruedAssets)) : "")
+          }
+        >
+          {count(shares)}
+          <span className="unit">{words.shares}</span>
+        </Moment>
+        {side === "subscribe" && <Moment when={date(facts.facility.raiseUntilAt)} what={words.raiseEnds} />}
+        {first && (
+          <Moment
+            when={date(first.dueAt)}
+            what={!isSenior ? words.firstHoped : side === "buy" ? words.firstDue : words.firstAfterRaise}
+          >
+            <Amount assets={first.assets} {...coin} />
+          </Moment>
+        )}
+        {isSenior && last && last !== first && (
+          <Moment when={words.by(date(last.dueAt))} what={words.allDue(payments.length)}>
+            <Amount assets={sum(payments.map(({ assets }) => assets))} {...coin} />
+          </Moment>
+        )}
+      </ol>
+      {!isSale && <YieldAndLoss facts={facts} of={of} figures={figures} />}
+      <Group gap="xs">
+        <Button component={Link} href="/portfolio" size="md" flex="auto">
+          {words.toPortfolio}
+        </Button>
+        {side === "buy" && facts.facility.lotIds.length > 0 && (
+          <Button component="a" href={anchorOn(facts.facility.address, "gpus")} size="md" flex="auto" variant="default">
+            {words.toGpus}
+          </Button>
+        )}
+      </Group>
+    </>
+  );
+}
+
+function Moment({ when, what, children }: { when: string; what: string; children?: ReactNode }) {
+  return (
+    <li>
+      <div>
+        <b>{when}</b>
+        <small>{what}</small>
+      </div>
+      <b className="figure small" style={{ flex: "none" }}>
+        {children}
+      </b>
+    </li>
+  );
+}

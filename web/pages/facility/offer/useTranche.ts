@@ -1,0 +1,58 @@
+import { buyingQuote, paymentsOf, returnsOf } from "../../../../server/model/buying.ts";
+import { bookFor, depthOf, purchaseOf } from "../../../../server/model/spending.ts";
+import { WAD } from "../../../../server/protocol/units.ts";
+import type { FacilityClass } from "../../../../server/schemas/facilities.ts";
+import { centOf } from "../../../../server/wording/shownAmounts.ts";
+import { useAnswer, useWholeList } from "../../../api/api.tsx";
+import { useWallet } from "../../../wallet/wallet.tsx";
+import type { Facts } from "../minute/explained.ts";
+import { headlinesOf } from "./trancheTexts.ts";
+
+export interface TrancheProps {
+  facts: Facts;
+  of: FacilityClass;
+}
+
+export type Tranche = ReturnType<typeof useTranche>;
+
+/** One side of a tranche's orders. There are none until all pages are read, because the best can be on the last. */
+export function useOrders({ facility, value }: Facts, of: FacilityClass, side: "buy" | "sell") {
+  const { account = "" } = useWallet();
+  const isRaising = facility.state === "Raising";
+  const query = { shareToken: of.token, side, limit: 200 };
+  const { data, hasMore, problem, retry } = useWholeList("/v1/orders", "before", isRaising ? null : { query });
+  const all = isRaising ? [] : hasMore ? undefined : data;
+  const orders = all?.filter(({ order }) => order.maker.toLowerCase() !== account.toLowerCase());
+  const book = bookFor(account, orders ?? [], facility.asset, value.classes[of.classIndex]!);
+  return { ...book, orders, account, problem, retry, isLoading: orders === undefined && problem === undefined };
+}
+
+/** A tranche's offer, yield and losses: at the best price, or at the average price that `assets` would pay. */
+export function useTranche(facts: Facts, of: FacilityClass, assets = 0n) {
+  const { facility, value } = facts;
+  const { orders, asks, account, ...book } = useOrders(facts, of, "sell");
+  const answer = useAnswer("/v1/facilities/:address/outcomes", { params: { address: facility.address } });
+  // No estimated value stands in for a book that was not read.
+  const quote = orders && buyingQuote(facts, of, orders);
+  const purchase = purchaseOf(asks, assets, account, centOf(facility.assetDecimalCount));
+  const dirtyWad = purchase.shares > 0n ? (purchase.totalAssets * WAD) / purchase.shares : (quote?.dirtyWad ?? 0n);
+  const shares = asks.length > 0 || dirtyWad === 0n ? purchase.shares : (assets * WAD) / dirtyWad;
+  const returns = returnsOf(facts, of, answer.data, dirtyWad);
+  const isOpen = quote?.basis === "subscription" && BigInt(value.asOfAt) <= BigInt(facility.raiseUntilAt);
+  return {
+    ...headlinesOf(facts, of, returns),
+    results: returns.results,
+    quote,
+    asks,
+    purchase,
+    shares,
+    paidAssets: asks.length > 0 ? purchase.totalAssets : assets,
+    payments: paymentsOf(facts, of, answer.data, shares),
+    availableAssets: isOpen ? quote.shares : depthOf(asks).bestAssets,
+    outcomes: answer.data,
+    isLoading: book.isLoading || answer.isLoading,
+    isBookFailed: book.problem !== undefined,
+    problem: book.problem ?? answer.problem,
+    retry: book.problem === undefined ? answer.retry : book.retry,
+  };
+}

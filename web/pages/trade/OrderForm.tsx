@@ -1,0 +1,77 @@
+import { SegmentedControl, Select, Stack, Switch } from "@mantine/core";
+import { useState } from "react";
+import { useSearchParams } from "wouter";
+import { askingOnce } from "../../../server/actions/askingOnce.ts";
+import { amountsAt, orderPlan } from "../../../server/actions/orders.ts";
+import { withReturns } from "../../../server/actions/returns.ts";
+import { ActionButton } from "../../action/action.tsx";
+import { planned } from "../../action/planned.tsx";
+import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
+import { clearing } from "../../components/clearing.ts";
+import { useOwn } from "../../own.ts";
+import { WAD_DECIMALS, type TradeFormatter } from "./tradeFormatter.tsx";
+
+const LIVES_DAYS = [1, 7, 30] as const;
+
+/** The form for a limit order, which waits in the book. */
+export function OrderForm({
+  formatter,
+  ...place
+}: {
+  formatter: TradeFormatter;
+  facility: string;
+  classIndex: number;
+}) {
+  const { words, of } = formatter;
+  const [search] = useSearchParams();
+  const [isBuying, setBuying] = useState(search.get("side") !== "sell");
+  const amount = useAmountInput(of.coin.decimalCount);
+  const price = useAmountInput(WAD_DECIMALS);
+  const held = useOwn(["trade", of.token], (chain) => chain.contracts.classToken(of.token).balanceOf(chain.account));
+  const [days, setDays] = useState<number>(LIVES_DAYS[1]);
+  const [hasAccrued, setAccrued] = useState(true);
+  const placing = planned(words.placeTitle(of.name), async (asker) => {
+    const context = askingOnce(asker);
+    const placement = {
+      shareToken: of.token,
+      asset: of.asset,
+      ...amountsAt(amount.units ?? 0n, price.units ?? 0n, !isBuying, hasAccrued),
+      dayCount: BigInt(days),
+      maxFeeBps: await context.contracts.exchange.MAX_FEE_BPS(),
+    };
+    const order = await orderPlan(context, placement);
+    return isBuying ? await withReturns(context, { ...place, dirtyWad: order.dirtyWad }, order) : order;
+  });
+  return (
+    <Stack className="card">
+      <SegmentedControl
+        aria-label={words.side}
+        value={isBuying ? "buy" : "sell"}
+        onChange={(value) => setBuying(value === "buy")}
+        data={(["buy", "sell"] as const).map((value) => ({ value, label: words[value] }))}
+      />
+      <AmountField isLarge label={words.shares} input={amount} unit={of.symbol} most={isBuying ? undefined : held} />
+      <AmountField label={words.orderPrice} input={price} unit={of.coin.unit} hint={words.orderPriceHint} />
+      <Select
+        label={words.expires}
+        data={LIVES_DAYS.map((count) => ({ value: String(count), label: words.days(count) }))}
+        value={String(days)}
+        onChange={(value) => setDays(Number(value ?? LIVES_DAYS[1]))}
+        allowDeselect={false}
+      />
+      <Switch
+        label={words.accrued}
+        description={words.accruedHint}
+        checked={hasAccrued}
+        onChange={(event) => setAccrued(event.currentTarget.checked)}
+      />
+      <ActionButton
+        action={clearing(placing, amount, price)}
+        disabled={amount.units === undefined || price.units === undefined}
+        size="md"
+      >
+        {words.later}
+      </ActionButton>
+    </Stack>
+  );
+}
