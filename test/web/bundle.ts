@@ -10,11 +10,13 @@ interface Chunk {
   file: string;
   src?: string;
   imports?: string[];
+  dynamicImports?: string[];
   css?: string[];
+  assets?: string[];
 }
 
-const FIRST_PAGE_CAP_BYTES = 250_000;
-const FIRST_PAGE = ["index.html", "pages/home/HomePage.tsx"];
+const FIRST_PAGE_CAP_BYTES = 275_000;
+const HOME = "pages/home/HomePage.tsx";
 
 // The portal is built here, from the sources as they are.
 describe("the portal's bundle", () => {
@@ -39,18 +41,43 @@ describe("the portal's bundle", () => {
       const chunk = manifest[name];
       if (chunk === undefined) throw new Error(`${name} is not in the manifest`);
       if (files.has(chunk.file)) return;
-      for (const file of [chunk.file, ...(chunk.css ?? [])]) files.add(file);
+      for (const file of [chunk.file, ...(chunk.css ?? []), ...(chunk.assets ?? [])]) files.add(file);
       chunk.imports?.forEach(visit);
     };
     names.forEach(visit);
     return files;
   };
-  const scripts = () =>
-    readdirSync(join(outDir, "assets")).map((file) => readFileSync(join(outDir, "assets", file), "utf8"));
+  const scripts = (ending = "") =>
+    readdirSync(join(outDir, "assets"))
+      .filter((file) => file.endsWith(ending))
+      .map((file) => readFileSync(join(outDir, "assets", file), "utf8"));
 
-  it("is at most 250 kB of gzip for the first page", () => {
-    const sizes = [...filesOf(FIRST_PAGE)].map((file) => gzipSync(readFileSync(join(outDir, file))).length);
+  it("is at most 275 kB of gzip for the first page, with its font and the parts that it loads later", () => {
+    const files = [
+      "index.html",
+      "rackbond.svg",
+      ...filesOf(["index.html", HOME, ...(manifest[HOME]!.dynamicImports ?? [])]),
+    ];
+    expect(files.filter((file) => file.endsWith(".woff2"))).to.have.length(1);
+    const sizes = files.map((file) => gzipSync(readFileSync(join(outDir, file))).length);
     expect(sizes.reduce((sum, size) => sum + size, 0)).to.be.within(50_000, FIRST_PAGE_CAP_BYTES);
+  });
+
+  it("carries the font's licence", () => {
+    expect(readFileSync(join(outDir, "geist-license.txt"), "utf8")).to.include("SIL OPEN FONT LICENSE");
+  });
+
+  it("has the styles of each of Mantine's components that it uses", () => {
+    const folder = join(ROOT, "node_modules/@mantine/core/styles");
+    const classesIn = (...texts: string[]): string[] => texts.join().match(/\bm_[0-9a-f]{6,8}\b/g) ?? [];
+    const [used, styled] = [new Set(classesIn(...scripts(".js"))), new Set(classesIn(...scripts(".css")))];
+    const missing = readdirSync(folder).filter(
+      (file) =>
+        !file.includes(".layer.") &&
+        classesIn(readFileSync(join(folder, file), "utf8")).some((name) => used.has(name) && !styled.has(name)),
+    );
+    expect(used.size).to.be.above(100);
+    expect(missing, "add these to web/mantine.css").to.deep.equal([]);
   });
 
   it("loads a page's code with the page, and the code for charts and contracts on first use", () => {

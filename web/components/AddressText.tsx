@@ -34,8 +34,8 @@ export function AddressText({ value, name, isWhole = false }: AddressTextProps) 
           <Tooltip label={copied ? words.copied : words.copy}>
             <ActionIcon
               variant="subtle"
-              color="gray"
-              size="sm"
+              c="dimmed"
+              size={24}
               ml={2}
               onClick={copy}
               aria-label={`${words.copy} ${value}`}

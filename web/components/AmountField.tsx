@@ -59,7 +59,7 @@ interface AmountFieldProps {
   hint?: ReactNode;
   /** The field has the focus when it appears. */
   isFocused?: boolean;
-  /** The main amount of a form: large digits, in one frame with the label and the maximum. */
+  /** The main amount of a form: large digits, in one frame with the label, and the hint or else the maximum. */
   isLarge?: boolean;
 }
 
@@ -79,6 +79,7 @@ export function AmountField(props: AmountFieldProps) {
   const isSpelled = language === "en" && (!isLarge || /^\d{5}/.test(input.text));
   const inWords =
     isSpelled && input.units !== undefined ? `${amountWords(input.units, decimalCount)} ${unit}` : undefined;
+  const namesAll = all !== undefined && !(isLarge && hint !== undefined);
   const error =
     input.meanings !== undefined
       ? words.twoMeanings(...input.meanings)
@@ -120,8 +121,8 @@ export function AmountField(props: AmountFieldProps) {
           <Group component="span" gap={6} justify="space-between">
             {inWords !== undefined && <span style={{ width: "100%" }}>{inWords}</span>}
             <span className="grow">
-              {all !== undefined && `${mostLabel ?? words.most}${language === "en" ? ": " : "："}${textOf(all)}`}
-              {all !== undefined && hint !== undefined && " · "}
+              {namesAll && `${mostLabel ?? words.most}${language === "en" ? ": " : "："}${textOf(all)}`}
+              {namesAll && hint !== undefined && " · "}
               {hint}
             </span>
             {all !== undefined && all > 0n && (
@@ -129,9 +130,11 @@ export function AmountField(props: AmountFieldProps) {
                 variant="subtle"
                 size="compact-xs"
                 onClick={() => input.fill(all, all === most)}
-                aria-label={words.takeMost(label, textOf(all))}
+                aria-label={
+                  !namesAll ? `${label}: ${words.largest}, ${textOf(all)}` : words.takeMost(label, textOf(all))
+                }
               >
-                {words.max}
+                {namesAll ? words.max : words.largest}
               </Button>
             )}
           </Group>

@@ -15,8 +15,8 @@ import { useWords } from "../../language.tsx";
 import { facilityWords } from "./facilityWords.ts";
 import { hasValue } from "./minute/explained.ts";
 
-const COLORS = ["rack-7", "rack-5", "rack-3", "yellow-5", "indigo-4", "indigo-2", "gray-5"].map(
-  (color) => `var(--mantine-color-${color})`,
+const COLORS = ["teal", "series", "senior-soft", "equity", "info", "equity-soft", "control"].map(
+  (name) => `var(--${name})`,
 );
 
 /** The collateral value and its parts. */
