@@ -3,16 +3,18 @@ import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { execFileSync } from "node:child_process";
-import autocannon from "autocannon";
 
+import { openApart } from "../../server/base/apart.ts";
 import { SETTINGS } from "../../server/base/settings.ts";
 import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import { startJob, type Job } from "../../world/job.ts";
+import type { Load, LoadJobs } from "./loadThread.ts";
 import { type Row, rowOf } from "./rows.ts";
 
 // Measures the API of a running system at a fixed rate over all its public read routes, while new blocks arrive. Each
 // block makes all kept responses stale; a request that would have to wait for a new one gets the response of the block
-// before (RACKBOND_STALE_MS). The clients run in a thread of their own, on the same machine.
+// before (RACKBOND_STALE_MS). The routes that answer JSON get the whole rate. Other connections download the papers
+// meanwhile, each as often as a JSON route is asked. The clients run in threads of their own, on the same machine.
 
 const REQUESTS_A_SECOND = 500;
 const DURATION_SEC = 30;
@@ -24,6 +26,11 @@ const STALE_MS = "2000";
 const HOURS = 24;
 
 const ATTEMPTS = 40;
+const SLOWEST_COUNT = 8;
+const PAPER = /\.(pdf|zip|xlsx|csv|ics)$/;
+const LIMITED =
+  "limited on purpose, for each address and minute: 12 newly made files of each form of /v1/facilities/{address}/papers " +
+  "and /v1/collateral, and 120 newly made prices of /v1/lots/{lotId}/financing/{address}";
 
 type Log = (line: string) => void;
 
@@ -72,39 +79,64 @@ export async function inSystem<T>(
 }
 
 async function measured({ program, provider }: Job, log: Log): Promise<Row[]> {
-  const paths = await readPaths(program.apiUrl, log);
+  const url = program.apiUrl;
+  const paths = await readPaths(url, log);
+  const [papers, routes] = [paths.filter((path) => PAPER.test(path)), paths.filter((path) => !PAPER.test(path))];
+  const paperRate = Math.ceil((REQUESTS_A_SECOND * papers.length) / routes.length);
   log(
-    `${paths.length} read routes, ${REQUESTS_A_SECOND} requests a second for ${DURATION_SEC} s, ${cpus().length} cores`,
+    `${routes.length} JSON routes at ${REQUESTS_A_SECOND} requests a second and ${papers.length} papers at ${paperRate}, ` +
+      `for ${DURATION_SEC} s on ${cpus().length} cores`,
   );
+  log(LIMITED);
   const run = (durationSec: number) =>
-    autocannon({
-      url: program.apiUrl,
-      connections: CONNECTION_COUNT,
-      overallRate: REQUESTS_A_SECOND,
-      workers: 1,
-      duration: durationSec,
-      requests: paths.map((path) => ({ path, method: "GET" as const })),
-    });
+    Promise.all([loadOf(url, routes, REQUESTS_A_SECOND, durationSec), loadOf(url, papers, paperRate, durationSec)]);
   await run(2); // warms up: no code is compiled yet
   const timer = setInterval(() => void provider.send("evm_mine", []).catch(() => undefined), BLOCK_EVERY_MS);
-  try {
-    const { latency, requests, non2xx, errors, timeouts } = await run(DURATION_SEC);
-    log(`p50 ${latency.p50} ms, p99 ${latency.p99} ms, p99.9 ${latency.p99_9} ms, most ${latency.max} ms`);
-    const refused = { name: "api, requests that were not answered", unit: "requests", target: 0 };
-    return [
-      rowOf({ name: "api, p99 of the read routes at 500 a second", unit: "ms", value: latency.p99, target: 50 }),
-      rowOf({
-        name: "api, requests answered a second",
-        unit: "requests",
-        value: requests.average,
-        target: REQUESTS_A_SECOND * 0.98,
-        isLeast: true,
-      }),
-      rowOf({ ...refused, value: non2xx + errors + timeouts }),
-    ];
-  } finally {
-    clearInterval(timer);
+  const [json, files] = await run(DURATION_SEC).finally(() => clearInterval(timer));
+  logLoad("JSON routes", json, log);
+  logLoad("papers", files, log);
+
+  log("papers without other load, after a new block:");
+  for (const path of papers) {
+    await provider.send("evm_mine", []);
+    await program.follow();
+    log(`  first ${await downloadMs(url + path)} ms, repeated ${await downloadMs(url + path)} ms: ${path}`);
   }
+  const none = { unit: "requests", target: 0 };
+  return [
+    rowOf({ name: "api, p99 of the JSON routes at 500 a second", unit: "ms", value: json.latency.p99, target: 50 }),
+    rowOf({
+      name: "api, requests answered a second",
+      unit: "requests",
+      value: json.answeredPerSec,
+      target: REQUESTS_A_SECOND * 0.98,
+      isLeast: true,
+    }),
+    rowOf({ ...none, name: "api, requests that were not answered", value: json.unansweredCount }),
+    rowOf({ ...none, name: "api, papers that were not delivered", value: files.unansweredCount }),
+  ];
+}
+
+async function loadOf(url: string, paths: string[], overallRate: number, duration: number): Promise<Load> {
+  const thread = openApart<LoadJobs>(new URL("./loadThread.ts", import.meta.url));
+  const options = { url, connections: CONNECTION_COUNT, overallRate, duration };
+  return await thread.run("load", options, paths).finally(() => thread.stop());
+}
+
+function logLoad(name: string, { latency, routes }: Load, log: Log): void {
+  log(`${name}: p50 ${latency.p50} ms, p99 ${latency.p99} ms, p99.9 ${latency.p99_9} ms, most ${latency.max} ms`);
+  for (const { path, medianMs, mostMs } of routes.toSorted((a, b) => b.mostMs - a.mostMs).slice(0, SLOWEST_COUNT))
+    log(`  most ${mostMs} ms, median ${medianMs} ms: ${path}`);
+  for (const { path, refusals } of routes)
+    for (const [status, count] of refusals) log(`  ${count} refused with status ${status}: ${path}`);
+}
+
+async function downloadMs(url: string): Promise<number> {
+  const startMs = performance.now();
+  const answer = await timedFetch(url);
+  if (!answer.ok) throw new Error(`${url} answers ${answer.status}: ${await answer.text()}`);
+  await answer.arrayBuffer();
+  return Math.round(performance.now() - startMs);
 }
 
 interface Page {

@@ -1,23 +1,38 @@
 import { createHash } from "node:crypto";
+import { Readable } from "node:stream";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import type { FastifyReply, FastifyRequest, RouteHandlerMethod, RouteOptions } from "fastify";
-import { LRUCache } from "lru-cache";
 import type { TSchema } from "typebox";
 import type { Config } from "../base/config.ts";
 import { RetryLater } from "../base/retryLater.ts";
 import type { PlatformSources } from "../readmodel/platformSources.ts";
-import { atOneBlock, type BlockMark } from "../readmodel/asOf.ts";
+import { atOneBlock } from "../readmodel/asOf.ts";
 import { csvOf } from "./csv.ts";
 import type { Api } from "./http.ts";
+import { openKeptAnswers, type Answer, type AnswerCounts } from "./keptAnswers.ts";
+import { tooMany } from "./problems.ts";
 import type { CoinSources } from "./tables/coins.ts";
 import { tableOf, type Table } from "./tables/table.ts";
 import { WORKBOOK_TYPE } from "./tables/workbook.ts";
 import { openTurns } from "./turns.ts";
 
 // Adds to every JSON answer of GET /v1 the block at which it is true, its entity tag, and for lists two other forms: CSV
-// for programs and Excel workbooks for people. Public answers are made once per block and cached. Requests that come
-// while one is being made wait for it or get the one before it. Private answers are never cached.
+// for programs and Excel workbooks for people. Public answers and papers are made once per block and cached. An answer
+// to a viewer of a private route is never cached or shared.
+
+declare module "fastify" {
+  interface FastifyContextConfig {
+    /** The handler sets a file's headers and returns its content, which is cached unless it is a stream. */
+    isPaper?: boolean;
+    /** The answer also depends on prospectuses or the texts of statements, which are handed in within a block. */
+    readsDocuments?: boolean;
+    /** Without a session, this private route's answer depends on the chain alone, and is cached. */
+    isKeptWithoutViewer?: boolean;
+    /** How many answers one address may have made in a minute. Cached and shared answers do not count. */
+    madePerMinute?: number;
+  }
+}
 
 /** The forms of a list. */
 type Form = "json" | "csv" | "xlsx";
@@ -28,62 +43,48 @@ const MAX_CSV_PAGES = 50;
 const MAX_WAITING_WORKBOOKS = 8;
 const WORKBOOKS_BUSY = "the server is making other workbooks; try again in a moment, or ask for format=csv";
 const GZIP_FROM_BYTES = 1_400;
+const COMPRESSIBLE = /^text\/|json/;
 const JSON_TYPE = "application/json; charset=utf-8";
 const CSV_TYPE = "text/csv; charset=utf-8; header=present";
 const TYPES: Readonly<Record<Form, string>> = { json: JSON_TYPE, csv: CSV_TYPE, xlsx: WORKBOOK_TYPE };
 const compressed = promisify(gzip);
-
-/** An answer, ready to be sent. */
-interface Answer {
-  readonly body: string | Buffer;
-  readonly type: string;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly block: BlockMark | undefined;
-  readonly etag: string;
-  packed?: Promise<Buffer>;
-  /** When the answer was last of the newest block, by this process's clock. */
-  seenMs: number;
-}
-
-/** The figures of the answer cache, for the metrics. */
-export interface AnswerCounts {
-  readonly hits: number;
-  readonly misses: number;
-  readonly bytes: number;
-  readonly entries: number;
-}
 
 interface Page {
   readonly items: readonly unknown[];
   readonly next: string | null;
 }
 
-/** Handles the JSON answers of all GET routes below /v1 that are added afterwards. */
+/** Handles the JSON answers and the papers of all GET routes below /v1 that are added afterwards. */
 export function answering(
   app: Api,
-  sources: Pick<PlatformSources, "head"> & CoinSources,
-  { cacheBytes, staleMs }: Pick<Config, "cacheBytes" | "staleMs">,
+  sources: Pick<PlatformSources, "head" | "documentCount"> & CoinSources,
+  config: Pick<Config, "cacheBytes" | "staleMs">,
 ): () => AnswerCounts {
-  const kept = new LRUCache<string, Answer>({
-    maxSize: cacheBytes,
-    maxEntrySize: Math.ceil(cacheBytes / 8),
-    sizeCalculation: ({ body }, key) => 2 * (body.length + key.length) + 512,
-  });
-  const underWay = new Map<string, Promise<Answer | undefined>>();
+  const kept = openKeptAnswers(config);
+  app.addHook("onClose", () => kept.stop());
   const inTurn = openTurns(MAX_WAITING_WORKBOOKS, () => new RetryLater("Workbook_Busy", WORKBOOKS_BUSY, false, 5000));
-  let hits = 0;
-  let misses = 0;
 
   app.addHook("onRoute", (route) => {
     const isRead = [route.method].flat().every((method) => method === "GET" || method === "HEAD");
-    if (!isRead || !route.url.startsWith("/v1/") || sendsItself(route)) return;
+    const { isPaper, isPrivate = false, isLive, isKeptWithoutViewer, readsDocuments } = route.config ?? {};
+    if (!isRead || !route.url.startsWith("/v1/") || (sendsItself(route) && !isPaper)) return;
     const itemSchema = listedBy(route);
     if (itemSchema !== undefined) allowFormat(route);
     const inner = route.handler;
-    const isKept = route.config?.isPrivate !== true && route.config?.isLive !== true;
+    const isKept = ({ viewer }: FastifyRequest) =>
+      !isLive && (!isPrivate || (isKeptWithoutViewer && viewer === undefined));
+    const countMaking = makingLimit(app, route.config?.madePerMinute);
+    const isRenewable = !isPaper && countMaking === undefined && route.config?.budgeted === undefined;
 
-    const make = async (request: FastifyRequest, reply: FastifyReply, form: Form): Promise<Answer | undefined> => {
+    const make = async (
+      request: FastifyRequest,
+      reply: FastifyReply,
+      form: Form,
+      isRenewal = false,
+    ): Promise<Answer | undefined> => {
+      await countMaking?.(request, reply);
       const ask = async (): Promise<unknown> => await inner.call(app, request, reply);
+      if (isPaper) return await paperOf(ask, reply);
       const pages = (limit: string) => pagesFrom(request, limit, async () => (await ask()) as Page);
       const read = () =>
         atOneBlock(async () => {
@@ -92,80 +93,97 @@ export function answering(
           return await tableOf(sources, request, itemSchema!, pages(largestLimit(request)));
         });
       const { answer, block } = await (form === "xlsx" ? inTurn(read) : read());
-      if (answer === undefined || answer === reply || reply.sent || reply.statusCode !== 200) return undefined;
-      const at = block ?? (isKept ? undefined : await sources.head());
+      if (answer === undefined || answer === reply) return undefined;
+      if (!isRenewal && (reply.sent || reply.statusCode !== 200)) return undefined;
+      const at = block ?? (isKept(request) ? undefined : await sources.head());
       const { body, headers } = written(form, answer, request, reply);
-      const etag = `"${createHash("sha256")
-        .update(body)
-        .update(at?.hash ?? "")
-        .digest("base64url")
-        .slice(0, 27)}"`;
-      return { body, headers, block: at, etag, type: TYPES[form], seenMs: performance.now() };
+      const own = { "content-type": TYPES[form], ...(at && { "x-block-number": String(at.number) }) };
+      return { body, headers: { ...headers, ...own }, block: at, etag: tagOf(body, at?.hash) };
     };
 
     const written = (form: Form, answer: unknown, request: FastifyRequest, reply: FastifyReply) => {
-      if (form === "json") return { body: reply.serialize(answer) as string, headers: {} };
+      // The reply of a renewal may have ended with another status, whose schema `reply.serialize` would take.
+      const serialize = reply.getSerializationFunction("200") ?? JSON.stringify;
+      if (form === "json") return { body: serialize(answer as Record<string, unknown>), headers: {} };
       if (form === "xlsx") return answer as Table;
       return { body: csvOf(itemSchema!, (answer as Page).items), headers: csvHeaders(request, answer as Page) };
     };
 
     /** The answer of the newest block, made by the first request for it. */
     const shared = async (request: FastifyRequest, reply: FastifyReply, form: Form): Promise<Answer | undefined> => {
-      const key = `${form} ${request.url}`;
-      const head = await sources.head();
-      const found = kept.get(key);
-      if (found !== undefined && found.block?.hash === head?.hash) {
-        hits += 1;
-        found.seenMs = performance.now();
-        return found;
-      }
-      const flight = `${head?.hash ?? ""} ${key}`;
-      const other = underWay.get(flight);
-      if (other !== undefined) {
-        // One request makes the new answer. The others may get the one before it, which names its own block.
-        if (found !== undefined && performance.now() - found.seenMs < staleMs) return found;
-        const answer = await other.catch(() => undefined); // its own request reports the error; this one tries again
-        if (answer !== undefined) {
-          hits += 1;
-          return answer;
-        }
-      }
-      misses += 1;
-      const own = make(request, reply, form);
-      underWay.set(flight, own);
-      try {
-        const answer = await own;
-        if (answer?.block !== undefined) kept.set(key, answer);
-        return answer;
-      } finally {
-        if (underWay.get(flight) === own) underWay.delete(flight);
-      }
+      const key = keyOf(request, form);
+      const documentCount = readsDocuments ? await sources.documentCount() : undefined;
+      const inputs = { key, documentCount, head: await sources.head() };
+      const renew = async () => {
+        const answer = await make(request, reply, form, true);
+        return keyOf(request, form) === key ? answer : undefined; // a closed connection can lose its proxy's host
+      };
+      return await kept.answerFor(inputs, {
+        make: () => make(request, reply, form),
+        mayBeStale: !isPaper,
+        renew: isRenewable && form === "json" ? renew : undefined,
+      });
     };
 
     const outer: RouteHandlerMethod = async (request, reply) => {
       const form = itemSchema === undefined ? "json" : formOf(request);
-      const isPrivate = route.config?.isPrivate === true;
-      const answer = isKept ? await shared(request, reply, form) : await make(request, reply, form);
+      const answer = isKept(request) ? await shared(request, reply, form) : await make(request, reply, form);
       if (answer === undefined) return reply;
       return await give(answer, isPrivate, request, reply);
     };
     route.handler = outer;
   });
 
-  return () => ({ hits, misses, bytes: kept.calculatedSize, entries: kept.size });
+  return kept.counts;
+}
+
+/** What a request asks for. Invoices and deadlines link to the portal under the name by which it was reached. */
+function keyOf({ protocol, host, url }: FastifyRequest, form: Form): string {
+  return JSON.stringify([form, protocol, host, url]);
+}
+
+/** Counts the answers that are made for each address, and refuses those beyond `max` in a minute. */
+function makingLimit(app: Api, max: number | undefined) {
+  if (max === undefined) return undefined;
+  const count = app.createRateLimit({ max, timeWindow: 60_000 });
+  return async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
+    const used = await count(request);
+    if (used.isAllowed || !used.isExceeded) return;
+    reply.header("retry-after", String(used.ttlInSeconds));
+    throw tooMany(max, "a minute", used.ttlInSeconds);
+  };
+}
+
+/** The file that a handler returns, with the headers that it sets. A stream is sent to its own request alone. */
+async function paperOf(ask: () => Promise<unknown>, reply: FastifyReply): Promise<Answer | undefined> {
+  const ofRequest = reply.getHeaders();
+  // A paper names its own block and can take longer than a block lasts, so a new block does not start it again.
+  const { answer, block, hasGap } = await atOneBlock(ask, 1);
+  if (answer instanceof Readable) {
+    void reply.send(answer);
+    return undefined;
+  }
+  const body = answer as string | Buffer;
+  const own = Object.entries(reply.getHeaders()).filter(([name]) => !(name in ofRequest));
+  const headers = Object.fromEntries(own.map(([name, value]) => [name, String(value)]));
+  return { body, headers, block: hasGap ? undefined : block, etag: headers["etag"] ?? tagOf(body) };
+}
+
+/** The entity tag of a content, and of what else tells it apart. */
+export function tagOf(body: string | Buffer, mark = ""): string {
+  return `"${createHash("sha256").update(body).update(mark).digest("base64url").slice(0, 27)}"`;
 }
 
 async function give(answer: Answer, isPrivate: boolean, request: FastifyRequest, reply: FastifyReply) {
-  const { body, type, headers, block, etag } = answer;
-  reply.headers(headers).type(type);
-  if (block !== undefined) reply.header("x-block-number", String(block.number));
+  const { body, headers, etag } = answer;
+  reply.headers(headers);
   if (isPrivate) return await reply.header("cache-control", "private, no-store").send(body);
   reply.header("cache-control", "no-cache").header("vary", varyOf(reply)).header("etag", etag);
   if (namesTag(request.headers["if-none-match"], etag)) {
     return await reply.code(304).removeHeader("content-type").send();
   }
   if (
-    typeof body !== "string" ||
+    !COMPRESSIBLE.test(headers["content-type"] ?? "") ||
     body.length < GZIP_FROM_BYTES ||
     !acceptsCoding(request.headers["accept-encoding"], "gzip")
   ) {
@@ -181,8 +199,8 @@ function varyOf(reply: FastifyReply): string {
 }
 
 /**
- * Whether a route sends a file or a stream, whose type its schema names. Its handler ends when the reader has
- * everything, so no other request may wait for it.
+ * Whether a route sends a file or a stream, whose type its schema names. Unless it is a paper, its handler ends when
+ * the reader has everything, so no other request may wait for it.
  */
 function sendsItself({ schema }: RouteOptions): boolean {
   const responses = schema?.response as Record<string, object> | undefined;

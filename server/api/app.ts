@@ -24,9 +24,10 @@ import { loggerOf } from "./logger.ts";
 import { metrics, requestMetrics, type VoterFigures } from "./metrics.ts";
 import { nodeBudget } from "./nodeBudget.ts";
 import { openapi } from "./openapi.ts";
+import { openDocuments } from "./papers/documentTurns.ts";
 import { publicPeerRoutes, type PublicPeerSources } from "./peerRelay.ts";
 import { portal } from "./portal.ts";
-import { HttpProblem, onClientError, problems, sendProblem } from "./problems.ts";
+import { HttpProblem, onClientError, problems, sendProblem, tooMany } from "./problems.ts";
 import { lateSerializers } from "./serializers.ts";
 import { openStreams } from "./stream.ts";
 import { sessions } from "./session.ts";
@@ -160,12 +161,7 @@ async function limitLoad(app: Api, config: Config): Promise<void> {
     max: config.requestsPerMinute,
     timeWindow: 60_000,
     keyGenerator: clientOf,
-    errorResponseBuilder: (request, { max, ttl }) => {
-      const seconds = Math.ceil(ttl / 1000);
-      const span = windowOf(request);
-      const detail = `more than ${max} requests in ${span} from this address; try again in ${seconds} s`;
-      return new HttpProblem(429, "Request_TooMany", detail, { maxCount: max, retrySec: seconds });
-    },
+    errorResponseBuilder: (request, { max, ttl }) => tooMany(max, windowOf(request), Math.ceil(ttl / 1000)),
   });
   bodyBudget(app, config.ingestBytes);
 }
@@ -229,6 +225,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   problems(app, pages);
   await openapi(app, VERSION);
   const kept = answering(app, sources, config);
+  const documents = openDocuments(app);
   const streams = openStreams(app, {
     sources,
     maxCount: config.maxStreams,
@@ -256,7 +253,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
     collateralRoutes(app, sources);
     credentialRoutes(app, sources);
     draftRoutes(app, sources);
-    invoiceRoutes(app, sources, config);
+    invoiceRoutes(app, sources, documents, config);
     operatorRoutes(app, sources);
     prospectusRoutes(app, sources);
     applicationRoutes(app, sources);
@@ -264,9 +261,9 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   leaseRoutes(app, sources);
   powerRoutes(app, sources);
   computeRoutes(app, sources.compute);
-  accountRoutes(app, sources);
+  accountRoutes(app, sources, documents);
   vaultOutlookRoutes(app, sources);
-  reportRoutes(app, sources);
+  reportRoutes(app, sources, documents);
   paperRoutes(app, sources);
   telemetryRoutes(app, sources);
   if (options.peers !== undefined) await publicPeerRoutes(app, options.peers);

@@ -1,6 +1,6 @@
 import { Counter, Gauge, Histogram, Registry, collectDefaultMetrics } from "prom-client";
 import type { PlatformSources, Standing } from "../readmodel/platformSources.ts";
-import type { AnswerCounts } from "./answering.ts";
+import type { AnswerCounts } from "./keptAnswers.ts";
 import type { Api } from "./http.ts";
 import type { Streams } from "./stream.ts";
 

@@ -146,6 +146,12 @@ function faultOf(fault: FastifySchemaValidationError, context = ""): { at: strin
   return { at: `${context}${fault.instancePath}`, rule: `${fault.message ?? fault.keyword}${name}` };
 }
 
+/** The refusal of an address that has used up a rate limit. `span` is the limit's time in words. */
+export function tooMany(max: number, span: string, seconds: number): HttpProblem {
+  const detail = `more than ${max} requests in ${span} from this address; try again in ${seconds} s`;
+  return new HttpProblem(429, "Request_TooMany", detail, { maxCount: max, retrySec: seconds });
+}
+
 const READING_SCHEME = 'Rackbond-Reading realm="readings"';
 
 /** Answers an error. */

@@ -13,6 +13,7 @@ export interface BlockMark {
 interface Note {
   block: BlockMark | undefined;
   isMixed: boolean;
+  hasGap: boolean;
 }
 
 const notes = new AsyncLocalStorage<Note>();
@@ -25,18 +26,27 @@ export function noteBlock({ number, hash }: BlockMark): void {
   note.block = { number, hash };
 }
 
+/** Notes that a paper lacks something that can come without a new block: a file, or an answer of the node. */
+export function noteGap(): void {
+  const note = notes.getStore();
+  if (note !== undefined) note.hasGap = true;
+}
+
 const ATTEMPTS = 4;
 
 /**
  * Returns the answer of `work` and the block that all its data was read at; the block is undefined if no state was
- * read. If the data came from different blocks, `work` runs again. After `ATTEMPTS` runs the answer is returned without
+ * read. If the data came from different blocks, `work` runs again. After `attempts` runs the answer is returned without
  * a block.
  */
-export async function atOneBlock<T>(work: () => T | Promise<T>): Promise<{ answer: T; block: BlockMark | undefined }> {
+export async function atOneBlock<T>(
+  work: () => T | Promise<T>,
+  attempts = ATTEMPTS,
+): Promise<{ answer: T; block: BlockMark | undefined; hasGap: boolean }> {
   for (let attempt = 1; ; attempt++) {
-    const note: Note = { block: undefined, isMixed: false };
+    const note: Note = { block: undefined, isMixed: false, hasGap: false };
     const answer = await notes.run(note, work);
-    if (!note.isMixed) return { answer, block: note.block };
-    if (attempt === ATTEMPTS) return { answer, block: undefined };
+    if (!note.isMixed) return { answer, block: note.block, hasGap: note.hasGap };
+    if (attempt === attempts) return { answer, block: undefined, hasGap: note.hasGap };
   }
 }

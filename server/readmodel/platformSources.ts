@@ -174,6 +174,17 @@ export function platformSources({ store, follower, deployment, provider, view }:
       return rows[0]?.place ?? 0n;
     },
 
+    /**
+     * How many prospectuses and texts of statements there are, whichever program on this database took them. None is
+     * ever changed or removed, so an equal count means equal documents.
+     */
+    async documentCount(): Promise<bigint> {
+      const { rows } = await store.db.query<{ count: bigint }>(
+        "select (select count(*) from prospectuses) + (select count(*) from findings) as count",
+      );
+      return rows[0]!.count;
+    },
+
     /** Uses up the nonce of a challenge; false if a program on this database has done so before. */
     useNonce: (nonce: string, endsAt: bigint, nowAt: bigint) => useUp(store.db, nonce, endsAt, nowAt),
 

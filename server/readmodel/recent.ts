@@ -1,7 +1,5 @@
 import { LRUCache } from "lru-cache";
 
-import type { InView } from "./views.ts";
-
 // Caches what answers are made of, before they are adapted to the caller. Each part is computed once per block, however
 // often it is asked for. It is kept for a second at most, as submitted orders change answers within a block.
 
@@ -15,9 +13,9 @@ export interface Recent {
 const KEPT_COUNT = 500;
 const KEPT_MS = 1_000;
 
-export function openRecent(view: InView): Recent {
+export function openRecent(head: () => Promise<{ readonly hash: string }>): Recent {
   const kept = new LRUCache<string, Promise<unknown>>({ max: KEPT_COUNT, ttl: KEPT_MS });
-  const headHash = () => view((now) => Promise.resolve(now.head.hash));
+  const headHash = async () => (await head()).hash;
   return {
     async of<T>(key: string, work: () => Promise<T>): Promise<T> {
       const hash = await headHash();

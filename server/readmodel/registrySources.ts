@@ -32,7 +32,7 @@ import { lotsOfNodes, waitingPlaces } from "./registry/waitingNodes.ts";
 import { modelsAfter, nodesAfter, sitesAfter, type NodeFilter } from "./registry/sites.ts";
 import { statementsBefore, type StatementFilter } from "./access/statements.ts";
 import { keyOf, openRecent } from "./recent.ts";
-import { viewsOf } from "./views.ts";
+import { notedHead, viewsOf } from "./views.ts";
 
 export interface FactsOptions extends ChainOptions {
   readonly files: Pick<Files, "has" | "open" | "stampOf">;
@@ -44,7 +44,7 @@ export interface FactsOptions extends ChainOptions {
 export function factSources(options: FactsOptions) {
   const { store, provider, deployment, registry } = options;
   const view = viewsOf(store);
-  const recent = openRecent(view);
+  const recent = openRecent(() => notedHead(store.db));
   const index = openIdentityIndex(options.files);
   const names = openNameIndex(options.files);
   const codeOf = openDeployedCode(provider, deployment.addresses);

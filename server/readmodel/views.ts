@@ -1,6 +1,7 @@
 import { Failure } from "../base/failure.ts";
 import { noteBlock } from "./asOf.ts";
-import { headBlock, type View } from "../chain/events.ts";
+import { headBlock, type BlockRow, type View } from "../chain/events.ts";
+import type { Db } from "../store/db.ts";
 import type { Store } from "../store/store.ts";
 
 /** Runs work on one state of the events, even while the follower writes the next one. */
@@ -11,10 +12,15 @@ export function viewsOf(store: Pick<Store, "transaction">): InView {
   return (work) =>
     store.transaction(async (db) => {
       await db.query("set transaction isolation level repeatable read, read only");
-      const head = await headBlock(db);
-      if (head === undefined)
-        throw new Failure("ReadModel_Empty", "no block has been read from the chain yet; try again later");
-      noteBlock(head);
-      return await work({ db, head });
+      return await work({ db, head: await notedHead(db) });
     });
+}
+
+/** The newest block, noted for the answer in progress. Reading it alone needs no transaction. */
+export async function notedHead(db: Db): Promise<BlockRow> {
+  const head = await headBlock(db);
+  if (head === undefined)
+    throw new Failure("ReadModel_Empty", "no block has been read from the chain yet; try again later");
+  noteBlock(head);
+  return head;
 }

@@ -75,7 +75,7 @@ export function accessRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/statements",
     {
-      config: { isLive: true }, // a text can be handed in within a block
+      config: { readsDocuments: true }, // a text can be handed in within a block
       schema: {
         operationId: "listStatements",
         summary: "Statements of auditors, newest first, including withdrawn ones",

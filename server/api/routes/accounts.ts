@@ -18,8 +18,7 @@ import { ProfileSchema, ProfilesQuerySchema } from "../../schemas/profiles.ts";
 import type { TaxForm } from "../../schemas/taxForms.ts";
 import { clientOf, type Api } from "../http.ts";
 import { answers, document } from "../openapi.ts";
-import { openDocumentTurns } from "../papers/documentTurns.ts";
-import { statementPdf } from "../papers/statementPdf.ts";
+import { openDocumentTurns, type Documents } from "../papers/documentTurns.ts";
 import { unknown } from "../problems.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 import { taxFileHeaders, taxFileOf } from "../tables/taxFile.ts";
@@ -28,7 +27,7 @@ import { demandViewer } from "../viewer.ts";
 import { addressOf, pageOf } from "./parameters.ts";
 
 /** The names of accounts, and the private routes: holders, and an account's portfolio, flows and taxable sums. */
-export function accountRoutes(app: Api, sources: Sources): void {
+export function accountRoutes(app: Api, sources: Sources, documents: Documents): void {
   app.get(
     "/v1/profiles",
     {
@@ -207,9 +206,9 @@ export function accountRoutes(app: Api, sources: Sources): void {
       const address = addressOf(params.address, "address");
       demandViewer(request, { accounts: [address] });
       const books = await sources.taxBooks(address, Number(params.year), query.method);
-      const pdf = await inTurn(clientOf(request), () => statementPdf(books, query.language ?? "en"));
+      const pdf = await inTurn(clientOf(request), () => documents.run("statementPdf", books, query.language ?? "en"));
       reply.type("application/pdf").headers(taxFileHeaders(books.sums, ".pdf"));
-      return await reply.header("cache-control", "private, no-store").send(pdf);
+      return await reply.header("cache-control", "private, no-store").send(Buffer.from(pdf));
     },
   );
 }

@@ -18,7 +18,7 @@ const FORMS = [
 ] as const;
 
 // A report reads all readings of its period. So clients take turns, in threads, and few may wait.
-const LIMITS = { rateLimit: { max: 12, timeWindow: 60_000 } };
+const LIMITS = { madePerMinute: 12 };
 const MAX_WAITING_COUNT = 6;
 const RETRY_MS = 10_000;
 const MAKING_MS = 600_000;
@@ -34,7 +34,12 @@ export function collateralRoutes(app: Api, sources: Pick<Sources, "collateral">)
     app.get(
       `/v1/collateral.${ending}`,
       {
-        config: LIMITS,
+        config: { isPaper: true, ...LIMITS },
+        // A large fleet's month takes longer than a connection may otherwise be silent.
+        preHandler(_request, reply, done) {
+          reply.raw.setTimeout(MAKING_MS, () => reply.raw.destroy());
+          done();
+        },
         schema: {
           operationId: `getCollateral${form}`,
           summary: `The collateral report of a lien holder or a lot: ${has}`,
@@ -56,8 +61,6 @@ export function collateralRoutes(app: Api, sources: Pick<Sources, "collateral">)
       async (request, reply) => {
         const { holder, lot } = request.query;
         const query = { ...request.query, ...(holder !== undefined && { holder: addressOf(holder, "holder") }) };
-        // A large fleet's month takes longer than a connection may otherwise be silent.
-        reply.raw.setTimeout(MAKING_MS, () => reply.raw.destroy());
         const { report, file } = await inTurn(clientOf(request), async () => {
           const made = await sources.collateral(query);
           return { report: made, file: Buffer.from(await thread.run(`collateral${form}`, made)) };
@@ -65,12 +68,11 @@ export function collateralRoutes(app: Api, sources: Pick<Sources, "collateral">)
         const name = `collateral-report-${lot === undefined ? "" : `lot-${lot}-`}${report.fromDay}-to-${report.toDay}`;
         reply.type(type).headers({
           "content-disposition": `attachment; filename="${name}.${ending}"`,
-          "cache-control": "no-cache",
           "x-block-number": String(report.block.number),
           "x-exception-count": String(report.exceptionCount),
           "x-final": String(report.isFinal),
         });
-        return await reply.send(file);
+        return file;
       },
     );
 }

@@ -20,7 +20,10 @@ import { HttpProblem, unknown } from "../problems.ts";
 import { flagOf, givenAddress, offsetPage } from "./parameters.ts";
 
 const MAX_EVENT_COUNT = 2_000;
-const FEED = { content: { "text/calendar": { schema: Type.String() } }, description: "iCalendar (RFC 5545)" } as never;
+const FEED = Type.Unsafe<string>({
+  content: { "text/calendar": { schema: Type.String() } },
+  description: "iCalendar (RFC 5545)",
+});
 
 /** The deadlines, as a list and as a calendar. */
 export function deadlineRoutes(app: Api, sources: Sources, { publicUrl }: Pick<Config, "publicUrl">): void {
@@ -50,7 +53,8 @@ export function deadlineRoutes(app: Api, sources: Sources, { publicUrl }: Pick<C
   app.get(
     "/v1/deadlines",
     {
-      config: { isPrivate: true }, // an account that is signed in also sees its requests for credentials
+      // An account that is signed in also sees its requests for credentials.
+      config: { isPrivate: true, isKeptWithoutViewer: true },
       schema: {
         operationId: "listDeadlines",
         summary: "Who must act, by when, what happens otherwise, and the command; the earliest first",
@@ -75,6 +79,7 @@ export function deadlineRoutes(app: Api, sources: Sources, { publicUrl }: Pick<C
   app.get(
     "/v1/deadlines.ics",
     {
+      config: { isPaper: true },
       schema: {
         operationId: "getDeadlineFeed",
         summary: "The deadlines as a calendar to subscribe to, with alarms",
@@ -96,10 +101,10 @@ export function deadlineRoutes(app: Api, sources: Sources, { publicUrl }: Pick<C
         deploymentKey: `${chainId} ${addresses.registry}`,
         language: request.query.language ?? "en",
       };
-      return await reply
+      reply
         .type("text/calendar; charset=utf-8")
-        .headers({ "cache-control": "no-cache", "content-disposition": 'attachment; filename="deadlines.ics"' })
-        .send(deadlineFeed(deadlines, options));
+        .headers({ "content-disposition": 'attachment; filename="deadlines.ics"' });
+      return deadlineFeed(deadlines, options);
     },
   );
 }

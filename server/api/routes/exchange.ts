@@ -99,7 +99,7 @@ export function exchangeRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/fills",
     {
-      config: { isPrivate: true },
+      config: { isPrivate: true, isKeptWithoutViewer: true },
       schema: {
         operationId: "listFills",
         summary:

@@ -18,8 +18,7 @@ import { invoiceRows, type InvoicePlace } from "../../wording/papers/invoice.ts"
 import { csvOfRows } from "../csv.ts";
 import { clientOf, type Api } from "../http.ts";
 import { answers, document } from "../openapi.ts";
-import { openDocumentTurns } from "../papers/documentTurns.ts";
-import { invoicePdf } from "../papers/invoicePdf.ts";
+import { openDocumentTurns, type Documents } from "../papers/documentTurns.ts";
 import { unknown } from "../problems.ts";
 import { addressOf, givenNumber, pageOf } from "./parameters.ts";
 
@@ -28,14 +27,19 @@ const MAX_ROW_COUNT = 5_000;
 const BYTE_ORDER_MARK = "\uFEFF";
 
 /** Invoices as documents. They are as public as their leases, because all that they say is on the chain. */
-export function invoiceRoutes(app: Api, sources: Sources, { publicUrl }: Pick<Config, "publicUrl">): void {
+export function invoiceRoutes(
+  app: Api,
+  sources: Sources,
+  documents: Documents,
+  { publicUrl }: Pick<Config, "publicUrl">,
+): void {
   const inTurn = openDocumentTurns();
   const placeOf = ({ protocol, host }: FastifyRequest): InvoicePlace => {
     const { chainId, addresses } = sources.deployment();
     const portalUrl = (publicUrl ?? `${protocol}://${host}`).replace(/\/$/, "");
     return { portalUrl, chainId: String(chainId), leases: addresses.leases };
   };
-  const fileHeaders = (name: string) => ({ "content-disposition": create(name), "cache-control": "no-cache" });
+  const fileHeaders = (name: string) => ({ "content-disposition": create(name) });
 
   const invoiceWith = async (number: string): Promise<NumberedInvoice> => {
     const { leaseId = 0n, periodIndex = 0 } = invoiceNamed(number) ?? {};
@@ -67,6 +71,7 @@ export function invoiceRoutes(app: Api, sources: Sources, { publicUrl }: Pick<Co
   app.get(
     "/v1/invoices.csv",
     {
+      config: { isPaper: true },
       schema: {
         operationId: "getInvoicesCsv",
         summary: "Invoices for an accounting program, in whole tokens (CSV)",
@@ -85,7 +90,7 @@ export function invoiceRoutes(app: Api, sources: Sources, { publicUrl }: Pick<Co
         return csvOfRows(invoiceRows(invoices, placeOf(request)));
       });
       reply.type("text/csv; charset=utf-8; header=present").headers(fileHeaders("invoices.csv"));
-      return await reply.send(BYTE_ORDER_MARK + text);
+      return BYTE_ORDER_MARK + text;
     },
   );
 
@@ -107,6 +112,7 @@ export function invoiceRoutes(app: Api, sources: Sources, { publicUrl }: Pick<Co
   app.get(
     "/v1/invoices/:number.pdf",
     {
+      config: { isPaper: true },
       schema: {
         operationId: "getInvoicePdf",
         summary: "One invoice as a printable document (PDF), in English or Japanese",
@@ -121,13 +127,11 @@ export function invoiceRoutes(app: Api, sources: Sources, { publicUrl }: Pick<Co
         const invoice = await invoiceWith(request.params.number);
         return {
           number: invoice.number,
-          pdf: await invoicePdf(invoice, placeOf(request), request.query.language ?? "en"),
+          pdf: await documents.run("invoicePdf", invoice, placeOf(request), request.query.language ?? "en"),
         };
       });
-      return await reply
-        .type("application/pdf")
-        .headers(fileHeaders(`${number}.pdf`))
-        .send(pdf);
+      reply.type("application/pdf").headers(fileHeaders(`${number}.pdf`));
+      return Buffer.from(pdf);
     },
   );
 }

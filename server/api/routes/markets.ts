@@ -65,7 +65,7 @@ export function marketRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/markets/:id/positions",
     {
-      config: { isPrivate: true },
+      config: { isPrivate: true, isKeptWithoutViewer: true },
       schema: {
         operationId: "listMarketPositions",
         summary: "Positions in a market, oldest first; only the account itself and auditors see whose they are",
@@ -134,7 +134,7 @@ export function marketRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/markets/:id/liquidations",
     {
-      config: { isPrivate: true },
+      config: { isPrivate: true, isKeptWithoutViewer: true },
       schema: {
         operationId: "listLiquidations",
         summary: "Liquidations in a market, newest first; only the borrower and auditors see whose they are",

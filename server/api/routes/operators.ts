@@ -20,7 +20,7 @@ import { demandViewer } from "../viewer.ts";
 import { addressOf, givenAddress, numberOf } from "./parameters.ts";
 
 /** A price is a forecast of the whole facility. */
-const PRICE_LIMITS = { rateLimit: { max: 120, timeWindow: 60_000 } };
+const PRICE_LIMITS = { madePerMinute: 120 };
 
 /** What an operator asks: financing, waiting rent, maintenance, comparisons, and the names of its hosts. */
 export function operatorRoutes(app: Api, sources: Sources): void {

@@ -23,7 +23,7 @@ const FORMS = [
 ] as const;
 
 // Papers read the readings of up to a hundred hours, so they are made one after the other, and few may wait.
-const PAPERS_LIMITS = { rateLimit: { max: 12, timeWindow: 60_000 } };
+const PAPERS_LIMITS = { madePerMinute: 12 };
 const MAX_WAITING_COUNT = 4;
 const RETRY_MS = 10_000;
 const BUSY = "the server is making other working papers; try again in a moment";
@@ -38,7 +38,7 @@ export function paperRoutes(app: Api, sources: Sources): void {
     app.get(
       `/v1/facilities/:address/papers.${ending}`,
       {
-        config: PAPERS_LIMITS,
+        config: { isPaper: true, readsDocuments: true, ...PAPERS_LIMITS },
         schema: {
           operationId: id,
           summary: `A facility's working papers for a period: ${has}`,
@@ -68,11 +68,10 @@ export function paperRoutes(app: Api, sources: Sources): void {
         const name = `working-papers-${address.slice(2, 10).toLowerCase()}-${papers.fromDay}-to-${papers.toDay}.${ending}`;
         reply.type(type).headers({
           "content-disposition": `attachment; filename="${name}"`,
-          "cache-control": "no-cache",
           "x-block-number": String(papers.block.number),
           "x-exception-count": String(papers.exceptionCount),
         });
-        return await reply.send(file);
+        return file;
       },
     );
 

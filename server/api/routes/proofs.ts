@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { Readable } from "node:stream";
+import { setImmediate } from "node:timers/promises";
 import { Type } from "typebox";
 
 import {
@@ -23,10 +24,13 @@ import { numberOf } from "./parameters.ts";
 const LINES_TYPE = "application/x-ndjson";
 // The type of a stream, which is not serialised by a schema.
 const lines = (description: string) =>
-  Type.Unsafe<Readable>({
+  Type.Unsafe<Readable | Buffer>({
     description,
     content: { [LINES_TYPE]: { schema: Type.String({ description: "one JSON object per line" }) } },
   });
+
+/** A longer proof is streamed and not cached, so that no request holds more than this in memory. */
+const MAX_WHOLE_BYTES = 2 << 20;
 
 const NotModified = Type.Null({ description: "Not changed; the client already has this file" });
 
@@ -136,6 +140,8 @@ export function proofRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/epochs/:epoch/lots/:lotId/proof",
     {
+      config: { isPaper: true },
+      compress: { customTypes: /ndjson/, encodings: ["gzip"] },
       schema: {
         operationId: "getLotProof",
         summary:
@@ -152,7 +158,24 @@ export function proofRoutes(app: Api, sources: Sources): void {
       const proof = await sources.lotProof(epoch, lotId);
       if (proof === undefined) throw unknown("Epoch", { epoch });
       reply.type(LINES_TYPE);
-      return await reply.send(Readable.from(piecesOf(proof)));
+      return await wholeOrStream(piecesOf(proof));
     },
+  );
+}
+
+/** The pieces as one buffer, or as a stream if they are too long for that. Other requests are served between them. */
+async function wholeOrStream(pieces: AsyncGenerator<Buffer, void>): Promise<Buffer | Readable> {
+  const first: Buffer[] = [];
+  for (let byteCount = 0; byteCount <= MAX_WHOLE_BYTES;) {
+    const piece = await pieces.next();
+    if (piece.done === true) return Buffer.concat(first);
+    first.push(await setImmediate(piece.value));
+    byteCount += piece.value.length;
+  }
+  return Readable.from(
+    (async function* () {
+      yield* first.splice(0);
+      for await (const piece of pieces) yield await setImmediate(piece);
+    })(),
   );
 }

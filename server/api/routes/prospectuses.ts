@@ -19,7 +19,7 @@ export function prospectusRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/facilities/:address/prospectus",
     {
-      config: { isLive: true },
+      config: { readsDocuments: true },
       schema: {
         operationId: "getProspectus",
         summary: "All versions of a facility's prospectus, newest first, as its sponsor signed them",

@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { LRUCache } from "lru-cache";
 import { FacilityParamsSchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../schemas/api.ts";
@@ -8,13 +7,12 @@ import {
   ReportParamsSchema,
   type MonthlyReport,
 } from "../../schemas/reports.ts";
-import { namesTag } from "../answering.ts";
+import { tagOf } from "../answering.ts";
 import { clientOf, type Api } from "../http.ts";
 import { answers, document } from "../openapi.ts";
-import { openDocumentTurns } from "../papers/documentTurns.ts";
+import { openDocumentTurns, type Documents } from "../papers/documentTurns.ts";
 import { unknown } from "../problems.ts";
-import { reportPdf } from "../reportPaper.ts";
-import { reportCsv, reportWorkbook } from "../reportTable.ts";
+import { reportCsv } from "../reportTable.ts";
 import { workbookHeaders } from "../tables/table.ts";
 import { WORKBOOK_TYPE } from "../tables/workbook.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
@@ -24,17 +22,25 @@ import { addressOf } from "./parameters.ts";
 const KEPT_COUNT = 64;
 
 /** A report as a file of one kind. */
-interface Paper {
+interface Paper<Content = unknown> {
   readonly ending: "csv" | "pdf" | "xlsx";
   readonly type: string;
-  readonly make: (report: MonthlyReport) => string | Buffer | Promise<Buffer>;
+  readonly make: (report: MonthlyReport, documents: Documents) => Content | Promise<Content>;
 }
-const CSV: Paper = { ending: "csv", type: "text/csv; charset=utf-8; header=present", make: reportCsv };
-const XLSX: Paper = { ending: "xlsx", type: WORKBOOK_TYPE, make: reportWorkbook };
-const PDF: Paper = { ending: "pdf", type: "application/pdf", make: reportPdf };
+const CSV: Paper<string> = { ending: "csv", type: "text/csv; charset=utf-8; header=present", make: reportCsv };
+const XLSX: Paper<Buffer> = {
+  ending: "xlsx",
+  type: WORKBOOK_TYPE,
+  make: async (report, documents) => Buffer.from(await documents.run("reportWorkbook", report)),
+};
+const PDF: Paper<Buffer> = {
+  ending: "pdf",
+  type: "application/pdf",
+  make: async (report, documents) => Buffer.from(await documents.run("reportPdf", report)),
+};
 
 /** Monthly reports for a facility's investors. */
-export function reportRoutes(app: Api, sources: Sources): void {
+export function reportRoutes(app: Api, sources: Sources, documents: Documents): void {
   const inTurn = openDocumentTurns();
   const reportAt = async (params: { address: string; month: string }): Promise<MonthlyReport> => {
     const address = addressOf(params.address, "address");
@@ -48,26 +54,25 @@ export function reportRoutes(app: Api, sources: Sources): void {
     return { "content-disposition": `attachment; filename="${file}"` };
   };
 
-  // Files by the digest of their report, which includes its block. Each one is made only once, even if many ask at the
-  // same time.
-  const kept = new LRUCache<string, Promise<string | Buffer>>({ max: KEPT_COUNT });
-  const give = async (report: MonthlyReport, paper: Paper, request: FastifyRequest, reply: FastifyReply) => {
+  // Files by the digest of their report, which includes its block. So the files of a past month outlast new blocks.
+  const kept = new LRUCache<string, Promise<unknown>>({ max: KEPT_COUNT });
+  const fileOf = async <Content>(
+    report: MonthlyReport,
+    paper: Paper<Content>,
+    request: FastifyRequest,
+    reply: FastifyReply,
+  ): Promise<Content> => {
     const { ending, type, make } = paper;
-    const digest = createHash("sha256")
-      .update(`${ending} ${JSON.stringify(report)}`)
-      .digest("base64url")
-      .slice(0, 27);
-    const etag = `"${digest}"`;
-    reply.header("etag", etag).header("cache-control", "no-cache").header("x-block-number", report.block);
-    if (namesTag(request.headers["if-none-match"], etag)) return await reply.code(304).send();
-    let bytes = kept.get(digest);
-    if (bytes === undefined) {
-      bytes = inTurn(clientOf(request), async () => await make(report));
-      kept.set(digest, bytes);
-      bytes.catch(() => kept.delete(digest)); // those who wait for it get the error
+    const etag = tagOf(`${ending} ${JSON.stringify(report)}`);
+    let content = kept.get(etag) as Promise<Content> | undefined;
+    if (content === undefined) {
+      content = inTurn(clientOf(request), async () => await make(report, documents));
+      kept.set(etag, content);
+      content.catch(() => kept.delete(etag)); // those who wait for it get the error
     }
-    const file = await bytes;
-    return await reply.type(type).headers(headersOf(report, paper)).send(file);
+    const file = await content;
+    reply.type(type).headers({ ...headersOf(report, paper), etag, "x-block-number": report.block });
+    return file;
   };
 
   app.get(
@@ -109,6 +114,7 @@ export function reportRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/facilities/:address/reports/:month.csv",
     {
+      config: { isPaper: true },
       schema: {
         operationId: "getReportCsv",
         summary: "The monthly report as a table (CSV)",
@@ -118,12 +124,13 @@ export function reportRoutes(app: Api, sources: Sources): void {
         response: answers({ 200: document<string>("text/csv", "One line per figure, with its section and unit") }, 404),
       },
     },
-    async (request, reply) => await give(await reportAt(request.params), CSV, request, reply),
+    async (request, reply) => await fileOf(await reportAt(request.params), CSV, request, reply),
   );
 
   app.get(
     "/v1/facilities/:address/reports/:month.xlsx",
     {
+      config: { isPaper: true },
       schema: {
         operationId: "getReportWorkbook",
         summary: "The monthly report as an Excel workbook",
@@ -136,12 +143,13 @@ export function reportRoutes(app: Api, sources: Sources): void {
         ),
       },
     },
-    async (request, reply) => await give(await reportAt(request.params), XLSX, request, reply),
+    async (request, reply) => await fileOf(await reportAt(request.params), XLSX, request, reply),
   );
 
   app.get(
     "/v1/facilities/:address/reports/:month.pdf",
     {
+      config: { isPaper: true },
       schema: {
         operationId: "getReportPdf",
         summary: "The monthly report as a printable document (PDF)",
@@ -151,6 +159,6 @@ export function reportRoutes(app: Api, sources: Sources): void {
         response: answers({ 200: document<Buffer>("application/pdf", "A4 pages") }, 404),
       },
     },
-    async (request, reply) => await give(await reportAt(request.params), PDF, request, reply),
+    async (request, reply) => await fileOf(await reportAt(request.params), PDF, request, reply),
   );
 }

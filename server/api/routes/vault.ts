@@ -69,7 +69,7 @@ export function vaultRoutes(app: Api, sources: Sources): void {
   app.get(
     "/v1/vault/requests",
     {
-      config: { budgeted: { with: "controller" }, isPrivate: true },
+      config: { budgeted: { with: "controller" }, isPrivate: true, isKeptWithoutViewer: true },
       schema: {
         operationId: "listVaultRequests",
         summary: "Redemptions by batch; with `controller`, an account's own ones, only for itself and auditors",

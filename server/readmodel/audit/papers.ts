@@ -16,6 +16,7 @@ import type { Deployment } from "../../protocol/deployment.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { DAY_SEC, epochEndAt, epochStartAt } from "../../protocol/units.ts";
 import { statementsBefore } from "../access/statements.ts";
+import { noteGap } from "../asOf.ts";
 import { arrearsHistory, arrearsOf } from "../facility/arrears.ts";
 import { createdAt, type Created } from "../facility/deals.ts";
 import { reservesAfter, reservesOf } from "../facility/reserves.ts";
@@ -196,6 +197,7 @@ async function reserveAt(
   try {
     return (await reservesOf([reserve], lastBlock, { contracts: contractsAfter(lastBlock), tokens }))[0];
   } catch (error) {
+    noteGap();
     if (isError(error, "CALL_EXCEPTION") || codeOf(error) === "Chain_NoAnswer") return undefined;
     throw error;
   }

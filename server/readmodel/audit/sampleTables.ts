@@ -16,6 +16,7 @@ import { Refusal } from "../../protocol/refusal.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";
 import { isSealed, readingDomain } from "../../protocol/telemetry/reading.ts";
 import { EPOCH_SEC, MJ_PER_WH, epochStartAt } from "../../protocol/units.ts";
+import { noteGap } from "../asOf.ts";
 import { filedSql, isStanding } from "../telemetry/epochs.ts";
 import { columnsOf, type Checked, type PaperCell, type PaperPeriod, type PaperTable } from "./paperTable.ts";
 
@@ -110,6 +111,7 @@ export async function sampleTable(
     const name = await sources.boardName(hour);
     const { result, isException, proof, fileText } = await outcomeOf(sources, hour, name);
     if (isException) exceptionCount++;
+    if (name === undefined) noteGap();
     const path = `proofs/${String(drawIndex).padStart(3, "0")}.json`;
     if (fileText !== undefined) attachments.set(path, fileText);
     const place = [
@@ -167,7 +169,10 @@ async function outcomeOf(sources: SampleSources, hour: DrawnHour, name: string |
   const absence = await sources.absenceProof(epoch, lotId, deviceIndex);
   if (absence !== undefined) return absenceOutcome(report, absence);
   const proof = name === undefined ? undefined : await sources.deviceProof(epoch, identityAnchor(name));
-  if (proof === undefined) return { result: "FILES MISSING on this server", isException: true };
+  if (proof === undefined) {
+    noteGap();
+    return { result: "FILES MISSING on this server", isException: true };
+  }
   if (proof.leaf.lotId !== String(lotId))
     return { result: `REPORTED BY LOT ${proof.leaf.lotId} TOO`, isException: true };
   const { origin } = sources;

@@ -14,6 +14,7 @@ import { isSealed } from "../../protocol/telemetry/reading.ts";
 import { DAY_SEC, MJ_PER_WH, epochEndAt, epochStartAt, parseAssets } from "../../protocol/units.ts";
 import { LIFE_MONTH_COUNT, SAMPLE_COUNT, type CollateralQuery } from "../../schemas/papers.ts";
 import type { ArchivePlace } from "../../store/archive/archive.ts";
+import { noteGap } from "../asOf.ts";
 import type { PapersOptions } from "../audit/papers.ts";
 import { assetsIn, columnsOf, type Papers, type PaperTable } from "../audit/paperTable.ts";
 import { populationTable, sampleTable, type SampleSources } from "../audit/sampleTables.ts";
@@ -71,6 +72,7 @@ export async function collateralOf(
   for (const lot of lots) if (!(await agreesWith(meters, lot))) differing.push(lot.lotId);
   // A damaged or missing file may be restored before the next request.
   if (differing.length === 0 && lots.every(({ gpus }) => gpus.length > 0)) tallies.set(key, tally);
+  else noteGap();
 
   const spans = lots.flatMap((lot) =>
     tables.runsOf(observed, ({ epoch }) => covers(lot.spans, epoch)).map((run) => ({ ...lot.spans[0]!, ...run })),

@@ -35,7 +35,7 @@ describe("the queue of documents", function () {
     const app = await buildApp({ config: testConfig({ logLevel: "info" }), sources, logTo: { write } });
     const folder = mkdtempSync(join(tmpdir(), "rackbond-invoices-"));
     try {
-      const others = Promise.all(Array.from({ length: 8 }, () => app.inject("/v1/invoices.csv")));
+      const others = Promise.all(Array.from({ length: 8 }, (_, at) => app.inject(`/v1/invoices.csv?lease=${at + 1}`)));
       const url = await app.listen({ host: "127.0.0.1", port: 0 });
       const lessee = ZeroAddress.replace(/0$/, "1");
       const run = await runHere(folder, {}, ["lessee", "invoices", "--api", url, "--lessee", lessee, "--out", folder]);

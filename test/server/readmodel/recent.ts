@@ -1,16 +1,15 @@
 import { expect } from "chai";
 import { keyOf, openRecent } from "../../../server/readmodel/recent.ts";
-import type { InView } from "../../../server/readmodel/views.ts";
 
 describe("recent answers", () => {
   let hash: string;
   let madeCount: number;
-  const view = ((work: (now: unknown) => Promise<unknown>) => work({ head: { hash } })) as unknown as InView;
+  const head = () => Promise.resolve({ hash });
   const make = () => Promise.resolve(++madeCount);
   beforeEach(() => ([hash, madeCount] = ["0x01", 0]));
 
   it("are made once a block, by what is asked", async () => {
-    const recent = openRecent(view);
+    const recent = openRecent(head);
     const all = await Promise.all([recent.of("a", make), recent.of("a", make), recent.of("b", make)]);
     expect(all).to.deep.equal([1, 1, 2]);
     hash = "0x02";
@@ -19,7 +18,7 @@ describe("recent answers", () => {
   });
 
   it("are made again when something was handed in, when one failed, and when the block changed meanwhile", async () => {
-    const recent = openRecent(view);
+    const recent = openRecent(head);
     await recent.of("a", make);
     recent.forget();
     expect(await recent.of("a", make)).to.equal(2);
