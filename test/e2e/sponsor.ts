@@ -101,7 +101,7 @@ describe("a sponsor", function () {
     };
     for (const [label, value] of Object.entries(typed)) await field(label).fill(value);
     await press(page, "Simulate");
-    await page.getByTestId("report").getByRole("cell", { name: "$360,000" }).waitFor();
+    await page.getByTestId("report").getByRole("cell", { name: "360,000 tUSD" }).waitFor();
     await lookAt(page, "sponsor-deal");
     const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Credit report as HTML")]);
     expect(await text(await download.createReadStream()))

@@ -1,5 +1,6 @@
 import { sum } from "../../model/waterfall.ts";
-import type { Facility, FacilityClass } from "../../schemas/api.ts";
+import type { Facility } from "../../schemas/api.ts";
+import type { FacilityClass } from "../../schemas/facilities.ts";
 import type { DateForecast } from "../../schemas/servicing.ts";
 import { rateBpsOf } from "../../wording/debtTerms.ts";
 import type { PriceFormatter } from "../../wording/priceWords.ts";

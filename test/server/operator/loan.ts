@@ -354,7 +354,10 @@ describe("operator borrow", function () {
       expect(pledge).to.contain(FORMAT.day(loan.lienEndAt)).and.not.contain("280,000");
       await give(lender, facility, BigInt(loan.principalAssets));
       await send(as(lender).facility(facility).subscribe(0, loan.principalAssets));
-      const silent = { ...as(operator), telemetry: { firstEpoch: () => Promise.resolve(0n) } } as unknown as Contracts;
+      const silent = {
+        ...as(operator),
+        telemetry: { firstEpoch: () => Promise.resolve(0n), lastEpoch: () => Promise.resolve(0n) },
+      } as unknown as Contracts;
       expect(await stepsOf(planLoanDraw, { contracts: silent }).catch(codeOf)).to.equal("Loan_Obstacles");
       await advanceTo(world.provider, Number(loan.closingAt));
       // The portal's Draw goes on from wherever the commands have stopped.

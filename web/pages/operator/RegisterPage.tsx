@@ -82,6 +82,7 @@ function NewLot() {
       : { modelId: fields.modelId as Hex, costAssets, commissionedAt };
   const simulate = (file: File, nowAt: number) => {
     add([file]);
+    document.getElementById("register")?.scrollIntoView();
     if (place === NOWHERE) setPlace(SIMULATED.place);
     if (cost.text === "") cost.set(SIMULATED.cost);
     setEntered({
@@ -107,7 +108,7 @@ function NewLot() {
       <StepList steps={stepsOfList(list !== undefined)} />
       <EnrolPart onSimulated={simulate} />
       <DevicesPart reading={reading} onFiles={add} onColumns={chooseColumns} onClear={clear} />
-      <Section title={steps.register} footer={send}>
+      <Section title={steps.register} id="register" footer={send}>
         <SitePart
           account={account}
           sites={sites}
