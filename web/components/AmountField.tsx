@@ -79,7 +79,7 @@ export function AmountField(props: AmountFieldProps) {
   const isSpelled = language === "en" && (!isLarge || /^\d{5}/.test(input.text));
   const inWords =
     isSpelled && input.units !== undefined ? `${amountWords(input.units, decimalCount)} ${unit}` : undefined;
-  const namesAll = all !== undefined && !(isLarge && hint !== undefined);
+  const namesAll = all !== undefined && !(isLarge && hint !== undefined && all === most);
   const error =
     input.meanings !== undefined
       ? words.twoMeanings(...input.meanings)
