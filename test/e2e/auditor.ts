@@ -10,6 +10,7 @@ import { PROOF_STEPS } from "../../server/audit/proofSteps.ts";
 import { formatAssets, parseAssets } from "../../server/protocol/units.ts";
 import { newOperator } from "../server/audit/lots.ts";
 import { PRUNED } from "../server/forgetfulNode.ts";
+import { checkLateMap, proveFromMap, weighPages } from "./gpuMap.ts";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";
 import { confirmAll } from "./visiting.ts";
 
@@ -80,7 +81,7 @@ describe("an auditor", function () {
   });
 
   it("attests the lot with the corrected list and its invoices, and saves the evidence whose hash is on the chain", async () => {
-    await handIn(rows);
+    await page.getByRole("button", { name: "Use the demo's inventory" }).click();
     await verdict("good");
     const { registry } = stage.job.program.contracts;
     const { costAssets } = await registry.lot(lotId);
@@ -88,6 +89,8 @@ describe("an auditor", function () {
     await page.locator("input[type=file][multiple]").setInputFiles({ name: "list.csv", mimeType: "text/csv", buffer });
     await page.getByRole("button", { name: "Preview and attest" }).click();
     await confirmAll(page);
+    await page.getByText(`You attested lot ${lotId}`).waitFor();
+    expect(await page.getByRole("button", { name: "Preview and attest" }).count()).to.equal(0);
     const { auditor, evidenceHash } = await registry.attestations(lotId, 1);
     const evidence = (await saved("Save the evidence file")).toString();
     expect([auditor, evidenceHash]).to.deep.equal([visitor.account, id(evidence)]);
@@ -115,6 +118,16 @@ describe("an auditor", function () {
     expect(left).to.deep.equal([0n, 0n]);
   });
 
+  it("goes from the map to the proof of a GPU, and of an absence", () => proveFromMap(page, stage.performing));
+
+  it("is told that the map is old and lacks its readings", () => checkLateMap(page, stage.performing));
+
+  for (const lotCount of [5, 2000])
+    it(`loads at most 300 kB of data a page, with 100,000 GPUs in ${lotCount} lots`, async () => {
+      for (const [path, bytes] of await weighPages(page, stage.performing, lotCount))
+        expect(bytes, path).to.be.at.most(300_000);
+    });
+
   it("proves a GPU's hour, each step from the node's signature to the chain", async () => {
     await page.goto("/audit");
     await page.getByRole("button", { name: "Prove it" }).click();
@@ -139,12 +152,12 @@ describe("an auditor", function () {
       route.request().postData()?.includes("eth_getLogs") === true
         ? route.fulfill({ json: { error: PRUNED } })
         : route.fallback();
-    await page.getByRole("radio").last().check();
+    await page.getByRole("radio", { name: "Values I enter" }).check();
     await page.route(/\/v1\/demo\//, pruned);
     await page.getByRole("radio", { name: "The chain, through my wallet" }).check();
     await page.getByText("Cannot be checked with this node").waitFor({ timeout: SHOWN_MS });
     expect(await stepsIn("failed")).to.deep.equal([]);
-    await page.getByRole("radio").last().check();
+    await page.getByRole("radio", { name: "Values I enter" }).check();
     await page.unroute(/\/v1\/demo\//, pruned);
     await page.getByRole("radio", { name: "The chain, through my wallet" }).check();
     await verdict("good");

@@ -73,13 +73,24 @@ export function Racks({ query, hour, report: firstReport, isSmall, isCompact }: 
       retry: 1,
     })),
   });
-  const racks = opened.map((lot, at) => traysOf(lot, leaves[at]!.data));
+  // No GPU of a lot can report before its attestation, so one cell stands for all.
+  const racks = opened.map((lot, at) =>
+    !isCompact && lot.doubt === "Unattested" && lot.reportingCount === 0
+      ? [[lotCell(lot)]]
+      : traysOf(lot, leaves[at]!.data),
+  );
   const isByLot = opened.length === 0;
   const cells = isByLot ? lots.map(lotCell) : racks.flat(2);
   const chosen = cells.find((cell) => keyOf(cell) === chosenKey) ?? cells[0];
   const bestPerMWh = Math.max(1, ...cells.map(({ perMWh = 0 }) => perMWh));
   const kindOf = ({ kind, perMWh }: Cell) =>
     isEfficiency && kind === "used" && perMWh === undefined ? "unknown" : kind;
+  const usedText = isEfficiency
+    ? words.byEfficiency(textsOf({ perMWh: bestPerMWh }).perMWh)
+    : isByLot
+      ? words.byUse
+      : words.kinds.used;
+  const legend = { ...words.kinds, used: usedText, ...(isByLot && { absent: words.someAbsent, idle: words.noUse }) };
 
   const open = (lotId: string | undefined) => {
     flushSync(() => {
@@ -107,7 +118,7 @@ export function Racks({ query, hour, report: firstReport, isSmall, isCompact }: 
         ? `${words[shown]} ${texts[shown]}`
         : isByLot && kind === "absent"
           ? `${words.reported} ${texts.reported}`
-          : words.kinds[kind];
+          : legend[kind];
     const label = [words.lot(lot.lotId), ...(index === undefined ? [] : [`GPU ${index + 1}`]), state].join(" · ");
     return (
       <Link
@@ -142,6 +153,7 @@ export function Racks({ query, hour, report: firstReport, isSmall, isCompact }: 
   );
   const named = opened.map((lot, at) => {
     const texts = textsOf(measuresOf(lot), lot);
+    const first = racks[at]![0]![0]!;
     const isWhole = leaves[at]!.data?.length === lot.gpuCount;
     return (
       <div key={lot.lotId}>
@@ -153,16 +165,10 @@ export function Racks({ query, hour, report: firstReport, isSmall, isCompact }: 
           </span>
           {lot.reportingCount === 0 ? words.kinds.absent : words.inUse(texts.use)}
         </small>
-        {hostsOf(racks[at]!)}
+        {first.index === undefined ? drawn(first) : hostsOf(racks[at]!)}
       </div>
     );
   });
-  const usedText = isEfficiency
-    ? words.byEfficiency(textsOf({ perMWh: bestPerMWh }).perMWh)
-    : isByLot
-      ? words.byUse
-      : words.kinds.used;
-  const legend = { ...words.kinds, used: usedText, ...(isByLot && { absent: words.someAbsent }) };
   const turn = (step: number) => setPageIndex((pageIndex + step + hour.pageCount) % hour.pageCount);
 
   return (

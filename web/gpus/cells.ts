@@ -52,7 +52,8 @@ export function measuresOf(use: HourUse): Measures {
 /** A lot as one cell. Its totals are public even if it is sealed. */
 export function lotCell(lot: LotUse): Cell {
   const measures = measuresOf(lot);
-  const kind = lot.reportingCount < lot.gpuCount ? "absent" : measures.useBps === 0 ? "idle" : "used";
+  const unused = lot.isSealed ? "sealed" : "idle";
+  const kind = lot.reportingCount < lot.gpuCount ? "absent" : measures.useBps === 0 ? unused : "used";
   return { lot, ...measures, kind: lot.doubt !== null && kind !== "absent" ? "doubted" : kind };
 }
 

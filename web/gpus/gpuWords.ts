@@ -9,7 +9,7 @@ export const gpuWords = inBoth({
     hour: (day: string, from: string, to: string) => `${day}, ${from}–${to} UTC`,
     lastReport: (time: string) => `Last report ${time}`,
     halted: (time: string) => `Halted after a proven fault: the report of ${time} may be voided`,
-    lead: ". Click a GPU for its proof. That proves the reading, not that rent will be paid.",
+    lead: ". Click a GPU for its proof. It proves a reading, not that rent will be paid.",
     lotsLead: ". Choose a lot, then a GPU. That proves a reading, not that rent will be paid.",
     sample: "Sample data",
     noLots: "No GPUs here",
@@ -18,7 +18,7 @@ export const gpuWords = inBoth({
     headline: (reported: string, use: string) => `${reported} GPUs reported, ${use} in use`,
     noneReported: "No GPU reported",
     of: (part: string, all: string) => `${part} of ${all}`,
-    atLeast: (figure: string) => `≥ ${figure}`,
+    atLeast: (figure: string) => `${figure}+`,
     range: (least: string, most: string) => `${least}–${most}`,
     trend: (count: number, gapCount: number) =>
       `In use, ${count} hours${gapCount > 0 ? ` (${gapCount} unreported)` : ""}`,
@@ -50,7 +50,8 @@ export const gpuWords = inBoth({
     },
     someAbsent: "Readings are missing",
     byUse: "Height is time in use",
-    byEfficiency: (best: string) => `Height is GPU-hours in use per MWh, with host and cooling; full is ${best}`,
+    byEfficiency: (best: string) =>
+      `Height is GPU-hours in use per MWh, with host and cooling, up to ${best}. A light load scores high.`,
     doubts: { Frozen: "Frozen for a duplicate GPU", Disputed: "This hour is disputed", Unattested: "Not attested" },
     height: "What the cells show",
     useSwitch: "Use",
@@ -68,6 +69,7 @@ export const gpuWords = inBoth({
     page: (place: number, count: number) => `Page ${place} of ${count}; problems come first`,
     failed: "Some readings could not be loaded.",
     retry: "Try again",
+    noUse: "No use reported",
   },
   ja: {
     title: "全GPUの直近1時間",
@@ -115,7 +117,8 @@ export const gpuWords = inBoth({
     },
     someAbsent: "報告のないGPUあり",
     byUse: "高さは使用率",
-    byEfficiency: (best) => `高さは1 MWh（ホスト・冷却を含む）あたりの使用GPU時間（最大${best}）`,
+    byEfficiency: (best) =>
+      `高さは1 MWh（ホスト・冷却を含む）あたりの使用GPU時間（最大${best}）。負荷が軽いほど高くなります。`,
     doubts: { Frozen: "二重登録により凍結中", Disputed: "異議申立あり", Unattested: "未証明" },
     height: "表示する指標",
     useSwitch: "稼働",
@@ -133,5 +136,6 @@ export const gpuWords = inBoth({
     page: (place, count) => `${place} / ${count}ページ（要確認を先に表示）`,
     failed: "一部の計測値を取得できませんでした。",
     retry: "再試行",
+    noUse: "使用の報告なし",
   },
 });

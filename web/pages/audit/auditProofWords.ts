@@ -122,7 +122,7 @@ export const proofWords = inBoth({
     getIdentities: "Download the lot's GPUs and check",
     absence: "Proven: the report has no reading of it",
     absenceHint:
-      "The report's entries are in order, and leave no gap at this place. That does not say what the GPU did, or why it is missing.",
+      "The report's entries are sorted, and none is at this GPU's place. That does not say what the GPU did, or why it is missing.",
   },
   ja: {
     title: "GPU時間を証明",

@@ -42,15 +42,13 @@ export default function AttestPage() {
 function Inventory({ lots }: { lots: readonly LotDetail[] }) {
   const words = useWords(attestWords);
   const { language } = useLanguage();
-  // The choice is made once, so that the page stays with a lot when that is attested.
-  const [lotId, setLotId] = useState(
-    () =>
-      new URLSearchParams(location.search).get("lot") ??
-      lots.find(({ evidenceClass, isFrozen }) => evidenceClass === 0 && !isFrozen)?.lotId,
-  );
+  const waitingLotId = useDemo()?.waitingLotId;
+  const [chosenId, setLotId] = useState(() => new URLSearchParams(location.search).get("lot"));
+  const lotId =
+    chosenId ?? waitingLotId ?? lots.find(({ evidenceClass, isFrozen }) => evidenceClass === 0 && !isFrozen)?.lotId;
   const [listed, setListed] = useState<Listed>();
   const lot = lots.find((one) => one.lotId === lotId) ?? lots[0]!;
-  const isSampled = useDemo()?.waitingLotId === lot.lotId;
+  const isSampled = waitingLotId === lot.lotId;
   const sample = useComputed(
     ["demo inventory", lot.lotId],
     async () => await askFile(`/v1/demo/lots/${lot.lotId}/inventory`),
@@ -60,6 +58,7 @@ function Inventory({ lots }: { lots: readonly LotDetail[] }) {
     `${words.lotOf(id, countText(gpuCount, language), modelName)}${evidenceClass === 0 ? ` · ${words.waits}` : ""}`;
   const take = async (file: File | null | undefined) => {
     if (file === null || file === undefined) return;
+    setLotId(lot.lotId); // The page stays with this lot when it is attested.
     const read = await boardsIn(file);
     setListed((before) => ({ name: file.name, readCount: (before?.readCount ?? 0) + 1, ...read }));
   };
@@ -74,15 +73,18 @@ function Inventory({ lots }: { lots: readonly LotDetail[] }) {
           onChange={(value) => value !== null && setLotId(value)}
           allowDeselect={false}
         />
-        <Figures>
-          <Figure label={words.evidence}>
+        <Figures perRow={4}>
+          <Figure label={words.evidence} isText>
             <EvidenceText evidenceClass={lot.evidenceClass} />
           </Figure>
-          <Figure label={words.site}>{`${lot.siteId} · ${lot.country}`}</Figure>
+          <Figure label={words.site} isText>{`${lot.siteId} · ${lot.country}`}</Figure>
+          <Figure label={words.operator} isText>
+            <AddressText value={lot.operator} />
+          </Figure>
+          <Figure label={words.root} isText>
+            <AddressText value={lot.identityRoot} />
+          </Figure>
         </Figures>
-        <Text size="sm" c="dimmed" component="div">
-          {words.operator} <AddressText value={lot.operator} /> · {words.root} <AddressText value={lot.identityRoot} />
-        </Text>
         <SealedNote lots={[lot]} />
       </Stack>
       <Section title={words.list} lead={words.listLead}>
