@@ -45,7 +45,7 @@ export const theme = createTheme({
     Radio: { defaultProps: { iconColor: "var(--on-teal)" } },
     Menu: { defaultProps: { radius: 14, shadow: "md", withInitialFocusPlaceholder: false } },
     Modal: { defaultProps: { radius: 14, padding: "min(32px, 5vw)", xOffset: 8, centered: true } },
-    ModalOverlay: { defaultProps: { color: "#0d2327", blur: 5 } },
+    ModalOverlay: { defaultProps: { color: "#0d2327" } }, // a blur makes dialogs slow without a graphics card
     SegmentedControl: { defaultProps: { withItemsBorders: false, radius: 10, bg: "var(--page)" } },
     Table: { defaultProps: { borderColor: "var(--line)" } },
   },
