@@ -87,7 +87,7 @@ export function withSigns(text: string, signs: Signs): string {
 
 /** A text of a credit report, which knows no token, in which each "$6,500,000" has become "6,500,000 tUSD". */
 export function withDollarsAs(text: string, symbol: string): string {
-  return text.replace(/\$(\d(?:[\d,.]*\d)?)/g, (_, figure: string) => `${figure} ${symbol}`);
+  return text.replace(/\$(\d(?:[\d,.]*\d)?)(?![.,]?\w)/g, (_, figure: string) => `${figure} ${symbol}`);
 }
 
 /** A count or another whole number with separators between thousands. */

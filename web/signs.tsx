@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { createContext, use, type ReactNode } from "react";
-import { ask } from "./api/api.tsx";
-import { sentenceText, signsOf, type Signs } from "./format.ts";
+import { ask, useAnswer } from "./api/api.tsx";
+import { amountText, sentenceText, signsOf, withDollarsAs, type Signs } from "./format.ts";
 import { useLanguage } from "./language.tsx";
 
 const NO_SIGNS: Signs = new Map();
@@ -36,4 +36,18 @@ export function useSentence(): (text: string) => string {
   const signs = useSigns();
   const { language } = useLanguage();
   return (text) => sentenceText(text, language, signs);
+}
+
+/** The same for a sentence about a deal file. Its dollars get their token's symbol, if only one is listed. */
+export function useDealSentence(): (text: string) => string {
+  const sentence = useSentence();
+  const tokens = useAnswer("/v1/currencies").data?.items.filter(({ code }) => code === "USD");
+  return (text) => sentence(withDollarsAs(text, tokens?.length === 1 ? tokens[0]!.assetSymbol : "USD"));
+}
+
+/** Writes amounts of a token for use within a sentence. */
+export function useAmountText({ decimalCount, unit }: { decimalCount: number; unit: string }) {
+  const sentence = useSentence();
+  const { language } = useLanguage();
+  return (assets: bigint | string) => sentence(`${amountText(assets, decimalCount, language)} ${unit}`);
 }

@@ -39,11 +39,11 @@ const WORDS = {
   },
   noSeat: {
     en: "The tranche has no room for another holder. Your shares stay in the market as your collateral, and earn their income there.",
-    ja: "このトランシェは保有者数が上限に達しています。購入した持分はお客さまの担保として市場に残り、収益はそこで受け取れます。",
+    ja: "このトランシェは保有者数が上限に達しています。購入した持分はお客さまの担保として市場に残り、分配金はそこで受け取れます。",
   },
   incomeFirst: {
     en: "The income of the collateral repays the debt first. If that makes the loan healthy, you get and pay nothing.",
-    ja: "担保の収益が先に返済に充てられます。これにより清算の対象から外れた場合、購入も支払いも発生しません。",
+    ja: "担保の分配金が先に返済に充てられます。これにより清算の対象から外れた場合、購入も支払いも発生しません。",
   },
 };
 

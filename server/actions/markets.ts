@@ -41,8 +41,8 @@ export const MARKET_TITLES: Readonly<Record<MarketVerb | "claimIncome" | "repayF
   withdrawCollateral: { en: "Take collateral out", ja: "担保の引出" },
   borrow: { en: "Borrow", ja: "借入" },
   repay: { en: "Repay", ja: "返済" },
-  claimIncome: { en: "Pay the income out", ja: "収益を受け取る" },
-  repayFromIncome: { en: "Repay with the income", ja: "収益で返済" },
+  claimIncome: { en: "Pay the income out", ja: "分配金の受取" },
+  repayFromIncome: { en: "Repay with the income", ja: "分配金で返済" },
 };
 
 const VERBS: Readonly<Record<MarketVerb, { name: string; aliases?: string[]; about: string }>> = {
@@ -70,14 +70,14 @@ const WORDS = {
   liquidationPrice: { en: "Liquidated if the price falls below", ja: "この価格を下回ると清算" },
   utilization: { en: "Utilization", ja: "利用率" },
   rate: { en: "Variable yearly rate right after this", ja: "取引直後の年利（変動）" },
-  income: { en: "Income of the collateral", ja: "担保の収益" },
+  income: { en: "Income of the collateral", ja: "担保の分配金" },
   lendingRisk: {
     en: "If a borrower's collateral does not cover its debt, all lenders share the loss.",
     ja: "借り手の担保で債務を賄えない場合、損失はすべての貸し手が分担します。",
   },
   unpriced: {
     en: "The collateral has no usable price, so no loan can be liquidated. You would share in losses that have happened and are not booked yet, while other lenders withdraw your money.",
-    ja: "担保に有効な価格がないため、貸付は清算できません。すでに発生し未計上の損失も分担することになり、その間に他の貸し手があなたの資金を引き出せます。",
+    ja: "担保に有効な価格がないため、貸付は清算できません。すでに発生し未計上の損失も分担することになり、その間に他の貸し手がお客さまの資金を引き出せます。",
   },
   nearLiquidation: (fall: string) => ({
     en: `If the share price falls by ${fall}, this position can be liquidated. Repay or add collateral.`,

@@ -36,7 +36,7 @@ const en = {
   doubts: {
     Overdue: "An invoice is overdue; its payment, the lessee's default or a withdrawn rating ends the doubt.",
     Outage:
-      "Its working share is below 90 %; the doubt ends when the GPUs have worked again for long enough, or the lot leaves the facility.",
+      "Its working share is below 90%; the doubt ends when the GPUs have worked again for long enough, or the lot leaves the facility.",
     NoEvidence:
       "The lot has no valid evidence; the doubt ends when an auditor attests it again, or it leaves the facility.",
     RatingExpired:

@@ -73,6 +73,7 @@ describe("what the portal shows", () => {
 
     it("names the token of a credit report's dollars", () => {
       expect(withDollarsAs("Of $6,500,000, it pays $2.50.", "tUSD")).to.equal("Of 6,500,000 tUSD, it pays 2.50 tUSD.");
+      expect(withDollarsAs("The $1.5m Fund", "tUSD")).to.equal("The $1.5m Fund");
     });
 
     it("keeps names, files, commands, quotations and what is to be typed", () => {

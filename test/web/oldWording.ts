@@ -4,7 +4,7 @@ export const RETIRED_JAPANESE =
 
 const OLD = [
   RETIRED_JAPANESE,
-  /(?<![\w/.=-]|evidence |govern )(?:devices?|class(?:es)?|offices?)(?![\w/=-]|\.\w| [0-4])/i,
+  /(?<![\w/.=-]|[Ee]vidence |govern )(?:[Dd]evices?|[Cc]lass(?:es)?|[Oo]ffices?)(?![\w/=-]|\.\w| [0-4])/,
   /\d %/,
   /(?<![\w/.=-]|such as |--[\w-]+ |例：)\d{4}-\d\d-\d\d(?![\w/-]|\.\w|や|の形|のように)/,
   /\d\.00[万億]/,

@@ -4,7 +4,7 @@ import uPlot from "uplot";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import "uplot/dist/uPlot.min.css";
 import { useAnswer } from "../api/api.tsx";
-import { dateText, numberFormat, timeText, withSigns } from "../format.ts";
+import { dateText, numberFormat, timeText, sentenceText } from "../format.ts";
 import { useLanguage, useWords, type Language } from "../language.tsx";
 import { useSigns, useUnitText } from "../signs.tsx";
 import { partsWords } from "../words/parts.ts";
@@ -197,7 +197,7 @@ function optionsOf(
           ...(one.isStepped === true && stepped !== undefined && { paths: stepped }),
           ...(one.isBars === true && bars !== undefined && { paths: bars, fill: stroke, width: 0 }),
           value: (_plot, _value, _series, row) =>
-            withSigns(`${figureText(one.values[row ?? newest] ?? null, language)} ${one.unit}`, signs),
+            sentenceText(`${figureText(one.values[row ?? newest] ?? null, language)} ${one.unit}`, language, signs),
         };
       }),
     ],

@@ -56,7 +56,6 @@ export const dealWords = inBoth({
       FeeExcess: "Fees above their cap",
       Residual: "Equity",
     },
-    classKind: { Senior: "Senior note", Residual: "Equity" },
     principal: {
       LevelPay: "level payments",
       Scheduled: "scheduled",
@@ -74,7 +73,6 @@ export const dealWords = inBoth({
     category: { None: "—", Retail: "Retail", Professional: "Professional", Institutional: "Institutional" },
     pricing: { TakeOrPay: "Take or pay", Metered: "Metered", IndexLinked: "Linked to the index" },
     dateState: { Paid: "Paid", Due: "Due", Scheduled: "Scheduled" },
-    reportState: { Submitted: "Can be challenged", Final: "Final", Skipped: "Skipped" },
     receivable: { Open: "Open", Overdue: "Overdue", Paid: "Paid" },
   },
   ja: {
@@ -108,7 +106,7 @@ export const dealWords = inBoth({
       older: "0.3.0より前のコントラクト",
       noWorkout: "0.3.0のコントラクト",
       standstill: "スタンドスティル中",
-      lowDscr: "DSCRの低下",
+      lowDscr: "元利金カバー率の低下",
       paidOff: "一括返済済み",
       unwindable: "解消を予約済み",
       unwound: "担保は残っていません",
@@ -131,7 +129,6 @@ export const dealWords = inBoth({
       FeeExcess: "上限を超える費用",
       Residual: "劣後持分",
     },
-    classKind: { Senior: "シニアノート", Residual: "劣後持分" },
     principal: {
       LevelPay: "元利均等",
       Scheduled: "予定返済",
@@ -149,7 +146,6 @@ export const dealWords = inBoth({
     category: { None: "—", Retail: "個人", Professional: "プロ投資家", Institutional: "機関投資家" },
     pricing: { TakeOrPay: "テイク・オア・ペイ", Metered: "従量", IndexLinked: "指数連動" },
     dateState: { Paid: "支払済み", Due: "期日到来", Scheduled: "予定" },
-    reportState: { Submitted: "異議申立期間中", Final: "確定", Skipped: "欠落" },
     receivable: { Open: "未払い", Overdue: "延滞", Paid: "支払済み" },
   },
 });

@@ -1,7 +1,7 @@
 import { counted } from "../../server/protocol/plural.ts";
 import { inBoth } from "../language.tsx";
 
-/** Texts of amount fields, and of what every transaction does to a wallet. */
+/** Texts of amount fields and balances. */
 export const fieldWords = inBoth({
   en: {
     malformed: (decimals: number) => `Enter a number with at most ${counted(decimals, "decimal")}`,
@@ -13,13 +13,7 @@ export const fieldWords = inBoth({
     largest: "Max",
     takeMost: (label: string, most: string) => `${label}: use all, ${most}`,
     inWallet: (unit: string) => `${unit} in your wallet`,
-    allow: (spender: string, unit: string) => `Allow ${spender} to use your ${unit}`,
     yourShares: (symbol: string) => `Your ${symbol}`,
-    connect: "Connect a wallet to see your balance.",
-    theFacility: "the facility",
-    theMarkets: "the lending markets",
-    theVault: "the vault",
-    theExchange: "the exchange",
   },
   ja: {
     malformed: (decimals: number) => `小数点以下${String(decimals)}桁までの数値を入力してください`,
@@ -30,13 +24,7 @@ export const fieldWords = inBoth({
     max: "全額",
     largest: "上限額",
     takeMost: (label: string, most: string) => `${label}：全額${most}`,
-    inWallet: (unit: string) => `ウォレット内の${unit}`,
-    allow: (spender: string, unit: string) => `${spender}が${unit}を使用することを許可`,
-    yourShares: (symbol: string) => `保有${symbol}`,
-    connect: "残高を表示するにはウォレットを接続してください。",
-    theFacility: "案件",
-    theMarkets: "レンディング市場",
-    theVault: "ボールト",
-    theExchange: "取引所",
+    inWallet: (unit: string) => `${unit}の残高`,
+    yourShares: (symbol: string) => `${symbol}の保有口数`,
   },
 });

@@ -66,11 +66,10 @@ export const partsWords = inBoth({
     transaction: "Transaction",
     connectFirst: "Connect a wallet to do this",
     step: (place: number, count: number) => `Step ${place} of ${count}`,
-    atBlock: (block: string) => `As of block ${block}`,
   },
   ja: {
     loading: "読み込み中",
-    nothing: "まだ何もありません",
+    nothing: "該当するデータはありません",
     retry: "再試行",
     more: "さらに表示",
     table: "Excel",
@@ -78,7 +77,7 @@ export const partsWords = inBoth({
     copy: "コピー",
     copied: "コピーしました",
     selfDeclared: "（自己申告）",
-    selfDeclaredHint: "アカウント自身が付けた名前で、誰も確認していません。アドレスを照合してください。",
+    selfDeclaredHint: "名称は自己申告で、第三者の確認を受けていません。アドレスを照合してください。",
     stale: "最新ではありません",
     staleAt: (block: string) => `サーバーが応答しません。ブロック${block}時点の数値です。`,
     staleUnknown: "サーバーが応答しません。最後に受信した数値です。",
@@ -130,6 +129,5 @@ export const partsWords = inBoth({
     transaction: "トランザクション",
     connectFirst: "操作するにはウォレットを接続してください",
     step: (place: number, count: number) => `ステップ${place} / ${count}`,
-    atBlock: (block: string) => `ブロック${block}時点`,
   },
 });

@@ -173,8 +173,9 @@ export const JAPANESE_REFUSALS = withSynonyms({
   Market_NotOneAmount: () => "金額、またはこの市場での債務や貸出金が0です。金額とポジションを確認してください。",
   Market_TooMuchCollateral: () => "担保が市場の上限を超えます。口数を減らしてください。",
   Market_BorrowingPaused: () => "この市場では新規の借入が停止されています。返済と引き出しは可能です。",
-  Market_NoIncome: () => "この市場の担保には収益がありません。市場の選択が正しいか確認してください。",
-  Market_IncomeNotLoanToken: () => "収益と債務のトークンが異なるため、返済には使えません。収益を受け取ってください。",
+  Market_NoIncome: () => "この市場の担保には分配金がありません。市場の選択が正しいか確認してください。",
+  Market_IncomeNotLoanToken: () =>
+    "分配金と債務のトークンが異なるため、返済には使えません。分配金を受け取ってください。",
   Market_NotAuthorized: (f) =>
     `${f.text("onBehalf")}に代わって操作する権限がありません。そのアカウントを使用してください。`,
 });

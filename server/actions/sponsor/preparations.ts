@@ -103,7 +103,7 @@ async function borrowerSteps({ contracts }: ActionContext, { deal, operator }: D
   if (deal.ownership !== "loan" || (await contracts.gate.isVerified(operator))) return [];
   const text = {
     en: `The borrower ${operator} needs a credential. It requests one, and presents it once a KYC provider has run rackbond credential sign.`,
-    ja: `借り手${operator}には資格証明が必要です。申請し、KYC事業者が rackbond credential sign で署名した後に提示してください。`,
+    ja: `借り手${operator}には資格証明が必要です。申請し、KYCプロバイダーが rackbond credential sign で署名した後に提示してください。`,
   };
   const commands = [
     "credential request --contact CONTACT --country COUNTRY --category CATEGORY --api $API",

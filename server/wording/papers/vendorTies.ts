@@ -40,7 +40,7 @@ export function vendorTieText(
 ): string {
   const words = VENDOR_TIE_WORDS[language];
   const percent = (100 * Number(assets)) / Number(targetAssets);
-  const share = percent < 0.1 ? "< 0.1 %" : `${Number(percent.toFixed(1))} %`;
+  const share = percent < 0.1 ? "< 0.1%" : `${Number(percent.toFixed(1))}%`;
   const size = assets === undefined ? words.unsized : words.size(amountText(BigInt(assets)), share);
   return words.sentence(vendor, words.kinds[kind], size) + (note === undefined ? "" : ` ${note}`);
 }

@@ -80,7 +80,7 @@ describe("rackbond deal report", () => {
       covenants: { maxLtv: "80%" },
     });
     expect(out).to.match(
-      /Maker invests in this deal: \$1,030,875, equal to 10 % .*\n.*Dealer .*not disclosed.*sponsor's/,
+      /Maker invests in this deal: \$1,030,875, equal to 10% .*\n.*Dealer .*not disclosed.*sponsor's/,
     );
     expect(out).to.contain("If the lessees are unrated");
     expect(readFileSync(join(folder, "own.html"), "utf8")).to.match(

@@ -6,6 +6,7 @@ import { AddressText } from "../../components/AddressText.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
+import { useSentence } from "../../signs.tsx";
 import { Commitment } from "../operator/leases/Commitment.tsx";
 import { DraftActs } from "../operator/leases/DraftsPart.tsx";
 import { useMoneyOf } from "../operator/money.ts";
@@ -24,6 +25,7 @@ export function Offers({ account }: { account: string }) {
 }
 
 function Offer({ draft }: { draft: LeaseDraft }) {
+  const sentence = useSentence();
   const words = useWords(lesseeWords);
   const { language } = useLanguage();
   const { terms, state, operator } = draft;
@@ -44,7 +46,7 @@ function Offer({ draft }: { draft: LeaseDraft }) {
               <Commitment effects={[...paymentLines(terms, { symbol, decimalCount }), ...effects]} />
               <List size="sm" spacing={4}>
                 {warnings.map((warning) => (
-                  <List.Item key={warning.en}>{warning[language]}</List.Item>
+                  <List.Item key={warning.en}>{sentence(warning[language])}</List.Item>
                 ))}
               </List>
               {state === "Signed" && <Text role="status">{words.signed}</Text>}

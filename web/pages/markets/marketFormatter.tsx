@@ -6,7 +6,6 @@ import type { MoneyUnit } from "../../components/Money.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { amountText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { fieldWords } from "../../words/field.ts";
 import { marketsWords } from "./marketsWords.ts";
 
 // The texts of a market, its token, and a text for each kind of figure.
@@ -17,7 +16,6 @@ const WAD_DECIMALS = WAD.toString().length - 1;
 /** The texts and formats that the components and actions of one market use. */
 export interface MarketFormatter {
   words: (typeof marketsWords)["en"];
-  field: (typeof fieldWords)["en"];
   coin: MoneyUnit;
   symbol: string;
   cash: (assets: bigint) => ReactNode;
@@ -31,7 +29,6 @@ export interface MarketFormatter {
 /** The texts and formats for a market with this loan token and collateral. */
 export function useMarketFormatter(loanToken: string | undefined, symbol: string): MarketFormatter {
   const words = useWords(marketsWords) as MarketFormatter["words"];
-  const field = useWords(fieldWords) as MarketFormatter["field"];
   const { language } = useLanguage();
   const { coinOf } = useCoins();
   const coin = coinOf(loanToken);
@@ -39,7 +36,6 @@ export function useMarketFormatter(loanToken: string | undefined, symbol: string
     const { decimalCount, unit } = coin;
     return {
       words,
-      field,
       coin,
       symbol,
       cash: (assets) => <Amount assets={assets} decimalCount={decimalCount} unit={unit} />,
@@ -55,5 +51,5 @@ export function useMarketFormatter(loanToken: string | undefined, symbol: string
             : amountText(healthWad, WAD_DECIMALS, language),
       ratio: (wad) => percentText(wad / 10n ** 14n, language, 1),
     };
-  }, [words, field, coin, symbol, language]);
+  }, [words, coin, symbol, language]);
 }

@@ -18,7 +18,7 @@ import { Section } from "../../components/Section.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
 import { saveFile } from "../../save.ts";
-import { useSentence } from "../../signs.tsx";
+import { useDealSentence } from "../../signs.tsx";
 import { useAttempt } from "../start/useAttempt.ts";
 import { inCurrency } from "./currencySwitch.ts";
 import { CHOICES, fileText, firstTyped, GROUPS, readText, textOf, typedOf, type Typed } from "./dealText.ts";
@@ -33,7 +33,7 @@ const AMOUNTS: readonly (keyof Typed)[] = ["perDollar", "cost", "rentPerGpuHour"
 export function NewDeal({ startOn }: { startOn: string }) {
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
-  const sentence = useSentence();
+  const sentence = useDealSentence();
   const [typed, setTyped] = useState(() => firstTyped(startOn));
   const [file, setFile] = useState<string>();
   const forget = useRef<() => void>(null);
@@ -99,7 +99,7 @@ export function NewDeal({ startOn }: { startOn: string }) {
                 data-testid="terms"
                 style={{ whiteSpace: "pre-wrap", overflowWrap: "anywhere" }}
               >
-                {summary.join("\n")}
+                {summary.map(sentence).join("\n")}
               </Text>
             </Fold>
           )}

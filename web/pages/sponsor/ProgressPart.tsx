@@ -36,6 +36,7 @@ const ASK_MS = 15_000;
 
 /** The stages of an application, read through the visitor's wallet. */
 export function ProgressPart({ application }: { application: Application }) {
+  const sentence = useSentence();
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
   const readChain = useChainReader();
@@ -84,7 +85,7 @@ export function ProgressPart({ application }: { application: Application }) {
         )}
         {data?.warnings.map((warning) => (
           <Alert key={warning.en} color="yellow">
-            {warning[language]}
+            {sentence(warning[language])}
           </Alert>
         ))}
         {done.length > 0 && (

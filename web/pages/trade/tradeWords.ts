@@ -98,7 +98,7 @@ export const tradeWords = inBoth({
     expires: "有効期間",
     days: (count: number) => `${String(count)}日`,
     accrued: "経過利息を含む",
-    accruedHint: "買い手は、前回の支払日以降の経過利息も支払います（価格の2%が上限）。",
+    accruedHint: "買い手は、前回の分配日以降の経過利息も支払います（価格の2%が上限）。",
     priceAssets: "代金",
     accruedAssets: "経過利息",
     fee: "取引所の手数料",

@@ -20,10 +20,10 @@ import { Section } from "../../components/Section.tsx";
 import { Answered, Loading } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { TryRole } from "../../demo/TryRole.tsx";
-import { amountText, percentText, withSigns } from "../../format.ts";
+import { percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
-import { useSigns } from "../../signs.tsx";
+import { useAmountText } from "../../signs.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { vaultWords } from "./vaultWords.ts";
 import {
@@ -151,8 +151,7 @@ function Totals({ vault, formatter }: { vault: Vault; formatter: VaultFormatter 
   const price = (wad: string) => <Amount assets={wad} decimalCount={WAD_DECIMALS} unit={coin.unit} digitCount={4} />;
   const [exitWad, entryWad] = [BigInt(vault.exitWad), BigInt(vault.entryWad)];
   const gapBps = entryWad === 0n ? 0n : ((entryWad - exitWad) * 10_000n) / entryWad;
-  const signs = useSigns();
-  const text = (assets: bigint) => withSigns(`${amountText(assets, coin.decimalCount, language)} ${coin.unit}`, signs);
+  const text = useAmountText(coin);
   const waitingAssets =
     vault.totalShares === "0"
       ? 0n

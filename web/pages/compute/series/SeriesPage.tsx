@@ -7,7 +7,8 @@ import { Figure, Figures } from "../../../components/Figure.tsx";
 import { IfOpen } from "../../../components/IfOpen.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Answered } from "../../../components/States.tsx";
-import { useWords } from "../../../language.tsx";
+import { periodText } from "../../../format.ts";
+import { useLanguage, useWords } from "../../../language.tsx";
 import { computeWords } from "../computeWords.ts";
 import { AccessText, useRecordTexts } from "../record.tsx";
 import { ResalesPart } from "../ResalesPart.tsx";
@@ -23,13 +24,17 @@ export default function SeriesPage() {
   const market = useWords(computeWords);
   const words = useWords(seriesWords);
   const answer = useAnswer("/v1/compute/series/:seriesId", { params: { seriesId } });
+  const { language } = useLanguage();
   const series = answer.data;
   return (
     <>
       <PageHead
         title={series === undefined ? market.series : words.title(seriesName(BigInt(series.seriesId)))}
         badge={series && <SeriesState state={series.state} />}
-        lead={series && `${series.grade.modelName} · ${market.lotIn(series.lotId, series.grade.country)}`}
+        lead={
+          series &&
+          `${series.grade.modelName} · ${market.lotIn(series.lotId, series.grade.country)} · ${periodText(series.fromAt, series.endAt, language)}`
+        }
         above={
           <Anchor component={Link} href="/compute" size="sm">
             {market.title}
@@ -44,7 +49,7 @@ export default function SeriesPage() {
 }
 
 function OneSeries({ series }: { series: Series }) {
-  const { words: market, price, cash, time, period } = useFormatter();
+  const { words: market, price, cash, time } = useFormatter();
   const words = useWords(seriesWords);
   const { available, over, burned } = useRecordTexts();
   const { seriesId, spot, funds, doubtedAt, lotRecord, hosting } = series;
@@ -55,10 +60,7 @@ function OneSeries({ series }: { series: Series }) {
           <Figure label={market.price} note={spot === null ? words.posted : words.forHour(time(spot.hourAt))}>
             {price(spot?.priceAssets ?? series.pricing.postedAssets)}
           </Figure>
-          <Figure
-            label={market.free}
-            note={period({ fromAt: series.fromAt, untilAt: series.endAt })}
-          >{`${spot?.freeGpuCount ?? "—"} / ${series.gpuCount}`}</Figure>
+          <Figure label={market.free}>{`${spot?.freeGpuCount ?? "—"} / ${series.gpuCount}`}</Figure>
           <Figure label={words.floor} note={`${words.cap}: ${price(series.pricing.capAssets)}`}>
             {price(series.floor.dayAssets)}
           </Figure>

@@ -55,7 +55,7 @@ export function SalesPart({ series: { seriesId, supply, gpuCount } }: { series: 
   const hours = useList("/v1/compute/series/:seriesId/hours", "after", { params: { seriesId } });
   return (
     <>
-      <Section title={words.supply} lead={words.supplyLead} isBare>
+      <Section title={words.supply} lead={words.supplyLead}>
         <Figures perRow={6}>
           {SUPPLY.map((name) => (
             <Figure key={name} label={words.units[name]}>
@@ -135,7 +135,7 @@ export function TermsPart({ series }: { series: Series }) {
   if (series.hosting !== null) pairs.unshift([AS_STATED[language], machineText(series.hosting.machine)[language]]);
   return (
     <Section title={words.terms}>
-      <dl className="pairs">
+      <dl className="facts" style={{ maxWidth: 760 }}>
         {pairs.map(([name, value]) => (
           <Fragment key={name}>
             <dt>{name}</dt>

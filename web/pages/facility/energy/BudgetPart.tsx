@@ -1,13 +1,14 @@
 import { Stack, Text, Title } from "@mantine/core";
 import type { LotBudget } from "../../../../server/schemas/energy.ts";
 import { BUDGET_WORDS } from "../../../../server/wording/budgetWords.ts";
+import { useMoney } from "../../../components/Money.tsx";
 import { useLanguage } from "../../../language.tsx";
-import { useAmountText } from "./useAmountText.ts";
+import { useAmountText } from "../../../signs.tsx";
 
 /** The operating budget of a prospectus, if it has one. */
 export function BudgetPart({ budgets = [] }: { budgets: readonly LotBudget[] | undefined }) {
   const words = BUDGET_WORDS[useLanguage().language];
-  const amount = useAmountText();
+  const amount = useAmountText(useMoney());
   if (budgets.length === 0) return null;
   return (
     <Stack gap={6}>

@@ -13,8 +13,8 @@ import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { amountText, countText, dateText, percentText, timeText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
+import { useAmountText } from "../../../signs.tsx";
 import { energyWords } from "./energyWords.ts";
-import { useAmountText } from "./useAmountText.ts";
 
 /** A month of the operating budget beside the meters and the fee. */
 export function EnergySection({ facility: { address } }: { facility: Facility }) {
@@ -66,7 +66,7 @@ export function EnergySection({ facility: { address } }: { facility: Facility })
 function Compared({ comparison }: { comparison: EnergyComparison }) {
   const words = useWords(energyWords);
   const { language } = useLanguage();
-  const amount = useAmountText();
+  const amount = useAmountText(useMoney());
   const { decimalCount } = useMoney();
   const { budgeted, metered, feeAssets, feeBps, rentAssets, isInvoiced, fromAt, untilAt } = comparison;
   const unmeasuredHours = Math.round(Number(comparison.unmeasuredGpuSec) / (HOUR_SEC / 10)) / 10;
@@ -130,7 +130,7 @@ function Compared({ comparison }: { comparison: EnergyComparison }) {
 function SidesTable({ comparison: { budgeted, metered, mwhPriceAssets } }: { comparison: EnergyComparison }) {
   const words = useWords(energyWords);
   const { language } = useLanguage();
-  const amount = useAmountText();
+  const amount = useAmountText(useMoney());
   const { decimalCount } = useMoney();
   const kWh = (tenths: bigint) => `${amountText(tenths, 1, language, 1)} kWh`;
   const rowsOf = (

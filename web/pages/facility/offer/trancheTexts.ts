@@ -4,7 +4,7 @@ import { WAD } from "../../../../server/protocol/units.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import type { FacilityClass } from "../../../../server/schemas/facilities.ts";
 import { shownName } from "../../../../server/wording/givenNames.ts";
-import { dateText, percentText, priceText, withSigns } from "../../../format.ts";
+import { dateText, percentText, priceText, sentenceText } from "../../../format.ts";
 import type { Language } from "../../../language.tsx";
 import type { Facts } from "../minute/explained.ts";
 import { trancheWords } from "./trancheWords.ts";
@@ -46,7 +46,7 @@ export function headlinesOf(facts: Facts, of: FacilityClass, returns: Returns) {
     yield: { label: isCallable ? words.toWorst : words.yield, text, note, className },
     loss: lossOf(words.defaultLoss, results.Default),
     downturn: facility.ownership === "loan" ? undefined : lossOf(words.downturnLoss, results.Downturn),
-    worstStory: isCallable ? withSigns(story[language], signs) : undefined,
+    worstStory: isCallable ? sentenceText(story[language], language, signs) : undefined,
   };
 }
 

@@ -3,9 +3,9 @@ import { Link } from "wouter";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import { HOLDER_WORDS, holderNotesOf, type HolderNote } from "../../../../server/wording/holderNotes.ts";
 import { useWholeList } from "../../../api/api.tsx";
-import { amountText, deadlineText, withSigns } from "../../../format.ts";
+import { deadlineText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { useSigns } from "../../../signs.tsx";
+import { useAmountText } from "../../../signs.tsx";
 import { ActionLink } from "../../actions/ActionLink.tsx";
 import { workoutWords } from "./workoutWords.ts";
 
@@ -14,9 +14,7 @@ export function HolderNotes({ facility }: { facility: Facility }) {
   const { language } = useLanguage();
   const words = HOLDER_WORDS[language];
   const { others, orders } = useWords(workoutWords);
-  const signs = useSigns();
-  const amount = (assets: string) =>
-    withSigns(`${amountText(assets, facility.assetDecimalCount, language)} ${facility.assetSymbol}`, signs);
+  const amount = useAmountText({ decimalCount: facility.assetDecimalCount, unit: facility.assetSymbol });
   const time = (at: string) => deadlineText(at, language);
   const asked = { params: { address: facility.address } };
   const auctions = useWholeList("/v1/facilities/:address/auctions", "after", asked).data ?? [];

@@ -4,6 +4,7 @@ import type { DebtFigure } from "../../../../server/actions/sponsor/debtFigures.
 import { LOAN_WORDS } from "../../../../server/wording/loanWords.ts";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { useLanguage } from "../../../language.tsx";
+import { useSentence } from "../../../signs.tsx";
 import "../operator.css";
 
 /** The first three figures are large. `children` are further ones. */
@@ -32,12 +33,13 @@ export function LoanFigures({ figures, children }: { figures: readonly DebtFigur
 
 /** What keeps the loan's button disabled. */
 export function Obstacles({ lines, children }: { lines: readonly string[]; children?: ReactNode }) {
+  const sentence = useSentence();
   const { language } = useLanguage();
   if (lines.length === 0) return null;
   return (
     <Alert color="yellow" role="note" title={LOAN_WORDS[language].inTheWay}>
       {lines.map((line) => (
-        <div key={line}>{line}</div>
+        <div key={line}>{sentence(line)}</div>
       ))}
       {children}
     </Alert>

@@ -31,7 +31,7 @@ import { WalletFailure } from "../../../components/WalletFailure.tsx";
 import { amountText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { saveFile } from "../../../save.ts";
-import { useUnitText } from "../../../signs.tsx";
+import { useSentence, useUnitText } from "../../../signs.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { fieldText } from "../../actions/formTexts.ts";
 import { SkipToReport } from "../SkipToReport.tsx";
@@ -111,6 +111,7 @@ function givenOf(typed: Readonly<Record<string, string>>): Record<string, string
 }
 
 function Proposed({ lotId }: { lotId: string }) {
+  const sentence = useSentence();
   const words = useWords(financingWords);
   const { language } = useLanguage();
   const [typed, setTyped] = useState<Record<string, string>>({});
@@ -142,7 +143,7 @@ function Proposed({ lotId }: { lotId: string }) {
         </SimpleGrid>
       </Fold>
       {error instanceof Refusal && language in error.facts ? (
-        <Alert color="yellow">{String(error.facts[language])}</Alert>
+        <Alert color="yellow">{sentence(String(error.facts[language]))}</Alert>
       ) : error !== null ? (
         <WalletFailure error={error} />
       ) : data === undefined ? (
@@ -164,6 +165,7 @@ interface TermSheetProps {
 }
 
 function TermSheet({ proposal, missing, deposit, hasCredential, isStale }: TermSheetProps) {
+  const sentence = useSentence();
   const { priceDates, saveDeal, applyHint, paysDeposit, needsCredential } = useWords(financingWords);
   const { language } = useLanguage();
   const { symbol, decimalCount } = proposal.unit;
@@ -182,7 +184,7 @@ function TermSheet({ proposal, missing, deposit, hasCredential, isStale }: TermS
       </Obstacles>
       {warnings.map((line) => (
         <Alert key={line} color="yellow" role="note">
-          {line}
+          {sentence(line)}
         </Alert>
       ))}
       <Group className="surface" p="md" justify="space-between">
@@ -196,7 +198,7 @@ function TermSheet({ proposal, missing, deposit, hasCredential, isStale }: TermS
         <Fold title={words.terms}>
           <List size="sm" spacing={4} maw={860} pe="md">
             {terms.map((line) => (
-              <List.Item key={line}>{line}</List.Item>
+              <List.Item key={line}>{sentence(line)}</List.Item>
             ))}
           </List>
           <Button variant="default" size="xs" mt="sm" onClick={save}>

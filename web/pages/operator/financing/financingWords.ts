@@ -208,7 +208,7 @@ export const financingWords = inBoth({
     financed: (amount: string) => `このロットで${amount}を調達しています。`,
     drawAmount: "引き出す額",
     payOperator: "ロットのGPU事業者に支払う",
-    draw: "引き出す",
+    draw: "引出",
     drawTitle: (id: string) => `ロット${id}で引き出す`,
     releaseStep: "案件が担保を解除する",
     releaseHint:

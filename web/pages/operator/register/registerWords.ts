@@ -151,7 +151,7 @@ export const registerWords = inBoth({
     unreadable: "ファイルを読み込めませんでした。もう一度選択してください。",
     listFile: "一覧",
     keyFiles: (count: string) => `鍵ファイル${count}件`,
-    remove: "取り消す",
+    remove: "取消",
     faultsTitle: (count: string) => `${count}件の誤りがあります`,
     faultsLead: "まだ登録できません。不足しているものを追加するか、ファイルを修正してもう一度ドロップしてください。",
     faultsMore: (count: string) => `ほか${count}件の誤りは表示していません`,

@@ -50,10 +50,10 @@ export function ServicingPart({ facility }: { facility: Facility }) {
         {(servicing) =>
           servicingSheet(facility, servicing, language, reader).map(({ name, title, lead, warning, tables }) => (
             <div key={name} data-testid={name}>
-              <Section title={sentence(title)} lead={lead}>
+              <Section title={sentence(title)} lead={lead && sentence(lead)}>
                 {warning !== undefined && (
                   <Alert color="yellow" mb="md">
-                    {warning}
+                    {sentence(warning)}
                   </Alert>
                 )}
                 {tables.length > 0 && (
