@@ -198,6 +198,11 @@ export function sentenceText(text: string, spoken: Spoken, signs: Signs, timeZon
     .join("");
 }
 
+/** Whether a text has words. Prose in only one language is a user's, who may be about to sign it as it stands. */
+export function isProse(text: string): boolean {
+  return /\b[a-z]{2,}\b|[\u3041-\u9fff]/.test(text);
+}
+
 /** The hours from one time until another in a time zone, by default the visitor's, which it names. */
 export function periodText(
   fromAt: bigint | number | string,

@@ -7,6 +7,7 @@ import {
   countText,
   dateText,
   epochText,
+  isProse,
   localTimeText,
   percentText,
   periodText,
@@ -74,6 +75,11 @@ describe("what the portal shows", () => {
     it("names the token of a credit report's dollars", () => {
       expect(withDollarsAs("Of $6,500,000, it pays $2.50.", "tUSD")).to.equal("Of 6,500,000 tUSD, it pays 2.50 tUSD.");
       expect(withDollarsAs("The $1.5m Fund", "tUSD")).to.equal("The $1.5m Fund");
+    });
+
+    it("tells a user's prose from a bare figure", () => {
+      const texts = ["5 % is due on 2027-04-14", "2027-04-14に終了", "2027-04-14", "9.96 %", "12.50 tEUR"];
+      expect(texts.map(isProse)).to.deep.equal([true, true, false, false, false]);
     });
 
     it("keeps names, files, commands, quotations and what is to be typed", () => {

@@ -4,7 +4,7 @@ import { ranked } from "../../server/actions/ranks.ts";
 import { unitOf } from "../../server/actions/wallet.ts";
 import { Amount } from "../components/Amount.tsx";
 import { When } from "../components/When.tsx";
-import { amountText, percentText } from "../format.ts";
+import { amountText, isProse, percentText } from "../format.ts";
 import { useLanguage, type Language } from "../language.tsx";
 import { useSentence } from "../signs.tsx";
 import type { Chain } from "../wallet/chain.ts";
@@ -73,7 +73,7 @@ function FigureText({ figure }: { figure: Figure }) {
   const sentence = useSentence();
   if (figure === null) return "—";
   if (typeof figure === "string" || "en" in figure) {
-    const text = sentence(typeof figure === "string" ? figure : figure[language]);
+    const text = typeof figure !== "string" ? sentence(figure[language]) : isProse(figure) ? figure : sentence(figure);
     const prose = /[.。]$/.test(text) && ({ display: "block", textAlign: "start", fontWeight: 400 } as const);
     return <span style={{ whiteSpace: "normal", overflowWrap: "anywhere", ...prose }}>{text}</span>;
   }

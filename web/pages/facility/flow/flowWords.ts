@@ -35,7 +35,7 @@ export const flowWords = inBoth({
     cameIn: (unit: string) => `Came in, ${unit}`,
     gpus: (count: string) => counted(count, "GPU"),
     step: (tranche: string, step: string) => `${tranche} ${step.toLowerCase()}`,
-    holders: (tranche: string) => `${tranche} holders`,
+    holders: (tranche: string) => tranche + " holders",
   },
   ja: {
     title: "賃料から分配まで",
