@@ -1,5 +1,6 @@
 import { amountOf } from "../../model/dealFile.ts";
 import { loanOf } from "../../model/financing/loan.ts";
+import { begun } from "../../protocol/begun.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { BPS, DAY_SEC } from "../../protocol/units.ts";
@@ -49,7 +50,7 @@ const WORDS = {
   earlyConsent: { en: "I accept that the interest starts early.", ja: "利息が予定より早く発生することに同意します。" },
   early: (day: string) => ({
     en: `Added to the first payment for interest before ${day}, about`,
-    ja: `${day} より前の利息として初回に加わる額（概算）`,
+    ja: `${day}より前の利息として初回に加わる額（概算）`,
   }),
 };
 
@@ -83,17 +84,24 @@ export async function missingDepositOf({ contracts: { bonds } }: ActionContext, 
  * not the proposed loan, because these figures would then be wrong.
  */
 export async function appliedLoanOf(context: ActionContext, applicationId: string) {
-  const dossier = await dossierOf(context, applicationId);
-  const { sponsor, operator, payees, facility: address, unit } = dossier;
+  return await appliedLoanIn(context, await dossierOf(context, applicationId));
+}
+
+async function appliedLoanIn(context: ActionContext, dossier: Dossier) {
+  const { sponsor, operator, payees, facility: address, unit, deal, lotIds } = dossier;
   const isOwn = [sponsor, operator, ...payees].every((one) => one.toLowerCase() === context.account.toLowerCase());
-  const filed = isOwn ? await filedLoanOf(context, dossier) : undefined;
+  if (!isOwn || deal.ownership !== "loan" || lotIds.length !== 1) return undefined;
+  const lotId = BigInt(lotIds[0]!);
+  const raising = address === null ? null : begun(raiseOf(context, dossier, address, lotId));
+  const standing = begun(Promise.all([chainTimeAt(context), missingDepositOf(context, lotId)]));
+  const filed = await filedLoanOf(context, dossier);
   if (filed?.isAsProposed !== true) return undefined;
   const { leased, closing, choices, file } = filed;
   const loan = loanOf(leased, closing, choices, choices.principalAssets, file);
-  const raise = address === null ? null : await raiseOf(context, dossier, address, leased.lotId);
+  const raise = await raising;
   if (raise === undefined) return undefined;
 
-  const [nowAt, depositAssets] = await Promise.all([chainTimeAt(context), missingDepositOf(context, leased.lotId)]);
+  const [nowAt, depositAssets] = await standing;
   const isSubscribed = raise?.raisedAssets === loan.principalAssets;
   const lacksEquity = raise?.equityAssets !== 0n;
   const isEarly = isTooEarly(Number(nowAt), Number(loan.closingAt));
@@ -136,14 +144,15 @@ async function raiseOf(context: ActionContext, { deal, operator }: Dossier, addr
   };
 }
 
-async function demandApplied(context: ActionContext, applicationId: string): Promise<AppliedLoan> {
-  const applied = await appliedLoanOf(context, applicationId);
+async function demandApplied(context: ActionContext, dossier: Dossier): Promise<AppliedLoan> {
+  const { applicationId } = dossier;
+  const applied = await appliedLoanIn(context, dossier);
   demand(
     applied !== undefined && applied.stage !== "lapsed" && (applied.raise !== null || applied.dossier.closing === null),
     "Loan_Changed",
     {
       en: `Application ${applicationId} has ended, or differs from the proposed loan. Open the application to see why.`,
-      ja: `申請 ${applicationId} は終了したか、提案された融資と異なります。申請のページで理由を確認してください。`,
+      ja: `申請${applicationId}は終了したか、提案された融資と異なります。申請のページで理由を確認してください。`,
     },
   );
   return applied;
@@ -168,7 +177,7 @@ export async function planRestOfApply(
   applicationId: string,
   format: PriceFormatter,
 ): Promise<Plan> {
-  const applied = await demandApplied(context, applicationId);
+  const applied = await demandApplied(context, await dossierOf(context, applicationId));
   const { dossier, leased, raise, isEarly } = applied;
   const prospectus =
     raise?.isPublished === false
@@ -206,7 +215,9 @@ export async function planLoanDraw(
   applicationId: string,
   format: PriceFormatter,
 ): Promise<Plan> {
-  const applied = await demandApplied(context, applicationId);
+  const dossier = await dossierOf(context, applicationId);
+  const comparing = begun(demandNoDuplicate(context, { lotId: BigInt(dossier.lotIds[0] ?? 0), purpose: "bond" }));
+  const applied = await demandApplied(context, dossier);
   const { raise, unit, leased, stage } = applied;
   demand(raise !== null && stage === "draw", "Loan_NotRaised", {
     en: "The loan is not approved, published and subscribed yet. Wait for that, and then draw.",
@@ -220,15 +231,16 @@ export async function planLoanDraw(
   demandNoObstacle("Loan_Obstacles", lead, obstacles, unit);
   demand(drawAssets <= BigInt(advance.advanceAssets), "Loan_Changed", {
     en: `The lot's value has fallen, and no longer carries the whole loan. Open application ${applicationId} to draw less.`,
-    ja: `ロットの価値が下がり、全額は引き出せません。申請 ${applicationId} のページで、より少ない額を引き出してください。`,
+    ja: `ロットの価値が下がり、全額は引き出せません。申請${applicationId}のページで、より少ない額を引き出してください。`,
   });
+  const equity = begun(planEquity(context, applied));
   const paidAssets = drawAssets + (await context.contracts.facility(advance.facility).claimableAssets(context.account));
-  const shared = drawAssets === 0n ? [] : await demandNoDuplicate(context, { lotId: leased.lotId, purpose: "bond" });
+  const shared = drawAssets === 0n ? [] : await comparing;
   const plan = chained(
     { steps: [], effects: sheetEffects(applied, format), warnings: [...shared, ...commitmentsOf(leased, format)] },
     await timingOf(context, applied, format),
     await planDeposit(context, leased.lotId),
-    await planEquity(context, applied),
+    await equity,
     {
       steps: await drawSteps(context, leased.lotId, raise, paidAssets),
       effects: folded({ label: WORDS.paid, after: inCents(paidAssets, unit) }),
