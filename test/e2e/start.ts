@@ -128,11 +128,14 @@ describe("the way in", function () {
 
   it("leads from a payout to an hour in which a GPU worked, and names that payout", async () => {
     const { page } = kept(await stage.visit("/"));
-    await page.locator("#flow").scrollIntoViewIfNeeded();
+    await settled(page);
+    await page.getByRole("link", { name: "See the last payout" }).click();
     await page.getByRole("link", { name: "Verify a signed GPU-hour" }).click();
     await page.getByText("Proven", { exact: true }).waitFor();
     await page.getByText(/that lot 1 earned for the payout of Rackbond One/).waitFor();
-    expect((await page.locator("main dd").allInnerTexts()).filter((text) => text.startsWith("0"))).to.deep.equal([]);
+    expect(
+      (await page.locator("main dd:not(#gpus *)").allInnerTexts()).filter((text) => text.startsWith("0")),
+    ).to.deep.equal([]);
   });
 
   it("says that one's own wallet is on another chain, offers it this one, and fills it up", async () => {

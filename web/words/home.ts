@@ -44,10 +44,16 @@ export const homeWords = inBoth({
     changed: "Lots or leases differ from the listing",
     nextPayment: "Next payment",
     path: {
-      rack: { title: "Signed at the host", text: "Every hour, for each of its GPUs." },
-      shield: { title: "Confirmed by several oracles", text: "Anyone can challenge it for a day." },
-      paper: { title: "Invoiced from the meter", text: "The lease contract computes the rent." },
-      order: { title: "Paid in order", text: "Holders then claim their money." },
+      rack: "Signed at the host",
+      shield: "Confirmed by several oracles",
+      paper: "Invoiced from the meter",
+      order: "Paid in order",
+    },
+    pathNotes: {
+      rack: "Every hour, for each of its GPUs.",
+      shield: "Anyone can challenge it for a day.",
+      paper: "The lease contract computes the rent.",
+      order: "Holders then claim their money.",
     },
     doors: {
       investor: "Earn a share of the rent",
@@ -96,11 +102,12 @@ export const homeWords = inBoth({
     noPool: "GPUとリース先を読み込めませんでした",
     changed: "掲載したロットまたはリースに変更あり",
     nextPayment: "次回分配日",
-    path: {
-      rack: { title: "ホストで署名", text: "毎時、GPUごとに署名します。" },
-      shield: { title: "複数のオラクルが確認", text: "1日間は誰でも異議を申し立てられます。" },
-      paper: { title: "計測値から請求", text: "コントラクトが賃料を計算します。" },
-      order: { title: "順位どおりに分配", text: "保有者が分配金を受け取ります。" },
+    path: { rack: "ホストで署名", shield: "複数のオラクルが確認", paper: "計測値から請求", order: "順位どおりに分配" },
+    pathNotes: {
+      rack: "毎時、GPUごとに署名します。",
+      shield: "1日間は誰でも異議を申し立てられます。",
+      paper: "コントラクトが賃料を計算します。",
+      order: "保有者が分配金を受け取ります。",
     },
     doors: { investor: "賃料から分配金を得る", operator: "GPUを担保に借り入れる", auditor: "分配金を再計算する" },
   },

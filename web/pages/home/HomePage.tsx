@@ -84,13 +84,7 @@ export default function HomePage() {
             <FacilityTable caption={words.trouble} facilities={troubled} />
           </Section>
         )}
-        {hasPaid ? (
-          <Payout key={featured.address} facility={featured} />
-        ) : (
-          <div className="section card">
-            <PathOfAnHour />
-          </div>
-        )}
+        <Payout facility={hasPaid ? featured : undefined} />
         <Doors />
       </div>
     </>
@@ -119,13 +113,19 @@ function WayIn({ offer }: { offer: Tranche | undefined }) {
 }
 
 /** The picture's code and figures are loaded when the visitor scrolls near it. */
-function Payout({ facility }: { facility: Facility }) {
+function Payout({ facility }: { facility: Facility | undefined }) {
   const { ref, entry } = useIntersection({ rootMargin: "100px" });
-  const isSeen = useOnce(entry?.isIntersecting === true);
+  const isSeen = useOnce(facility !== undefined && entry?.isIntersecting === true);
   return (
-    <div id="flow" ref={ref} style={{ minHeight: 480 }}>
+    <div id="flow" ref={ref}>
       <Suspense fallback={<Loading />}>
-        {isSeen && <FlowSection facility={facility} footer={<PathOfAnHour />} />}
+        {isSeen && facility ? (
+          <FlowSection key={facility.address} facility={facility} footer={<PathOfAnHour />} />
+        ) : (
+          <div className="section card">
+            <PathOfAnHour />
+          </div>
+        )}
       </Suspense>
     </div>
   );

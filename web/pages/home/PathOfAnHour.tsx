@@ -5,7 +5,7 @@ import { homeWords } from "../../words/home.ts";
 
 /** How a GPU-hour becomes a payout, in four steps. */
 export function PathOfAnHour() {
-  const { path } = useWords(homeWords);
+  const { path, pathNotes } = useWords(homeWords);
   return (
     <SimpleGrid component="ol" cols={{ base: 1, xs: 2, md: 4 }} my={6} p={0}>
       {(["rack", "shield", "paper", "order"] as const).map((step) => (
@@ -14,8 +14,8 @@ export function PathOfAnHour() {
             <Glyph name={step} />
           </span>
           <div>
-            <b>{path[step].title}</b>
-            <small>{path[step].text}</small>
+            <b>{path[step]}</b>
+            <small>{pathNotes[step]}</small>
           </div>
         </li>
       ))}

@@ -28,7 +28,7 @@ export function Warnings({ facility, pool }: { facility: Facility; pool?: Facili
     ),
     (evidenceClass === 0 || evidenceClass === 1) && words.weak(evidence[`c${evidenceClass}`]),
     relatedPartyBps > 0 && words.related(percentText(relatedPartyBps, language, 1)),
-    (pool?.listingWarningCount ?? 0) > 0 && words.changed,
+    facility.state === "Raising" && (pool?.listingWarningCount ?? 0) > 0 && words.changed,
   ].filter(Boolean);
   return warnings.length > 0 && <small className="warn">{[...new Set(warnings)].join(" · ")}</small>;
 }
