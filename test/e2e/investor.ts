@@ -276,8 +276,8 @@ describe("investor's story", function () {
     const path = `/trade?class=${place().classTokens[0]!}`;
     const before = await cash();
     await page.goto(path);
-    await page.getByText("Place an order", { exact: true }).first().click();
     await page.getByText("Sell", { exact: true }).first().click();
+    await page.getByText("Place an order", { exact: true }).first().click();
     await field("Shares").fill("40"); // all are bought, so only the dealer's orders stay
     await field("Price per share").fill("0.98");
     expect(await act("Place an order")).to.match(/You ask for[^]*39\.20/);

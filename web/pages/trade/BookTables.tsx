@@ -28,7 +28,7 @@ function MakerName({ maker }: { maker: string }) {
   const profile = useProfile(maker);
   if (profile === undefined) return null;
   return (
-    <Text size="xs" c="var(--mantine-color-text)" title={maker} maw={140} style={{ whiteSpace: "normal" }}>
+    <Text size="xs" c="var(--mantine-color-text)" title={maker} maw={220} style={{ whiteSpace: "normal" }}>
       <bdi>{profile.name}</bdi> {words.selfDeclared}
     </Text>
   );
@@ -62,7 +62,9 @@ function Side({ title, empty, offers, tone, formatter }: SideProps) {
           <Table className="table figures" verticalSpacing={5} horizontalSpacing={6}>
             <Table.Thead>
               <Table.Tr>
-                <Table.Th scope="col">{words.price}</Table.Th>
+                <Table.Th scope="col" ps="xs">
+                  {words.price}
+                </Table.Th>
                 <Table.Th scope="col" className="end">
                   {words.accrued}
                 </Table.Th>
@@ -72,7 +74,7 @@ function Side({ title, empty, offers, tone, formatter }: SideProps) {
                 <Table.Th scope="col" className="end">
                   {words.shares}
                 </Table.Th>
-                <Table.Th scope="col" className="end">
+                <Table.Th scope="col" className="end" pe="xs">
                   {words.sum}
                 </Table.Th>
               </Table.Tr>
@@ -87,7 +89,7 @@ function Side({ title, empty, offers, tone, formatter }: SideProps) {
                     className={`depth ${tone}-depth`}
                     style={{ "--depth": `${String(depth)}%` }}
                   >
-                    <Table.Td className={tone}>
+                    <Table.Td className={tone} ps="xs" w="34%">
                       {price(priceWad(order))}
                       {order.maker.toLowerCase() === account?.toLowerCase() && (
                         <Text span size="xs" c="dimmed" ms={6}>
@@ -99,7 +101,9 @@ function Side({ title, empty, offers, tone, formatter }: SideProps) {
                     <Table.Td className="end">{quote === undefined ? "—" : price(quote.dirtyWad)}</Table.Td>
                     <Table.Td className="end">{formatter.yieldOf(quote)}</Table.Td>
                     <Table.Td className="end">{shares(fillableShares)}</Table.Td>
-                    <Table.Td className="end">{shares(sums[place]!)}</Table.Td>
+                    <Table.Td className="end" pe="xs">
+                      {shares(sums[place]!)}
+                    </Table.Td>
                   </Table.Tr>
                 );
               })}

@@ -1,6 +1,5 @@
-import { SegmentedControl, Select, Stack, Switch } from "@mantine/core";
+import { Select, Stack, Switch } from "@mantine/core";
 import { useState } from "react";
-import { useSearchParams } from "wouter";
 import { askingOnce } from "../../../server/actions/askingOnce.ts";
 import { amountsAt, orderPlan } from "../../../server/actions/orders.ts";
 import { withReturns } from "../../../server/actions/returns.ts";
@@ -9,6 +8,7 @@ import { planned } from "../../action/planned.tsx";
 import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
 import { clearing } from "../../components/clearing.ts";
 import { useOwn } from "../../own.ts";
+import { useSide } from "../facility/actions/useSide.tsx";
 import { WAD_DECIMALS, type TradeFormatter } from "./tradeFormatter.tsx";
 
 const LIVES_DAYS = [1, 7, 30] as const;
@@ -23,8 +23,7 @@ export function OrderForm({
   classIndex: number;
 }) {
   const { words, of } = formatter;
-  const [search] = useSearchParams();
-  const [isBuying, setBuying] = useState(search.get("side") !== "sell");
+  const { isBuying, control } = useSide();
   const amount = useAmountInput(of.coin.decimalCount);
   const price = useAmountInput(WAD_DECIMALS);
   const held = useOwn(["trade", of.token], (chain) => chain.contracts.classToken(of.token).balanceOf(chain.account));
@@ -44,12 +43,7 @@ export function OrderForm({
   });
   return (
     <Stack className="card">
-      <SegmentedControl
-        aria-label={words.side}
-        value={isBuying ? "buy" : "sell"}
-        onChange={(value) => setBuying(value === "buy")}
-        data={(["buy", "sell"] as const).map((value) => ({ value, label: words[value] }))}
-      />
+      {control}
       <AmountField isLarge label={words.shares} input={amount} unit={of.symbol} most={isBuying ? undefined : held} />
       <AmountField label={words.orderPrice} input={price} unit={of.coin.unit} hint={words.orderPriceHint} />
       <Select

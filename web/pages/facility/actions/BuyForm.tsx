@@ -41,7 +41,7 @@ export function BuyForm({ facts, of, input, tranche }: TrancheProps & { input: A
   const limitAssets = mostChargedAssets(own ?? {}, purchase.fills);
   const cleanWad = purchase.shares > 0n ? priceWad({ assets: purchase.priceAssets, shares }) : quote?.cleanWad;
   const price = cleanWad === undefined ? "—" : priceText(cleanWad, language);
-  const parBps = isSenior && !isRaising && cleanWad !== undefined ? ofParBps(cleanWad, of) : null;
+  const parBps = isSenior && asks.length > 0 && cleanWad !== undefined ? ofParBps(cleanWad, of) : null;
   const [isOffered, first, last] = [offeredAssets > 0n || isBookFailed, payments[0], payments.at(-1)];
   const action = tradeAction(
     { facts, of, outcomes: tranche.outcomes, side: isRaising ? "subscribe" : "buy" },
@@ -49,7 +49,7 @@ export function BuyForm({ facts, of, input, tranche }: TrancheProps & { input: A
     assets,
   );
   const notes = [
-    limitAssets > purchase.totalAssets && words.atMost(money(upToCents(limitAssets, coin.decimalCount))),
+    isSenior && limitAssets > purchase.totalAssets && words.atMost(money(upToCents(limitAssets, coin.decimalCount))),
     parBps !== null && words.ofPar(percentText(parBps, language), priceText(of.poolFactorWad, language)),
     isRaising && RAISE_WORDS.refund[language],
     isSenior && last !== undefined ? words.leaveBefore(date(last.dueAt, "month")) : words.leave,

@@ -1,6 +1,4 @@
-import { SegmentedControl, Stack } from "@mantine/core";
-import { useState } from "react";
-import { useSearchParams } from "wouter";
+import { Stack } from "@mantine/core";
 import { depthOf } from "../../../../server/model/spending.ts";
 import { TRADE_REFUSAL_WORDS, tradeRefusalOf } from "../../../../server/protocol/financing/offering.ts";
 import type { AmountInput } from "../../../components/AmountField.tsx";
@@ -10,14 +8,14 @@ import { useTranche, type TrancheProps } from "../offer/useTranche.ts";
 import { BuyForm } from "./BuyForm.tsx";
 import { textsOf } from "./figureTexts.ts";
 import { SellForm } from "./SellForm.tsx";
+import { useSide } from "./useSide.tsx";
 
 /** The card in which a tranche is bought, sold or subscribed to. The page holds the amount to invest. */
 export function BuyPanel({ facts, of, input }: TrancheProps & { input: AmountInput }) {
   const { facility, language } = facts;
   const { words, roughly } = textsOf(facts);
   const { account = "" } = useWallet();
-  const [search] = useSearchParams();
-  const [side, setSide] = useState<string>(search.get("side") === "sell" ? "sell" : "buy");
+  const { isBuying, isLinked, control } = useSide();
   const tranche = useTranche(facts, of, input.units);
   const { availableAssets, asks } = tranche;
   const [isRaising, isRefunding] = [facility.state === "Raising", facility.state === "Refunding"];
@@ -35,22 +33,14 @@ export function BuyPanel({ facts, of, input }: TrancheProps & { input: AmountInp
             {availableAssets > 0n && refusal === undefined && offered(roughly(availableAssets))}
           </small>
         </div>
-        {isTraded && (
-          <SegmentedControl
-            flex="none"
-            aria-label={words.side}
-            value={side}
-            onChange={setSide}
-            data={Object.entries(words.sides).map(([value, label]) => ({ value, label }))}
-          />
-        )}
+        {isTraded && control}
       </div>
       {isRefunding ? (
         <p>{words.refundLead}</p>
       ) : refusal !== undefined ? (
         <p className="dim">{isRaising ? words.reserved : TRADE_REFUSAL_WORDS[refusal][language]}</p>
-      ) : isTraded && side === "sell" ? (
-        <SellForm key={of.token} facts={facts} of={of} />
+      ) : isTraded && !isBuying ? (
+        <SellForm key={of.token} facts={facts} of={of} isFocused={isLinked} />
       ) : (
         <BuyForm {...{ facts, of, input, tranche }} />
       )}

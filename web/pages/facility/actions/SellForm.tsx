@@ -13,7 +13,7 @@ import { textsOf } from "./figureTexts.ts";
 import { Review, tradeAction } from "./Review.tsx";
 
 /** Sells a number of shares to the buy orders of the book. */
-export function SellForm({ facts, of }: TrancheProps) {
+export function SellForm({ facts, of, isFocused }: TrancheProps & { isFocused: boolean }) {
   const { words, coin, count, money } = textsOf(facts);
   const input = useAmountInput(coin.decimalCount);
   const { bids, account, isLoading, problem, retry } = useOrders(facts, of, "buy");
@@ -54,7 +54,7 @@ export function SellForm({ facts, of }: TrancheProps) {
         unit={of.symbol}
         most={most}
         hint={own && words.balance(count(own.freeShares))}
-        isFocused={location.search.includes("side=sell")}
+        isFocused={isFocused}
       />
       {isThin && <p className="warn">{words.thinBids(count(sale.shares))}</p>}
       <dl className="facts" aria-live="polite">
