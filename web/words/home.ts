@@ -26,8 +26,8 @@ export const homeWords = inBoth({
     outOfDate: "value out of date",
     buttons: { buy: "Buy", subscribe: "Subscribe", order: "Place an order" },
     loseAll: "You can lose all that you pay.",
-    assumes: "The loss assumes that the GPUs sell at 65% of book value; it can be worse.",
-    noAdvice: "This list is not a recommendation, and sponsors choose their facilities' names.",
+    assumes:
+      "The loss assumes that the GPUs sell at 65% of book value; it can be worse. This list is not a recommendation, and sponsors choose their facilities' names.",
     full: "Fully subscribed: ",
     all: "All facilities",
     trouble: "In trouble",
@@ -85,8 +85,8 @@ export const homeWords = inBoth({
     outOfDate: "評価は更新待ち",
     buttons: { buy: "購入", subscribe: "申込", order: "指値注文" },
     loseAll: "元本は保証されず、全額を失うおそれがあります。",
-    assumes: "損失率はGPUを簿価の65%で売却する想定で、これを上回ることがあります。",
-    noAdvice: "掲載は推奨ではありません。案件名はスポンサーが付けたものです。",
+    assumes:
+      "損失率はGPUを簿価の65%で売却する想定で、これを上回ることがあります。掲載は推奨ではありません。案件名はスポンサーが付けたものです。",
     full: "満額申込済み：",
     all: "すべての案件",
     trouble: "要注意の案件",

@@ -64,7 +64,7 @@ export function Offers({ facilities, rows, full, isWhole }: OffersProps) {
           <p className="caution">
             <Glyph name="warn" />
             <span>
-              <b>{words.loseAll}</b> {words.assumes} {words.noAdvice}
+              <b>{words.loseAll}</b> {words.assumes}
             </span>
           </p>
         )}

@@ -52,7 +52,7 @@ export const flowWords = inBoth({
     moreLots: (count: number) => `ほか${count}ロット`,
     source: { Other: "その他の入金", Reserve: "準備金の取崩し", Trap: "留保金の取崩し", PrincipalAccount: "元本勘定" },
     use: { Refill: "元本勘定", Recourse: "売却代金の返還", Residual: "残余" },
-    payee: { fees: "運営・管理の受託者", facility: "内部に留保", operators: "GPU事業者" },
+    payee: { fees: "運営・管理者", facility: "内部に留保", operators: "GPU事業者" },
     share: (percent: string) => `この分配日の資金の${percent}`,
     unpaid: "未払い",
     prove: "署名付きのGPU時間を検証",
