@@ -63,7 +63,7 @@ const STATES: Record<string, State> = {
   unoffered: {
     changes: { orders: { items: [] } },
     shows: /At the estimated value; none on offer/,
-    hides: /Review purchase/,
+    hides: /You invest/,
   },
   expired: {
     changes: { value: { computedAt: null, isUsable: false } },

@@ -135,6 +135,7 @@ describe("a figure that is shown in several places", function () {
     await picture.getByRole("button", { name: /^Rent of lot 2/ }).press("Enter");
     await page.getByRole("link", { name: "Verify a signed GPU-hour" }).click();
     await page.getByText("Proven", { exact: true }).waitFor();
+    await page.getByText("Proof, as text").click();
     expect(await page.locator("textarea").inputValue()).to.include('"lotId": "2"');
   });
 
@@ -195,11 +196,11 @@ describe("a figure that is shown in several places", function () {
   it("is what was paid for a fresh subscription, whose deadline is in the visitor's zone", async () => {
     await open(`/facilities/${stage.raising}`);
     await page
-      .locator("time", { hasText: /09:00 GMT\+9 \(00:00 UTC\)/ })
+      .locator("#buy", { hasText: /09:00 GMT\+9 \(00:00 UTC\)/ })
       .first()
       .waitFor();
-    await page.getByRole("textbox", { name: "Amount" }).fill("10000");
-    await page.getByRole("main").getByRole("button", { name: "Subscribe", exact: true }).click();
+    await page.getByRole("textbox", { name: "You subscribe" }).fill("10000");
+    await page.getByRole("main").getByRole("button", { name: "Review subscription", exact: true }).click();
     await confirmAll(page);
     await stage.job.program.follow();
     await open("/portfolio");

@@ -76,6 +76,7 @@ function LotsSection({ facility: { address } }: { facility: Facility }) {
     { key: "country", title: words.country, cell: ({ country }) => country },
     {
       key: "evidence",
+      wraps: true,
       title: words.evidenceColumn,
       cell: ({ evidenceClass, valuedEvidenceClass = evidenceClass }) => (
         <>

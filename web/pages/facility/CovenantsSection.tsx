@@ -2,7 +2,7 @@ import type { Facility } from "../../../server/schemas/api.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
-import { percentText, spanText, timesText } from "../../format.ts";
+import { bracketed, percentText, spanText, timesText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { facilityWords } from "./facilityWords.ts";
 
@@ -62,7 +62,7 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
   return (
     <Section
       title={words.covenants}
-      lead={`${words.covenantsLead} (${words.cure(cure)})${facility.hasWorkout ? "" : ` ${words.noDscrCure}`}`}
+      lead={`${words.covenantsLead}${bracketed(words.cure(cure), language)}${facility.hasWorkout ? "" : ` ${words.noDscrCure}`}`}
     >
       <DataTable caption={words.covenants} columns={columns} rows={tests} rowKey={({ name }) => name} />
     </Section>

@@ -67,7 +67,9 @@ function Ratios({ facts }: { facts: Facts }) {
         <Figure label={words.leverage} note={words.atTargets}>
           {percentText((sum(targets.slice(0, -1)) * BPS) / sum(targets), language, 1)}
         </Figure>
-        <Figure label={words.raiseEnds}>{dateText(facility.raiseUntilAt, language)}</Figure>
+        <Figure label={words.raiseEnds} note={`${dateText(facility.raiseUntilAt, language, "year")} · UTC`}>
+          {dateText(facility.raiseUntilAt, language, "day")}
+        </Figure>
       </Figures>
     );
   const hasLots = facility.lotIds.length > 0;

@@ -10,7 +10,7 @@ export const hardwareWords = inBoth({
     title: "Hardware and lessees",
     listedTitle: "Listed hardware and lessees",
     operators: (count: number) => counted(count, "operator"),
-    lead: (operator: string, grids: string, month: string) => `Run by ${operator} since ${month}. Grid: ${grids}. `,
+    lead: (operator: string, grids: string, month: string) => `Run by ${operator} (${grids}) from ${month}. `,
     evidence: (evidence: string) => `Weakest evidence: ${evidence}.`,
     lot: (lotId: string) => `Lot ${lotId}`,
     ofRent: (part: string) => ` · ${part} of the last rent`,

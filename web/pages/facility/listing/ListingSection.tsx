@@ -16,13 +16,28 @@ import { TermsList } from "../../operator/leases/TermsList.tsx";
 import { collateralWords } from "../collateralWords.ts";
 import { listingWords } from "./listingWords.ts";
 
+/** A longer list is too large to load unasked, so only its title warns. */
+const MAX_OPEN_LOT_COUNT = 16;
+
 /** The lots that a facility lists, with the whole terms of their listed leases. Shows nothing if it lists none. */
 export function ListingSection({ facility }: { facility: Facility }) {
   const words = useWords(listingWords);
   const pool = useAnswer("/v1/facilities/:address/pool", { params: { address: facility.address } }).data;
   if (facility.listedLotIds.length === 0) return null;
+  const count = pool?.listingWarningCount ?? 0;
+  const title = (
+    <span>
+      {words.title}
+      {count > 0 && <span className="warn">{words.warnings(count)}</span>}
+    </span>
+  );
   return (
-    <Fold title={words.title} isSection isOpen={Boolean(pool?.listingWarningCount)} lead={words.lead}>
+    <Fold
+      title={title}
+      isSection
+      isOpen={count > 0 && facility.listedLotIds.length <= MAX_OPEN_LOT_COUNT}
+      lead={words.lead}
+    >
       <Listed facility={facility} />
     </Fold>
   );
@@ -60,7 +75,7 @@ function ListedLot({ facility, lot, lease }: { facility: Facility } & FacilityLi
         {lot.isFrozen && <span className="unit bad">{collateral.frozen}</span>}
         {lot.isRetired && <span className="unit warn">{collateral.retired}</span>}
       </Title>
-      <dl className="facts">
+      <dl className="facts" style={{ maxWidth: 560 }}>
         <dt>{collateral.cost}</dt>
         <dd>
           <Dollars assets={lot.costAssets} />

@@ -1,3 +1,4 @@
+import { counted } from "../../../../server/protocol/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 /** Texts about what a facility lists, and the protections that it lacks. */
@@ -15,6 +16,7 @@ export const listingWords = inBoth({
     NoLtvCovenant: "No loan-to-value covenant",
     NoBonds: "No performance deposit required",
     title: "Listed lots and leases",
+    warnings: (count: number) => ` (${counted(count, "warning")})`,
     lead: "The facility's money can be drawn only on these lots. A listed lease binds the holders on the terms shown here, also after the lot is sold. The list cannot be changed.",
     lot: (lotId: string, count: string, model: string) => `Lot ${lotId}: ${count} × ${model}`,
     commissioned: "Commissioned",
@@ -44,6 +46,7 @@ export const listingWords = inBoth({
     NoLtvCovenant: "LTV条項なし",
     NoBonds: "保証金の要件なし",
     title: "掲載されたロットとリース",
+    warnings: (count) => `（注意${count}件）`,
     lead: "案件の資金は、これらのロットに対してのみ引き出せます。掲載されたリースは、ロットの売却後も、ここに示す条件で保有者を拘束します。この一覧は変更できません。",
     lot: (lotId: string, count: string, model: string) => `ロット${lotId}：${model} × ${count}`,
     commissioned: "稼働開始日",

@@ -24,7 +24,7 @@ export function WithFacts({ facility, without, children }: WithFactsProps) {
     <>
       <Answered of={value}>
         {(worth) => (
-          <Answered of={calendar}>
+          <Answered of={{ ...calendar, isStale: calendar.isStale && !value.isStale }}>
             {({ items }) => children({ facility, value: worth, calendar: items, language, signs })}
           </Answered>
         )}

@@ -1,5 +1,4 @@
 import { VisuallyHidden } from "@mantine/core";
-import type { CSSProperties } from "react";
 import type { FacilityClass } from "../../../../server/schemas/facilities.ts";
 import { rateBpsOf } from "../../../../server/wording/debtTerms.ts";
 import { useAnswer } from "../../../api/api.tsx";
@@ -44,25 +43,27 @@ export function CapitalStack(props: StackProps) {
   const defaulter = data?.defaulter;
   const chance =
     defaulter && (defaulter.isOverdue ? words.overdue : words.chance(percentText(chanceOf(defaulter).bps, language)));
+  const link = (width: string) => (
+    <div className={width}>
+      <a className="link" href="#assumptions">
+        {words.assumptions} <Glyph name="arrow" />
+      </a>
+    </div>
+  );
   return (
     <Section
       title={words.title}
-      actions={
+      actions={isLive && link("wide-only")}
+      footer={
         isLive && (
-          <a className="link" href="#assumptions">
-            {words.assumptions} <Glyph name="arrow" />
-          </a>
+          <>
+            <Risk facts={props.facts} />
+            {link("phone-only")}
+          </>
         )
       }
-      footer={isLive && <Risk facts={props.facts} />}
     >
-      <div
-        className="capital"
-        role="group"
-        aria-label={words.stack}
-        data-testid="stack"
-        style={{ "--columns": columns.length || 1 } as CSSProperties}
-      >
+      <div className="capital" role="group" aria-label={words.stack} data-testid="stack">
         <div className="capital-head">
           <small>
             <b>{words.stack}</b> {words.feesFirst}
@@ -71,7 +72,9 @@ export function CapitalStack(props: StackProps) {
             <small key={scenario}>
               <b>{words.scenarios[scenario]}</b>
               {Boolean(data?.defaultLossAssets.length) && <span className="wide-only">{saleText(scenario)}</span>}
-              {scenario === "Default" && !isLoading && <span>{chance ?? words.noChance}</span>}
+              {scenario === "Default" && !isLoading && facility.state !== "Enforcement" && (
+                <span>{chance ?? words.noChance}</span>
+              )}
             </small>
           ))}
         </div>
@@ -107,7 +110,8 @@ function Row({ facts, chosen, onChoose, of, columns }: StackProps & { of: Facili
         <small>
           <Money assets={of[size]} isShort />
           <br />
-          {of.kind === "Senior" ? coupon + (of.classIndex === 0 ? words.first : words.next) : words.rest}
+          {of.kind === "Senior" && <span className="wide-only">{coupon}</span>}
+          {of.kind !== "Senior" ? words.rest : of.classIndex === 0 ? words.first : words.next}
         </small>
         {facility.state === "Raising" && of.targetAssets !== "0" && (
           <small>
@@ -132,7 +136,15 @@ function Row({ facts, chosen, onChoose, of, columns }: StackProps & { of: Facili
               <div>
                 <VisuallyHidden>{label}</VisuallyHidden>
                 <b className={className}>{text}</b>
+                {isScheduled && (
+                  <small>
+                    <b>{words.aYear}</b>
+                  </small>
+                )}
                 <small>{note}</small>
+                {scenario === "Base" && facility.state === "Enforcement" && Boolean(lossBps) && (
+                  <b className="bad">{words.loss(percentText(lossBps!, language, 1))}</b>
+                )}
                 {isScheduled && tranche.quote?.basis === "mark" && <small className="warn">{words.estimated}</small>}
               </div>
             </div>
