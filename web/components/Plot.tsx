@@ -4,7 +4,7 @@ import uPlot from "uplot";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import "uplot/dist/uPlot.min.css";
 import { useAnswer } from "../api/api.tsx";
-import { dateText, numberFormat, timeText, sentenceText } from "../format.ts";
+import { bracketed, dateText, numberFormat, timeText, sentenceText } from "../format.ts";
 import { useLanguage, useWords, type Language } from "../language.tsx";
 import { useSigns, useUnitText } from "../signs.tsx";
 import { partsWords } from "../words/parts.ts";
@@ -81,7 +81,7 @@ export default function Plot({ label, times, series, height = 220, range }: Char
                 <Table.Th scope="col">{words.time}</Table.Th>
                 {series.map((one) => (
                   <Table.Th key={one.label} scope="col" className="end">
-                    {one.label} ({unitText(one.unit)})
+                    {one.label + bracketed(unitText(one.unit), language)}
                   </Table.Th>
                 ))}
               </Table.Tr>

@@ -17,6 +17,7 @@ import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Empty, Loading } from "../../components/States.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
+import { bracketed } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useOwnViewer } from "../../wallet/ownViewer.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
@@ -55,6 +56,7 @@ export default function StaffPage() {
 }
 
 function Queue() {
+  const { language } = useLanguage();
   const words = useWords(staffWords);
   const account = useWallet().account?.toLowerCase();
   const viewer = useOwnViewer()?.address;
@@ -100,7 +102,7 @@ function Queue() {
           );
         return (
           items.length > 0 && (
-            <Fold key={place} title={`${words[place]} (${items.length})`} isSection>
+            <Fold key={place} title={words[place] + bracketed(String(items.length), language)} isSection>
               {cards}
             </Fold>
           )

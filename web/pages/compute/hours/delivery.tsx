@@ -80,7 +80,7 @@ export function useDeliveryColumns() {
       cell: (row) => {
         const assets = refundAssets(row.refund);
         if (assets === 0n) return "—";
-        return "isRefunded" in row && row.isRefunded ? `${cash(assets)} (${words.refunded})` : cash(assets);
+        return "isRefunded" in row && row.isRefunded ? `${cash(assets)} · ${words.refunded}` : cash(assets);
       },
     },
   } satisfies Record<string, Column<HeldRight | Allocation>>;
