@@ -24,6 +24,19 @@ export function bookFor(
   );
 }
 
+const QUOTED_PARTS = 100_000n;
+
+/**
+ * Whether an order may set the price that pages advertise: it is open to anyone, and offers at least one part in
+ * `QUOTED_PARTS` of its tranche. Otherwise a holder could advertise any yield with a few shares.
+ */
+export function isQuoted(
+  { order, fillableShares }: Offer | OrderRecord,
+  { totalShares }: Pick<ClassValue, "totalShares">,
+): boolean {
+  return BigInt(order.taker) === 0n && BigInt(fillableShares) * QUOTED_PARTS >= BigInt(totalShares);
+}
+
 function costOf(ask: Offer, shares = ask.fillableShares): bigint {
   const { priceAssets, accruedAssets } = fillOf(ask.order, shares, ask.accruedAssets, 0n);
   return priceAssets + accruedAssets;
@@ -47,6 +60,7 @@ export function purchaseOf<T extends Offer>(
 ): Plan<T> {
   let [shares, leftAssets] = [0n, assets];
   for (const ask of asks.filter(({ order }) => mayTake(order, taker))) {
+    if (leftAssets === 0n) break; // an order can give shares away
     const taken = sharesFor(ask, leftAssets);
     shares += taken;
     leftAssets -= costOf(ask, taken);

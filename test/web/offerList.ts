@@ -30,7 +30,7 @@ function facility(name: string, changes: object = {}, tranches: object[] = [{}, 
   return { ...SOUND, name, classes, ...changes } as unknown as Facility;
 }
 const ask = (shareToken: string, changes = {}) =>
-  ({ order: { shareToken, asset: "usd", taker: "0x0", ...changes } }) as OrderRecord;
+  ({ order: { shareToken, asset: "usd", taker: "0x0", ...changes }, fillableShares: "1" }) as OrderRecord;
 const listed = (facilities: Facility[], asks: OrderRecord[] = []) =>
   Object.values(offerListOf(facilities, asks, NOW_AT)).map((list) => list.map(({ of }) => of.token).join(" "));
 

@@ -4,7 +4,7 @@ import { SIGNING_DELAY_SEC, type ActionContext, type PortalApi } from "../../../
 import { askingOnce } from "../../../server/actions/askingOnce.ts";
 import { mostChargedAssets, shownFill, spendableAssets, tradePlan } from "../../../server/actions/fills.ts";
 import { tradedIn } from "../../../server/actions/traded.ts";
-import { bookFor, depthOf, purchaseOf } from "../../../server/model/spending.ts";
+import { bookFor, depthOf, isQuoted, purchaseOf } from "../../../server/model/spending.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import type { OrderRecord } from "../../../server/schemas/exchange.ts";
 
@@ -38,6 +38,22 @@ describe("spending money on a tranche", () => {
   it("counts no order that is its own, for somebody else, or in another token", () => {
     const others = [{ maker: ME }, { taker: MAKER }, { asset: TOKEN }].map((parts) => ask(UNIT, CENT, parts));
     expect(depthOf(asksOf(...levels, ...others))).to.deep.equal({ allAssets: 225n * UNIT, bestAssets: 100n * UNIT });
+  });
+
+  it("advertises the price of no order that is tiny, nearly unfunded or private", () => {
+    const large = ask(1000n * UNIT, UNIT);
+    const orders = [
+      ask(30n * UNIT, UNIT),
+      ask(30n * UNIT - 1n, UNIT),
+      { ...large, fillableShares: "1" },
+      ask(1000n * UNIT, UNIT, { taker: ME }),
+    ];
+    const tranche = { totalShares: String(3_000_000n * UNIT) };
+    expect(orders.map((order) => isQuoted(order, tranche))).to.deep.equal([true, false, false, false]);
+  });
+
+  it("buys nothing without an amount, even if an order gives shares away", () => {
+    expect(purchaseOf(asksOf(...levels, ask(1n, 0n)), 0n, ME, CENT).shares).to.equal(0n);
   });
 
   it("begins no further order for less than a cent", () => {

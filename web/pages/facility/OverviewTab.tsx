@@ -56,7 +56,7 @@ function Overview({ facts }: { facts: Facts }) {
       <CapitalStack
         facts={facts}
         chosen={of}
-        onChoose={(index) => setQuery({ tranche: String(index) }, { replace: true })}
+        onChoose={(index) => setQuery({ ...Object.fromEntries(query), tranche: String(index) }, { replace: true })}
       />
       {/* A panel that is higher than the window sticks by its lower edge, so that its button can be reached. */}
       <div className="overview-side" ref={ref} style={{ top: `min(24px, 100vh - ${height + 24}px)` }}>

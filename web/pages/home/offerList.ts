@@ -1,3 +1,4 @@
+import { isQuoted } from "../../../server/model/spending.ts";
 import { tradeRefusalOf } from "../../../server/protocol/financing/offering.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { OrderRecord } from "../../../server/schemas/exchange.ts";
@@ -56,7 +57,7 @@ export function offerListOf(facilities: readonly Facility[], asks: readonly Orde
         else if (nowAt <= Number(facility.raiseUntilAt)) rows.push({ facility, of, isOffered: true });
       } else if (of.kind !== "Senior" || of.owedAssets !== "0") {
         const isOffered = asks.some(
-          ({ order }) => order.shareToken === of.token && order.asset === facility.asset && BigInt(order.taker) === 0n,
+          (ask) => ask.order.shareToken === of.token && ask.order.asset === facility.asset && isQuoted(ask, of),
         );
         (facility.state === "Funding" && isFull && !isOffered ? full : rows).push({ facility, of, isOffered });
       }

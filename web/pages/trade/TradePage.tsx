@@ -1,4 +1,4 @@
-import { Alert, Grid, SegmentedControl, Select, Stack } from "@mantine/core";
+import { Alert, Button, Grid, SegmentedControl, Select, Stack } from "@mantine/core";
 import { useEffect, useMemo } from "react";
 import { Link, useSearchParams } from "wouter";
 import { bookOf } from "../../../server/model/book.ts";
@@ -13,6 +13,7 @@ import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
 import { WithFacts } from "../facility/minute/WithFacts.tsx";
 import { BuyPanel } from "../facility/actions/BuyPanel.tsx";
+import { buyWords } from "../facility/actions/buyWords.ts";
 import { Risk } from "../facility/offer/Risk.tsx";
 import { fullName } from "../facility/offer/trancheTexts.ts";
 import { useTranche, type TrancheProps } from "../facility/offer/useTranche.ts";
@@ -62,7 +63,9 @@ export default function TradePage() {
               w={280}
               data={listed.map(({ token, symbol, name }) => ({ value: token, label: `${name} · ${symbol}` }))}
               value={chosen.token}
-              onChange={(token) => setSearch(token === null ? {} : { class: token }, { replace: true })}
+              onChange={(token) =>
+                setSearch({ ...Object.fromEntries(search), class: token ?? chosen.token }, { replace: true })
+              }
               allowDeselect={false}
             />
           )
@@ -102,6 +105,7 @@ const BOOK_COUNT = 200;
 function TradedPlace({ of }: { of: TradedClass }) {
   const formatter = useTradeFormatter(of);
   const { words } = formatter;
+  const { subscribe } = useWords(buyWords);
   const facility = useCoins().facilityOf(of.token);
   const [search, setSearch] = useSearchParams();
   const form = search.get("form") === "order" ? "order" : "now";
@@ -118,6 +122,7 @@ function TradedPlace({ of }: { of: TradedClass }) {
   const book = useMemo(() => bookOf((orders.data ?? []).toReversed().map(offerOf)), [orders.data]);
   if (facility === undefined) return <Loading />;
   const tranche = facility.classes.find(({ token }) => token === of.token)!;
+  const href = `/facilities/${facility.address}?tranche=${tranche.classIndex}`;
   return (
     <Grid gap={24}>
       <Grid.Col span={{ base: 12, md: 5, lg: 4 }}>
@@ -133,6 +138,11 @@ function TradedPlace({ of }: { of: TradedClass }) {
           />
           {form === "order" ? (
             <OrderForm formatter={formatter} facility={facility.address} classIndex={tranche.classIndex} />
+          ) : facility.state === "Raising" ? (
+            // Only the facility's page has the cautions, the listed lots and the prospectus that a subscriber needs.
+            <Button component={Link} href={href} size="md">
+              {subscribe(of.symbol)}
+            </Button>
           ) : (
             <WithFacts facility={facility}>
               {(facts) => <BuyPanel facts={facts} of={tranche} input={input} />}
@@ -146,7 +156,7 @@ function TradedPlace({ of }: { of: TradedClass }) {
           title={words.book}
           lead={words.bookLead}
           actions={
-            <Link className="link" href={`/facilities/${facility.address}?tranche=${tranche.classIndex}`}>
+            <Link className="link" href={href}>
               {of.name}
             </Link>
           }

@@ -41,7 +41,8 @@ export function BuyForm({ facts, of, input, tranche }: TrancheProps & { input: A
   const limitAssets = mostChargedAssets(own ?? {}, purchase.fills);
   const cleanWad = purchase.shares > 0n ? priceWad({ assets: purchase.priceAssets, shares }) : quote?.cleanWad;
   const price = cleanWad === undefined ? "—" : priceText(cleanWad, language);
-  const parBps = isSenior && asks.length > 0 && cleanWad !== undefined ? ofParBps(cleanWad, of) : null;
+  const isAsked = purchase.shares > 0n || quote?.basis === "ask";
+  const parBps = isSenior && isAsked && cleanWad !== undefined ? ofParBps(cleanWad, of) : null;
   const [isOffered, first, last] = [offeredAssets > 0n || isBookFailed, payments[0], payments.at(-1)];
   const action = tradeAction(
     { facts, of, outcomes: tranche.outcomes, side: isRaising ? "subscribe" : "buy" },
@@ -100,7 +101,7 @@ export function BuyForm({ facts, of, input, tranche }: TrancheProps & { input: A
           </>
         ) : (
           <>
-            <dt>{isOffered || isRaising ? words.price : words.value}</dt>
+            <dt>{(isOffered && quote?.basis !== "mark") || isRaising ? words.price : words.value}</dt>
             <dd>{price}</dd>
           </>
         )}

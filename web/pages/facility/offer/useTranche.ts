@@ -1,5 +1,5 @@
 import { buyingQuote, paymentsOf, returnsOf } from "../../../../server/model/buying.ts";
-import { bookFor, depthOf, purchaseOf } from "../../../../server/model/spending.ts";
+import { bookFor, depthOf, isQuoted, purchaseOf } from "../../../../server/model/spending.ts";
 import { WAD } from "../../../../server/protocol/units.ts";
 import type { FacilityClass } from "../../../../server/schemas/facilities.ts";
 import { centOf } from "../../../../server/wording/shownAmounts.ts";
@@ -32,8 +32,9 @@ export function useTranche(facts: Facts, of: FacilityClass, assets = 0n) {
   const { facility, value } = facts;
   const { orders, asks, account, ...book } = useOrders(facts, of, "sell");
   const answer = useAnswer("/v1/facilities/:address/outcomes", { params: { address: facility.address } });
+  const quoted = orders?.filter((order) => isQuoted(order, of));
   // No estimated value stands in for a book that was not read.
-  const quote = orders && buyingQuote(facts, of, orders);
+  const quote = quoted && buyingQuote(facts, of, quoted);
   const purchase = purchaseOf(asks, assets, account, centOf(facility.assetDecimalCount));
   const dirtyWad = purchase.shares > 0n ? (purchase.totalAssets * WAD) / purchase.shares : (quote?.dirtyWad ?? 0n);
   const shares = asks.length > 0 || dirtyWad === 0n ? purchase.shares : (assets * WAD) / dirtyWad;
@@ -48,7 +49,7 @@ export function useTranche(facts: Facts, of: FacilityClass, assets = 0n) {
     shares,
     paidAssets: asks.length > 0 ? purchase.totalAssets : assets,
     payments: paymentsOf(facts, of, answer.data, shares),
-    availableAssets: isOpen ? quote.shares : depthOf(asks).bestAssets,
+    availableAssets: isOpen ? quote.shares : depthOf(asks.filter((ask) => isQuoted(ask, of))).bestAssets,
     outcomes: answer.data,
     isLoading: book.isLoading || answer.isLoading,
     isBookFailed: book.problem !== undefined,
