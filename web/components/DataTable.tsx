@@ -1,9 +1,10 @@
 import { Button, Group, Table, UnstyledButton, VisuallyHidden } from "@mantine/core";
 import { useState, type ReactNode } from "react";
+import type { ListAnswer } from "../api/api.tsx";
 import { useWords } from "../language.tsx";
 import { partsWords } from "../words/parts.ts";
 import { Glyph } from "./Glyph.tsx";
-import { Empty } from "./States.tsx";
+import { Answered, Empty } from "./States.tsx";
 import { TableLink } from "./TableLink.tsx";
 import { TableFrame } from "./TableFrame.tsx";
 
@@ -103,6 +104,19 @@ export function DataTable<Row>({ caption, columns, rows, rowKey, empty, listHref
         </Group>
       )}
     </>
+  );
+}
+
+interface ListTableProps<Row> extends Omit<DataTableProps<Row>, "rows" | "more"> {
+  of: ListAnswer<Row>;
+}
+
+/** A list of the API in its present state, as a table with a button for its next page. */
+export function ListTable<Row>({ of: list, empty, ...table }: ListTableProps<Row>) {
+  return (
+    <Answered of={list} empty={empty}>
+      {(rows) => <DataTable {...table} rows={rows} more={list} />}
+    </Answered>
   );
 }
 

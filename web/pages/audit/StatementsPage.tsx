@@ -4,10 +4,10 @@ import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
-import { DataTable } from "../../components/DataTable.tsx";
+import { ListTable } from "../../components/DataTable.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
-import { Answered, Empty } from "../../components/States.tsx";
+import { Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { epochText, timeText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
@@ -30,84 +30,80 @@ export default function StatementsPage() {
         <StatementForm />
       </Section>
       <Section title={words.list}>
-        <Answered of={statements} empty={<Empty title={words.noStatements}>{words.noStatementsHint}</Empty>}>
-          {(rows) => (
-            <DataTable
-              caption={words.list}
-              rows={rows}
-              rowKey={({ statementHash }) => statementHash}
-              listHref={hrefOf("/v1/statements", LISTED)}
-              more={statements}
-              columns={[
-                {
-                  key: "subject",
-                  title: words.subject,
-                  cell: ({ subject, subjectName }) => (
-                    <AddressText value={subject} {...(subjectName !== null && { name: subjectName })} />
-                  ),
-                },
-                {
-                  key: "hours",
-                  title: words.hours,
-                  cell: ({ fromEpoch, toEpoch }) => (
-                    <Stack gap={0}>
-                      <span>{epochText(fromEpoch, language)}</span>
-                      <span>{epochText(toEpoch, language)}</span>
-                    </Stack>
-                  ),
-                },
-                {
-                  key: "opinion",
-                  title: words.opinion,
-                  cell: ({ opinion }) => (
-                    <span className={opinion === "unqualified" ? "good" : "warn"}>{words[opinion]}</span>
-                  ),
-                },
-                {
-                  key: "head",
-                  title: words.head,
-                  wraps: true,
-                  cell: ({ headHash, isHeadOnChain }) => (
-                    <Stack gap={0}>
-                      <AddressText value={headHash} />
-                      <Text size="xs" className={isHeadOnChain ? "good" : "bad"}>
-                        {isHeadOnChain ? words.isHere : words.isNotHere}
-                      </Text>
-                    </Stack>
-                  ),
-                },
-                {
-                  key: "findings",
-                  title: words.findings,
-                  wraps: true,
-                  cell: (statement) => <FindingsText statement={statement} />,
-                },
-                {
-                  key: "signed",
-                  title: `${words.auditor} · ${words.signed}`,
-                  cell: ({ auditor, signedAt }) => (
-                    <Stack gap={0}>
-                      <AddressText value={auditor} />
-                      <When at={signedAt} />
-                    </Stack>
-                  ),
-                },
-                {
-                  key: "state",
-                  title: words.state,
-                  cell: (statement) =>
-                    statement.withdrawnAt !== null ? (
-                      <span className="bad">{words.withdrawn(timeText(statement.withdrawnAt, language, true))}</span>
-                    ) : account?.toLowerCase() === statement.auditor.toLowerCase() ? (
-                      <WithdrawButton statement={statement} />
-                    ) : (
-                      words.standing
-                    ),
-                },
-              ]}
-            />
-          )}
-        </Answered>
+        <ListTable
+          of={statements}
+          empty={<Empty title={words.noStatements}>{words.noStatementsHint}</Empty>}
+          caption={words.list}
+          rowKey={({ statementHash }) => statementHash}
+          listHref={hrefOf("/v1/statements", LISTED)}
+          columns={[
+            {
+              key: "subject",
+              title: words.subject,
+              cell: ({ subject, subjectName }) => (
+                <AddressText value={subject} {...(subjectName !== null && { name: subjectName })} />
+              ),
+            },
+            {
+              key: "hours",
+              title: words.hours,
+              cell: ({ fromEpoch, toEpoch }) => (
+                <Stack gap={0}>
+                  <span>{epochText(fromEpoch, language)}</span>
+                  <span>{epochText(toEpoch, language)}</span>
+                </Stack>
+              ),
+            },
+            {
+              key: "opinion",
+              title: words.opinion,
+              cell: ({ opinion }) => (
+                <span className={opinion === "unqualified" ? "good" : "warn"}>{words[opinion]}</span>
+              ),
+            },
+            {
+              key: "head",
+              title: words.head,
+              wraps: true,
+              cell: ({ headHash, isHeadOnChain }) => (
+                <Stack gap={0}>
+                  <AddressText value={headHash} />
+                  <Text size="xs" className={isHeadOnChain ? "good" : "bad"}>
+                    {isHeadOnChain ? words.isHere : words.isNotHere}
+                  </Text>
+                </Stack>
+              ),
+            },
+            {
+              key: "findings",
+              title: words.findings,
+              wraps: true,
+              cell: (statement) => <FindingsText statement={statement} />,
+            },
+            {
+              key: "signed",
+              title: `${words.auditor} · ${words.signed}`,
+              cell: ({ auditor, signedAt }) => (
+                <Stack gap={0}>
+                  <AddressText value={auditor} />
+                  <When at={signedAt} />
+                </Stack>
+              ),
+            },
+            {
+              key: "state",
+              title: words.state,
+              cell: (statement) =>
+                statement.withdrawnAt !== null ? (
+                  <span className="bad">{words.withdrawn(timeText(statement.withdrawnAt, language, true))}</span>
+                ) : account?.toLowerCase() === statement.auditor.toLowerCase() ? (
+                  <WithdrawButton statement={statement} />
+                ) : (
+                  words.standing
+                ),
+            },
+          ]}
+        />
       </Section>
     </>
   );

@@ -2,10 +2,10 @@ import { roundedParts } from "../../../server/wording/shownAmounts.ts";
 import type { IncomeMonth } from "../../../server/schemas/compute/income.ts";
 import { INCOME_CATEGORIES } from "../../../server/protocol/leasing/incomeCategories.ts";
 import { hrefOf, useList, type ListAnswer } from "../../api/api.tsx";
-import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { ListTable, type Column } from "../../components/DataTable.tsx";
 import { Money, useMoney } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
-import { Answered, Empty } from "../../components/States.tsx";
+import { Empty } from "../../components/States.tsx";
 import { inBoth, useWords } from "../../language.tsx";
 
 const incomeWords = inBoth({
@@ -83,17 +83,13 @@ function IncomeTable({ of: months, listHref }: { of: ListAnswer<IncomeMonth>; li
     })),
   ];
   return (
-    <Answered of={months} empty={<Empty title={words.none} />}>
-      {(rows) => (
-        <DataTable
-          caption={words.title}
-          columns={columns}
-          rows={rows}
-          rowKey={({ month }) => month}
-          more={months}
-          listHref={listHref}
-        />
-      )}
-    </Answered>
+    <ListTable
+      of={months}
+      empty={<Empty title={words.none} />}
+      caption={words.title}
+      columns={columns}
+      rowKey={({ month }) => month}
+      listHref={listHref}
+    />
   );
 }

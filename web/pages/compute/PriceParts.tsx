@@ -4,7 +4,7 @@ import type { CurvePoint, ForwardPoint } from "../../../server/schemas/compute/c
 import { hrefOf, useList } from "../../api/api.tsx";
 import { Bar } from "../../components/Bar.tsx";
 import { Chart } from "../../components/Chart.tsx";
-import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { DataTable, ListTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { TableLink } from "../../components/TableLink.tsx";
@@ -70,17 +70,7 @@ export function CurvesPart({ model }: { model: string }) {
   if (points.data?.length === 0) return null;
   return (
     <Section title={words.curves} lead={words.curvesLead}>
-      <Answered of={points}>
-        {(rows) => (
-          <DataTable
-            caption={words.curves}
-            columns={columns}
-            rows={rows}
-            rowKey={(row) => row.priceAssets}
-            more={points}
-          />
-        )}
-      </Answered>
+      <ListTable of={points} caption={words.curves} columns={columns} rowKey={(row) => row.priceAssets} />
     </Section>
   );
 }

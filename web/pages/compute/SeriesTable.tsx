@@ -2,8 +2,7 @@ import { Button } from "@mantine/core";
 import type { ReactNode } from "react";
 import type { Series } from "../../../server/schemas/compute/series.ts";
 import type { ListAnswer } from "../../api/api.tsx";
-import { DataTable, type Column } from "../../components/DataTable.tsx";
-import { Answered } from "../../components/States.tsx";
+import { ListTable, type Column } from "../../components/DataTable.tsx";
 import { When } from "../../components/When.tsx";
 import { useWords } from "../../language.tsx";
 import { Mark } from "../operator/Mark.tsx";
@@ -85,10 +84,12 @@ export function SeriesTable({ of: answer, empty, own }: SeriesTableProps) {
     ...(own ?? []),
   ];
   return (
-    <Answered of={answer} empty={answer.hasMore ? <Button onClick={answer.more}>{words.onOffer}</Button> : empty}>
-      {(rows) => (
-        <DataTable caption={words.series} columns={columns} rows={rows} rowKey={(row) => row.seriesId} more={answer} />
-      )}
-    </Answered>
+    <ListTable
+      of={answer}
+      empty={answer.hasMore ? <Button onClick={answer.more}>{words.onOffer}</Button> : empty}
+      caption={words.series}
+      columns={columns}
+      rowKey={(row) => row.seriesId}
+    />
   );
 }

@@ -1,10 +1,9 @@
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { Bond } from "../../../server/schemas/registry.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
-import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { ListTable, type Column } from "../../components/DataTable.tsx";
 import { Dollars } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
-import { Answered } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
 import { collateralWords } from "./collateralWords.ts";
 
@@ -33,18 +32,13 @@ export function BondsSection({ facility: { address } }: { facility: Facility }) 
   if (bonds.data?.length === 0) return null;
   return (
     <Section title={words.bonds} lead={words.bondsLead}>
-      <Answered of={bonds}>
-        {(items) => (
-          <DataTable
-            caption={words.bonds}
-            columns={columns}
-            rows={items}
-            rowKey={({ bondId }) => bondId}
-            listHref={hrefOf("/v1/bonds", asked)}
-            more={bonds}
-          />
-        )}
-      </Answered>
+      <ListTable
+        of={bonds}
+        caption={words.bonds}
+        columns={columns}
+        rowKey={({ bondId }) => bondId}
+        listHref={hrefOf("/v1/bonds", asked)}
+      />
     </Section>
   );
 }

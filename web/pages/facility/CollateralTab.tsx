@@ -4,10 +4,10 @@ import { TERM_WORDS } from "../../../server/wording/termLines.ts";
 import { hrefOf, useAnswer, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { EvidenceText } from "../../components/Badges.tsx";
-import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { ListTable, type Column } from "../../components/DataTable.tsx";
 import { Dollars, Money } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
-import { Answered, Empty } from "../../components/States.tsx";
+import { Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { countText, spanText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
@@ -102,18 +102,14 @@ function LotsSection({ facility: { address } }: { facility: Facility }) {
   ];
   return (
     <Section title={words.pledged}>
-      <Answered of={lots} empty={<Empty title={words.noLots} />}>
-        {(items) => (
-          <DataTable
-            caption={words.pledged}
-            columns={columns}
-            rows={items}
-            rowKey={({ lotId }) => lotId}
-            listHref={hrefOf("/v1/lots", asked)}
-            more={lots}
-          />
-        )}
-      </Answered>
+      <ListTable
+        of={lots}
+        empty={<Empty title={words.noLots} />}
+        caption={words.pledged}
+        columns={columns}
+        rowKey={({ lotId }) => lotId}
+        listHref={hrefOf("/v1/lots", asked)}
+      />
       <SealedNote lots={lots.data ?? []} mt="sm" />
     </Section>
   );
@@ -188,18 +184,13 @@ function LeasesSection({ facility: { address } }: { facility: Facility }) {
   if (leases.data?.length === 0) return null;
   return (
     <Section title={words.leases}>
-      <Answered of={leases}>
-        {(items) => (
-          <DataTable
-            caption={words.leases}
-            columns={columns}
-            rows={items}
-            rowKey={({ leaseId }) => leaseId}
-            listHref={hrefOf("/v1/leases", asked)}
-            more={leases}
-          />
-        )}
-      </Answered>
+      <ListTable
+        of={leases}
+        caption={words.leases}
+        columns={columns}
+        rowKey={({ leaseId }) => leaseId}
+        listHref={hrefOf("/v1/leases", asked)}
+      />
     </Section>
   );
 }
@@ -231,18 +222,13 @@ function InvoicesSection({ facility: { address } }: { facility: Facility }) {
   if (invoices.data?.length === 0) return null;
   return (
     <Section title={words.invoices}>
-      <Answered of={invoices}>
-        {(items) => (
-          <DataTable
-            caption={words.invoices}
-            columns={columns}
-            rows={items}
-            rowKey={({ key }) => key}
-            listHref={hrefOf("/v1/facilities/:address/invoices", asked)}
-            more={invoices}
-          />
-        )}
-      </Answered>
+      <ListTable
+        of={invoices}
+        caption={words.invoices}
+        columns={columns}
+        rowKey={({ key }) => key}
+        listHref={hrefOf("/v1/facilities/:address/invoices", asked)}
+      />
     </Section>
   );
 }

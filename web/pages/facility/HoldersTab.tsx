@@ -2,9 +2,9 @@ import type { Facility } from "../../../server/schemas/api.ts";
 import type { FacilityClass, Holder } from "../../../server/schemas/facilities.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
-import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { DataTable, ListTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
-import { Answered, Empty } from "../../components/States.tsx";
+import { Empty } from "../../components/States.tsx";
 import { amountText, countText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { collateralWords } from "./collateralWords.ts";
@@ -78,18 +78,14 @@ function HolderList({ facility }: { facility: Facility }) {
   ];
   return (
     <Section title={words.holderList}>
-      <Answered of={holders} empty={<Empty title={words.noHolders} />}>
-        {(items) => (
-          <DataTable
-            caption={words.holderList}
-            columns={columns}
-            rows={items}
-            rowKey={({ key }) => key}
-            listHref={hrefOf("/v1/facilities/:address/holders", asked)}
-            more={holders}
-          />
-        )}
-      </Answered>
+      <ListTable
+        of={holders}
+        empty={<Empty title={words.noHolders} />}
+        caption={words.holderList}
+        columns={columns}
+        rowKey={({ key }) => key}
+        listHref={hrefOf("/v1/facilities/:address/holders", asked)}
+      />
     </Section>
   );
 }

@@ -3,9 +3,8 @@ import type { Liquidation, Market, Position } from "../../../server/schemas/mark
 import { WAD } from "../../../server/protocol/units.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
-import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { ListTable, type Column } from "../../components/DataTable.tsx";
 import { Fold } from "../../components/Fold.tsx";
-import { Answered } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import type { MarketFormatter } from "./marketFormatter.tsx";
 
@@ -18,33 +17,23 @@ export function MarketLists({ market, formatter }: { market: Market; formatter: 
   return (
     <>
       <Fold title={words.positions} lead={words.positionsLead} isSection>
-        <Answered of={positions}>
-          {(rows) => (
-            <DataTable
-              caption={words.positions}
-              columns={positionColumns(formatter)}
-              rows={rows}
-              rowKey={({ positionIndex }) => String(positionIndex)}
-              listHref={hrefOf("/v1/markets/:id/positions", { params: { id } })}
-              more={positions}
-            />
-          )}
-        </Answered>
+        <ListTable
+          of={positions}
+          caption={words.positions}
+          columns={positionColumns(formatter)}
+          rowKey={({ positionIndex }) => String(positionIndex)}
+          listHref={hrefOf("/v1/markets/:id/positions", { params: { id } })}
+        />
       </Fold>
       {liquidations.data?.length !== 0 && (
         <Fold title={words.liquidations} isSection>
-          <Answered of={liquidations}>
-            {(rows) => (
-              <DataTable
-                caption={words.liquidations}
-                columns={liquidationColumns(formatter)}
-                rows={rows}
-                rowKey={({ eventId }) => eventId}
-                listHref={hrefOf("/v1/markets/:id/liquidations", { params: { id } })}
-                more={liquidations}
-              />
-            )}
-          </Answered>
+          <ListTable
+            of={liquidations}
+            caption={words.liquidations}
+            columns={liquidationColumns(formatter)}
+            rowKey={({ eventId }) => eventId}
+            listHref={hrefOf("/v1/markets/:id/liquidations", { params: { id } })}
+          />
         </Fold>
       )}
     </>

@@ -4,10 +4,10 @@ import type { Market } from "../../../server/schemas/markets.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 import { Amount } from "../../components/Amount.tsx";
-import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { ListTable, type Column } from "../../components/DataTable.tsx";
 import { IfOpen } from "../../components/IfOpen.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
-import { Answered, Empty } from "../../components/States.tsx";
+import { Empty } from "../../components/States.tsx";
 import { percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
@@ -25,18 +25,14 @@ export default function MarketsPage() {
       <PageHead title={words.title} lead={words.lead} />
       <IfOpen module="lending" />
       <div className="card">
-        <Answered of={markets} empty={<Empty title={words.none}>{words.noneHint}</Empty>}>
-          {(rows) => (
-            <DataTable
-              caption={words.title}
-              columns={columns}
-              rows={rows}
-              rowKey={({ id }) => id}
-              listHref={hrefOf("/v1/markets")}
-              more={markets}
-            />
-          )}
-        </Answered>
+        <ListTable
+          of={markets}
+          empty={<Empty title={words.none}>{words.noneHint}</Empty>}
+          caption={words.title}
+          columns={columns}
+          rowKey={({ id }) => id}
+          listHref={hrefOf("/v1/markets")}
+        />
       </div>
     </>
   );

@@ -3,9 +3,9 @@ import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { Amount } from "../../components/Amount.tsx";
-import { DataTable } from "../../components/DataTable.tsx";
+import { ListTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
-import { Answered, Empty } from "../../components/States.tsx";
+import { Empty } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
 import { fleetWords } from "./fleetWords.ts";
 import { Mark } from "./Mark.tsx";
@@ -22,35 +22,31 @@ export function BondsPart({ operator }: { operator: string | undefined }) {
   const shown = (assets: string) => (money === undefined ? "…" : <Amount assets={assets} {...money} digitCount={0} />);
   return (
     <Section title={words.bondsTitle} lead={words.bondsLead}>
-      <Answered of={bonds} empty={<Empty title={words.noBonds} />}>
-        {(list) => (
-          <DataTable<Bond>
-            caption={words.bondsTitle}
-            rows={list}
-            rowKey={({ bondId }) => bondId}
-            listHref={hrefOf("/v1/bonds", { query })}
-            more={bonds}
-            columns={[
-              { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },
-              { key: "assets", title: words.standing, isFigure: true, cell: (bond) => shown(bond.assets) },
-              { key: "required", title: words.required, isFigure: true, cell: (bond) => shown(bond.requiredAssets) },
-              { key: "away", title: words.unbonding, isFigure: true, cell: (bond) => shown(bond.unbondingAssets) },
-              { key: "cover", title: words.cover, isFigure: true, cell: (bond) => shown(bond.coverAssets) },
-              { key: "slashed", title: words.slashed, isFigure: true, cell: (bond) => shown(bond.slashedAssets) },
-              {
-                key: "state",
-                title: words.state,
-                cell: ({ isMet }) => <Mark tone={isMet ? "good" : "bad"}>{isMet ? words.met : words.short}</Mark>,
-              },
-              {
-                key: "act",
-                title: "",
-                cell: (bond) => isOwn(bond.operator ?? undefined) && <PostButton bond={bond} />,
-              },
-            ]}
-          />
-        )}
-      </Answered>
+      <ListTable
+        of={bonds}
+        empty={<Empty title={words.noBonds} />}
+        caption={words.bondsTitle}
+        rowKey={({ bondId }) => bondId}
+        listHref={hrefOf("/v1/bonds", { query })}
+        columns={[
+          { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },
+          { key: "assets", title: words.standing, isFigure: true, cell: (bond) => shown(bond.assets) },
+          { key: "required", title: words.required, isFigure: true, cell: (bond) => shown(bond.requiredAssets) },
+          { key: "away", title: words.unbonding, isFigure: true, cell: (bond) => shown(bond.unbondingAssets) },
+          { key: "cover", title: words.cover, isFigure: true, cell: (bond) => shown(bond.coverAssets) },
+          { key: "slashed", title: words.slashed, isFigure: true, cell: (bond) => shown(bond.slashedAssets) },
+          {
+            key: "state",
+            title: words.state,
+            cell: ({ isMet }) => <Mark tone={isMet ? "good" : "bad"}>{isMet ? words.met : words.short}</Mark>,
+          },
+          {
+            key: "act",
+            title: "",
+            cell: (bond) => isOwn(bond.operator ?? undefined) && <PostButton bond={bond} />,
+          },
+        ]}
+      />
     </Section>
   );
 }

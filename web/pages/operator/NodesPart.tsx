@@ -3,9 +3,9 @@ import { useState } from "react";
 import type { NodeRecord } from "../../../server/schemas/registry.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
-import { DataTable } from "../../components/DataTable.tsx";
+import { ListTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
-import { Answered, Empty } from "../../components/States.tsx";
+import { Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { countText, epochText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
@@ -31,48 +31,44 @@ export function NodesPart({ operator }: { operator: string | undefined }) {
   );
   return (
     <Section title={words.nodesTitle} actions={only}>
-      <Answered of={nodes} empty={<Empty title={isMissingOnly ? words.noneMissing : words.noNodes} />}>
-        {(list) => (
-          <DataTable<NodeRecord>
-            caption={words.nodesTitle}
-            rows={list}
-            rowKey={({ nodeId }) => nodeId}
-            listHref={hrefOf("/v1/nodes", { query })}
-            more={nodes}
-            columns={[
-              {
-                key: "host",
-                title: words.host,
-                sortBy: ({ nodeId }) => hostnames.get(nodeId) ?? "",
-                cell: ({ nodeId }) => hostnames.get(nodeId) ?? "—",
-              },
-              { key: "node", title: words.node, sortBy: (row) => BigInt(row.nodeId), cell: ({ nodeId }) => nodeId },
-              {
-                key: "lot",
-                title: words.lot,
-                sortBy: ({ lotId }) => BigInt(lotId ?? 0),
-                cell: ({ lotId }) => lotId ?? <span className="warn">{words.idle}</span>,
-              },
-              { key: "site", title: words.site, cell: ({ siteId }) => siteId },
-              {
-                key: "boards",
-                title: words.boards,
-                isFigure: true,
-                cell: ({ deviceCount }) => countText(deviceCount, language),
-              },
-              { key: "key", title: words.key, cell: ({ nodeKeyHash }) => <AddressText value={nodeKeyHash} /> },
-              {
-                key: "reading",
-                title: words.lastReading,
-                sortBy: ({ lastEpoch }) => BigInt(lastEpoch ?? 0),
-                cell: ({ lastEpoch }) => (lastEpoch === null ? words.never : epochText(lastEpoch, language)),
-              },
-              { key: "arrived", title: words.arrived, cell: ({ lastReceivedAt }) => <When at={lastReceivedAt} /> },
-              { key: "state", title: words.state, cell: (node) => <NodeState node={node} /> },
-            ]}
-          />
-        )}
-      </Answered>
+      <ListTable
+        of={nodes}
+        empty={<Empty title={isMissingOnly ? words.noneMissing : words.noNodes} />}
+        caption={words.nodesTitle}
+        rowKey={({ nodeId }) => nodeId}
+        listHref={hrefOf("/v1/nodes", { query })}
+        columns={[
+          {
+            key: "host",
+            title: words.host,
+            sortBy: ({ nodeId }) => hostnames.get(nodeId) ?? "",
+            cell: ({ nodeId }) => hostnames.get(nodeId) ?? "—",
+          },
+          { key: "node", title: words.node, sortBy: (row) => BigInt(row.nodeId), cell: ({ nodeId }) => nodeId },
+          {
+            key: "lot",
+            title: words.lot,
+            sortBy: ({ lotId }) => BigInt(lotId ?? 0),
+            cell: ({ lotId }) => lotId ?? <span className="warn">{words.idle}</span>,
+          },
+          { key: "site", title: words.site, cell: ({ siteId }) => siteId },
+          {
+            key: "boards",
+            title: words.boards,
+            isFigure: true,
+            cell: ({ deviceCount }) => countText(deviceCount, language),
+          },
+          { key: "key", title: words.key, cell: ({ nodeKeyHash }) => <AddressText value={nodeKeyHash} /> },
+          {
+            key: "reading",
+            title: words.lastReading,
+            sortBy: ({ lastEpoch }) => BigInt(lastEpoch ?? 0),
+            cell: ({ lastEpoch }) => (lastEpoch === null ? words.never : epochText(lastEpoch, language)),
+          },
+          { key: "arrived", title: words.arrived, cell: ({ lastReceivedAt }) => <When at={lastReceivedAt} /> },
+          { key: "state", title: words.state, cell: (node) => <NodeState node={node} /> },
+        ]}
+      />
     </Section>
   );
 }

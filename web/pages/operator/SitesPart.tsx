@@ -1,10 +1,8 @@
-import type { Site } from "../../../server/schemas/registry.ts";
 import { countryName } from "../../../server/wording/countries.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
-import { DataTable } from "../../components/DataTable.tsx";
+import { ListTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
-import { Answered } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { countText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
@@ -18,27 +16,22 @@ export function SitesPart(query: { operator: string | undefined }) {
   if (sites.data?.length === 0) return null;
   return (
     <Section title={words.sitesTitle}>
-      <Answered of={sites}>
-        {(list) => (
-          <DataTable<Site>
-            caption={words.sitesTitle}
-            rows={list}
-            rowKey={({ siteId }) => siteId}
-            listHref={hrefOf("/v1/sites", { query })}
-            more={sites}
-            columns={[
-              { key: "site", title: words.site, cell: ({ siteId }) => siteId },
-              { key: "country", title: words.country, cell: ({ country }) => countryName(country, language) },
-              { key: "zone", title: words.gridZone, cell: ({ gridZone }) => gridZone },
-              { key: "operator", title: words.operator, cell: ({ operator }) => <AddressText value={operator} /> },
-              { key: "since", title: words.registeredAt, cell: (site) => <When at={site.registeredAt} isDateOnly /> },
-              { key: "nodes", title: words.nodes, isFigure: true, cell: (site) => countText(site.nodeCount, language) },
-              { key: "lots", title: words.lots, isFigure: true, cell: (site) => countText(site.lotCount, language) },
-              { key: "gpus", title: words.gpus, isFigure: true, cell: (site) => countText(site.gpuCount, language) },
-            ]}
-          />
-        )}
-      </Answered>
+      <ListTable
+        of={sites}
+        caption={words.sitesTitle}
+        rowKey={({ siteId }) => siteId}
+        listHref={hrefOf("/v1/sites", { query })}
+        columns={[
+          { key: "site", title: words.site, cell: ({ siteId }) => siteId },
+          { key: "country", title: words.country, cell: ({ country }) => countryName(country, language) },
+          { key: "zone", title: words.gridZone, cell: ({ gridZone }) => gridZone },
+          { key: "operator", title: words.operator, cell: ({ operator }) => <AddressText value={operator} /> },
+          { key: "since", title: words.registeredAt, cell: (site) => <When at={site.registeredAt} isDateOnly /> },
+          { key: "nodes", title: words.nodes, isFigure: true, cell: (site) => countText(site.nodeCount, language) },
+          { key: "lots", title: words.lots, isFigure: true, cell: (site) => countText(site.lotCount, language) },
+          { key: "gpus", title: words.gpus, isFigure: true, cell: (site) => countText(site.gpuCount, language) },
+        ]}
+      />
     </Section>
   );
 }

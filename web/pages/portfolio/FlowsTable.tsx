@@ -1,8 +1,7 @@
 import type { BasisMethod, Flow, Portfolio } from "../../../server/schemas/money.ts";
 import { useList } from "../../api/api.tsx";
 import { Amount } from "../../components/Amount.tsx";
-import { DataTable, type Column } from "../../components/DataTable.tsx";
-import { Answered } from "../../components/States.tsx";
+import { ListTable, type Column } from "../../components/DataTable.tsx";
 import { When } from "../../components/When.tsx";
 import { amountText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
@@ -51,11 +50,5 @@ export function FlowsTable({ account, method, portfolio }: FlowsProps) {
       cell: (flow) => amountText(flow.heldShares, decimalsOf(flow), language),
     },
   ];
-  return (
-    <Answered of={flows}>
-      {(items) => (
-        <DataTable caption={words.history} columns={columns} rows={items} rowKey={({ key }) => key} more={flows} />
-      )}
-    </Answered>
-  );
+  return <ListTable of={flows} caption={words.history} columns={columns} rowKey={({ key }) => key} />;
 }

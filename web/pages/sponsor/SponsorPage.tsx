@@ -4,7 +4,7 @@ import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import { shownName } from "../../../server/wording/givenNames.ts";
 import { useAnswer, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
-import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { ListTable, type Column } from "../../components/DataTable.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
@@ -61,17 +61,7 @@ function Applications() {
   ];
   return (
     <Section title={words.applications}>
-      <Answered of={list}>
-        {(rows) => (
-          <DataTable
-            caption={words.applications}
-            columns={columns}
-            rows={rows}
-            rowKey={(one) => one.applicationId}
-            more={list}
-          />
-        )}
-      </Answered>
+      <ListTable of={list} caption={words.applications} columns={columns} rowKey={(one) => one.applicationId} />
     </Section>
   );
 }

@@ -4,9 +4,8 @@ import type { OrderRecord } from "../../../server/schemas/exchange.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { hrefOf, useList } from "../../api/api.tsx";
-import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { ListTable, type Column } from "../../components/DataTable.tsx";
 import { Fold } from "../../components/Fold.tsx";
-import { Answered } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { orderOfTerms } from "../../../server/model/offers.ts";
@@ -32,18 +31,13 @@ export function OwnOrders({ formatter }: { formatter: TradeFormatter }) {
           {words.cancelAll}
         </ActionButton>
       )}
-      <Answered of={orders}>
-        {(rows) => (
-          <DataTable
-            caption={words.orders}
-            columns={columnsOf(formatter)}
-            rows={rows}
-            rowKey={({ orderHash }) => orderHash}
-            listHref={hrefOf("/v1/orders", { query })}
-            more={orders}
-          />
-        )}
-      </Answered>
+      <ListTable
+        of={orders}
+        caption={words.orders}
+        columns={columnsOf(formatter)}
+        rowKey={({ orderHash }) => orderHash}
+        listHref={hrefOf("/v1/orders", { query })}
+      />
     </Fold>
   );
 }

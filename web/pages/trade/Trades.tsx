@@ -3,9 +3,8 @@ import { priceWad } from "../../../server/model/book.ts";
 import type { FillRecord } from "../../../server/schemas/exchange.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
-import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { ListTable, type Column } from "../../components/DataTable.tsx";
 import { Fold } from "../../components/Fold.tsx";
-import { Answered } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import type { TradeFormatter } from "./tradeFormatter.tsx";
 
@@ -17,18 +16,13 @@ export function Trades({ formatter }: { formatter: TradeFormatter }) {
   if (fills.data?.length === 0) return null;
   return (
     <Fold title={words.trades} lead={words.tradesLead} isSection>
-      <Answered of={fills}>
-        {(rows) => (
-          <DataTable
-            caption={words.trades}
-            columns={columnsOf(formatter)}
-            rows={rows}
-            rowKey={({ eventId }) => eventId}
-            listHref={hrefOf("/v1/fills", { query })}
-            more={fills}
-          />
-        )}
-      </Answered>
+      <ListTable
+        of={fills}
+        caption={words.trades}
+        columns={columnsOf(formatter)}
+        rowKey={({ eventId }) => eventId}
+        listHref={hrefOf("/v1/fills", { query })}
+      />
     </Fold>
   );
 }

@@ -2,10 +2,10 @@ import type { VaultHolding, VaultRequest } from "../../../server/schemas/exchang
 import { Link } from "wouter";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { Amount } from "../../components/Amount.tsx";
-import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { ListTable, type Column } from "../../components/DataTable.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { Section } from "../../components/Section.tsx";
-import { Answered, Empty } from "../../components/States.tsx";
+import { Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { percentText } from "../../format.ts";
 import { useLanguage, type Language } from "../../language.tsx";
@@ -25,33 +25,24 @@ export function VaultLists({ formatter }: { formatter: VaultFormatter }) {
     <>
       <VaultOffers holdings={holdings.data ?? []} formatter={formatter} />
       <Section title={words.holdings} lead={words.holdingsLead}>
-        <Answered of={holdings} empty={<Empty title={words.noHoldings} />}>
-          {(rows) => (
-            <DataTable
-              caption={words.holdings}
-              columns={holdingColumns(formatter, titleOf)}
-              rows={rows}
-              rowKey={({ classToken }) => classToken}
-              listHref={hrefOf("/v1/vault/holdings", asked)}
-              more={holdings}
-            />
-          )}
-        </Answered>
+        <ListTable
+          of={holdings}
+          empty={<Empty title={words.noHoldings} />}
+          caption={words.holdings}
+          columns={holdingColumns(formatter, titleOf)}
+          rowKey={({ classToken }) => classToken}
+          listHref={hrefOf("/v1/vault/holdings", asked)}
+        />
       </Section>
       {requests.data?.length !== 0 && (
         <Fold title={words.queue} lead={words.queueLead} isSection>
-          <Answered of={requests}>
-            {(rows) => (
-              <DataTable
-                caption={words.queue}
-                columns={requestColumns(formatter, language)}
-                rows={rows}
-                rowKey={({ requestId }) => requestId}
-                listHref={hrefOf("/v1/vault/requests", asked)}
-                more={requests}
-              />
-            )}
-          </Answered>
+          <ListTable
+            of={requests}
+            caption={words.queue}
+            columns={requestColumns(formatter, language)}
+            rowKey={({ requestId }) => requestId}
+            listHref={hrefOf("/v1/vault/requests", asked)}
+          />
         </Fold>
       )}
     </>

@@ -4,9 +4,9 @@ import { BPS, HOUR_SEC } from "../../../../server/protocol/units.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { hrefOf, useList } from "../../../api/api.tsx";
-import { DataTable, type Column } from "../../../components/DataTable.tsx";
+import { ListTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
-import { Answered, Empty } from "../../../components/States.tsx";
+import { Empty } from "../../../components/States.tsx";
 import { percentText, spanText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useFormatter } from "../formatter.tsx";
@@ -57,18 +57,14 @@ export function MeasuredPart({ allocation, mayAct }: { allocation: AllocationDet
       lead={words.measuredLead}
       actions={mayAct && mayProve ? <ActionButton action={proving} /> : undefined}
     >
-      <Answered of={hours} empty={<Empty title={words.noHours} />}>
-        {(rows) => (
-          <DataTable
-            caption={words.measured}
-            columns={columns}
-            rows={rows}
-            rowKey={(row) => row.hourAt}
-            more={hours}
-            listHref={hrefOf("/v1/compute/allocations/:allocationId/hours", asked)}
-          />
-        )}
-      </Answered>
+      <ListTable
+        of={hours}
+        empty={<Empty title={words.noHours} />}
+        caption={words.measured}
+        columns={columns}
+        rowKey={(row) => row.hourAt}
+        listHref={hrefOf("/v1/compute/allocations/:allocationId/hours", asked)}
+      />
     </Section>
   );
 }

@@ -1,8 +1,7 @@
 import type { Allocation } from "../../../../server/schemas/compute/holdings.ts";
 import { hrefOf, useList } from "../../../api/api.tsx";
-import { DataTable, type Column } from "../../../components/DataTable.tsx";
+import { ListTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
-import { Answered } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
 import { useFormatter } from "../formatter.tsx";
 import { AllocationLink, devicesText, RefundButton, useDeliveryColumns } from "./delivery.tsx";
@@ -32,18 +31,13 @@ export function AllocationsPart({ address }: { address: string }) {
   if (allocations.data?.length === 0) return null;
   return (
     <Section title={words.allocations} lead={words.allocationsLead}>
-      <Answered of={allocations}>
-        {(rows) => (
-          <DataTable
-            caption={words.allocations}
-            columns={columns}
-            rows={rows}
-            rowKey={(row) => row.allocationId}
-            more={allocations}
-            listHref={hrefOf("/v1/compute/accounts/:address/allocations", asked)}
-          />
-        )}
-      </Answered>
+      <ListTable
+        of={allocations}
+        caption={words.allocations}
+        columns={columns}
+        rowKey={(row) => row.allocationId}
+        listHref={hrefOf("/v1/compute/accounts/:address/allocations", asked)}
+      />
     </Section>
   );
 }

@@ -7,9 +7,8 @@ import type { SeriesName } from "../../../../server/schemas/compute/series.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { useList, type ListAnswer } from "../../../api/api.tsx";
-import { DataTable, type Column } from "../../../components/DataTable.tsx";
+import { ListTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
-import { Answered } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
 import { useWords } from "../../../language.tsx";
 import { useOwn } from "../../../own.ts";
@@ -43,17 +42,7 @@ function OwnList<Row extends { eventId: string; series: SeriesName }>(props: Own
   };
   return (
     <Section title={title}>
-      <Answered of={answer}>
-        {(rows) => (
-          <DataTable
-            caption={title}
-            columns={[...columns, series]}
-            rows={rows}
-            rowKey={(row) => row.eventId}
-            more={answer}
-          />
-        )}
-      </Answered>
+      <ListTable of={answer} caption={title} columns={[...columns, series]} rowKey={(row) => row.eventId} />
       {children}
     </Section>
   );

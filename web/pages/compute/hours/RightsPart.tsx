@@ -1,9 +1,9 @@
 import { Button } from "@mantine/core";
 import type { HeldRight } from "../../../../server/schemas/compute/holdings.ts";
 import { useList } from "../../../api/api.tsx";
-import { DataTable, type Column } from "../../../components/DataTable.tsx";
+import { ListTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
-import { Answered, Empty } from "../../../components/States.tsx";
+import { Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
 import { useChosen } from "../Chosen.tsx";
 import { useFormatter } from "../formatter.tsx";
@@ -38,11 +38,13 @@ export function RightsPart({ address }: { address: string }) {
   ];
   return (
     <Section title={words.rights} lead={words.rightsLead}>
-      <Answered of={rights} empty={<Empty title={words.noRights} />}>
-        {(rows) => (
-          <DataTable caption={words.rights} columns={columns} rows={rows} rowKey={(row) => row.rightId} more={rights} />
-        )}
-      </Answered>
+      <ListTable
+        of={rights}
+        empty={<Empty title={words.noRights} />}
+        caption={words.rights}
+        columns={columns}
+        rowKey={(row) => row.rightId}
+      />
       {chosen !== undefined && <RightForms key={chosen.rightId} right={chosen} isGone={isGone} />}
     </Section>
   );

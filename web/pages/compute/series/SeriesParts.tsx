@@ -7,7 +7,7 @@ import { hrefOf, useList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { EvidenceText } from "../../../components/Badges.tsx";
 import { Chart } from "../../../components/Chart.tsx";
-import { DataTable, type Column } from "../../../components/DataTable.tsx";
+import { DataTable, ListTable, type Column } from "../../../components/DataTable.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
@@ -175,18 +175,14 @@ export function DaysPart({ seriesId }: { seriesId: string }) {
   ];
   return (
     <Section title={words.days} lead={words.daysLead}>
-      <Answered of={days} empty={<Empty title={words.noDays} />}>
-        {(rows) => (
-          <DataTable
-            caption={words.days}
-            columns={columns}
-            rows={rows}
-            rowKey={(row) => row.dayAt}
-            more={days}
-            listHref={hrefOf("/v1/compute/series/:seriesId/days", asked)}
-          />
-        )}
-      </Answered>
+      <ListTable
+        of={days}
+        empty={<Empty title={words.noDays} />}
+        caption={words.days}
+        columns={columns}
+        rowKey={(row) => row.dayAt}
+        listHref={hrefOf("/v1/compute/series/:seriesId/days", asked)}
+      />
     </Section>
   );
 }

@@ -4,9 +4,8 @@ import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { hrefOf, useList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
-import { DataTable, type Column } from "../../../components/DataTable.tsx";
+import { ListTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
-import { Answered } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
 import { shellWords } from "../../../words/shell.ts";
 import { AllocationLink, devicesText, useDeliveryColumns } from "../../compute/hours/delivery.tsx";
@@ -56,18 +55,13 @@ export function AccessPart({ seriesId }: { seriesId: string }) {
   if (allocations.data?.length === 0) return null;
   return (
     <Section title={words.access} lead={words.accessLead}>
-      <Answered of={allocations}>
-        {(rows) => (
-          <DataTable
-            caption={words.access}
-            columns={columns}
-            rows={rows}
-            rowKey={(row) => row.allocationId}
-            more={allocations}
-            listHref={hrefOf("/v1/compute/series/:seriesId/allocations", asked)}
-          />
-        )}
-      </Answered>
+      <ListTable
+        of={allocations}
+        caption={words.access}
+        columns={columns}
+        rowKey={(row) => row.allocationId}
+        listHref={hrefOf("/v1/compute/series/:seriesId/allocations", asked)}
+      />
     </Section>
   );
 }

@@ -12,7 +12,7 @@ import { planned } from "../../../action/planned.tsx";
 import { hrefOf, useAnswer, useList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
-import { DataTable } from "../../../components/DataTable.tsx";
+import { ListTable } from "../../../components/DataTable.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
@@ -180,74 +180,70 @@ function Calculation({ lease, money }: LeaseProps) {
     excused === undefined ? "…" : gpuHours(BigInt(row.curtailedGpuSec) - maintainedSecOf(row));
   return (
     <Section title={words.calculationTitle}>
-      <Answered of={invoices} empty={<Empty title={words.noInvoices}>{words.noInvoicesHint}</Empty>}>
-        {(list) => (
-          <DataTable<Invoice>
-            caption={words.calculationTitle}
-            rows={list}
-            rowKey={({ periodIndex, kind }) => `${kind} ${periodIndex}`}
-            listHref={hrefOf("/v1/leases/:leaseId/invoices", asked)}
-            more={invoices}
-            columns={[
-              {
-                key: "month",
-                title: words.period,
-                cell: ({ kind, isDamages, periodIndex, fromAt }) =>
-                  kind === "Rent" ? (
-                    <>
-                      {periodIndex + 1} · <When at={fromAt} isDateOnly />
-                    </>
-                  ) : (
-                    words[isDamages === true ? "damages" : "fee"]
-                  ),
-              },
-              {
-                key: "availability",
-                title: words.availability,
-                isFigure: true,
-                cell: (row) => (row.kind === "Rent" ? percentText(row.availabilityBps, language) : "—"),
-              },
-              {
-                key: "maintenance",
-                title: down.maintenance,
-                isFigure: true,
-                cell: (row) => (row.kind === "Rent" ? excusedIn(row) : "—"),
-              },
-              {
-                key: "curtailed",
-                title: words.curtailed,
-                isFigure: true,
-                cell: (row) => (row.kind === "Rent" ? curtailedIn(row) : "—"),
-              },
-              {
-                key: "downtime",
-                title: down.downtime,
-                isFigure: true,
-                cell: (row) => (row.kind === "Rent" ? gpuHours(downGpuSecOf(row)) : "—"),
-              },
-              {
-                key: "rent",
-                title: words.rent,
-                isFigure: true,
-                cell: (row) => amount(String(BigInt(row.baseAssets) + BigInt(row.meteredAssets))),
-              },
-              { key: "credit", title: words.credit, isFigure: true, cell: (row) => amount(row.slaCreditAssets) },
-              {
-                key: "efficiency",
-                title: words.efficiency,
-                isFigure: true,
-                cell: (row) => <Amount assets={BigInt(row.bonusAssets) - BigInt(row.excessCreditAssets)} {...money} />,
-              },
-              { key: "due", title: words.total, isFigure: true, cell: (row) => amount(row.dueAssets) },
-              {
-                key: "proof",
-                title: "",
-                cell: (row) => row.kind === "Rent" && <Link href={proofPath(lease.lotId, row)!}>{words.proof}</Link>,
-              },
-            ]}
-          />
-        )}
-      </Answered>
+      <ListTable
+        of={invoices}
+        empty={<Empty title={words.noInvoices}>{words.noInvoicesHint}</Empty>}
+        caption={words.calculationTitle}
+        rowKey={({ periodIndex, kind }) => `${kind} ${periodIndex}`}
+        listHref={hrefOf("/v1/leases/:leaseId/invoices", asked)}
+        columns={[
+          {
+            key: "month",
+            title: words.period,
+            cell: ({ kind, isDamages, periodIndex, fromAt }) =>
+              kind === "Rent" ? (
+                <>
+                  {periodIndex + 1} · <When at={fromAt} isDateOnly />
+                </>
+              ) : (
+                words[isDamages === true ? "damages" : "fee"]
+              ),
+          },
+          {
+            key: "availability",
+            title: words.availability,
+            isFigure: true,
+            cell: (row) => (row.kind === "Rent" ? percentText(row.availabilityBps, language) : "—"),
+          },
+          {
+            key: "maintenance",
+            title: down.maintenance,
+            isFigure: true,
+            cell: (row) => (row.kind === "Rent" ? excusedIn(row) : "—"),
+          },
+          {
+            key: "curtailed",
+            title: words.curtailed,
+            isFigure: true,
+            cell: (row) => (row.kind === "Rent" ? curtailedIn(row) : "—"),
+          },
+          {
+            key: "downtime",
+            title: down.downtime,
+            isFigure: true,
+            cell: (row) => (row.kind === "Rent" ? gpuHours(downGpuSecOf(row)) : "—"),
+          },
+          {
+            key: "rent",
+            title: words.rent,
+            isFigure: true,
+            cell: (row) => amount(String(BigInt(row.baseAssets) + BigInt(row.meteredAssets))),
+          },
+          { key: "credit", title: words.credit, isFigure: true, cell: (row) => amount(row.slaCreditAssets) },
+          {
+            key: "efficiency",
+            title: words.efficiency,
+            isFigure: true,
+            cell: (row) => <Amount assets={BigInt(row.bonusAssets) - BigInt(row.excessCreditAssets)} {...money} />,
+          },
+          { key: "due", title: words.total, isFigure: true, cell: (row) => amount(row.dueAssets) },
+          {
+            key: "proof",
+            title: "",
+            cell: (row) => row.kind === "Rent" && <Link href={proofPath(lease.lotId, row)!}>{words.proof}</Link>,
+          },
+        ]}
+      />
     </Section>
   );
 }

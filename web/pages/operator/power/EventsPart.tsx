@@ -1,12 +1,11 @@
 import { Button } from "@mantine/core";
 import { useState } from "react";
-import type { PowerEvent } from "../../../../server/schemas/power.ts";
 import { hrefOf, useList } from "../../../api/api.tsx";
 import { Amount } from "../../../components/Amount.tsx";
-import { DataTable } from "../../../components/DataTable.tsx";
+import { ListTable } from "../../../components/DataTable.tsx";
 import { Opened } from "../../../components/Opened.tsx";
 import { Section } from "../../../components/Section.tsx";
-import { Answered, Empty } from "../../../components/States.tsx";
+import { Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
 import { Mark } from "../Mark.tsx";
 import type { Money } from "../money.ts";
@@ -32,60 +31,56 @@ export function EventsPart({ operator, ownSiteIds, money }: EventsPartProps) {
   return (
     <>
       <Section title={words.events} lead={words.eventsLead}>
-        <Answered of={events} empty={<Empty title={words.noEvents}>{words.noEventsHint}</Empty>}>
-          {(list) => (
-            <DataTable<PowerEvent>
-              caption={words.events}
-              rows={list}
-              rowKey={({ eventId }) => eventId}
-              listHref={hrefOf("/v1/power/events", { query: { operator } })}
-              more={events}
-              columns={[
-                {
-                  key: "event",
-                  title: words.event,
-                  cell: ({ eventId, kind, name }) => <Named id={eventId} title={words.kinds[kind]} name={name} />,
-                },
-                { key: "site", title: words.site, cell: ({ siteId }) => siteId },
-                { key: "hours", title: words.hours, cell: (event) => <Hours {...event} /> },
-                {
-                  key: "price",
-                  title: words.price,
-                  isFigure: true,
-                  cell: (one) => <Amount assets={one.mwhPriceAssets} {...money} />,
-                },
-                {
-                  key: "wanted",
-                  title: words.wanted,
-                  isFigure: true,
-                  cell: ({ wantedWh }) => <Energy wh={wantedWh} />,
-                },
-                {
-                  key: "open",
-                  title: words.open,
-                  isFigure: true,
-                  cell: (one) => <Energy wh={one.state === "Open" ? one.openWh : null} />,
-                },
-                {
-                  key: "state",
-                  title: words.state,
-                  cell: ({ state }) => <Mark tone={TONES[state]}>{words.eventStates[state]}</Mark>,
-                },
-                {
-                  key: "act",
-                  title: "",
-                  cell: ({ eventId, siteId, state }) =>
-                    state === "Open" &&
-                    ownSiteIds.includes(siteId) && (
-                      <Button size="xs" aria-label={words.commitTitle(eventId)} onClick={() => choose(eventId)}>
-                        {words.commit}
-                      </Button>
-                    ),
-                },
-              ]}
-            />
-          )}
-        </Answered>
+        <ListTable
+          of={events}
+          empty={<Empty title={words.noEvents}>{words.noEventsHint}</Empty>}
+          caption={words.events}
+          rowKey={({ eventId }) => eventId}
+          listHref={hrefOf("/v1/power/events", { query: { operator } })}
+          columns={[
+            {
+              key: "event",
+              title: words.event,
+              cell: ({ eventId, kind, name }) => <Named id={eventId} title={words.kinds[kind]} name={name} />,
+            },
+            { key: "site", title: words.site, cell: ({ siteId }) => siteId },
+            { key: "hours", title: words.hours, cell: (event) => <Hours {...event} /> },
+            {
+              key: "price",
+              title: words.price,
+              isFigure: true,
+              cell: (one) => <Amount assets={one.mwhPriceAssets} {...money} />,
+            },
+            {
+              key: "wanted",
+              title: words.wanted,
+              isFigure: true,
+              cell: ({ wantedWh }) => <Energy wh={wantedWh} />,
+            },
+            {
+              key: "open",
+              title: words.open,
+              isFigure: true,
+              cell: (one) => <Energy wh={one.state === "Open" ? one.openWh : null} />,
+            },
+            {
+              key: "state",
+              title: words.state,
+              cell: ({ state }) => <Mark tone={TONES[state]}>{words.eventStates[state]}</Mark>,
+            },
+            {
+              key: "act",
+              title: "",
+              cell: ({ eventId, siteId, state }) =>
+                state === "Open" &&
+                ownSiteIds.includes(siteId) && (
+                  <Button size="xs" aria-label={words.commitTitle(eventId)} onClick={() => choose(eventId)}>
+                    {words.commit}
+                  </Button>
+                ),
+            },
+          ]}
+        />
       </Section>
       {chosen !== undefined && (
         <Opened key={chosenId}>

@@ -5,9 +5,9 @@ import { planned } from "../../../action/planned.tsx";
 import { hrefOf, useList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
-import { DataTable } from "../../../components/DataTable.tsx";
+import { ListTable } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
-import { Answered, Empty } from "../../../components/States.tsx";
+import { Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
 import { Mark } from "../Mark.tsx";
 import type { Money } from "../money.ts";
@@ -37,47 +37,43 @@ export function ProgrammesPart({ operator, ownSiteIds, money }: ProgrammesPartPr
   };
   return (
     <Section title={words.programmes} lead={words.programmesLead}>
-      <Answered of={programmes} empty={<Empty title={words.noProgrammes}>{words.noProgrammesHint}</Empty>}>
-        {(list) => (
-          <DataTable<Programme>
-            caption={words.programmes}
-            rows={list}
-            rowKey={({ programmeId }) => programmeId}
-            listHref={hrefOf("/v1/power/programmes", { query })}
-            more={programmes}
-            columns={[
-              {
-                key: "programme",
-                title: words.programme,
-                cell: ({ programmeId, kind, name }) => <Named id={programmeId} title={words.kinds[kind]} name={name} />,
-              },
-              { key: "site", title: words.site, cell: ({ siteId }) => siteId },
-              { key: "payer", title: words.payer, cell: ({ payer }) => <AddressText value={payer} /> },
-              {
-                key: "cap",
-                title: words.cap,
-                isFigure: true,
-                cell: (one) => <Amount assets={one.mwhCapAssets} {...money} />,
-              },
-              { key: "evidence", title: words.evidence, isFigure: true, cell: (one) => one.minEvidenceClass },
-              {
-                key: "income",
-                title: words.income,
-                isFigure: true,
-                cell: (one) => <Amount assets={one.paidAssets} {...money} />,
-              },
-              {
-                key: "state",
-                title: words.state,
-                cell: ({ isJoined }) => (
-                  <Mark tone={isJoined ? "good" : "plain"}>{isJoined ? words.joined : words.offered}</Mark>
-                ),
-              },
-              { key: "act", title: "", cell: (one) => ownSiteIds.includes(one.siteId) && buttonOf(one) },
-            ]}
-          />
-        )}
-      </Answered>
+      <ListTable
+        of={programmes}
+        empty={<Empty title={words.noProgrammes}>{words.noProgrammesHint}</Empty>}
+        caption={words.programmes}
+        rowKey={({ programmeId }) => programmeId}
+        listHref={hrefOf("/v1/power/programmes", { query })}
+        columns={[
+          {
+            key: "programme",
+            title: words.programme,
+            cell: ({ programmeId, kind, name }) => <Named id={programmeId} title={words.kinds[kind]} name={name} />,
+          },
+          { key: "site", title: words.site, cell: ({ siteId }) => siteId },
+          { key: "payer", title: words.payer, cell: ({ payer }) => <AddressText value={payer} /> },
+          {
+            key: "cap",
+            title: words.cap,
+            isFigure: true,
+            cell: (one) => <Amount assets={one.mwhCapAssets} {...money} />,
+          },
+          { key: "evidence", title: words.evidence, isFigure: true, cell: (one) => one.minEvidenceClass },
+          {
+            key: "income",
+            title: words.income,
+            isFigure: true,
+            cell: (one) => <Amount assets={one.paidAssets} {...money} />,
+          },
+          {
+            key: "state",
+            title: words.state,
+            cell: ({ isJoined }) => (
+              <Mark tone={isJoined ? "good" : "plain"}>{isJoined ? words.joined : words.offered}</Mark>
+            ),
+          },
+          { key: "act", title: "", cell: (one) => ownSiteIds.includes(one.siteId) && buttonOf(one) },
+        ]}
+      />
     </Section>
   );
 }

@@ -5,9 +5,8 @@ import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { hrefOf, useList, useWholeList } from "../../../api/api.tsx";
 import { Amount } from "../../../components/Amount.tsx";
-import { DataTable } from "../../../components/DataTable.tsx";
+import { ListTable } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
-import { Answered } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
 import { useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
@@ -45,73 +44,68 @@ export function ResultsPart({ operator, money }: { operator: string | undefined;
   if (commitments.data?.length === 0) return null;
   return (
     <Section title={words.results} lead={words.resultsLead}>
-      <Answered of={commitments}>
-        {(list) => (
-          <DataTable<Commitment>
-            caption={words.results}
-            rows={list}
-            rowKey={({ commitmentId }) => commitmentId}
-            listHref={hrefOf("/v1/power/commitments", { query: { operator } })}
-            more={commitments}
-            columns={[
-              {
-                key: "event",
-                title: words.event,
-                cell: ({ eventId, kind, fromAt }) => (
-                  <>
-                    <Named id={eventId} title={words.kinds[kind]} />
-                    <Text size="xs" c="dimmed">
-                      <When at={fromAt} />
-                    </Text>
-                  </>
-                ),
-              },
-              { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },
-              {
-                key: "offered",
-                title: words.offeredEnergy,
-                isFigure: true,
-                cell: (one) => <Energy wh={one.offeredWh} />,
-              },
-              { key: "sameDay", title: words.sameDay, isFigure: true, cell: (one) => <Energy wh={one.sameDayWh} /> },
-              {
-                key: "likeDays",
-                title: words.likeDays,
-                isFigure: true,
-                cell: ({ likeDaysWh, likeDayCount }) => (
-                  <>
-                    <Energy wh={likeDaysWh} />
-                    {likeDayCount !== null && (
-                      <Text size="xs" c="dimmed">
-                        {words.likeDayCount(likeDayCount)}
-                      </Text>
-                    )}
-                  </>
-                ),
-              },
-              { key: "used", title: words.used, isFigure: true, cell: (one) => <Energy wh={one.usedWh} /> },
-              { key: "paid", title: words.paidEnergy, isFigure: true, cell: (one) => <Energy wh={one.paidWh} /> },
-              {
-                key: "income",
-                title: words.income,
-                isFigure: true,
-                cell: ({ paidAssets }) => (paidAssets === null ? "—" : <Amount assets={paidAssets} {...money} />),
-              },
-              {
-                key: "state",
-                title: words.state,
-                cell: (one) => (
-                  <Stack gap={4} align="flex-start">
-                    <Mark tone={TONES[one.state]}>{words.commitmentStates[one.state]}</Mark>
-                    {one.isFlagged === true && <Mark tone="warn">{words.flagged}</Mark>}
-                    {canWithdraw(one) && buttonOf(one)}
-                  </Stack>
-                ),
-              },
-            ]}
-          />
-        )}
-      </Answered>
+      <ListTable
+        of={commitments}
+        caption={words.results}
+        rowKey={({ commitmentId }) => commitmentId}
+        listHref={hrefOf("/v1/power/commitments", { query: { operator } })}
+        columns={[
+          {
+            key: "event",
+            title: words.event,
+            cell: ({ eventId, kind, fromAt }) => (
+              <>
+                <Named id={eventId} title={words.kinds[kind]} />
+                <Text size="xs" c="dimmed">
+                  <When at={fromAt} />
+                </Text>
+              </>
+            ),
+          },
+          { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },
+          {
+            key: "offered",
+            title: words.offeredEnergy,
+            isFigure: true,
+            cell: (one) => <Energy wh={one.offeredWh} />,
+          },
+          { key: "sameDay", title: words.sameDay, isFigure: true, cell: (one) => <Energy wh={one.sameDayWh} /> },
+          {
+            key: "likeDays",
+            title: words.likeDays,
+            isFigure: true,
+            cell: ({ likeDaysWh, likeDayCount }) => (
+              <>
+                <Energy wh={likeDaysWh} />
+                {likeDayCount !== null && (
+                  <Text size="xs" c="dimmed">
+                    {words.likeDayCount(likeDayCount)}
+                  </Text>
+                )}
+              </>
+            ),
+          },
+          { key: "used", title: words.used, isFigure: true, cell: (one) => <Energy wh={one.usedWh} /> },
+          { key: "paid", title: words.paidEnergy, isFigure: true, cell: (one) => <Energy wh={one.paidWh} /> },
+          {
+            key: "income",
+            title: words.income,
+            isFigure: true,
+            cell: ({ paidAssets }) => (paidAssets === null ? "—" : <Amount assets={paidAssets} {...money} />),
+          },
+          {
+            key: "state",
+            title: words.state,
+            cell: (one) => (
+              <Stack gap={4} align="flex-start">
+                <Mark tone={TONES[one.state]}>{words.commitmentStates[one.state]}</Mark>
+                {one.isFlagged === true && <Mark tone="warn">{words.flagged}</Mark>}
+                {canWithdraw(one) && buttonOf(one)}
+              </Stack>
+            ),
+          },
+        ]}
+      />
     </Section>
   );
 }
