@@ -9,7 +9,8 @@ import { TableLink } from "./TableLink.tsx";
 import { TableFrame } from "./TableFrame.tsx";
 
 export interface Column<Row> {
-  key: string;
+  /** Needed only in a table whose columns come and go. By default a column is known by its place. */
+  key?: string;
   title: string;
   cell: (row: Row) => ReactNode;
   /** Figures are aligned at the end of their column. */
@@ -37,7 +38,8 @@ interface DataTableProps<Row> {
 export function DataTable<Row>({ caption, columns, rows, rowKey, empty, listHref, more }: DataTableProps<Row>) {
   const words = useWords(partsWords);
   const [sort, setSort] = useState<{ key: string; isDown: boolean }>();
-  const by = columns.find(({ key }) => key === sort?.key)?.sortBy;
+  const keyed = columns.map((column, place) => ({ ...column, key: column.key ?? `#${place}` }));
+  const by = keyed.find(({ key }) => key === sort?.key)?.sortBy;
   const shown = by === undefined || sort === undefined ? rows : sorted(rows, by, sort.isDown);
   if (rows.length === 0) return empty ?? <Empty />;
   return (
@@ -49,7 +51,7 @@ export function DataTable<Row>({ caption, columns, rows, rowKey, empty, listHref
           </caption>
           <Table.Thead>
             <Table.Tr data-title={words.sorted}>
-              {columns.map(({ key, title, isFigure, sortBy }) => (
+              {keyed.map(({ key, title, isFigure, sortBy }) => (
                 <Table.Th
                   key={key}
                   scope="col"
@@ -81,7 +83,7 @@ export function DataTable<Row>({ caption, columns, rows, rowKey, empty, listHref
           <Table.Tbody>
             {shown.map((row) => (
               <Table.Tr key={rowKey(row)}>
-                {columns.map(({ key, cell, isFigure, wraps }) => (
+                {keyed.map(({ key, cell, isFigure, wraps }) => (
                   <Table.Td key={key} className={`${isFigure ? "end" : ""} ${wraps ? "wraps" : ""}`}>
                     {cell(row)}
                   </Table.Td>

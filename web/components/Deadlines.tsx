@@ -37,10 +37,9 @@ export function Deadlines({ title, limit = 10, isOwnOnly = false, ...filter }: D
   );
   const feed = hrefOf("/v1/deadlines", { query: { ...filter, language } }).replace("?", ".ics?");
   const columns: Column<Deadline>[] = [
-    { key: "what", title: words.what, wraps: true, cell: (one) => <Task deadline={one} /> },
-    { key: "when", title: words.actBy, cell: (one) => <Due deadline={one} /> },
+    { title: words.what, wraps: true, cell: (one) => <Task deadline={one} /> },
+    { title: words.actBy, cell: (one) => <Due deadline={one} /> },
     {
-      key: "who",
       title: words.who,
       cell: ({ role, accounts }) => (
         <Stack gap={2}>

@@ -40,7 +40,6 @@ export default function AccessPage() {
               more={access}
               columns={[
                 {
-                  key: "contract",
                   title: words.contract,
                   sortBy: ({ contract }) => contract,
                   cell: ({ contract, target }) => (
@@ -53,7 +52,6 @@ export default function AccessPage() {
                   ),
                 },
                 {
-                  key: "function",
                   title: words.function,
                   wraps: true,
                   sortBy: ({ signature }) => signature,
@@ -63,8 +61,8 @@ export default function AccessPage() {
                     </span>
                   ),
                 },
-                { key: "role", title: words.role, sortBy: ({ role }) => role, cell: ({ role }) => role },
-                { key: "holders", title: words.holders, cell: (row) => <Holders access={row} /> },
+                { title: words.role, sortBy: ({ role }) => role, cell: ({ role }) => role },
+                { title: words.holders, cell: (row) => <Holders access={row} /> },
               ]}
             />
           </div>

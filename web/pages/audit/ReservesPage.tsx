@@ -87,22 +87,19 @@ function Contracts({ reserves }: { reserves: readonly Reserve[] }) {
       rowKey={({ address, asset }) => `${address} ${asset}`}
       listHref={hrefOf("/v1/reserves", LISTED)}
       columns={[
-        { key: "contract", title: words.contract, wraps: true, cell: ({ kind }) => words[KINDS[kind]] },
-        { key: "address", title: words.address, cell: ({ address }) => <AddressText value={address} /> },
+        { title: words.contract, wraps: true, cell: ({ kind }) => words[KINDS[kind]] },
+        { title: words.address, cell: ({ address }) => <AddressText value={address} /> },
         {
-          key: "booked",
           title: words.booked,
           isFigure: true,
           cell: (reserve) => <Amount assets={reserve.bookedAssets} {...money(reserve)} />,
         },
         {
-          key: "held",
           title: words.held,
           isFigure: true,
           cell: (reserve) => <Amount assets={reserve.balanceAssets} {...money(reserve)} />,
         },
         {
-          key: "over",
           title: words.over,
           isFigure: true,
           cell: (reserve) => {
@@ -115,7 +112,6 @@ function Contracts({ reserves }: { reserves: readonly Reserve[] }) {
           },
         },
         {
-          key: "check",
           title: words.check,
           cell: ({ balanceAssets, bookedAssets }) => (
             <Mark isGood={BigInt(balanceAssets) >= BigInt(bookedAssets)} good={words.covered} bad={words.notCovered} />
@@ -167,9 +163,8 @@ function OneFacility({ facility, reserve }: OneFacilityProps) {
                   rows={[...parts, { name: words.sum, claimed: sum, booked, balance }]}
                   rowKey={({ name }) => name}
                   columns={[
-                    { key: "part", title: words.part, cell: (row) => <Bold is={"balance" in row}>{row.name}</Bold> },
+                    { title: words.part, cell: (row) => <Bold is={"balance" in row}>{row.name}</Bold> },
                     {
-                      key: "claims",
                       title: words.owed,
                       isFigure: true,
                       cell: (row) => (
@@ -179,7 +174,6 @@ function OneFacility({ facility, reserve }: OneFacilityProps) {
                       ),
                     },
                     {
-                      key: "ledger",
                       title: words.ledger,
                       isFigure: true,
                       cell: (row) => (
@@ -191,7 +185,6 @@ function OneFacility({ facility, reserve }: OneFacilityProps) {
                       ),
                     },
                     {
-                      key: "tokens",
                       title: words.tokens,
                       isFigure: true,
                       cell: (row) =>
@@ -202,7 +195,6 @@ function OneFacility({ facility, reserve }: OneFacilityProps) {
                         ),
                     },
                     {
-                      key: "check",
                       title: words.check,
                       cell: (row) => (
                         <Mark isGood={row.claimed === row.booked} good={words.equalMark} bad={words.differsMark} />

@@ -89,19 +89,17 @@ function Found({ search }: { search: IdentitySearch }) {
           rowKey={({ lotId, identityRoot, deviceIndex }) => `${lotId} ${identityRoot} ${deviceIndex}`}
           empty={<Empty title={words.nowhere}>{words.nowhereHint}</Empty>}
           columns={[
-            { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },
-            { key: "place", title: words.place, cell: ({ deviceIndex }) => countText(deviceIndex, language) },
-            { key: "node", title: words.node, cell: ({ nodeId }) => nodeId ?? "—" },
-            { key: "name", title: words.registeredAs, cell: ({ registeredName }) => <Names of={[registeredName]} /> },
-            { key: "names", title: words.otherNames, cell: (place) => <Names of={otherNames(place)} /> },
+            { title: words.lot, cell: ({ lotId }) => lotId },
+            { title: words.place, cell: ({ deviceIndex }) => countText(deviceIndex, language) },
+            { title: words.node, cell: ({ nodeId }) => nodeId ?? "—" },
+            { title: words.registeredAs, cell: ({ registeredName }) => <Names of={[registeredName]} /> },
+            { title: words.otherNames, cell: (place) => <Names of={otherNames(place)} /> },
             {
-              key: "found",
               title: words.foundBy,
               cell: ({ saidByLotIds }) =>
                 saidByLotIds.length === 0 ? words.byRegistry : words.byWord(saidByLotIds.join(", ")),
             },
             {
-              key: "state",
               title: words.state,
               cell: ({ state, isFrozen }) => (
                 <span className={isFrozen ? "bad" : state === "Live" ? "good" : ""}>
@@ -110,18 +108,16 @@ function Found({ search }: { search: IdentitySearch }) {
                 </span>
               ),
             },
-            { key: "from", title: words.from, cell: ({ fromAt }) => <When at={fromAt} isDateOnly /> },
-            { key: "until", title: words.until, cell: ({ untilAt }) => <When at={untilAt} isDateOnly /> },
-            { key: "operator", title: words.operator, cell: ({ operator }) => <AddressText value={operator} /> },
+            { title: words.from, cell: ({ fromAt }) => <When at={fromAt} isDateOnly /> },
+            { title: words.until, cell: ({ untilAt }) => <When at={untilAt} isDateOnly /> },
+            { title: words.operator, cell: ({ operator }) => <AddressText value={operator} /> },
             {
-              key: "evidence",
               title: words.evidence,
               isFigure: true,
               cell: ({ evidenceClass }) =>
                 evidenceClass < VENDOR_LEVEL ? evidenceClass : `${evidenceClass} · ${words.attested}`,
             },
             {
-              key: "lien",
               title: words.lien,
               cell: ({ lienHolder }) => (lienHolder === null ? words.noLien : <AddressText value={lienHolder} />),
             },
@@ -135,15 +131,11 @@ function Found({ search }: { search: IdentitySearch }) {
           rowKey={({ place }) => String(place)}
           empty={<Empty title={words.noLiens} />}
           columns={[
-            { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },
-            { key: "event", title: words.event, cell: ({ event }) => words[event] },
-            { key: "account", title: words.account, cell: ({ account }) => <AddressText value={account} /> },
-            { key: "at", title: words.at, cell: ({ at }) => <When at={at} /> },
-            {
-              key: "transaction",
-              title: words.transaction,
-              cell: ({ transactionHash }) => <AddressText value={transactionHash} />,
-            },
+            { title: words.lot, cell: ({ lotId }) => lotId },
+            { title: words.event, cell: ({ event }) => words[event] },
+            { title: words.account, cell: ({ account }) => <AddressText value={account} /> },
+            { title: words.at, cell: ({ at }) => <When at={at} /> },
+            { title: words.transaction, cell: ({ transactionHash }) => <AddressText value={transactionHash} /> },
           ]}
         />
       </Section>
@@ -154,15 +146,11 @@ function Found({ search }: { search: IdentitySearch }) {
           rowKey={({ transactionHash }) => transactionHash}
           empty={<Empty title={words.noDuplicates} />}
           columns={[
-            { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },
-            { key: "injured", title: words.injured, cell: ({ injuredLotId }) => injuredLotId },
-            {
-              key: "lienHolder",
-              title: words.lienHolder,
-              cell: ({ lienHolder }) => <AddressText value={lienHolder} />,
-            },
-            { key: "provenAt", title: words.provenAt, cell: ({ provenAt }) => <When at={provenAt} /> },
-            { key: "bounty", title: words.bounty, cell: ({ bountyTo }) => <AddressText value={bountyTo} /> },
+            { title: words.lot, cell: ({ lotId }) => lotId },
+            { title: words.injured, cell: ({ injuredLotId }) => injuredLotId },
+            { title: words.lienHolder, cell: ({ lienHolder }) => <AddressText value={lienHolder} /> },
+            { title: words.provenAt, cell: ({ provenAt }) => <When at={provenAt} /> },
+            { title: words.bounty, cell: ({ bountyTo }) => <AddressText value={bountyTo} /> },
           ]}
         />
       </Section>

@@ -38,14 +38,12 @@ export default function StatementsPage() {
           listHref={hrefOf("/v1/statements", LISTED)}
           columns={[
             {
-              key: "subject",
               title: words.subject,
               cell: ({ subject, subjectName }) => (
                 <AddressText value={subject} {...(subjectName !== null && { name: subjectName })} />
               ),
             },
             {
-              key: "hours",
               title: words.hours,
               cell: ({ fromEpoch, toEpoch }) => (
                 <Stack gap={0}>
@@ -55,14 +53,12 @@ export default function StatementsPage() {
               ),
             },
             {
-              key: "opinion",
               title: words.opinion,
               cell: ({ opinion }) => (
                 <span className={opinion === "unqualified" ? "good" : "warn"}>{words[opinion]}</span>
               ),
             },
             {
-              key: "head",
               title: words.head,
               wraps: true,
               cell: ({ headHash, isHeadOnChain }) => (
@@ -74,14 +70,8 @@ export default function StatementsPage() {
                 </Stack>
               ),
             },
+            { title: words.findings, wraps: true, cell: (statement) => <FindingsText statement={statement} /> },
             {
-              key: "findings",
-              title: words.findings,
-              wraps: true,
-              cell: (statement) => <FindingsText statement={statement} />,
-            },
-            {
-              key: "signed",
               title: `${words.auditor} · ${words.signed}`,
               cell: ({ auditor, signedAt }) => (
                 <Stack gap={0}>
@@ -91,7 +81,6 @@ export default function StatementsPage() {
               ),
             },
             {
-              key: "state",
               title: words.state,
               cell: (statement) =>
                 statement.withdrawnAt !== null ? (

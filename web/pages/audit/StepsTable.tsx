@@ -57,26 +57,12 @@ export function StepsTable({ date: { steps, cashAssets }, replayed, facility }: 
       rows={lines.map((line, place) => ({ ...line, place }))}
       rowKey={({ place }) => String(place)}
       columns={[
-        { key: "line", title: words.line, wraps: true, cell: ({ name }) => name },
-        {
-          key: "due",
-          title: `${words.due} · ${words.computed}`,
-          isFigure: true,
-          cell: ({ due }) => money(due, "modelled"),
-        },
-        { key: "dueChain", title: words.onChain, isFigure: true, cell: ({ due }) => money(due, "onChain") },
-        {
-          key: "paid",
-          title: `${words.paid} · ${words.computed}`,
-          isFigure: true,
-          cell: ({ paid }) => money(paid, "modelled"),
-        },
-        { key: "paidChain", title: words.onChain, isFigure: true, cell: ({ paid }) => money(paid, "onChain") },
-        {
-          key: "check",
-          title: words.check,
-          cell: ({ paid, due = paid }) => <Mark beside={toneOf(due) === "bad" ? due : paid} />,
-        },
+        { title: words.line, wraps: true, cell: ({ name }) => name },
+        { title: `${words.due} · ${words.computed}`, isFigure: true, cell: ({ due }) => money(due, "modelled") },
+        { title: words.onChain, isFigure: true, cell: ({ due }) => money(due, "onChain") },
+        { title: `${words.paid} · ${words.computed}`, isFigure: true, cell: ({ paid }) => money(paid, "modelled") },
+        { title: words.onChain, isFigure: true, cell: ({ paid }) => money(paid, "onChain") },
+        { title: words.check, cell: ({ paid, due = paid }) => <Mark beside={toneOf(due) === "bad" ? due : paid} /> },
       ]}
     />
   );

@@ -194,28 +194,18 @@ function AllDates({ replayed, facility }: DateProps) {
         rows={replayed.dates.toReversed()}
         rowKey={({ index }) => String(index)}
         columns={[
-          { key: "index", title: "#", cell: ({ index }) => countText(index + 1, language) },
-          { key: "dueAt", title: words.dueAt, cell: ({ dueAt }) => <When at={dueAt} isDateOnly /> },
+          { title: "#", cell: ({ index }) => countText(index + 1, language) },
+          { title: words.dueAt, cell: ({ dueAt }) => <When at={dueAt} isDateOnly /> },
+          { title: words.cash, isFigure: true, cell: ({ cashAssets }) => <Amount assets={cashAssets} {...money} /> },
+          { title: words.state, cell: ({ state }) => states[state.onChain] },
           {
-            key: "cash",
-            title: words.cash,
-            isFigure: true,
-            cell: ({ cashAssets }) => <Amount assets={cashAssets} {...money} />,
-          },
-          { key: "state", title: words.state, cell: ({ state }) => states[state.onChain] },
-          {
-            key: "differences",
             title: words.differences,
             isFigure: true,
             cell: ({ differenceCount }) => (
               <span className={differenceCount === 0 ? "good" : "bad"}>{countText(differenceCount, language)}</span>
             ),
           },
-          {
-            key: "transaction",
-            title: words.transaction,
-            cell: ({ transactionHash }) => <AddressText value={transactionHash} />,
-          },
+          { title: words.transaction, cell: ({ transactionHash }) => <AddressText value={transactionHash} /> },
         ]}
       />
     </Section>

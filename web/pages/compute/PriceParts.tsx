@@ -63,7 +63,7 @@ export function CurvesPart({ model }: { model: string }) {
     ),
   });
   const columns: Column<CurvePoint>[] = [
-    { key: "price", title: words.price, cell: (row) => price(row.priceAssets) },
+    { title: words.price, cell: (row) => price(row.priceAssets) },
     side("supply", "good"),
     side("demand", "warn"),
   ];
@@ -80,11 +80,11 @@ export function ForwardsPart({ model }: { model: string }) {
   const points = useList("/v1/compute/forwards", "after", { query: { model } });
   const priceOr = (assets: string | null) => (assets === null ? "—" : price(assets));
   const columns: Column<ForwardPoint>[] = [
-    { key: "window", title: words.window, cell: period },
-    { key: "cleared", title: words.cleared, isFigure: true, cell: (row) => priceOr(row.clearedAssets) },
-    { key: "bid", title: words.bidPrice, isFigure: true, cell: (row) => priceOr(row.bidAssets) },
-    { key: "offered", title: words.offered, isFigure: true, cell: (row) => row.offeredGpuCount },
-    { key: "sold", title: words.sold, isFigure: true, cell: (row) => row.soldGpuCount },
+    { title: words.window, cell: period },
+    { title: words.cleared, isFigure: true, cell: (row) => priceOr(row.clearedAssets) },
+    { title: words.bidPrice, isFigure: true, cell: (row) => priceOr(row.bidAssets) },
+    { title: words.offered, isFigure: true, cell: (row) => row.offeredGpuCount },
+    { title: words.sold, isFigure: true, cell: (row) => row.soldGpuCount },
   ];
   if (points.data?.length === 0) return null;
   return (

@@ -19,12 +19,11 @@ export function BondsSection({ facility: { address } }: { facility: Facility }) 
     cell: (bond: Bond) => <Dollars assets={bond[key]} />,
   });
   const columns: Column<Bond>[] = [
-    { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },
+    { title: words.lot, cell: ({ lotId }) => lotId },
     money("assets", words.bondPosted),
     money("unbondingAssets", words.bondLeaving),
     money("requiredAssets", words.bondRequired),
     {
-      key: "state",
       title: words.flags,
       cell: ({ isMet }) => <span className={isMet ? "good" : "bad"}>{isMet ? words.bondMet : words.bondShort}</span>,
     },

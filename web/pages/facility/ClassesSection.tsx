@@ -20,7 +20,6 @@ export function ClassesSection({ facility }: { facility: Facility }) {
   const percent = (bps: number) => percentText(bps, language);
   const columns: Column<FacilityClass>[] = [
     {
-      key: "class",
       title: words.className,
       cell: (of) => (
         <>
@@ -33,7 +32,6 @@ export function ClassesSection({ facility }: { facility: Facility }) {
       ),
     },
     {
-      key: "coupon",
       title: words.coupon,
       isFigure: true,
       cell: (of) =>
@@ -50,14 +48,8 @@ export function ClassesSection({ facility }: { facility: Facility }) {
           "—"
         ),
     },
+    { title: words.outstanding, isFigure: true, cell: (of) => <Money assets={of.outstandingAssets} /> },
     {
-      key: "outstanding",
-      title: words.outstanding,
-      isFigure: true,
-      cell: (of) => <Money assets={of.outstandingAssets} />,
-    },
-    {
-      key: "pool",
       title: words.poolFactor,
       isFigure: true,
       cell: (of) => (
@@ -67,13 +59,8 @@ export function ClassesSection({ facility }: { facility: Facility }) {
         </>
       ),
     },
-    {
-      key: "claimable",
-      title: words.claimable,
-      isFigure: true,
-      cell: (of) => <Money assets={of.claimableAssets} />,
-    },
-    { key: "token", title: words.token, cell: (of) => <AddressText value={of.token} /> },
+    { title: words.claimable, isFigure: true, cell: (of) => <Money assets={of.claimableAssets} /> },
+    { title: words.token, cell: (of) => <AddressText value={of.token} /> },
   ];
   return (
     <Section title={words.classes} lead={words.classesLead}>

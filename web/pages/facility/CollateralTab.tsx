@@ -62,7 +62,6 @@ function LotsSection({ facility: { address } }: { facility: Facility }) {
   };
   const columns: Column<LotDetail>[] = [
     {
-      key: "lot",
       title: words.lot,
       cell: (lot) => (
         <>
@@ -71,11 +70,10 @@ function LotsSection({ facility: { address } }: { facility: Facility }) {
         </>
       ),
     },
-    { key: "model", title: words.model, cell: ({ modelName }) => modelName },
-    { key: "gpus", title: words.gpus, isFigure: true, cell: ({ gpuCount }) => countText(gpuCount, language) },
-    { key: "country", title: words.country, cell: ({ country }) => country },
+    { title: words.model, cell: ({ modelName }) => modelName },
+    { title: words.gpus, isFigure: true, cell: ({ gpuCount }) => countText(gpuCount, language) },
+    { title: words.country, cell: ({ country }) => country },
     {
-      key: "evidence",
       wraps: true,
       title: words.evidenceColumn,
       cell: ({ evidenceClass, valuedEvidenceClass = evidenceClass }) => (
@@ -85,20 +83,14 @@ function LotsSection({ facility: { address } }: { facility: Facility }) {
         </>
       ),
     },
+    { title: words.cost, isFigure: true, cell: ({ costAssets }) => <Dollars assets={costAssets} /> },
     {
-      key: "cost",
-      title: words.cost,
-      isFigure: true,
-      cell: ({ costAssets }) => <Dollars assets={costAssets} />,
-    },
-    {
-      key: "release",
       title: words.releasePrice,
       isFigure: true,
       cell: ({ lotId }) => <Money assets={prices?.find((one) => one.lotId === lotId)?.priceAssets ?? null} />,
     },
-    { key: "flags", title: words.flags, cell: flags },
-    { key: "operator", title: words.operator, cell: ({ operator }) => <AddressText value={operator} /> },
+    { title: words.flags, cell: flags },
+    { title: words.operator, cell: ({ operator }) => <AddressText value={operator} /> },
   ];
   return (
     <Section title={words.pledged}>
@@ -137,10 +129,9 @@ function LeasesSection({ facility: { address } }: { facility: Facility }) {
     </>
   );
   const columns: Column<Lease>[] = [
-    { key: "lease", title: words.lease, cell: leaseCell },
-    { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },
+    { title: words.lease, cell: leaseCell },
+    { title: words.lot, cell: ({ lotId }) => lotId },
     {
-      key: "lessee",
       title: words.lessee,
       cell: ({ lessee, relatedParty, isInDefault }) => (
         <>
@@ -150,9 +141,8 @@ function LeasesSection({ facility: { address } }: { facility: Facility }) {
         </>
       ),
     },
-    { key: "pricing", title: words.pricing, cell: ({ pricing }) => deal.pricing[pricing] },
+    { title: words.pricing, cell: ({ pricing }) => deal.pricing[pricing] },
     {
-      key: "rent",
       title: words.rent,
       isFigure: true,
       cell: ({ baseRentAssets, rentSteps }) => (
@@ -163,15 +153,13 @@ function LeasesSection({ facility: { address } }: { facility: Facility }) {
       ),
     },
     {
-      key: "term",
       title: words.term,
       cell: ({ settledCount, endCount }) =>
         words.periods(countText(settledCount, language), countText(endCount, language)),
     },
-    { key: "invoiced", title: words.invoiced, isFigure: true, cell: (one) => <Money assets={one.invoicedAssets} /> },
-    { key: "paid", title: words.paid, isFigure: true, cell: (one) => <Money assets={one.paidAssets} /> },
+    { title: words.invoiced, isFigure: true, cell: (one) => <Money assets={one.invoicedAssets} /> },
+    { title: words.paid, isFigure: true, cell: (one) => <Money assets={one.paidAssets} /> },
     {
-      key: "owed",
       title: words.owedRent,
       isFigure: true,
       cell: ({ owedAssets }) => (
@@ -203,11 +191,10 @@ function InvoicesSection({ facility: { address } }: { facility: Facility }) {
   const asked = { params: { address } };
   const invoices = useList("/v1/facilities/:address/invoices", "after", asked);
   const columns: Column<Receivable>[] = [
-    { key: "lease", title: words.lease, cell: ({ leaseId }) => leaseId },
-    { key: "period", title: words.period, cell: ({ periodIndex }) => periodIndex + 1 },
-    { key: "due", title: dates.due, cell: ({ dueAt }) => <When at={dueAt} isDateOnly /> },
+    { title: words.lease, cell: ({ leaseId }) => leaseId },
+    { title: words.period, cell: ({ periodIndex }) => periodIndex + 1 },
+    { title: dates.due, cell: ({ dueAt }) => <When at={dueAt} isDateOnly /> },
     {
-      key: "state",
       title: dates.state,
       cell: ({ state, overdueSec }) => (
         <span className={state === "Overdue" ? "bad" : state === "Paid" ? "good" : ""}>
@@ -215,9 +202,9 @@ function InvoicesSection({ facility: { address } }: { facility: Facility }) {
         </span>
       ),
     },
-    { key: "invoiced", title: words.invoiced, isFigure: true, cell: (one) => <Money assets={one.dueAssets} /> },
-    { key: "paid", title: words.paid, isFigure: true, cell: (one) => <Money assets={one.paidAssets} /> },
-    { key: "left", title: words.owedRent, isFigure: true, cell: (one) => <Money assets={one.leftAssets} /> },
+    { title: words.invoiced, isFigure: true, cell: (one) => <Money assets={one.dueAssets} /> },
+    { title: words.paid, isFigure: true, cell: (one) => <Money assets={one.paidAssets} /> },
+    { title: words.owedRent, isFigure: true, cell: (one) => <Money assets={one.leftAssets} /> },
   ];
   if (invoices.data?.length === 0) return null;
   return (

@@ -44,11 +44,10 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
     atLeast(words.coverageTest, coverageBps, covenants.minCoverageBps, percent),
   ];
   const columns: Column<Test>[] = [
-    { key: "name", title: words.covenant, cell: ({ name }) => name },
-    { key: "limit", title: words.threshold, isFigure: true, cell: ({ limit }) => limit },
-    { key: "now", title: words.now, isFigure: true, cell: ({ now }) => now },
+    { title: words.covenant, cell: ({ name }) => name },
+    { title: words.threshold, isFigure: true, cell: ({ limit }) => limit },
+    { title: words.now, isFigure: true, cell: ({ now }) => now },
     {
-      key: "state",
       title: words.state,
       cell: ({ holds }) =>
         holds === undefined ? (

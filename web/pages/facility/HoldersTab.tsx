@@ -17,15 +17,10 @@ export function HoldersTab({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const { language } = useLanguage();
   const columns: Column<FacilityClass>[] = [
-    { key: "class", title: words.className, cell: (of) => <b>{trancheName(facility, of, language)}</b> },
-    { key: "count", title: words.holderCount, isFigure: true, cell: (one) => countText(one.holderCount, language) },
-    {
-      key: "largest",
-      title: words.largest,
-      isFigure: true,
-      cell: (one) => percentText(one.largestHolderBps, language),
-    },
-    { key: "ten", title: words.topTen, isFigure: true, cell: (one) => percentText(one.topTenHoldersBps, language) },
+    { title: words.className, cell: (of) => <b>{trancheName(facility, of, language)}</b> },
+    { title: words.holderCount, isFigure: true, cell: (one) => countText(one.holderCount, language) },
+    { title: words.largest, isFigure: true, cell: (one) => percentText(one.largestHolderBps, language) },
+    { title: words.topTen, isFigure: true, cell: (one) => percentText(one.topTenHoldersBps, language) },
   ];
   return (
     <>
@@ -50,24 +45,18 @@ function HolderList({ facility }: { facility: Facility }) {
   const asked = { params: { address: facility.address } };
   const holders = useList("/v1/facilities/:address/holders", "after", asked);
   const columns: Column<Holder>[] = [
+    { title: words.className, cell: (of) => trancheName(facility, facility.classes[of.classIndex]!, language) },
+    { title: words.account, cell: ({ account }) => <AddressText value={account} /> },
     {
-      key: "class",
-      title: words.className,
-      cell: (of) => trancheName(facility, facility.classes[of.classIndex]!, language),
-    },
-    { key: "account", title: words.account, cell: ({ account }) => <AddressText value={account} /> },
-    {
-      key: "shares",
       title: words.shares,
       isFigure: true,
       cell: ({ shares }) => amountText(shares, facility.assetDecimalCount, language),
       sortBy: ({ shares }) => BigInt(shares),
     },
-    { key: "part", title: words.partOf, isFigure: true, cell: ({ partBps }) => percentText(partBps, language) },
-    { key: "country", title: collateral.country, cell: ({ country }) => country ?? "—" },
-    { key: "category", title: words.category, cell: ({ category }) => deal.category[category] },
+    { title: words.partOf, isFigure: true, cell: ({ partBps }) => percentText(partBps, language) },
+    { title: collateral.country, cell: ({ country }) => country ?? "—" },
+    { title: words.category, cell: ({ category }) => deal.category[category] },
     {
-      key: "verified",
       title: words.verified,
       cell: ({ isVerified, isFrozen }) => (
         <span className={isFrozen ? "bad" : isVerified ? "good" : "warn"}>

@@ -64,9 +64,8 @@ export function LotValuesSection({ facility: { address, hasWorkout } }: { facili
   const lots = useList("/v1/facilities/:address/lot-values", "after", asked);
   const fees = useAnswer("/v1/facilities/:address/senior-fees", hasWorkout ? asked : null).data;
   const columns: Column<LotValue>[] = [
-    { key: "lot", title: lot, cell: ({ lotId }) => lotId },
+    { title: lot, cell: ({ lotId }) => lotId },
     {
-      key: "book",
       title: words.book,
       isFigure: true,
       cell: ({ bookAssets, followsIndex }) => (
@@ -77,7 +76,6 @@ export function LotValuesSection({ facility: { address, hasWorkout } }: { facili
       ),
     },
     {
-      key: "share",
       title: words.share,
       isFigure: true,
       cell: ({ workingShareBps }) => (
@@ -85,18 +83,15 @@ export function LotValuesSection({ facility: { address, hasWorkout } }: { facili
       ),
     },
     {
-      key: "observed",
       title: words.observed,
       cell: ({ observation }) => (observation === null ? words.unobserved : <When at={observation.dayAt} isDateOnly />),
     },
     {
-      key: "haircut",
       title: words.haircut,
       isFigure: true,
       cell: ({ evidenceHaircutBps }) => percentText(evidenceHaircutBps, language, 0),
     },
     {
-      key: "exit",
       title: words.exit,
       isFigure: true,
       cell: ({ exitAssets, isKnown, rentDoubt, auctionPriceAssets }) => (
@@ -107,8 +102,8 @@ export function LotValuesSection({ facility: { address, hasWorkout } }: { facili
         </>
       ),
     },
-    { key: "rent", title: words.rent, isFigure: true, cell: (one) => <Money assets={one.contractedAssets} /> },
-    { key: "entry", title: words.entry, isFigure: true, cell: (one) => <Money assets={one.entryAssets} /> },
+    { title: words.rent, isFigure: true, cell: (one) => <Money assets={one.contractedAssets} /> },
+    { title: words.entry, isFigure: true, cell: (one) => <Money assets={one.entryAssets} /> },
   ];
   if (lots.data?.length === 0) return null;
   return (

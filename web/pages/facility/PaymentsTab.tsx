@@ -214,9 +214,8 @@ function Calendar({ facility, dates }: { facility: Facility; dates: CalendarDate
     </>
   );
   const columns: Column<Row>[] = [
-    { key: "due", title: words.due, cell: ({ date }) => <When at={date.dueAt} isDateOnly /> },
+    { title: words.due, cell: ({ date }) => <When at={date.dueAt} isDateOnly /> },
     {
-      key: "state",
       title: words.state,
       cell: (row) =>
         row.of.interestMissedAssets === "0" && row.of.principalMissedAssets === "0" ? (
@@ -229,26 +228,20 @@ function Calendar({ facility, dates }: { facility: Facility; dates: CalendarDate
           </span>
         ),
     },
+    { title: words.className, cell: ({ of }) => trancheName(facility, facility.classes[of.classIndex]!, language) },
     {
-      key: "class",
-      title: words.className,
-      cell: ({ of }) => trancheName(facility, facility.classes[of.classIndex]!, language),
-    },
-    {
-      key: "interest",
       title: words.interest,
       isFigure: true,
       cell: (row) =>
         amount(isPaid(row) ? row.of.interestPaidAssets : row.of.interestDueAssets, row.of.interestMissedAssets),
     },
     {
-      key: "principal",
       title: words.principal,
       isFigure: true,
       cell: (row) =>
         amount(isPaid(row) ? row.of.principalPaidAssets : row.of.principalDueAssets, row.of.principalMissedAssets),
     },
-    { key: "left", title: words.left, isFigure: true, cell: ({ of }) => <Money assets={of.outstandingAssets} /> },
+    { title: words.left, isFigure: true, cell: ({ of }) => <Money assets={of.outstandingAssets} /> },
   ];
   return (
     <>

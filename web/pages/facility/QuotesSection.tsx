@@ -41,24 +41,21 @@ export function QuotesSection({ facility }: { facility: Facility }) {
   );
   if (rows.length === 0) return null;
   const columns: Column<Row>[] = [
-    { key: "class", title: words.className, cell: ({ name }) => <b>{name}</b> },
-    { key: "side", title: words.price, cell: ({ side }) => words[side] },
+    { title: words.className, cell: ({ name }) => <b>{name}</b> },
+    { title: words.price, cell: ({ side }) => words[side] },
     {
-      key: "par",
       title: words.ofPar,
       isFigure: true,
       cell: ({ parBps }) => (parBps === null ? "—" : percentText(parBps, language)),
     },
-    { key: "clean", title: words.clean, isFigure: true, cell: ({ cleanWad }) => priceText(cleanWad, language) },
-    { key: "dirty", title: words.dirty, isFigure: true, cell: ({ dirtyWad }) => priceText(dirtyWad, language) },
+    { title: words.clean, isFigure: true, cell: ({ cleanWad }) => priceText(cleanWad, language) },
+    { title: words.dirty, isFigure: true, cell: ({ dirtyWad }) => priceText(dirtyWad, language) },
     {
-      key: "yield",
       title: words.yieldAtPrice,
       isFigure: true,
       cell: ({ yieldBps }) => (yieldBps === null ? "—" : percentText(yieldBps, language)),
     },
     {
-      key: "loss",
       title: defaultLoss,
       isFigure: true,
       cell: ({ lossBps }) => (lossBps === undefined ? unknown : percentText(-lossBps, language, 1)),

@@ -20,7 +20,6 @@ export function ReportsTab({ facility: { address } }: { facility: Facility }) {
   const reports = useAnswer("/v1/facilities/:address/reports", { params: { address } });
   const columns: Column<ReportListItem>[] = [
     {
-      key: "month",
       title: words.monthColumn,
       cell: ({ month, isOver }) => (
         <>
@@ -30,7 +29,6 @@ export function ReportsTab({ facility: { address } }: { facility: Facility }) {
       ),
     },
     {
-      key: "arrears",
       title: words.arrearsColumn,
       cell: ({ arrears }) =>
         arrears === null ? (
@@ -42,7 +40,6 @@ export function ReportsTab({ facility: { address } }: { facility: Facility }) {
         ),
     },
     {
-      key: "formats",
       title: words.formats,
       cell: ({ month }) => (
         <Group gap="md">

@@ -28,16 +28,11 @@ export function FacilityTable({ caption, facilities }: { caption: string; facili
     <Amount assets={sumOf(one, "outstandingAssets")} digitCount={0} {...moneyOf(one)} />
   );
   const columns: Column<Facility>[] = [
-    { key: "name", title: words.facility, wraps: true, cell: (one) => <Standing facility={one} /> },
-    { key: "evidence", title: words.evidence, cell: (one) => <EvidenceText evidenceClass={one.evidenceClass} /> },
-    { key: "size", title: words.outstanding, isFigure: true, cell: outstanding },
-    { key: "cover", title: words.dscr, isFigure: true, cell: (one) => cover(one.dscrBps ?? one.cover?.ratioBps) },
-    {
-      key: "next",
-      title: words.nextPayment,
-      isFigure: true,
-      cell: (one) => <When at={one.nextPaymentAt} isDateOnly />,
-    },
+    { title: words.facility, wraps: true, cell: (one) => <Standing facility={one} /> },
+    { title: words.evidence, cell: (one) => <EvidenceText evidenceClass={one.evidenceClass} /> },
+    { title: words.outstanding, isFigure: true, cell: outstanding },
+    { title: words.dscr, isFigure: true, cell: (one) => cover(one.dscrBps ?? one.cover?.ratioBps) },
+    { title: words.nextPayment, isFigure: true, cell: (one) => <When at={one.nextPaymentAt} isDateOnly /> },
   ];
   return <DataTable caption={caption} columns={columns} rows={facilities} rowKey={({ address }) => address} />;
 }

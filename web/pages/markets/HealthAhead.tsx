@@ -42,9 +42,9 @@ export function HealthAhead({ market, of, incomeAssets, formatter }: HealthAhead
     </span>
   );
   const columns: Column<Ahead>[] = [
-    { key: "date", title: words.afterDate, cell: ({ dueAt }) => <When at={dueAt} isDateOnly /> },
-    { key: "kept", title: words.ifKept, isFigure: true, cell: ({ keptWad }) => health(keptWad) },
-    { key: "repaid", title: words.ifRepaid, isFigure: true, cell: ({ repaidWad }) => health(repaidWad) },
+    { title: words.afterDate, cell: ({ dueAt }) => <When at={dueAt} isDateOnly /> },
+    { title: words.ifKept, isFigure: true, cell: ({ keptWad }) => health(keptWad) },
+    { title: words.ifRepaid, isFigure: true, cell: ({ repaidWad }) => health(repaidWad) },
   ];
   return (
     <div>

@@ -48,34 +48,29 @@ function positionColumns(formatter: MarketFormatter): Column<Position>[] {
   });
   return [
     {
-      key: "account",
       title: words.account,
       cell: ({ account, positionIndex }) =>
         account === null ? <span>{words.unnamed(positionIndex + 1)}</span> : <AddressText value={account} />,
     },
     {
-      key: "lent",
       title: words.supplied,
       isFigure: true,
       cell: ({ supplyAssets }) => formatter.cash(BigInt(supplyAssets)),
       sortBy: ({ supplyAssets }) => BigInt(supplyAssets),
     },
     {
-      key: "collateral",
       title: words.collateral,
       isFigure: true,
       cell: ({ collateralShares }) => formatter.shares(BigInt(collateralShares)),
       sortBy: ({ collateralShares }) => BigInt(collateralShares),
     },
     {
-      key: "debt",
       title: words.debt,
       isFigure: true,
       cell: ({ borrowAssets }) => formatter.cash(BigInt(borrowAssets)),
       sortBy: ({ borrowAssets }) => BigInt(borrowAssets),
     },
     {
-      key: "health",
       title: words.health,
       isFigure: true,
       cell: (position) => (
@@ -89,25 +84,10 @@ function positionColumns(formatter: MarketFormatter): Column<Position>[] {
 function liquidationColumns(formatter: MarketFormatter): Column<Liquidation>[] {
   const { words } = formatter;
   return [
-    { key: "when", title: words.when, cell: ({ liquidatedAt }) => <When at={liquidatedAt} /> },
-    { key: "by", title: words.liquidator, cell: ({ liquidator }) => <AddressText value={liquidator} /> },
-    {
-      key: "repaid",
-      title: words.repaid,
-      isFigure: true,
-      cell: ({ repaidAssets }) => formatter.cash(BigInt(repaidAssets)),
-    },
-    {
-      key: "seized",
-      title: words.seized,
-      isFigure: true,
-      cell: ({ seizedShares }) => formatter.shares(BigInt(seizedShares)),
-    },
-    {
-      key: "bad",
-      title: words.badDebt,
-      isFigure: true,
-      cell: ({ badDebtAssets }) => formatter.cash(BigInt(badDebtAssets)),
-    },
+    { title: words.when, cell: ({ liquidatedAt }) => <When at={liquidatedAt} /> },
+    { title: words.liquidator, cell: ({ liquidator }) => <AddressText value={liquidator} /> },
+    { title: words.repaid, isFigure: true, cell: ({ repaidAssets }) => formatter.cash(BigInt(repaidAssets)) },
+    { title: words.seized, isFigure: true, cell: ({ seizedShares }) => formatter.shares(BigInt(seizedShares)) },
+    { title: words.badDebt, isFigure: true, cell: ({ badDebtAssets }) => formatter.cash(BigInt(badDebtAssets)) },
   ];
 }

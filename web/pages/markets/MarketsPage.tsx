@@ -49,7 +49,6 @@ function useColumns(): Column<Market>[] {
   };
   return [
     {
-      key: "market",
       title: words.market,
       cell: (market) => (
         <>
@@ -66,47 +65,40 @@ function useColumns(): Column<Market>[] {
       sortBy: ({ symbol }) => symbol,
     },
     {
-      key: "supplied",
       title: words.supplied,
       isFigure: true,
       cell: (market) => cash(market, market.totalSupplyAssets),
       sortBy: ({ totalSupplyAssets }) => BigInt(totalSupplyAssets),
     },
     {
-      key: "borrowed",
       title: words.borrowed,
       isFigure: true,
       cell: (market) => cash(market, market.totalBorrowAssets),
       sortBy: ({ totalBorrowAssets }) => BigInt(totalBorrowAssets),
     },
     {
-      key: "utilization",
       title: words.utilization,
       cell: ({ utilizationBps }) => <UtilizationBar bps={utilizationBps} />,
       sortBy: ({ utilizationBps }) => utilizationBps,
     },
     {
-      key: "borrowRate",
       title: words.borrowRate,
       isFigure: true,
       cell: ({ borrowRateBps }) => percentText(borrowRateBps, language),
       sortBy: ({ borrowRateBps }) => borrowRateBps,
     },
     {
-      key: "supplyRate",
       title: words.supplyRate,
       isFigure: true,
       cell: ({ supplyRateBps }) => percentText(supplyRateBps, language),
       sortBy: ({ supplyRateBps }) => supplyRateBps,
     },
     {
-      key: "lltv",
       title: words.lltv,
       isFigure: true,
       cell: ({ params }) => percentText(BigInt(params.lltv) / 10n ** 14n, language, 0),
     },
     {
-      key: "price",
       title: words.price,
       isFigure: true,
       cell: ({ priceScaled, params }) =>

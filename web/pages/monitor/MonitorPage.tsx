@@ -98,21 +98,18 @@ function Fleet({ lots, epoch, sinceAt }: { lots: LotDetail[]; epoch: string | nu
           rows={lots}
           rowKey={({ lotId }) => lotId}
           columns={[
-            { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },
+            { title: words.lot, cell: ({ lotId }) => lotId },
             {
-              key: "gpus",
               title: words.gpus,
               wraps: true,
               cell: (lot) => `${countText(lot.gpuCount, language)} × ${lot.modelName}`,
             },
             {
-              key: "lien",
               title: words.lien,
               wraps: true,
               cell: ({ lienHolder }) => (lienHolder === null ? words.unpledged : lenderOf(lienHolder)),
             },
             {
-              key: "reporting",
               title: words.reporting,
               cell: (lot) =>
                 counts.has(lot.lotId) ? (
@@ -123,7 +120,7 @@ function Fleet({ lots, epoch, sinceAt }: { lots: LotDetail[]; epoch: string | nu
                   "—"
                 ),
             },
-            { key: "service", title: words.inService, cell: (lot) => <When at={lot.commissionedAt} isDateOnly /> },
+            { title: words.inService, cell: (lot) => <When at={lot.commissionedAt} isDateOnly /> },
           ]}
         />
       </Section>

@@ -29,22 +29,17 @@ export function BondsPart({ operator }: { operator: string | undefined }) {
         rowKey={({ bondId }) => bondId}
         listHref={hrefOf("/v1/bonds", { query })}
         columns={[
-          { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },
-          { key: "assets", title: words.standing, isFigure: true, cell: (bond) => shown(bond.assets) },
-          { key: "required", title: words.required, isFigure: true, cell: (bond) => shown(bond.requiredAssets) },
-          { key: "away", title: words.unbonding, isFigure: true, cell: (bond) => shown(bond.unbondingAssets) },
-          { key: "cover", title: words.cover, isFigure: true, cell: (bond) => shown(bond.coverAssets) },
-          { key: "slashed", title: words.slashed, isFigure: true, cell: (bond) => shown(bond.slashedAssets) },
+          { title: words.lot, cell: ({ lotId }) => lotId },
+          { title: words.standing, isFigure: true, cell: (bond) => shown(bond.assets) },
+          { title: words.required, isFigure: true, cell: (bond) => shown(bond.requiredAssets) },
+          { title: words.unbonding, isFigure: true, cell: (bond) => shown(bond.unbondingAssets) },
+          { title: words.cover, isFigure: true, cell: (bond) => shown(bond.coverAssets) },
+          { title: words.slashed, isFigure: true, cell: (bond) => shown(bond.slashedAssets) },
           {
-            key: "state",
             title: words.state,
             cell: ({ isMet }) => <Mark tone={isMet ? "good" : "bad"}>{isMet ? words.met : words.short}</Mark>,
           },
-          {
-            key: "act",
-            title: "",
-            cell: (bond) => isOwn(bond.operator ?? undefined) && <PostButton bond={bond} />,
-          },
+          { title: "", cell: (bond) => isOwn(bond.operator ?? undefined) && <PostButton bond={bond} /> },
         ]}
       />
     </Section>

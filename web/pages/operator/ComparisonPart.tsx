@@ -55,7 +55,6 @@ export function ComparisonPart({ lotId, money }: { lotId: string; money: Money }
               rowKey={(lot) => lot.lotId}
               columns={[
                 {
-                  key: "lot",
                   title: words.lot,
                   cell: (lot) => (
                     <>
@@ -63,28 +62,25 @@ export function ComparisonPart({ lotId, money }: { lotId: string; money: Money }
                     </>
                   ),
                 },
-                { key: "operator", title: words.operator, cell: (lot) => <AddressText value={lot.operator} /> },
-                { key: "country", title: words.country, cell: (lot) => countryName(lot.country, language) },
-                { key: "gpus", title: words.gpus, isFigure: true, cell: (lot) => countText(lot.gpuCount, language) },
+                { title: words.operator, cell: (lot) => <AddressText value={lot.operator} /> },
+                { title: words.country, cell: (lot) => countryName(lot.country, language) },
+                { title: words.gpus, isFigure: true, cell: (lot) => countText(lot.gpuCount, language) },
                 share("availabilityBps", words.available),
                 share("allocationBps", words.allocated),
                 share("smActiveBps", words.smActive),
                 {
-                  key: "pue",
                   title: words.pue,
                   isFigure: true,
                   sortBy: ({ pueE4 }) => pueE4,
                   cell: ({ pueE4 }) => (pueE4 === 0 ? "—" : numberText(pueE4 / E4, language)),
                 },
                 {
-                  key: "energy",
                   title: words.whPerGpuHour,
                   isFigure: true,
                   sortBy: ({ whPerGpuHour }) => BigInt(whPerGpuHour ?? 0),
                   cell: ({ whPerGpuHour }) => (whPerGpuHour === null ? "—" : countText(whPerGpuHour, language)),
                 },
                 {
-                  key: "earnings",
                   title: words.earnings,
                   isFigure: true,
                   sortBy: ({ gpuHourAssets }) => BigInt(gpuHourAssets ?? 0),

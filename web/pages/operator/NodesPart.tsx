@@ -39,34 +39,26 @@ export function NodesPart({ operator }: { operator: string | undefined }) {
         listHref={hrefOf("/v1/nodes", { query })}
         columns={[
           {
-            key: "host",
             title: words.host,
             sortBy: ({ nodeId }) => hostnames.get(nodeId) ?? "",
             cell: ({ nodeId }) => hostnames.get(nodeId) ?? "—",
           },
-          { key: "node", title: words.node, sortBy: (row) => BigInt(row.nodeId), cell: ({ nodeId }) => nodeId },
+          { title: words.node, sortBy: (row) => BigInt(row.nodeId), cell: ({ nodeId }) => nodeId },
           {
-            key: "lot",
             title: words.lot,
             sortBy: ({ lotId }) => BigInt(lotId ?? 0),
             cell: ({ lotId }) => lotId ?? <span className="warn">{words.idle}</span>,
           },
-          { key: "site", title: words.site, cell: ({ siteId }) => siteId },
+          { title: words.site, cell: ({ siteId }) => siteId },
+          { title: words.boards, isFigure: true, cell: ({ deviceCount }) => countText(deviceCount, language) },
+          { title: words.key, cell: ({ nodeKeyHash }) => <AddressText value={nodeKeyHash} /> },
           {
-            key: "boards",
-            title: words.boards,
-            isFigure: true,
-            cell: ({ deviceCount }) => countText(deviceCount, language),
-          },
-          { key: "key", title: words.key, cell: ({ nodeKeyHash }) => <AddressText value={nodeKeyHash} /> },
-          {
-            key: "reading",
             title: words.lastReading,
             sortBy: ({ lastEpoch }) => BigInt(lastEpoch ?? 0),
             cell: ({ lastEpoch }) => (lastEpoch === null ? words.never : epochText(lastEpoch, language)),
           },
-          { key: "arrived", title: words.arrived, cell: ({ lastReceivedAt }) => <When at={lastReceivedAt} /> },
-          { key: "state", title: words.state, cell: (node) => <NodeState node={node} /> },
+          { title: words.arrived, cell: ({ lastReceivedAt }) => <When at={lastReceivedAt} /> },
+          { title: words.state, cell: (node) => <NodeState node={node} /> },
         ]}
       />
     </Section>

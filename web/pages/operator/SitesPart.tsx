@@ -22,14 +22,14 @@ export function SitesPart(query: { operator: string | undefined }) {
         rowKey={({ siteId }) => siteId}
         listHref={hrefOf("/v1/sites", { query })}
         columns={[
-          { key: "site", title: words.site, cell: ({ siteId }) => siteId },
-          { key: "country", title: words.country, cell: ({ country }) => countryName(country, language) },
-          { key: "zone", title: words.gridZone, cell: ({ gridZone }) => gridZone },
-          { key: "operator", title: words.operator, cell: ({ operator }) => <AddressText value={operator} /> },
-          { key: "since", title: words.registeredAt, cell: (site) => <When at={site.registeredAt} isDateOnly /> },
-          { key: "nodes", title: words.nodes, isFigure: true, cell: (site) => countText(site.nodeCount, language) },
-          { key: "lots", title: words.lots, isFigure: true, cell: (site) => countText(site.lotCount, language) },
-          { key: "gpus", title: words.gpus, isFigure: true, cell: (site) => countText(site.gpuCount, language) },
+          { title: words.site, cell: ({ siteId }) => siteId },
+          { title: words.country, cell: ({ country }) => countryName(country, language) },
+          { title: words.gridZone, cell: ({ gridZone }) => gridZone },
+          { title: words.operator, cell: ({ operator }) => <AddressText value={operator} /> },
+          { title: words.registeredAt, cell: (site) => <When at={site.registeredAt} isDateOnly /> },
+          { title: words.nodes, isFigure: true, cell: (site) => countText(site.nodeCount, language) },
+          { title: words.lots, isFigure: true, cell: (site) => countText(site.lotCount, language) },
+          { title: words.gpus, isFigure: true, cell: (site) => countText(site.gpuCount, language) },
         ]}
       />
     </Section>

@@ -24,31 +24,24 @@ export function FlowsTable({ account, method, portfolio }: FlowsProps) {
     assets === "0" ? null : <Amount assets={assets} decimalCount={decimalsOf(flow)} unit={flow.assetSymbol} />;
   const shares = (flow: Flow, count: string) => (count === "0" ? null : amountText(count, decimalsOf(flow), language));
   const columns: Column<Flow>[] = [
-    { key: "at", title: words.at, cell: ({ at }) => <When at={at} /> },
-    { key: "kind", title: words.kind, cell: ({ kind }) => words.kinds[kind] },
-    { key: "class", title: words.holding, cell: ({ symbol }) => symbol },
-    { key: "shares", title: words.shares, isFigure: true, cell: (flow) => shares(flow, flow.shares) },
-    { key: "assets", title: words.assets, isFigure: true, cell: (flow) => money(flow, flow.assets) },
-    { key: "accrued", title: words.accrued, isFigure: true, cell: (flow) => money(flow, flow.accruedAssets) },
-    { key: "income", title: words.income, isFigure: true, cell: (flow) => money(flow, flow.incomeAssets) },
+    { title: words.at, cell: ({ at }) => <When at={at} /> },
+    { title: words.kind, cell: ({ kind }) => words.kinds[kind] },
+    { title: words.holding, cell: ({ symbol }) => symbol },
+    { title: words.shares, isFigure: true, cell: (flow) => shares(flow, flow.shares) },
+    { title: words.assets, isFigure: true, cell: (flow) => money(flow, flow.assets) },
+    { title: words.accrued, isFigure: true, cell: (flow) => money(flow, flow.accruedAssets) },
+    { title: words.income, isFigure: true, cell: (flow) => money(flow, flow.incomeAssets) },
     {
-      key: "cost",
       title: words.cost,
       isFigure: true,
       cell: (flow) => (flow.unknownCostShares === undefined ? money(flow, flow.basisAssets) : words.unknown),
     },
     {
-      key: "gain",
       title: words.gain,
       isFigure: true,
       cell: (flow) => (flow.uncertainGainAssets === undefined ? money(flow, flow.gainAssets) : words.unknown),
     },
-    {
-      key: "held",
-      title: words.held,
-      isFigure: true,
-      cell: (flow) => amountText(flow.heldShares, decimalsOf(flow), language),
-    },
+    { title: words.held, isFigure: true, cell: (flow) => amountText(flow.heldShares, decimalsOf(flow), language) },
   ];
   return <ListTable of={flows} caption={words.history} columns={columns} rowKey={({ key }) => key} />;
 }

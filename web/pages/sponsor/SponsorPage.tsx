@@ -43,7 +43,6 @@ function Applications() {
   if (!isSignedIn || list.isLoading || list.data?.length === 0) return null;
   const columns: Column<ApplicationHead>[] = [
     {
-      key: "deal",
       title: words.deal,
       wraps: true,
       cell: ({ applicationId, title }) => (
@@ -51,13 +50,12 @@ function Applications() {
       ),
     },
     {
-      key: "state",
       title: words.state,
       cell: ({ facility, closing }) =>
         words.states[facility !== null ? "created" : closing === null ? "open" : "closed"],
     },
-    { key: "sponsor", title: words.sponsor, cell: ({ sponsor }) => <AddressText value={sponsor} /> },
-    { key: "submitted", title: words.submitted, cell: ({ submittedAt }) => <When at={submittedAt} /> },
+    { title: words.sponsor, cell: ({ sponsor }) => <AddressText value={sponsor} /> },
+    { title: words.submitted, cell: ({ submittedAt }) => <When at={submittedAt} /> },
   ];
   return (
     <Section title={words.applications}>

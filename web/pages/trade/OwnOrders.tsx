@@ -49,23 +49,20 @@ function columnsOf(formatter: TradeFormatter): Column<OrderRecord>[] {
   const { words, price, shares } = formatter;
   return [
     {
-      key: "side",
       title: words.side,
       cell: ({ order }) => (
         <span className={order.isSell ? "bad" : "good"}>{order.isSell ? words.sell : words.buy}</span>
       ),
     },
-    { key: "price", title: words.price, isFigure: true, cell: ({ order }) => price(priceWad(orderOfTerms(order))) },
-    { key: "shares", title: words.shares, isFigure: true, cell: ({ order }) => shares(BigInt(order.shares)) },
-    { key: "filled", title: words.filled, isFigure: true, cell: ({ filledShares }) => shares(BigInt(filledShares)) },
+    { title: words.price, isFigure: true, cell: ({ order }) => price(priceWad(orderOfTerms(order))) },
+    { title: words.shares, isFigure: true, cell: ({ order }) => shares(BigInt(order.shares)) },
+    { title: words.filled, isFigure: true, cell: ({ filledShares }) => shares(BigInt(filledShares)) },
     {
-      key: "status",
       title: words.status,
       cell: ({ status }) => <span className={status === "Open" ? "good" : ""}>{words.statuses(status)}</span>,
     },
-    { key: "expires", title: words.expiresAt, cell: ({ order }) => <When at={order.expiresAt} isLocal /> },
+    { title: words.expiresAt, cell: ({ order }) => <When at={order.expiresAt} isLocal /> },
     {
-      key: "cancel",
       title: "",
       isFigure: true,
       cell: (record) =>

@@ -34,21 +34,16 @@ function columnsOf({ words, price, shares, cash, of }: TradeFormatter): Column<F
       of.coin.decimalCount,
     );
   return [
-    { key: "when", title: words.when, cell: ({ filledAt }) => <When at={filledAt} /> },
+    { title: words.when, cell: ({ filledAt }) => <When at={filledAt} /> },
     {
-      key: "price",
       title: words.price,
       isFigure: true,
       cell: (fill) => price(priceWad({ assets: BigInt(fill.priceAssets), shares: BigInt(fill.shares) })),
     },
-    { key: "shares", title: words.shares, isFigure: true, cell: (fill) => shares(BigInt(fill.shares)) },
-    { key: "paid", title: words.priceAssets, isFigure: true, cell: (fill) => cash(shown(fill).priceAssets) },
-    { key: "accrued", title: words.accruedAssets, isFigure: true, cell: (fill) => cash(shown(fill).accruedAssets) },
-    { key: "fee", title: words.fee, isFigure: true, cell: (fill) => cash(shown(fill).feeAssets) },
-    {
-      key: "transaction",
-      title: "",
-      cell: ({ transactionHash }) => <AddressText value={transactionHash} />,
-    },
+    { title: words.shares, isFigure: true, cell: (fill) => shares(BigInt(fill.shares)) },
+    { title: words.priceAssets, isFigure: true, cell: (fill) => cash(shown(fill).priceAssets) },
+    { title: words.accruedAssets, isFigure: true, cell: (fill) => cash(shown(fill).accruedAssets) },
+    { title: words.fee, isFigure: true, cell: (fill) => cash(shown(fill).feeAssets) },
+    { title: "", cell: ({ transactionHash }) => <AddressText value={transactionHash} /> },
   ];
 }

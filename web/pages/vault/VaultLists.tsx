@@ -62,7 +62,6 @@ function holdingColumns(
   });
   return [
     {
-      key: "class",
       title: words.class,
       cell: ({ symbol, facility, classToken }) => (
         <Link href={`/facilities/${facility}`} style={{ fontWeight: 600 }}>
@@ -72,7 +71,6 @@ function holdingColumns(
       sortBy: ({ symbol, classToken }) => titleOf(classToken) ?? symbol,
     },
     {
-      key: "shares",
       title: words.held,
       isFigure: true,
       cell: ({ shares, symbol }) => <Amount assets={shares} decimalCount={coin.decimalCount} unit={symbol} />,
@@ -82,7 +80,6 @@ function holdingColumns(
     figure("income", words.income, ({ incomeAssets }) => incomeAssets),
     figure("cap", words.cap, ({ facilityCapAssets }) => facilityCapAssets),
     {
-      key: "valued",
       title: words.valued,
       cell: ({ computedAt, isUsable }) => (
         <>
@@ -96,11 +93,11 @@ function holdingColumns(
 
 function requestColumns({ words, shares, cash }: VaultFormatter, language: Language): Column<VaultRequest>[] {
   return [
-    { key: "id", title: words.request, cell: ({ requestId }) => `#${requestId}` },
-    { key: "opened", title: words.opened, cell: ({ openedAt }) => <When at={openedAt} /> },
-    { key: "fillable", title: words.fillableFrom, cell: ({ fillableAt }) => <When at={fillableAt} isLocal /> },
-    { key: "pending", title: words.pending, isFigure: true, cell: (one) => shares(BigInt(one.pendingShares)) },
-    { key: "filled", title: words.filled, isFigure: true, cell: (one) => percentText(one.filledBps, language) },
-    { key: "paid", title: words.paidAmount, isFigure: true, cell: (one) => cash(BigInt(one.claimableAssets)) },
+    { title: words.request, cell: ({ requestId }) => `#${requestId}` },
+    { title: words.opened, cell: ({ openedAt }) => <When at={openedAt} /> },
+    { title: words.fillableFrom, cell: ({ fillableAt }) => <When at={fillableAt} isLocal /> },
+    { title: words.pending, isFigure: true, cell: (one) => shares(BigInt(one.pendingShares)) },
+    { title: words.filled, isFigure: true, cell: (one) => percentText(one.filledBps, language) },
+    { title: words.paidAmount, isFigure: true, cell: (one) => cash(BigInt(one.claimableAssets)) },
   ];
 }

@@ -14,11 +14,10 @@ export function VaultOffers({ holdings, formatter }: { holdings: readonly VaultH
   const offers = holdings.filter(({ offeredAssets }) => offeredAssets !== null);
   if (offers.length === 0) return null;
   const columns: Column<VaultHolding>[] = [
-    { key: "class", title: words.class, cell: ({ symbol, classToken }) => titleOf(classToken) ?? symbol },
-    { key: "owed", title: words.offerClaim, isFigure: true, cell: (one) => cash(BigInt(one.entryAssets)) },
-    { key: "price", title: words.offerPrice, isFigure: true, cell: (one) => cash(BigInt(one.offeredAssets!)) },
+    { title: words.class, cell: ({ symbol, classToken }) => titleOf(classToken) ?? symbol },
+    { title: words.offerClaim, isFigure: true, cell: (one) => cash(BigInt(one.entryAssets)) },
+    { title: words.offerPrice, isFigure: true, cell: (one) => cash(BigInt(one.offeredAssets!)) },
     {
-      key: "buy",
       title: words.buyOffer,
       cell: ({ facility, classIndex, classToken: token }) => (
         <ActionButton

@@ -227,11 +227,10 @@ function Own({ own, formatter }: { own: OwnVault; formatter: VaultFormatter }) {
           rows={own.requests}
           rowKey={({ requestId }) => String(requestId)}
           columns={[
-            { key: "id", title: words.request, cell: ({ requestId }) => `#${String(requestId)}` },
-            { key: "pending", title: words.pending, isFigure: true, cell: (one) => shares(one.pendingShares) },
-            { key: "filled", title: words.claimable, isFigure: true, cell: (one) => shares(one.claimableShares) },
+            { title: words.request, cell: ({ requestId }) => `#${String(requestId)}` },
+            { title: words.pending, isFigure: true, cell: (one) => shares(one.pendingShares) },
+            { title: words.claimable, isFigure: true, cell: (one) => shares(one.claimableShares) },
             {
-              key: "cancel",
               title: "",
               isFigure: true,
               cell: (one) =>

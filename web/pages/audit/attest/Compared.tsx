@@ -83,15 +83,10 @@ function Differences({ of: differences }: { of: readonly BoardDifference[] }) {
         rows={differences.slice(0, SHOWN_COUNT).map((one, place) => ({ one, place }))}
         rowKey={({ place }) => String(place)}
         columns={[
-          { key: "gpu", title: words.gpu, cell: ({ one }) => <span className="mono">{one.name}</span> },
-          { key: "difference", title: words.difference, wraps: true, cell: ({ one }) => differenceText(one) },
-          { key: "line", title: words.line, isFigure: true, cell: ({ one }) => ("line" in one ? one.line : "—") },
-          {
-            key: "place",
-            title: words.place,
-            isFigure: true,
-            cell: ({ one }) => ("deviceIndex" in one ? one.deviceIndex : "—"),
-          },
+          { title: words.gpu, cell: ({ one }) => <span className="mono">{one.name}</span> },
+          { title: words.difference, wraps: true, cell: ({ one }) => differenceText(one) },
+          { title: words.line, isFigure: true, cell: ({ one }) => ("line" in one ? one.line : "—") },
+          { title: words.place, isFigure: true, cell: ({ one }) => ("deviceIndex" in one ? one.deviceIndex : "—") },
         ]}
       />
       {differences.length > SHOWN_COUNT && (

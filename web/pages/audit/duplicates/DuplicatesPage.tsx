@@ -91,21 +91,15 @@ function Pair({ name, boardCount, places }: DoubledBoard) {
           rows={[...places]}
           rowKey={({ lot, deviceIndex }) => `${lot.lotId} ${deviceIndex}`}
           columns={[
-            { key: "lot", title: words.lot, cell: ({ lot }) => lot.lotId },
-            { key: "place", title: words.place, cell: ({ deviceIndex }) => countText(deviceIndex, language) },
-            { key: "operator", title: words.operator, cell: ({ lot }) => <AddressText value={lot.operator} /> },
+            { title: words.lot, cell: ({ lot }) => lot.lotId },
+            { title: words.place, cell: ({ deviceIndex }) => countText(deviceIndex, language) },
+            { title: words.operator, cell: ({ lot }) => <AddressText value={lot.operator} /> },
+            { title: words.evidence, cell: ({ lot }) => <EvidenceText evidenceClass={lot.evidenceClass} /> },
             {
-              key: "evidence",
-              title: words.evidence,
-              cell: ({ lot }) => <EvidenceText evidenceClass={lot.evidenceClass} />,
-            },
-            {
-              key: "lien",
               title: words.lien,
               cell: ({ lot }) => (lot.lienHolder === null ? words.noLien : <AddressText value={lot.lienHolder} />),
             },
             {
-              key: "state",
               title: words.state,
               cell: ({ lot, formerRoot }) =>
                 lot.isFrozen ? (

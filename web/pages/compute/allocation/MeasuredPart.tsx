@@ -23,7 +23,6 @@ export function MeasuredPart({ allocation, mayAct }: { allocation: AllocationDet
   const gpuTime = (gpuSec: string | null) => (gpuSec === null || gpuSec === "0" ? "—" : spanText(gpuSec, language));
   const columns: Column<AllocationHour>[] = [
     {
-      key: "hour",
       title: words.hour,
       cell: (row) =>
         localTime(row.hourAt)
@@ -31,7 +30,6 @@ export function MeasuredPart({ allocation, mayAct }: { allocation: AllocationDet
           .map((line) => <div key={line}>{line}</div>),
     },
     {
-      key: "available",
       title: words.available,
       isFigure: true,
       cell: ({ state, availableGpuSec }) =>
@@ -40,12 +38,11 @@ export function MeasuredPart({ allocation, mayAct }: { allocation: AllocationDet
           : words.unmeasured[state],
     },
     {
-      key: "missing",
       title: words.missing,
       isFigure: true,
       cell: (row) => <span className={row.canProve ? "warn" : ""}>{gpuTime(row.missingGpuSec)}</span>,
     },
-    { key: "proven", title: words.proven, isFigure: true, cell: (row) => gpuTime(row.provenGpuSec) },
+    { title: words.proven, isFigure: true, cell: (row) => gpuTime(row.provenGpuSec) },
   ];
   const proving = planned(PROVE.title, (context) => PROVE.plan(context, { allocation: BigInt(allocationId) }));
   // Older hours that are not loaded may be open too.

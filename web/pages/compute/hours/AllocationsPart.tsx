@@ -15,18 +15,14 @@ export function AllocationsPart({ address }: { address: string }) {
   const allocations = useList("/v1/compute/accounts/:address/allocations", "before", asked);
   const { series, gpus, hours, state, refund } = useDeliveryColumns();
   const columns: Column<Allocation>[] = [
-    { key: "allocation", title: words.number, cell: (row) => <AllocationLink allocationId={row.allocationId} /> },
+    { title: words.number, cell: (row) => <AllocationLink allocationId={row.allocationId} /> },
     hours,
     gpus,
     series,
-    { key: "devices", title: words.devices, cell: (row) => devicesText(row.deviceIndexes) || words.unnamed },
+    { title: words.devices, cell: (row) => devicesText(row.deviceIndexes) || words.unnamed },
     state,
     refund,
-    {
-      key: "action",
-      title: formatter.words.action,
-      cell: (row) => <RefundButton allocation={row} />,
-    },
+    { title: formatter.words.action, cell: (row) => <RefundButton allocation={row} /> },
   ];
   if (allocations.data?.length === 0) return null;
   return (

@@ -55,7 +55,6 @@ export function ListingsPart({ address }: { address: string }) {
   const { row: chosen, isGone, choose } = useChosen(listings.data, ({ listingId }) => listingId);
   const columns: Column<Listing>[] = [
     {
-      key: "action",
       title: market.action,
       cell: (row) => (
         <Button size="compact-sm" variant="default" onClick={() => choose(row)}>
@@ -63,9 +62,9 @@ export function ListingsPart({ address }: { address: string }) {
         </Button>
       ),
     },
-    { key: "hours", title: market.hours, wraps: true, cell: period },
-    { key: "gpus", title: market.gpus, isFigure: true, cell: (row) => row.gpuCount },
-    { key: "price", title: market.price, isFigure: true, cell: (row) => price(row.askedAssets) },
+    { title: market.hours, wraps: true, cell: period },
+    { title: market.gpus, isFigure: true, cell: (row) => row.gpuCount },
+    { title: market.price, isFigure: true, cell: (row) => price(row.askedAssets) },
   ];
   const withdrawing = ({ listingId }: Listing) =>
     planned(BUYING_TITLES.delist, (context) => CANCEL.plan(context, { listing: BigInt(listingId) }));
@@ -89,7 +88,6 @@ export function OrdersPart({ address }: { address: string }) {
   const orders = useList("/v1/compute/accounts/:address/orders", "before", { params: { address } });
   const columns: Column<StandingOrder>[] = [
     {
-      key: "action",
       title: market.action,
       cell: ({ orderId, heldAssets }) =>
         heldAssets !== "0" && (
@@ -100,11 +98,11 @@ export function OrdersPart({ address }: { address: string }) {
           />
         ),
     },
-    { key: "state", title: market.state, cell: (row) => words.orderStates[row.state] },
-    { key: "gpus", title: words.filled, isFigure: true, cell: (row) => `${row.filledGpuCount} / ${row.gpuCount}` },
-    { key: "hours", title: market.hourCount, isFigure: true, cell: (row) => row.hourCount },
-    { key: "price", title: market.maxPrice, isFigure: true, cell: (row) => price(row.maxPriceAssets) },
-    { key: "expires", title: expires, cell: (row) => <When at={row.expiresAt} isLocal /> },
+    { title: market.state, cell: (row) => words.orderStates[row.state] },
+    { title: words.filled, isFigure: true, cell: (row) => `${row.filledGpuCount} / ${row.gpuCount}` },
+    { title: market.hourCount, isFigure: true, cell: (row) => row.hourCount },
+    { title: market.maxPrice, isFigure: true, cell: (row) => price(row.maxPriceAssets) },
+    { title: expires, cell: (row) => <When at={row.expiresAt} isLocal /> },
   ];
   return <OwnList title={words.orders} of={orders} columns={columns} />;
 }
@@ -115,10 +113,10 @@ export function BidsPart({ address }: { address: string }) {
   const { wins, placedAt } = useWords(seriesWords);
   const bids = useList("/v1/compute/accounts/:address/bids", "before", { params: { address } });
   const columns: Column<OwnBid>[] = [
-    { key: "state", title: market.state, cell: (row) => words.bidStates[row.state] },
-    { key: "wins", title: wins, isFigure: true, cell: (row) => `${row.wonGpuCount} / ${row.gpuCount}` },
-    { key: "price", title: market.price, isFigure: true, cell: (row) => price(row.priceAssets) },
-    { key: "at", title: placedAt, cell: (row) => <When at={row.placedAt} /> },
+    { title: market.state, cell: (row) => words.bidStates[row.state] },
+    { title: wins, isFigure: true, cell: (row) => `${row.wonGpuCount} / ${row.gpuCount}` },
+    { title: market.price, isFigure: true, cell: (row) => price(row.priceAssets) },
+    { title: placedAt, cell: (row) => <When at={row.placedAt} /> },
   ];
   return <OwnList title={words.bids} of={bids} columns={columns} />;
 }
@@ -128,11 +126,11 @@ export function RefundsPart({ address }: { address: string }) {
   const words = useWords(hoursWords);
   const refunds = useList("/v1/compute/accounts/:address/refunds", "before", { params: { address } });
   const columns: Column<PaidRefund>[] = [
-    { key: "refund", title: words.refund, cell: (row) => cash(refundAssets(row.refund)) },
-    { key: "for", title: words.paidFor, cell: (row) => (row.isStop ? words.stopped : words.missed) },
-    { key: "at", title: words.paidAt, cell: (row) => <When at={row.refundedAt} /> },
-    { key: "hours", title: market.hours, wraps: true, cell: period },
-    { key: "gpus", title: market.gpus, isFigure: true, cell: (row) => row.gpuCount },
+    { title: words.refund, cell: (row) => cash(refundAssets(row.refund)) },
+    { title: words.paidFor, cell: (row) => (row.isStop ? words.stopped : words.missed) },
+    { title: words.paidAt, cell: (row) => <When at={row.refundedAt} /> },
+    { title: market.hours, wraps: true, cell: period },
+    { title: market.gpus, isFigure: true, cell: (row) => row.gpuCount },
   ];
   return <OwnList title={words.refunds} of={refunds} columns={columns} />;
 }

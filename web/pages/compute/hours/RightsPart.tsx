@@ -20,7 +20,6 @@ export function RightsPart({ address }: { address: string }) {
   const { series, gpus, hours, state, refund } = useDeliveryColumns();
   const columns: Column<HeldRight>[] = [
     {
-      key: "action",
       title: market.action,
       cell: (row) =>
         (row.state === "Settled" ? refundAssets(row.refund) > 0n : row.state !== "Over") && (
@@ -32,7 +31,7 @@ export function RightsPart({ address }: { address: string }) {
     hours,
     gpus,
     series,
-    { key: "price", title: market.firstPrice, isFigure: true, cell: (row) => price(row.priceAssets) },
+    { title: market.firstPrice, isFigure: true, cell: (row) => price(row.priceAssets) },
     state,
     refund,
   ];

@@ -26,10 +26,10 @@ export function AuctionPart({ auction }: { auction: NonNullable<Series["auction"
   const words = useWords(seriesWords);
   const { isOpen, priceAssets } = auction;
   const columns: Column<Bid>[] = [
-    { key: "price", title: market.price, cell: (row) => price(row.priceAssets) },
-    { key: "gpus", title: market.gpus, isFigure: true, cell: (row) => row.gpuCount },
-    { key: "wins", title: words.wins, isFigure: true, cell: (row) => row.wonGpuCount },
-    { key: "at", title: words.placedAt, cell: (row) => <When at={row.placedAt} /> },
+    { title: market.price, cell: (row) => price(row.priceAssets) },
+    { title: market.gpus, isFigure: true, cell: (row) => row.gpuCount },
+    { title: words.wins, isFigure: true, cell: (row) => row.wonGpuCount },
+    { title: words.placedAt, cell: (row) => <When at={row.placedAt} /> },
   ];
   const priced = priceAssets === null ? "" : ` ${isOpen ? market.bidPrice : market.cleared}: ${price(priceAssets)}`;
   return (
@@ -154,17 +154,11 @@ export function DaysPart({ seriesId }: { seriesId: string }) {
   const asked = { params: { seriesId } };
   const days = useList("/v1/compute/series/:seriesId/days", "before", asked);
   const columns: Column<SeriesDay>[] = [
-    { key: "day", title: words.day, cell: (row) => <When at={row.dayAt} isDateOnly /> },
-    { key: "sold", title: words.soldUnits, isFigure: true, cell: (row) => countText(row.soldUnits, language) },
+    { title: words.day, cell: (row) => <When at={row.dayAt} isDateOnly /> },
+    { title: words.soldUnits, isFigure: true, cell: (row) => countText(row.soldUnits, language) },
+    { title: words.income, isFigure: true, cell: (row) => cash(BigInt(row.spotAssets) + BigInt(row.forwardAssets)) },
+    { title: words.refunds, isFigure: true, cell: (row) => cash(row.refundAssets) },
     {
-      key: "income",
-      title: words.income,
-      isFigure: true,
-      cell: (row) => cash(BigInt(row.spotAssets) + BigInt(row.forwardAssets)),
-    },
-    { key: "refunds", title: words.refunds, isFigure: true, cell: (row) => cash(row.refundAssets) },
-    {
-      key: "undelivered",
       title: words.undelivered,
       isFigure: true,
       cell: ({ undeliveredGpuSec, isPenalised }) =>

@@ -97,15 +97,14 @@ export function FlowPicture({ facility, flow }: FlowProps) {
             rows={bandsOf(flow, Infinity)}
             rowKey={(band) => band.key}
             columns={[
-              { key: "band", title: words.band, cell: names.band },
-              { key: "part", title: words.part, cell: ({ column }) => words.column[column] },
+              { title: words.band, cell: names.band },
+              { title: words.part, cell: ({ column }) => words.column[column] },
               {
-                key: "amount",
                 title: words.amount,
                 isFigure: true,
                 cell: (band) => <Money assets={band.assets} rounded={rounded(...band.sources, ...band.uses)} />,
               },
-              { key: "unpaid", title: words.unpaid, isFigure: true, cell: (band) => <Money assets={unpaidOf(band)} /> },
+              { title: words.unpaid, isFigure: true, cell: (band) => <Money assets={unpaidOf(band)} /> },
             ]}
           />
         </Fold>

@@ -23,7 +23,6 @@ export function AuctionsSection({ facility: { address } }: { facility: Facility 
             rowKey={({ lotId }) => lotId}
             columns={[
               {
-                key: "lot",
                 title: words.lot,
                 cell: ({ lotId }) => (
                   <ActionLink action="operator buy" fields={{ lot: lotId }}>
@@ -31,9 +30,9 @@ export function AuctionsSection({ facility: { address } }: { facility: Facility 
                   </ActionLink>
                 ),
               },
-              { key: "price", title: words.price, isFigure: true, cell: (one) => <Money assets={one.priceAssets} /> },
-              { key: "floor", title: words.floor, isFigure: true, cell: (one) => <Money assets={one.floorAssets} /> },
-              { key: "until", title: words.until, cell: ({ endsAt }) => <When at={endsAt} isLocal /> },
+              { title: words.price, isFigure: true, cell: (one) => <Money assets={one.priceAssets} /> },
+              { title: words.floor, isFigure: true, cell: (one) => <Money assets={one.floorAssets} /> },
+              { title: words.until, cell: ({ endsAt }) => <When at={endsAt} isLocal /> },
             ]}
           />
         )}

@@ -25,13 +25,12 @@ export function AccessPart({ seriesId }: { seriesId: string }) {
   const allocations = useList("/v1/compute/series/:seriesId/allocations", "before", asked);
   const { gpus, hours, state } = useDeliveryColumns();
   const columns: Column<Allocation>[] = [
-    { key: "allocation", title: number, cell: (row) => <AllocationLink allocationId={row.allocationId} /> },
+    { title: number, cell: (row) => <AllocationLink allocationId={row.allocationId} /> },
     hours,
     gpus,
-    { key: "devices", title: devices, cell: (row) => devicesText(row.deviceIndexes) || unnamed },
+    { title: devices, cell: (row) => devicesText(row.deviceIndexes) || unnamed },
     state,
     {
-      key: "fee",
       title: words.stopFee,
       cell({ allocationId, isWaived, state: now }) {
         if (isWaived) return words.waived;
@@ -40,9 +39,8 @@ export function AccessPart({ seriesId }: { seriesId: string }) {
         return hasFees && isRunning ? <ActionButton size="compact-sm" variant="default" action={action} /> : "—";
       },
     },
-    { key: "user", title: user, cell: (row) => (row.user === null ? "—" : <AddressText value={row.user} />) },
+    { title: user, cell: (row) => (row.user === null ? "—" : <AddressText value={row.user} />) },
     {
-      key: "key",
       title: market.accessKey,
       wraps: true,
       cell: ({ accessKey }) => (

@@ -58,27 +58,17 @@ export function DraftsPart({ account }: DraftsPartProps) {
             rows={list}
             rowKey={({ draftId }) => draftId}
             columns={[
-              { key: "lot", title: words.lot, cell: ({ terms }) => terms.lotId },
-              { key: "lessee", title: words.lessee, cell: ({ terms }) => <AddressText value={terms.lessee} /> },
-              { key: "start", title: words.start, cell: ({ terms }) => <When at={terms.startAt} isDateOnly /> },
+              { title: words.lot, cell: ({ terms }) => terms.lotId },
+              { title: words.lessee, cell: ({ terms }) => <AddressText value={terms.lessee} /> },
+              { title: words.start, cell: ({ terms }) => <When at={terms.startAt} isDateOnly /> },
+              { title: words.months, isFigure: true, cell: ({ terms }) => countText(terms.periodCount, language) },
               {
-                key: "months",
-                title: words.months,
-                isFigure: true,
-                cell: ({ terms }) => countText(terms.periodCount, language),
-              },
-              {
-                key: "rent",
                 title: words.rent,
                 isFigure: true,
                 cell: ({ terms }) => <RentText terms={terms} money={moneyOf(terms)} />,
               },
-              { key: "state", title: words.state, cell: (draft) => <DraftState draft={draft} /> },
-              {
-                key: "act",
-                title: "",
-                cell: (draft) => <DraftActs draft={draft} account={account} />,
-              },
+              { title: words.state, cell: (draft) => <DraftState draft={draft} /> },
+              { title: "", cell: (draft) => <DraftActs draft={draft} account={account} /> },
             ]}
           />
         )}

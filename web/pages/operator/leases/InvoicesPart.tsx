@@ -51,9 +51,8 @@ export function InvoicesPart({ of }: { of: { lessee: string } | { lease: string 
             rowKey={({ number }) => number}
             more={{ hasMore: paid.length > paidCount, isLoadingMore: false, more: () => setPaidCount(Infinity) }}
             columns={[
-              { key: "number", title: words.invoice, cell: (row) => <Subject invoice={row} /> },
+              { title: words.invoice, cell: (row) => <Subject invoice={row} /> },
               {
-                key: "payee",
                 title: words.payee,
                 wraps: true,
                 cell: ({ payee, payeeName, isPayeeFacility }) =>
@@ -64,24 +63,21 @@ export function InvoicesPart({ of }: { of: { lessee: string } | { lease: string 
                   ),
               },
               {
-                key: "total",
                 title: words.total,
                 isFigure: true,
                 cell: (row) => <Amount {...owedIn(row, row.dueAssets)} {...moneyOf(row)} />,
               },
               {
-                key: "left",
                 title: words.left,
                 isFigure: true,
                 cell: (row) => <Amount {...owedIn(row, row.leftAssets)} {...moneyOf(row)} />,
               },
-              { key: "due", title: words.dueAt, cell: (row) => <When at={row.dueAt} isLocal /> },
+              { title: words.dueAt, cell: (row) => <When at={row.dueAt} isLocal /> },
               {
-                key: "state",
                 title: words.state,
                 cell: ({ state }) => <Mark tone={TONES[state]}>{words.invoiceStates[state]}</Mark>,
               },
-              { key: "act", title: "", cell: (row) => <InvoiceActs invoice={row} /> },
+              { title: "", cell: (row) => <InvoiceActs invoice={row} /> },
             ]}
           />
         )}

@@ -188,7 +188,6 @@ function Calculation({ lease, money }: LeaseProps) {
         listHref={hrefOf("/v1/leases/:leaseId/invoices", asked)}
         columns={[
           {
-            key: "month",
             title: words.period,
             cell: ({ kind, isDamages, periodIndex, fromAt }) =>
               kind === "Rent" ? (
@@ -200,45 +199,30 @@ function Calculation({ lease, money }: LeaseProps) {
               ),
           },
           {
-            key: "availability",
             title: words.availability,
             isFigure: true,
             cell: (row) => (row.kind === "Rent" ? percentText(row.availabilityBps, language) : "—"),
           },
+          { title: down.maintenance, isFigure: true, cell: (row) => (row.kind === "Rent" ? excusedIn(row) : "—") },
+          { title: words.curtailed, isFigure: true, cell: (row) => (row.kind === "Rent" ? curtailedIn(row) : "—") },
           {
-            key: "maintenance",
-            title: down.maintenance,
-            isFigure: true,
-            cell: (row) => (row.kind === "Rent" ? excusedIn(row) : "—"),
-          },
-          {
-            key: "curtailed",
-            title: words.curtailed,
-            isFigure: true,
-            cell: (row) => (row.kind === "Rent" ? curtailedIn(row) : "—"),
-          },
-          {
-            key: "downtime",
             title: down.downtime,
             isFigure: true,
             cell: (row) => (row.kind === "Rent" ? gpuHours(downGpuSecOf(row)) : "—"),
           },
           {
-            key: "rent",
             title: words.rent,
             isFigure: true,
             cell: (row) => amount(String(BigInt(row.baseAssets) + BigInt(row.meteredAssets))),
           },
-          { key: "credit", title: words.credit, isFigure: true, cell: (row) => amount(row.slaCreditAssets) },
+          { title: words.credit, isFigure: true, cell: (row) => amount(row.slaCreditAssets) },
           {
-            key: "efficiency",
             title: words.efficiency,
             isFigure: true,
             cell: (row) => <Amount assets={BigInt(row.bonusAssets) - BigInt(row.excessCreditAssets)} {...money} />,
           },
-          { key: "due", title: words.total, isFigure: true, cell: (row) => amount(row.dueAssets) },
+          { title: words.total, isFigure: true, cell: (row) => amount(row.dueAssets) },
           {
-            key: "proof",
             title: "",
             cell: (row) => row.kind === "Rent" && <Link href={proofPath(lease.lotId, row)!}>{words.proof}</Link>,
           },

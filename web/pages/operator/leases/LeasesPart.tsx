@@ -61,7 +61,6 @@ export function LeasesPart({ party, ownLotIds, chosenLeaseId, onChoose }: Leases
             more={leases}
             columns={[
               {
-                key: "lease",
                 title: words.lease,
                 sortBy: ({ leaseId }) => BigInt(leaseId),
                 cell: ({ leaseId }) => (
@@ -78,38 +77,26 @@ export function LeasesPart({ party, ownLotIds, chosenLeaseId, onChoose }: Leases
                   </UnstyledButton>
                 ),
               },
-              { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },
-              { key: "lessee", title: words.lessee, cell: ({ lessee }) => <AddressText value={lessee} /> },
-              { key: "start", title: words.start, cell: ({ startAt }) => <When at={startAt} isDateOnly /> },
+              { title: words.lot, cell: ({ lotId }) => lotId },
+              { title: words.lessee, cell: ({ lessee }) => <AddressText value={lessee} /> },
+              { title: words.start, cell: ({ startAt }) => <When at={startAt} isDateOnly /> },
+              { title: words.rent, isFigure: true, cell: (lease) => <RentText terms={lease} money={moneyOf(lease)} /> },
               {
-                key: "rent",
-                title: words.rent,
-                isFigure: true,
-                cell: (lease) => <RentText terms={lease} money={moneyOf(lease)} />,
-              },
-              {
-                key: "settled",
                 title: words.periods,
                 isFigure: true,
                 cell: ({ settledCount, endCount }) =>
                   words.ofPeriods(countText(settledCount, language), countText(endCount, language)),
               },
+              { title: words.invoiced, isFigure: true, cell: (row) => amount(row.invoicedAssets, row) },
+              { title: words.paid, isFigure: true, cell: (row) => amount(row.paidAssets, row) },
               {
-                key: "invoiced",
-                title: words.invoiced,
-                isFigure: true,
-                cell: (row) => amount(row.invoicedAssets, row),
-              },
-              { key: "paid", title: words.paid, isFigure: true, cell: (row) => amount(row.paidAssets, row) },
-              {
-                key: "owed",
                 title: words.owed,
                 isFigure: true,
                 cell: (row) => (
                   <span className={row.owedAssets === "0" ? "" : "bad"}>{amount(row.owedAssets, row)}</span>
                 ),
               },
-              { key: "state", title: words.state, cell: (lease) => <LeaseState lease={lease} /> },
+              { title: words.state, cell: (lease) => <LeaseState lease={lease} /> },
             ]}
           />
         )}

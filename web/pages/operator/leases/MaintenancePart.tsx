@@ -65,14 +65,10 @@ export function MaintenancePart({ lease }: { lease: Lease }) {
                 rowKey={({ fromAt }) => fromAt}
                 empty={agreedHourCount > 0 ? <Empty title={words.noWindows} /> : <></>}
                 columns={[
-                  { key: "from", title: words.from, cell: ({ fromAt }) => <When at={fromAt} isLocal /> },
-                  { key: "until", title: words.until, cell: ({ untilAt }) => <When at={untilAt} isLocal /> },
-                  {
-                    key: "reason",
-                    title: words.reason,
-                    cell: ({ reason }) => MAINTENANCE_REASON_WORDS[reason][language],
-                  },
-                  { key: "at", title: words.announcedAt, cell: ({ announcedAt }) => <When at={announcedAt} /> },
+                  { title: words.from, cell: ({ fromAt }) => <When at={fromAt} isLocal /> },
+                  { title: words.until, cell: ({ untilAt }) => <When at={untilAt} isLocal /> },
+                  { title: words.reason, cell: ({ reason }) => MAINTENANCE_REASON_WORDS[reason][language] },
+                  { title: words.announcedAt, cell: ({ announcedAt }) => <When at={announcedAt} /> },
                 ]}
               />
             </Stack>

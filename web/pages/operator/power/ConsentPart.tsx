@@ -34,15 +34,14 @@ export function ConsentPart({ account }: { account: string }) {
         rows={[...taken, ...given]}
         rowKey={({ leaseId }) => leaseId}
         columns={[
-          { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },
-          { key: "lease", title: words.lease, cell: ({ leaseId }) => leaseId },
+          { title: words.lot, cell: ({ lotId }) => lotId },
+          { title: words.lease, cell: ({ leaseId }) => leaseId },
           {
-            key: "allowed",
             title: words.allowed,
             isFigure: true,
             cell: ({ leaseId }) => <Allowed leaseId={leaseId} newest={allowances} />,
           },
-          { key: "act", title: "", cell: ({ leaseId }) => isTaken(leaseId) && <AllowForm leaseId={leaseId} /> },
+          { title: "", cell: ({ leaseId }) => isTaken(leaseId) && <AllowForm leaseId={leaseId} /> },
         ]}
       />
     </Section>

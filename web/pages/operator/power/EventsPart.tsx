@@ -39,37 +39,20 @@ export function EventsPart({ operator, ownSiteIds, money }: EventsPartProps) {
           listHref={hrefOf("/v1/power/events", { query: { operator } })}
           columns={[
             {
-              key: "event",
               title: words.event,
               cell: ({ eventId, kind, name }) => <Named id={eventId} title={words.kinds[kind]} name={name} />,
             },
-            { key: "site", title: words.site, cell: ({ siteId }) => siteId },
-            { key: "hours", title: words.hours, cell: (event) => <Hours {...event} /> },
+            { title: words.site, cell: ({ siteId }) => siteId },
+            { title: words.hours, cell: (event) => <Hours {...event} /> },
+            { title: words.price, isFigure: true, cell: (one) => <Amount assets={one.mwhPriceAssets} {...money} /> },
+            { title: words.wanted, isFigure: true, cell: ({ wantedWh }) => <Energy wh={wantedWh} /> },
             {
-              key: "price",
-              title: words.price,
-              isFigure: true,
-              cell: (one) => <Amount assets={one.mwhPriceAssets} {...money} />,
-            },
-            {
-              key: "wanted",
-              title: words.wanted,
-              isFigure: true,
-              cell: ({ wantedWh }) => <Energy wh={wantedWh} />,
-            },
-            {
-              key: "open",
               title: words.open,
               isFigure: true,
               cell: (one) => <Energy wh={one.state === "Open" ? one.openWh : null} />,
             },
+            { title: words.state, cell: ({ state }) => <Mark tone={TONES[state]}>{words.eventStates[state]}</Mark> },
             {
-              key: "state",
-              title: words.state,
-              cell: ({ state }) => <Mark tone={TONES[state]}>{words.eventStates[state]}</Mark>,
-            },
-            {
-              key: "act",
               title: "",
               cell: ({ eventId, siteId, state }) =>
                 state === "Open" &&

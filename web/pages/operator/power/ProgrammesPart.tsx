@@ -45,33 +45,21 @@ export function ProgrammesPart({ operator, ownSiteIds, money }: ProgrammesPartPr
         listHref={hrefOf("/v1/power/programmes", { query })}
         columns={[
           {
-            key: "programme",
             title: words.programme,
             cell: ({ programmeId, kind, name }) => <Named id={programmeId} title={words.kinds[kind]} name={name} />,
           },
-          { key: "site", title: words.site, cell: ({ siteId }) => siteId },
-          { key: "payer", title: words.payer, cell: ({ payer }) => <AddressText value={payer} /> },
+          { title: words.site, cell: ({ siteId }) => siteId },
+          { title: words.payer, cell: ({ payer }) => <AddressText value={payer} /> },
+          { title: words.cap, isFigure: true, cell: (one) => <Amount assets={one.mwhCapAssets} {...money} /> },
+          { title: words.evidence, isFigure: true, cell: (one) => one.minEvidenceClass },
+          { title: words.income, isFigure: true, cell: (one) => <Amount assets={one.paidAssets} {...money} /> },
           {
-            key: "cap",
-            title: words.cap,
-            isFigure: true,
-            cell: (one) => <Amount assets={one.mwhCapAssets} {...money} />,
-          },
-          { key: "evidence", title: words.evidence, isFigure: true, cell: (one) => one.minEvidenceClass },
-          {
-            key: "income",
-            title: words.income,
-            isFigure: true,
-            cell: (one) => <Amount assets={one.paidAssets} {...money} />,
-          },
-          {
-            key: "state",
             title: words.state,
             cell: ({ isJoined }) => (
               <Mark tone={isJoined ? "good" : "plain"}>{isJoined ? words.joined : words.offered}</Mark>
             ),
           },
-          { key: "act", title: "", cell: (one) => ownSiteIds.includes(one.siteId) && buttonOf(one) },
+          { title: "", cell: (one) => ownSiteIds.includes(one.siteId) && buttonOf(one) },
         ]}
       />
     </Section>

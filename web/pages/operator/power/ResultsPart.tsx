@@ -51,7 +51,6 @@ export function ResultsPart({ operator, money }: { operator: string | undefined;
         listHref={hrefOf("/v1/power/commitments", { query: { operator } })}
         columns={[
           {
-            key: "event",
             title: words.event,
             cell: ({ eventId, kind, fromAt }) => (
               <>
@@ -62,16 +61,10 @@ export function ResultsPart({ operator, money }: { operator: string | undefined;
               </>
             ),
           },
-          { key: "lot", title: words.lot, cell: ({ lotId }) => lotId },
+          { title: words.lot, cell: ({ lotId }) => lotId },
+          { title: words.offeredEnergy, isFigure: true, cell: (one) => <Energy wh={one.offeredWh} /> },
+          { title: words.sameDay, isFigure: true, cell: (one) => <Energy wh={one.sameDayWh} /> },
           {
-            key: "offered",
-            title: words.offeredEnergy,
-            isFigure: true,
-            cell: (one) => <Energy wh={one.offeredWh} />,
-          },
-          { key: "sameDay", title: words.sameDay, isFigure: true, cell: (one) => <Energy wh={one.sameDayWh} /> },
-          {
-            key: "likeDays",
             title: words.likeDays,
             isFigure: true,
             cell: ({ likeDaysWh, likeDayCount }) => (
@@ -85,16 +78,14 @@ export function ResultsPart({ operator, money }: { operator: string | undefined;
               </>
             ),
           },
-          { key: "used", title: words.used, isFigure: true, cell: (one) => <Energy wh={one.usedWh} /> },
-          { key: "paid", title: words.paidEnergy, isFigure: true, cell: (one) => <Energy wh={one.paidWh} /> },
+          { title: words.used, isFigure: true, cell: (one) => <Energy wh={one.usedWh} /> },
+          { title: words.paidEnergy, isFigure: true, cell: (one) => <Energy wh={one.paidWh} /> },
           {
-            key: "income",
             title: words.income,
             isFigure: true,
             cell: ({ paidAssets }) => (paidAssets === null ? "—" : <Amount assets={paidAssets} {...money} />),
           },
           {
-            key: "state",
             title: words.state,
             cell: (one) => (
               <Stack gap={4} align="flex-start">

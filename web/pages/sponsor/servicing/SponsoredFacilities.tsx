@@ -21,19 +21,17 @@ export function SponsoredFacilities() {
   if (!account || list.isLoading || list.data?.some(isOwn) === false) return null;
   const columns: Column<Facility>[] = [
     {
-      key: "deal",
       title: words.deal,
       wraps: true,
       cell: ({ address, name }) => <Link href={`/sponsor/facilities/${address}`}>{shownName(name, language)}</Link>,
     },
     {
-      key: "state",
       title: words.state,
       cell: ({ state, arrears, unwoundAt }) => (
         <StateBadge state={state} isInArrears={arrears !== null} isUnwound={unwoundAt !== null} />
       ),
     },
-    { key: "next", title: words.nextDate, cell: ({ nextPaymentAt: at }) => (at === null ? "—" : <When at={at} />) },
+    { title: words.nextDate, cell: ({ nextPaymentAt: at }) => (at === null ? "—" : <When at={at} />) },
   ];
   return (
     <Section title={words.facilities}>
