@@ -9,6 +9,7 @@ import {
   type MarketTotals,
 } from "../../../server/model/market.ts";
 import { BPS, WAD } from "../../../server/protocol/units.ts";
+import { Fact } from "../../components/Fact.tsx";
 import { percentText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
 import type { MarketFormatter } from "./marketFormatter.tsx";
@@ -83,14 +84,11 @@ export function HealthPanel({ totals, position, price, after, formatter }: Healt
         </div>
       )}
       <dl className="facts">
-        <dt>{words.collateral}</dt>
-        <dd>{formatter.shares(of.position.collateralShares)}</dd>
+        <Fact label={words.collateral}>{formatter.shares(of.position.collateralShares)}</Fact>
         {shown.owedAssets > 0n && (
           <>
-            <dt>{words.debt}</dt>
-            <dd>{formatter.cash(shown.owedAssets)}</dd>
-            <dt>{words.liquidationPrice}</dt>
-            <dd>{formatter.price(shown.liquidationPrice)}</dd>
+            <Fact label={words.debt}>{formatter.cash(shown.owedAssets)}</Fact>
+            <Fact label={words.liquidationPrice}>{formatter.price(shown.liquidationPrice)}</Fact>
           </>
         )}
       </dl>

@@ -7,6 +7,7 @@ import { ActionButton } from "../../action/action.tsx";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { useAmountInput } from "../../components/AmountField.tsx";
+import { Fact } from "../../components/Fact.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
@@ -195,8 +196,7 @@ function Own({ market, own, after, formatter }: OwnProps) {
       {own.flaggedAt > 0n && <OwnFlag market={market} own={own} formatter={formatter} />}
       {position.supplyShares > 0n && (
         <dl className="facts">
-          <dt>{words.supplied}</dt>
-          <dd>{formatter.cash(suppliedAssets(totals, position.supplyShares))}</dd>
+          <Fact label={words.supplied}>{formatter.cash(suppliedAssets(totals, position.supplyShares))}</Fact>
         </dl>
       )}
       {[position, after?.position ?? position].some((one) => one.collateralShares + one.borrowShares > 0n) && (
@@ -272,16 +272,12 @@ function OwnFlag({ market, own: { sale }, formatter }: Omit<OwnProps, "after">) 
             {words.offered}
           </Text>
           <dl className="facts">
-            <dt>{words.asked}</dt>
-            <dd>{formatter.price(sale.askedPrice)}</dd>
-            <dt>{words.paidPrice}</dt>
-            <dd>{formatter.price(sale.paidPrice)}</dd>
-            <dt>{words.leftSteps}</dt>
-            <dd>{sale.leftStepCount}</dd>
-            <dt>{words.nextStep}</dt>
-            <dd>
+            <Fact label={words.asked}>{formatter.price(sale.askedPrice)}</Fact>
+            <Fact label={words.paidPrice}>{formatter.price(sale.paidPrice)}</Fact>
+            <Fact label={words.leftSteps}>{sale.leftStepCount}</Fact>
+            <Fact label={words.nextStep}>
               <When at={sale.nextStepAt} isLocal />
-            </dd>
+            </Fact>
           </dl>
         </>
       )}
@@ -296,30 +292,23 @@ function Terms({ market }: { market: Market }) {
   return (
     <Fold title={words.terms} lead={words.termsLead} isSection>
       <dl className="facts">
-        <dt>{words.loan}</dt>
-        <dd>
+        <Fact label={words.loan}>
           <AddressText value={params.loanToken} />
-        </dd>
-        <dt>{words.collateral}</dt>
-        <dd>
+        </Fact>
+        <Fact label={words.collateral}>
           <AddressText value={params.collateralToken} />
-        </dd>
-        <dt>{words.oracle}</dt>
-        <dd>
+        </Fact>
+        <Fact label={words.oracle}>
           <AddressText value={params.oracle} />
-        </dd>
-        <dt>{words.rateModel}</dt>
-        <dd>
+        </Fact>
+        <Fact label={words.rateModel}>
           <AddressText value={params.irm} />
-        </dd>
-        <dt>{words.fee}</dt>
-        <dd>{percentText(market.feeBps, language)}</dd>
-        <dt>{words.bonus}</dt>
-        <dd>{percentText(BigInt(market.fullBonusWad) / 10n ** 14n, language)}</dd>
-        <dt>{words.opened}</dt>
-        <dd>
+        </Fact>
+        <Fact label={words.fee}>{percentText(market.feeBps, language)}</Fact>
+        <Fact label={words.bonus}>{percentText(BigInt(market.fullBonusWad) / 10n ** 14n, language)}</Fact>
+        <Fact label={words.opened}>
           <When at={market.createdAt} isDateOnly />
-        </dd>
+        </Fact>
       </dl>
     </Fold>
   );

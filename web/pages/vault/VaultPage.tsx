@@ -10,6 +10,7 @@ import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
+import { Fact } from "../../components/Fact.tsx";
 import { clearing } from "../../components/clearing.ts";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
@@ -130,16 +131,15 @@ function LowExit({ steps, formatter }: { steps: NonNullable<Vault["steps"]>; for
         {words.lowExit}
       </Text>
       <dl className="facts">
-        <dt>{words.leastPrice}</dt>
-        <dd>
+        <Fact label={words.leastPrice}>
           <Amount assets={steps.leastWad} decimalCount={WAD_DECIMALS} unit={coin.unit} digitCount={4} />
-        </dd>
-        <dt>{words.steps}</dt>
-        <dd>{words.stepsOf(Math.min(steps.stepCount, steps.neededStepCount), steps.neededStepCount)}</dd>
-        <dt>{words.nextStep}</dt>
-        <dd>
+        </Fact>
+        <Fact label={words.steps}>
+          {words.stepsOf(Math.min(steps.stepCount, steps.neededStepCount), steps.neededStepCount)}
+        </Fact>
+        <Fact label={words.nextStep}>
           <When at={steps.nextStepAt} isLocal />
-        </dd>
+        </Fact>
       </dl>
     </Alert>
   );
@@ -189,27 +189,16 @@ function Own({ own, formatter }: { own: OwnVault; formatter: VaultFormatter }) {
       <dl className="facts">
         {own.shares > 0n && (
           <>
-            <dt>{field.yourShares(vault.symbol)}</dt>
-            <dd>{shares(own.shares)}</dd>
-            <dt>{words.ownWorth}</dt>
-            <dd>{cash(own.worthAssets)}</dd>
+            <Fact label={field.yourShares(vault.symbol)}>{shares(own.shares)}</Fact>
+            <Fact label={words.ownWorth}>{cash(own.worthAssets)}</Fact>
           </>
         )}
-        <dt>{field.inWallet(formatter.coin.unit)}</dt>
-        <dd>{cash(own.cashAssets)}</dd>
-        {own.claimableShares > 0n && (
-          <>
-            <dt>{words.claimable}</dt>
-            <dd>{cash(own.claimableAssets)}</dd>
-          </>
-        )}
+        <Fact label={field.inWallet(formatter.coin.unit)}>{cash(own.cashAssets)}</Fact>
+        {own.claimableShares > 0n && <Fact label={words.claimable}>{cash(own.claimableAssets)}</Fact>}
         {own.requests.some(({ pendingShares }) => pendingShares > 0n) && (
-          <>
-            <dt>{words.expected}</dt>
-            <dd>
-              <When at={moneyBackAt(formatter, 0n)} isLocal />
-            </dd>
-          </>
+          <Fact label={words.expected}>
+            <When at={moneyBackAt(formatter, 0n)} isLocal />
+          </Fact>
         )}
       </dl>
       {own.claimableShares > 0n && (
@@ -284,15 +273,14 @@ function Forms({ own, vault, formatter }: { own: OwnVault | undefined; vault: Va
         {isIn ? words.depositLead : words.redeemLead}
       </Text>
       <dl className="facts">
-        <dt>{isIn ? words.entryPrice : words.exitPrice}</dt>
-        <dd>
+        <Fact label={isIn ? words.entryPrice : words.exitPrice}>
           <Amount
             assets={isIn ? vault.entryWad : vault.exitWad}
             decimalCount={WAD_DECIMALS}
             unit={coin.unit}
             digitCount={4}
           />
-        </dd>
+        </Fact>
       </dl>
       {isIn ? (
         <IfOpen module="vault">

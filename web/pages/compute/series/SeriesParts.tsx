@@ -1,5 +1,5 @@
 import { Stack } from "@mantine/core";
-import { Fragment, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { AS_STATED, machineText } from "../../../../server/actions/compute/machine.ts";
 import { REASON_NAMES } from "../../../../server/actions/compute/selling.ts";
 import type { Bid, Series, SeriesDay } from "../../../../server/schemas/compute/series.ts";
@@ -8,6 +8,7 @@ import { AddressText } from "../../../components/AddressText.tsx";
 import { EvidenceText } from "../../../components/Badges.tsx";
 import { Chart } from "../../../components/Chart.tsx";
 import { DataTable, ListTable, type Column } from "../../../components/DataTable.tsx";
+import { Fact } from "../../../components/Fact.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
@@ -137,10 +138,9 @@ export function TermsPart({ series }: { series: Series }) {
     <Section title={words.terms}>
       <dl className="facts" style={{ maxWidth: 760 }}>
         {pairs.map(([name, value]) => (
-          <Fragment key={name}>
-            <dt>{name}</dt>
-            <dd>{value}</dd>
-          </Fragment>
+          <Fact key={name} label={name}>
+            {value}
+          </Fact>
         ))}
       </dl>
     </Section>

@@ -10,6 +10,7 @@ import { RAISE_WORDS } from "../../../../server/wording/raiseWords.ts";
 import { upToCents } from "../../../../server/wording/shownAmounts.ts";
 import { Amount } from "../../../components/Amount.tsx";
 import { AmountField, type AmountInput } from "../../../components/AmountField.tsx";
+import { Fact } from "../../../components/Fact.tsx";
 import { clearing } from "../../../components/clearing.ts";
 import { Loading, Problem } from "../../../components/States.tsx";
 import { deadlineText, percentText, priceText } from "../../../format.ts";
@@ -76,34 +77,26 @@ export function BuyForm({ facts, of, input, tranche }: TrancheProps & { input: A
       <dl className="facts" aria-live="polite">
         {isOffered && shares > 0n ? (
           <>
-            <dt>{(purchase.fills.length > 1 ? words.sharesAtAverage : words.sharesAt)(price)}</dt>
-            <dd>{count(shares)}</dd>
+            <Fact label={(purchase.fills.length > 1 ? words.sharesAtAverage : words.sharesAt)(price)}>
+              {count(shares)}
+            </Fact>
             {isSenior && !isRaising && (
-              <>
-                <dt>{words.accrued}</dt>
-                <dd>
-                  <Amount assets={purchase.accruedAssets} {...coin} />
-                </dd>
-              </>
+              <Fact label={words.accrued}>
+                <Amount assets={purchase.accruedAssets} {...coin} />
+              </Fact>
             )}
             {first !== undefined && (
-              <>
-                <dt>
-                  {(isSenior ? words.first : words.firstInBase)(
-                    date(first.dueAt, isRaising || !isSenior ? "date" : "day"),
-                  )}
-                </dt>
-                <dd>
-                  <Amount assets={first.assets} {...coin} />
-                </dd>
-              </>
+              <Fact
+                label={(isSenior ? words.first : words.firstInBase)(
+                  date(first.dueAt, isRaising || !isSenior ? "date" : "day"),
+                )}
+              >
+                <Amount assets={first.assets} {...coin} />
+              </Fact>
             )}
           </>
         ) : (
-          <>
-            <dt>{(isOffered && quote?.basis !== "mark") || isRaising ? words.price : words.value}</dt>
-            <dd>{price}</dd>
-          </>
+          <Fact label={(isOffered && quote?.basis !== "mark") || isRaising ? words.price : words.value}>{price}</Fact>
         )}
       </dl>
       {isRaising && <p>{RAISE_WORDS.wait(deadlineText(facility.raiseUntilAt, language))[language]}</p>}

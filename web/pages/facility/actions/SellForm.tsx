@@ -4,6 +4,7 @@ import { shownFill } from "../../../../server/actions/fills.ts";
 import { planOf, priceWad } from "../../../../server/model/book.ts";
 import { min, minus, sum } from "../../../../server/model/waterfall.ts";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
+import { Fact } from "../../../components/Fact.tsx";
 import { clearing } from "../../../components/clearing.ts";
 import { Loading, Problem } from "../../../components/States.tsx";
 import { priceText } from "../../../format.ts";
@@ -58,14 +59,10 @@ export function SellForm({ facts, of, isFocused }: TrancheProps & { isFocused: b
       />
       {isThin && <p className="warn">{words.thinBids(count(sale.shares))}</p>}
       <dl className="facts" aria-live="polite">
-        <dt>{words.proceeds(priceText(cleanWad, facts.language))}</dt>
-        <dd>{money(shown.priceAssets)}</dd>
-        <dt>{words.accruedOnTop}</dt>
-        <dd>{money(shown.accruedAssets)}</dd>
-        <dt>{words.fee}</dt>
-        <dd>{own ? money(-shown.feeAssets) : "—"}</dd>
-        <dt>{words.gets}</dt>
-        <dd>{own ? money(sale.totalAssets) : "—"}</dd>
+        <Fact label={words.proceeds(priceText(cleanWad, facts.language))}>{money(shown.priceAssets)}</Fact>
+        <Fact label={words.accruedOnTop}>{money(shown.accruedAssets)}</Fact>
+        <Fact label={words.fee}>{own ? money(-shown.feeAssets) : "—"}</Fact>
+        <Fact label={words.gets}>{own ? money(sale.totalAssets) : "—"}</Fact>
       </dl>
       <Review
         action={clearing(tradeAction({ facts, of, side: "sell" }, sale.fills), input)}

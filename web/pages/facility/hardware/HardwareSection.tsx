@@ -8,6 +8,7 @@ import { gradeText } from "../../../../server/wording/ratingScale.ts";
 import { useAnswer, useWholeList } from "../../../api/api.tsx";
 import { useProfile } from "../../../api/profiles.ts";
 import { Bar } from "../../../components/Bar.tsx";
+import { Fact } from "../../../components/Fact.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { Money } from "../../../components/Money.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -100,28 +101,24 @@ function Lot({ facts, lot, lease, invoiceCount, paidCount, overdueCount }: { fac
           <>
             <dt>{words.grade}</dt>
             <dd style={{ textTransform: "capitalize" }}>{gradeText(lease.lesseeBucket)[language]}</dd>
-            <dt>{words.rent}</dt>
-            <dd>{rentText(facts, lease)}</dd>
-            <dt>{named.term}</dt>
-            <dd>
+            <Fact label={words.rent}>{rentText(facts, lease)}</Fact>
+            <Fact label={named.term}>
               {words.term(
                 lease.endCount,
                 dateText(lease.endAt ?? addMonths(BigInt(lease.startAt), lease.endCount), language, "month"),
               )}
-            </dd>
+            </Fact>
           </>
         )}
         {lotIds.includes(lot.lotId) && (
           <>
-            <dt>{words.invoices}</dt>
-            <dd>
+            <Fact label={words.invoices}>
               {words.paid(paidCount, invoiceCount)}
               {overdueCount > 0 && <span className="bad">{words.overdue(overdueCount)}</span>}
-            </dd>
-            <dt>{words.value}</dt>
-            <dd>
+            </Fact>
+            <Fact label={words.value}>
               <Money assets={value?.isKnown ? value.exitAssets : null} digitCount={0} />
-            </dd>
+            </Fact>
           </>
         )}
       </dl>

@@ -6,6 +6,7 @@ import { countryName } from "../../../../server/wording/countries.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { EvidenceText } from "../../../components/Badges.tsx";
+import { Fact } from "../../../components/Fact.tsx";
 import { Fold } from "../../../components/Fold.tsx";
 import { Dollars } from "../../../components/Money.tsx";
 import { Answered } from "../../../components/States.tsx";
@@ -76,24 +77,19 @@ function ListedLot({ facility, lot, lease }: { facility: Facility } & FacilityLi
         {lot.isRetired && <span className="unit warn">{collateral.retired}</span>}
       </Title>
       <dl className="facts" style={{ maxWidth: 560 }}>
-        <dt>{collateral.cost}</dt>
-        <dd>
+        <Fact label={collateral.cost}>
           <Dollars assets={lot.costAssets} />
-        </dd>
-        <dt>{collateral.country}</dt>
-        <dd>{countryName(lot.country, language)}</dd>
-        <dt>{words.commissioned}</dt>
-        <dd>
+        </Fact>
+        <Fact label={collateral.country}>{countryName(lot.country, language)}</Fact>
+        <Fact label={words.commissioned}>
           <When at={lot.commissionedAt} isDateOnly />
-        </dd>
-        <dt>{collateral.operator}</dt>
-        <dd>
+        </Fact>
+        <Fact label={collateral.operator}>
           <AddressText value={lot.operator} />
-        </dd>
-        <dt>{collateral.evidenceColumn}</dt>
-        <dd>
+        </Fact>
+        <Fact label={collateral.evidenceColumn}>
           <EvidenceText evidenceClass={lot.evidenceClass} />
-        </dd>
+        </Fact>
       </dl>
       {lease === null ? <Text size="sm">{words.noLease}</Text> : <ListedLease facility={facility} lease={lease} />}
     </Stack>

@@ -1,10 +1,11 @@
 import { Alert, NativeSelect, SimpleGrid, Stack, Text, Title } from "@mantine/core";
-import { Fragment, useState, type ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import type { Prospectus } from "../../../../server/schemas/prospectus.ts";
 import { countryName } from "../../../../server/wording/countries.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
+import { Fact } from "../../../components/Fact.tsx";
 import { Money } from "../../../components/Money.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
@@ -135,10 +136,9 @@ function Pairs({ title, rows }: { title: string; rows: [string, ReactNode][] }) 
       </Title>
       <dl className="facts" style={{ gridTemplateColumns: "1fr auto" }}>
         {rows.map(([name, value], place) => (
-          <Fragment key={place}>
-            <dt>{name}</dt>
-            <dd>{value}</dd>
-          </Fragment>
+          <Fact key={place} label={name}>
+            {value}
+          </Fact>
         ))}
       </dl>
     </Stack>
