@@ -6,6 +6,7 @@ import { Link } from "wouter";
 import { SIGNING_DELAY_SEC, type PortalApi } from "../../server/actions/action.ts";
 import { API_KEY } from "../api/api.tsx";
 import { beforeRefreshes } from "../api/pace.ts";
+import { Hint } from "../components/Hint.tsx";
 import type { Chain, FailedAction } from "../wallet/chain.ts";
 import { AddressText } from "../components/AddressText.tsx";
 import { useShowDialog } from "../components/DialogPlace.tsx";
@@ -201,9 +202,7 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
           <>
             {stage.name === "planning" && (
               <>
-                <Text size="sm" c="dimmed">
-                  {words.previewing}
-                </Text>
+                <Hint>{words.previewing}</Hint>
                 <Loading lineCount={3} />
               </>
             )}
@@ -238,11 +237,7 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
                 />
               </Alert>
             )}
-            {stage.name === "planned" && isNamed && (
-              <Text size="sm" c="dimmed">
-                {slow.saveHint}
-              </Text>
-            )}
+            {stage.name === "planned" && isNamed && <Hint>{slow.saveHint}</Hint>}
             {saved !== undefined && (
               <Suspense fallback={<Loading lineCount={3} />}>
                 {isOpen(saved) && (
@@ -256,11 +251,7 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
             {stage.name !== "planning" && stage.name !== "planned" && stage.name !== "saved" && plan !== undefined && (
               <Steps stage={stage} plan={plan} />
             )}
-            {stage.name === "planned" && demoRole !== undefined && (
-              <Text size="sm" c="dimmed">
-                {demo.signsAtOnce}
-              </Text>
-            )}
+            {stage.name === "planned" && demoRole !== undefined && <Hint>{demo.signsAtOnce}</Hint>}
             {stage.name === "failed" && <Failure failure={stage.failure} />}
           </>
         )}
@@ -394,11 +385,7 @@ function Steps({ stage, plan }: { stage: Exclude<Stage, { name: "planning" | "pl
     <Stack gap="xs" role="status">
       {plan.steps.map(({ label }, place) => (
         <Step key={place} place={place + 1} title={say(label)} state={stateOf(place)}>
-          {stage.name === "running" && place === at && (
-            <Text size="sm" c="dimmed">
-              {stage.waitsFor && waits[stage.waitsFor]}
-            </Text>
-          )}
+          {stage.name === "running" && place === at && <Hint>{stage.waitsFor && waits[stage.waitsFor]}</Hint>}
         </Step>
       ))}
       {hashes.map((hash) => (

@@ -9,6 +9,7 @@ import { deadlineWords } from "../words/deadlines.ts";
 import { AddressText } from "./AddressText.tsx";
 import { DataTable, type Column } from "./DataTable.tsx";
 import { Glyph } from "./Glyph.tsx";
+import { Hint } from "./Hint.tsx";
 import { Section } from "./Section.tsx";
 import { Answered, Empty } from "./States.tsx";
 import { FileLink } from "./TableLink.tsx";
@@ -88,11 +89,7 @@ function Due({ deadline: { actByAt, severity, isOverdue, isChoice } }: { deadlin
           {marks[isOverdue ? "overdue" : severity]}
         </Text>
       )}
-      {isChoice && (
-        <Text size="xs" c="dimmed">
-          {marks.choice}
-        </Text>
-      )}
+      {isChoice && <Hint isSmall>{marks.choice}</Hint>}
     </Stack>
   );
 }
@@ -106,9 +103,7 @@ function Task({ deadline: { what, otherwise, command, blanks, page } }: { deadli
       <Anchor component={Link} href={`/${page}`} size="sm" fw={600}>
         {sentence(what[language])}
       </Anchor>
-      <Text size="sm" c="dimmed">
-        {sentence(otherwise[language])}
-      </Text>
+      <Hint>{sentence(otherwise[language])}</Hint>
       {command !== null && (
         <details>
           <Text component="summary" size="xs" py={4} style={{ cursor: "pointer" }}>

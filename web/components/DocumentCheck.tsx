@@ -6,6 +6,7 @@ import type { Verdict } from "../../server/wording/papers/verdicts.ts";
 import { readDocument } from "../documentFile.ts";
 import { useLanguage, useWords } from "../language.tsx";
 import { documentWords } from "../words/documents.ts";
+import { Hint } from "./Hint.tsx";
 import { WalletFailure } from "./WalletFailure.tsx";
 
 /** Lets a reader compare a local file with the hashes that were signed. */
@@ -29,9 +30,7 @@ export function DocumentCheck({ verdictOf }: { verdictOf: (hash: string) => Verd
             </Button>
           )}
         </FileButton>
-        <Text size="xs" c="dimmed">
-          {words.staysHere}
-        </Text>
+        <Hint isSmall>{words.staysHere}</Hint>
       </Group>
       <Text size="sm" role="status" className={verdict?.isMatch === true ? "good" : "bad"}>
         {verdict && `${data.title}: ${verdict[language]}`}

@@ -6,6 +6,7 @@ import { useWallet } from "../wallet/wallet.tsx";
 import { partsWords } from "../words/parts.ts";
 import { shellWords } from "../words/shell.ts";
 import { Glyph } from "./Glyph.tsx";
+import { Hint } from "./Hint.tsx";
 import { WalletFailure } from "./WalletFailure.tsx";
 
 /** Grey lines that are shown while content is loading. */
@@ -70,9 +71,9 @@ export function Problem({ problem, onRetry }: { problem: ApiProblem; onRetry?: (
         <Text size="sm" style={{ overflowWrap: "anywhere" }}>
           {problem.message}
         </Text>
-        <Text size="xs" c="dimmed">
+        <Hint isSmall>
           {words.requestCode}: <span className="mono">{problem.code}</span>
-        </Text>
+        </Hint>
         {onRetry !== undefined && (
           <Button size="xs" variant="default" onClick={onRetry}>
             {words.retry}

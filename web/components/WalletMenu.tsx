@@ -7,6 +7,7 @@ import { shortHex } from "../format.ts";
 import { useWords } from "../language.tsx";
 import { useWallet } from "../wallet/wallet.tsx";
 import { shellWords } from "../words/shell.ts";
+import { Hint } from "./Hint.tsx";
 import { WalletFailure } from "./WalletFailure.tsx";
 
 type Attempt = (work: Promise<void>) => void;
@@ -90,9 +91,7 @@ function Choices({ attempt }: { attempt: Attempt }) {
         <Text fw={600} size="sm">
           {words.noWallet}
         </Text>
-        <Text size="sm" c="dimmed">
-          {words.noWalletHint}
-        </Text>
+        <Hint>{words.noWalletHint}</Hint>
       </div>
     );
   return wallets.map((wallet) => (
@@ -132,9 +131,7 @@ function Account({ account, attempt }: { account: string; attempt: Attempt }) {
       ) : (
         <Menu.Item onClick={() => attempt(signIn())}>
           {words.signIn}
-          <Text size="xs" c="dimmed">
-            {words.signInHint}
-          </Text>
+          <Hint isSmall>{words.signInHint}</Hint>
         </Menu.Item>
       )}
       <Menu.Item onClick={disconnect}>{words.disconnect}</Menu.Item>

@@ -7,6 +7,7 @@ import { portalApi } from "../action/portalApi.ts";
 import { ApiProblem, useAnswer } from "../api/api.tsx";
 import { AddressText } from "../components/AddressText.tsx";
 import { Glyph } from "../components/Glyph.tsx";
+import { Hint } from "../components/Hint.tsx";
 import { Problem } from "../components/States.tsx";
 import { Step } from "../components/Step.tsx";
 import { useWords } from "../language.tsx";
@@ -124,9 +125,7 @@ function CallFiles({ action, step: { calls } }: { action: SavedAction; step: Def
   const plain = calls.map(({ to, data, label }) => ({ to, value: "0", data, label: englishOf(label) }));
   return (
     <>
-      <Text size="sm" c="dimmed">
-        {words.executeHint}
-      </Text>
+      <Hint>{words.executeHint}</Hint>
       <Group gap="xs">
         <FileButton action={action} kind="batch" text={() => batchText({ chainId, from, calls, name, description })} />
         <FileButton action={action} kind="calls" text={() => jsonText({ chainId, from, calls: plain })} />
@@ -139,9 +138,7 @@ function Message({ action, step: { request } }: { action: SavedAction; step: Def
   const words = useWords(savedWords);
   return (
     <>
-      <Text size="sm" c="dimmed">
-        {words.signHint}
-      </Text>
+      <Hint>{words.signHint}</Hint>
       <Group>
         <FileButton action={action} kind="message" text={() => jsonText(request)} />
       </Group>

@@ -4,6 +4,7 @@ import type { Action, Field } from "../../../server/actions/action.ts";
 import { planFromTexts } from "../../../server/actions/fields.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { contextOf, planned } from "../../action/planned.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
 import { fieldWords } from "../../words/field.ts";
@@ -29,10 +30,10 @@ export function ActionForm({ action, given = {}, fixed = {} }: ActionFormProps) 
   const results = Object.entries(outcome).filter(([, value]) => typeof value !== "object" || Array.isArray(value));
   return (
     <>
-      <Text size="sm" c="dimmed">
+      <Hint>
         {words.command}
         <Code>{`rackbond ${action.group === "lease" ? "operator lease" : action.group} ${action.name}`}</Code>
-      </Text>
+      </Hint>
       {asked.map(([name, field]) => (
         <FieldInput
           key={name}

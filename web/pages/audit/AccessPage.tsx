@@ -4,6 +4,7 @@ import type { Access } from "../../../server/schemas/access.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { spanText } from "../../format.ts";
@@ -84,11 +85,7 @@ function Holders({ access: { members, isTargetClosed } }: { access: Access }) {
   const { language } = useLanguage();
   if (isTargetClosed) return <span className="warn">{words.closed}</span>;
   if (members.length === 0) {
-    return (
-      <Text size="sm" c="dimmed">
-        {words.nobody}
-      </Text>
-    );
+    return <Hint>{words.nobody}</Hint>;
   }
   return (
     <Stack gap={2}>

@@ -1,4 +1,5 @@
 import { Radio, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
+import { Hint } from "../../components/Hint.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
@@ -49,9 +50,7 @@ export function Against({ what, onWhat, facts, onFacts, isServerKnown, failure }
       )}
       {what === "facts" && (
         <>
-          <Text size="sm" c="dimmed">
-            {words.factsHint}
-          </Text>
+          <Hint>{words.factsHint}</Hint>
           <SimpleGrid cols={{ base: 1, xs: 2 }} spacing="xs">
             {fields.map(([name, label]) => (
               <TextInput

@@ -2,6 +2,7 @@ import { Text } from "@mantine/core";
 import type { ReactNode } from "react";
 import type { ProofStepState } from "../../../server/audit/proofSteps.ts";
 import type { Refusal } from "../../../server/protocol/refusal.ts";
+import { Hint } from "../../components/Hint.tsx";
 import { Step } from "../../components/Step.tsx";
 
 const STATES = { passed: "done", failed: "failed", open: "waiting" } as const;
@@ -31,9 +32,7 @@ export function CheckedStep({ step, place, title, hint, whyOpen, isAsking = fals
   return (
     <div data-step={name} data-state={state}>
       <Step place={place} title={title} state={state === "open" && isAsking ? "running" : STATES[state]}>
-        <Text size="sm" c="dimmed">
-          {hint}
-        </Text>
+        <Hint>{hint}</Hint>
         {state === "open" && !isAsking && (
           <Text size="sm" className="warn">
             {whyOpen}

@@ -6,6 +6,7 @@ import { MJ_PER_WH } from "../../../server/protocol/units.ts";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Fold } from "../../components/Fold.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { Section } from "../../components/Section.tsx";
 import { TableFrame } from "../../components/TableFrame.tsx";
 import { countText, epochText } from "../../format.ts";
@@ -246,9 +247,7 @@ function Path({ hashes, siblings, leafIndex, leafCount }: PathProps) {
   if (hashes === undefined || root === undefined) return null;
   return (
     <>
-      <Text size="xs" c="dimmed">
-        {words.leafPlace(countText(leafIndex, language), countText(leafCount, language))}
-      </Text>
+      <Hint isSmall>{words.leafPlace(countText(leafIndex, language), countText(leafCount, language))}</Hint>
       <Line label={words.rootHash} value={root} />
       <Fold title={words.showPath(String(hashes.length))}>
         <TableFrame label={words.stepPath}>

@@ -6,6 +6,7 @@ import type { Facility } from "../../../server/schemas/api.ts";
 import { exactDigitCount, exactText } from "../../../server/audit/exactAmounts.ts";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { shortHex } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { trancheName } from "../facility/offer/trancheTexts.ts";
@@ -76,9 +77,7 @@ function StepName({ step, replayed, facility }: NameProps) {
   return (
     <Stack gap={0} miw={240}>
       <LineName step={step} replayed={replayed} facility={facility} />
-      <Text size="xs" c="dimmed">
-        {words.formulas[formula.kind]}
-      </Text>
+      <Hint isSmall>{words.formulas[formula.kind]}</Hint>
       {formula.kind !== "none" && (
         <Text size="xs">
           {formulaText(formula, (assets) => exactText(assets, facility.assetDecimalCount)).replaceAll(" %", "%")}

@@ -5,6 +5,7 @@ import { healthsAhead, type HealthAhead as Ahead } from "../../../server/model/q
 import type { Market } from "../../../server/schemas/markets.ts";
 import { WAD } from "../../../server/protocol/units.ts";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { When } from "../../components/When.tsx";
 import { timeText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
@@ -51,9 +52,7 @@ export function HealthAhead({ market, of, incomeAssets, formatter }: HealthAhead
       <Text size="sm" fw={600}>
         {words.ahead}
       </Text>
-      <Text size="xs" c="dimmed">
-        {words.aheadLead}
-      </Text>
+      <Hint isSmall>{words.aheadLead}</Hint>
       <DataTable
         caption={words.ahead}
         columns={columns}

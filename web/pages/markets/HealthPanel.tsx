@@ -10,6 +10,7 @@ import {
 } from "../../../server/model/market.ts";
 import { BPS, WAD } from "../../../server/protocol/units.ts";
 import { Fact } from "../../components/Fact.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { percentText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
 import type { MarketFormatter } from "./marketFormatter.tsx";
@@ -52,9 +53,7 @@ export function HealthPanel({ totals, position, price, after, formatter }: Healt
   return (
     <Stack gap="sm" aria-live="polite">
       <Group justify="space-between" align="baseline" gap="xs">
-        <Text size="sm" c="dimmed">
-          {words.health}
-        </Text>
+        <Hint>{words.health}</Hint>
         <Text fz={28} fw={500} className={`figures ${toneOf(shown) ?? ""}`} lh={1.2}>
           {next !== undefined && formatter.health(now) !== formatter.health(next) && (
             <Text span c="dimmed" fz="1rem" fw={500}>
@@ -74,12 +73,10 @@ export function HealthPanel({ totals, position, price, after, formatter }: Healt
             />
           </Progress.Root>
           <Group justify="space-between" mt={4} gap="xs">
-            <Text size="xs" c="dimmed">
-              {words.used(percent(usedBps))}
-            </Text>
-            <Text size="xs" c="dimmed">
+            <Hint isSmall>{words.used(percent(usedBps))}</Hint>
+            <Hint isSmall>
               {words.limit}: {shown.maxAssets === null ? "—" : formatter.cash(shown.maxAssets)}
-            </Text>
+            </Hint>
           </Group>
         </div>
       )}

@@ -10,6 +10,7 @@ import { useAmountInput } from "../../components/AmountField.tsx";
 import { Fact } from "../../components/Fact.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Fold } from "../../components/Fold.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
@@ -210,9 +211,7 @@ function Own({ market, own, after, formatter }: OwnProps) {
       />
       {incomeAssets > 0n && (
         <div className="surface" style={{ padding: "10px 14px" }}>
-          <Text size="sm" c="dimmed">
-            {words.income}
-          </Text>
+          <Hint>{words.income}</Hint>
           <Text fw={600} className="figures" mb={6}>
             {formatter.cash(incomeAssets)}
           </Text>

@@ -5,6 +5,7 @@ import { hrefOf, useList } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 import { Amount } from "../../components/Amount.tsx";
 import { ListTable, type Column } from "../../components/DataTable.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { IfOpen } from "../../components/IfOpen.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Empty } from "../../components/States.tsx";
@@ -57,9 +58,7 @@ function useColumns(): Column<Market>[] {
               {market.symbol} / {coinOf(market.params.loanToken).unit}
             </Link>
           </Text>
-          <Text size="xs" c="dimmed">
-            {titleOf(market.params.collateralToken)}
-          </Text>
+          <Hint isSmall>{titleOf(market.params.collateralToken)}</Hint>
         </>
       ),
       sortBy: ({ symbol }) => symbol,

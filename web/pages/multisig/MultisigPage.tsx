@@ -3,6 +3,7 @@ import { lazy, Suspense, useState } from "react";
 import { useLabels } from "../../action/labels.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
@@ -135,9 +136,9 @@ function Saved({ action, onRemove }: { action: SavedAction; onRemove: () => void
           {words.states[state]}
         </Badge>
       </Group>
-      <Text size="sm" c="dimmed">
+      <Hint>
         {words.savedAt} <When at={action.savedAt} isLocal />
-      </Text>
+      </Hint>
       {action.expiresAt !== undefined && state === "open" && (
         <Text size="sm">
           {words.expiresAt} <When at={action.expiresAt} isLocal />

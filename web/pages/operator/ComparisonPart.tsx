@@ -1,4 +1,4 @@
-import { SegmentedControl, Text } from "@mantine/core";
+import { SegmentedControl } from "@mantine/core";
 import { useState } from "react";
 import type { ComparedLot } from "../../../server/schemas/operators.ts";
 import { countryName } from "../../../server/wording/countries.ts";
@@ -6,6 +6,7 @@ import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { countText, numberText, percentText } from "../../format.ts";
@@ -44,11 +45,7 @@ export function ComparisonPart({ lotId, money }: { lotId: string; money: Money }
       <Answered of={comparison} isEmpty={({ lots }) => lots.length === 0} empty={<Empty title={words.noComparison} />}>
         {({ lots, modelName }) => (
           <div data-testid="comparison">
-            {!lots.some((lot) => lot.lotId === lotId) && (
-              <Text size="sm" c="dimmed">
-                {words.notCompared}
-              </Text>
-            )}
+            {!lots.some((lot) => lot.lotId === lotId) && <Hint>{words.notCompared}</Hint>}
             <DataTable<ComparedLot>
               caption={modelName}
               rows={lots.toSorted((one, other) => Number(other.lotId === lotId) - Number(one.lotId === lotId))}

@@ -1,9 +1,10 @@
-import { Group, NativeSelect, Stack, Text } from "@mantine/core";
+import { Group, NativeSelect, Stack } from "@mantine/core";
 import { useState } from "react";
 import { taxNotesOf, taxSumsOf } from "../../../server/wording/portfolioFigures.ts";
 import type { BasisMethod, Portfolio, TaxYear } from "../../../server/schemas/money.ts";
 import { TAX_FORMS, taxFilePath, type TaxForm } from "../../../server/schemas/taxForms.ts";
 import { useAnswer } from "../../api/api.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { FileLink } from "../../components/TableLink.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Fold } from "../../components/Fold.tsx";
@@ -92,11 +93,11 @@ function YearTotals({ account, year, method }: { account: string; year: string; 
                 </Figures>
               </InMoney>
             ))}
-          <Text size="sm" c="dimmed">
+          <Hint>
             {taxNotesOf(totals)
               .map((note) => note[language])
               .join(" ")}
-          </Text>
+          </Hint>
         </Stack>
       )}
     </Answered>

@@ -1,4 +1,4 @@
-import { FileInput, Group, SimpleGrid, Text, TextInput } from "@mantine/core";
+import { FileInput, Group, SimpleGrid, TextInput } from "@mantine/core";
 import { isAddress } from "ethers";
 import { useState } from "react";
 import { useLocation } from "wouter";
@@ -16,6 +16,7 @@ import type { Deal } from "../../../server/model/dealFile.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { DocumentsInput } from "../../components/DocumentsInput.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { Section } from "../../components/Section.tsx";
 import { useDemo } from "../../demo/useDemo.ts";
 import { readDocument } from "../../documentFile.ts";
@@ -97,11 +98,7 @@ export function SubmitPart({ text, deal }: { text: string; deal: Deal | undefine
           action={action}
           disabled={deal === undefined || !viewer || !parties.every(({ address }) => isAddress(address))}
         />
-        {!viewer && (
-          <Text size="sm" c="dimmed">
-            {words.signInFirst}
-          </Text>
-        )}
+        {!viewer && <Hint>{words.signInFirst}</Hint>}
       </Group>
     </Section>
   );

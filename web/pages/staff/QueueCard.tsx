@@ -10,6 +10,7 @@ import { commandLine, ROLE_WORDS } from "../../../server/wording/deadlineWords.t
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { useAnswer } from "../../api/api.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { Opened } from "../../components/Opened.tsx";
 import { Answered } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
@@ -39,9 +40,7 @@ export function QueueCard({ item, isOwn }: { item: QueueItem; isOwn: boolean }) 
           {(state === "waiting" || state === "ready") && (
             <Badge color={state === "ready" ? "green" : "yellow"}>{words.states[state]}</Badge>
           )}
-          <Text size="sm" c="dimmed">
-            {ROLE_WORDS[role][language]}
-          </Text>
+          <Hint>{ROLE_WORDS[role][language]}</Hint>
           {actByAt !== null && (
             <Text size="sm" className={isOverdue ? "bad" : ""}>
               {isOverdue ? words.overdue : words.by} <When at={actByAt} isLocal />

@@ -2,6 +2,7 @@ import { Button, Group, Stack, Text } from "@mantine/core";
 import { DEMO_SKIPS, type DemoTime } from "../../../server/schemas/demo.ts";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { tell } from "../../api/api.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { Section } from "../../components/Section.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { deadlineText, spanText } from "../../format.ts";
@@ -37,9 +38,7 @@ export function TimePart({ time: { pace, nowAt, aheadSec } }: { time: DemoTime }
                 </Button>
               ))}
             </Group>
-            <Text size="sm" c="dimmed">
-              {words.skipHint}
-            </Text>
+            <Hint>{words.skipHint}</Hint>
           </>
         )}
         {failure !== undefined && <WalletFailure error={failure.error} />}

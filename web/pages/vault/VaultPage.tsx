@@ -11,6 +11,7 @@ import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
 import { Fact } from "../../components/Fact.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { clearing } from "../../components/clearing.ts";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
@@ -269,9 +270,7 @@ function Forms({ own, vault, formatter }: { own: OwnVault | undefined; vault: Va
           { value: "out", label: words.out },
         ]}
       />
-      <Text size="sm" c="dimmed">
-        {isIn ? words.depositLead : words.redeemLead}
-      </Text>
+      <Hint>{isIn ? words.depositLead : words.redeemLead}</Hint>
       <dl className="facts">
         <Fact label={isIn ? words.entryPrice : words.exitPrice}>
           <Amount

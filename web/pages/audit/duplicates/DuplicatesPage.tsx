@@ -1,9 +1,10 @@
-import { Stack, Text } from "@mantine/core";
+import { Stack } from "@mantine/core";
 import { EvidenceText } from "../../../components/Badges.tsx";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { DoubledBoard } from "../../../../server/audit/servedLots.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
+import { Hint } from "../../../components/Hint.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered } from "../../../components/States.tsx";
@@ -50,9 +51,7 @@ function Search({ lots }: { lots: readonly LotDetail[] }) {
               {uncomparedIds.length > 0 && words.uncompared(uncomparedIds.join(", "))}{" "}
               {lacksFormer && words.lacksFormer}
             </Notice>
-            <Text size="sm" c="dimmed">
-              {words.beyond}
-            </Text>
+            <Hint>{words.beyond}</Hint>
           </Stack>
           {doubled.map(({ places: [a, b], ...board }) => (
             <Pair

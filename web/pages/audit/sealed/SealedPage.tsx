@@ -1,11 +1,12 @@
 import { useQuery } from "@tanstack/react-query";
-import { Button, Radio, Select, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
+import { Button, Radio, Select, SimpleGrid, Stack, TextInput } from "@mantine/core";
 import { useState } from "react";
 import { useSearchParams } from "wouter";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { ViewingKeys } from "../../../../server/protocol/sealed/keys.ts";
 import { missingHistoryIn } from "../../../../server/protocol/history.ts";
 import { useAnswer, useWholeList } from "../../../api/api.tsx";
+import { Hint } from "../../../components/Hint.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../../components/States.tsx";
@@ -96,9 +97,7 @@ function Check({ lots, lastEpoch }: { lots: LotDetail[]; lastEpoch: string }) {
               <Stack gap="xs" mt={4}>
                 <Radio value="api" label={proof.againstApi} />
                 <Radio value="wallet" label={proof.againstWallet} disabled={connected === undefined} />
-                <Text size="xs" c="dimmed">
-                  {connected === undefined ? proof.noWallet : words.walletHint}
-                </Text>
+                <Hint isSmall>{connected === undefined ? proof.noWallet : words.walletHint}</Hint>
               </Stack>
             </Radio.Group>
             <KeysField

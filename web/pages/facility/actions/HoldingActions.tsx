@@ -1,9 +1,10 @@
-import { Button, Modal, Stack, Text, TextInput } from "@mantine/core";
+import { Button, Modal, Stack, TextInput } from "@mantine/core";
 import { useState } from "react";
 import { claim, transfer } from "../../../../server/actions/shares.ts";
 import { typedAccount } from "../../../../server/wording/typedAddress.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
+import { Hint } from "../../../components/Hint.tsx";
 import type { MoneyUnit } from "../../../components/Money.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { clearing } from "../../../components/clearing.ts";
@@ -81,9 +82,7 @@ function TransferForm({ place, coin }: HoldingActionsProps) {
   const free = own && (own.shares > own.frozenShares ? own.shares - own.frozenShares : 0n);
   return (
     <Stack>
-      <Text size="sm" c="dimmed">
-        {words.transferLead}
-      </Text>
+      <Hint>{words.transferLead}</Hint>
       <TextInput
         label={words.to}
         description={words.toHint}

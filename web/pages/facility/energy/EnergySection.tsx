@@ -8,6 +8,7 @@ import { pueText, tenthsOfKWh } from "../../../../server/wording/energyLines.ts"
 import { useAnswer } from "../../../api/api.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
+import { Hint } from "../../../components/Hint.tsx";
 import { Money, useMoney } from "../../../components/Money.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
@@ -119,10 +120,10 @@ function Compared({ comparison }: { comparison: EnergyComparison }) {
         </Stack>
       )}
       <Text size="sm">{words.paid(amount(comparison.feePaidAssets))}</Text>
-      <Text size="xs" c="dimmed">
+      <Hint isSmall>
         {words.source(timeText(fromAt, language), timeText(untilAt, language), comparison.prospectusVersion)}{" "}
         <Code c="var(--mantine-color-text)">rackbond auditor energy</Code>
-      </Text>
+      </Hint>
     </>
   );
 }

@@ -1,4 +1,4 @@
-import { Divider, Group, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
+import { Divider, Group, SimpleGrid, Stack, TextInput } from "@mantine/core";
 import { useState } from "react";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { ReplacedRow } from "../../../../server/protocol/hardware/replacement.ts";
@@ -6,6 +6,7 @@ import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { textOfAmount } from "../../../amount.ts";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
+import { Hint } from "../../../components/Hint.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
 import type { Money } from "../money.ts";
@@ -43,9 +44,7 @@ function Heading({ title, lead }: { title: string; lead: string }) {
   return (
     <div>
       <h3>{title}</h3>
-      <Text size="sm" c="dimmed">
-        {lead}
-      </Text>
+      <Hint>{lead}</Hint>
     </div>
   );
 }

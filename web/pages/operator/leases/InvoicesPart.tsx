@@ -1,4 +1,4 @@
-import { Button, Group, Text } from "@mantine/core";
+import { Button, Group } from "@mantine/core";
 import { useState } from "react";
 import { Link } from "wouter";
 import { payInvoice } from "../../../../server/actions/lessee/paying.ts";
@@ -10,6 +10,7 @@ import { useWholeList } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
+import { Hint } from "../../../components/Hint.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
@@ -91,7 +92,7 @@ function Subject({ invoice: { number, kind, isDamages, fromAt, untilAt } }: { in
   return (
     <>
       {number}
-      <Text size="xs" c="dimmed">
+      <Hint isSmall>
         {kind === "Rent" ? (
           <>
             <When at={fromAt} isDateOnly /> – <When at={BigInt(untilAt!) - 1n} isDateOnly />
@@ -99,7 +100,7 @@ function Subject({ invoice: { number, kind, isDamages, fromAt, untilAt } }: { in
         ) : (
           words[isDamages === true ? "damages" : "fee"]
         )}
-      </Text>
+      </Hint>
     </>
   );
 }

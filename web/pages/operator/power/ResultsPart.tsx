@@ -1,4 +1,4 @@
-import { Stack, Text } from "@mantine/core";
+import { Stack } from "@mantine/core";
 import { UNCOMMIT } from "../../../../server/actions/power/delivering.ts";
 import type { Commitment } from "../../../../server/schemas/power.ts";
 import { ActionButton } from "../../../action/action.tsx";
@@ -6,6 +6,7 @@ import { planned } from "../../../action/planned.tsx";
 import { hrefOf, useList, useWholeList } from "../../../api/api.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { ListTable } from "../../../components/DataTable.tsx";
+import { Hint } from "../../../components/Hint.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { When } from "../../../components/When.tsx";
 import { useWords } from "../../../language.tsx";
@@ -55,9 +56,9 @@ export function ResultsPart({ operator, money }: { operator: string | undefined;
             cell: ({ eventId, kind, fromAt }) => (
               <>
                 <Named id={eventId} title={words.kinds[kind]} />
-                <Text size="xs" c="dimmed">
+                <Hint isSmall>
                   <When at={fromAt} />
-                </Text>
+                </Hint>
               </>
             ),
           },
@@ -70,11 +71,7 @@ export function ResultsPart({ operator, money }: { operator: string | undefined;
             cell: ({ likeDaysWh, likeDayCount }) => (
               <>
                 <Energy wh={likeDaysWh} />
-                {likeDayCount !== null && (
-                  <Text size="xs" c="dimmed">
-                    {words.likeDayCount(likeDayCount)}
-                  </Text>
-                )}
+                {likeDayCount !== null && <Hint isSmall>{words.likeDayCount(likeDayCount)}</Hint>}
               </>
             ),
           },

@@ -1,5 +1,6 @@
-import { NativeSelect, SimpleGrid, Stack, Text } from "@mantine/core";
+import { NativeSelect, SimpleGrid, Stack } from "@mantine/core";
 import type { ColumnChoice, DeviceColumn, TableHead } from "../../../../server/protocol/telemetry/deviceTable.ts";
+import { Hint } from "../../../components/Hint.tsx";
 import { useWords } from "../../../language.tsx";
 import { registerWords } from "./registerWords.ts";
 
@@ -23,9 +24,7 @@ export function ColumnsPart({ head: { header, example }, columns, onChoose }: Co
   });
   return (
     <Stack gap="xs" className="surface" p="md" data-testid="columns">
-      <Text size="sm" c="dimmed">
-        {words.columnsLead}
-      </Text>
+      <Hint>{words.columnsLead}</Hint>
       <SimpleGrid cols={{ base: 1, xs: 2, md: 3 }} spacing="sm">
         {COLUMNS.map((column) => (
           <NativeSelect

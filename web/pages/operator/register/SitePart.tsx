@@ -1,10 +1,11 @@
-import { Button, Group, Select, Stack, Text, TextInput } from "@mantine/core";
+import { Button, Group, Select, Stack, TextInput } from "@mantine/core";
 import { useState } from "react";
 import type { Site } from "../../../../server/schemas/registry.ts";
 import { countryName } from "../../../../server/wording/countries.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import type { ListAnswer } from "../../../api/api.tsx";
+import { Hint } from "../../../components/Hint.tsx";
 import { Opened } from "../../../components/Opened.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered } from "../../../components/States.tsx";
@@ -60,9 +61,7 @@ export function SitePart({ account, sites, siteId, onChoose, ...placing }: SiteP
   return (
     <Section title={words.siteTitle} lead={words.siteLead} actions={sites.data?.length ? open : undefined}>
       {account === undefined ? (
-        <Text size="sm" c="dimmed">
-          {words.connect}
-        </Text>
+        <Hint>{words.connect}</Hint>
       ) : (
         <Stack gap="md">
           <Answered of={sites} empty={false}>

@@ -4,6 +4,7 @@ import type { LotDetail } from "../../../../server/schemas/api.ts";
 import { keyFileText } from "../../../../server/protocol/sealed/keyFile.ts";
 import { newSecret, type ViewingKeys } from "../../../../server/protocol/sealed/keys.ts";
 import { useAnswer, useWholeList } from "../../../api/api.tsx";
+import { Hint } from "../../../components/Hint.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
@@ -42,9 +43,9 @@ export function SealingPart({ lot }: { lot: LotDetail }) {
                 </Text>
               )}
               <KeysField label={words.secret} keys={keys} onKeys={setKeys} />
-              <Text size="sm" c="dimmed">
+              <Hint>
                 {words.makeHint} {isSealedLot(lot) && <span className="warn">{words.hasSecret}</span>}
-              </Text>
+              </Hint>
               <div>
                 <Button variant="default" size="xs" disabled={keys !== undefined} onClick={make}>
                   {words.make}

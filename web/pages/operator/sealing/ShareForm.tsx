@@ -7,6 +7,7 @@ import { keyFileText, MAX_KEY_FILE_BYTES } from "../../../../server/protocol/sea
 import { monthOf, type ViewingKeys } from "../../../../server/protocol/sealed/keys.ts";
 import { narrowKeys, type Grant } from "../../../../server/protocol/sealed/narrow.ts";
 import { useAnswer } from "../../../api/api.tsx";
+import { Hint } from "../../../components/Hint.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { saveFile } from "../../../save.ts";
@@ -94,9 +95,7 @@ export function ShareForm({ lotId, nodes, keys }: ShareFormProps) {
           ))}
         </SimpleGrid>
       )}
-      <Text size="sm" c="dimmed">
-        {words.forGood}
-      </Text>
+      <Hint>{words.forGood}</Hint>
       <div>
         <Button
           loading={isPending}

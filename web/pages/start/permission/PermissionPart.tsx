@@ -5,6 +5,7 @@ import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { useAnswer } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
+import { Hint } from "../../../components/Hint.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { deadlineText, timeText } from "../../../format.ts";
@@ -56,9 +57,7 @@ function Providers({ providers }: { providers: string[] }) {
   const words = useWords(permissionWords);
   return (
     <Stack gap={2}>
-      <Text size="sm" c="dimmed">
-        {words.providers}
-      </Text>
+      <Hint>{words.providers}</Hint>
       {providers.map((provider) => (
         <Provider key={provider} address={provider} />
       ))}
