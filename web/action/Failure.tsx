@@ -24,7 +24,7 @@ export function Failure({ failure }: { failure: FailedAction }) {
   const facts = told === undefined ? Object.entries(failure.facts) : [];
   const isOpen = ["Transaction_Pending", "Transaction_Unseen"].includes(failure.code);
   return (
-    <Alert color="red" variant="light" title={isOpen ? words.outcomeUnknown : words.actionFailed} role="alert">
+    <Alert color="red" title={isOpen ? words.outcomeUnknown : words.actionFailed} role="alert">
       {sentence ?? (
         <Stack gap={4}>
           {told !== undefined && <Text style={{ overflowWrap: "anywhere" }}>{told}</Text>}

@@ -208,7 +208,7 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
             )}
             {previewed}
             {stage.name === "planned" && (stage.plan.farPrice ?? stage.plan.consent) !== undefined && (
-              <Alert color="red" variant="light">
+              <Alert color="red">
                 {stage.plan.farPrice && (
                   <Text size="sm" mb="sm">
                     {say(stage.plan.farPrice)}
@@ -222,7 +222,7 @@ function ActionDialog({ title, action, openChain, onClose }: DialogProps & { ope
               </Alert>
             )}
             {repeated.length > 0 && (
-              <Alert color="red" variant="light">
+              <Alert color="red">
                 {slow.repeats}
                 {repeated.map((one) => (
                   <div key={one.key}>

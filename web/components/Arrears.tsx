@@ -29,7 +29,7 @@ export function ArrearsAlert({ arrears, classes }: { arrears: Arrears; classes: 
     </>
   );
   return (
-    <Alert color="red" variant="light" mb="sm" title={title}>
+    <Alert color="red" mb="sm" title={title}>
       {roundedColumns(arrears.parts, ["assets"], decimalCount).map(({ kind, subjectIndex, assets, sinceAt }) => (
         <Text key={`${kind} ${subjectIndex}`} size="sm">
           {words[kind](kind === "Fee" ? String(subjectIndex + 1) : (classes[subjectIndex]?.symbol ?? ""))}:{" "}

@@ -23,7 +23,7 @@ export function IfOpen({ module, children }: { module: keyof (typeof closedWords
   const words = useWords(closedWords);
   if (useModules().isOpen(module)) return <>{children}</>;
   return (
-    <Alert color="gray" variant="light" role="note" my="md">
+    <Alert color="gray" role="note" my="md">
       {words[module]}
     </Alert>
   );

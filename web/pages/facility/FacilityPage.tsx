@@ -90,7 +90,7 @@ function Breaches({ facility: { breaches, state } }: { facility: Facility }) {
     <Alert
       key={`${trigger} ${subjectId}`}
       color="red"
-      variant="light"
+
       mb="sm"
       title={words.breach(deal.trigger[trigger])}
     >

@@ -74,21 +74,9 @@ function Notices({ market, formatter }: { market: Market; formatter: MarketForma
   const { words } = formatter;
   return (
     <Stack gap="xs" mb={market.isBorrowingPaused || market.priceScaled === null || !market.takesBids ? "md" : 0}>
-      {!market.takesBids && (
-        <Alert color="yellow" variant="light">
-          {words.older}
-        </Alert>
-      )}
-      {market.isBorrowingPaused && (
-        <Alert color="yellow" variant="light">
-          {words.paused}
-        </Alert>
-      )}
-      {market.priceScaled === null && (
-        <Alert color="yellow" variant="light">
-          {words.stale}
-        </Alert>
-      )}
+      {!market.takesBids && <Alert color="yellow">{words.older}</Alert>}
+      {market.isBorrowingPaused && <Alert color="yellow">{words.paused}</Alert>}
+      {market.priceScaled === null && <Alert color="yellow">{words.stale}</Alert>}
     </Stack>
   );
 }
@@ -249,7 +237,7 @@ function OwnFlag({ market, own: { sale }, formatter }: Omit<OwnProps, "after">) 
   const { words } = formatter;
   if (sale === "healthy")
     return (
-      <Alert color="yellow" variant="light">
+      <Alert color="yellow">
         <Text size="sm" mb="xs">
           {words.recovered}
         </Text>
@@ -263,7 +251,7 @@ function OwnFlag({ market, own: { sale }, formatter }: Omit<OwnProps, "after">) 
       </Alert>
     );
   return (
-    <Alert color="red" variant="light">
+    <Alert color="red">
       {words.flagged}
       {sale !== undefined && (
         <>

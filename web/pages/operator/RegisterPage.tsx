@@ -174,7 +174,7 @@ function Unfinished({ operator }: { operator: string }) {
   const lotIds = [...new Set(useFleet(operator).data?.map(({ lotId }) => lotId))];
   return (
     lotIds.length > 0 && (
-      <Alert variant="light" color="gray" role="note" title={words.unfinished} mb="md">
+      <Alert color="gray" role="note" title={words.unfinished} mb="md">
         <Group gap="xs">
           {lotIds.map((lotId) => (
             <Button key={lotId} component={Link} href={wayOf(lotId)} size="xs" variant="default">

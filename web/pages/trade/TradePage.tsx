@@ -92,7 +92,7 @@ function NotTraded({ of, refusal }: { of: TradedClass; refusal: TradeRefusal }) 
   const { language } = useLanguage();
   return (
     <>
-      <Alert color="yellow" variant="light" mb="xl">
+      <Alert color="yellow" mb="xl">
         {TRADE_REFUSAL_WORDS[refusal][language]}
       </Alert>
       <OwnOrders formatter={formatter} />

@@ -19,7 +19,7 @@ export function VaultHolds({ formatter: { vault, words } }: { formatter: VaultFo
   return (
     <>
       {holds.map((text) => (
-        <Alert key={text} color="yellow" variant="light" mb="md">
+        <Alert key={text} color="yellow" mb="md">
           {text}
         </Alert>
       ))}

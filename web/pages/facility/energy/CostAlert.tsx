@@ -16,7 +16,7 @@ export function CostAlert({ facility: { address, lotIds } }: { facility: Facilit
   return (
     <Alert
       color="yellow"
-      variant="light"
+
       mb="sm"
       title={words.overFeeTitle}
       role="note"

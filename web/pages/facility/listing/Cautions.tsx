@@ -17,7 +17,7 @@ export function Cautions({ facility }: { facility: Facility }) {
     <Alert
       key={code}
       color={code === "OlderContracts" || code === "PlantedLease" ? "red" : "yellow"}
-      variant="light"
+
       mb="sm"
       title={words[code]}
       role="note"

@@ -25,7 +25,7 @@ export function VendorTiesPart({ facility, ties = [] }: { facility: Facility; ti
   return (
     <Alert
       color="yellow"
-      variant="light"
+
       mb="sm"
       title={title}
       role="note"

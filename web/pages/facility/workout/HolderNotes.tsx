@@ -27,7 +27,7 @@ export function HolderNotes({ facility }: { facility: Facility }) {
       <Alert
         key={subject}
         color={subject === "Unwind" ? "red" : first.isPast ? "gray" : "yellow"}
-        variant="light"
+
         mb="sm"
         title={words.titles[subject]}
         role="note"

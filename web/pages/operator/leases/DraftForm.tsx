@@ -229,16 +229,14 @@ export function DraftForm({ lots, dollar, onDone }: DraftFormProps) {
               <Field hold={hold} name="cureDays" label={words.cureDays} />
             </SimpleGrid>
             {fields.pricing === "IndexLinked" && model?.isIndexLive === false && (
-              <Alert color="yellow" variant="light">
-                {NO_LIVE_INDEX[language]}
-              </Alert>
+              <Alert color="yellow">{NO_LIVE_INDEX[language]}</Alert>
             )}
           </Stack>
         </Section>
         <ClausesPart hold={hold} />
       </Fold>
       {failure !== undefined && (
-        <Alert color="red" variant="light" role="alert" mb="md">
+        <Alert color="red" role="alert" mb="md">
           {failure}
         </Alert>
       )}

@@ -75,7 +75,7 @@ export function LotPart({ fields, cost, models, exported, money, onChange }: Lot
         )}
       </Answered>
       {exported.some((name) => model === undefined || isOtherModel(name, model.name)) && (
-        <Alert color="yellow" variant="light" mt="sm">
+        <Alert color="yellow" mt="sm">
           {words.otherModels(exported.slice(0, 5).join(", "))}
         </Alert>
       )}
