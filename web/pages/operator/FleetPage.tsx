@@ -1,4 +1,4 @@
-import { Button, SegmentedControl, Tabs } from "@mantine/core";
+import { Button, Tabs } from "@mantine/core";
 import { useState } from "react";
 import { Link } from "wouter";
 import { useAnswer, useList } from "../../api/api.tsx";
@@ -8,6 +8,7 @@ import { Answered, Empty } from "../../components/States.tsx";
 import { GpuMap } from "../../gpus/GpuMap.tsx";
 import { useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
+import { WhoseSwitch } from "./WhoseSwitch.tsx";
 import { fleetWords } from "./fleetWords.ts";
 import { AlertsPart } from "./AlertsPart.tsx";
 import { BondsPart } from "./BondsPart.tsx";
@@ -59,18 +60,13 @@ export default function FleetPage() {
         actions={
           <>
             {account !== undefined && (
-              <SegmentedControl
-                size="xs"
-                aria-label={words.whose}
-                value={isMine ? "mine" : "everyone"}
-                onChange={(value) => {
-                  choose(value === "mine");
+              <WhoseSwitch
+                words={words}
+                isMine={isMine}
+                onChoose={(isOwnChosen) => {
+                  choose(isOwnChosen);
                   chooseLot(undefined);
                 }}
-                data={[
-                  { value: "mine", label: words.mine },
-                  { value: "everyone", label: words.everyone },
-                ]}
               />
             )}
             {register}

@@ -1,4 +1,4 @@
-import { Button, SegmentedControl } from "@mantine/core";
+import { Button } from "@mantine/core";
 import { useState } from "react";
 import { Link, useSearchParams } from "wouter";
 import { useWholeList } from "../../api/api.tsx";
@@ -8,6 +8,7 @@ import { Loading } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
 import { useOwnViewer } from "../../wallet/ownViewer.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
+import { WhoseSwitch } from "./WhoseSwitch.tsx";
 import { draftWords } from "./leases/draftWords.ts";
 import { leasesWords } from "./leases/leasesWords.ts";
 import { DraftForm } from "./leases/DraftForm.tsx";
@@ -61,16 +62,7 @@ export default function LeasesPage() {
         actions={
           account !== undefined && (
             <>
-              <SegmentedControl
-                size="xs"
-                aria-label={words.whose}
-                value={isMine ? "mine" : "everyone"}
-                onChange={(value) => choose(value === "mine")}
-                data={[
-                  { value: "mine", label: words.mine },
-                  { value: "everyone", label: words.everyone },
-                ]}
-              />
+              <WhoseSwitch words={words} isMine={isMine} onChoose={choose} />
               {free.length > 0 && (
                 <Button variant="default" onClick={() => setDrafting(true)}>
                   {words.draft}

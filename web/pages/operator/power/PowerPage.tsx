@@ -1,10 +1,10 @@
-import { SegmentedControl } from "@mantine/core";
 import { useAnswer } from "../../../api/api.tsx";
 import { IfOpen } from "../../../components/IfOpen.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Answered, Empty, Loading } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
+import { WhoseSwitch } from "../WhoseSwitch.tsx";
 import { useMoney } from "../money.ts";
 import { useWhose } from "../whose.ts";
 import { ConsentPart } from "./ConsentPart.tsx";
@@ -27,20 +27,7 @@ export default function PowerPage() {
       <PageHead
         title={words.title}
         lead={words.lead}
-        actions={
-          account !== undefined && (
-            <SegmentedControl
-              size="xs"
-              aria-label={words.whose}
-              value={isMine ? "mine" : "everyone"}
-              onChange={(value) => choose(value === "mine")}
-              data={[
-                { value: "mine", label: words.mine },
-                { value: "everyone", label: words.everyone },
-              ]}
-            />
-          )
-        }
+        actions={account !== undefined && <WhoseSwitch words={words} isMine={isMine} onChoose={choose} />}
       />
       <Answered
         of={deployment}
