@@ -123,12 +123,13 @@ async function loadOf(url: string, paths: string[], overallRate: number, duratio
   return await thread.run("load", options, paths).finally(() => thread.stop());
 }
 
-function logLoad(name: string, { latency, routes }: Load, log: Log): void {
+function logLoad(name: string, { latency, routes, timeoutCount }: Load, log: Log): void {
   log(`${name}: p50 ${latency.p50} ms, p99 ${latency.p99} ms, p99.9 ${latency.p99_9} ms, most ${latency.max} ms`);
   for (const { path, medianMs, mostMs } of routes.toSorted((a, b) => b.mostMs - a.mostMs).slice(0, SLOWEST_COUNT))
     log(`  most ${mostMs} ms, median ${medianMs} ms: ${path}`);
   for (const { path, refusals } of routes)
     for (const [status, count] of refusals) log(`  ${count} refused with status ${status}: ${path}`);
+  if (timeoutCount > 0) log(`  ${timeoutCount} timed out`);
 }
 
 async function downloadMs(url: string): Promise<number> {

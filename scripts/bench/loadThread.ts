@@ -26,7 +26,8 @@ async function load(options: autocannon.Options, paths: readonly string[]) {
   return {
     latency,
     answeredPerSec: Math.round((10 * requests.total) / samples) / 10,
-    unansweredCount: non2xx + errors + timeouts,
+    unansweredCount: non2xx + errors, // the errors include the time-outs
+    timeoutCount: timeouts,
     routes: routes
       .filter(({ timesMs }) => timesMs.length > 0)
       .map(({ timesMs, ...route }) => {
