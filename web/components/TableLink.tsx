@@ -7,12 +7,12 @@ import { partsWords } from "../words/parts.ts";
 import { Glyph } from "./Glyph.tsx";
 
 /** Downloads a list as an Excel workbook with all its rows. */
-export function TableLink({ href, label }: { href: string; label?: string }) {
-  return <FileLink href={workbookHref(href)} label={label} />;
+export function TableLink({ href }: { href: string }) {
+  return <FileLink href={workbookHref(href)} />;
 }
 
 /** Downloads a file under the name that the server gives it, and says why if the server refuses. */
-export function FileLink({ href, label }: { href: string; label: string | undefined }) {
+export function FileLink({ href, label }: { href: string; label?: string }) {
   const words = useWords(partsWords);
   const [isLoading, setLoading] = useState(false);
   const [problem, setProblem] = useState<ApiProblem>();

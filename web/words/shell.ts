@@ -50,7 +50,6 @@ export const shellWords = inBoth({
     unaudited: "The contracts have had no outside audit.",
     sample: "All figures are sample data from the demo. ",
     connect: "Connect wallet",
-    wallet: "Wallet",
     multisig: "Safe or custodian",
     noWallet: "No wallet in this browser",
     noWalletHint:
@@ -124,7 +123,6 @@ export const shellWords = inBoth({
     unaudited: "コントラクトは外部監査を受けていません。",
     sample: "数値はすべてデモのサンプルデータです。",
     connect: "ウォレットを接続",
-    wallet: "ウォレット",
     multisig: "Safe・カストディ",
     noWallet: "このブラウザにウォレットがありません",
     noWalletHint:

@@ -11,6 +11,7 @@ import { Answered, Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { countText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
+import { proofWords } from "./auditProofWords.ts";
 import { recordsWords } from "./auditRecordsWords.ts";
 import { boardIn, type TypedBoard } from "./anchors.ts";
 import { Notice } from "./Notice.tsx";
@@ -20,6 +21,7 @@ const VENDOR_LEVEL = 2;
 
 export default function SearchPage() {
   const words = useWords(recordsWords);
+  const proof = useWords(proofWords);
   const [text, setText] = useState("");
   const [anchor, setAnchor] = useState<string>();
   const [fault, setFault] = useState<Extract<TypedBoard, { fault: string }>["fault"]>();
@@ -37,10 +39,10 @@ export default function SearchPage() {
         <Group align="flex-end" mb="lg">
           <TextInput
             label={words.device}
-            description={words.deviceHint}
+            description={proof.deviceHint}
             value={text}
             onChange={(event) => setText(event.currentTarget.value)}
-            error={fault && (fault === "digitsLost" ? words.digitsLost : words.deviceBad)}
+            error={fault && (fault === "digitsLost" ? proof.digitsLost : proof.deviceBad)}
             classNames={{ input: "mono" }}
             w={{ base: "100%", sm: 560 }}
           />

@@ -16,7 +16,6 @@ export const booksWords = inBoth({
     noFacilityHint: "The payments of a new facility are checked here.",
     noDates: "There have been no payments yet",
     noDatesHint: "The first payment is checked here as soon as it is on the chain.",
-    reading: "Loading the facility's events …",
     equal: (count: string) =>
       plural(count, "The payment date is correct", `All ${counted(count, "payment date")} are correct`),
     equalOne: "The payment date is correct",
@@ -112,7 +111,6 @@ export const booksWords = inBoth({
     noFacilityHint: "案件が作成されると、その分配をここで検証します。",
     noDates: "分配はまだ行われていません",
     noDatesHint: "最初の分配がチェーンに記録されると、ここで検証します。",
-    reading: "案件のイベントを読み込み中…",
     equal: (count: string) => `全${count}回の分配が正しく行われています`,
     equalOne: "分配は正しく行われています",
     equalHint: (lines: string) => `${lines}件の金額、カバレッジ判定、準備金、状態がすべて最小単位まで一致しています。`,

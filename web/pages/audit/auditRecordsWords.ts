@@ -8,9 +8,6 @@ export const recordsWords = inBoth({
     searchLead:
       "See where a GPU is and was registered, whether it is pledged, and whether it was ever registered twice.",
     device: "GPU",
-    deviceHint: "UUID, serial number, attestation ID or identity anchor (0x …)",
-    deviceBad: "Enter a UUID, a serial number, an attestation ID or an identity anchor",
-    digitsLost: "A spreadsheet has cut digits off this serial number. Enter it as it is printed on the GPU.",
     find: "Search",
     anchor: "Identity anchor",
     noSearch: "Search for a GPU",
@@ -78,7 +75,6 @@ export const recordsWords = inBoth({
     accessLead:
       "All restricted functions of the contracts: which role may call them, who has this role, and how long a call must wait.",
     role: "Role",
-    every: "All roles",
     function: "Function",
     contract: "Contract",
     holders: "Members",
@@ -137,9 +133,6 @@ export const recordsWords = inBoth({
     search: "GPUの検索",
     searchLead: "GPUの現在と過去の登録先、担保設定の有無、二重登録の有無を確認できます。",
     device: "GPU",
-    deviceHint: "UUID、シリアル番号、アテステーションID、または識別アンカー（0x …）",
-    deviceBad: "UUID、シリアル番号、アテステーションID、または識別アンカーを入力してください",
-    digitsLost: "表計算ソフトによってシリアル番号の桁が失われています。基板に記載された番号を入力してください。",
     find: "検索",
     anchor: "識別アンカー",
     noSearch: "GPUを検索してください",
@@ -205,7 +198,6 @@ export const recordsWords = inBoth({
     accessLead:
       "コントラクトの制限付き関数の一覧です。呼び出せる役割、その役割を持つアカウント、実行までの待機時間を確認できます。",
     role: "役割",
-    every: "すべての役割",
     function: "関数",
     contract: "コントラクト",
     holders: "該当アカウント",

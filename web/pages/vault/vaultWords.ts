@@ -68,7 +68,6 @@ export const vaultWords = inBoth({
     out: "Redeem",
     amount: "Amount",
     sharesLabel: "Shares",
-    shares: "shares",
     redeemLead:
       "Your shares join the open batch and keep gaining or losing value until it is paid. This takes at least an hour. If cash is short, everyone in the batch gets the same part.",
     depositLead: "You get the shares at once, at the deposit price.",
@@ -174,7 +173,6 @@ export const vaultWords = inBoth({
     out: "償還",
     amount: "金額",
     sharesLabel: "口数",
-    shares: "口",
     redeemLead:
       "持分は受付中のバッチに入り、支払われるまで価値が変動します。支払いは、早くても1時間後です。現金が足りない場合は、全員に按分して支払われます。",
     depositLead: "預入価格で、すぐに持分が発行されます。",
