@@ -208,15 +208,16 @@ export function useWholeList<P extends ListPath>(
   return list;
 }
 
+/** The error of a query as a problem that a page can show. */
+export function problemOf(error: Error | null): ApiProblem | undefined {
+  if (error === null) return undefined;
+  return error instanceof ApiProblem ? error : new ApiProblem(0, "Portal_Failed", error.message);
+}
+
 type Standing = Pick<UseQueryResult, "error" | "isPending" | "fetchStatus" | "refetch">;
 
 function standing<T>({ error, isPending, fetchStatus, refetch }: Standing, known: T | undefined) {
-  const problem =
-    error === null
-      ? undefined
-      : error instanceof ApiProblem
-        ? error
-        : new ApiProblem(0, "Portal_Failed", error.message);
+  const problem = problemOf(error);
   // After a refusal (4xx) the old answer is no longer shown. If no answer came, or the API is busy, it is still shown,
   // as stale.
   const isRefused = problem !== undefined && problem.status >= 400 && problem.status < 500 && problem.status !== 429;

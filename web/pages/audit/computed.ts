@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import type { LotDetail } from "../../../server/schemas/api.ts";
 import { allItems } from "../../../server/audit/servedLots.ts";
-import { API_KEY, ApiProblem, type Answer } from "../../api/api.tsx";
+import { API_KEY, problemOf, type Answer } from "../../api/api.tsx";
 import { readPath } from "./evidence.ts";
 
 /**
@@ -11,12 +11,7 @@ import { readPath } from "./evidence.ts";
 export function useComputed<T>(queryKey: readonly unknown[], compute: () => Promise<T>, isEnabled = true): Answer<T> {
   const query = useQuery({ queryKey, queryFn: compute, enabled: isEnabled, structuralSharing: false });
   const { data, error } = query;
-  const problem =
-    error === null
-      ? undefined
-      : error instanceof ApiProblem
-        ? error
-        : new ApiProblem(0, "Portal_Failed", error.message);
+  const problem = problemOf(error);
   return {
     data,
     problem,
