@@ -6,7 +6,7 @@ import { WalletMenu } from "../components/WalletMenu.tsx";
 import { DemoBanner } from "../demo/DemoBanner.tsx";
 import { TryRole } from "../demo/TryRole.tsx";
 import { useWords } from "../language.tsx";
-import { MAIN_ROLES, MENU, menuHrefOf, PORTAL_ROLES, type PortalRole } from "../routes.tsx";
+import { MAIN_ROLES, MENU, menuHrefOf, PORTAL_ROLES, type PortalRole } from "./entries.ts";
 import { shellWords } from "../words/shell.ts";
 import { MenuLinks, useMenu } from "./links.tsx";
 import { useRoles } from "./roles.ts";

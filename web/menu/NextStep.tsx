@@ -4,7 +4,7 @@ import { useAnswer } from "../api/api.tsx";
 import { Glyph } from "../components/Glyph.tsx";
 import { useDemo } from "../demo/useDemo.ts";
 import { inBoth, useWords } from "../language.tsx";
-import type { PortalRole } from "../routes.tsx";
+import type { PortalRole } from "./entries.ts";
 import { useOwnViewer } from "../wallet/ownViewer.ts";
 
 const stepWords = inBoth({

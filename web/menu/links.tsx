@@ -1,7 +1,7 @@
 import { Link, useLocation } from "wouter";
 import { useModules } from "../api/modules.ts";
 import { useWords } from "../language.tsx";
-import { MENU, menuHrefOf, type MenuLink } from "../routes.tsx";
+import { MENU, menuHrefOf, type MenuLink } from "./entries.ts";
 import { shellWords } from "../words/shell.ts";
 
 /** The links of each group of the menu, without those of closed modules. */

@@ -2,7 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useLocation } from "wouter";
 import { AUTHORITY_ROLES } from "../../server/protocol/roles.ts";
 import { ask } from "../api/api.tsx";
-import { PORTAL_ROLES, type PortalRole } from "../routes.tsx";
+import { PORTAL_ROLES, type PortalRole } from "./entries.ts";
 import { useOwnViewer } from "../wallet/ownViewer.ts";
 import { useWallet } from "../wallet/wallet.tsx";
 import { isOwnLoan } from "./ownLoan.ts";

@@ -3,7 +3,7 @@ import { Link } from "wouter";
 import { Glyph } from "../../components/Glyph.tsx";
 import { useWords } from "../../language.tsx";
 import { useMenu } from "../../menu/links.tsx";
-import { MAIN_ROLES } from "../../routes.tsx";
+import { MAIN_ROLES } from "../../menu/entries.ts";
 import { homeWords } from "../../words/home.ts";
 import { shellWords } from "../../words/shell.ts";
 

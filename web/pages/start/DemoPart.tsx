@@ -8,7 +8,7 @@ import { Answered } from "../../components/States.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { demoWords } from "../../demo/demoWords.ts";
 import { useWords } from "../../language.tsx";
-import { MAIN_ROLES, MENU } from "../../routes.tsx";
+import { MAIN_ROLES, MENU } from "../../menu/entries.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { shellWords } from "../../words/shell.ts";
 import { CommandLine } from "./CommandLine.tsx";

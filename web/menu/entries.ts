@@ -1,0 +1,71 @@
+import type { Module } from "../../server/protocol/modules.ts";
+import type { shellWords } from "../words/shell.ts";
+
+type ShellWords = (typeof shellWords)["en"];
+type Named = { [K in keyof ShellWords]: ShellWords[K] extends string ? K : never }[keyof ShellWords];
+
+export const PORTAL_ROLES = ["investor", "operator", "auditor", "buyer", "lessee", "sponsor", "staff"] as const;
+export type PortalRole = (typeof PORTAL_ROLES)[number];
+
+/** The roles that the menu always shows, with their glyphs. */
+export const MAIN_ROLES = { investor: "bars", operator: "rack", auditor: "shield" } as const;
+
+export interface MenuLink {
+  href: string;
+  name: Named;
+  /** The link is hidden while this module is closed, unless it may still hold money. */
+  module?: Module;
+}
+
+/** The links of the menu: those of each role, which opens its first, and everybody's. */
+export const MENU: Record<PortalRole | "more", readonly MenuLink[]> = {
+  investor: [
+    { href: "/", name: "facilities" },
+    { href: "/portfolio", name: "portfolio" },
+    { href: "/trade", name: "trade" },
+    { href: "/vault", name: "vault", module: "vault" },
+    { href: "/markets", name: "markets", module: "lending" },
+  ],
+  sponsor: [{ href: "/sponsor", name: "raise" }],
+  buyer: [
+    { href: "/compute", name: "buyHours", module: "spot" },
+    { href: "/compute/hours", name: "yourHours", module: "spot" },
+  ],
+  lessee: [{ href: "/lessee", name: "yourLeases" }],
+  operator: [
+    { href: "/operator", name: "fleet" },
+    { href: "/operator/register", name: "register" },
+    { href: "/operator/agent", name: "agent" },
+    { href: "/operator/leases", name: "leases" },
+    { href: "/operator/financing", name: "financing" },
+    { href: "/operator/compute", name: "sellHours", module: "spot" },
+    { href: "/operator/power", name: "power", module: "power" },
+  ],
+  auditor: [
+    { href: "/audit", name: "prove" },
+    { href: "/audit/waterfall", name: "waterfall" },
+    { href: "/audit/reserves", name: "reserves" },
+    { href: "/audit/attest", name: "attest" },
+    { href: "/audit/search", name: "search" },
+    { href: "/audit/duplicates", name: "duplicates" },
+    { href: "/audit/papers", name: "papers" },
+    { href: "/audit/statements", name: "statements" },
+    { href: "/audit/access", name: "access" },
+  ],
+  staff: [{ href: "/staff", name: "queue" }],
+  more: [
+    { href: "/start", name: "start" },
+    { href: "/deadlines", name: "deadlines" },
+    { href: "/actions", name: "allActions" },
+  ],
+};
+
+/** The link of the menu that a page belongs to: its own, or the nearest one above it. */
+export function menuHrefOf(location: string): string | undefined {
+  if (location.startsWith("/facilities/")) return "/";
+  const hrefs = Object.values(MENU).flatMap((links) => links.map(({ href }) => href));
+  return hrefs
+    .filter((href) => `${location}/`.startsWith(`${href}/`))
+    .sort()
+    .at(-1);
+}
