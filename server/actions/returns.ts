@@ -74,7 +74,7 @@ export async function withReturns({ api }: Pick<ActionContext, "api">, bought: B
 }
 
 export function waitText(raiseUntilAt: string | undefined): Text {
-  const { en, ja } = RAISE_WORDS.wait(raiseUntilAt && figureText(time(BigInt(raiseUntilAt))));
+  const { en, ja } = RAISE_WORDS.waiting(raiseUntilAt && figureText(time(BigInt(raiseUntilAt))));
   return { en: `${en} ${RAISE_WORDS.refund.en}`, ja: ja + RAISE_WORDS.refund.ja };
 }
 

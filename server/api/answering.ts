@@ -103,7 +103,8 @@ export function answering(
 
     const written = (form: Form, answer: unknown, request: FastifyRequest, reply: FastifyReply) => {
       // The reply of a renewal may have ended with another status, whose schema `reply.serialize` would take.
-      const serialize = reply.getSerializationFunction("200") ?? JSON.stringify;
+      const serialize: (answer: Record<string, unknown>) => string =
+        reply.getSerializationFunction("200") ?? JSON.stringify;
       if (form === "json") return { body: serialize(answer as Record<string, unknown>), headers: {} };
       if (form === "xlsx") return answer as Table;
       return { body: csvOf(itemSchema!, (answer as Page).items), headers: csvHeaders(request, answer as Page) };

@@ -1,7 +1,7 @@
 // What a subscriber must know about the time until a raise ends (contracts/facility/Raise.sol).
 
 export const RAISE_WORDS = {
-  wait: (deadline: string | undefined) => ({
+  waiting: (deadline: string | undefined) => ({
     en: `Your money earns nothing and cannot be withdrawn until the raise ends: when all tranches are full, or else after ${deadline ?? "its deadline"}.`,
     ja: `募集が終了するまで、申込金に利息や分配金は付かず、引き出すこともできません。募集は、全トランシェが満額になるか、${deadline ?? "申込期限"}を過ぎた後に終了します。`,
   }),

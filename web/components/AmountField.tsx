@@ -98,10 +98,10 @@ export function AmountField(props: AmountFieldProps) {
       value={input.text}
       onChange={(event) => input.set(event.currentTarget.value, unit)}
       error={error}
+      placeholder={isLarge ? "0" : undefined}
       {...(isLarge && {
         className: "amount-large",
         variant: "unstyled",
-        placeholder: "0",
         styles: { input: { fontSize: input.text.length > 10 ? "1.5rem" : "2.25rem" } },
       })}
       rightSection={

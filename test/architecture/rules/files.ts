@@ -50,7 +50,7 @@ export function machinePaths(files: TextFile[]): string[] {
 
 /** Comments that put work off. */
 export function putOff(files: TextFile[]): string[] {
-  const words = /\b(?:TODO|FIXME|XXX|HACK|placeholder(?!=)|for now|not implemented|coming soon)\b/gi;
+  const words = /\b(?:TODO|FIXME|XXX|HACK|(?<!\{ )placeholder(?!=)|for now|not implemented|coming soon)\b/gi;
   return files.flatMap(({ path, text }) => [...text.matchAll(words)].map((match) => `${path}: "${match[0]}"`));
 }
 

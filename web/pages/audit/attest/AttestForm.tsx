@@ -1,5 +1,5 @@
 import { Button, Group, Stack, TextInput } from "@mantine/core";
-import { useState } from "react";
+import { useRef, useState } from "react";
 import { Link } from "wouter";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import { INVENTORY_DAYS, MAX_INVENTORY_DAYS, type SeenBoard } from "../../../../server/audit/inventory.ts";
@@ -29,7 +29,7 @@ export function AttestForm({ lot, listed, boards }: AttestFormProps) {
   const dayCount = typedCount(days, 1, MAX_INVENTORY_DAYS) ?? 0;
   const isValid = dayCount > 0;
 
-  let planFile: File;
+  const planFile = useRef<File>(undefined);
   const attesting = planned(
     words.title,
     async (context) => {
@@ -43,8 +43,8 @@ export function AttestForm({ lot, listed, boards }: AttestFormProps) {
         invoiceFiles: await invoiceFilesOf(invoices),
       };
       const { evidence, evidenceHash, ...plan } = await planInventory(context, inventory);
-      planFile = new File([evidence], `${evidenceHash}.ndjson`);
-      return { ...plan, outcome: () => planFile };
+      planFile.current = new File([evidence], `${evidenceHash}.ndjson`);
+      return { ...plan, outcome: () => planFile.current! };
     },
     (file) => setEvidenceFile(file as File),
   );
@@ -55,7 +55,7 @@ export function AttestForm({ lot, listed, boards }: AttestFormProps) {
         <h2>{words.attested(lot.lotId)}</h2>
         <p className="dim">{words.attestedHint(dayCount)}</p>
       </div>
-      {saving(planFile)}
+      {saving(planFile.current!)}
     </>
   );
   const action: Action = { ...attesting, plan: async (...given) => ({ ...(await attesting.plan(...given)), ending }) };

@@ -99,7 +99,7 @@ export function BuyForm({ facts, of, input, tranche }: TrancheProps & { input: A
           <Fact label={(isOffered && quote?.basis !== "mark") || isRaising ? words.price : words.value}>{price}</Fact>
         )}
       </dl>
-      {isRaising && <p>{RAISE_WORDS.wait(deadlineText(facility.raiseUntilAt, language))[language]}</p>}
+      {isRaising && <p>{RAISE_WORDS.waiting(deadlineText(facility.raiseUntilAt, language))[language]}</p>}
       {problem !== undefined && <Problem problem={problem} onRetry={tranche.retry} />}
       {isOffered ? (
         <Review
