@@ -11,6 +11,7 @@ import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
+import { Cautions } from "../facility/listing/Cautions.tsx";
 import { WithFacts } from "../facility/minute/WithFacts.tsx";
 import { BuyPanel } from "../facility/actions/BuyPanel.tsx";
 import { buyWords } from "../facility/actions/buyWords.ts";
@@ -152,6 +153,7 @@ function TradedPlace({ of }: { of: TradedClass }) {
         </Stack>
       </Grid.Col>
       <Grid.Col span={{ base: 12, md: 7, lg: 8 }}>
+        <Cautions facility={facility} />
         <Section
           title={words.book}
           lead={words.bookLead}

@@ -51,7 +51,7 @@ export function headlinesOf(facts: Facts, of: FacilityClass, returns: Returns) {
 }
 
 function lossText(lossBps: number, language: Language): string {
-  return percentText(-lossBps, language, lossBps === 10_000 ? 0 : 1);
+  return percentText(-lossBps, language, lossBps === 10_000 ? 0 : lossBps > 0 && lossBps < 10 ? 2 : 1);
 }
 
 function yieldOf({ facility, calendar, language }: Facts, of: FacilityClass, returns: Returns): [string, string] {

@@ -1,6 +1,6 @@
 import { useCoins } from "../../../api/coins.ts";
 import { useLanguage } from "../../../language.tsx";
-import { trancheName } from "./trancheTexts.ts";
+import { fullName } from "./trancheTexts.ts";
 
 /** Names a token as "Rackbond One · Senior"; undefined if it is not known as a tranche. */
 export function useTrancheTitle(): (token: string | undefined) => string | undefined {
@@ -9,6 +9,6 @@ export function useTrancheTitle(): (token: string | undefined) => string | undef
   return (token) => {
     const facility = facilityOf(token);
     const of = facility?.classes.find((one) => one.token === token);
-    return facility && of && `${facility.name} · ${trancheName(facility, of, language)}`;
+    return facility && of && fullName({ facility, language }, of);
   };
 }
