@@ -8,6 +8,7 @@ import { headAt } from "../../world/blockTime.ts";
 import { loanLife } from "../worlds/loanLife.ts";
 import { act, figureOf, leaseNewLot, numberOf, press } from "./borrowing.ts";
 import { lookAt } from "./looking.ts";
+import { openFromAfar } from "./remoteNode.ts";
 import { startStage, tryAs, type Newcomer, type Stage } from "./stage.ts";
 import { clipped, confirm, confirmClosing, unfold } from "./visiting.ts";
 
@@ -156,6 +157,11 @@ describe("an operator's own loan", function () {
     await page.goBack();
     await page.getByTestId("loan-draw").waitFor();
     await look("loan-raised");
+    await uncounted(async () => {
+      const { requestCount, ms } = await openFromAfar(page, "Draw the loan");
+      process.stdout.write(`      Draw opens with ${requestCount} requests in ${ms} ms\n`);
+      expect(requestCount).to.be.within(10, MAX_DRAW_REQUESTS);
+    });
     await uncounted(async () => {
       let sentCount = 0;
       await page.route("**/v1/demo/rpc", (route) =>
