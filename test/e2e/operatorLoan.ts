@@ -16,6 +16,7 @@ import { clipped, confirm, confirmClosing, unfold } from "./visiting.ts";
 
 const SHOWN_MS = scaledMs(90_000);
 const MAX_CLICK_COUNT = 20;
+const MAX_DRAW_REQUESTS = 60;
 const FIGURES = ["Cash after deposit", "All-in rate", "Monthly payment", "Back to you each month", "The lien ends by"];
 const CENT = 0.01;
 const dayAtOf = (shown: string) => Date.parse(`${shown} UTC`) / 1000;
