@@ -14,7 +14,7 @@ const cells = (page: Page, kind: string) => page.locator(`#gpus a[data-kind=${ki
 /** Proves a GPU by keyboard, and then an absent one. The facility's first lot is lot 1, and some lot is not attested. */
 export async function proveFromMap(page: Page, facility: string): Promise<void> {
   await page.goto(`/facilities/${facility}`);
-  await cells(page, "used").first().waitFor(SHOWN);
+  await page.locator("a.gpu-cell[href*='lot=1&'][href*=device]").first().waitFor(SHOWN);
   // This fails if the cells have more than one tab stop.
   await page.locator("#gpus .gpu-cell[tabindex='0']").focus();
   for (const key of ["Home", "ArrowDown", "ArrowRight", "ArrowUp"]) await page.keyboard.press(key);

@@ -19,7 +19,7 @@ function copyOf(item: unknown, id: number): unknown {
     if (typeof value !== "string") return value;
     if (["lotId", "leaseId", "nodeId"].includes(key)) return String(id);
     if (/^0x\w{64}$/.test(value)) return `0x${randomBytes(32).toString("hex")}`;
-    return key.endsWith("Assets") && value.length > 8 ? value.slice(0, -8) + randomInt(1e7, 1e8) : value;
+    return key.endsWith("Assets") && value.length > 8 ? value.slice(0, -8) + String(randomInt(1e7, 1e8)) : value;
   });
 }
 
@@ -69,6 +69,7 @@ export async function enlarge(page: Page, lotCount: number): Promise<Map<string,
     const real = new URL(url.href.replace(/(?<=lots\/|lotId=)\d+/, "1"));
     if (LISTS.test(url.pathname) && url.searchParams.get("limit") !== "1")
       for (const name of ["after", "before"]) real.searchParams.delete(name);
+    real.searchParams.delete("operator"); // The visitor owns the whole fleet.
     const response = await route.fetch({ url: real.href });
     const text = await response.text();
     const contentType = response.headers()["content-type"] ?? "";

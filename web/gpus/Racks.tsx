@@ -90,7 +90,13 @@ export function Racks({ query, hour, report: firstReport, isSmall, isCompact }: 
     : isByLot
       ? words.byUse
       : words.kinds.used;
-  const legend = { ...words.kinds, used: usedText, ...(isByLot && { absent: words.someAbsent, idle: words.noUse }) };
+  const doubts = new Set(cells.flatMap(({ kind, lot }) => (kind === "doubted" ? words.doubts[lot.doubt!] : [])));
+  const legend = {
+    ...words.kinds,
+    ...(doubts.size === 1 && { doubted: [...doubts].join() }),
+    used: usedText,
+    ...(isByLot && { absent: words.someAbsent, idle: words.noUse }),
+  };
 
   const open = (lotId: string | undefined) => {
     flushSync(() => {

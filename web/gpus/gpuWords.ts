@@ -10,7 +10,7 @@ export const gpuWords = inBoth({
     lastReport: (time: string) => `Last report ${time}`,
     halted: (time: string) => `Halted after a proven fault: the report of ${time} may be voided`,
     lead: ". Click a GPU for its proof. It proves a reading, not that rent will be paid.",
-    lotsLead: ". Choose a lot, then a GPU. That proves a reading, not that rent will be paid.",
+    lotsLead: ". Choose a lot, then a GPU. It proves a reading, not that rent will be paid.",
     sample: "Sample data",
     noLots: "No GPUs here",
     noReport: "No hour has been reported yet",

@@ -48,7 +48,7 @@ export default function ReservesPage() {
         {({ items }) => (
           <>
             <Section title={words.contractsTitle} lead={words.contractsLead}>
-              <Contracts reserves={items} />
+              <Contracts reserves={items} facilities={facilities.data?.items ?? []} />
             </Section>
             <Answered
               of={facilities}
@@ -73,7 +73,9 @@ export default function ReservesPage() {
 }
 
 /** The debts and tokens of each contract. */
-function Contracts({ reserves }: { reserves: readonly Reserve[] }) {
+function Contracts({ reserves, facilities }: { reserves: readonly Reserve[]; facilities: readonly Facility[] }) {
+  const { language } = useLanguage();
+  const names = new Map(facilities.map(({ address, name }) => [address, ` · ${shownName(name, language)}`]));
   const words = useWords(booksWords);
   const money = ({ assetDecimalCount, assetSymbol }: Reserve) => ({
     decimalCount: assetDecimalCount,
@@ -87,7 +89,11 @@ function Contracts({ reserves }: { reserves: readonly Reserve[] }) {
       rowKey={({ address, asset }) => `${address} ${asset}`}
       listHref={hrefOf("/v1/reserves", LISTED)}
       columns={[
-        { title: words.contract, wraps: true, cell: ({ kind }) => words[KINDS[kind]] },
+        {
+          title: words.contract,
+          wraps: true,
+          cell: ({ kind, address }) => words[KINDS[kind]] + (names.get(address) ?? ""),
+        },
         { title: words.address, cell: ({ address }) => <AddressText value={address} /> },
         {
           title: words.booked,

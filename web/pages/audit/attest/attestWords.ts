@@ -31,7 +31,8 @@ export const attestWords = inBoth({
     differsHint: (found: string, count: string) =>
       `${found} of ${counted(count, "registered GPU")} ${plural(found, "is", "are")} in your list. Correct your list, or ask the operator to correct the lot.`,
     lacksUuids: "This lot registered its GPUs by UUID. Add the column uuid to your list; nvidia-smi -L shows them.",
-    uncompared: (lots: string) => `Not compared with lots ${lots}, whose GPUs could not be read.`,
+    uncompared: (lots: string) =>
+      `Not compared with ${plural(lots.split(",").length, "lot")} ${lots}, whose GPUs could not be read.`,
     differences: "Differences",
     gpu: "GPU",
     difference: "Difference",

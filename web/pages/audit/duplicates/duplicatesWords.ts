@@ -10,7 +10,8 @@ export const duplicatesWords = inBoth({
     noneHint: (gpus: string, lots: string) =>
       `${counted(gpus, "GPU")} of ${counted(lots, "lot")} ${plural(gpus, "was", "were")} compared by their registered names.`,
     found: (count: string) => `Double registrations: ${count}`,
-    uncompared: (lots: string) => `Not compared: lots ${lots}, whose GPUs could not be read.`,
+    uncompared: (lots: string) =>
+      `Not compared: ${plural(lots.split(",").length, "lot")} ${lots}, whose GPUs could not be read.`,
     beyond: "The command rackbond prove also compares other names of the GPUs.",
     lacksFormer: "Former lists were not compared, because the chain's events could not be read. Use rackbond prove.",
     former: "former list, which still counts",
