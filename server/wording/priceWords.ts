@@ -5,7 +5,7 @@ import { counted } from "../protocol/plural.ts";
 
 const en = {
   draw: "Assumed draw",
-  deposit: "Locked deposit, counted in the rate",
+  deposit: "Deposit, counted in the rate",
   rate: "Effective yearly rate",
   cost: "Total cost",
   free: "Lien released",

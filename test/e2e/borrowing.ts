@@ -47,6 +47,8 @@ export async function leaseNewLot(
   await confirmClosing(page);
   const lotId = (await page.getByTestId("enrolled").getAttribute("data-lot"))!;
 
+  await page.getByText("A simulated host needs no agent").waitFor();
+  await page.getByLabel("Environment file").waitFor({ state: "detached" });
   await follow(page, "Lease the lot");
   await page.getByTestId("draft").getByLabel("Rent per month").fill(rent);
   await press(page, "Save draft");

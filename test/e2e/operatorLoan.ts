@@ -208,8 +208,9 @@ describe("an operator's own loan", function () {
     await page.getByRole("link", { name: "Next payment and covenants" }).click();
     for (const own of ["fee for operating costs", "spare rent"]) await page.getByText(`To you: ${own}`).waitFor();
     await page.getByText("No invoice is unpaid").waitFor();
-    await lookAt(page, "loan-servicing");
+    await page.getByRole("link", { name: /^Decide whether to pay off/ }).waitFor();
     expect(await page.getByRole("link", { name: /^Review and renew/ }).count()).to.equal(0);
+    await lookAt(page, "loan-servicing");
     await page.goto("/operator/financing");
     await act(page, "Withdraw your money");
     expect((await balance()) - before).to.be.closeTo(numberOf(back!), CENT);

@@ -158,7 +158,6 @@ describe("a sponsor", function () {
     await page.setViewportSize({ width: 360, height: 740 });
 
     await page.getByRole("link", { name: "Open the facility" }).click();
-    await page.getByText("Show the prospectus").click();
     await page.getByText("finances 16 leased GPUs").waitFor({ state: "attached" });
     await page.getByTestId("documents").locator("input[type=file]").setInputFiles(contract);
     await page.getByText('This file is "Contract of lease').waitFor();

@@ -53,7 +53,8 @@ const BALANCES = ["reserve", "trapped", "principalAccount"] as const;
 
 const when = (at: string) => figureText(time(BigInt(at)));
 const percentText = (bps: number | bigint) => figureText(percent(BigInt(bps)));
-const timesText = (bps: number) => `${(Math.floor(bps / 100) / 100).toFixed(2)}×`;
+const timesText = (bps: number, language: Language) =>
+  `${(Math.floor(bps / 100) / 100).toFixed(2)}${language === "ja" ? "倍" : "×"}`;
 
 /** What goes to `reader` is named as its own. */
 export function servicingSheet(
@@ -189,9 +190,15 @@ function covenantPart(sheet: Sheet): SheetPart {
 }
 
 /** A covenant's row, whose last cell also tells of a breach that is open on the chain. */
-function covenantRow({ words }: Sheet, cells: string[], notes: string[], isAmiss: boolean, sinceAt?: string): SheetRow {
+function covenantRow(
+  { words, language }: Sheet,
+  cells: string[],
+  notes: string[],
+  isAmiss: boolean,
+  sinceAt?: string,
+): SheetRow {
   const told = sinceAt === undefined ? notes : [words.breached(when(sinceAt)), ...notes];
-  return { cells: [...cells, told.join(" ")], isAmiss: isAmiss || sinceAt !== undefined };
+  return { cells: [...cells, told.join(language === "ja" ? "" : " ")], isAmiss: isAmiss || sinceAt !== undefined };
 }
 
 function breachedAt({ breaches }: Facility, trigger: string, lotId = "0"): string | undefined {
@@ -218,7 +225,7 @@ function dscrRows(sheet: Sheet): SheetRow[] {
     if (limitBps === 0) return [];
     const notes = [leastAssets === 0n ? words.anyRent : roomText(sheet, "rent", rentAssets, leastAssets)];
     if (!dscr.isTested) notes.push(words.firstTest(facility.covenants.dscrPeriodCount));
-    const cells = [words[test], `≥ ${timesText(limitBps)}`, timesText(dscr.ratioBps)];
+    const cells = [words[test], `≥ ${timesText(limitBps, sheet.language)}`, timesText(dscr.ratioBps, sheet.language)];
     return covenantRow(sheet, cells, notes, rentAssets < leastAssets, sinceAt[test]);
   });
 }

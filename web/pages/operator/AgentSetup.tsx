@@ -9,6 +9,7 @@ import { useWords } from "../../language.tsx";
 import { isSealedLot } from "../../sealed/SealedNote.tsx";
 import { agentWords } from "./agentWords.ts";
 import { CopyBlock } from "./CopyBlock.tsx";
+import { InstallFold } from "./way/EnrolPart.tsx";
 
 const START = `sudo systemctl daemon-reload
 sudo systemctl enable --now rackbond-agent
@@ -35,6 +36,7 @@ export function AgentSetup({ lot, nodeId }: AgentSetupProps) {
       <SettingsPart lot={lot} nodeId={nodeId} exporter={exporter} onExporter={setExporter} />
       <Section title={words.unitTitle} lead={words.unitLead}>
         <Stack>
+          <InstallFold />
           <CopyBlock
             title={words.unit}
             text={unit}

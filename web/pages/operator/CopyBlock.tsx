@@ -58,7 +58,14 @@ export function CopyBlock({ title, text, place, file }: CopyBlockProps) {
         className="mono surface"
         tabIndex={0}
         aria-label={title}
-        style={{ margin: 0, padding: "12px 14px", overflowX: "auto", fontSize: "0.82rem", lineHeight: 1.55 }}
+        style={{
+          margin: 0,
+          padding: "12px 14px",
+          maxHeight: 240,
+          overflow: "auto",
+          fontSize: "0.82rem",
+          lineHeight: 1.55,
+        }}
       >
         {text.trimEnd()}
       </pre>

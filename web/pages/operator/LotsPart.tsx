@@ -4,7 +4,6 @@ import type { LotDetail } from "../../../server/schemas/api.ts";
 import { countryName } from "../../../server/wording/countries.ts";
 import { wholeIn } from "../../../server/wording/typedAmount.ts";
 import { hrefOf, type ListAnswer } from "../../api/api.tsx";
-import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -91,13 +90,11 @@ export function LotsPart({ lots, query, chosenLotId, onChoose }: LotsPartProps) 
             key: "lien",
             title: words.lien,
             cell: ({ lotId, lienHolder, isRetired }) =>
-              lienHolder !== null ? (
-                <AddressText value={lienHolder} />
-              ) : isRetired ? (
+              isRetired && lienHolder === null ? (
                 words.unpledged
               ) : (
                 <Anchor component={Link} href={`/operator/financing?lot=${lotId}`} fz="inherit">
-                  {words.finance}
+                  {lienHolder === null ? words.finance : words.pledged}
                 </Anchor>
               ),
           },

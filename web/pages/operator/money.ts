@@ -1,3 +1,4 @@
+import { useAnswer } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 
 /** A token with its unit. */
@@ -9,9 +10,8 @@ export interface Money {
 
 /** The settlement token, a dollar, in which costs, bonds, compute and power are paid; undefined until it is known. */
 export function useMoney(): Money | undefined {
-  const { currencies, coinOf } = useCoins();
-  const asset = currencies?.[0]?.asset;
-  return asset === undefined ? undefined : { asset, ...coinOf(asset) };
+  const dollar = useAnswer("/v1/currencies").data?.items[0];
+  return dollar && { asset: dollar.asset, unit: dollar.assetSymbol, decimalCount: dollar.assetDecimalCount };
 }
 
 /** Finds the token of something that names its own, such as a lease. */

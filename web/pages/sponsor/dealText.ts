@@ -31,8 +31,8 @@ export const GROUPS = {
   deal: ["title", "ownership", "currency", "perDollar", "start", "termMonths"],
   hardware: ["model", "gpus", "country", "cost"],
   lease: ["rentPerGpuHour", "freeMonths", "stepDownPerYear", "dueDays", "costPayer"],
-  debt: ["principal", "coupon", "paymentFrequency", "calendar"],
-  protection: ["reserveMonths", "minDscr", "callableMonth"],
+  debt: ["principal", "coupon", "paymentFrequency", "calendar", "callableMonth"],
+  protection: ["reserveMonths", "minDscr"],
 } as const satisfies Record<string, readonly (keyof Typed)[]>;
 
 export function firstTyped(startOn: string): Typed {

@@ -65,7 +65,7 @@ export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
       >
         <Stack gap="lg">
           {losses.length > 0 && (
-            <Alert color="yellow" role="note" data-testid="ownership">
+            <Alert color="yellow" role="note" data-testid="ownership" style={{ overflowWrap: "anywhere" }}>
               {losses.join(" ")}
             </Alert>
           )}

@@ -1,3 +1,4 @@
+import { Stack } from "@mantine/core";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { Advance, Financing } from "../../../../server/schemas/operators.ts";
 import { PAYING_STATES } from "../../../../server/protocol/deal.ts";
@@ -63,7 +64,9 @@ export function LotFinancing({ lot, loans }: { lot: LotDetail; loans: readonly (
               {partsAt(advances, "Open").length === 0 && (
                 <Empty title={words.noFacilities}>{words.noFacilitiesHint}</Empty>
               )}
-              {partsAt(advances, "Open")}
+              <Stack gap={48} mt="lg">
+                {partsAt(advances, "Open")}
+              </Stack>
             </Fold>
           )}
           {events.length > 0 && (

@@ -49,8 +49,9 @@ export function DevicesPart({ reading, onFiles, onColumns, onClear }: DevicesPar
     </Button>
   );
   return (
-    <Section title={steps.upload} lead={words.listLead} actions={template}>
+    <Section title={steps.upload} actions={template}>
       <Stack>
+        <p className="dim">{words.listLead}</p>
         <Drop reading={reading} onFiles={onFiles} onClear={onClear} />
         {reading.kind === "refused" && (
           <Alert color="red" variant="light" role="alert" title={words.unreadable}>

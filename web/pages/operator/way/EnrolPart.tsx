@@ -41,14 +41,18 @@ export function EnrolPart({ onSimulated }: { onSimulated: (file: File, nowAt: nu
       <Text size="xs" c="dimmed" my="sm">
         {words.enrolHint}
       </Text>
-      <Fold title={words.install}>
-        <CopyBlock title={words.build} text="npm run package -- agent" />
-        <Text my="sm">{words.installHint}</Text>
-        <CopyBlock
-          title={words.onEachHost}
-          text="sudo npm install --global --prefix /usr/local ./rackbond-agent-*.tgz"
-        />
-      </Fold>
+      <InstallFold />
     </Section>
+  );
+}
+
+export function InstallFold() {
+  const words = useWords(wayWords);
+  return (
+    <Fold title={words.install}>
+      <CopyBlock title={words.build} text="npm run package -- agent" />
+      <Text my="sm">{words.installHint}</Text>
+      <CopyBlock title={words.onEachHost} text="sudo npm install --global --prefix /usr/local ./rackbond-agent-*.tgz" />
+    </Fold>
   );
 }

@@ -150,7 +150,7 @@ function ReadingPart({ lot, nodes }: { lot: LotDetail; nodes: NodeRecord[] }) {
     queryFn: async () => await (await askFile(`/v1/demo/operators/${operator}/devices`)).text(),
     enabled: isDemo,
   });
-  const isSimulated = simulated?.includes(`,${names},`) === true;
+  const isSimulated = awaited.length === 1 && simulated?.includes(awaited[0]!.publicX) === true;
   const lead = isSimulated ? words.readingDemo : words.readingLead;
   return (
     <>
