@@ -59,7 +59,7 @@ function offerOf({ program, demo, deploymentFile, chainUrl }: Job): string {
     "",
     demo === undefined
       ? `Open ${program.apiUrl} in a browser.`
-      : `Open ${program.apiUrl} and press "Try it" to take any role, with test money.`,
+      : `Open ${program.apiUrl} and press "Try it" to invest test money, or "Get started" for another role.`,
     "For the commands, in another terminal:",
     `  ${variablesLine(deploymentFile, chainUrl)}`,
     "Press Ctrl-C to stop.",

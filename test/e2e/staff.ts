@@ -174,7 +174,7 @@ describe("a member of the staff", function () {
 
     await press("deal-ready", "Approve");
     await confirmAll(page);
-    await unfold(page, "For other offices");
+    await unfold(page, "For other roles");
     await page.getByText('Finish the set-up of "Rackbond Five"').waitFor();
     await page.getByText("Nothing waits for you").waitFor();
     await stage.answer();
