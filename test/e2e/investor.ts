@@ -209,7 +209,7 @@ describe("investor's story", function () {
   it("borrows against posted shares, sees its health fall with the schedule, and repays", async () => {
     const { id } = place().markets[0]!;
     await page.goto(`/markets/${id}`);
-    await field("Amount").fill("2000");
+    await field("Shares").fill("2000");
     await act("Post collateral");
     await shown("You can borrow");
     await page.setViewportSize({ width: 390, height: 844 });
@@ -221,6 +221,8 @@ describe("investor's story", function () {
     await shown("Health after the coming payment dates");
     expect(await top(), "the field stays where it is").to.equal(emptyTop);
     await page.setViewportSize({ width: 1440, height: 900 });
+    await page.getByRole("button", { name: /^Amount: use all/ }).click();
+    await shown("The price can fall by 23.1% before liquidation");
     await field("Amount").fill("1900");
     await shown(/^You would owe 1,900(\.01)? tUSD, and your collateral allows/);
     await field("Amount").fill("1000");
@@ -233,9 +235,8 @@ describe("investor's story", function () {
     expect(healths.slice(1).map((health, date) => health < healths[date]!)).to.deep.equal([true, true, true]);
 
     await page.goto("/portfolio");
-    expect(await shown("Net value")).to.match(/Debt\s+1,000\.\d\d\s*tUSD/);
-    await page.goto(`/markets/${id}`);
-    await page.getByRole("tab", { name: "Repay" }).click();
+    expect(await shown("cash and money to claim")).to.match(/Net value\s+1,0\d\d,\d{3}\.[^]+Debt\s+1,000\.\d\d\s*tUSD/);
+    await page.getByRole("link", { name: "Repay" }).click();
     await page.getByRole("button", { name: /^Amount: use all/ }).click();
     await act("Repay");
     expect((await contracts().markets.position(id, first.account)).borrowShares).to.equal(0n);
