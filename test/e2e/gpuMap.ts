@@ -57,7 +57,10 @@ export async function weighPages(page: Page, facility: string, lotCount: number)
   for (const path of ["/", `/facilities/${facility}`, "/operator", "/audit"]) {
     weights.clear();
     await page.goto(path);
-    await page.locator(path === "/" ? ".gpu-trend" : ".gpu-tiles").waitFor(SHOWN);
+    await page
+      .locator(path === "/" ? ".gpu-trend" : ".gpu-tiles")
+      .waitFor(SHOWN)
+      .catch(async () => expect.fail(`${path} has no map:\n${await page.innerText("main")}`));
     if (path === "/audit") {
       await page.getByRole("button", { name: "Prove it" }).click();
       await page.locator("[data-tone=good]").waitFor(SHOWN);
