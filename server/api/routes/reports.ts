@@ -99,6 +99,7 @@ export function reportRoutes(app: Api, sources: Sources, documents: Documents): 
     app.get(
       `/v1/facilities/:address/reports/:month${ending}`,
       {
+        config: { readsDocuments: true }, // the energy budget comes from the prospectus
         schema: {
           operationId: ending === "" ? "getReport" : "getReportFile",
           summary: "A facility's monthly report for its investors",
@@ -114,7 +115,7 @@ export function reportRoutes(app: Api, sources: Sources, documents: Documents): 
   app.get(
     "/v1/facilities/:address/reports/:month.csv",
     {
-      config: { isPaper: true },
+      config: { isPaper: true, readsDocuments: true },
       schema: {
         operationId: "getReportCsv",
         summary: "The monthly report as a table (CSV)",
@@ -130,7 +131,7 @@ export function reportRoutes(app: Api, sources: Sources, documents: Documents): 
   app.get(
     "/v1/facilities/:address/reports/:month.xlsx",
     {
-      config: { isPaper: true },
+      config: { isPaper: true, readsDocuments: true },
       schema: {
         operationId: "getReportWorkbook",
         summary: "The monthly report as an Excel workbook",
@@ -149,7 +150,7 @@ export function reportRoutes(app: Api, sources: Sources, documents: Documents): 
   app.get(
     "/v1/facilities/:address/reports/:month.pdf",
     {
-      config: { isPaper: true },
+      config: { isPaper: true, readsDocuments: true },
       schema: {
         operationId: "getReportPdf",
         summary: "The monthly report as a printable document (PDF)",
