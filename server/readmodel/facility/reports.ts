@@ -9,6 +9,7 @@ import { monthNameOf, monthOf, type Month } from "../../protocol/calendar.ts";
 import { EPOCH_SEC } from "../../protocol/units.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { BlockRow, View } from "../../chain/events.ts";
+import { noteGap } from "../asOf.ts";
 import { arrearsHistory, arrearsOf } from "./arrears.ts";
 import { createdAt } from "./deals.ts";
 import { energyAt } from "./energy.ts";
@@ -142,6 +143,7 @@ export async function reportOf(facts: MonthFacts, pastPrices: PastPrices): Promi
   const { item, after, head, payments, telemetry, appraised } = facts;
   const [appraisal] = appraised?.rows ?? [];
   const prices = appraisal && (await pastPrices.at(after.address, appraised!.tokens, appraisal));
+  if (appraisal !== undefined && prices === undefined) noteGap();
   const seniorOwed = after.classes.reduce((sum, { owedAssets }) => sum + BigInt(owedAssets), 0n);
   return {
     facility: after.address,
