@@ -21,7 +21,7 @@ export function AddressText({ value, name, isWhole = false }: AddressTextProps) 
   const words = useWords(partsWords);
   const profile = useProfile(name === undefined ? value : "");
   const address = (
-    <span style={{ whiteSpace: isWhole ? "normal" : "nowrap" }}>
+    <span style={{ whiteSpace: isWhole ? "normal" : "nowrap", display: isWhole ? "inline" : "inline-block" }}>
       <span
         className={name === undefined ? "mono" : ""}
         title={value}
@@ -37,6 +37,7 @@ export function AddressText({ value, name, isWhole = false }: AddressTextProps) 
               c="dimmed"
               size={24}
               ml={2}
+              style={{ verticalAlign: "middle" }}
               onClick={copy}
               aria-label={`${words.copy} ${value}`}
             >

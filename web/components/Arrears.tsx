@@ -4,6 +4,7 @@ import type { Facility } from "../../server/schemas/api.ts";
 import type { Arrears } from "../../server/schemas/facilities.ts";
 import { timeText } from "../format.ts";
 import { useLanguage, useWords } from "../language.tsx";
+import { trancheName } from "../pages/facility/offer/trancheTexts.ts";
 import { arrearsWords } from "../words/arrears.ts";
 import { Money, useMoney } from "./Money.tsx";
 
@@ -22,7 +23,9 @@ export function ArrearsAmount({ assets, sinceAt }: { assets: string; sinceAt: st
 /** A facility's arrears in all, then each of them. */
 export function ArrearsAlert({ arrears, classes }: { arrears: Arrears; classes: Facility["classes"] }) {
   const words = useWords(arrearsWords);
+  const { language } = useLanguage();
   const { decimalCount } = useMoney();
+  const nameOf = (index: number) => trancheName({ classes }, classes[index]!, language);
   const title = (
     <>
       {words.title}: <ArrearsAmount assets={arrears.totalAssets} sinceAt={arrears.sinceAt} />
@@ -32,7 +35,7 @@ export function ArrearsAlert({ arrears, classes }: { arrears: Arrears; classes: 
     <Alert color="red" mb="sm" title={title}>
       {roundedColumns(arrears.parts, ["assets"], decimalCount).map(({ kind, subjectIndex, assets, sinceAt }) => (
         <Text key={`${kind} ${subjectIndex}`} size="sm">
-          {words[kind](kind === "Fee" ? String(subjectIndex + 1) : (classes[subjectIndex]?.symbol ?? ""))}:{" "}
+          {words[kind](kind === "Fee" ? String(subjectIndex + 1) : nameOf(subjectIndex))}:{" "}
           <ArrearsAmount assets={assets} sinceAt={sinceAt} />
         </Text>
       ))}

@@ -59,7 +59,7 @@ export function DataTable<Row>({ caption, columns, rows, rowKey, empty, listHref
                   className={isFigure ? "end" : ""}
                   aria-sort={sort?.key !== key ? undefined : sort.isDown ? "descending" : "ascending"}
                 >
-                  {sortBy === undefined ? (
+                  {sortBy === undefined || rows.length === 1 ? (
                     title
                   ) : (
                     <UnstyledButton
@@ -69,8 +69,8 @@ export function DataTable<Row>({ caption, columns, rows, rowKey, empty, listHref
                       mih={24}
                       onClick={() => setSort({ key, isDown: sort?.key === key ? !sort.isDown : (isFigure ?? false) })}
                     >
+                      <VisuallyHidden>{words.sorted} </VisuallyHidden>
                       <Group gap={2} wrap="nowrap" justify={isFigure ? "flex-end" : "flex-start"}>
-                        <VisuallyHidden>{words.sorted} </VisuallyHidden>
                         {title}
                         {sort?.key === key && <Glyph name={sort.isDown ? "down" : "up"} size={12} />}
                       </Group>

@@ -109,7 +109,9 @@ function figureText(value: number | null, language: Language): string {
   if (value === null) return "—";
   return numberFormat(
     language,
-    Math.abs(value) < 100 ? { maximumFractionDigits: 4 } : { maximumSignificantDigits: 6 },
+    Math.abs(value) < 100 || Number.isInteger(value)
+      ? { maximumFractionDigits: 4 }
+      : { minimumFractionDigits: 2, maximumFractionDigits: 2 },
   ).format(value);
 }
 

@@ -92,6 +92,7 @@ export function GpuMap({ facility, operator, isCompact = false, name }: GpuMapPr
           </div>
           <Link
             className="link"
+            style={{ flex: "none" }}
             href={`/audit?lot=${(hour.lots.find((lot) => lot.reportingCount > 0) ?? hour.lots[0]!).lotId}&epoch=${report.epoch}`}
           >
             {words.proveOne}

@@ -174,7 +174,8 @@ function Found({ match, gpuCount, onCount }: { match: Match; gpuCount: number; o
       title: words.hours,
       cell: ({ fromAt, untilAt }) => (
         <>
-          {localTime(fromAt)} –<br />
+          {localTime(fromAt)}&nbsp;–
+          <br />
           {localTime(untilAt)}
         </>
       ),

@@ -6,7 +6,8 @@ import { ListTable, type Column } from "../../components/DataTable.tsx";
 import { Money, useMoney } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Empty } from "../../components/States.tsx";
-import { inBoth, useWords } from "../../language.tsx";
+import { dateText } from "../../format.ts";
+import { inBoth, useLanguage, useWords } from "../../language.tsx";
 
 const incomeWords = inBoth({
   en: {
@@ -66,6 +67,7 @@ export function LotIncomeSection({ lotId, asset }: { lotId: string; asset: strin
 
 function IncomeTable({ of: months, listHref }: { of: ListAnswer<IncomeMonth>; listHref: string }) {
   const words = useWords(incomeWords);
+  const { language } = useLanguage();
   const earned = INCOME_CATEGORIES.filter((name) => months.data?.some((row) => row[`${name}Assets`] !== "0"));
   const { decimalCount } = useMoney();
   const partsOf = (row: IncomeMonth) =>
@@ -74,7 +76,7 @@ function IncomeTable({ of: months, listHref }: { of: ListAnswer<IncomeMonth>; li
       decimalCount,
     );
   const columns: Column<IncomeMonth>[] = [
-    { key: "month", title: words.month, cell: ({ month }) => month },
+    { key: "month", title: words.month, cell: ({ month }) => dateText(Date.parse(month) / 1000, language, "month") },
     ...[...earned, "total" as const].map((name, place) => ({
       key: name,
       title: words[name],

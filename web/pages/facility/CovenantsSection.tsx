@@ -2,7 +2,7 @@ import type { Facility } from "../../../server/schemas/api.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
-import { bracketed, percentText, spanText, timesText } from "../../format.ts";
+import { percentText, spanText, timesText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { facilityWords } from "./facilityWords.ts";
 
@@ -25,7 +25,7 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
   const percent = (bps: number | null) => (bps === null ? "—" : percentText(bps, language));
   const atLeast = (name: string, now: number | null, least: number, text: typeof times): Test => ({
     name,
-    limit: least === 0 ? words.untested : `≥ ${text(least)}`,
+    limit: least === 0 ? words.untested : `≥\u00a0${text(least)}`,
     now: text(now),
     holds: least === 0 || now === null ? undefined : now >= least,
   });
@@ -37,7 +37,7 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
     soFar(atLeast(words.amortiseTest, dscrBps, covenants.amortiseDscrBps, times)),
     {
       name: words.ltvTest,
-      limit: covenants.maxLtvBps === 0 ? words.untested : `≤ ${percent(covenants.maxLtvBps)}`,
+      limit: covenants.maxLtvBps === 0 ? words.untested : `≤\u00a0${percent(covenants.maxLtvBps)}`,
       now: percent(ltvBps),
       holds: covenants.maxLtvBps === 0 || ltvBps === null ? undefined : ltvBps <= covenants.maxLtvBps,
     },
@@ -61,7 +61,7 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
   return (
     <Section
       title={words.covenants}
-      lead={`${words.covenantsLead}${bracketed(words.cure(cure), language)}${facility.hasWorkout ? "" : ` ${words.noDscrCure}`}`}
+      lead={`${words.covenantsLead}${words.cure(cure)}${facility.hasWorkout ? "" : ` ${words.noDscrCure}`}`}
     >
       <DataTable caption={words.covenants} columns={columns} rows={tests} rowKey={({ name }) => name} />
     </Section>

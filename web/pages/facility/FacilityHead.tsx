@@ -44,6 +44,7 @@ export function FacilityHead({ facility }: { facility: Facility }) {
       badge={<StateBadge state={state} isInArrears={arrears !== null} isUnwound={unwoundAt !== null} />}
       lead={
         <>
+          {state === "Raising" && (pool?.lotCount ?? 0) > 0 && words.planned}
           {pool?.lotCount === 0 ? words.noLots : summary}
           <DealKind facility={facility} />
         </>

@@ -9,7 +9,6 @@ import { Fold } from "../../components/Fold.tsx";
 import { GpuMap } from "../../gpus/GpuMap.tsx";
 import { useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
-import { dealWords } from "../../words/deal.ts";
 import { BuyPanel } from "./actions/BuyPanel.tsx";
 import { OwnShares } from "./actions/OwnShares.tsx";
 import { ClassesSection } from "./ClassesSection.tsx";
@@ -60,11 +59,7 @@ function Overview({ facts }: { facts: Facts }) {
       />
       {/* A panel that is higher than the window sticks by its lower edge, so that its button can be reached. */}
       <div className="overview-side" ref={ref} style={{ top: `min(24px, 100vh - ${height + 24}px)` }}>
-        {state === "Closed" ? (
-          <p className="card">{dealWords[facts.language].stateHint.Closed}</p>
-        ) : (
-          <BuyPanel facts={facts} of={of} input={input} />
-        )}
+        <BuyPanel facts={facts} of={of} input={input} />
         <OwnShares facility={facility} />
       </div>
       <div>

@@ -116,9 +116,9 @@ function PaymentItem({ payment, facility }: { payment: Payment; facility: Facili
   );
   return (
     <Accordion.Item value={payment.paymentIndex}>
-      <Accordion.Control>
+      <Accordion.Control px={0}>
         <Group justify="space-between" gap="md" pr="md" style={{ rowGap: 2 }}>
-          <Text fw={600}>
+          <Text fw={600} w={{ base: "100%", xs: "auto" }}>
             <When at={payment.dueAt} isDateOnly />
           </Text>
           <span>

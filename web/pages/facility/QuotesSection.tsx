@@ -8,7 +8,7 @@ import { percentText, priceText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useClassPlans } from "./classPlan.ts";
 import { facilityWords } from "./facilityWords.ts";
-import { trancheName } from "./offer/trancheTexts.ts";
+import { lossText, trancheName } from "./offer/trancheTexts.ts";
 import { trancheWords } from "./offer/trancheWords.ts";
 
 interface Row extends Quote {
@@ -58,7 +58,7 @@ export function QuotesSection({ facility }: { facility: Facility }) {
     {
       title: defaultLoss,
       isFigure: true,
-      cell: ({ lossBps }) => (lossBps === undefined ? unknown : percentText(-lossBps, language, 1)),
+      cell: ({ lossBps }) => (lossBps === undefined ? unknown : lossText(lossBps, language)),
     },
   ];
   return (

@@ -42,7 +42,7 @@ export function ReportsTab({ facility: { address } }: { facility: Facility }) {
     {
       title: words.formats,
       cell: ({ month }) => (
-        <Group gap="md">
+        <Group gap="xs" wrap="nowrap">
           {Object.entries(FORMATS).map(([ending, format]) => (
             <Anchor
               key={ending}

@@ -11,9 +11,10 @@ import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { TableFrame } from "../../components/TableFrame.tsx";
-import { useWords } from "../../language.tsx";
+import { useLanguage, useWords } from "../../language.tsx";
 import { facilityWords } from "./facilityWords.ts";
 import { hasValue } from "./minute/explained.ts";
+import { trancheName } from "./offer/trancheTexts.ts";
 
 const COLORS = ["teal", "series", "senior-soft", "equity", "info", "equity-soft", "control"].map(
   (name) => `var(--${name})`,
@@ -38,6 +39,7 @@ interface Line {
 
 function ValueTable({ facility, value }: { facility: Facility; value: FacilityValue }) {
   const words = useWords(facilityWords);
+  const { language } = useLanguage();
   const { parts } = value;
   const line = (label: string, exit: bigint | string, entry = exit): Line => ({
     label,
@@ -152,10 +154,11 @@ function ValueTable({ facility, value }: { facility: Facility; value: FacilityVa
         <Text size="sm">{facility.ownership === "purchase" ? words.ownedLots : words.returningLots}</Text>
       )}
       {value.classes.map(
-        ({ token, symbol, unknownCause }) =>
+        ({ token, classIndex, unknownCause }) =>
           unknownCause !== null && (
             <Text key={token} size="sm" className="warn">
-              {words.noPrice(symbol)} {words.unknownCause[unknownCause]}
+              {words.noPrice(trancheName(facility, facility.classes[classIndex]!, language))}{" "}
+              {words.unknownCause[unknownCause]}
             </Text>
           ),
       )}

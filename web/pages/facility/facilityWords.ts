@@ -51,7 +51,7 @@ export const facilityWords = inBoth({
     receivables: "Unpaid invoices, reduced by age",
     lotsPart: "GPU lots: future rent and hardware",
     lotsNetPart: "GPU lots: future rent and hardware (the haircuts include senior fees)",
-    noPrice: (symbol: string) => `${symbol} has no price for loans and the vault.`,
+    noPrice: (name: string) => `${name} has no price for loans and the vault.`,
     unknownCause: {
       RentInDoubt: "It is not covered without the rent or the lots that were in doubt at the last appraisal.",
       NoHardwarePrice: "It is not covered without hardware whose price is unknown.",
@@ -106,7 +106,7 @@ export const facilityWords = inBoth({
     amortiseTest: "DSCR needed to avoid early amortisation",
     ltvTest: "Senior loan to value",
     coverageTest: "GPUs that report",
-    cure: (span: string) => `cure period ${span}`,
+    cure: (span: string) => ` The cure period is ${span}.`,
     // payments
     calendar: "Payment calendar",
     calendarLead: "Past payments, and future ones by schedule. For the equity, “Interest” is its payout.",
@@ -221,7 +221,7 @@ export const facilityWords = inBoth({
     receivables: "未収賃料（経過期間に応じて減額）",
     lotsPart: "GPUロット（将来賃料とハードウェア）",
     lotsNetPart: "GPUロット（将来賃料とハードウェア。掛目後は優先費用控除後）",
-    noPrice: (symbol: string) => `${symbol}には、借入やボールトに使える価格がありません。`,
+    noPrice: (name: string) => `${name}には、借入やボールトに使える価格がありません。`,
     unknownCause: {
       RentInDoubt: "直近の評価で疑義のあった賃料やロットを除くと、全額はカバーされないためです。",
       NoHardwarePrice: "価格が不明なハードウェアを除くと、全額はカバーされないためです。",
@@ -273,7 +273,7 @@ export const facilityWords = inBoth({
     amortiseTest: "早期償還を避けるために必要なDSCR",
     ltvTest: "シニアLTV",
     coverageTest: "報告しているGPUの割合",
-    cure: (span: string) => `治癒期間${span}`,
+    cure: (span: string) => `治癒期間は${span}です。`,
     calendar: "分配カレンダー",
     calendarLead: "過去の分配と今後の予定です。劣後持分の「利息」は分配額を示します。",
     due: "期日",

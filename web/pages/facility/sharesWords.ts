@@ -4,7 +4,7 @@ import { inBoth } from "../../language.tsx";
 export const sharesWords = inBoth({
   en: {
     toClaim: (money: string) => `${money} to claim`,
-    held: (shares: string, name: string) => `You hold ${shares} shares of ${name}`,
+    held: (shares: string, name: string) => `${shares} ${name} shares in your wallet`,
     refund: "Take the refund",
     claim: "Claim",
     claimTitle: (symbol: string) => `Claim · ${symbol}`,
@@ -20,7 +20,7 @@ export const sharesWords = inBoth({
   },
   ja: {
     toClaim: (money: string) => `未受取の分配金${money}`,
-    held: (shares: string, name: string) => `${name}を${shares}口保有`,
+    held: (shares: string, name: string) => `ウォレットに${name}を${shares}口保有`,
     refund: "返金を受け取る",
     claim: "受け取る",
     claimTitle: (symbol: string) => `受取 · ${symbol}`,

@@ -53,7 +53,8 @@ function Standing({ facility }: { facility: Facility }) {
         <StateBadge state={facility.state} isInArrears={arrears !== null} isUnwound={facility.unwoundAt !== null} />
       </Group>
       <small>
-        {words.gpus(countText(facility.gpuCount, language))} · {ownership[facility.ownership ?? "undeclared"]}
+        {Number(facility.gpuCount) > 0 && `${words.gpus(countText(facility.gpuCount, language))} · `}
+        {ownership[facility.ownership ?? "undeclared"]}
       </small>
       {arrears !== null && (
         <p className="bad">

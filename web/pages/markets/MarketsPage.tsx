@@ -95,7 +95,7 @@ function useColumns(): Column<Market>[] {
     {
       title: words.lltv,
       isFigure: true,
-      cell: ({ params }) => percentText(BigInt(params.lltv) / 10n ** 14n, language, 0),
+      cell: ({ params }) => percentText(BigInt(params.lltv) / 10n ** 14n, language, 1),
     },
     {
       title: words.price,

@@ -13,6 +13,7 @@ import { Section } from "../../components/Section.tsx";
 import { Loading } from "../../components/States.tsx";
 import { timeText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
+import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
 import { equityPayments, ownPayments, ownShares, scheduledPayments, type Payment } from "./figures.ts";
 import { portfolioWords } from "./portfolioWords.ts";
 
@@ -39,6 +40,7 @@ function paymentsQuery(held: Held) {
 export function ComingSection({ portfolio }: { portfolio: Portfolio }) {
   const words = useWords(portfolioWords);
   const { facilityOf } = useCoins();
+  const titleOf = useTrancheTitle();
   const held = portfolio.positions.flatMap((position) => {
     const of = facilityOf(position.token);
     const isOver = of === undefined || of.state === "Closed" || of.state === "Refunding";
@@ -67,7 +69,7 @@ export function ComingSection({ portfolio }: { portfolio: Portfolio }) {
         .filter(([, some]) => some.length > 0)
         .map(([kind, some]) => (
           <Text key={kind} size="sm" mb="sm" className={kind === "arrears" || kind === "failed" ? "bad" : ""}>
-            {some.map(({ symbol }) => symbol).join(", ")}: {words.comingNotes[kind]}
+            {some.map(({ token }) => titleOf(token)).join(", ")}: {words.comingNotes[kind]}
           </Text>
         ))}
       {answers.some(({ isPending }) => isPending) ? (

@@ -130,6 +130,7 @@ function TradedPlace({ of }: { of: TradedClass }) {
         <Stack>
           <SegmentedControl
             aria-label={words.kind}
+            bd="1px solid var(--line)"
             value={form}
             onChange={(chosen) => setSearch({ ...Object.fromEntries(search), form: chosen }, { replace: true })}
             data={[

@@ -3,6 +3,7 @@ import { depthOf } from "../../../../server/model/spending.ts";
 import { TRADE_REFUSAL_WORDS, tradeRefusalOf } from "../../../../server/protocol/financing/offering.ts";
 import type { AmountInput } from "../../../components/AmountField.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
+import { dealWords } from "../../../words/deal.ts";
 import { trancheName } from "../offer/trancheTexts.ts";
 import { useTranche, type TrancheProps } from "../offer/useTranche.ts";
 import { BuyForm } from "./BuyForm.tsx";
@@ -17,6 +18,7 @@ export function BuyPanel({ facts, of, input }: TrancheProps & { input: AmountInp
   const { account = "" } = useWallet();
   const { isBuying, isLinked, control } = useSide();
   const tranche = useTranche(facts, of, input.units);
+  if (facility.state === "Closed") return <p className="card">{dealWords[language].stateHint.Closed}</p>;
   const { availableAssets, asks } = tranche;
   const [isRaising, isRefunding] = [facility.state === "Raising", facility.state === "Refunding"];
   const isBorrower = facility.borrower?.toLowerCase() === account.toLowerCase();

@@ -6,6 +6,7 @@ export const hardwareWords = inBoth({
     summary: (gpus: string, model: string, place: string, count: number) =>
       `${counted(gpus, `${model} GPU`.trim())} (${place}), ${count === 0 ? "not leased" : `leased to ${counted(count, "lessee")}`}. `,
     countries: (count: number) => counted(count, "country", "countries"),
+    planned: "Planned: ",
     noLots: "No GPUs are pledged. ",
     title: "Hardware and lessees",
     listedTitle: "Listed hardware and lessees",
@@ -33,6 +34,7 @@ export const hardwareWords = inBoth({
     summary: (gpus, model, place, count) =>
       `${place}の${model || "GPU"}（${gpus}基）${count === 0 ? "、リース先なし" : `を${count}社にリース`}。`,
     countries: (count) => `${count}か国`,
+    planned: "計画：",
     noLots: "担保のGPUはありません。",
     title: "ハードウェアとリース先",
     listedTitle: "掲載されたハードウェアとリース先",

@@ -50,7 +50,7 @@ export function headlinesOf(facts: Facts, of: FacilityClass, returns: Returns) {
   };
 }
 
-function lossText(lossBps: number, language: Language): string {
+export function lossText(lossBps: number, language: Language): string {
   return percentText(-lossBps, language, lossBps === 10_000 ? 0 : lossBps > 0 && lossBps < 10 ? 2 : 1);
 }
 

@@ -14,6 +14,7 @@ import { countText, timeText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { BudgetPart } from "../energy/BudgetPart.tsx";
+import { trancheName } from "../offer/trancheTexts.ts";
 import { DocumentsPart } from "./DocumentsPart.tsx";
 import { prospectusWords } from "./prospectusWords.ts";
 import { PublishForm } from "./PublishForm.tsx";
@@ -96,7 +97,10 @@ function Parts({ facility, prospectus }: { facility: Facility; prospectus: Prosp
       <SimpleGrid cols={{ base: 1, md: 2 }} spacing="xl" verticalSpacing="md">
         <Pairs
           title={words.target}
-          rows={facility.classes.map(({ name, targetAssets }) => [name, <Money key="" assets={targetAssets} />])}
+          rows={facility.classes.map((of) => [
+            trancheName(facility, of, language),
+            <Money key="" assets={of.targetAssets} />,
+          ])}
         />
         <Pairs
           title={words.uses}

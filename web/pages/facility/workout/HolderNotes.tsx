@@ -7,6 +7,7 @@ import { deadlineText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useAmountText } from "../../../signs.tsx";
 import { ActionLink } from "../../actions/ActionLink.tsx";
+import { trancheName } from "../offer/trancheTexts.ts";
 import { workoutWords } from "./workoutWords.ts";
 
 /** A facility's trouble, the sale of its lots and its early end, with one box for each subject. */
@@ -35,9 +36,9 @@ export function HolderNotes({ facility }: { facility: Facility }) {
       >
         <Note note={first} />
         {subject === "Unwind" &&
-          facility.classes.map(({ token, symbol }) => (
-            <Anchor key={token} component={Link} href={`/trade?class=${token}`} size="sm" mr="md">
-              {orders(symbol)}
+          facility.classes.map((of) => (
+            <Anchor key={of.token} component={Link} href={`/trade?class=${of.token}`} size="sm" mr="md">
+              {orders(trancheName(facility, of, language))}
             </Anchor>
           ))}
         {rest.length > 0 && (
