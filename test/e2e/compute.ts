@@ -275,7 +275,7 @@ describe("the compute market", function () {
     await page.goto("/health");
     await stage.passHours(7);
     await page.goto("/compute/allocations/1");
-    await page.getByText("GPUs: 0–3").waitFor();
+    await page.getByText("GPU numbers: 0–3").waitFor();
     await rowsOf(page, "Measured hours").getByText("0.00%").first().waitFor();
     await act(page, "Prove the missing hours");
     const proven = rowsOf(page, "Measured hours").last().locator("td").last();

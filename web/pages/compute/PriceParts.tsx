@@ -80,7 +80,7 @@ export function ForwardsPart({ model }: { model: string }) {
   const points = useList("/v1/compute/forwards", "after", { query: { model } });
   const priceOr = (assets: string | null) => (assets === null ? "—" : price(assets));
   const columns: Column<ForwardPoint>[] = [
-    { title: words.window, cell: period },
+    { title: words.window, wraps: true, cell: period },
     { title: words.cleared, isFigure: true, cell: (row) => priceOr(row.clearedAssets) },
     { title: words.bidPrice, isFigure: true, cell: (row) => priceOr(row.bidAssets) },
     { title: words.offered, isFigure: true, cell: (row) => row.offeredGpuCount },

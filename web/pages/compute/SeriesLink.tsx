@@ -14,7 +14,7 @@ export function SeriesLink({ of }: { of: Omit<SeriesName, "modelName"> & { model
         {seriesName(BigInt(of.seriesId))}
       </Anchor>
       <span className="unit" style={{ whiteSpace: "inherit" }}>
-        {of.modelName} {words.lotIn(of.lotId, of.country)}
+        {of.modelName && `${of.modelName} ·`} {words.lotIn(of.lotId, of.country)}
       </span>
     </>
   );

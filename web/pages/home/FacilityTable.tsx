@@ -53,7 +53,7 @@ function Standing({ facility }: { facility: Facility }) {
         <StateBadge state={facility.state} isInArrears={arrears !== null} isUnwound={facility.unwoundAt !== null} />
       </Group>
       <small>
-        {Number(facility.gpuCount) > 0 && `${words.gpus(countText(facility.gpuCount, language))} · `}
+        {facility.gpuCount !== "0" && `${words.gpus(countText(facility.gpuCount, language))} · `}
         {ownership[facility.ownership ?? "undeclared"]}
       </small>
       {arrears !== null && (

@@ -143,7 +143,7 @@ function TradedPlace({ of }: { of: TradedClass }) {
           ) : facility.state === "Raising" ? (
             // Only the facility's page has the cautions, the listed lots and the prospectus that a subscriber needs.
             <Button component={Link} href={href} size="md">
-              {subscribe(of.symbol)}
+              {subscribe(of.name)}
             </Button>
           ) : (
             <WithFacts facility={facility}>

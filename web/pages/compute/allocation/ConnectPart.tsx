@@ -18,7 +18,7 @@ export function ConnectPart({ allocation }: { allocation: AllocationDetail }) {
   const bastion = hosting?.bastion ? bastionIn(hosting.bastion.endpoint, hosting.bastion.hostKey) : undefined;
   if (bastion === undefined)
     return (
-      <Section title={words.connect} isBare>
+      <Section title={words.connect}>
         <Alert color="yellow">{hosting === null ? words.noBastion : words.badBastion}</Alert>
       </Section>
     );

@@ -30,7 +30,7 @@ export const hoursWords = inBoth({
     allocationsLead: "Open an allocation to connect, to see its measured hours, and to stop or extend it.",
     number: "Number",
     allocation: (allocationId: string) => `Allocation ${allocationId}`,
-    devices: "GPUs",
+    devices: "GPU numbers",
     unnamed: "not named yet",
     user: "User",
 
@@ -74,7 +74,7 @@ export const hoursWords = inBoth({
     allocationsLead: "割り当てを開くと、接続方法と計測結果の確認、停止、延長ができます。",
     number: "番号",
     allocation: (allocationId: string) => `割り当て${allocationId}`,
-    devices: "GPU",
+    devices: "GPU番号",
     unnamed: "未指定",
     user: "利用者",
 

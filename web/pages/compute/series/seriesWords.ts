@@ -50,7 +50,7 @@ export const seriesWords = inBoth({
 
     terms: "Terms",
     seller: "Seller",
-    devices: "GPUs of the lot",
+    devices: "GPU numbers in the lot",
     evidence: "Evidence class",
     energy: "Energy per GPU-hour",
     flexibility: "May be curtailed",
@@ -120,7 +120,7 @@ export const seriesWords = inBoth({
 
     terms: "条件",
     seller: "売り手",
-    devices: "ロット内のGPU",
+    devices: "ロット内のGPU番号",
     evidence: "証拠レベル",
     energy: "GPU時間あたりの電力量",
     flexibility: "出力抑制の上限",
