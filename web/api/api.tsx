@@ -143,7 +143,7 @@ const ASKING = {
   staleTime: 2000,
   refetchInterval: pacedInterval(30_000),
   retry: isWorthAnother,
-  retryDelay: 800,
+  retryDelay: (_count: number, error: Error) => 1000 * ((error instanceof ApiProblem && error.retrySec) || 0.8),
 } as const;
 
 /** The first part of every query's key. */

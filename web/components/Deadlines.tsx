@@ -101,9 +101,9 @@ function Task({ deadline: { what, otherwise, command, blanks, page } }: { deadli
   return (
     <Stack gap={4} ta="start" style={{ overflowWrap: "anywhere" }}>
       <Anchor component={Link} href={`/${page}`} size="sm" fw={600}>
-        {sentence(what[language])}
+        {withCommands(sentence(what[language]))}
       </Anchor>
-      <Hint>{sentence(otherwise[language])}</Hint>
+      <Hint>{withCommands(sentence(otherwise[language]))}</Hint>
       {command !== null && (
         <details>
           <Text component="summary" size="xs" py={4} style={{ cursor: "pointer" }}>
@@ -138,4 +138,9 @@ function Copy({ value, label }: { value: string; label: string }) {
       )}
     </CopyButton>
   );
+}
+
+/** A text whose commands stand between backticks. */
+function withCommands(text: string) {
+  return text.split("`").map((part, place) => (place % 2 === 0 ? part : <code key={part}>{part}</code>));
 }

@@ -5,6 +5,7 @@ import { roundedWealth } from "../../../server/wording/portfolioFigures.ts";
 import type { Portfolio, Wealth } from "../../../server/schemas/money.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
+import { useWholeList } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
@@ -15,6 +16,7 @@ import { priceText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { toneOf } from "../../../server/actions/markets.ts";
 import { useOwn } from "../../own.ts";
+import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
 import { knownSum } from "./figures.ts";
 import { To } from "./PositionActions.tsx";
 import { portfolioWords } from "./portfolioWords.ts";
@@ -96,6 +98,8 @@ type Loan = Portfolio["loans"][number];
 function LoansTable({ portfolio: { loans, wealth } }: { portfolio: Portfolio }) {
   const words = useWords(portfolioWords);
   const { language } = useLanguage();
+  const titleOf = useTrancheTitle();
+  const markets = useWholeList("/v1/markets", "after", { query: { limit: 200 } }).data;
   if (loans.length === 0) return null;
   const money = (title: string, field: "supplyAssets" | "borrowAssets"): Column<Loan> => ({
     key: field,
@@ -110,7 +114,11 @@ function LoansTable({ portfolio: { loans, wealth } }: { portfolio: Portfolio }) 
     {
       key: "market",
       title: words.market,
-      cell: ({ marketId, symbol }) => <Link href={`/markets/${marketId}`}>{symbol || words.market}</Link>,
+      cell: ({ marketId, symbol }) => (
+        <Link href={`/markets/${marketId}`}>
+          {titleOf(markets?.find(({ id }) => id === marketId)?.params.collateralToken) ?? (symbol || words.market)}
+        </Link>
+      ),
     },
     money(words.lent, "supplyAssets"),
     money(words.debt, "borrowAssets"),

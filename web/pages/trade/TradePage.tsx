@@ -138,7 +138,7 @@ function TradedPlace({ of }: { of: TradedClass }) {
               { value: "order", label: words.later },
             ]}
           />
-          {form === "order" ? (
+          {form === "order" && facility.state !== "Closed" ? (
             <OrderForm formatter={formatter} facility={facility.address} classIndex={tranche.classIndex} />
           ) : facility.state === "Raising" ? (
             // Only the facility's page has the cautions, the listed lots and the prospectus that a subscriber needs.
@@ -173,6 +173,8 @@ function TradedPlace({ of }: { of: TradedClass }) {
             {() => <BookTables book={book} formatter={formatter} />}
           </Answered>
         </Section>
+      </Grid.Col>
+      <Grid.Col span={12}>
         <OwnOrders formatter={formatter} />
         <Trades formatter={formatter} />
       </Grid.Col>
