@@ -32,15 +32,15 @@ export function useUnitText(): (unit: string) => string {
 }
 
 /** Rewrites a sentence that the command line prints too, so that its figures look like the page's. */
-export function useSentence(): (text: string) => string {
+export function useSentence(spoken?: "en"): (text: string) => string {
   const signs = useSigns();
   const { language } = useLanguage();
-  return (text) => sentenceText(text, language, signs);
+  return (text) => sentenceText(text, spoken ?? language, signs);
 }
 
 /** The same for a sentence about a deal file. Its dollars get their token's symbol, if only one is listed. */
-export function useDealSentence(): (text: string) => string {
-  const sentence = useSentence();
+export function useDealSentence(spoken?: "en"): (text: string) => string {
+  const sentence = useSentence(spoken);
   const tokens = useAnswer("/v1/currencies").data?.items.filter(({ code }) => code === "USD");
   return (text) => sentence(withDollarsAs(text, tokens?.length === 1 ? tokens[0]!.assetSymbol : "USD"));
 }

@@ -76,7 +76,7 @@ export const gpuWords = inBoth({
     plainTitle: "全GPUの稼働状況",
     hour: (day, from, to) => `${day} ${from}〜${to}（UTC）`,
     lastReport: (time) => `更新待ち：最終報告は${time}`,
-    halted: (time) => `不備が証明されたため停止中：${time}の報告は取り消される場合があります`,
+    halted: (time) => `不備が立証されたため停止中：${time}の報告は取り消される場合があります`,
     lead: "。GPUを選ぶと、署名付きの計測値を検証できます。賃料の支払いを保証するものではありません。",
     lotsLead: "。ロットとGPUを選ぶと、計測値を検証できます。賃料の支払いを保証するものではありません。",
     sample: "サンプルデータ",
@@ -119,7 +119,7 @@ export const gpuWords = inBoth({
     byUse: "高さは使用率",
     byEfficiency: (best) =>
       `高さは1 MWh（ホスト・冷却を含む）あたりの使用GPU時間（最大${best}）。負荷が軽いほど高くなります。`,
-    doubts: { Frozen: "二重登録により凍結中", Disputed: "異議申立あり", Unattested: "未証明" },
+    doubts: { Frozen: "二重登録により凍結中", Disputed: "異議申立あり", Unattested: "監査人の証明なし" },
     height: "表示する指標",
     useSwitch: "稼働",
     efficiency: "電力効率",

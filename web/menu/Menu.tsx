@@ -19,12 +19,13 @@ const isMain = (role: PortalRole): role is keyof typeof MAIN_ROLES => role in MA
 /** The header's two rows: the main roles and the account's own, then the pages of one role and the next step. */
 export function Menu({ brand, switches }: { brand: ReactNode; switches: ReactNode }) {
   const words = useWords(shellWords);
-  const current = menuHrefOf(useLocation()[0]);
+  const [path] = useLocation();
   const { roles: own, isLoading } = useRoles();
   const { linksOf, isLoading: lacksModules } = useMenu();
   const roles = PORTAL_ROLES.filter((role) => linksOf(role).length > 0);
-  const ofPage = roles.find((role) => MENU[role].some(({ href }) => href === current));
-  const shown = ofPage ?? own[0] ?? "investor";
+  const ofPage = roles.find((role) => MENU[role].some(({ href }) => href === menuHrefOf(path)));
+  const isBorrower = path.startsWith("/sponsor/") && own.includes("operator") && !own.includes("sponsor");
+  const shown = isBorrower ? "operator" : (ofPage ?? own[0] ?? "investor");
   const unfolded = roles.filter((role) => isMain(role) || role === shown || own.includes(role));
   const folded = roles.filter((role) => !unfolded.includes(role)).map((name) => ({ ...linksOf(name)[0]!, name }));
   const acting = own.includes(shown) ? shown : own[0];

@@ -156,13 +156,13 @@ function OneDate({ date, replayed, facility }: DateProps & { date: ReplayedDate 
       <Section title={timeText(date.dueAt, language, true)}>
         <Figures>
           <Figure label={words.cash} note={words.cashNote}>
-            <Amount assets={date.cashAssets} {...money} isShort />
+            <Amount assets={date.cashAssets} {...money} />
           </Figure>
           {shown.map(
             ([label, beside]) =>
               beside !== undefined && (
                 <Figure key={label} label={label} note={<Mark beside={beside} />} tone={toneOf(beside)}>
-                  <Amount assets={beside.modelled} {...money} isShort />
+                  <Amount assets={beside.modelled} {...money} />
                 </Figure>
               ),
           )}

@@ -49,7 +49,9 @@ export default function LesseePage() {
       {money !== undefined && leaseId === null && (
         <>
           {account === undefined ? (
-            <Empty title={words.connect}>{words.connectHint}</Empty>
+            <div className="section card">
+              <Empty title={words.connect}>{words.connectHint}</Empty>
+            </div>
           ) : (
             <Own account={account} money={money} onChoose={choose} />
           )}

@@ -96,7 +96,7 @@ export default function FleetPage() {
             >
               <Tabs.List mb="lg" aria-label={words.title}>
                 {panels.map(([name]) => (
-                  <Tabs.Tab key={name} value={name}>
+                  <Tabs.Tab key={name} value={name} miw={{ base: "30%", xs: 0 }}>
                     {words.tabs[name as keyof typeof words.tabs]}
                   </Tabs.Tab>
                 ))}

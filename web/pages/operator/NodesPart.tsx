@@ -38,12 +38,12 @@ export function NodesPart({ operator }: { operator: string | undefined }) {
         rowKey={({ nodeId }) => nodeId}
         listHref={hrefOf("/v1/nodes", { query })}
         columns={[
+          { title: words.node, sortBy: (row) => BigInt(row.nodeId), cell: ({ nodeId }) => nodeId },
           {
             title: words.host,
             sortBy: ({ nodeId }) => hostnames.get(nodeId) ?? "",
             cell: ({ nodeId }) => hostnames.get(nodeId) ?? "—",
           },
-          { title: words.node, sortBy: (row) => BigInt(row.nodeId), cell: ({ nodeId }) => nodeId },
           {
             title: words.lot,
             sortBy: ({ lotId }) => BigInt(lotId ?? 0),

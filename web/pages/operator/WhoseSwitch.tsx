@@ -10,7 +10,7 @@ interface WhoseSwitchProps {
 export function WhoseSwitch({ words, isMine, onChoose }: WhoseSwitchProps) {
   return (
     <SegmentedControl
-      size="xs"
+      bg="var(--line)"
       aria-label={words.whose}
       value={isMine ? "mine" : "everyone"}
       onChange={(value) => onChoose(value === "mine")}

@@ -70,7 +70,7 @@ export const agentWords = inBoth({
     hostLead:
       "ホストを選択してください。サインイン中で、ここで登録したか rackbond operator hosts を実行した場合は、ホスト名が表示されます。",
     lot: "ロット",
-    lotOption: (id: string, model: string, gpus: string) => `ロット${id} · ${model} · ${gpus} GPU`,
+    lotOption: (id: string, model: string, gpus: string) => `ロット${id} · ${model} · ${gpus}基`,
     node: "ノード",
     nodeOption: (host: string, id: string, boards: string) => `${host} · ノード${id} · ${boards}基`,
     ofKey: (key: string) => `鍵${key}`,

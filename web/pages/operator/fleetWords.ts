@@ -86,7 +86,6 @@ export const fleetWords = inBoth({
     noMeter: "Not reported yet",
     noMeterHint:
       "A lot reports after an auditor has attested its GPUs (level 1). The first reading of an agent appears here within the hour and is final a day later.",
-    utilization: "Utilization",
     utilizationChart: (id: string) => `Use and compute activity of lot ${id}`,
     powerChart: (id: string) => `Power of lot ${id}`,
     facilityPower: "Facility power",
@@ -199,8 +198,8 @@ export const fleetWords = inBoth({
     vacant: "リースなし",
     state: "状態",
     inService: "供用開始",
-    showLot: (id: string) => `ロット${id}のテレメトリを表示`,
-    telemetryTitle: (id: string) => `ロット${id}のテレメトリ`,
+    showLot: (id: string) => `ロット${id}の計測値を表示`,
+    telemetryTitle: (id: string) => `ロット${id}の計測値`,
     telemetryLead: "オラクルが署名した1時間ごとの値です。請求には確定した時間だけが使われます。",
     reporting: "報告したGPU",
     reportingOf: (some: string, all: string) => `${some} / ${all}`,
@@ -219,7 +218,6 @@ export const fleetWords = inBoth({
     noMeter: "まだ報告がありません",
     noMeterHint:
       "監査人がGPUを証明する（レベル1）と、ロットの報告が始まります。エージェントの最初の計測値は1時間以内にここに表示され、その1日後に確定します。",
-    utilization: "稼働率",
     utilizationChart: (id: string) => `ロット${id}の使用率と演算稼働率`,
     powerChart: (id: string) => `ロット${id}の電力`,
     facilityPower: "施設電力",

@@ -34,6 +34,7 @@ export function NewDeal({ startOn }: { startOn: string }) {
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
   const sentence = useDealSentence();
+  const english = useDealSentence("en");
   const [typed, setTyped] = useState(() => firstTyped(startOn));
   const [file, setFile] = useState<string>();
   const forget = useRef<() => void>(null);
@@ -87,7 +88,7 @@ export function NewDeal({ startOn }: { startOn: string }) {
           )}
           {notes.map((note, index) => (
             <Text key={index} size="sm" lang="en" className="warn">
-              {sentence(note)}
+              {english(note)}
             </Text>
           ))}
           {deal !== undefined && (
@@ -99,7 +100,10 @@ export function NewDeal({ startOn }: { startOn: string }) {
                 data-testid="terms"
                 style={{ whiteSpace: "pre-wrap", overflowWrap: "anywhere" }}
               >
-                {summary.map(sentence).join("\n")}
+                {summary
+                  .map(english)
+                  .join("\n")
+                  .replaceAll(/\n(?! )/g, "\n\n")}
               </Text>
             </Fold>
           )}

@@ -71,9 +71,11 @@ function Queue() {
   });
   if (readChain === undefined)
     return (
-      <Empty title={words.connect}>
-        <Link href="/deadlines">{words.public}</Link>
-      </Empty>
+      <div className="section card">
+        <Empty title={words.connect}>
+          <Link href="/deadlines">{words.public}</Link>
+        </Empty>
+      </div>
     );
   if (data === undefined) return error === null ? <Loading /> : <WalletFailure error={error} />;
   const isOwn = ({ accounts }: QueueItem) => accounts.some((one) => one.toLowerCase() === account);

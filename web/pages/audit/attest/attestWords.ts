@@ -71,7 +71,7 @@ export const attestWords = inBoth({
     evidence: "証拠レベル",
     site: "拠点",
     root: "識別子ルート",
-    list: "監査人の一覧",
+    list: "お手元の棚卸表",
     listLead:
       "表計算ソフトで保存したCSVファイルです。uuid列かserial列、またはその両方が必要です。model列またはname列は、ロットのモデルと照合します。行の順序は問いません。ファイルはブラウザの外に送信されません。",
     unusedColumns: (titles: string) => `次の列は使用されません：${titles}`,

@@ -6,7 +6,7 @@ export const duplicatesWords = inBoth({
   en: {
     title: "Double registrations",
     lead: "Your browser compares the published GPUs of all active lots, and the former lists that still count. Anyone can prove a double registration on the chain. The contracts decide which lot is the copy, and you see that before you send anything.",
-    none: "No GPU is registered twice",
+    none: "No double registration was found",
     noneHint: (gpus: string, lots: string) =>
       `${counted(gpus, "GPU")} of ${counted(lots, "lot")} ${plural(gpus, "was", "were")} compared by their registered names.`,
     found: (count: string) => `Double registrations: ${count}`,
@@ -58,7 +58,7 @@ export const duplicatesWords = inBoth({
   ja: {
     title: "二重登録",
     lead: "有効なすべてのロットの公開されたGPUと、判定の対象に残る過去の一覧を、ブラウザ内で比較します。二重登録は誰でもチェーン上で証明できます。どちらのロットが複製かはコントラクトが判定し、その結果は送信前に表示されます。",
-    none: "二重に登録されたGPUはありません",
+    none: "二重登録は見つかりませんでした",
     noneHint: (gpus: string, lots: string) => `${lots}個のロットのGPU ${gpus}基を、登録名で比較しました。`,
     found: (count: string) => `二重登録：${count}件`,
     uncompared: (lots: string) => `ロット${lots}はGPUの一覧を読み込めないため、比較していません。`,

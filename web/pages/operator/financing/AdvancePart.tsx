@@ -101,12 +101,12 @@ export function AdvancePart({ lot, advance, money }: AdvancePartProps) {
               <Lines lines={[words.offerHint(String(advance.minEvidenceClass)), ...cautions]} />
               <Group gap="xs">
                 {isOperator && stage === "Open" && (
-                  <ActionButton variant="default" action={actions.offer}>
+                  <ActionButton variant="default" mt="xs" action={actions.offer}>
                     {isSale ? words.sell : words.offer}
                   </ActionButton>
                 )}
                 {isOperator && stage === "Offered" && (
-                  <ActionButton variant="default" action={actions.withdrawOffer}>
+                  <ActionButton variant="default" mt="xs" action={actions.withdrawOffer}>
                     {words.withdrawOffer}
                   </ActionButton>
                 )}

@@ -201,7 +201,7 @@ function TermSheet({ proposal, missing, deposit, hasCredential, isStale }: TermS
               <List.Item key={line}>{sentence(line)}</List.Item>
             ))}
           </List>
-          <Button variant="default" size="xs" mt="sm" onClick={save}>
+          <Button variant="default" size="xs" my="sm" onClick={save}>
             {saveDeal}
           </Button>
         </Fold>

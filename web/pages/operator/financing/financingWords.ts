@@ -136,7 +136,7 @@ export const financingWords = inBoth({
     register: "ハードウェアを登録",
     lot: "ロット",
     ofLot: (id: string) => `ロット${id}`,
-    lotOption: (id: string, model: string, gpus: string) => `ロット${id} · ${model} · ${gpus} GPU`,
+    lotOption: (id: string, model: string, gpus: string) => `ロット${id} · ${model} · ${gpus}基`,
     noFacilities: "現在ロットを受け付けている案件はありません",
     noFacilitiesHint: "案件は、募集の終了から投資家への支払い開始までロットを受け付けます。",
     sponsor: "スポンサー",

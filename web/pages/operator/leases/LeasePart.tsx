@@ -48,7 +48,7 @@ export function LeasePart({ leaseId }: { leaseId: string }) {
             <InvoicesPart of={{ lease: leaseId }} />
             {data.settledCount < data.endCount && (
               <Section title={words.prepay} lead={words.prepayLead(moneyOf(data).unit)}>
-                <Stack maw={360} gap="xs">
+                <Stack maw={440} gap="xs">
                   <ActionForm action={prepayRent} fixed={{ lease: leaseId }} />
                 </Stack>
               </Section>
@@ -146,19 +146,19 @@ function EarlyEnd({ lease: { endAt, endCause } }: { lease: Lease }) {
 function Sums({ lease, money }: LeaseProps) {
   const words = useWords(leasesWords);
   const { language } = useLanguage();
-  const short = (assets: string) => <Amount assets={assets} {...money} isShort />;
+  const shown = (assets: string) => <Amount assets={assets} {...money} />;
   return (
     <Figures perRow={6}>
       <Figure label={words.periods}>
         {words.ofPeriods(countText(lease.settledCount, language), countText(lease.endCount, language))}
       </Figure>
-      <Figure label={words.invoiced}>{short(lease.invoicedAssets)}</Figure>
-      <Figure label={words.paid}>{short(lease.paidAssets)}</Figure>
+      <Figure label={words.invoiced}>{shown(lease.invoicedAssets)}</Figure>
+      <Figure label={words.paid}>{shown(lease.paidAssets)}</Figure>
       <Figure label={words.owed} tone={lease.owedAssets === "0" ? undefined : "bad"}>
-        {short(lease.owedAssets)}
+        {shown(lease.owedAssets)}
       </Figure>
-      <Figure label={words.escrow}>{short(lease.prepaidAssets)}</Figure>
-      <Figure label={words.deposit}>{short(lease.depositAssets)}</Figure>
+      <Figure label={words.escrow}>{shown(lease.prepaidAssets)}</Figure>
+      <Figure label={words.deposit}>{shown(lease.depositAssets)}</Figure>
     </Figures>
   );
 }

@@ -87,7 +87,7 @@ export const draftWords = inBoth({
     currency: "通貨",
     noIndex: "この通貨の計算指数はまだありません。キーパーが作成しますので、30分後に再度お試しください。",
     lot: "ロット",
-    lotOption: (id: string, model: string, gpus: string) => `ロット${id} · ${model} · ${gpus} GPU`,
+    lotOption: (id: string, model: string, gpus: string) => `ロット${id} · ${model} · ${gpus}基`,
     noLots: "リースできる空きロットがありません",
     lessee: "リース先",
     lesseeHint: "リース先のアカウントまたはウォレットコントラクト",

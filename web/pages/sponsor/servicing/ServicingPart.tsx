@@ -125,7 +125,10 @@ function SheetRows({ table: { heads, rows, firstFigure = Infinity } }: { table: 
     isFigure: place >= firstFigure,
     wraps: place < firstFigure && rows.some(({ cells }) => place === 0 || cells[place]!.length > SHORT_LENGTH),
     cell: ({ cells, account, isAmiss, isTotal }) => (
-      <span className={isAmiss ? "bad" : undefined} style={isTotal ? { fontWeight: 600 } : undefined}>
+      <span
+        className={isAmiss ? "bad" : undefined}
+        style={{ fontWeight: isTotal ? 600 : undefined, whiteSpace: place >= firstFigure ? "nowrap" : undefined }}
+      >
         {sentence(cells[place]!)}
         {place === 0 && account && (
           <>
