@@ -27,7 +27,7 @@ describe("a lessee", function () {
   const leases = () => stage.job.program.contracts.leases;
   const status = async () => (await leases().lease(leaseId)).status;
   const button = (name: string, on = page) => on.getByRole("button", { name, exact: true });
-  const nextStep = (text: string) => page.getByRole("group", { name: "Lessee" }).getByText(text);
+  const nextStep = (text: string) => page.getByTestId("next-step").getByText(text);
   const saved = async (name: string) => {
     const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("link", { name }).click()]);
     return await download.path();

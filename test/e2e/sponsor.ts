@@ -132,6 +132,7 @@ describe("a sponsor", function () {
     await lookAt(page, "sponsor-proposed");
 
     await stage.answer();
+    await page.reload(); // closes the folds that were opened to look at the page
     await page.getByTestId("prospectus-open").waitFor();
     expect(await page.locator("main [aria-current=step]").getAttribute("data-testid")).to.equal("prospectus-open");
     expect(await page.locator("main").innerText()).not.to.match(/rackbond \w|must run the agent|giveCover/);
