@@ -112,7 +112,7 @@ describe("an operator with hardware of its own", function () {
 
   it("reads in the fleet's summary what its rows say", async () => {
     await page.goto("/operator");
-    for (const [name, row] of Object.entries({ Deposits: "too small", Nodes: "not reported yet" })) {
+    for (const [name, row] of Object.entries({ Deposits: "too small", Hosts: "not reported yet" })) {
       await page.getByRole("tab", { name }).click();
       await page.getByText(row, { exact: true }).waitFor();
     }
@@ -120,7 +120,7 @@ describe("an operator with hardware of its own", function () {
     for (const line of [
       "No auditor has attested",
       "The performance deposit is too small",
-      "Not all nodes are reporting",
+      "Not all hosts are reporting",
     ])
       await alerts.getByText(line).waitFor();
     await page.locator("#gpus").getByText("0 of 4").first().waitFor();

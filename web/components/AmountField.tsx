@@ -76,7 +76,7 @@ export function AmountField(props: AmountFieldProps) {
   const isOver = most !== undefined && input.units !== undefined && input.units > most;
   const textOf = (units: bigint) => withSigns(`${amountText(units, decimalCount, language)} ${unit}`, signs);
   // A large field spells out only an amount whose digits are hard to count.
-  const isSpelled = language === "en" && (!isLarge || /^\d{5}/.test(input.text));
+  const isSpelled = language === "en" && unit !== "%" && (!isLarge || /^\d{5}/.test(input.text));
   const inWords =
     isSpelled && input.units !== undefined ? `${amountWords(input.units, decimalCount)} ${unit}` : undefined;
   const namesAll = all !== undefined && !(isLarge && hint !== undefined && all === most);

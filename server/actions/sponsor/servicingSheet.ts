@@ -81,6 +81,7 @@ interface Flow {
   readonly assets: bigint;
   readonly account?: string | null;
   readonly unpaidAssets?: bigint;
+  readonly isDebt?: boolean;
 }
 
 function forecastPart(sheet: Sheet): SheetPart {
@@ -123,9 +124,10 @@ function forecastPart(sheet: Sheet): SheetPart {
 function receiverOf(
   { facility: { borrower, classes }, words, reader }: Sheet,
   { kind, subjectIndex, payee }: DateForecast["steps"][number] & { kind: keyof Sheet["words"]["steps"] },
-): Pick<Flow, "label" | "account"> {
+): Pick<Flow, "label" | "account" | "isDebt"> {
+  const senior = words.senior(classes.length > 2 ? subjectIndex + 1 : null);
   if (kind === "Interest" || kind === "Principal" || kind === "Turbo")
-    return { label: words.toLenders(words.steps[kind], words.senior(classes.length > 2 ? subjectIndex + 1 : null)) };
+    return { label: words.toLenders(words.steps[kind], senior), isDebt: true };
   const isOwn = payee === null ? reader?.hasEquity : payee.toLowerCase() === reader?.account.toLowerCase();
   if (isOwn !== true) return { label: words.steps[kind], account: payee };
   return { label: words.toYou(words.own[kind === "Fee" && payee === borrower ? "costs" : kind]) };
@@ -133,15 +135,17 @@ function receiverOf(
 
 function flowTable({ words, money, facility }: Sheet, heads: readonly string[], flows: readonly Flow[]): SheetTable {
   const shown = flows.filter(({ assets, unpaidAssets = 0n }) => assets + unpaidAssets > 0n);
-  const rounded = roundedParts(
-    shown.map(({ assets }) => assets),
-    facility.assetDecimalCount,
-  );
+  // The debt service is rounded by itself, because its sum is also shown as the next payment.
+  const [debts, others] = [shown.filter(({ isDebt }) => isDebt), shown.filter(({ isDebt }) => !isDebt)];
+  const assetsOf = (some: readonly Flow[]) => some.map(({ assets }) => assets);
+  const debtParts = roundedParts(assetsOf(debts), facility.assetDecimalCount);
+  const otherParts = roundedParts(assetsOf(others), facility.assetDecimalCount, sum(assetsOf(debts)));
+  const rounded = shown.map(({ isDebt }) => (isDebt ? debtParts : otherParts).shift());
   const rows = shown.map(({ label, account = null, unpaidAssets = 0n }, place) => {
     const cells = [label, money(rounded[place]!), unpaidAssets > 0n ? money(unpaidAssets) : ""].slice(0, heads.length);
     return { cells, account, isAmiss: unpaidAssets > 0n };
   });
-  const total = [words.total, money(sum(shown.map(({ assets }) => assets))), ""].slice(0, heads.length);
+  const total = [words.total, money(sum(assetsOf(shown))), ""].slice(0, heads.length);
   return { heads, firstFigure: 1, rows: [...rows, { cells: total, isTotal: true }] };
 }
 

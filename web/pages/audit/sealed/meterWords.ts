@@ -8,7 +8,7 @@ export const meterWords = inBoth({
     lead: "A sealed host signs a commitment instead of its figures. Your browser checks from public files that the commitments add up to the lot's meter. With a viewing key, it also opens and checks the hidden figures.",
     choice: "Lot and hour",
     walletHint:
-      "Your wallet reads the reports and the nodes' keys. This server still names the lot's site and the report before.",
+      "Your wallet reads the reports and the node keys. This server still names the lot's site and the report before.",
     keys: "Viewing key (optional)",
     failed: "The hour could not be checked",
     absent: "No report of this hour has this lot",
@@ -31,7 +31,7 @@ export const meterWords = inBoth({
       "These steps do not check that the GPUs are the registered ones. The proof of a GPU-hour and rackbond audit do.",
     steps: {
       publication: "The published files match the reports",
-      signatures: "Each node signed its reading",
+      signatures: "Each host signed its reading",
       readings: "The public figures follow the rules",
       sum: "The commitments add up to the totals",
       meter: "The meter follows from the totals",
@@ -40,8 +40,8 @@ export const meterWords = inBoth({
     },
     hints: {
       publication: "The readings and totals of this hour and the one before it lead to each report's dataHash.",
-      signatures: "Each signature was made with the key that the registry has for the node.",
-      readings: "They are within their bounds, and each reading continues its node's last one.",
+      signatures: "Each signature was made with the key that the registry has for the host.",
+      readings: "They are within their bounds, and each reading continues its host's last one.",
       sum: "The sum of the hosts' commitments is the commitment to the published totals. One unit more or less fails.",
       meter: "The meter before, the totals and the open readings give the meter in the report.",
       hidden: "Each opened reading matches its commitment, is within its bounds, and has no counter that fell.",
@@ -78,7 +78,7 @@ export const meterWords = inBoth({
     stepsLead: "GPUが登録されたものかどうかは、ここでは確認しません。GPU時間の証明か rackbond audit で確認できます。",
     steps: {
       publication: "公開ファイルが報告と一致する",
-      signatures: "各ノードが計測値に署名した",
+      signatures: "各ホストが計測値に署名した",
       readings: "公開された数値が規則に従っている",
       sum: "コミットメントの和が合計値と一致する",
       meter: "合計値からメーターが得られる",
@@ -87,8 +87,8 @@ export const meterWords = inBoth({
     },
     hints: {
       publication: "この時間と直前の時間の計測値と合計値から、各報告のdataHashが得られます。",
-      signatures: "各署名は、レジストリに登録されたノードの鍵によるものです。",
-      readings: "数値は範囲内にあり、各計測値はそのノードの前回の計測値に続いています。",
+      signatures: "各署名は、レジストリに登録されたホストの鍵によるものです。",
+      readings: "数値は範囲内にあり、各計測値はそのホストの前回の計測値に続いています。",
       sum: "各ホストのコミットメントの和が、公開された合計値のコミットメントと同じです。1単位でも違えば失敗します。",
       meter: "直前のメーター、合計値、公開の計測値から、報告のメーターが得られます。",
       hidden: "開いた計測値はコミットメントと一致し、範囲内にあり、カウンターは減っていません。",

@@ -16,8 +16,8 @@ export const correctionWords = inBoth({
     // correct
     correctTitle: "Correct the cost or the day",
     correctLead:
-      "The registry never changes a lot. So the lot is retired, and registered again with the same nodes and GPUs under a new id.",
-    againLead: "This lot is retired. Its nodes and GPUs can be registered again under a new id.",
+      "The registry never changes a lot. So the lot is retired, and registered again with the same hosts and GPUs under a new id.",
+    againLead: "This lot is retired. Its hosts and GPUs can be registered again under a new id.",
     cost: "Right cost of the lot",
     day: "Right first day of service",
     badDay: "Enter a day that is not in the future",
@@ -41,8 +41,8 @@ export const correctionWords = inBoth({
       "このサーバーにはロットの識別子がありません。交換が中断された場合は、同じGPUをもう一度入力してください。それ以外の場合は rackbond operator publish で送信してください。",
     correctTitle: "取得原価・供用開始日の訂正",
     correctLead:
-      "レジストリはロットを変更しません。そのためロットを除却し、同じノードとGPUを新しいIDで登録し直します。",
-    againLead: "このロットは除却済みです。ノードとGPUは新しいIDで登録し直せます。",
+      "レジストリはロットを変更しません。そのためロットを除却し、同じホストとGPUを新しいIDで登録し直します。",
+    againLead: "このロットは除却済みです。ホストとGPUは新しいIDで登録し直せます。",
     cost: "正しい取得原価",
     day: "正しい供用開始日",
     badDay: "今日以前の日付を入力してください",

@@ -127,6 +127,14 @@ function Proposed({ lotId }: { lotId: string }) {
       hasCredential: await context.contracts.gate.isVerified(context.account),
     };
   });
+  const { loan, unit } = data?.proposal ?? {};
+  const hints: Record<string, string | number | bigint | undefined> = {
+    amount: loan && unit && loan.principalAssets / 10n ** BigInt(unit.decimalCount),
+    months: loan?.monthCount,
+    coupon: loan && loan.couponBps / 100,
+    powerPrice: loan?.operatingCosts?.powerPerKWh,
+    colocationPrice: loan?.operatingCosts?.colocationPerKWMonth,
+  };
   return (
     <>
       <Fold title={words.changeTerms}>
@@ -136,6 +144,7 @@ function Proposed({ lotId }: { lotId: string }) {
               key={name}
               type={name === "start" ? "date" : "text"}
               label={label[language]}
+              placeholder={hints[name]?.toString()}
               value={typed[name] ?? ""}
               onChange={(event) => setTyped({ ...typed, [name]: event.currentTarget.value })}
             />
