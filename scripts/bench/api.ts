@@ -88,8 +88,8 @@ async function measured({ program, provider }: Job, log: Log): Promise<Row[]> {
       `for ${DURATION_SEC} s on ${cpus().length} cores`,
   );
   log(LIMITED);
-  const run = (durationSec: number) =>
-    Promise.all([loadOf(url, routes, REQUESTS_A_SECOND, durationSec), loadOf(url, papers, paperRate, durationSec)]);
+  const [ask, download] = [clientsOf(url, routes, REQUESTS_A_SECOND), clientsOf(url, papers, paperRate)];
+  const run = (durationSec: number) => Promise.all([ask(durationSec), download(durationSec)]);
   await run(2); // warms up: no code is compiled yet
   const timer = setInterval(() => void provider.send("evm_mine", []).catch(() => undefined), BLOCK_EVERY_MS);
   const [json, files] = await run(DURATION_SEC).finally(() => clearInterval(timer));
@@ -117,10 +117,10 @@ async function measured({ program, provider }: Job, log: Log): Promise<Row[]> {
   ];
 }
 
-async function loadOf(url: string, paths: string[], overallRate: number, duration: number): Promise<Load> {
+/** Clients that keep their thread from the warm-up on. A new thread would count its own start as the server's latency. */
+function clientsOf(url: string, paths: string[], overallRate: number): (duration: number) => Promise<Load> {
   const thread = openApart<LoadJobs>(new URL("./loadThread.ts", import.meta.url));
-  const options = { url, connections: CONNECTION_COUNT, overallRate, duration };
-  return await thread.run("load", options, paths).finally(() => thread.stop());
+  return (duration) => thread.run("load", { url, connections: CONNECTION_COUNT, overallRate, duration }, paths);
 }
 
 function logLoad(name: string, { latency, routes, timeoutCount }: Load, log: Log): void {

@@ -11,6 +11,7 @@ import { atOneBlock } from "../readmodel/asOf.ts";
 import { csvOf } from "./csv.ts";
 import type { Api } from "./http.ts";
 import { openKeptAnswers, type Answer, type AnswerCounts } from "./keptAnswers.ts";
+import { isBudgeted } from "./nodeBudget.ts";
 import { tooMany } from "./problems.ts";
 import type { CoinSources } from "./tables/coins.ts";
 import { tableOf, type Table } from "./tables/table.ts";
@@ -74,7 +75,7 @@ export function answering(
     const isKept = ({ viewer }: FastifyRequest) =>
       !isLive && (!isPrivate || (isKeptWithoutViewer && viewer === undefined));
     const countMaking = makingLimit(app, route.config?.madePerMinute);
-    const isRenewable = !isPaper && countMaking === undefined && route.config?.budgeted === undefined;
+    const isRenewable = !isPaper && countMaking === undefined;
 
     const make = async (
       request: FastifyRequest,
@@ -122,7 +123,7 @@ export function answering(
       return await kept.answerFor(inputs, {
         make: () => make(request, reply, form),
         mayBeStale: !isPaper,
-        renew: isRenewable && form === "json" ? renew : undefined,
+        renew: isRenewable && !isBudgeted(request) && form === "json" ? renew : undefined,
       });
     };
 

@@ -63,10 +63,14 @@ export function nodeBudget(
   };
 
   app.addHook("preHandler", (request, _reply, done) => {
-    const { budgeted } = request.routeOptions.config;
-    const isCounted = typeof budgeted === "object" ? budgeted.with in (request.query as object) : budgeted === true;
-    if (isCounted) allowances.run(allowanceOf(request, isReading(request) ? "pages" : "actions"), done);
+    if (isBudgeted(request)) allowances.run(allowanceOf(request, isReading(request) ? "pages" : "actions"), done);
     else done();
   });
   return allowanceOf;
+}
+
+/** Whether a request's calls of the node count against its client's budget. */
+export function isBudgeted({ routeOptions, query }: FastifyRequest): boolean {
+  const { budgeted } = routeOptions.config;
+  return typeof budgeted === "object" ? budgeted.with in (query as object) : budgeted === true;
 }

@@ -39,7 +39,7 @@ import { classPrice, indexDaysBefore, indexPrices } from "./markets/prices.ts";
 import { batchesAfter, holdingsNow, requestsOf, vaultNow } from "./markets/vault.ts";
 import { keyOf, openRecent } from "./recent.ts";
 import type { Store } from "../store/store.ts";
-import { notedHead, viewsOf } from "./views.ts";
+import { sharedHead, viewsOf } from "./views.ts";
 
 export interface ChainOptions {
   readonly store: Store;
@@ -71,7 +71,7 @@ const NONE: ReadonlySet<bigint> = new Set();
  */
 export function tradingSources({ store, provider, deployment }: ChainOptions) {
   const view = viewsOf(store);
-  const recent = openRecent(() => notedHead(store.db));
+  const recent = openRecent(sharedHead(store.db));
   const contractsOf = (head: BlockRow): Contracts => contractsAfter(provider, deployment.addresses, head);
   let domain: Domain | undefined;
   const orderDomain = async (contracts: Contracts): Promise<Domain> =>

@@ -15,6 +15,7 @@ import type { NodeProvider } from "./logs/nodeLogs.ts";
 import { visitorLogs } from "./logs/visitorLogs.ts";
 import { newestEpochs } from "./telemetry/epochs.ts";
 import { happeningsAfter } from "./stream.ts";
+import { sharedRead } from "../base/sharedRead.ts";
 import { eventSql } from "../chain/eventFields.ts";
 import { headBlock, type View } from "../chain/events.ts";
 import type { Follower } from "../chain/follow.ts";
@@ -178,12 +179,12 @@ export function platformSources({ store, follower, deployment, provider, view }:
      * How many prospectuses and texts of statements there are, whichever program on this database took them. None is
      * ever changed or removed, so an equal count means equal documents.
      */
-    async documentCount(): Promise<bigint> {
+    documentCount: sharedRead(async () => {
       const { rows } = await store.db.query<{ count: bigint }>(
         "select (select count(*) from prospectuses) + (select count(*) from findings) as count",
       );
       return rows[0]!.count;
-    },
+    }),
 
     /** Uses up the nonce of a challenge; false if a program on this database has done so before. */
     useNonce: (nonce: string, endsAt: bigint, nowAt: bigint) => useUp(store.db, nonce, endsAt, nowAt),

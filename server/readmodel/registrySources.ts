@@ -14,7 +14,7 @@ import { openIdentityIndex } from "./registry/identityIndex.ts";
 import { openNameIndex } from "./registry/nameIndex.ts";
 import { accessNow, kindsOf, operationsBefore, rolesNow, type AccessFilter } from "./access/access.ts";
 import { openDeployedCode } from "./access/deployedCode.ts";
-import { alertsNow, type AlertFilter } from "./registry/alerts.ts";
+import { alertsReader, type AlertFilter } from "./registry/alerts.ts";
 import { bondPage, bondsOf, disputesBefore, type BondFilter, type DisputeFilter } from "./registry/bonds.ts";
 import {
   checkedDraft,
@@ -32,7 +32,7 @@ import { lotsOfNodes, waitingPlaces } from "./registry/waitingNodes.ts";
 import { modelsAfter, nodesAfter, sitesAfter, type NodeFilter } from "./registry/sites.ts";
 import { statementsBefore, type StatementFilter } from "./access/statements.ts";
 import { keyOf, openRecent } from "./recent.ts";
-import { notedHead, viewsOf } from "./views.ts";
+import { sharedHead, viewsOf } from "./views.ts";
 
 export interface FactsOptions extends ChainOptions {
   readonly files: Pick<Files, "has" | "open" | "stampOf">;
@@ -44,7 +44,9 @@ export interface FactsOptions extends ChainOptions {
 export function factSources(options: FactsOptions) {
   const { store, provider, deployment, registry } = options;
   const view = viewsOf(store);
-  const recent = openRecent(() => notedHead(store.db));
+  const newest = sharedHead(store.db);
+  const recent = openRecent(newest);
+  const alertsNow = alertsReader();
   const index = openIdentityIndex(options.files);
   const names = openNameIndex(options.files);
   const codeOf = openDeployedCode(provider, deployment.addresses);
@@ -57,7 +59,7 @@ export function factSources(options: FactsOptions) {
     return (domain = domainOf(await leases.eip712Domain()));
   };
   /** The registry at the head. Call it before opening a view: both may wait for a database connection. */
-  const directoryNow = async () => await registry.at((await view((now) => Promise.resolve(now.head))).time);
+  const directoryNow = async () => await registry.at((await newest()).time);
 
   const draftAt = async (draftId: Hex) => {
     const at = await leaseDomain();
@@ -69,7 +71,9 @@ export function factSources(options: FactsOptions) {
     nodes: (page: PageAfter<bigint>, filter: NodeFilter) =>
       recent.of(keyOf("nodes", page, filter), async () => {
         const directory = await directoryNow();
-        const waiting = await waitingPlaces(index, directory, await view((now) => lotsOfNodes(now, filter)));
+        const lots =
+          (filter.lotId ?? filter.operator) === undefined ? [] : await view((now) => lotsOfNodes(now, filter));
+        const waiting = await waitingPlaces(index, directory, lots);
         return await view((now) => nodesAfter(now, directory, page, filter, waiting));
       }),
     models: (page: PageAfter<Hex>) => view((now) => modelsAfter(now, page)),

@@ -1,4 +1,5 @@
 import { Failure } from "../base/failure.ts";
+import { sharedRead } from "../base/sharedRead.ts";
 import { noteBlock } from "./asOf.ts";
 import { headBlock, type BlockRow, type View } from "../chain/events.ts";
 import type { Db } from "../store/db.ts";
@@ -23,4 +24,14 @@ export async function notedHead(db: Db): Promise<BlockRow> {
     throw new Failure("ReadModel_Empty", "no block has been read from the chain yet; try again later");
   noteBlock(head);
   return head;
+}
+
+/** Like `notedHead`, with one query for many callers. */
+export function sharedHead(db: Db): () => Promise<BlockRow> {
+  const read = sharedRead(() => notedHead(db));
+  return async () => {
+    const head = await read();
+    noteBlock(head);
+    return head;
+  };
 }

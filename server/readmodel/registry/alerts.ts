@@ -32,17 +32,29 @@ export interface AlertFilter {
   readonly kind?: Alert["kind"] | undefined;
 }
 
-/** All alerts, the most severe first. Among equally severe ones, the newest come first. */
-export async function alertsNow(view: View, directory: Directory, { operator, kind }: AlertFilter): Promise<Alert[]> {
+/** Returns the query of the alerts. Only those of nodes can change within a block, so the others are read once for each. */
+export function alertsReader(): (view: View, directory: Directory, filter: AlertFilter) => Promise<Alert[]> {
+  let kept: { hash: string; alerts: Alert[] } | undefined;
+  return async (view, directory, filter) => {
+    const { hash } = view.head;
+    if (kept?.hash !== hash) kept = { hash, alerts: await chainAlerts(view) };
+    return ranked([...kept.alerts, ...(await nodeAlerts(view, directory, filter.operator))], filter);
+  };
+}
+
+async function chainAlerts(view: View): Promise<Alert[]> {
   const lots = await lotsAfter(view, { limit: MAX_COUNT * 10 });
-  const all = [
+  return [
     ...(await haltAlerts(view)),
     ...(await freezeAlerts(view, lots)),
     ...(await disputeAlerts(view)),
     ...(await bondAlerts(view, lots)),
     ...lots.flatMap((lot) => evidenceAlerts(lot, view.head.time)),
-    ...(await nodeAlerts(view, directory, operator)),
   ];
+}
+
+/** The most severe first. Among equally severe ones, the newest come first. */
+function ranked(all: readonly Alert[], { operator, kind }: AlertFilter): Alert[] {
   return all
     .filter((alert) => operator === undefined || alert.operator === null || alert.operator === operator)
     .filter((alert) => kind === undefined || alert.kind === kind)
