@@ -1,12 +1,13 @@
 import { Button, Group, Stack, TextInput } from "@mantine/core";
-import { useRef, useState } from "react";
+import { useState } from "react";
 import { Link } from "wouter";
+import type { ActionContext } from "../../../../server/actions/action.ts";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import { INVENTORY_DAYS, MAX_INVENTORY_DAYS, type SeenBoard } from "../../../../server/audit/inventory.ts";
 import type { NamedDevice } from "../../../../server/protocol/telemetry/identityTree.ts";
 import { typedCount } from "../../../../server/wording/typedAmount.ts";
 import { ActionButton, type Action } from "../../../action/action.tsx";
-import { planned } from "../../../action/planned.tsx";
+import { contextOf, planned } from "../../../action/planned.tsx";
 import { useWords } from "../../../language.tsx";
 import { saveFile } from "../../../save.ts";
 import { areTooLarge, invoiceFilesOf, InvoicesField } from "../InvoicesField.tsx";
@@ -29,36 +30,41 @@ export function AttestForm({ lot, listed, boards }: AttestFormProps) {
   const dayCount = typedCount(days, 1, MAX_INVENTORY_DAYS) ?? 0;
   const isValid = dayCount > 0;
 
-  const planFile = useRef<File>(undefined);
-  const attesting = planned(
-    words.title,
-    async (context) => {
-      const { planInventory } = await import("../../../../server/actions/auditor/inventory.ts");
-      const inventory = {
-        lotId: BigInt(lot.lotId),
-        identityRoot: lot.identityRoot,
-        listed,
-        boards,
-        dayCount: BigInt(dayCount),
-        invoiceFiles: await invoiceFilesOf(invoices),
-      };
-      const { evidence, evidenceHash, ...plan } = await planInventory(context, inventory);
-      planFile.current = new File([evidence], `${evidenceHash}.ndjson`);
-      return { ...plan, outcome: () => planFile.current! };
-    },
-    (file) => setEvidenceFile(file as File),
-  );
+  const planOf = async (context: ActionContext) => {
+    const { planInventory } = await import("../../../../server/actions/auditor/inventory.ts");
+    const inventory = {
+      lotId: BigInt(lot.lotId),
+      identityRoot: lot.identityRoot,
+      listed,
+      boards,
+      dayCount: BigInt(dayCount),
+      invoiceFiles: await invoiceFilesOf(invoices),
+    };
+    const { evidence, evidenceHash, ...plan } = await planInventory(context, inventory);
+    return { plan, file: new File([evidence], `${evidenceHash}.ndjson`) };
+  };
   const saving = (file: File) => <Button onClick={() => saveFile(file)}>{words.save}</Button>;
-  const ending = () => (
+  const ending = (file: File) => (
     <>
       <div>
         <h2>{words.attested(lot.lotId)}</h2>
         <p className="dim">{words.attestedHint(dayCount)}</p>
       </div>
-      {saving(planFile.current!)}
+      {saving(file)}
     </>
   );
-  const action: Action = { ...attesting, plan: async (...given) => ({ ...(await attesting.plan(...given)), ending }) };
+  const action: Action = {
+    title: words.title,
+    async plan(chain, mined) {
+      const { plan, file } = await planOf(await contextOf(chain));
+      const attesting = planned(
+        words.title,
+        () => Promise.resolve(plan),
+        () => setEvidenceFile(file),
+      );
+      return { ...(await attesting.plan(chain, mined)), ending: () => ending(file) };
+    },
+  };
 
   if (evidenceFile !== undefined)
     return (
