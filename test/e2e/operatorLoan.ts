@@ -190,6 +190,7 @@ describe("an operator's own loan", function () {
   });
 
   it("runs after twenty clicks at most, and adds no other role to the menu", async () => {
+    process.stdout.write(`      ${await clickCount()} clicks\n`);
     expect(await clickCount()).to.be.at.most(MAX_CLICK_COUNT);
     await page.getByTestId("next-step").getByText("Watch your fleet").waitFor();
     expect(await page.getByTestId("next-step").count()).to.equal(1);

@@ -28,7 +28,7 @@ export const gpuWords = inBoth({
     activity: "Compute activity",
     engine: "Engine busy",
     energy: "GPU energy",
-    perMWh: "GPU-hours/site MWh",
+    perMWh: "Hours/site MWh",
     minutes: (count: number) => `${count} min`,
     notKnown: "not known",
     sealed: "sealed",

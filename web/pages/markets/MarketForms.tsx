@@ -11,6 +11,7 @@ import {
 import type { Market } from "../../../server/schemas/markets.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import { assetFacts } from "../../../server/wording/refusals/telling.ts";
+import { shownSum } from "../../../server/wording/shownAmounts.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { IfOpen } from "../../components/IfOpen.tsx";
 import { AmountField, type AmountInput } from "../../components/AmountField.tsx";
@@ -110,7 +111,8 @@ function VerbForm({ market, own, input, verb, formatter }: Omit<MarketFormsProps
   const { words, coin } = formatter;
   const isOfShares = verb === "supplyCollateral" || verb === "withdrawCollateral";
   const most = own === undefined ? undefined : mostFor(verb, market, own);
-  const all = own === undefined ? undefined : mostFor(verb, market, own, calmMostOf);
+  const calm = own === undefined ? 0n : mostFor(verb, market, own, calmMostOf);
+  const all = most !== undefined && calm < most ? shownSum([calm], coin.decimalCount) : most;
   const ask = own === undefined ? undefined : askOf(verb, input, market, own);
   const refusal = ask === undefined || own === undefined ? undefined : outcomeOf(ask, market, own).refusal;
   const { language } = useLanguage();
