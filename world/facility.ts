@@ -94,7 +94,7 @@ export function facilitySettings(addresses: Addresses, cast: Cast, offering: Off
     classes: [
       { name: `${name} Senior A`, symbol: `${symbol}A`, terms: classOf(0, seniorAssets) },
       {
-        name: `${name} Equity`,
+        name: `${name} Residual`,
         symbol: `${symbol}R`,
         terms: classOf(1, costAssets + initialReserveAssets - seniorAssets),
       },

@@ -350,7 +350,10 @@ describe("operator borrow", function () {
       await next(); // the residual class
       // The fee for operating costs is no cost of the loan in the preview of the pledge either.
       const pledge = await next();
-      expect(100 * Number(/Effective yearly rate: ([\d.]+)/.exec(pledge)![1])).to.be.closeTo(loan.allInRateBps, 15);
+      expect(Math.round(100 * Number(/Effective yearly rate: ([\d.]+)/.exec(pledge)![1]))).to.be.closeTo(
+        loan.allInRateBps,
+        15,
+      );
       expect(pledge).to.contain(FORMAT.day(loan.lienEndAt)).and.not.contain("280,000");
       await give(lender, facility, BigInt(loan.principalAssets));
       await send(as(lender).facility(facility).subscribe(0, loan.principalAssets));

@@ -120,7 +120,7 @@ describe("the yield to worst of a live facility", () => {
     const [senior, equity] = [await invest(`${subscribe} 0 ${api}`), await invest(`${subscribe} 1 ${api}`)];
     const [waited, unwaited] = [rateIn(senior, "its deadline"), rateIn(senior, "without the wait")];
     // The money works for about 2.5 years on average, after lying idle for 0.73.
-    expect(waited / unwaited).to.be.closeTo(2.5 / 3.23, 0.03);
+    expect(Math.abs(waited / unwaited - 2.5 / 3.23)).to.be.below(0.03);
     expect(rateIn(equity, "its deadline")).to.be.below(rateIn(equity, "in the base case"));
     expect(senior).to.match(/Loss if[^]+cannot be withdrawn[^]+20\d\d-\d\d-\d\d[^]+minimum/);
     expect(await invest(`${subscribe} 0`)).to.match(/cannot be withdrawn[^]+Add --api/);
