@@ -34,7 +34,7 @@ async function standingFiling(telemetry: Telemetry, epoch: bigint): Promise<Fili
   if (epoch < startEpoch) return none;
   // Without a rollback each epoch is filed once. An older deployment does not report its rollbacks.
   const isOnce = rollbackCount === 0n;
-  let from = await firstBlockSince(provider, Number(epochEndAt(epoch)), [0, head]);
+  let from = await firstBlockSince(provider, Number(epochEndAt(epoch)), [0, head], FIRST_COUNT / 2);
   for (let count = isOnce ? FIRST_COUNT : head + 1; from <= head; count *= 2) {
     const to = Math.min(from + count - 1, head);
     const [submitted, skipped] = await Promise.all([

@@ -97,17 +97,19 @@ export async function blockTimeOf(provider: Provider, number: number): Promise<n
 
 /**
  * The first of some blocks at or after a time, or else the last. Blocks come at about the same intervals, so few have to
- * be looked at.
+ * be looked at. A caller that can use a block up to `slackCount` earlier saves the last requests.
  */
 export async function firstBlockSince(
   provider: Provider,
   at: number,
   [low, high]: readonly [number, number],
+  slackCount = 0,
 ): Promise<number> {
   const timeOf = async (number: number) => (await blockTimeOf(provider, number)) ?? Infinity;
   let [lowAt, highAt] = await Promise.all([timeOf(low), timeOf(high)]);
   if (lowAt >= at) return low;
   for (let turn = 0; high - low > 1; turn++) {
+    if (high - low <= slackCount && Number.isFinite(lowAt)) return low + 1;
     // Every third guess is the midpoint, in case the intervals between blocks vary a lot.
     const share = turn % 3 === 2 || !Number.isFinite(highAt - lowAt) ? 0.5 : (at - lowAt) / (highAt - lowAt);
     const guess = Math.min(high - 1, Math.max(low + 1, low + Math.round((high - low) * share)));

@@ -67,10 +67,21 @@ export function lenderOf(advance: Advance): Lender {
   return { address, name, sponsor, asset, advanceBps, minEvidenceClass, initialReserveAssets, countries };
 }
 
-export async function advanceNow(context: ActionContext, lender: Lender, lotId: bigint): Promise<Advance> {
-  const known = { ...lender, isOlder: await isOlder("facility", context.contracts.facility(lender.address)) };
-  return await advanceOf(context.contracts, known, lotId, await chainTimeAt(context), () =>
-    newestMeterOf(context.contracts, lotId),
+/** `meter` is the lot's newest meter, if the caller has begun to search for it. */
+export async function advanceNow(
+  context: ActionContext,
+  lender: Lender,
+  lotId: bigint,
+  meter?: ReturnType<typeof newestMeterOf>,
+): Promise<Advance> {
+  const { contracts } = context;
+  const known = { ...lender, isOlder: await isOlder("facility", contracts.facility(lender.address)) };
+  return await advanceOf(
+    contracts,
+    known,
+    lotId,
+    await chainTimeAt(context),
+    () => meter ?? newestMeterOf(contracts, lotId),
   );
 }
 

@@ -1,4 +1,5 @@
 import { amountOf } from "../../model/dealFile.ts";
+import { newestMeterOf } from "../../model/financing/covenants.ts";
 import { loanOf } from "../../model/financing/loan.ts";
 import { begun } from "../../protocol/begun.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
@@ -118,6 +119,7 @@ async function appliedLoanIn(context: ActionContext, dossier: Dossier) {
 /** Undefined if the facility lends another amount or at another coupon than its application says. */
 async function raiseOf(context: ActionContext, { deal, operator }: Dossier, address: string, lotId: bigint) {
   const facility = context.contracts.facility(address);
+  const meter = begun(newestMeterOf(context.contracts, lotId));
   const [senior, equity, versionCount, { advances }] = await Promise.all([
     facility.classAt(0),
     facility.classAt(1),
@@ -125,7 +127,12 @@ async function raiseOf(context: ActionContext, { deal, operator }: Dossier, addr
     context.api!.request<Financing>("GET", `v1/lots/${lotId}/financing`),
   ]);
   const listed = advances.find((one) => one.facility === address);
-  const advance = await advanceNow(context, listed ? lenderOf(listed) : await lenderNamed(context, address), lotId);
+  const advance = await advanceNow(
+    context,
+    listed ? lenderOf(listed) : await lenderNamed(context, address),
+    lotId,
+    meter,
+  );
   const { target, couponBps } = deal.classes[0]!;
   const filed = [target, deal.residual.target, deal.reserve.initial].map((text) => amountOf(deal, text));
   const created = [senior.terms.targetAssets, equity.terms.targetAssets, advance.keptAssets];
