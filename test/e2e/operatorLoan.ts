@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ZeroAddress } from "ethers";
+import { id, ZeroAddress } from "ethers";
 import type { Page } from "playwright-core";
 
 import { scaledMs } from "../../server/base/timeLimit.ts";
@@ -86,6 +86,10 @@ describe("an operator's own loan", function () {
     await page.addInitScript(
       'addEventListener("mousedown", () => (sessionStorage.clickCount = Number(sessionStorage.clickCount ?? 0) + 1), true)',
     );
+    // A simulated host's outages follow from its operator's address. The offer's table assumes none, so the key is fixed.
+    const { id: deploymentId } = (await (await page.request.get("/v1/deployment")).json()) as { id: string };
+    const kept = JSON.stringify({ deploymentId, role: "operator", keys: { operator: id("borrower") } });
+    await page.evaluate(`localStorage.setItem("rackbond.demo", ${JSON.stringify(kept)})`);
     await page.reload();
     visitor = await tryAs(first, "operator");
     lotId = await leaseNewLot(stage, visitor, "14000", { model: "H200", cost: "280000" });
