@@ -12,18 +12,19 @@ import { epochEndAt } from "./units.ts";
 /**
  * The filing of an epoch that is on-chain: its report; for a skipped epoch, the skip with the meters of the report
  * before it; an empty one before the first epoch. If an epoch was rolled back and filed again, it is the newest filing.
- * An epoch that is not on-chain, or no longer, is refused.
+ * An epoch that is not on-chain, or no longer, is refused. With `slackCount`, the search for events may begin so many
+ * blocks early, which saves requests for blocks.
  */
-export async function filingAt(telemetry: Telemetry, epoch: bigint): Promise<Filing> {
+export async function filingAt(telemetry: Telemetry, epoch: bigint, slackCount = 0): Promise<Filing> {
   const lastEpoch = await telemetry.lastEpoch();
   if (epoch > lastEpoch) throw new Refusal("Telemetry_NotFiled", { epoch, lastEpoch });
-  return await standingFiling(telemetry, epoch);
+  return await standingFiling(telemetry, epoch, slackCount);
 }
 
 /** The first range of blocks that is searched; the next ones are twice as long each. */
 const FIRST_COUNT = 64;
 
-async function standingFiling(telemetry: Telemetry, epoch: bigint): Promise<Filing> {
+async function standingFiling(telemetry: Telemetry, epoch: bigint, slackCount = 0): Promise<Filing> {
   const none: Filing = { reportHash: ZERO_BYTES32, submittedAt: 0n, meters: [] };
   const provider = telemetry.runner!.provider!;
   const [startEpoch, rollbackCount, head] = await Promise.all([
@@ -34,7 +35,7 @@ async function standingFiling(telemetry: Telemetry, epoch: bigint): Promise<Fili
   if (epoch < startEpoch) return none;
   // Without a rollback each epoch is filed once. An older deployment does not report its rollbacks.
   const isOnce = rollbackCount === 0n;
-  let from = await firstBlockSince(provider, Number(epochEndAt(epoch)), [0, head], FIRST_COUNT / 2);
+  let from = await firstBlockSince(provider, Number(epochEndAt(epoch)), [0, head], slackCount);
   for (let count = isOnce ? FIRST_COUNT : head + 1; from <= head; count *= 2) {
     const to = Math.min(from + count - 1, head);
     const [submitted, skipped] = await Promise.all([

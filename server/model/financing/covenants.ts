@@ -13,11 +13,13 @@ import { minus, sum } from "../waterfall.ts";
 
 type CovenantObstacle = Advance["covenantObstacles"][number];
 
+const SLACK_BLOCK_COUNT = 32;
+
 /** A lot's meter in the newest report; null if that does not name the lot. */
 export async function newestMeterOf({ telemetry }: Contracts, lotId: bigint): Promise<Meter | null> {
   const [firstEpoch, lastEpoch] = await Promise.all([telemetry.firstEpoch(lotId), telemetry.lastEpoch()]);
   if (firstEpoch === 0n) return null;
-  const { meters } = await filingAt(telemetry, lastEpoch);
+  const { meters } = await filingAt(telemetry, lastEpoch, SLACK_BLOCK_COUNT);
   const words = meters.find((one) => one.lotId === lotId);
   return words === undefined ? null : unpackMeter(words);
 }
