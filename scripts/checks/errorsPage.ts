@@ -28,18 +28,26 @@ export function errorsPage(): string {
     "## Contracts\n",
     table(
       ["error", "meaning and remedy", "selector and arguments"],
-      ofContracts.map((error) => [...rowOf(error), signatures(error)]),
+      byMessage(ofContracts).map(([message, alike]) => [codesOf(alike), message, alike.map(signatures).join("<br>")]),
     ),
     "## Commands, API and portal\n",
-    table(["code", "meaning and remedy"], ofPrograms.map(rowOf)),
+    table(
+      ["code", "meaning and remedy"],
+      byMessage(ofPrograms).map(([message, alike]) => [codesOf(alike), message]),
+    ),
     "## Internal checks\n",
     "No input to a command, the API or the portal should cause these. If you meet one, report it as a bug.\n",
     table(["why it is internal", "errors"], internal),
   ].join("\n");
 }
 
-function rowOf({ code, messages }: KnownError): string[] {
-  return [`\`${code}\``, messages.map(cellText).join("<br>")];
+/** Errors with the same message share a row. */
+function byMessage(errors: KnownError[]): [message: string, alike: KnownError[]][] {
+  return [...Map.groupBy(errors, ({ messages }) => messages.map(cellText).join("<br>"))];
+}
+
+function codesOf(errors: KnownError[]): string {
+  return errors.map(({ code }) => `\`${code}\``).join(", ");
 }
 
 function signatures({ fragments }: KnownError): string {

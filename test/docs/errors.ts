@@ -70,6 +70,14 @@ describe("errors", () => {
     );
   });
 
+  it("are all on the page with their selectors, and share a row if they share a message", () => {
+    const page = errorsPage();
+    const words = new Set(page.split(/\W+/));
+    const names = knownErrors().flatMap(({ code, fragments }) => [code, ...fragments.map(({ selector }) => selector)]);
+    expect(names.filter((name) => !words.has(name))).to.deep.equal([]);
+    expect(page).to.contain("| `Aggregate_DeviceTwice`, `Aggregate_NodeTwice` | The hour's readings count a GPU");
+  });
+
   it("read the same on the page, in the API and in a command", async () => {
     const text = (dueAt: string) => `The next payment date is ${dueAt}. Try again then.`;
     const refusal = new Refusal("Facility_PaymentNotDue", { dueAt: 1_767_225_600 });
