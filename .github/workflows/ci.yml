@@ -24,4 +24,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      # With micromamba, .ci/run installs PostgreSQL 18, Helm, Docker Compose, SeaweedFS and an older OpenSSH.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: bash .ci/run
