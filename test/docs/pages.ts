@@ -45,6 +45,12 @@ describe("pages", () => {
   describe("commands", () => {
     it("that are marked to be run can be", () => expect(pages.flatMap(badRuns)).to.deep.equal([]));
 
+    it("are the same in both READMEs", () => {
+      const commandsIn = (path: string) => page(path).match(/^(?:np[mx]|\$EDITOR)(?: [^\s#]+)+/gm);
+      expect(commandsIn("README.md")?.slice(0, 2)).to.deep.equal(["npm start", "npm test"]);
+      expect(commandsIn("README.ja.md")).to.deep.equal(commandsIn("README.md"));
+    });
+
     it("fails on a mark that nothing runs", () => {
       const bad = (text: string) => badRuns({ path: "a.md", text });
       expect(bad("```bash run\nls\n```\n")).to.have.length(1);
