@@ -7,7 +7,7 @@ import { SCRIPT_DESCRIPTIONS, SCRIPTS_HEADING } from "../server/cli/descriptions
 import { program } from "../server/cli/program.ts";
 import { dealFieldsPage } from "./checks/dealFieldsPage.ts";
 import { errorsPage } from "./checks/errorsPage.ts";
-import { eventsPage, gasPage, routesPage } from "./checks/referencePages.ts";
+import { gasPage, routesPage } from "./checks/referencePages.ts";
 import { CONTRACT_ROLES, delayText, RESTRICTIONS, ROLES, type RoleName } from "../server/deploy/governance.ts";
 
 const INTRODUCTION = `# Settings
@@ -76,7 +76,6 @@ export function referencePages(): Record<string, string> {
   return {
     "settings.md": settingsPage(),
     "errors.md": errorsPage(),
-    "events.md": eventsPage(table),
     "routes.md": routesPage(table),
     "deal-fields.md": dealFieldsPage(table),
     "gas.md": gasPage(table),
