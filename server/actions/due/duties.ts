@@ -3,7 +3,8 @@ import { declareDefault, payFromEscrow, refund } from "./arrears.ts";
 import type { Caller, Review, Watched } from "./call.ts";
 import { showMargin, testCountries, testCoverage, testLtv } from "./covenants.ts";
 import { endPurchase } from "./heldPrice.ts";
-import { collect, endRaise, sync } from "./money.ts";
+import { collect, sync } from "./money.ts";
+import { endFunding, endRaise } from "./raise.ts";
 import { close, completePurchases, declareDefaults, declareVacancies, releaseLots, startAuctions } from "./windUp.ts";
 
 const TESTED = ["Performing", "CashTrap"];
@@ -18,7 +19,8 @@ const FUNDED = FACILITY_STATES.filter((state) => state !== "Raising");
  * - A simulation runs all kinds at least once a month.
  */
 const FACILITY_DUTIES = [
-  { name: "raise", kind: "raise", states: ["Raising", "Funding"], run: endRaise },
+  { name: "raise", kind: "raise", states: ["Raising"], run: endRaise },
+  { name: "funding", kind: "raise", states: ["Funding"], run: endFunding },
   { name: "collect", kind: "money", states: FUNDED, run: collect },
   { name: "sync", kind: "money", states: FUNDED, run: sync },
   { name: "ltv", kind: "covenant", states: TESTED, run: testLtv },

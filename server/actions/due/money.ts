@@ -1,13 +1,4 @@
 import type { Review } from "./call.ts";
-import { isFundingOver } from "./fundingEnd.ts";
-
-/** The sponsor ends a raise or a funding in good time. Others do so only once its time is over. */
-export async function endRaise({ address, facility, nowAt, state, call }: Review): Promise<void> {
-  const text = `declare the raise of ${address} failed`;
-  if ((await call("declareFailed", [], { text, notDue: ["Facility_RaiseNotFailed"] })) === undefined) return;
-  if (state === "Funding" && (await isFundingOver(facility, nowAt)))
-    await call("startPerforming", [], { text: `end the funding of ${address}`, notDue: ["Facility_CannotPerform"] });
-}
 
 /** Collects what waits for a facility in the leases. An older facility collects nothing after its close. */
 export async function collect({ address, contracts, facility, isOlder, state, amount, call }: Review): Promise<void> {
