@@ -1,4 +1,3 @@
-import { isLocalChain } from "../chain/pace.ts";
 import { rangeOf, saleOf } from "../model/liquidation.ts";
 import type { MarketPosition } from "../model/market.ts";
 import { olderPaidPrice } from "../older/liquidation.ts";
@@ -7,9 +6,11 @@ import { answerOr, answerOrRefusal, send, type Contracts } from "../protocol/con
 import { DOLLAR, withVault, type VaultPlace } from "../protocol/currencies.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { collateralPrices, flagOf, pricesFor } from "../protocol/financing/collateralSale.ts";
+import type { PlainEvent } from "../protocol/plainEvent.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { causeOf, type Cause } from "../protocol/waits.ts";
 import type { Act, Turn } from "./action.ts";
+import { follower } from "./follower.ts";
 
 // The keeper's work for the vault and the markets, which anyone may do. It claims the vault's income and pays its
 // queue, or takes its steps. It flags borrowers who owe too much, lowers their asked prices, and liquidates them as far
@@ -17,15 +18,6 @@ import type { Act, Turn } from "./action.ts";
 
 type Place = Deployment["facilities"][number];
 type MarketPlace = Place["markets"][number];
-
-/**
- * The number of blocks in one query for events. It is halved each time a query fails, as some chain nodes allow fewer.
- */
-const MOST_BLOCKS = 10_000;
-/** Blocks of this age are read as one range; younger ones take a request each (chain/logs.ts). */
-const AGED_SEC = 90n;
-/** If turns are further apart than this, each reads up to the newest block. */
-const RARE_SEC = 600n;
 
 /** Claims the vault's income from the deployment's classes, then pays waiting redeemers as far as the cash goes. */
 export async function keepVault(
@@ -72,44 +64,24 @@ function causeOfQueue(refusal: Refusal): Cause {
   return { kind: "BatchOpen", untilAt: BigInt(refusal.facts["fillableAt"]!) };
 }
 
-/** Watches the borrowers of the deployment's markets. Events that were read are not read again. */
-export function marketKeeper(contracts: Contracts, deployment: Deployment, keeper: string) {
+/** By market: the accounts that have ever borrowed. */
+function openBorrowers() {
   const borrowers = new Map<string, Set<string>>();
-  let readUntil = deployment.startBlock - 1;
-  let blockCount = MOST_BLOCKS;
-
-  let noted: { readonly head: number; readonly at: bigint } | undefined;
-
-  /** The last block to read now. On a public chain it is the one that was the newest some turns ago. */
-  const lastBlock = async (nowAt: bigint): Promise<number> => {
-    const before = isLocalChain(deployment.chainId) ? undefined : noted;
-    if (before !== undefined && nowAt < before.at + AGED_SEC) return readUntil;
-    noted = { head: (await contracts.markets.runner?.provider?.getBlockNumber()) ?? readUntil, at: nowAt };
-    return before !== undefined && nowAt < before.at + RARE_SEC ? before.head : noted.head;
+  const add = ({ name, args }: PlainEvent<"markets">) => {
+    if (name === "Borrow") borrowers.set(args.id, (borrowers.get(args.id) ?? new Set<string>()).add(args.onBehalf));
   };
+  return { borrowers, add };
+}
 
-  const readBorrowers = async (nowAt: bigint) => {
-    const head = await lastBlock(nowAt);
-    while (readUntil < head) {
-      const until = Math.min(readUntil + blockCount, head);
-      try {
-        const events = await contracts.markets.queryFilter(contracts.markets.filters.Borrow(), readUntil + 1, until);
-        for (const { args } of events) {
-          const known = borrowers.get(args.id) ?? new Set();
-          borrowers.set(args.id, known.add(args.onBehalf));
-        }
-        readUntil = until;
-      } catch (error) {
-        if (blockCount === 1) throw error;
-        blockCount >>= 1;
-      }
-    }
-  };
+/** Watches the borrowers of the deployment's markets. */
+export function marketKeeper(contracts: Contracts, deployment: Deployment, keeper: string) {
+  const source = { names: ["markets"] as const, events: ["Borrow"], open: openBorrowers };
+  const follow = follower(contracts.markets.runner!.provider!, deployment, source);
 
   return async (turn: Turn): Promise<void> => {
     const places = deployment.facilities.flatMap(({ markets }) => markets);
     if (places.length === 0) return;
-    await readBorrowers(turn.nowAt);
+    const { borrowers } = await follow(turn.nowAt, () => false);
     for (const place of places) {
       for (const borrower of borrowers.get(place.id) ?? []) {
         const subject = `${borrower} in market ${place.id}`;

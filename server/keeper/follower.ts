@@ -19,6 +19,7 @@ export const QUIET_SEC = 1_800n;
 interface Head {
   readonly number: number;
   readonly hash: string | null;
+  readonly parentHash: string;
 }
 
 /** The contracts that are followed, and what is made of their events. */
@@ -40,27 +41,28 @@ export function follower<Name extends SystemContract, Book extends { add(event: 
   let read: Head | undefined;
   let noted: { readonly head: Head; readonly at: bigint } | undefined;
 
-  const readUntil = async (head: Head) => {
-    if (head.hash === read?.hash) return;
-    if (read !== undefined && (await provider.getBlock(read.number))?.hash !== read.hash) {
-      book = open();
-      read = undefined;
-    }
-    if (read !== undefined && head.number <= read.number) return; // a node that is late
-    const blocks = [read === undefined ? deployment.startBlock : read.number + 1, head.number] as const;
+  /** Returns false if the chain changed meanwhile. The events may then be of either branch, so the book stays as it is. */
+  const readUntil = async (head: Head): Promise<boolean> => {
+    if (head.hash === read?.hash) return true;
+    const isKept = async ({ number, hash }: Head) =>
+      head.parentHash === hash || (await provider.getBlock(number))?.hash === hash;
+    const last = read !== undefined && (await isKept(read)) ? read : undefined;
+    if (last !== undefined && head.number <= last.number) return true; // a node that is late
+    const blocks = [last === undefined ? deployment.startBlock : last.number + 1, head.number] as const;
     const events = await eventsBetween(provider, deployment, names, blocks, eventNames);
-    // If the chain changed meanwhile, the events may be of either branch. The next turn reads them again.
-    if (events.length > 0 && (await provider.getBlock(head.number))?.hash !== head.hash) return;
+    if (events.length > 0 && (await provider.getBlock(head.number))?.hash !== head.hash) return false;
+    if (last === undefined) book = open();
     for (const event of events) book.add(event);
     read = head;
+    return true;
   };
 
   return async (nowAt: bigint, isQuiet: (book: Book) => boolean): Promise<Book> => {
     const ageSec = noted === undefined || nowAt < noted.at ? QUIET_SEC : nowAt - noted.at;
     if (ageSec < (isQuiet(book) ? QUIET_SEC : isLocal ? 0n : AGED_SEC)) return book;
-    const { number, hash } = (await provider.getBlock("latest"))!;
-    await readUntil(isLocal || noted === undefined || ageSec >= RARE_SEC ? { number, hash } : noted.head);
-    noted = { head: { number, hash }, at: nowAt };
+    const head = (await provider.getBlock("latest"))!;
+    const isRead = await readUntil(isLocal || noted === undefined || ageSec >= RARE_SEC ? head : noted.head);
+    noted = isRead ? { head, at: nowAt } : undefined;
     return book;
   };
 }

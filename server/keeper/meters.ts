@@ -1,3 +1,5 @@
+import { AbiCoder, concat, keccak256 } from "ethers";
+
 import { filingAt } from "../protocol/filingAt.ts";
 import { absenceCause, windowCause } from "../chain/paymentWait.ts";
 import { answerOr, answerOrRefusal, explainRevert, send, type Contracts } from "../protocol/contracts.ts";
@@ -25,14 +27,13 @@ export interface Recorder {
 }
 
 export function openRecorder({ registry, telemetry }: Contracts): Recorder {
-  /** Filings that were found, as long as no epoch is rolled back. A report is read in each turn until it is Final. */
-  const filings = { rollbackCount: -1n, byEpoch: new Map<bigint, Filing>() };
+  /** Filings that were found. Each is used only while the chain stores its hash, which a rollback or a re-org changes. */
+  const filings = new Map<bigint, { readonly filing: Filing; readonly commitment: string }>();
   const filingOf = async (epoch: bigint): Promise<Filing> => {
-    const rollbackCount = await answerOr(telemetry.rollbackCount(), -1n);
-    if (rollbackCount === -1n || rollbackCount !== filings.rollbackCount) filings.byEpoch.clear();
-    filings.rollbackCount = rollbackCount;
-    const filing = filings.byEpoch.get(epoch) ?? (await filingAt(telemetry, epoch));
-    filings.byEpoch.set(epoch, filing);
+    const known = filings.get(epoch);
+    if (known !== undefined && known.commitment === (await telemetry.commitments(epoch))) return known.filing;
+    const filing = await filingAt(telemetry, epoch);
+    filings.set(epoch, { filing, commitment: commitmentOf(filing) });
     return filing;
   };
 
@@ -122,4 +123,11 @@ export function openRecorder({ registry, telemetry }: Contracts): Recorder {
       }
     },
   };
+}
+
+/** The word that the telemetry stores for a filing. */
+function commitmentOf(filing: Filing): string {
+  const { reportHash, submittedAt, meterWords } = filingCall(filing);
+  const parts = [reportHash, keccak256(concat(meterWords)), submittedAt];
+  return keccak256(AbiCoder.defaultAbiCoder().encode(["bytes32", "bytes32", "uint64"], parts));
 }

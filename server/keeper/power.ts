@@ -1,3 +1,4 @@
+import { min } from "../model/waterfall.ts";
 import { send, type Contracts } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { DAY_SEC, HOUR_SEC } from "../protocol/units.ts";
@@ -17,6 +18,8 @@ interface Rest {
   readonly cause?: Cause;
   /** It was settled, lapsed or dust when it was last looked at. */
   readonly isDone?: boolean;
+  /** It has not been looked at yet. */
+  readonly isNew?: boolean;
 }
 
 const MINING = 2n;
@@ -43,7 +46,7 @@ export function powerKeeper({ power }: Contracts, recorder: Recorder, dustAssets
       if ((await termsOf(power, id)).fromAt + AHEAD_SEC + LAPSE_SEC < nowAt) break;
       fresh.push(id);
     }
-    for (const id of fresh.toReversed()) open.set(id, { untilAt: 0n });
+    for (const id of fresh.toReversed()) open.set(id, { untilAt: 0n, isNew: true });
     knownCount = count;
   };
 
@@ -73,7 +76,11 @@ export function powerKeeper({ power }: Contracts, recorder: Recorder, dustAssets
       const subject = subjectOf(id);
       if (turn.nowAt >= before.untilAt) {
         open.set(id, { untilAt: turn.nowAt + REST_SEC }); // stays if the attempt fails
-        await turn.isolate(subject, async () => void open.set(id, await settle(id, turn)));
+        await turn.isolate(subject, async () => {
+          const rest = await settle(id, turn);
+          // A re-org may give a new commitment's id to another one, so the first look is repeated within an hour.
+          open.set(id, before.isNew === true ? { ...rest, untilAt: min(rest.untilAt, turn.nowAt + HOUR_SEC) } : rest);
+        });
         // A commitment is dropped only after it was seen done twice, because a re-org may undo a settlement.
         if (before.isDone === true && open.get(id)!.isDone === true) open.delete(id);
       }

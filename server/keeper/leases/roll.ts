@@ -42,7 +42,9 @@ function openHistory() {
     if (event.name === "Opened")
       for (const key of [event.args.terms.payee, event.args.lotId]) note(key, event.args.leaseId);
   };
-  return { leaseIdsOf, add };
+  /** Each payee and lease that was put on watch. A re-org makes a new history, so all are then read again. */
+  const seenIds = new Set<string>();
+  return { leaseIdsOf, seenIds, add };
 }
 
 /** Returns a function that reads the leases of a turn. `lotsOf` gives the lots that a facility holds or lists. */
@@ -56,16 +58,17 @@ export function leaseRoll(
   const follow = follower(leases.runner!.provider!, deployment, source);
   /** The leases that are read in every turn. */
   const watchedIds = new Set<bigint>();
-  const facilitiesOf = new Map<bigint, string[]>();
+  let history = openHistory();
   const lotIdOf = new Map<bigint, bigint>();
   let searchedLotIds = new Set<bigint>();
   let rotatedUntil: number | undefined;
 
-  const notePayee = (leaseId: bigint, facility: string) => {
-    const known = facilitiesOf.get(leaseId) ?? [];
-    if (known.includes(facility)) return;
-    facilitiesOf.set(leaseId, [...known, facility]);
-    watchedIds.add(leaseId);
+  /** The deployment's facilities that events name as a lease's payees, and its present payee if that is a facility. */
+  const facilitiesOf = async (leaseId: bigint, payee: string): Promise<string[]> => {
+    const named = deployment.facilities
+      .map(({ address }) => address)
+      .filter((one) => history.leaseIdsOf(one).has(leaseId));
+    return [...new Set((await contracts.facilities.isFacility(payee)) ? [...named, payee] : named)];
   };
 
   /** The rotation starts anywhere, so that a keeper which runs only once at a time reaches every lease too. */
@@ -89,10 +92,10 @@ export function leaseRoll(
 
   const read = async (leaseId: bigint, lotIds: ReadonlySet<bigint>): Promise<ReadLease> => {
     const lease = await leases.lease(leaseId);
-    if (await contracts.facilities.isFacility(lease.status.payee)) notePayee(leaseId, lease.status.payee);
-    const one = { leaseId, lease, facilities: facilitiesOf.get(leaseId) ?? [] };
+    const one = { leaseId, lease, facilities: await facilitiesOf(leaseId, lease.status.payee) };
     const isOfLot = lotIds.has(lease.terms.lotId);
     if (isOfLot || one.facilities.length > 0) lotIdOf.set(leaseId, lease.terms.lotId);
+    else lotIdOf.delete(leaseId);
     if (await isFinanced(one, isOfLot)) watchedIds.add(leaseId);
     else watchedIds.delete(leaseId);
     return one;
@@ -105,9 +108,13 @@ export function leaseRoll(
         for (const lotId of await lotsOf(address)) lotIds.add(lotId);
       });
     await isolate("events of the leases", async () => {
-      const { leaseIdsOf } = await follow(nowAt, () => true);
+      history = await follow(nowAt, () => true);
+      const { leaseIdsOf, seenIds } = history;
       for (const { address } of deployment.facilities)
-        for (const leaseId of leaseIdsOf(address)) notePayee(leaseId, address);
+        for (const leaseId of leaseIdsOf(address)) {
+          if (!seenIds.has(`${address} ${leaseId}`)) watchedIds.add(leaseId);
+          seenIds.add(`${address} ${leaseId}`);
+        }
       // A former lease that is not invoiced to its end can still be assigned to the lot's facility.
       for (const lotId of lotIds)
         if (!searchedLotIds.has(lotId)) for (const leaseId of leaseIdsOf(lotId)) watchedIds.add(leaseId);

@@ -34,7 +34,7 @@ describe("Findings: the keeper and a loan on shares that were paid off", () => {
       const keepValue = valueKeeper(contracts, openRecorder(contracts), vaults as never);
       const keepMarkets = marketKeeper(
         contracts,
-        { chainId: 31337, startBlock: 1, facilities } as never,
+        { chainId: 31337, startBlock: 1, addresses, facilities } as never,
         w.dave.address,
       );
       for (let day = 0; day < 3; day++) {

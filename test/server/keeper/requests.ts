@@ -56,14 +56,17 @@ describe("the keeper's requests", function () {
   it("for borrowers leave out the youngest blocks of a public chain, and miss none", async () => {
     const ranges: number[][] = [];
     let head = 0;
-    const markets = {
-      runner: { provider: { getBlockNumber: () => Promise.resolve(head) } },
-      filters: { Borrow: () => undefined },
-      queryFilter(_: unknown, ...range: number[]) {
-        ranges.push([head, ...range]);
+    const provider = {
+      getBlock(tag: number | "latest") {
+        const number = tag === "latest" ? head : tag;
+        return Promise.resolve({ number, hash: String(number) });
+      },
+      getLogs({ fromBlock, toBlock }: { fromBlock: number; toBlock: number }) {
+        ranges.push([head, fromBlock, toBlock]);
         return Promise.resolve([]);
       },
     };
+    const markets = { runner: { provider } };
     const keep = marketKeeper(
       { markets } as unknown as Contracts,
       { ...world.deployment, chainId: 8453, startBlock: 1 },
