@@ -15,8 +15,6 @@ import {
   type MarketTotals,
   type MarketVerb,
 } from "../model/market.ts";
-import { answerOr } from "../protocol/contracts.ts";
-import { vaultsOf } from "../protocol/currencies.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import { demand } from "../protocol/refusal.ts";
 import { BPS, WAD } from "../protocol/units.ts";
@@ -25,9 +23,10 @@ import { defineAction, stepOf, type ActionContext, type Effect, type Field, type
 import { AMOUNT, CLASS_FIELDS, SHARES, type ClassPlace } from "./classes.ts";
 import { amountField, optional, orAll } from "./fields.ts";
 import { amount, change, figureText, percent, price, ratio, type Figure, type Text } from "./figures.ts";
+import { lendingWarnings } from "./lendingRisks.ts";
 import { marketNow, rateAfterWad, type MarketPlace } from "./marketNow.ts";
 import { demandOpenLending } from "./modules.ts";
-import { assetOfClass, inAsset } from "./planAsset.ts";
+import { inAsset } from "./planAsset.ts";
 import { folded, leading } from "./ranks.ts";
 import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect, type Holding } from "./wallet.ts";
 import { signingMarginAssets } from "./signingDelay.ts";
@@ -72,8 +71,8 @@ const WORDS = {
   rate: { en: "Variable yearly rate right after this", ja: "取引直後の年利（変動）" },
   income: { en: "Income of the collateral", ja: "担保の分配金" },
   lendingRisk: {
-    en: "If a borrower's collateral does not cover its debt, all lenders share the loss.",
-    ja: "借り手の担保で債務を賄えない場合、損失はすべての貸し手が分担します。",
+    en: "If a borrower's collateral does not cover its debt, all lenders share the loss. That is likelier if nobody independent bids for the shares or the hardware.",
+    ja: "借り手の担保で債務を賄えない場合、損失はすべての貸し手が分担します。持分やハードウェアに独立した入札者がいない場合、その可能性が高まります。",
   },
   unpriced: {
     en: "The collateral has no usable price, so no loan can be liquidated. You would share in losses that have happened and are not booked yet, while other lenders withdraw your money.",
@@ -151,6 +150,8 @@ export const MARKET_FIELDS = {
 };
 
 const isOfShares = (verb: MarketVerb) => verb === "supplyCollateral" || verb === "withdrawCollateral";
+/** The verbs that put money or shares at risk. The others lead out of a market. */
+export const OPENING_VERBS: readonly MarketVerb[] = ["supply", "supplyCollateral", "borrow"];
 const isPaying = (verb: MarketVerb) => verb === "supply" || verb === "repay" || verb === "supplyCollateral";
 
 /** An amount as the contract takes it. `all` repays or withdraws by shares, so that nothing is left. */
@@ -174,23 +175,19 @@ export async function marketPlan(
   given: bigint | "all",
 ): Promise<Plan> {
   if (verb === "supply" || verb === "supplyCollateral") await demandOpenLending(context);
+  const isOpening = OPENING_VERBS.includes(verb);
+  const isKnown = marketsIn(context.deployment).some(({ id }) => id === market.id);
+  demand(isKnown || !isOpening, "Invest_UnknownMarket", {
+    en: "This market is not in the platform's deployment file. Whoever made it chose its price source, and could take your money or shares. Use a market of the platform. You can still repay and withdraw here.",
+    ja: "この市場はプラットフォームのデプロイファイルにありません。作成者が価格ソースを選んでおり、資金や持分を奪われるおそれがあります。プラットフォームの市場を利用してください。返済と引き出しは可能です。",
+  });
   const { loanToken, collateralToken } = market.params;
-  const [before, cash, shares] = await Promise.all([
+  const [before, cash, shares, dealRisks] = await Promise.all([
     marketNow(context, market, context.account),
     holdingOf(context, loanToken),
     isOfShares(verb) ? holdingOf(context, collateralToken) : undefined,
+    verb === "supply" || verb === "borrow" ? lendingWarnings(context, market) : [],
   ]);
-  if (verb === "supply" && context.contracts.currencies !== undefined) {
-    // Anyone can open a market that takes a price in yen for one in dollars.
-    const vault = vaultsOf(context.deployment).find(
-      ({ address }) => address.toLowerCase() === collateralToken.toLowerCase(),
-    );
-    const pricedIn = vault?.asset ?? (await answerOr(assetOfClass(context, collateralToken), loanToken));
-    demand(pricedIn.toLowerCase() === loanToken.toLowerCase(), "Invest_OtherCurrency", {
-      en: "This market lends another token than its collateral is priced in, so you could lose all. Lend in the facility's own market.",
-      ja: "この市場の貸出トークンは担保の価格の通貨と異なり、全額を失うおそれがあります。案件本来の市場で貸し出してください。",
-    });
-  }
   const debtAssets = owedAssets(before.totals, before.position.borrowShares);
   const asked = verb === "repay" && given !== "all" && meansWholeDebt(given, debtAssets, cash) ? "all" : given;
   const moved = movedOf(verb, asked, before.position);
@@ -247,7 +244,7 @@ export async function marketPlan(
     effects: isOfShares(verb)
       ? [wallet, collateral, ...(debtAssets > 0n ? loan : folded(...loan))]
       : [wallet, ...rates, ...(isLender ? [lent] : loan), ...folded(utilization)],
-    warnings: verb === "supply" ? lendingRisks : isRisky ? [liquidationWarning(is)] : [],
+    warnings: [...(verb === "supply" ? lendingRisks : isRisky ? [liquidationWarning(is)] : []), ...dealRisks],
     preview: {
       verb,
       market: market.id,

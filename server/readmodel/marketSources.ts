@@ -73,6 +73,7 @@ export function tradingSources({ store, provider, deployment }: ChainOptions) {
   const view = viewsOf(store);
   const recent = openRecent(sharedHead(store.db));
   const contractsOf = (head: BlockRow): Contracts => contractsAfter(provider, deployment.addresses, head);
+  const ownIds = deployment.facilities.flatMap(({ markets }) => markets.map(({ id }) => id));
   let domain: Domain | undefined;
   const orderDomain = async (contracts: Contracts): Promise<Domain> =>
     (domain ??= domainOf(await contracts.exchange.eip712Domain()));
@@ -94,7 +95,12 @@ export function tradingSources({ store, provider, deployment }: ChainOptions) {
       books.map(async (book) => {
         const { collateralToken } = book.params;
         const now = await marketNow(contracts, book, head.time);
-        return shownMarket(now, facts.incomeTokens.has(collateralToken), facts.classes.get(collateralToken));
+        return shownMarket(
+          now,
+          facts.incomeTokens.has(collateralToken),
+          facts.classes.get(collateralToken),
+          ownIds.includes(book.id),
+        );
       }),
     );
   };
@@ -145,7 +151,7 @@ export function tradingSources({ store, provider, deployment }: ChainOptions) {
   };
 
   return {
-    async markets(page: PageAfter<Hex>, collateralToken?: string) {
+    async markets(page: PageAfter<Hex>, collateralToken?: string, isOwnOnly = false) {
       const { head, books, facts } = await view(async (now) => {
         const found: MarketBook[] = [];
         const known = await marketFacts(now);
@@ -154,7 +160,7 @@ export function tradingSources({ store, provider, deployment }: ChainOptions) {
         const priced = [...known.classes, ...vaultsOf(deployment).map((vault) => [vault.address, vault] as const)];
         const assets = Object.fromEntries(priced.map(([token, { asset }]) => [token, asset]));
         const loanTokens = deployment.addresses.currencies === undefined ? {} : assets;
-        for (const id of await marketIds(now.db, page, collateralToken, loanTokens)) {
+        for (const id of await marketIds(now.db, page, collateralToken, loanTokens, isOwnOnly ? ownIds : undefined)) {
           const book = await marketBookOf(now.db, id);
           if (book !== undefined) found.push(book);
         }

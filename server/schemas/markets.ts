@@ -4,6 +4,7 @@ import {
   Amount,
   Bps,
   Count,
+  Flag,
   Hash,
   PageLimit,
   U64,
@@ -20,7 +21,14 @@ import {
 export const MarketParamsSchema = Type.Object({ id: Hash }, strict);
 /** A page of markets, by id. */
 export const MarketsQuerySchema = Type.Object(
-  { limit: PageLimit, after: Type.Optional(Hash), collateralToken: Type.Optional(Address) },
+  {
+    limit: PageLimit,
+    after: Type.Optional(Hash),
+    collateralToken: Type.Optional(Address),
+    inDeployment: Type.Optional(
+      Type.Unsafe<"true" | "false">({ ...Flag, description: "only the markets of the deployment file" }),
+    ),
+  },
   strict,
 );
 
@@ -63,6 +71,9 @@ export const MarketSchema = Type.Object(
     supplierCount: Count,
     borrowerCount: Count,
     badDebtAssets: Amount,
+    isInDeployment: Type.Boolean({
+      description: "false if the deployment file lacks the market; its creator may then control its price source",
+    }),
     takesBids: Type.Boolean({
       description:
         "false on contracts from before version 0.3.0, where a forced price falls with time, also while nobody can buy",

@@ -16,7 +16,7 @@ import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";
 import type { Sources } from "../../readmodel/readmodel.ts";
 import { demandViewer, maySee } from "../viewer.ts";
-import { addressOf, beforeOf, givenNumber, offsetPage, pageOf } from "./parameters.ts";
+import { addressOf, beforeOf, flagOf, givenNumber, offsetPage, pageOf } from "./parameters.ts";
 
 /** Lending markets and what accounts have in them. */
 export function marketRoutes(app: Api, sources: Sources): void {
@@ -41,7 +41,7 @@ export function marketRoutes(app: Api, sources: Sources): void {
       const token = collateralToken === undefined ? undefined : addressOf(collateralToken, "collateralToken");
       return pageOf(
         query.limit,
-        (limit) => sources.markets({ limit, after: after as Hex | undefined }, token),
+        (limit) => sources.markets({ limit, after: after as Hex | undefined }, token, flagOf(query.inDeployment)),
         ({ id }) => id,
       );
     },

@@ -78,6 +78,7 @@ export async function marketIds(
   collateralToken?: string,
   /** The only token that may be lent against each of these collaterals. */
   loanTokens: Readonly<Record<string, string>> = {},
+  onlyIds?: readonly string[],
 ): Promise<Hex[]> {
   const created = eventSql("markets", "CreateMarket", "e");
   const id = created.text("id");
@@ -85,8 +86,9 @@ export async function marketIds(
     `select ${id} id from events e where ${created.is}
        and ($1::text is null or ${id} > $1) and ($2::text is null or ${created.text("params.collateralToken")} = $2)
        and ($4::jsonb ->> (${created.text("params.collateralToken")}) = ${created.text("params.loanToken")}) is not false
+       and ($5::text[] is null or ${id} = any($5))
      order by ${id} limit $3`,
-    [page.after ?? null, collateralToken ?? null, page.limit, JSON.stringify(loanTokens)],
+    [page.after ?? null, collateralToken ?? null, page.limit, JSON.stringify(loanTokens), onlyIds ?? null],
   );
   return rows.map(({ id }) => id);
 }

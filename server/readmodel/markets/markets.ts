@@ -78,7 +78,12 @@ export async function marketNow(contracts: Contracts, book: MarketBook, nowAt: b
   };
 }
 
-export function shownMarket(now: MarketNow, paysIncome: boolean, classOf: ClassRow | undefined): Market {
+export function shownMarket(
+  now: MarketNow,
+  paysIncome: boolean,
+  classOf: ClassRow | undefined,
+  isInDeployment: boolean,
+): Market {
   const { book, totals, ratePerSecondWad, rateAtTargetRay } = now;
   const { params } = book;
   const usedWad = utilizationWad(totals);
@@ -109,6 +114,7 @@ export function shownMarket(now: MarketNow, paysIncome: boolean, classOf: ClassR
     supplierCount: positions.filter(({ supplyShares }) => supplyShares > 0n).length,
     borrowerCount: positions.filter(({ borrowShares }) => borrowShares > 0n).length,
     badDebtAssets: String(book.badDebtAssets),
+    isInDeployment,
     takesBids: now.takesBids,
   };
 }

@@ -1,5 +1,5 @@
 import { SegmentedControl, Slider, Stack, Tabs, Text } from "@mantine/core";
-import { calmMostOf, MARKET_TITLES, marketPlan, movedOf } from "../../../server/actions/markets.ts";
+import { calmMostOf, MARKET_TITLES, marketPlan, movedOf, OPENING_VERBS } from "../../../server/actions/markets.ts";
 import {
   effectOf,
   mostOf,
@@ -13,6 +13,7 @@ import { Refusal } from "../../../server/protocol/refusal.ts";
 import { assetFacts } from "../../../server/wording/refusals/telling.ts";
 import { shownSum } from "../../../server/wording/shownAmounts.ts";
 import { ActionButton } from "../../action/action.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { IfOpen } from "../../components/IfOpen.tsx";
 import { AmountField, type AmountInput } from "../../components/AmountField.tsx";
 import { clearing } from "../../components/clearing.ts";
@@ -29,7 +30,6 @@ const TABS = [
   { name: "collateral", verbs: ["supplyCollateral", "withdrawCollateral"] },
   { name: "lend", verbs: ["supply", "withdraw"] },
 ] as const satisfies readonly { name: string; verbs: readonly MarketVerb[] }[];
-const OPENING_VERBS: readonly MarketVerb[] = ["supply", "supplyCollateral", "borrow"];
 
 /** The action that a market opens with: that of the tab which a link names, or else the account's next step. */
 export function firstVerb(tabName: string | null, own: OwnMarket | undefined): MarketVerb {
@@ -62,13 +62,14 @@ export function MarketForms({ market, own, input, verb, onVerb, formatter }: Mar
     input.set("");
     onVerb(to);
   };
+  const form = <VerbForm market={market} own={own} input={input} verb={verb} formatter={formatter} />;
+  const opening = market.isInDeployment ? <IfOpen module="lending">{form}</IfOpen> : <Hint>{words.onlyExits}</Hint>;
   const titles = {
     borrow: words.borrowTab,
     repay: words.repayTab,
     collateral: words.collateralTab,
     lend: words.lendTab,
   };
-  const form = <VerbForm market={market} own={own} input={input} verb={verb} formatter={formatter} />;
   return (
     <Tabs
       value={tab}
@@ -99,7 +100,7 @@ export function MarketForms({ market, own, input, verb, onVerb, formatter }: Mar
                 data={verbs.map((value, place) => ({ value, label: place === 0 ? words.in : words.out }))}
               />
             )}
-            {OPENING_VERBS.includes(verb) ? <IfOpen module="lending">{form}</IfOpen> : form}
+            {OPENING_VERBS.includes(verb) ? opening : form}
           </Stack>
         </Tabs.Panel>
       ))}

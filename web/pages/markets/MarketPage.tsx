@@ -72,8 +72,10 @@ export default function MarketPage() {
 
 function Notices({ market, formatter }: { market: Market; formatter: MarketFormatter }) {
   const { words } = formatter;
+  const isPlain = market.isInDeployment && market.takesBids && !market.isBorrowingPaused && market.priceScaled !== null;
   return (
-    <Stack gap="xs" mb={market.isBorrowingPaused || market.priceScaled === null || !market.takesBids ? "md" : 0}>
+    <Stack gap="xs" mb={isPlain ? 0 : "md"}>
+      {!market.isInDeployment && <Alert color="red">{words.unknownMarket}</Alert>}
       {!market.takesBids && <Alert color="yellow">{words.older}</Alert>}
       {market.isBorrowingPaused && <Alert color="yellow">{words.paused}</Alert>}
       {market.priceScaled === null && <Alert color="yellow">{words.stale}</Alert>}

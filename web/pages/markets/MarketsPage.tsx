@@ -16,10 +16,12 @@ import { marketsWords } from "./marketsWords.ts";
 import { PRICE_DECIMALS } from "./marketFormatter.tsx";
 import { UtilizationBar } from "./UtilizationBar.tsx";
 
-/** All lending markets. */
+const OWN = { inDeployment: "true" };
+
+/** The platform's lending markets. */
 export default function MarketsPage() {
   const words = useWords(marketsWords);
-  const markets = useList("/v1/markets", "after");
+  const markets = useList("/v1/markets", "after", { query: OWN });
   const columns = useColumns();
   return (
     <>
@@ -32,7 +34,7 @@ export default function MarketsPage() {
           caption={words.title}
           columns={columns}
           rowKey={({ id }) => id}
-          listHref={hrefOf("/v1/markets")}
+          listHref={hrefOf("/v1/markets", { query: OWN })}
         />
       </div>
     </>

@@ -30,6 +30,9 @@ export const marketsWords = inBoth({
     noDebt: "no debt",
     noPrice: "no price",
     liquidationPrice: "Liquidated if the price falls below",
+    unknownMarket:
+      "This is not a market of this platform. Whoever created it chose its price source, and could take the money and shares in it. Do not rely on the figures below.",
+    onlyExits: "In this market you can only repay and withdraw.",
     paused: "New loans are stopped in this market. You can still repay, withdraw and liquidate.",
     stale:
       "The collateral has no valid price at the moment. You can still repay, and lend or add collateral if the market is open. Borrowing, and withdrawing collateral while you have debt, must wait for a new price.",
@@ -135,6 +138,9 @@ export const marketsWords = inBoth({
     noDebt: "債務なし",
     noPrice: "価格なし",
     liquidationPrice: "この価格を下回ると清算",
+    unknownMarket:
+      "これはこのプラットフォームの市場ではありません。作成者が価格ソースを選んでおり、市場内の資金や持分を奪われるおそれがあります。以下の数値を信用しないでください。",
+    onlyExits: "この市場では返済と引き出しのみ可能です。",
     paused: "この市場では新規借入が停止されています。返済・引き出し・清算は可能です。",
     stale:
       "現在、担保の有効な価格がありません。返済は可能で、市場が開いていれば貸出と担保の追加もできます。借入と、債務がある場合の担保の引き出しは、価格が更新されるまでお待ちください。",

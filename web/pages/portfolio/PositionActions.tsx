@@ -29,12 +29,13 @@ export function TrancheActions({ position, markets, loans, isReady }: TranchePro
   const isLending = useModules().isOpen("lending");
   const isLive = facility !== undefined && facility.state !== "Closed" && valueState !== "Escrow";
   const canSell = isLive && shares !== "0" && tradeRefusalOf(facility, facility.classes[classIndex]!) === undefined;
-  const canBorrow = isLive && isLending && markets.length > 0 && ownShares(position) > 0n;
+  const offered = markets.filter(({ isInDeployment }) => isInDeployment);
+  const canBorrow = isLive && isLending && offered.length > 0 && ownShares(position) > 0n;
   return (
     <Group gap="xs" wrap="nowrap">
       {isReady && <ClaimButton symbol={symbol} of={{ positions: [position], loans }} />}
       {canSell && <To href={`/trade?class=${token}&side=sell`} text={words.sell} />}
-      {canBorrow && <To href={markets.length === 1 ? `/markets/${markets[0]!.id}` : "/markets"} text={words.borrow} />}
+      {canBorrow && <To href={offered.length === 1 ? `/markets/${offered[0]!.id}` : "/markets"} text={words.borrow} />}
       {facility?.state === "Refunding" && <To href={`/facilities/${facility.address}`} text={words.refund} />}
     </Group>
   );

@@ -1,0 +1,192 @@
+import { residualAt } from "../model/financing/loanValue.ts";
+import {
+  INDEX_FALL_BPS,
+  safeCoverBps,
+  STRESS_FEES_SEC,
+  STRESS_SEC,
+  stressedCoverBps,
+  stressedValue,
+} from "../model/lendingStress.ts";
+import { min, sum } from "../model/waterfall.ts";
+import { answerOr, type Contracts } from "../protocol/contracts.ts";
+import { convertedAssets, rateRayOf } from "../protocol/currencies.ts";
+import { FACILITY_STATES } from "../protocol/deal.ts";
+import type { PublicDeployment } from "../protocol/deployment.ts";
+import { BPS } from "../protocol/units.ts";
+import { chainTimeAt, type ActionContext } from "./action.ts";
+import { figureText, percent, type Text } from "./figures.ts";
+import type { MarketPlace } from "./marketNow.ts";
+import { listedLots, pledgedLots } from "./pledgedLots.ts";
+
+// What depositors and borrowers must know about the deal behind a market's collateral.
+
+type Source = Pick<ActionContext, "contracts" | "deployment" | "provider">;
+type FacilityPlace = PublicDeployment["facilities"][number];
+
+/** Above this part of a tranche, the deal's own parties hold most of it. */
+export const INSIDER_LIMIT_BPS = 5_000;
+/** Monthly dates fill `STRESS_FEES_SEC` with no more than this. */
+const MOST_DATES = 13;
+
+const percentText = (bps: number) => figureText(percent(BigInt(bps), 1));
+const FALL = figureText(percent(BigInt(INDEX_FALL_BPS), 0));
+
+const WORDS = {
+  unrated: (leaseIds: readonly bigint[]) => ({
+    en: `These leases of the deal have no rated, independent lessee: ${leaseIds.join(", ")}. The shares' value rests on the hardware alone, so expired evidence or a lower price index can liquidate a loan although all rent is paid.`,
+    ja: `この案件の次のリースには、格付けのある独立したリース先がいません：${leaseIds.join(", ")}。持分の価値はハードウェアだけに依存するため、賃料がすべて支払われていても、証拠の失効や価格指数の下落で貸付が清算されることがあります。`,
+  }),
+  weak: (coverBps: number, safeBps: number) => ({
+    en: `If GPU prices fell by ${FALL} and all lessees defaulted, these shares would keep about ${percentText(coverBps)} of their claim. The largest loan and the liquidator's bonus need ${percentText(safeBps)}. Its borrower could lose all posted shares, and lenders could lose money.`,
+    ja: `GPU価格が${FALL}下落し、すべてのリース先が債務不履行になった場合、この持分の価値は債権額の約${percentText(coverBps)}になります。最大の貸付と清算ボーナスを賄うには${percentText(safeBps)}が必要です。借り手は差し入れた持分をすべて失い、貸し手にも損失が生じるおそれがあります。`,
+  }),
+  insiders: (bps: number) => ({
+    en: `The deal's sponsor, operators and lessees hold ${percentText(bps)} of this tranche. They can borrow against it and then stop the rent or remove the hardware, at the lenders' cost. Ask the guardian to pause borrowing in this market.`,
+    ja: `この案件のスポンサー、オペレーター、リース先が、このトランシェの${percentText(bps)}を保有しています。持分を担保に借り入れた後で賃料を止めたりハードウェアを持ち出したりすると、損失は貸し手が負います。ガーディアンにこの市場の借入停止を依頼してください。`,
+  }),
+  noCover: {
+    en: "It is not known what these shares would be worth in a downturn, because the deal is not funded yet or its hardware has no current value. Check again when the shares have a price.",
+    ja: "案件の資金調達が完了していないか、ハードウェアに現在の評価額がないため、市況悪化時の持分の価値は不明です。持分に価格が付いてから再確認してください。",
+  },
+  notChecked: {
+    en: "The deal behind these shares could not be checked for unrated lessees, weak collateral or holdings of its own parties. Look at its facility in the portal, or try again with another node.",
+    ja: "この持分の案件について、格付けのないリース先、担保の不足、当事者による保有を確認できませんでした。ポータルで案件を確認するか、別のノードで再試行してください。",
+  },
+};
+
+/** The warnings for a deposit or a loan in a market of the deployment file. */
+export async function lendingWarnings(source: Source, { params }: MarketPlace): Promise<Text[]> {
+  const place = source.deployment.facilities.find(({ classTokens }) => classTokens.includes(params.collateralToken));
+  if (place === undefined) return [WORDS.notChecked];
+  const classIndex = place.classTokens.indexOf(params.collateralToken);
+  const read = async () => {
+    const { contracts } = source;
+    const [drawn, nowAt] = await Promise.all([lotsOf(contracts, place.address), chainTimeAt(source)]);
+    const leaseIds = drawn.lots.map(({ leaseId }) => leaseId);
+    return await Promise.all([
+      unratedLeaseIds(contracts, leaseIds, nowAt),
+      coverBpsOf(contracts, place.address, classIndex, drawn, Number(nowAt)),
+      insiderBps(contracts, place, classIndex, drawn),
+    ]);
+  };
+  // The oldest contracts lack some of these views, and their markets must stay usable.
+  const found = await read().catch(() => undefined);
+  if (found === undefined) return [WORDS.notChecked];
+  const [unratedIds, coverBps, heldBps] = found;
+  const safeBps = safeCoverBps(params.lltv);
+  return [
+    unratedIds.length > 0 && WORDS.unrated(unratedIds),
+    coverBps === null ? WORDS.noCover : coverBps < safeBps && WORDS.weak(coverBps, safeBps),
+    heldBps > INSIDER_LIMIT_BPS && WORDS.insiders(heldBps),
+  ].filter((warning) => warning !== false);
+}
+
+/** The leases whose lessee is related or has no current rating. An id of 0 is no lease. */
+export async function unratedLeaseIds(
+  { leases, valuation }: Contracts,
+  leaseIds: readonly bigint[],
+  nowAt: bigint,
+): Promise<bigint[]> {
+  const areUnrated = await Promise.all(
+    leaseIds.map(async (leaseId) => {
+      if (leaseId === 0n) return false;
+      const { lessee, isRelated } = await leases.standing(leaseId);
+      const { asOfAt, maxAgeSec } = await valuation.ratingOf(lessee);
+      return isRelated || asOfAt + maxAgeSec < nowAt;
+    }),
+  );
+  return leaseIds.filter((_, index) => areUnrated[index]);
+}
+
+/** The part of a tranche that the deal's sponsor, operators and lessees hold or have posted as collateral. */
+export async function insiderBps(
+  contracts: Contracts,
+  { address, classTokens, markets }: FacilityPlace,
+  classIndex: number,
+  known?: Drawn,
+): Promise<number> {
+  const [facility, token] = [contracts.facility(address), contracts.classToken(classTokens[classIndex]!)];
+  const { lots } = known ?? (await lotsOf(contracts, address));
+  const lessees = lots
+    .filter(({ leaseId }) => leaseId !== 0n)
+    .map(async ({ leaseId }) => (await contracts.leases.standing(leaseId)).lessee);
+  const [totalShares, ...parties] = await Promise.all([
+    token.totalSupply(),
+    facility.sponsor(),
+    answerOr(facility.borrower(), undefined),
+    ...lessees,
+  ]);
+  const own = markets.filter(({ collateralToken }) => collateralToken === classTokens[classIndex]);
+  const accounts = new Set([...parties, ...lots.map(({ lot }) => lot.operator)].filter((one) => one !== undefined));
+  const held = [...accounts].flatMap((account) => [
+    token.balanceOf(account),
+    ...own.map(async ({ id }) => (await contracts.markets.position(id, account)).collateralShares),
+  ]);
+  const heldShares = sum(await Promise.all(held));
+  return totalShares === 0n ? 0 : Number((heldShares * BPS) / totalShares);
+}
+
+type Drawn = Awaited<ReturnType<typeof lotsOf>>;
+
+/** A facility's pledged lots with their leases. Until its draws are over, those that it lists. */
+async function lotsOf(contracts: Contracts, address: string) {
+  const state = FACILITY_STATES[Number(await contracts.facility(address).state())];
+  const isDrawn = state !== "Raising" && state !== "Funding";
+  const lotIds = await (isDrawn ? pledgedLots : listedLots)(contracts)(address);
+  const read = async (lotId: bigint) => {
+    const [lot, leaseId] = await Promise.all([contracts.registry.lot(lotId), contracts.leases.leaseOf(lotId)]);
+    return { lotId, lot, leaseId };
+  };
+  return { isDrawn, lots: await Promise.all(lotIds.map(read)) };
+}
+
+/** A tranche's stressed cover today; null before the draws are over, and while a lot's hardware has no value. */
+async function coverBpsOf(
+  contracts: Contracts,
+  address: string,
+  classIndex: number,
+  { isDrawn, lots }: Drawn,
+  nowAt: number,
+): Promise<number | null> {
+  if (!isDrawn) return null;
+  const facility = contracts.facility(address);
+  const [claimAssets, couponE7, capitalAssets, fees, dateCount, rateRay, values] = await Promise.all([
+    facility.claimAssets(classIndex),
+    facility.couponE7(classIndex),
+    facility.capitalAssets(),
+    facility.fees(),
+    dateCountUntil(facility, nowAt + STRESS_FEES_SEC),
+    facility.asset().then((asset) => rateRayOf(contracts, asset)),
+    Promise.all(lots.map((one) => agedHardwareAssets(contracts, one, nowAt))),
+  ]);
+  if (claimAssets === 0n) return 10_000;
+  if (!values.every((assets) => assets !== null)) return null;
+  const value = stressedValue({
+    capital: Number(capitalAssets),
+    hardware: Number(convertedAssets(sum(values), rateRay)),
+    fixedFees: dateCount * Number(sum(fees.map(({ terms }) => min(terms.fixedAssets, terms.capAssets)))),
+  });
+  const classAssets = await facility.enforcementAssets(BigInt(Math.floor(value)));
+  return stressedCoverBps(Number(classAssets[classIndex]), Number(claimAssets), couponE7);
+}
+
+/** The number of payment dates from the next one to the first that is not before a time. */
+async function dateCountUntil(facility: ReturnType<Contracts["facility"]>, untilAt: number): Promise<number> {
+  const nextIndex = Number(await facility.paymentCount());
+  const datesAt = await Promise.all(
+    Array.from({ length: MOST_DATES }, (_, index) => facility.paymentAt(nextIndex + index)),
+  );
+  return 1 + datesAt.filter((dateAt) => dateAt < untilAt).length;
+}
+
+/** The exit value of a lot's hardware at the end of the stress, in dollars; null if it has no current value. */
+async function agedHardwareAssets({ valuation }: Contracts, { lotId, lot }: Drawn["lots"][number], nowAt: number) {
+  const [{ exitAssets, entryAssets }, curve] = await Promise.all([
+    valuation.lotAssets(lotId),
+    valuation.curve(lot.modelId),
+  ]);
+  if (entryAssets === 0n) return null;
+  const ageing = { commissionedAt: Number(lot.commissionedAt), residualBps: [...curve.residualBps].map(Number) };
+  const leftPart = residualAt(ageing, nowAt + STRESS_SEC) / residualAt(ageing, nowAt);
+  return BigInt(Math.floor(Number(exitAssets) * leftPart));
+}
