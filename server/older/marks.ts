@@ -61,6 +61,17 @@ export async function lacksPermits(contract: Asked): Promise<boolean> {
   return codeLacksPermits(await contract.runner!.provider!.getCode(address), address);
 }
 
+/**
+ * Whether the markets are from 0.6.0 or earlier, and let anyone create a market whatever role that function has. Later
+ * ones ask the access manager for the role, so their code has the selector of that view.
+ */
+export async function lacksCreationRole(markets: Asked): Promise<boolean> {
+  const address = await markets.getAddress();
+  const code = await markets.runner!.provider!.getCode(address);
+  demandContract(code, address);
+  return !code.includes(id("getTargetFunctionRole(address,bytes4)").slice(2, 10));
+}
+
 /** Like `lacksPermits`, for a caller that has read the contract's code itself. */
 export function codeLacksPermits(code: string, address: string): boolean {
   demandContract(code, address);

@@ -16,6 +16,7 @@ import { modulesOf } from "../../protocol/modules.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import { readDeployment } from "../commandContext.ts";
 import { governanceOf, type Governance } from "../govern/authority.ts";
+import { isGuarded, reviewLending } from "../govern/lending.ts";
 import { printOutline } from "../govern/outline.ts";
 import { switchesOf } from "../govern/switches.ts";
 import { verifyOn, type Explorer } from "./explorer.ts";
@@ -47,6 +48,7 @@ export async function verify(flags: VerifyFlags): Promise<void> {
       minCategory: (await minCategoryOf(gate)) ?? null,
       modules: await read((governance) => modulesOf(deployment, switchesOf(governance))),
       giveCover: await read(warnOfCover),
+      ...(await read(warnOfLending)),
       plantedFacilities: await read(warnOfPlanted),
     };
     printOutline({ comparedCount: compared.length, differing: names, ...admitted, ...published }, flags.json === true);
@@ -75,6 +77,14 @@ async function warnOfCover({ contracts }: Governance): Promise<"open" | "closed"
   const remedy = state === "open" ? "Close it with `rackbond govern close-cover`." : "These contracts cannot close it.";
   process.stderr.write(`Warning: ${OPEN_COVER.en} ${remedy}\n`);
   return "open";
+}
+
+/** Says what stands against opening the lending of a guarded deployment. Elsewhere anyone may create a market. */
+async function warnOfLending(governance: Governance): Promise<object> {
+  if (!(await isGuarded(governance))) return { marketCreation: "open" };
+  const { faults, ...found } = await reviewLending(governance);
+  for (const fault of faults) process.stderr.write(`Warning: lending is unsafe: ${fault}.\n`);
+  return found;
 }
 
 /** Warns of planted and former leases. Returns the facilities with a planted one; null if that is not known of each. */

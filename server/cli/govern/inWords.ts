@@ -3,11 +3,12 @@ import { clausesOf } from "../../actions/sponsor/callWords.ts";
 import { unfrozenWarnings } from "../../actions/staff/lostWallet.ts";
 import { printable } from "../../protocol/printable.ts";
 import type { Governance, OfficeCall } from "./authority.ts";
+import { unsafeLendingWords } from "./lending.ts";
 import { unwindingInWords, unwoundBy } from "./unwinding.ts";
 
 /**
- * The sentences of a facility's creation or unwinding, a model, a curve or an unsafe recovery, by their labels; undefined
- * for other calls.
+ * The sentences of a facility's creation or unwinding, a model, a curve, or an unsafe recovery or market, by their
+ * labels; undefined for other calls.
  */
 export async function inWordsOf(
   governance: Governance,
@@ -19,6 +20,8 @@ export async function inWordsOf(
     if (unwound !== undefined) return await unwindingInWords(governance, unwound);
     const [unfrozen] = await unfrozenWarnings(governance, call);
     if (unfrozen !== undefined) return { WARNING: unfrozen.en };
+    const unsafe = await unsafeLendingWords(governance, call);
+    if (unsafe !== undefined) return { WARNING: unsafe };
     let clauses = await clausesOf(governance, call, models);
     // A model outside the catalogue appears as its hash. Only then are the registry's events searched for its name.
     if (clauses.some(({ text }) => /0x[0-9a-f]{64}/.test(text.en))) {

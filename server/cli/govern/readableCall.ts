@@ -1,6 +1,6 @@
 import { formatUnits, id, type Interface, type ParamType } from "ethers";
 
-import { RESTRICTIONS, delayText } from "../../deploy/governance.ts";
+import { MARKET_CREATION, RESTRICTIONS, delayText } from "../../deploy/governance.ts";
 import { INTERFACES, type ContractName } from "../../protocol/contracts.ts";
 import { codeText } from "../../protocol/currencies.ts";
 import { PRINCIPAL_KINDS, STEP_KINDS } from "../../protocol/deal.ts";
@@ -120,7 +120,7 @@ function textNote({ deployment }: Legend, { name, type }: ParamType, text: strin
   if (type === "bytes3") return codeText(text);
   if (name === "indexId") return BigInt(text) === 0n ? undefined : indexNameOf(text);
   if (type === "address") return contractBy(deployment, text)?.name;
-  if (type === "bytes4") return RESTRICTIONS.find(({ selector }) => selector === text)?.name;
+  if (type === "bytes4") return [...RESTRICTIONS, MARKET_CREATION].find(({ selector }) => selector === text)?.name;
   if (type === "bytes2") return /^[A-Z]{2}$/.exec(Buffer.from(text.slice(2), "hex").toString("latin1"))?.[0];
   return type === "bytes32" ? deployment.indexFeeds.find(({ model }) => id(model) === text)?.model : undefined;
 }

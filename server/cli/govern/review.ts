@@ -13,6 +13,7 @@ import { demandConsent, isAtTerminal } from "../asking.ts";
 import { deviceLists, type ListSources } from "../deviceLists.ts";
 import { accessOf, holdersOf, proposalId, type Governance, type OfficeCall } from "./authority.ts";
 import { inWordsOf } from "./inWords.ts";
+import { demandSafeLending, lendingCallWarnings } from "./lending.ts";
 import { markdownWarnings } from "./markdown.ts";
 import { contractBy, officeFunctionOf, roleName, type NamedContract } from "./names.ts";
 import { timeText } from "./outline.ts";
@@ -54,8 +55,10 @@ export function windowOf({ expirySec }: Governance, readyAt: number): { earliest
 /** Refuses a transaction that the account cannot send now, and returns its gas. */
 export async function simulate(governance: Governance, from: string, transaction: OfficeCall): Promise<bigint> {
   const acts = actsOf(governance, transaction);
-  for (const act of acts)
-    if (act.verb !== "cancel" && !isRenouncing(governance, act)) await checkAct(governance, from, act);
+  for (const act of acts.filter((one) => one.verb !== "cancel" && !isRenouncing(governance, one))) {
+    await checkAct(governance, from, act);
+    await demandSafeLending(governance, act);
+  }
   await checkEffects(
     governance,
     from,
@@ -196,6 +199,8 @@ export async function review(
     ...[...crowded, ...shared.flat()].map(({ en }) => en),
     ...(await markdownWarnings(governance, from, acts)),
   ];
+  for (const act of acts.filter(({ verb }) => verb !== "cancel"))
+    warnings.push(...(await lendingCallWarnings(governance, act)));
   for (const act of acts.filter(({ verb }) => verb === "propose"))
     warnings.push(...(await unfrozenWarnings(governance, act)).map(({ en }) => en));
   for (const act of acts.filter(({ verb }) => verb === "call"))
