@@ -5,6 +5,7 @@ import type { Page } from "playwright-core";
 import { readSheet } from "read-excel-file/node";
 
 import { scaledMs } from "../../server/base/timeLimit.ts";
+import { contractsAt, send } from "../../server/protocol/contracts.ts";
 import type { EquityOutcomes } from "../../server/schemas/outcomes.ts";
 import { checkFacilityStates } from "./facilityStates.ts";
 import { axeFindings } from "./looking.ts";
@@ -240,6 +241,22 @@ describe("investor's story", function () {
     await page.getByRole("button", { name: /^Amount: use all/ }).click();
     await act("Repay");
     expect((await contracts().markets.position(id, first.account)).borrowShares).to.equal(0n);
+  });
+
+  it("is offered nothing in a market that a stranger created with its own price source", async () => {
+    const { id: ownId, ...params } = place().markets[0]!;
+    const stranger = contractsAt(
+      stage.job.world.deployment.addresses,
+      stage.job.world.cast.lender.connect(stage.job.world.provider),
+    );
+    const { logs } = await send(stranger.markets.createMarket({ ...params, oracle: place().prices[1]! }));
+    const strangeId = logs.at(-1)!.topics[1]!;
+    await page.goto(`/markets/${strangeId}?tab=lend`);
+    expect(await shown("This is not a market of this platform")).to.contain("you can only repay and withdraw");
+    expect(await field("Amount").count()).to.equal(0);
+    await page.goto("/markets");
+    await page.locator(`a[href="/markets/${ownId}"]`).waitFor();
+    expect(await page.locator(`a[href="/markets/${strangeId}"]`).count()).to.equal(0);
   });
 
   it("buys from the simulated dealer on the facility's page, and sells to it in four clicks from Portfolio", async () => {

@@ -1,5 +1,7 @@
 import { expect } from "chai";
 import { ZeroAddress, id, type Wallet } from "ethers";
+import { marketPlan } from "../../../server/actions/markets.ts";
+import type { MarketVerb } from "../../../server/model/market.ts";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { fund } from "../../../world/seed.ts";
@@ -162,6 +164,26 @@ describe("read model of capital", () => {
       expect(await seen(own!)).to.deep.equal([null, borrower.address]);
       expect(await seen(auditor!)).to.deep.equal([world.cast.lender.address, borrower.address]);
       expect(await statusOf(program, `/v1/markets/0x${"0".repeat(64)}/positions`)).to.equal(404);
+    });
+
+    it("that a stranger created are marked, left out on request, and take no deposit or loan", async () => {
+      const own = { ...params(), oracle: world.deployment.facilities[0]!.prices[1]! };
+      await send(as(buyer).markets.createMarket(own));
+      const { items } = await get<Page<markets.Market>>("/v1/markets");
+      const strange = items.filter(({ isInDeployment }) => !isInDeployment);
+      expect([items.length, strange.map((one) => one.params.oracle)]).to.deep.equal([2, [own.oracle]]);
+      const offered = await get<Page<markets.Market>>("/v1/markets?inDeployment=true");
+      expect(offered.items.map(({ id }) => id)).to.deep.equal([market().id]);
+
+      const { deployment, provider } = world;
+      const unit = { symbol: "tUSD", decimalCount: 6 };
+      const context = { deployment, provider, contracts, account: borrower.address, asset: unit };
+      const planOf = (verb: MarketVerb) => marketPlan(context, { id: strange[0]!.id, params: own }, verb, 1n);
+      for (const verb of ["supply", "supplyCollateral", "borrow"] as const)
+        expect(await planOf(verb).catch((error: unknown) => error), verb).to.include({ code: "Invest_UnknownMarket" });
+      await send(as(borrower).markets.supplyCollateral(own, 1n, borrower.address, "0x"));
+      expect((await planOf("withdrawCollateral")).steps).to.have.length(1);
+      await send(as(borrower).markets.withdrawCollateral(own, 1n, borrower.address, borrower.address));
     });
   });
 
