@@ -3,9 +3,12 @@ import { expect } from "chai";
 
 const page = readFileSync("docs/rules/audit-scope.md", "utf8");
 
+const NAMED = [...page.matchAll(/^\| `(\S*\}\.sol)`/gm)].flatMap(([, pattern]) => globSync(`contracts/${pattern}`));
+
 const rowsOf = (text: string) =>
-  [...text.matchAll(/^\| `(\S*\*\.sol)` +\| +([\d,]+)/gm)].map(([, pattern, count]) => ({
-    files: globSync(`contracts/${pattern}`),
+  [...text.matchAll(/^\| `(\S*\.sol)` +\| +([\d,]+)/gm)].map(([, pattern, count]) => ({
+    // A file that a row names belongs to that row, and not to its folder's.
+    files: globSync(`contracts/${pattern}`).filter((path) => !pattern!.includes("*") || !NAMED.includes(path)),
     lineCount: Number(count!.replace(",", "")),
   }));
 
