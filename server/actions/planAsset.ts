@@ -21,7 +21,17 @@ export async function assetOfPlan(context: ActionContext, plan: Plan): Promise<U
   return isUsual ? context.asset : await unitOf(context, token);
 }
 
-async function tokenOf(context: ActionContext, { to, data }: Call): Promise<string | undefined> {
+type Place = Pick<ActionContext, "contracts" | "deployment">;
+
+const tokens = new WeakMap<Call, string | undefined>();
+
+/** The token of a call's amounts, if it can be another than the settlement token. It is looked up once for each call. */
+export async function tokenOf(context: Place, call: Call): Promise<string | undefined> {
+  if (!tokens.has(call)) tokens.set(call, await lookUpToken(context, call));
+  return tokens.get(call);
+}
+
+async function lookUpToken(context: Place, { to, data }: Call): Promise<string | undefined> {
   const { addresses } = context.deployment;
   if (to === addresses.markets || to === addresses.exchange) {
     const code = to === addresses.markets ? INTERFACES.markets : INTERFACES.exchange;

@@ -13,8 +13,9 @@ import {
 } from "../actions/action.ts";
 import { CATALOGUE } from "../actions/catalogue.ts";
 import { planFromTexts } from "../actions/fields.ts";
-import { assetOfPlan, throwInAsset } from "../actions/planAsset.ts";
-import { tryPlan } from "../actions/trial.ts";
+import { assetOfPlan } from "../actions/planAsset.ts";
+import { withTokenCause } from "../actions/tokenRefusals.ts";
+import { throwExplained, tryPlan } from "../actions/trial.ts";
 import { unitOf } from "../actions/wallet.ts";
 import { apiAt, printable, type ApiClient } from "../base/apiClient.ts";
 import { Failure } from "../base/failure.ts";
@@ -310,7 +311,7 @@ async function printed<Context extends ChainContext>(context: Context, formats: 
   try {
     result = await work(context);
   } catch (error) {
-    throw await inWords(error, context, formats.sentences);
+    throw await inWords(await withTokenCause(context, error), context, formats.sentences);
   }
   printVerbResult(result, context.isJson, (json) => fieldLines(json, context.asset, formats.titles));
 }
@@ -328,19 +329,19 @@ export function printVerbResult(
 async function carryOut(
   context: VerbContext,
   style: VerbStyle,
-  plan: Plan,
+  untried: Plan,
   options: SendingOptions,
   isShort: boolean,
 ): Promise<VerbResult> {
   const { sender } = context;
-  const { preview = {} } = plan;
-  const asset = await assetOfPlan(context, plan);
+  const { preview = {} } = untried;
+  const asset = await assetOfPlan(context, untried);
+  const plan = isShort ? untried : await tryPlan(context, untried);
   const resultOf = async (json: PlanJson, lines: string[]) => ({
     json: (await style.json?.(json, { ...context, asset })) ?? json,
     lines,
   });
   const calls = callsOf(plan);
-  if (!isShort) await tryPlan(context, plan);
   if (!isShort && plan.farPrice !== undefined && options.acceptPrice !== true)
     throw new Refusal("Invest_FarPrice", {
       en: `${plan.farPrice.en} Nothing was signed or sent. If you mean this price, add --accept-price.`,
@@ -375,7 +376,7 @@ async function sendSteps(context: KeyContext, sender: VerbSender, plan: Plan): P
   for (const step of plan.steps) {
     const call = "data" in step ? step : await sender.during(step.label.en, () => step.run(context.signer, receipts));
     if (call !== undefined)
-      receipts.push(await sender.send(call).catch((error: unknown) => throwInAsset(context, plan, error)));
+      receipts.push(await sender.send(call).catch((error: unknown) => throwExplained(context, plan, error)));
   }
   return receipts;
 }

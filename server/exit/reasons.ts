@@ -1,3 +1,4 @@
+import { printable } from "../protocol/printable.ts";
 import type { Refusal, RefusalFacts } from "../protocol/refusal.ts";
 import { explanationOf } from "../wording/refusals/explain.ts";
 
@@ -35,6 +36,7 @@ const REASONS: Readonly<Record<string, (facts: RefusalFacts) => string>> = {
 export function reasonOf({ code, facts, message }: Refusal): string {
   const reason = REASONS[code]?.(facts);
   if (reason !== undefined) return `${reason} (${code})`;
+  if ("en" in facts) return `${printable(String(facts["en"]))} (${code})`;
   const explanation = explanationOf({ code, facts });
   return explanation === undefined ? plainText(message) : `${plainText(message)}. ${plainText(explanation)}`;
 }

@@ -3,6 +3,7 @@ import { formatUnits, isError, type Provider } from "ethers";
 import { callsOf, type ActionContext, type Call, type Plan } from "../actions/action.ts";
 import type { Caller } from "../actions/due/call.ts";
 import { figureText } from "../actions/figures.ts";
+import { checkTokens, withTokenCause } from "../actions/tokenRefusals.ts";
 import { tryPlan } from "../actions/trial.ts";
 import { approvalSteps, isApproval, unitOf } from "../actions/wallet.ts";
 import { answerOrRefusal, contractsAt, explainRevert } from "../protocol/contracts.ts";
@@ -103,9 +104,12 @@ export async function attempt(
   effects: readonly string[] = [],
 ): Promise<boolean> {
   const { to, data } = await call;
-  const refusal = await refusalOf(exit, { to, data });
-  if (refusal === undefined) return await exit.offer({ text, to, data }, effects);
-  exit.note(`Cannot ${text}: ${reasonOf(refusal)}`);
+  const step = { text, to, data };
+  const checked =
+    (await refusalOf(exit, step)) ??
+    (await answerOrRefusal(checkTokens(exit, exit.account, isApproval(step) ? [] : [step], [step])));
+  if (!(checked instanceof Refusal)) return await exit.offer(step, [...effects, ...checked.map(({ en }) => en)]);
+  exit.note(`Cannot ${text}: ${reasonOf(checked)}`);
   return false;
 }
 
@@ -139,9 +143,16 @@ export async function attemptPaying(
 
 /** Like `attempt`, for the plan of an action: offers its approvals, and then its call with its effects. */
 export async function attemptPlan(exit: Exit, text: string, planned: Plan | Promise<Plan>): Promise<boolean> {
-  const tried = async (given: Plan) =>
-    exit.offerPlan === undefined ? given : await tryPlan(exit, given).then(() => given);
-  const plan = await answerOrRefusal(Promise.resolve(planned).then(tried));
+  const tried = async (given: Plan) => {
+    if (exit.offerPlan !== undefined) return await tryPlan(exit, given);
+    // Each call is tried before it is offered, but by then its approval has been sent.
+    if (callsOf(given).some(isApproval)) await checkTokens(exit, exit.account, callsOf(given));
+    return given;
+  };
+  const explained = async (error: unknown) => {
+    throw await withTokenCause(exit, error);
+  };
+  const plan = await answerOrRefusal(Promise.resolve(planned).then(tried, explained));
   if (plan instanceof Refusal) {
     exit.note(`Cannot ${text}: ${reasonOf(plan)}`);
     return false;
@@ -165,12 +176,14 @@ export async function attemptPlan(exit: Exit, text: string, planned: Plan | Prom
   return true;
 }
 
-async function refusalOf({ provider, account }: Holder, call: Call): Promise<Refusal | undefined> {
+async function refusalOf(holder: Holder, call: Call): Promise<Refusal | undefined> {
   try {
-    await provider.call({ from: account, ...call });
+    await holder.provider.call({ from: holder.account, to: call.to, data: call.data });
     return undefined;
   } catch (error) {
     if (!isError(error, "CALL_EXCEPTION")) throw error;
+    const cause = await withTokenCause(holder, error);
+    if (cause instanceof Refusal) return cause;
     return explainRevert(error) ?? new Refusal("Exit_Refused", { by: call.to });
   }
 }

@@ -176,10 +176,23 @@ export function explainRevert(error: unknown): Refusal | undefined {
   const { data } = error;
   if (data === null || data.length < 10) return undefined; // a revert without a selector
   try {
-    return refusalIn(data);
+    const refusal = refusalIn(data);
+    if (refusal !== undefined) failures.set(refusal, error);
+    return refusal;
   } catch {
     return undefined; // anybody's contract can revert with a known selector and data that does not fit it
   }
+}
+
+/** The error of ethers from which each refusal was made. */
+const failures = new WeakMap<Refusal, unknown>();
+
+/** The call that failed with an error, or with the refusal that `explainRevert` made of it. */
+export function failedCallOf(thrown: unknown): { from?: string | undefined; to: string; data: string } | undefined {
+  const error = thrown instanceof Refusal ? failures.get(thrown) : thrown;
+  if (!isError(error, "CALL_EXCEPTION")) return undefined;
+  const { from, to, data } = Object(error.transaction) as Partial<typeof error.transaction>;
+  return to && data ? { from, to, data } : undefined;
 }
 
 /** The contracts' errors by selector. ethers hashes every signature again in each search, which takes milliseconds. */

@@ -37,17 +37,19 @@ export function planned(
   return {
     title,
     async plan(chain, mined) {
-      const [context, { tryPlan }, { throwInAsset }] = await Promise.all([
+      const [context, { throwExplained, tryPlan }, { withTokenCause }] = await Promise.all([
         contextOf(chain),
         import("../../server/actions/trial.ts"),
-        import("../../server/actions/planAsset.ts"),
+        import("../../server/actions/tokenRefusals.ts"),
       ]);
-      const plan = await planOf(context, mined);
-      await tryPlan(context, plan);
+      const untried = await planOf(context, mined).catch(async (error: unknown) => {
+        throw await withTokenCause(context, error);
+      });
+      const plan = await tryPlan(context, untried);
       return {
         steps: plan.steps,
         summary: plan.effects.map((effect) => ({ en: lineOf(effect, "en"), ja: lineOf(effect, "ja") })),
-        explain: (error) => throwInAsset(context, plan, error),
+        explain: (error) => throwExplained(context, plan, error),
         warnings: plan.warnings ?? [],
         farPrice: plan.farPrice,
         consent: plan.consent,
