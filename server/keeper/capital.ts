@@ -11,6 +11,7 @@ import { Refusal } from "../protocol/refusal.ts";
 import { causeOf, type Cause } from "../protocol/waits.ts";
 import type { Act, Turn } from "./action.ts";
 import { follower } from "./follower.ts";
+import { stoppedPayer } from "./tokens.ts";
 
 // The keeper's work for the vault and the markets, which anyone may do. It claims the vault's income and pays its
 // queue, or takes its steps. It flags borrowers who owe too much, lowers their asked prices, and liquidates them as far
@@ -176,6 +177,8 @@ async function liquidate(
     return { paidAssets: heldAssets, repaidShares: (borrowShares * heldAssets) / owedAssets };
   };
   if ((await repayment()).repaidShares === 0n) return { kind: "NoMoney" };
+  const stop = await stoppedPayer(contracts, place.loanToken, keeper);
+  if (stop !== undefined) return stop;
   await act({ verb: "liquidate", subject: `${borrower} in market ${place.id}` }, async () => {
     await send(markets.accrueInterest(params)); // long after the last accrual, much more is owed than is stored
     const { paidAssets, repaidShares } = await repayment();

@@ -34,6 +34,7 @@ import { openRecorder } from "./meters.ts";
 import { listedLots, pledgedLots } from "../actions/pledgedLots.ts";
 import { powerKeeper } from "./power.ts";
 import { isUnaffordable, openRetries, withGrowingGas } from "./retries.ts";
+import { tokenFailures } from "./tokens.ts";
 import { valueKeeper } from "./values.ts";
 import { facilityWarden } from "./warden.ts";
 
@@ -108,6 +109,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
   const serve = leaseKeeper(contracts, parts);
   const keepOtherLeases = otherLeasesKeeper(contracts, deployment, { serve, dustAssets, dayErrandCount });
   const sendUnlessResting = openRetries();
+  const explained = tokenFailures(contracts, deployment);
 
   /** Settles every period of the facilities' leases that has ended, as far as its meters and its index allow. */
   const settleFinanced = async ({ financed, leaseIds }: Roll, turn: Turn): Promise<Rents> => {
@@ -221,7 +223,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         } catch (error) {
           if (error instanceof Postponed) {
             if (error.wait !== undefined) defer(error.wait);
-          } else if (onFailure !== undefined && isOfOneSubject(error)) onFailure(subject, error);
+          } else if (onFailure !== undefined && isOfOneSubject(error)) onFailure(subject, await explained(error));
           else throw error;
           return error;
         }

@@ -30,7 +30,7 @@ type CapitalCause =
 /** Why the keeper's work in the compute market waits. */
 type MarketCause =
   | { readonly kind: "DayIndexNotFixed" | "NotBacked" | "TooEarly" | "ErrandsUsedUp"; readonly untilAt: bigint }
-  | { readonly kind: "ProviderDown" | "ProviderUnchecked" };
+  | { readonly kind: "ProviderDown" | "ProviderUnchecked" | "PayeeBlocklisted" };
 
 /** Why the keeper holds a call back, or cannot declare a default. */
 type KeeperCause =
@@ -74,8 +74,23 @@ export interface Wait {
 export function causeOf({ code, facts }: Pick<Refusal, "code" | "facts">): RentCause {
   if (code === "Lease_IndexNotFixed") return { kind: "IndexNotFixed", untilAt: BigInt(facts["floorFromAt"] ?? 0) };
   if (code === "Telemetry_Halted") return { kind: "TelemetryHalted", epoch: BigInt(facts["fromEpoch"] ?? 0) };
-  return { kind: "Refused", code };
+  const reason = code === "Error" ? String(facts["argument0"]) : "";
+  return { kind: "Refused", code: TOKEN_STOPS.find(({ words }) => words.test(reason))?.code ?? code };
 }
+
+/** Our contracts revert with no strings, so these words come from a stablecoin. */
+const TOKEN_STOPS = [
+  {
+    code: "Token_Paused",
+    words: /\bpaused/i,
+    text: "the token's issuer has paused it; it goes on when the pause ends",
+  },
+  {
+    code: "Token_Blocklisted",
+    words: /blacklisted|\bblocked|\bfrozen/i,
+    text: "the token's issuer has blocklisted the payer or the payee; it goes on when the issuer lifts that",
+  },
+];
 
 /** The wait as one line of text: the subject, then the reason. */
 export function waitText({ payment, rent, subject, cause }: Wait): string {
@@ -104,7 +119,7 @@ function causeText(cause: Cause): string {
     case "HoursNotSettled":
       return `days that were sold on the compute market are not settled yet; anyone can settle them, and the payment date waits until ${minuteText(cause.untilAt)}`;
     case "Refused":
-      return `a contract refuses it (${cause.code})`;
+      return `${TOKEN_STOPS.find(({ code }) => code === cause.code)?.text ?? "a contract refuses it"} (${cause.code})`;
     case "NotPaying":
       return `the facility makes no payments in the state ${cause.state}`;
     case "DateToCome":
@@ -139,6 +154,8 @@ function causeText(cause: Cause): string {
       return "the seller's provider or one of its hosts is down, so the buyer would not be let in";
     case "ProviderUnchecked":
       return 'the keeper cannot check the provider, for which it needs ssh and a bastion with a public address; the buyer can use "compute fill"';
+    case "PayeeBlocklisted":
+      return "the token's issuer has blocklisted the wallet that it pays, and could destroy the money there; it stays in the market until the issuer lifts that";
     case "FailedInBlock":
       return `it failed in its block; the keeper tries again at ${minuteText(cause.untilAt)}, and anyone else can send it`;
     case "SilenceAhead":

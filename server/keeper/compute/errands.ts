@@ -12,6 +12,8 @@ export interface Errand {
   readonly subject: string;
   /** The money that it moves or concerns. */
   readonly assets: bigint;
+  /** The only account that it pays, if there is one. */
+  readonly payee?: string;
   /**
    * Whether it is still worth trying. This is asked just before sending, because earlier errands may have changed it.
    */

@@ -18,6 +18,7 @@ export function closings(market: Market, { orders }: Book, nowAt: bigint): Erran
     .map((order) => ({
       subject: `order ${order.orderId}`,
       assets: heldAssetsOf(order),
+      payee: order.buyer,
       ask: () => market.closeOrder.staticCall(order.orderId),
       send: () => send(market.closeOrder(order.orderId)),
     }));
@@ -79,12 +80,14 @@ export function refunds(market: Market, series: Series): Errand[] {
       ? {
           subject: `right ${rightName(rightId)} of ${holder}`,
           assets,
+          payee: holder,
           ask: () => market.refundRight.staticCall(holder, rightId),
           send: () => send(market.refundRight(holder, rightId)),
         }
       : {
           subject: `allocation ${allocationId}`,
           assets,
+          payee: holder,
           ask: () => market.refundAllocation.staticCall(allocationId),
           send: () => send(market.refundAllocation(allocationId)),
         };

@@ -5,6 +5,7 @@ import { HOUR_SEC } from "../../protocol/units.ts";
 import type { LotWait, Turn } from "../action.ts";
 import { follower } from "../follower.ts";
 import type { Recorder } from "../meters.ts";
+import { frozenPayee } from "../tokens.ts";
 import { openErrands, type Errand } from "./errands.ts";
 import { assignments, closings, fillings, premiums, refunds } from "./holders.ts";
 import { seriesKeeper } from "./series.ts";
@@ -43,6 +44,11 @@ export function computeKeeper(contracts: Contracts, deployment: Deployment, part
         send: () => send(market.clear(seriesId)),
       }));
 
+  const sparing = ({ payee, ...errand }: Errand): Errand =>
+    payee === undefined
+      ? errand
+      : { ...errand, obstacle: () => frozenPayee(contracts, deployment.addresses.asset, payee) };
+
   return async (turn: Turn): Promise<LotWait[]> => {
     const { nowAt, isolate } = turn;
     // A market that holds no money has no bond, bid, order or sale. The check is batched with other calls, so it is
@@ -73,8 +79,8 @@ export function computeKeeper(contracts: Contracts, deployment: Deployment, part
     await runErrands("assign", worthy(unassigned), turn);
     await runErrands("clear", worthy(failedAuctions(all)), turn);
     await runErrands("fill", worthy(fillings(market, book, nowAt, deployment.chainId)), turn);
-    await runErrands("close", worthy(closings(market, book, nowAt)), turn);
-    await runErrands("refund", owed.flat(), turn);
+    await runErrands("close", worthy(closings(market, book, nowAt)).map(sparing), turn);
+    await runErrands("refund", owed.flat().map(sparing), turn);
     for (const [place, series] of all.entries()) {
       const isEmpty = owed[place]!.length === 0 && worthy(failedAuctions([series])).length === 0;
       if (isEmpty && series.settledUntilAt >= series.endAt) finished.add(series);
