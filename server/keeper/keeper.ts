@@ -31,6 +31,7 @@ import { leaseKeeper, type UnsettledPeriod } from "./leases/lease.ts";
 import { otherLeasesKeeper } from "./leases/others.ts";
 import { leaseRoll, type Roll } from "./leases/roll.ts";
 import { openRecorder } from "./meters.ts";
+import { outageGrace } from "./outage.ts";
 import { listedLots, pledgedLots } from "../actions/pledgedLots.ts";
 import { powerKeeper } from "./power.ts";
 import { isUnaffordable, openRetries, withGrowingGas } from "./retries.ts";
@@ -209,7 +210,11 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
     async run(nowAt) {
       const actions: KeeperAction[] = [];
       const waiting = new Map<string, Wait>(); // by text: several borrowers may wait for one price
+      const heldUntilAt = outageGrace(leases.runner!.provider!, deployment.chainId);
       const act: Act = async (action, sending, isUrgent = false) => {
+        const untilAt = await heldUntilAt(action);
+        if (untilAt !== undefined)
+          throw new Postponed({ subject: `${action.verb} ${action.subject}`, cause: { kind: "AfterOutage", untilAt } });
         const isNoted = actions.some(({ verb, subject }) => verb === action.verb && subject === action.subject);
         if (isDryRun && isNoted) return; // the first one would have done it
         if (!isDryRun) await (isUrgent ? sending() : sendUnlessResting(action, sending, nowAt));

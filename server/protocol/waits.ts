@@ -34,7 +34,7 @@ type MarketCause =
 
 /** Why the keeper holds a call back, or cannot declare a default. */
 type KeeperCause =
-  | { readonly kind: "FailedInBlock" | "SilenceAhead"; readonly untilAt: bigint }
+  | { readonly kind: "FailedInBlock" | "SilenceAhead" | "AfterOutage"; readonly untilAt: bigint }
   | { readonly kind: "PriceHeld" }
   | { readonly kind: "RentStalled"; readonly lotIds: readonly bigint[]; readonly isHalted: boolean };
 
@@ -158,6 +158,8 @@ function causeText(cause: Cause): string {
       return "the token's issuer has blocklisted the wallet that it pays, and could destroy the money there; it stays in the market until the issuer lifts that";
     case "FailedInBlock":
       return `it failed in its block; the keeper tries again at ${minuteText(cause.untilAt)}, and anyone else can send it`;
+    case "AfterOutage":
+      return `the chain made no blocks for hours, so the keeper leaves time to catch up until ${minuteText(cause.untilAt)}; anyone else can send it`;
     case "SilenceAhead":
       return `unless the oracles file again, the keeper declares their silence at ${minuteText(cause.untilAt)}, and the hourly rent of unreported hours is lost in every deal; restore the oracles`;
     case "PriceHeld":
