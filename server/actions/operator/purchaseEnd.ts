@@ -2,9 +2,10 @@ import { ZeroAddress } from "ethers";
 
 import { isOlder } from "../../older/marks.ts";
 import { utcText } from "../../protocol/calendar.ts";
-import { answerOrRefusal } from "../../protocol/contracts.ts";
+import { answerOr, answerOrRefusal } from "../../protocol/contracts.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
-import { defineAction, stepOf, type ActionContext } from "../action.ts";
+import { HOUR_SEC } from "../../protocol/units.ts";
+import { chainTimeAt, defineAction, stepOf, type ActionContext } from "../action.ts";
 import { wholeField } from "../fields.ts";
 import { inCents, namedUnitOf } from "./amounts.ts";
 import { LEASE } from "./leases.ts";
@@ -27,6 +28,11 @@ const WORDS = {
   },
 };
 
+/** A transaction that is sent now is mined within this time. */
+const MINING_SEC = 6n * HOUR_SEC;
+/** The oldest lease contracts cannot end a purchase. */
+const NO_DEADLINE = "NoDeadline";
+
 const FIELDS = { lease: wholeField(LEASE, "id of the lease whose lessee has bought the lot", "id") };
 
 export const handLotOver = defineAction({
@@ -43,7 +49,10 @@ export const handLotOver = defineAction({
       en: `Only ${payee}, the payee of lease ${leaseId}, can hand the lot over. For a facility, the keeper does that. Otherwise, use the payee's account.`,
       ja: `引き渡しができるのは、リース${leaseId}の受取人${payee}だけです。案件の場合はキーパーが行います。それ以外の場合は、受取人のアカウントを使ってください。`,
     });
-    if (!isPassed) await demandPassable(context, lotId);
+    if (!isPassed) {
+      await demandPassable(context, lotId);
+      await demandTime(context, leaseId);
+    }
     // By way of the lease contract, the buyer cannot resell the lot between the two steps and claim the price back. Some
     // older lease contracts would keep the lot.
     const to = (await isOlder("leases", leases)) ? purchaser : context.deployment.addresses.leases;
@@ -87,6 +96,24 @@ export const endPurchase = defineAction({
     };
   },
 });
+
+/**
+ * From the deadline on, anyone can end the purchase just before the lot is given up. The seller then has neither price
+ * nor lot. One batch is safe, because it fails as a whole.
+ */
+async function demandTime(context: ActionContext, leaseId: bigint): Promise<void> {
+  const { contracts, provider, account, signingDelaySec, signsEachStep = false } = context;
+  // A custodian's account has no code, and sends each step by itself.
+  if (signingDelaySec !== undefined && !signsEachStep && (await provider.getCode(account)) !== "0x") return;
+  const answer = await answerOrRefusal(answerOr(contracts.leases.endPurchase.staticCall(leaseId), NO_DEADLINE));
+  if (answer === NO_DEADLINE) return;
+  const isOpen = answer instanceof Refusal && answer.code === "Lease_HandOverOpen";
+  const minedAt = (await chainTimeAt(context)) + (signingDelaySec ?? 0n) + MINING_SEC;
+  demand(isOpen && minedAt < BigInt(answer.facts["untilAt"]!), "Lease_HandOverLate", {
+    en: `The 30 days for the hand-over under lease ${leaseId} are over, or end before it is sure to be sent. Anyone could then end the purchase first, and you would lose both the lot and its price. Send both steps as one batch of a multisig, or end the purchase with rackbond lease end-purchase and agree on a new sale.`,
+    ja: `リース${leaseId}の引き渡し期限（30日）を過ぎているか、送信が確実になる前に期限を迎えます。期限後は誰でも先に購入を終了でき、ロットと代金の両方を失うおそれがあります。マルチシグで両方の手順を一括送信するか、rackbond lease end-purchase で購入を終了し、改めて売買を合意してください。`,
+  });
+}
 
 /** Refuses a lease without a purchase that waits for its hand-over. */
 async function openPurchase(context: ActionContext, leaseId: bigint) {

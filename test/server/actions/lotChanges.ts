@@ -4,6 +4,9 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { id, type Wallet } from "ethers";
 
+import { SIGNING_DELAY_SEC, type ActionContext } from "../../../server/actions/action.ts";
+import { handLotOver } from "../../../server/actions/operator/purchaseEnd.ts";
+import { codeOf } from "../../../server/base/failure.ts";
 import { send } from "../../../server/protocol/contracts.ts";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { domainOf, structOf } from "../../../server/protocol/typed.ts";
@@ -109,6 +112,30 @@ describe("a lot changes its site or its operator", () => {
     expect(await run(s.bob, "lease hand-over --lease 2", 1)).to.include(`Only ${operator.address}`);
     await run(operator, "lease hand-over --lease 2");
     expect([await operatorOf(), await collectable(operator)]).to.deep.equal([s.bob.address, PRICE]);
+  });
+
+  it("hand-over refuses a late seller that sends its steps one by one, but not a multisig's batch", async () => {
+    await run(s.bob, "lease purchase --lease 2");
+    await s.reach(hour(30 * 24 - 7));
+    await run(operator, "lease hand-over --lease 2 --dry-run");
+    const planned = (more: Partial<ActionContext>) => {
+      const { contracts, deployment, provider } = s;
+      const asset = { symbol: "USD", decimalCount: 6 };
+      const context = { contracts, deployment, provider, asset, account: operator.address, ...more } as ActionContext;
+      return handLotOver.plan(context, { lease: 2n }).then(
+        ({ steps }) => steps.length,
+        (error: unknown) => codeOf(error),
+      );
+    };
+    expect(await planned({ signingDelaySec: SIGNING_DELAY_SEC }), "a custodian").to.equal("Lease_HandOverLate");
+    for (const at of [30 * 24 - 4, 30 * 24 + 2]) {
+      await s.reach(hour(at));
+      expect(await run(operator, "lease hand-over --lease 2", 1)).to.include("one batch of a multisig");
+    }
+    expect(await operatorOf()).to.equal(operator.address);
+    await s.provider.send("anvil_setCode", [operator.address, "0x00"]);
+    expect(await planned({ signingDelaySec: SIGNING_DELAY_SEC, signsEachStep: true })).to.equal("Lease_HandOverLate");
+    expect(await planned({ signingDelaySec: SIGNING_DELAY_SEC })).to.equal(2);
   });
 
   it("end-purchase returns the price of a lot that is not handed over in 30 days", async () => {
