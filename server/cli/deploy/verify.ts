@@ -21,6 +21,7 @@ import { printOutline } from "../govern/outline.ts";
 import { switchesOf } from "../govern/switches.ts";
 import { verifyOn, type Explorer } from "./explorer.ts";
 import type { VerifyFlags } from "./flags.ts";
+import { warnOfOracleBonds } from "./oracleBonds.ts";
 
 /** `rackbond deploy verify`: names the contracts whose code differs from the build, and gives explorers the others. */
 export async function verify(flags: VerifyFlags): Promise<void> {
@@ -50,6 +51,7 @@ export async function verify(flags: VerifyFlags): Promise<void> {
       giveCover: await read(warnOfCover),
       ...(await read(warnOfLending)),
       plantedFacilities: await read(warnOfPlanted),
+      underbondedOracles: await read(warnOfOracleBonds),
     };
     printOutline({ comparedCount: compared.length, differing: names, ...admitted, ...published }, flags.json === true);
     if (differing.length > 0 || Object.values(published).some(({ failed }) => failed.length > 0)) process.exitCode = 1;
