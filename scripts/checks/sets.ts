@@ -57,6 +57,7 @@ const CI_PATHS = [
   "test/contracts/vault/hostile.ts",
   "test/docs/commands.ts",
   "test/server/model/deal/accepted.ts",
+  "test/server/model/deal/raiseEnd.ts",
   "test/server/model/deal/review.ts",
   "test/server/protocol/consensusStorm.ts",
   "test/web/bundle.ts",

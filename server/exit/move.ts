@@ -1,5 +1,8 @@
 import { ZeroAddress } from "ethers";
 
+import { fundingEndAt } from "../actions/due/fundingEnd.ts";
+import { recordOf } from "../actions/operator/price.ts";
+import { drawDeadlineText } from "../wording/raiseDeadlines.ts";
 import { MOVE_WARNINGS } from "../actions/operator/refinancing.ts";
 import { successorWarnings } from "../actions/operator/selling.ts";
 import { lotsOf } from "../actions/pledged.ts";
@@ -62,6 +65,12 @@ async function redeem(exit: Exit, from: string, to: string): Promise<boolean> {
   const priceAssets = await answerOrRefusal(facility(from).redemptionAssets());
   if (priceAssets instanceof Refusal) {
     exit.note(`Cannot redeem ${from}: ${reasonOf(priceAssets)}`);
+    const state = await stateOf(exit, to);
+    // A successor that waits for a call date can run out of time.
+    if (state === "Raising" || state === "Funding") {
+      const raiseUntilAt = BigInt((await recordOf(exit, to)).settings.raiseUntilAt);
+      exit.note(`${to}: ${drawDeadlineText(await fundingEndAt(successor, raiseUntilAt)).en}`);
+    }
     return false;
   }
   const escrowAssets = await successor.escrowAssets();

@@ -1,4 +1,6 @@
-// The enumerations of a facility, in the order of the contracts' enums.
+import { DAY_SEC } from "./seconds.ts";
+
+// The enumerations of a facility, in the order of the contracts' enums, and its time to draw.
 
 export const FACILITY_STATES = [
   "Raising",
@@ -54,3 +56,6 @@ export type Ownership = (typeof OWNERSHIPS)[number];
 
 /** The most that all standstills of a facility last together. */
 export const MAX_STANDSTILL_DAYS = 180;
+
+/** A facility with terms gives its sponsor so long to draw, from the end of the raise. */
+export const DRAW_SEC = 31 * DAY_SEC;

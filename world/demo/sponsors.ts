@@ -11,7 +11,7 @@ import { tryPlan } from "../../server/actions/trial.ts";
 import { unitOf } from "../../server/actions/wallet.ts";
 import { codeOf, messageOf } from "../../server/base/failure.ts";
 import { ROLES } from "../../server/deploy/governance.ts";
-import { calendarOf } from "../../server/model/dealTerms.ts";
+import { raiseEndOf } from "../../server/model/deal/raiseEnd.ts";
 import { MAX_REASON_LENGTH, type ApplicationHead } from "../../server/schemas/applications.ts";
 import type { LeaseDraft } from "../../server/protocol/leasing/drafts.ts";
 import { answerOr, explainRevert, send } from "../../server/protocol/contracts.ts";
@@ -94,7 +94,7 @@ async function raise(scene: Scene, context: ActionContext, dossier: Dossier, add
   const { deal, operator, lotIds } = dossier;
   for (const lotId of operator === cast.operator.address ? lotIds.map(BigInt) : [])
     if ((await lienOf(context, lotId)) === undefined) await send(as(cast.operator).registry.offerLien(lotId, address));
-  if ((await versionCountOf(context, address)) === 0 || (await headAt(provider)) >= calendarOf(deal).fundedAt) return;
+  if ((await versionCountOf(context, address)) === 0 || (await headAt(provider)) >= raiseEndOf(deal)) return;
   const subscribers = [...deal.classes.map(() => cast.lender), await equityHolderOf(scene, address)];
   for (const [classIndex, investor] of subscribers.entries()) {
     if (investor === undefined) continue;

@@ -1,16 +1,19 @@
+import { min } from "../../model/waterfall.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
-import { DAY_SEC } from "../../protocol/units.ts";
+import { DRAW_SEC } from "../../protocol/deal.ts";
 
-/** A facility with terms gives its sponsor so long to draw. */
-export const FUNDING_SEC = 31n * DAY_SEC;
+type Facility = ReturnType<Contracts["facility"]>;
+
+export const FUNDING_SEC = BigInt(DRAW_SEC);
+
+/** When the sponsor's time to draw ends. For a facility that still raises, it is counted from `raiseEndAt`. */
+export async function fundingEndAt(facility: Facility, raiseEndAt: bigint): Promise<bigint> {
+  const firstPaymentAt = await facility.nextPaymentAt();
+  if (!(await answerOr(facility.paysSurplus(), false))) return firstPaymentAt;
+  return min(firstPaymentAt, ((await facility.periodStartAt()) || raiseEndAt) + FUNDING_SEC);
+}
 
 /** Whether the sponsor's time to draw has run out, so that anyone may end the funding. */
-export async function isFundingOver(
-  facility: ReturnType<Contracts["facility"]>,
-  nowAt: bigint | number,
-): Promise<boolean> {
-  if (nowAt >= (await facility.nextPaymentAt())) return true;
-  if (!(await answerOr(facility.paysSurplus(), false))) return false;
-  const fundedAt = await facility.periodStartAt();
-  return fundedAt !== 0n && nowAt >= fundedAt + FUNDING_SEC;
+export async function isFundingOver(facility: Facility, nowAt: bigint | number): Promise<boolean> {
+  return nowAt >= (await fundingEndAt(facility, BigInt(nowAt)));
 }

@@ -1,7 +1,13 @@
+import { MaxUint256 } from "ethers";
+
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
+import { DAY_SEC } from "../../protocol/units.ts";
 import type { Review } from "./call.ts";
 import { isFundingOver } from "./fundingEnd.ts";
+
+/** A sponsor has so long to end its own funding. A new lot has as long to send its first report. */
+const CLOSING_SEC = 7n * DAY_SEC;
 
 /**
  * Ends a raise whose time is over. A sponsor that waits pays no interest and keeps the rent of the listed leases, and
@@ -20,11 +26,23 @@ export async function endRaise(review: Review): Promise<void> {
   });
 }
 
-/** Ends a funding whose time is over. */
+/** Ends a funding whose time is over, or that has nothing left to draw: no covenant is tested until then. */
 export async function endFunding(review: Review): Promise<void> {
   const { address, facility, nowAt, call } = review;
-  if ((await declareFailed(review)) || !(await isFundingOver(facility, nowAt))) return;
+  if (await declareFailed(review)) return;
+  if (!(await isFundingOver(facility, nowAt)) && !(await mayBeDrawn(review))) return;
   await call("startPerforming", [], { text: `end the funding of ${address}`, notDue: ["Facility_CannotPerform"] });
+}
+
+/**
+ * The contract lets others end a funding early only if nothing is left to draw. It lets the sponsor do so at any time,
+ * so a caller who is the sponsor first asks what it could still draw.
+ */
+async function mayBeDrawn({ facility, nowAt }: Review): Promise<boolean> {
+  if (nowAt < (await facility.periodStartAt()) + CLOSING_SEC) return false;
+  const refusal = await answerOrRefusal(facility.draw.staticCall(0, MaxUint256));
+  if (!(refusal instanceof Refusal)) return false;
+  return refusal.code === "Facility_NotSponsor" || String(refusal.facts["escrowAssets"]) === "0";
 }
 
 async function declareFailed({ address, call }: Review): Promise<boolean> {

@@ -11,13 +11,15 @@ import { demand } from "../../protocol/refusal.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
 import { countryName } from "../../wording/countries.ts";
 import { facilitySizeWarnings } from "../../wording/facilitySize.ts";
-import { defineAction, stepOf, type ActionContext, type Plan } from "../action.ts";
+import { chainTimeAt, defineAction, stepOf, type ActionContext, type Plan } from "../action.ts";
 import { addressField, optional, switchField, textField } from "../fields.ts";
 import type { Text } from "../figures.ts";
 import { folded, leading } from "../ranks.ts";
 import { bothLanguages, inCents, finalEffect, formatterOf, namedUnitOf, typedAssets } from "./amounts.ts";
 import { advanceNow, lenderAt, lenderNamed, lienOf } from "./lenders.ts";
 import { planLienOffer, planLienRelease } from "./liens.ts";
+import { drawDeadlineText } from "../../wording/raiseDeadlines.ts";
+import { fundingEndAt } from "../due/fundingEnd.ts";
 import { earlyWarnings, lateWarnings, lienEndAtOf } from "./loanTiming.ts";
 import { lotField } from "./lots.ts";
 import { pricePreview, recordOf } from "./price.ts";
@@ -420,7 +422,13 @@ export async function planStart(
   return {
     steps: [await stepOf(title, facility[start].populateTransaction())],
     effects: [{ label: WORDS.state, before, after }],
-    warnings: start === "startPerforming" ? [warning] : await earlyWarnings(context, lender.address),
+    warnings:
+      start === "startPerforming"
+        ? [warning]
+        : [
+            ...(await earlyWarnings(context, lender.address)),
+            drawDeadlineText(await fundingEndAt(facility, await chainTimeAt(context))),
+          ],
     preview: { facility: lender.address, started: false },
     outcome: () => ({ started: true }),
   };

@@ -8,12 +8,13 @@ import { max } from "../../model/waterfall.ts";
 import { ownershipOf } from "../../protocol/financing/ownershipOf.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 import { LOAN_WORDS } from "../../wording/loanWords.ts";
+import { keptRentText } from "../../wording/raiseDeadlines.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
 import { bothLanguages } from "./amounts.ts";
 import { recordOf } from "./price.ts";
 
-// A loan's payment dates are fixed for a closing on the last day of its raise. These warn of a closing far from it.
+// A deal's payment dates are fixed for a closing on the last day of its raise. These warn of a closing far from it.
 
 export function isTooEarly(nowAt: number, closingAt: number): boolean {
   return dayOf(nowAt + LOAN_TERMS.earlyDays * DAY_SEC) < dayOf(closingAt);
@@ -33,17 +34,18 @@ export async function earlyWarnings(context: ActionContext, address: string): Pr
   return isEarly ? [bothLanguages((to) => LOAN_WORDS[to].tooEarly(dayOf(closingAt)))] : [];
 }
 
-/** For the first draw on a lot. */
+/** For the first draw on a lot. In a loan the borrower bears the missing rent, and in a purchase the investors do. */
 export async function lateWarnings(
   context: ActionContext,
   address: string,
   asset: string,
   lotId: bigint,
 ): Promise<Text[]> {
-  const closingAt = await closingAtOf(context, address);
-  if (closingAt === undefined) return [];
+  const { ownership } = await ownershipOf(context.contracts.facility(address));
+  if (ownership === null) return [];
   const lease = await lettingOf(context.contracts, lotId, asset);
-  return lease && isTooLate(lease, closingAt) ? [bothLanguages((to) => LOAN_WORDS[to].tooLate(lotId))] : [];
+  if (lease === undefined || !isTooLate(lease, await raiseEndAtOf(context, address))) return [];
+  return [ownership === "loan" ? bothLanguages((to) => LOAN_WORDS[to].tooLate(lotId)) : keptRentText(lotId)];
 }
 
 /** The day by which a loan's lien on a lot ends, if all rent is paid when due. */
@@ -59,5 +61,9 @@ export async function lienEndAtOf({ contracts }: ActionContext, address: string,
 /** Undefined for a facility that is no loan. */
 async function closingAtOf(context: ActionContext, address: string): Promise<number | undefined> {
   const { ownership } = await ownershipOf(context.contracts.facility(address));
-  return ownership === "loan" ? Number((await recordOf(context, address)).settings.raiseUntilAt) : undefined;
+  return ownership === "loan" ? await raiseEndAtOf(context, address) : undefined;
+}
+
+async function raiseEndAtOf(context: ActionContext, address: string): Promise<number> {
+  return Number((await recordOf(context, address)).settings.raiseUntilAt);
 }

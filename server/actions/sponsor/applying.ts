@@ -3,6 +3,7 @@ import { callAtOf, documentsOf, NO_CALL } from "../../model/deal/closing.ts";
 import { payeeWarningsOf } from "../../model/deal/costWords.ts";
 import { dayOf } from "../../model/deal/dates.ts";
 import { OWNERSHIP_WORDS } from "../../model/deal/ownership.ts";
+import { earlyEndNotes } from "../../model/deal/raiseEnd.ts";
 import { raisedOf } from "../../model/dealFile.ts";
 import { partyKey } from "../../protocol/partyNames.ts";
 import { MAX_DEAL_LENGTH, type Application, type NewApplication } from "../../schemas/applications.ts";
@@ -97,6 +98,7 @@ export async function planSubmission(
     warnings: [
       ...(await ownerWarnings(context, deal)),
       ...assumptionWarningsIn(body.deal),
+      ...earlyEndNotes(deal),
       ...payeeWarningsOf(deal, body.payees, body.operator),
       ...split.map(([account]) => ({
         en: `The file gives the lessee ${account} several names, so the credit report understates the loss on its default. Use one name.`,

@@ -2,7 +2,8 @@ import { id } from "ethers";
 
 import { creationOf, modelCallsOf } from "../../model/deal/creation.ts";
 import { symbolOf } from "../../model/dealFile.ts";
-import { calendarOf, facilityTermsOf } from "../../model/dealTerms.ts";
+import { earlyEndNotes, raiseEndOf } from "../../model/deal/raiseEnd.ts";
+import { facilityTermsOf } from "../../model/dealTerms.ts";
 import type { Role } from "../../schemas/access.ts";
 import { listableLeaseOf } from "../../protocol/financing/listing.ts";
 import { referenceDayOf } from "../../protocol/financing/referenceDay.ts";
@@ -53,7 +54,7 @@ export async function requestOf(context: ActionContext, dossier: Dossier): Promi
     asset,
     assetDecimalCount: dossier.unit.decimalCount,
     terms: facilityTermsOf(deal, payees),
-    raiseUntilAt: calendarOf(deal).fundedAt,
+    raiseUntilAt: raiseEndOf(deal),
     facilityNumber: Number(dossier.applicationId),
     listings: await listingsOf(context, dossier),
   });
@@ -140,7 +141,7 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
     if (readyAt > doneAt) doneAt = readyAt;
   }
   const from = figureText(time(doneAt));
-  demand(doneAt < calendarOf(dossier.deal).fundedAt, "Application_Began", {
+  demand(doneAt < raiseEndOf(dossier.deal), "Application_Began", {
     en: `The raise would be over before ${from}, when this call can be made. The sponsor has to submit the deal with a later start.`,
     ja: `呼び出しが可能になる${from}より前に募集が終了します。スポンサーは開始日を遅らせて再申請する必要があります。`,
   });
@@ -157,6 +158,7 @@ export async function planApproval(context: ActionContext, dossier: Dossier): Pr
       ...(await differencesOf(context, dossier)),
       ...formerWarnings(await formerLeasesBefore(context, listings, dossier.asset)),
       ...callWarnings(dossier.deal),
+      ...earlyEndNotes(dossier.deal),
       ...(doneAt > nowAt ? [again] : []),
     ],
     preview: { office, readyAt: doneAt, calls: steps.map(({ to, data }) => ({ to, data })) },

@@ -1,8 +1,11 @@
 import { id } from "ethers";
 
-import { calendarOf } from "../../model/dealTerms.ts";
+import { raiseEndOf } from "../../model/deal/raiseEnd.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
 import { formatAssets } from "../../protocol/units.ts";
+import { drawDeadlineText } from "../../wording/raiseDeadlines.ts";
+import { fundingEndAt } from "../due/fundingEnd.ts";
+import { recordOf } from "../operator/price.ts";
 import { chainTimeAt, type ActionContext, type Plan } from "../action.ts";
 import type { Text } from "../figures.ts";
 import { strayLeaseWarnings } from "../formerLeases.ts";
@@ -59,8 +62,8 @@ export interface Progress {
 
 const ENDS = {
   late: {
-    en: "The deal's start has passed. Close this application, and submit the deal with a later start.",
-    ja: "案件の開始日を過ぎました。この申請を終了し、開始日を遅らせて再申請してください。",
+    en: "The deadline of the deal's raise has passed. Close this application, and submit the deal with a later start.",
+    ja: "案件の募集期限を過ぎました。この申請を終了し、開始日を遅らせて再申請してください。",
   },
   failed: {
     en: "The raise has failed or was cancelled. Subscribers get their money back.",
@@ -92,7 +95,7 @@ export async function progressOf(context: ActionContext, dossier: Dossier): Prom
       en: `Closed by ${closing.by}: ${closing.reason}`,
       ja: `${closing.by}が終了しました：${closing.reason}`,
     });
-  if ((await chainTimeAt(context)) >= calendarOf(deal).fundedAt) return ended(ENDS.late);
+  if ((await chainTimeAt(context)) >= raiseEndOf(deal)) return ended(ENDS.late);
   const later = (["prospectus", "raise", "draw"] as const).map((name): Stage => ({ name, state: "waiting" }));
   return {
     stages: [...(await approvalStages(context, dossier)), await setupStage(context, dossier), ...later],
@@ -221,16 +224,18 @@ async function facilityStages(
     en: `${names[index]!.en}: ${amount(raisedAssets)} of ${amount(targetAssets)}`,
     ja: `${names[index]!.ja}：${amount(raisedAssets)} / ${amount(targetAssets)}`,
   }));
-  const until = time(BigInt(calendarOf(deal).fundedAt));
+  // An earlier version may have created the facility, with another deadline than the deal gives today.
+  const raiseUntilAt = state === "Raising" ? BigInt((await recordOf(context, address)).settings.raiseUntilAt) : 0n;
+  const until = time(raiseUntilAt);
   const deadline = {
-    en: `The raise is open until ${until}. Interest runs from the day on which it ends, also before the leases begin.`,
-    ja: `募集期限は${until}です。利息は、リース開始前でも募集終了日から発生します。`,
+    en: `The raise is open until ${until}, and the keeper ends it then. Interest runs from the day on which it ends, also before the leases begin.`,
+    ja: `募集期限は${until}で、期限後はキーパーが募集を終了します。利息は、リース開始前でも募集終了日から発生します。`,
   };
   const isFull = classes.every(({ raisedAssets, terms }) => raisedAssets >= terms.targetAssets);
   const [isRaising, isFunding] = [state === "Raising", state === "Funding"];
   const equity = await borrowerTurn(context, dossier, address);
 
-  const lines: Text[] = [];
+  const lines: Text[] = isRaising || isFunding ? [drawDeadlineText(await fundingEndAt(facility, raiseUntilAt))] : [];
   const moves: Move[] = [];
   // A draw that was interrupted before its withdrawal is offered again.
   const hasClaim =

@@ -1,4 +1,4 @@
-import { calendarOf } from "../../model/dealTerms.ts";
+import { raiseEndOf } from "../../model/deal/raiseEnd.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
 import { Refusal } from "../../protocol/refusal.ts";
@@ -40,7 +40,7 @@ const WORDS = {
     en: `The approval is proposed. Approve again from ${from} to execute it.`,
     ja: `承認は提案済みです。${from}以降に再度承認すると実行されます。`,
   }),
-  late: { en: "Its start has passed, so it cannot be approved.", ja: "開始日を過ぎたため、承認できません。" },
+  late: { en: "Its raise would be over, so it cannot be approved.", ja: "募集期限を過ぎたため、承認できません。" },
   noRoles: {
     en: "The facility exists, but the staff have no powers over it yet: the agent cannot grant a standstill. The same commands add it to the keeper's deployment file.",
     ja: "案件は作成済みですが、各役割の権限が未設定で、エージェントはスタンドスティルを付与できません。同じコマンドでキーパーのデプロイファイルにも追加されます。",
@@ -109,7 +109,7 @@ async function approvalItems(desk: Desk, { applicationId, title, sponsor }: Appl
   const unfit = { ...shared("issuer"), what: WORDS.close(title), commands: [closing] };
   try {
     const [dossier, nowAt] = await Promise.all([dossierOf(desk, applicationId), chainTimeAt(desk)]);
-    const endAt = BigInt(calendarOf(dossier.deal).fundedAt);
+    const endAt = BigInt(raiseEndOf(dossier.deal));
     if (nowAt >= endAt) return [{ ...unfit, details: [WORDS.late] }];
     const request = await requestOf(desk, dossier);
     if (request === undefined) return [];

@@ -1,5 +1,6 @@
 import { writeFileSync } from "node:fs";
 
+import { RAISE_WORDS, waitingRaiseOf } from "../../wording/raiseWords.ts";
 import { InvalidArgumentError, Option, type Command } from "commander";
 
 import { waitText } from "../../actions/returns.ts";
@@ -97,6 +98,17 @@ function yearIn(text: string): string {
   return text;
 }
 
+function waitingRaiseLines(facility: Facility, nowAt: string): string[] {
+  const wait = waitingRaiseOf(facility, nowAt);
+  if (wait === undefined) return [];
+  const { en } = RAISE_WORDS[wait](moment(facility.raiseUntilAt));
+  const choice = `--facility ${facility.address}`;
+  if (wait === "full") return [en];
+  return [
+    `WARNING: ${en} Run \`rackbond sponsor start-funding ${choice}\`. If a tranche missed its minimum, \`rackbond exit refund ${choice}\` returns your money.`,
+  ];
+}
+
 /** The yield to worst of a whole equity at this price of a share. */
 async function worstLine(api: ApiClient, facility: Facility, priceWad = 0n): Promise<string> {
   const { address, state, classes, assetSymbol: symbol, assetDecimalCount: decimalCount } = facility;
@@ -158,6 +170,7 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
         ...[...plantingCautions(facility), ...cautions, ...ruleCautions, ...callCautions(facility)].map(
           ({ text }) => `WARNING: ${text}`,
         ),
+        ...waitingRaiseLines(facility, value.asOfAt),
         `state: ${state}`,
         `listed lots: ${listedLotIds.join(", ") || "none"}`,
         `collateral value: ${money(netAssets, unit)}`,

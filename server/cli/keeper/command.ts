@@ -40,7 +40,7 @@ export function keeperCommand(): Command {
         BigInt(DAY_ERRAND_COUNT),
       ),
     )
-    .option("--no-covenants", "leave breaches, defaults of facilities, auctions and the close to others")
+    .option("--no-covenants", "leave raises, breaches, defaults of facilities, auctions and the close to others")
     .option("--once", "do what is due now, say what is still waiting, and exit")
     .option("--dry-run", "show once what would be done and what is waiting, but send nothing")
     .option("--json", "print what was done and what is waiting as lines of JSON")
@@ -106,6 +106,10 @@ async function run(options: Options): Promise<void> {
       if (failureCount > 0) process.exitCode = 1;
     } else {
       process.stderr.write(`rackbond: keeper ${key.address}, every ${options.every} s\n`);
+      if (!options.covenants)
+        process.stderr.write(
+          "Warning: with --no-covenants this keeper ends no raise and no funding. Unless somebody else does, a sponsor can draw late and keep listed rent.\n",
+        );
       await repeating("keeper", turn, Number(options.every) * 1_000);
     }
   } finally {

@@ -1,12 +1,14 @@
 import { ZeroAddress } from "ethers";
 
 import type { Application, NewApplication } from "../../schemas/applications.ts";
+import { utcText } from "../../protocol/calendar.ts";
 import { MAX_AHEAD_SEC } from "../../protocol/leaseTerms.ts";
 import { demandPlainText } from "../../wording/papers/plainText.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
 import { parseDeal, type Deal } from "../dealFile.ts";
 import { calendarOf, later } from "../dealTerms.ts";
 import { creationWarningsOf, withoutAssumptions } from "./assumptions.ts";
+import { raiseEndOf } from "./raiseEnd.ts";
 import type { ReadingRules } from "./reading.ts";
 import { parseWithRepeats } from "./repeats.ts";
 
@@ -51,6 +53,11 @@ export function checkApplication({ deal: text, operator, lessees, payees }: NewA
   demand(Date.parse(deal.startOn) / 1000 > nowAt, "Application_Began", {
     en: `${deal.startOn} has begun by the chain's clock. Let the deal start on a later day, with time for the approvals and the raise.`,
     ja: `チェーンの時刻では${deal.startOn}をすでに迎えています。承認と募集の期間を見込んで、開始日を遅らせてください。`,
+  });
+  const closing = utcText(BigInt(raiseEndOf(deal)));
+  demand(raiseEndOf(deal) > nowAt, "Application_Began", {
+    en: `The raise of this deal must end at ${closing}, which has passed by the chain's clock. Let the deal start on a later day.`,
+    ja: `この案件の募集期限${closing}は、チェーンの時刻ではすでに過ぎています。開始日を遅らせてください。`,
   });
   const lastAt = later(calendarOf(deal).startAt, Math.max(...deal.leases.map(({ startMonth }) => startMonth)));
   demand(lastAt <= Number(nowAt) + MAX_AHEAD_SEC, "Application_TooFar", {

@@ -108,7 +108,7 @@ export function cutOffDaysOf(deal: Deal, dateCount: number): number {
 }
 
 /** The first month of the deal in which a lease has rent. */
-function firstRentMonthOf({ startMonth, steps = [] }: DealLease): number {
+export function firstRentMonthOf({ startMonth, steps = [] }: DealLease): number {
   return startMonth + (steps[0]?.fromMonth === 0 ? (steps.find(({ rentBps }) => rentBps > 0)?.fromMonth ?? 0) : 0);
 }
 

@@ -147,4 +147,32 @@ describe("the keeper and a facility", function () {
     expect(await verbs(keeper, raiseUntilAt + 3600)).to.include("declareFailed");
     expect(await state(facility)).to.equal("Refunding");
   });
+
+  it("starts the funding of a partly filled raise once its time is over", async () => {
+    const { cast, deployment } = stage.world;
+    const raiseUntilAt = FIRST_PAYMENT_AT + DAY_SEC;
+    const offering = { name: "Rackbond Two", symbol: "RB2", seniorAssets: 10n ** 9n, costAssets: 2n * 10n ** 9n };
+    const dates = { raiseUntilAt, firstPaymentAt: raiseUntilAt + 90 * DAY_SEC };
+    const settings = facilitySettings(deployment.addresses, cast, { ...offering, ...dates });
+    const classes = settings.classes.map((one) => ({ ...one, terms: { ...one.terms, minimumAssets: 10n ** 8n } }));
+    const as = (wallet: typeof cast.admin) => contractsAt(deployment.addresses, wallet.connect(stage.provider));
+    const { facility, classTokens } = createdIn(await send(as(cast.admin).facilities.create({ ...settings, classes })));
+    const investor = cast.investors[0]!;
+    await send(coin().mint(investor.address, 10n ** 9n));
+    await send(
+      coin()
+        .connect(investor.connect(stage.provider))
+        .approve(facility, 10n ** 9n),
+    );
+    for (const classIndex of [0, 1])
+      await send(
+        as(investor)
+          .facility(facility)
+          .subscribe(classIndex, 10n ** 8n),
+      );
+    const keeper = warden({ ...deployment, facilities: [{ address: facility, classTokens, prices: [], markets: [] }] });
+    expect(await verbs(keeper, raiseUntilAt - 60)).not.to.include("startFunding");
+    expect(await verbs(keeper, raiseUntilAt + 3600)).to.include("startFunding");
+    expect(await state(facility)).to.equal("Funding");
+  });
 });

@@ -23,6 +23,7 @@ import { MissingProspectus } from "./prospectus/ProspectusSection.tsx";
 import { VendorTies } from "./prospectus/VendorTies.tsx";
 import { ReportsTab } from "./ReportsTab.tsx";
 import { HolderNotes } from "./workout/HolderNotes.tsx";
+import { WaitingRaise } from "./WaitingRaise.tsx";
 import { WorkoutSection } from "./workout/WorkoutSection.tsx";
 
 const TABS = [
@@ -62,6 +63,7 @@ function Shown({ facility }: { facility: Facility }) {
       <Cautions facility={facility} />
       <VendorTies facility={facility} />
       {facility.state === "Raising" && <MissingProspectus facility={facility} />}
+      {facility.state === "Raising" && <WaitingRaise facility={facility} />}
       <WorkoutSection facility={facility} />
       <Tabs value={tab} onChange={(chosen) => navigate(`/${chosen ?? "overview"}`)} keepMounted={false}>
         <Tabs.List mb="var(--pad)" aria-label={words.tabs}>

@@ -1,0 +1,51 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+import { expect } from "chai";
+
+import { recordOf } from "../../../server/actions/operator/price.ts";
+import { dealTemplate } from "../../../server/model/deal/template.ts";
+import { contractsAt } from "../../../server/protocol/contracts.ts";
+import { runHere } from "../../worlds/commands.ts";
+import { startDeployed } from "../../worlds/deployed.ts";
+
+describe("rackbond facility and the end of the raise", function () {
+  this.timeout(300_000);
+  let world: Awaited<ReturnType<typeof startDeployed>>;
+  before(async () => {
+    world = await startDeployed();
+    const deal = { ...dealTemplate("2026-02-01"), paymentFrequency: "quarterly" };
+    writeFileSync(join(world.folder, "deal.json"), JSON.stringify(deal));
+  });
+  after(() => world.stop());
+
+  const run = (line: string) => {
+    const place = { RACKBOND_DEPLOYMENT: "deployment.json", RACKBOND_RPC_URL: world.chain.url };
+    return runHere(
+      world.folder,
+      { ...place, RACKBOND_GAS_KEY: `plain:${world.cast.admin.privateKey}` },
+      line.split(" "),
+    );
+  };
+  const create = (state: string) =>
+    run(
+      `facility --deal deal.json --sponsor ${world.cast.sponsor.address} --state ${state} --rpc ${world.chain.url} --json`,
+    );
+
+  it("ends the raise before a short first month, and says so", async () => {
+    const { code, out, said } = await create("first.json");
+    expect(code, said).to.equal(0);
+    expect(said).to.contain("Note: The raise ends at 2026-01-29 12:00 UTC, before the deal's start");
+    const { deployment, provider } = world;
+    const chain = { deployment, provider, contracts: contractsAt(deployment.addresses, provider) };
+    const { settings } = await recordOf(chain, (JSON.parse(out) as { facility: string }).facility);
+    expect(Number(settings.raiseUntilAt)).to.equal(Date.parse("2026-01-29T12:00Z") / 1000);
+  });
+
+  it("names that deadline when it has passed", async () => {
+    await world.provider.send("evm_mine", [Date.parse("2026-01-30") / 1000]);
+    const { code, said } = await create("second.json");
+    expect(code).to.be.above(0);
+    expect(said).to.contain("begins on 2026-02-01 and its raise ends at 2026-01-29 12:00 UTC, which has passed");
+  });
+});
