@@ -8,7 +8,7 @@ import { KNOWN } from "./known.ts";
 import { playStory } from "./lives/history.ts";
 import { KNOWN_LIVES } from "./lives/known.ts";
 import { lifeStage, type LifeStage } from "./lives/stage.ts";
-import type { System } from "./system.ts";
+import type { Core } from "./system.ts";
 
 // Checks that the coalition's tests detect faults that are planted in the contracts. `npm run invariants -- --faults`
 // builds all of them in (scripts/invariants.ts); an ordinary run plants only those of the Payments library.
@@ -50,7 +50,7 @@ describe("Planted fault", () => {
 let code: string | undefined;
 
 /** Replaces the deployed Payments library with a build that contains its planted faults. */
-async function replacePayments({ clock, libraries }: System): Promise<void> {
+async function replacePayments({ clock, libraries }: Core): Promise<void> {
   code ??= libraryCode(ROOT, plant(ROOT, PLANTED), PAYMENTS, "Payments");
   await clock.request("hardhat_setCode", [libraries["Payments"], code]);
 }

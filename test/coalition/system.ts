@@ -1,5 +1,6 @@
 import { dataSlice, getAddress, id, toQuantity } from "ethers";
 import { network } from "hardhat";
+import type { Facilities, Gate, Leases, MockCoin, MockMeters, Registry, Valuation } from "../../types/index.ts";
 import { DAY, HOUR } from "../contracts/capital-stage.ts";
 import { deployIndex, deployValuation, POINTS_BPS, type Ethers, type Signer } from "../contracts/capital-values.ts";
 import { accessManager, at, CREDENTIAL, FOREVER, US } from "../contracts/facility-world.ts";
@@ -14,7 +15,8 @@ const START_AT = at("2026-12-01T01:00:00Z");
 /** A model for which the risk officer has set no curve. */
 export const OTHER_MODEL = "UNKNOWN-1";
 
-export async function deploySystem() {
+/** Starts a chain without contracts. */
+export async function openChain() {
   const connection = await network.create({
     override: {
       initialDate: "2026-12-01T00:00:00Z",
@@ -34,7 +36,12 @@ export async function deploySystem() {
     deployContract: (name: string, args?: unknown[]) => contracts.deploy(name, args),
     getContractAt: (name: string, address: string) => contracts.at(name, address),
   } as unknown as Ethers;
+  return { ethers, clock, contracts, libraries: contracts.libraries, signers, admin, provider };
+}
 
+export async function deploySystem() {
+  const chain = await openChain();
+  const { ethers, clock, contracts, signers, admin } = chain;
   const authority = await contracts.place(accessManager.bytecode + admin.address.slice(2).padStart(64, "0"));
   const gate = await ethers.deployContract("Gate", [authority, 1]);
   const asset = await ethers.deployContract("MockCoin", [6]);
@@ -46,11 +53,37 @@ export async function deploySystem() {
   const code = [await ethers.deployContract("Facility"), await ethers.deployContract("ClassToken")];
   const facilities = await ethers.deployContract("Facilities", [authority, ...code]);
   if (has(leases, "setFactory")) await leases.setFactory(facilities);
+  const deployed = { authority, gate, asset, registry, meters, leases, valuation, facilities };
+  const core = await equip(chain, deployed);
+  const referenceDayAt = core.today() - DAY;
+  return {
+    ...core,
+    index,
+    /** Sets the depreciation curve for 400 days. */
+    setCurve: () => valuation.setCurve(id(MODEL), clock.now(), 400 * DAY, referenceDayAt, POINTS_BPS),
+    fixYesterday: (cents: number) => fix(core.today() - DAY, [cents, cents, cents]),
+  };
+}
+
+interface Deployed {
+  readonly authority: string;
+  readonly gate: Gate;
+  readonly asset: MockCoin;
+  readonly registry: Registry;
+  readonly meters: MockMeters;
+  readonly leases: Leases;
+  readonly valuation: Valuation;
+  readonly facilities: Facilities;
+}
+
+/** Lists a provider of credentials and the GPU models, and adds what every stage does with its contracts. */
+export async function equip(chain: Awaited<ReturnType<typeof openChain>>, deployed: Deployed) {
+  const { ethers, clock, provider } = chain;
+  const { gate, registry, meters, valuation, facilities } = deployed;
   await gate.listProvider(provider.address, true);
   for (const model of [MODEL, OTHER_MODEL]) await registry.addModel(model, 700);
 
   const today = () => clock.now() - (clock.now() % DAY);
-  const referenceDayAt = today() - DAY;
   const { chainId } = await ethers.provider.getNetwork();
   let issuedAt = at("2026-11-01");
   const verbs = {
@@ -79,18 +112,16 @@ export async function deploySystem() {
       const { topics } = clock.logs.findLast((log) => log.topics[0] === topicHash)!;
       return ethers.getContractAt("Facility", getAddress(dataSlice(topics[1]!, 12)));
     },
-    /** Sets the depreciation curve for 400 days. */
-    setCurve: () => valuation.setCurve(id(MODEL), clock.now(), 400 * DAY, referenceDayAt, POINTS_BPS),
     /** Marks the telemetry as reported up to the last full hour. */
     report: async () => {
       const hourAt = clock.now() - (clock.now() % HOUR);
       if ((await meters.reportedUntilAt()) < hourAt) await meters.setReportedUntil(hourAt);
     },
-    fixYesterday: (cents: number) => fix(today() - DAY, [cents, cents, cents]),
     rate: (lessee: string) => valuation.rate(lessee, { asOfAt: clock.now(), maxAgeSec: 300 * DAY, lesseeBucket: 1 }),
   };
-  const deployed = { authority, gate, asset, registry, meters, leases, index, valuation, facilities };
-  return { ethers, clock, contracts, libraries: contracts.libraries, signers, admin, provider, ...deployed, ...verbs };
+  return { ...chain, ...deployed, ...verbs };
 }
 
+/** What a plain and a guarded system have in common. */
+export type Core = Awaited<ReturnType<typeof equip>>;
 export type System = Awaited<ReturnType<typeof deploySystem>>;

@@ -77,6 +77,8 @@ function plain(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, plain(field)]));
 }
 
+const fullNameOf = (file: string, library: string) => `${file.replace(/^project\//, "")}:${library}`;
+
 const textOf = (value: unknown) =>
   JSON.stringify(value, (_, field: unknown) => (typeof field === "bigint" ? String(field) : field));
 
@@ -130,8 +132,7 @@ export class Contracts {
     let code = bytecode;
     for (const [file, libraries] of Object.entries(linkReferences))
       for (const [library, places] of Object.entries(libraries)) {
-        const fullName = `${file.replace(/^project\//, "")}:${library}`;
-        const address = (this.libraries[library] ??= placeOf(await this.deploy(fullName)));
+        const address = (this.libraries[library] ??= placeOf(await this.deploy(fullNameOf(file, library))));
         for (const { start } of places)
           code = code.slice(0, 2 + 2 * start) + address.slice(2) + code.slice(42 + 2 * start);
       }
@@ -164,7 +165,10 @@ export class Contracts {
   private async faceOf(name: string): Promise<Interface> {
     const known = this.faces.get(name);
     if (known !== undefined) return known;
-    const { abi } = (await artifacts.readArtifact(name)) as { abi: readonly { type: string }[] };
+    const artifact = await artifacts.readArtifact(name);
+    const abi = artifact.abi as readonly { type: string }[];
+    for (const [file, libraries] of Object.entries(artifact.linkReferences))
+      for (const library of Object.keys(libraries)) await this.faceOf(fullNameOf(file, library));
     // A library's functions have types that the ABI cannot name, and only its errors are needed.
     const isLibrary = name.includes(":");
     const face = new Interface(isLibrary ? abi.filter(({ type }) => type === "error") : abi);
