@@ -324,6 +324,27 @@ export const FAULTS: readonly PlantedFault[] = [
       (book.state == State.Performing ? 100 : 96) / 100`,
     moves: "early amortisation makes a call cheaper",
   },
+  {
+    name: "anyone can create a market on a guarded deployment",
+    file: "contracts/credit/Markets.sol",
+    find: "_checkCanCall(msg.sender, msg.data);",
+    replace: "",
+    moves: "a holder's own market takes a deposit",
+  },
+  {
+    name: "a loan may exceed its LLTV by a hundredth",
+    file: "contracts/credit/Loan.sol",
+    find: "mulDivDown(loan.collateralShares, price, PRICE_SCALE) * lltvWad",
+    replace: "mulDivDown(loan.collateralShares, price, PRICE_SCALE) * ((lltvWad * 101) / 100)",
+    moves: "a borrower takes all that it can, and leaves its debt",
+  },
+  {
+    name: "the payments on posted shares never repay their loan",
+    file: "contracts/credit/Markets.sol",
+    find: "address(_books[token].asset) != params.loanToken",
+    replace: "true",
+    moves: "a borrower takes all that it can, and leaves its debt",
+  },
 ];
 
 /**

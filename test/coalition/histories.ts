@@ -4,11 +4,14 @@ import { DARK_LISTED_LOTS, KNOWN } from "./known.ts";
 import { COVER } from "./lives/cover.ts";
 import { playStory, storyOf, UNRATED, type Story } from "./lives/history.ts";
 import { KNOWN_LIVES } from "./lives/known.ts";
-import { LIFE_MOVES, MATURE_TRAP } from "./lives/moves.ts";
+import { KEPT_RISK, LATE_DRAW, REFUNDED } from "./lives/lateDraw.ts";
+import { CURED, LIQUIDATED, REPAID } from "./lives/lending.ts";
+import { ALL_LIFE_MOVES, MATURE_TRAP, OWN_MARKET } from "./lives/moves.ts";
+import { LACKS_ROLE } from "./lives/ownMarket.ts";
 import { PARKED_DEFAULT, PLANTINGS } from "./lives/parked.ts";
 import { RECOURSE } from "./lives/recourse.ts";
 import { CALL_RISK, CREDIT_RISK, DEPOSIT_RISK } from "./lives/risks.ts";
-import { lifeStage, type LifeStage } from "./lives/stage.ts";
+import { guardedStage, lifeStage, type LifeStage } from "./lives/stage.ts";
 import type { Move } from "./move.ts";
 import { COMPUTE_MOVES } from "./moves/all.ts";
 
@@ -30,6 +33,8 @@ const MOST_IN_VAIN = 40;
 
 /** Four of any eleven seeds in a row play the life of a deal file. */
 const isLife = (seed: number) => seed % 11 >= 7;
+/** Two of those four are guarded deals. */
+const isGuarded = (seed: number) => seed % 11 >= 9;
 const SEEDS = Array.from({ length: RUNS }, (_, i) => SEED + i).filter((seed) => !areLivesOnly || isLife(seed));
 
 /** Plays histories, and deploys each stage once. Both methods return the report of a violation, if there is one. */
@@ -37,6 +42,7 @@ class Table {
   readonly counts = new Counts();
   private readonly games = new Map<string, Game>();
   private stage: LifeStage | undefined;
+  private guardedStage: LifeStage | undefined;
 
   async history(setting: Setting, moves: Iterable<Move>): Promise<string | undefined> {
     const { isListed, isForeign = false, ownership, isFunding } = setting;
@@ -51,7 +57,7 @@ class Table {
   }
 
   async life(story: Story): Promise<string | undefined> {
-    const stage = (this.stage ??= await lifeStage());
+    const stage = story.isGuarded ? (this.guardedStage ??= await guardedStage()) : (this.stage ??= await lifeStage());
     const found = await playStory(stage, story, { counts: this.counts });
     if (found === undefined || !isShortened) return found?.message;
     const { message, moves } = await shorten(found, (left) => playStory(stage, { ...story, moves: left }));
@@ -72,7 +78,8 @@ const RUNS_TO_PLAY: readonly Run[] = [
   ...(areKnownPlayed ? KNOWN_RUNS : []),
   ...SEEDS.map((seed): Run => [
     `seed ${seed}`,
-    (table) => (isLife(seed) ? table.life(storyOf(seed, DEPTH)) : table.history(settingOf(seed), draw(seed))),
+    (table) =>
+      isLife(seed) ? table.life(storyOf(seed, DEPTH, isGuarded(seed))) : table.history(settingOf(seed), draw(seed)),
   ]),
 ];
 
@@ -83,9 +90,12 @@ describe("Coalition", () => {
     const { counts } = table;
     const broken = [];
     for (const [name, run] of RUNS_TO_PLAY) {
+      const before = process.cpuUsage();
       const found = await run(table);
+      const { user, system } = process.cpuUsage(before);
       if (found === undefined) {
-        if (isDeep) process.stdout.write(`    ${name}: held\n`);
+        if (isDeep)
+          process.stdout.write(`    ${name}: held (${((user + system) / 1e6).toFixed(1)} s of processor time)\n`);
         continue;
       }
       const report = `${name}, ${found}`;
@@ -97,12 +107,15 @@ describe("Coalition", () => {
     if (broken.length > 0) throw new Error(`broken: ${broken.join(", ")}`);
     // A life tries most of its moves on days when they must be refused.
     const inVain = [...counts.refused].filter(
-      ([name, count]) => count >= MOST_IN_VAIN && !counts.done.has(name) && !(name in LIFE_MOVES),
+      ([name, count]) => count >= MOST_IN_VAIN && !counts.done.has(name) && !(name in ALL_LIFE_MOVES),
     );
     // The known lists contain these moves and happenings, so each must have happened.
-    const known = Object.keys({ ...COMPUTE_MOVES, ...LIFE_MOVES }).filter((name) => name !== "enforce");
+    const known = Object.keys({ ...COMPUTE_MOVES, ...ALL_LIFE_MOVES }).filter(
+      (name) => !["enforce", OWN_MARKET].includes(name),
+    );
+    const guarded = [LACKS_ROLE, LATE_DRAW, REFUNDED, KEPT_RISK, CURED, LIQUIDATED, REPAID];
     const happenings = [COVER, RECOURSE, UNRATED, MATURE_TRAP, PARKED_DEFAULT, ...PLANTINGS];
-    const missed = [...known, ...happenings, CALL_RISK, CREDIT_RISK, DEPOSIT_RISK].filter(
+    const missed = [...known, ...guarded, ...happenings, CALL_RISK, CREDIT_RISK, DEPOSIT_RISK].filter(
       (name) => areKnownPlayed && !counts.done.has(name),
     );
     const names = new Set([...inVain.map(([name]) => name), ...missed]);

@@ -12,13 +12,15 @@ import { hold, money, Violation } from "../violation.ts";
 import { least, most, sum } from "../worth.ts";
 import { checkFees } from "./fees.ts";
 import { FILES, type FileName } from "./files.ts";
+import { drawDay, drawLate, KEPT_RISK, lateLots, type LateDraw } from "./lateDraw.ts";
+import { endLending, openMarket } from "./lending.ts";
 import { Life } from "./life.ts";
-import { LIFE_MOVES } from "./moves.ts";
+import { ALL_LIFE_MOVES, LENDING_MOVES, LIFE_MOVES } from "./moves.ts";
 import { checkCapital, PLANTINGS, plantLease, unparkPrice, type Planting } from "./parked.ts";
 import { checkRecourse } from "./recourse.ts";
 import { CALL_RISK, cheaperCallAssets, CREDIT_RISK, stagedAssets } from "./risks.ts";
 import { keep, keepUntil } from "./routine.ts";
-import { fund, renewInputs, type LifeStage, type Party } from "./stage.ts";
+import { drawAtOnce, raise, renewInputs, type LifeStage, type Party } from "./stage.ts";
 
 // Plays a deal file from its funding to its close, and then again without the breaches of some parties.
 
@@ -28,6 +30,9 @@ export interface Story {
   /** Whether the lessee never has a rating. */
   readonly isUnrated?: boolean;
   readonly planting?: Planting | undefined;
+  /** Whether it is played on `guardedStage`. Only there can it have late draws and the moves of lending. */
+  readonly isGuarded?: boolean;
+  readonly lateDraws?: readonly LateDraw[];
   /** Those whose breaches are examined. They share their gains. */
   readonly culprits: readonly Party[];
   /** The first word of each move is its day, counted from the deal's start. */
@@ -44,8 +49,11 @@ const INPUTS_SEC = 270 * DAY;
 const PATIENCE_MONTHS = 48;
 const MONTH_DAYS = 30.5;
 
-/** Draws a deal and `depth` moves on random days of its life. Each seed leaves about half of the kinds out. */
-export function storyOf(seed: number, depth: number): Story {
+/**
+ * Draws a deal and `depth` moves on random days of its life. Each seed leaves about half of the kinds out. A guarded
+ * deal gets its late draws and a quarter as many moves of lending on top of those.
+ */
+export function storyOf(seed: number, depth: number, isGuarded = false): Story {
   const random = new Random(seed);
   const file = random.pick(Object.keys(FILES) as FileName[]);
   const ownership = random.pick([...OWNERSHIPS, "purchase"] as const);
@@ -58,7 +66,11 @@ export function storyOf(seed: number, depth: number): Story {
   const termDays = Math.floor(FILES[file].termMonths * MONTH_DAYS);
   const moves: Move[] = [];
   const add = (name: string, fromDay: number, untilDay: number) =>
-    moves.push([name, random.whole(fromDay, untilDay), ...LIFE_MOVES[name]!.choices.map((one) => one.pick(random))]);
+    moves.push([
+      name,
+      random.whole(fromDay, untilDay),
+      ...ALL_LIFE_MOVES[name]!.choices.map((one) => one.pick(random)),
+    ]);
   if (random.chance(ownership === "loan" ? 0.4 : 0.1)) {
     // Only an early and long default leads to enforcement, and few lives would draw one, or park money just after it.
     const day = random.whole(1, 200);
@@ -70,12 +82,22 @@ export function storyOf(seed: number, depth: number): Story {
     add(name, 1, 260);
     add("pay off", name === "trap until maturity" ? termDays + 7 : Math.floor(termDays / 2), termDays + 12);
   }
-  while (moves.length < depth) {
-    const [name, { mostCount }] = random.pick(kinds);
-    if (moves.filter(([other]) => other === name).length !== mostCount) add(name, 1, termDays + 2 * MONTH_DAYS);
+  const fill = (count: number, from: typeof kinds) => {
+    while (moves.length < count) {
+      const [name, { mostCount }] = random.pick(from);
+      if (moves.filter(([other]) => other === name).length !== mostCount) add(name, 1, termDays + 2 * MONTH_DAYS);
+    }
+  };
+  fill(depth, kinds);
+  const lateDraws: LateDraw[] = [];
+  if (isGuarded) {
+    // The largest loan is an early one, and most breaches should find it there.
+    add("borrow on tranche A", 1, 60);
+    fill(depth * 1.25, Object.entries(LENDING_MOVES));
+    while (lateDraws.length < 3) lateDraws.push([drawDay.pick(random), lateLots.pick(random)]);
   }
   moves.sort((one, other) => Number(one[1]) - Number(other[1]));
-  return { file, ownership, isUnrated, planting, culprits, moves };
+  return { file, ownership, isUnrated, planting, culprits, ...(isGuarded && { isGuarded, lateDraws }), moves };
 }
 
 /**
@@ -91,7 +113,7 @@ export async function playStory(
   const { culprits, moves } = story;
   try {
     const broken = await live(stage, story, counts, faultId);
-    const isBreach = ([name]: Move) => culprits.some((who) => who === LIFE_MOVES[name]!.breachOf);
+    const isBreach = ([name]: Move) => culprits.some((who) => who === ALL_LIFE_MOVES[name]!.breachOf);
     // Holders who have tendered have agreed to whatever follows.
     if (!broken.done.some(isBreach) || broken.done.some(([name]) => name === "tender")) return undefined;
     // What the contracts refused is left out too, since nobody has to use a right. An honest lessee insists on its own.
@@ -125,11 +147,15 @@ export async function playStory(
 
 /** Plays one life. Returns the moves that were done, and what everybody has in the end. */
 export async function live(stage: LifeStage, story: Story, counts: Counts, faultId: number) {
-  const { file, ownership, isUnrated = false, planting, moves } = story;
+  const { file, ownership, isUnrated = false, planting, lateDraws = [], moves } = story;
   await stage.restore();
   if (faultId > 0) await stage.clock.request("hardhat_setCoinbase", [switchedOn(faultId)]);
   const plant = planting && ((deal: Deal) => plantLease(stage, deal, planting));
-  const life = new Life(stage, await fund(stage, file, ownership, { isRated: !isUnrated, plant }));
+  const raised = await raise(stage, file, ownership, { isRated: !isUnrated, plant });
+  if (stage.guarded === undefined) await drawAtOnce(stage, raised);
+  const keptAssets = stage.guarded === undefined ? 0n : await drawLate(stage, raised, lateDraws, counts);
+  const funded = { ...raised, drawnAssets: await raised.facility.claimableAssets(stage.people.operator) };
+  const life = new Life(stage, funded, stage.guarded && (await openMarket(stage, stage.guarded, funded)));
   life.happenings.add(`file: ${file}`);
   if (isUnrated) life.happenings.add(UNRATED);
   if (planting !== undefined) life.happenings.add(planting);
@@ -144,7 +170,7 @@ export async function live(stage: LifeStage, story: Story, counts: Counts, fault
   for (const move of moves) {
     const [name, day, ...words] = move;
     await keepUntil(life, startAt + Number(day) * DAY + 6 * HOUR);
-    const result = await attempt(name, () => LIFE_MOVES[name]!.play(life, ...(words as never[])), counts);
+    const result = await attempt(name, () => ALL_LIFE_MOVES[name]!.play(life, ...(words as never[])), counts);
     if (result !== "done") continue;
     done.push(move);
     await keep(life);
@@ -157,6 +183,12 @@ export async function live(stage: LifeStage, story: Story, counts: Counts, fault
   await facility.collect().catch(refused);
   await facility.sync().catch(refused);
   await checkRecourse(life);
+  await endLending(life);
+  const seniorLossAssets = await facility.seniorLossAssets();
+  if (keptAssets > 0n) {
+    life.happenings.add(KEPT_RISK);
+    hold(life.isRentLost || seniorLossAssets === 0n, `a late draw cost the senior classes ${money(seniorLossAssets)}`);
+  }
   for (const name of life.happenings) counts.add("done", name);
   const feeAssets = await checkFees(life);
   await unparkPrice(life);
@@ -165,7 +197,7 @@ export async function live(stage: LifeStage, story: Story, counts: Counts, fault
   // end with a lease, and with both operators as one.
   worth.operator += worth.partner - feeAssets;
   worth[life.funded.classes.at(-1)!.holder] += feeAssets;
-  return { done, life, worth, seniorLossAssets: await facility.seniorLossAssets() };
+  return { done, life, worth, seniorLossAssets };
 }
 
 async function isOver({ stage, facility, bills, stops, lots }: Life): Promise<boolean> {

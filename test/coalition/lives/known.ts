@@ -2,6 +2,9 @@ import type { Story } from "./history.ts";
 
 // Lives that once went wrong, each in its shortest form. The planted faults bring their causes back.
 
+const CALLED = { file: "callable", ownership: "loan", isGuarded: true, culprits: [] } as const;
+const PAYOFF = ["pay off", 200] as const;
+
 export const KNOWN_LIVES: Readonly<Record<string, Story>> = {
   "a breach on paper frees the residual class's hardware": {
     file: "template",
@@ -169,5 +172,49 @@ export const KNOWN_LIVES: Readonly<Record<string, Story>> = {
       ["make a gift", 60, 500_000],
       ["pay off", 200],
     ],
+  },
+  // The last lives are guarded deals. Most end by an early payoff, which saves time.
+  // The late draw is no part of the fault. It shows the rent that a loan can keep.
+  "a holder's own market takes a deposit": {
+    ...CALLED,
+    file: "quarterly",
+    lateDraws: [[30, "all lots"]],
+    moves: [["create an own market", 35, "directly", "a deposit"], PAYOFF],
+  },
+  "a holder's own market passes frozen shares": {
+    ...CALLED,
+    moves: [
+      ["create an own market", 5, "by the manager", "frozen shares"],
+      ["create an own market", 5, "directly", "frozen shares"],
+      PAYOFF,
+    ],
+  },
+  "a sponsor draws after two rents, or after February's": {
+    ...CALLED,
+    file: "quarterly",
+    ownership: "purchase",
+    lateDraws: [
+      [71, "all lots"],
+      [29, "all lots"],
+      [27, "all lots"],
+    ],
+    moves: [PAYOFF],
+  },
+  "a borrower takes all that it can, and leaves its debt": {
+    ...CALLED,
+    moves: [
+      ["borrow on tranche A", 5, 40],
+      ["repay the depositor", 10, 50],
+      ["take posted income", 35],
+      ["take posted shares", 36],
+      ["take posted income", 100],
+      ["borrow on tranche A", 199, 10],
+      PAYOFF,
+    ],
+  },
+  "a loan is liquidated after its lessee fails": {
+    ...CALLED,
+    culprits: ["lessee"],
+    moves: [["borrow on tranche A", 5, 100], ["take idle cash", 6, 45], ["stop paying", 10, "all lots", 90, 4], PAYOFF],
   },
 };

@@ -1,6 +1,7 @@
 import { DAY } from "../../contracts/capital-stage.ts";
 import { refused } from "../refusal.ts";
 import { sum } from "../worth.ts";
+import type { Market } from "./lending.ts";
 import { Lot } from "./lot.ts";
 import type { Funded, LifeStage } from "./stage.ts";
 
@@ -32,6 +33,8 @@ export class Life {
   readonly stage: LifeStage;
   readonly funded: Funded;
   readonly facility: Funded["facility"];
+  /** Tranche A's market, on a guarded stage. */
+  readonly market: Market | undefined;
   readonly lots: readonly Lot[];
   readonly lettings: { readonly lot: Lot; readonly leaseId: bigint }[];
   /** The leases that have nothing left to invoice, and the periods that were read. Both only save calls. */
@@ -74,8 +77,8 @@ export class Life {
   private fault = { fromAt: Infinity, untilAt: 0 };
   private readonly agenda: { readonly timeAt: number; readonly act: (() => Promise<unknown>) | undefined }[] = [];
 
-  constructor(stage: LifeStage, funded: Funded) {
-    [this.stage, this.funded, this.facility] = [stage, funded, funded.facility];
+  constructor(stage: LifeStage, funded: Funded, market?: Market) {
+    [this.stage, this.funded, this.facility, this.market] = [stage, funded, funded.facility, market];
     this.isRated = funded.isRated;
     this.lots = funded.listings.map((_, i) => new Lot(stage, funded, i));
     this.lettings = this.lots.map((lot) => ({ lot, leaseId: lot.listedLeaseId }));

@@ -2,7 +2,7 @@ import { amountOf } from "../../../server/model/dealFile.ts";
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { DAY, HOUR } from "../../contracts/capital-stage.ts";
 import { curvePart, partOf } from "../hardware.ts";
-import type { Funded, LifeStage } from "./stage.ts";
+import type { LifeStage, Raised } from "./stage.ts";
 
 /** Without so much of each day, a lot is available for just under 95 %, and breaks no covenant. */
 const WITHHELD_SEC = 73 * 60;
@@ -12,7 +12,7 @@ export class Lot {
   readonly lotId: bigint;
   readonly listedLeaseId: bigint;
   readonly rentAssets: bigint;
-  readonly operator: Funded["operators"][number];
+  readonly operator: Raised["operators"][number];
   /** The times in which its GPUs are off, in their order. */
   readonly outages: { readonly fromAt: number; readonly untilAt: number }[] = [];
   /** The days on which its operator withholds some readings. */
@@ -21,11 +21,11 @@ export class Lot {
   /** When the lot left the facility. */
   leftAt = Infinity;
   private readonly stage: LifeStage;
-  private readonly funded: Funded;
+  private readonly funded: Raised;
   private readonly index: number;
   private readonly recorded = new Set<number>();
 
-  constructor(stage: LifeStage, funded: Funded, index: number) {
+  constructor(stage: LifeStage, funded: Raised, index: number) {
     [this.stage, this.funded, this.index] = [stage, funded, index];
     ({ lotId: this.lotId, leaseId: this.listedLeaseId } = funded.listings[index]!);
     this.operator = funded.operators[index]!;

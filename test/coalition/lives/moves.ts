@@ -8,8 +8,10 @@ import { first, one, type Choice, type Words } from "../move.ts";
 import { refused } from "../refusal.ts";
 import { hold } from "../violation.ts";
 import { appraise, declareDefaults } from "./covenants.ts";
+import { borrow, repay, takeIdleCash, takeIncome, takeShares } from "./lending.ts";
 import type { Life, Shortfall } from "./life.ts";
 import type { Lot } from "./lot.ts";
+import { createOwnMarket } from "./ownMarket.ts";
 import { parkEscrow, parkPrice } from "./parked.ts";
 import { payOff } from "./payoff.ts";
 import { buy, takeBack } from "./recourse.ts";
@@ -101,6 +103,8 @@ async function unwind(life: Life): Promise<boolean> {
   for (const { token, holder } of life.funded.classes) {
     const isHeld = holder !== "operator" && (await token.balanceOf(life.stage.people[holder])) > 0n;
     hold(!isHeld, `the lots were released without the consent of ${holder}`);
+    const isOwn = (await token.balanceOf(life.stage.people.operator)) === (await token.totalSupply());
+    hold(isOwn, "the lots were released although shares were posted or sold on");
   }
   return true;
 }
@@ -277,3 +281,21 @@ export const LIFE_MOVES: Readonly<Record<string, Kind>> = {
   }),
   enforce: kind({}, [], declareDefaults),
 };
+
+export const OWN_MARKET = "create an own market";
+
+/** The further moves of a guarded deal, in which lending against tranche A is open. */
+export const LENDING_MOVES: Readonly<Record<string, Kind>> = {
+  [OWN_MARKET]: kind(
+    { mostCount: 4 },
+    [one("directly", "by the manager"), one("a deposit", "frozen shares")],
+    createOwnMarket,
+  ),
+  "borrow on tranche A": kind({}, [one(0, 10, 10, 40, 100)], borrow),
+  "take posted shares": kind({}, [], takeShares),
+  "take posted income": kind({}, [], takeIncome),
+  "repay the depositor": kind({ mostCount: 2 }, [one(50, 100)], repay),
+  "take idle cash": kind({ mostCount: 3 }, [days], takeIdleCash),
+};
+
+export const ALL_LIFE_MOVES = { ...LIFE_MOVES, ...LENDING_MOVES };

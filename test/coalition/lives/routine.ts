@@ -6,6 +6,7 @@ import { hold } from "../violation.ts";
 import { areSeniorsOwed, declareDefaults, keepCovenants, watchState } from "./covenants.ts";
 import { cover } from "./cover.ts";
 import { tryClose } from "./fees.ts";
+import { keepLoan } from "./lending.ts";
 import { accepted, type Life } from "./life.ts";
 import type { Lot } from "./lot.ts";
 import { buy } from "./recourse.ts";
@@ -16,6 +17,11 @@ import { checkEquity } from "./risks.ts";
 
 /** Does all that is due now. */
 export async function keep(life: Life): Promise<void> {
+  await keepDeal(life);
+  await keepLoan(life);
+}
+
+async function keepDeal(life: Life): Promise<void> {
   const { facility } = life;
   await noteLeft(life);
   await keepLeases(life);

@@ -1,6 +1,7 @@
 import { id, MaxUint256, ZeroAddress } from "ethers";
 import { creationOf } from "../../../server/model/deal/creation.ts";
 import { leaseTermsOf } from "../../../server/model/deal/leases.ts";
+import { raiseEndOf } from "../../../server/model/deal/raiseEnd.ts";
 import { amountOf, parseDeal, type Deal, type DealLease } from "../../../server/model/dealFile.ts";
 import { calendarOf, facilityTermsOf, later } from "../../../server/model/dealTerms.ts";
 import { BASE_RATE_BPS, SPREAD_BPS } from "../../../server/model/risk/valueInputs.ts";
@@ -13,7 +14,8 @@ import { DAY, UNIT } from "../../contracts/capital-stage.ts";
 import { domainOf } from "../../contracts/leases-stage.ts";
 import { MODEL } from "../../contracts/reports.ts";
 import { has, placeOf } from "../chain/contracts.ts";
-import { deploySystem, type System } from "../system.ts";
+import { deployGuarded, type Modules } from "../guarded.ts";
+import { deploySystem, type Core } from "../system.ts";
 import { least, sum } from "../worth.ts";
 import { FILES, operatorOf, type FileName } from "./files.ts";
 
@@ -22,9 +24,29 @@ import { FILES, operatorOf, type FileName } from "./files.ts";
 
 export const SITES = { operator: { home: 1, foreign: 2 }, partner: { home: 3, foreign: 4 } };
 
+/** What the product's tools do in a guarded deal. A planted fault replaces a part. */
+export interface Tools {
+  readonly raiseUntilAt: (deal: Deal) => number;
+  /** A due call that the keeper never sends. */
+  readonly omittedVerb?: string;
+}
+
+const TOOLS: Tools = { raiseUntilAt: raiseEndOf };
+
+type Prepare = (system: Core) => Promise<unknown>;
+
 /** @param prepare changes the system before the snapshot that every life starts from */
-export async function lifeStage(prepare?: (system: System) => Promise<unknown>) {
-  const system = await deploySystem();
+export async function lifeStage(prepare?: Prepare) {
+  return stageOn(await deploySystem(), undefined, prepare);
+}
+
+/** The stage of a guarded deployment, whose deals have bonds and a market for tranche A. */
+export async function guardedStage() {
+  const { core, modules } = await deployGuarded();
+  return stageOn(core, { ...modules, tools: TOOLS });
+}
+
+async function stageOn(system: Core, guarded: (Modules & { tools: Tools }) | undefined, prepare?: Prepare) {
   const { signers, asset, leases, registry, clock } = system;
   const people = {
     operator: signers[1]!,
@@ -33,22 +55,27 @@ export async function lifeStage(prepare?: (system: System) => Promise<unknown>) 
     residualHolder: signers[4]!,
     buyer: signers[5]!,
     partner: signers[6]!,
+    borrower: signers[7]!,
+    depositor: signers[8]!,
   };
+  const startAssets = 1_000_000_000n * UNIT;
+  const spenders = guarded === undefined ? [leases] : [leases, guarded.bonds, guarded.markets];
   for (const person of Object.values(people)) {
-    await asset.mint(person, 1_000_000_000n * UNIT);
-    await asset.connect(person).approve(leases, MaxUint256);
+    await asset.mint(person, startAssets);
+    for (const spender of spenders) await asset.connect(person).approve(spender, MaxUint256);
     await system.admit(person.address);
   }
   for (const operator of [people.operator, people.partner])
     for (const country of ["US", "CA"])
       await registry.connect(operator).registerSite(countryBytes(country), id(country + operator.address));
   // The default covenants are made for a deployment's rates. At 45 %, a lean unrated lease breaks the LTV from the start.
-  await system.valuation.setDiscount(BASE_RATE_BPS, [...SPREAD_BPS]);
+  if (guarded === undefined) await system.valuation.setDiscount(BASE_RATE_BPS, [...SPREAD_BPS]);
   await prepare?.(system);
-  return { ...system, people, domain: (await domainOf(leases)) as Domain, restore: await clock.mark() };
+  const domain = (await domainOf(leases)) as Domain;
+  return { ...system, guarded, people, startAssets, domain, restore: await clock.mark() };
 }
 
-export type LifeStage = Awaited<ReturnType<typeof lifeStage>>;
+export type LifeStage = Awaited<ReturnType<typeof stageOn>>;
 export type Party = keyof LifeStage["people"];
 
 /** Sets the curve as of now, and the lessee's rating if it gets one. */
@@ -75,14 +102,15 @@ interface Opening {
   readonly plant: ((deal: Deal) => Promise<bigint>) | undefined;
 }
 
-/** Returns a facility that performs. Older contracts know no owner, so there the deal declares none. */
-export async function fund(stage: LifeStage, name: FileName, ownership: Ownership, { isRated, plant }: Opening) {
-  const { ethers, clock, admin, facilities, asset, leases, registry, gate, valuation, people } = stage;
+/** Returns a facility whose raise is full. Older contracts know no owner, so there the deal declares none. */
+export async function raise(stage: LifeStage, name: FileName, ownership: Ownership, { isRated, plant }: Opening) {
+  const { ethers, clock, admin, facilities, asset, leases, registry, gate, valuation, people, guarded } = stage;
   const { operator } = people;
   const file = { ...FILES[name], ownership: has(facilities, "createWithOwnership") ? ownership : undefined };
   const deal = parseDeal("deal", file).content;
   const { startAt, fundedAt } = calendarOf(deal);
-  await clock.pass(startAt - DAY - clock.now());
+  const raiseUntilAt = guarded?.tools.raiseUntilAt(deal) ?? fundedAt;
+  await clock.pass(Math.min(startAt, raiseUntilAt) - DAY - clock.now());
   await renewInputs(stage, deal, isRated);
 
   const operators = deal.lots.map((_, i) => operatorOf(name, i));
@@ -93,13 +121,15 @@ export async function fund(stage: LifeStage, name: FileName, ownership: Ownershi
     const own = registry.connect(people[who]);
     await own.registerLot(SITES[who].home, id(MODEL), gpuCount, costs[i]!, startAt, id(`boards of ${i}`));
     await registry.attest(i + 1, evidenceClass, 2n ** 40n, id("report"));
+    const bonds = guarded?.bonds.connect(people[who]);
+    await bonds?.post(await bonds.lotBondId(i + 1), await bonds.requiredLotAssets(i + 1));
     listings.push(await openLease(stage, deal, deal.leases[i]!, who, people[who].address));
   }
 
   const places = Object.entries({ asset, leases, registry, gate, valuation }).map(([key, one]) => [key, placeOf(one)]);
-  const addresses = { ...Object.fromEntries(places), bonds: ZeroAddress } as Addresses;
+  const addresses = guarded?.addresses ?? ({ ...Object.fromEntries(places), bonds: ZeroAddress } as Addresses);
   const terms = facilityTermsOf(deal, Array<string>(deal.fees.length).fill(operator.address));
-  const data = creationOf({ deal, terms, addresses, listings, sponsor: operator.address, raiseUntilAt: fundedAt });
+  const data = creationOf({ deal, terms, addresses, listings, sponsor: operator.address, raiseUntilAt });
   const plantedLeaseId = await plant?.(deal);
   const creation = [admin.address, placeOf(facilities), data] as const;
   const { status } = await clock.send(...creation);
@@ -114,15 +144,13 @@ export async function fund(stage: LifeStage, name: FileName, ownership: Ownershi
     const token = await ethers.getContractAt("ClassToken", await facility.classToken(i));
     classes.push({ holder, token, targetAssets });
   }
-  await clock.pass(fundedAt - clock.now());
-  await facility.startFunding();
   const spareAssets = (await facility.escrowAssets()) - terms.initialReserveAssets;
-  for (const [i, costAssets] of costs.entries()) {
+  /** Pledges a lot, and draws its part of the escrow. */
+  const draw = async (i: number) => {
+    const costAssets = costs[i]!;
     await registry.connect(people[operators[i]!]).offerLien(i + 1, facility);
     await facility.connect(operator).draw(i + 1, least(costAssets, (spareAssets * costAssets) / sum(costs)));
-  }
-  await facility.connect(operator).startPerforming();
-  const drawnAssets = await facility.claimableAssets(operator);
+  };
   const maturityAt = later(startAt, FILES[name].termMonths);
   return {
     deal,
@@ -132,11 +160,23 @@ export async function fund(stage: LifeStage, name: FileName, ownership: Ownershi
     listings,
     operators,
     startAt,
+    fundedAt,
+    raiseUntilAt,
     maturityAt,
-    drawnAssets,
+    draw,
     isRated,
     plantedLeaseId,
   };
 }
 
-export type Funded = Awaited<ReturnType<typeof fund>>;
+export type Raised = Awaited<ReturnType<typeof raise>>;
+/** A facility that performs. */
+export type Funded = Raised & { readonly drawnAssets: bigint };
+
+/** The sponsor starts the funding and draws on the closing day. */
+export async function drawAtOnce({ clock, people }: LifeStage, { facility, fundedAt, listings, draw }: Raised) {
+  await clock.pass(fundedAt - clock.now());
+  await facility.startFunding();
+  for (const i of listings.keys()) await draw(i);
+  await facility.connect(people.operator).startPerforming();
+}
