@@ -1,9 +1,11 @@
 import { centOf, upToCents } from "../wording/shownAmounts.ts";
 import { bookOf, planOf, priceWad, type Book, type Offer, type PlannedFill } from "../model/book.ts";
 import { offerOf, type SignedOffer } from "../model/offers.ts";
+import { min } from "../model/waterfall.ts";
 import { isOlder } from "../older/marks.ts";
-import type { OrderRecord } from "../schemas/exchange.ts";
+import { ORDER_STATUSES, type OrderRecord } from "../schemas/exchange.ts";
 import type { Fill as FillAmounts, Order } from "../protocol/fill.ts";
+import { answerOr } from "../protocol/contracts.ts";
 import { demand, Refusal } from "../protocol/refusal.ts";
 import { assetFacts } from "../wording/refusals/telling.ts";
 import { demandEligible } from "../wording/papers/credential.ts";
@@ -15,20 +17,26 @@ import { amountOf } from "./fields.ts";
 import { amount, price, type Text } from "./figures.ts";
 import { demandOffered } from "./offered.ts";
 import { exchangeApproval } from "./orderAllowance.ts";
+import {
+  findBlocklisted,
+  MAY_NOT_TRANSFER,
+  readOrderState,
+  readUnfrozenShares,
+  type OrderState,
+} from "./orderState.ts";
 import { paidRayOf } from "./paidPerShare.ts";
 import { assetOfClass } from "./planAsset.ts";
 import { folded } from "./ranks.ts";
 import { withReturns } from "./returns.ts";
 import { demandHeld, holdingOf, sharesEffect, unitOf, walletEffect } from "./wallet.ts";
 import { signingMarginAssets, signingWarnings } from "./signingDelay.ts";
+import { chooseFills, skipWarnings, type Wish } from "./skippedOrders.ts";
 import { withYieldToWorst } from "./yieldToWorst.ts";
 
 // Buying and selling shares by filling the orders of others. A price is that of one share without accrued interest.
 
 /** A purchase may cost more than its quote, by one part in so many, for the interest that accrues until its block. */
 const SLACK_PARTS = 1000n;
-/** The number of this state in `ShareExchange.Status`. */
-const OPEN = 0n;
 const PRICE_DECIMALS = 18;
 
 export const FEE = { en: "Fee of the exchange", ja: "取引所の手数料" };
@@ -106,11 +114,14 @@ export function shownFill({ priceAssets, accruedAssets, feeAssets }: FillAmounts
   };
 }
 
-/** `fillsPlan` with a buyer's yield and loss. `mined` has the labels of the steps that an earlier attempt completed. */
+/**
+ * `fillsPlan` for the orders of a book that this account can fill, with a buyer's yield and loss. `mined` has the labels
+ * of the steps that an earlier attempt completed.
+ */
 export async function tradePlan(
   asker: ActionContext,
-  { facility, classIndex }: ClassPlace,
-  fills: readonly Fill[],
+  { facility, classIndex, token }: ClassPlace,
+  wish: Wish,
   mined: ReadonlySet<string> = new Set(),
 ): Promise<Plan> {
   // Planning the whole amount again would trade more than was asked for.
@@ -119,9 +130,55 @@ export async function tradePlan(
     ja: "一部のみ約定しました。保有口数を確認し、残りの数量だけを入力し直してください。",
   });
   const context = askingOnce(asker);
-  const { dirtyWad, ...plan } = await fillsPlan(context, fills);
+  const wanted = wish.choose(wish.offers);
+  demand(wanted.fills[0] !== undefined, "Order_NoShares", {});
+  await demandOffered(context, token);
+  await demandTaker(context, wanted.fills[0].offer.order, wanted.shares);
+  const { fills, missingShares, skipped } = await chooseFills(context, wish, (...given) => slackOf(context, ...given));
+  const skips = skipWarnings(skipped);
+  const why = { en: skips.map(({ en }) => en).join(" "), ja: skips.map(({ ja }) => ja).join("") };
+  demand(fills.length > 0 && missingShares === 0n, "Invest_NotFillable", {
+    en: `The orders that you can fill are not enough for this trade. ${why.en} Trade fewer shares, accept another price, or place an order.`,
+    ja: `約定できる注文がこの取引に足りません。${why.ja}口数または価格を変更するか、指値注文をご利用ください。`,
+  });
+  const { dirtyWad, ...filling } = await fillsPlan(context, fills);
+  const plan = {
+    ...filling,
+    warnings: [...skips, ...(filling.warnings ?? [])],
+    preview: { ...filling.preview, ...(skipped.length > 0 && { skipped }) },
+  };
   if (!fills[0]!.offer.order.isSell) return plan;
   return await withReturns(context, { facility, classIndex: Number(classIndex), dirtyWad }, plan);
+}
+
+/** Refuses an account that may not take its side of an order, so that no order is blamed for it. */
+async function demandTaker(
+  context: ActionContext,
+  { isSell, shareToken, asset }: Order,
+  shares: bigint,
+): Promise<void> {
+  const { contracts, account } = context;
+  const token = contracts.classToken(shareToken);
+  if (isSell) {
+    const mayHold = await token.canReceive(account);
+    if (!mayHold) await demandEligible(contracts.gate, account);
+    demand(mayHold, "Invest_NoCredential", { account });
+    return;
+  }
+  demand(await token.canSend(account), "ERC7943CannotSend", { account });
+  const unfrozen = await readUnfrozenShares(contracts, shareToken, account);
+  if (unfrozen === undefined || shares <= unfrozen) return;
+  const unit = assetFacts(await unitOf(context, asset));
+  throw new Refusal("ERC7943InsufficientUnfrozenBalance", { account, amount: shares, unfrozen, ...unit });
+}
+
+/** Refuses orders whose maker the settlement token will not let pay, or be paid. */
+export async function demandUnlistedMakers({ provider }: ActionContext, orders: readonly Order[]): Promise<void> {
+  const [{ maker } = { maker: undefined }] = await findBlocklisted(provider, orders);
+  demand(maker === undefined, "Order_MakerBlocklisted", {
+    en: `The token's issuer has blocklisted ${maker}, so its order cannot be filled. Choose another order, or have that account ask the issuer.`,
+    ja: `トークンの発行体が${maker}の取引を禁止しているため、この注文は約定できません。別の注文を選ぶか、当該アカウントから発行体に問い合わせてください。`,
+  });
 }
 
 /** A plan with the average price of a share, including accrued interest. */
@@ -135,6 +192,10 @@ export async function fillsPlan(context: ActionContext, fills: readonly Fill[]):
   await demandOffered(context, shareToken);
   const quotes = await Promise.all(
     fills.map((fill, place) => quoteOf(context, fill, fillLabel(place + 1, fills.length))),
+  );
+  await demandUnlistedMakers(
+    context,
+    fills.map(({ offer }) => offer.order),
   );
   const sum = (name: Exclude<keyof (typeof quotes)[number], "step">) =>
     quotes.reduce((total, quote) => total + quote[name], 0n);
@@ -190,18 +251,33 @@ function fillLabel(place: number, count: number): Text {
   return { en: `Fill order ${place} of ${count}`, ja: `注文${place} / ${count}を約定` };
 }
 
+/**
+ * The state of an order for this account. The exchange would ask the gate about all that is left of the order, which
+ * frozen shares can fail although the fill passes.
+ */
+async function stateForTaker({ contracts, account }: ActionContext, { offer, fillShares }: Fill): Promise<OrderState> {
+  const { maker, taker, isSell, shareToken } = offer.order;
+  if (BigInt(taker) !== 0n && BigInt(taker) !== BigInt(account)) return { status: "OtherTaker", fillableShares: 0n };
+  const state = await readOrderState(contracts, offer.order, offer.signature);
+  if (state.status !== "Open") return state;
+  const [from, to] = isSell ? [maker, account] : [account, maker];
+  const asked = contracts.classToken(shareToken).canTransfer(from, to, min(fillShares, state.fillableShares));
+  return (await answerOr(asked, true)) ? state : MAY_NOT_TRANSFER;
+}
+
 /** Asks the exchange for a fill's present price. Its limit is the most that a purchase costs, or the least that a sale brings. */
 async function quoteOf(context: ActionContext, fill: Fill, label: Text) {
   const { account } = context;
   const { exchange } = context.contracts;
   const { offer, fillShares: shares } = fill;
   const { order, signature } = offer;
-  const { status, fillableShares } = await exchange.statusOf(order, signature, account);
+  const { status: name, fillableShares } = await stateForTaker(context, fill);
   if (shares > fillableShares || shares === 0n) {
+    const status = BigInt(ORDER_STATUSES.indexOf(name));
     const unit = assetFacts(await unitOf(context, order.asset));
     const refusal = new Refusal("Invest_NotFillable", { status, askedShares: shares, fillableShares, ...unit });
     refusal.cause =
-      status === OPEN
+      name === "Open"
         ? new Refusal("ShareExchange_WrongShares", { fillShares: shares, openShares: fillableShares, ...unit })
         : new Refusal("ShareExchange_NotFillable", { status });
     throw refusal;
@@ -232,13 +308,15 @@ function trading(side: "buy" | "sell", title: Text) {
       // The book of such a class is empty, which would hide the reason.
       await demandOffered(context, token);
       const { asks, bids } = await bookIn(context, token);
-      const found = planOf(side === "buy" ? asks : bids, shares, limitPrice, 0n, context.account);
+      const offers = side === "buy" ? asks : bids;
+      const choose: Wish["choose"] = (left) => planOf(left, shares, limitPrice, 0n, context.account);
+      const found = choose(offers);
       demand(found.missingShares === 0n, "Invest_BookTooThin", {
         token,
         askedShares: shares,
         offeredShares: found.shares,
       });
-      return await tradePlan(context, place, found.fills);
+      return await tradePlan(context, place, { offers, choose });
     },
   });
 }

@@ -11,8 +11,8 @@ import { approvalSteps, type Holding } from "./wallet.ts";
 const EXCHANGE = { en: "the exchange", ja: "取引所" };
 
 const UNLIMITED_UNITS = 2n ** 255n;
-/** In these states, only the maker's balance and allowance decide how much can be filled. */
-const LIVE: readonly (OrderRecord["status"] | undefined)[] = ["Open", "MakerShort"];
+/** An order in these states has not ended: more tokens, a new credential or the end of a freeze make it fillable. */
+const LIVE: readonly (OrderRecord["status"] | undefined)[] = ["Open", "MakerShort", "MayNotTransfer"];
 
 const WORDS = {
   revived: (hash: string) => ({

@@ -11,9 +11,10 @@ import { CLASS_FIELDS, SHARES, SHARES_FIELD } from "./classes.ts";
 import { priceCheck } from "./farPrice.ts";
 import { choiceField, optional, switchField, textField, wholeField } from "./fields.ts";
 import { amount, change, figureText, percent, price, time } from "./figures.ts";
-import { FEE, priceField, WITH_ACCRUED } from "./fills.ts";
+import { demandUnlistedMakers, FEE, priceField, WITH_ACCRUED } from "./fills.ts";
 import { demandOffered } from "./offered.ts";
 import { exchangeApproval } from "./orderAllowance.ts";
+import { readUnfrozenShares } from "./orderState.ts";
 import { assetOfClass } from "./planAsset.ts";
 import { folded, leading } from "./ranks.ts";
 import { demandHeld, holdingOf, unitOf } from "./wallet.ts";
@@ -126,10 +127,13 @@ export async function orderPlan(
   if (api !== undefined) {
     demand(dayCount > 0n, "Order_TooShort", {});
     demand(dayCount <= MAX_BOOK_DAY_COUNT, "Order_TooLong", {});
-    if (isSell) demand(await token.canSend(account), "ERC7943CannotSend", { account });
+    const maySend = async () =>
+      (await token.canSend(account)) && (await readUnfrozenShares(contracts, shareToken, account)) !== 0n;
+    if (isSell) demand(await maySend(), "ERC7943CannotSend", { account });
     const mayHold = isSell || (await token.canReceive(account));
     if (!mayHold) await demandEligible(contracts.gate, account);
     demand(mayHold, "ERC7943CannotReceive", { account });
+    await demandUnlistedMakers(context, [order]);
   }
   const approval = await exchangeApproval(context, given, units, "order");
   const pricePerShareWad = priceWad(order);
@@ -194,9 +198,9 @@ async function publish(api: PortalApi, signed: SignedOrder): Promise<void> {
       await api.request("POST", "v1/orders", signed);
       return;
     } catch (error) {
-      // The API uses the last block that it has read. The approval may be in a later one.
+      // The API uses the last block that it has read. The approval or the credential may be in a later one.
       const { message, facts } = error as Error & { facts?: { status?: string } };
-      if (!(facts?.status ?? message).includes("MakerShort") || attempt === POST_ATTEMPTS) throw error;
+      if (!/MakerShort|MayNotTransfer/.test(facts?.status ?? message) || attempt === POST_ATTEMPTS) throw error;
       await new Promise((resolve) => setTimeout(resolve, POST_WAIT_MS));
     }
   }

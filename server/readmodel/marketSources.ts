@@ -9,6 +9,8 @@ import { contractsAfter } from "../chain/contractsAt.ts";
 import { eventSql } from "../chain/eventFields.ts";
 import type { BlockRow, View } from "../chain/events.ts";
 import { vaultIn, vaultsOf, withVault } from "../protocol/currencies.ts";
+import { demand } from "../protocol/refusal.ts";
+import { openBlocklistedMakers } from "./markets/blocklistedMakers.ts";
 import { marketBookOf, marketIds, type MarketBook } from "./markets/books.ts";
 import { classesOf, type ClassRow } from "./facility/deals.ts";
 import {
@@ -105,11 +107,22 @@ export function tradingSources({ store, provider, deployment }: ChainOptions) {
     );
   };
 
+  const areBlocklisted = openBlocklistedMakers(provider);
   const shownOrders = async (head: BlockRow, rows: readonly OrderRow[], facts: OrderFacts, isOpenOnly: boolean) => {
     const contracts = contractsOf(head);
-    return await Promise.all(
+    const shown = await Promise.all(
       rows.map((row) => shownOrder(contracts, row, facts.feeBps, facts.classes.get(row.terms.shareToken), isOpenOnly)),
     );
+    const open = shown.flatMap((one) => (one?.status === "Open" ? [one] : []));
+    const areListed = await areBlocklisted(
+      contracts,
+      open.map(({ order }) => order),
+    );
+    const listed = new Set(open.filter((_, place) => areListed[place]));
+    return shown.map((one): OrderRecord | undefined => {
+      if (one === undefined || !listed.has(one)) return one;
+      return isOpenOnly ? undefined : { ...one, status: "MayNotTransfer", fillableShares: "0" };
+    });
   };
 
   // Places of orders that the exchange reported as not open. They are kept for one block, so that it is asked about
@@ -229,6 +242,8 @@ export function tradingSources({ store, provider, deployment }: ChainOptions) {
       });
       const contracts = contractsOf(head);
       const orderHash = await checkedOrder(contracts, await orderDomain(contracts), signed, classes, barred);
+      const [isListed] = await areBlocklisted(contracts, [signed.order], true);
+      demand(isListed !== true, "Order_NotFillable", { orderHash, status: "MayNotTransfer" });
       const known = await orderAt(orderHash);
       if (known !== undefined) return { isNew: false, order: known };
       demandLife(signed, head.time);

@@ -7,6 +7,7 @@ import type { Plan } from "../../actions/action.ts";
 import { CLASS_FIELDS } from "../../actions/classes.ts";
 import { addressIn, readFields, optional, planFromTexts } from "../../actions/fields.ts";
 import { bookIn, fillsPlan } from "../../actions/fills.ts";
+import { readOrderState } from "../../actions/orderState.ts";
 import { typedAssets } from "../../actions/operator/amounts.ts";
 import { amountsAt, cancel, cancelPlan, order, orderPlan } from "../../actions/orders.ts";
 import { assetOfClass } from "../../actions/planAsset.ts";
@@ -229,7 +230,7 @@ async function fillPlan(context: VerbContext, options: Options): Promise<Plan> {
   demand((await knownTokens(context, token)).includes(addressIn(offered)), "Invest_UnknownToken", { address: offered });
   const fillShares =
     options.shares === undefined
-      ? (await context.contracts.exchange.statusOf(offer.order, offer.signature, context.account)).fillableShares
+      ? (await readOrderState(context.contracts, offer.order, offer.signature)).fillableShares
       : typedAssets(options.shares, await unitOf(context, token));
   return await fillsPlan(context, [{ offer, fillShares }]);
 }

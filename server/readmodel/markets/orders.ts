@@ -1,10 +1,5 @@
-import {
-  ORDER_STATUSES,
-  type FillRecord,
-  type OrderRecord,
-  type OrderTerms,
-  type SignedOrder,
-} from "../../schemas/exchange.ts";
+import { readOrderState } from "../../actions/orderState.ts";
+import type { FillRecord, OrderRecord, OrderTerms, SignedOrder } from "../../schemas/exchange.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { TRADE_REFUSAL_WORDS, tradeRefusalOf, type TradeRefusal } from "../../protocol/financing/offering.ts";
@@ -151,7 +146,6 @@ export function contractOrder(terms: OrderTerms): Order {
   };
 }
 
-const NOBODY = `0x${"0".repeat(40)}`;
 const MAX_LIVE_COUNT = 200;
 const MIN_LIFE_SEC = 300n;
 const MAX_LIFE_SEC = 90n * 86_400n;
@@ -181,10 +175,9 @@ export async function checkedOrder(
   const code = barred.get(shareToken);
   if (code !== undefined) throw new Refusal(code, { shareToken, reason: TRADE_REFUSAL_WORDS[code].en });
   demand(classOf.asset === asset, "Order_OtherAsset", { asset, expectedAsset: classOf.asset });
-  const [status] = await contracts.exchange.statusOf(terms, signature, NOBODY);
-  const name = ORDER_STATUSES[Number(status)] ?? "BadSignature";
+  const { status } = await readOrderState(contracts, terms, signature);
   const hash = orderHash(domain, terms);
-  demand(name === "Open", "Order_NotFillable", { orderHash: hash, status: name });
+  demand(status === "Open", "Order_NotFillable", { orderHash: hash, status });
   return hash;
 }
 
@@ -196,15 +189,14 @@ export function demandLife({ order }: SignedOrder, nowAt: bigint): void {
   demand(lifeSec <= MAX_LIFE_SEC, "Order_TooLong", { expiresAt, maxLifeSec: MAX_LIFE_SEC });
 }
 
-/** An order's status on the exchange; `NoClass` if the call reverts. */
+/** An order's status on the exchange and at the gate; `NoClass` if the call reverts. */
 async function statusNow(
   contracts: Contracts,
   order: Order,
   signature: Hex,
 ): Promise<Pick<OrderRecord, "status" | "fillableShares">> {
-  const [status, shares] = (await answerOrNull(contracts.exchange.statusOf(order, signature, NOBODY))) ?? [];
-  const name = status === undefined ? "NoClass" : (ORDER_STATUSES[Number(status)] ?? "BadSignature");
-  return { status: name, fillableShares: String(shares ?? 0n) };
+  const state = await answerOrNull(readOrderState(contracts, order, signature));
+  return { status: state?.status ?? "NoClass", fillableShares: String(state?.fillableShares ?? 0n) };
 }
 
 /** An order with its status on the exchange; undefined if only open orders are wanted and this one is not open. */

@@ -104,7 +104,12 @@ describe("spending money on a tranche", () => {
 
   it("is not planned again in full after a part was filled", async () => {
     const after = (label: string) =>
-      tradePlan({} as ActionContext, PLACE, [], new Set([label])).catch((error: unknown) => error);
+      tradePlan(
+        {} as ActionContext,
+        PLACE,
+        { offers: [], choose: (left) => purchaseOf(left, 1n, "", 0n) },
+        new Set([label]),
+      ).catch((error: unknown) => error);
     expect(await after("Fill order 1 of 2")).to.have.property("code", "Invest_PartlyFilled");
     expect(await after("Allow the exchange to use your tUSD")).to.have.property("code", "Order_NoShares");
   });

@@ -47,7 +47,7 @@ export function BuyForm({ facts, of, input, tranche }: TrancheProps & { input: A
   const [isOffered, first, last] = [offeredAssets > 0n || isBookFailed, payments[0], payments.at(-1)];
   const action = tradeAction(
     { facts, of, outcomes: tranche.outcomes, side: isRaising ? "subscribe" : "buy" },
-    purchase.fills,
+    { offers: asks, choose: tranche.choose },
     assets,
   );
   const notes = [

@@ -1,7 +1,8 @@
 import { Button } from "@mantine/core";
 import { Link } from "wouter";
-import { tradePlan, type Fill } from "../../../../server/actions/fills.ts";
+import { tradePlan } from "../../../../server/actions/fills.ts";
 import { subscribe } from "../../../../server/actions/shares.ts";
+import type { Wish } from "../../../../server/actions/skippedOrders.ts";
 import { tradedIn } from "../../../../server/actions/traded.ts";
 import { ActionButton, type Action } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
@@ -14,15 +15,15 @@ import { fullName } from "../offer/trancheTexts.ts";
 import { buyWords } from "./buyWords.ts";
 import { Ending, type Trade } from "./Ending.tsx";
 
-/** The dialog of a trade with these fills, or of a subscription of `assets`. It ends with what the receipts say. */
-export function tradeAction(trade: Trade, fills: readonly Fill[], assets = 0n): Action {
+/** The dialog of a trade with the book, or of a subscription of `assets`. It ends with what the receipts say. */
+export function tradeAction(trade: Trade, wish: Wish, assets = 0n): Action {
   const { facts, of, side } = trade;
   const place = { facility: facts.facility.address, classIndex: BigInt(of.classIndex), token: of.token };
   const title = buyWords[facts.language][side](fullName(facts, of));
   const action = planned(title, (context, mined) =>
     side === "subscribe"
       ? subscribe.plan(context, { class: place, amount: assets })
-      : tradePlan(context, place, fills, mined),
+      : tradePlan(context, place, wish, mined),
   );
   return {
     title,

@@ -41,7 +41,8 @@ export function SellForm({ facts, of, isFocused }: TrancheProps & { isFocused: b
         {order}
       </>
     );
-  const sale = planOf(bids, input.units ?? 0n, null, own?.feeBps ?? 0n, account);
+  const choose = (left: typeof bids) => planOf(left, input.units ?? 0n, null, own?.feeBps ?? 0n, account);
+  const sale = choose(bids);
   const most = own && min(own.freeShares, sum(bids.map(({ fillableShares }) => fillableShares)));
   const cleanWad = priceWad(sale.shares > 0n ? { assets: sale.priceAssets, shares: sale.shares } : bids[0].order);
   const shown = shownFill(sale, coin.decimalCount);
@@ -65,7 +66,7 @@ export function SellForm({ facts, of, isFocused }: TrancheProps & { isFocused: b
         <Fact label={words.gets}>{own ? money(sale.totalAssets) : "—"}</Fact>
       </dl>
       <Review
-        action={clearing(tradeAction({ facts, of, side: "sell" }, sale.fills), input)}
+        action={clearing(tradeAction({ facts, of, side: "sell" }, { offers: bids, choose }), input)}
         disabled={isThin || sale.totalAssets === 0n || sale.shares > (most ?? sale.shares)}
       >
         {words.reviewSale}

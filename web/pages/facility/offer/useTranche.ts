@@ -35,7 +35,8 @@ export function useTranche(facts: Facts, of: FacilityClass, assets = 0n) {
   const quoted = orders?.filter((order) => isQuoted(order, of));
   // No estimated value stands in for a book that was not read.
   const quote = quoted && buyingQuote(facts, of, quoted);
-  const purchase = purchaseOf(asks, assets, account, centOf(facility.assetDecimalCount));
+  const choose = (left: typeof asks) => purchaseOf(left, assets, account, centOf(facility.assetDecimalCount));
+  const purchase = choose(asks);
   const dirtyWad = purchase.shares > 0n ? (purchase.totalAssets * WAD) / purchase.shares : (quote?.dirtyWad ?? 0n);
   const shares = asks.length > 0 || dirtyWad === 0n ? purchase.shares : (assets * WAD) / dirtyWad;
   const returns = returnsOf(facts, of, answer.data, dirtyWad);
@@ -45,6 +46,7 @@ export function useTranche(facts: Facts, of: FacilityClass, assets = 0n) {
     results: returns.results,
     quote,
     asks,
+    choose,
     purchase,
     shares,
     paidAssets: asks.length > 0 ? purchase.totalAssets : assets,
