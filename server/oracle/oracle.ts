@@ -54,6 +54,8 @@ export interface OracleOptions {
   readonly maxDelaySec: bigint;
   readonly skewSec: bigint;
   readonly graceSec: bigint;
+  /** How long after its start the oracle waits for the agents to resend hours that ended before it; by default 0. */
+  readonly startWaitSec?: bigint;
   readonly roundMs: number;
   readonly turnSec: number;
   readonly onRefusal: (refusal: Refusal) => void;
@@ -95,7 +97,7 @@ const INVENTORY_COUNT = 3n;
 const RETRY_MILLI_SEC = 500;
 
 export function startOracle(options: OracleOptions): Oracle {
-  const { oracleId, signer, store, files, clock } = options;
+  const { oracleId, signer, store, files, clock, startWaitSec = 0n } = options;
   const domain = readingDomain(options.chainId, options.telemetry);
   const ballots = ballotDomain(options.chainId, options.telemetry);
   const signClaim = (claim: KeyClaim) => signer.signMessage(claimPreimage(ballots, claim));
@@ -110,6 +112,7 @@ export function startOracle(options: OracleOptions): Oracle {
   let isStopped = false;
   let bringing: Promise<void> | undefined;
   let notBeforeMs = 0;
+  let startedAt: bigint | undefined; // the time of the first step that could vote
   let prepared: { readonly done: RunningInstance; readonly preimage: Uint8Array } | undefined;
   let isRefused: string | undefined; // the decision that the report key refused to sign
 
@@ -132,7 +135,10 @@ export function startOracle(options: OracleOptions): Oracle {
     const endAt = epochEndAt(epoch);
     if (head.block.time < endAt) return undefined; // the registry's state at the end of the epoch is not known yet
     const isCalled = callers.size > config.faultyCount;
-    return clock.now() >= endAt + options.graceSec || isCalled ? { configDigest, epoch, kind: 0 } : undefined;
+    const isResent = startWaitSec === 0n || endAt > startedAt! || clock.now() >= startedAt! + startWaitSec;
+    return (isResent && clock.now() >= endAt + options.graceSec) || isCalled
+      ? { configDigest, epoch, kind: 0 }
+      : undefined;
   };
 
   const begin = async (instance: Instance): Promise<RunningInstance> => {
@@ -265,6 +271,13 @@ export function startOracle(options: OracleOptions): Oracle {
         await forgetVotes(store.db, files.folder, oracleId, head.lastEpoch - BURIED_COUNT);
     }
     current = { head, config, selfIndex };
+    if (startedAt === undefined) {
+      startedAt = clock.now();
+      if (startWaitSec > 0n && epochEndAt(head.lastEpoch + 1n) <= startedAt)
+        options.log?.(
+          `hours are unreported; unless its peers vote, the oracle waits ${startWaitSec} s for the agents to resend them`,
+        );
+    }
     const due = dueInstance(current);
     if (
       running !== undefined &&

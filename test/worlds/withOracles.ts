@@ -62,7 +62,9 @@ export interface ClosedEpoch extends FiledReport {
   readonly refusals: readonly Refusal[];
 }
 
-export type Overrides = Partial<Pick<OracleOptions, "clock" | "roundMs" | "turnSec" | "graceSec" | "skewSec">> & {
+export type Overrides = Partial<
+  Pick<OracleOptions, "clock" | "roundMs" | "turnSec" | "graceSec" | "startWaitSec" | "skewSec">
+> & {
   /** What the oracles find at their peers, by the order of the signers. */
   readonly peers?: (peers: readonly Peer[]) => Promise<readonly Peer[]>;
   /** One oracle's own clock. */

@@ -50,6 +50,8 @@ const RELAY_WARNING =
   "the public port passes requests on to the voting process, so the public can delay the vote; set RACKBOND_PEER_PORT, " +
   "and turn RACKBOND_PEER_RELAY off when all peers use that port (docs/guide/running/services.md)";
 const STEP_EVERY_MS = 500;
+/** An agent that could not deliver tries again within five minutes. */
+const RESEND_SEC = 360;
 /** How often an outbox without open calls looks whether a re-org took an old one back. */
 const IDLE_MS = 600_000;
 /** With the 2 of the desk and the 8 of the public process, an oracle has 16. */
@@ -134,6 +136,8 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     clock,
     transmitter,
     graceSec: BigInt(config.graceSec),
+    // A clock that a script drives stands still while the oracle waits.
+    startWaitSec: config.clock === "chain" || pace.isLocal ? 0n : BigInt(Math.max(RESEND_SEC, config.graceSec)),
     skewSec: BigInt(config.skewSec),
     roundMs: config.roundMs,
     turnSec: config.turnSec,
