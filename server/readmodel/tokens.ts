@@ -12,7 +12,7 @@ export interface TokenFacts {
   readonly decimalCount: number;
 }
 
-/** Facts about settlement tokens and classes. The contracts are asked once for each. */
+/** Facts about settlement tokens and classes. The answers of the contracts are kept. */
 export interface Tokens {
   factsOf(token: string, block: Pick<BlockRow, "hash">): Promise<TokenFacts>;
   /** Whether the classes of a facility accrue in whole days, as those of older deployments do. */
@@ -24,11 +24,14 @@ export interface Tokens {
 }
 
 const KEPT = 256;
+/** A re-org may give the address of a new class token to another one, so a token is asked again after this time. */
+const KEPT_MS = 3_600_000;
 
 export function openTokens(
   contractsAfter: (block: Pick<BlockRow, "hash">) => Pick<Contracts, "classToken" | "facility">,
+  keptMs = KEPT_MS,
 ): Tokens {
-  const known = new LRUCache<string, TokenFacts>({ max: KEPT });
+  const known = new LRUCache<string, TokenFacts>({ max: KEPT, ttl: keptMs });
   const byDays = new Map<string, boolean>();
   const older = new Map<string, boolean>();
   const lacking = new Map<string, boolean>();

@@ -1,6 +1,8 @@
 import type { Contracts } from "../../protocol/contracts.ts";
 import { DAY_SEC, HOUR_SEC } from "../../protocol/units.ts";
 import type { BlockRow } from "../../chain/events.ts";
+import { KEPT_COUNT } from "../../chain/follow.ts";
+import { bytes } from "../../store/queries.ts";
 import { DOLLAR, withVault, type VaultPlace } from "../../protocol/currencies.ts";
 import type { PastPriceOptions } from "../facility/appraisals.ts";
 import { sharePriceWad, holdingsNow } from "./vault.ts";
@@ -45,13 +47,32 @@ export function openVaultPrices({ db, view, contractsAfter }: PastPriceOptions, 
     ]);
 
   let nextAt = 0n;
+  /** The block of the newest stored price, while a re-org may still replace it. */
+  let unsettled: BlockRow | undefined;
+  const forgetReplaced = async (head: BlockRow): Promise<void> => {
+    if (unsettled === undefined || unsettled.hash === head.hash) return;
+    // Older blocks may have been pruned.
+    if (head.number > unsettled.number + BigInt(KEPT_COUNT / 2)) return void (unsettled = undefined);
+    if (
+      (await db.query("select from blocks where hash = $1 and number = $2", [bytes(unsettled.hash), unsettled.number]))
+        .rowCount === 1
+    )
+      return;
+    await db.query("delete from vault_prices where price_at = $1 and vault is not distinct from $2", [
+      unsettled.time,
+      vault,
+    ]);
+    [unsettled, nextAt] = [undefined, 0n];
+  };
+
   return {
     /** Stores the first price of each day. While there is none, it is asked for once an hour. */
     storeNew: async (): Promise<void> => {
       const head = await view((now) => Promise.resolve(now.head));
+      await forgetReplaced(head);
       if (head.time < nextAt) return;
       const price = await ask(head);
-      if (price !== undefined) await store(price);
+      if (price !== undefined && (await store(price)).rowCount === 1) unsettled = head;
       nextAt = price === undefined ? head.time + HOUR_SEC : (head.time / DAY_SEC + 1n) * DAY_SEC;
     },
 

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ZeroAddress, ZeroHash, type Wallet } from "ethers";
+import { ZeroAddress, ZeroHash, type Wallet, toBeHex } from "ethers";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { readSheet } from "read-excel-file/node";
@@ -7,7 +7,7 @@ import { fund } from "../../../world/seed.ts";
 import { callsOf } from "../../../server/actions/action.ts";
 import { claimAllPlan } from "../../../server/actions/claimAll.ts";
 import { unitOf } from "../../../server/actions/wallet.ts";
-import { insertBlocks } from "../../../server/chain/events.ts";
+import { forgetAbove, insertBlocks } from "../../../server/chain/events.ts";
 import type { Program } from "../../../server/local.ts";
 import type * as api from "../../../server/schemas/api.ts";
 import type { Vault } from "../../../server/schemas/exchange.ts";
@@ -352,6 +352,24 @@ describe("read model of money", () => {
         expect(await forgetful.before(head.time + DAY_SEC)).to.deep.equal({ at: head.time, exitWad: BigInt(exitWad) });
         expect(await forgetful.before(head.time - 1n)).to.equal(undefined);
         expect(await forgetful.before(head.time + 4n * DAY_SEC)).to.equal(undefined);
+      } finally {
+        await store.close();
+      }
+    });
+
+    it("replaces a day's price whose block a re-org has replaced", async () => {
+      const store = await openStoreIn(join(world.folder, "vault-after-a-reorg"));
+      try {
+        const prices = openVaultPrices({ db: store.db, view: viewsOf(store), contractsAfter: () => contracts });
+        const { timestamp } = (await world.provider.getBlock("latest"))!;
+        for (const time of [BigInt(timestamp), BigInt(timestamp) + 12n]) {
+          await forgetAbove(store.db, 0n);
+          await insertBlocks(store.db, [{ number: 1n, hash: toBeHex(time, 32) as Hex, time }]);
+          await prices.storeNew();
+        }
+        expect((await store.db.query("select price_at at from vault_prices")).rows).to.deep.equal([
+          { at: BigInt(timestamp) + 12n },
+        ]);
       } finally {
         await store.close();
       }
