@@ -16,6 +16,7 @@ import { addressField, optional, switchField, textField } from "../fields.ts";
 import type { Text } from "../figures.ts";
 import { folded, leading } from "../ranks.ts";
 import { bothLanguages, inCents, finalEffect, formatterOf, namedUnitOf, typedAssets } from "./amounts.ts";
+import { coverWarnings } from "./lapsingCovers.ts";
 import { advanceNow, lenderAt, lenderNamed, lienOf } from "./lenders.ts";
 import { planLienOffer, planLienRelease } from "./liens.ts";
 import { drawDeadlineText } from "../../wording/raiseDeadlines.ts";
@@ -189,6 +190,7 @@ export async function planOffer(context: ActionContext, lotId: bigint, lender: L
             },
           ]),
       ...(lien === undefined || isOffered ? [] : [WORDS.movedWarning]),
+      ...(await coverWarnings(context, [lotId], facility)),
       ...obstacleTexts([...obstacles, ...covenantObstacles], unit),
       ...countryWarnings(countryText(await registry.country(lotId)), lender.countries),
     ],

@@ -19,6 +19,7 @@ import { planProspectus, versionCountOf } from "../sponsor/prospectus.ts";
 import { bothLanguages, inCents } from "./amounts.ts";
 import { postBond } from "./bonds.ts";
 import { demandNoObstacle, DRAW_STEPS, LIEN_WARNING, STARTS } from "./financing.ts";
+import { coverWarnings } from "./lapsingCovers.ts";
 import { advanceNow, lenderNamed, lenderOf } from "./lenders.ts";
 import type { Proposal } from "./loanProposal.ts";
 import { openApplicationOf, planLoanApplication } from "./loans.ts";
@@ -245,6 +246,7 @@ export async function planLoanDraw(
   const shared = drawAssets === 0n ? [] : await comparing;
   const plan = chained(
     { steps: [], effects: sheetEffects(applied, format), warnings: [...shared, ...commitmentsOf(leased, format)] },
+    { steps: [], effects: [], warnings: await coverWarnings(context, [leased.lotId], advance.facility) },
     await timingOf(context, applied, format),
     await planDeposit(context, leased.lotId),
     await equity,

@@ -6,6 +6,7 @@ import type { ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
 import { lotsOf } from "../pledged.ts";
 import { formatterOf, namedUnitOf } from "./amounts.ts";
+import { coverWarnings } from "./lapsingCovers.ts";
 
 // What an operator gives up to a purchase, or to somebody else's loan.
 
@@ -37,14 +38,19 @@ export function offerWarnings(advance: Advance, operator: string, amount: (asset
   return [sale, FOR_GOOD];
 }
 
-/**
- * What the account has to know before its lots pass from one facility to another. Only events have the successor's
- * advance rate. Without it, the most that can be drawn is the lots' cost.
- */
-export async function successorWarnings(
+type Successor = Pick<Lender, "address"> & Partial<Lender>;
+
+/** What the account has to know before its lots pass from one facility to another. */
+export async function successorWarnings(context: ActionContext, from: string, successor: Successor): Promise<Text[]> {
+  const covers = await coverWarnings(context, await lotsOf(context, from), successor.address);
+  return [...(await ownershipWarnings(context, from, successor)), ...covers];
+}
+
+/** Only events have the successor's advance rate. Without it, the most that can be drawn is the lots' cost. */
+async function ownershipWarnings(
   context: ActionContext,
   from: string,
-  { address, advanceBps = BPS }: Pick<Lender, "address"> & Partial<Lender>,
+  { address, advanceBps = BPS }: Successor,
 ): Promise<Text[]> {
   const { contracts, account } = context;
   const successor = contracts.facility(address);

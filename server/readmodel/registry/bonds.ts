@@ -19,9 +19,14 @@ interface Pool {
   slashedAssets: bigint;
 }
 
+/** Anybody can give covers, so a bond lists only its largest. */
+const LISTED_COVER_COUNT = 100;
+
 interface Cover {
+  readonly coverIndex: string;
   assets: bigint;
   readonly expiresAt: bigint;
+  creditor: string | null;
 }
 
 interface Books {
@@ -74,7 +79,12 @@ const ENTRIES: { readonly [Name in BondsEvent]?: (books: Books, args: EventArgs<
   },
   CoverGiven(books, { lotId, coverIndex, assets, expiresAt }) {
     const covers = books.covers.get(lotId) ?? new Map<string, Cover>();
-    books.covers.set(lotId, covers.set(coverIndex, { assets: BigInt(assets), expiresAt: BigInt(expiresAt) }));
+    const cover = { coverIndex, assets: BigInt(assets), expiresAt: BigInt(expiresAt), creditor: null };
+    books.covers.set(lotId, covers.set(coverIndex, cover));
+  },
+  CreditorNamed(books, { lotId, coverIndex, creditor }) {
+    const cover = books.covers.get(lotId)?.get(coverIndex);
+    if (cover !== undefined) cover.creditor = creditor;
   },
   CoverEnded: ({ covers }, { lotId, coverIndex }) => covers.get(lotId)?.delete(coverIndex),
   LossUnmet: (books, { lotId, assets }) => addUnmet(books, lotId, BigInt(assets)),
@@ -190,9 +200,17 @@ function lotBonds(books: Books, { lotId, operators, costAssets, isRetired }: Lot
       signer: null,
       ...shownPool(poolOf(books, bondId), requiredAssets),
       coverAssets: String(isNewest ? covers.reduce((sum, { assets }) => sum + assets, 0n) : 0n),
+      covers: isNewest ? largestCovers(covers) : [],
       unmetAssets: String(isNewest ? (books.unmetAssets.get(lotId) ?? 0n) : 0n),
     };
   });
+}
+
+function largestCovers(covers: readonly Cover[]): Bond["covers"] {
+  return covers
+    .toSorted((a, b) => Number(b.assets - a.assets))
+    .slice(0, LISTED_COVER_COUNT)
+    .map((cover) => ({ ...cover, assets: String(cover.assets), expiresAt: String(cover.expiresAt) }));
 }
 
 function oracleBond(books: Books, bondId: Hex, signer: string | undefined): Bond {
@@ -204,6 +222,7 @@ function oracleBond(books: Books, bondId: Hex, signer: string | undefined): Bond
     signer: signer ?? `0x${bondId.slice(26)}`,
     ...shownPool(poolOf(books, bondId), signer === undefined ? 0n : books.oracleBondAssets),
     coverAssets: "0",
+    covers: [],
     unmetAssets: "0",
   };
 }

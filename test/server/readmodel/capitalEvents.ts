@@ -174,6 +174,10 @@ describe("capital out of events", () => {
       expect(await one(1n)).to.include(after);
       await bonds("CoverRestored", { lossId: word(2), lotId: "1", coverIndex: "0", assets: "15" });
       expect(await one(1n)).to.include({ coverAssets: "40", unmetAssets: "20" });
+      const cover = { coverIndex: "0", assets: "40", expiresAt: "99999999" };
+      expect(await one(1n), "as on 0.1.0").to.deep.include({ covers: [{ ...cover, creditor: null }] });
+      await bonds("CreditorNamed", { lotId: "1", coverIndex: "0", creditor: injured });
+      expect(await one(1n)).to.deep.include({ covers: [{ ...cover, creditor: injured }] });
       await bonds("Posted", { bondId, owner: operator, assets: "200", shares: "200" });
       expect(await one(1n)).to.include({ assets: "200", unbondingAssets: "0", isMet: true });
       expect(await kinds(injured), "a pledged lot without a bond").to.deep.equal(["BondShort 2"]);
