@@ -66,9 +66,19 @@ describe("Finding: one order that cannot be filled stops every trade behind it",
   const post = async (by: Wallet, isSell: boolean, count: bigint, thousandths: bigint, more: Partial<Order> = {}) => {
     const nowAt = BigInt((await world.provider.getBlock("latest"))!.timestamp);
     const order = {
-      ...{ maker: by.address, taker: ZeroAddress, shareToken: token, asset: world.deployment.addresses.asset, isSell },
-      ...{ shares: count * ONE, assets: (count * ONE * thousandths) / 1000n, maxAccruedAssets: 0n, maxFeeBps: 100n },
-      ...{ expiresAt: nowAt + 89n * 86_400n, nonce: 0n, salt: ZeroHash, ...more },
+      maker: by.address,
+      taker: ZeroAddress,
+      shareToken: token,
+      asset: world.deployment.addresses.asset,
+      isSell,
+      shares: count * ONE,
+      assets: (count * ONE * thousandths) / 1000n,
+      maxAccruedAssets: 0n,
+      maxFeeBps: 100n,
+      expiresAt: nowAt + 89n * 86_400n,
+      nonce: 0n,
+      salt: ZeroHash,
+      ...more,
     };
     const signature = await signOrder(by, domainOf(await as(by).exchange.eip712Domain()), order);
     await program.follow();

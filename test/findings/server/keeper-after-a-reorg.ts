@@ -35,7 +35,7 @@ function turnAt(nowAt: bigint, subjects: string[] = []): Turn {
 
 /** A chain whose block 10 has the given events. `replace` makes a branch with other ones. */
 function openChain() {
-  const state = { branch: 0, head: 10, logs: [] as object[], afterLogs: () => undefined as void };
+  const state = { branch: 0, head: 10, logs: [] as object[], afterLogs: (): unknown => undefined };
   const provider = {
     getBlockNumber: () => answer(state.head),
     getBlock(tag: number | "latest") {
