@@ -17,13 +17,7 @@ import { amountOf } from "./fields.ts";
 import { amount, price, type Text } from "./figures.ts";
 import { demandOffered } from "./offered.ts";
 import { exchangeApproval } from "./orderAllowance.ts";
-import {
-  findBlocklisted,
-  MAY_NOT_TRANSFER,
-  readOrderState,
-  readUnfrozenShares,
-  type OrderState,
-} from "./orderState.ts";
+import { MAY_NOT_TRANSFER, readOrderState, readUnfrozenShares, type OrderState } from "./orderState.ts";
 import { paidRayOf } from "./paidPerShare.ts";
 import { assetOfClass } from "./planAsset.ts";
 import { folded } from "./ranks.ts";
@@ -172,15 +166,6 @@ async function demandTaker(
   throw new Refusal("ERC7943InsufficientUnfrozenBalance", { account, amount: shares, unfrozen, ...unit });
 }
 
-/** Refuses orders whose maker the settlement token will not let pay, or be paid. */
-export async function demandUnlistedMakers({ provider }: ActionContext, orders: readonly Order[]): Promise<void> {
-  const [{ maker } = { maker: undefined }] = await findBlocklisted(provider, orders);
-  demand(maker === undefined, "Order_MakerBlocklisted", {
-    en: `The token's issuer has blocklisted ${maker}, so its order cannot be filled. Choose another order, or have that account ask the issuer.`,
-    ja: `トークンの発行体が${maker}の取引を禁止しているため、この注文は約定できません。別の注文を選ぶか、当該アカウントから発行体に問い合わせてください。`,
-  });
-}
-
 /** A plan with the average price of a share, including accrued interest. */
 type PricedPlan = Plan & { readonly dirtyWad: bigint };
 
@@ -192,10 +177,6 @@ export async function fillsPlan(context: ActionContext, fills: readonly Fill[]):
   await demandOffered(context, shareToken);
   const quotes = await Promise.all(
     fills.map((fill, place) => quoteOf(context, fill, fillLabel(place + 1, fills.length))),
-  );
-  await demandUnlistedMakers(
-    context,
-    fills.map(({ offer }) => offer.order),
   );
   const sum = (name: Exclude<keyof (typeof quotes)[number], "step">) =>
     quotes.reduce((total, quote) => total + quote[name], 0n);

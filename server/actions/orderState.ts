@@ -38,19 +38,18 @@ export async function readUnfrozenShares(contracts: Contracts, shareToken: strin
   return frozenShares === 0n ? undefined : minus(await token.balanceOf(account), frozenShares);
 }
 
-export type MakerSide = Pick<Order, "maker" | "asset" | "isSell">;
+export type MakerSide = Pick<Order, "maker" | "asset">;
 
-/** The orders whose maker their settlement token will not let pay, or be paid. It takes one request for each token. */
+/**
+ * The orders whose maker is on their settlement token's blocklist, in one request for each token. Tether would still pay
+ * such a seller, but the money would be frozen.
+ */
 export async function findBlocklisted<T extends MakerSide>(reader: TokenReader, orders: readonly T[]): Promise<T[]> {
   const found: T[] = [];
   for (const asset of new Set(orders.map((order) => order.asset))) {
     const own = orders.filter((order) => order.asset === asset);
-    const { blocklisted, refusedRoles } = await readTokenStatus(reader, asset, [
-      ...new Set(own.map((one) => one.maker)),
-    ]);
-    const isRefused = ({ maker, isSell }: T) =>
-      blocklisted?.includes(maker) === true && refusedRoles.includes(isSell ? "recipient" : "sender");
-    found.push(...own.filter(isRefused));
+    const { blocklisted = [] } = await readTokenStatus(reader, asset, [...new Set(own.map((one) => one.maker))]);
+    found.push(...own.filter(({ maker }) => blocklisted.includes(maker)));
   }
   return found;
 }

@@ -11,10 +11,10 @@ import { CLASS_FIELDS, SHARES, SHARES_FIELD } from "./classes.ts";
 import { priceCheck } from "./farPrice.ts";
 import { choiceField, optional, switchField, textField, wholeField } from "./fields.ts";
 import { amount, change, figureText, percent, price, time } from "./figures.ts";
-import { demandUnlistedMakers, FEE, priceField, WITH_ACCRUED } from "./fills.ts";
+import { FEE, priceField, WITH_ACCRUED } from "./fills.ts";
 import { demandOffered } from "./offered.ts";
 import { exchangeApproval } from "./orderAllowance.ts";
-import { readUnfrozenShares } from "./orderState.ts";
+import { findBlocklisted, readUnfrozenShares } from "./orderState.ts";
 import { assetOfClass } from "./planAsset.ts";
 import { folded, leading } from "./ranks.ts";
 import { demandHeld, holdingOf, unitOf } from "./wallet.ts";
@@ -133,7 +133,10 @@ export async function orderPlan(
     const mayHold = isSell || (await token.canReceive(account));
     if (!mayHold) await demandEligible(contracts.gate, account);
     demand(mayHold, "ERC7943CannotReceive", { account });
-    await demandUnlistedMakers(context, [order]);
+    demand((await findBlocklisted(context.provider, [order])).length === 0, "Order_MakerBlocklisted", {
+      en: `The issuer of ${cash.symbol} has blocklisted your account, so the order book refuses its orders. Ask the issuer to lift that.`,
+      ja: `${cash.symbol}の発行者がこのアカウントをブロックリストに登録しているため、注文板は注文を受け付けません。発行者に解除を依頼してください。`,
+    });
   }
   const approval = await exchangeApproval(context, given, units, "order");
   const pricePerShareWad = priceWad(order);

@@ -23,7 +23,10 @@ const CAUSES = {
     en: "the maker has no valid credential, or its shares are frozen or locked up",
     ja: "発注者の資格が無効、または持分が凍結中かロックアップ中",
   },
-  MakerBlocklisted: { en: "the token's issuer has blocklisted the maker", ja: "トークンの発行体が発注者の取引を禁止" },
+  MakerBlocklisted: {
+    en: "the token's issuer has blocklisted the maker",
+    ja: "トークンの発行者が発注者をブロックリストに登録",
+  },
   HolderLimit: { en: "the tranche has no room for another holder", ja: "トランシェの保有者数が上限に到達" },
 };
 

@@ -11,7 +11,7 @@ const KEPT_MS = 30_000;
 /** Returns a function that says of each order whether its token blocklists the maker. `isFresh` asks in any case. */
 export function openBlocklistedMakers(provider: CallProvider) {
   const kept = new LRUCache<string, boolean>({ max: KEPT_COUNT, ttl: KEPT_MS });
-  const keyOf = ({ asset, maker, isSell }: MakerSide) => `${asset} ${maker} ${isSell}`;
+  const keyOf = ({ asset, maker }: MakerSide) => `${asset} ${maker}`;
   return async ({ exchange: { runner } }: Contracts, orders: readonly MakerSide[], isFresh = false) => {
     const known = orders.map((order) => (isFresh ? undefined : kept.get(keyOf(order))));
     const unknown = orders.filter((_, place) => known[place] === undefined);

@@ -280,7 +280,10 @@ describe("Finding: one order that cannot be filled stops every trade behind it",
     // The book keeps the token's answer for half a minute, which a slow machine may use up.
     expect(await sell()).to.be.deep.oneOf([[990, "MakerBlocklisted"], [990]]);
     expect(await post(listedOne, true, 4n, 996n)).to.equal(422);
-    expect((await states(listedOne))[0]).to.equal("MayNotTransfer 0");
+    expect(await states(listedOne)).to.deep.equal(["MayNotTransfer 0", "MayNotTransfer 0"]);
+    const line = "order --class 0 --side sell --shares 1 --price-per-share 1 --out order.json";
+    const { out, said } = await invest(listedOne, line);
+    expect(out + said).to.include("has blocklisted your account");
     expect(await buy()).to.deep.equal([1000]);
   });
 
