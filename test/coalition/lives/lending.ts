@@ -1,16 +1,11 @@
-import { AbiCoder, keccak256, MaxUint256, ZeroAddress } from "ethers";
-import { GUARDED_LLTV_WAD, LLTV_WAD } from "../../../server/deploy/parameters.ts";
 import { DAY, HOUR, UNIT } from "../../contracts/capital-stage.ts";
-import { placeOf } from "../chain/contracts.ts";
 import { demand } from "../demand.ts";
-import type { Modules } from "../guarded.ts";
 import { first } from "../move.ts";
 import { refused } from "../refusal.ts";
 import { hold, money } from "../violation.ts";
 import { sum } from "../worth.ts";
 import { appraise } from "./covenants.ts";
 import { accepted, type Life } from "./life.ts";
-import type { Funded, LifeStage } from "./stage.ts";
 
 // A friend of the operator borrows against tranche A of a guarded deal from an honest depositor. It takes all that it
 // can get, and need never repay. The risk factors let a depositor lose by a real fire, by cash that stays frozen, and
@@ -27,26 +22,6 @@ const TRIED_BPS = [10_000n, 7_600n, 5_500n, 5_010n, 4_999n, 4_500n, 3_500n, 2_00
 /** The only bidder waits for the full bonus. */
 const BONUS_SEC = 6 * HOUR;
 const DUST = UNIT / 100n;
-
-export type Market = Awaited<ReturnType<typeof openMarket>>;
-
-/** The risk manager creates tranche A's market at the highest LLTV that the deployment allows, and it gets a deposit. */
-export async function openMarket(stage: LifeStage, { markets, addresses }: Modules, { facility, classes }: Funded) {
-  const { ethers, asset, valuation, people } = stage;
-  const { token, targetAssets } = classes[0]!;
-  const params = {
-    loanToken: placeOf(asset),
-    collateralToken: placeOf(token),
-    oracle: placeOf(await ethers.deployContract("ClassPrice", [valuation, facility, 0, ZeroAddress])),
-    irm: addresses.rateModel,
-    lltv: (await markets.isLltvEnabled(LLTV_WAD)) ? LLTV_WAD : GUARDED_LLTV_WAD,
-  };
-  await markets.createMarket(params);
-  await token.connect(people.borrower).approve(markets, MaxUint256);
-  await markets.connect(people.depositor).supply(params, targetAssets, 0, people.depositor, "0x");
-  const types = ["address", "address", "address", "address", "uint256"];
-  return { markets, token, params, id: keccak256(AbiCoder.defaultAbiCoder().encode(types, Object.values(params))) };
-}
 
 /** The borrower buys shares at their claim from the senior holder. Returns false if that has too few left. */
 export async function buyShares({ stage: { asset, people }, facility, market }: Life, shares: bigint) {

@@ -1,8 +1,8 @@
 import { DAY } from "../../contracts/capital-stage.ts";
 import { refused } from "../refusal.ts";
 import { sum } from "../worth.ts";
-import type { Market } from "./lending.ts";
 import { Lot } from "./lot.ts";
+import type { Market } from "./market.ts";
 import type { Funded, LifeStage } from "./stage.ts";
 
 /** How a lessee falls short without a default: by a small rest, or by money that waits in the escrow. */
