@@ -259,6 +259,7 @@ describe("rackbond deploy", function () {
     expect(said).to.contain("asks nobody for the role SELLER");
     const { result } = await stage.run(["deploy", "verify", "--json"]);
     expect(Object.values(result["modules"] as object)).to.deep.equal(Array<string>(6).fill("open"));
+    expect(result["underbondedOracles"], "no oracle has posted its bond").to.have.length(4);
   });
 
   it("hands every office over, with its delay", async () => {
