@@ -3,6 +3,7 @@ import { id, makeError, type Wallet } from "ethers";
 import { startKeeper } from "../../../server/keeper/keeper.ts";
 import { demandFeeWithin } from "../../../server/keys/gasSigner.ts";
 import { Gate__factory } from "../../../types/factories/compliance/Gate__factory.ts";
+import { MockToken__factory } from "../../../types/factories/mocks/MockToken__factory.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import { domainOf, structOf } from "../../../server/protocol/typed.ts";
@@ -169,6 +170,15 @@ describe("keeper of the vault and the markets", function () {
     }
     const coin = as(cast.keeper).classToken(addresses.asset);
     await fund({ provider, addresses }, cast.keeper, addresses.markets, debt / 20n);
+    const funded: unknown = await provider.send("evm_snapshot", []);
+    const { data } = await new MockToken__factory().getDeployTransaction(6);
+    await provider.send("anvil_setCode", [addresses.asset, await provider.call({ data })]);
+    await send(MockToken__factory.connect(addresses.asset, cast.keeper.connect(provider)).setPaused(true));
+    expect(await run(keeper)).to.deep.equal([]);
+    expect(waits).to.deep.equal([
+      `${subject}: the token's issuer has paused it; it goes on when the pause ends (Token_Paused)`,
+    ]);
+    await provider.send("evm_revert", [funded]);
     // Some of an older allowance is left, and the token is like USDT.
     await send(coin.approve(addresses.markets, 1n));
     await makePicky(provider, cast.keeper.connect(provider), addresses.asset);
