@@ -1,5 +1,6 @@
 import { ZeroAddress, isError } from "ethers";
 
+import { counted } from "../../protocol/plural.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
 import { formatterOf } from "./amounts.ts";
@@ -35,7 +36,7 @@ export async function coverWarnings(
       });
     if (count > READ_COUNT)
       warnings.push({
-        en: `Only the first ${READ_COUNT} of the ${count} covers of lot ${lotId} were checked. A cover pays only the creditor that it names.`,
+        en: `Only the first ${READ_COUNT} of the ${counted(count, "cover")} of lot ${lotId} were checked. A cover pays only the creditor that it names.`,
         ja: `ロット${lotId}の補償${count}件のうち、最初の${READ_COUNT}件だけを確認しました。補償は指定された債権者にのみ支払われます。`,
       });
   }
