@@ -101,9 +101,9 @@ export async function unratedLeaseIds(
 /** The part of a tranche that the deal's sponsor, operators and lessees hold or have posted as collateral. */
 export async function insiderBps(
   contracts: Contracts,
-  { address, classTokens, markets }: FacilityPlace,
+  { address, classTokens, markets }: Pick<FacilityPlace, "address" | "classTokens" | "markets">,
   classIndex: number,
-  known?: Drawn,
+  known?: { readonly lots: readonly { leaseId: bigint; lot: { operator: string } }[] },
 ): Promise<number> {
   const [facility, token] = [contracts.facility(address), contracts.classToken(classTokens[classIndex]!)];
   const { lots } = known ?? (await lotsOf(contracts, address));

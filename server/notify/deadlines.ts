@@ -44,6 +44,8 @@ export const SUBJECT_OF: Readonly<Record<Deadline["kind"], Subject>> = {
   TelemetryHalted: "TelemetryHalted",
   FaultSearch: "FaultSearch",
   LotRelease: "LotRelease",
+  PauseBorrowing: "PauseBorrowing",
+  OracleBondShort: "OracleBondShort",
 };
 
 /** Those who need not act hear of these only once they are a warning. */
@@ -68,8 +70,8 @@ export function deadlineNotices(
     role === "anyone" || accounts.some((one) => one === account) || roles.some((one) => isOfRole(deadline, one));
   const isOfHolding = OF_VALUE.some((one) => one === subject) && deadline.facilities.some((one) => held.includes(one));
   const isRoutine = severity === "notice" && ROUTINE.some((one) => one === subject) && !isOfHolding;
-  // The others hear of a coming default through its invoice.
-  if (!mustAct && (kind === "LeaseDefault" || isRoutine)) return [];
+  // The others hear of a coming default through its invoice. News of a coming pause would invite them to borrow first.
+  if (!mustAct && (kind === "LeaseDefault" || kind === "PauseBorrowing" || isRoutine)) return [];
   const hasCommand = mustAct && command !== null;
   const sentences = [
     isOverdue && "Overdue.",

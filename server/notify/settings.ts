@@ -130,7 +130,9 @@ export function readNotifySettings(file: string, defaults: Pick<NotifyFile, "api
     const wanted = new Set<Subject>(subjects === undefined ? SUBJECTS : [...subjects.map(subjectOf), "Unwatched"]);
     for (const text of except) wanted.delete(subjectOf(text));
     if (!wanted.has("Unwatched")) throw invalid('every recipient gets Unwatched; take it out of "except"');
-    const fromChain = (["RedemptionReady", "ClaimReady"] as const).find((subject) => wanted.has(subject));
+    const fromChain = (["RedemptionReady", "ClaimReady", "LoanAtRisk", "LoanLiquidated"] as const).find((subject) =>
+      wanted.has(subject),
+    );
     if (fromChain !== undefined && subjects !== undefined && (given.rpc === undefined || given.account === undefined))
       throw invalid(`${fromChain} needs "account" and "rpc"`);
     if (webhook !== undefined && email === undefined) {

@@ -20,9 +20,11 @@ import { shownDebt } from "../wording/shownAmounts.ts";
 import { claimNotices } from "./claims.ts";
 import { deadlineNotices } from "./deadlines.ts";
 import { lienNotices } from "./liens.ts";
+import { loanWatch, unwatchedLoanNotices } from "./loans.ts";
 import type { Notice } from "./notice.ts";
 import { archiveNotices } from "./oracles.ts";
 import type { Findings } from "./outbox.ts";
+import { subscriberNotices } from "./raises.ts";
 import { SIGNED_OUT, signedInApi } from "./session.ts";
 import type { Watched } from "./settings.ts";
 import {
@@ -58,6 +60,7 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
   const own = async <T>(path: string, field: string) =>
     account === undefined ? [] : await api.list<T>(path, "after", { [field]: account });
   const failedCounts = new Map<string, number>();
+  const watchLoans = loanWatch(api);
   let measured: { epoch: string; notices: Notice[] } | undefined;
 
   /** Meters change once an hour, so they are read once for each report. */
@@ -162,24 +165,35 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
     for (const lease of new Map(leases.map((one) => [one.leaseId, one])).values())
       notices.push(...leaseNotices(lease, BigInt(summary.chainTimeAt)));
     notices.push(...(await ofDeadlines(all.map(({ address }) => address).filter((address) => named.has(address)))));
+    if (account !== undefined && rpc === undefined)
+      notices.push(...(await unwatchedLoanNotices(api).catch(unlessOlder([]))));
     // A deadline replaces the notice with its id, which is all that an older server can tell.
     return [...new Map(notices.map((notice) => [notice.id, notice])).values()];
   };
 
-  /** The API shows an account's claims and redemptions only after a sign-in, so the contracts are asked. */
+  /** The API shows an account's claims, redemptions and loans only after a sign-in, so the contracts are asked. */
   const ofChain = async (urls: string, controller: string): Promise<Notice[]> => {
     const deployment = parseDeployment(await get("v1/deployment"));
     const provider = await connectFirst(urls, deployment);
     try {
       const contracts = contractsAt(deployment.addresses, provider);
       const [rented, paid] = [await own<Lease>("v1/leases", "lessee"), await own<Lease>("v1/leases", "payee")];
+      const facilities = await api.list<Facility>("v1/facilities", "after");
       const notices = await claimNotices(contracts, {
         account: controller,
         isLessee: rented.length > 0,
         asset: deployment.addresses.asset,
         leaseAssets: [...rented, ...paid].map(({ asset }) => asset),
-        facilities: await api.list<Facility>("v1/facilities", "after"),
+        facilities,
       });
+      notices.push(
+        ...(await watchLoans({ contracts, deployment, provider }, controller, facilities).catch(unlessOlder([]))),
+      );
+      notices.push(
+        ...(await subscriberNotices(api, contracts, { ...watched, account: controller }, facilities).catch(
+          unlessOlder([]),
+        )),
+      );
       for (const place of vaultsOf(deployment)) {
         const { vault } = withVault(contracts, place);
         const untilAt = await answerOr(vault.suspendedUntilAt(), 0n);

@@ -56,7 +56,7 @@ export type Cause = RentCause | DateCause | CapitalCause | MarketCause | KeeperC
 
 /** Whether somebody loses money unless a person acts. */
 export function isAlert({ kind }: Cause): boolean {
-  return kind === "RentStalled" || kind === "PriceHeld" || kind === "SilenceAhead";
+  return ["RentStalled", "PriceHeld", "SilenceAhead", "MayNotHold", "NoMoney"].includes(kind);
 }
 
 /** Something that waits, and the reason. */

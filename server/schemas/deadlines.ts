@@ -15,7 +15,15 @@ import {
 // The list of deadlines (docs/guide/running/notices.md).
 
 /** Clients of version 0.5.0 do not know these, so the list has them only on request. */
-export const LATER_KINDS = ["RentStalled", "OracleSilence", "TelemetryHalted", "FaultSearch", "LotRelease"] as const;
+export const LATER_KINDS = [
+  "RentStalled",
+  "OracleSilence",
+  "TelemetryHalted",
+  "FaultSearch",
+  "LotRelease",
+  "PauseBorrowing",
+  "OracleBondShort",
+] as const;
 
 export const DEADLINE_KINDS = [
   "InvoiceDue",

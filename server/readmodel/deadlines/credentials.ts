@@ -20,7 +20,15 @@ export async function credentialFactsOf({ db, head }: View, account: string, isO
     [account],
   );
   const credential = held.rows.find(({ isRevoked }) => !isRevoked)?.args;
-  const onChain = { account, nowAt: Number(head.time), credential };
+  const listing = eventSql("gate", "ProviderListed", "e");
+  const listings = await db.query<{ isListed: boolean; at: number }>(
+    `select ${listing.text("listed")}::boolean "isListed", b.time::float8 at from events e join blocks b on b.number = e.block
+     where ${listing.is} and ${listing.text("provider")} = $1 order by e.block desc, e.log_index desc limit 1`,
+    [credential?.provider ?? null],
+  );
+  /** When the credential's provider was taken off the gate's list, which voids its credentials. */
+  const delistedAt = listings.rows.find(({ isListed }) => !isListed)?.at;
+  const onChain = { account, nowAt: Number(head.time), credential, delistedAt };
   if (!isOwn) return { ...onChain, isRenewalSigned: false, requestedAt: null };
   const waiting = await db.query<{ at: bigint | null }>(
     `select min(requested_at) at from credential_requests
@@ -40,13 +48,34 @@ export function credentialDuties({
   account,
   nowAt,
   credential,
+  delistedAt,
   isRenewalSigned,
   requestedAt,
 }: CredentialFacts): Duty[] {
   const duties: Duty[] = [];
-  if (credential !== undefined && nowAt < Number(credential.expiresAt) + days(30)) {
+  const details = ["contact", "country", "category"].flatMap((flag) => [`--${flag}`, blank(flag.toUpperCase())]);
+  const isRecent = credential !== undefined && nowAt < Number(credential.expiresAt) + days(30);
+  if (isRecent && delistedAt !== undefined) {
+    duties.push({
+      deadlineId: `credential/${account}/delisted`,
+      kind: "CredentialExpiring",
+      role: "investor",
+      accounts: [account],
+      dueAt: delistedAt,
+      stages: { critical: delistedAt },
+      what: {
+        en: "Get a credential from another provider, and present it.",
+        ja: "別の発行者から資格証明を取得し、提示してください。",
+      },
+      otherwise: {
+        en: `Your provider ${credential.provider} was delisted at ${utc(delistedAt)}, so your credential does not count. You cannot subscribe, buy or receive shares, but can still sell and claim.`,
+        ja: `発行者${credential.provider}は${utc(delistedAt)}に登録を解除されたため、現在の資格証明は無効です。持分の申込、購入、受領はできません。売却と支払いの受け取りは可能です。`,
+      },
+      command: ["credential", "request", "--provider", blank("PROVIDER"), ...details, "--api", PORTAL],
+      page: "start",
+    });
+  } else if (isRecent) {
     const dueAt = Number(credential.expiresAt);
-    const details = ["contact", "country", "category"].flatMap((flag) => [`--${flag}`, blank(flag.toUpperCase())]);
     duties.push({
       deadlineId: `credential/${account}`,
       kind: "CredentialExpiring",

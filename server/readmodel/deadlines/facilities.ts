@@ -1,6 +1,7 @@
 import { FUNDING_SEC } from "../../actions/due/fundingEnd.ts";
 import { dateAt } from "../../model/dates.ts";
 import { SCHEDULED_STATES } from "../../protocol/deal.ts";
+import { HOUR_SEC } from "../../protocol/seconds.ts";
 import { HOLDER_WORDS } from "../../wording/holderNotes.ts";
 import { MAX_STANDSTILL_SEC } from "../facility/workout.ts";
 import { blank, days, PORTAL, utc, type Duty } from "./duty.ts";
@@ -11,6 +12,8 @@ import { officeDuty, standstillOf } from "./offices.ts";
 
 /** `BEHIND_SEC` of Covenants.sol. */
 const BEHIND_SEC = days(180);
+/** The keeper reviews a facility once an hour. */
+const KEEPER_SEC = 2 * HOUR_SEC;
 
 /** Unless it says otherwise, it is the sponsor's duty. Its id is put after the facility's address. */
 type DealDuty = Omit<Duty, "role" | "accounts" | "page"> & Partial<Duty>;
@@ -49,7 +52,27 @@ const raise: Rule = ({ address, classes, raiseUntilAt, createdAt, dates }, name,
   const page = `facilities/${address}`;
   if (classes.every((one) => one.outstandingAssets >= (isOpen ? one.targetAssets : one.minimumAssets))) {
     const dueAt = Number(dates.firstPaymentAt);
+    const command = ["sponsor", "start-funding", "--facility", address];
+    const waiting: DealDuty = {
+      deadlineId: "raise/waiting",
+      kind: "RaiseEnding",
+      role: "anyone",
+      accounts: [],
+      dueAt: raiseUntilAt,
+      stages: { warning: raiseUntilAt + KEEPER_SEC },
+      what: {
+        en: `Start the funding of ${name}, as any subscriber can.`,
+        ja: `${name}の募集を終了してください。申込者であれば誰でも実行できます。`,
+      },
+      otherwise: {
+        en: `Its raise ended at ${utc(raiseUntilAt)} with enough subscribed, and no keeper has started it. Until then subscribers earn nothing and cannot withdraw, and the sponsor keeps the rent of the listed leases.`,
+        ja: `募集は${utc(raiseUntilAt)}に必要額を満たして期限を迎えましたが、キーパーは終了させていません。それまで申込者には利息が付かず、解約もできません。対象リースの賃料はスポンサーが受け取ります。`,
+      },
+      command,
+      page,
+    };
     return [
+      ...(isOpen || nowAt >= dueAt ? [] : [waiting]),
       {
         deadlineId: "raise",
         kind: "RaiseEnding",
@@ -60,7 +83,7 @@ const raise: Rule = ({ address, classes, raiseUntilAt, createdAt, dates }, name,
           en: `Enough is subscribed, but the raise fails unless the funding starts before ${utc(dueAt)}.`,
           ja: `申込額は足りていますが、${utc(dueAt)}までに進まなければ募集は不成立になります。`,
         },
-        command: ["sponsor", "start-funding", "--facility", address],
+        command,
         page,
       },
     ];

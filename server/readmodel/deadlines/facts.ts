@@ -3,7 +3,7 @@ import { amount, figureText } from "../../actions/figures.ts";
 import { eventSql, type EventName, type NamedEvent } from "../../chain/eventFields.ts";
 import { inTurn, type View } from "../../chain/events.ts";
 import { dateAt } from "../../model/dates.ts";
-import { answerOr, type ContractName, type Contracts } from "../../protocol/contracts.ts";
+import { answerOr, INTERFACES, type ContractName, type Contracts } from "../../protocol/contracts.ts";
 import { facilityNameOf } from "../../protocol/deal.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import { printable } from "../../protocol/printable.ts";
@@ -24,12 +24,13 @@ import { NO_WORKOUT, workoutOf } from "../facility/workout.ts";
 import { receivablesAfter } from "../lease/invoices.ts";
 import { leasesAfter } from "../lease/leases.ts";
 import { ALL } from "../pages.ts";
-import { disputesBefore } from "../registry/bonds.ts";
+import { bondsOf, disputesBefore } from "../registry/bonds.ts";
 import { lotsAfter } from "../registry/lots.ts";
 import { profilesAfter } from "../registry/profiles.ts";
 import { haltOf } from "../telemetry/epochs.ts";
 import type { Tokens } from "../tokens.ts";
 import { releasableOf, silenceOf, stallOf } from "./chainFacts.ts";
+import { lendingMarketsOf } from "./lendingFacts.ts";
 
 // Reads what the rules of deadlines need. Most comes from events; no lot is valued and no meter is read.
 
@@ -37,7 +38,7 @@ export type Facts = Awaited<ReturnType<typeof factsOf>>;
 export type Deal = NonNullable<Awaited<ReturnType<typeof dealOf>>>;
 
 export interface Readers {
-  readonly deployment: Pick<Deployment, "addresses">;
+  readonly deployment: Pick<Deployment, "addresses" | "facilities">;
   readonly tokens: Tokens;
   readonly contractsAfter: (block: View["head"]) => Contracts;
 }
@@ -66,10 +67,14 @@ export async function factsOf(view: View, readers: Readers) {
   for (const { address, settings } of created)
     names.set(address, facilityNameOf(settings.classes.map(({ name }) => name)));
   // Anyone can open a lease in a token of their own, whose failure must not take the list from everybody.
-  const assets = [...new Set(unpaid.map(({ asset }) => asset))];
+  const assets = [...new Set([deployment.addresses.asset, ...unpaid.map(({ asset }) => asset)])];
   const unitOf = async (asset: string) => [asset, await tokens.factsOf(asset, head).catch(() => undefined)] as const;
   const units = new Map(await Promise.all(assets.map(unitOf)));
   const currencies = await listedIn(view, deployment.addresses.asset);
+  const creation = `${deployment.addresses.markets} ${INTERFACES.markets.getFunction("createMarket").selector}`;
+  const isCreationRestricted = (access.functions.get(creation) ?? ADMIN_ROLE_ID) !== ADMIN_ROLE_ID;
+  const contracts = readers.contractsAfter(head);
+  const lots = await lotsAfter(view, all, { isRetired: false });
 
   return {
     nowAt: Number(head.time),
@@ -77,7 +82,7 @@ export async function factsOf(view: View, readers: Readers) {
     deals,
     leases,
     unpaid,
-    lots: await lotsAfter(view, all, { isRetired: false }),
+    lots,
     disputes: await disputesBefore(view, all, { isOpen: true }),
     proposals: await operationsBefore(view, deployment, all),
     relatedByTerms: await relatedByTermsOf(view),
@@ -87,8 +92,10 @@ export async function factsOf(view: View, readers: Readers) {
     publishers: await newestOf(view, "computeIndex", ["PublisherListed"], ["publisher"]),
     rates: await newestOf(view, "referenceRates", ["RatePublished"], ["indexId"]),
     oracleSets: await newestOf(view, "telemetry", ["ConfigSet"], []),
+    shortOracleBonds: (await bondsOf(view)).filter(({ kind, isMet }) => kind === "oracle" && !isMet),
+    lendingMarkets: await lendingMarketsOf(view, { deployment, contracts, lots, isCreationRestricted }, deals),
     halt: await haltOf(view),
-    silence: leases.some(needsMeters) ? await silenceOf(readers.contractsAfter(head)) : undefined,
+    silence: leases.some(needsMeters) ? await silenceOf(contracts) : undefined,
     attestations: await newestOf(view, "registry", ["Attested"], ["lotId", "level"]),
     voidings: await newestOf(view, "registry", ["AttestationVoided", "GraceSet"], ["lotId", "level"]),
     heldPrices: await newestOf(view, "leases", ["PriceHeld", "PriceFreed"], ["leaseId"]),
@@ -147,6 +154,7 @@ async function dealOf(view: View, { tokens, contractsAfter }: Readers, created: 
   return {
     address,
     sponsor: settings.sponsor,
+    classTokens: created.tokens,
     state,
     isPurchase,
     hasWorkout,

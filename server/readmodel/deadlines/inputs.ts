@@ -230,3 +230,33 @@ export function oracleDuties(facts: Facts): Duty[] {
     });
   });
 }
+
+/** No contract checks an oracle's bond, and a new oracle can give notice for it before it is appointed. */
+export function oracleBondDuties(facts: Facts): Duty[] {
+  return facts.shortOracleBonds.map(({ signer, assets, unbondingAssets, requiredAssets }) => {
+    const money = (units: bigint | string) => facts.money(String(units), facts.addresses.asset);
+    const [standing, required] = [money(BigInt(assets) - BigInt(unbondingAssets)), money(requiredAssets)];
+    const dueAt = facts.oracleSets[0]!.at;
+    return {
+      deadlineId: `oracle-bond/${signer}`,
+      kind: "OracleBondShort",
+      isChoice: true,
+      role: "admin",
+      accounts: facts.officeOf(facts.addresses.telemetry, callOf(facts, "setConfig").selector).accounts,
+      parties: [signer!],
+      target: signer,
+      dueAt,
+      stages: { warning: dueAt },
+      what: {
+        en: `Have the oracle ${signer} fill its bond, or replace it.`,
+        ja: `オラクル${signer}に保証金を補充させるか、交代させてください。`,
+      },
+      otherwise: {
+        en: `Without money that is being withdrawn, the bond holds ${standing} of the required ${required}. So a false report may cost this oracle less than it should.`,
+        ja: `引き出し予告分を除く保証金は、必要額${required}に対して${standing}です。虚偽の報告をしても、所定の額を没収できないおそれがあります。`,
+      },
+      command: null,
+      page: "staff",
+    };
+  });
+}

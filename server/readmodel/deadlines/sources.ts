@@ -8,8 +8,9 @@ import { credentialDuties, credentialFactsOf } from "./credentials.ts";
 import { deadlinesOf } from "./duty.ts";
 import { facilityDuties } from "./facilities.ts";
 import { factsOf, type Facts, type Readers } from "./facts.ts";
-import { curveDuties, fixingDuties, oracleDuties, ratingDuties } from "./inputs.ts";
+import { curveDuties, fixingDuties, oracleBondDuties, oracleDuties, ratingDuties } from "./inputs.ts";
 import { endDuties, handOverDuties, invoiceDuties } from "./leases.ts";
+import { pauseDuties } from "./lending.ts";
 import { coverDuties, disputeDuties, evidenceDuties, hearingDuties, unbondingDuties } from "./lots.ts";
 import { proposalDuties } from "./offices.ts";
 import { haltDuties, searchDuties, silenceDuties, stalledRentDuties } from "./reports.ts";
@@ -23,6 +24,7 @@ const RULES = [
   curveDuties,
   fixingDuties,
   oracleDuties,
+  oracleBondDuties,
   proposalDuties,
   evidenceDuties,
   disputeDuties,
@@ -31,6 +33,7 @@ const RULES = [
   hearingDuties,
   facilityDuties,
   stuckDateDuties,
+  pauseDuties,
   searchDuties,
   haltDuties,
   silenceDuties,

@@ -69,8 +69,9 @@ const TYPESCRIPT: Record<string, string[]> = {
   "server/chain": [...BASE, "server/store", "server/older"],
   // The keeper reckons what a liquidation costs as the model does. It never touches the store.
   "server/keeper": [...BASE, "server/chain", "server/model", "server/older", "server/actions"],
-  // It asks an API like any other client, and the chain for what the API keeps private.
-  "server/notify": [...BASE, "server/chain", "server/keys"],
+  // It asks an API like any other client, and the chain for what the API keeps private. It judges a loan as the
+  // actions do.
+  "server/notify": [...BASE, "server/chain", "server/keys", "server/model", "server/older", "server/actions"],
   // It runs beside a seller's bastion, and reads the chain by itself.
   "server/provider": [...BASE, "server/chain"],
   // What a holder does without any server, on the command line and on a page.

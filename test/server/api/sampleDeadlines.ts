@@ -35,6 +35,7 @@ const senior = {
 export const DEAL: Deal = {
   address: FACILITY,
   sponsor: SPONSOR,
+  classTokens: [],
   state: "Performing",
   hasWorkout: true,
   isPurchase: false,
@@ -162,6 +163,8 @@ const FACTS: Some<Facts> = {
     args: { lotId: "1", level: String(index + 1), auditor: OFFICE, expiresAt: day(count) },
   })),
   voidings: [],
+  shortOracleBonds: [],
+  lendingMarkets: [],
   heldPrices: [{ name: "PriceHeld", at: NOW_AT, args: { leaseId: "2", payee: OPERATOR, untilAt: day(30) } }],
   unbondings: [
     { name: "UnbondingStarted", args: { bondId: `0x01${"1".padStart(62, "0")}`, owner: OPERATOR, unbondsAt: day(14) } },

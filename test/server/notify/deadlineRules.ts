@@ -29,6 +29,7 @@ const FILLED: Record<string, string> = {
   GRADE: "good",
   ROLL_BACK: "false",
   WINNER: "operator",
+  PROVIDER: OFFICE,
   DATE: "2030-01-01",
   HASH: ZeroHash,
   SEEN: JSON.stringify({ identityRoot: ZeroHash, siteId: 1, changeCount: 0 }),
@@ -54,7 +55,47 @@ const ofUnsent = [
     leases: [{ ...LEASE, leaseId: "2", lotId: "2", pricing: "IndexLinked", settledCount: 0, endCount: 1 }],
   }),
 );
+const MARKET = {
+  id: "0x01" as const,
+  facility: DEAL.address,
+  darkLotIds: [],
+  insiderBps: 0,
+  isTokenPaused: false,
+  blocklisted: [],
+};
+const MARKET_PARAMS = { loanToken: OFFICE, collateralToken: OFFICE, oracle: OFFICE, irm: OFFICE, lltv: "1" };
+/** The guardian's duties for a market that is not in the deployment file. The invoice was due on day −1. */
+const pausesAt = (nowAt: number, leftAssets: string, leases = [LEASE as object]) =>
+  deadlinesAt(nowAt, {
+    lendingMarkets: [{ ...MARKET, argument: JSON.stringify(MARKET_PARAMS) }],
+    leases,
+    heldPrices: [],
+    unpaid: [
+      {
+        leaseId: "1",
+        periodIndex: 0,
+        payee: DEAL.address,
+        invoicedAt: "0",
+        dueAt: String(dayAt(-1)),
+        dueAssets: "3000",
+        leftAssets,
+      },
+    ],
+  }).filter(({ kind }) => kind === "PauseBorrowing");
+const shortOracleBonds = [{ signer: OFFICE, assets: "9", unbondingAssets: "9", requiredAssets: "9" }];
 const ALL = [
+  ...pausesAt(NOW_AT, "3000"),
+  ...deadlinesAt(NOW_AT, { shortOracleBonds }),
+  ...deadlinesOf(
+    credentialDuties({
+      account: LESSEE,
+      nowAt: NOW_AT,
+      credential: { provider: OFFICE, expiresAt: String(dayAt(365)) },
+      delistedAt: NOW_AT,
+      requestedAt: null,
+    } as CredentialFacts),
+    NOW_AT,
+  ),
   ...ofUnsent,
   ...ofStuck(true),
   ...rateOf("TONA").filter(({ kind }) => kind === "FixingDue"),
@@ -128,6 +169,13 @@ describe("deadlines: the rules", () => {
     expect([on(0, `rating/${LESSEE}`, { ratings }), on(0, "cover/1/1")]).to.deep.equal([undefined, undefined]);
     expect(on(0, "lease/1/end")!.command).to.include("renew");
     expect(on(0, "lease/1/end", { leases: [{ ...LEASE, isRenewed: true }], heldPrices: [] })!.command).to.equal(null);
+  });
+
+  it("ask for a pause when rent is short for a day, but not for a small rest or a former lessee", () => {
+    expect(pausesAt(NOW_AT, "100")).to.have.length(1);
+    expect(pausesAt(NOW_AT - 1, "3000")).to.deep.equal([]);
+    expect(pausesAt(NOW_AT, "99")).to.deep.equal([]);
+    expect(pausesAt(NOW_AT, "3000", [LEASE, { ...LEASE, leaseId: "2" }])).to.deep.equal([]);
   });
 
   it("ask for no revocation at a stuck date where an unattested lot is always a known zero", () => {
