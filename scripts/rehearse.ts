@@ -101,7 +101,10 @@ const given = new Command("npm run rehearse --")
   .option("--no-count", "do not count requests, which takes real time")
   .option("--json", "print the result as one line of JSON", false)
   .addOption(
-    new Option("--life [story]", "instead, run one deal from its application to its close, with Safes as its parties")
+    new Option(
+      "--life [story]",
+      "instead, run one deal from its application to its close or a default, with Safes as its parties",
+    )
       .choices(Object.keys(PLOTS))
       .preset("whole")
       .conflicts(["chain", "geth", "hours", "minutes", "count", "json"]),

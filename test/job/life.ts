@@ -8,20 +8,20 @@ import { checkBooks } from "../../scripts/rehearse/life/books.ts";
 import { launch } from "../../world/launch.ts";
 import { IS_DEEP } from "../deep.ts";
 
-describe("npm run rehearse -- --life short", function () {
+describe("npm run rehearse -- --life", function () {
   this.timeout(1_800_000);
 
   /** A run that fails keeps its logs, so it gets a temporary folder of its own. */
-  async function rehearse(...args: string[]) {
+  async function rehearse(story: string, ...args: string[]) {
     const TMPDIR = mkdtempSync(join(tmpdir(), "life-"));
-    const command = [process.execPath, "scripts/rehearse.ts", "--life", "short", ...args];
+    const command = [process.execPath, "scripts/rehearse.ts", "--life", story, ...args];
     const outcome = await launch(command, { variables: { TMPDIR } }).ended;
     rmSync(TMPDIR, { recursive: true, force: true });
     return outcome;
   }
 
-  it("takes four Safes through every event to the close, and pays each what the model says", async () => {
-    const { code, out, said } = await rehearse();
+  it("takes five Safes through every event to the close, and pays each what the model says", async () => {
+    const { code, out, said } = await rehearse("short");
     expect(code, out + said).to.equal(0);
     for (const line of [
       /SPV +revokes a stolen host key/,
@@ -35,6 +35,12 @@ describe("npm run rehearse -- --life short", function () {
       /lessee +warning InvoiceDue: runs lessee pay/,
       /staff +warning LeaseDefault: runs workout standstill/,
       /lessee +critical InvoiceDue: runs lessee pay/,
+      /staff +propose to open lending/,
+      /lender +supplies/,
+      /investor +borrows[^]*staff +warning PauseBorrowing: runs govern call[^]*investor +borrows/,
+      /investor +notice ClaimReady: runs invest repay-from-income/,
+      /investor +has no debt, and takes back 2,000,000.00 shares/,
+      /lender +withdraws/,
       /SPV +pays the loan off/,
       /keeper +Closed/,
       /After 3 payment dates, every account agrees with the model/,
@@ -42,9 +48,33 @@ describe("npm run rehearse -- --life short", function () {
       expect(out).to.match(line);
   });
 
+  it("warns the borrower and the guardian of a failing lessee, before the keeper liquidates", async () => {
+    const { code, out, said } = await rehearse("default");
+    expect(code, out + said).to.equal(0);
+    const course = [
+      /investor +warning LoanAtRisk: A proposal/,
+      /investor +critical LoanAtRisk: .* is overdue/,
+      /staff +warning PauseBorrowing: runs govern call/,
+      /keeper +flags/,
+      /investor +critical LoanAtRisk: .* was flagged/,
+      /keeper +repays/,
+      /investor +notice LoanLiquidated/,
+      /lender +withdraws/,
+      /every account agrees with the model/,
+    ];
+    expect(out).to.match(new RegExp(course.map(({ source }) => source).join("[^]*")));
+  });
+
+  if (IS_DEEP)
+    it("fails the default if the borrower is not told", async () => {
+      const { code, said } = await rehearse("default", "--mute", "LoanAtRisk");
+      expect(code).to.equal(1);
+      expect(said).to.include("the borrower did not hear in time");
+    });
+
   if (IS_DEEP)
     it("lets the rating lapse if nobody is told that it expires", async () => {
-      const { code, said } = await rehearse("--mute", "RatingExpiring");
+      const { code, said } = await rehearse("short", "--mute", "RatingExpiring");
       expect(code).to.equal(1);
       expect(said).to.include("the lessee's rating has lapsed");
     });

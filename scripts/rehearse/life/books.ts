@@ -28,12 +28,17 @@ export interface Books {
 export async function readBooks(stage: Stage): Promise<Books> {
   const { addresses, facilities } = stage.deployment();
   const facility = facilities[0]!.address;
-  const { netAssets, facilityAssets, leaseAssets, dateCount } = expectedOf(await happeningsOf(stage, facility));
+  const { netAssets, facilityAssets, leaseAssets, bondAssets, dateCount } = expectedOf(
+    await happeningsOf(stage, facility),
+    stage.plot,
+  );
+  const parties = [...SAFE_PARTIES, ...(stage.plot.failMonth === undefined ? [] : (["keeper"] as const))];
   const places = [
-    ...SAFE_PARTIES.map((name) => ({ name, address: stage.addressOf(name), modelAssets: netAssets[name] })),
+    ...parties.map((name) => ({ name, address: stage.addressOf(name), modelAssets: netAssets[name] })),
     { name: "facility contract", address: facility, modelAssets: facilityAssets },
     { name: "lease contract", address: addresses.leases, modelAssets: leaseAssets },
-    { name: "bond contract", address: addresses.bonds, modelAssets: 0n },
+    { name: "bond contract", address: addresses.bonds, modelAssets: bondAssets },
+    { name: "market contract", address: addresses.markets, modelAssets: netAssets.market },
   ];
   const token = stage.contracts.classToken(addresses.asset); // only its ERC-20 part is used
   const transfers = (await token.queryFilter(token.filters.Transfer(), 0)).map(({ args }) => args);
@@ -54,8 +59,10 @@ export async function readBooks(stage: Stage): Promise<Books> {
 
 async function happeningsOf({ provider, deployment }: Stage, facility: string): Promise<Happening[]> {
   const happenings: Happening[] = [];
-  for (const log of await provider.getLogs({ address: [facility, deployment().addresses.leases], fromBlock: 0 })) {
-    const event = INTERFACES[log.address === facility ? "facility" : "leases"].parseLog(log);
+  const { leases, markets } = deployment().addresses;
+  const sources = { [facility]: INTERFACES.facility, [leases]: INTERFACES.leases, [markets]: INTERFACES.markets };
+  for (const log of await provider.getLogs({ address: Object.keys(sources), fromBlock: 0 })) {
+    const event = sources[log.address]!.parseLog(log);
     if (event === null) continue;
     happenings.push({ name: event.name, at: BigInt((await log.getBlock()).timestamp), args: event.args.toObject() });
   }

@@ -1,3 +1,4 @@
+import { BONDS } from "../../../server/deploy/parameters.ts";
 import { assetsOf } from "../../../server/model/dealFigures.ts";
 import { drawsOf } from "../../../server/model/dealFile.ts";
 import { facilityTermsOf } from "../../../server/model/dealTerms.ts";
@@ -11,15 +12,16 @@ import type { LeaseTerms } from "../../../server/model/types.ts";
 import { payOff } from "../../../server/model/workout.ts";
 import { TRIGGERS } from "../../../server/protocol/deal.ts";
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
-import { DAY_SEC } from "../../../server/protocol/units.ts";
+import { BPS, DAY_SEC } from "../../../server/protocol/units.ts";
+import { openLoan } from "./expectedLoan.ts";
 import { HOLDERS } from "./opening.ts";
-import { DEAL, START_AT } from "./plot.ts";
+import { DEAL, START_AT, type Plot } from "./plot.ts";
 import type { SafeParty } from "./stage.ts";
 
 // Runs the deal file through the independent model. The chain supplies only when things happened, and how much the
 // lessee chose to send. Invoices, late fees, payments and the price of the payoff are the model's.
 
-/** An event of the facility or of the lease. */
+/** An event of the facility, the lease or the market. */
 export interface Happening {
   readonly name: string;
   readonly at: bigint;
@@ -28,18 +30,28 @@ export interface Happening {
 
 export interface Expected {
   /** What each party has gained or lost in the end. */
-  readonly netAssets: Record<SafeParty, bigint>;
+  readonly netAssets: Record<SafeParty | "keeper" | "market", bigint>;
   /** The deposit and escrow of a lease that still runs. */
   readonly leaseAssets: bigint;
-  /** What the rounding of the holders' income leaves in the facility. */
+  /** The cash of a facility that still runs, and what its holders have not claimed or rounding has left. */
   readonly facilityAssets: bigint;
+  /** The performance deposit of a lot that is still pledged. */
+  readonly bondAssets: bigint;
   readonly dateCount: number;
 }
 
-export function expectedOf(happenings: readonly Happening[]): Expected {
+export function expectedOf(happenings: readonly Happening[], { failMonth }: Plot): Expected {
   const facility = facilities.openFacility(facilityTermsOf(DEAL, ["staff", "SPV"]));
   const lease = leases.openLease(leaseTerms(), "facility");
-  const netAssets = { investor: 0n, lessee: -lease.depositAssets, SPV: 0n, staff: 0n };
+  const netAssets = {
+    investor: 0n,
+    lessee: -lease.depositAssets,
+    SPV: 0n,
+    staff: 0n,
+    lender: 0n,
+    keeper: 0n,
+    market: 0n,
+  };
   /** The lease has no credits, so its invoices do not depend on the meters. */
   const meter = emptyMeter(BigInt(DEAL.lots[0]!.gpuCount));
 
@@ -56,7 +68,9 @@ export function expectedOf(happenings: readonly Happening[]): Expected {
     facility.breaches.ltvAt = openedAt;
     moveTrap(facility, at);
   };
+  const loan = openLoan(facility.classes[0]!.shares, netAssets);
   const moves: Record<string, (happening: Happening) => unknown> = {
+    ...loan.moves,
     FundingStarted({ at }) {
       for (const [index, holder] of HOLDERS.entries()) {
         const { targetAssets } = facility.terms.classes[index]!;
@@ -75,6 +89,10 @@ export function expectedOf(happenings: readonly Happening[]): Expected {
       collecting(one, (period) => leases.pay(lease, one.at, period, one.args["assets"]!));
     },
     PaidFromEscrow: (one) => collecting(one, (period) => leases.payFromEscrow(lease, one.at, period)),
+    Defaulted: (one) =>
+      collecting(one, (period) => {
+        if (!leases.declareDefault(lease, one.at, period)) throw new Error("the model does not allow the default");
+      }),
     CoverTested: ({ at }) => distribute(facility, at),
     BreachOpened: (one) => setLtvBreach(one, one.at),
     BreachCured: (one) => setLtvBreach(one, 0n),
@@ -90,12 +108,17 @@ export function expectedOf(happenings: readonly Happening[]): Expected {
   for (const happening of happenings) moves[happening.name]?.(happening);
 
   const endAt = happenings.at(-1)!.at;
-  if (facility.state !== "Closed") throw new Error(`the facility is not closed: its state is ${facility.state}`);
-  if (leases.isOwing(lease, endAt)) throw new Error("the lessee still owes rent");
+  const isClosed = facility.state === "Closed";
+  if (failMonth === undefined) {
+    if (!isClosed) throw new Error(`the facility is not closed: its state is ${facility.state}`);
+    if (leases.isOwing(lease, endAt)) throw new Error("the lessee still owes rent");
+  }
+  const bondAssets = isClosed ? 0n : (assetsOf(DEAL.lots[0]!.cost) * BONDS.lotBondBps) / BPS;
+  netAssets.SPV -= bondAssets;
   netAssets.lessee += leases.refund(lease, endAt) ?? 0n;
   netAssets.SPV += facilities.withdraw(facility, "SPV") + (lease.rentAssets.get("SPV") ?? 0n);
   netAssets.staff += facilities.withdraw(facility, "staff");
-  let facilityAssets = 0n;
+  let facilityAssets = facilities.cashAssets(facility) - loan.claimedAssets();
   for (const [index, holder] of HOLDERS.entries()) {
     const { shares, unclaimedAssets } = facility.classes[index]!;
     const assets = claim(shares, holder);
@@ -103,7 +126,7 @@ export function expectedOf(happenings: readonly Happening[]): Expected {
     facilityAssets += unclaimedAssets - assets;
   }
   const leaseAssets = lease.depositAssets + lease.escrowAssets;
-  return { netAssets, leaseAssets, facilityAssets, dateCount: facility.nextIndex };
+  return { netAssets, leaseAssets, facilityAssets, bondAssets, dateCount: facility.nextIndex };
 }
 
 function leaseTerms(): LeaseTerms {

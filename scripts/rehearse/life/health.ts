@@ -57,3 +57,15 @@ export function watchHealth(stage: Stage): () => Promise<void> {
     before = now;
   };
 }
+
+/** The same for a lessee that fails. Nothing can keep that deal healthy, so this only notes its course. */
+export function watchFailure({ contracts, facility, tell }: Stage): () => Promise<void> {
+  let before = "";
+  return async () => {
+    const state = FACILITY_STATES[Number(await contracts.facility(facility()).state())]!;
+    const { isInDefault } = (await contracts.leases.lease(1)).status;
+    const now = isInDefault ? `${state}, and the lease is in default` : state;
+    if (now !== before) await tell("keeper", now);
+    before = now;
+  };
+}

@@ -9,11 +9,11 @@ import { json } from "node:stream/consumers";
 import type { Closing } from "../../../server/base/closing.ts";
 import { SUBJECTS, type NoticeUpdate } from "../../../server/notify/notice.ts";
 import { SIGNED_OUT } from "../../../server/notify/session.ts";
-import { argv, SAFE_PARTIES, type Stage } from "./stage.ts";
+import { argv, type Stage } from "./stage.ts";
 
-// Each party runs `rackbond notify` for its own account, and gets the notices by webhook.
+// Each party with duties runs `rackbond notify` for its own account, and gets the notices by webhook.
 
-const READERS = [...SAFE_PARTIES, "auditor"] as const;
+const READERS = ["investor", "lessee", "SPV", "staff", "auditor"] as const;
 /** Every recipient gets `Unwatched`, whatever its settings say. */
 export const MUTABLE_SUBJECTS = SUBJECTS.filter((subject) => subject !== "Unwatched");
 

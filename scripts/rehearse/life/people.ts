@@ -3,6 +3,7 @@ import { invoiceNumber } from "../../../server/protocol/leasing/invoiceNumber.ts
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import { changeFirstBoard, changeFirstKey, FLEET_FILE } from "./fleet.ts";
 import type { Letter } from "./inbox.ts";
+import { LENDING_INCIDENTS } from "./lending.ts";
 import { validityOf } from "./opening.ts";
 import { DEAL, type Incident, type Plot } from "./plot.ts";
 import { argv, type Stage } from "./stage.ts";
@@ -37,7 +38,9 @@ export async function answer(stage: Stage, { to, notice }: Letter): Promise<bool
   if (subject === "CredentialRequests")
     for (const { holder } of result["requests"] as { holder: string }[])
       await act(argv`credential sign --holder ${holder} --api ${stage.api}`);
-  const isMonthly = subject === "ClaimReady" || (subject === "InvoiceDue" && severity === "notice");
+  const isMonthly =
+    (subject === "ClaimReady" && verb !== "invest repay-from-income") ||
+    (subject === "InvoiceDue" && severity === "notice");
   if (!isMonthly)
     await stage.tell(
       to,
@@ -47,21 +50,28 @@ export async function answer(stage: Stage, { to, notice }: Letter): Promise<bool
 }
 
 async function isWilling(stage: Stage, notice: Letter["notice"]): Promise<boolean> {
-  const { kind, isChoice } = notice;
+  const { kind, subject, isChoice } = notice;
+  // The investor has spent its loan, so it can only let the income repay it.
+  if (subject === "LoanAtRisk") return false;
   if (kind === "InvoiceDue") return canPay(stage.plot, notice);
-  // The agent gives time only once.
+  // The agent gives time only once, and only to a lessee that will pay.
+  if (kind === "LeaseDefault" && stage.plot.standstillMonth === undefined) return false;
   if (kind === "LeaseDefault") return (await stage.contracts.facility(stage.facility()).standstillUntilAt()) === 0n;
-  return isChoice !== true || kind === "BondUnlocked";
+  return isChoice !== true || kind === "BondUnlocked" || kind === "PauseBorrowing";
 }
 
-function canPay({ lateMonth, standstillMonth }: Plot, { target, severity, actByAt, dueAt }: Letter["notice"]): boolean {
-  if (target === invoiceNumber("1", lateMonth - 1)) return severity !== "notice";
-  if (target !== invoiceNumber("1", standstillMonth - 1)) return true;
+function canPay(plot: Plot, { target, severity, actByAt, dueAt }: Letter["notice"]): boolean {
+  const isOf = (month: number | undefined) => month !== undefined && target === invoiceNumber("1", month - 1);
+  if (plot.failMonth !== undefined)
+    return Array.from({ length: plot.failMonth - 1 }, (_, index) => index + 1).some(isOf);
+  if (isOf(plot.lateMonth)) return severity !== "notice";
+  if (!isOf(plot.standstillMonth)) return true;
   const isDeferred = Number(dueAt) > Number(actByAt) + DEAL.leases[0]!.cureDays * DAY_SEC;
   return isDeferred && severity === "critical";
 }
 
 export const INCIDENTS: Readonly<Record<Incident, (stage: Stage) => Promise<void>>> = {
+  ...LENDING_INCIDENTS,
   async brokenBoard({ folder, act, tell }) {
     const { before, after } = changeFirstBoard(folder);
     await act("SPV", argv`operator replace --lot 1 --old ${before} --uuid ${after}`);

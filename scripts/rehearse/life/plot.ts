@@ -13,15 +13,23 @@ export const START_AT = calendarOf(DEAL).startAt;
 /** A day of a month of the deal. Both count from 1. */
 const dayAt = (month: number, day: number) => later(START_AT, month - 1) + (day - 1) * DAY_SEC;
 
-export type Incident = "brokenBoard" | "stolenKey" | "newOperator" | "payoff";
+/** What the lender supplies, and how many of its shares the investor posts. */
+export const LENDING = { supplied: "1000000", posted: "2000000" } as const;
+
+type LendingIncident = "openLending" | "resumeLending" | "loan" | "bidder" | "slump" | "leave";
+export type Incident = "brokenBoard" | "stolenKey" | "newOperator" | "payoff" | LendingIncident;
 
 export interface Plot {
   /** How long ratings, curves, attestations and credentials last; undefined for the commands' defaults. */
   readonly validMonths?: number;
   /** The month whose rent the lessee pays only when it is overdue. */
-  readonly lateMonth: number;
+  readonly lateMonth?: number;
   /** The month whose rent it pays only when a standstill is about to end. */
-  readonly standstillMonth: number;
+  readonly standstillMonth?: number;
+  /** The first month whose rent it never pays. */
+  readonly failMonth?: number;
+  /** The part of its collateral's value that the investor borrows. */
+  readonly loanBps: number;
   readonly incidents: readonly { readonly at: number; readonly what: Incident }[];
   readonly endAt: number;
 }
@@ -30,11 +38,20 @@ export const PLOTS = {
   whole: {
     lateMonth: 7,
     standstillMonth: 30,
+    loanBps: 3_500,
+    // One loan is open during the late rent, one during the standstill, and one at the payoff.
     incidents: [
+      { at: dayAt(3, 5), what: "openLending" },
+      { at: dayAt(5, 22), what: "loan" },
       { at: dayAt(22, 10), what: "stolenKey" },
+      { at: dayAt(28, 14), what: "resumeLending" },
+      { at: dayAt(28, 22), what: "loan" },
       { at: dayAt(40, 10), what: "newOperator" },
       { at: dayAt(45, 10), what: "brokenBoard" },
+      { at: dayAt(56, 14), what: "resumeLending" },
+      { at: dayAt(56, 22), what: "loan" },
       { at: dayAt(58, 10), what: "payoff" },
+      { at: dayAt(59, 20), what: "leave" },
     ],
     endAt: dayAt(61, 15),
   },
@@ -43,12 +60,31 @@ export const PLOTS = {
     validMonths: 3,
     lateMonth: 1,
     standstillMonth: 2,
+    loanBps: 3_500,
     incidents: [
       { at: dayAt(1, 1), what: "stolenKey" },
+      { at: dayAt(1, 1), what: "openLending" },
       { at: dayAt(1, 4), what: "newOperator" },
       { at: dayAt(1, 6), what: "brokenBoard" },
+      { at: dayAt(1, 10), what: "loan" },
+      { at: dayAt(2, 20), what: "resumeLending" },
+      { at: dayAt(2, 26), what: "loan" },
       { at: dayAt(4, 9), what: "payoff" },
+      { at: dayAt(5, 10), what: "leave" },
     ],
     endAt: dayAt(5, 15),
+  },
+  /** GPU prices fall and the lessee fails. The story ends with the investor's loan, before the facility's enforcement. */
+  default: {
+    failMonth: 2,
+    loanBps: 4_500,
+    incidents: [
+      { at: dayAt(1, 1), what: "openLending" },
+      { at: dayAt(1, 1), what: "bidder" },
+      { at: dayAt(1, 6), what: "loan" },
+      { at: dayAt(2, 10), what: "slump" },
+      { at: dayAt(4, 10), what: "leave" },
+    ],
+    endAt: dayAt(4, 13),
   },
 } as const satisfies Record<string, Plot>;

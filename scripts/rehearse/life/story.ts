@@ -3,8 +3,9 @@ import { groupedOf } from "../../../server/model/dealFigures.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import { bookLines, checkBooks, readBooks, type Books } from "./books.ts";
 import { monthEndAt } from "./clock.ts";
-import { watchHealth } from "./health.ts";
+import { watchFailure, watchHealth } from "./health.ts";
 import { openInbox } from "./inbox.ts";
+import { watchLoan } from "./liquidation.ts";
 import { openDeal } from "./opening.ts";
 import { answer, INCIDENTS } from "./people.ts";
 import { argv, setStage, type LifeOptions, type Stage } from "./stage.ts";
@@ -40,22 +41,29 @@ export async function rehearseLife(options: LifeOptions): Promise<Books> {
 async function live(stage: Stage, closing: Closing): Promise<void> {
   const { plot, contracts, nowAt } = stage;
   const readNotices = await openInbox(stage, closing);
-  const checkHealth = watchHealth(stage);
+  const checkHealth = plot.failMonth === undefined ? watchHealth(stage) : watchFailure(stage);
+  const loan = watchLoan(stage);
   const incidents = [...plot.incidents];
   while ((await nowAt()) < plot.endAt) {
     const roundAt = await nowAt();
     await stage.run(argv`keeper --once`, "keeper");
     await checkHealth();
+    const isSelling = await loan.review();
     let hasNews = false;
-    for (const letter of await readNotices())
+    for (const letter of await readNotices()) {
+      await loan.hear(letter);
       if ((await answer(stage, letter)) && letter.notice.subject !== "ClaimReady") hasNews = true;
+    }
     if (incidents[0] !== undefined && incidents[0].at <= roundAt) {
       await INCIDENTS[incidents.shift()!.what](stage);
       hasNews = true;
     }
     const isRentOpen = (await contracts.leases.lease(1)).status.owedAssets > 0n;
-    const pauseSec = DAY_SEC * PAUSE_DAYS[hasNews ? "afterNews" : isRentOpen ? "whileRentIsOpen" : "quiet"];
+    const pauseSec = isSelling
+      ? HOUR_SEC
+      : DAY_SEC * PAUSE_DAYS[hasNews ? "afterNews" : isRentOpen ? "whileRentIsOpen" : "quiet"];
     const invoiceAt = monthEndAt(roundAt - INVOICE_SEC) + INVOICE_SEC;
     await stage.passUntil(Math.min((await nowAt()) + pauseSec, invoiceAt, incidents[0]?.at ?? plot.endAt));
   }
+  loan.checkEnd();
 }
