@@ -239,7 +239,7 @@ export const LIFE_MOVES: Readonly<Record<string, Kind>> = {
     const { people } = life.stage;
     for (const { token, holder } of life.funded.classes.filter((one) => one.holder !== "operator")) {
       const shares = (await token.balanceOf(people[holder])) - (holder === holdout ? 1n : 0n);
-      await token.connect(people[holder]).transfer(people.operator, shares);
+      if (shares > 0n) await token.connect(people[holder]).transfer(people.operator, shares);
     }
   }),
   unwind: kind({}, [], unwind),
