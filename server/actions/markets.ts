@@ -15,6 +15,8 @@ import {
   type MarketTotals,
   type MarketVerb,
 } from "../model/market.ts";
+import { answerOr } from "../protocol/contracts.ts";
+import { vaultsOf } from "../protocol/currencies.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import { demand } from "../protocol/refusal.ts";
 import { BPS, WAD } from "../protocol/units.ts";
@@ -26,7 +28,7 @@ import { amount, change, figureText, percent, price, ratio, type Figure, type Te
 import { lendingWarnings } from "./lendingRisks.ts";
 import { marketNow, rateAfterWad, type MarketPlace } from "./marketNow.ts";
 import { demandOpenLending } from "./modules.ts";
-import { inAsset } from "./planAsset.ts";
+import { assetOfClass, inAsset } from "./planAsset.ts";
 import { folded, leading } from "./ranks.ts";
 import { approvalSteps, demandHeld, holdingOf, sharesEffect, walletEffect, type Holding } from "./wallet.ts";
 import { signingMarginAssets } from "./signingDelay.ts";
@@ -188,6 +190,17 @@ export async function marketPlan(
     isOfShares(verb) ? holdingOf(context, collateralToken) : undefined,
     verb === "supply" || verb === "borrow" ? lendingWarnings(context, market) : [],
   ]);
+  if (verb === "supply" && context.contracts.currencies !== undefined) {
+    // Anyone can open a market that takes a price in yen for one in dollars.
+    const vault = vaultsOf(context.deployment).find(
+      ({ address }) => address.toLowerCase() === collateralToken.toLowerCase(),
+    );
+    const pricedIn = vault?.asset ?? (await answerOr(assetOfClass(context, collateralToken), loanToken));
+    demand(pricedIn.toLowerCase() === loanToken.toLowerCase(), "Invest_OtherCurrency", {
+      en: "This market lends another token than its collateral is priced in, so you could lose all. Lend in the facility's own market.",
+      ja: "この市場の貸出トークンは担保の価格の通貨と異なり、全額を失うおそれがあります。案件本来の市場で貸し出してください。",
+    });
+  }
   const debtAssets = owedAssets(before.totals, before.position.borrowShares);
   const asked = verb === "repay" && given !== "all" && meansWholeDebt(given, debtAssets, cash) ? "all" : given;
   const moved = movedOf(verb, asked, before.position);
