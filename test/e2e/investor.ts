@@ -245,9 +245,10 @@ describe("investor's story", function () {
 
   it("is offered nothing in a market that a stranger created with its own price source", async () => {
     const { id: ownId, ...params } = place().markets[0]!;
+    const { world } = stage.job;
     const stranger = contractsAt(
-      stage.job.world.deployment.addresses,
-      stage.job.world.cast.lender.connect(stage.job.world.provider),
+      world.deployment.addresses,
+      world.cast.lender.connect(contracts().markets.runner!.provider),
     );
     const { logs } = await send(stranger.markets.createMarket({ ...params, oracle: place().prices[1]! }));
     const strangeId = logs.at(-1)!.topics[1]!;

@@ -87,7 +87,7 @@ export async function demandSafeLending(governance: Governance, call: OfficeCall
   } else if (meant.holder === "markets" && meant.isListed) {
     const { faults } = await reviewLending(governance);
     if (faults.length > 0)
-      throw new Failure("Govern_UnsafeLending", `lending must stay closed for now: ${faults.join(". Also, ")}`);
+      throw new Failure("Govern_UnsafeLending", `lending cannot be opened: ${faults.join(". Also, ")}`);
   }
 }
 
