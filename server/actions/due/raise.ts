@@ -30,7 +30,7 @@ export async function endRaise(review: Review): Promise<void> {
 export async function endFunding(review: Review): Promise<void> {
   const { address, facility, nowAt, call } = review;
   if (await declareFailed(review)) return;
-  if (!(await isFundingOver(facility, nowAt)) && !(await mayBeDrawn(review))) return;
+  if (!(await isFundingOver(facility, nowAt)) && !(await mayEndEarly(review))) return;
   await call("startPerforming", [], { text: `end the funding of ${address}`, notDue: ["Facility_CannotPerform"] });
 }
 
@@ -38,7 +38,7 @@ export async function endFunding(review: Review): Promise<void> {
  * The contract lets others end a funding early only if nothing is left to draw. It lets the sponsor do so at any time,
  * so a caller who is the sponsor first asks what it could still draw.
  */
-async function mayBeDrawn({ facility, nowAt }: Review): Promise<boolean> {
+async function mayEndEarly({ facility, nowAt }: Review): Promise<boolean> {
   if (nowAt < (await facility.periodStartAt()) + CLOSING_SEC) return false;
   const refusal = await answerOrRefusal(facility.draw.staticCall(0, MaxUint256));
   if (!(refusal instanceof Refusal)) return false;
