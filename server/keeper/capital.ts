@@ -1,5 +1,6 @@
+import { bidPaidRayOf } from "../actions/paidPerShare.ts";
 import { rangeOf, saleOf } from "../model/liquidation.ts";
-import type { MarketPosition } from "../model/market.ts";
+import { healthOf } from "../model/market.ts";
 import { olderPaidPrice } from "../older/liquidation.ts";
 import { isOlder } from "../older/marks.ts";
 import { answerOr, answerOrRefusal, send, type Contracts } from "../protocol/contracts.ts";
@@ -8,6 +9,7 @@ import type { Deployment } from "../protocol/deployment.ts";
 import { collateralPrices, flagOf, pricesFor } from "../protocol/financing/collateralSale.ts";
 import type { PlainEvent } from "../protocol/plainEvent.ts";
 import { Refusal } from "../protocol/refusal.ts";
+import { BPS } from "../protocol/units.ts";
 import { causeOf, type Cause } from "../protocol/waits.ts";
 import type { Act, Turn } from "./action.ts";
 import { follower } from "./follower.ts";
@@ -19,6 +21,12 @@ import { stoppedPayer } from "./tokens.ts";
 
 type Place = Deployment["facilities"][number];
 type MarketPlace = Place["markets"][number];
+
+/**
+ * The keeper bids only for a loan that is this far above its limit. A borrower can pass the limit itself within a minute,
+ * by interest, and would otherwise sell all its shares to the keeper in rounds, at a price that it knows to be stale.
+ */
+const EXCESS_BPS = 200n;
 
 /** Claims the vault's income from the deployment's classes, then pays waiting redeemers as far as the cash goes. */
 export async function keepVault(
@@ -114,6 +122,9 @@ async function watch(
   const refusal = await answerOrRefusal(markets.flag.staticCall(params, borrower));
   const subject = `${borrower} in market ${place.id}`;
   if (!(refusal instanceof Refusal)) {
+    // While nobody can repay or bid, a flag would only raise the bonus, and a step lower the price.
+    const stop = await stoppedPayer(contracts, place.loanToken, await markets.getAddress());
+    if (stop !== undefined) return stop;
     await act({ verb: isFlagged ? "step" : "flag", subject }, () => send(markets.flag(params, borrower)));
     // The income of the collateral may have cured the loan.
     if (!isDryRun && (await markets.flaggedAt(place.id, borrower)) === 0n) return undefined;
@@ -125,30 +136,33 @@ async function watch(
     defer({ subject: `market ${place.id}`, cause: causeOf(refusal) });
     return undefined;
   }
-  if (!(await isFair(contracts, place, borrower, position))) return { kind: "TooDear" };
-  return await liquidate(contracts, place, borrower, keeper, act);
+  const offer = await weighOffer(contracts, place, borrower);
+  return "kind" in offer ? offer : await liquidate(contracts, place, { borrower, ...offer }, keeper, act);
 }
 
-/** Whether the collateral costs no more than its exit price, which is the most that the keeper pays. */
-async function isFair(
+/** The collateral's exit price, which is the most that the keeper pays; or the reason why it does not bid now. */
+async function weighOffer(
   contracts: Contracts,
   place: MarketPlace,
   borrower: string,
-  position: MarketPosition,
-): Promise<boolean> {
+): Promise<Cause | { readonly exitPrice: bigint }> {
   const { markets } = contracts;
   const lltvWad = BigInt(place.lltv);
-  const [prices, totals, block] = await Promise.all([
+  const position = await markets.position(place.id, borrower);
+  const [prices, totals, block, incomeAssets] = await Promise.all([
     pricesFor(position.collateralShares, () => collateralPrices(contracts, place)),
     markets.market(place.id),
     markets.runner!.provider!.getBlock("latest"),
+    markets.claimableIncome({ ...place, lltv: lltvWad }, borrower),
   ]);
-  if (prices === null) return false;
+  if (prices === null) return { kind: "TooDear" };
+  const { owedAssets, maxAssets } = healthOf(totals, position, { price: prices.exitPrice, lltvWad });
+  if ((owedAssets - incomeAssets) * BPS < (maxAssets ?? 0n) * (BPS + EXCESS_BPS)) return { kind: "NearLimit" };
   const nowAt = BigInt(block!.timestamp);
   const paidPrice = (await isOlder("markets", markets))
     ? olderPaidPrice(prices, lltvWad, await markets.flaggedAt(place.id, borrower), nowAt)
     : saleOf(rangeOf(prices, totals, position), lltvWad, await flagOf(contracts, place.id, borrower), nowAt).paidPrice;
-  return paidPrice <= prices.exitPrice;
+  return paidPrice <= prices.exitPrice ? { exitPrice: prices.exitPrice } : { kind: "TooDear" };
 }
 
 /**
@@ -158,7 +172,7 @@ async function isFair(
 async function liquidate(
   contracts: Contracts,
   place: MarketPlace,
-  borrower: string,
+  { borrower, exitPrice }: { readonly borrower: string; readonly exitPrice: bigint },
   keeper: string,
   act: Act,
 ): Promise<Cause | undefined> {
@@ -190,7 +204,14 @@ async function liquidate(
       if (allowedAssets > 0n) await send(coin.approve(spender, 0n));
       await send(coin.approve(spender, paidAssets));
     }
-    await send(markets.liquidate(params, borrower, 0n, repaidShares, "0x"));
+    const hasSeat = await answerOr(contracts.classToken(place.collateralToken).canTransfer(spender, keeper, 1n), true);
+    // If the register of holders is full, only a bid passes. Its shares stay in the market as the keeper's collateral.
+    if (hasSeat || (await isOlder("markets", markets)))
+      await send(markets.liquidate(params, borrower, 0n, repaidShares, "0x"));
+    else {
+      const paidRay = await bidPaidRayOf({ contracts }, place.collateralToken);
+      await send(markets.bid(params, borrower, 0n, repaidShares, exitPrice, paidRay));
+    }
   });
   return undefined;
 }

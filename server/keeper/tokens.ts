@@ -26,9 +26,9 @@ export async function frozenPayee(contracts: Contracts, token: string, payee: st
   return blocklisted.length > 0 && !refusedRoles.includes("recipient") ? { kind: "PayeeBlocklisted" } : undefined;
 }
 
-/** Why the keeper cannot pay with its own money now. It then spends no gas on an approval. */
-export async function stoppedPayer(contracts: Contracts, token: string, keeper: string): Promise<Cause | undefined> {
-  const { isPaused, blocklisted = [] } = await readTokenStatus(providerOf(contracts), token, [keeper]);
+/** Why an account cannot use a token now. */
+export async function stoppedPayer(contracts: Contracts, token: string, account: string): Promise<Cause | undefined> {
+  const { isPaused, blocklisted = [] } = await readTokenStatus(providerOf(contracts), token, [account]);
   if (isPaused) return { kind: "Refused", code: "Token_Paused" };
   return blocklisted.length > 0 ? { kind: "Refused", code: "Token_Blocklisted" } : undefined;
 }

@@ -25,7 +25,7 @@ type CapitalCause =
   | { readonly kind: "InputOld"; readonly untilAt: bigint }
   | { readonly kind: "BatchOpen" | "ExitTooLow" | "Suspended" | "InvoiceOpen"; readonly untilAt: bigint }
   | { readonly kind: "NotDrawn"; readonly classToken: string }
-  | { readonly kind: "TooDear" | "MayNotHold" | "NoMoney" };
+  | { readonly kind: "TooDear" | "NearLimit" | "MayNotHold" | "NoMoney" };
 
 /** Why the keeper's work in the compute market waits. */
 type MarketCause =
@@ -140,6 +140,8 @@ function causeText(cause: Cause): string {
       return `the vault holds the tranche ${cause.classToken} at par, and pays once its facility has ended its draws`;
     case "TooDear":
       return "buying the collateral would cost more than it is worth";
+    case "NearLimit":
+      return "the loan is flagged, but the keeper bids only when it is 2 % above its limit";
     case "MayNotHold":
       return "the keeper's account is not allowed to hold the collateral; have it approved";
     case "NoMoney":
