@@ -42,7 +42,7 @@ const WORDS = {
   }),
   insiders: (bps: number) => ({
     en: `The deal's sponsor, operators and lessees hold ${percentText(bps)} of this tranche. They can borrow against it and then stop the rent or remove the hardware, at the lenders' cost. Ask the guardian to pause borrowing in this market.`,
-    ja: `この案件のスポンサー、オペレーター、リース先が、このトランシェの${percentText(bps)}を保有しています。持分を担保に借り入れた後で賃料を止めたりハードウェアを持ち出したりすると、損失は貸し手が負います。ガーディアンにこの市場の借入停止を依頼してください。`,
+    ja: `この案件のスポンサー、GPU事業者、リース先が、このトランシェの${percentText(bps)}を保有しています。持分を担保に借り入れた後で賃料を止めたりハードウェアを持ち出したりすると、損失は貸し手が負います。ガーディアンにこの市場の借入停止を依頼してください。`,
   }),
   noCover: {
     en: "It is not known what these shares would be worth in a downturn, because the deal is not funded yet or its hardware has no current value. Check again when the shares have a price.",

@@ -2,13 +2,14 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import { id } from "ethers";
+import { id, type Wallet } from "ethers";
 
 import { MARKET_CREATION, ROLES } from "../../server/deploy/governance.ts";
 import { LLTV_WAD } from "../../server/deploy/parameters.ts";
-import { INTERFACES, send } from "../../server/protocol/contracts.ts";
+import { deployed, INTERFACES, send } from "../../server/protocol/contracts.ts";
 import type { Deployment } from "../../server/protocol/deployment.ts";
 import { PUBLIC_ROLE_ID } from "../../server/protocol/restricted.ts";
+import { Authority__factory } from "../../types/factories/governance/Authority__factory.ts";
 import { blocks } from "../docs/markdown.ts";
 import { runShell } from "../worlds/commands.ts";
 import { DEPLOYER } from "../worlds/deploying.ts";
@@ -126,15 +127,16 @@ describe("lending on a guarded deployment", function () {
     for (const [name, roleId] of [
       ["the administrator's role", ROLES.ADMIN.roleId],
       ["the public role", PUBLIC_ROLE_ID],
+      ["a role without a delay", ROLES.AUDITOR.roleId],
     ] as const)
       it(`is not opened while createMarket has ${name}, which govern does not give it`, async () => {
         const giving = (role: bigint | string) =>
           `govern call authority.setTargetFunctionRole markets ${MARKET_CREATION.selector} ${role}`;
-        expect(await g.refusal(DEPLOYER, giving(roleId))).to.contain("anyone could create a market");
+        expect(await g.refusal(DEPLOYER, giving(roleId))).to.contain("could create a market");
         await giveRole(roleId);
         expect(await g.refusal(DEPLOYER, OPENING)).to.contain(giving("RISK").replace("call", "propose"));
         const { marketCreation, said } = await verified();
-        expect([marketCreation, said.includes("anyone can create a market")]).to.deep.equal(["open", true]);
+        expect([marketCreation, said.includes("can create a market")]).to.deep.equal(["open", true]);
         await g.run(DEPLOYER, giving("RISK"));
         await g.run(DEPLOYER, OPENING);
       });
@@ -145,6 +147,17 @@ describe("lending on a guarded deployment", function () {
       const code = (await g.stage.provider.getCode(markets)).replaceAll(asking, "00000000");
       await g.stage.provider.send("anvil_setCode", [markets, code]);
       expect(await g.refusal(DEPLOYER, OPENING)).to.contain("from version 0.6.0 or earlier");
+      expect(await verified()).to.include({ marketCreation: "open" });
+      const { to, data } = await g.as(DEPLOYER).gate.listHolder.populateTransaction(markets, true);
+      expect(await g.run(staff, `govern decode ${DEPLOYER.address} ${to} ${data}`)).to.contain("Do not sign this");
+    });
+
+    it("is not left to an access manager that gives createMarket no role", async () => {
+      const { authority, markets } = g.as(DEPLOYER);
+      const other = await deployed(new Authority__factory(authority.runner as Wallet).deploy(DEPLOYER));
+      const moving = `govern call authority.updateAuthority markets ${await other.getAddress()}`;
+      expect(await g.refusal(DEPLOYER, moving)).to.contain("could create a market");
+      await send(authority.updateAuthority(markets, other));
       expect(await verified()).to.include({ marketCreation: "open" });
     });
 

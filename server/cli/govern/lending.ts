@@ -1,21 +1,25 @@
 import { dataSlice, keccak256 } from "ethers";
 
+import { lendingWarnings } from "../../actions/lendingRisks.ts";
 import type { MarketPlace } from "../../actions/marketNow.ts";
 import { marketsIn } from "../../actions/markets.ts";
 import { Failure } from "../../base/failure.ts";
 import { inTurn } from "../../chain/events.ts";
-import { MARKET_CREATION } from "../../deploy/governance.ts";
-import { GUARDED_LLTV_WAD } from "../../deploy/parameters.ts";
+import { MARKET_CREATION, ROLES } from "../../deploy/governance.ts";
+import { GUARDED_LLTV_WAD, LLTV_WAD } from "../../deploy/parameters.ts";
 import { lacksCreationRole } from "../../older/marks.ts";
-import { INTERFACES } from "../../protocol/contracts.ts";
+import { answerOr, contractsAt, INTERFACES } from "../../protocol/contracts.ts";
 import { MissingHistory } from "../../protocol/history.ts";
 import { PERMITS, selectorOf } from "../../protocol/permits.ts";
-import { ADMIN_ROLE_ID, PUBLIC_ROLE_ID } from "../../protocol/restricted.ts";
+import { ADMIN_ROLE_ID } from "../../protocol/restricted.ts";
+import { eventsBetween } from "../../protocol/systemEvents.ts";
 import type { Governance, OfficeCall } from "./authority.ts";
 import { contractBy, officeFunctionOf } from "./names.ts";
 
 // Whoever creates a market chooses its price source, and can take its deposits and collateral by that. So a guarded
 // deployment lets shares into the markets only while every market is one of the platform's own.
+
+const RISK_ID = ROLES[MARKET_CREATION.role].roleId;
 
 type Params = MarketPlace["params"];
 
@@ -23,7 +27,8 @@ type Params = MarketPlace["params"];
 type LendingCall =
   | { readonly kind: "market"; readonly market: MarketPlace }
   | { readonly kind: "listing"; readonly holder: "markets" | "leverage"; readonly isListed: boolean }
-  | { readonly kind: "openCreation" };
+  | { readonly kind: "role"; readonly roleId: bigint }
+  | { readonly kind: "manager"; readonly manager: string };
 
 /** Whether lending can be opened safely, for `deploy verify` and for the call that opens it. */
 export interface LendingReview {
@@ -36,47 +41,52 @@ export interface LendingReview {
 
 /** Whether `deploy --guarded` made this deployment, in any version. Either of its two marks is enough. */
 export async function isGuarded({ contracts: { authority, facilities, markets } }: Governance): Promise<boolean> {
-  const roleIds = await Promise.all([
+  const [roleId, hasLower, hasUsual] = await Promise.all([
     authority.getTargetFunctionRole(facilities, selectorOf(PERMITS.CLOSED)),
-    authority.getTargetFunctionRole(markets, MARKET_CREATION.selector),
+    markets.isLltvEnabled(GUARDED_LLTV_WAD),
+    markets.isLltvEnabled(LLTV_WAD),
   ]);
-  return roleIds.some((roleId) => roleId !== ADMIN_ROLE_ID);
+  return roleId !== ADMIN_ROLE_ID || (hasLower && !hasUsual);
 }
 
 /** Reviews the lending of a guarded deployment. It searches all blocks for markets. */
 export async function reviewLending(governance: Governance): Promise<LendingReview> {
-  const { authority, markets } = governance.contracts;
   const knownIds = marketsIn(governance.deployment).map(({ id }) => id);
-  const created = await createdMarkets(governance);
+  const [created, creationFault] = await Promise.all([createdMarkets(governance), creationFaultOf(governance)]);
   const unknownMarkets = created.map(({ id }) => id).filter((id) => !knownIds.includes(id));
-  if (await lacksCreationRole(markets)) {
-    const fault =
-      "these markets are from version 0.6.0 or earlier, so any holder could create one with its own price source and take its deposits; keep lending closed, and make a new deployment to lend";
-    return { marketCreation: "open", unknownMarkets, faults: [fault] };
-  }
+  if (creationFault !== undefined) return { marketCreation: "open", unknownMarkets, faults: [creationFault] };
   const faults = await inTurn(created, async (market) => {
     const fault = await faultOf(governance, market.params);
     if (fault !== undefined)
       return `the market ${market.id} is unsafe, because ${fault}; use the newest deployment file, or else keep lending closed, since no market can be removed`;
     return knownIds.includes(market.id) ? [] : `the market ${market.id} is missing from ${entryAdvice(market)}`;
   });
-  const isOpen = isEverybody(await authority.getTargetFunctionRole(markets, MARKET_CREATION.selector));
-  if (isOpen)
-    faults.unshift(
-      `anyone can create a market with its own price source; have the administrator run \`rackbond govern propose authority.setTargetFunctionRole markets ${MARKET_CREATION.selector} ${MARKET_CREATION.role}\``,
-    );
-  return { marketCreation: isOpen ? "open" : "restricted", unknownMarkets, faults: faults.flat() };
+  return { marketCreation: "restricted", unknownMarkets, faults: faults.flat() };
 }
 
-/** Refuses a call that would put the lenders or borrowers of a guarded deployment at the mercy of a market's creator. */
-export async function demandSafeLending(governance: Governance, call: OfficeCall): Promise<void> {
+/** Why others than the risk manager can create a market, if they can. */
+async function creationFaultOf(governance: Governance): Promise<string | undefined> {
+  const { markets } = governance.contracts;
+  if (await lacksCreationRole(markets))
+    return "these markets are from version 0.6.0 or earlier, so any holder could create one with its own price source and take its deposits; keep lending closed, and make a new deployment to lend";
+  if (await keepsCreationToRisk(governance, await markets.authority())) return undefined;
+  return `others than the risk manager can create a market with their own price source; have the administrator run \`rackbond govern propose authority.setTargetFunctionRole markets ${MARKET_CREATION.selector} ${MARKET_CREATION.role}\``;
+}
+
+/** Whether an access manager gives `createMarket` to the risk manager's role. */
+async function keepsCreationToRisk({ deployment, provider }: Governance, manager: string): Promise<boolean> {
+  const { authority, markets } = contractsAt({ ...deployment.addresses, authority: manager }, provider);
+  if ((await provider.getCode(manager)) === "0x") return false;
+  return (await answerOr(authority.getTargetFunctionRole(markets, MARKET_CREATION.selector), undefined)) === RISK_ID;
+}
+
+/**
+ * Refuses a call that would put the lenders or borrowers of a guarded deployment at the mercy of a market's creator.
+ * Without `searchesMarkets`, an opening is not compared with the markets that exist, which can take long.
+ */
+export async function demandSafeLending(governance: Governance, call: OfficeCall, searchesMarkets = true) {
   const meant = lendingCallOf(governance, call);
   if (meant === undefined || !(await isGuarded(governance))) return;
-  if (meant.kind === "openCreation")
-    throw new Failure(
-      "Govern_OpenMarkets",
-      "with this role anyone could create a market with its own price source, because the administrator's role counts as none there; name another role, such as RISK",
-    );
   if (meant.kind === "market") {
     const fault = await faultOf(governance, meant.market.params);
     if (fault !== undefined)
@@ -84,19 +94,26 @@ export async function demandSafeLending(governance: Governance, call: OfficeCall
         "Govern_UnsafeMarket",
         `a guarded deployment must not have this market, because ${fault}; let \`rackbond facility\` make the market, and use the newest deployment file`,
       );
-  } else if (meant.holder === "markets" && meant.isListed) {
-    const { faults } = await reviewLending(governance);
-    if (faults.length > 0)
+  } else if (meant.kind === "listing") {
+    if (meant.holder !== "markets" || !meant.isListed) return;
+    const faults = searchesMarkets ? (await reviewLending(governance)).faults : [await creationFaultOf(governance)];
+    if (faults[0] !== undefined)
       throw new Failure("Govern_UnsafeLending", `lending cannot be opened: ${faults.join(". Also, ")}`);
-  }
+  } else if (meant.kind === "role" ? meant.roleId !== RISK_ID : !(await keepsCreationToRisk(governance, meant.manager)))
+    throw new Failure(
+      "Govern_OpenMarkets",
+      "after this call, others than the risk manager could create a market with their own price source; markets.createMarket must keep the role RISK, because even the administrator's role opens it to everybody",
+    );
 }
 
 /** What the signer of a call about lending must know, although the call is allowed. */
 export async function lendingCallWarnings(governance: Governance, call: OfficeCall): Promise<string[]> {
   const meant = lendingCallOf(governance, call);
   if (meant?.kind === "market") {
-    if (marketsIn(governance.deployment).some(({ id }) => id === meant.market.id)) return [];
+    const risks = (await lendingWarnings(governance, meant.market)).map(({ en }) => en);
+    if (marketsIn(governance.deployment).some(({ id }) => id === meant.market.id)) return risks;
     return [
+      ...risks,
       `The commands and the portal will not offer this market, which is missing from ${entryAdvice(meant.market)}.`,
     ];
   }
@@ -115,10 +132,8 @@ export async function lendingCallWarnings(governance: Governance, call: OfficeCa
 
 /** The warning on a proposal that `demandSafeLending` would refuse, for those who can cancel it. */
 export async function unsafeLendingWords(governance: Governance, call: OfficeCall): Promise<string | undefined> {
-  // The review of a listing searches all blocks, and is made when the listing is proposed or executed.
-  if (lendingCallOf(governance, call)?.kind === "listing") return undefined;
   try {
-    await demandSafeLending(governance, call);
+    await demandSafeLending(governance, call, false);
     return undefined;
   } catch (error) {
     if (error instanceof Failure && error.code.startsWith("Govern_")) return `Do not sign this: ${error.message}.`;
@@ -141,13 +156,17 @@ async function faultOf({ contracts, deployment }: Governance, params: Params): P
 }
 
 /** The markets on the chain. */
-async function createdMarkets({ contracts: { markets }, deployment }: Governance): Promise<MarketPlace[]> {
-  const { CreateMarket, EnableLltv } = markets.filters;
+async function createdMarkets({ provider, deployment }: Governance): Promise<MarketPlace[]> {
+  const blocks = [deployment.startBlock, await provider.getBlockNumber()] as const;
+  const events = await eventsBetween(provider, deployment, ["markets"], blocks, ["EnableLltv", "CreateMarket"]);
   // Every deployment enables an LLTV, so a node without that event would hide markets too.
-  if ((await markets.queryFilter(EnableLltv(), deployment.startBlock)).length === 0)
+  if (!events.some(({ name }) => name === "EnableLltv"))
     throw new MissingHistory("it does not give the events of the lending markets");
-  const events = await markets.queryFilter(CreateMarket(), deployment.startBlock);
-  return events.map(({ args }) => ({ id: args.id, params: paramsOf(args.params) }));
+  return events.flatMap(({ name, args }) =>
+    name === "CreateMarket"
+      ? { id: args.id, params: paramsOf({ ...args.params, lltv: BigInt(args.params.lltv) }) }
+      : [],
+  );
 }
 
 function lendingCallOf({ deployment }: Governance, { to, data }: OfficeCall): LendingCall | undefined {
@@ -162,11 +181,16 @@ function lendingCallOf({ deployment }: Governance, { to, data }: OfficeCall): Le
     const holder = contractBy(deployment, account)?.name;
     return holder === "markets" || holder === "leverage" ? { kind: "listing", holder, isListed } : undefined;
   }
+  if (name === "authority.updateAuthority") {
+    const values = INTERFACES.authority.decodeFunctionData("updateAuthority", data);
+    const [target, manager] = values as unknown as [string, string];
+    return isSame(target, deployment.addresses.markets) ? { kind: "manager", manager } : undefined;
+  }
   if (name !== "authority.setTargetFunctionRole") return undefined;
   const values = INTERFACES.authority.decodeFunctionData("setTargetFunctionRole", data);
   const [target, selectors, roleId] = values as unknown as [string, string[], bigint];
   const isOfCreation = isSame(target, deployment.addresses.markets) && selectors.includes(MARKET_CREATION.selector);
-  return isOfCreation && isEverybody(roleId) ? { kind: "openCreation" } : undefined;
+  return isOfCreation ? { kind: "role", roleId } : undefined;
 }
 
 function entryAdvice({ id, params }: MarketPlace): string {
@@ -176,11 +200,6 @@ function entryAdvice({ id, params }: MarketPlace): string {
 
 function paramsOf({ loanToken, collateralToken, oracle, irm, lltv }: Params): Params {
   return { loanToken, collateralToken, oracle, irm, lltv };
-}
-
-/** `createMarket` takes the administrator's role for none. */
-function isEverybody(roleId: bigint): boolean {
-  return roleId === ADMIN_ROLE_ID || roleId === PUBLIC_ROLE_ID;
 }
 
 function isSame(address: string | undefined, other: string): boolean {
