@@ -9,6 +9,7 @@ import type { Facility } from "../schemas/api.ts";
 import type { Liquidation, Market } from "../schemas/markets.ts";
 import { incomeNotices, liquidationNotice, riskNotices, type LoanPlace } from "./loanWording.ts";
 import type { Notice } from "./notice.ts";
+import { unlessOlder } from "./olderServer.ts";
 import { priceOutlookOf, type Chain } from "./priceFalls.ts";
 import { moneyOf } from "./wording.ts";
 
@@ -83,7 +84,7 @@ async function positionNotices(
   // The income repays the debt before any share is sold.
   const debtAssets = owedAssets(totals, position.borrowShares) - incomeAssets;
   if (debtAssets <= 0n) return income;
-  const outlook = await priceOutlookOf(api, chain, facility, market.classIndex!, nowAt);
+  const outlook = await priceOutlookOf(api, chain, facility, market.classIndex!, nowAt).catch(unlessOlder(undefined));
   const { collateralShares } = position;
   const loan = { debtAssets, collateralShares, lltvWad: params.lltv, price: prices?.exitPrice ?? null, flaggedAt };
   return [...riskNotices(place, loan, outlook), ...income];

@@ -22,6 +22,7 @@ import { deadlineNotices } from "./deadlines.ts";
 import { lienNotices } from "./liens.ts";
 import { loanWatch, unwatchedLoanNotices } from "./loans.ts";
 import type { Notice } from "./notice.ts";
+import { unlessOlder } from "./olderServer.ts";
 import { archiveNotices } from "./oracles.ts";
 import type { Findings } from "./outbox.ts";
 import { subscriberNotices } from "./raises.ts";
@@ -266,13 +267,5 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
       }));
     });
     return { bySource, unasked };
-  };
-}
-
-/** Gives this answer for a route that an older server lacks. */
-function unlessOlder<T>(answer: T): (error: unknown) => T {
-  return (error) => {
-    if (codeOf(error) !== "Route_Unknown") throw error;
-    return answer;
   };
 }
