@@ -56,11 +56,19 @@ export function watchLoan(stage: Stage) {
       return hasDebt && (await contracts.leases.lease(1)).status.isInDefault;
     },
 
-    checkEnd(): void {
+    /** The accounts show only cash, so this adds the shares that the two parties are left with. */
+    async checkEnd(): Promise<void> {
       if (plot.failMonth === undefined) return;
       if (!isSold) throw new Error("the loan was not liquidated");
       for (const news of ["flag", "liquidation"])
         if (!heardAt.has(news)) throw new Error(`the borrower did not hear of the ${news}`);
+      const { collateralToken, oracle } = marketOf(stage).params;
+      const price = await contracts.classPrice(oracle).price();
+      for (const holder of ["investor", "keeper"] as const) {
+        const shares = await contracts.classToken(collateralToken).balanceOf(stage.addressOf(holder));
+        const worth = dollarText((shares * price) / PRICE_SCALE);
+        await tell(holder, `still holds ${dollarText(shares)} shares, worth $${worth} after haircuts`);
+      }
     },
   };
 }

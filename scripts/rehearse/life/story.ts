@@ -65,5 +65,5 @@ async function live(stage: Stage, closing: Closing): Promise<void> {
     const invoiceAt = monthEndAt(roundAt - INVOICE_SEC) + INVOICE_SEC;
     await stage.passUntil(Math.min((await nowAt()) + pauseSec, invoiceAt, incidents[0]?.at ?? plot.endAt));
   }
-  loan.checkEnd();
+  await loan.checkEnd();
 }
