@@ -16,6 +16,8 @@ export async function coverWarnings(
   lotIds: readonly bigint[],
   holder: string = ZeroAddress,
 ): Promise<Text[]> {
+  // A program can create facilities without bonds, and then names the zero address for them.
+  if ((await context.contracts.bonds.getAddress()) === ZeroAddress) return [];
   const counts = await Promise.all(
     lotIds.map(async (lotId) => Number(await context.contracts.bonds.coverCount(lotId))),
   );
