@@ -1,6 +1,8 @@
+import { marketNow } from "../actions/marketNow.ts";
 import { bidPaidRayOf } from "../actions/paidPerShare.ts";
 import { rangeOf, saleOf } from "../model/liquidation.ts";
 import { healthOf } from "../model/market.ts";
+import { min } from "../model/waterfall.ts";
 import { olderPaidPrice } from "../older/liquidation.ts";
 import { isOlder } from "../older/marks.ts";
 import { answerOr, answerOrRefusal, send, type Contracts } from "../protocol/contracts.ts";
@@ -137,32 +139,45 @@ async function watch(
     return undefined;
   }
   const offer = await weighOffer(contracts, place, borrower);
-  return "kind" in offer ? offer : await liquidate(contracts, place, { borrower, ...offer }, keeper, act);
+  return "kind" in offer ? offer : await liquidate(contracts, place, offer, keeper, act);
 }
 
-/** The collateral's exit price, which is the most that the keeper pays; or the reason why it does not bid now. */
-async function weighOffer(
-  contracts: Contracts,
-  place: MarketPlace,
-  borrower: string,
-): Promise<Cause | { readonly exitPrice: bigint }> {
-  const { markets } = contracts;
-  const lltvWad = BigInt(place.lltv);
-  const position = await markets.position(place.id, borrower);
-  const [prices, totals, block, incomeAssets] = await Promise.all([
-    pricesFor(position.collateralShares, () => collateralPrices(contracts, place)),
-    markets.market(place.id),
-    markets.runner!.provider!.getBlock("latest"),
-    markets.claimableIncome({ ...place, lltv: lltvWad }, borrower),
+/** A loan as the keeper weighed it. Whatever its borrower does afterwards, the keeper pays for no more than this. */
+interface Offer {
+  readonly borrower: string;
+  readonly borrowShares: bigint;
+  readonly owedAssets: bigint;
+  /** The most that the keeper pays for a share. */
+  readonly exitPrice: bigint;
+}
+
+/** Reads a loan at one block. Returns the cause if the keeper does not bid for it now. */
+async function weighOffer(contracts: Contracts, place: MarketPlace, borrower: string): Promise<Cause | Offer> {
+  const provider = contracts.markets.runner!.provider!;
+  const block = (await provider.getBlock("latest"))!;
+  const markets = contracts.markets.connect({
+    provider,
+    call: (call) => provider.call({ ...call, blockTag: block.number }),
+  });
+  const [pinned, params] = [
+    { ...contracts, markets },
+    { ...place, lltv: BigInt(place.lltv) },
+  ];
+  const [{ totals, position }, incomeAssets] = await Promise.all([
+    marketNow({ contracts: pinned }, { id: place.id, params }, borrower),
+    markets.claimableIncome(params, borrower),
   ]);
+  const prices = await pricesFor(position.collateralShares, () => collateralPrices(contracts, place));
   if (prices === null) return { kind: "TooDear" };
-  const { owedAssets, maxAssets } = healthOf(totals, position, { price: prices.exitPrice, lltvWad });
+  const { exitPrice } = prices;
+  const { owedAssets, maxAssets } = healthOf(totals, position, { price: exitPrice, lltvWad: params.lltv });
   if ((owedAssets - incomeAssets) * BPS < (maxAssets ?? 0n) * (BPS + EXCESS_BPS)) return { kind: "NearLimit" };
-  const nowAt = BigInt(block!.timestamp);
-  const paidPrice = (await isOlder("markets", markets))
-    ? olderPaidPrice(prices, lltvWad, await markets.flaggedAt(place.id, borrower), nowAt)
-    : saleOf(rangeOf(prices, totals, position), lltvWad, await flagOf(contracts, place.id, borrower), nowAt).paidPrice;
-  return paidPrice <= prices.exitPrice ? { exitPrice: prices.exitPrice } : { kind: "TooDear" };
+  const [range, nowAt] = [rangeOf(prices, totals, position), BigInt(block.timestamp)];
+  const paidPrice = (await isOlder("markets", contracts.markets))
+    ? olderPaidPrice(prices, params.lltv, await markets.flaggedAt(place.id, borrower), nowAt)
+    : saleOf(range, params.lltv, await flagOf(pinned, place.id, borrower), nowAt).paidPrice;
+  if (paidPrice > exitPrice) return { kind: "TooDear" };
+  return { borrower, borrowShares: position.borrowShares, owedAssets, exitPrice };
 }
 
 /**
@@ -172,7 +187,7 @@ async function weighOffer(
 async function liquidate(
   contracts: Contracts,
   place: MarketPlace,
-  { borrower, exitPrice }: { readonly borrower: string; readonly exitPrice: bigint },
+  { borrower, borrowShares, owedAssets, exitPrice }: Offer,
   keeper: string,
   act: Act,
 ): Promise<Cause | undefined> {
@@ -181,26 +196,18 @@ async function liquidate(
   const coin = contracts.classToken(place.loanToken); // only its ERC-20 functions are used
   const heldAssets = await coin.balanceOf(keeper);
   if (!(await contracts.classToken(place.collateralToken).canReceive(keeper))) return { kind: "MayNotHold" };
-  if (heldAssets === 0n) return { kind: "NoMoney" };
-  const repayment = async () => {
-    const { borrowShares } = await markets.position(place.id, borrower);
-    const { totalBorrowAssets, totalBorrowShares } = await markets.market(place.id);
-    // A thousandth more than was owed at the last accrual, as interest grows until the block of the liquidation.
-    const owedAssets = (borrowShares * totalBorrowAssets * 1001n) / (totalBorrowShares * 1000n) + 1n;
-    if (owedAssets <= heldAssets) return { paidAssets: owedAssets, repaidShares: borrowShares };
-    return { paidAssets: heldAssets, repaidShares: (borrowShares * heldAssets) / owedAssets };
-  };
-  if ((await repayment()).repaidShares === 0n) return { kind: "NoMoney" };
+  // A thousandth more than is owed, as interest grows until the block of the liquidation.
+  const wholeAssets = (owedAssets * 1001n) / 1000n + 1n;
+  const paidAssets = min(wholeAssets, heldAssets);
+  const repaidShares = (borrowShares * paidAssets) / wholeAssets;
+  if (repaidShares === 0n) return { kind: "NoMoney" };
   const stop = await stoppedPayer(contracts, place.loanToken, keeper);
   if (stop !== undefined) return stop;
   await act({ verb: "liquidate", subject: `${borrower} in market ${place.id}` }, async () => {
-    await send(markets.accrueInterest(params)); // long after the last accrual, much more is owed than is stored
-    const { paidAssets, repaidShares } = await repayment();
-    if (repaidShares === 0n) return;
     const spender = await markets.getAddress();
+    // The exact allowance is what limits the cost. Some tokens, such as USDT, change only an allowance of 0.
     const allowedAssets = await coin.allowance(keeper, spender);
-    if (allowedAssets < paidAssets) {
-      // Some tokens refuse to change an allowance that is not 0, for example USDT.
+    if (allowedAssets !== paidAssets) {
       if (allowedAssets > 0n) await send(coin.approve(spender, 0n));
       await send(coin.approve(spender, paidAssets));
     }
