@@ -80,6 +80,10 @@ const WORDS = {
     en: "The collateral has no usable price, so no loan can be liquidated. You would share in losses that have happened and are not booked yet, while other lenders withdraw your money.",
     ja: "担保に有効な価格がないため、貸付は清算できません。すでに発生し未計上の損失も分担することになり、その間に他の貸し手がお客さまの資金を引き出せます。",
   },
+  paused: {
+    en: "The guardian has paused borrowing here, which it does when the shares' price may hide a loss. Your deposit would let other lenders leave, and you would bear the open loans in their place.",
+    ja: "この市場ではガーディアンが借入を停止しています。持分の価格に損失が反映されていないおそれがある場合の措置です。預け入れると他の貸し手が資金を引き出せるようになり、既存の貸付のリスクはお客さまが負います。",
+  },
   nearLiquidation: (fall: string) => ({
     en: `If the share price falls by ${fall}, this position can be liquidated. Repay or add collateral.`,
     ja: `価格が${fall}下落すると、このポジションは清算の対象になります。返済するか、担保を追加してください。`,
@@ -251,7 +255,12 @@ export async function marketPlan(
   const isRisky = (verb === "borrow" || verb === "withdrawCollateral") && toneOf(is) !== undefined;
   const wallet = (isOfShares(verb) ? sharesEffect : walletEffect)(held, isPaying(verb) ? -units : units);
   const isUnpriced = before.price.price === null && before.totals.totalBorrowAssets > 0n;
-  const lendingRisks = [WORDS.lendingRisk, ...(isUnpriced ? [WORDS.unpriced] : [])];
+  const isPaused = verb === "supply" && (await answerOr(context.contracts.markets.isBorrowingPaused(market.id), false));
+  const lendingRisks = [
+    ...(isPaused ? [WORDS.paused] : []),
+    WORDS.lendingRisk,
+    ...(isUnpriced ? [WORDS.unpriced] : []),
+  ];
   return {
     steps: [...approvals, call],
     effects: isOfShares(verb)

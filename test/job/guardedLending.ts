@@ -122,6 +122,11 @@ describe("lending on a guarded deployment", function () {
       expect(out + said)
         .to.contain("no rated, independent lessee: 1")
         .and.contain("not funded yet");
+      const warnsOfPause = async () =>
+        /has paused borrowing here/.test(JSON.stringify(await g.outcome(lender, "invest supply --amount 1 --dry-run")));
+      expect(await warnsOfPause()).to.equal(false);
+      await g.run(staff, "govern call markets.pauseBorrowing facility1.market0");
+      expect(await warnsOfPause()).to.equal(true);
     });
 
     for (const [name, roleId] of [

@@ -38,7 +38,10 @@ export async function darkLotsOf({ db }: View, lotIds: readonly string[]): Promi
   return darkThroughout(rows, suspects);
 }
 
-/** The lots that are dark in each of these reports but the oldest, which comes last. Curtailed time counts as up. */
+/**
+ * The lots that are dark in each of these reports but the oldest, which comes last. Curtailed time counts as down, as in
+ * a value, because the operator reports it.
+ */
 function darkThroughout(reports: readonly FiledMeters[], lotIds: readonly string[]): string[] {
   if (reports.length < 2) return [];
   const byLot = reports.map(({ meterWords }) => new Map(metersOfWords(meterWords).map((one) => [`${one.lotId}`, one])));
@@ -46,7 +49,7 @@ function darkThroughout(reports: readonly FiledMeters[], lotIds: readonly string
     const words = byLot.map((meters) => meters.get(lotId));
     if (!words.every((one) => one !== undefined)) return false;
     const meters = words.map(unpackMeter);
-    const upSec = meters.map(({ availableGpuSec, curtailedGpuSec }) => availableGpuSec + curtailedGpuSec);
+    const upSec = meters.map(({ availableGpuSec }) => availableGpuSec);
     const halfSec = (meters[0]!.gpuCount * BigInt(HOUR_SEC)) / 2n;
     return upSec.slice(1).every((beforeSec, index) => upSec[index]! - beforeSec < halfSec);
   });
