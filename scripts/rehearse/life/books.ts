@@ -4,7 +4,8 @@ import { tableLines } from "../../../server/cli/printer.ts";
 import { centsOf, decimalOf } from "../../../server/model/dealFigures.ts";
 import { sum } from "../../../server/model/waterfall.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
-import { expectedOf, type Happening } from "./expected.ts";
+import { expectedOf } from "./expected.ts";
+import type { Happening } from "./happening.ts";
 import { SAFE_PARTIES, type Stage } from "./stage.ts";
 
 // Compares the token's transfers and balances with the model.

@@ -14,19 +14,13 @@ import { TRIGGERS } from "../../../server/protocol/deal.ts";
 import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { BPS, DAY_SEC } from "../../../server/protocol/units.ts";
 import { openLoan } from "./expectedLoan.ts";
+import type { Happening } from "./happening.ts";
 import { HOLDERS } from "./opening.ts";
 import { DEAL, START_AT, type Plot } from "./plot.ts";
 import type { SafeParty } from "./stage.ts";
 
 // Runs the deal file through the independent model. The chain supplies only when things happened, and how much the
 // lessee chose to send. Invoices, late fees, payments and the price of the payoff are the model's.
-
-/** An event of the facility, the lease or the market. */
-export interface Happening {
-  readonly name: string;
-  readonly at: bigint;
-  readonly args: Readonly<Record<string, bigint>>;
-}
 
 export interface Expected {
   /** What each party has gained or lost in the end. */

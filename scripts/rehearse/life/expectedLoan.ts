@@ -3,7 +3,7 @@ import * as market from "../../../server/model/market.ts";
 import { claim, transfer, type ShareBook } from "../../../server/model/shares.ts";
 import { min } from "../../../server/model/waterfall.ts";
 import { RAY, WAD, YEAR_SEC } from "../../../server/protocol/units.ts";
-import type { Happening } from "./expected.ts";
+import type { Happening } from "./happening.ts";
 
 // The lending market in the independent model, with one lender and one borrower. The chain supplies the times, the
 // amounts that the parties chose, and the number of shares that a liquidation sold. Interest, income and all repayments

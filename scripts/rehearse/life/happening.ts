@@ -1,0 +1,6 @@
+/** An event of the facility, the lease or the market. */
+export interface Happening {
+  readonly name: string;
+  readonly at: bigint;
+  readonly args: Readonly<Record<string, bigint>>;
+}
