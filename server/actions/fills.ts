@@ -33,6 +33,11 @@ import { withYieldToWorst } from "./yieldToWorst.ts";
 const SLACK_PARTS = 1000n;
 const PRICE_DECIMALS = 18;
 
+const CHECKED_PRICE = {
+  en: "I have checked this price, which can be worse than the book's because orders were skipped.",
+  ja: "一部の注文を見送ったため注文板より不利になることがある、この価格を確認しました。",
+};
+
 export const FEE = { en: "Fee of the exchange", ja: "取引所の手数料" };
 export const WITH_ACCRUED = { en: "With accrued interest", ja: "経過利息を含む" };
 const WORDS = {
@@ -139,6 +144,7 @@ export async function tradePlan(
   const plan = {
     ...filling,
     warnings: [...skips, ...(filling.warnings ?? [])],
+    ...(skipped.length > 0 && { consent: CHECKED_PRICE }),
     preview: { ...filling.preview, ...(skipped.length > 0 && { skipped }) },
   };
   if (!fills[0]!.offer.order.isSell) return plan;

@@ -35,8 +35,11 @@ export interface Loan {
 
 const percentText = (bps: bigint | number) => figureText(percent(BigInt(bps), 1));
 
-/** A flag, a loan that can be liquidated or is close to it, and each fall of the price that it would not survive. */
-export function riskNotices(place: LoanPlace, loan: Loan, outlook: PriceOutlook | undefined): Notice[] {
+/**
+ * A flag, a loan that can be liquidated or is close to it, and each fall of the price that it would not survive. An
+ * outlook of null could not be computed.
+ */
+export function riskNotices(place: LoanPlace, loan: Loan, outlook: PriceOutlook | null | undefined): Notice[] {
   const { id, money } = place;
   const { debtAssets, collateralShares, lltvWad, price, flaggedAt } = loan;
   const name = `Your loan of ${money(shownDebt(debtAssets, place.decimalCount))} against ${printable(place.symbol)}`;
@@ -77,6 +80,10 @@ export function riskNotices(place: LoanPlace, loan: Loan, outlook: PriceOutlook 
     notices.push(told("near", tone === "bad" ? "warning" : "notice", text));
   }
   if (outlook === undefined) return notices;
+  if (outlook === null) {
+    const text = `${name} cannot be checked for a coming fall of the share price, because the deal cannot be appraised.`;
+    return [...notices, told("unknown", "warning", text)];
+  }
 
   // Fees and ageing take a little more by the day of the fall, so a loan that would only just survive is warned too.
   const isExposedAt = (at: bigint) => toneOf(healthAt(at)) === "bad" && (price === null || at < price);

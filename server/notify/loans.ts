@@ -4,6 +4,7 @@ import { inTurn } from "../chain/events.ts";
 import { owedAssets } from "../model/market.ts";
 import { INTERFACES } from "../protocol/contracts.ts";
 import { collateralPrices } from "../protocol/financing/collateralSale.ts";
+import { isContractFailure } from "../protocol/nodeError.ts";
 import { DAY_SEC } from "../protocol/units.ts";
 import type { Facility } from "../schemas/api.ts";
 import type { Liquidation, Market } from "../schemas/markets.ts";
@@ -81,10 +82,15 @@ async function positionNotices(
     collateralPrices(chain.contracts, params),
     markets.flaggedAt(id, account),
   ]);
-  // The income repays the debt before any share is sold.
-  const debtAssets = owedAssets(totals, position.borrowShares) - incomeAssets;
+  // The income repays the debt before any share is sold. What a flag has left of it may be frozen, and does not count.
+  const debtAssets = owedAssets(totals, position.borrowShares) - (flaggedAt > 0n ? 0n : incomeAssets);
   if (debtAssets <= 0n) return income;
-  const outlook = await priceOutlookOf(api, chain, facility, market.classIndex!, nowAt).catch(unlessOlder(undefined));
+  const outlook = await priceOutlookOf(api, chain, facility, market.classIndex!, nowAt)
+    .catch(unlessOlder(undefined))
+    .catch((error: unknown) => {
+      if (isContractFailure(error)) return null;
+      throw error;
+    });
   const { collateralShares } = position;
   const loan = { debtAssets, collateralShares, lltvWad: params.lltv, price: prices?.exitPrice ?? null, flaggedAt };
   return [...riskNotices(place, loan, outlook), ...income];

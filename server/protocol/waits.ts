@@ -56,7 +56,7 @@ export type Cause = RentCause | DateCause | CapitalCause | MarketCause | KeeperC
 
 /** Whether somebody loses money unless a person acts. */
 export function isAlert({ kind }: Cause): boolean {
-  return ["RentStalled", "PriceHeld", "SilenceAhead", "MayNotHold", "NoMoney"].includes(kind);
+  return ["RentStalled", "PriceHeld", "SilenceAhead", "TooDear", "NearLimit", "MayNotHold", "NoMoney"].includes(kind);
 }
 
 /** Something that waits, and the reason. */
@@ -143,9 +143,9 @@ function causeText(cause: Cause): string {
     case "NearLimit":
       return "the loan is flagged, but the keeper bids only when it is 2 % above its limit";
     case "MayNotHold":
-      return "the keeper's account is not allowed to hold the collateral; have it approved";
+      return "the keeper's account is not allowed to hold the collateral; tell the bidder, or have it approved";
     case "NoMoney":
-      return "the keeper's account has too little money to repay the loan; fund it";
+      return "the keeper's account has too little money to repay the loan; tell the bidder, or fund it";
     case "DayIndexNotFixed":
       return `its refunds need the compute rate of the day, which is not set yet; without one, the week before counts from ${minuteText(cause.untilAt)}`;
     case "NotBacked":

@@ -98,7 +98,10 @@ export async function demandSafeLending(governance: Governance, call: OfficeCall
     if (meant.holder !== "markets" || !meant.isListed) return;
     const faults = searchesMarkets ? (await reviewLending(governance)).faults : [await creationFaultOf(governance)];
     if (faults[0] !== undefined)
-      throw new Failure("Govern_UnsafeLending", `lending cannot be opened: ${faults.join(". Also, ")}`);
+      throw new Failure(
+        "Govern_UnsafeLending",
+        `${faults.join(". Also, ")}. Keep lending closed until \`rackbond deploy verify\` gives no such warning`,
+      );
   } else if (meant.kind === "role" ? meant.roleId !== RISK_ID : !(await keepsCreationToRisk(governance, meant.manager)))
     throw new Failure(
       "Govern_OpenMarkets",

@@ -146,11 +146,13 @@ describe("keeper of the vault and the markets", function () {
     // The keeper may not hold shares, so it only takes steps.
     expect(await stepUntilFair()).to.deep.equal([`step ${subject}`]);
     expect(waits).to.deep.equal([
-      `${subject}: the keeper's account is not allowed to hold the collateral; have it approved`,
+      `${subject}: the keeper's account is not allowed to hold the collateral; tell the bidder, or have it approved`,
     ]);
     await admit(cast.keeper.address);
     expect(await run(keeper)).to.deep.equal([]);
-    expect(waits).to.deep.equal([`${subject}: the keeper's account has too little money to repay the loan; fund it`]);
+    expect(waits).to.deep.equal([
+      `${subject}: the keeper's account has too little money to repay the loan; tell the bidder, or fund it`,
+    ]);
     // An older market knows no stored price, so there the keeper goes by the entry price of the moment.
     const own = as(cast.keeper);
     const dear = (address: string) =>

@@ -40,6 +40,10 @@ describe("notify: what a borrower is told", () => {
     expect(noticesOf(350_000n, outlookOf(60, "rent"))[0]!.text).to.include("would carry about 300,000 tUSD");
   });
 
+  it("says so if the deal cannot be appraised, beside what is known", () => {
+    expect(told(455_000n, null)).to.equal("warning near,warning unknown");
+  });
+
   it("is also that while rent in doubt leaves the shares without a price", () => {
     expect(told(350_000n, outlookOf(60, "rent"), { price: null })).to.equal("critical rent,notice exposed");
     expect(told(350_000n, outlookOf(100), { price: null })).to.equal("");
