@@ -2,6 +2,8 @@
 pragma solidity 0.8.37;
 
 // Stand-ins for the two largest stablecoins. Anyone may act as their issuer.
+// They revert as those tokens do, with a string or without a reason.
+// solhint-disable gas-custom-errors
 
 /// @title The books of a stand-in. The first five slots are those of `TestStable`, so a test can put a stand-in's code
 /// at the address of a prepared chain's token and keep all balances.
