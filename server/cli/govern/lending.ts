@@ -166,9 +166,7 @@ async function createdMarkets({ provider, deployment }: Governance): Promise<Mar
   if (!events.some(({ name }) => name === "EnableLltv"))
     throw new MissingHistory("it does not give the events of the lending markets");
   return events.flatMap(({ name, args }) =>
-    name === "CreateMarket"
-      ? { id: args.id, params: paramsOf({ ...args.params, lltv: BigInt(args.params.lltv) }) }
-      : [],
+    name === "CreateMarket" ? { id: args.id, params: paramsOf(args.params) } : [],
   );
 }
 
