@@ -75,7 +75,7 @@ export function tradingSources({ store, provider, deployment }: ChainOptions) {
   const view = viewsOf(store);
   const recent = openRecent(sharedHead(store.db));
   const contractsOf = (head: BlockRow): Contracts => contractsAfter(provider, deployment.addresses, head);
-  const ownIds = deployment.facilities.flatMap(({ markets }) => markets.map(({ id }) => id));
+  const ownIds = () => deployment.facilities.flatMap(({ markets }) => markets.map(({ id }) => id));
   let domain: Domain | undefined;
   const orderDomain = async (contracts: Contracts): Promise<Domain> =>
     (domain ??= domainOf(await contracts.exchange.eip712Domain()));
@@ -101,7 +101,7 @@ export function tradingSources({ store, provider, deployment }: ChainOptions) {
           now,
           facts.incomeTokens.has(collateralToken),
           facts.classes.get(collateralToken),
-          ownIds.includes(book.id),
+          ownIds().includes(book.id),
         );
       }),
     );
@@ -173,7 +173,7 @@ export function tradingSources({ store, provider, deployment }: ChainOptions) {
         const priced = [...known.classes, ...vaultsOf(deployment).map((vault) => [vault.address, vault] as const)];
         const assets = Object.fromEntries(priced.map(([token, { asset }]) => [token, asset]));
         const loanTokens = deployment.addresses.currencies === undefined ? {} : assets;
-        for (const id of await marketIds(now.db, page, collateralToken, loanTokens, isOwnOnly ? ownIds : undefined)) {
+        for (const id of await marketIds(now.db, page, collateralToken, loanTokens, isOwnOnly ? ownIds() : undefined)) {
           const book = await marketBookOf(now.db, id);
           if (book !== undefined) found.push(book);
         }
