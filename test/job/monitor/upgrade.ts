@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 
 import { expect } from "chai";
@@ -52,14 +52,22 @@ async function upgradeFrom(build: string): Promise<void> {
   const oldHash = hashIn(text("fleet/reports/2026-01/summary.txt"));
   const oldPdf = readFileSync(path("fleet/reports/2026-01/collateral-report.pdf"));
 
-  // The chain's file has no signature, so only the lender's hash shows that a cost in it was doubled.
   await run("export fleet forged");
-  const word = (dollars: number) => (dollars * 1e6).toString(16).padStart(64, "0");
-  const state = text("forged/record/chain.state.json").replaceAll(word(480_000), word(960_000));
-  writeFileSync(path("forged/record/chain.state.json"), state);
-  writeFileSync(path("forged/record/chain.journal"), `${hash("sha256", state)}\n`);
+  const schedule = "forged/reports/2026-01/schedule.json";
+  const hasSchedule = existsSync(path(schedule));
+  // From 0.6.0 on a month is valued from its own schedule, and before from the chain's file. Neither has a signature, so
+  // only the lender's hash shows that the advance rate was raised, or a cost doubled.
+  if (hasSchedule) writeFileSync(path(schedule), text(schedule).replace(": 5000", ": 10000"));
+  else {
+    const word = (dollars: number) => (dollars * 1e6).toString(16).padStart(64, "0");
+    const state = text("forged/record/chain.state.json").replaceAll(word(480_000), word(960_000));
+    writeFileSync(path("forged/record/chain.state.json"), state);
+    writeFileSync(path("forged/record/chain.journal"), `${hash("sha256", state)}\n`);
+  }
   const forged = await world.run("audit", "forged", "--hash", oldHash).ended;
-  expect(forged.out, forged.said).to.contain("collateral 960,000.00").and.contain("rewritten");
+  expect(forged.out, forged.said)
+    .to.contain(hasSchedule ? "borrowing base 576,000.00" : "collateral 960,000.00")
+    .and.contain("rewritten");
 
   const monitor = await world.start("fleet");
   await passTo(27);
