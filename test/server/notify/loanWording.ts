@@ -14,7 +14,7 @@ const outlookOf = (percent: number, key?: string): PriceOutlook => ({
   barePrice: priceOf(percent),
   falls: key === undefined ? [] : [{ key, cause: "Rent is overdue.", price: priceOf(percent) }],
 });
-const noticesOf = (debtAssets: bigint, outlook?: PriceOutlook, changed: Partial<Loan> = {}) => {
+const noticesOf = (debtAssets: bigint, outlook?: PriceOutlook | null, changed: Partial<Loan> = {}) => {
   const loan = { debtAssets, collateralShares: 1_000_000n, lltvWad: WAD / 2n, price: PRICE_SCALE, flaggedAt: 0n };
   return riskNotices(PLACE, { ...loan, ...changed }, outlook);
 };
