@@ -1,5 +1,6 @@
 import { ZeroAddress, isError } from "ethers";
 
+import type { Contracts } from "../../protocol/contracts.ts";
 import { counted } from "../../protocol/plural.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
 import type { Text } from "../figures.ts";
@@ -16,11 +17,10 @@ export async function coverWarnings(
   lotIds: readonly bigint[],
   holder: string = ZeroAddress,
 ): Promise<Text[]> {
-  // A program can create facilities without bonds, and then names the zero address for them.
-  if ((await context.contracts.bonds.getAddress()) === ZeroAddress) return [];
-  const counts = await Promise.all(
-    lotIds.map(async (lotId) => Number(await context.contracts.bonds.coverCount(lotId))),
-  );
+  // A program whose facilities have no bonds can leave them out, or name the zero address.
+  const { bonds } = context.contracts as Partial<Contracts>;
+  if (bonds === undefined || (await bonds.getAddress()) === ZeroAddress) return [];
+  const counts = await Promise.all(lotIds.map(async (lotId) => Number(await bonds.coverCount(lotId))));
   const warnings: Text[] = [];
   for (const [place, lotId] of lotIds.entries()) {
     const count = counts[place]!;
