@@ -70,14 +70,26 @@ export interface Call {
   readonly data: string;
 }
 
-/** A transaction that is known when the plan is made. */
-export interface CallStep extends Call {
+/** What the portal's dialog says of a step besides its label. The command line prints only the label. */
+export interface StepNotes {
+  /** A short sentence under the label, such as "They move from your wallet to the market." */
+  readonly about?: Text;
+  /** Where the account stands if the action stops after this step, such as "Your shares are pledged, without debt." */
+  readonly leaves?: Text;
+  /** The call that reverses this step. It is offered if the action stops here. */
+  readonly undo?: Call & { readonly label: Text };
+}
+
+/** A transaction that is known when the plan is made. Such steps in a row are one prompt in a wallet with batches. */
+export interface CallStep extends Call, StepNotes {
   readonly label: Text;
 }
 
 /** A step that needs a signature, or the receipts of earlier steps. A dry run leaves it out. */
-export interface LateStep {
+export interface LateStep extends StepNotes {
   readonly label: Text;
+  /** What the wallet is asked for, if that is not a transaction. */
+  readonly asks?: "signature" | "nothing";
   /** The command that does this step and all later ones, once a multisig has executed the calls before it. */
   readonly command?: string;
   /** What a person does in the portal instead, if the step cannot be saved because it needs receipts or sends a file. */
@@ -105,6 +117,13 @@ export interface Plan {
   /** In the order in which they are carried out. */
   readonly steps: readonly Step[];
   readonly effects: readonly Effect[];
+  /** The heading of the portal's dialog, such as "Borrow 3,500.00 tUSD". By default it is the action's title. */
+  readonly heading?: Text;
+  /**
+   * The sentence with which the dialog ends, such as "You offered lot 7 as collateral." It may state only what the calls
+   * fix. Without it, the dialog says what the receipts show to have left and entered the wallet.
+   */
+  readonly done?: Text;
   /** Facts that a person should know before agreeing. */
   readonly warnings?: readonly Text[];
   /** Says how the price is far from the value. Nothing is signed or sent until the person has accepted this too. */

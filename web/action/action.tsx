@@ -43,6 +43,10 @@ export interface Plan {
   /** The effects as lines of text, which are stored with a saved action. */
   summary?: readonly Label[];
   steps: readonly ActionStep[];
+  /** The dialog's heading, with the amount. By default it is the action's title. */
+  heading?: Label | undefined;
+  /** The sentence with which the dialog ends, unless the plan has an `ending`. */
+  done?: Label | undefined;
   /** Facts that the visitor should know before confirming. */
   warnings?: readonly Label[];
   /** Says how the price is far from the value. The visitor must accept it before confirming. */
@@ -53,7 +57,7 @@ export interface Plan {
   explain?: (error: unknown) => Promise<never>;
   /** Called after the last step, unless the steps were saved. */
   finish?: ((receipts: readonly TransactionReceipt[]) => Promise<void>) | undefined;
-  /** What the dialog shows when the action is done, with a heading. By default it says what the wallet paid and got. */
+  /** An ending of the plan's own: an `h2` with its sentence, a timeline of `Moment`s, cautions, and then `Onward`. */
   ending?: ((receipts: readonly TransactionReceipt[]) => ReactNode) | undefined;
 }
 

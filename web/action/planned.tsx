@@ -48,6 +48,8 @@ export function planned(
       const plan = await tryPlan(context, untried);
       return {
         steps: plan.steps,
+        heading: plan.heading,
+        done: plan.done,
         summary: plan.effects.map((effect) => ({ en: lineOf(effect, "en"), ja: lineOf(effect, "ja") })),
         explain: (error) => throwExplained(context, plan, error),
         warnings: plan.warnings ?? [],

@@ -1,6 +1,6 @@
 import { AbiCoder, hexlify, randomBytes, VoidSigner, type Signer } from "ethers";
 
-import type { Call, LateStep, PortalApi } from "../../server/actions/action.ts";
+import type { Call, CallStep, LateStep, PortalApi } from "../../server/actions/action.ts";
 import type { Text } from "../../server/actions/figures.ts";
 import { signingRequestOf, type SigningRequest } from "../../server/protocol/safe.ts";
 
@@ -12,7 +12,7 @@ import { signingRequestOf, type SigningRequest } from "../../server/protocol/saf
 export type Label = string | Text;
 
 /** A step of a plan in the portal. */
-export type ActionStep = { readonly label: Label } & (Call | Omit<LateStep, "label">);
+export type ActionStep = { readonly label: Label } & (Omit<CallStep, "label"> | Omit<LateStep, "label">);
 
 /** Calls that the account executes together, in this order. */
 export interface DeferredCalls {

@@ -1,11 +1,12 @@
 import { Button, Group } from "@mantine/core";
-import { useId, type ReactNode } from "react";
+import { useId } from "react";
 import { Link } from "wouter";
 import type { Traded } from "../../../../server/actions/traded.ts";
 import { priceWad } from "../../../../server/model/book.ts";
 import { paymentsOf, returnsOf } from "../../../../server/model/buying.ts";
 import { sum } from "../../../../server/model/waterfall.ts";
 import type { EquityOutcomes } from "../../../../server/schemas/outcomes.ts";
+import { Moment } from "../../../action/Moment.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { priceText } from "../../../format.ts";
 import { useOwn } from "../../../own.ts";
@@ -80,19 +81,5 @@ export function Ending({ facts, of, side, outcomes, traded }: Trade & { traded: 
         )}
       </Group>
     </>
-  );
-}
-
-function Moment({ when, what, children }: { when: string; what: string; children?: ReactNode }) {
-  return (
-    <li>
-      <div>
-        <b>{when}</b>
-        <small>{what}</small>
-      </div>
-      <b className="figure small" style={{ flex: "none" }}>
-        {children}
-      </b>
-    </li>
   );
 }
