@@ -16,6 +16,7 @@ import {
   MAX_NODE_SEARCH_COUNT,
 } from "../../server/protocol/safe.ts";
 import { transactionAt } from "../../server/protocol/history.ts";
+import { minedReceipt } from "../../server/protocol/mined.ts";
 import { isSignedBy } from "../../server/protocol/signedBy.ts";
 import { asContractsTake } from "../../server/protocol/telemetry/signature.ts";
 import { withSignature, type DeferredCalls, type DeferredSignature } from "./deferred.ts";
@@ -91,8 +92,8 @@ async function minedOf(
   hash: string,
   executions: readonly Log[],
 ): Promise<Mined | undefined> {
-  const [sent, receipt] = await Promise.all([provider.getTransaction(hash), provider.getTransactionReceipt(hash)]);
-  if (sent !== null && receipt !== null) return { sent, receipt };
+  const [sent, receipt] = await Promise.all([provider.getTransaction(hash), minedReceipt(provider, hash)]);
+  if (sent !== null && receipt !== undefined) return { sent, receipt };
   const logs = executions.filter((log) => log.transactionHash === hash);
   const old = logs[0] && (await transactionAt(provider, logs[0]));
   // A transaction that reverted has no events.

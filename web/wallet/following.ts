@@ -1,4 +1,5 @@
 import type { Provider, TransactionReceipt, TransactionResponse } from "ethers";
+import { inclusionOf, isNonceMined } from "../../server/protocol/mined.ts";
 import { hasInnerFailure, isContractCode } from "../../server/protocol/safe.ts";
 import { FailedAction } from "./chain.ts";
 import { walletFaultOf } from "./walletFault.ts";
@@ -66,8 +67,8 @@ function lookFor(
   let known: TransactionResponse | undefined;
   let nextBlock: number | undefined;
   return async () => {
-    const receipt = await provider.getTransactionReceipt(sent.hash);
-    if (receipt !== null) return receipt;
+    const { receipt } = await inclusionOf(provider, sent.hash);
+    if (receipt !== undefined) return receipt;
     // A contract wallet has no transaction to show while its owners sign.
     if (await isContract()) return undefined;
     known ??= (await provider.getTransaction(sent.hash)) ?? undefined;
@@ -76,7 +77,7 @@ function lookFor(
 
     const asked = known ?? sent;
     const head = await provider.getBlockNumber();
-    const isWaiting = (await provider.getTransactionCount(sent.from)) <= asked.nonce;
+    const isWaiting = !(await isNonceMined(provider, sent.from, asked.nonce, head));
     if (nextBlock === undefined || isWaiting) nextBlock = Math.max(0, head - LATE_BLOCKS);
     if (isWaiting) return undefined;
     for (; nextBlock <= head; nextBlock++) {
@@ -84,8 +85,8 @@ function lookFor(
       if (block === null) return undefined;
       const found = block.prefetchedTransactions.find((other) => isSuccessor(asked, known?.nonce, other));
       if (found === undefined) continue;
-      const outcome = await provider.getTransactionReceipt(found.hash);
-      if (outcome === null) return undefined;
+      const { receipt: outcome } = await inclusionOf(provider, found.hash);
+      if (outcome === undefined) return undefined;
       if (isSame(asked, found)) return outcome;
       const facts = { hash: sent.hash, replacedBy: found.hash };
       throw new FailedAction(isCancelling(found) ? "Transaction_Cancelled" : "Transaction_Replaced", facts);
