@@ -23,9 +23,9 @@ import {
 } from "./events.ts";
 import type { EventArgs } from "./eventFields.ts";
 import { MAX_FILTER_COUNT } from "./filterParts.ts";
-import { mayHaveLogs, newCountOf, bloomShowsLogs, type RpcHeader, type RpcLog } from "./logs.ts";
+import { blockCountIn, mayHaveLogs, newCountOf, bloomShowsLogs, type RpcHeader, type RpcLog } from "./logs.ts";
 import { pagesOf } from "../base/pages.ts";
-import { isLocalChain } from "./pace.ts";
+import { SHORT_EVERY_MS, isLocalChain } from "./pace.ts";
 import type { Db } from "../store/db.ts";
 import { markOf, setMark } from "../store/queries.ts";
 import type { Store } from "../store/store.ts";
@@ -53,8 +53,8 @@ export interface Follower {
    */
   catchUp(): Promise<void>;
   /**
-   * Reads new blocks for a caller that comes again after this time. If many blocks come between two turns, it leaves those
-   * of the last minute for the next one: together and later, they take far fewer requests.
+   * Reads new blocks for a caller that comes again after this time. If that is long and many blocks come in it, it leaves
+   * the newest for the next turn: together and later, they take far fewer requests.
    */
   turn(everyMs: number): Promise<void>;
   /**
@@ -273,19 +273,15 @@ export function startFollower(options: FollowOptions): Follower {
   /** Young blocks that were read in ranges, and the time from which they are read again. */
   let again: { readonly from: bigint; readonly to: bigint; readonly dueAt: bigint } | undefined;
 
-  /** The block that is some minutes older than the newest one. */
-  const blockBefore = (target: Header, minutes: number, since: BlockRow): bigint => {
-    const blockSec = Number(target.time - since.time) / Number(target.number - since.number);
-    return target.number - BigInt(minutes * newCountOf(blockSec));
-  };
+  /** The newest block that is old enough to be read again. */
+  const agedBlock = (target: Header, since: BlockRow): bigint =>
+    target.number - BigInt(blockCountIn(60 * AGAIN_MINUTES, blockSecOf(since, target)));
 
   /** Notes the blocks of a range that have to be read again. The newest ones were read by their hash, which is enough. */
   const noteRange = (before: BlockRow, last: BlockRow, target: Header): void => {
     if (canShrink || target.number <= before.number) return;
-    const [oldest, newest] = [AGAIN_MINUTES, 1].map((minutes) => blockBefore(target, minutes, before)) as [
-      bigint,
-      bigint,
-    ];
+    const oldest = agedBlock(target, before);
+    const newest = target.number - BigInt(newCountOf(blockSecOf(before, target)));
     const from = before.number < oldest ? oldest : before.number + 1n;
     const to = last.number < newest ? last.number : newest;
     const dueAt = again?.dueAt ?? target.time + BigInt(60 * AGAIN_MINUTES);
@@ -298,7 +294,7 @@ export function startFollower(options: FollowOptions): Follower {
    */
   const reread = async (target: Header, before: BlockRow): Promise<void> => {
     if (again === undefined || target.time < again.dueAt || target.number <= before.number) return;
-    const oldest = blockBefore(target, AGAIN_MINUTES, before);
+    const oldest = agedBlock(target, before);
     const to = again.to < oldest ? again.to : oldest;
     if (to < again.from) return;
     const missing = await firstMissing(store.db, await eventsOf(await watchedNow(), { from: again.from, to }));
@@ -329,9 +325,9 @@ export function startFollower(options: FollowOptions): Follower {
 
   /** How many of the newest blocks a turn leaves for later, if the chain makes many blocks between two turns. */
   const leftCount = (head: BlockRow, target: Header, everyMs: number): bigint => {
-    const count = Number(target.number - head.number);
-    const blockSec = Number(target.time - head.time) / count;
-    const isMany = count > FEW_COUNT && everyMs > FEW_COUNT * blockSec * 1_000;
+    const blockSec = blockSecOf(head, target);
+    const isLong = everyMs > Math.max(SHORT_EVERY_MS, FEW_COUNT * blockSec * 1_000);
+    const isMany = target.number - head.number > FEW_COUNT && isLong;
     return isMany && !isLocalChain(chainId) ? BigInt(newCountOf(blockSec) + MARGIN_COUNT) : 0n;
   };
 
@@ -495,6 +491,10 @@ interface Place {
   readonly from: bigint;
   readonly to: bigint;
   readonly hash?: Hex;
+}
+
+function blockSecOf(from: BlockRow, to: BlockRow): number {
+  return Number(to.time - from.time) / Number(to.number - from.number);
 }
 
 function lateNode(block: bigint): Failure {

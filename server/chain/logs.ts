@@ -88,7 +88,10 @@ export interface LogReader {
 /** Blocks younger than this count as new. A node that lags further is assumed to be out of service. */
 const NEW_SEC = 60;
 const LEAST_NEW_COUNT = 4;
-const MOST_NEW_COUNT = 240;
+/** The follower may leave the new blocks for its next turn, and calls at its own head need one of a node's 128 states. */
+const MOST_NEW_COUNT = 64;
+/** Blocks have their time in whole seconds, so a few of them can seem to have no interval. */
+const LEAST_BLOCK_SEC = 0.1;
 /** The number of blocks over which the block interval is measured. */
 const MEASURED_COUNT = 1_000n;
 /** The newest block is asked for again after this time. */
@@ -301,8 +304,12 @@ export function openLogs({ ask, startBlock = 0, isLocal = false }: LogOptions): 
 
 /** How many of the newest blocks are new, if they come at this interval. */
 export function newCountOf(blockSec: number): number {
-  const count = Math.ceil(NEW_SEC / Math.max(blockSec, NEW_SEC / MOST_NEW_COUNT));
-  return Math.max(LEAST_NEW_COUNT, count);
+  return Math.min(Math.max(LEAST_NEW_COUNT, blockCountIn(NEW_SEC, blockSec)), MOST_NEW_COUNT);
+}
+
+/** How many blocks come in a time. */
+export function blockCountIn(seconds: number, blockSec: number): number {
+  return Math.ceil(seconds / Math.max(blockSec, LEAST_BLOCK_SEC));
 }
 
 /** Whether a block may have such logs. Some chains leave the filter in their headers empty. */

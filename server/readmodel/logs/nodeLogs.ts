@@ -32,7 +32,7 @@ export async function nodeLogs(provider: NodeProvider, search: Search, newest: R
     spend(calls.length + (SEARCH_WEIGHT - 1) * searches.length);
     return await askNode(calls, isWhole);
   };
-  // As on a local chain, only the newest few blocks are read one by one. A whole minute can have 240.
+  // As on a local chain, only the newest few blocks are read one by one. A whole minute can have 64.
   const reader = openLogs({ ask, isLocal: true });
   reader.see(newest);
   return await reader.read(request);

@@ -149,4 +149,15 @@ describe("how often the chain is asked", () => {
     expect(await followMs(undefined)).to.equal(12_000);
     expect(await followMs(12, undefined, 31_337)).to.equal(1_000);
   });
+
+  it("is short where the blocks of the usual interval would outrun the node's states", async () => {
+    const followMs = async (blockSec: number, stateCount: number) => {
+      const getBalance = (_: string, tag: number) =>
+        5_000 - tag < stateCount ? Promise.resolve(0n) : Promise.reject(new Error("missing trie node"));
+      return (await paceOf({ ...providerOf(blockSec), getBalance }, 1, undefined)).followMs;
+    };
+    expect(await followMs(0.2, 128)).to.equal(5_000);
+    expect(await followMs(0.2, Infinity)).to.equal(30_000);
+    expect(await followMs(2, 128)).to.equal(30_000);
+  });
 });
