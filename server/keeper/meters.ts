@@ -5,7 +5,7 @@ import { absenceCause, windowCause } from "../chain/paymentWait.ts";
 import { answerOr, answerOrRefusal, explainRevert, send, type Contracts } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { filingCall, type Filing } from "../protocol/telemetry/report.ts";
-import { EPOCH_SEC } from "../protocol/units.ts";
+import { DAY_SEC, EPOCH_SEC } from "../protocol/units.ts";
 import type { RentCause } from "../protocol/waits.ts";
 import type { Act, Turn } from "./action.ts";
 
@@ -14,8 +14,8 @@ export interface Recorder {
   filingOf(epoch: bigint): Promise<Filing>;
   /** Records a lot's meters at these times, in turn. Returns the cause if one is not on-chain yet, or not Final yet. */
   record(lotId: bigint, timesAt: readonly bigint[], turn: Turn): Promise<RentCause | undefined>;
-  /** Whether the meters at a time are on-chain, Final and not halted. */
-  isFinal(at: bigint, nowAt: bigint): Promise<boolean>;
+  /** The newest midnight whose meters are Final, if it is at most so old. */
+  newestDayAt(nowAt: bigint, maxAgeSec: bigint): Promise<bigint | undefined>;
   /** Records the Final meters of several lots at one time, in one transaction. */
   recordAll(lotIds: readonly bigint[], at: bigint, turn: Turn): Promise<void>;
   /**
@@ -87,14 +87,25 @@ export function openRecorder({ registry, telemetry }: Contracts): Recorder {
     return undefined;
   };
 
+  /** Whether the meters at a time are on-chain, Final and not halted. */
+  const isFinal = async (at: bigint, nowAt: bigint): Promise<boolean> => {
+    const epoch = at / EPOCH_SEC - 1n;
+    const [lastEpoch, haltedEpoch] = await Promise.all([telemetry.lastEpoch(), telemetry.haltedFromEpoch()]);
+    if (epoch > lastEpoch || (haltedEpoch !== 0n && epoch >= haltedEpoch)) return false;
+    return (await windowCause(telemetry, epoch, (await filingOf(epoch)).submittedAt, nowAt)) === undefined;
+  };
+
   return {
     filingOf,
     record,
-    async isFinal(at, nowAt) {
-      const epoch = at / EPOCH_SEC - 1n;
-      const [lastEpoch, haltedEpoch] = await Promise.all([telemetry.lastEpoch(), telemetry.haltedFromEpoch()]);
-      if (epoch > lastEpoch || (haltedEpoch !== 0n && epoch >= haltedEpoch)) return false;
-      return (await windowCause(telemetry, epoch, (await filingOf(epoch)).submittedAt, nowAt)) === undefined;
+    async newestDayAt(nowAt, maxAgeSec) {
+      const [challengeSec, startEpoch] = await Promise.all([telemetry.challengeSec(), telemetry.startEpoch()]);
+      const endedAt = nowAt - challengeSec;
+      for (let dayAt = endedAt - (endedAt % DAY_SEC); nowAt <= dayAt + maxAgeSec; dayAt -= DAY_SEC) {
+        if (dayAt <= startEpoch * EPOCH_SEC) return undefined;
+        if (await isFinal(dayAt, nowAt)) return dayAt;
+      }
+      return undefined;
     },
     async recordAll(lotIds, at, { act }) {
       const epoch = at / EPOCH_SEC - 1n;

@@ -1,6 +1,6 @@
 import { answerOrRefusal, send, type Contracts } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
-import { DAY_SEC, EPOCH_SEC } from "../protocol/units.ts";
+import { DAY_SEC } from "../protocol/units.ts";
 import { causeOf } from "../protocol/waits.ts";
 import type { Turn } from "./action.ts";
 import type { Recorder } from "./meters.ts";
@@ -20,17 +20,6 @@ export type Observe = (facility: string, lotIds: readonly bigint[], turn: Turn) 
 
 export function observer(contracts: Contracts, recorder: Recorder): Observe {
   const { telemetry, valuation } = contracts;
-
-  /** The newest midnight whose meters are Final, if the valuation still takes it. */
-  const newestDayAt = async (nowAt: bigint): Promise<bigint | undefined> => {
-    const [challengeSec, startEpoch] = await Promise.all([telemetry.challengeSec(), telemetry.startEpoch()]);
-    const endedAt = nowAt - challengeSec;
-    for (let dayAt = endedAt - (endedAt % DAY_SEC); nowAt <= dayAt + RECENT_SEC; dayAt -= DAY_SEC) {
-      if (dayAt <= startEpoch * EPOCH_SEC) return undefined;
-      if (await recorder.isFinal(dayAt, nowAt)) return dayAt;
-    }
-    return undefined;
-  };
 
   /** A lot that was pledged just now may not be in a report yet. Observed then, it would count as dead for a day. */
   const isAwaited = async (address: string, lotId: bigint, dayAt: bigint): Promise<boolean> => {
@@ -54,7 +43,7 @@ export function observer(contracts: Contracts, recorder: Recorder): Observe {
   };
 
   return async (address, lotIds, turn) => {
-    const dayAt = await newestDayAt(turn.nowAt);
+    const dayAt = await recorder.newestDayAt(turn.nowAt, RECENT_SEC);
     if (dayAt === undefined) return false;
     const areDue = await Promise.all(
       lotIds.map(
