@@ -50,6 +50,7 @@ const CI_PATHS = [
   "test/contracts/facility/waterfall-lists.ts",
   "test/contracts/governance/roles.ts",
   "test/contracts/lease/steps.ts",
+  "test/contracts/telemetry/feed-gas.ts",
   "test/contracts/telemetry/gas.ts",
   "test/contracts/valuation/hundred.ts",
   "test/contracts/valuation/lasting.ts",

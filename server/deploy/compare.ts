@@ -22,6 +22,7 @@ import type { SystemContract } from "../protocol/systemContracts.ts";
 import { HOLDER_CATEGORIES, type HolderCategory } from "../schemas/credentials.ts";
 import type { Builder, Creation } from "./builder.ts";
 import { linksOf, placeContracts, placeVault, placeVersion } from "./deploy.ts";
+import { adapterName, placeAdapter, placeFeed } from "./feed.ts";
 
 // Compares the code of deployed contracts with the build. The node runs the constructor of each contract once more, in a
 // call at the contract's own address, and returns the code that the constructor gives. That code has the libraries and
@@ -212,9 +213,14 @@ function createdBy({ name: creatorName, address: creator, creation }: Placed): P
   });
 }
 
-/** The price feeds of classes and of the compute index. */
-async function feedsOf(contracts: Contracts, { addresses, facilities, indexFeeds }: Deployment): Promise<Placed[]> {
+/** The telemetry feed with its adapters, and the price feeds of classes and of the compute index. */
+async function feedsOf(contracts: Contracts, deployment: Deployment): Promise<Placed[]> {
+  const { addresses, facilities, indexFeeds, figureFeeds = [] } = deployment;
   const feeds: Placed[] = [];
+  const { lotFeed = ZeroAddress } = addresses;
+  if (lotFeed !== ZeroAddress) await placeFeed(listingBuilder(feeds, ZeroAddress, { lotFeed }), addresses.telemetry);
+  for (const one of figureFeeds)
+    await placeAdapter(listingBuilder(feeds, ZeroAddress, { [adapterName(one)]: one.address }), lotFeed, one);
   for (const [index, { address: facility, prices }] of facilities.entries())
     for (const [classIndex, address] of prices.entries()) {
       const sequencer = await answerOr(contracts.classPrice(address).sequencer(), ZeroAddress);

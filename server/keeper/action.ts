@@ -18,7 +18,7 @@ type Verb =
 
 /** One thing the keeper did. */
 export interface KeeperAction {
-  readonly verb: Verb | MarketVerb | BondVerb | DueCall["verb"] | "fix" | "convert" | "declareSilence";
+  readonly verb: Verb | MarketVerb | BondVerb | DueCall["verb"] | "fix" | "convert" | "declareSilence" | "update";
   readonly subject: string;
 }
 

@@ -27,6 +27,7 @@ import { keepVault, marketKeeper } from "./capital.ts";
 import { DAY_ERRAND_COUNT } from "./compute/errands.ts";
 import { computeKeeper } from "./compute/market.ts";
 import { currencyKeeper } from "./currencies.ts";
+import { feedKeeper } from "./feed.ts";
 import { leaseKeeper, type UnsettledPeriod } from "./leases/lease.ts";
 import { otherLeasesKeeper } from "./leases/others.ts";
 import { leaseRoll, type Roll } from "./leases/roll.ts";
@@ -45,6 +46,7 @@ const DUST_PARTS = 10n;
 /**
  * Does what anyone may do and somebody must: records Final meters, settles leases, sold hours and power, collects
  * the income, runs payment dates, observes the lots' meters, and appraises the lots again before their value expires.
+ * Last, it updates the telemetry feed.
  */
 export interface Keeper {
   /** Does all that is due at a chain time. Returns what it did and what has to wait. A second run does nothing. */
@@ -66,6 +68,8 @@ export interface KeeperOptions {
    * refunds, and serving leases that concern no facility.
    */
   readonly dayErrandCount?: number;
+  /** The only lots whose days it stores in the telemetry feed. By default it stores those of all reported lots. */
+  readonly feedLotIds?: readonly bigint[] | undefined;
   /**
    * Called if a contract refuses something of one lease, facility, class or borrower; the others still get their turn.
    * Without it, the error ends the turn.
@@ -92,6 +96,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
   const keepValue = valueKeeper(contracts, recorder, vaultsOf(deployment));
   const keepPower = powerKeeper(contracts, recorder, dustAssets);
   const keepBonds = bondsKeeper(contracts, deployment, dustAssets);
+  const keepFeed = feedKeeper(contracts, recorder, options.feedLotIds);
 
   const older = new Map<string, boolean>();
   const isOlderFacility = async (address: string): Promise<boolean> => {
@@ -260,6 +265,7 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         await isolate("markets", () => keepMarkets(turn));
       }
       await keepOtherLeases(roll, turn);
+      await isolate("telemetry feed", () => keepFeed(turn));
       return { actions, waiting: [...waiting.values()] };
     },
   };

@@ -71,6 +71,7 @@ async function deployOn(
     oracles: oracles.map(({ address }) => address),
     startEpoch: BigInt(Math.floor(timestamp / HOUR_SEC)),
     guarded: true,
+    hasFeed: false,
   });
   return {
     id: randomUUID(),

@@ -13,6 +13,7 @@ import type { AdaptiveRate } from "../../types/credit/AdaptiveRate.ts";
 import { AdaptiveRate__factory } from "../../types/factories/credit/AdaptiveRate__factory.ts";
 import { ClassToken__factory } from "../../types/factories/facility/ClassToken__factory.ts";
 import { Facility__factory } from "../../types/factories/facility/Facility__factory.ts";
+import { LotFeed__factory } from "../../types/factories/telemetry/LotFeed__factory.ts";
 import { ClassPrice__factory } from "../../types/factories/valuation/ClassPrice__factory.ts";
 import type { Addresses } from "./deployment.ts";
 import { nodeErrorOf } from "./nodeError.ts";
@@ -25,12 +26,13 @@ import {
 } from "./systemContracts.ts";
 import { gasLimitOn } from "./gasLimit.ts";
 
-/** The contracts of a system, and those that facilities bring along. */
+/** The contracts of a system, those that facilities bring along, and the telemetry feed. */
 const FACTORIES = {
   ...SYSTEM_FACTORIES,
   facility: Facility__factory,
   classToken: ClassToken__factory,
   classPrice: ClassPrice__factory,
+  lotFeed: LotFeed__factory,
 } as const;
 
 type Factories = typeof FACTORIES;
@@ -66,6 +68,7 @@ export function contractsAt(addresses: Addresses, runner: ContractRunner) {
     classToken: (address: string) => connect("classToken", address),
     rateModel: (address: string) => new Contract(address, RATE_MODEL, runner) as unknown as AdaptiveRate,
     classPrice: (address: string) => connect("classPrice", address),
+    ...(addresses.lotFeed !== undefined && { lotFeed: connect("lotFeed", addresses.lotFeed) }),
   };
 }
 

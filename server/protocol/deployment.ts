@@ -4,6 +4,7 @@ import { Compile } from "typebox/compile";
 import { ruleOf } from "./files/firstFault.ts";
 import { Refusal } from "./refusal.ts";
 import { SYSTEM_CONTRACTS, isOptional, type OptionalContract, type RequiredContract } from "./systemContracts.ts";
+import { DAY_HOUR_COUNT, FEED_FIGURES } from "./telemetry/feed.ts";
 
 const Address = Type.String({ pattern: "^0x[0-9a-fA-F]{40}$" });
 const OptionalAddress = Type.Optional(Address);
@@ -15,6 +16,8 @@ const AddressesSchema = Type.Object(
   {
     asset: Address,
     rateModel: Address,
+    /** The telemetry feed. Nothing in the system reads it, so its events are not followed. */
+    lotFeed: OptionalAddress,
     ...(Object.fromEntries(
       SYSTEM_CONTRACTS.map((name) => [name, isOptional(name) ? OptionalAddress : Address]),
     ) as SystemAddresses),
@@ -31,6 +34,18 @@ const MarketSchema = Type.Object(
     oracle: Address,
     irm: Address,
     lltv: Type.String({ pattern: "^[0-9]+$" }),
+  },
+  strict,
+);
+
+/** One figure of one lot's telemetry as a Chainlink feed. */
+const FigureFeedSchema = Type.Object(
+  {
+    lotId: Type.String({ pattern: "^[0-9]+$" }),
+    figure: Type.Enum(FEED_FIGURES),
+    /** It gives no day with fewer observed hours. */
+    minHourCount: Type.Integer({ minimum: 1, maximum: DAY_HOUR_COUNT }),
+    address: Address,
   },
   strict,
 );
@@ -57,6 +72,7 @@ export const PublicDeploymentSchema = Type.Object(
     ),
     /** The compute index of each model as a Chainlink feed. */
     indexFeeds: Type.Array(Type.Object({ model: Type.String(), address: Address }, strict)),
+    figureFeeds: Type.Optional(Type.Array(FigureFeedSchema)),
     /** The contracts that `addresses.faults` named before, the oldest first. Each was replaced in `untilBlock`. */
     replacedFaults: Type.Optional(
       Type.Array(Type.Object({ address: Address, untilBlock: Type.Integer({ minimum: 1 }) }, strict)),
@@ -104,6 +120,7 @@ const DeploymentSchema = Type.Object(
 );
 
 export type Addresses = Type.Static<typeof AddressesSchema>;
+export type FigureFeedPlace = Type.Static<typeof FigureFeedSchema>;
 export type PublicDeployment = Type.Static<typeof PublicDeploymentSchema>;
 export type Deployment = Type.Static<typeof DeploymentSchema>;
 

@@ -2,6 +2,7 @@ import { Transaction, ZeroAddress } from "ethers";
 
 import type { Builder } from "../../deploy/builder.ts";
 import { placeContracts, type SystemOptions } from "../../deploy/deploy.ts";
+import { placeFeed } from "../../deploy/feed.ts";
 import type { Addresses } from "../../protocol/deployment.ts";
 import type { StepState } from "./state.ts";
 
@@ -13,7 +14,11 @@ export async function readBuild(
   state: StepState,
   options: SystemOptions,
 ): Promise<{ addresses: Addresses; isOtherBuild: boolean }> {
-  const { result, isOtherBuild } = await readSteps(state, (reader) => placeContracts(reader, options));
+  const { result, isOtherBuild } = await readSteps(state, async (reader): Promise<Addresses> => {
+    const addresses = await placeContracts(reader, options);
+    const lotFeed = await placeFeed(reader, addresses.telemetry);
+    return lotFeed === ZeroAddress ? addresses : { ...addresses, lotFeed };
+  });
   const { currencies: _currencies, referenceRates: _rates, ...placed } = result;
   // The factory of a version that listed no dollar has created neither of the two.
   return { addresses: state.steps.some(({ name }) => name === "dollar") ? result : placed, isOtherBuild };

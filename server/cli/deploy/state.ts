@@ -20,13 +20,14 @@ const Count = Type.String({ pattern: "^[0-9]+$" });
 const StateSchema = Type.Object(
   {
     version: Type.Literal(1),
-    /** What is deployed: the system, a facility of it, new code for facilities, a vault, or a replacement of Faults. */
+    /** What is deployed: the system, a facility of it, new code for facilities, a vault, a replacement of Faults, or telemetry feeds. */
     purpose: Type.Union([
       Type.Literal("system"),
       Type.Literal("facility"),
       Type.Literal("version"),
       Type.Literal("vault"),
       Type.Literal("replacement"),
+      Type.Literal("feed"),
     ]),
     /** The id of the system's deployment. */
     deploymentId: Type.String({ pattern: "^[0-9a-f-]{36}$" }),

@@ -14,12 +14,14 @@ import { turnRunner } from "../../chain/turnRunner.ts";
 import { contractsAt } from "../../protocol/contracts.ts";
 import { isAlert, waitText } from "../../protocol/waits.ts";
 import { wholeOption } from "../commandContext.ts";
+import { lotsIn } from "../deploy/flags.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { configWith, deploymentOf, repeating, required, settingsHelp } from "../service.ts";
 
 interface Options {
   readonly every: bigint;
   readonly errands: bigint;
+  readonly feedLots?: readonly bigint[];
   readonly covenants: boolean;
   readonly once?: boolean;
   readonly dryRun?: boolean;
@@ -39,6 +41,11 @@ export function keeperCommand(): Command {
         "daily limit for each of the compute market's order fills, order closures, GPU assignments and refunds, and for the calls of leases without a facility",
         BigInt(DAY_ERRAND_COUNT),
       ),
+    )
+    .option(
+      "--feed-lots <ids>",
+      "the only lots to update in the telemetry feed: comma-separated, or none; default: all reported lots",
+      lotsIn,
     )
     .option("--no-covenants", "leave raises, breaches, defaults of facilities, auctions and the close to others")
     .option("--once", "do what is due now, say what is still waiting, and exit")
@@ -77,6 +84,7 @@ async function run(options: Options): Promise<void> {
       isWarden: options.covenants,
       capital: key.address,
       dayErrandCount,
+      feedLotIds: options.feedLots,
       onFailure,
     });
     const print = (text: string, line: object) => {

@@ -5,6 +5,14 @@ const FETCH = "Fetch the file from another oracle, and tell the guardian if no c
 export const REPORTS = {
   "Telemetry_BackwardRange AuditStatements_BadEpochs":
     "The period ends before it starts. Give the earlier epoch first.",
+  Feed_NotMidnight: "A day of the feed ends at midnight, UTC. Give such a time in place of {dayAt}.",
+  Feed_DayPassed: "A later day than the one that ended at {dayAt} is final. Update the feed with the newest final day.",
+  Feed_NoRecentDay:
+    "The feed has no observed day of lot {lotId} from the last week. Wait until a day with reports is final, which takes a day after its end, and check that a keeper runs.",
+  Feed_NoEvidence:
+    "Lot {lotId} is retired, frozen or not attested, so the feed gives no figures. Have an auditor attest it, or choose another lot.",
+  Feed_Halted:
+    "Reports are halted from epoch {fromEpoch} on, so the feed gives no figures. Wait until governance has upheld them or rolled them back.",
   Telemetry_BadConfig:
     "The number of oracles does not fit the number f that may fail. Give 3f + 1 of them, from 4 to 256.",
   Telemetry_SignersUnsorted: "{signer} is out of order or repeated. List the oracles once each, by rising address.",
