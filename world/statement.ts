@@ -1,6 +1,7 @@
 import type { Contracts } from "../server/protocol/contracts.ts";
 import { FACILITY_STATES } from "../server/protocol/deal.ts";
 import type { Deployment } from "../server/protocol/deployment.ts";
+import { activeGpuHoursPerMWh } from "../server/protocol/telemetry/efficiency.ts";
 import { formatAssets } from "../server/protocol/units.ts";
 import { OPERATING_FEE_INDEX } from "./budget.ts";
 
@@ -127,10 +128,18 @@ export async function paymentReport(
   lines.push(`  debt service cover ${cover} · ${state} · trapped ${dollars(trappedAssets)}`);
   for (const { lotId } of deployment.identities) {
     const r = await contracts.telemetry.ratios(lotId, month.fromEpoch, month.toEpoch);
+    const [from, to] = await Promise.all([
+      contracts.telemetry.meterAt(lotId, month.fromEpoch),
+      contracts.telemetry.meterAt(lotId, month.toEpoch),
+    ]);
+    const efficiency = activeGpuHoursPerMWh({
+      smActiveGpuSec: to.smActiveGpuSec - from.smActiveGpuSec,
+      facilityEnergyWh: to.facilityEnergyWh - from.facilityEnergyWh,
+    });
     lines.push(
       `  lot ${lotId}: allocated ${percent(r.allocationBps)}, SM active ${percent(r.smActiveBps)}, PUE ` +
-        `${ratio(r.pueE4, 10_000n, 2)}, ${r.gpuHoursPerMWh} GPU-hours/MWh, carbon-free ${percent(r.cfeBps)}, ` +
-        `${r.gCO2ePerKWh} gCO2e/kWh, evidence class ${r.evidenceClassIndex}`,
+        `${ratio(r.pueE4, 10_000n, 2)}, compute hours per MWh ${efficiency ?? "not known"}, ` +
+        `carbon-free ${percent(r.cfeBps)}, ${r.gCO2ePerKWh} gCO2e/kWh, evidence class ${r.evidenceClassIndex}`,
     );
   }
   return [...lines, ...(await valueLines(contracts, place))];

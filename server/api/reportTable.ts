@@ -12,6 +12,7 @@ import { openWorkbook, type Cell } from "./tables/workbook.ts";
 
 // A monthly report as lines that people read: in whole tokens, percent and UTC. The CSV, the workbook and the PDF show
 // them.
+import { EFFICIENCY_NAME, efficiencyNote } from "../wording/efficiency.ts";
 
 /** One figure of a report. */
 export interface ReportLine {
@@ -155,6 +156,7 @@ function partName({ kind, subjectIndex }: ArrearsPart, { classes }: MonthlyRepor
 function meteredSection(telemetry: NonNullable<MonthlyReport["telemetry"]>): ReportSection {
   const percent = (item: string, bps: number) => ({ item, value: (bps / 100).toFixed(2), unit: "%" });
   const hours = (gpuSec: string) => String(BigInt(gpuSec) / 3600n);
+  const note = efficiencyNote(telemetry, "en");
   return {
     title: telemetry.isFinal ? "Meters" : "Meters (not all final)",
     lines: [
@@ -167,6 +169,8 @@ function meteredSection(telemetry: NonNullable<MonthlyReport["telemetry"]>): Rep
       { item: "PUE", value: (telemetry.pueE4 / 1e4).toFixed(3), unit: "" },
       percent("Carbon-free energy", telemetry.cfeBps),
       { item: "Carbon intensity", value: telemetry.gCO2ePerKWh, unit: "gCO2e/kWh" },
+      { item: EFFICIENCY_NAME.en, value: telemetry.activeGpuHoursPerMWh ?? "not known", unit: "" },
+      ...(note === undefined ? [] : [{ item: `${EFFICIENCY_NAME.en}: note`, value: note, unit: "" }]),
     ],
   };
 }

@@ -1,4 +1,6 @@
 import type { Deployment } from "../protocol/deployment.ts";
+import { monthOf } from "../protocol/calendar.ts";
+import { EPOCH_SEC } from "../protocol/units.ts";
 import type { Contracts } from "../protocol/contracts.ts";
 import type { BasisMethod, Portfolio } from "../schemas/money.ts";
 import type { PageAfter, PageBefore } from "./pages.ts";
@@ -28,6 +30,7 @@ import { releasePricesAt } from "./facility/releasePrices.ts";
 import { keptEquityOutcomes } from "./facility/outcomes.ts";
 import { servicingAt } from "./facility/servicing.ts";
 import { monthOfFacility, reportOf, reportsOf } from "./facility/reports.ts";
+import type { GapReader } from "./telemetry/metricGaps.ts";
 import { telemetryOf, type TelemetryRange } from "./telemetry/telemetry.ts";
 import { appraisedBefore, type PastPrices } from "./facility/appraisals.ts";
 import { lotValuesOf, observationsOf, seniorFeesOf } from "./facility/lotValues.ts";
@@ -43,6 +46,7 @@ export interface MoneyOptions {
   /** By currency. */
   readonly vaultPrices: ReadonlyMap<string, VaultPrices>;
   readonly contractsAfter: (block: Pick<BlockRow, "hash">) => Contracts;
+  readonly gapsUpTo: GapReader;
 }
 
 export type MoneySources = ReturnType<typeof moneySources>;
@@ -51,7 +55,8 @@ export type MoneySources = ReturnType<typeof moneySources>;
  * The queries on money: values, payment dates, holders, leases, invoices, reports, and the money of one account, for
  * the account itself. What is asked about a facility is undefined for an address that is no facility.
  */
-export function moneySources({ view, deployment, tokens, pastPrices, vaultPrices, contractsAfter }: MoneyOptions) {
+export function moneySources(options: MoneyOptions) {
+  const { view, deployment, tokens, pastPrices, vaultPrices, contractsAfter, gapsUpTo } = options;
   const { addresses } = deployment;
   const vaults = vaultsOf(deployment);
   let minCategory: number | undefined;
@@ -124,11 +129,13 @@ export function moneySources({ view, deployment, tokens, pastPrices, vaultPrices
       const found = await view((now) => appraisedBefore(now, address, page));
       return found && (await pastPrices.appraisals(address, found));
     },
-    facilityTelemetry: (address: string, range: TelemetryRange) =>
-      view(async (now) => {
+    async facilityTelemetry(address: string, range: TelemetryRange) {
+      const gaps = await gapsUpTo(range.toEpoch);
+      return await view(async (now) => {
         if ((await createdAt(now, address)) === undefined) return undefined;
-        return await telemetryOf(now, [...(await booksOf(now, address)).lotIds], range);
-      }),
+        return await telemetryOf(now, [...(await booksOf(now, address)).lotIds], range, gaps);
+      });
+    },
     energy: (address: string, month?: string) => view((now) => energyAt(now, address, month)),
     listing: (address: string) => view((now) => listingAt(now, tokens, address)),
     facilityPool: (address: string) => view((now) => poolAt(now, tokens, address)),
@@ -153,7 +160,8 @@ export function moneySources({ view, deployment, tokens, pastPrices, vaultPrices
 
     reports: (address: string) => view((now) => reportsOf(now, address)),
     async report(address: string, month: string) {
-      const facts = await view((now) => monthOfFacility(now, tokens, address, month));
+      const gaps = await gapsUpTo(monthOf(month).untilAt / EPOCH_SEC - 1n);
+      const facts = await view((now) => monthOfFacility(now, tokens, address, month, gaps));
       return facts && (await reportOf(facts, pastPrices));
     },
 

@@ -39,6 +39,7 @@ import { prospectusSources } from "./papers/prospectuses.ts";
 import { ALL, type PageAfter, type PageBefore } from "./pages.ts";
 import { powerSources } from "./power/sources.ts";
 import {
+  dailyMetersOf,
   gpuCountOf,
   lotsAfter,
   lotsWith,
@@ -49,6 +50,7 @@ import {
 } from "./registry/lots.ts";
 import { profilesAfter } from "./registry/profiles.ts";
 import { lastHourReader } from "./telemetry/lastHour.ts";
+import { gapReader } from "./telemetry/metricGaps.ts";
 import type { PlacedReport } from "./telemetry/proofs.ts";
 import { proveIn, type ProvenHour } from "./telemetry/provenHour.ts";
 import { sealedHostCounter } from "./telemetry/sealedHosts.ts";
@@ -142,16 +144,17 @@ export function readModel(options: ReadModelOptions) {
     return lots.map((lot) => (counts?.has(lot.lotId) ? { ...lot, sealedHostCount: counts.get(lot.lotId)! } : lot));
   };
 
+  const gapsUpTo = gapReader(view, options.files);
   const modulesIn = moduleReader(deployment, options.provider);
   const platform = platformSources({ ...options, view });
   const { takesSignature } = platform;
 
   return {
-    ...moneySources({ view, deployment, tokens, pastPrices, vaultPrices, contractsAfter }),
+    ...moneySources({ view, deployment, tokens, pastPrices, vaultPrices, contractsAfter, gapsUpTo }),
     ...platform,
     ...tradingSources(options),
     ...factSources({ ...options, takesSignature }),
-    ...operatorSources(options),
+    ...operatorSources({ ...options, gapsUpTo }),
     ...credentialSources(options),
     ...applicationSources(options),
     ...prospectusSources({ ...options, takesSignature }),
@@ -234,9 +237,13 @@ export function readModel(options: ReadModelOptions) {
     lots: async (page: PageAfter<bigint>, filter?: LotFilter) =>
       await withSealedHosts(await view((now) => lotsAfter(now, page, filter))),
     lot: async (lotId: bigint) => (await withSealedHosts(await view((now) => lotsWith(now, [String(lotId)]))))[0],
-    meters: (lotId: bigint, range: MeterRange) => view((now) => metersOf(now, lotId, range)),
+    async meters(lotId: bigint, range: MeterRange, step: "hour" | "day" = "hour") {
+      if (step === "hour") return await view((now) => metersOf(now, lotId, range));
+      const gaps = await gapsUpTo(range.toEpoch);
+      return await view((now) => dailyMetersOf(now, lotId, range, gaps));
+    },
     epochs: (page: PageBefore<bigint>) => view((now) => epochsBefore(now, page)),
-    lastHour: lastHourReader(view, withSealedHosts),
+    lastHour: lastHourReader(view, withSealedHosts, gapsUpTo),
 
     async epoch(epoch: bigint): Promise<EpochDetail | undefined> {
       const found = await view((now) => epochAt(now, epoch));

@@ -1,5 +1,6 @@
 import { Type, type Static, type TSchema } from "typebox";
 import { FILE_KINDS, type FileKind } from "../protocol/telemetry/publication.ts";
+import { AllocatedPerMWh, EfficiencySchema } from "./efficiency.ts";
 import type { FacilitySchema } from "./facilities.ts";
 import {
   strict,
@@ -51,7 +52,8 @@ export const BeforeQuerySchema = Type.Object({ limit, before: Type.Optional(U64)
 /** A page of facilities. */
 export const FacilitiesQuerySchema = Type.Object({ limit, after: Type.Optional(Address) }, strict);
 /** A page of epochs between `from` and `to`, both included. */
-export const MetersQuerySchema = Type.Object({ limit, from: U64, to: U64 }, strict);
+const step = Type.Unsafe<"hour" | "day">({ type: "string", pattern: "^(hour|day)$", default: "hour" });
+export const MetersQuerySchema = Type.Object({ limit, from: U64, to: U64, step }, strict);
 export const NoQuerySchema = Type.Object({}, strict);
 
 export const FacilityParamsSchema = Type.Object({ address: Address }, strict);
@@ -192,13 +194,13 @@ const MeterSchema = Type.Object(
   strict,
 );
 
-/** Ratios over what one epoch added to a meter; 0 if the denominator is 0. */
+/** Ratios over what one epoch or day added to a meter; 0 if the denominator is 0. */
 const RatiosSchema = Type.Object(
   {
     allocationBps: Bps,
     smActiveBps: Bps,
     pueE4: Count,
-    gpuHoursPerMWh: U64,
+    gpuHoursPerMWh: AllocatedPerMWh,
     cfeBps: Bps,
     gCO2ePerKWh: U64,
     coverageBps: Bps,
@@ -206,9 +208,30 @@ const RatiosSchema = Type.Object(
   strict,
 );
 
+const FiguresSchema = Type.Object(
+  {
+    observedHourCount: Type.Integer({
+      minimum: 0,
+      description: "hours that were not skipped, from the lot's first report on",
+    }),
+    availabilityBps: orNull(Bps),
+    allocationBps: orNull(Bps),
+    smActiveBps: orNull(Bps),
+    pueE4: orNull(Count),
+    gCO2ePerKWh: orNull(U64),
+    facilityEnergyWh: orNull(U64),
+    ...EfficiencySchema.properties,
+  },
+  {
+    ...strict,
+    description:
+      "the hour or day by the rules of LotFeed: a whole UTC day equals its `latest`, with null for an unknown figure",
+  },
+);
+
 /** A lot's cumulative meter at the end of an epoch. */
 export const LotMeterSchema = Type.Object(
-  { epoch: U64, state: oneOf(REPORT_STATES), meter: MeterSchema, ratios: RatiosSchema },
+  { epoch: U64, state: oneOf(REPORT_STATES), meter: MeterSchema, ratios: RatiosSchema, figures: FiguresSchema },
   strict,
 );
 

@@ -1,5 +1,6 @@
 import { Type, type Static } from "typebox";
 import { Address, Bps, Count, Hash, U64, UnixTime, oneOf, orNull, strict } from "../protocol/schemaTypes.ts";
+import { EfficiencySchema } from "./efficiency.ts";
 
 // The newest report for any number of lots, in an answer of bounded size.
 
@@ -12,6 +13,7 @@ const HourUseSchema = Type.Object(
     smActiveGpuSec: U64,
     gpuEnergyWh: U64,
     facilityEnergyWh: U64,
+    ...EfficiencySchema.properties,
   },
   strict,
 );

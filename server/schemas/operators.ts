@@ -15,6 +15,7 @@ import {
   strict,
 } from "../protocol/schemaTypes.ts";
 import { BASES } from "../protocol/telemetry/basis.ts";
+import { EfficiencySchema } from "./efficiency.ts";
 
 // The REST API's answers for operators: financing, waiting rent, maintenance, comparisons, and the names of hosts.
 
@@ -216,7 +217,12 @@ const ComparedLotSchema = Type.Object(
     allocationBps: Bps,
     smActiveBps: Bps,
     pueE4: Count,
-    whPerGpuHour: orNull(Type.String({ ...U64, description: "facility energy for each allocated GPU-hour" })),
+    whPerGpuHour: orNull(
+      Type.String({
+        ...U64,
+        description: "site energy for each allocated GPU-hour; a light load takes little, so it is no efficiency",
+      }),
+    ),
     gpuHourAssets: orNull(
       Type.String({
         ...Amount,
@@ -224,6 +230,7 @@ const ComparedLotSchema = Type.Object(
           "earnings for each installed GPU-hour: the newest invoice that ended in the span or the 31 days before it, and other income in the span",
       }),
     ),
+    ...EfficiencySchema.properties,
   },
   strict,
 );

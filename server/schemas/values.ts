@@ -12,6 +12,7 @@ import {
   UnixTime,
   Wad,
 } from "../protocol/schemaTypes.ts";
+import { AllocatedPerMWh, EfficiencySchema } from "./efficiency.ts";
 
 // The REST API's answers about the value of a facility and the telemetry of its lots.
 
@@ -216,7 +217,8 @@ export const FacilityTelemetrySchema = Type.Object(
     pueE4: Count,
     cfeBps: Bps,
     gCO2ePerKWh: U64,
-    gpuHoursPerMWh: U64,
+    gpuHoursPerMWh: AllocatedPerMWh,
+    ...EfficiencySchema.properties,
   },
   strict,
 );

@@ -28,9 +28,9 @@ const ENGLISH = {
   index: "Index",
   indexClause: (share: string, floor: string, cap: string, source: string) =>
     `${share} of the index at ${source}, at least ${floor} and at most ${cap} per GPU-hour`,
-  efficiency: "Efficiency",
+  efficiency: "Energy target",
   Pue: "PUE",
-  WhPerGpuHour: "Wh per GPU-hour",
+  WhPerGpuHour: "IT Wh per allocated GPU-hour",
   efficiencyClause: (metric: string, target: string, shared: string, price: string, most: string) =>
     `${metric} ${target}; ${shared} of the cost difference at ${price} per kWh is shared, at most ${most} of the rent`,
   due: "Time to pay",
@@ -82,9 +82,9 @@ export const TERM_WORDS: Record<"en" | "ja", typeof ENGLISH> = {
     index: "指数",
     indexClause: (share: string, floor: string, cap: string, source: string) =>
       `${source}の指数の${share}。GPU時間あたり下限${floor}、上限${cap}`,
-    efficiency: "効率",
+    efficiency: "電力量の目標",
     Pue: "PUE",
-    WhPerGpuHour: "GPU時間あたりWh",
+    WhPerGpuHour: "割当GPU時間あたりのIT電力量（Wh）",
     efficiencyClause: (metric: string, target: string, shared: string, price: string, most: string) =>
       `${metric} ${target}。1 kWhあたり${price}で計算した費用差額の${shared}を分担（賃料の${most}まで）`,
     due: "支払期限",

@@ -13,6 +13,8 @@ const LOT: LotUse = {
   smActiveGpuSec: "3600",
   gpuEnergyWh: "1000",
   facilityEnergyWh: "1600",
+  activeGpuHoursPerMWh: "625",
+  efficiencyBasis: { lotCount: 1, countedLotCount: 1, noEnergyCount: 0, noActivityCount: 0, sealedCount: 0 },
   isSealed: false,
   doubt: null,
 };
@@ -48,14 +50,23 @@ describe("the cells of the map of GPUs", () => {
   });
 
   it("charge a GPU its part of the site's energy", () => {
-    // Half an hour on 250 Wh, which are 400 Wh at the site: 0.5 / 0.0004.
+    // A quarter of an hour of compute on 250 Wh, which are 400 Wh at the site: 0.25 / 0.0004.
     const cell = cellOf({ energyEndMJ: "900000005", allocatedSec: "1800", smActiveMilliSec: "900000" });
-    expect(cell).to.include({ kind: "used", useBps: 5000, activityBps: 2500, energyWh: 250, perMWh: 1250 });
+    expect(cell).to.include({ kind: "used", useBps: 5000, activityBps: 2500, energyWh: 250, perMWh: 625 });
     expect(cellOf({ allocatedSec: "1800" }).perMWh).to.equal(undefined);
   });
 
+  it("score a GPU at 6 % of compute below one at 70 %, and one without the metric not at all", () => {
+    const at = (percent: number, energyWh: number, flagsBitmap = 0) => {
+      const hour = { smActiveMilliSec: String(percent * 36_000), energyEndMJ: String(energyWh * 3_600_000 + 5) };
+      return cellOf({ ...hour, allocatedSec: "3600", flagsBitmap }).perMWh;
+    };
+    expect([at(0, 100), at(6, 150), at(70, 500)]).to.deep.equal([0, 250, 875]);
+    expect([at(0, 100, FLAG_SM_UNKNOWN), at(70, 0)]).to.deep.equal([undefined, undefined]);
+  });
+
   it("do not look better because GPUs are silent", () => {
-    expect(lotCell(LOT)).to.include({ kind: "absent", useBps: 5000, activityBps: 2500, perMWh: 1250 });
+    expect(lotCell(LOT)).to.include({ kind: "absent", useBps: 5000, activityBps: 2500, perMWh: 625 });
     expect(measuresOf({ ...LOT, reportingCount: 0 })).to.deep.equal({});
   });
 

@@ -12,6 +12,7 @@ import { useDemo } from "../demo/useDemo.ts";
 import { dateText, percentText, timeText } from "../format.ts";
 import { useLanguage, useWords } from "../language.tsx";
 import { HOUR_SEC, isOverdue, measuresOf, MOST_GPU_COUNT } from "./cells.ts";
+import { EfficiencyFigure } from "./EfficiencyFigure.tsx";
 import { gpuWords } from "./gpuWords.ts";
 import { Racks } from "./Racks.tsx";
 import { useTexts } from "./Reading.tsx";
@@ -122,7 +123,7 @@ export function GpuMap({ facility, operator, isCompact = false, name }: GpuMapPr
             </Figure>
             <Figure label={words.use}>{texts.use}</Figure>
             <Figure label={words.activity}>{texts.activity}</Figure>
-            <Figure label={words.perMWh}>{texts.perMWh}</Figure>
+            <EfficiencyFigure of={total} />
           </Figures>
           <Trend of={hour.trendBps} />
         </div>

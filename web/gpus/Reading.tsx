@@ -1,6 +1,7 @@
 import { Button } from "@mantine/core";
 import { Link } from "wouter";
 import type { HourUse, LastHour } from "../../server/schemas/lastHour.ts";
+import { efficiencyNote } from "../../server/wording/efficiency.ts";
 import { Glyph } from "../components/Glyph.tsx";
 import { countText, numberText, percentText, shortHex } from "../format.ts";
 import { useLanguage, useWords } from "../language.tsx";
@@ -45,6 +46,8 @@ export function Reading({ cell, report, onOpen }: ReadingProps) {
     ...(!isLot && { use: words.useTime }),
     ...(cell.isFromEngine === true && { activity: words.engine }),
   };
+  const { language } = useLanguage();
+  const note = isLot ? efficiencyNote(lot, language) : undefined;
   const isSigned = isLot ? lot.reportingCount > 0 : leaf !== undefined;
   const action =
     isSigned || kind === "unread" ? (leaf === undefined ? words.proveOne : words.prove) : words.proveAbsence;
@@ -60,6 +63,7 @@ export function Reading({ cell, report, onOpen }: ReadingProps) {
       <dl className="facts">
         {names.flatMap((name) => [<dt key={name}>{labels[name]}</dt>, <dd key={`${name} value`}>{texts[name]}</dd>])}
       </dl>
+      {note !== undefined && <small>{`${words.perMWh}: ${note}`}</small>}
       {lot.doubt === null && isSigned && kind !== "down" ? (
         <small>
           {!isLot && words.signed(report.signerCount)}

@@ -1,3 +1,4 @@
+import { activeGpuHoursPerMWh } from "../../server/protocol/telemetry/efficiency.ts";
 import type { DeviceLeafJson } from "../../server/protocol/telemetry/proof.ts";
 import type { FLAG_SEALED, FLAG_SM_FROM_ENGINE, FLAG_SM_UNKNOWN } from "../../server/protocol/telemetry/reading.ts";
 import type { HourUse, LotUse } from "../../server/schemas/lastHour.ts";
@@ -21,7 +22,7 @@ export interface Measures {
   readonly useBps?: number | undefined;
   readonly activityBps?: number | undefined;
   readonly energyWh?: number | undefined;
-  /** GPU-hours in use for each MWh of the site's energy, as in `Telemetry.ratios`. */
+  /** Compute-active GPU-hours for each MWh of the site's energy. */
   readonly perMWh?: number | undefined;
 }
 
@@ -34,17 +35,27 @@ export interface Cell extends Measures {
   readonly isFromEngine?: boolean;
 }
 
-function measured(gpuCount: number, usedSec: number, activeSec: number, energyWh: number, siteWh: number): Measures {
+function measured(
+  gpuCount: number,
+  usedSec: number,
+  activeSec: number,
+  energyWh: number,
+  perMWh: string | bigint | null,
+): Measures {
   const bpsOf = (sec: number) => (sec * 10_000) / (gpuCount * HOUR_SEC);
-  const perMWh = siteWh > 0 ? Math.floor((usedSec * 1e6) / (siteWh * HOUR_SEC)) : undefined;
-  return { useBps: bpsOf(usedSec), activityBps: bpsOf(activeSec), energyWh, perMWh };
+  return {
+    useBps: bpsOf(usedSec),
+    activityBps: bpsOf(activeSec),
+    energyWh,
+    perMWh: perMWh === null ? undefined : Number(perMWh),
+  };
 }
 
 /** The figures of a meter. Shares are of the whole hour of all GPUs, so that silence cannot raise them. */
 export function measuresOf(use: HourUse): Measures {
   if (use.reportingCount === 0) return {};
   const [usedSec, activeSec] = [Number(use.allocatedGpuSec), Number(use.smActiveGpuSec)];
-  const measures = measured(use.gpuCount, usedSec, activeSec, Number(use.gpuEnergyWh), Number(use.facilityEnergyWh));
+  const measures = measured(use.gpuCount, usedSec, activeSec, Number(use.gpuEnergyWh), use.activeGpuHoursPerMWh);
   // A meter does not tell no activity from activity that is not measured.
   return activeSec === 0 ? { ...measures, activityBps: undefined } : measures;
 }
@@ -62,10 +73,26 @@ function gpuCell(lot: LotUse, leaf: DeviceLeafJson): Cell {
   const has = (flag: number) => (flagsBitmap & flag) !== 0;
   const fault = lot.doubt !== null ? "doubted" : hour.availableSec === "0" ? "down" : undefined;
   if (has(SEALED)) return { lot, index, leaf, kind: fault ?? "sealed" };
-  const energyWh = Number(BigInt(hour.energyEndMJ) - BigInt(hour.energyStartMJ)) / 3_600_000;
-  // Host and cooling are known only for the lot. A GPU bears them in proportion to its own energy.
-  const siteWh = lot.gpuEnergyWh === "0" ? 0 : (energyWh * Number(lot.facilityEnergyWh)) / Number(lot.gpuEnergyWh);
-  const measures = measured(1, Number(hour.allocatedSec), Number(hour.smActiveMilliSec) / 1000, energyWh, siteWh);
+  const [activeMilliSec, energyMJ] = [
+    BigInt(hour.smActiveMilliSec),
+    BigInt(hour.energyEndMJ) - BigInt(hour.energyStartMJ),
+  ];
+  // Host and cooling are known only for the lot. A GPU bears them in proportion to its own energy. Both sides of
+  // the ratio are multiplied by 3,600,000 × the lot's GPU energy, so that nothing is rounded before it.
+  const share = {
+    smActiveGpuSec: activeMilliSec * 3600n * BigInt(lot.gpuEnergyWh),
+    facilityEnergyWh: energyMJ * BigInt(lot.facilityEnergyWh),
+  };
+  // Unlike a meter, a reading tells a GPU at rest from one without the metric.
+  const isResting = activeMilliSec === 0n && share.facilityEnergyWh > 0n;
+  const perMWh = has(UNKNOWN) ? null : isResting ? 0n : activeGpuHoursPerMWh(share);
+  const measures = measured(
+    1,
+    Number(hour.allocatedSec),
+    Number(activeMilliSec) / 1000,
+    Number(energyMJ) / 3_600_000,
+    perMWh,
+  );
   const cell = { lot, index, leaf, ...measures, isFromEngine: has(FROM_ENGINE) };
   if (has(UNKNOWN)) return { ...cell, activityBps: undefined, kind: fault ?? "unknown" };
   return { ...cell, kind: fault ?? (measures.useBps === 0 && measures.activityBps === 0 ? "idle" : "used") };

@@ -1,4 +1,5 @@
 import { counted } from "../../server/protocol/plural.ts";
+import { EFFICIENCY_NAME } from "../../server/wording/efficiency.ts";
 import { inBoth } from "../language.tsx";
 
 /** Texts of the map of GPUs. */
@@ -28,7 +29,7 @@ export const gpuWords = inBoth({
     activity: "Compute activity",
     engine: "Engine busy",
     energy: "GPU energy",
-    perMWh: "Hours/site MWh",
+    perMWh: EFFICIENCY_NAME.en,
     minutes: (count: number) => `${count} min`,
     notKnown: "not known",
     sealed: "sealed",
@@ -50,8 +51,7 @@ export const gpuWords = inBoth({
     },
     someAbsent: "Readings are missing",
     byUse: "Height is time in use",
-    byEfficiency: (best: string) =>
-      `Height is GPU-hours in use per MWh, with host and cooling, up to ${best}. A light load scores high.`,
+    byEfficiency: (best: string) => `Height is compute hours per MWh, with host and cooling, up to ${best}`,
     doubts: { Frozen: "Frozen for a duplicate GPU", Disputed: "This hour is disputed", Unattested: "Not attested" },
     height: "What the cells show",
     useSwitch: "Use",
@@ -95,7 +95,7 @@ export const gpuWords = inBoth({
     activity: "演算稼働率",
     engine: "エンジン稼働率",
     energy: "GPU電力量",
-    perMWh: "GPU時間/施設MWh",
+    perMWh: EFFICIENCY_NAME.ja,
     minutes: (count) => `${count}分`,
     notKnown: "不明",
     sealed: "非公開",
@@ -117,8 +117,7 @@ export const gpuWords = inBoth({
     },
     someAbsent: "報告のないGPUあり",
     byUse: "高さは使用率",
-    byEfficiency: (best) =>
-      `高さは1 MWh（ホスト・冷却を含む）あたりの使用GPU時間（最大${best}）。負荷が軽いほど高くなります。`,
+    byEfficiency: (best) => `高さはMWhあたり演算時間（ホスト・冷却を含む、最大${best}）`,
     doubts: { Frozen: "二重登録により凍結中", Disputed: "異議申立あり", Unattested: "監査人の証明なし" },
     height: "表示する指標",
     useSwitch: "稼働",

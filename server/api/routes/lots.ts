@@ -71,8 +71,9 @@ export function lotRoutes(app: Api, sources: Sources): void {
     {
       schema: {
         operationId: "listMeters",
-        summary: "Cumulative meter of a lot at the end of each epoch, for a range that includes both ends",
-        description: "For the next page, pass `next` as `from`.",
+        summary: "Cumulative meter and figures of a lot by hour or day, for a range of epochs that includes both ends",
+        description:
+          "With `step=day`, an item is a UTC day or the part of it in the range, and `epoch` is its last hour. For the next page, pass `next` as `from`.",
         tags: ["lots"],
         params: LotParamsSchema,
         querystring: MetersQuerySchema,
@@ -85,7 +86,7 @@ export function lotRoutes(app: Api, sources: Sources): void {
       return await pageOf(
         query.limit,
         async (limit) => {
-          const meters = await sources.meters(lotId, { fromEpoch, toEpoch, limit });
+          const meters = await sources.meters(lotId, { fromEpoch, toEpoch, limit }, query.step);
           if (meters === undefined) throw unknown("Lot", { lotId });
           return meters;
         },

@@ -67,7 +67,14 @@ export const CONDITIONS = {
   evidence: optional(
     countField({ en: "Evidence class", ja: "証拠レベル" }, "lowest evidence class, 1 to 4", 1, 4, "class"),
   ),
-  efficiency: optional(countField({ en: "Efficiency", ja: "効率" }, "fewest GPU-hours for a MWh at the wall", 1, 1e6)),
+  efficiency: optional(
+    countField(
+      { en: "Available GPU-hours per MWh", ja: "MWhあたり利用可能GPU時間" },
+      "fewest available GPU-hours for a MWh of site energy, whatever their load",
+      1,
+      1e6,
+    ),
+  ),
   oneSite: switchField({ en: "One site", ja: "同じ拠点" }, "all GPUs are at one site"),
   unbroken: switchField({ en: "The same GPUs", ja: "同じGPU" }, "each GPU is the same for all hours"),
   availability: optional<bigint>({
@@ -213,7 +220,7 @@ function lackOf({ seriesCount, mostGpuCount, silentSeriesCount: silentCount = 0,
   ].join("; ");
 }
 
-/** How some purchases miss a request; undefined if they meet it. Efficiency and the lots' records are not checked. */
+/** How some purchases miss a request; undefined if they meet it. Energy and the lots' records are not checked. */
 async function faultOf(
   context: ActionContext,
   wanted: readonly Wanted[],

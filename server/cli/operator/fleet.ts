@@ -3,6 +3,7 @@ import { Option, type Command } from "commander";
 import { formatterOf } from "../../actions/operator/amounts.ts";
 import type { EpochDetail, LotDetail, Summary } from "../../schemas/api.ts";
 import type { Comparison } from "../../schemas/operators.ts";
+import { EFFICIENCY_NAME, efficiencyNote } from "../../wording/efficiency.ts";
 import { LOT_STATUS_WORDS, lotStatus, reportingCounts } from "../../wording/lotStatus.ts";
 import { counted } from "../../protocol/plural.ts";
 import type { Basis } from "../../protocol/telemetry/basis.ts";
@@ -71,7 +72,7 @@ async function compare(options: SendingOptions & { lot: bigint; days: string }, 
         marked(percent(lot[key]), lot.basis?.[key]),
       ),
       marked(lot.pueE4 === 0 ? "-" : (lot.pueE4 / Number(E4)).toFixed(2), lot.basis?.pueE4),
-      marked(lot.whPerGpuHour ?? "-", lot.basis?.whPerGpuHour),
+      lot.activeGpuHoursPerMWh ?? "not known",
       lot.gpuHourAssets === null ? "absent" : format.amount(lot.gpuHourAssets),
     ]);
     const head = [
@@ -82,7 +83,7 @@ async function compare(options: SendingOptions & { lot: bigint; days: string }, 
       "allocated",
       "compute activity",
       "PUE",
-      "Wh/GPU-hour",
+      EFFICIENCY_NAME.en,
       "earnings/GPU-hour",
     ];
     const hourCount = comparison.toEpoch === null ? 0 : Number(comparison.toEpoch) - Number(comparison.fromEpoch) + 1;
@@ -96,7 +97,11 @@ async function compare(options: SendingOptions & { lot: bigint; days: string }, 
       lines: [
         `${comparison.modelName}, ${span}`,
         ...tableLines(head, rows),
-        "Unobserved hours are no downtime. The PUE is a setting, and Wh/GPU-hour includes it. Dedicated hosts count as always allocated.",
+        "Unobserved hours are no downtime. The PUE is a setting, and the MWh include it. Dedicated hosts count as always allocated.",
+        ...comparison.lots.flatMap((lot) => {
+          const note = efficiencyNote(lot, "en");
+          return note === undefined ? [] : [`${EFFICIENCY_NAME.en} of lot ${lot.lotId}: ${note}`];
+        }),
         ...(isReported ? [] : [`lot ${options.lot} is in no report yet`]),
       ],
     };

@@ -35,6 +35,7 @@ export interface Ratios {
   readonly allocationBps: bigint;
   readonly smActiveBps: bigint;
   readonly pueE4: bigint;
+  /** Allocated GPU-hours for each MWh. Efficiency is `activeGpuHoursPerMWh`. */
   readonly gpuHoursPerMWh: bigint;
   readonly cfeBps: bigint;
   readonly gCO2ePerKWh: bigint;
@@ -150,7 +151,7 @@ function ratio(part: bigint, scale: bigint, whole: bigint): bigint {
   return whole === 0n ? 0n : (part * scale) / whole;
 }
 
-/** Utilization, efficiency and emissions over the growth of a meter. */
+/** Utilization, PUE and emissions over the growth of a meter. */
 export function ratiosOf(growth: Meter): Ratios {
   return {
     allocationBps: ratio(growth.allocatedGpuSec, BPS, growth.availableGpuSec),

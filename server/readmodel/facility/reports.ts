@@ -17,6 +17,7 @@ import { facilityAt } from "./facilities.ts";
 import { invoicesOf, receivablesAfter } from "../lease/invoices.ts";
 import { ALL } from "../pages.ts";
 import { paymentsBefore } from "./payments.ts";
+import type { MetricGaps } from "../telemetry/metricGaps.ts";
 import { telemetryOver } from "../telemetry/telemetry.ts";
 import { appraisedBefore, type PastPrices } from "./appraisals.ts";
 import { partBps, priceWad } from "./values.ts";
@@ -81,6 +82,7 @@ export async function monthOfFacility(
   tokens: Tokens,
   address: string,
   name: string,
+  gaps?: MetricGaps,
 ): Promise<MonthFacts | undefined> {
   const month = monthOf(name);
   const created = await createdAt(view, address);
@@ -110,7 +112,7 @@ export async function monthOfFacility(
     invoices: await invoicesOf(end, address, month),
     overdue: await receivablesAfter(end, { limit: ALL }, { payee: address, state: "Overdue" }),
     // The month's last hour is reported, and becomes Final, after the month.
-    telemetry: await telemetryOver(view, after.lotIds, epochs),
+    telemetry: await telemetryOver(view, after.lotIds, epochs, gaps),
     energy: (await energyAt(view, address, name))!,
     appraised: await appraisedBefore(end, address, { limit: 1 }),
   };

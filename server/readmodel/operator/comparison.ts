@@ -3,14 +3,14 @@ import type { View } from "../../chain/events.ts";
 import type { Directory } from "../../chain/registry.ts";
 import type { LotDetail } from "../../schemas/api.ts";
 import type { ComparedLot, Comparison } from "../../schemas/operators.ts";
-import type { Hex } from "../../protocol/bytes.ts";
 import { allocationBasis } from "../../protocol/telemetry/basis.ts";
-import { emptyMeter, ratiosOf, subtractMeter, unpackMeter, type Meter } from "../../protocol/telemetry/meter.ts";
-import { metersOfWords } from "../../protocol/telemetry/report.ts";
+import { emptyMeter, ratiosOf, subtractMeter, type Meter } from "../../protocol/telemetry/meter.ts";
 import { BPS, DAY_SEC, EPOCH_SEC } from "../../protocol/units.ts";
 import { lotsWith } from "../registry/lots.ts";
 import { filedHours, newestEpochs } from "../telemetry/epochs.ts";
-import { firstReported, reportsUpTo } from "../telemetry/telemetry.ts";
+import { efficiencyOf } from "../telemetry/figures.ts";
+import type { MetricGaps } from "../telemetry/metricGaps.ts";
+import { firstReported, metersIn, reportsUpTo } from "../telemetry/telemetry.ts";
 
 // Compares the lots of one model over the same hours. Two reports are enough, because meters never fall.
 
@@ -28,13 +28,17 @@ export async function comparisonOf(
   view: View,
   directory: Directory,
   { lotId, modelId, modelName }: LotDetail,
-  { dayCount, asset }: { readonly dayCount: bigint; readonly asset: string },
+  {
+    dayCount,
+    asset,
+    gaps,
+  }: { readonly dayCount: bigint; readonly asset: string; readonly gaps?: MetricGaps | undefined },
 ): Promise<Comparison> {
   const { lastEpoch } = await newestEpochs(view);
   const firstEpoch = await firstReported(view);
   if (lastEpoch === null || firstEpoch === null) return { lotId, modelName, fromEpoch: null, toEpoch: null, lots: [] };
   const fromEpoch = larger(firstEpoch, lastEpoch + 1n - (dayCount * DAY_SEC) / EPOCH_SEC);
-  const [before, after] = (await reportsUpTo(view, [fromEpoch - 1n, lastEpoch])).map(({ words }) => metersIn(words));
+  const [before, after] = (await reportsUpTo(view, [fromEpoch - 1n, lastEpoch])).map((report) => metersIn(report));
   const named = await lotsWith(view, [...after!.keys()]);
   const invoices = await newestInvoices(view, asset, fromEpoch * EPOCH_SEC - INVOICE_SEC);
   const others = await otherIncome(view, asset, fromEpoch * EPOCH_SEC);
@@ -53,6 +57,7 @@ export async function comparisonOf(
         hourCount,
         earned,
         unobserved.filter(({ epoch }) => epoch >= attestedEpoch).length,
+        gaps,
       );
     });
   return { lotId, modelName, fromEpoch: String(fromEpoch), toEpoch: String(lastEpoch), lots };
@@ -65,6 +70,7 @@ export function comparedLot(
   hourCount: bigint,
   { invoice, otherAssets }: Earned,
   unobservedCount = 0,
+  gaps?: MetricGaps,
 ): ComparedLot {
   const { allocationBps, smActiveBps, pueE4 } = ratiosOf(growth);
   const gpuHourCount = BigInt(gpuCount) * hourCount;
@@ -97,11 +103,8 @@ export function comparedLot(
       invoice === undefined && otherAssets === undefined
         ? null
         : String(rentAssets + (otherAssets ?? 0n) / gpuHourCount),
+    ...efficiencyOf([[lotId, growth]], gaps),
   };
-}
-
-function metersIn(words: readonly Hex[] | null): Map<string, Meter> {
-  return new Map(metersOfWords(words ?? []).map((meter) => [String(meter.lotId), unpackMeter(meter)]));
 }
 
 const opened = eventSql("leases", "Opened", "o");

@@ -8,13 +8,11 @@ import type { LotPrice } from "../../schemas/price.ts";
 import { lotPriceOf, type PriceQuestion } from "../../model/financing/price.ts";
 import { isOlder } from "../../older/marks.ts";
 import { advanceOf } from "../../model/financing/advance.ts";
-import type { Files } from "../../store/files.ts";
 import { invoicesAfter } from "../lease/invoices.ts";
 import type { ChainOptions } from "../marketSources.ts";
 import { ALL } from "../pages.ts";
 import { lotAt, newestMeterOf } from "../registry/lots.ts";
-import { newestDataHash } from "../telemetry/epochs.ts";
-import { profiledLotFinder } from "../telemetry/profiledLots.ts";
+import type { GapReader } from "../telemetry/metricGaps.ts";
 import { viewsOf } from "../views.ts";
 import { comparisonOf } from "./comparison.ts";
 import { financingEvents, lendersOf, recordAt } from "./financing.ts";
@@ -22,12 +20,11 @@ import { hostsOf, keepHosts } from "./hosts.ts";
 import { announcedOf } from "./maintenance.ts";
 
 /** The queries of an operator. An answer is undefined if its lot or lease does not exist. */
-export function operatorSources(options: ChainOptions & { readonly registry: Registry; readonly files: Files }) {
-  const { store, provider, deployment, registry } = options;
+export function operatorSources(options: ChainOptions & { readonly registry: Registry; readonly gapsUpTo: GapReader }) {
+  const { store, provider, deployment, registry, gapsUpTo } = options;
   const { addresses } = deployment;
   const view = viewsOf(store);
   const contractsAt = (head: BlockRow) => contractsAfter(provider, addresses, head);
-  const profiledIn = profiledLotFinder(options.files);
   const headNow = () => view((now) => Promise.resolve(now.head));
 
   return {
@@ -88,15 +85,17 @@ export function operatorSources(options: ChainOptions & { readonly registry: Reg
 
     async comparison(lotId: bigint, dayCount: bigint): Promise<Comparison | undefined> {
       const directory = await registry.at((await headNow()).time);
+      const gaps = await gapsUpTo();
       const comparison = await view(async (now) => {
         const lot = await lotAt(now, lotId);
-        return lot && (await comparisonOf(now, directory, lot, { dayCount, asset: addresses.asset }));
+        return lot && (await comparisonOf(now, directory, lot, { dayCount, asset: addresses.asset, gaps }));
       });
       // Only the readings tell idle GPUs from an exporter that has no metric of activity.
       const idle = comparison?.lots.filter(({ basis }) => basis?.smActiveBps === "absent") ?? [];
-      const dataHash = idle.length === 0 ? undefined : await view(newestDataHash);
-      const profiled = dataHash && (await profiledIn(dataHash));
-      for (const lot of idle) if (profiled?.has(lot.lotId)) lot.basis!.smActiveBps = "measured";
+      for (const lot of idle) {
+        const { availableCount = 0, noActivityCount = 0 } = gaps?.lots.get(lot.lotId) ?? {};
+        if (noActivityCount < availableCount) lot.basis!.smActiveBps = "measured";
+      }
       return comparison;
     },
 

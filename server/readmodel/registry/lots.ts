@@ -5,6 +5,10 @@ import type { PageAfter } from "../pages.ts";
 import { type EventArgs, eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { filedSql, finality, isStanding } from "../telemetry/epochs.ts";
+import { figuresOf } from "../telemetry/figures.ts";
+import { daysOf } from "../telemetry/lotDays.ts";
+import type { MetricGaps } from "../telemetry/metricGaps.ts";
+import { gapsWithin } from "../telemetry/telemetry.ts";
 import { END_COUNT } from "../lease/leases.ts";
 
 // Lots and their meters, computed from events.
@@ -296,8 +300,39 @@ export async function metersOf(
       state: name === "Skipped" ? "Skipped" : isFinal({ epoch, submittedAt }) ? "Final" : "Submitted",
       meter: shownMeter(now),
       ratios: shownRatios(growth),
+      figures: figuresOf(String(lotId), growth, meter === null ? 0 : 1),
     };
   });
+}
+
+/** Like `metersOf`, by UTC day. Days whose last report does not name the lot are left out. */
+export async function dailyMetersOf(
+  view: View,
+  lotId: bigint,
+  { fromEpoch, toEpoch, limit }: MeterRange,
+  gaps?: MetricGaps,
+): Promise<LotMeterRecord[] | undefined> {
+  if ((await rowOf(view, lotId)) === undefined) return undefined;
+  const id = String(lotId);
+  const records: LotMeterRecord[] = [];
+  // A page that is not full is the last one, so days without the lot must not shorten it.
+  for (let from = fromEpoch; records.length < limit;) {
+    const days = await daysOf(view, new Set([id]), { fromEpoch: from, toEpoch, limit: limit - records.length });
+    if (days.length === 0) break;
+    from = days.at(-1)!.toEpoch + 1n;
+    for (const day of days) {
+      if (!day.lots.has(id)) continue;
+      const { meter, growth, observedHourCount } = day.lots.get(id)!;
+      records.push({
+        epoch: String(day.toEpoch),
+        state: observedHourCount === 0 ? "Skipped" : day.isFinal ? "Final" : "Submitted",
+        meter: shownMeter(meter),
+        ratios: shownRatios(growth),
+        figures: figuresOf(id, growth, observedHourCount, gapsWithin(day, gaps)),
+      });
+    }
+  }
+  return records;
 }
 
 /** A lot's meter in the newest report; null if that does not name the lot. */

@@ -199,6 +199,30 @@ export async function newestDataHash({ db }: View): Promise<Hex | undefined> {
   return rows[0]?.dataHash;
 }
 
+/** The last report up to an epoch, or the newest one, with the hash of its reading set and that of the newest set. */
+export async function dataHashesUpTo({ db }: View, toEpoch?: bigint) {
+  const epoch = `${submitted.text("epoch")}::int8`;
+  const dataHash = submitted.text("report.dataHash");
+  const reports = `from events p where ${submitted.is} and ${isStanding("p")}`;
+  const { rows } = await db.query<{ epoch: bigint; dataHash: Hex; newestHash: Hex }>(
+    `select ${epoch} epoch, ${dataHash} "dataHash",
+       (select ${dataHash} ${reports} order by ${epoch} desc limit 1) "newestHash"
+     ${reports} and ${epoch} <= coalesce($1::int8, 9223372036854775807) order by ${epoch} desc limit 1`,
+    [toEpoch ?? null],
+  );
+  return rows[0];
+}
+
+/** The skipped epochs of a range with both its ends. */
+export async function skippedEpochs({ db }: View, fromEpoch: bigint, toEpoch: bigint): Promise<bigint[]> {
+  const { rows } = await db.query<{ epoch: bigint }>(
+    `select ${epochOfFiled} epoch from events e
+     where ${filed.is} and e.name = 'Skipped' and ${epochOfFiled} between $1 and $2 and ${isStanding("e")}`,
+    [fromEpoch, toEpoch],
+  );
+  return rows.map(({ epoch }) => epoch);
+}
+
 /** The newest epoch on-chain, and the newest that is Final. */
 export async function newestEpochs({
   db,

@@ -11,6 +11,8 @@ import { disputesBefore } from "../registry/bonds.ts";
 import { lotsAfter, type LotFilter } from "../registry/lots.ts";
 import type { InView } from "../views.ts";
 import { epochAt, haltOf, newestEpochs } from "./epochs.ts";
+import { efficiencyOf } from "./figures.ts";
+import type { GapReader, MetricGaps } from "./metricGaps.ts";
 import { reportsUpTo } from "./telemetry.ts";
 
 // The newest report's figures for some lots. The lots come from the registry and not from the report, so that one
@@ -27,7 +29,11 @@ export interface Growths {
 }
 
 /** Returns the query of the last hour. The meters are read once for each report, whose hash covers all earlier ones. */
-export function lastHourReader(view: InView, withSealedHosts: (lots: LotDetail[]) => Promise<LotDetail[]>) {
+export function lastHourReader(
+  view: InView,
+  withSealedHosts: (lots: LotDetail[]) => Promise<LotDetail[]>,
+  gapsUpTo?: GapReader,
+) {
   const kept = new LRUCache<string, Growths, () => Promise<Growths>>({
     max: 2,
     ignoreFetchAbort: true,
@@ -49,7 +55,8 @@ export function lastHourReader(view: InView, withSealedHosts: (lots: LotDetail[]
       .filter(({ epoch, winner, operator }) => epoch === head.report?.epoch && winner !== operator)
       .map(({ lotId }) => lotId);
     const known = growths ?? { newest: new Map<string, Meter>(), allocated: [] };
-    return { ...head, ...usesOf(await withSealedHosts(lots), known, disputedIds, pageIndex) };
+    const gaps = head.report === null ? undefined : await gapsUpTo?.(BigInt(head.report.epoch));
+    return { ...head, ...usesOf(await withSealedHosts(lots), known, disputedIds, pageIndex, gaps) };
   };
 }
 
@@ -94,6 +101,7 @@ export function usesOf(
   { newest, allocated }: Growths,
   disputedIds: readonly string[],
   pageIndex: number,
+  gaps?: MetricGaps,
 ): Omit<LastHour, "chainTimeAt" | "report"> {
   const sumOf = (some: readonly Lot[]): HourUse => {
     const added = (name: keyof Meter) => some.reduce((sum, { lotId }) => sum + (newest.get(lotId)?.[name] ?? 0n), 0n);
@@ -104,6 +112,10 @@ export function usesOf(
       smActiveGpuSec: String(added("smActiveGpuSec")),
       gpuEnergyWh: String(added("gpuEnergyWh")),
       facilityEnergyWh: String(added("facilityEnergyWh")),
+      ...efficiencyOf(
+        some.map(({ lotId }) => [lotId, newest.get(lotId)]),
+        gaps,
+      ),
     };
   };
   const doubtOf = ({ lotId, isFrozen, evidenceClass }: Lot): LotUse["doubt"] =>

@@ -13,6 +13,8 @@ import { BPS, EPOCH_SEC } from "../../protocol/units.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { filedSql, finality, isStanding, newestEpochs } from "./epochs.ts";
+import { efficiencyOf, type LotGrowth } from "./figures.ts";
+import type { MetricGaps } from "./metricGaps.ts";
 
 // The telemetry of all lots of a facility together, from the events of reports. Counters never fall, so the difference
 // between two reports is what happened between them, over any number of epochs.
@@ -59,13 +61,17 @@ export async function firstReported({ db, head }: View): Promise<bigint | null> 
   return rows[0]?.epoch ?? null;
 }
 
+/** The meters of some lots in a report, by lot. */
+export function metersIn({ words }: MarkRow, lotIds?: ReadonlySet<string>): Map<string, Meter> {
+  const own = metersOfWords(words ?? []).filter(({ lotId }) => lotIds?.has(String(lotId)) ?? true);
+  return new Map(own.map((meter) => [String(meter.lotId), unpackMeter(meter)]));
+}
+
 /**
  * The sum of the lots' meters in a report. If the report is older than the epoch `mark`, no GPU counts as reporting.
  */
-function sumOf({ mark, epoch, words }: MarkRow, lotIds: ReadonlySet<string>): Meter {
-  const own = metersOfWords(words ?? []).filter(({ lotId }) => lotIds.has(String(lotId)));
-  const sum = own.reduce((total, words) => {
-    const meter = unpackMeter(words);
+function sumOf({ mark, epoch }: MarkRow, meters: ReadonlyMap<string, Meter>): Meter {
+  const sum = [...meters.values()].reduce((total, meter) => {
     const counts = {
       gpuCount: total.gpuCount + meter.gpuCount,
       reportingCount: total.reportingCount + meter.reportingCount,
@@ -80,7 +86,7 @@ export async function coverageBpsOf(view: View, lotIds: readonly string[]): Prom
   const { lastEpoch } = await newestEpochs(view);
   if (lastEpoch === null) return null;
   const [newest] = await reportsUpTo(view, [lastEpoch]);
-  const { gpuCount, reportingCount } = sumOf(newest!, new Set(lotIds));
+  const { gpuCount, reportingCount } = sumOf(newest!, metersIn(newest!, new Set(lotIds)));
   return gpuCount === 0n ? null : Number((reportingCount * BPS) / gpuCount);
 }
 
@@ -96,15 +102,21 @@ export interface TelemetryRange {
 export async function telemetryOf(
   view: View,
   lotIds: readonly string[],
-  { fromEpoch, toEpoch, step, limit }: TelemetryRange,
+  range: TelemetryRange,
+  gaps?: MetricGaps,
 ): Promise<FacilityTelemetry[]> {
+  return await overSpans(view, lotIds, await reportedSpans(view, range), gaps);
+}
+
+/** The hours or days (UTC) of a range that lie between the first report and the newest epoch on-chain. */
+export async function reportedSpans(view: View, { fromEpoch, toEpoch, step, limit }: TelemetryRange): Promise<Span[]> {
   const { lastEpoch } = await newestEpochs(view);
   const firstEpoch = await firstReported(view);
   if (lastEpoch === null || firstEpoch === null) return [];
   const last = lastEpoch < toEpoch ? lastEpoch : toEpoch;
   // Nothing is known before the first report. A page that began there would be empty and look like the last page.
   const first = firstEpoch > fromEpoch ? firstEpoch : fromEpoch;
-  return await overSpans(view, lotIds, spansOf(first, last, step, limit));
+  return spansOf(first, last, step, limit);
 }
 
 /** The telemetry of some lots over a whole range of epochs; undefined if nothing is reported for it. */
@@ -112,26 +124,42 @@ export async function telemetryOver(
   view: View,
   lotIds: readonly string[],
   { fromEpoch, toEpoch }: Span,
+  gaps?: MetricGaps,
 ): Promise<FacilityTelemetry | undefined> {
   const { lastEpoch } = await newestEpochs(view);
   if (lastEpoch === null || lastEpoch < fromEpoch) return undefined;
-  const [span] = await overSpans(view, lotIds, [{ fromEpoch, toEpoch: lastEpoch < toEpoch ? lastEpoch : toEpoch }]);
+  const [span] = await overSpans(
+    view,
+    lotIds,
+    [{ fromEpoch, toEpoch: lastEpoch < toEpoch ? lastEpoch : toEpoch }],
+    gaps,
+  );
   return span;
 }
 
-async function overSpans(view: View, lotIds: readonly string[], spans: readonly Span[]): Promise<FacilityTelemetry[]> {
+async function overSpans(
+  view: View,
+  lotIds: readonly string[],
+  spans: readonly Span[],
+  gaps: MetricGaps | undefined,
+): Promise<FacilityTelemetry[]> {
   const [first] = spans;
   if (first === undefined) return [];
   const marks = await reportsUpTo(view, [first.fromEpoch - 1n, ...spans.map((span) => span.toEpoch)]);
   const isFinal = await finality(view);
   const lots = new Set(lotIds);
-  const meters = marks.map((mark) => sumOf(mark, lots));
+  const byLot = marks.map((mark) => metersIn(mark, lots));
+  const meters = marks.map((mark, index) => sumOf(mark, byLot[index]!));
   return spans.flatMap((span, index) => {
     const [before, after] = [meters[index]!, meters[index + 1]!];
     if (marks[index + 1]!.epoch === null) return []; // before the first report
     const { mark, submittedAt } = marks[index + 1]!;
     const isDone = submittedAt !== null && isFinal({ epoch: mark, submittedAt });
-    return [spanOf(span, before, after, isDone)];
+    const growths = lotIds.map((lotId): LotGrowth => {
+      const [opening, closing] = [byLot[index]!.get(lotId), byLot[index + 1]!.get(lotId)];
+      return [lotId, closing && subtractMeter(closing, opening ?? emptyMeter(0n))];
+    });
+    return [{ ...spanOf(span, before, after, isDone), ...efficiencyOf(growths, gapsWithin(span, gaps)) }];
   });
 }
 
@@ -139,6 +167,11 @@ async function overSpans(view: View, lotIds: readonly string[], spans: readonly 
 export interface Span {
   readonly fromEpoch: bigint;
   readonly toEpoch: bigint;
+}
+
+/** The gaps, if they were found in an hour of this span. */
+export function gapsWithin({ fromEpoch, toEpoch }: Span, gaps: MetricGaps | undefined): MetricGaps | undefined {
+  return gaps !== undefined && fromEpoch <= gaps.epoch && gaps.epoch <= toEpoch ? gaps : undefined;
 }
 
 /** Splits a range into hours or days (UTC). The first and the last day may be incomplete. */
@@ -153,7 +186,7 @@ function spansOf(fromEpoch: bigint, toEpoch: bigint, step: "hour" | "day", limit
   return spans;
 }
 
-function spanOf({ fromEpoch, toEpoch }: Span, before: Meter, after: Meter, isFinal: boolean): FacilityTelemetry {
+function spanOf({ fromEpoch, toEpoch }: Span, before: Meter, after: Meter, isFinal: boolean) {
   const growth = subtractMeter(after, before);
   const { allocationBps, smActiveBps, pueE4, gpuHoursPerMWh, cfeBps, gCO2ePerKWh, coverageBps } = ratiosOf(growth);
   const spanSec = (toEpoch - fromEpoch + 1n) * EPOCH_SEC;

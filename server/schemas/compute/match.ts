@@ -28,7 +28,9 @@ export const MatchQuerySchema = Type.Object(
     minInterconnect: Type.Optional(queryChoice(INTERCONNECTS)),
     minEvidenceClass: Type.Optional(Type.String({ pattern: "^[1-4]$" })),
     maxPriceAssets: Type.Optional(Type.String({ ...Amount, description: "the most to pay for any one GPU-hour" })),
-    minGpuHoursPerMWh: Type.Optional(Type.String({ ...U64, description: "the least efficiency, at the wall" })),
+    minGpuHoursPerMWh: Type.Optional(
+      Type.String({ ...U64, description: "the fewest available GPU-hours for each MWh of site energy" }),
+    ),
     isOneSite: Type.Optional(Type.Unsafe<"true" | "false">({ ...Flag, description: "all GPUs are at one site" })),
     isUnbroken: Type.Optional(
       Type.Unsafe<"true" | "false">({ ...Flag, description: "every purchase has all hours, so no job has to move" }),

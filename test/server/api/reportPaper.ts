@@ -2,6 +2,7 @@ import { expect } from "chai";
 import { inflateSync } from "node:zlib";
 import { reportPdf } from "../../../server/api/reportPaper.ts";
 import { reportCsv, sectionsOf } from "../../../server/api/reportTable.ts";
+import { telemetry } from "./sampleMoney.ts";
 import { sampleReport } from "./sampleReport.ts";
 
 /** The words that a PDF writes: its streams unpacked, the pieces of each line put together. */
@@ -37,6 +38,14 @@ describe("a monthly report", () => {
       "Class RB1A: Rackbond One Senior A | Pool factor | 0.961997",
       "Class RB1R: Rackbond One Residual | Price (exit) | none",
     ]);
+  });
+
+  it("gives compute hours per MWh with what they leave out, or says that they are not known", () => {
+    expect(reportCsv({ ...sampleReport, telemetry })).to.match(
+      /Compute hours per MWh,277,\r\n.*: note,too high: no energy from 2 GPUs; covers 1 of 2 lots/,
+    );
+    const unknown = { ...telemetry, activeGpuHoursPerMWh: null };
+    expect(reportCsv({ ...sampleReport, telemetry: unknown })).to.contain("Compute hours per MWh,not known,");
   });
 
   it("counts the ratchet's margin in the coupon, as the portal does", () => {

@@ -14,6 +14,8 @@ import type { Api } from "../../../server/api/http.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import type { EvidenceSink, ReadingReceipt, ReadingSink, Sinks, Taken } from "../../../server/ingest/sinks.ts";
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
+import { emptyMeter } from "../../../server/protocol/telemetry/meter.ts";
+import { figuresOf } from "../../../server/readmodel/telemetry/figures.ts";
 import { usesOf } from "../../../server/readmodel/telemetry/lastHour.ts";
 import { sampleAbsence, sampleAudit } from "./sampleAudit.ts";
 import { deadlinesAt, NOW_AT } from "./sampleDeadlines.ts";
@@ -252,6 +254,11 @@ const meterRecord = (number: bigint): api.LotMeterRecord => ({
     gCO2ePerKWh: "100",
     coverageBps: 10_000,
   },
+  figures: figuresOf(
+    "1",
+    { ...emptyMeter(1n), availableGpuSec: 3600n, smActiveGpuSec: 1800n, facilityEnergyWh: 1000n },
+    1,
+  ),
 });
 
 const epoch = (number: bigint): api.Epoch => ({

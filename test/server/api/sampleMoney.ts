@@ -93,7 +93,7 @@ const appraisal: Appraisal = {
   classes: [{ classIndex: 0, token: ADDRESS, exitPriceWad: null, entryPriceWad: WAD }],
 };
 
-const telemetry: FacilityTelemetry = {
+export const telemetry: FacilityTelemetry = {
   fromEpoch: "490000",
   toEpoch: "490000",
   isFinal: true,
@@ -117,6 +117,8 @@ const telemetry: FacilityTelemetry = {
   cfeBps: 0,
   gCO2ePerKWh: "1",
   gpuHoursPerMWh: "555",
+  activeGpuHoursPerMWh: "277",
+  efficiencyBasis: { lotCount: 2, countedLotCount: 1, noEnergyCount: 2, noActivityCount: 0, sealedCount: 0 },
 };
 
 const date: CalendarDate = {

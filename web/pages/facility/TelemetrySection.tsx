@@ -9,6 +9,7 @@ import { Figure, Figures } from "../../components/Figure.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { countText, numberText, percentText } from "../../format.ts";
+import { EfficiencyFigure } from "../../gpus/EfficiencyFigure.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
 import { collateralWords } from "./collateralWords.ts";
 import { facilityWords } from "./facilityWords.ts";
@@ -119,7 +120,7 @@ function Charts({ points }: { points: FacilityTelemetry[] }) {
           {perEnergy(countText(newest.gCO2ePerKWh, language))}
           <span className="unit">gCO₂e/kWh</span>
         </Figure>
-        <Figure label={words.efficiency}>{perEnergy(countText(newest.gpuHoursPerMWh, language))}</Figure>
+        <EfficiencyFigure of={newest} />
       </Figures>
     </Stack>
   );

@@ -1,7 +1,8 @@
-import { SegmentedControl } from "@mantine/core";
+import { SegmentedControl, Text } from "@mantine/core";
 import { useState } from "react";
 import type { ComparedLot } from "../../../server/schemas/operators.ts";
 import { countryName } from "../../../server/wording/countries.ts";
+import { EFFICIENCY_NAME, efficiencyNote } from "../../../server/wording/efficiency.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";
@@ -10,6 +11,7 @@ import { Hint } from "../../components/Hint.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { countText, numberText, percentText } from "../../format.ts";
+import { gpuWords } from "../../gpus/gpuWords.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { fleetWords } from "./fleetWords.ts";
 import { Mark } from "./Mark.tsx";
@@ -22,6 +24,7 @@ const E4 = 10_000;
 export function ComparisonPart({ lotId, money }: { lotId: string; money: Money }) {
   const words = useWords(fleetWords);
   const { language } = useLanguage();
+  const { notKnown } = useWords(gpuWords);
   const [dayCount, setDayCount] = useState("30");
   const comparison = useAnswer("/v1/lots/:lotId/comparison", { params: { lotId }, query: { dayCount } });
   const share = (key: "availabilityBps" | "allocationBps" | "smActiveBps", title: string): Column<ComparedLot> => ({
@@ -72,10 +75,17 @@ export function ComparisonPart({ lotId, money }: { lotId: string; money: Money }
                   cell: ({ pueE4 }) => (pueE4 === 0 ? "—" : numberText(pueE4 / E4, language)),
                 },
                 {
-                  title: words.whPerGpuHour,
+                  title: EFFICIENCY_NAME[language],
                   isFigure: true,
-                  sortBy: ({ whPerGpuHour }) => BigInt(whPerGpuHour ?? 0),
-                  cell: ({ whPerGpuHour }) => (whPerGpuHour === null ? "—" : countText(whPerGpuHour, language)),
+                  sortBy: (lot) => BigInt(lot.activeGpuHoursPerMWh ?? -1),
+                  cell: (lot) => (
+                    <>
+                      {lot.activeGpuHoursPerMWh === null ? notKnown : countText(lot.activeGpuHoursPerMWh, language)}
+                      <Text size="xs" c="dimmed" style={{ whiteSpace: "normal" }}>
+                        {efficiencyNote(lot, language)}
+                      </Text>
+                    </>
+                  ),
                 },
                 {
                   title: words.earnings,

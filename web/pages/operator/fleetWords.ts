@@ -140,7 +140,6 @@ export const fleetWords = inBoth({
     noComparison: "No lot of this model has reported yet",
     notCompared: "This lot is in no report yet. These are the others.",
     thisLot: "this lot",
-    whPerGpuHour: "Wh per GPU-hour",
     earnings: "Earnings per GPU-hour",
   },
   ja: {
@@ -271,7 +270,6 @@ export const fleetWords = inBoth({
     noComparison: "このモデルで報告済みのロットはまだありません",
     notCompared: "このロットはまだ報告されていません。以下は他のロットです。",
     thisLot: "このロット",
-    whPerGpuHour: "GPU時間あたりWh",
     earnings: "GPU時間あたりの収入",
   },
 });
