@@ -73,8 +73,8 @@ export function Shell() {
         </div>
       </header>
       <main ref={content} className="takes-focus" id="content" tabIndex={-1}>
-        <PageFence key={location}>
-          <DialogPlace>
+        <DialogPlace>
+          <PageFence key={location}>
             <Suspense fallback={<Loading lineCount={6} />}>
               <Switch>
                 {PAGES.map(({ path, page }) => (
@@ -86,8 +86,8 @@ export function Shell() {
                 </Route>
               </Switch>
             </Suspense>
-          </DialogPlace>
-        </PageFence>
+          </PageFence>
+        </DialogPlace>
       </main>
       <Footer />
     </MantineThemeProvider>

@@ -90,6 +90,8 @@ export interface LateStep extends StepNotes {
   readonly label: Text;
   /** What the wallet is asked for, if that is not a transaction. */
   readonly asks?: "signature" | "nothing";
+  /** Its call, if that is certain within one transaction with the step before it. */
+  readonly inBatch?: Call;
   /** The command that does this step and all later ones, once a multisig has executed the calls before it. */
   readonly command?: string;
   /** What a person does in the portal instead, if the step cannot be saved because it needs receipts or sends a file. */
@@ -105,6 +107,8 @@ export interface Effect {
   readonly label: Text;
   readonly before?: Figure;
   readonly after: Figure;
+  /** The amount in words, which the command line adds to the label. */
+  readonly spelled?: string;
   readonly tone?: "good" | "bad" | "warn" | undefined;
   /** Its place in the portal's dialog (ranks.ts). Without a rank it is a row below the leading figures. */
   readonly rank?: "leading" | "folded" | undefined;

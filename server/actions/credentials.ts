@@ -4,7 +4,7 @@ import { gateCredential } from "../wording/papers/credential.ts";
 import { countryName } from "../wording/countries.ts";
 import { defineAction, stepOf, type ActionContext, type Plan } from "./action.ts";
 import { addressField } from "./fields.ts";
-import { time } from "./figures.ts";
+import { sentence, time } from "./figures.ts";
 
 const WORDS = {
   present: { en: "Present the credential", ja: "資格証明を提示" },
@@ -45,6 +45,7 @@ export async function planPresenting(
   const isPresented = (await gate.lastIssuedAt(holder)) === BigInt(issuedAt);
   const call = () => gate.present.populateTransaction(gateCredential(credential), signature);
   return {
+    done: sentence("You presented your credential.", "資格証明を提示しました。"),
     steps: isPresented ? [] : [await stepOf(WORDS.present, call())],
     effects: [
       { label: WORDS.country, after: { en: countryName(country, "en"), ja: countryName(country, "ja") } },

@@ -67,4 +67,11 @@ export function figureText(figure: Figure): string {
   }
 }
 
+/** A sentence in both languages, each with the same figures in the places of `{0}`, `{1}` and so on. */
+export function sentence(en: string, ja: string, ...figures: readonly (Figure | bigint)[]): Text {
+  const texts = figures.map((figure) => (typeof figure === "bigint" ? String(figure) : figureText(figure)));
+  const filled = (text: string) => text.replace(/\{(\d)\}/g, (_, place: string) => texts[Number(place)]!);
+  return { en: filled(en), ja: filled(ja) };
+}
+
 const YEAR_10000_AT = 253_402_300_800n;

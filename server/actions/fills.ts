@@ -14,7 +14,7 @@ import { askingOnce } from "./askingOnce.ts";
 import { CLASS_FIELDS, SHARES_FIELD, type ClassPlace } from "./classes.ts";
 import { priceCheck } from "./farPrice.ts";
 import { amountOf } from "./fields.ts";
-import { amount, price, type Text } from "./figures.ts";
+import { amount, price, sentence, type Text } from "./figures.ts";
 import { demandOffered } from "./offered.ts";
 import { exchangeApproval } from "./orderAllowance.ts";
 import { MAY_NOT_TRANSFER, readOrderState, readUnfrozenShares, type OrderState } from "./orderState.ts";
@@ -41,6 +41,7 @@ const CHECKED_PRICE = {
 export const FEE = { en: "Fee of the exchange", ja: "取引所の手数料" };
 export const WITH_ACCRUED = { en: "With accrued interest", ja: "経過利息を含む" };
 const WORDS = {
+  swapped: { en: "The shares and the money change hands at once.", ja: "持分と代金を同時に受け渡します。" },
   limitPrice: { en: "Limit price", ja: "指値" },
   averagePrice: { en: "Average price", ja: "平均価格" },
   priceAssets: { en: "For the shares", ja: "代金" },
@@ -205,7 +206,13 @@ export async function fillsPlan(context: ActionContext, fills: readonly Fill[]):
     dirtyWad: priceWad({ assets: priceAssets + accruedAssets, shares }),
     ...(approval.isReviving && { needsConsent: true }),
     ...(await priceCheck(context, { shareToken, asset, isBuying, pricesWad }, [...approval.warnings, ...warnings])),
-    steps: [...approval.steps, ...quotes.map(({ step }) => step)],
+    heading: sentence(
+      isBuying ? "Buy {0} for {1}" : "Sell {0} for {1}",
+      isBuying ? "{0}を{1}で購入" : "{0}を{1}で売却",
+      amount(shares, held),
+      amount(totalAssets, cash),
+    ),
+    steps: [...approval.steps, ...quotes.map(({ step }) => ({ ...step, about: WORDS.swapped }))],
     effects: [
       sharesEffect(held, isBuying ? shares : -shares),
       walletEffect(cash, isBuying ? -totalAssets : totalAssets),

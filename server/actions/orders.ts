@@ -10,7 +10,7 @@ import { chainTimeAt, pinned, defineAction, stepOf, type ActionContext, type Pla
 import { CLASS_FIELDS, SHARES, SHARES_FIELD } from "./classes.ts";
 import { priceCheck } from "./farPrice.ts";
 import { choiceField, optional, switchField, textField, wholeField } from "./fields.ts";
-import { amount, change, figureText, percent, price, time } from "./figures.ts";
+import { amount, change, figureText, percent, price, sentence, time } from "./figures.ts";
 import { FEE, priceField, WITH_ACCRUED } from "./fills.ts";
 import { demandOffered } from "./offered.ts";
 import { exchangeApproval } from "./orderAllowance.ts";
@@ -145,10 +145,17 @@ export async function orderPlan(
   const plan: Plan & { readonly orderHash: string; readonly dirtyWad: bigint } = {
     orderHash: orderHash(domain, order),
     dirtyWad: trade.pricesWad[0]!,
+    done: sentence(
+      isSell ? "You offered {0} for {1}." : "You bid {1} for {0}.",
+      isSell ? "{0}を{1}で売り注文に出しました。" : "{0}に{1}の買い注文を出しました。",
+      amount(shares, held),
+      amount(assets, cash),
+    ),
     steps: [
       ...approval.steps,
       {
         label: api === undefined ? WORDS.sign : WORDS.publish,
+        asks: "signature",
         async run(signer) {
           const signature =
             repaidRay === undefined || incomeRay === undefined
@@ -239,6 +246,7 @@ export async function cancelPlan(context: ActionContext, own: Order): Promise<Pl
   const [cash, shares] = await Promise.all([unitOf(context, own.asset), unitOf(context, own.shareToken)]);
   const shown = own.shares === 0n ? null : price(priceWad(own), cash);
   return {
+    done: sentence("You cancelled your order for {0}.", "{0}の注文を取り消しました。", amount(own.shares, shares)),
     steps: [await stepOf(WORDS.cancel, context.contracts.exchange.cancel.populateTransaction(own))],
     effects: [
       { label: WORDS.price, before: shown, after: shown },
@@ -256,6 +264,7 @@ export async function cancelAllPlan(
 ): Promise<Plan> {
   const nonce = (await exchange.minNonce(account)) + 1n;
   return {
+    done: sentence("You cancelled all your orders.", "すべての注文を取り消しました。"),
     steps: [await stepOf(WORDS.cancelAll, exchange.cancelBelow.populateTransaction(nonce))],
     effects: [{ label: WORDS.openOrders, before: openCount === undefined ? null : String(openCount), after: "0" }],
     preview: { cancelled: "all orders" },

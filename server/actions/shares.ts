@@ -10,7 +10,7 @@ import { defineAction, stepOf, type ActionContext, type Effect, type Plan } from
 import { askingOnce } from "./askingOnce.ts";
 import { AMOUNT, CLASS_FIELDS, SHARES_FIELD, type ClassPlace } from "./classes.ts";
 import { addressField, amountField } from "./fields.ts";
-import { change, percent, type Text } from "./figures.ts";
+import { amount, change, percent, sentence, type Text } from "./figures.ts";
 import { assetOfClass, inAsset } from "./planAsset.ts";
 import { strayLeaseWarnings } from "./formerLeases.ts";
 import { folded } from "./ranks.ts";
@@ -108,6 +108,8 @@ export const subscribe = defineAction({
     const part = (own: bigint, all: bigint) => percent(all === 0n ? 0n : (own * BPS) / all);
     const bought = { shareToken: token, asset: await assetOfClass(context, token), shares: assets, assets };
     const plan = await withYieldToWorst(context, bought, {
+      heading: sentence("Subscribe {0} to {1}", "{1}に{0}を申込", amount(assets, cash), shares.symbol),
+      done: sentence("You subscribed {0} to {1}.", "{1}に{0}を申し込みました。", amount(assets, cash), shares.symbol),
       steps: [
         ...(await approvalSteps(context, cash, assets, facility, WORDS.facility)),
         await stepOf(WORDS.subscribe, contracts.facility(facility).subscribe.populateTransaction(classIndex, assets)),
@@ -231,6 +233,7 @@ export const transfer = defineAction({
       throw refusal;
     }
     return {
+      done: sentence("You transferred {0}.", "{0}を譲渡しました。", amount(shares, held)),
       steps: [await stepOf(WORDS.transfer, contract.transfer.populateTransaction(to, shares))],
       effects: [
         sharesEffect(held, -shares),

@@ -10,7 +10,7 @@ import { demandEligible } from "../wording/papers/credential.ts";
 import { chainTimeAt, defineAction, stepOf, type ActionContext, type Plan, type Step } from "./action.ts";
 import { AMOUNT, SHARES } from "./classes.ts";
 import { amountField, optional, wholeField } from "./fields.ts";
-import { amount, change, figureText, time } from "./figures.ts";
+import { amount, change, figureText, sentence, time } from "./figures.ts";
 import { demandOpenVault } from "./modules.ts";
 import { folded, leading } from "./ranks.ts";
 import { holdsOf, suspensionWarnings } from "./vaultHolds.ts";
@@ -157,6 +157,8 @@ export const deposit = defineAction({
     const lossAssets = assets - exitAssets;
     const isLoss = lossAssets >= centOf(cash.decimalCount) && lossAssets * BPS >= assets;
     return {
+      heading: sentence("Deposit {0}", "{0}を預け入れ", amount(assets, cash)),
+      done: sentence("You deposited {0} in the vault.", "ボールトに{0}を預け入れました。", amount(assets, cash)),
       steps: [...(await approvalSteps(context, cash, assets, shares.token, WORDS.vault)), step],
       effects: [
         walletEffect(cash, -assets),
@@ -218,6 +220,7 @@ export async function redeemPlan(
   const cashAt = holds.isOpenEnded ? undefined : paidAt?.(exitAssets);
   const expectedAt = typeof cashAt === "bigint" && cashAt < fillableAt ? fillableAt : cashAt;
   return {
+    done: sentence("You asked the vault to buy back {0}.", "{0}の償還を申請しました。", amount(shares, held)),
     steps: [await stepOf(WORDS.redeem, vault.requestRedeem.populateTransaction(shares, account, account))],
     effects: [
       sharesEffect(held, -shares),

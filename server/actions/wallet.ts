@@ -73,7 +73,11 @@ export async function approvalSteps(
   const allowedUnits = await coin.allowance(account, spender);
   if (allowedUnits >= units) return [];
   const [en, ja] = [`Allow ${spenderName.en} to use your ${symbol}`, `${spenderName.ja}による${symbol}の使用を許可`];
-  const approval = await stepOf({ en, ja }, coin.approve.populateTransaction(spender, units));
+  const about = {
+    en: `A permission for ${spenderName.en}. Nothing moves.`,
+    ja: `${spenderName.ja}への使用許可です。資産は移動しません。`,
+  };
+  const approval = { ...(await stepOf({ en, ja }, coin.approve.populateTransaction(spender, units))), about };
   // Tether's token refuses to change an allowance that is not zero, so that one is set to zero first.
   const mayChange =
     allowedUnits === 0n ||

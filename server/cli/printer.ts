@@ -57,7 +57,9 @@ export function tableLines(
 export function planLines(plan: Plan): string[] {
   const { effects, steps } = plan;
   const hasBefore = effects.some(({ before }) => before !== undefined);
-  const rows = effects.map(({ label, before = "", after }) => [label, before, after].map(figureText));
+  const rows = effects.map(({ label, spelled, before = "", after }) =>
+    [spelled === undefined ? label : `${label.en} (${spelled})`, before, after].map(figureText),
+  );
   return [
     ...(hasBefore ? tableLines(["", "now", "after"], rows, 1) : rows.map(([label, , after]) => `${label!}: ${after!}`)),
     ...warningLines(plan),

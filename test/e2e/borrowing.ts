@@ -1,7 +1,7 @@
 import type { Page } from "playwright-core";
 
 import type { Newcomer, Stage } from "./stage.ts";
-import { confirmAll, confirmClosing, settled } from "./visiting.ts";
+import { confirm, confirmAll, confirmClosing, settled } from "./visiting.ts";
 
 // A new operator's way through the pages of a fresh demo, from its list of devices to a drawn loan. It only clicks
 // and types, so that its clicks can be counted.
@@ -34,7 +34,7 @@ export async function leaseNewLot(
   rent: string,
   other?: Record<"model" | "cost", string>,
 ): Promise<string> {
-  await follow(page, "Register a site and a lot");
+  if (!page.url().endsWith("/operator/register")) await follow(page, "Register a site and a lot");
   await settled(page);
   await press(page, "Use a simulated host");
   await page.getByTestId("sound").waitFor();
@@ -60,12 +60,18 @@ export async function leaseNewLot(
   return lotId;
 }
 
-/** Applies for the loan that the page proposes, and draws it. */
-export async function borrow(stage: Stage, page: Page): Promise<void> {
-  for (const name of ["Apply for this loan", "Finish applying", "Draw the loan"]) {
+/** Applies for the loan that the page proposes, and draws it. Returns the ending's text. */
+export async function borrow(stage: Stage, page: Page): Promise<string> {
+  for (const name of ["Apply for this loan", "Finish applying"]) {
     await press(page, name);
     await confirmClosing(page);
     await stage.answer();
   }
+  await press(page, "Draw the loan");
+  await confirm(page);
+  const ending = await page.getByTestId("done").innerText();
+  await page.keyboard.press("Escape");
+  await stage.answer();
   await page.getByTestId("own-loan").waitFor();
+  return ending;
 }

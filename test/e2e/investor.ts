@@ -10,7 +10,7 @@ import type { EquityOutcomes } from "../../server/schemas/outcomes.ts";
 import { checkFacilityStates } from "./facilityStates.ts";
 import { axeFindings } from "./looking.ts";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";
-import { settled, unfold, unfoldAll } from "./visiting.ts";
+import { CONFIRM, settled, unfold, unfoldAll } from "./visiting.ts";
 
 // A newcomer comes with a fresh browser, no wallet and no key. It reads about a facility, subscribes, claims income,
 // borrows and repays, trades, goes into the vault and out again, and saves its tax file. Each step
@@ -67,10 +67,10 @@ describe("investor's story", function () {
   /** Clicks what opens the preview, reads it, confirms, and waits for the ending. Returns the texts of both. */
   const act = async (button: string | RegExp, on = page): Promise<string> => {
     const { dialog, failed } = await open(button, on);
-    await dialog.getByRole("button", { name: "Confirm in the wallet", disabled: false }).or(failed).first().waitFor();
+    await dialog.getByRole("button", { name: CONFIRM, disabled: false }).or(failed).first().waitFor();
     expect(await failed.allInnerTexts()).to.deep.equal([]);
     const said = await dialog.innerText();
-    await dialog.getByRole("button", { name: "Confirm in the wallet" }).click();
+    await dialog.getByRole("button", { name: CONFIRM }).click();
     const end = on.getByTestId("done").or(failed).first();
     for (let waitedMs = 0; waitedMs < SHOWN_MS && !(await end.isVisible()); waitedMs += POLL_MS) {
       await stage.job.program.follow();
@@ -284,7 +284,7 @@ describe("investor's story", function () {
     await field("Price per share").fill("0.099");
     const { dialog } = await open("Place an order");
     await dialog.getByText(/You would get 0\.099\d .* below its value, 0\.9\d+/).waitFor();
-    const confirm = dialog.getByRole("button", { name: "Confirm in the wallet" });
+    const confirm = dialog.getByRole("button", { name: CONFIRM });
     expect(await confirm.isEnabled()).to.equal(false);
     await dialog.getByRole("checkbox").check();
     expect(await confirm.isEnabled()).to.equal(true);

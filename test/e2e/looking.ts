@@ -76,13 +76,13 @@ async function faultsOf(page: Page, name: string, asksAxe: boolean): Promise<str
 }
 
 /** Every violation of WCAG 2.2 A and AA, and the serious ones of axe's other rules. */
-export async function axeFindings(page: Page, runOnly?: string[]): Promise<string[]> {
+export async function axeFindings(page: Page, runOnly?: string[], within = "html"): Promise<string[]> {
   if (await page.evaluate<boolean>("window.axe === undefined")) await page.evaluate(AXE);
   // axe leaves the size of targets out unless it is asked.
   const rules = { "target-size": { enabled: runOnly === undefined } };
   const options = JSON.stringify({ resultTypes: ["violations"], runOnly, rules });
   const violations = await page.evaluate<AxeResults["violations"]>(
-    `axe.run(document, ${options}).then((found) => found.violations)`,
+    `axe.run(${JSON.stringify(within)}, ${options}).then((found) => found.violations)`,
   );
   return violations
     .filter(

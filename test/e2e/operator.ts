@@ -9,7 +9,7 @@ import { fund } from "../../world/seed.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
 import { TERM_WORDS } from "../../server/wording/termLines.ts";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";
-import { closeWhenDone, confirm, confirmAll, confirmClosing, connect, settled, unfold } from "./visiting.ts";
+import { closeWhenDone, confirm, CONFIRM, confirmAll, confirmClosing, connect, settled, unfold } from "./visiting.ts";
 
 // An operator's afternoon, from a browser without a wallet: a site and a lot from an export, a cost that is corrected, a
 // lease with maintenance, telemetry that arrives, a facility that finances the lot, and a board that is replaced.
@@ -100,7 +100,7 @@ describe("an operator", function () {
     await page.getByLabel("Column with the host's public key").selectOption("public key");
     await page.getByTestId("sound").waitFor();
     await button("Register lot").click();
-    await dialog().getByText("twenty-four thousand tUSD").waitFor();
+    await dialog().getByText("24,000.00").waitFor();
     await dialog().getByText("United States · ERCOT").waitFor();
     // Another operator takes the id that the site was to get.
     const { provider, world } = stage.job;
@@ -122,7 +122,7 @@ describe("an operator", function () {
     await tab("Changes");
     await page.getByLabel("Right cost of the lot").fill("240,000");
     await button("Correct the lot").click();
-    await dialog().getByText("two hundred forty thousand tUSD").waitFor();
+    await dialog().getByText("240,000.00").first().waitFor();
     await confirmAll(page);
     const [wrongId, rightId] = [lotId, String(BigInt(lotId) + 1n)];
     await page.getByRole("heading", { name: `Change lot ${rightId}` }).waitFor({ timeout: SENT_MS });
@@ -190,7 +190,7 @@ describe("an operator", function () {
       await connect(lessee);
       await button("Sign", lessee.page).click();
       const shown = lessee.page.getByRole("dialog");
-      await shown.getByText("Rent (eight thousand four hundred tUSD)").waitFor();
+      await shown.getByText("8,400.00").first().waitFor();
       const { lateFee, cure, sla, renewal, purchase, countries, documentHash, salt } = TERM_WORDS.en;
       await unfold(shown);
       expect(await shown.innerText())
@@ -256,10 +256,10 @@ describe("an operator", function () {
     const isUpload = (url: URL) => url.pathname.startsWith("/v1/files/identities/");
     await page.route(isUpload, (route) => route.abort("aborted"), { times: 1 });
     await confirm(page);
-    await dialog().getByRole("alert").getByText("This did not happen").waitFor({ timeout: SENT_MS });
+    await dialog().getByRole("alert").getByText("This step did not happen").waitFor({ timeout: SENT_MS });
     await stage.job.program.follow();
-    await button("Preview again", dialog()).click();
-    await confirmAll(page);
+    await button("Continue with step 2", dialog()).click();
+    await closeWhenDone(page);
     const published = await fetch(
       `${stage.url}/v1/files/identities/${(await contracts().registry.lot(lotId)).identityRoot}`,
     );
@@ -281,7 +281,7 @@ describe("an operator", function () {
     await advance.getByRole("columnheader", { name: "Back to the operator" }).waitFor();
     await button("Offer the lot", advance).click();
     await dialog().getByText("Effective yearly rate").waitFor();
-    await dialog().getByText("one hundred sixty-eight thousand tUSD").waitFor();
+    await dialog().getByText("168,000.00").first().waitFor();
     await confirmAll(page);
     await stage.answer();
     await advance.getByText("The lot is financed with 168,000.00 tUSD").waitFor();
@@ -355,13 +355,13 @@ describe("the sponsor of a facility", function () {
       await page.getByRole("link", { name: `Lot ${lotId}`, exact: true }).click();
       await page.getByLabel("Amount to draw", { exact: true }).fill("6000");
       await page.getByRole("button", { name: "Draw", exact: true }).click();
-      await page.getByRole("dialog").getByText("six thousand tUSD").waitFor();
-      expect(await page.getByRole("button", { name: "Confirm in the wallet" }).isDisabled()).to.equal(true);
+      await page.getByRole("dialog").getByText("6,000.00").first().waitFor();
+      expect(await page.getByRole("button", { name: CONFIRM }).isDisabled()).to.equal(true);
       await page.getByLabel("I draw although this lot does not meet the covenants").check();
       drawing.wallet!.rejectNext(1); // the withdrawal, after the draw
       await confirm(page);
-      await page.getByRole("dialog").getByRole("button", { name: "Preview again" }).click({ timeout: SENT_MS });
-      await confirmAll(page);
+      await page.getByRole("dialog").getByRole("button", { name: "Continue with step 2" }).click({ timeout: SENT_MS });
+      await closeWhenDone(page);
       await page.getByText("The lot is financed with 6,000.00 tUSD").waitFor();
 
       await connect(collecting);

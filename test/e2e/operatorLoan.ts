@@ -176,7 +176,7 @@ describe("an operator's own loan", function () {
       );
       await preview("Draw the loan");
       await confirm(page);
-      await page.getByRole("button", { name: "Preview again" }).waitFor();
+      await page.getByRole("button", { name: /^Continue with step/ }).waitFor();
       await page.unrouteAll({ behavior: "wait" });
     });
     expect(await contracts().registry.lienHolder(lotId)).not.to.equal(ZeroAddress);
@@ -186,7 +186,9 @@ describe("an operator's own loan", function () {
     expect(await preview("Draw the loan")).to.contain("may sell the lot");
     await page.unrouteAll({ behavior: "wait" });
     expect([...new Set(visitor.complaints.splice(0).map((line) => line.split(": ").at(-1)))]).to.deep.equal(["503"]);
-    await confirmClosing(page);
+    await confirm(page);
+    await page.getByTestId("done").getByText(`against lot ${lotId}.`).waitFor();
+    await page.keyboard.press("Escape");
     await page.getByTestId("own-loan").getByText(`due ${promised.rows[0]![0]}`).waitFor();
     expect(await figureOf(page, "Interest rate")).to.equal("10.00%");
     expect(numberOf(await figureOf(page, "Next payment"))).to.be.closeTo(numberOf(promised.rows[0]![2]!), 2 * CENT);

@@ -1,6 +1,7 @@
 import type { Page } from "playwright-core";
 
 import { press } from "./borrowing.ts";
+import { CONFIRM } from "./visiting.ts";
 
 /** Runs in the page. Each answer of the API or the node takes 100 ms, from the next click until Confirm is enabled. */
 const MEASURE = `void (window.measured = new Promise((resolve) => addEventListener("click", () => {
@@ -12,7 +13,7 @@ const MEASURE = `void (window.measured = new Promise((resolve) => addEventListen
   };
   const timer = setInterval(() => {
     const buttons = [...document.querySelectorAll("[role=dialog] button:enabled")];
-    if (!buttons.some((button) => /^Confirm|again$/.test(button.textContent))) return;
+    if (!buttons.some((button) => /^Confirm|^Start with|again$/.test(button.textContent))) return;
     clearInterval(timer);
     window.fetch = near;
     resolve({ requestCount, ms: Math.round(performance.now() - startedMs) });
@@ -25,7 +26,7 @@ export async function openFromAfar(page: Page, button: string): Promise<{ reques
   await press(page, button);
   const measured = await page.evaluate<{ requestCount: number; ms: number }>("window.measured");
   const dialog = page.getByRole("dialog");
-  await dialog.getByRole("button", { name: /^Confirm/, disabled: false }).waitFor();
+  await dialog.getByRole("button", { name: CONFIRM, disabled: false }).waitFor();
   await dialog.getByRole("button", { name: "Cancel" }).click();
   return measured;
 }

@@ -13,13 +13,16 @@ import { startAgentHost, type AgentHost } from "../../server/agent/host.ts";
 import { signReading } from "../../server/attestation/nodekey.ts";
 import type { DemoRole } from "../../server/schemas/demo.ts";
 import { readingDomain } from "../../server/protocol/telemetry/reading.ts";
+import type { Habits, TestWallet } from "../web/testWallet.ts";
 import { copyMonth, optionsIn } from "../worlds/month.ts";
-import { injectWallet, type InjectedWallet } from "./wallet.ts";
+import { injectWallet } from "./wallet.ts";
 
 // The running system with its demo, a month behind it, and a real browser in front. One for each file.
 
 export const SEED = "1";
 export const CHROMIUM = process.env["CHROMIUM"] ?? "/usr/bin/chromium";
+/** Chromium resolves no name, so its own services cannot reach anything either. */
+const ONLY_LOOPBACK = "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost";
 const HOUR_SEC = 3600;
 const SHOWN_MS = scaledMs(120_000);
 const CHALLENGE_HOURS = 25;
@@ -32,7 +35,7 @@ export interface Visitor {
   readonly context: BrowserContext;
   readonly page: Page;
   /** Undefined for who only reads. */
-  readonly wallet: InjectedWallet | undefined;
+  readonly wallet: TestWallet | undefined;
   /** What the page complained about: errors thrown, and requests that failed. */
   readonly complaints: string[];
 }
@@ -83,6 +86,7 @@ export interface VisitOptions {
   readonly wallet?: Wallet;
   /** The only chain that the wallet knows at first, if that is not the local one. */
   readonly walletChainId?: number;
+  readonly habits?: Habits;
   readonly width?: number;
   readonly height?: number;
   readonly scheme?: "light" | "dark";
@@ -129,7 +133,7 @@ export async function startStage(hasMonth: boolean): Promise<Stage> {
   const browser = await chromium.launch({
     timeout: scaledMs(180_000),
     executablePath: CHROMIUM,
-    args: ["--no-sandbox", "--disable-dev-shm-usage", "--force-color-profile=srgb"],
+    args: ["--no-sandbox", "--disable-dev-shm-usage", "--force-color-profile=srgb", ONLY_LOOPBACK],
   });
   closing.push(() => browser.close());
 
@@ -266,7 +270,8 @@ async function visit(browser: Browser, job: Job, path: string, options: VisitOpt
     acceptDownloads: true,
   });
   context.setDefaultTimeout(SHOWN_MS);
-  const wallet = options.wallet && (await injectWallet(context, options.wallet, job.chainUrl, options.walletChainId));
+  const habits = { ...options.habits, otherChainId: options.walletChainId };
+  const wallet = options.wallet && (await injectWallet(context, options.wallet, job.chainUrl, habits));
   const page = await context.newPage();
   const complaints: string[] = [];
   page.on("pageerror", (error) => complaints.push(error.message));

@@ -138,15 +138,15 @@ describe("the way in", function () {
     ).to.deep.equal([]);
   });
 
-  it("says that one's own wallet is on another chain, offers it this one, and fills it up", async () => {
+  it("offers this chain to one's own wallet before it signs in, and fills it up", async () => {
     const wallet = new Wallet(id("a wallet on the main chain"));
     const visitor = kept(await stage.visit("/start", { wallet, walletChainId: 1 }));
     const { page } = visitor;
     await connect(visitor);
-    await page.getByTestId("wrong-chain").getByText("ID 31337").waitFor();
     await button(page, "Operate with my wallet").click();
     await page.waitForURL("/operator/register");
     expect(await page.getByTestId("wrong-chain").count()).to.equal(0);
+    expect(visitor.wallet!.requests).to.deep.equal(["personal_sign"]);
     expect(visitor.wallet!.offered).to.deep.equal([stage.job.chainUrl]);
     expect(await coin().balanceOf(wallet.address)).to.equal(1_000_000_000_000n);
     await page.reload();

@@ -8,7 +8,8 @@ import type { Visitor } from "./stage.ts";
 const SHOWN_MS = scaledMs(60_000);
 const LOOK_MS = 50;
 const SENT_MS = scaledMs(120_000);
-const CONFIRM = "Confirm in the wallet";
+/** The button that begins an action, for one prompt, for several and for none. */
+export const CONFIRM = /^(Confirm in the wallet|Start with step 1|Confirm)$/;
 
 /** Connects the visitor's wallet by the page's own button, and signs in. */
 export async function connect({ page }: Visitor): Promise<void> {

@@ -242,7 +242,8 @@ describe("portal: a Safe or a custody account", () => {
     it("gets no gas limit, and is waited for and listed while its owners sign", async () => {
       const { store } = browserOf(safe.address);
       const { seen, follow } = await connected(safe.address, () => safe.execute([payment()[0]!]));
-      const waiting = savedUntil(follow(), store, { title: "", summary: [], purposes: [], savedBlock: 0, steps: [] });
+      const saved = store.add({ title: "", summary: [], purposes: [], savedBlock: 0, steps: [] });
+      const waiting = savedUntil(follow(), store, saved);
       expect(store.all()).to.have.length(1);
       expect([(await waiting).status, seen.gas, store.all()]).to.deep.equal([1, undefined, []]);
     });

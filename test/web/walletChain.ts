@@ -55,6 +55,7 @@ describe("portal: switching a wallet to the contracts' chain", () => {
     const wraps = [
       (error: RpcError) => new RpcError(-32603, "Internal JSON-RPC error.", { originalError: error }),
       ({ message }: RpcError) => new RpcError(-32603, message),
+      () => new RpcError(-32603, "このネットワークには対応していません"),
     ];
     for (const wrap of wraps) {
       const wallet = chainWallet({ wrap });
@@ -94,6 +95,9 @@ describe("portal: switching a wallet to the contracts' chain", () => {
   it("passes on a refusal to add or to switch, and notices a wallet that stays where it is", async () => {
     expect(await faultOf(toOurs(chainWallet({ answers: [false] })))).to.equal("Wallet_Declined");
     expect(await faultOf(toOurs(chainWallet({ answers: [true, false] })))).to.equal("Wallet_Declined");
+    const relayed = chainWallet({ answers: [false], wrap: ({ message }) => new RpcError(5000, message) });
+    relayed.known.add(CHAIN_ID);
+    expect([await faultOf(toOurs(relayed)), relayed.offered]).to.deep.equal(["Wallet_Declined", []]);
     const stubborn = chainWallet();
     const request = stubborn.request.bind(stubborn);
     stubborn.request = (call) => (call.method === "wallet_switchEthereumChain" ? Promise.resolve(null) : request(call));

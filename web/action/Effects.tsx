@@ -1,68 +1,63 @@
-import { Table } from "@mantine/core";
-import type { ReactNode } from "react";
-import type { Effect as PlannedEffect } from "../../server/actions/action.ts";
-import { Figure, Figures } from "../components/Figure.tsx";
+import { Alert, Table } from "@mantine/core";
+import { Fragment } from "react";
 import { Fold } from "../components/Fold.tsx";
 import { TableFrame } from "../components/TableFrame.tsx";
 import { useWords } from "../language.tsx";
-import type { Label } from "../saved/deferred.ts";
-import { partsWords } from "../words/parts.ts";
+import { dialogWords } from "./dialogWords.ts";
 import { useLabels } from "./labels.ts";
+import type { Effect, Plan } from "./plan.ts";
 
-const DETAILS = { en: "Details", ja: "詳細" };
-
-/** One figure that an action changes. */
-export interface Effect extends Pick<PlannedEffect, "tone" | "rank"> {
-  label: Label;
-  before?: ReactNode;
-  after: ReactNode;
-}
-
-/** What an action changes: its leading figures, a table of the others, and the folded details. */
-export function Effects({ effects }: { effects: Effect[] }) {
-  const words = useWords(partsWords);
+/** What an action changes: its leading figures, a table of the others, the folded details, and its warnings. */
+export function Effects({ plan: { effects, warnings = [] } }: { plan: Plan }) {
+  const words = useWords(dialogWords);
   const say = useLabels();
   const ofRank = (asked: Effect["rank"]) => effects.filter(({ rank }) => rank === asked);
   const [leading, plain, folded] = [ofRank("leading"), ofRank(undefined), ofRank("folded")];
   return (
     <>
-      {leading.length > 0 && (
-        <Figures perRow={leading.length === 3 ? 3 : 2}>
-          {leading.map(({ label, before, after, tone }, place) => (
-            <Figure
-              key={place}
-              label={say(label)}
-              tone={tone}
-              note={
-                before === undefined ? undefined : (
-                  <>
-                    {words.now}: {before}
-                  </>
-                )
-              }
-            >
-              {after}
-            </Figure>
-          ))}
-        </Figures>
+      {effects.length > 0 && (
+        <div className="dialog-summary">
+          {leading.length > 0 && (
+            <dl className="facts">
+              {leading.map(({ label, before, after, tone }, place) => (
+                <Fragment key={place}>
+                  <dt>{say(label)}</dt>
+                  <dd className={tone}>
+                    {after}
+                    {before !== undefined && (
+                      <small>
+                        {words.now}: {before}
+                      </small>
+                    )}
+                  </dd>
+                </Fragment>
+              ))}
+            </dl>
+          )}
+          {plain.length > 0 && <Rows title={words.effects} effects={plain} />}
+          {folded.length > 0 && (
+            <Fold title={words.details} isOpen={folded.length === effects.length}>
+              <Rows title={words.details} effects={folded} />
+            </Fold>
+          )}
+        </div>
       )}
-      {plain.length > 0 && <Rows title={words.effects} effects={plain} />}
-      {folded.length > 0 && (
-        <Fold title={say(DETAILS)} isOpen={folded.length === effects.length}>
-          <Rows title={say(DETAILS)} effects={folded} />
-        </Fold>
-      )}
+      {warnings.map(say).map((warning) => (
+        <Alert key={warning} color="yellow">
+          {warning}
+        </Alert>
+      ))}
     </>
   );
 }
 
 function Rows({ title, effects }: { title: string; effects: Effect[] }) {
-  const words = useWords(partsWords);
+  const words = useWords(dialogWords);
   const say = useLabels();
   const hasBefore = effects.some(({ before }) => before !== undefined);
   return (
     <TableFrame label={title}>
-      <Table className="table figures" verticalSpacing={6}>
+      <Table className="table figures" verticalSpacing={4}>
         {hasBefore && (
           <Table.Thead>
             <Table.Tr>

@@ -1,79 +1,77 @@
-import { Badge, Button, Stack, ThemeIcon, VisuallyHidden } from "@mantine/core";
+import { Button, Stack } from "@mantine/core";
+import { useTimeout } from "@mantine/hooks";
 import { useQuery } from "@tanstack/react-query";
-import type { TransactionReceipt } from "ethers";
-import { useEffect, useRef, type MouseEvent, type ReactNode } from "react";
+import { useState, type MouseEvent } from "react";
+import { amount, figureText } from "../../server/actions/figures.ts";
 import { unitOf } from "../../server/actions/wallet.ts";
+import { shownDigitCount } from "../../server/wording/shownAmounts.ts";
 import { Amount } from "../components/Amount.tsx";
-import { Figure, Figures } from "../components/Figure.tsx";
+import { useShowDialog } from "../components/DialogPlace.tsx";
 import { Fold } from "../components/Fold.tsx";
 import { Glyph } from "../components/Glyph.tsx";
 import { PageFence } from "../components/PageFence.tsx";
 import { Loading } from "../components/States.tsx";
-import { useDemo } from "../demo/useDemo.ts";
+import { WalletFailure } from "../components/WalletFailure.tsx";
 import { useWords } from "../language.tsx";
-import type { Chain } from "../wallet/chain.ts";
+import { useAttempt } from "../pages/start/useAttempt.ts";
+import { useWallet } from "../wallet/wallet.tsx";
+import { walletFaultOf } from "../wallet/walletFault.ts";
 import { partsWords } from "../words/parts.ts";
+import { dialogWords } from "./dialogWords.ts";
+import { Effects } from "./Effects.tsx";
+import { useLabels } from "./labels.ts";
+import { Moment } from "./Moment.tsx";
 import { movesOf } from "./moves.ts";
+import { Onward, OnwardPlace } from "./Onward.tsx";
+import { Steps } from "./Steps.tsx";
+import type { Prepared } from "./useAction.ts";
 
-interface EndingProps {
+interface Done {
   title: string;
-  chain: Chain;
-  receipts: readonly TransactionReceipt[];
-  ending: ((receipts: readonly TransactionReceipt[]) => ReactNode) | undefined;
-  onClose: () => void;
-  /** The receipt, which is folded. */
-  children: ReactNode;
+  of: Prepared;
 }
 
-/** What takes the place of a finished dialog's title. */
-export function DoneMark({ title }: { title: string }) {
-  const words = useWords(partsWords);
-  const isDemo = useDemo() !== undefined;
-  return (
-    <span className="spread">
-      <ThemeIcon variant="filled" radius="xl" size={44} style={{ boxShadow: "0 0 0 6px var(--tint)" }}>
-        <Glyph name="check" size={24} />
-      </ThemeIcon>
-      <VisuallyHidden>{title}</VisuallyHidden>
-      {isDemo && <Badge color="gray">{words.testMoney}</Badge>}
-    </span>
-  );
-}
+const NOTICE_MS = 12_000;
+/** MetaMask refuses a longer symbol, and reads it from the token if it gets none. */
+const MAX_SYMBOL_LENGTH = 11;
 
 /** The result of an action. If a plan's own ending fails, the plain one is shown: an error would invite a second try. */
-export function Ending(props: EndingProps) {
-  const { receipts, ending, onClose, children } = props;
-  const words = useWords(partsWords);
-  const frame = useRef<HTMLDivElement>(null);
-  // The button that had the focus is gone.
-  useEffect(() => frame.current?.focus({ preventScroll: true }), []);
+export function Ending({ title, of, onClose }: Done & { onClose: () => void }) {
+  const words = useWords(dialogWords);
+  const [buttons, setButtons] = useState<HTMLElement | null>(null);
+  const { plan, run } = of;
   const onClick = ({ target }: MouseEvent) => {
     if ((target as Element).closest("a:not([target], [download])") !== null) onClose();
   };
-  const plain = <PlainEnding {...props} />;
+  const plain = <PlainEnding {...{ title, of, onClose }} />;
   return (
-    <Stack gap={22} mb={-16} onClick={onClick} data-testid="done">
-      <Stack ref={frame} gap={22} tabIndex={-1} role="status" className="action-ending takes-focus">
-        <PageFence fallback={plain}>{ending === undefined ? plain : <OwnEnding {...props} />}</PageFence>
-      </Stack>
-      <Fold title={words.receipt(receipts.length)} isSection>
-        <Stack>{children}</Stack>
-      </Fold>
-    </Stack>
+    <div className="dialog-parts" onClick={onClick} data-testid="done">
+      <div className="dialog-parts" role="status">
+        <OnwardPlace value={buttons}>
+          <PageFence fallback={plain}>{plan.ending === undefined ? plain : <OwnEnding of={of} />}</PageFence>
+        </OnwardPlace>
+      </div>
+      <WatchOffer of={of} />
+      <div>
+        <Fold title={words.receipt(run.receipts.length)} isSection>
+          <Stack>
+            <Steps stage={{ name: "done", of }} />
+            {plan.effects.length > 0 && <h3>{words.confirmed}</h3>}
+            <Effects plan={plan} />
+          </Stack>
+        </Fold>
+        <div ref={setButtons} className="dialog-buttons" />
+      </div>
+    </div>
   );
 }
 
-const OwnEnding = ({ ending, receipts }: EndingProps) => ending?.(receipts);
+const OwnEnding = ({ of: { plan, run } }: Pick<Done, "of">) => plan.ending?.(run.receipts);
 
-/** The amounts come from the receipts, because they can differ from the preview's. */
-function PlainEnding({ title, chain, receipts, onClose }: EndingProps) {
-  const words = useWords(partsWords);
+/** What left and entered the wallet. It comes from the receipts, because it can differ from the preview. */
+function useMoves({ chain, run: { receipts } }: Prepared) {
   const logs = receipts.flatMap((receipt) => receipt.logs);
-  const {
-    data: moves = [],
-    isLoading,
-    isError,
-  } = useQuery({
+  const { data: moves = [], ...query } = useQuery({
     queryKey: ["moves", receipts.map(({ hash }) => hash)],
     queryFn: () =>
       Promise.all(
@@ -82,25 +80,99 @@ function PlainEnding({ title, chain, receipts, onClose }: EndingProps) {
     staleTime: Infinity,
     networkMode: "always",
   });
+  return { moves, isLoading: query.isLoading, isError: query.isError };
+}
+
+/** The sentence that says what happened: the plan's own, or else what moved. Undefined until that is read. */
+function useSentenceOf({ title, of }: Done): string | undefined {
+  const words = useWords(dialogWords);
+  const say = useLabels();
+  const { moves, isLoading } = useMoves(of);
+  if (of.plan.done !== undefined) return say(of.plan.done);
+  if (isLoading) return undefined;
+  const [paid, got] = [-1n, 1n].map((sign) =>
+    moves
+      .map((move) => ({ ...move, units: sign * move.units }))
+      .filter(({ units }) => units > 0n)
+      .map((move) => figureText(amount(move.units, move, shownDigitCount(move.units, move.decimalCount))))
+      .join(words.and),
+  );
+  if (paid && got) return say(words.paidAndGot(paid, got));
+  if (paid || got) return say(paid ? words.paid(paid) : words.got(got!));
+  return (of.run.receipts.length > 0 ? words.recorded : words.accepted)(title);
+}
+
+function PlainEnding({ title, of, onClose }: Done & { onClose: () => void }) {
+  const words = useWords(dialogWords);
+  const { close } = useWords(partsWords);
+  const sentence = useSentenceOf({ title, of });
+  const { moves, isError } = useMoves(of);
+  const hasOwn = of.plan.done !== undefined;
   return (
     <>
-      <div>
-        <h2>{words.done(title)}</h2>
-        <p className="dim">{isError ? words.movesUnknown : words.doneHint}</p>
-      </div>
-      {isLoading && <Loading lineCount={2} />}
-      {moves.length > 0 && (
-        <Figures perRow={2}>
-          {moves.map(({ token, units, symbol, decimalCount }) => (
-            <Figure key={token} label={units < 0n ? words.sent : words.received}>
-              <Amount assets={units < 0n ? -units : units} decimalCount={decimalCount} unit={symbol} />
-            </Figure>
-          ))}
-        </Figures>
+      {sentence === undefined ? (
+        <Loading lineCount={2} />
+      ) : (
+        <div>
+          <h2>{sentence}</h2>
+          <p className="dim">
+            {!hasOwn && moves.length > 0 && <b>{title} · </b>}
+            {isError ? words.movesUnknown : words.doneHint}
+          </p>
+        </div>
       )}
-      <Button size="md" onClick={onClose}>
-        {words.close}
-      </Button>
+      {hasOwn && moves.length > 0 && (
+        <ol className="timeline">
+          {moves.map(({ token, units, symbol, decimalCount }) => (
+            <Moment key={token} when={words.today} what={units < 0n ? words.leftWallet : words.received}>
+              <Amount assets={units < 0n ? -units : units} decimalCount={decimalCount} unit={symbol} />
+            </Moment>
+          ))}
+        </ol>
+      )}
+      <Onward>
+        <Button size="md" onClick={onClose}>
+          {close}
+        </Button>
+      </Onward>
     </>
+  );
+}
+
+/** Offers new shares to the wallet's list of tokens (EIP-747). It waits for a click, because the wallet asks again. */
+function WatchOffer({ of }: Pick<Done, "of">) {
+  const words = useWords(dialogWords);
+  const { wallet, demoRole } = useWallet();
+  const { attempt, failure } = useAttempt();
+  const { moves } = useMoves(of);
+  const isAsset = (token: string) => token.toLowerCase() === of.chain.addresses.asset.toLowerCase();
+  // A sale in another currency brings a token too, but takes shares for it.
+  const bought = moves.find(({ token, units }) => units > 0n && !isAsset(token));
+  if (bought === undefined || moves[0]!.units > 0n || wallet === undefined || demoRole !== undefined) return null;
+  const { token: address, symbol, decimalCount: decimals } = bought;
+  const options = { address, decimals, ...(symbol.length <= MAX_SYMBOL_LENGTH && { symbol }) };
+  const watch = () => wallet.provider.request({ method: "wallet_watchAsset", params: { type: "ERC20", options } });
+  return (
+    <div>
+      <button className="dialog-link" onClick={() => attempt("watch", watch)}>
+        {words.watch(symbol)}
+      </button>
+      {failure !== undefined && walletFaultOf(failure.error) !== "Wallet_Declined" && (
+        <WalletFailure error={failure.error} />
+      )}
+    </div>
+  );
+}
+
+/** The sentence of an action whose dialog has made way for the page. */
+export function Notice(done: Done) {
+  const show = useShowDialog();
+  const sentence = useSentenceOf(done);
+  useTimeout(() => show(undefined), NOTICE_MS, { autoInvoke: true });
+  return (
+    <p className="dialog-notice" role="status" data-testid="notice">
+      <Glyph name="check" />
+      {sentence}
+    </p>
   );
 }

@@ -2,15 +2,15 @@ import { Alert, Stack, Text } from "@mantine/core";
 import { Link } from "wouter";
 import { useWords } from "../language.tsx";
 import type { FailedAction } from "../wallet/chain.ts";
-import { partsWords } from "../words/parts.ts";
 import { walletWords } from "../words/wallet.ts";
+import { dialogWords } from "./dialogWords.ts";
 import { useExplanation } from "./explanation.ts";
 import { useRefusalSentence } from "./refusal.ts";
 import { slowWords } from "./slowWords.ts";
 
 /** Why an action failed and what to do about it, or the contract's own error with its numbers. */
-export function Failure({ failure }: { failure: FailedAction }) {
-  const words = useWords(partsWords);
+export function Failure({ failure, isAfterSteps = false }: { failure: FailedAction; isAfterSteps?: boolean }) {
+  const words = useWords(dialogWords);
   const wallet = useWords(walletWords);
   const slow = useWords(slowWords);
   const sentences: Partial<Record<string, string>> = {
@@ -22,9 +22,13 @@ export function Failure({ failure }: { failure: FailedAction }) {
   const told = useRefusalSentence(failure);
   const explanation = useExplanation((sentence ?? told) === undefined ? failure : undefined);
   const facts = told === undefined ? Object.entries(failure.facts) : [];
-  const isOpen = ["Transaction_Pending", "Transaction_Unseen"].includes(failure.code);
+  const isOpen = ["Transaction_Pending", "Transaction_Unseen", "Batch_Unknown"].includes(failure.code);
   return (
-    <Alert color="red" title={isOpen ? words.outcomeUnknown : words.actionFailed} role="alert">
+    <Alert
+      color="red"
+      title={isOpen ? words.outcomeUnknown : isAfterSteps ? words.stepFailed : words.actionFailed}
+      role="alert"
+    >
       {sentence ?? (
         <Stack gap={4}>
           {told !== undefined && <Text style={{ overflowWrap: "anywhere" }}>{told}</Text>}

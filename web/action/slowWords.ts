@@ -9,7 +9,7 @@ export const slowWords = inBoth({
     isSaved: "Saved, but not done yet. You can close this and continue later:",
     toSaved: "Saved actions",
     repeats:
-      "You have already saved an action like this, and its outcome is not known here. If both are executed, you may pay twice.",
+      "You have already saved or sent an action like this, and its outcome is not known here. Check your wallet's activity. If both are executed, you may pay twice.",
     acceptRepeat: "This is another action, and I want both",
     waitsForOwners:
       "Waiting for the account's owners to sign and execute it. It stays in their queue if you close this page, so do not send it again. Later steps need this page to stay open.",
@@ -22,7 +22,8 @@ export const slowWords = inBoth({
       "トランザクションとメッセージは署名者向けに保存されます。申請の提出など、署名が不要なステップはすぐに実行されます。",
     isSaved: "保存しましたが、まだ完了していません。閉じても後で続行できます：",
     toSaved: "保存した操作",
-    repeats: "同様の操作がすでに保存されており、結果は未確認です。両方が実行されると二重に支払うおそれがあります。",
+    repeats:
+      "同様の操作がすでに保存または送信されており、結果は未確認です。ウォレットの履歴を確認してください。両方が実行されると二重に支払うおそれがあります。",
     acceptRepeat: "別の操作であり、両方を実行します",
     waitsForOwners:
       "アカウントのオーナーによる署名と実行を待っています。ページを閉じてもキューに残るため、再送信しないでください。後続のステップには、このページを開いたままにする必要があります。",

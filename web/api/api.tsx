@@ -3,7 +3,7 @@ import { useEffect } from "react";
 import { timedFetch, TRANSFER_MS } from "../../server/protocol/timedFetch.ts";
 import type { Problem } from "../../server/schemas/api.ts";
 import type { Answers, Page } from "./answers.ts";
-import { pacedInterval } from "./pace.ts";
+import { pacedInterval, visit } from "./pace.ts";
 
 // Requests to the API. Each answer names the block that it belongs to. If a later request fails, the last answer is
 // shown as stale.
@@ -97,6 +97,7 @@ type Asking = Omit<RequestInit, "headers"> & { headers?: Record<string, string> 
 async function receive<T>(href: string, init: Asking = {}): Promise<Received<T>> {
   const response = await responseOf(href, { ...init, headers: { accept: "application/json", ...init.headers } });
   const blockNumber = response.headers.get("x-block-number") ?? undefined;
+  visit.blockNumber = Math.max(visit.blockNumber, Number(blockNumber) || 0);
   if (response.status === 204) return { data: undefined as T, blockNumber };
   const body: unknown = await response
     .json()

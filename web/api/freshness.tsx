@@ -49,7 +49,10 @@ export function FreshnessProvider({ children }: { children: ReactNode }) {
 
     const stream = new EventSource(STREAM);
     const onEvent = (event: MessageEvent<string>) => {
-      stand("live", event.type === "head" ? blockOf(event.data) : undefined);
+      const headBlock = event.type === "head" ? blockOf(event.data) : undefined;
+      // After a re-org it can be lower than before.
+      if (headBlock !== undefined) visit.blockNumber = Number(headBlock);
+      stand("live", headBlock);
       askAgain();
     };
     for (const kind of KINDS) stream.addEventListener(kind, onEvent);

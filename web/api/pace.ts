@@ -8,8 +8,11 @@ interface Asked {
   readonly state: { readonly dataUpdatedAt: number; readonly errorUpdatedAt: number };
 }
 
-/** This tab's chain, whether its account reads that through the API, and the time of the visitor's last input. */
-export const visit = { chainId: undefined as number | undefined, isNamed: false, usedAtMs: Date.now() };
+/**
+ * This tab's chain, the newest block that the API has named, whether the account reads the chain through the API, and
+ * the time of the visitor's last input.
+ */
+export const visit = { chainId: undefined as number | undefined, blockNumber: 0, isNamed: false, usedAtMs: Date.now() };
 
 /** The `meta` of a query that reads the chain for the account in use. */
 export const READS_CHAIN = { readsChain: true };

@@ -1,19 +1,20 @@
 import { createContext, use, useState, type ReactNode } from "react";
+import { PageFence } from "./PageFence.tsx";
 
 type ShowDialog = (dialog: ReactNode) => void;
 
 const DialogContext = createContext<ShowDialog | undefined>(undefined);
 
 /**
- * Holds the open dialog of a page. An action often removes the button that began it, when the page's figures follow its
- * first transaction. The dialog has to stay, because it shows the later steps and how they ended.
+ * Holds the open dialog. An action often removes the button that began it, when the page's figures follow its first
+ * transaction, and the visitor can go back to another page. The dialog has to stay, because it shows the later steps and how they ended.
  */
 export function DialogPlace({ children }: { children: ReactNode }) {
   const [dialog, show] = useState<ReactNode>();
   return (
     <DialogContext value={show}>
       {children}
-      {dialog}
+      {dialog && <PageFence>{dialog}</PageFence>}
     </DialogContext>
   );
 }

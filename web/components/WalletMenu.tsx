@@ -82,17 +82,31 @@ export function WalletMenu() {
   );
 }
 
+/** Links that open a page in the browser of a phone's wallet app. They need no relay. */
+const appLinks = (href: string) => ({
+  MetaMask: `https://link.metamask.io/dapp/${href.replace(/^https?:\/\//, "")}`,
+  "Coinbase Wallet": `https://go.cb-w.com/dapp?cb_url=${encodeURIComponent(href)}`,
+});
+
 function Choices({ attempt }: { attempt: Attempt }) {
   const words = useWords(shellWords);
   const { wallets, connect } = useWallet();
   if (wallets.length === 0)
     return (
-      <div style={{ padding: 12 }}>
-        <Text fw={600} size="sm">
-          {words.noWallet}
-        </Text>
-        <Hint>{words.noWalletHint}</Hint>
-      </div>
+      <>
+        <div style={{ padding: 12 }}>
+          <Text fw={600} size="sm">
+            {words.noWallet}
+          </Text>
+          <Hint>{words.noWalletHint}</Hint>
+        </div>
+        {matchMedia("(pointer: coarse), (width < 900px)").matches &&
+          Object.entries(appLinks(location.href)).map(([name, href]) => (
+            <Menu.Item key={name} component="a" href={href} rel="noreferrer">
+              {words.openIn(name)}
+            </Menu.Item>
+          ))}
+      </>
     );
   return wallets.map((wallet) => (
     <Menu.Item
@@ -134,7 +148,7 @@ function Account({ account, attempt }: { account: string; attempt: Attempt }) {
           <Hint isSmall>{words.signInHint}</Hint>
         </Menu.Item>
       )}
-      <Menu.Item onClick={disconnect}>{words.disconnect}</Menu.Item>
+      <Menu.Item onClick={() => attempt(disconnect())}>{words.disconnect}</Menu.Item>
     </>
   );
 }

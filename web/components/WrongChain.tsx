@@ -8,7 +8,7 @@ import { walletWords } from "../words/wallet.ts";
 import { WalletFailure } from "./WalletFailure.tsx";
 
 /** Says that the wallet is on another chain than the contracts, and offers to switch it. */
-export function WrongChain({ onSwitched }: { onSwitched?: () => void }) {
+export function WrongChain({ onSwitched }: { onSwitched?: (() => void) | undefined }) {
   const shell = useWords(shellWords);
   const words = useWords(walletWords);
   const { switchChain } = useWallet();

@@ -19,7 +19,6 @@ export const demoWords = inBoth({
     simulated: "Test money, simulated GPUs and parties",
     inUse: (role: string) => `${role}, with test money.`,
     racing: (now: string, until: string) => `Time runs fast: it is ${now}, and it slows down on ${until}.`,
-    signsAtOnce: "The demo wallet signs as soon as you confirm here. The money is test money.",
   },
   ja: {
     demo: "デモ",
@@ -38,6 +37,5 @@ export const demoWords = inBoth({
     simulated: "資金はテスト用、GPUと当事者は模擬です",
     inUse: (role) => `${role}（テスト資金）`,
     racing: (now, until) => `時間を早送りしています。現在は${now}で、${until}に通常の速さに戻ります。`,
-    signsAtOnce: "ここで確認すると、デモウォレットがすぐに署名します。資金はテスト用です。",
   },
 });

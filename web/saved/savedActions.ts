@@ -20,6 +20,8 @@ export interface SavedAction {
   readonly expiresAt?: number;
   /** The signers have it from a connected wallet, and need no file. */
   readonly isQueued?: boolean;
+  /** The wallet took its calls as one batch. */
+  readonly isBatch?: boolean;
   readonly steps: readonly DeferredStep[];
   readonly doneCount: number;
   /** The transactions that executed its calls, or in which they failed. */
@@ -67,16 +69,16 @@ export function savedActionsIn(storage: BrowserStorage, deploymentId: string, ac
   };
 }
 
-/** Lists a call that waits in a connected Safe's queue, because the page may be closed long before it has an outcome. */
-export async function savedUntil<T>(outcome: Promise<T>, store: SavedActions, action: NewAction): Promise<T> {
-  const saved = store.add({ ...action, isQueued: true });
+/** Keeps a Safe's call or a wallet's batch listed until it has an outcome, because the page may be closed before that. */
+export async function savedUntil<T>(outcome: Promise<T>, store: SavedActions, saved: SavedAction): Promise<T> {
   try {
     const result = await outcome;
     store.remove(saved);
     return result;
   } catch (error) {
     // After any other error the call may still be in the queue.
-    if ((error as { code?: unknown }).code === "Transaction_FailedInside") store.remove(saved);
+    const { code } = error as { code?: unknown };
+    if (code === "Transaction_FailedInside" || code === "Batch_Failed") store.remove(saved);
     throw error;
   }
 }

@@ -2,11 +2,12 @@ import { BrowserProvider } from "ethers";
 import { contractsAt, explainRevert, type Contracts } from "../../server/protocol/contracts.ts";
 import type { Addresses, PublicDeployment } from "../../server/protocol/deployment.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
+import { catchUp } from "./catchUp.ts";
 import type { Eip1193Provider } from "./eip1193.ts";
 import { gatheredReads } from "./gatheredReads.ts";
-import { sinceDeployment } from "./sinceDeployment.ts";
+import { NARROW_SEARCH, rangedLogs } from "./rangedLogs.ts";
 import { timedWallet } from "./timedWallet.ts";
-import { walletFaultOf, WalletProblem } from "./walletFault.ts";
+import { codesIn, walletFaultOf, WalletProblem } from "./walletFault.ts";
 import { WalletSigner } from "./walletSigner.ts";
 
 // Access to the chain through the wallet. This module is loaded only when something is sent, signed or read from a
@@ -17,6 +18,8 @@ export interface Chain {
   contracts: Contracts;
   deployment: PublicDeployment;
   addresses: Addresses;
+  /** For the requests that ethers does not know. */
+  wallet: Eip1193Provider;
   provider: BrowserProvider;
   signer: WalletSigner;
   account: string;
@@ -25,13 +28,18 @@ export interface Chain {
   reading: <T>(work: () => Promise<T>) => Promise<T>;
 }
 
+/** The wallet's node, with limits on the time of a read and on the range of a search. Every page reads through this. */
+export function nodeOf(wallet: Eip1193Provider, startBlock: number): Eip1193Provider {
+  return timedWallet(rangedLogs(wallet, startBlock));
+}
+
 /** Opens the chain through a wallet's provider. */
 export async function openChain(
   wallet: Eip1193Provider,
   account: string,
   deployment: PublicDeployment,
 ): Promise<Chain> {
-  const node = timedWallet(sinceDeployment(wallet, deployment.startBlock));
+  const node = nodeOf(wallet, deployment.startBlock);
   let asked = node;
   const switching: Eip1193Provider = { request: (call) => asked.request(call) };
   const provider = new BrowserProvider(switching, deployment.chainId, { cacheTimeout: -1 });
@@ -44,14 +52,26 @@ export async function openChain(
       await provider.getNetwork(); // throws if the wallet has changed to another chain meanwhile
     }
   };
-  if (!(await provider.hasSigner(account))) {
-    await provider.send("eth_requestAccounts", []); // opens a wallet that is locked
-    if (!(await provider.hasSigner(account))) throw new WalletProblem("Wallet_Locked");
-  }
+  await demandSelected({ wallet, account });
   const signer = new WalletSigner(provider, account);
   const { addresses, chainId } = deployment;
   const contracts = contractsAt(addresses, signer);
-  return { contracts, deployment, addresses, provider, signer, account, chainId, reading };
+  return { contracts, deployment, addresses, wallet: node, provider, signer, account, chainId, reading };
+}
+
+/** Throws unless the wallet is open and has this account selected. */
+export async function demandSelected({ wallet, account }: Pick<Chain, "wallet" | "account">): Promise<void> {
+  const first = async (method: string) => ((await wallet.request({ method })) as string[])[0];
+  // The second request opens a wallet that is locked.
+  const selected = (await first("eth_accounts")) ?? (await first("eth_requestAccounts"));
+  if (selected === undefined) throw new WalletProblem("Wallet_Locked");
+  demandAccount({ account: selected }, account);
+}
+
+/** Waits until the wallet has a block. A preview at an earlier one could contradict the page. */
+export async function demandBlock({ wallet, provider }: Chain, blockNumber: number): Promise<void> {
+  await provider.getNetwork(); // throws if the wallet is on another chain, whose blocks have other numbers
+  if (!(await catchUp(wallet, blockNumber))) throw new FailedAction("Wallet_Behind", {});
 }
 
 /**
@@ -83,6 +103,7 @@ export function failureOf(error: unknown): FailedAction {
   if (error instanceof Refusal && error.cause !== undefined) return failureOf(error.cause);
   const refusal = error instanceof Refusal ? error : explainRevert(error);
   if (refusal !== undefined) return new FailedAction(refusal.code, textsOf(refusal.facts), refusal.message);
+  if (codesIn(error).includes(NARROW_SEARCH)) return new FailedAction("Wallet_NarrowSearch", {});
   const fault = walletFaultOf(error);
   if (fault !== undefined) return new FailedAction(fault, {});
   const {

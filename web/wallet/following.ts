@@ -13,7 +13,7 @@ export type Sent = Pick<TransactionResponse, "hash" | "from" | "to" | "data" | "
 /** How often the node is asked, and how long it may fail in a row before the visitor is told. */
 const PATIENT = { pollMs: 1000, patienceMs: 60_000 };
 /** How long a transaction may stay outside a block. The owners of a contract account get a week to sign. */
-const WAIT_MS = { key: 3_600_000, contract: 604_800_000 };
+export const WAIT_MS = { key: 3_600_000, contract: 604_800_000 };
 /** A node behind a balancer can be some blocks late. */
 const LATE_BLOCKS = 3;
 

@@ -1,5 +1,5 @@
 import { useAnswer } from "../api/api.tsx";
-import { previewEnded } from "../api/pace.ts";
+import { previewEnded, visit } from "../api/pace.ts";
 import type { Chain } from "./chain.ts";
 import { readingWallet } from "./namedAccount.ts";
 import { useWallet } from "./wallet.tsx";
@@ -21,7 +21,9 @@ export function useChainReader(): (<T>(read: (chain: Chain) => Promise<T>) => Pr
   if (openChain === undefined) return undefined;
   return async (read) => {
     await previewEnded();
-    const chain = await openChain();
+    const [chain, { catchUp }] = await Promise.all([openChain(), import("./catchUp.ts")]);
+    // No later block may come that would repeat the query. A wallet that stays behind is read as it is.
+    if (!visit.isNamed) await catchUp(chain.wallet, visit.blockNumber);
     return await chain.reading(() => read(chain));
   };
 }

@@ -31,7 +31,7 @@ export interface Wallet {
   isOnChain: boolean | undefined;
   /** The account and roles that the API knows the visitor by, after signing in. */
   viewer: Session["viewer"] | undefined;
-  /** Connects a wallet, then signs in. Visitors who decline to sign in stay connected. */
+  /** Connects a wallet, switches its chain, then signs in. Visitors who decline either stay connected. */
   connect: (wallet: AnnouncedWallet) => Promise<void>;
   /** The role of the demo wallet, if that is the one in use. */
   demoRole: DemoRole | undefined;
@@ -41,7 +41,8 @@ export interface Wallet {
   chosenRole: DemoRole | undefined;
   /** Has the faucet equip the visitor's own account for a role. */
   tryOwn: (role: DemoRole) => Promise<void>;
-  disconnect: () => void;
+  /** Ends the sign-in too. */
+  disconnect: () => Promise<void>;
   /** Switches the wallet to the contracts' chain. Offers it to a wallet that does not know it. */
   switchChain: () => Promise<void>;
   /** For a named account, saves the message and opens the page that takes its signature. */
@@ -71,6 +72,20 @@ export function WalletProvider({ children }: { children: ReactNode }) {
     key: "rackbond.role",
   });
 
+  /** Ends the sign-in on the server, unless it is this account's. Returns whether that account is signed in. */
+  const keepOnly = useCallback(
+    async (kept: string | undefined) => {
+      const signedIn = (await ask("/v1/session")).viewer?.address.toLowerCase();
+      if (signedIn === undefined || signedIn === kept?.toLowerCase()) return signedIn !== undefined;
+      await tell("DELETE", "/v1/session");
+      // The session comes first, so that the page stops asking for what it may no longer see.
+      await client.invalidateQueries({ queryKey: [API_KEY, "/v1/session"] });
+      void client.invalidateQueries({ queryKey: [API_KEY] });
+      return false;
+    },
+    [client],
+  );
+
   const take = useCallback(async (found: AnnouncedWallet, method: "eth_accounts" | "eth_requestAccounts") => {
     const [first] = (await found.provider.request({ method })) as string[];
     if (first === undefined) return undefined;
@@ -89,9 +104,13 @@ export function WalletProvider({ children }: { children: ReactNode }) {
       // asked.
       const kept = found.find(({ info }) => !seen.has(info.uuid) && localStorage.getItem(KEPT) === info.rdns);
       for (const { info } of found) seen.add(info.uuid);
-      if (kept !== undefined) void take(kept, "eth_accounts").catch(() => undefined);
+      // The wallet may have got another account, or withdrawn its permission, while no page was open.
+      if (kept !== undefined)
+        void take(kept, "eth_accounts")
+          .then(keepOnly)
+          .catch(() => undefined);
     });
-  }, [take]);
+  }, [take, keepOnly]);
 
   const { id: deploymentId, chainId: deployedChainId } = deployment ?? {};
   useEffect(() => {
@@ -111,6 +130,8 @@ export function WalletProvider({ children }: { children: ReactNode }) {
     const onAccounts = (accounts: string[]) => {
       setAccount(accounts[0]);
       if (accounts.length === 0) setWallet(undefined);
+      // If this fails, the next visit of a page tries again.
+      keepOnly(accounts[0]).catch(() => undefined);
     };
     const onChain = (id: string) => setChainId(Number(id));
     provider.on("accountsChanged", onAccounts);
@@ -119,15 +140,29 @@ export function WalletProvider({ children }: { children: ReactNode }) {
       provider.removeListener?.("accountsChanged", onAccounts);
       provider.removeListener?.("chainChanged", onChain);
     };
-  }, [wallet]);
+  }, [wallet, keepOnly]);
 
   const value = useMemo<Wallet>(() => {
     const askAgain = () => client.invalidateQueries({ queryKey: [API_KEY] });
+    const switchChain = async (provider: Eip1193Provider) => {
+      const { chainId: wanted } = deployment ?? (await ask("/v1/deployment"));
+      if (Number(await provider.request({ method: "eth_chainId" })) !== wanted)
+        await switchWallet(provider, wanted, () => ask("/v1/chain"));
+      setChainId(wanted);
+    };
+    const signInWith = async (provider: Eip1193Provider, address: string) => {
+      // A smart wallet's signature counts only on the chain where it was made. A key can sign in from any chain.
+      await switchChain(provider).catch((error: unknown) => {
+        if (walletFaultOf(error) === "Wallet_Declined") throw error;
+      });
+      await signIn(provider, address);
+      await askAgain();
+    };
     const connect = async (found: AnnouncedWallet) => {
       const taken = await take(found, "eth_requestAccounts");
       if (taken === undefined) throw new WalletProblem("Wallet_Locked");
-      if (viewer?.address.toLowerCase() === taken.toLowerCase()) return;
-      await signIn(found.provider, taken).then(askAgain, (error: unknown) => {
+      if (await keepOnly(taken)) return;
+      await signInWith(found.provider, taken).catch((error: unknown) => {
         if (walletFaultOf(error) !== "Wallet_Declined") throw error;
       });
     };
@@ -148,7 +183,7 @@ export function WalletProvider({ children }: { children: ReactNode }) {
       isNamed,
       nameAccount: async (address) => {
         // With another account's session, a request such as one for a credential would be made for that account.
-        if ((await ask("/v1/session")).viewer?.address !== address) await signOut();
+        await keepOnly(address);
         localStorage.setItem(KEPT, address);
         setWallet(undefined);
         setAccount(address);
@@ -166,15 +201,14 @@ export function WalletProvider({ children }: { children: ReactNode }) {
         await tell("POST", "/v1/demo/faucet", { address: found.address, role });
         await connect(found);
       },
-      disconnect: () => {
+      disconnect: async () => {
+        await keepOnly(undefined);
         localStorage.removeItem(KEPT);
         setWallet(undefined);
         setAccount(undefined);
       },
       switchChain: async () => {
-        if (wallet === undefined || deployment === undefined) return;
-        await switchWallet(wallet.provider, deployment.chainId, () => ask("/v1/chain"));
-        setChainId(deployment.chainId);
+        if (wallet !== undefined) await switchChain(wallet.provider);
       },
       signIn: async () => {
         if (account === undefined) return;
@@ -184,12 +218,11 @@ export function WalletProvider({ children }: { children: ReactNode }) {
           navigate("/multisig");
           return;
         }
-        await signIn(wallet.provider, account);
-        await askAgain();
+        await signInWith(wallet.provider, account);
       },
       signOut,
     };
-  }, [wallets, wallet, account, viewer, deployment, chainId, client, take, ownChoice, setOwnChoice]);
+  }, [wallets, wallet, account, viewer, deployment, chainId, client, take, keepOnly, ownChoice, setOwnChoice]);
 
   return <WalletContext value={value}>{children}</WalletContext>;
 }

@@ -3,8 +3,9 @@ import type { Eip1193Provider } from "./eip1193.ts";
 import { walletFaultOf, WalletProblem } from "./walletFault.ts";
 
 /**
- * Switches a wallet to a chain. If the wallet does not know the chain, offers it to the wallet first (EIP-3085). `describe`
- * is asked only then. Throws the wallet's error, or a `WalletProblem` if the wallet cannot use the chain.
+ * Switches a wallet to a chain. After any error but a rejection, it offers the chain to the wallet (EIP-3085), because
+ * wallets report an unknown chain in many ways. `describe` is asked only then.
+ * Throws the wallet's error, or a `WalletProblem` if the wallet cannot use the chain.
  */
 export async function switchWallet(
   wallet: Eip1193Provider,
@@ -18,14 +19,19 @@ export async function switchWallet(
     await change();
   } catch (error) {
     const fault = walletFaultOf(error);
-    // Visitors can still switch in the wallet itself.
-    if (fault === "Wallet_Unable") throw new WalletProblem("Wallet_OtherChain");
-    if (fault !== "Wallet_UnknownChain") throw error;
-    await add(wallet, id, await describe());
+    if (fault === "Wallet_Declined") throw error;
+    const chain = await describe();
+    if (chain.rpcUrl === null && fault !== undefined) stuck(error);
+    await add(wallet, id, chain);
     // Some wallets only add the chain, others also switch to it.
-    if (!(await isThere())) await change();
+    if (!(await isThere())) await change().catch(stuck);
   }
   if (!(await isThere())) throw new WalletProblem("Wallet_OtherChain");
+}
+
+/** If a wallet cannot be asked to switch, visitors can still switch in the wallet itself. */
+function stuck(error: unknown): never {
+  throw walletFaultOf(error) === "Wallet_Unable" ? new WalletProblem("Wallet_OtherChain") : error;
 }
 
 /** Offers a chain. If the wallet cannot take it like this, visitors can still add it in the wallet itself. */

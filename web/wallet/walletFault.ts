@@ -55,11 +55,18 @@ export function walletFaultOf(error: unknown): WalletFault | undefined {
     .findLast((fault) => fault !== undefined);
 }
 
+/** The codes of an error and of those inside it. */
+export function codesIn(error: unknown): unknown[] {
+  return reportsIn(error, DEPTH).map(({ code }) => code);
+}
+
 function faultIn({ code, message }: Reported): WalletFault | undefined {
   const text = typeof message === "string" ? message : "";
   // Nodes use the wallets' code for "already asked" when a request took too long.
   if (code === BUSY) return /time[d ]?\s?out/i.test(text) ? undefined : "Wallet_Busy";
   if (/insufficient funds|enough funds/i.test(text) && !/revert/i.test(text)) return "Wallet_NoGas";
+  // Relays and phones give a rejection other codes.
+  if (/\buser (rejected|denied|declined|cancell?ed)/i.test(text)) return "Wallet_Declined";
   if (/unrecognized chain/i.test(text)) return "Wallet_UnknownChain";
   return FAULTS.get(code);
 }

@@ -1,7 +1,6 @@
-import { counted } from "../../server/protocol/plural.ts";
 import { inBoth } from "../language.tsx";
 
-/** Texts of the components and of actions. */
+/** Texts of the components. */
 export const partsWords = inBoth({
   en: {
     loading: "Loading",
@@ -26,42 +25,8 @@ export const partsWords = inBoth({
     sorted: "Sort by",
     chartTable: "Show the figures as a table",
     time: "Time",
-    // actions
-    previewing: "Asking the contract for the result …",
-    effects: "What this does",
-    now: "Now",
-    after: "After",
-    acceptPrice: "I have checked this price, and accept it",
-    confirm: "Confirm in the wallet",
-    cancel: "Cancel",
     close: "Close",
-    again: "Preview again",
-    inWallet: "Confirm or reject in your wallet …",
-    waiting: "Sent. Waiting until it is in a block …",
-    done: (title: string) => `Done: ${title}`,
-    sent: "Left your wallet",
-    received: "You received",
-    movesUnknown: "The amounts could not be read. Your wallet's activity shows them.",
-    receipt: (count: number) => (count === 0 ? "Receipt" : `Receipt and ${counted(count, "transaction")}`),
-    confirmed: "The preview that you confirmed",
-    testMoney: "Test money · sample data",
-    doneHint: "The figures here follow within a block.",
-    actionFailed: "This did not happen",
-    outcomeUnknown: "The outcome is not known yet",
-    failures: {
-      Account_Changed:
-        "Your wallet has switched to another account. Nothing more was sent. Switch back, or close this and begin again.",
-      Transaction_Cancelled:
-        "You cancelled it in the wallet. It had no effect; the wallet paid only for gas. Preview again to repeat it.",
-      Transaction_Replaced:
-        "Another transaction of this account took its place, so it had no effect. Preview again to repeat it.",
-      Transaction_Pending:
-        "It was sent and is not in a block yet, but may still take effect. Check it in your wallet, and speed it up or cancel it there.",
-      Transaction_Unseen:
-        "It was sent, but your wallet's node does not answer. Look it up in the wallet's activity before you repeat it.",
-    },
     transaction: "Transaction",
-    connectFirst: "Connect a wallet to do this",
   },
   ja: {
     loading: "読み込み中",
@@ -86,40 +51,7 @@ export const partsWords = inBoth({
     sorted: "並べ替え",
     chartTable: "数値を表で表示",
     time: "時刻",
-    previewing: "コントラクトに結果を問い合わせています…",
-    effects: "この操作の結果",
-    now: "現在",
-    after: "実行後",
-    acceptPrice: "この価格を確認し、同意します",
-    confirm: "ウォレットで承認",
-    cancel: "キャンセル",
     close: "閉じる",
-    again: "もう一度プレビュー",
-    inWallet: "ウォレットで承認または拒否してください…",
-    waiting: "送信しました。ブロックへの取り込みを待っています…",
-    done: (title) => `完了：${title}`,
-    sent: "ウォレットからの送付",
-    received: "受取済み",
-    movesUnknown: "金額を取得できませんでした。ウォレットの履歴で確認してください。",
-    receipt: (count) => (count === 0 ? "明細" : `明細とトランザクション${count}件`),
-    confirmed: "承認時のプレビュー",
-    testMoney: "テスト資金・サンプルデータ",
-    doneHint: "数値は次のブロックで更新されます。",
-    actionFailed: "実行されませんでした",
-    outcomeUnknown: "結果はまだ確認できていません",
-    failures: {
-      Account_Changed:
-        "ウォレットのアカウントが切り替わりました。これ以上は何も送信されていません。元のアカウントに戻すか、この画面を閉じてやり直してください。",
-      Transaction_Cancelled:
-        "ウォレットでキャンセルされました。操作は行われず、ガス代だけが支払われました。やり直すには、もう一度プレビューしてください。",
-      Transaction_Replaced:
-        "このアカウントの別のトランザクションに置き換えられたため、操作は行われませんでした。繰り返すには、もう一度プレビューしてください。",
-      Transaction_Pending:
-        "送信済みですが、まだブロックに取り込まれていません。今後実行される可能性があります。ウォレットで確認し、高速化またはキャンセルしてください。",
-      Transaction_Unseen:
-        "送信されましたが、ウォレットのノードが応答しません。繰り返す前に、ウォレットの履歴で結果を確認してください。",
-    },
     transaction: "トランザクション",
-    connectFirst: "操作するにはウォレットを接続してください",
   },
 });

@@ -53,7 +53,8 @@ export const shellWords = inBoth({
     multisig: "Safe or custodian",
     noWallet: "No wallet in this browser",
     noWalletHint:
-      "You can see all public figures without one. To invest or manage hardware, install a wallet or name your Safe. On a phone, open this page in your wallet app's own browser.",
+      "You can see all public figures without one. To invest or manage hardware, install a wallet or name your Safe.",
+    openIn: (app: string) => `Open in ${app}`,
     unnamedWallet: "This browser's wallet",
     signIn: "Sign in",
     signOut: "Sign out",
@@ -126,7 +127,8 @@ export const shellWords = inBoth({
     multisig: "Safe・カストディ",
     noWallet: "このブラウザにウォレットがありません",
     noWalletHint:
-      "公開されている数値はウォレットなしで閲覧できます。投資やハードウェアの管理には、ウォレットをインストールするか、Safeを指定してください。スマートフォンでは、ウォレットアプリ内のブラウザでこのページを開いてください。",
+      "公開されている数値はウォレットなしで閲覧できます。投資やハードウェアの管理には、ウォレットをインストールするか、Safeを指定してください。",
+    openIn: (app) => `${app}で開く`,
     unnamedWallet: "このブラウザのウォレット",
     signIn: "サインイン",
     signOut: "サインアウト",

@@ -9,7 +9,7 @@ import type { NamedDevice } from "../../protocol/telemetry/identityTree.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import { chainTimeAt, type ActionContext, type Plan } from "../action.ts";
 import { demandNoDuplicate } from "../duplicates/check.ts";
-import { time } from "../figures.ts";
+import { sentence, time } from "../figures.ts";
 import { folded } from "../ranks.ts";
 import { costCheckOf, costEffects, demandSupported, invoicesIn } from "./costs.ts";
 import { demandReportRoom } from "./reportRoom.ts";
@@ -81,6 +81,7 @@ export async function planInventory(
   const { commissionedAt } = await registry.lot(lotId);
   const frozen = (await registry.isFrozen(lotId)) ? [WORDS.frozen] : [];
   return {
+    heading: sentence("Attest lot {0}", "ロット{0}を証明", lotId),
     steps: [{ label: WORDS.send, ...call }],
     effects: [
       { label: WORDS.lot, after: String(lotId) },

@@ -19,7 +19,7 @@ import {
   type PortalApi,
 } from "../action.ts";
 import { textField } from "../fields.ts";
-import { time, type Figure } from "../figures.ts";
+import { sentence, time, type Figure } from "../figures.ts";
 import { folded } from "../ranks.ts";
 import { auditorRefusal } from "./role.ts";
 
@@ -100,6 +100,7 @@ export async function planStatement(context: ActionContext, stating: Stating): P
   let signature = "0x";
   const sign: LateStep = {
     label: WORDS.sign,
+    asks: "signature",
     async run(signer) {
       signature = await signStatement(signer, domain, statement);
       return undefined;
@@ -107,6 +108,7 @@ export async function planStatement(context: ActionContext, stating: Stating): P
   };
   const publish: LateStep = {
     label: WORDS.publish,
+    asks: "nothing",
     command: "rackbond auditor publish --findings FILE --api URL",
     async run(_signer, [receipt]) {
       stating.onRecorded?.();
@@ -122,6 +124,10 @@ export async function planStatement(context: ActionContext, stating: Stating): P
   };
   const hash = statementHash(domain, statement);
   return {
+    done: sentence(
+      "You recorded your statement, and published its findings.",
+      "監査意見を記録し、所見を公開しました。",
+    ),
     steps: [
       sign,
       { label: WORDS.send, run: () => statements.record.populateTransaction(statement, signature) },
@@ -145,7 +151,7 @@ export async function planStatement(context: ActionContext, stating: Stating): P
 /** Publishes the text of a statement that is recorded already. */
 export function planPublishing({ api }: ActionContext, findings: string): Plan {
   const run = () => publishFindings(api!, findings).then(() => undefined);
-  return { steps: [{ label: WORDS.publish, run }], effects: [], warnings: [WORDS.unpublished] };
+  return { steps: [{ label: WORDS.publish, asks: "nothing", run }], effects: [], warnings: [WORDS.unpublished] };
 }
 
 /** Hands the text of a recorded statement to the server, which keeps and serves it. */
@@ -201,6 +207,7 @@ export const withdrawStatement = defineAction({
     const answer = await answerOrRefusal(statements.withdraw.staticCall(statement, ZeroHash, { from: account }));
     if (answer instanceof Refusal) throw auditorRefusal(answer, account);
     return {
+      done: sentence("You withdrew your statement.", "監査意見を撤回しました。"),
       steps: [step],
       effects: [
         { label: WORDS.statement, after: hash },

@@ -63,7 +63,8 @@ export async function quoted(context: ActionContext, wanted: readonly Purchase[]
 /** Buys all of these hours on the spot, in one transaction, unless the API finds a seller's provider down. */
 export async function spotPlan(context: ActionContext, wanted: readonly Purchase[]): Promise<Plan> {
   const plan = await purchasePlan(context, wanted);
-  return { ...plan, warnings: [...plan.warnings!, ...(await checkProviders(context, wanted))] };
+  const done = { en: "You bought the GPU-hours.", ja: "GPU時間を購入しました。" };
+  return { ...plan, done, warnings: [...plan.warnings!, ...(await checkProviders(context, wanted))] };
 }
 
 /** Like `spotPlan`, whatever the state of the providers. */

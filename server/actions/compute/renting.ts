@@ -17,7 +17,7 @@ import { HOUR_SEC } from "../../protocol/units.ts";
 import { counted } from "../../protocol/plural.ts";
 import { chainTimeAt, defineAction, type ActionContext, type Input, type LateStep, type Plan } from "../action.ts";
 import { optional, switchField } from "../fields.ts";
-import { amount, figureText, time } from "../figures.ts";
+import { amount, figureText, sentence, time } from "../figures.ts";
 import { leading } from "../ranks.ts";
 import { KEY_FAULTS } from "./accessKey.ts";
 import { bookOf, factsOf, handOverOf, hasTenthFee, marketOf, seriesOf, type RightFacts } from "./book.ts";
@@ -112,6 +112,10 @@ export async function rentPlan(
   }));
   return {
     ...bought,
+    done: sentence(
+      "You rented the GPUs, and their hosts are allocated to you.",
+      "GPUを借り、ホストが割り当てられました。",
+    ),
     steps: [...bought.steps, ...allocating],
     effects: [
       ...bought.effects,
@@ -302,6 +306,11 @@ export const EXTEND = defineAction({
     };
     return {
       ...bought,
+      done: sentence(
+        "You bought more hours, and extended allocation {0}.",
+        "GPU時間を追加購入し、割り当て{0}を延長しました。",
+        allocationId,
+      ),
       steps: [...bought.steps, extending],
       effects: [...effects, ...bought.effects],
       warnings: await signingWarnings(context, "hour", () => fromAt),

@@ -7,7 +7,7 @@ import { BPS, DAY_SEC, EPOCH_SEC } from "../../protocol/units.ts";
 import { chainTimeAt, defineAction, stepOf, type ActionContext, type Field, type Input } from "../action.ts";
 import { unpaidOf } from "../due/arrears.ts";
 import { amountField, optional } from "../fields.ts";
-import { change, figureText, type Text } from "../figures.ts";
+import { change, figureText, sentence, type Text } from "../figures.ts";
 import { coveringHolding, finalEffect, strangerWarnings } from "../operator/amounts.ts";
 import { LEASE_CONTRACT, leaseField, monthField, periodOf } from "../operator/leases.ts";
 import { approvalSteps, walletEffect } from "../wallet.ts";
@@ -148,6 +148,7 @@ export const payInvoice = defineAction({
       warnings.push(WORDS.defaultNear(utcText(defaultAt)));
     const spender = context.deployment.addresses.leases;
     return {
+      done: sentence("You paid the open invoices of lease {0}.", "リース{0}の未払いの請求書を支払いました。", leaseId),
       steps: [...(await approvalSteps(context, held, paidAssets, spender, LEASE_CONTRACT)), ...payments],
       effects: [
         debts.length === 0
@@ -199,6 +200,7 @@ export const prepayRent = defineAction({
     const held = await coveringHolding(context, terms.asset, assets);
     const { owed } = await invoiceFiguresOf(context, terms.asset, held);
     return {
+      done: sentence("You prepaid {0} on lease {1}.", "リース{1}に{0}を前払いしました。", owed(assets), leaseId),
       steps: [
         ...(await approvalSteps(context, held, assets, context.deployment.addresses.leases, LEASE_CONTRACT)),
         await stepOf(WORDS.prepay, leases.prepay.populateTransaction(leaseId, assets)),

@@ -28,7 +28,7 @@ export function inCents(assets: bigint, unit: Unit): Figure {
   return amount(assets, unit, shownDigitCount(assets, unit.decimalCount));
 }
 
-/** An amount that is final once it is sent: in digits, and in English also in words. */
+/** An amount that is final once it is sent. The command line also writes it in words. */
 export function finalEffect(
   label: Text,
   assets: bigint,
@@ -37,7 +37,8 @@ export function finalEffect(
 ): Effect {
   const shown = assets - (assets % centOf(unit.decimalCount, digitCount));
   return {
-    label: { ...label, en: `${label.en} (${amountWords(shown, unit.decimalCount)} ${unit.symbol})` },
+    label,
+    spelled: `${amountWords(shown, unit.decimalCount)} ${unit.symbol}`,
     after: amount(assets, unit, digitCount),
     rank: "leading",
   };

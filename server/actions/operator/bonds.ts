@@ -3,7 +3,7 @@ import { demand } from "../../protocol/refusal.ts";
 import { defineAction, stepOf } from "../action.ts";
 import { demandNoDuplicate } from "../duplicates/check.ts";
 import { optional } from "../fields.ts";
-import { change, time } from "../figures.ts";
+import { change, sentence, time } from "../figures.ts";
 import { leading } from "../ranks.ts";
 import { approvalSteps, walletEffect } from "../wallet.ts";
 import { assetsField, coveringHolding, inCents, finalEffect, strangerWarnings } from "./amounts.ts";
@@ -52,6 +52,12 @@ export const postBond = defineAction({
     const label = amount === undefined ? WORDS.post : WORDS.pay;
     const approvals = await approvalSteps(context, held, assets, addresses.bonds, WORDS.bonds);
     return {
+      done: sentence(
+        "You paid {0} into the performance deposit of lot {1}.",
+        "ロット{1}の保証金として{0}を預けました。",
+        inCents(assets, held),
+        lotId,
+      ),
       steps: assets === 0n ? [] : [...approvals, await stepOf(label, bonds.post.populateTransaction(bondId, assets))],
       effects: [
         finalEffect(label, assets, held),

@@ -7,7 +7,7 @@ import type { Unit } from "../../wording/refusals/telling.ts";
 import { domainOf } from "../../protocol/typed.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import { stepOf, type ActionContext, type Effect, type LateStep, type Plan } from "../action.ts";
-import type { Language, Text } from "../figures.ts";
+import { sentence, type Language, type Text } from "../figures.ts";
 import { commitmentSummary, hardwareOf } from "../lessee/commitment.ts";
 import { sourceWarnings } from "../lessee/indexSource.ts";
 import { payeeText } from "../lessee/payee.ts";
@@ -107,6 +107,7 @@ export async function planSigning(context: ActionContext, draft: LeaseDraft): Pr
   warnings.push(...(await signingWarnings(context, "firstDay", () => BigInt(terms.startAt) + DAY_SEC)));
   const sign: LateStep = {
     label: WORDS.sign,
+    asks: "signature",
     async run(signer) {
       const signature = await signTerms(signer, domain, terms);
       await api!.request("POST", `v1/lease-drafts/${draftId}/signature`, { signature });
@@ -114,6 +115,11 @@ export async function planSigning(context: ActionContext, draft: LeaseDraft): Pr
     },
   };
   return {
+    done: sentence(
+      "You signed the lease of lot {0}. Its operator opens it next.",
+      "ロット{0}のリースに署名しました。次はGPU事業者が開始します。",
+      terms.lotId,
+    ),
     steps: [...(await approvalSteps(context, held, assets, deployment.addresses.leases, LEASE_CONTRACT)), sign],
     effects: [...effects, ...folded({ label: WORDS.digest, after: draftId })],
     warnings: held.units < assets ? [WORDS.lacksBalance, ...warnings] : warnings,
@@ -132,6 +138,8 @@ export async function planOpening(context: ActionContext, draft: LeaseDraft): Pr
   const leaseId = BigInt(await context.provider.call({ ...call, from: context.account }));
   const unit = await namedUnitOf(context, terms.asset);
   return {
+    heading: sentence("Open the lease of lot {0}", "ロット{0}のリースを開始", terms.lotId),
+    done: sentence("You opened the lease of lot {0}.", "ロット{0}のリースを開始しました。", terms.lotId),
     steps: [await stepOf(WORDS.open, Promise.resolve(call))],
     effects: [
       { label: LEASE, after: String(leaseId) },
@@ -160,6 +168,7 @@ export async function planDraftWithdrawal(context: ActionContext, draft: LeaseDr
   const isVoiding = signedAt !== null && terms.lessee.toLowerCase() === account.toLowerCase() && !(await isVoided());
   const withdraw: LateStep = {
     label: WORDS.withdraw,
+    asks: "nothing",
     async run() {
       await api!.request("DELETE", `v1/lease-drafts/${draftId}`);
       return undefined;

@@ -13,7 +13,7 @@ import { countryName } from "../../wording/countries.ts";
 import { facilitySizeWarnings } from "../../wording/facilitySize.ts";
 import { chainTimeAt, defineAction, stepOf, type ActionContext, type Plan } from "../action.ts";
 import { addressField, optional, switchField, textField } from "../fields.ts";
-import type { Text } from "../figures.ts";
+import { sentence, type Text } from "../figures.ts";
 import { folded, leading } from "../ranks.ts";
 import { bothLanguages, inCents, finalEffect, formatterOf, namedUnitOf, typedAssets } from "./amounts.ts";
 import { coverWarnings } from "./lapsingCovers.ts";
@@ -168,6 +168,9 @@ export async function planOffer(context: ActionContext, lotId: bigint, lender: L
   const price = isSale ? { effects: [], warnings: [] } : await pricePreview(context, lender, lotId, unit, promisedAt);
   const losses = offerWarnings(advance, context.account, formatterOf(unit).amount);
   return {
+    done: isSale
+      ? sentence("You offered lot {0} for sale.", "ロット{0}の売却を申し出ました。", lotId)
+      : sentence("You offered lot {0} as collateral.", "ロット{0}を担保として申し出ました。", lotId),
     steps: isOffered
       ? []
       : [await stepOf(isSale ? WORDS.sell : WORDS.offer, registry.offerLien.populateTransaction(lotId, facility))],
@@ -305,6 +308,9 @@ export async function planDraw(
       ? { label: WORDS.paidTo, after: paidAssets > 0n ? operator : account }
       : { label: DRAW_STEPS.pay, after: inCents(paidAssets, unit) };
   return {
+    ...(assets > 0n && {
+      done: sentence("You drew {0} on lot {1}.", "ロット{1}で{0}を引き出しました。", inCents(assets, unit), lotId),
+    }),
     steps: [
       ...(assets > 0n ? [await stepOf(DRAW_STEPS.draw, facility.draw.populateTransaction(lotId, assets))] : []),
       ...(withdrawnAssets > 0n

@@ -25,6 +25,7 @@ import type { Proposal } from "./loanProposal.ts";
 import { openApplicationOf, planLoanApplication } from "./loans.ts";
 import { covenantsText, dutiesOf, sheetEffects } from "./loanSheet.ts";
 import { isTooEarly, isTooLate } from "./loanTiming.ts";
+import { sentence, type Figure } from "../figures.ts";
 
 // An operator's own loan as two actions, Apply and Draw. Each chains the steps that the chain and the API show to be
 // missing, so it goes on after any interruption.
@@ -49,6 +50,13 @@ const WORDS = {
   },
   offer: { en: "Offer the lot as collateral", ja: "ロットを担保として申し出る" },
   paid: { en: "Paid to your wallet now, with the equity's price", ja: "今回の入金額（劣後持分の払込額を含む）" },
+  applied: (loan: Figure) =>
+    sentence(
+      "You applied for a loan of {0}. The issuer reviews it next.",
+      "{0}の融資を申し込みました。次は発行者が審査します。",
+      loan,
+    ),
+  isOffered: { en: "Your loan is now offered to investors.", ja: "融資の投資家への募集が始まりました。" },
   earlyConsent: { en: "I accept that the interest starts early.", ja: "利息が予定より早く発生することに同意します。" },
   early: (day: string) => ({
     en: `Added to the first payment for interest before ${day}, about`,
@@ -173,10 +181,11 @@ export async function planApply(context: ActionContext, proposal: Proposal, form
   if (openId !== null) return await planRestOfApply(context, openId, format);
   const ready = { ...proposal, obstacles: lastingObstacles(proposal.obstacles) };
   // The submission is first, because a Safe's saved steps could not pass its id on.
-  return chained(await planLoanApplication(context, ready, format), await planDeposit(context, lotId), {
+  const plan = chained(await planLoanApplication(context, ready, format), await planDeposit(context, lotId), {
     ...NOTHING,
     warnings: commitmentsOf(proposal.leased, format),
   });
+  return { ...plan, done: WORDS.applied(inCents(proposal.loan.principalAssets, proposal.unit)) };
 }
 
 /** The prospectus and the equity name the facility, so they have to wait for the issuer. */
@@ -198,7 +207,8 @@ export async function planRestOfApply(
     effects: sheetEffects(applied, format),
     warnings: equity === NOTHING ? [] : [WORDS.equityWarning],
   };
-  return chained(sheet, await planDeposit(context, leased.lotId), equity, prospectus);
+  const done = raise === null ? WORDS.applied(inCents(applied.loan.principalAssets, applied.unit)) : WORDS.isOffered;
+  return { ...chained(sheet, await planDeposit(context, leased.lotId), equity, prospectus), done };
 }
 
 async function planDeposit(context: ActionContext, lot: bigint): Promise<Plan> {
@@ -255,7 +265,13 @@ export async function planLoanDraw(
       effects: folded({ label: WORDS.paid, after: inCents(paidAssets, unit) }),
     },
   );
-  return applied.isEarly && advance.state === "Raising" ? { ...plan, consent: WORDS.earlyConsent } : plan;
+  const loanFigures = [inCents(applied.loan.principalAssets, unit), leased.lotId];
+  return {
+    ...plan,
+    heading: sentence("Draw the loan of {0}", "{0}の融資を引き出す", ...loanFigures),
+    done: sentence("You borrowed {0} against lot {1}.", "ロット{1}を担保に{0}を借り入れました。", ...loanFigures),
+    ...(applied.isEarly && advance.state === "Raising" && { consent: WORDS.earlyConsent }),
+  };
 }
 
 /** What the borrower agrees to. Apply shows it too, because the deposit is locked from then on. */
@@ -280,6 +296,7 @@ async function drawSteps(
   ];
   const start: Step = {
     label: STARTS.startPerforming.title,
+    ...(drawAssets > 0n && { inBatch: await facility.startPerforming.populateTransaction() }),
     // Anyone may do this once all is drawn, so a keeper can be first.
     run: async () =>
       ["Raising", "Funding"].includes(FACILITY_STATES[Number(await facility.state())]!)

@@ -58,6 +58,7 @@ export async function planLoanApplication(
   const outcome = async () => (await submission.outcome!([])) as { applicationId: string };
   const naming: LateStep = {
     label: { en: "Name the lot", ja: "ロットを指定" },
+    asks: "nothing",
     async run() {
       const path = `v1/applications/${(await outcome()).applicationId}/lots`;
       await context.api!.request("POST", path, { lotIds: [String(lotId)] });

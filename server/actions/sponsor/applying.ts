@@ -9,7 +9,7 @@ import { partyKey } from "../../protocol/partyNames.ts";
 import { MAX_DEAL_LENGTH, type Application, type NewApplication } from "../../schemas/applications.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { chainTimeAt, type ActionContext, type LateStep, type Plan } from "../action.ts";
-import type { Text } from "../figures.ts";
+import { sentence, type Text } from "../figures.ts";
 import { finalEffect } from "../operator/amounts.ts";
 import { termEffects } from "../operator/drafts.ts";
 import { unitOf } from "../wallet.ts";
@@ -37,7 +37,7 @@ export const contractLabel = named("Legal contract of the lease", "リースの�
 export const payeeLabel = named("Payee", "受取人");
 
 function handing(label: Text, hand: () => Promise<unknown>): LateStep {
-  return { label, run: () => hand().then(() => undefined) };
+  return { label, asks: "nothing", run: () => hand().then(() => undefined) };
 }
 
 function ownerEffects({ ownership }: Dossier["deal"]) {
@@ -68,6 +68,10 @@ export async function planSubmission(
   const split = [...leasesByAccount].filter(([, own]) => new Set(own.map(({ lessee }) => partyKey(lessee))).size > 1);
   let kept: Application | undefined;
   return {
+    done: sentence(
+      "You submitted the application. The issuer reviews it next.",
+      "申請を提出しました。次は発行者が審査します。",
+    ),
     steps: [
       handing(
         APPLYING.submit,

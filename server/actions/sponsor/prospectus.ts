@@ -18,7 +18,7 @@ import { demand } from "../../protocol/refusal.ts";
 import { printable } from "../../protocol/printable.ts";
 import { counted } from "../../protocol/plural.ts";
 import type { ActionContext, LateStep, Plan } from "../action.ts";
-import { time } from "../figures.ts";
+import { sentence, time } from "../figures.ts";
 import { inCents, formatterOf } from "../operator/amounts.ts";
 import { documentEffects, listedDocuments } from "./documents.ts";
 import { differencesOf, inToken, type Dossier } from "./dossier.ts";
@@ -53,6 +53,7 @@ export async function planProspectus(
   const { summary, gpus, uses, risks, dates } = prospectus;
   const sign: LateStep = {
     label: PUBLISH,
+    asks: "signature",
     async run(signer) {
       const signed = await signProspectus(signer, { chainId: context.deployment.chainId, facility }, prospectus);
       await context.api!.request("POST", `v1/facilities/${facility}/prospectus`, signed);
@@ -65,6 +66,7 @@ export async function planProspectus(
     ja: "この文面に署名します。文面は公開されたまま残ります。",
   };
   return {
+    done: sentence("You signed and published the prospectus.", "目論見書に署名し、公開しました。"),
     steps: [sign],
     effects: [
       { label: { en: "Summary", ja: "概要" }, after: summary },

@@ -17,7 +17,7 @@ import { contractsAt, INTERFACES, send } from "../../../server/protocol/contract
 import { filingAt } from "../../../server/protocol/filingAt.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import type { AbsenceProof, DeviceProof } from "../../../server/protocol/telemetry/proof.ts";
-import { sinceDeployment } from "../../../web/wallet/sinceDeployment.ts";
+import { rangedLogs } from "../../../web/wallet/rangedLogs.ts";
 import { startForgetful, type ForgetfulNode, type Lacks } from "../../server/forgetfulNode.ts";
 import { runHere } from "../../worlds/commands.ts";
 import { advanceTo, getJson, runHour, startRunning, startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
@@ -162,7 +162,7 @@ describe("old evidence, on a node that finds no transaction by its hash", () => 
 
   it("gives the portal all hosts' keys after pruned blocks, and never only some", async () => {
     const { addresses } = world.deployment;
-    const provider = new BrowserProvider(sinceDeployment(node.wallet, START_BLOCK), undefined, { cacheTimeout: -1 });
+    const provider = new BrowserProvider(rangedLogs(node.wallet, START_BLOCK), undefined, { cacheTimeout: -1 });
     const { registry } = contractsAt(addresses, provider);
     node.lack({ prunedBefore: START_BLOCK });
     expect([...(await nodeKeyHashes(registry)).keys()]).to.deep.equal([1n, 2n]);

@@ -3,7 +3,7 @@ import { id, Wallet, ZeroAddress, ZeroHash, type Provider } from "ethers";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import type { ActionContext } from "../../../server/actions/action.ts";
+import { callsOf, type ActionContext } from "../../../server/actions/action.ts";
 import { figureText } from "../../../server/actions/figures.ts";
 import { proposeLoan } from "../../../server/actions/operator/loanProposal.ts";
 import { dealTextOf, openApplicationOf } from "../../../server/actions/operator/loans.ts";
@@ -204,7 +204,9 @@ describe("operator borrow", function () {
     const deferral = openDeferral(world.deployment.chainId, context.account, context.api!);
     const saved = await deferral.defer((await planApply({ ...context, api: deferral.api }, proposal, FORMAT)).steps);
     const rest = await planApply(context, proposal, FORMAT);
-    expect(saved).to.deep.equal([{ kind: "calls", calls: rest.steps }]);
+    expect(saved).to.deep.equal([
+      { kind: "calls", calls: callsOf(rest).map(({ label, to, data }) => ({ label, to, data })) },
+    ]);
     await carryOut(world.cast.operator.connect(world.provider), rest);
     const applicationId = (await openApplicationOf(context, LEASED))!;
     expect((await appliedLoanOf(context, applicationId))!.stage).to.equal("issuer");

@@ -4,6 +4,7 @@ import type { Action, Field } from "../../../server/actions/action.ts";
 import { planFromTexts } from "../../../server/actions/fields.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { contextOf, planned } from "../../action/planned.tsx";
+import { browserLocale } from "../../amount.ts";
 import { Hint } from "../../components/Hint.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
@@ -24,7 +25,7 @@ export function ActionForm({ action, given = {}, fixed = {} }: ActionFormProps) 
   const words = useWords(actionsWords);
   const [typed, setTyped] = useState(given);
   const [outcome, setOutcome] = useState<object>({});
-  const texts = formTexts(action.fields, { ...typed, ...fixed }, navigator.language);
+  const texts = formTexts(action.fields, { ...typed, ...fixed }, browserLocale());
   const sending = planned(action.title, (context) => planFromTexts(action, context, texts ?? {}), setOutcome);
   const asked = Object.entries(action.fields).filter(([name]) => !(name in fixed));
   const results = Object.entries(outcome).filter(([, value]) => typeof value !== "object" || Array.isArray(value));
@@ -73,7 +74,7 @@ function FieldInput({ id, field, value, onChange }: FieldInputProps) {
   const label = field.label[language];
   if (kind === "switch")
     return <Checkbox label={label} checked={value !== ""} onChange={() => onChange(value === "" ? "on" : "")} />;
-  const text = fieldText(field, value, navigator.language);
+  const text = fieldText(field, value, browserLocale());
   const ifEmpty = isRequired(field) ? undefined : byDefault === "" ? words.optional : words.byDefault(byDefault);
   const shared = {
     label,

@@ -5,31 +5,35 @@ import type { DeviceProof } from "../../../server/protocol/telemetry/proof.ts";
 import type { ProofEvidence } from "../../../server/audit/proofSteps.ts";
 import { demand } from "../../../server/protocol/refusal.ts";
 import type { Report } from "../../../server/protocol/telemetry/report.ts";
+import { visit } from "../../api/pace.ts";
+import { catchUp } from "../../wallet/catchUp.ts";
+import { nodeOf } from "../../wallet/chain.ts";
 import type { Eip1193Provider } from "../../wallet/eip1193.ts";
-import { timedWallet } from "../../wallet/timedWallet.ts";
 import { identitiesUnder, type NamedReport } from "./evidence.ts";
 
+/** The wallet's node, once it has the page's block. Before that it would deny the newest report. */
+async function providerOf(wallet: Eip1193Provider, { startBlock = 0 }: SearchOrigin): Promise<BrowserProvider> {
+  const node = nodeOf(wallet, startBlock);
+  await catchUp(node, visit.blockNumber);
+  return new BrowserProvider(node, undefined, { cacheTimeout: -1 });
+}
+
 /** The chain's facts about a proof, through the node that the visitor's wallet uses. */
-export function evidenceOfChain(
+export async function evidenceOfChain(
   wallet: Eip1193Provider,
   origin: SearchOrigin,
   proof: DeviceProof,
 ): Promise<ProofEvidence> {
-  return chainEvidence(
-    new BrowserProvider(timedWallet(wallet), undefined, { cacheTimeout: -1 }),
-    origin,
-    proof,
-    identitiesUnder,
-  );
+  return await chainEvidence(await providerOf(wallet, origin), origin, proof, identitiesUnder);
 }
 
 /** One report, through the node that the visitor's wallet uses. */
-export function reportOfChain(
+export async function reportOfChain(
   wallet: Eip1193Provider,
   origin: SearchOrigin,
   named: NamedReport,
 ): Promise<ProofEvidence> {
-  return filedReport(new BrowserProvider(timedWallet(wallet), undefined, { cacheTimeout: -1 }), origin, named);
+  return await filedReport(await providerOf(wallet, origin), origin, named);
 }
 
 /** The reports that the API names for an hour and the one before it, and all nodes' keys, as the chain has them. */
@@ -39,7 +43,7 @@ export async function reportsOfChain(
   hour: Epoch,
   earlier: Epoch | undefined,
 ) {
-  const provider = new BrowserProvider(timedWallet(wallet), undefined, { cacheTimeout: -1 });
+  const provider = await providerOf(wallet, origin);
   const filed = async (named: Epoch) => {
     const { standing, report } = await filedReport(provider, origin, named);
     const { epoch, reportHash } = named;

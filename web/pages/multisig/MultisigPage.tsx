@@ -113,7 +113,7 @@ function Named() {
         >
           {viewer ? shell.signOut : shell.signIn}
         </Button>
-        <Button size="xs" variant="default" onClick={disconnect}>
+        <Button size="xs" variant="default" onClick={() => attempt("session", disconnect)}>
           {shell.disconnect}
         </Button>
       </Group>

@@ -7,6 +7,7 @@ import { INVENTORY_DAYS, MAX_INVENTORY_DAYS, type SeenBoard } from "../../../../
 import type { NamedDevice } from "../../../../server/protocol/telemetry/identityTree.ts";
 import { typedCount } from "../../../../server/wording/typedAmount.ts";
 import { ActionButton, type Action } from "../../../action/action.tsx";
+import { Onward } from "../../../action/Onward.tsx";
 import { contextOf, planned } from "../../../action/planned.tsx";
 import { useWords } from "../../../language.tsx";
 import { saveFile } from "../../../save.ts";
@@ -43,14 +44,18 @@ export function AttestForm({ lot, listed, boards }: AttestFormProps) {
     const { evidence, evidenceHash, ...plan } = await planInventory(context, inventory);
     return { plan, file: new File([evidence], `${evidenceHash}.ndjson`) };
   };
-  const saving = (file: File) => <Button onClick={() => saveFile(file)}>{words.save}</Button>;
+  const saving = (file: File, size = "sm") => (
+    <Button size={size} onClick={() => saveFile(file)}>
+      {words.save}
+    </Button>
+  );
   const ending = (file: File) => (
     <>
       <div>
         <h2>{words.attested(lot.lotId)}</h2>
         <p className="dim">{words.attestedHint(dayCount)}</p>
       </div>
-      {saving(file)}
+      <Onward>{saving(file, "md")}</Onward>
     </>
   );
   const action: Action = {

@@ -1,4 +1,4 @@
-import { Button, Group } from "@mantine/core";
+import { Button } from "@mantine/core";
 import { useId } from "react";
 import { Link } from "wouter";
 import type { Traded } from "../../../../server/actions/traded.ts";
@@ -7,6 +7,7 @@ import { paymentsOf, returnsOf } from "../../../../server/model/buying.ts";
 import { sum } from "../../../../server/model/waterfall.ts";
 import type { EquityOutcomes } from "../../../../server/schemas/outcomes.ts";
 import { Moment } from "../../../action/Moment.tsx";
+import { Onward } from "../../../action/Onward.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { priceText } from "../../../format.ts";
 import { useOwn } from "../../../own.ts";
@@ -70,7 +71,7 @@ export function Ending({ facts, of, side, outcomes, traded }: Trade & { traded: 
         )}
       </ol>
       {!isSale && <YieldAndLoss facts={facts} of={of} figures={figures} />}
-      <Group gap="xs">
+      <Onward>
         <Button component={Link} href="/portfolio" size="md" flex="auto">
           {words.toPortfolio}
         </Button>
@@ -79,7 +80,7 @@ export function Ending({ facts, of, side, outcomes, traded }: Trade & { traded: 
             {words.toGpus}
           </Button>
         )}
-      </Group>
+      </Onward>
     </>
   );
 }

@@ -32,9 +32,11 @@ export function PublishForm({ facility, last }: { facility: Facility; last: Pros
           { label: title, after: prospectus.documents?.map((one) => one.title).join("; ") ?? none },
         ],
         warnings: [words.isKept],
+        done: { en: "You signed and published the prospectus.", ja: "目論見書に署名し、公開しました。" },
         steps: [
           {
             label: words.publish,
+            asks: "signature",
             async run(signer) {
               const signed = await signProspectus(signer, { chainId, facility: facility.address }, prospectus);
               await api.request("POST", `v1/facilities/${facility.address}/prospectus`, signed);

@@ -31,6 +31,7 @@ export async function planReplacing(context: ActionContext, lotId: bigint, row: 
   });
   const publish: LateStep = {
     label: PUBLISH,
+    asks: "nothing",
     afterwards: {
       en: "Enter the same replacement again. That only publishes the new identities, which the oracles need.",
       ja: "同じ交換内容をもう一度入力してください。オラクルに必要な新しい識別情報の公開だけが行われます。",

@@ -48,9 +48,7 @@ export function AppliedPart({ applied }: { applied: AppliedLoan }) {
         </Text>
         <Group gap="sm">
           {stage === "apply" && <ActionButton action={{ ...finish, closesWhenDone: true }} />}
-          {stage === "draw" && (
-            <ActionButton action={{ ...draw, closesWhenDone: true }} disabled={missing.length > 0} />
-          )}
+          {stage === "draw" && <ActionButton action={draw} disabled={missing.length > 0} />}
           {raise === null && <ActionButton action={{ ...withdraw, closesWhenDone: true }} variant="default" />}
           {raise !== null && (stage === "investors" || stage === "lapsed") && (
             <Button component={Link} href={`/facilities/${raise.advance.facility}`} variant="default">

@@ -23,6 +23,7 @@ import { badValue } from "../../../../server/wording/typed.ts";
 import { amountFault } from "../../../../server/wording/typedAmount.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
+import { browserLocale } from "../../../amount.ts";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Fold } from "../../../components/Fold.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -100,7 +101,7 @@ function Standing({ lot: { lotId } }: { lot: LotDetail }) {
 function givenOf(typed: Readonly<Record<string, string>>): Record<string, string> {
   const given: Record<string, string> = {};
   for (const [name, field] of Object.entries(LOAN_FIELDS)) {
-    const text = fieldText(field, typed[name] ?? "", navigator.language);
+    const text = fieldText(field, typed[name] ?? "", browserLocale());
     if (typeof text !== "string") {
       const { en, ja } = amountFault({ kind: "two", meanings: text }, 0);
       throw badValue(typed[name]!, en, ja);

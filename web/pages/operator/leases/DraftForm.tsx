@@ -14,6 +14,7 @@ import {
   type DraftField,
 } from "../../../../server/wording/draftFields.ts";
 import { NO_LIVE_INDEX } from "../../../../server/wording/indexWords.ts";
+import { browserLocale } from "../../../amount.ts";
 import { API_KEY, tell, useAnswer } from "../../../api/api.tsx";
 import { useCoins } from "../../../api/coins.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
@@ -77,7 +78,7 @@ export function DraftForm({ lots, dollar, onDone }: DraftFormProps) {
     salt,
     indexSource: indexSource ?? "",
   };
-  const read = termsFromFields(fields, place, navigator.language);
+  const read = termsFromFields(fields, place, browserLocale());
   const terms = Array.isArray(read) ? undefined : read;
   const refused =
     terms === undefined || lot === undefined

@@ -21,6 +21,7 @@ import { identityLines } from "../../../../server/protocol/telemetry/identityTre
 import { portalApi } from "../../../action/portalApi.ts";
 import { ApiProblem, tell } from "../../../api/api.tsx";
 import { HOSTS_PER_REQUEST } from "../useHostnames.ts";
+import { sentence } from "../../../../server/actions/figures.ts";
 
 // Registers a list without faults: hosts, lot and identities. What is already registered is not sent again.
 
@@ -63,13 +64,15 @@ export async function planEnrolling(context: ActionContext, enrolling: Enrolling
   const { nodeIds, portions } = plan;
   const publish: LateStep = {
     label: PUBLISH,
+    asks: "nothing",
     afterwards: {
       en: "Register the same list at the same site again. That only publishes its identities, which the oracles need.",
       ja: "同じサイトで同じリストをもう一度登録してください。オラクルに必要な識別情報の公開だけが行われます。",
     },
     async run(_signer, receipts) {
-      for (const [at, places] of portions.entries())
-        takeNodeIds(nodeIds, list, places, receipts[site.steps.length + at]!, deployment.addresses.registry);
+      // In a batch, several steps share one receipt.
+      const all = { hash: receipts.at(-1)?.hash ?? "", logs: receipts.flatMap(({ logs }) => logs) };
+      takeNodeIds(nodeIds, list, portions.flat(), all, deployment.addresses.registry);
       const identities = identitiesOf(listedDevices(list, nodeIds));
       await untilListed(() => lotWith(account, terms.siteId, list.identityRoot));
       await handOver(list.identityRoot, identities);
@@ -82,6 +85,7 @@ export async function planEnrolling(context: ActionContext, enrolling: Enrolling
   };
   return {
     ...plan,
+    done: sentence("You registered the lot, and published its GPUs.", "ロットを登録し、GPUの識別情報を公開しました。"),
     steps: [...site.steps, ...plan.steps, publish],
     effects: [...site.effects, ...plan.effects],
     warnings,

@@ -69,9 +69,14 @@ export function Request({ gate, request }: { gate: GateFacts; request: Credentia
         ],
         summary: [`${words.holder}: ${holder}`],
         warnings: [words.vouches],
+        done: {
+          en: "You signed the credential. Its holder presents it next.",
+          ja: "資格証明に署名しました。次は保有者が提示します。",
+        },
         steps: [
           {
             label: words.sign,
+            asks: "signature",
             async run(signer) {
               await api.request("POST", "v1/credentials", await signCredential(signer, contracts.gate, credential));
               return undefined;

@@ -1,0 +1,140 @@
+import { expect } from "chai";
+import { Wallet } from "ethers";
+import { network } from "hardhat";
+import type { PublicDeployment } from "../../server/protocol/deployment.ts";
+import { promptsOf } from "../../web/action/prompts.ts";
+import { goOn, type Run, type Running } from "../../web/action/run.ts";
+import type { ActionStep } from "../../web/saved/deferred.ts";
+import { savedActionsIn } from "../../web/saved/savedActions.ts";
+import { batchingOf } from "../../web/wallet/batches.ts";
+import { failureOf, openChain } from "../../web/wallet/chain.ts";
+import type { Eip1193Provider } from "../../web/wallet/eip1193.ts";
+import { RpcError } from "./metaMask.ts";
+import { openTestWallet, type Habits } from "./testWallet.ts";
+
+type Request = Eip1193Provider["request"];
+const PAYEE = "0x000000000000000000000000000000000000dEaD";
+
+describe("portal: the prompts of an action", () => {
+  const call = (byteCount = 4): ActionStep => ({ label: "", to: PAYEE, data: `0x${"00".repeat(byteCount)}` });
+  const late = (more: object): ActionStep => ({ label: "", run: () => Promise.resolve(undefined), ...more });
+  const shown = (steps: ActionStep[], canBatch = true) =>
+    promptsOf(steps, canBatch).map(({ from, until, asks }) => `${asks} ${until - from}`);
+
+  it("are one for each row of known calls, and none for what the page does itself", () => {
+    const steps = [late({ asks: "nothing" }), call(), call(), late({ asks: "signature" }), call(), late({})];
+    expect(shown(steps)).to.deep.equal(["batch 2", "signature 1", "transaction 1", "transaction 1"]);
+    expect(shown(steps, false)).to.have.length(5);
+    expect(shown([call(), late({ inBatch: call() })])).to.deep.equal(["batch 2"]);
+  });
+
+  it("keep a batch within what a wallet and a block take", () => {
+    expect(shown(Array.from({ length: 12 }, () => call()))).to.deep.equal(["batch 10", "batch 2"]);
+    expect(shown([call(), call(12_800), call(12_800)])).to.deep.equal(Array(3).fill("transaction 1"));
+  });
+});
+
+describe("portal: sending the steps of an action", () => {
+  let connection: Awaited<ReturnType<typeof network.create>>;
+  before(async () => (connection = await network.create()));
+
+  /** An account with 100 units, and a run that pays these amounts. `tamper` stands between the page and the wallet. */
+  async function paying(amounts: number[], habits: Habits = {}, tamper = (ask: Request): Request => ask) {
+    const key = new Wallet(Wallet.createRandom().privateKey);
+    const node: Eip1193Provider = { request: (asked) => connection.provider.request(asked) };
+    const coin = await connection.ethers.deployContract("TestStable");
+    await coin.mint(key.address, 100);
+    await node.request({ method: "hardhat_setBalance", params: [key.address, "0xde0b6b3a7640000"] });
+    const wallet = openTestWallet(node, key, habits);
+    const addresses = new Proxy({}, { get: () => PAYEE });
+    const deployment = { chainId: 31_337, startBlock: 0, addresses } as PublicDeployment;
+    const chain = await openChain({ request: tamper((asked) => wallet.request(asked)) }, key.address, deployment);
+    const kept = new Map<string, string>();
+    const storage = {
+      get length() {
+        return kept.size;
+      },
+      key: (place: number) => [...kept.keys()][place]!,
+      getItem: (name: string) => kept.get(name)!,
+      setItem: (name: string, value: string) => void kept.set(name, value),
+      removeItem: (name: string) => void kept.delete(name),
+    };
+    const store = savedActionsIn(storage, "", key.address);
+    const to = await coin.getAddress();
+    const steps = amounts.map((units) => ({
+      label: `Pay ${units}`,
+      to,
+      data: coin.interface.encodeFunctionData("transfer", [PAYEE, units]),
+    }));
+    const run: Run = { steps, doneCount: 0, receipts: [], hashes: [] };
+    const about = { title: "Pay", summary: [], purposes: [] };
+    const canBatch = (await batchingOf(chain)) !== undefined;
+    const on: Running = { chain, canBatch, isSlow: false, store, about, onWait: () => undefined, isLeft: () => false };
+    const outcome = (other: Partial<Running> = {}) =>
+      goOn(run, { ...on, pace: { pollMs: 1, patienceMs: 50 }, ...other }).then(
+        () => "done",
+        (error: unknown) => failureOf(error).code,
+      );
+    return { wallet, key, run, store, outcome, paid: async () => Number(await coin.balanceOf(PAYEE)) };
+  }
+  const BATCHES = { batches: "offered" } as const;
+
+  it("goes on after a rejection without repeating a step", async () => {
+    const { wallet, run, outcome, paid } = await paying([1, 2, 4]);
+    wallet.rejectNext(1);
+    expect([await outcome(), run.doneCount, await paid()]).to.deep.equal(["Wallet_Declined", 1, 1]);
+    expect([await outcome(), run.receipts.length, await paid()]).to.deep.equal(["done", 3, 7]);
+  });
+
+  it("asks for nothing more once its dialog is gone, or the wallet has another account", async () => {
+    const { wallet, run, outcome, paid } = await paying([1, 2]);
+    await outcome({ isLeft: () => run.doneCount > 0 });
+    await wallet.select(new Wallet(Wallet.createRandom().privateKey));
+    expect([await outcome(), await paid()]).to.deep.equal(["Account_Changed", 1]);
+  });
+
+  it("asks a wallet with batches once, and counts the events once", async () => {
+    const { wallet, run, store, outcome, paid } = await paying([1, 2, 4], BATCHES);
+    expect([await outcome(), wallet.requests, await paid()]).to.deep.equal(["done", ["wallet_sendCalls"], 7]);
+    expect([run.receipts.flatMap(({ logs }) => logs).length, store.all()]).to.deep.equal([3, []]);
+  });
+
+  it("says that a batch which reverted had no effect", async () => {
+    const { run, store, outcome, paid } = await paying([1, 200], BATCHES);
+    expect([await outcome(), await paid(), run.open, store.all()]).to.deep.equal(["Batch_Failed", 0, undefined, []]);
+  });
+
+  it("can send single steps after the wallet refused the upgrade", async () => {
+    const { store, outcome, paid } = await paying([1, 2], { batches: "declined" });
+    expect([await outcome(), store.all()]).to.deep.equal(["Batch_Refused", []]);
+    expect([await outcome({ canBatch: false }), await paid()]).to.deep.equal(["done", 3]);
+  });
+
+  const LOSSES: Record<string, (ask: Request) => Request> = {
+    "loses its answer": (ask) => async (asked) => {
+      const answer = await ask(asked);
+      if (asked.method === "wallet_sendCalls") throw new RpcError(-32_603, "Internal error");
+      return answer;
+    },
+    "reports it as reverted after speeding it up": (ask) => (asked) =>
+      asked.method === "wallet_getCallsStatus" ? Promise.resolve({ status: 500 }) : ask(asked),
+  };
+  for (const [loss, tamper] of Object.entries(LOSSES))
+    it(`finds a batch in the blocks if the wallet ${loss}`, async () => {
+      const { wallet, outcome, paid } = await paying([1, 2], { ...BATCHES, blockMs: 0 }, tamper);
+      expect([await outcome(), wallet.requests.length, await paid()]).to.deep.equal(["done", 1, 3]);
+    });
+
+  it("never sends a batch again whose fate is unknown, not even as single steps", async () => {
+    const late: Parameters<Request>[0][] = [];
+    const { wallet, store, outcome, paid } = await paying([1, 2], { ...BATCHES, blockMs: 0 }, (ask) => (asked) => {
+      if (asked.method !== "wallet_sendCalls") return ask(asked);
+      late.push(asked);
+      return Promise.reject(new RpcError(4900, "Disconnected"));
+    });
+    for (const canBatch of [true, true, false]) expect(await outcome({ canBatch })).to.equal("Batch_Unknown");
+    expect([late.length, wallet.requests, store.all().length]).to.deep.equal([1, [], 1]);
+    await wallet.request(late[0]!);
+    expect([await outcome(), await paid(), store.all()]).to.deep.equal(["done", 3, []]);
+  });
+});
