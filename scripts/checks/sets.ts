@@ -121,6 +121,7 @@ export const RELEASE_PATHS = {
   chaos: ["test/job/chaos.ts"],
   life: ["test/job/life.ts"],
   e2e: [BROWSER_TESTS],
+  wallets: ["test/wallets"],
 };
 
 export const PATHS_BY_SET = { short: SHORT_PATHS, ci: CI_PATHS, ...RELEASE_PATHS };
