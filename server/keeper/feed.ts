@@ -36,14 +36,15 @@ export function feedKeeper(
   if (lotFeed === undefined || chosenIds?.length === 0) return () => Promise.resolve();
   let checked = { dayAt: 0n, at: 0n };
 
-  /** Whether a lot owed no GPU time on a day, because all its hours were skipped or curtailed. */
+  /** Whether less than an hour of a lot's day was observed, because the rest was skipped or curtailed. */
   const isEmpty = async (lotId: bigint, { dayAt, opening, closing }: Day): Promise<boolean> => {
     const [start, end] = [meterIn(opening, lotId), meterIn(closing, lotId)];
     const toEpoch = dayAt / EPOCH_SEC - 1n;
     const fromEpoch = max(toEpoch - DAY_EPOCHS, (await telemetry.firstEpoch(lotId)) - 1n);
     const skippedCount = (await telemetry.skippedCount(toEpoch)) - (await telemetry.skippedCount(fromEpoch));
-    const observedGpuSec = end.gpuCount * (toEpoch - fromEpoch - skippedCount) * EPOCH_SEC;
-    return observedGpuSec === end.curtailedGpuSec - start.curtailedGpuSec;
+    const hourGpuSec = end.gpuCount * EPOCH_SEC;
+    const curtailedGpuSec = end.curtailedGpuSec - start.curtailedGpuSec;
+    return (toEpoch - fromEpoch - skippedCount) * hourGpuSec - curtailedGpuSec < hourGpuSec;
   };
 
   /** Whether the feed has a lot's day. Undefined for a lot without evidence, whose day the feed does not show. */

@@ -43,7 +43,7 @@ const FigureFeedSchema = Type.Object(
   {
     lotId: Type.String({ pattern: "^[0-9]+$" }),
     figure: Type.Enum(FEED_FIGURES),
-    /** It gives no day with fewer observed hours. */
+    /** It gives no figure that rests on fewer hours of its day. */
     minHourCount: Type.Integer({ minimum: 1, maximum: DAY_HOUR_COUNT }),
     address: Address,
   },
