@@ -12,12 +12,18 @@ export function contractsLibrary(deploymentFiles: readonly string[]): Library {
   const deployments = JSON.stringify(deploymentsIn(deploymentFiles), null, 2);
   const files: Record<string, string> = { "deployments.json": deployments };
   for (const path of pathsOf("contracts/**/*.sol", "types/common.ts").filter(isShipped)) files[path] = fileText(path);
+  const abis: string[] = [];
   for (const { contractName, abi } of shippedArtifacts()) {
     const path = `abi/${contractName}.json`;
     if (path in files) throw new Error(`two contracts are called ${contractName}; rename one`);
-    if (abi.length > 0) files[path] = JSON.stringify(abi);
+    if (abi.length === 0) continue;
+    files[path] = JSON.stringify(abi);
+    abis.push(`export const ${contractName}Abi = ${files[path]} as const;`);
   }
-  const entry = [`/** The addresses by chain id. */\nexport const deployments = ${deployments} as const;`];
+  // These two import nothing, so they need no ethers. viem takes its types from their literal ones.
+  files["abis.ts"] = abis.join("\n");
+  files["deployments.ts"] = `/** The addresses by chain id. */\nexport const deployments = ${deployments} as const;`;
+  const entry = ['export { deployments } from "./deployments.js";'];
   for (const factory of pathsOf("types/factories/**/*__factory.ts").filter(isShipped)) {
     const type = factory.replace("factories/", "").replace("__factory", "");
     const named = (path: string) => `{ ${basename(path, ".ts")} } from "./${path.replace(/ts$/, "js")}";`;
