@@ -27,6 +27,8 @@ interface Parameter {
 interface Described {
   readonly operationId: string;
   readonly summary?: string;
+  /** The ways to be admitted. An empty one needs nothing. */
+  readonly security?: readonly object[];
   readonly parameters?: readonly Parameter[];
   readonly requestBody?: Body;
   readonly responses: Readonly<Record<string, Body>>;
@@ -48,11 +50,7 @@ export function operationsOf({ paths }: Description): Operation[] {
       ...rest,
       method: method.toUpperCase(),
       path,
-      // The description calls a parameter with a default required, but a request may leave it out.
-      parameters: (rest.parameters ?? []).map((one) => ({
-        ...one,
-        required: one.required && !("default" in one.schema),
-      })),
+      parameters: rest.parameters ?? [],
     })),
   );
 }

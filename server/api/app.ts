@@ -186,9 +186,12 @@ export async function buildIntakeApp(
   problems(app);
   await openapi(app, VERSION);
   metricsRoutes(app, requestMetrics(app, VERSION));
-  const probe = { config: { rateLimit: false, pressureHandler: () => undefined } } as const;
-  app.get("/health", probe, () => ({ status: "ok" }));
-  app.get("/ready", probe, async () => {
+  const probe = (operationId: string, summary: string) => ({
+    config: { rateLimit: false, pressureHandler: () => undefined } as const,
+    schema: { operationId, summary, tags: ["service"] },
+  });
+  app.get("/health", probe("getHealth", "Whether the process is running"), () => ({ status: "ok" }));
+  app.get("/ready", probe("getReady", "Whether the database is available"), async () => {
     await checkReady().catch(() => {
       throw new HttpProblem(503, "Server_NotReady", "the database is not available; try again later");
     });

@@ -1,5 +1,6 @@
 import swagger from "@fastify/swagger";
 import swaggerUi from "@fastify/swagger-ui";
+import type { FastifySchema, RouteOptions } from "fastify";
 import { Type, type TSchema } from "typebox";
 import { NoQuerySchema, ProblemSchema } from "../schemas/api.ts";
 import type { Api } from "./http.ts";
@@ -21,6 +22,16 @@ export function answers<const T extends Record<number, TSchema>>(given: T, ...st
 /** The type of a file, which is not serialised by a schema. */
 export function document<T>(type: string, description: string) {
   return Type.Unsafe<T>({ description, content: { [type]: { schema: Type.String({ description }) } } });
+}
+
+/** The security of a route that answers without a session, and uses one if it is there. */
+export const OPTIONAL_SESSION: FastifySchema["security"] = [{}, { session: [] }];
+
+/** A private route needs a session, unless it never answers with 401, or has an answer for everybody. */
+function securityOf({ config = {}, schema }: RouteOptions): FastifySchema["security"] {
+  if (config.isPrivate !== true) return [];
+  const isNeeded = 401 in Object(schema?.response) && config.isKeptWithoutViewer !== true;
+  return isNeeded ? [{ session: [] }] : OPTIONAL_SESSION;
 }
 
 const PROBLEMS: Record<number, string> = {
@@ -48,6 +59,7 @@ export async function openapi(app: Api, version: string): Promise<void> {
         return typeof id === "string" ? id : `schema${place}`;
       },
     },
+    transform: ({ schema, url, route }) => ({ url, schema: { security: securityOf(route), ...schema } }),
     transformObject: (made) =>
       "openapiObject" in made ? described(made.openapiObject as Description) : made.swaggerObject,
     openapi: {
@@ -61,7 +73,9 @@ export async function openapi(app: Api, version: string): Promise<void> {
       },
       servers: [{ url: "/" }],
       components: {
-        securitySchemes: { session: { type: "apiKey", in: "cookie", name: "rackbond_session" } },
+        securitySchemes: {
+          session: { type: "apiKey", in: "cookie", name: "rackbond_session", description: "set by POST /v1/session" },
+        },
       },
       tags: [
         { name: "service", description: "State of the server, and totals" },
@@ -111,7 +125,7 @@ interface Answer {
 }
 
 interface Operation {
-  readonly parameters?: readonly { readonly name: string }[];
+  readonly parameters?: readonly { readonly name: string; readonly schema: object; required: boolean }[];
   readonly responses: Record<string, Answer | { readonly $ref: string }>;
 }
 
@@ -122,12 +136,13 @@ interface Description {
 
 /**
  * Adds what all routes share: the headers with the block and the entity tag, and the other forms of lists. Each problem is
- * described only once.
+ * described only once. A parameter with a default is optional, although its schema has it as required for the handler.
  */
 function described(description: Description): Description {
   const problems: Record<string, unknown> = {};
   for (const [path, methods] of Object.entries(description.paths ?? {})) {
     for (const [method, { parameters, responses }] of Object.entries(methods)) {
+      for (const parameter of parameters ?? []) if ("default" in parameter.schema) parameter.required = false;
       for (const [status, answer] of Object.entries(responses)) {
         if (Number(status) < 400) continue;
         problems[`Problem${status}`] = answer;

@@ -1,7 +1,7 @@
 import { NoQuerySchema } from "../../schemas/api.ts";
 import { ChallengeRequestSchema, ChallengeSchema, SessionSchema, SignInSchema } from "../../schemas/session.ts";
 import type { Api } from "../http.ts";
-import { answers } from "../openapi.ts";
+import { OPTIONAL_SESSION, answers } from "../openapi.ts";
 import type { Sessions } from "../session.ts";
 import type { Viewer } from "../viewer.ts";
 import { addressOf } from "./parameters.ts";
@@ -69,6 +69,7 @@ export function sessionRoutes(app: Api, sessions: Sessions): void {
         operationId: "closeSession",
         summary: "Signs out; the cookie is no longer accepted",
         tags: ["session"],
+        security: OPTIONAL_SESSION,
         querystring: NoQuerySchema,
         response: answers({ 200: SessionSchema }),
       },

@@ -94,7 +94,7 @@ const HOSTILE = [
 const hostile = fc.constantFrom(...HOSTILE);
 
 /** Values of a schema. `known` are texts that the sources have something for, where the pattern takes them. */
-function valuesOf(schema: Schema, known: readonly string[]): fc.Arbitrary<unknown> {
+export function valuesOf(schema: Schema, known: readonly string[]): fc.Arbitrary<unknown> {
   if (schema.const !== undefined) return fc.constant(schema.const);
   if (schema.enum !== undefined) return fc.constantFrom(...schema.enum);
   if (schema.anyOf !== undefined) return fc.oneof(...schema.anyOf.map((branch) => valuesOf(branch, known)));
