@@ -22,6 +22,15 @@ export interface Verdict {
   readonly reason?: string;
 }
 
+/** An explorer's HTTP answer. `json` is undefined if its body is no JSON. */
+export interface Reply {
+  readonly status: number;
+  readonly json: Readonly<Record<string, unknown>> | undefined;
+}
+
+/** The result of a question, or why it must be asked again. */
+export type Progress<Result> = { readonly result: Result } | { readonly waitsFor: string };
+
 interface Answer {
   readonly isOk: boolean;
   readonly result: unknown;
@@ -74,15 +83,28 @@ async function submit(explorer: Explorer, source: Source, input: object): Promis
     constructorArguements: source.constructorArguments,
   };
   let guid: string | undefined;
-  let text = "";
-  for (let pollCount = 0; pollCount < MAX_POLLS; pollCount++) {
-    const answer = await (guid === undefined
+  return await untilDone<string>(explorer, source, async () => {
+    const { isOk, result, text } = await (guid === undefined
       ? request(explorer, { action: "verifysourcecode" }, form)
       : request(explorer, { action: "checkverifystatus", guid }));
-    ({ text } = answer);
     if (NOT_INDEXED.test(text)) guid = undefined;
-    else if (guid === undefined && answer.isOk && !ALREADY.test(text)) guid = String(answer.result);
-    else if (!PENDING.test(text)) return text;
+    else if (guid === undefined && isOk && !ALREADY.test(text)) guid = String(result);
+    else if (!PENDING.test(text)) return { result: text };
+    return { waitsFor: text };
+  });
+}
+
+/** Polls an explorer until it is done with a contract. */
+export async function untilDone<Result>(
+  explorer: Explorer,
+  source: Source,
+  poll: () => Promise<Progress<Result>>,
+): Promise<Result> {
+  let text = "";
+  for (let pollCount = 0; pollCount < MAX_POLLS; pollCount++) {
+    const progress = await poll();
+    if ("result" in progress) return progress.result;
+    text = progress.waitsFor;
     await sleep(explorer.pollMs ?? POLL_MS);
   }
   throw new Failure(
@@ -91,51 +113,65 @@ async function submit(explorer: Explorer, source: Source, input: object): Promis
   );
 }
 
-/** Repeats a request until the explorer gives an answer other than "busy". */
 async function request(
   explorer: Explorer,
   query: Record<string, string>,
   form?: Record<string, string>,
 ): Promise<Answer> {
-  const { chainId, apiKey, pollMs = POLL_MS } = explorer;
+  const { chainId, apiKey } = explorer;
   const url = new URL(explorer.url);
   for (const [name, value] of Object.entries({ module: "contract", chainid: String(chainId), ...query }))
     url.searchParams.set(name, value);
   if (apiKey !== undefined) url.searchParams.set("apikey", apiKey);
+  const posted = form && { type: "application/x-www-form-urlencoded", body: String(new URLSearchParams(form)) };
+  return await askExplorer<Answer>(explorer, url, posted, (reply) => {
+    if (reply.status === 429 || reply.status >= 500) return { waitsFor: `HTTP ${reply.status}` };
+    const answer = answerOf(url, reply);
+    return !answer.isOk && BUSY.test(answer.text) ? { waitsFor: answer.text } : { result: answer };
+  });
+}
+
+/** Repeats a request while the explorer is away, or while `read` finds that it is busy. */
+export async function askExplorer<Result>(
+  { pollMs = POLL_MS }: Explorer,
+  url: URL,
+  posted: { readonly type: string; readonly body: string } | undefined,
+  read: (reply: Reply) => Progress<Result>,
+): Promise<Result> {
+  const headers = { "user-agent": "rackbond", ...(posted && { "content-type": posted.type }) };
   for (let tryCount = 1; ; tryCount++) {
-    const answer = await askOnce(url, form);
-    if ("isOk" in answer) return answer;
+    let progress: Progress<Result>;
+    let waitMs = 0;
+    try {
+      const response = await ask(url, { ...LIMITS, headers, ...(posted && { method: "POST", body: posted.body }) });
+      waitMs = 1_000 * Number(response.headers["retry-after"]) || 0;
+      progress = read({ status: response.status, json: jsonIn(response.body) });
+    } catch (error) {
+      if (codeOf(error) !== "Url_NoAnswer") throw error;
+      progress = { waitsFor: messageOf(error) };
+    }
+    if ("result" in progress) return progress.result;
+    const text = progress.waitsFor;
     if (tryCount === MAX_TRIES)
-      throw new Failure("Explorer_Busy", `${url.host} takes no requests (${answer.text}); run the command again later`);
-    await sleep(Math.min(MAX_PAUSE_MS, Math.max(answer.waitMs, (pollMs / 8) * 2 ** tryCount)));
+      throw new Failure("Explorer_Busy", `${url.host} takes no requests (${text}); run the command again later`);
+    await sleep(Math.min(MAX_PAUSE_MS, Math.max(waitMs, (pollMs / 8) * 2 ** tryCount)));
   }
 }
 
-async function askOnce(url: URL, form?: Record<string, string>): Promise<Answer | { text: string; waitMs: number }> {
-  const headers = { "user-agent": "rackbond", "content-type": "application/x-www-form-urlencoded" };
-  const posted = form && { method: "POST" as const, body: String(new URLSearchParams(form)) };
+function jsonIn(body: Buffer): Reply["json"] {
   try {
-    const response = await ask(url, { ...LIMITS, headers, ...posted });
-    const waitMs = 1_000 * Number(response.headers["retry-after"]) || 0;
-    if (response.status === 429 || response.status >= 500) return { text: `HTTP ${response.status}`, waitMs };
-    const answer = answerOf(url, response.status, response.body);
-    return !answer.isOk && BUSY.test(answer.text) ? { text: answer.text, waitMs } : answer;
-  } catch (error) {
-    if (codeOf(error) !== "Url_NoAnswer") throw error;
-    return { text: messageOf(error), waitMs: 0 };
-  }
-}
-
-function answerOf(url: URL, httpStatus: number, body: Buffer): Answer {
-  let json: Record<string, unknown>;
-  try {
-    json = Object(JSON.parse(body.toString())) as Record<string, unknown>;
+    return Object(JSON.parse(body.toString())) as Record<string, unknown>;
   } catch {
+    return undefined;
+  }
+}
+
+function answerOf(url: URL, { status: httpStatus, json }: Reply): Answer {
+  if (json === undefined)
     throw new Failure(
       "Explorer_NoApi",
       `${url.host}${url.pathname} answers with HTTP ${httpStatus} and no JSON; name the address of the explorer's API, which ends in /api`,
     );
-  }
   const { status, result, message, error } = json;
   const said = [result, message, error].find((one) => typeof one === "string") ?? `HTTP ${httpStatus}`;
   const apiKey = url.searchParams.get("apikey");

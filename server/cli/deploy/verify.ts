@@ -22,6 +22,15 @@ import { switchesOf } from "../govern/switches.ts";
 import { verifyOn, type Explorer } from "./explorer.ts";
 import type { VerifyFlags } from "./flags.ts";
 import { warnOfOracleBonds } from "./oracleBonds.ts";
+import { verifyOnSourcify } from "./sourcify.ts";
+
+/** For each flag, how its service is asked, and the path of its API if the flag gives only a host. */
+const SERVICES = {
+  etherscan: { verifyOn, path: "/v2/api" },
+  blockscout: { verifyOn, path: "/api" },
+  sourcify: { verifyOn: verifyOnSourcify, path: "/" },
+};
+type Service = keyof typeof SERVICES;
 
 /** `rackbond deploy verify`: names the contracts whose code differs from the build, and gives explorers the others. */
 export async function verify(flags: VerifyFlags): Promise<void> {
@@ -43,7 +52,7 @@ export async function verify(flags: VerifyFlags): Promise<void> {
       );
     const sources = explorers.size === 0 ? [] : await sourcesOf(provider, deployment, compared);
     const published: Record<string, Published> = {};
-    for (const [name, explorer] of explorers) published[name] = await publish(explorer, sources);
+    for (const [name, explorer] of explorers) published[name] = await publish(name, explorer, sources);
     const read = reader(deployment, provider, differing.length > 0);
     const admitted = flags.proposed === undefined && {
       minCategory: (await minCategoryOf(gate)) ?? null,
@@ -102,14 +111,14 @@ async function warnOfPlanted(governance: Governance): Promise<string[] | null> {
   return planted;
 }
 
-function explorersOf(flags: VerifyFlags, chainId: number): Map<string, Explorer> {
-  const explorers = new Map<string, Explorer>();
-  for (const name of ["etherscan", "blockscout"] as const) {
+function explorersOf(flags: VerifyFlags, chainId: number): Map<Service, Explorer> {
+  const explorers = new Map<Service, Explorer>();
+  for (const name of Object.keys(SERVICES) as Service[]) {
     const given = flags[name];
     if (given === undefined) continue;
     const url = URL.canParse(given) ? outboundUrl(given, `--${name}`) : undefined;
     if (url === undefined) throw new Failure("Config_Explorer", `--${name} must be a URL that begins with https://`);
-    if (url.pathname === "/") url.pathname = name === "etherscan" ? "/v2/api" : "/api";
+    if (url.pathname === "/") url.pathname = SERVICES[name].path;
     const apiKey = process.env[`${name.toUpperCase()}_API_KEY`]?.trim() || undefined;
     if (name === "etherscan" && apiKey === undefined)
       throw new Failure("Config_Explorer", "--etherscan needs an API key; put it in ETHERSCAN_API_KEY");
@@ -124,10 +133,10 @@ interface Published {
   readonly failed: string[];
 }
 
-async function publish(explorer: Explorer, sources: readonly Source[]): Promise<Published> {
+async function publish(name: Service, explorer: Explorer, sources: readonly Source[]): Promise<Published> {
   const published: Published = { verifiedCount: 0, alreadyVerifiedCount: 0, failed: [] };
   for (const source of sources) {
-    const { status, reason } = await verifyOn(explorer, source);
+    const { status, reason } = await SERVICES[name].verifyOn(explorer, source);
     process.stderr.write(`${explorer.url.host}: ${source.name} at ${source.address}: ${reason ?? status}\n`);
     if (status === "failed") published.failed.push(source.name);
     else published[status === "verified" ? "verifiedCount" : "alreadyVerifiedCount"] += 1;
