@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { JsonRpcProvider, Wallet } from "ethers";
 
 import { replaceFileSync } from "../server/base/disk.ts";
+import { withImplementations } from "../server/protocol/clones.ts";
 import { parseDeployment, type Deployment } from "../server/protocol/deployment.ts";
 import { castOf, type Cast } from "./cast.ts";
 import { deploy } from "../server/deploy/deploy.ts";
@@ -89,7 +90,7 @@ export async function buildWorld(options: WorldOptions): Promise<World> {
   const { hasDemo = false } = options;
   const added = hasDemo ? await seedDemo({ ...options, addresses, cast }) : [];
   const { chainId } = await provider.getNetwork();
-  const deployment: Deployment = {
+  const deployment = await withImplementations(provider, {
     id: randomUUID(),
     chainId: Number(chainId),
     startBlock,
@@ -97,7 +98,7 @@ export async function buildWorld(options: WorldOptions): Promise<World> {
     facilities: [...seeded.facilities, ...added],
     indexFeeds: seeded.indexFeeds,
     identities: seeded.identities,
-  };
+  });
   if (options.isHandedOver === true) {
     const seats = Object.entries(cast.offices).map(([office, { address }]) => [office, address]);
     await handOver(deployment, cast.admin.connect(provider), Object.fromEntries(seats) as Seats);

@@ -16,6 +16,7 @@ import { AdaptiveRate__factory } from "../../types/factories/credit/AdaptiveRate
 import { ClassPrice__factory } from "../../types/factories/valuation/ClassPrice__factory.ts";
 import { IndexFeed__factory } from "../../types/factories/valuation/IndexFeed__factory.ts";
 import { Failure } from "../base/failure.ts";
+import { implementationIn } from "../protocol/clones.ts";
 import { contractsAt, type Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import type { SystemContract } from "../protocol/systemContracts.ts";
@@ -54,6 +55,8 @@ interface Cloned {
   readonly name: string;
   readonly address: string;
   readonly implementation: "Facility" | "ClassToken";
+  /** The implementation's address, if the deployment file has it. */
+  readonly recorded: string | undefined;
 }
 
 /** The address for each stand-in; undefined until a deployed contract has shown it. */
@@ -94,9 +97,11 @@ export async function compareCode(provider: JsonRpcProvider, deployment: Deploym
     [...system.toReversed(), ...(await feedsOf(contracts, deployment))],
     standIns,
   );
-  for (const { name, address, implementation } of clonesOf(deployment)) {
+  for (const { name, address, implementation, recorded } of clonesOf(deployment)) {
     const behind = standIns.get(standInOf(implementation));
-    const isSame = behind !== undefined && isClone(await provider.getCode(address), behind);
+    const actual = implementationIn(await provider.getCode(address));
+    const isSame =
+      behind !== undefined && [behind, recorded ?? behind].every((one) => getAddress(one.toLowerCase()) === actual);
     results.push({ name, address, isSame });
   }
   // These three store the addresses that they work with, so their code does not show them.
@@ -240,12 +245,13 @@ async function feedsOf(contracts: Contracts, deployment: Deployment): Promise<Pl
 }
 
 function clonesOf({ facilities }: Deployment): Cloned[] {
-  return facilities.flatMap(({ address, classTokens }, index) => [
-    { name: `facility ${index + 1}`, address, implementation: "Facility" as const },
+  return facilities.flatMap(({ address, classTokens, facilityImplementation, classTokenImplementation }, index) => [
+    { name: `facility ${index + 1}`, address, implementation: "Facility" as const, recorded: facilityImplementation },
     ...classTokens.map((token, classIndex) => ({
       name: `facility ${index + 1} class ${classIndex}`,
       address: token,
       implementation: "ClassToken" as const,
+      recorded: classTokenImplementation,
     })),
   ]);
 }
@@ -306,12 +312,6 @@ function withAddresses(data: string, standIns: StandIns): string {
   for (const [standIn, address = standIn] of standIns)
     filled = filled.replaceAll(standIn.slice(2).toLowerCase(), address.slice(2).toLowerCase());
   return filled;
-}
-
-/** Whether code is a clone (EIP-1167) of an implementation. What follows the clone's own code are its arguments. */
-function isClone(code: string, implementation: string): boolean {
-  const clone = `0x363d3d373d3d3d363d73${implementation.slice(2)}5af43d82803e903d91602b57fd5bf3`;
-  return code.toLowerCase().startsWith(clone.toLowerCase());
 }
 
 /** Refuses a node that ignores or does not know replaced code: with it every contract would seem to differ. */

@@ -63,6 +63,9 @@ export const PublicDeploymentSchema = Type.Object(
         {
           address: Address,
           classTokens: Type.Array(Address),
+          /** The contracts that the facility and its tokens are clones of. */
+          facilityImplementation: OptionalAddress,
+          classTokenImplementation: OptionalAddress,
           /** Each class's price, also as a Chainlink feed. */
           prices: Type.Array(Address),
           markets: Type.Array(MarketSchema),

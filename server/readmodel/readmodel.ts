@@ -14,6 +14,7 @@ import { withArchive, type Archive } from "../store/archive/archive.ts";
 import type { Files } from "../store/files.ts";
 import type { Follower } from "../chain/follow.ts";
 import { vaultsOf } from "../protocol/currencies.ts";
+import { openImplementations } from "./facility/implementations.ts";
 import { platformSources, type RequestCounts } from "./platformSources.ts";
 import { openProofs, type Proofs } from "./telemetry/proofIndexes.ts";
 import { moduleReader } from "./access/modules.ts";
@@ -159,6 +160,7 @@ export function readModel(options: ReadModelOptions) {
     ...applicationSources(options),
     ...prospectusSources({ ...options, takesSignature }),
     ...powerSources(view),
+    implementations: openImplementations(view, options.provider),
     ...deadlineSources(view, { deployment, tokens, contractsAfter }),
     compute: computeSources({
       view,

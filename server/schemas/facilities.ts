@@ -131,6 +131,11 @@ export const ArrearsSchema = Type.Object(
   { ...strict, description: "fees, interest and scheduled principal that the last payment date left unpaid" },
 );
 
+export const ImplementationsSchema = Type.Object(
+  { facilityImplementation: Address, classTokenImplementation: Address },
+  { ...strict, description: "read from the code of the clones; all tokens of a facility have the same" },
+);
+
 export const FacilitySchema = Type.Object(
   {
     address: Address,

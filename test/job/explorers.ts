@@ -2,7 +2,11 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { readDeployment } from "../../server/cli/commandContext.ts";
 import { verifyOn, type Explorer } from "../../server/cli/deploy/explorer.ts";
+import { verifyOnSourcify } from "../../server/cli/deploy/sourcify.ts";
+import { writeDeployment } from "../../server/cli/deploy/system.ts";
+import { directBuilder } from "../../server/deploy/builder.ts";
 import { compareCode } from "../../server/deploy/compare.ts";
+import { placeAdapter } from "../../server/deploy/feed.ts";
 import { sourcesOf, type Source } from "../../server/deploy/sources.ts";
 import { messageOf } from "../../server/base/failure.ts";
 import {
@@ -14,10 +18,16 @@ import {
   type DeployStage,
 } from "../worlds/deploying.ts";
 import { API_KEY, startExplorers } from "../server/cli/explorerDouble.ts";
+import { startSourcify } from "../server/cli/sourcifyDouble.ts";
 import { runHere } from "../worlds/commands.ts";
 
-/** A small contract, one with a library, and one that a constructor creates. `COMPILED_CONTRACTS=.` compiles all. */
-const COMPILED = new RegExp(process.env["COMPILED_CONTRACTS"] ?? "^(KinkedRate|Enforcement|LotValue)$");
+/**
+ * A small contract, one with a library, one that a constructor creates, and the feed's two. `COMPILED_CONTRACTS=.`
+ * compiles all.
+ */
+const COMPILED = new RegExp(
+  process.env["COMPILED_CONTRACTS"] ?? "^(KinkedRate|Enforcement|LotValue|LotFeed|FigureFeed)$",
+);
 /** A facility and its two class tokens. */
 const CLONE_COUNT = 3;
 
@@ -52,7 +62,16 @@ describe("verifying the code on explorers", function () {
       const { code, said } = await run(args);
       expect(code, said).to.equal(0);
     }
-    const deployment = readDeployment(join(stage.folder, "deployment.json"));
+    const file = join(stage.folder, "deployment.json");
+    const adapter = { lotId: "7", figure: "efficiency", minHourCount: 20 } as const;
+    const { addresses } = readDeployment(file);
+    const address = await placeAdapter(
+      await directBuilder(DEPLOYER.connect(stage.provider)),
+      addresses.lotFeed!,
+      adapter,
+    );
+    const deployment = { ...readDeployment(file), figureFeeds: [{ ...adapter, address }] };
+    writeDeployment(file, deployment);
     sources = await sourcesOf(stage.provider, deployment, await compareCode(stage.provider, deployment));
     double = await startExplorers(stage.provider, COMPILED);
   });
@@ -104,5 +123,70 @@ describe("verifying the code on explorers", function () {
     const etherscan = { verifiedCount: 1, alreadyVerifiedCount: sources.length - 1, failed: [] };
     expect(JSON.parse(out)).to.deep.include({ differing: [], etherscan });
     expect(out + said).to.not.contain(API_KEY);
+  });
+
+  describe("on Sourcify", () => {
+    let sourcify: Awaited<ReturnType<typeof startSourcify>>;
+    const verdictOf = (source: Source, change: Partial<Explorer> = {}) =>
+      verifyOnSourcify({ ...explorerAt(sourcify.url), ...change }, source);
+
+    before(async () => {
+      sourcify = await startSourcify(stage.provider, COMPILED);
+    });
+    beforeEach(() => sourcify.matches.clear());
+    after(() => sourcify.server.close());
+
+    it("has every contract verified, and those that are compiled match exactly", async () => {
+      for (const source of sources) {
+        expect(await verdictOf(source), source.name).to.deep.equal({ status: "verified" });
+        if (COMPILED.test(source.qualifiedName.split(":").at(-1)!))
+          expect(sourcify.matches.get(source.address), source.name).to.equal("exact_match");
+      }
+      expect(sourcify.matches.has(sourceOf("lotFeed").address)).to.equal(true);
+    });
+
+    it("tells a failure, tries the whole input after one, and accepts an earlier match", async () => {
+      const source = sourceOf("gate");
+      const broken = { ...source.inputs[0]!, sources: {} };
+      const failed = { status: "failed", reason: "no_match: It is no_match." };
+      expect(await verdictOf({ ...source, inputs: [broken] })).to.deep.equal(failed);
+      expect(await verdictOf({ ...source, inputs: [broken, ...source.inputs] })).to.deep.equal({ status: "verified" });
+      expect(await verdictOf(source)).to.deep.equal({ status: "already verified" });
+      expect((await verdictOf({ ...source, address: AUDITOR })).reason).to.contain("contract_not_deployed");
+    });
+
+    it("waits for somebody else's job on the same contract", async () => {
+      const verdicts = await Promise.all([0, 1].map(() => verdictOf(sourceOf("gate"))));
+      expect(verdicts.map(({ status }) => status)).to.have.members(["verified", "already verified"]);
+    });
+
+    it("stops at a chain that it does not serve, and at a wrong address", async () => {
+      const said = (change: Partial<Explorer>) => verdictOf(sourceOf("gate"), change).catch(messageOf);
+      expect(await said({ chainId: 5 })).to.contain("does not serve chain 5");
+      for (const url of [`${sourcify.url}/v2`, double.origin])
+        expect(await said({ url: new URL(url) })).to.contain("not as Sourcify does");
+    });
+
+    it("is asked by the command", async () => {
+      for (const { address } of sources.slice(1)) sourcify.matches.set(address, "exact_match");
+      const { out, said, code } = await run(["deploy", "verify", "--json", "--sourcify", `${sourcify.url}/`]);
+      expect(code, said).to.equal(0);
+      const counts = { verifiedCount: 1, alreadyVerifiedCount: sources.length - 1, failed: [] };
+      expect(JSON.parse(out)).to.deep.include({ differing: [], sourcify: counts });
+    });
+  });
+
+  it("finds a deployment file that names another implementation than a clone runs", async () => {
+    const deployment = readDeployment(join(stage.folder, "deployment.json"));
+    const facility = deployment.facilities[0]!;
+    expect(facility).to.include({
+      facilityImplementation: sourceOf("Facility").address,
+      classTokenImplementation: sourceOf("ClassToken").address,
+    });
+    const facilities = [{ ...facility, classTokenImplementation: AUDITOR }];
+    const differing = (await compareCode(stage.provider, { ...deployment, facilities })).filter(
+      ({ isSame }) => !isSame,
+    );
+    expect(differing.map(({ name }) => name)).to.deep.equal(["facility 1 class 0", "facility 1 class 1"]);
   });
 });

@@ -55,6 +55,7 @@ import type {
   CalendarDateSchema,
   FacilitySchema,
   HolderSchema,
+  ImplementationsSchema,
   NextPaymentSchema,
   PaymentSchema,
   ReleasePricesSchema,
@@ -178,6 +179,7 @@ export interface Answers {
   "/v1/facilities/:address/energy": Static<typeof EnergyMonthSchema>;
   "/v1/facilities/:address/events": Page<Static<typeof HistoryEventSchema>>;
   "/v1/facilities/:address/holders": Page<Static<typeof HolderSchema>>;
+  "/v1/facilities/:address/implementations": Static<typeof ImplementationsSchema>;
   "/v1/facilities/:address/income": Page<Static<typeof IncomeMonthSchema>>;
   "/v1/facilities/:address/invoices": Page<Static<typeof ReceivableSchema>>;
   "/v1/facilities/:address/listing": Static<typeof FacilityListingSchema>;

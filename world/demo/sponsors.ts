@@ -13,6 +13,7 @@ import { codeOf, messageOf } from "../../server/base/failure.ts";
 import { ROLES } from "../../server/deploy/governance.ts";
 import { raiseEndOf } from "../../server/model/deal/raiseEnd.ts";
 import { MAX_REASON_LENGTH, type ApplicationHead } from "../../server/schemas/applications.ts";
+import { withImplementations } from "../../server/protocol/clones.ts";
 import type { LeaseDraft } from "../../server/protocol/leasing/drafts.ts";
 import { answerOr, explainRevert, send } from "../../server/protocol/contracts.ts";
 import { FACILITY_STATES } from "../../server/protocol/deal.ts";
@@ -119,12 +120,13 @@ async function equityHolderOf(scene: Scene, address: string): Promise<Wallet | u
 }
 
 /** Adds a facility to the running deployment, so that the keeper runs its dates. Each start finds it again. */
-async function serve({ deployment, cast, as }: Scene, address: string): Promise<void> {
+async function serve({ deployment, provider, cast, as }: Scene, address: string): Promise<void> {
   if (deployment.facilities.some((one) => one.address === address)) return;
   const facility = as(cast.keeper).facility(address);
   const length = Number(await facility.classCount());
   const classTokens = await Promise.all(Array.from({ length }, (_, index) => facility.classToken(index)));
-  deployment.facilities.push({ address, classTokens, prices: [], markets: [] });
+  const added = { ...deployment, facilities: [{ address, classTokens, prices: [], markets: [] }] };
+  deployment.facilities.push(...(await withImplementations(provider, added)).facilities);
 }
 
 function inTokenOf({ provider, addresses }: Scene, { asset }: Dossier) {

@@ -10,6 +10,7 @@ import { EnergyMonthSchema, EnergyQuerySchema } from "../../schemas/energy.ts";
 import {
   CalendarDateSchema,
   FacilitySchema,
+  ImplementationsSchema,
   NextPaymentSchema,
   PaymentSchema,
   ReleasePricesSchema,
@@ -88,6 +89,24 @@ export function facilityRoutes(app: Api, sources: Sources): void {
     async ({ params }) => {
       const address = addressOf(params.address, "address");
       return known(await sources.facility(address), address);
+    },
+  );
+
+  app.get(
+    "/v1/facilities/:address/implementations",
+    {
+      schema: {
+        operationId: "getFacilityImplementations",
+        summary: "The contracts that the facility and its class tokens are clones of",
+        tags: ["facilities"],
+        params: FacilityParamsSchema,
+        querystring: NoQuerySchema,
+        response: answers({ 200: ImplementationsSchema }, 404),
+      },
+    },
+    async ({ params }) => {
+      const address = addressOf(params.address, "address");
+      return known(await sources.implementations(address), address);
     },
   );
 

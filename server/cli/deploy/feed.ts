@@ -4,6 +4,7 @@ import { Failure } from "../../base/failure.ts";
 import type { Builder } from "../../deploy/builder.ts";
 import { adapterName, placeAdapter, placeFeed } from "../../deploy/feed.ts";
 import { isOlder } from "../../older/marks.ts";
+import { withImplementations } from "../../protocol/clones.ts";
 import { answerOrRefusal, contractsAt } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import { Refusal } from "../../protocol/refusal.ts";
@@ -109,7 +110,8 @@ async function placeAndList(
   if (flags.dryRun === true) return undefined;
   const record = openRecord(run.stateFile, state);
   const address = await carryOut(run, record, flags, steps.length, place);
-  writeDeployment(flags.deployment, list(readDeployment(flags.deployment), address));
+  const listed = list(readDeployment(flags.deployment), address);
+  writeDeployment(flags.deployment, await withImplementations(run.provider, listed));
   record.complete();
   return address;
 }

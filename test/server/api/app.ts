@@ -68,6 +68,7 @@ describe("api", () => {
       `/v1/facilities/${ADDRESS}/auctions`,
       `/v1/facilities/${ADDRESS}/senior-fees`,
       `/v1/facilities/${ADDRESS}/energy?month=2026-03`,
+      `/v1/facilities/${ADDRESS}/implementations`,
       `/v1/facilities/${ADDRESS}/listing`,
       `/v1/facilities/${ADDRESS}/calendar`,
       `/v1/facilities/${ADDRESS}/invoices`,

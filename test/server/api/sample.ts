@@ -347,6 +347,8 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
     token: (address) => give(known(address) ? { symbol: "USDX", decimalCount: 6 } : undefined),
     facilities: ({ after }) => give(after === undefined ? [facility] : []),
     facility: (address) => give(known(address) ? facility : undefined),
+    implementations: (address) =>
+      give(known(address) ? { facilityImplementation: ADDRESS, classTokenImplementation: ADDRESS } : undefined),
     paymentFlow: (address) => {
       const { paymentIndex, dueAt, transactionHash } = payment;
       return give(known(address) ? { paymentIndex, dueAt, transactionHash, sources: [], uses: [] } : undefined);

@@ -12,6 +12,7 @@ import { useWallet } from "../../wallet/wallet.tsx";
 import { BuyPanel } from "./actions/BuyPanel.tsx";
 import { OwnShares } from "./actions/OwnShares.tsx";
 import { ClassesSection } from "./ClassesSection.tsx";
+import { CodeFigures } from "./CodeFigures.tsx";
 import { ComingPayments, EXAMPLE_AMOUNT } from "./coming/ComingPayments.tsx";
 import { CovenantsSection } from "./CovenantsSection.tsx";
 import { DebtTermsSection } from "./DebtTermsSection.tsx";
@@ -95,6 +96,9 @@ function Overview({ facts }: { facts: Facts }) {
                     ),
                 )}
               </Figures>
+            </Box>
+            <Box mb="lg">
+              <CodeFigures address={facility.address} />
             </Box>
             <ProspectusSection facility={facility} />
           </Fold>

@@ -5,6 +5,11 @@ export const facilityWords = inBoth({
     sponsor: "Sponsor",
     borrower: "Borrower",
     address: "Facility",
+    code: {
+      facility: "Implementation of the facility",
+      tokens: "Implementation of its tokens",
+      tokensHint: "If a block explorer shows no source code for a token, look up this address. Send nothing to it.",
+    },
     tabs: "Parts of this facility",
     overview: "Overview",
     payments: "Payments",
@@ -177,6 +182,12 @@ export const facilityWords = inBoth({
     sponsor: "スポンサー",
     borrower: "借り手",
     address: "案件",
+    code: {
+      facility: "案件の実装コントラクト",
+      tokens: "トークンの実装コントラクト",
+      tokensHint:
+        "ブロックエクスプローラーにトークンのソースコードが表示されない場合は、このアドレスで確認できます。ここには送金しないでください。",
+    },
     tabs: "案件の内容",
     overview: "概要",
     payments: "分配",
