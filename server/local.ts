@@ -48,6 +48,7 @@ import type { MonitorFacts } from "./schemas/walletChain.ts";
 import type { Hex } from "./protocol/bytes.ts";
 import { contractsAt, type Contracts } from "./protocol/contracts.ts";
 import type { Deployment } from "./protocol/deployment.ts";
+import { minedReceipt } from "./protocol/mined.ts";
 import type { SiteFactors } from "./protocol/telemetry/lot.ts";
 import { readingDomain, type SignedReadingJson } from "./protocol/telemetry/reading.ts";
 import { Refusal } from "./protocol/refusal.ts";
@@ -364,8 +365,8 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
     const finish = async (epoch: bigint, filed: FiledReport, spooled: Spooled): Promise<ClosedEpoch> => {
       lastEpoch = epoch;
       spooled.remove();
-      const receipt = await provider.getTransactionReceipt(filed.transactionHash);
-      if (receipt === null) throw new Refusal("Epoch_NoReceipt", { epoch, txHash: filed.transactionHash });
+      const receipt = await minedReceipt(provider, filed.transactionHash);
+      if (receipt === undefined) throw new Refusal("Epoch_NoReceipt", { epoch, txHash: filed.transactionHash });
       return { ...filed, receipt, refusals: refusals.splice(0), readings: spooled.readings.length };
     };
 

@@ -1,4 +1,4 @@
-import { keccak256 as hashOfEthers, type JsonRpcProvider, type TransactionReceipt } from "ethers";
+import { keccak256 as hashOfEthers, type JsonRpcProvider } from "ethers";
 
 import { Failure, messageOf } from "../base/failure.ts";
 import { INTERFACES } from "../protocol/contracts.ts";
@@ -55,19 +55,4 @@ export async function decimalCountOf(provider: JsonRpcProvider, token: string): 
   const data = INTERFACES.classToken.encodeFunctionData("decimals");
   const [answer] = INTERFACES.classToken.decodeFunctionResult("decimals", await provider.call({ to: token, data }));
   return Number(answer);
-}
-
-/** The receipt of the first of these transactions that is in a block. */
-export async function receiptAmong(
-  provider: JsonRpcProvider,
-  hashes: readonly string[],
-): Promise<TransactionReceipt | undefined> {
-  for (const hash of hashes) {
-    const receipt = await provider.getTransactionReceipt(hash);
-    if (receipt === null) continue;
-    // A node may still return a receipt from a block that a re-org removed.
-    const block = await provider.getBlock(receipt.blockNumber);
-    if (block?.hash === receipt.blockHash) return receipt;
-  }
-  return undefined;
 }

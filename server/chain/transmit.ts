@@ -9,9 +9,9 @@ import type { Hex } from "../protocol/bytes.ts";
 import { nodeErrorOf } from "../protocol/nodeError.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { gasLimitOf } from "../protocol/gasLimit.ts";
+import { inclusionOf, isNonceMined } from "../protocol/mined.ts";
 import { openQueue } from "../base/queue.ts";
 import { finalNumber, type Finality } from "./finality.ts";
-import { receiptAmong } from "./provider.ts";
 import { isStateMissing } from "./rpcError.ts";
 import type { Lock } from "../store/db.ts";
 import * as outbox from "../store/outbox.ts";
@@ -266,24 +266,25 @@ export function startTransmitter(
     await outbox.markCancelled(db, id, refusal.message);
   };
 
-  const follow = async (item: OutboxRow, headNumber: number, nextNonce: bigint): Promise<void> => {
+  /** Handles a call that was sent. It is `early` if the node counts its nonce, but no sealed block has used that. */
+  const follow = async (item: OutboxRow, headNumber: number, nextNonce: bigint): Promise<"early" | undefined> => {
     const versions = await outbox.versionsOf(db, item.id);
     const cancels = ({ rawTx }: OutboxVersion) => isCancellation(Transaction.from(rawTx), outgoingOf(item));
     // A cancellation does not have the call's effect, so it counts as another transaction.
     const hashes = versions.filter((version) => !cancels(version)).map(({ txHash }) => txHash);
     const nonce = item.nonce as bigint;
     const current = versions.filter((version) => version.nonce === nonce);
-    let receipt = await receiptAmong(provider, hashes);
+    let { receipt, isAnnounced } = await inclusionOf(provider, ...hashes);
     if (nonce >= nextNonce) seenSince.delete(`nonce ${nonce}`);
     if (receipt === undefined && nonce < nextNonce) {
+      if (isAnnounced || !(await isNonceMined(provider, sender, nonce, headNumber))) return "early";
       // Another transaction used the nonce, permanently once its block is final. The receipts are asked for after the
       // nonce, so that a version that was mined in between is seen.
-      const isTaken = await wasSettled(
-        `nonce ${nonce}`,
-        headNumber,
-        async (block) => nonce < (await provider.getTransactionCount(sender, block)),
+      const isTaken = await wasSettled(`nonce ${nonce}`, headNumber, (block) =>
+        isNonceMined(provider, sender, nonce, block),
       );
-      receipt = await receiptAmong(provider, hashes);
+      ({ receipt, isAnnounced } = await inclusionOf(provider, ...hashes));
+      if (isAnnounced) return "early";
       if (receipt === undefined && isTaken) {
         if (item.kind === GAP) await outbox.markDone(db, item.id, null);
         else if (current.some(cancels)) await endElsewhere(item, () => endCancelled(item));
@@ -356,12 +357,13 @@ export function startTransmitter(
       const headNumber = await provider.getBlockNumber();
       const nextNonce = BigInt(await provider.getTransactionCount(sender, "latest"));
       for (const txHash of await outbox.reopenFrom(db, sender, nextNonce)) sentAtMs.delete(txHash);
+      let isEarly = false;
       for (const item of await outbox.sentItems(db, sender))
-        await attempt(item, () => follow(item, headNumber, nextNonce));
+        if ((await attempt(item, () => follow(item, headNumber, nextNonce))) === "early") isEarly = true;
       const open = await outbox.sentItems(db, sender);
       await fillGaps(open, nextNonce);
       // Only one call is sent at a time, because the next one is estimated on the state after it.
-      const isSending = open.some(({ status, nonce }) => status === "sent" && (nonce ?? 0n) >= nextNonce);
+      const isSending = isEarly || open.some(({ status, nonce }) => status === "sent" && (nonce ?? 0n) >= nextNonce);
       const queued = isSending ? [] : await outbox.queuedItems(db, sender, waiting.size + 1);
       const item = queued.find(({ id }) => !waiting.has(id));
       let canGoOn = false;
@@ -434,12 +436,12 @@ export function startTransmitter(
           throw refusals.get(key) ?? new Refusal("Outbox_Failed", { key, error: item.error ?? "never sent" });
         if (item?.status !== "mined" && item?.status !== "done") return undefined;
         if (item.txHash === null) throw new Refusal("Outbox_DoneElsewhere", { key });
-        const receipt = await provider.getTransactionReceipt(item.txHash).catch((error: unknown) => {
+        const found = await inclusionOf(provider, item.txHash).catch((error: unknown) => {
           if (!isOutage(error)) throw error;
           return undefined;
         });
-        if (receipt === null) await outbox.reopen(db, item.id);
-        return receipt ?? undefined;
+        if (found?.isAnnounced === false && found.receipt === undefined) await outbox.reopen(db, item.id);
+        return found?.receipt;
       };
       return await until(outcome, () => new Refusal("Outbox_NotMined", { key, waitedMs: options.waitMs }));
     },

@@ -1,6 +1,7 @@
-import type { ContractRunner, Provider, TransactionRequest, TransactionResponse } from "ethers";
+import type { ContractRunner, Provider, TransactionReceipt, TransactionRequest } from "ethers";
 
 import type { Hex } from "../protocol/bytes.ts";
+import { minedReceipt } from "../protocol/mined.ts";
 import { isReading, openCalls, type Call, type CallProvider } from "./contractCalls.ts";
 
 // Runs the calls of a program that polls the same contracts, such as the keeper. All calls of a turn see the same
@@ -18,16 +19,21 @@ export interface TurnRunner extends ContractRunner {
 export function turnRunner(signer: Signer, provider: Provider & CallProvider): TurnRunner {
   const calls = openCalls(provider);
   let blockHash: Hex | undefined;
-  let sent: TransactionResponse | undefined;
+  /** The turn's newest transaction. Calls that are made together share the search for its receipt. */
+  let sent: { readonly hash: string; receipt?: Promise<TransactionReceipt | undefined> } | undefined;
   let asked = new Map<string, Call>();
 
   /** After a transaction, calls see its block. A node that does not have that block yet cannot answer with an older one. */
   const blockNow = async (): Promise<Hex | undefined> => {
     if (sent === undefined) return blockHash;
-    const receipt = await provider.getTransactionReceipt(sent.hash);
-    if (receipt === null) return undefined;
-    sent = undefined;
-    return (blockHash = receipt.blockHash as Hex);
+    const last = sent;
+    let receipt: TransactionReceipt | undefined;
+    try {
+      receipt = await (last.receipt ??= minedReceipt(provider, last.hash));
+    } finally {
+      if (receipt === undefined) delete last.receipt;
+    }
+    return receipt?.blockHash as Hex | undefined;
   };
 
   return {
@@ -49,8 +55,9 @@ export function turnRunner(signer: Signer, provider: Provider & CallProvider): T
     },
     estimateGas: (request: TransactionRequest) => signer.estimateGas(request),
     async sendTransaction(request) {
-      sent = await signer.sendTransaction(request);
-      return sent;
+      const response = await signer.sendTransaction(request);
+      sent = { hash: response.hash };
+      return response;
     },
   };
 }

@@ -4,6 +4,7 @@ import { inTurn } from "../chain/events.ts";
 import { owedAssets } from "../model/market.ts";
 import { INTERFACES } from "../protocol/contracts.ts";
 import { collateralPrices } from "../protocol/financing/collateralSale.ts";
+import { minedReceipt } from "../protocol/mined.ts";
 import { isContractFailure } from "../protocol/nodeError.ts";
 import { DAY_SEC } from "../protocol/units.ts";
 import type { Facility } from "../schemas/api.ts";
@@ -97,8 +98,8 @@ async function positionNotices(
 }
 
 async function isLiquidationOf({ provider, deployment }: Chain, account: string, one: Liquidation): Promise<boolean> {
-  const receipt = await provider.getTransactionReceipt(one.transactionHash);
-  if (receipt === null) throw new Error(`its node does not know the liquidation in ${one.transactionHash}`);
+  const receipt = await minedReceipt(provider, one.transactionHash);
+  if (receipt === undefined) throw new Error(`its node does not know the liquidation in ${one.transactionHash}`);
   return receipt.logs.some((log) => {
     const event = log.address === deployment.addresses.markets ? INTERFACES.markets.parseLog(log) : null;
     if (event?.name !== "Liquidate") return false;

@@ -16,6 +16,7 @@ import { Facility__factory } from "../../types/factories/facility/Facility__fact
 import { LotFeed__factory } from "../../types/factories/telemetry/LotFeed__factory.ts";
 import { ClassPrice__factory } from "../../types/factories/valuation/ClassPrice__factory.ts";
 import type { Addresses } from "./deployment.ts";
+import { inclusionOf, type Inclusion } from "./mined.ts";
 import { nodeErrorOf } from "./nodeError.ts";
 import { Refusal } from "./refusal.ts";
 import {
@@ -101,13 +102,13 @@ export async function send(
     const untilMs = Date.now() + RECEIPT_WAIT_MS;
     for (let pollMs = FIRST_POLL_MS; ; pollMs = Math.min(2 * pollMs, LAST_POLL_MS)) {
       // The transaction is sent. If a node does not answer now, that says nothing about it.
-      const answer = await provider.getTransactionReceipt(hash).catch((error: unknown) => asError(error));
-      if (answer !== null && !(answer instanceof Error)) {
-        if (answer.status === 0) throw new Refusal("Transaction_Reverted", { hash });
-        return answer;
+      const answer = await inclusionOf(provider, hash).catch((error: unknown) => asError(error));
+      if (!(answer instanceof Error) && answer.receipt !== undefined) {
+        if (answer.receipt.status === 0) throw new Refusal("Transaction_Reverted", { hash });
+        return answer.receipt;
       }
       if (Date.now() >= untilMs) {
-        const lastAnswer = nodeErrorOf(answer)?.reason ?? answer?.message ?? "no receipt";
+        const lastAnswer = describeAnswer(answer);
         throw new Refusal("Transaction_NotMined", { hash, waitedMs: RECEIPT_WAIT_MS, lastAnswer });
       }
       await new Promise((resolve) => setTimeout(resolve, pollMs));
@@ -123,6 +124,11 @@ export async function deployed<T extends Pick<BaseContract, "deploymentTransacti
 ): Promise<T> {
   await send(deploying.then((contract) => contract.deploymentTransaction()!));
   return await deploying;
+}
+
+function describeAnswer(answer: Inclusion | Error): string {
+  if (answer instanceof Error) return nodeErrorOf(answer)?.reason ?? answer.message;
+  return answer.isAnnounced ? "a receipt without its block" : "no receipt";
 }
 
 function asError(thrown: unknown): Error {

@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { read } from "./project.ts";
 import { codeDirections, importCycles } from "./rules/imports.ts";
 import { codeModule, spreadLiterals, starExports } from "./rules/typescript.ts";
-import { endlessWaits } from "./rules/waits.ts";
+import { RECEIPT_READERS, endlessWaits, ownReceipts } from "./rules/waits.ts";
 
 describe("TypeScript", () => {
   const files = read("", ".ts", ".tsx");
@@ -103,6 +103,16 @@ describe("TypeScript", () => {
         expect([found(text), found(text, "test/worlds/a.ts")], text).to.deep.equal([1, 1]);
       for (const text of ["a.wait(2)", "new JsonRpcProvider(a)", "fetch(a)"]) expect(found(text), text).to.equal(1);
       expect(found("fetch(a, { signal }); cache.fetch(a); // a.wait()")).to.equal(0);
+    });
+  });
+
+  describe("receipts", () => {
+    it("are asked for through server/protocol/mined.ts", () =>
+      expect(ownReceipts(files)).to.have.members(Object.keys(RECEIPT_READERS)));
+
+    it("fails on each way to ask a node for one", () => {
+      for (const text of ["a.getTransactionReceipt(b)", 'a.send("eth_getTransactionReceipt", [b])', "a.isMined()"])
+        expect(ownReceipts([{ path: "web/a.ts", text }]), text).to.deep.equal(["web/a.ts"]);
     });
   });
 

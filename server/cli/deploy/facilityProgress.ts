@@ -4,6 +4,7 @@ import { inTurn } from "../../chain/events.ts";
 import type { FacilityOptions } from "../../deploy/facility.ts";
 import { Failure } from "../../base/failure.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
+import { isNonceMined, minedReceipt } from "../../protocol/mined.ts";
 import type { Governance, OfficeCall } from "../govern/authority.ts";
 import { contractBy } from "../govern/names.ts";
 import type { StepState } from "./state.ts";
@@ -29,10 +30,10 @@ export async function createdBy(
   // The key's own receipts come first: a late node would show no event, and the facility would be proposed again.
   for (const { name, raw } of steps.filter((step) => /^(facility$|office )/.test(step.name))) {
     const { hash, from, nonce } = Transaction.from(raw);
-    const receipt = await provider.getTransactionReceipt(hash!);
+    const receipt = await minedReceipt(provider, hash!);
     // A node that counts the step's nonce has its block, and has only forgotten the hash.
-    if (receipt === null && (await provider.getTransactionCount(from!, toBlock)) > nonce) continue;
-    if (receipt === null)
+    if (receipt === undefined && (await isNonceMined(provider, from!, nonce, toBlock))) continue;
+    if (receipt === undefined)
       throw new Failure(
         "Deploy_NoFacility",
         `the chain node does not have the step ${name} yet; run the command again`,

@@ -7,6 +7,7 @@ import type { Call } from "../../actions/action.ts";
 import { apiAt } from "../../base/apiClient.ts";
 import { Failure } from "../../base/failure.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
+import { minedReceipt } from "../../protocol/mined.ts";
 import { carriesCalls, hasInnerFailure, hasInnerSuccess } from "../../protocol/safe.ts";
 import { withPlace, type PlaceOptions } from "../commandContext.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
@@ -53,8 +54,8 @@ async function check({ provider, deployment }: ChainContext, hashes: string[], o
   const receipts: TransactionReceipt[] = [];
   let left = calls;
   for (const hash of hashes) {
-    const receipt = await provider.getTransactionReceipt(hash);
-    if (receipt === null)
+    const receipt = await minedReceipt(provider, hash);
+    if (receipt === undefined)
       return resultOf(
         "waiting",
         `Waiting: the node finds ${hash} in no block. If the Safe shows it as executed, give its transaction hash, not its safeTxHash. ` +

@@ -3,6 +3,7 @@ import { ZeroAddress, type TransactionReceipt } from "ethers";
 import { INDEX_WAIT_SEC } from "../../model/lease.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
+import { minedReceipt } from "../../protocol/mined.ts";
 import { DAY_SEC, HOUR_SEC } from "../../protocol/units.ts";
 import type { Wait } from "../../protocol/waits.ts";
 import { Postponed, type Act, type Turn } from "../action.ts";
@@ -102,7 +103,7 @@ function openQueue(
         await turn.act(action, (doublingCount) => sending(doublingCount).then(count));
       } catch (error) {
         if (isMinedFailure(error))
-          count(await leases.runner!.provider!.getTransactionReceipt(String(error.facts["hash"])).catch(() => null));
+          count(await minedReceipt(leases.runner!.provider!, String(error.facts["hash"])).catch(() => null));
         throw error;
       }
     };

@@ -26,6 +26,27 @@ export function endlessWaits(files: TextFile[]): string[] {
     });
 }
 
+const RECEIPTS = /getTransactionReceipt|getBlockReceipts|sendRawTransactionSync|\.(?:isMined|confirmations)\(/;
+/** The files that name a request for receipts, and why that decides nothing about a transaction that is on its way. */
+export const RECEIPT_READERS: Readonly<Record<string, string>> = {
+  "server/protocol/mined.ts": "it makes the decision",
+  "server/api/routes/demo.ts": "it lists the methods that are relayed",
+  "server/schemas/chainReads.ts": "it lists the methods that are relayed",
+  "server/chain/rpc.ts": "it passes the requests on",
+  "server/chain/logs.ts": "it reads the events of a block that it names by its hash",
+  "server/chain/forgotten.ts": "it has found the transaction in a block",
+  "simulate/chain.ts": "its chain runs in the process, and mines before it answers",
+  "world/statement.ts": "it reads the gas of events that are in blocks",
+};
+
+/** Files that ask for a receipt themselves. The rehearsal's stand-ins for nodes only answer such requests. */
+export function ownReceipts(files: TextFile[]): string[] {
+  return files
+    .filter(({ path }) => !/^(?:test\/|scripts\/rehearse\/(?:limits|preconfirming)\.ts)/.test(path))
+    .filter(({ text }) => RECEIPTS.test(text))
+    .map(({ path }) => path);
+}
+
 function remedyOf(call: ts.CallExpression | ts.NewExpression, { path, text }: TextFile): string | undefined {
   const callee = call.expression.getText();
   const isTest = path.startsWith("test/");

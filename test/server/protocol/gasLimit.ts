@@ -33,7 +33,10 @@ describe("the gas limit of a transaction", () => {
       getFunction: () => ({ estimateGas: () => Promise.resolve(16_433_866n) }),
       appraise(_facility: string, _lotIds: bigint[], { gasLimit }: { gasLimit: bigint }) {
         asked = gasLimit;
-        const provider = { getTransactionReceipt: () => Promise.resolve({ status: 1 }) };
+        const provider = {
+          getTransactionReceipt: () => Promise.resolve({ status: 1, blockNumber: 1, blockHash: "0x01" }),
+          getBlock: () => Promise.resolve({ number: 1, hash: "0x01" }),
+        };
         return Promise.resolve({ hash: "0x", provider });
       },
     };
