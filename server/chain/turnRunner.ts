@@ -3,6 +3,7 @@ import type { ContractRunner, Provider, TransactionReceipt, TransactionRequest }
 import type { Hex } from "../protocol/bytes.ts";
 import { minedReceipt } from "../protocol/mined.ts";
 import { isReading, openCalls, type Call, type CallProvider } from "./contractCalls.ts";
+import { isStateMissing } from "./rpcError.ts";
 
 // Runs the calls of a program that polls the same contracts, such as the keeper. All calls of a turn see the same
 // block. A turn usually repeats the calls of the last one, so these are sent together at its start. On a chain with
@@ -36,6 +37,15 @@ export function turnRunner(signer: Signer, provider: Provider & CallProvider): T
     return receipt?.blockHash as Hex | undefined;
   };
 
+  /** Goes on at the newest block. At five blocks a second, a node with 128 states drops a turn's own after 25 seconds. */
+  const moveOn = async (): Promise<Hex> => {
+    const last = sent;
+    const hash = (await provider.getBlock("latest"))!.hash as Hex;
+    if (sent === last) [blockHash, sent] = [hash, undefined];
+    return hash;
+  };
+  let moving: Promise<Hex> | undefined;
+
   return {
     provider,
     async begin(hash) {
@@ -51,7 +61,12 @@ export function turnRunner(signer: Signer, provider: Provider & CallProvider): T
       if (at === undefined) return await signer.call(request);
       const call = { to, data };
       asked.set(`${to} ${data}`, call);
-      return await calls.resultOf(at, call);
+      try {
+        return await calls.resultOf(at, call);
+      } catch (error) {
+        if (!isStateMissing(error)) throw error;
+        return await calls.resultOf(await (moving ??= moveOn().finally(() => (moving = undefined))), call);
+      }
     },
     estimateGas: (request: TransactionRequest) => signer.estimateGas(request),
     async sendTransaction(request) {

@@ -28,6 +28,8 @@ export async function chainFactsOf(
   address: string,
   blockTag: number,
 ): Promise<Omit<EnergyFacts, "prospectuses"> & { sponsor: string }> {
+  // The node of a fast chain keeps this block's state for less time than the events take.
+  const lastEpoch = await contractsAt(addresses, provider).telemetry.lastEpoch({ blockTag });
   const read = eventReader(provider, { ...addresses, facility: address }, blockTag);
   const meterWordsAt = await reportReader(read);
   const [created] = await read("facilities", ["FacilityCreated"], [address]);
@@ -58,7 +60,7 @@ export async function chainFactsOf(
     settings,
     datesAt: dates?.args.datesAt ?? null,
     events,
-    filedUntilAt: epochEndAt(await contractsAt(addresses, provider).telemetry.lastEpoch({ blockTag })),
+    filedUntilAt: epochEndAt(lastEpoch),
     meterWordsAt,
   };
 }
