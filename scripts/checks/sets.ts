@@ -85,6 +85,7 @@ export const RELEASE_PATHS = {
     "test/job/cutShort.ts",
     "test/job/dealer.ts",
     "test/job/demo.ts",
+    "test/job/feed.ts",
     "test/job/history.ts",
     "test/job/start.ts",
     "test/job/tryIt.ts",

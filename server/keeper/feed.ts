@@ -19,6 +19,8 @@ const DAY_EPOCHS = DAY_SEC / EPOCH_SEC;
 /** Arbitrum takes signed transactions of 95,000 bytes, which is the least among the networks of the guide. */
 const MOST_DATA_BYTES = 94_800;
 const ID_BYTES = 32;
+/** No batch is split further, whatever a node says. So a day takes at most seven transactions. */
+const LEAST_COUNT = 50;
 
 /** A day, with the filings of the hour before it and of its last hour. */
 interface Day {
@@ -71,7 +73,7 @@ export function feedKeeper(
     };
     const lotIds = day.closing.meters.map(({ lotId }) => lotId).filter((lotId) => chosenIds?.includes(lotId) ?? true);
     const areStored = await Promise.all(lotIds.map((lotId) => isStored(lotId, day)));
-    // Lots without evidence go along with the others, and cause no transaction of their own.
+    // Lots without evidence go along with the others. On their own they are due only once a week.
     const dueIds = areStored.includes(false) ? lotIds.filter((_, place) => areStored[place] !== true) : [];
     await update(lotFeed, day, dueIds, turn);
     checked = { dayAt, at: nowAt };
@@ -89,17 +91,18 @@ async function update(lotFeed: LotFeed, day: Day, lotIds: readonly bigint[], { a
   const args = [day.dayAt, filingCall(day.opening), filingCall(day.closing)] as const;
   const fixedBytes = dataLength(lotFeed.interface.encodeFunctionData("update", [...args, []]));
   const roomCount = Math.floor((MOST_DATA_BYTES - fixedBytes) / ID_BYTES);
-  // A network that has taken reports above that size takes all lots too.
-  let count = roomCount > 0 ? Math.min(roomCount, lotIds.length) : lotIds.length;
+  let count = Math.max(Math.min(roomCount, lotIds.length), LEAST_COUNT);
   const mostGas = await mostBatchGas(lotFeed);
-  const fits = async (batch: bigint[]) => {
-    // A node that gives an estimate up says so in many ways. Any other error comes again when the batch is sent.
-    const gasUnits = await answerOrRefusal(lotFeed.update.estimateGas(...args, batch)).catch(() => undefined);
-    return gasUnits instanceof Refusal || (gasUnits !== undefined && gasUnits <= mostGas);
-  };
+  // A node that gives an estimate up says so in many ways. Any other error comes again when the batch is sent.
+  const fits = (batch: bigint[]) =>
+    lotFeed.update.estimateGas(...args, batch).then(
+      (gasUnits) => gasUnits <= mostGas,
+      () => false,
+    );
   const date = new Date(Number(day.dayAt - DAY_SEC) * 1000).toISOString().slice(0, 10);
   for (let from = 0; from < lotIds.length; from += count) {
-    while (count > 1 && !(await fits(lotIds.slice(from, from + count)))) count = Math.ceil(count / 2);
+    while (count > LEAST_COUNT && !(await fits(lotIds.slice(from, from + count))))
+      count = Math.max(Math.ceil(count / 2), LEAST_COUNT);
     const batch = lotIds.slice(from, from + count);
     const lots = batch.length === 1 ? `lot ${batch[0]}` : `${batch.length} lots from ${batch[0]} to ${batch.at(-1)}`;
     await act({ verb: "update", subject: `the feed of ${lots}, for ${date}` }, () =>

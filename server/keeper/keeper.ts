@@ -265,7 +265,11 @@ export function startKeeper(contracts: Contracts, deployment: Deployment, option
         await isolate("markets", () => keepMarkets(turn));
       }
       await keepOtherLeases(roll, turn);
-      await isolate("telemetry feed", () => keepFeed(turn));
+      // No error of the feed may lose the turn's result, which has the alerts.
+      await isolate("telemetry feed", () => keepFeed(turn)).catch((error: unknown) => {
+        if (onFailure === undefined) throw error;
+        onFailure("telemetry feed", error);
+      });
       return { actions, waiting: [...waiting.values()] };
     },
   };

@@ -212,7 +212,8 @@ const FiguresSchema = Type.Object(
   {
     observedHourCount: Type.Integer({
       minimum: 0,
-      description: "hours that were not skipped, from the lot's first report on",
+      description:
+        "whole hours of the lot's GPU time that were neither skipped nor curtailed, from its first report on",
     }),
     availabilityBps: orNull(Bps),
     allocationBps: orNull(Bps),

@@ -53,7 +53,7 @@ export function figuresOf(
   const owedGpuSec = owedGpuSecOf(growth, observedHourCount);
   const hasEnergy = facilityEnergyWh > 0n;
   return {
-    observedHourCount,
+    observedHourCount: owedGpuSec > 0n ? Number(owedGpuSec / (growth.gpuCount * EPOCH_SEC)) : 0,
     availabilityBps: owedGpuSec > 0n ? Number((availableGpuSec * BPS) / owedGpuSec) : null,
     allocationBps: allocationBasis(allocatedGpuSec, availableGpuSec) === "measured" ? Number(allocationBps) : null,
     smActiveBps: smActiveGpuSec > 0n && availableGpuSec > 0n ? Number(smActiveBps) : null,
