@@ -141,7 +141,8 @@ export async function ask(url: URL, outbound: Outbound): Promise<OutboundAnswer>
     },
   };
   const proxyEnv = proxyFor(url, outbound);
-  const hint = proxyEnv === undefined ? "" : " (HTTPS_PROXY is set, and applies unless NO_PROXY names this host)";
+  const unused = namedProxy(url, process.env) === undefined ? "" : " (HTTPS_PROXY is not used for this request)";
+  const hint = proxyEnv === undefined ? unused : " (HTTPS_PROXY is set, and applies unless NO_PROXY names this host)";
   try {
     if (proxyEnv !== undefined) options.agent = new Agent({ proxyEnv, timeout: outbound.timeoutMs });
     return await new Promise<OutboundAnswer>((done, fail) => {
@@ -181,6 +182,11 @@ export async function ask(url: URL, outbound: Outbound): Promise<OutboundAnswer>
         "Url_NoAnswer",
         `no complete answer within ${outbound.timeoutMs} ms${hint}; check the server and the network`,
       );
+    if (proxyEnv === undefined && unused !== "")
+      throw failed(
+        "Url_NoAnswer",
+        `${codeOf(error) ?? messageOf(error)}${unused}; check that a direct connection is allowed`,
+      );
     if (proxyEnv === undefined) throw failed("Url_NoAnswer", codeOf(error) ?? messageOf(error));
     const { statusCode } = error as { statusCode?: number };
     const why = statusCode ? `the proxy answered with status ${statusCode}` : (codeOf(error) ?? messageOf(error));
@@ -188,18 +194,46 @@ export async function ask(url: URL, outbound: Outbound): Promise<OutboundAnswer>
   }
 }
 
-/** The proxy settings for a request. Plain http, this machine and private IP addresses are always asked directly. */
+/** The proxy settings for a request. Refuses a proxy that Node would pass over without a word. */
 export function proxyFor(url: URL, outbound: Pick<Outbound, "isProxyAllowed" | "isPrivateAllowed">, env = process.env) {
-  const proxy = env["https_proxy"] || env["HTTPS_PROXY"];
+  const proxy = outbound.isProxyAllowed && outbound.isPrivateAllowed ? namedProxy(url, env) : undefined;
+  if (proxy === undefined) return undefined;
+  // As in curl, the scheme may be missing or in capitals. Node takes neither.
+  const address = proxy.includes("://") ? proxy.replace(/^\w+/, (scheme) => scheme.toLowerCase()) : `http://${proxy}`;
+  demandUsable(address, url);
+  return { HTTPS_PROXY: address };
+}
+
+/** For a request by Node's own agent, which takes the proxy from the environment if `NODE_USE_ENV_PROXY` says so. */
+export function demandNodeProxy(url: URL, env = process.env): void {
+  const proxy = env["NODE_USE_ENV_PROXY"] === "1" ? namedProxy(url, env) : undefined;
+  if (proxy !== undefined) demandUsable(proxy, url);
+}
+
+/** The proxy that the environment names for a request. Plain http, this machine and private IP addresses have none. */
+function namedProxy(url: URL, env: NodeJS.ProcessEnv): string | undefined {
   const host = hostOf(url);
-  if (!proxy || !outbound.isProxyAllowed || !outbound.isPrivateAllowed || url.protocol !== "https:") return undefined;
-  if (isOwnHost(host) || (isIP(host) !== 0 && isPrivate(host))) return undefined;
-  // As in curl, the scheme may be missing, and a name also stands for its subdomains. Node takes neither.
-  const names = (env["no_proxy"] || env["NO_PROXY"] || "").match(/[^\s,]+/g) ?? [];
-  return {
-    HTTPS_PROXY: proxy.includes("://") ? proxy : `http://${proxy}`,
-    NO_PROXY: names.flatMap((name) => [name, `.${name}`]).join(),
-  };
+  if (url.protocol !== "https:" || isOwnHost(host) || (isIP(host) !== 0 && isPrivate(host))) return undefined;
+  // As in curl, a name also stands for its subdomains. Node would take "ample.org" for "example.org" too.
+  const names: string[] = (env["no_proxy"] || env["NO_PROXY"] || "").toLowerCase().match(/[^\s,]+/g) ?? [];
+  const ends = [`.${host}`, `.${url.hostname}`, `.${url.hostname}:${url.port || 443}`];
+  const isNamed = (name: string) => name === "*" || ends.some((end) => end.endsWith(name.replace(/^(\*?\.)?/, ".")));
+  return names.some(isNamed) ? undefined : env["https_proxy"] || env["HTTPS_PROXY"] || undefined;
+}
+
+/** No message shows the proxy's address, which may hold a password. */
+function demandUsable(proxy: string, { hostname }: URL): void {
+  if (!/^https?:\/\//.test(proxy) || !URL.canParse(proxy) || /#|%(?![\da-f]{2})/i.test(proxy))
+    throw new Failure(
+      "Url_BadProxy",
+      `HTTPS_PROXY cannot be used for ${hostname}: it must begin with http:// or https://, and have a password's special characters percent-encoded; correct it, or add this host to NO_PROXY`,
+    );
+  const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
+  if (!(major > 24 || (major === 24 && minor >= 5) || (major === 22 && minor >= 21)))
+    throw new Failure(
+      "Url_BadProxy",
+      `Node ${process.versions.node} cannot reach ${hostname} through HTTPS_PROXY; use Node 24.5 or later, or add this host to NO_PROXY`,
+    );
 }
 
 function hostOf(url: URL): string {

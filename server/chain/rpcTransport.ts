@@ -4,7 +4,7 @@ import https from "node:https";
 import { gunzipSync } from "node:zlib";
 
 import { codeOf } from "../base/failure.ts";
-import type { OutboundAnswer } from "../base/outbound.ts";
+import { demandNodeProxy, type OutboundAnswer } from "../base/outbound.ts";
 
 // Posts JSON to a chain node. The transport of ethers is not used: it limits only silence, copies the whole answer for
 // each chunk, and forgets its settings after a redirect. No message names the address, which may hold an access key.
@@ -37,6 +37,7 @@ export async function post(address: string, { body, timeoutMs, isRepeatable }: P
   }, timeoutMs);
 
   const exchange = async (url: URL, mayRepeat: boolean): Promise<OutboundAnswer> => {
+    demandNodeProxy(url);
     const headers = { "content-type": "application/json", "accept-encoding": "gzip" };
     const request = (url.protocol === "http:" ? http : https).request(url, { method: "POST", headers, signal });
     const chunks: Buffer[] = [];

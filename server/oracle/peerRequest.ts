@@ -7,6 +7,7 @@ import { constants, createZstdDecompress } from "node:zlib";
 
 import { Failure, messageOf } from "../base/failure.ts";
 import { inSlices } from "../base/inSlices.ts";
+import { demandNodeProxy } from "../base/outbound.ts";
 import { TOKEN_HEADER } from "./peerToken.ts";
 
 // One request to another oracle, whose answer may cost no more than its content. It does not use `fetch`, which decodes
@@ -36,6 +37,7 @@ const ignore = () => undefined;
 export async function askPeer(asked: PeerRequest): Promise<AsyncIterable<Uint8Array> | undefined> {
   const { base, path, body, signal, token } = asked;
   const target = new URL(`${base}/peer/v1/${path}`);
+  demandNodeProxy(target);
   const request = (target.protocol === "https:" ? https : http).request(target, {
     method: body === undefined ? "GET" : "POST",
     headers: {

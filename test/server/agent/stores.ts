@@ -338,8 +338,9 @@ describe("a store of metrics", () => {
     it("is asked directly on this machine, over http, by NO_PROXY, or if its address must be checked", () => {
       const env = { https_proxy: "http://proxy.example", NO_PROXY: "a.example, b.example" };
       const hosted = new URL("https://store.example");
-      expect(proxyFor(hosted, allowed, env)?.NO_PROXY).to.equal("a.example,.a.example,b.example,.b.example");
-      for (const url of ["https://localhost", "https://[::1]", "https://192.0.2.1", "http://store.example"])
+      expect(proxyFor(hosted, allowed, env)?.HTTPS_PROXY).to.equal("http://proxy.example");
+      const named = ["https://a.example", "https://store.b.example"];
+      for (const url of ["https://localhost", "https://[::1]", "https://192.0.2.1", "http://store.example", ...named])
         expect(proxyFor(new URL(url), allowed, env), url).to.equal(undefined);
       for (const name of Object.keys(allowed))
         expect(proxyFor(hosted, { ...allowed, [name]: false }, env)).to.equal(undefined);
