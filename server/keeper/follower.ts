@@ -1,7 +1,7 @@
 import type { Provider } from "ethers";
 
 import { isLocalChain } from "../chain/pace.ts";
-import { eventsBetween } from "../protocol/systemEvents.ts";
+import { eventsBetween, type Position } from "../protocol/systemEvents.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import type { PlainEvent } from "../protocol/plainEvent.ts";
 import type { SystemContract } from "../protocol/systemContracts.ts";
@@ -15,6 +15,9 @@ const AGED_SEC = 90n;
 const RARE_SEC = 600n;
 /** While a book is quiet, events are read only at this interval. */
 export const QUIET_SEC = 1_800n;
+
+/** No block is read a second time if it is older than this many. A node may have pruned its events since. */
+const AGAIN_COUNT = 5_000;
 
 interface Head {
   readonly number: number;
@@ -30,6 +33,10 @@ interface Source<Name extends SystemContract, Book> {
   readonly open: () => Book;
 }
 
+function isAfter(one: Position, other: Position | undefined): boolean {
+  return other === undefined || (one.blockNumber - other.blockNumber || one.index - other.index) > 0;
+}
+
 /** Returns a function that adds the new events to a book. After a re-org it makes the book anew. */
 export function follower<Name extends SystemContract, Book extends { add(event: PlainEvent<Name>): void }>(
   provider: Provider,
@@ -39,6 +46,9 @@ export function follower<Name extends SystemContract, Book extends { add(event: 
   const isLocal = isLocalChain(deployment.chainId);
   let book = open();
   let read: Head | undefined;
+  /** The first block of the last range. The next one begins there too, because an answer can be empty or cut off. */
+  let againFrom = Infinity;
+  let added: Position | undefined;
   let noted: { readonly head: Head; readonly at: bigint } | undefined;
 
   /** Returns false if the chain changed meanwhile. The events may then be of either branch, so the book stays as it is. */
@@ -48,12 +58,16 @@ export function follower<Name extends SystemContract, Book extends { add(event: 
       head.parentHash === hash || (await provider.getBlock(number))?.hash === hash;
     const last = read !== undefined && (await isKept(read)) ? read : undefined;
     if (last !== undefined && head.number <= last.number) return true; // a node that is late
-    const blocks = [last === undefined ? deployment.startBlock : last.number + 1, head.number] as const;
+    const next = last === undefined ? deployment.startBlock : last.number + 1;
+    const blocks = [Math.min(next, Math.max(againFrom, head.number - AGAIN_COUNT)), head.number] as const;
     const events = await eventsBetween(provider, deployment, names, blocks, eventNames);
     if (events.length > 0 && (await provider.getBlock(head.number))?.hash !== head.hash) return false;
-    if (last === undefined) book = open();
-    for (const event of events) book.add(event);
-    read = head;
+    if (last === undefined) [book, added] = [open(), undefined];
+    for (const event of events.filter((one) => isAfter(one, added))) {
+      book.add(event);
+      added = event;
+    }
+    [read, againFrom] = [head, isLocal ? Infinity : next];
     return true;
   };
 

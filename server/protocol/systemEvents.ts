@@ -1,4 +1,4 @@
-import type { Interface, Provider } from "ethers";
+import type { Interface, Log, Provider } from "ethers";
 
 import { openBook, type Book } from "./compute/book.ts";
 import { INTERFACES } from "./contracts.ts";
@@ -9,6 +9,9 @@ import { deployedContracts, type SystemContract } from "./systemContracts.ts";
 // Reads the events of some contracts for a program that has no store.
 
 type Place = Pick<PublicDeployment, "addresses" | "startBlock">;
+
+/** Where an event is on the chain. */
+export type Position = Pick<Log, "blockNumber" | "index">;
 
 const SLICE_MS = 50;
 
@@ -33,7 +36,7 @@ export async function eventsBetween<Name extends SystemContract>(
   names: readonly Name[],
   [fromBlock, toBlock]: readonly [number, number],
   eventNames?: readonly string[],
-): Promise<PlainEvent<Name>[]> {
+): Promise<(PlainEvent<Name> & Position)[]> {
   const watched = new Map<string, Name>();
   for (const [name, address] of deployedContracts(addresses))
     if (names.includes(name as Name)) watched.set(address.toLowerCase(), name as Name);
@@ -42,10 +45,10 @@ export async function eventsBetween<Name extends SystemContract>(
   const topics = eventNames?.flatMap((event) => abis.flatMap((abi) => abi.getEvent(event)?.topicHash ?? []));
   const filter = { address: [...watched.keys()], fromBlock, toBlock };
   const logs = await provider.getLogs(topics === undefined ? filter : { ...filter, topics: [topics] });
-  const events: PlainEvent<Name>[] = [];
+  const events: (PlainEvent<Name> & Position)[] = [];
   await forEachYielding(logs, (log) => {
     const event = plainEvent(watched.get(log.address.toLowerCase())!, log);
-    if (event !== undefined) events.push(event);
+    if (event !== undefined) events.push({ ...event, blockNumber: log.blockNumber, index: log.index });
   });
   return events;
 }

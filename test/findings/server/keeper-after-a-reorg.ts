@@ -76,14 +76,14 @@ const deployment = {
 describe("Finding: the keeper remembers what a re-org has changed", () => {
   describe("borrowers", () => {
     const borrowed = logOf("markets", "Borrow", { id: MARKET_ID, onBehalf: STRANGER });
-    function start() {
+    function start(chainId = 31337) {
       const chain = openChain();
       const watched: string[] = [];
       const markets = {
         runner: chain.runner,
         position: (_: string, borrower: string) => answer({ borrowShares: BigInt(watched.push(borrower) * 0) }),
       };
-      const keep = marketKeeper({ markets } as never, deployment, "");
+      const keep = marketKeeper({ markets } as never, { ...(deployment as object), chainId } as never, "");
       const watchedAt = async (nowAt: bigint) => (await keep(turnAt(nowAt)), watched.splice(0));
       return { chain, watchedAt };
     }
@@ -93,6 +93,16 @@ describe("Finding: the keeper remembers what a re-org has changed", () => {
       expect(await watchedAt(1n)).to.deep.equal([]);
       chain.replace(borrowed);
       expect(await watchedAt(2n)).to.deep.equal([STRANGER]);
+    });
+
+    it("finds one whose event a node left out, with the next blocks", async () => {
+      const { chain, watchedAt } = start(8453);
+      chain.state.head = 9;
+      await watchedAt(1n);
+      chain.state.head = 10;
+      expect(await watchedAt(1_000n)).to.deep.equal([]);
+      Object.assign(chain.state, { head: 11, logs: [borrowed] });
+      expect(await watchedAt(2_000n)).to.deep.equal([STRANGER]);
     });
 
     it("keeps those that it knows while a second re-org interrupts the new reading", async () => {

@@ -72,13 +72,13 @@ describe("the keeper's requests", function () {
       { ...world.deployment, chainId: 8453, startBlock: 1 },
       "",
     );
-    // A block a second. The first turn and one after a long pause read everything.
+    // A block a second. The first turn and one after a long pause read everything. Each range is read twice.
     for (head of [30, 60, 90, 120, 150, 180, 210, 300, 4_000]) await keep({ nowAt: BigInt(head) } as Turn);
     expect(ranges).to.deep.equal([
       [30, 1, 30],
-      [210, 31, 120],
-      [300, 121, 210],
-      [4_000, 211, 4_000],
+      [210, 1, 120],
+      [300, 31, 210],
+      [4_000, 121, 4_000],
     ]);
   });
 });
