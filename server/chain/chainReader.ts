@@ -136,7 +136,7 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
         const answer = await once(urls[place]!, method, params);
         const kind = answer.error && kindOf(answer.error, method);
         const waitMs = answer.retryMs || (answer.error && backoffMsOf(answer.error)) || pauseMs;
-        if (kind === "limited" && Date.now() + waitMs <= untilMs) {
+        if (answer.error && isLimit(answer.error, { method, params }) && Date.now() + waitMs <= untilMs) {
           await sleep(waitMs);
           pauseMs *= 2;
           continue;
@@ -168,10 +168,13 @@ export function chainReader(options: ChainReaderOptions): ChainReader {
   const reader = openLogs({
     startBlock: deployment.startBlock,
     isLocal: isLocalChain(deployment.chainId),
-    async ask(calls) {
-      const answers: RpcAnswer[] = [];
-      for (const { method, params } of calls) answers.push(await answerOf(method, params));
-      return answers;
+    async ask(calls, isWhole) {
+      for (let count = 1; ; count++) {
+        const answers: RpcAnswer[] = [];
+        for (const { method, params } of calls) answers.push(await answerOf(method, params));
+        if (isWhole(answers) || count === urls.length) return answers;
+        current = (current + 1) % urls.length;
+      }
     },
   });
 

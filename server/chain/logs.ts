@@ -14,7 +14,8 @@ import { isLateNode, noHistory, proposedEnd, type RpcError } from "./rpcError.ts
 // Reads logs so that none is missed. Many nodes answer behind one address, and some are late: for a block that a node
 // does not have yet, eth_getLogs says that there are no logs. So new blocks are read one by one, by their hash: a node
 // without the block refuses that. Older blocks are read in ranges, together with the header of the last one, which a late
-// node does not have.
+// node does not have. Some nodes also say that there are no logs in blocks whose receipts they have pruned. So a search
+// that begins long ago also asks for a witness: a log that is known to be in one of its first blocks.
 
 /** An event as eth_getLogs returns it. */
 export interface RpcLog {
@@ -85,6 +86,12 @@ export interface LogReader {
   headerAgain(number: string): Promise<RpcHeader | null>;
 }
 
+/** The request for a log that must be there, and whether some node has answered it with nothing. */
+interface Witness {
+  call: RpcCall | undefined;
+  isLacked: boolean;
+}
+
 /** Blocks younger than this count as new. A node that lags further is assumed to be out of service. */
 const NEW_SEC = 60;
 const LEAST_NEW_COUNT = 4;
@@ -100,14 +107,20 @@ const HEADERS_AT_ONCE = 10;
 const BLOCKS_AT_ONCE = 4;
 /** Pauses before a node that lacks a block is asked again. */
 const PAUSES_MS = [100, 300, 800, 2_000];
-/** How often a range is shortened because the answer broke off, before that counts as a failure. */
-const BROKEN_COUNT = 3;
+/** How often a range is shortened because the answer broke off, before one block is tried instead. */
+const BROKEN_COUNT = 2;
+/** A search needs a witness if it begins this long or this many blocks ago. Reth's `--full` keeps 10,064 blocks. */
+const OLD = { sec: 3_600, count: 10_000 };
+/** A search for all events of some contracts is rarely empty over so many blocks. If it is, it is repeated. */
+const DOUBTED_COUNT = 100n;
+/** The follower reads younger blocks a second time anyway. */
+const DOUBTED_SEC = 600;
 const FAILED = ["Chain_Unreachable", "Url_TooLong", "Audit_BadRpc"];
 
 export function openLogs({ ask, startBlock = 0, isLocal = false }: LogOptions): LogReader {
   const size = openRangeSize();
   let newest: { readonly header: RpcHeader; readonly seenMs: number } | undefined;
-  let measuredCount: number | undefined;
+  let blockSec: number | undefined;
 
   const isThere = ([answer]: readonly RpcAnswer[]) => answer?.result !== undefined && answer.result !== null;
   const headerAt = (tag: string) => ({ method: "eth_getBlockByNumber", params: [tag, false] });
@@ -149,34 +162,68 @@ export function openLogs({ ask, startBlock = 0, isLocal = false }: LogOptions): 
   const newCountNow = async (last: RpcHeader): Promise<number> => {
     if (isLocal) return LEAST_NEW_COUNT;
     const number = BigInt(last.number);
-    if (measuredCount === undefined && number > 0n) {
+    if (blockSec === undefined && number > 0n) {
       const tag = toQuantity(number > MEASURED_COUNT ? number - MEASURED_COUNT : 0n);
       const before = await headerOf(tag).catch((error: unknown) => {
         if (codeOf(error) !== "Chain_NoHistory") throw error;
         return headerOf(toQuantity(number - 1n));
       });
-      const blockSec =
-        Number(BigInt(last.timestamp) - BigInt(before.timestamp)) / Number(number - BigInt(before.number));
-      measuredCount = newCountOf(blockSec);
+      blockSec = Number(BigInt(last.timestamp) - BigInt(before.timestamp)) / Number(number - BigInt(before.number));
     }
-    return measuredCount ?? LEAST_NEW_COUNT;
+    return blockSec === undefined ? LEAST_NEW_COUNT : newCountOf(blockSec);
+  };
+
+  /** Whether a block is older than a time, or than a number of blocks. None is on a local chain. */
+  const isOlder = (block: bigint, seconds: number, count = Infinity): boolean =>
+    blockSec !== undefined &&
+    Number(newest!.header.number) - Number(block) > Math.min(blockCountIn(seconds, blockSec), count);
+
+  /**
+   * A request that a node which has these blocks cannot answer with nothing. Undefined if the first blocks have no logs, or
+   * if the service wants an address in every search.
+   */
+  const witnessIn = async (from: bigint, to: bigint): Promise<RpcCall | undefined> => {
+    const most = from + BigInt(HEADERS_AT_ONCE);
+    const first = await headerOf(toQuantity(from));
+    const header = hasLogs(first) ? first : (await headersOf(from + 1n, most < to ? most : to)).find(hasLogs);
+    if (header === undefined) return undefined;
+    const range = { fromBlock: header.number, toBlock: header.number };
+    const answers = await askTwice([{ method: "eth_getLogs", params: [range] }], ([answer]) => !isEmpty(answer)).catch(
+      () => [],
+    );
+    if (isEmpty(answers[0])) throw dropped(header.number);
+    // A search by address uses an index, which a node can lack although it has the receipts.
+    const [log] = (answers[0]?.result ?? []) as RpcLog[];
+    return log && { method: "eth_getLogs", params: [{ ...range, address: log.address }] };
+  };
+
+  /** Some services answer with nothing at random. */
+  const askTwice: AskNode = async (calls, isWhole) => {
+    const answers = await ask(calls, isWhole);
+    return isWhole(answers) ? answers : await ask(calls, isWhole);
   };
 
   /** Older blocks, in ranges that the service takes. */
   const inRanges = async (filter: LogFilter, from: bigint, to: bigint): Promise<RpcLog[]> => {
     const logs: RpcLog[] = [];
     let brokenCount = 0;
+    const isOld = from <= to && isOlder(from, OLD.sec, OLD.count);
+    const witness: Witness = { call: isOld ? await witnessIn(from, to) : undefined, isLacked: false };
     for (let next = from; next <= to;) {
       const most = next + size.count() - 1n;
       const end = most < to ? most : to;
-      const found = await rangeOf(filter, next, end).catch((error: unknown) => {
+      const found = await rangeOf(filter, next, end, witness).catch(async (error: unknown) => {
         // A service may break off an answer that takes too long.
         const isBroken = error instanceof Failure && FAILED.includes(error.code);
-        if (!isBroken || end === next || ++brokenCount > BROKEN_COUNT) throw error;
+        if (!isBroken || end === next) throw error;
+        // If one block fails too, the service is away, and this throws.
+        if (++brokenCount > BROKEN_COUNT) await rangeOf(filter, next, next, witness);
         return {};
       });
       if (Array.isArray(found)) {
         size.taken(end - next + 1n);
+        // Nodes prune their oldest blocks, so the first node has the later ones too if it has the witness.
+        if (!witness.isLacked) witness.call = undefined;
         for (const log of found as RpcLog[]) logs.push(log);
         next = end + 1n;
         continue;
@@ -192,23 +239,36 @@ export function openLogs({ ask, startBlock = 0, isLocal = false }: LogOptions): 
   };
 
   /** The logs of one range, or the service's refusal. */
-  const rangeOf = async (filter: LogFilter, from: bigint, to: bigint): Promise<RpcLog[] | RpcError> => {
+  const rangeOf = async (
+    filter: LogFilter,
+    from: bigint,
+    to: bigint,
+    witness: Witness,
+  ): Promise<RpcLog[] | RpcError> => {
     const [fromBlock, toBlock] = [toQuantity(from), toQuantity(to)];
     // If the logs fill the answer to a batch, Geth sends them and refuses the header.
     const errorIn = ([logs, last]: readonly RpcAnswer[]) => logs?.error ?? last?.error;
     const hasBlock = (answers: readonly RpcAnswer[]) => {
       const error = errorIn(answers);
-      return error === undefined ? isThere(answers.slice(1)) : !isLateNode(error);
+      return error === undefined ? isThere(answers.slice(1)) : !isLateNode(error) && answers[1]?.result !== null;
     };
-    const hasFailed = (answers: readonly RpcAnswer[]) => kindOf(errorIn(answers) ?? {}, "eth_getLogs") === "failed";
+    const kindIn = (answers: readonly RpcAnswer[]) => kindOf(errorIn(answers) ?? {}, "eth_getLogs");
+    const isWhole = (answers: readonly RpcAnswer[]) => {
+      witness.isLacked ||= isEmpty(answers[2]);
+      return hasBlock(answers) && !["failed", "pruned"].includes(kindIn(answers)) && !isEmpty(answers[2]);
+    };
+    const isDoubted = filter.topics === undefined && to - from >= DOUBTED_COUNT && isOlder(from, DOUBTED_SEC);
     return await patiently(toBlock, async () => {
       const calls = [{ method: "eth_getLogs", params: [{ ...filter, fromBlock, toBlock }] }, headerAt(toBlock)];
-      const answers = await ask(calls, (given) => hasBlock(given) && !hasFailed(given) && !isPruned(given));
+      const asked = witness.call === undefined ? calls : [...calls, witness.call];
+      let answers = await ask(asked, isWhole);
+      if (isEmpty(answers[2]) || (isDoubted && isEmpty(answers[0]))) answers = await ask(asked, isWhole);
       // A shorter range would begin at the same block.
-      if (isPruned(answers)) throw refusal(errorIn(answers)!);
+      if (isPruned(answers.slice(0, 2))) throw refusal(errorIn(answers)!);
       if (!hasBlock(answers)) return undefined;
+      if (isEmpty(answers[2])) throw dropped(fromBlock);
       // One block cannot be split, but a request by its hash needs no batch.
-      if (from === to && (answers[1]?.error !== undefined || hasFailed(answers)))
+      if (from === to && (answers[1]?.error !== undefined || kindIn(answers) === "failed"))
         return await ofBlock(filter, (await headerOf(toBlock)).hash);
       return errorIn(answers) ?? (answers[0]!.result as RpcLog[]);
     });
@@ -333,6 +393,19 @@ function isChain(headers: readonly RpcHeader[]): boolean {
     const before = headers[place - 1];
     return before === undefined || parentHash === undefined || parentHash === before.hash;
   });
+}
+
+/** Whether a header shows for certain that its block has logs. Some chains set all bits of every filter. */
+function hasLogs({ logsBloom = "0x" }: RpcHeader): boolean {
+  return !/^0x(0*|f*)$/i.test(logsBloom);
+}
+
+function isEmpty(answer: RpcAnswer | undefined): boolean {
+  return Array.isArray(answer?.result) && answer.result.length === 0;
+}
+
+function dropped(block: string): Failure {
+  return noHistory(`it has dropped the events of block ${Number(block)} (Reth does so unless it keeps its receipts)`);
 }
 
 function isPruned(answers: readonly RpcAnswer[]): boolean {

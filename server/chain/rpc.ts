@@ -104,6 +104,7 @@ export class Unreachable extends Failure {
   }
 }
 
+type Ask<T> = (service: Service) => Promise<T>;
 type Answered = JsonRpcResult & { error?: RpcError };
 
 /** The largest batch that the public services of Base and Optimism accept. Others accept more, only 3, or none. */
@@ -112,6 +113,7 @@ const BATCH_COUNT = 10;
 const BATCH_REFUSED = [400, 403, 413, 500];
 /** Statuses under which services send the JSON-RPC error of a request that they do not accept. */
 const REQUEST_REFUSED = [400, 413, 422];
+const METHOD_REFUSED = [401, 403, 404, 405, 415, 501];
 /** Too many requests, or no credits left for today. */
 const LIMITED = [402, 429];
 /** The first pause after a refusal, if the service names none. It doubles each time. */
@@ -153,6 +155,7 @@ export class SwitchingProvider extends JsonRpcProvider {
   readonly #requestCounts = new Map<string, number>();
   /** Requests that were refused because there were too many are sent again one by one. */
   readonly #refused = openQueue();
+  #logsOfEach: readonly LogReader[] | undefined;
   #current: Service | undefined;
   /** The block of the newest receipt. */
   #receiptBlock = 0;
@@ -178,8 +181,7 @@ export class SwitchingProvider extends JsonRpcProvider {
     this.#chainId = chainId;
     this.#options = { ...RPC_OPTIONS, ...options };
     this.#calls = new CallBatches(urls[0], chainId, (payload) => this._send(payload));
-    const { startBlock } = this.#options;
-    this.#logs = openLogs({ ask: this.askNode, startBlock, isLocal: isLocalChain(chainId) });
+    this.#logs = this.#openLogs(this.askNode);
   }
 
   /** How many requests were sent, by method. */
@@ -287,25 +289,38 @@ export class SwitchingProvider extends JsonRpcProvider {
   }
 
   /** Sends calls as they are. Unlike `send`, it does not split a search. */
-  readonly askNode: AskNode = async (calls, isWhole) => {
+  readonly askNode: AskNode = (calls, isWhole) => this.#askNode(calls, isWhole);
+
+  /** A reader for each service, for somebody who doubts what the first one has answered. */
+  readonly logReaders = (): readonly LogReader[] =>
+    (this.#logsOfEach ??= this.#services.map((only) =>
+      this.#openLogs((calls, isWhole) => this.#askNode(calls, isWhole, only)),
+    ));
+
+  #openLogs(ask: AskNode): LogReader {
+    return openLogs({ ask, startBlock: this.#options.startBlock, isLocal: isLocalChain(this.#chainId) });
+  }
+
+  async #askNode(...[calls, isWhole, only]: [...Parameters<AskNode>, Service?]): Promise<readonly RpcAnswer[]> {
     const ask = async (service: Service) => demandWorking(service, calls, await this.#askTogether(service, calls));
-    return await this.#repeating(() => this.#patiently(ask, isWhole));
-  };
+    return await this.#repeating(() => this.#patiently(ask, isWhole, only));
+  }
 
   /** Asks the services. If all refuse because there were too many requests, waits and asks again. */
-  async #patiently<T>(ask: (service: Service) => Promise<T>, isWhole?: (answer: T) => boolean): Promise<T> {
+  async #patiently<T>(ask: Ask<T>, isWhole?: (answer: T) => boolean, only?: Service): Promise<T> {
     const untilMs = Date.now() + this.#options.patienceMs;
+    const services = only === undefined ? this.#services : [only];
     try {
-      return await this.#askInOrder(ask, isWhole);
+      return await this.#askInOrder(ask, isWhole, only);
     } catch (error) {
       if (!(error instanceof LimitReached)) throw error;
     }
     return await this.#refused.run(async () => {
       for (;;) {
-        const waitMs = Math.min(...this.#services.map(({ limitedUntilMs }) => limitedUntilMs)) - Date.now();
+        const waitMs = Math.min(...services.map(({ limitedUntilMs }) => limitedUntilMs)) - Date.now();
         if (waitMs > 0 && Date.now() + waitMs < untilMs) await sleep(waitMs);
         try {
-          return await this.#askInOrder(ask, isWhole);
+          return await this.#askInOrder(ask, isWhole, only);
         } catch (error) {
           if (!(error instanceof LimitReached) || Date.now() + waitMs >= untilMs) throw error;
         }
@@ -314,14 +329,14 @@ export class SwitchingProvider extends JsonRpcProvider {
   }
 
   /** Returns the first complete answer from the services in order, or an incomplete one if none is complete. */
-  async #askInOrder<T>(ask: (service: Service) => Promise<T>, isWhole?: (answer: T) => boolean): Promise<T> {
+  async #askInOrder<T>(ask: Ask<T>, isWhole?: (answer: T) => boolean, only?: Service): Promise<T> {
     const { isSticky } = this.#options;
     const isConnecting = isSticky && this.#current === undefined;
     if (this.#services.length > 1 && !isConnecting) await this.#compare();
     let last: unknown;
     let limited: unknown;
     let partial: { readonly answer: T } | undefined;
-    for (const service of this.#inOrder()) {
+    for (const service of only === undefined ? this.#inOrder() : [only]) {
       if (service.limitedUntilMs > Date.now()) {
         limited ??= new LimitReached(service.where, undefined);
         continue;
@@ -331,7 +346,7 @@ export class SwitchingProvider extends JsonRpcProvider {
         if (isSticky && service !== this.#current) await this.#demandCaughtUp(service);
         const answer = await ask(service);
         if (isWhole === undefined || isWhole(answer)) {
-          this.#take(service);
+          if (only === undefined) this.#take(service);
           return answer;
         }
         partial ??= { answer };
@@ -475,18 +490,23 @@ export class SwitchingProvider extends JsonRpcProvider {
       timeoutMs: this.#options.timeoutMs,
       isRepeatable: [payload].flat().every(({ method }) => REPEATABLE.test(method)),
     }).catch((error: unknown) => {
+      if (error instanceof Failure) throw error;
       throw new Unreachable(service, codeOf(error) ?? messageOf(error));
     });
     const { status } = response;
     const answer = jsonOf(response);
     const results = (Array.isArray(answer) ? answer : [answer]) as (Answered | null)[];
-    const limit = results.find((result) => result?.error && isLimit(result.error))?.error;
+    const callOf = ({ id }: Answered) => [payload].flat().find((one) => one.id === id);
+    const limit = results.find((result) => result?.error && isLimit(result.error, callOf(result)))?.error;
     if (limit !== undefined || LIMITED.includes(status))
       throw new LimitReached(service.where, retryMsOf(response) ?? (limit && backoffMsOf(limit)));
     if (Array.isArray(payload) && BATCH_REFUSED.includes(status) && !Array.isArray(answer)) return [];
     const isRpc = results.every(
       (result) => typeof result === "object" && result !== null && ("result" in result || "error" in result),
     );
+    // Many services forbid this method, and its callers can do without it.
+    if (!Array.isArray(payload) && payload.method === "eth_getBlockReceipts" && METHOD_REFUSED.includes(status))
+      return [{ id: payload.id, error: { code: -32_601, message: `it is refused with status ${status}` } } as Answered];
     if (status >= 300 && !(isRpc && REQUEST_REFUSED.includes(status))) {
       const { error } = withoutKey(results[0] ?? plainErrorOf(response), service.url);
       const why = error?.message === undefined ? "" : `, ${reasonIn(error)}`;

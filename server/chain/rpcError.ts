@@ -1,5 +1,5 @@
 import { Failure } from "../base/failure.ts";
-import { isHistoryPruned, kindOf, nodeErrorOf, type RpcError } from "../protocol/nodeError.ts";
+import { isHistoryPruned, kindOf, namesRate, nodeErrorOf, type RpcError } from "../protocol/nodeError.ts";
 
 // What the readers and senders of a chain take from a node's error. Its meaning is decided in protocol/nodeError.ts,
 // which the portal and the actions use too.
@@ -10,9 +10,14 @@ const INTERNAL_ERROR = -32_603;
 /** A part of an address that is this long may be an access key. */
 const SECRET = /[\w-]{12,}/g;
 
-/** Whether a service refuses a request because there were too many. The same request is accepted later. */
-export function isLimit(error: RpcError): boolean {
-  return kindOf(error) === "limited";
+/**
+ * Whether a service refuses a request because there were too many. The same request is accepted later. The codes for
+ * that also stand for too many events, so a search of several blocks is rather split, unless the error names a rate.
+ */
+export function isLimit(error: RpcError, call?: { readonly method: string; readonly params: object }): boolean {
+  const [range] = call?.method === "eth_getLogs" ? (call.params as Record<string, unknown>[]) : [];
+  const canSplit = range?.["fromBlock"] !== range?.["toBlock"];
+  return kindOf(error) === "limited" && (!canSplit || namesRate(error) || backoffMsOf(error) !== undefined);
 }
 
 /** The time after which a service wants to be asked again, if its error says so. */

@@ -149,6 +149,13 @@ export async function nextVersion(signing: Signing, reception: Reception, isInTh
   return versionOf(empty, (await gasIfPossible(empty)) ?? TRANSFER_GAS);
 }
 
+/** The cap that a rejection names, or 0. Geth gives it in ether and Reth in wei. Besu gives none, so half is tried. */
+function capIn({ reason, version }: Rejected): bigint {
+  const [, wei, ether] = /configured cap \((?:(\d+) wei|(\d{1,18}\.\d{1,18}) )/.exec(reason) ?? [];
+  if (/fee cap exceeded/i.test(reason)) return offeredWei(version) / 2n;
+  return wei === undefined ? parseEther(ether ?? "0") : BigInt(wei);
+}
+
 function offeredWei(version: Transaction): bigint {
   return version.gasLimit * feesOf(version).maxFeePerGasWei;
 }
@@ -156,6 +163,6 @@ function offeredWei(version: Transaction): bigint {
 /** The most that a transaction may offer. A node tells its own cap only when it rejects one. */
 function feeCapOf({ maxFeeWei = TRANSACTION_FEE_WEI }: FeeRules, rejected: readonly Rejected[]): bigint {
   return rejected
-    .map(({ reason }) => parseEther(/configured cap \((\d{1,18}\.\d{1,18}) /.exec(reason)?.[1] ?? "0"))
+    .map(capIn)
     .reduce((lowestWei, capWei) => (capWei > 0n && capWei < lowestWei ? capWei : lowestWei), maxFeeWei);
 }

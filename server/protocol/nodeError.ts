@@ -41,10 +41,11 @@ export interface NodeError {
 
 /** Codes of EIP-1474 and of the services for "too many requests", and for credits that are used up. */
 const LIMIT_CODES = [-32_005, -32_007, -32_012, -32_016, -32_029, 402, 429];
-const LIMIT_WORDS = /rate.?limit|request limit|request rate|too many requests|compute units|credit limit|quota/i;
+const LIMIT_WORDS =
+  /rate.?limit|request limit|request rate|too many requests|compute units|credit limit|quota|request count|capacity/i;
 /** Words which show that an error is about the request's content, not about the request rate. */
 const CONTENT_WORDS =
-  /block range|\brange\b|\bresults\b|response size|query timeout|timed out|\bblocks\b|gas limit|not authorized/i;
+  /block range|\brange\b|\bresults\b|response size|too many logs|query timeout|timed out|\bblocks\b|gas limit|not authorized/i;
 
 /** The word, or the data of a contract's error: a selector and its arguments. */
 const REVERT = /revert|"0x[0-9a-f]{8}(?:[0-9a-f]{64})*"/i;
@@ -53,7 +54,7 @@ const REVERT = /revert|"0x[0-9a-f]{8}(?:[0-9a-f]{64})*"/i;
 const WORDS: readonly (readonly [NodeErrorKind, RegExp])[] = [
   [
     "late",
-    /unknown block|(header|block)( for hash)? (is )?not found|(cannot|could not) find block|beyond (the )?(current )?head/i,
+    /unknown block|(header|block)( for hash)? (is )?not found|(cannot|could not) find block|beyond (the )?(current )?head|range is in the future/i,
   ],
   [
     "pruned",
@@ -63,7 +64,10 @@ const WORDS: readonly (readonly [NodeErrorKind, RegExp])[] = [
     "halted",
     /opcode|out ?of ?gas|\bE?VM e|(invalid|bad).?(jump|instruction|operation)|stack.?(under|over|limit|items)|write protection|state.?change|(call|access).?violation|out.of.bounds|call depth|precompile/i,
   ],
-  ["known", /already.?(known|imported)|\bknown transaction|tx with same hash/i],
+  [
+    "known",
+    /already.?(known|imported|in (the )?mempool)|transaction already exists|\bknown transaction|tx with same hash/i,
+  ],
   ["nonceUsed", /nonce (is )?too low|OldNonce|nonce ?(has )?already ?(been )?used/i],
   [
     "underpriced",
@@ -72,7 +76,7 @@ const WORDS: readonly (readonly [NodeErrorKind, RegExp])[] = [
 ];
 
 const FAILURE_WORDS =
-  /^internal\b[\w -]*\.?$|internal (server )?error(?!:)|time[d ]*out|deadline exceeded|indexing|sync(ing| is)|pool is full|unable to complete|unavailable|temporar|try again|overloaded|\bbusy|upstream|backend|bad gateway|connection (refused|reset)|handler crashed/i;
+  /^internal\b[\w -]*\.?$|internal (server )?error(?!:)|time[d ]*out|deadline exceeded|indexing|sync(ing| is)|(pool|queue) (is )?full|delegated accounts|authority already reserved|unable to complete|unavailable|temporar|try again|overloaded|\bbusy|upstream|backend|bad gateway|connection (refused|reset)|handler crashed/i;
 /** Codes and words with which a node blames the request. */
 const REQUEST_CODES = [-32_600, -32_601, -32_602, -32_004];
 const REQUEST_WORDS = /\bgas\b|insufficient|too (large|big)|execution aborted|not supported|unsupported|canonical/i;
@@ -91,6 +95,11 @@ export function isHistoryPruned(error: RpcError): boolean {
   return [error, Object(error.data) as RpcError].some(
     ({ code, message = "" }) => code === PRUNED_CODE || PRUNED_WORDS.test(message),
   );
+}
+
+/** Whether an error is about the rate of requests by more than a code that has other meanings too. */
+export function namesRate({ code = 0, message = "" }: RpcError): boolean {
+  return code === 402 || code === 429 || LIMIT_WORDS.test(message);
 }
 
 /** What a node's error means. Without the method, words that are not known count as a rejection. */

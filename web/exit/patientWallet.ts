@@ -19,7 +19,7 @@ export function patientWallet(wallet: Eip1193Provider, startBlock: number): Eip1
         return await wallet.request(request);
       } catch (error) {
         // Some wallets put the provider's error inside their own.
-        const limit = ([error, (error as RpcError).data ?? {}] as RpcError[]).find(isLimit);
+        const limit = ([error, (error as RpcError).data ?? {}] as RpcError[]).find((one) => isLimit(one));
         if (limit === undefined) throw error;
         await new Promise((resolve) => setTimeout(resolve, backoffMsOf(limit) ?? pauseMs));
       }
