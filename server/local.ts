@@ -202,6 +202,7 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
     const oracleHost = await openOracleHost({
       deployment,
       rpcUrl: options.directUrl ?? options.rpcUrl,
+      isOwnChain: true,
       filesFolder: options.filesFolder ?? join(dataDir, "files"),
       archive: archiveOf(config),
       store: { databaseUrl, postgresDir, statementTimeoutMs, ...options.store },

@@ -12,7 +12,14 @@ groups:
         expr: rackbond_ready == 0
         for: 2m
         labels: { severity: critical }
-        annotations: { summary: "{{ $labels.instance }} has lost its database or the chain. Read its log." }
+        annotations:
+          { summary: "{{ $labels.instance }} has lost its database, the chain or some events. Read its log." }
+      - alert: RackbondEventsMissing
+        expr: rackbond_events_missing == 1
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} lacks events, and signs nothing if it is an oracle. Add a node that has them all."
       - alert: RackbondHeadOld
         expr: time() - rackbond_head_time_seconds > 1800
         for: 5m

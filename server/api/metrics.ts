@@ -173,6 +173,11 @@ export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type
       help: "1 if database and chain answer and the newest block was processed, otherwise 0",
       registers,
     }),
+    gap: new Gauge({
+      name: "rackbond_events_missing",
+      help: "1 while the chain shows that events are missing in the database, otherwise 0",
+      registers,
+    }),
     block: new Gauge({ name: "rackbond_head_block", help: "newest block that was processed", registers }),
     time: new Gauge({
       name: "rackbond_head_time_seconds",
@@ -199,6 +204,7 @@ export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type
     try {
       const now = await sources.standing();
       standing.up.set(now.isCurrent ? 1 : 0);
+      standing.gap.set(now.hasGap === true ? 1 : 0);
       standing.block.set(Number(now.headBlock));
       standing.time.set(Number(now.headAt));
       if (now.lastEpoch !== null) standing.last.set(Number(now.lastEpoch));

@@ -99,11 +99,11 @@ export async function pruneBlocks(db: Db, from: bigint, to: bigint, limit: numbe
 }
 
 export async function insertBlocks(db: Db, blocks: readonly BlockRow[]): Promise<void> {
-  await db.query(`insert into blocks (number, hash, time) select * from unnest($1::int8[], $2::bytea[], $3::int8[])`, [
-    blocks.map(({ number }) => number),
-    blocks.map(({ hash }) => bytes(hash)),
-    blocks.map(({ time }) => time),
-  ]);
+  await db.query(
+    `insert into blocks (number, hash, time) select * from unnest($1::int8[], $2::bytea[], $3::int8[])
+     on conflict do nothing`,
+    [blocks.map(({ number }) => number), blocks.map(({ hash }) => bytes(hash)), blocks.map(({ time }) => time)],
+  );
 }
 
 export async function insertEvents(db: Db, events: readonly EventRow[]): Promise<void> {
@@ -123,6 +123,16 @@ export async function insertEvents(db: Db, events: readonly EventRow[]): Promise
       events.map(({ logData }) => (logData === undefined ? null : bytes(logData))),
     ],
   );
+}
+
+/** Those of these events that are not stored. */
+export async function unstored<Event extends EventRow>(db: Db, events: readonly Event[]): Promise<Event[]> {
+  const { rows } = await db.query<{ place: bigint }>(
+    `select place from unnest($1::int8[], $2::int4[]) with ordinality n (block, log_index, place)
+     where not exists (select 1 from events e where e.block = n.block and e.log_index = n.log_index)`,
+    [events.map(({ block }) => block), events.map(({ logIndex }) => logIndex)],
+  );
+  return rows.map(({ place }) => events[Number(place) - 1]!);
 }
 
 /** The first block of which one of these events is not stored; undefined if all are. */

@@ -8,6 +8,7 @@ import { jsonFields } from "../protocol/eventJson.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { deployedContracts } from "../protocol/systemContracts.ts";
 import { openQueue } from "../base/queue.ts";
+import { openCompleteness, type Mended } from "./completeness.ts";
 import {
   announced,
   blocksDownFrom,
@@ -18,12 +19,21 @@ import {
   insertEvents,
   lockBlocks,
   pruneBlocks,
+  unstored,
   type BlockRow,
   type EventRow,
 } from "./events.ts";
 import type { EventArgs } from "./eventFields.ts";
 import { MAX_FILTER_COUNT } from "./filterParts.ts";
-import { blockCountIn, mayHaveLogs, newCountOf, bloomShowsLogs, type RpcHeader, type RpcLog } from "./logs.ts";
+import {
+  blockCountIn,
+  mayHaveLogs,
+  newCountOf,
+  bloomShowsLogs,
+  type LogReader,
+  type RpcHeader,
+  type RpcLog,
+} from "./logs.ts";
 import { pagesOf } from "../base/pages.ts";
 import { SHORT_EVERY_MS, isLocalChain } from "./pace.ts";
 import type { Db } from "../store/db.ts";
@@ -33,10 +43,11 @@ import type { Store } from "../store/store.ts";
 // Reads the events of our contracts into the store. The node's answers are checked where possible: the chain's id, that
 // each block continues the last stored one, that each log belongs to a block with that hash and to one of our
 // contracts. The provider reads logs so that none is missed (logs.ts). A block is stored only after its events were read.
+// What is stored is then compared with the contracts (completeness.ts).
 
 export interface FollowOptions {
   readonly store: Pick<Store, "db" | "transaction">;
-  readonly provider: Pick<JsonRpcProvider, "send">;
+  readonly provider: Pick<JsonRpcProvider, "send"> & { readonly logReaders?: () => readonly ReadsLogs[] };
   readonly deployment: Deployment;
   /** How many blocks are stored at once. By default, as many as can be read in a few seconds. */
   readonly rangeCount?: number;
@@ -44,7 +55,12 @@ export interface FollowOptions {
   readonly canShrink?: boolean;
   /** How many blocks below the head are stored even without events. */
   readonly keptCount?: number;
+  /** Whether the chain is run by this program. Such a chain has all its events, so they are not compared. */
+  readonly isOwnChain?: boolean | undefined;
+  readonly log?: ((line: string) => void) | undefined;
 }
+
+type ReadsLogs = Pick<LogReader, "read">;
 
 export interface Follower {
   /**
@@ -64,8 +80,12 @@ export interface Follower {
   start(everyMs: number, onError: (error: unknown) => void): void;
   /** Adds work that is done after each time that the timer has caught up with the chain. */
   afterEach(work: () => Promise<void>): void;
-  /** Whether the newest attempt reached the chain's head. */
+  /** Whether the newest attempt reached the chain's head, and no event is known to be missing. */
   isCurrent(): boolean;
+  /** Cause and remedy while events are known to be missing. */
+  gap(): string | undefined;
+  /** Whether the stored events agreed with the contracts at a block of this time or a later one, and still do. */
+  isCompleteAt(timeAt: bigint): boolean;
   /** Looks whether another process has stored blocks, without asking the chain. Each turn does so too. */
   notice(): Promise<void>;
   /** Changes whenever the stored events change. */
@@ -171,10 +191,13 @@ export function startFollower(options: FollowOptions): Follower {
     }
   };
 
-  const logsOf = async (watched: ReadonlyMap<string, ContractName>, { from, to, hash }: Place): Promise<Event[]> => {
+  const anyNode: ReadsLogs = { read: (filter) => provider.send("eth_getLogs", [filter]) as Promise<RpcLog[]> };
+
+  const logsOf = async (watched: ReadonlyMap<string, ContractName>, place: Place): Promise<Event[]> => {
+    const { from, to, hash, node = anyNode } = place;
     const range = hash === undefined ? { fromBlock: toQuantity(from), toBlock: toQuantity(to) } : { blockHash: hash };
     const filter = { address: [...watched.keys()], ...range };
-    const logs = (await provider.send("eth_getLogs", [filter])) as RpcLog[];
+    const logs = await node.read(filter);
     return logs.map((log) => {
       const block = BigInt(log.blockNumber);
       const address = getAddress(log.address);
@@ -236,22 +259,50 @@ export function startFollower(options: FollowOptions): Follower {
     return next;
   };
 
+  const blocksOf = async (events: readonly Event[]): Promise<BlockRow[]> => {
+    const headers: (BlockRow | undefined)[] = [];
+    for (const page of pagesOf([...new Set(events.map(({ block }) => block))], HEADERS_AT_ONCE))
+      headers.push(...(await Promise.all(page.map(headerAt))));
+    return headers.filter((header) => header !== undefined);
+  };
+
+  /** Reads stored blocks again from every node, and adds the events that are missing. Throws if no node gives them. */
+  const mend = async (from: bigint, to: bigint): Promise<Mended> => {
+    const [head, watched] = [(await headBlock(store.db))!, await watchedNow()];
+    const nodes = provider.logReaders?.() ?? [anyNode];
+    const answers = await Promise.allSettled(nodes.map((node) => eventsOf(watched, { from, to, node })));
+    if (answers.every(({ status }) => status === "rejected")) throw (answers[0] as PromiseRejectedResult).reason;
+    const given = answers.flatMap((answer) => (answer.status === "fulfilled" ? answer.value : []));
+    const read = new Map(given.map((event) => [`${event.block} ${event.logIndex}`, event]));
+    const missing = (await unstored(store.db, [...read.values()])).filter(({ block }) => block <= head.number);
+    if (missing.length > 0) {
+      const blocks = await blocksOf(missing);
+      // The head is asked last. If it is still on the chain, these blocks are below it.
+      const isStill = areIn(missing, blocks) && (await headerAt(head.number))?.hash === head.hash;
+      await store.transaction(async (tx) => {
+        await lockBlocks(tx);
+        const [kept] = await blocksDownFrom(tx, head.number, 1);
+        demand(isStill && kept?.hash === head.hash, "Follow_ChainMoves", { attempts: 1, block: head.number });
+        await insertBlocks(tx, blocks);
+        for (const page of pagesOf(missing, EVENTS_AT_ONCE)) await insertEvents(tx, await unstored(tx, page));
+      });
+      version += 1;
+    }
+    const hasNewContract = missing.some(({ name }) => name === "FacilityCreated");
+    return { readCount: read.size, addedCount: missing.length, hasNewContract };
+  };
+  const { isOwnChain = false, log = () => undefined } = options;
+  const completeness = openCompleteness({ store, provider, deployment, mend, log });
+
   /** Reads the range after the head into the store. Undefined if the chain changed meanwhile. */
   const advance = async (head: BlockRow, to: bigint): Promise<BlockRow | undefined> => {
     const last = await headerAt(to);
     const events = await eventsOf(await watchedNow(), { from: head.number + 1n, to });
-    const numbers = [...new Set(events.map(({ block }) => block))].filter((number) => number !== to);
-    const headers: (BlockRow | undefined)[] = [];
-    for (let i = 0; i < numbers.length; i += HEADERS_AT_ONCE) {
-      headers.push(...(await Promise.all(numbers.slice(i, i + HEADERS_AT_ONCE).map(headerAt))));
-    }
-    const blocks = [...headers, last].filter((header) => header !== undefined);
-    const hashes = new Map(blocks.map(({ number, hash }) => [number, hash]));
-    const isWhole = events.every(({ block, blockHash }) => hashes.get(block) === blockHash);
+    const blocks = [...(await blocksOf(events.filter(({ block }) => block !== to))), ...(last ? [last] : [])];
     // Asked last: a re-org during the reading shows as a changed hash.
     const [lastAgain, headAgain] = await Promise.all([headerAt(to), headerAt(head.number)]);
     const isStill = last !== undefined && lastAgain?.hash === last.hash && headAgain?.hash === head.hash;
-    if (!isWhole || !isStill) return undefined;
+    if (!areIn(events, blocks) || !isStill) return undefined;
     await keep(head, blocks, events);
     return last;
   };
@@ -428,7 +479,11 @@ export function startFollower(options: FollowOptions): Follower {
     waitingCount += 1;
     return queue.run(async () => {
       try {
+        const startedMs = performance.now();
         await catchUpBesideOthers(everyMs);
+        // After a long read, a full node has dropped the state of the block at which it ended.
+        if (everyMs === undefined && performance.now() - startedMs > RANGE_MS) await catchUpBesideOthers();
+        if (!isOwnChain) await completeness.demand(everyMs);
         isCurrent = true;
       } catch (error) {
         isCurrent = false;
@@ -450,7 +505,9 @@ export function startFollower(options: FollowOptions): Follower {
       }, everyMs).unref();
     },
     afterEach: (work) => void works.push(work),
-    isCurrent: () => isCurrent,
+    isCurrent: () => isCurrent && completeness.gap() === undefined,
+    gap: completeness.gap,
+    isCompleteAt: (timeAt) => isOwnChain || completeness.agreedAt() >= timeAt,
     notice: () => storedHead().then(() => undefined),
     version: () => version,
     async stop() {
@@ -491,6 +548,14 @@ interface Place {
   readonly from: bigint;
   readonly to: bigint;
   readonly hash?: Hex;
+  /** The only node that is asked. */
+  readonly node?: ReadsLogs;
+}
+
+/** Whether each event belongs to one of these blocks, by its hash. */
+function areIn(events: readonly Event[], blocks: readonly BlockRow[]): boolean {
+  const hashes = new Map(blocks.map(({ number, hash }) => [number, hash]));
+  return events.every(({ block, blockHash }) => hashes.get(block) === blockHash);
 }
 
 function blockSecOf(from: BlockRow, to: BlockRow): number {

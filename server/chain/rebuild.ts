@@ -79,6 +79,7 @@ function storeAside(transaction: Transact): Pick<Store, "db" | "transaction"> {
 /** A provider that reports the last block whose logs were read. */
 function reported({ provider, onProgress }: RebuildOptions): FollowOptions["provider"] {
   return {
+    ...(provider.logReaders && { logReaders: provider.logReaders }),
     send: (async (method: string, params: unknown[]) => {
       const answer: unknown = await provider.send(method, params);
       const { toBlock } = (params[0] ?? {}) as { toBlock?: string };

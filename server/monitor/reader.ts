@@ -37,7 +37,8 @@ export async function withRecord<T>(
     const { url: rpcUrl } = await startChainIn(dataDir, closing, say);
     const config = loadConfig(serverVariables(), { dataDir });
     const store = { dataDir, postgresDir: config.postgresDir };
-    const followed = await openFollowed({ deployment, rpcUrl, store, filesFolder: pathIn(folder, "published") });
+    const filesFolder = pathIn(folder, "published");
+    const followed = await openFollowed({ deployment, rpcUrl, store, filesFolder, isOwnChain: true });
     closing.add(() => followed.close());
     await requireContract(followed.provider, record, deployment.addresses.telemetry);
     await followed.follower.catchUp();

@@ -51,6 +51,8 @@ export interface OracleOptions {
   readonly reportDomain: Domain;
   readonly methodologyHash: Hex;
   readonly isSealingAllowed?: () => boolean;
+  /** Whether the stored events up to a time agree with the contracts. The oracle signs nothing about other epochs. */
+  readonly isCompleteAt?: (timeAt: bigint) => boolean;
   readonly maxDelaySec: bigint;
   readonly skewSec: bigint;
   readonly graceSec: bigint;
@@ -277,6 +279,13 @@ export function startOracle(options: OracleOptions): Oracle {
         options.log?.(
           `hours are unreported; unless its peers vote, the oracle waits ${startWaitSec} s for the agents to resend them`,
         );
+    }
+    if (options.isCompleteAt?.(epochEndAt(head.lastEpoch + 1n)) === false) {
+      // A running vote signs ballots whenever a peer's message comes. It goes on from the database later.
+      if (running !== undefined) await keepSignatures(running, config);
+      if (running !== undefined) end(running);
+      running = undefined;
+      return;
     }
     const due = dueInstance(current);
     if (

@@ -30,6 +30,8 @@ export interface FollowedOptions {
   readonly filesFolder: string;
   /** The archive's folder or bucket, if it is not among the published files. */
   readonly archive?: ArchivePlace["elsewhere"];
+  /** Whether this program runs the chain. */
+  readonly isOwnChain?: boolean;
 }
 
 /** The chain, the store of its events, and the published files: all that a program needs to serve them. */
@@ -90,7 +92,13 @@ export async function openFollowed(options: FollowedOptions): Promise<Followed> 
     await claimStore(store, deployment);
     const files = await openFiles(options.filesFolder);
     const archive = openArchive({ filesFolder: options.filesFolder, elsewhere: options.archive });
-    const follower = startFollower({ store, provider, deployment });
+    const follower = startFollower({
+      store,
+      provider,
+      deployment,
+      isOwnChain: options.isOwnChain,
+      log: options.store.log,
+    });
     closing.add(() => follower.stop());
     return { store, provider, files, archive, follower, contracts: contractsAt(deployment.addresses, provider), close };
   } catch (error) {
@@ -170,6 +178,7 @@ export async function openOracleHost(options: OracleHostOptions): Promise<Oracle
           head,
           methodologyHash,
           maxDelaySec,
+          isCompleteAt: (timeAt) => follower.isCompleteAt(timeAt),
           isSealingAllowed: () => sealing.obstacle() === null,
           peers: options.peers,
           transmitter: following(own.transmitter),

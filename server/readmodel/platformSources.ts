@@ -31,7 +31,7 @@ export interface RequestCounts {
 
 interface Options {
   readonly store: Pick<Store, "db">;
-  readonly follower: Pick<Follower, "version" | "isCurrent">;
+  readonly follower: Pick<Follower, "version" | "isCurrent"> & Partial<Pick<Follower, "gap">>;
   readonly deployment: Deployment;
   readonly provider: Pick<JsonRpcProvider, "call"> & NodeProvider & RequestCounts;
   readonly view: InView;
@@ -46,6 +46,8 @@ export interface Standing {
   readonly eventCount: bigint;
   /** Whether the follower reached the chain's head at its newest attempt. */
   readonly isCurrent: boolean;
+  /** Whether events are known to be missing. */
+  readonly hasGap?: boolean;
   readonly rollbackCount: number;
   /** Undefined if no oracle archives from this database. */
   readonly archive?: ArchiveStatus | undefined;
@@ -109,6 +111,7 @@ export function platformSources({ store, follower, deployment, provider, view }:
         headBlock: now.head.number,
         headAt: now.head.time,
         isCurrent: follower.isCurrent(),
+        hasGap: follower.gap?.() !== undefined,
         ...(await newestEpochs(now)),
         ...(await countsOf(now)),
         archive: await archiveStatusOf(now.db),

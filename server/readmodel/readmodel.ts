@@ -62,7 +62,7 @@ import { viewsOf } from "./views.ts";
 
 /** What a program that follows the chain has opened. */
 interface Opened extends ChainOptions {
-  readonly follower: Pick<Follower, "isCurrent" | "version" | "afterEach">;
+  readonly follower: Pick<Follower, "isCurrent" | "version" | "afterEach"> & Partial<Pick<Follower, "gap">>;
   readonly provider: ChainOptions["provider"] & Pick<JsonRpcProvider, "call"> & RequestCounts;
   readonly files: Files;
   readonly archive?: Archive;
@@ -170,6 +170,9 @@ export function readModel(options: ReadModelOptions) {
       contractsAfter,
       proofs: options.proofs,
     }),
+
+    /** Cause and remedy while events are known to be missing. */
+    gap: () => follower.gap?.(),
 
     /** Undefined while the program cannot serve: no database, no chain, or a read model that is behind. */
     async ready(): Promise<Ready | undefined> {

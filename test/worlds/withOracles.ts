@@ -122,8 +122,11 @@ const TABLES = [
 /** Longer than the minute after which a transmitter gives up, so that its error is known by then. */
 const UNTIL_MS = 150_000;
 
-/** `startEpoch`: the first hour that is reported, where it is not the leases' first. */
-export async function startStage(startEpoch?: bigint): Promise<Stage> {
+/**
+ * `startEpoch`: the first hour that is reported, where it is not the leases' first. `nodeOf`: a node in front of the
+ * chain, which the oracles use and do not trust.
+ */
+export async function startStage(startEpoch?: bigint, nodeOf?: (url: string) => Promise<string>): Promise<Stage> {
   const model = gpuModel("H100");
   const host = (hostIndex: number) =>
     generateHost({ seed: SEED, hostIndex, gpuCount: 1, modelName: model.name, tdpW: model.tdpW, startAt: START_AT });
@@ -148,7 +151,8 @@ export async function startStage(startEpoch?: bigint): Promise<Stage> {
   const closing: (() => Promise<void>)[] = [];
   const station = await openOracleHost({
     deployment,
-    rpcUrl: chain.url,
+    rpcUrl: (await nodeOf?.(chain.url)) ?? chain.url,
+    isOwnChain: nodeOf === undefined,
     store: await storeIn(join(folder, "store")),
     filesFolder: join(folder, "files"),
     methodology: { factors: FACTORS, exceptions: new Map() },

@@ -44,6 +44,8 @@ export function serviceRoutes(
     },
     async () => {
       const ready = await sources.ready();
+      const gap = ready === undefined ? sources.gap() : undefined;
+      if (gap !== undefined) throw new HttpProblem(503, "Server_NotReady", gap);
       if (ready === undefined)
         throw new HttpProblem(
           503,

@@ -174,6 +174,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
       log: (line) => app.log.error(line),
       state: () => ({
         isCurrent: follower.isCurrent(),
+        gap: follower.gap(),
         version: follower.version(),
         turnCount,
         peerFailures: [...peerFailures.values()],

@@ -57,6 +57,7 @@ async function serve({ config, relay }: Opening, closing: Closing): Promise<void
   const follower = {
     version: () => host.follower.version(),
     isCurrent: () => voter.isCurrent && performance.now() - heardMs < SILENT_MS,
+    gap: () => voter.gap,
     afterEach: (work: () => Promise<void>) => void afterTurn.push(work),
   };
   // Lookups get a registry of their own, so that they cannot delay or displace the one of the intake.

@@ -21,6 +21,8 @@ export interface Opening {
 /** What only the voting process knows, and the public one shows. */
 export interface VoterState extends VoterFigures {
   readonly isCurrent: boolean;
+  /** Cause and remedy while events are missing. */
+  readonly gap?: string | undefined;
   /** Changes whenever the stored events change. */
   readonly version: number;
   /** How often the follower has caught up with the chain. */

@@ -196,6 +196,8 @@ describe("api", () => {
     });
 
     it("says 503 on /ready while the sources are not up, and lives on", async () => {
+      const holed = await build({ ready: () => Promise.resolve(undefined), gap: () => "events are missing" });
+      expect((await holed.inject("/ready")).json()).to.include({ status: 503, detail: "events are missing" });
       const down = await build({ ready: () => Promise.resolve(undefined) });
       expect(await refusal("/ready", down)).to.equal("503 Server_NotReady");
       expect((await down.inject("/health")).statusCode).to.equal(200);

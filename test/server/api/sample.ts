@@ -342,6 +342,7 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
     useNonce: (nonce) => give(endedSessions.size < endedSessions.add(nonce).size),
     endSession: (sessionId) => give(void endedSessions.add(sessionId)),
     isSessionEnded: (sessionId) => give(endedSessions.has(sessionId)),
+    gap: () => undefined,
     ready: () => give({ status: "ready", blockCount: "100", lastEpoch: null, chainId: "31337" }),
     summary: () => give(summary),
     token: (address) => give(known(address) ? { symbol: "USDX", decimalCount: 6 } : undefined),

@@ -22,6 +22,7 @@ const BOARDS = ["docs/monitoring/lots.json", "docs/monitoring/agents.json"];
 const CASES = {
   RackbondTargetDown: ['up{job="rackbond-agents"}', "1x180", "0x180"],
   RackbondNotReady: ["rackbond_ready", "1x180", "0x180"],
+  RackbondEventsMissing: ["rackbond_events_missing", "0x175 1x5", "1x180"],
   RackbondHeadOld: ["rackbond_head_time_seconds", "0+60x180", "0x180"],
   RackbondReportLate: ["rackbond_epoch_last", "1x180", "-1x180"],
   RackbondServerErrors: ["rackbond_http_server_errors_total", "1x180", "0x175 1x5"],
