@@ -14,6 +14,7 @@ import { withArchive, type Archive } from "../store/archive/archive.ts";
 import type { Files } from "../store/files.ts";
 import type { Follower } from "../chain/follow.ts";
 import { vaultsOf } from "../protocol/currencies.ts";
+import { openImplementations } from "./facility/implementations.ts";
 import { platformSources, type RequestCounts } from "./platformSources.ts";
 import { openProofs, type Proofs } from "./telemetry/proofIndexes.ts";
 import { moduleReader } from "./access/modules.ts";
@@ -61,7 +62,7 @@ import { viewsOf } from "./views.ts";
 
 /** What a program that follows the chain has opened. */
 interface Opened extends ChainOptions {
-  readonly follower: Pick<Follower, "isCurrent" | "version" | "afterEach">;
+  readonly follower: Pick<Follower, "isCurrent" | "version" | "afterEach"> & Partial<Pick<Follower, "gap">>;
   readonly provider: ChainOptions["provider"] & Pick<JsonRpcProvider, "call"> & RequestCounts;
   readonly files: Files;
   readonly archive?: Archive;
@@ -159,6 +160,7 @@ export function readModel(options: ReadModelOptions) {
     ...applicationSources(options),
     ...prospectusSources({ ...options, takesSignature }),
     ...powerSources(view),
+    implementations: openImplementations(view, options.provider),
     ...deadlineSources(view, { deployment, tokens, contractsAfter }),
     compute: computeSources({
       view,
@@ -168,6 +170,9 @@ export function readModel(options: ReadModelOptions) {
       contractsAfter,
       proofs: options.proofs,
     }),
+
+    /** Cause and remedy while events are known to be missing. */
+    gap: () => follower.gap?.(),
 
     /** Undefined while the program cannot serve: no database, no chain, or a read model that is behind. */
     async ready(): Promise<Ready | undefined> {

@@ -68,6 +68,7 @@ describe("api", () => {
       `/v1/facilities/${ADDRESS}/auctions`,
       `/v1/facilities/${ADDRESS}/senior-fees`,
       `/v1/facilities/${ADDRESS}/energy?month=2026-03`,
+      `/v1/facilities/${ADDRESS}/implementations`,
       `/v1/facilities/${ADDRESS}/listing`,
       `/v1/facilities/${ADDRESS}/calendar`,
       `/v1/facilities/${ADDRESS}/invoices`,
@@ -195,6 +196,8 @@ describe("api", () => {
     });
 
     it("says 503 on /ready while the sources are not up, and lives on", async () => {
+      const holed = await build({ ready: () => Promise.resolve(undefined), gap: () => "events are missing" });
+      expect((await holed.inject("/ready")).json()).to.include({ status: 503, detail: "events are missing" });
       const down = await build({ ready: () => Promise.resolve(undefined) });
       expect(await refusal("/ready", down)).to.equal("503 Server_NotReady");
       expect((await down.inject("/health")).statusCode).to.equal(200);

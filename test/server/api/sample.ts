@@ -342,11 +342,14 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
     useNonce: (nonce) => give(endedSessions.size < endedSessions.add(nonce).size),
     endSession: (sessionId) => give(void endedSessions.add(sessionId)),
     isSessionEnded: (sessionId) => give(endedSessions.has(sessionId)),
+    gap: () => undefined,
     ready: () => give({ status: "ready", blockCount: "100", lastEpoch: null, chainId: "31337" }),
     summary: () => give(summary),
     token: (address) => give(known(address) ? { symbol: "USDX", decimalCount: 6 } : undefined),
     facilities: ({ after }) => give(after === undefined ? [facility] : []),
     facility: (address) => give(known(address) ? facility : undefined),
+    implementations: (address) =>
+      give(known(address) ? { facilityImplementation: ADDRESS, classTokenImplementation: ADDRESS } : undefined),
     paymentFlow: (address) => {
       const { paymentIndex, dueAt, transactionHash } = payment;
       return give(known(address) ? { paymentIndex, dueAt, transactionHash, sources: [], uses: [] } : undefined);
