@@ -44,14 +44,19 @@ export interface Statement {
   readonly dueAssets: bigint;
 }
 
+/** The figures of an invoice that its amounts follow from. */
+export interface Measures {
+  readonly availableGpuSec: bigint;
+  readonly allocatedGpuSec: bigint;
+  /** Undefined for a meter without GPUs. */
+  readonly availabilityBps: bigint | undefined;
+  /** For a GPU-hour; 0 under take-or-pay. */
+  readonly rateAssets: bigint;
+}
+
 export function invoice(terms: InvoicedTerms, period: InvoicePeriod, from: LeaseMeter, to: LeaseMeter): Statement {
   const rentAssets = rentOf(terms, period, to.allocatedGpuSec - from.allocatedGpuSec);
-  const excusedGpuSec = (period.maintenanceGpuSec ?? 0n) + to.gpuCount * (period.skippedSec ?? 0n);
-  const reportedGpuSec = to.curtailedGpuSec - from.curtailedGpuSec;
-  const { mostCurtailedSec } = period;
-  const curtailedGpuSec =
-    mostCurtailedSec === undefined ? reportedGpuSec : min(reportedGpuSec, to.gpuCount * mostCurtailedSec);
-  const excused = { ...to, curtailedGpuSec: from.curtailedGpuSec + curtailedGpuSec + excusedGpuSec };
+  const excused = withExcused(period, from, to);
   const lengthSec = period.endAt - period.fromAt;
   const isMissed = (period.skippedSec ?? 0n) >= lengthSec;
   const slaCreditAssets = isMissed ? 0n : ceilDiv(rentAssets * creditBps(terms, lengthSec, from, excused), BPS);
@@ -59,6 +64,26 @@ export function invoice(terms: InvoicedTerms, period: InvoicePeriod, from: Lease
   const efficiencyCreditAssets = min(creditAssets, rentAssets - slaCreditAssets);
   const dueAssets = rentAssets - slaCreditAssets + bonusAssets - efficiencyCreditAssets;
   return { rentAssets, slaCreditAssets, bonusAssets, efficiencyCreditAssets, dueAssets };
+}
+
+export function measures(terms: InvoicedTerms, period: InvoicePeriod, from: LeaseMeter, to: LeaseMeter): Measures {
+  const lengthSec = period.endAt - period.fromAt;
+  return {
+    availableGpuSec: to.availableGpuSec - from.availableGpuSec,
+    allocatedGpuSec: to.allocatedGpuSec - from.allocatedGpuSec,
+    availabilityBps: to.gpuCount === 0n ? undefined : availabilityBps(lengthSec, from, withExcused(period, from, to)),
+    rateAssets: terms.pricing === "TakeOrPay" ? 0n : hourlyRate(terms, period),
+  };
+}
+
+/** The later meter, with all the time that did not have to be delivered as its curtailed time. */
+function withExcused(period: InvoicePeriod, from: LeaseMeter, to: LeaseMeter): LeaseMeter {
+  const excusedGpuSec = (period.maintenanceGpuSec ?? 0n) + to.gpuCount * (period.skippedSec ?? 0n);
+  const reportedGpuSec = to.curtailedGpuSec - from.curtailedGpuSec;
+  const { mostCurtailedSec } = period;
+  const curtailedGpuSec =
+    mostCurtailedSec === undefined ? reportedGpuSec : min(reportedGpuSec, to.gpuCount * mostCurtailedSec);
+  return { ...to, curtailedGpuSec: from.curtailedGpuSec + curtailedGpuSec + excusedGpuSec };
 }
 
 /** The GPU time that was not available, curtailed or skipped, inside a period's announced windows and before its end. */
@@ -84,8 +109,12 @@ function rentOf(terms: InvoicedTerms, period: InvoicePeriod, allocatedGpuSec: bi
     const base = renewed(terms, period, terms.baseRentAssets);
     return (base * (period.endAt - period.fromAt)) / (period.untilAt - period.fromAt);
   }
+  return (allocatedGpuSec * hourlyRate(terms, period)) / HOUR_SEC;
+}
+
+function hourlyRate(terms: InvoicedTerms, period: InvoicePeriod): bigint {
   const rate = terms.pricing === "Metered" ? terms.gpuHourRateAssets : indexRate(terms, period.indexWad);
-  return (allocatedGpuSec * renewed(terms, period, rate)) / HOUR_SEC;
+  return renewed(terms, period, rate);
 }
 
 function indexRate({ index, dollarAssets }: InvoicedTerms, indexWad: bigint | undefined): bigint {

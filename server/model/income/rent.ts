@@ -6,7 +6,14 @@ import { steppedRent } from "../../protocol/leasing/rentSteps.ts";
 import type { ArgsOf } from "../../protocol/plainEvent.ts";
 import { HOUR_SEC } from "../../protocol/units.ts";
 import type { Hours } from "../compute/power.ts";
-import { FREE_CURTAILED_SEC, invoice, maintenanceGpuSec, type InvoicedTerms } from "../invoice.ts";
+import {
+  FREE_CURTAILED_SEC,
+  invoice,
+  maintenanceGpuSec,
+  measures,
+  type InvoicedTerms,
+  type Measures,
+} from "../invoice.ts";
 import { damages, terminationFee, type Course } from "../lease.ts";
 import { max, min, minus, sum } from "../waterfall.ts";
 import { openCurrencies } from "./currencies.ts";
@@ -58,6 +65,7 @@ export interface Rent {
   readonly assets: bigint;
   /** Its token, if that is not the settlement token. */
   readonly token: ListedToken | undefined;
+  readonly measures: Measures;
 }
 
 /** The settlement token, one whole token of it, and the deployment's index. */
@@ -127,12 +135,13 @@ export function rentAuditor(
     const baseRentAssets = steppedRent(terms.baseRentAssets, lease.steps, Number(periodIndex));
     const oneAssets = token === undefined ? money.oneAssets : 10n ** BigInt(token.decimalCount);
     const stepped = invoicedTerms({ ...terms, baseRentAssets }, oneAssets);
-    const expected = invoice(stepped, period, meterAt(fromAt), meterAt(endAt));
+    const [from, to] = [meterAt(fromAt), meterAt(endAt)];
+    const expected = invoice(stepped, period, from, to);
     const { slaCreditAssets, bonusAssets, excessCreditAssets: efficiencyCreditAssets, dueAssets } = statement;
     const rentAssets = statement.baseAssets + statement.meteredAssets;
     const found = { rentAssets, slaCreditAssets, bonusAssets, efficiencyCreditAssets, dueAssets };
     findings.compare(`lease ${leaseId}, period ${periodIndex}`, expected, found);
-    return { lotId, payee, assets: expected.dueAssets, token };
+    return { lotId, payee, assets: expected.dueAssets, token, measures: measures(stepped, period, from, to) };
   };
 
   return (event) => {
