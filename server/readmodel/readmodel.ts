@@ -26,7 +26,9 @@ import { cashOf } from "./facility/cash.ts";
 import { epochAt, epochsBefore, newestDataHash, newestEpochs } from "./telemetry/epochs.ts";
 import { facilitiesAfter, facilityAt } from "./facility/facilities.ts";
 import { historyAfter } from "./facility/history.ts";
+import { paymentBasisAt } from "./facility/paymentBasis.ts";
 import { paymentFlowAt } from "./facility/paymentFlow.ts";
+import { paymentHoursAt } from "./facility/paymentHours.ts";
 import { paymentsBefore } from "./facility/payments.ts";
 import { reservesAfter, reservesOf } from "./facility/reserves.ts";
 import { tradingSources, type ChainOptions } from "./marketSources.ts";
@@ -53,7 +55,7 @@ import { profilesAfter } from "./registry/profiles.ts";
 import { lastHourReader } from "./telemetry/lastHour.ts";
 import { gapReader } from "./telemetry/metricGaps.ts";
 import type { PlacedReport } from "./telemetry/proofs.ts";
-import { proveIn, type ProvenHour } from "./telemetry/provenHour.ts";
+import { proveIn, seek, type ProvenHour } from "./telemetry/provenHour.ts";
 import { sealedHostCounter } from "./telemetry/sealedHosts.ts";
 import { factSources } from "./registrySources.ts";
 import { openPastPrices } from "./facility/appraisals.ts";
@@ -225,6 +227,9 @@ export function readModel(options: ReadModelOptions) {
     facility: (address: string, { hasHolders = true } = {}) =>
       view((now) => facilityAt(now, tokens, address, hasHolders)),
     paymentFlow: (address: string, index: bigint) => view((now) => paymentFlowAt(now, address, index)),
+    paymentBasis: (address: string, index: bigint) =>
+      view((now) => paymentBasisAt(now, address, index, deployment.addresses.computeIndex)),
+    paymentHours: (address: string, index: bigint) => view((now) => paymentHoursAt(now, address, index)),
     payments: (address: string, page: PageBefore<bigint>) => view((now) => paymentsBefore(now, address, page)),
     history: (address: string, page: PageAfter<bigint>) => view((now) => historyAfter(now, address, page)),
 
@@ -267,6 +272,11 @@ export function readModel(options: ReadModelOptions) {
 
     deviceProof,
     absenceProof,
+    placeProof: (epoch: bigint, lotId: bigint, deviceIndex: number) =>
+      proven(epoch, async (hour) => {
+        const { leaf } = await seek(hour, lotId, deviceIndex);
+        return leaf && (await hour.deviceProof(leaf.device.deviceId));
+      }),
     ...auditSources({ ...options, view, tokens, deviceProof, absenceProof }),
     lotProof: (epoch: bigint, lotId: bigint) => proven(epoch, (hour) => hour.lotProof(lotId)),
 

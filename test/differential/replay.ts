@@ -2,7 +2,10 @@ import { expect } from "chai";
 import { getAddress, type Interface } from "ethers";
 import { INTERFACES } from "../../server/protocol/contracts.ts";
 import { jsonFields } from "../../server/protocol/eventJson.ts";
-import { ledgerOf, replay, type FacilityEvent } from "../../server/model/replay.ts";
+import { checkPayout } from "../../server/model/payout/check.ts";
+import { replayPayouts } from "../../server/model/payout/payouts.ts";
+import { sum } from "../../server/model/waterfall.ts";
+import { ledgerOf, moneyRules, replay, type FacilityEvent } from "../../server/model/replay.ts";
 import { principalAssets } from "../../server/model/facility.ts";
 import { MAX_STANDSTILL_SEC } from "../../server/model/standstill.ts";
 import { isAccelerated } from "../../server/model/steps.ts";
@@ -74,6 +77,7 @@ describe("Differential: replay", () => {
         });
         expect(played.dates.filter(({ differenceCount }) => differenceCount > 0)).to.deep.equal([]);
         expect(played.differenceCount).to.equal(0);
+        expectCheckedPayouts([created, ...own]);
         const held = Object.values(ledgerOf(played.facility)).reduce((sum, assets) => sum + assets, 0n);
         const onChain: unknown = await facility.attach(address).getFunction("ledgerAssets").staticCall();
         expect(held).to.equal(onChain);
@@ -108,6 +112,17 @@ describe("Differential: replay", () => {
     expect(() => replay([])).to.throw("Replay_NoCreation");
   });
 });
+
+/** Each payout agrees with the chain down to one share, and what came in equals what went out or was kept. */
+function expectCheckedPayouts(events: readonly FacilityEvent[]): void {
+  for (const payout of replayPayouts(events, moneyRules()).payouts) {
+    const { first, states, sources, uses } = checkPayout(payout, undefined, false);
+    const name = `payout ${payout.date.index}`;
+    expect([payout.isWhole, first], name).to.deep.equal([true, undefined]);
+    expect(states.shares, name).to.be.oneOf(["checked", "none"]);
+    expect(sum(sources.map(({ assets }) => assets)), name).to.equal(sum(uses.map(({ assets }) => assets)));
+  }
+}
 
 function booksFrom(events: readonly FacilityEvent[]) {
   return booksOfRows(

@@ -82,6 +82,7 @@ import type {
 } from "../../server/schemas/operators.ts";
 import type { EquityOutcomesSchema } from "../../server/schemas/outcomes.ts";
 import type { FindingsSchema } from "../../server/schemas/papers.ts";
+import type { PaymentBasisSchema, PaymentHoursSchema } from "../../server/schemas/paymentBasis.ts";
 import type { PaymentFlowSchema } from "../../server/schemas/paymentFlow.ts";
 import type { FacilityPoolSchema } from "../../server/schemas/pool.ts";
 import type {
@@ -171,6 +172,7 @@ export interface Answers {
   "/v1/epochs/:epoch/devices/:deviceId/proof": Static<typeof DeviceProofSchema>;
   "/v1/epochs/:epoch/lots/:lotId": Static<typeof LotHourSchema>;
   "/v1/epochs/:epoch/lots/:lotId/devices/:deviceIndex/absence": Static<typeof AbsenceProofSchema>;
+  "/v1/epochs/:epoch/lots/:lotId/devices/:deviceIndex/proof": Static<typeof DeviceProofSchema>;
   "/v1/evidence/block": Static<typeof EvidenceBlockSchema>;
   "/v1/facilities": Page<Static<typeof FacilitySchema>>;
   "/v1/facilities/:address": Static<typeof FacilitySchema>;
@@ -187,7 +189,9 @@ export interface Answers {
   "/v1/facilities/:address/next-payment": Static<typeof NextPaymentSchema>;
   "/v1/facilities/:address/outcomes": Static<typeof EquityOutcomesSchema>;
   "/v1/facilities/:address/payments": Page<Static<typeof PaymentSchema>>;
+  "/v1/facilities/:address/payments/:paymentIndex/basis": Static<typeof PaymentBasisSchema>;
   "/v1/facilities/:address/payments/:paymentIndex/flow": Static<typeof PaymentFlowSchema>;
+  "/v1/facilities/:address/payments/:paymentIndex/hours": Static<typeof PaymentHoursSchema>;
   "/v1/facilities/:address/pool": Static<typeof FacilityPoolSchema>;
   "/v1/facilities/:address/prospectus": { versions: Static<typeof PublishedProspectusSchema>[] };
   "/v1/facilities/:address/receivables": Page<Static<typeof ReceivableSchema>>;

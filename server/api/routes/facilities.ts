@@ -17,6 +17,7 @@ import {
 } from "../../schemas/facilities.ts";
 import { FacilityReceivablesQuerySchema, ReceivableSchema } from "../../schemas/leases.ts";
 import { FacilityListingSchema } from "../../schemas/listing.ts";
+import { PaymentBasisSchema, PaymentHoursSchema } from "../../schemas/paymentBasis.ts";
 import { PaymentFlowSchema, PaymentParamsSchema } from "../../schemas/paymentFlow.ts";
 import { EquityOutcomesSchema } from "../../schemas/outcomes.ts";
 import { FacilityPoolSchema } from "../../schemas/pool.ts";
@@ -187,6 +188,46 @@ export function facilityRoutes(app: Api, sources: Sources): void {
       const flow = await sources.paymentFlow(address, numberOf(params.paymentIndex, "paymentIndex"));
       if (flow === undefined) throw unknown("Payment", params);
       return flow;
+    },
+  );
+
+  app.get(
+    "/v1/facilities/:address/payments/:paymentIndex/basis",
+    {
+      schema: {
+        operationId: "getPaymentBasis",
+        summary: "The invoices that paid for a payment date, with the events and meters to recompute them from",
+        tags: ["facilities"],
+        params: PaymentParamsSchema,
+        querystring: NoQuerySchema,
+        response: answers({ 200: PaymentBasisSchema }, 404),
+      },
+    },
+    async ({ params }) => {
+      const address = addressOf(params.address, "address");
+      const basis = await sources.paymentBasis(address, numberOf(params.paymentIndex, "paymentIndex"));
+      if (basis === undefined) throw unknown("Payment", params);
+      return basis;
+    },
+  );
+
+  app.get(
+    "/v1/facilities/:address/payments/:paymentIndex/hours",
+    {
+      schema: {
+        operationId: "getPaymentHours",
+        summary: "The hours of the invoices that paid for a payment date, and how many GPUs reported in each",
+        tags: ["facilities"],
+        params: PaymentParamsSchema,
+        querystring: NoQuerySchema,
+        response: answers({ 200: PaymentHoursSchema }, 404),
+      },
+    },
+    async ({ params }) => {
+      const address = addressOf(params.address, "address");
+      const hours = await sources.paymentHours(address, numberOf(params.paymentIndex, "paymentIndex"));
+      if (hours === undefined) throw unknown("Payment", params);
+      return hours;
     },
   );
 

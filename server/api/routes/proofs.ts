@@ -97,6 +97,27 @@ export function proofRoutes(app: Api, sources: Sources): void {
   );
 
   app.get(
+    "/v1/epochs/:epoch/lots/:lotId/devices/:deviceIndex/proof",
+    {
+      schema: {
+        operationId: "getPlaceProof",
+        summary: "The proof of a device's hour, by the device's index in its lot",
+        tags: ["telemetry"],
+        params: LotDeviceParamsSchema,
+        querystring: NoQuerySchema,
+        response: answers({ 200: DeviceProofSchema }, 404),
+      },
+    },
+    async ({ params }) => {
+      const epoch = numberOf(params.epoch, "epoch");
+      const lotId = numberOf(params.lotId, "lotId");
+      const proof = await sources.placeProof(epoch, lotId, Number(params.deviceIndex));
+      if (proof === undefined) throw unknown("Device", { epoch, lotId, deviceIndex: params.deviceIndex });
+      return proof;
+    },
+  );
+
+  app.get(
     "/v1/epochs/:epoch/lots/:lotId/devices/:deviceIndex/absence",
     {
       schema: {

@@ -51,6 +51,30 @@ export async function reportsUpTo({ db, head }: View, epochs: readonly bigint[])
   return rows;
 }
 
+/** The meters of some lots in the newest report up to the epoch `mark`. */
+export interface LotMeters {
+  readonly mark: bigint;
+  /** Whether that report is of the epoch itself. */
+  readonly isReported: boolean;
+  readonly meters: ReadonlyMap<bigint, Meter>;
+}
+
+/** A report has the meters of all lots, so only this many are held at once. */
+const READ_COUNT = 168;
+
+/** The meters of some lots at each of some epochs. Ascending epochs keep their order. */
+export async function* lotMetersUpTo(
+  view: View,
+  epochs: readonly bigint[],
+  lotIds: ReadonlySet<bigint>,
+): AsyncGenerator<LotMeters> {
+  for (let place = 0; place < epochs.length; place += READ_COUNT)
+    for (const { mark, epoch, words } of await reportsUpTo(view, epochs.slice(place, place + READ_COUNT))) {
+      const own = metersOfWords(words ?? []).filter(({ lotId }) => lotIds.has(lotId));
+      yield { mark, isReported: epoch === mark, meters: new Map(own.map((one) => [one.lotId, unpackMeter(one)])) };
+    }
+}
+
 /** The epoch of the first report that was not rolled back. */
 export async function firstReported({ db, head }: View): Promise<bigint | null> {
   const { rows } = await db.query<{ epoch: bigint }>(

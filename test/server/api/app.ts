@@ -59,6 +59,8 @@ describe("api", () => {
       `/v1/facilities/${ADDRESS}/value`,
       `/v1/facilities/${ADDRESS}/lot-values`,
       `/v1/facilities/${ADDRESS}/payments/0/flow`,
+      `/v1/facilities/${ADDRESS}/payments/0/basis`,
+      `/v1/facilities/${ADDRESS}/payments/0/hours`,
       `/v1/facilities/${ADDRESS}/values?before=100`,
       `/v1/facilities/${ADDRESS}/next-payment`,
       `/v1/facilities/${ADDRESS}/release-prices`,
@@ -84,6 +86,7 @@ describe("api", () => {
       "/v1/epochs/490001",
       "/v1/epochs/490001/lots/1",
       "/v1/epochs/490001/lots/1/devices/8/absence",
+      "/v1/epochs/490001/lots/1/devices/0/proof",
       `/v1/epochs/490001/devices/${HASH}/proof`,
       "/openapi.json",
     ];

@@ -354,6 +354,9 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
       const { paymentIndex, dueAt, transactionHash } = payment;
       return give(known(address) ? { paymentIndex, dueAt, transactionHash, sources: [], uses: [] } : undefined);
     },
+    paymentBasis: (address) =>
+      give(known(address) ? { invoices: [], incomes: [], computeIndex: ADDRESS, events: [] } : undefined),
+    paymentHours: (address) => give(known(address) ? { lots: [], hours: [] } : undefined),
     payments: (address) => give(known(address) ? [payment] : undefined),
     lots: ({ after = 0n, limit }) =>
       give(
@@ -389,6 +392,7 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
           : undefined,
       ),
     deviceProof: (number, deviceId) => give(number === 490_001n && deviceId === HASH ? proof : undefined),
+    placeProof: (number, lotId) => give(number === 490_001n && lotId === 1n ? proof : undefined),
     absenceProof: (number, lotId) => give(number === 490_001n && lotId === 1n ? sampleAbsence(proof, HASH) : undefined),
     lotProof: (number) => give(number === 490_001n ? ["{}", JSON.stringify(proof.leaf)] : undefined),
     lastHour: (_filter, pageIndex) =>

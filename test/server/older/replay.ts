@@ -1,9 +1,11 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
 
+import { checkPayout } from "../../../server/model/payout/check.ts";
+import { replayPayouts } from "../../../server/model/payout/payouts.ts";
 import { ledgerOf, type FacilityEvent } from "../../../server/model/replay.ts";
 import { sum } from "../../../server/model/waterfall.ts";
-import { replayFor } from "../../../server/older/replay.ts";
+import { replayFor, rulesFor } from "../../../server/older/replay.ts";
 
 // Random lives of facilities, as the contracts of versions 0.2.0 and 0.3.0 played them. The events carry what each step was due
 // and was paid, and `ledgerAssets` is the contract's own figure at the end.
@@ -55,6 +57,20 @@ describe("the replay of an older facility", () => {
       expect(String(sum(Object.values(ledgerOf(facility))))).to.equal(history.ledgerAssets);
     });
   }
+
+  it("finds no difference in a payout, and leaves the shares unchecked without their token's events", () => {
+    const payouts = histories.flatMap(
+      (history) => replayPayouts(eventsOf(history), rulesFor({ isOlder: true })).payouts,
+    );
+    const checks = payouts.map((payout) => checkPayout(payout, undefined, true));
+    for (const { payout, first, sources, uses } of checks) {
+      expect([payout.isWhole, first]).to.deep.equal([true, undefined]);
+      expect(sum(sources.map(({ assets }) => assets))).to.equal(sum(uses.map(({ assets }) => assets)));
+    }
+    expect(checks.map(({ states }) => states.shares))
+      .to.include("unchecked")
+      .and.not.include("checked");
+  });
 
   for (const part of ["spareAssets", "takenAssets", "saleAssets"]) {
     it(`differs from the chain without the ${part} of later dates`, () => {

@@ -3,16 +3,17 @@ import { expect } from "chai";
 
 import { pointOf, signReading } from "../../../server/attestation/nodekey.ts";
 import { buildProofIndex } from "../../../server/readmodel/telemetry/proofIndex.ts";
-import { deviceProofIn, type PlacedReport } from "../../../server/readmodel/telemetry/proofs.ts";
+import { absenceProofIn, deviceProofIn, type PlacedReport } from "../../../server/readmodel/telemetry/proofs.ts";
 import { aggregate, initialState, type VerifiedReading } from "../../../server/protocol/telemetry/aggregate.ts";
 import { ZERO_BYTES32 } from "../../../server/protocol/bytes.ts";
 import { noDrops } from "../../../server/protocol/telemetry/drops.ts";
 import { nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";
 import { identityRootOf } from "../../../server/protocol/telemetry/identityTree.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
-import type { DeviceProof } from "../../../server/protocol/telemetry/proof.ts";
+import type { AbsenceProof, DeviceProof } from "../../../server/protocol/telemetry/proof.ts";
 import { proofFileText, readProofFile } from "../../../server/audit/proofFile.ts";
 import { PROOF_STEPS, proveHour, type ProofEvidence } from "../../../server/audit/proofSteps.ts";
+import { checkHour, type HourSources } from "../../../server/audit/sampleCheck.ts";
 import { readingSetLines } from "../../../server/protocol/telemetry/publication.ts";
 import { readingDomain, readingHash, type Reading } from "../../../server/protocol/telemetry/reading.ts";
 import { epochEndAt, epochStartAt } from "../../../server/protocol/units.ts";
@@ -56,6 +57,7 @@ function signed(nodeId: bigint, indexes: readonly number[]): VerifiedReading {
 
 describe("an hour's proof, step by step", () => {
   let proof: DeviceProof;
+  let absence: AbsenceProof;
   let evidence: Required<Omit<ProofEvidence, "missingHistory">>;
 
   before(async () => {
@@ -73,6 +75,7 @@ describe("an hour's proof, step by step", () => {
       transactionHash: keccakText("transaction"),
     } as PlacedReport;
     proof = deviceProofIn(index, placed, anchors[1]!)!;
+    absence = absenceProofIn(index, placed, LOT, 5)!;
     const devices = anchors.map((anchor, at) => {
       const { x, y } = points[at < 3 ? 0 : 1]!;
       return { anchor, nodeKeyHash: nodeKeyHash(x, y) };
@@ -194,5 +197,47 @@ describe("an hour's proof, step by step", () => {
       const { [name]: _left, ...others } = evidence;
       expect((await states(others)).verdict, name).to.equal("open");
     }
+  });
+
+  describe("in a sample", () => {
+    const resultOf = async (deviceIndex: number, sources: Partial<HourSources>, epoch = EPOCH) => {
+      const { result, fault } = await checkHour(
+        { drawIndex: 1, position: 0n, lotId: LOT, epoch, deviceIndex },
+        {
+          proof: () => Promise.resolve(undefined),
+          absence: () => Promise.resolve(undefined),
+          evidence: () => Promise.resolve(evidence),
+          report: () => Promise.resolve(evidence),
+          ...sources,
+        },
+      );
+      return [result, ...(fault === undefined ? [] : [fault])].join(" ");
+    };
+    const giving = (given: DeviceProof) => ({ proof: () => Promise.resolve(given) });
+    const absent = { absence: () => Promise.resolve(absence) };
+
+    it("counts for the drawn GPU and hour, and so does a proof of absence", async () => {
+      expect([await resultOf(1, giving(proof)), await resultOf(5, absent)]).to.deep.equal(["proven", "absent"]);
+    });
+
+    it("is broken by a changed reading, another hour, or the absence of a GPU that reported", async () => {
+      const changed = structuredClone(proof);
+      changed.signed.reading.devices[1]!.allocatedSec = "1801";
+      expect(await resultOf(1, giving(changed))).to.equal("broken Proof_WrongSignature");
+      expect(await resultOf(1, giving(proof), EPOCH + 1n)).to.equal("broken Proof_OtherEpoch");
+      expect(await resultOf(1, absent)).to.equal("broken Proof_NotBetween");
+    });
+
+    it("stays open without a proof of that GPU, without the report, or if the source fails", async () => {
+      const unknown = () => Promise.resolve({});
+      for (const sources of [
+        {},
+        giving(proof),
+        { ...absent, report: unknown },
+        { proof: () => Promise.reject(new Error("no answer")) },
+      ])
+        expect(await resultOf(5, sources)).to.equal("open");
+      expect(await resultOf(1, { ...giving(proof), evidence: unknown })).to.equal("open");
+    });
   });
 });

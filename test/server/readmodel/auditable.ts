@@ -1,5 +1,7 @@
 import { expect } from "chai";
-import { ledgerOf, replay } from "../../../server/model/replay.ts";
+import { checkPayout } from "../../../server/model/payout/check.ts";
+import { isDiffering, replayPayouts } from "../../../server/model/payout/payouts.ts";
+import { ledgerOf, moneyRules, replay } from "../../../server/model/replay.ts";
 import type { Program } from "../../../server/local.ts";
 import type { Problem } from "../../../server/schemas/api.ts";
 import type { HistoryEvent, Reserve } from "../../../server/schemas/history.ts";
@@ -27,6 +29,29 @@ export function canBeAudited(given: () => { world: RunningWorld; program: Progra
     expect(played.differenceCount).to.equal(0);
     const ledger = total(Object.values(ledgerOf(played.facility)));
     expect(ledger).to.equal(await contracts.facility(facility).ledgerAssets());
+  });
+
+  it("has a payout that differs at the step whose event was changed, and is unchecked without that event", async () => {
+    const { program, facility } = given();
+    const { items } = await getJson<Page<HistoryEvent>>(program, `/v1/facilities/${facility}/events?limit=200`);
+    const paid = items.findIndex(({ name, args }) => name === "StepPaid" && args["paidAssets"] !== "0");
+    const credit = items.findIndex(({ name }, place) => name === "Accrued" && place > paid);
+    const statesOf = (events: readonly HistoryEvent[]) => {
+      const [payout] = replayPayouts(events, moneyRules()).payouts;
+      const { payments, shares } = checkPayout(payout!, undefined, false).states;
+      expect(isDiffering(payout!)).to.equal(payout!.isWhole && [payments, shares].includes("differs"));
+      return payout!.isWhole ? `${payments}, ${shares}` : "not whole";
+    };
+    const raised = (place: number, field: string) => {
+      const { args, ...event } = items[place]!;
+      return items.with(place, { ...event, args: { ...args, [field]: String(BigInt(args[field] as string) + 1n) } });
+    };
+    expect(statesOf(items)).to.equal("checked, checked");
+    expect(statesOf(raised(paid, "paidAssets"))).to.equal("differs, checked");
+    for (const field of ["interestPerShareRay", "principalPerShareRay", "interestAssets", "principalAssets"])
+      expect(statesOf(raised(credit, field)), field).to.equal("checked, differs");
+    expect(statesOf(items.toSpliced(paid, 1))).to.equal("not whole");
+    expect(statesOf(items.toSpliced(credit, 1))).to.be.oneOf(["checked, partly", "checked, unchecked"]);
   });
 
   it("stands with every other contract that holds money in the reserves: what it owes, to the unit, and what it has", async () => {
