@@ -1,10 +1,9 @@
 import { Accordion, Group, Table, Text } from "@mantine/core";
 import { useMemo, useState } from "react";
 import { Link } from "wouter";
-import { roundedParts } from "../../../server/wording/shownAmounts.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { CalendarDate, ClassDate, Payment } from "../../../server/schemas/facilities.ts";
-import { hrefOf, useAnswer, useList } from "../../api/api.tsx";
+import { hrefOf, useAnswer, useWholeList } from "../../api/api.tsx";
 import { Chart } from "../../components/Chart.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
@@ -18,6 +17,7 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { dealWords } from "../../words/deal.ts";
 import { IncomeSection } from "../compute/IncomeSection.tsx";
 import { facilityWords } from "./facilityWords.ts";
+import { centsOfDate } from "./flow/cents.ts";
 import { FlowSection } from "./flow/FlowSection.tsx";
 import { trancheName } from "./offer/trancheTexts.ts";
 import { usePaymentWait } from "./paymentWait.ts";
@@ -30,7 +30,7 @@ export function PaymentsTab({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const asked = { params: { address: facility.address } };
   const calendar = useAnswer("/v1/facilities/:address/calendar", asked);
-  const payments = useList("/v1/facilities/:address/payments", "before", asked);
+  const payments = useWholeList("/v1/facilities/:address/payments", "before", asked);
   const paymentWait = usePaymentWait(facility);
   return (
     <>
@@ -59,7 +59,7 @@ export function PaymentsTab({ facility }: { facility: Facility }) {
           </Text>
         )}
         <Answered of={calendar} isEmpty={({ items }) => items.length === 0} empty={<Empty title={words.noCalendar} />}>
-          {({ items }) => <Calendar facility={facility} dates={items} />}
+          {({ items }) => <Calendar facility={facility} dates={items} payments={payments.data ?? []} />}
         </Answered>
       </Section>
       {facility.paymentCount + facility.lotIds.length > 0 && <IncomeSection address={facility.address} />}
@@ -110,10 +110,8 @@ function PaymentItem({ payment, facility }: { payment: Payment; facility: Facili
     const isOfClass = kind === "Interest" || kind === "Principal" || kind === "Turbo";
     return isOfClass ? trancheName(facility, facility.classes[subjectIndex]!, language) : undefined;
   };
-  const paid = roundedParts(
-    payment.steps.map(({ paidAssets }) => paidAssets),
-    facility.assetDecimalCount,
-  );
+  const cents = centsOfDate(payment, facility.assetDecimalCount);
+  const paid = cents.steps;
   return (
     <Accordion.Item value={payment.paymentIndex}>
       <Accordion.Control px={0}>
@@ -127,7 +125,10 @@ function PaymentItem({ payment, facility }: { payment: Payment; facility: Facili
           </span>
           <span>
             <small>{words.service}</small>
-            <Money assets={payment.serviceAssets} />
+            <Money
+              assets={payment.serviceAssets}
+              rounded={cents.of(payment.serviceAssets, ["Interest", "Principal"])}
+            />
           </span>{" "}
         </Group>
       </Accordion.Control>
@@ -174,7 +175,7 @@ function PaymentItem({ payment, facility }: { payment: Payment; facility: Facili
         )}
         {payment.recourseAssets !== "0" && (
           <Text size="sm" mt="xs">
-            {words.recourse} <Money assets={payment.recourseAssets} />
+            {words.recourse} <Money assets={payment.recourseAssets} rounded={cents.recourse} />
           </Text>
         )}
         <Text size="sm" mt="xs">
@@ -192,7 +193,13 @@ interface Row {
   of: ClassDate;
 }
 
-function Calendar({ facility, dates }: { facility: Facility; dates: CalendarDate[] }) {
+interface CalendarProps {
+  facility: Facility;
+  dates: CalendarDate[];
+  payments: readonly Payment[];
+}
+
+function Calendar({ facility, dates, payments }: CalendarProps) {
   const words = useWords(facilityWords);
   const deal = useWords(dealWords);
   const [isWhole, setWhole] = useState(false);
@@ -203,9 +210,15 @@ function Calendar({ facility, dates }: { facility: Facility; dates: CalendarDate
   const rows = shown.flatMap((date) => date.classes.filter(isShown).map((of): Row => ({ date, of })));
   const { language } = useLanguage();
   const isPaid = ({ date }: Row) => date.state === "Paid";
-  const amount = (assets: string | null, missedAssets: string) => (
+  const rounded = ({ date, of }: Row, assets: string | null, kinds: string[]) => {
+    const payment = payments.find(({ paymentIndex }) => paymentIndex === date.paymentIndex);
+    return (
+      payment && centsOfDate(payment, facility.assetDecimalCount).of(assets, [...kinds, "Residual"], of.classIndex)
+    );
+  };
+  const amount = (row: Row, kinds: string[], assets: string | null, missedAssets: string) => (
     <>
-      <Money assets={assets} />
+      <Money assets={assets} rounded={rounded(row, assets, kinds)} />
       {missedAssets !== "0" && (
         <Text size="xs" className="bad">
           {words.missed} <Money assets={missedAssets} />
@@ -233,13 +246,23 @@ function Calendar({ facility, dates }: { facility: Facility; dates: CalendarDate
       title: words.interest,
       isFigure: true,
       cell: (row) =>
-        amount(isPaid(row) ? row.of.interestPaidAssets : row.of.interestDueAssets, row.of.interestMissedAssets),
+        amount(
+          row,
+          ["Interest"],
+          isPaid(row) ? row.of.interestPaidAssets : row.of.interestDueAssets,
+          row.of.interestMissedAssets,
+        ),
     },
     {
       title: words.principal,
       isFigure: true,
       cell: (row) =>
-        amount(isPaid(row) ? row.of.principalPaidAssets : row.of.principalDueAssets, row.of.principalMissedAssets),
+        amount(
+          row,
+          ["Principal", "Turbo"],
+          isPaid(row) ? row.of.principalPaidAssets : row.of.principalDueAssets,
+          row.of.principalMissedAssets,
+        ),
     },
     { title: words.left, isFigure: true, cell: ({ of }) => <Money assets={of.outstandingAssets} /> },
   ];

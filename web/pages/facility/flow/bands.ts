@@ -1,5 +1,5 @@
-import { roundedParts } from "../../../../server/wording/shownAmounts.ts";
 import type { FlowSource, FlowUse, PaymentFlow } from "../../../../server/schemas/paymentFlow.ts";
+import { centsOf, centsOfUses } from "./cents.ts";
 
 // The bands of a payment date's picture, and where they are drawn.
 
@@ -68,12 +68,12 @@ export function bandsOf({ sources, uses }: PaymentFlow, mostLots = MOST_LOTS): B
 
 /** Gives the amount to show for some sources or uses of a flow, so that each column adds up to the same total. */
 export function roundingOf({ sources, uses }: PaymentFlow, decimalCount: number) {
-  const rounded = new Map<FlowSource | FlowUse, bigint>();
-  for (const parts of [sources, uses])
-    roundedParts(
-      parts.map(({ assets }) => assets),
-      decimalCount,
-    ).forEach((assets, place) => rounded.set(parts[place]!, assets));
+  const lots = sources.filter(({ kind }) => kind === "Lot").map((lot) => [lot]);
+  const others = sources.filter(({ kind }) => kind !== "Lot");
+  const rounded = new Map<FlowSource | FlowUse, bigint>([
+    ...centsOf(lots, others, decimalCount),
+    ...centsOfUses(uses, decimalCount),
+  ]);
   return (...parts: (FlowSource | FlowUse)[]) => parts.reduce((sum, part) => sum + rounded.get(part)!, 0n);
 }
 
