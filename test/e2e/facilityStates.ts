@@ -2,7 +2,7 @@ import { expect } from "chai";
 import type { Page } from "playwright-core";
 
 import type { Stage } from "./stage.ts";
-import { clipped, settled } from "./visiting.ts";
+import { clipped, settled, unfold } from "./visiting.ts";
 
 // The states of a facility's page that the demo does not reach. Each changes some fields of the API's real answers.
 
@@ -88,6 +88,7 @@ export async function checkFacilityStates(stage: Stage): Promise<void> {
     await page.getByText("Scenarios and assumptions: Senior").waitFor();
     for (const [name, { changes, shows, hides }] of Object.entries(STATES)) {
       await openChanged(page, stage.performing, changes);
+      if (name === "unrated") await unfold(page, "The largest lessee and its grade");
       expect(await page.innerText("main"), name)
         .to.match(shows)
         .and.not.match(hides);

@@ -71,7 +71,7 @@ export const dealWords = inBoth({
     },
     evidenceOf: (level: number, meaning: string) => `${level} of 4 (${meaning})`,
     category: { None: "—", Retail: "Retail", Professional: "Professional", Institutional: "Institutional" },
-    pricing: { TakeOrPay: "Take or pay", Metered: "Metered", IndexLinked: "Linked to the index" },
+    pricing: { TakeOrPay: "Fixed rent (take-or-pay)", Metered: "Metered", IndexLinked: "Linked to the index" },
     dateState: { Paid: "Paid", Due: "Due", Scheduled: "Scheduled" },
     receivable: { Open: "Open", Overdue: "Overdue", Paid: "Paid" },
   },

@@ -32,7 +32,7 @@ export const facilityWords = inBoth({
     ltvNote: (most: string) => `limit ${most}`,
     related: "Related-party rent",
     relatedNote: "share of rent from companies related to the sponsor",
-    evidence: "Evidence class",
+    evidence: "Verification",
     trapped: "Cash held back",
     trappedNote: "while a covenant is broken",
     nextPayment: "Next payment",
@@ -43,10 +43,10 @@ export const facilityWords = inBoth({
     // value
     value: "Collateral value",
     valueLead:
-      "Computed by the valuation contract at this block. It is the value before the senior debt. Covenants and loans use the column after haircuts, in which rent that waits to be paid out does not count.",
+      "Computed by the valuation contract at this block. It is the value before the senior debt. Covenants and loans use the column after safety discounts, in which rent that waits to be paid out does not count.",
     part: "Part",
-    exit: "After haircuts",
-    entry: "Before haircuts",
+    exit: "After safety discounts",
+    entry: "Before safety discounts",
     escrow: "Money raised, not yet drawn",
     uncollected: "Paid by lessees, not yet collected",
     notAppraised: "There is no valid appraisal, so the lots have no current value and there is no total.",
@@ -55,7 +55,7 @@ export const facilityWords = inBoth({
     trappedPart: "Cash held back",
     receivables: "Unpaid invoices, reduced by age",
     lotsPart: "GPU lots: future rent and hardware",
-    lotsNetPart: "GPU lots: future rent and hardware (the haircuts include senior fees)",
+    lotsNetPart: "GPU lots: future rent and hardware (the safety discounts include senior fees)",
     noPrice: (name: string) => `${name} has no price for loans and the vault.`,
     unknownCause: {
       RentInDoubt: "It is not covered without the rent or the lots that were in doubt at the last appraisal.",
@@ -80,8 +80,8 @@ export const facilityWords = inBoth({
     coupon: "Coupon",
     poolFactor: "Pool factor",
     outstanding: "Outstanding",
-    exitPrice: "Value after haircuts",
-    entryPrice: "Value before haircuts",
+    exitPrice: "Value after safety discounts",
+    entryPrice: "Value before safety discounts",
     quotes: "Value of a share",
     quotesLead:
       "These are estimates, and nobody has to trade at them. Yields are compounded, so they can exceed the coupon.",
@@ -93,8 +93,8 @@ export const facilityWords = inBoth({
     claimable: "Unclaimed by all holders",
     token: "Token",
     prices: "Price history",
-    pricesLead: "The value of a share after haircuts, and the value of the GPU lots at each appraisal.",
-    lotsExit: "Lots, after haircuts",
+    pricesLead: "The value of a share after safety discounts, and the value of the GPU lots at each appraisal.",
+    lotsExit: "Lots, after safety discounts",
     // covenants
     covenants: "Covenants",
     covenantsLead:
@@ -144,7 +144,7 @@ export const facilityWords = inBoth({
     stepDue: "Due",
     stepPaid: "Paid",
     steps: (index: string) => `Order of payments, date ${index}`,
-    replay: "Check this payment in your browser",
+    replay: "Recompute this payout",
     scheduleChart: "Outstanding, so far and by schedule",
     // holders
     concentration: "Concentration",
@@ -209,7 +209,7 @@ export const facilityWords = inBoth({
     ltvNote: (most: string) => `上限${most}`,
     related: "関連当事者賃料",
     relatedNote: "スポンサーの関連会社からの賃料の割合",
-    evidence: "証拠レベル",
+    evidence: "検証レベル",
     trapped: "留保資金",
     trappedNote: "財務制限条項違反の間は留保",
     nextPayment: "次回分配日",
@@ -316,7 +316,7 @@ export const facilityWords = inBoth({
     stepDue: "支払予定",
     stepPaid: "支払額",
     steps: (index: string) => `支払順位（第${index}回）`,
-    replay: "この分配をブラウザで検証",
+    replay: "この分配を再計算",
     scheduleChart: "残高の実績と予定",
     concentration: "集中度",
     concentrationLead:

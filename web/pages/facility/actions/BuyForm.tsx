@@ -11,6 +11,7 @@ import { upToCents } from "../../../../server/wording/shownAmounts.ts";
 import { Amount } from "../../../components/Amount.tsx";
 import { AmountField, type AmountInput } from "../../../components/AmountField.tsx";
 import { Fact } from "../../../components/Fact.tsx";
+import { Fold } from "../../../components/Fold.tsx";
 import { clearing } from "../../../components/clearing.ts";
 import { Loading, Problem } from "../../../components/States.tsx";
 import { deadlineText, percentText, priceText } from "../../../format.ts";
@@ -52,7 +53,6 @@ export function BuyForm({ facts, of, input, tranche }: TrancheProps & { input: A
   );
   const notes = [
     isSenior && limitAssets > purchase.totalAssets && words.atMost(money(upToCents(limitAssets, coin.decimalCount))),
-    parBps !== null && words.ofPar(percentText(parBps, language), priceText(of.poolFactorWad, language)),
     isRaising && RAISE_WORDS.refund[language],
     isSenior && last !== undefined ? words.leaveBefore(date(last.dueAt, "month")) : words.leave,
     words.mayLoseAll,
@@ -116,6 +116,11 @@ export function BuyForm({ facts, of, input, tranche }: TrancheProps & { input: A
             {words.order}
           </Button>
         )
+      )}
+      {parBps !== null && (
+        <Fold title={<small>{words.aboutPrice}</small>}>
+          <small>{words.ofPar(percentText(parBps, language), priceText(of.poolFactorWad, language))}</small>
+        </Fold>
       )}
       <small>
         {notes.filter(Boolean).join(language === "ja" ? "" : " ")}{" "}

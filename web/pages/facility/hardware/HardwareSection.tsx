@@ -32,7 +32,10 @@ export function HardwareSection({ facts }: { facts: Facts }) {
   const lead =
     pool &&
     words.lead(operator, pool.gridZones.join(", "), dateText(pool.firstCommissionedAt!, language, "month")) +
-      words.evidence(Object.values(dealWords[language].evidence)[pool.lowestEvidenceClass!]!);
+      words.evidence(
+        pool.lowestEvidenceClass!,
+        Object.values(dealWords[language].evidence)[pool.lowestEvidenceClass!]!,
+      );
   const footer = pool && (
     <small>
       {words.names}

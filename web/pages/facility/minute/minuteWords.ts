@@ -44,7 +44,7 @@ export const minuteWords = inBoth({
     relatedRisk: (part: string) =>
       `${part} of the rent comes from companies related to the sponsor, which may fail together with it.`,
     evidenceRisk: (evidence: string) =>
-      `The GPUs may not be what their operator says. The weakest evidence for a lot is: ${evidence}.`,
+      `The GPUs may not be what their operator says. The least verified lot is: ${evidence}.`,
     bondRisk: (count: number) =>
       `Lots whose operator's performance deposit is too small or missing: ${count}. If their GPUs are registered twice, little or nothing is paid.`,
     rateRisk:
@@ -98,7 +98,7 @@ export const minuteWords = inBoth({
       "GPUの価値が下がる。賃料とハードウェアの売却代金が債務に満たない場合、差額は保有者の損失になります。",
     relatedRisk: (part: string) =>
       `賃料の${part}はスポンサーの関連会社からのもので、スポンサーと同時に破綻するおそれがあります。`,
-    evidenceRisk: (evidence: string) => `GPUが申告どおりでない。ロットのうち最も弱い証拠は「${evidence}」です。`,
+    evidenceRisk: (evidence: string) => `GPUが申告どおりでない。最も検証レベルの低いロットは「${evidence}」です。`,
     bondRisk: (count: number) =>
       `GPU事業者の保証金が不足しているロットが${count}件あります。GPUが二重に登録されても、ほとんど補償されません。`,
     rateRisk: "金利が変動する。指標が下がると利息が減り、上がると支払額は増えますが、その原資の賃料は増えません。",

@@ -2,6 +2,7 @@ import { Stack } from "@mantine/core";
 import { gradeText } from "../../../../server/wording/ratingScale.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
+import { Fold } from "../../../components/Fold.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { Loading, Problem } from "../../../components/States.tsx";
 import { percentText } from "../../../format.ts";
@@ -39,15 +40,17 @@ export function Risk({ facts }: { facts: Facts }) {
         </p>
         {shortBondCount > 0 && <p className="warn">{minuteWords[language].bondRisk(shortBondCount)}</p>}
         {defaulter && (
-          <p data-testid="grade">
-            {words.largest}
-            <AddressText value={defaulter.lessee} />
-            <br />
-            {chance
-              ? words.graded(percentText(chance.bps, language), gradeText(chance.bucket)[language]) +
-                words.gradedBy[chance.setBy]
-              : words.overdue}
-          </p>
+          <Fold title={words.aboutLargest}>
+            <p data-testid="grade">
+              {words.largest}
+              <AddressText value={defaulter.lessee} />
+              <br />
+              {chance
+                ? words.graded(percentText(chance.bps, language), gradeText(chance.bucket)[language]) +
+                  words.gradedBy[chance.setBy]
+                : words.overdue}
+            </p>
+          </Fold>
         )}
       </Stack>
     </div>

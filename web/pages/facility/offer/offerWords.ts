@@ -13,8 +13,8 @@ export const offerWords = inBoth({
       Default: "If the largest lessee defaults",
       Downturn: "If all lessees default",
     },
-    sale: (part: string) => `GPUs sell at ${part} of book`,
-    option: (part: string) => `GPUs sell by option, or at ${part} of book`,
+    sale: (part: string) => `GPUs sell at ${part} of depreciated cost`,
+    option: (part: string) => `GPUs sell by option, or at ${part} of depreciated cost`,
     returned: "The operator keeps the GPUs",
     coupon: (rate: string) => `${rate} coupon, `,
     floating: (rate: string) => `${rate} floating, `,
@@ -48,6 +48,7 @@ export const offerWords = inBoth({
     chance: (rate: string) => `Assumed chance: ${rate} a year`,
     noChance: "Chance: not known",
     overdue: "Its rent is already overdue",
+    aboutLargest: "The largest lessee and its grade",
     largest: "Largest lessee: ",
     graded: (rate: string, grade: string) =>
       `The credit report's table assumes that ${rate} of lessees graded ${grade} default each year. `,
@@ -63,7 +64,7 @@ export const offerWords = inBoth({
     back: (times: string) => `You get ${times} the price back`,
     unpaid: (amount: string) => `${amount} is never paid`,
     assumed:
-      "A defaulting lessee stops paying today. GPUs that must be sold bring a part of their book value on the day of the sale. Metered use stays as it is now (the credit report takes the sponsor's forecast), no lessee leaves early, and no lot is leased again. The operator bears any bills above its fee; the credit report pays them before interest, and so can show another loss. The chances of default are assumptions, not fitted to data. Of the lease's grade and the rater's, the worse counts.",
+      "A defaulting lessee stops paying today. GPUs that must be sold bring a part of their depreciated cost on the day of the sale. Metered use stays as it is now (the credit report takes the sponsor's forecast), no lessee leaves early, and no lot is leased again. The operator bears any bills above its fee; the credit report pays them before interest, and so can show another loss. The chances of default are assumptions, not fitted to data. Of the lease's grade and the rater's, the worse counts.",
     noOutcomes: "The scenarios cannot be computed for this tranche now. You can lose all that you pay.",
   },
   ja: {
@@ -76,8 +77,8 @@ export const offerWords = inBoth({
       Default: "最大リース先が不履行なら",
       Downturn: "全リース先が不履行なら",
     },
-    sale: (part) => `簿価の${part}で売却`,
-    option: (part) => `購入選択権の価格か簿価の${part}で売却`,
+    sale: (part) => `減価償却後の価額の${part}で売却`,
+    option: (part) => `購入選択権の価格か減価償却後の価額の${part}で売却`,
     returned: "GPUは事業者が保有",
     coupon: (rate) => `表面利率${rate}、`,
     floating: (rate) => `変動利率${rate}、`,
@@ -110,6 +111,7 @@ export const offerWords = inBoth({
     chance: (rate) => `想定年間確率：${rate}`,
     noChance: "発生確率：不明",
     overdue: "すでに賃料を延滞中",
+    aboutLargest: "最大リース先とその格付け",
     largest: "最大リース先：",
     graded: (rate, grade) => `信用レポートでは、格付けが${grade}のリース先の債務不履行率を年${rate}と想定しています。`,
     gradedBy: {
@@ -124,7 +126,7 @@ export const offerWords = inBoth({
     back: (times) => `回収額は購入額の${times}`,
     unpaid: (amount) => `${amount}が回収不能`,
     assumed:
-      "債務不履行のリース先は本日から支払いを停止し、売却するGPUの価格は売却日の簿価を基準とします。従量リースの利用は現状のまま（信用レポートではスポンサーの想定）、中途解約と再リースはないものとします。報酬を超える運営実費は事業者の負担とします（信用レポートでは利息より先に支払うため、損失が異なる場合があります）。債務不履行の確率は仮定であり、実績に基づくものではありません。格付けは、契約上のものと格付け担当者によるもののうち低い方を用います。",
+      "債務不履行のリース先は本日から支払いを停止し、売却するGPUの価格は売却日の減価償却後の価額を基準とします。従量リースの利用は現状のまま（信用レポートではスポンサーの想定）、中途解約と再リースはないものとします。報酬を超える運営実費は事業者の負担とします（信用レポートでは利息より先に支払うため、損失が異なる場合があります）。債務不履行の確率は仮定であり、実績に基づくものではありません。格付けは、契約上のものと格付け担当者によるもののうち低い方を用います。",
     noOutcomes: "このトランシェのシナリオは現在計算できません。購入額の全額を失うおそれがあります。",
   },
 });
