@@ -8,6 +8,8 @@ export interface PageRoute {
 }
 
 const lazily = (load: () => Promise<{ default: ComponentType }>) => lazy(load);
+const searchPage = lazily(() => import("./pages/audit/SearchPage.tsx"));
+const statementsPage = lazily(() => import("./pages/audit/StatementsPage.tsx"));
 
 export const ROUTES: readonly PageRoute[] = [
   { path: "/", page: lazily(() => import("./pages/home/HomePage.tsx")) },
@@ -43,12 +45,12 @@ export const ROUTES: readonly PageRoute[] = [
   { path: "/staff", page: lazily(() => import("./pages/staff/StaffPage.tsx")) },
   { path: "/audit", page: lazily(() => import("./pages/audit/ProofPage.tsx")) },
   { path: "/audit/attest", page: lazily(() => import("./pages/audit/attest/AttestPage.tsx")) },
-  { path: "/audit/duplicates", page: lazily(() => import("./pages/audit/duplicates/DuplicatesPage.tsx")) },
-  { path: "/audit/papers", page: lazily(() => import("./pages/audit/papers/PapersPage.tsx")) },
   { path: "/audit/sealed", page: lazily(() => import("./pages/audit/sealed/SealedPage.tsx")) },
-  { path: "/audit/search", page: lazily(() => import("./pages/audit/SearchPage.tsx")) },
-  { path: "/audit/reserves", page: lazily(() => import("./pages/audit/ReservesPage.tsx")) },
-  { path: "/audit/waterfall", page: lazily(() => import("./pages/audit/WaterfallPage.tsx")) },
-  { path: "/audit/access", page: lazily(() => import("./pages/audit/AccessPage.tsx")) },
-  { path: "/audit/statements", page: lazily(() => import("./pages/audit/StatementsPage.tsx")) },
+  { path: "/audit/search", page: searchPage },
+  { path: "/audit/duplicates", page: searchPage },
+  { path: "/audit/reserves", page: lazily(() => import("./pages/audit/reserves/ReservesPage.tsx")) },
+  { path: "/audit/waterfall", page: lazily(() => import("./pages/audit/payout/PayoutPage.tsx")) },
+  { path: "/audit/access", page: lazily(() => import("./pages/audit/access/AccessPage.tsx")) },
+  { path: "/audit/statements", page: statementsPage },
+  { path: "/audit/papers", page: statementsPage },
 ];

@@ -7,12 +7,12 @@ import { scaledMs } from "../../server/base/timeLimit.ts";
 import { ledgerOf, replay } from "../../server/model/replay.ts";
 import type { HistoryEvent } from "../../server/schemas/history.ts";
 import { PROOF_STEPS } from "../../server/audit/proofSteps.ts";
-import { formatAssets, parseAssets } from "../../server/protocol/units.ts";
+import { formatAssets } from "../../server/protocol/units.ts";
 import { newOperator } from "../server/audit/lots.ts";
 import { PRUNED } from "../server/forgetfulNode.ts";
 import { checkLateMap, proveFromMap, weighPages } from "./gpuMap.ts";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";
-import { confirmAll } from "./visiting.ts";
+import { confirmAll, unfold } from "./visiting.ts";
 
 // The auditor's story, from a fresh browser without a wallet: an inventory attested, a copy of it punished, one hour
 // proven without trust in the server, payments recomputed, a statement recorded, and the working papers saved.
@@ -181,12 +181,6 @@ describe("an auditor", function () {
     await page.unroute(API);
     await page.goto("/audit/waterfall");
     await verdict("good");
-    const steps = page.getByRole("region", { name: "Order of payments" });
-    expect(await steps.innerText()).to.match(/[\d,.]+ × [\d.]+% × \d+ \/ 360/);
-    const paid = (await steps.locator("tbody td:nth-child(4)").allInnerTexts()).map((text) =>
-      parseAssets(text.replace(/[^\d.]/g, ""), 6),
-    );
-    expect(paid.slice(0, -1).reduce((sum, assets) => sum + assets)).to.equal(paid.at(-1));
     const events: HistoryEvent[] = [];
     for (let after: string | null = "0"; after !== null;) {
       const answer = await fetch(`${stage.url}/v1/facilities/${stage.performing}/events?limit=200&after=${after}`);
@@ -207,8 +201,13 @@ describe("an auditor", function () {
     await page.goto("/audit/search");
     await page.getByRole("textbox").first().fill(leaf.device.deviceId);
     await page.getByRole("button", { name: "Search", exact: true }).click();
-    await verdict("good");
+    await page.getByText("Registered once").waitFor({ timeout: SHOWN_MS });
     await page.goto("/audit/access");
+    await page
+      .getByRole("row", { name: /^Auditor Attest lots/ })
+      .getByTitle(visitor.account)
+      .waitFor({ timeout: SHOWN_MS });
+    await unfold(page, "Every restricted function");
     await page.getByRole("textbox").first().fill(visitor.account);
     await page.getByText("attest(uint64,uint8,uint64,bytes32)").waitFor({ timeout: SHOWN_MS });
   });

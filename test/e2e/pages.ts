@@ -67,8 +67,8 @@ const PAGES: readonly Shown[] = [
   { name: "audit-papers", path: fixed("/audit/papers") },
   { name: "audit-sealed", path: fixed("/audit/sealed"), main: "[data-step=sum][data-state=passed]" },
   { name: "audit-search", path: fixed("/audit/search") },
-  { name: "audit-reserves", path: fixed("/audit/reserves") },
-  { name: "audit-waterfall", path: fixed("/audit/waterfall") },
+  { name: "audit-reserves", path: fixed("/audit/reserves"), main: ".verdict[data-tone=good]" },
+  { name: "audit-waterfall", path: fixed("/audit/waterfall"), main: "[data-step=shares][data-state=checked]" },
   { name: "audit-access", path: fixed("/audit/access") },
   { name: "audit-statements", path: fixed("/audit/statements"), wallet: auditor },
 ];
@@ -94,7 +94,7 @@ describe("every page", function () {
   });
 
   for (const [width, opener, clickCounts] of [
-    [1440, "more", [1, 2, 1, 3, 2]],
+    [1440, "more", [1, 2, 2, 3, 2]],
     [360, "burger", [2, 3, 2, 3, 2]],
   ] as const)
     it(`is reached by a menu without a violation of WCAG, at ${width} px`, async () => {
@@ -104,7 +104,7 @@ describe("every page", function () {
         await page.emulateMedia({ reducedMotion: "reduce" });
         for (const [place, href] of [
           "/trade",
-          "/audit/papers",
+          "/audit/statements",
           "/audit/access",
           "/compute/hours",
           "/deadlines",

@@ -83,9 +83,9 @@ describe("the way in", function () {
       await menu.getByRole("button", { name: `Try it as ${role}` }).click();
       await page.getByRole("complementary").getByText(`${role}, with test money`).waitFor();
     }
-    await menu.getByRole("link", { name: "Reserves" }).click();
+    await menu.getByRole("link", { name: "Find a GPU" }).click();
     await page.reload();
-    await menu.locator("[aria-current=page]").getByText("Reserves").waitFor();
+    await menu.locator("[aria-current=page]").getByText("Find a GPU").waitFor();
   });
 
   it("adds to the menu the role that an account has, and never offers to replace its wallet", async () => {

@@ -129,7 +129,7 @@ describe("a figure that is shown in several places", function () {
       lead: await inPicture(page.locator("#flow header")),
     });
     await page.getByRole("link", { name: "Recompute this payout" }).click();
-    await page.getByText("The payment date is correct").waitFor();
+    await page.getByText("Correct, if the GPU meters are right").waitFor();
     await page.goBack();
     await page.locator("#flow").scrollIntoViewIfNeeded();
     await picture.getByRole("button", { name: /^Rent of lot 2/ }).press("Enter");
@@ -147,7 +147,7 @@ describe("a figure that is shown in several places", function () {
     agree({ coupon, ...inReport("Coupon") });
     await openTab("collateral");
     const [exit] = await amountsIn(table("Collateral value").locator("tfoot"));
-    const parts = sumOf(await amounts("Collateral value", "After haircuts"));
+    const parts = sumOf(await amounts("Collateral value", "After safety discounts"));
     agree({ API: (await get("/v1/facilities/:address/value")).exitAssets, page: exit!, parts });
 
     await openTab("payments");

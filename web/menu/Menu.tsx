@@ -23,7 +23,10 @@ export function Menu({ brand, switches }: { brand: ReactNode; switches: ReactNod
   const { roles: own, isLoading } = useRoles();
   const { linksOf, isLoading: lacksModules } = useMenu();
   const roles = PORTAL_ROLES.filter((role) => linksOf(role).length > 0);
-  const ofPage = roles.find((role) => MENU[role].some(({ href }) => href === menuHrefOf(path)));
+  // Two of the auditor's pages are listed under More.
+  const ofPage = path.startsWith("/audit/")
+    ? "auditor"
+    : roles.find((role) => MENU[role].some(({ href }) => href === menuHrefOf(path)));
   const isBorrower = path.startsWith("/sponsor/") && own.includes("operator") && !own.includes("sponsor");
   const shown = isBorrower ? "operator" : (ofPage ?? own[0] ?? "investor");
   const unfolded = roles.filter((role) => isMain(role) || role === shown || own.includes(role));

@@ -42,18 +42,16 @@ export const MENU: Record<PortalRole | "more", readonly MenuLink[]> = {
     { href: "/operator/power", name: "power", module: "power" },
   ],
   auditor: [
-    { href: "/audit", name: "prove" },
     { href: "/audit/waterfall", name: "waterfall" },
-    { href: "/audit/reserves", name: "reserves" },
+    { href: "/audit", name: "prove" },
     { href: "/audit/attest", name: "attest" },
     { href: "/audit/search", name: "search" },
-    { href: "/audit/duplicates", name: "duplicates" },
-    { href: "/audit/papers", name: "papers" },
     { href: "/audit/statements", name: "statements" },
-    { href: "/audit/access", name: "access" },
   ],
   staff: [{ href: "/staff", name: "queue" }],
   more: [
+    { href: "/audit/reserves", name: "reserves" },
+    { href: "/audit/access", name: "access" },
     { href: "/start", name: "start" },
     { href: "/deadlines", name: "deadlines" },
     { href: "/actions", name: "allActions" },
@@ -63,6 +61,8 @@ export const MENU: Record<PortalRole | "more", readonly MenuLink[]> = {
 /** The link of the menu that a page belongs to: its own, or the nearest one above it. */
 export function menuHrefOf(location: string): string | undefined {
   if (location.startsWith("/facilities/")) return "/";
+  if (location === "/audit/duplicates") return "/audit/search";
+  if (location === "/audit/papers") return "/audit/statements";
   const hrefs = Object.values(MENU).flatMap((links) => links.map(({ href }) => href));
   return hrefs
     .filter((href) => `${location}/`.startsWith(`${href}/`))

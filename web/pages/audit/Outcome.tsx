@@ -2,14 +2,14 @@ import { Anchor, Button, Stack, Table, Text } from "@mantine/core";
 import { Link } from "wouter";
 import type { ProofEvidence, ProofStepName, ProvenHour } from "../../../server/audit/proofSteps.ts";
 import { FLAG_SM_FROM_ENGINE, FLAG_SM_UNKNOWN, isSealed } from "../../../server/protocol/telemetry/reading.ts";
-import { MJ_PER_WH } from "../../../server/protocol/units.ts";
+import { BPS, HOUR_SEC, MJ_PER_WH } from "../../../server/protocol/units.ts";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { Hint } from "../../components/Hint.tsx";
 import { Section } from "../../components/Section.tsx";
 import { TableFrame } from "../../components/TableFrame.tsx";
-import { countText, epochText } from "../../format.ts";
+import { countText, epochText, numberText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { WhoSees } from "../../sealed/SealedNote.tsx";
 import { sealedWords } from "../../sealed/sealedWords.ts";
@@ -119,26 +119,37 @@ function Hour({ hour }: { hour: ProvenHour }) {
   if (leaf === undefined) return null;
   const { device } = leaf;
   const isFromEngine = (device.flagsBitmap & FLAG_SM_FROM_ENGINE) !== 0;
-  const figure = (value: bigint, unit?: string) => (
-    <>
-      {countText(value, language)}
-      {unit !== undefined && <span className="unit">{unit}</span>}
-    </>
+  const isHidden = isSealed(device);
+  // The figures are in the units of the map of GPUs. The notes have them as they were signed.
+  const time = (label: string, sec: bigint) => (
+    <Figure label={label} note={`${countText(sec, language)} ${words.sec}`}>
+      {percentText(Number(sec * BPS) / Number(HOUR_SEC), language, 1)}
+    </Figure>
   );
-  const hidden = isSealed(device) ? () => sealed : figure;
+  const said = (label: string, text: string) => <Figure label={label}>{text}</Figure>;
+  const active = isFromEngine ? words.engineActive : words.smActive;
+  const energyWh = (device.energyEndMJ - device.energyStartMJ) / MJ_PER_WH;
   return (
     <Stack gap="sm" mt="lg">
       <Figures>
-        <Figure label={words.available}>{figure(device.availableSec, words.sec)}</Figure>
-        <Figure label={words.allocated}>{hidden(device.allocatedSec, words.sec)}</Figure>
-        <Figure label={isFromEngine ? words.engineActive : words.smActive}>
-          {(device.flagsBitmap & FLAG_SM_UNKNOWN) !== 0
-            ? words.notMeasured
-            : hidden(device.smActiveMilliSec / 1000n, words.sec)}
-        </Figure>
-        <Figure label={words.energy}>{hidden((device.energyEndMJ - device.energyStartMJ) / MJ_PER_WH, "Wh")}</Figure>
-        {device.curtailedSec > 0n && <Figure label={words.curtailed}>{figure(device.curtailedSec, words.sec)}</Figure>}
-        {(isSealed(device) || device.workUnits > 0n) && <Figure label={words.work}>{hidden(device.workUnits)}</Figure>}
+        {time(words.available, device.availableSec)}
+        {isHidden ? said(words.allocated, sealed) : time(words.allocated, device.allocatedSec)}
+        {(device.flagsBitmap & FLAG_SM_UNKNOWN) !== 0
+          ? said(active, words.notMeasured)
+          : isHidden
+            ? said(active, sealed)
+            : time(active, device.smActiveMilliSec / 1000n)}
+        {isHidden ? (
+          said(words.energy, sealed)
+        ) : (
+          <Figure label={words.energy} note={`${countText(energyWh, language)} Wh`}>
+            {numberText(Number(energyWh) / 1000, language)}
+            <span className="unit">kWh</span>
+          </Figure>
+        )}
+        {device.curtailedSec > 0n && time(words.curtailed, device.curtailedSec)}
+        {(isHidden || device.workUnits > 0n) &&
+          said(words.work, isHidden ? sealed : countText(device.workUnits, language))}
       </Figures>
       <Line label={`${words.node(String(leaf.nodeId))} · ${words.device}`} value={device.deviceId} />
       <PaidFor lotId={String(leaf.lotId)} epoch={String(leaf.epoch)} />

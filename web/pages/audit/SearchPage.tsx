@@ -1,9 +1,10 @@
 import { Anchor, Button, Group, Text, TextInput } from "@mantine/core";
 import { useState, type SyntheticEvent } from "react";
-import { Link } from "wouter";
+import { useLocation } from "wouter";
 import type { IdentitySearch } from "../../../server/schemas/registry.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
+import { EvidenceText } from "../../components/Badges.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -14,14 +15,14 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { proofWords } from "./auditProofWords.ts";
 import { recordsWords } from "./auditRecordsWords.ts";
 import { boardIn, type TypedBoard } from "./anchors.ts";
+import { Duplicates } from "./duplicates/Duplicates.tsx";
 import { Notice } from "./Notice.tsx";
 
-/** The evidence level at which the vendor has attested a lot's boards. */
-const VENDOR_LEVEL = 2;
-
+/** Where one GPU is registered, and whether any is registered twice. */
 export default function SearchPage() {
   const words = useWords(recordsWords);
   const proof = useWords(proofWords);
+  const [path] = useLocation();
   const [text, setText] = useState("");
   const [anchor, setAnchor] = useState<string>();
   const [fault, setFault] = useState<Extract<TypedBoard, { fault: string }>["fault"]>();
@@ -35,8 +36,8 @@ export default function SearchPage() {
   return (
     <>
       <PageHead title={words.search} lead={words.searchLead} />
-      <form onSubmit={find}>
-        <Group align="flex-end" mb="lg">
+      <form onSubmit={find} className="section card">
+        <Group align="flex-end">
           <TextInput
             label={words.device}
             description={proof.deviceHint}
@@ -50,14 +51,10 @@ export default function SearchPage() {
             {words.find}
           </Button>
         </Group>
+        <small style={{ marginTop: 8 }}>{words.privacy}</small>
       </form>
-      {anchor === undefined ? (
-        <div className="card">
-          <Empty title={words.noSearch}>{words.noSearchHint}</Empty>
-        </div>
-      ) : (
-        <Answered of={search}>{(data) => <Found search={data} />}</Answered>
-      )}
+      {anchor !== undefined && <Answered of={search}>{(data) => <Found search={data} />}</Answered>}
+      <Duplicates isAsked={path === "/audit/duplicates"} />
     </>
   );
 }
@@ -115,9 +112,8 @@ function Found({ search }: { search: IdentitySearch }) {
             { title: words.operator, cell: ({ operator }) => <AddressText value={operator} /> },
             {
               title: words.evidence,
-              isFigure: true,
-              cell: ({ evidenceClass }) =>
-                evidenceClass < VENDOR_LEVEL ? evidenceClass : `${evidenceClass} · ${words.attested}`,
+              wraps: true,
+              cell: ({ evidenceClass }) => <EvidenceText evidenceClass={evidenceClass} />,
             },
             {
               title: words.lien,
@@ -126,7 +122,7 @@ function Found({ search }: { search: IdentitySearch }) {
           ]}
         />
       </Section>
-      <Section title={words.liens}>
+      <Section title={words.liens} lead={words.liensLead}>
         <DataTable
           caption={words.liens}
           rows={liens.map((lien, place) => ({ ...lien, place }))}
@@ -141,21 +137,22 @@ function Found({ search }: { search: IdentitySearch }) {
           ]}
         />
       </Section>
-      <Section title={words.duplicates}>
-        <DataTable
-          caption={words.duplicates}
-          rows={duplicates}
-          rowKey={({ transactionHash }) => transactionHash}
-          empty={<Empty title={words.noDuplicates} />}
-          columns={[
-            { title: words.lot, cell: ({ lotId }) => lotId },
-            { title: words.injured, cell: ({ injuredLotId }) => injuredLotId },
-            { title: words.lienHolder, cell: ({ lienHolder }) => <AddressText value={lienHolder} /> },
-            { title: words.provenAt, cell: ({ provenAt }) => <When at={provenAt} /> },
-            { title: words.bounty, cell: ({ bountyTo }) => <AddressText value={bountyTo} /> },
-          ]}
-        />
-      </Section>
+      {duplicates.length > 0 && (
+        <Section title={words.duplicates}>
+          <DataTable
+            caption={words.duplicates}
+            rows={duplicates}
+            rowKey={({ transactionHash }) => transactionHash}
+            columns={[
+              { title: words.lot, cell: ({ lotId }) => lotId },
+              { title: words.injured, cell: ({ injuredLotId }) => injuredLotId },
+              { title: words.lienHolder, cell: ({ lienHolder }) => <AddressText value={lienHolder} /> },
+              { title: words.provenAt, cell: ({ provenAt }) => <When at={provenAt} /> },
+              { title: words.bounty, cell: ({ bountyTo }) => <AddressText value={bountyTo} /> },
+            ]}
+          />
+        </Section>
+      )}
     </>
   );
 }
@@ -184,7 +181,7 @@ function Finding({ search }: { search: IdentitySearch }) {
     return (
       <Notice tone="bad" title={words.twice(countText(registeredCount, language))}>
         {words.twiceHint}{" "}
-        <Anchor component={Link} href="/audit/duplicates" inherit underline="always">
+        <Anchor href="#duplicates" inherit underline="always">
           {words.toProof}
         </Anchor>
       </Notice>

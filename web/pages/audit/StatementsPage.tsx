@@ -1,4 +1,5 @@
 import { Stack, Text } from "@mantine/core";
+import { useLocation } from "wouter";
 import type { Statement } from "../../../server/schemas/access.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
@@ -14,6 +15,7 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { recordsWords } from "./auditRecordsWords.ts";
 import { FindingsText } from "./FindingsText.tsx";
+import { Papers } from "./papers/Papers.tsx";
 import { StatementForm } from "./StatementForm.tsx";
 
 const LISTED = { query: { limit: 50 } };
@@ -22,13 +24,12 @@ export default function StatementsPage() {
   const words = useWords(recordsWords);
   const { language } = useLanguage();
   const { account } = useWallet();
+  const arePapersFirst = useLocation()[0] === "/audit/papers";
   const statements = useList("/v1/statements", "before", LISTED);
   return (
     <>
       <PageHead title={words.statements} lead={words.statementsLead} />
-      <Section title={words.record} lead={words.recordLead}>
-        <StatementForm />
-      </Section>
+      {arePapersFirst && <Papers />}
       <Section title={words.list}>
         <ListTable
           of={statements}
@@ -93,6 +94,10 @@ export default function StatementsPage() {
             },
           ]}
         />
+      </Section>
+      {!arePapersFirst && <Papers />}
+      <Section title={words.record} lead={words.recordLead}>
+        <StatementForm />
       </Section>
     </>
   );

@@ -1,4 +1,4 @@
-import { useQuery } from "@tanstack/react-query";
+import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import type { LotDetail } from "../../../server/schemas/api.ts";
 import { allItems } from "../../../server/audit/servedLots.ts";
 import { API_KEY, problemOf, type Answer } from "../../api/api.tsx";
@@ -9,7 +9,16 @@ import { readPath } from "./evidence.ts";
  * again whenever a block arrives.
  */
 export function useComputed<T>(queryKey: readonly unknown[], compute: () => Promise<T>, isEnabled = true): Answer<T> {
-  const query = useQuery({ queryKey, queryFn: compute, enabled: isEnabled, structuralSharing: false });
+  return answerOf(useQuery({ queryKey, queryFn: compute, enabled: isEnabled, structuralSharing: false }));
+}
+
+/** The same for something of the past, which is computed once while its page is shown. */
+export function useSettled<T>(queryKey: readonly unknown[], compute: () => Promise<T>, isEnabled = true): Answer<T> {
+  const once = { staleTime: Infinity, gcTime: 0, retry: 1, structuralSharing: false };
+  return answerOf(useQuery({ queryKey, queryFn: compute, enabled: isEnabled, ...once }));
+}
+
+function answerOf<T>(query: UseQueryResult<T>): Answer<T> {
   const { data, error } = query;
   const problem = problemOf(error);
   return {

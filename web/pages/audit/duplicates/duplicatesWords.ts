@@ -1,11 +1,12 @@
 import { counted, plural } from "../../../../server/protocol/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
-/** Texts of the page that finds and proves double registrations. */
+/** Texts of the part that finds and proves double registrations. */
 export const duplicatesWords = inBoth({
   en: {
     title: "Double registrations",
-    lead: "Your browser compares the published GPUs of all active lots, and the former lists that still count. Anyone can prove a double registration on the chain. The contracts decide which lot is the copy, and you see that before you send anything.",
+    lead: "Is any GPU in two lots? Your browser compares all active lots, and the former lists that still count. Anyone can prove a double registration on the chain, and sees first which lot the contracts take for the copy.",
+    compare: "Compare all lots",
     none: "No double registration was found",
     noneHint: (gpus: string, lots: string) =>
       `${counted(gpus, "GPU")} of ${counted(lots, "lot")} ${plural(gpus, "was", "were")} compared by their registered names.`,
@@ -21,8 +22,8 @@ export const duplicatesWords = inBoth({
     lot: "Lot",
     place: "Place",
     operator: "Operator",
-    evidence: "Evidence class",
-    lien: "Lien",
+    evidence: "Verification",
+    lien: "Pledged to",
     noLien: "none",
     state: "State",
     active: "active",
@@ -35,7 +36,7 @@ export const duplicatesWords = inBoth({
     atFault: (lot: string) => `Lot ${lot}, the copy`,
     itsOperator: "Its operator",
     taken: "Slashed from its performance deposit",
-    toInjured: "To the lien holder",
+    toInjured: "To the lender that the original is pledged to",
     toTreasury: "To the treasury",
     bountyToTreasury: "Bounty, to the treasury",
     bountyToMe: "Bounty, to you",
@@ -58,6 +59,7 @@ export const duplicatesWords = inBoth({
   ja: {
     title: "二重登録",
     lead: "有効なすべてのロットの公開されたGPUと、判定の対象に残る過去の一覧を、ブラウザ内で比較します。二重登録は誰でもチェーン上で証明できます。どちらのロットが複製かはコントラクトが判定し、その結果は送信前に表示されます。",
+    compare: "すべてのロットを比較",
     none: "二重登録は見つかりませんでした",
     noneHint: (gpus: string, lots: string) => `${lots}個のロットのGPU ${gpus}基を、登録名で比較しました。`,
     found: (count: string) => `二重登録：${count}件`,
@@ -72,8 +74,8 @@ export const duplicatesWords = inBoth({
     lot: "ロット",
     place: "位置",
     operator: "GPU事業者",
-    evidence: "証拠レベル",
-    lien: "担保権",
+    evidence: "検証レベル",
+    lien: "担保権者",
     noLien: "なし",
     state: "状態",
     active: "有効",

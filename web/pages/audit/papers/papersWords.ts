@@ -1,11 +1,11 @@
 import { inBoth } from "../../../language.tsx";
 
-/** Texts of the page that saves working papers. */
+/** Texts of the part that saves working papers. */
 export const papersWords = inBoth({
   en: {
     title: "Working papers",
     lead: "Save the file of an audit for a facility and a period: a PDF to read, and CSV files and a workbook to calculate with.",
-    period: "Facility and period",
+    noFacility: "There are no facilities yet",
     facility: "Facility",
     from: "First day (UTC)",
     to: "Last day (UTC)",
@@ -34,7 +34,7 @@ export const papersWords = inBoth({
   ja: {
     title: "監査調書",
     lead: "案件と期間を指定して、監査のファイル一式を保存します。閲覧用のPDFと、計算用のCSVファイルおよびExcelファイルが含まれます。",
-    period: "案件と期間",
+    noFacility: "案件はまだありません",
     facility: "案件",
     from: "開始日（UTC）",
     to: "終了日（UTC）",

@@ -5,32 +5,30 @@ import { MAX_SAMPLE_COUNT, SAMPLE_COUNT, SEED_PATTERN } from "../../../../server
 import { typedCount } from "../../../../server/wording/typedAmount.ts";
 import { shownName } from "../../../../server/wording/givenNames.ts";
 import { askFile, useAnswer } from "../../../api/api.tsx";
-import { PageHead } from "../../../components/PageHead.tsx";
+import { Fold } from "../../../components/Fold.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { shortHex, dateValue } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { saveFile } from "../../../save.ts";
-import { booksWords } from "../auditBooksWords.ts";
 import { Notice } from "../Notice.tsx";
 import { papersWords } from "./papersWords.ts";
 
 type Form = "zip" | "pdf";
 type Saving = { form: Form } | { savedName: string } | { failure: string };
 
-export default function PapersPage() {
+/** Saves the working papers of a facility and a period. */
+export function Papers() {
   const words = useWords(papersWords);
-  const books = useWords(booksWords);
   const facilities = useAnswer("/v1/facilities", { query: { limit: 200 } });
   const summary = useAnswer("/v1/summary");
   return (
-    <>
-      <PageHead title={words.title} lead={words.lead} />
-      <Section title={words.period}>
+    <Section title={words.title} lead={words.lead}>
+      <Stack gap="sm">
         <Answered
           of={facilities}
           isEmpty={({ items }) => items.length === 0}
-          empty={<Empty title={books.noFacility} />}
+          empty={<Empty title={words.noFacility} />}
         >
           {({ items }) => (
             <Answered of={summary}>
@@ -38,15 +36,15 @@ export default function PapersPage() {
             </Answered>
           )}
         </Answered>
-      </Section>
-      <Section title={words.contents} lead={words.contentsLead}>
-        <List size="sm" spacing={4}>
-          {Object.entries(words.parts).map(([part, text]) => (
-            <List.Item key={part}>{text}</List.Item>
-          ))}
-        </List>
-      </Section>
-    </>
+        <Fold title={words.contents} lead={words.contentsLead}>
+          <List size="sm" spacing={4}>
+            {Object.entries(words.parts).map(([part, text]) => (
+              <List.Item key={part}>{text}</List.Item>
+            ))}
+          </List>
+        </Fold>
+      </Stack>
+    </Section>
   );
 }
 

@@ -1,11 +1,11 @@
-import { Stack } from "@mantine/core";
+import { Button, Stack } from "@mantine/core";
+import { useState } from "react";
 import { EvidenceText } from "../../../components/Badges.tsx";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { DoubledBoard } from "../../../../server/audit/servedLots.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Hint } from "../../../components/Hint.tsx";
-import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered } from "../../../components/States.tsx";
 import { countText } from "../../../format.ts";
@@ -16,15 +16,27 @@ import { Notice } from "../Notice.tsx";
 import { duplicatesWords } from "./duplicatesWords.ts";
 import { ProofForm } from "./ProofForm.tsx";
 
-export default function DuplicatesPage() {
+/** More GPUs than these are compared only on request, because all their names are downloaded. */
+const MOST_UNASKED_COUNT = 2_000;
+
+/** The GPUs that are in two lots at once. */
+export function Duplicates({ isAsked: isAskedFirst }: { isAsked: boolean }) {
   const words = useWords(duplicatesWords);
+  const [isAsked, setAsked] = useState(isAskedFirst);
   return (
-    <>
-      <PageHead title={words.title} lead={words.lead} />
+    <Section id="duplicates" title={words.title} lead={words.lead}>
       <Answered of={useLiveLots()} isEmpty={() => false}>
-        {(lots) => <Search lots={lots} />}
+        {(lots) =>
+          isAsked || lots.reduce((sum, { gpuCount }) => sum + gpuCount, 0) <= MOST_UNASKED_COUNT ? (
+            <Search lots={lots} />
+          ) : (
+            <Button variant="default" onClick={() => setAsked(true)}>
+              {words.compare}
+            </Button>
+          )
+        }
       </Answered>
-    </>
+    </Section>
   );
 }
 
@@ -42,7 +54,7 @@ function Search({ lots }: { lots: readonly LotDetail[] }) {
     <Answered of={searched}>
       {({ doubled, boardCount, lotCount, uncomparedIds, lacksFormer }) => (
         <>
-          <Stack gap="xs" mb="xl">
+          <Stack gap="xs" mb={doubled.length > 0 ? "xl" : 0}>
             <Notice
               tone={doubled.length > 0 ? "bad" : uncomparedIds.length > 0 || lacksFormer ? "warn" : "good"}
               title={doubled.length > 0 ? words.found(countText(doubled.length, language)) : words.none}
