@@ -79,6 +79,7 @@ export const RELEASE_PATHS = {
     "test/job/hardhat.ts",
     "test/packages/executable.ts",
     "test/packages/installedGuides.ts",
+    "test/packages/integrators.ts",
     "test/packages/libraries.ts",
   ],
   demo: [

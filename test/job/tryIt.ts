@@ -55,6 +55,7 @@ describe('a newcomer who presses "Try it"', function () {
     await step("Subscribe to a facility that raises");
     await page.getByText("Prospectus, sponsor and addresses").click();
     await page.getByTestId("prospectus").getByText("GPUs lose value quickly").waitFor();
+    await page.getByTitle(await contracts().facilities.classTokenImplementation()).waitFor();
     await page.getByRole("textbox", { name: "You subscribe" }).fill("10000");
     await act("Review subscription");
     const senior = contracts().classToken(await contracts().facility(stage.raising).classToken(0));
