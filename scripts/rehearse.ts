@@ -10,6 +10,7 @@ import { centsOf } from "../server/model/dealFigures.ts";
 import { later } from "../server/model/dealTerms.ts";
 import { auditRecord } from "./rehearse/auditing.ts";
 import { countRequests } from "./rehearse/counting.ts";
+import { FAST_HOURS, fastPartText } from "./rehearse/fastBlocks.ts";
 import { BLOCK_GAS, type Fork } from "./rehearse/geth.ts";
 import { COMPRESSED, passHours } from "./rehearse/hours.ts";
 import { MUTABLE_SUBJECTS } from "./rehearse/life/inbox.ts";
@@ -52,7 +53,8 @@ async function rehearse(given: Given, stage: Stage, closing: Closing) {
   const hourCount = given.hours ?? monthHours + FINAL_HOURS;
   const services = await startServices(opened, COMPRESSED, closing);
   const allocatedSecs = counted === undefined ? [] : [counted.allocatedSec];
-  allocatedSecs.push(...(await passHours(opened, services, allocatedSecs.length, hourCount)));
+  const passed = await passHours(opened, services, allocatedSecs.length, hourCount);
+  allocatedSecs.push(...passed.allocatedSecs);
   const monthSec = allocatedSecs.slice(0, monthHours).reduce((sum, sec) => sum + sec, 0n);
   await checkServices(opened, services, hourCount);
   const paid = given.hours === undefined ? await claimMonth(opened, services, monthSec) : undefined;
@@ -63,6 +65,7 @@ async function rehearse(given: Given, stage: Stage, closing: Closing) {
     geth: given.geth,
     hourCount,
     paid,
+    fast: passed.fast,
     refused,
     aDay: counted?.usage,
     durationSec: Math.round(process.uptime()),
@@ -74,6 +77,7 @@ function summaryText({
   geth,
   hourCount,
   paid,
+  fast,
   aDay = {},
   durationSec,
 }: Awaited<ReturnType<typeof rehearse>>): string {
@@ -83,6 +87,8 @@ function summaryText({
     lines.push(
       `rent $${centsOf(BigInt(paid.rentAssets))}, as the readings give; the senior holder claimed $${centsOf(BigInt(paid.claimedAssets))}`,
     );
+  if (fast !== undefined) lines.push(fastPartText(fast));
+  else if (chain === "l2") lines.push(`no fast blocks: they need anvil, and more than ${FAST_HOURS.last} hours`);
   for (const [name, { requests, credits }] of Object.entries(aDay))
     lines.push(`${name.padEnd(8)} ${requests} requests a day, ${credits} of ${FREE_CREDITS.perDay} free credits`);
   return lines.join("\n");
@@ -92,7 +98,11 @@ const given = new Command("npm run rehearse --")
   .description(
     "Deploys to a local chain that looks like a public one, and runs four oracles, the keeper and the API until a month's rent is claimed.",
   )
-  .addOption(new Option("--chain <kind>", "blocks of 12 seconds, or of one").choices(Object.keys(SHAPES)).default("l1"))
+  .addOption(
+    new Option("--chain <kind>", "blocks of 12 seconds; or of one, and for some hours of 0.2")
+      .choices(Object.keys(SHAPES))
+      .default("l1"),
+  )
   .addOption(
     new Option("--geth <fork>", "use a real Geth with this fork's rules; needs Go").choices(Object.keys(BLOCK_GAS)),
   )

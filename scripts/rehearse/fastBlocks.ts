@@ -54,9 +54,9 @@ export async function beginFastPart(
   for (let count = 0; count < STEADY_COUNT; count++) await mine();
   const [firstNumber, firstEpoch] = [network.headNumber(), await telemetry.lastEpoch()];
   network.setPace(BLOCK_MS, UNSEALED_COUNT);
-  let isMining = true;
+  const stop = new AbortController();
   const mining = (async () => {
-    while (isMining) await Promise.all([mine(), sleep(BLOCK_MS, undefined, { signal })]);
+    while (!stop.signal.aborted) await Promise.all([mine(), sleep(BLOCK_MS, undefined, { signal })]);
   })();
   mining.catch(() => undefined); // its error is thrown at the end of the part
 
@@ -71,7 +71,7 @@ export async function beginFastPart(
 
   return async (epoch) => {
     await until(`the report of epoch ${epoch} is sealed`, async () => (await telemetry.lastEpoch()) >= epoch);
-    isMining = false;
+    stop.abort();
     await mining;
     network.setPace(1_000 * network.shape.blockSec, 0);
     const earlyCountOf = (prefix: string) =>
@@ -131,7 +131,7 @@ async function postBond({ cast: { operator }, provider, deployment: { addresses 
 async function watchApi({ network, facility, signal }: Opened, { apiUrl }: Services): Promise<FastPart["api"]> {
   const url = `${apiUrl}/v1/facilities/${facility.address}/next-payment`;
   const lagCounts: number[] = [];
-  for (const lastNumber = network.headNumber() + WATCHED_COUNT; network.headNumber() < lastNumber; ) {
+  for (const lastNumber = network.headNumber() + WATCHED_COUNT; network.headNumber() < lastNumber;) {
     const answer = await timedFetch(url);
     const body = await answer.text();
     if (!answer.ok) throw new Error(`${url} answered ${answer.status}: ${body}`);

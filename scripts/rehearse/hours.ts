@@ -8,6 +8,7 @@ import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import { EPOCH_SEC, epochEndAt } from "../../server/protocol/units.ts";
 import { diceOf } from "../chaos/dice.ts";
 import { readingOf, remember, signed } from "../chaos/fleet.ts";
+import { FAST_HOURS, beginFastPart, type FastPart } from "./fastBlocks.ts";
 import type { Opened } from "./opening.ts";
 import { compressedPlan } from "./provider.ts";
 import type { Timing, Services } from "./services.ts";
@@ -74,16 +75,22 @@ async function restartGeth({ network: { geth }, signal, log }: Opened, waitingRe
   await geth.untilPooled(waitingReport);
 }
 
+/** The keeper finishes its turn before it stops, and needs blocks for that. */
+async function stopKeeper(services: Services, mine: () => Promise<void>): Promise<void> {
+  const stopped = services.stop("keeper").then(() => true);
+  while (!(await Promise.race([stopped, sleep(250, false)]))) await mine();
+}
+
 /**
  * Lets time pass from an hour of the lease until `hourCount` are reported; one more is delivered and waits. Returns the
- * allocated GPU seconds of each hour.
+ * allocated GPU seconds of each hour, and what happened in the fast part. An L2 on anvil has one if the run is long enough.
  */
 export async function passHours(
   opened: Opened,
   services: Services,
   fromHour: number,
   hourCount: number,
-): Promise<bigint[]> {
+): Promise<{ allocatedSecs: bigint[]; fast: FastPart | undefined }> {
   const { network, until, log } = opened;
   const firstEpoch = BigInt(opened.startAt) / EPOCH_SEC;
   const { onSent } = network;
@@ -110,15 +117,21 @@ export async function passHours(
     block.resolve(undefined);
   };
   const allocatedSecs: bigint[] = [];
+  const hasFastPart = network.shape.hasSequencer && network.geth === undefined && hourCount > FAST_HOURS.last;
+  let endFastPart: Awaited<ReturnType<typeof beginFastPart>> | undefined;
+  let fast: FastPart | undefined;
   for (let hour = fromHour; hour <= hourCount; hour++) {
     const epoch = firstEpoch + BigInt(hour);
     await mine(Number(epochEndAt(epoch)));
     await until(`an oracle sends the report of epoch ${epoch - 1n}`, () => sentEpoch >= epoch - 1n, 20);
     allocatedSecs.push(await deliver(opened, services, epoch));
     if (hour === Math.floor(hourCount / 2)) await restartGeth(opened, sentReport);
+    if (hasFastPart && hour === FAST_HOURS.pause) await stopKeeper(services, mine);
+    if (hasFastPart && hour === FAST_HOURS.first) endFastPart = await beginFastPart(opened, services, mine);
+    if (hour === FAST_HOURS.last) fast = await endFastPart?.(sentEpoch);
     if (hour % 24 === 0) log(`${hour} of ${hourCount} hours`);
   }
   network.onSent = onSent;
   await mine();
-  return allocatedSecs;
+  return { allocatedSecs, fast };
 }

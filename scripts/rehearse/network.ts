@@ -24,6 +24,11 @@ export interface Network {
   fund(addresses: readonly string[], wei: bigint): Promise<void>;
   /** The time of the newest block. */
   nowAt(): number;
+  headNumber(): number;
+  /** The newest block that providers show, while they hide newer ones and give their receipts early. */
+  sealedNumber(): number | undefined;
+  /** Changes the usual interval, and how many of the newest blocks are not sealed. Geth needs whole seconds. */
+  setPace(blockMs: number, unsealedCount: number): void;
   /** Makes a block at a time, by default after the usual interval. */
   mine(at?: number): Promise<void>;
   /** Makes as many blocks as the programs look at to learn the interval. The last one is not after `at`. */
@@ -34,7 +39,8 @@ export interface Network {
   onSent: (raw: string) => Promise<void>;
 }
 
-const STEADY_COUNT = 1_001;
+/** The programs learn the interval of blocks from so many. */
+export const STEADY_COUNT = 1_001;
 
 export interface NetworkOptions {
   readonly shape: Shape;
@@ -50,10 +56,14 @@ export async function startNetwork(options: NetworkOptions, genesisAt: number, c
   const node = geth ?? (await startAnvil(options, genesisAt, closing));
   const times = [genesisAt];
   const nowAt = () => times.at(-1)!;
+  const headNumber = () => times.length - 1;
+  let nowMs = 1_000 * genesisAt;
+  let pace = { blockMs: 1_000 * blockSec, unsealedCount: 0, sinceNumber: 0 };
   const queue = openQueue();
   const addBlock = (make: (blockAt: number) => Promise<unknown>, at = 0) =>
     queue.run(async () => {
-      const blockAt = Math.max(at, nowAt() + blockSec);
+      nowMs = Math.max(1_000 * at, nowMs + pace.blockMs);
+      const blockAt = Math.floor(nowMs / 1_000);
       await make(blockAt);
       times.push(blockAt);
     });
@@ -63,6 +73,12 @@ export async function startNetwork(options: NetworkOptions, genesisAt: number, c
     shape,
     geth,
     nowAt,
+    headNumber,
+    sealedNumber: () =>
+      pace.unsealedCount === 0 ? undefined : Math.max(pace.sinceNumber, headNumber() - pace.unsealedCount),
+    setPace(blockMs, unsealedCount) {
+      pace = { blockMs, unsealedCount, sinceNumber: headNumber() };
+    },
     mine,
     fund: (addresses, wei) => addBlock((at) => node.fund(addresses, wei, at)),
     async mineUpTo(at) {

@@ -7,6 +7,7 @@ import { MULTICALL, MULTICALL_ABI } from "../../server/chain/contractCalls.ts";
 import { REQUEST_MS } from "../../server/protocol/timedFetch.ts";
 import { FREE_CREDITS, RANGE_REFUSALS, creditsOf, type RefuseRange, type RpcCall } from "./limits.ts";
 import type { Network } from "./network.ts";
+import { preconfirmed, type Answer } from "./preconfirming.ts";
 
 // An account at a JSON-RPC service, in front of a local chain. It answers for Multicall3, which public chains have.
 
@@ -23,6 +24,8 @@ export interface Provider {
   readonly calls: Pick<RpcCall, "method">[];
   /** How many requests were refused, by the reason. */
   readonly refused: { rate: number; range: number };
+  /** How many receipts were given before their blocks. */
+  readonly earlyCount: number;
   close(): void;
 }
 
@@ -51,20 +54,20 @@ export function compressedPlan(): Plan {
   return { refuseRange: RANGE_REFUSALS["Alchemy, free"], isTooMany: () => ++count % REFUSED_EVERY === 0 };
 }
 
-interface Answer {
-  readonly status?: number;
-  readonly result?: unknown;
-  readonly error?: { readonly data?: string };
-}
-
-type Behind = Pick<Network, "url"> & Partial<Pick<Network, "resolveTag" | "onSent">>;
+type Behind = Pick<Network, "url"> & Partial<Pick<Network, "resolveTag" | "onSent" | "sealedNumber">>;
 
 /** Without a plan, the account has no limits. */
 export async function startProvider(network: Behind, plan?: Plan): Promise<Provider> {
   const calls: Provider["calls"] = [];
   const refused = { rate: 0, range: 0 };
+  const tally = { earlyCount: 0 };
 
-  const answerOf = async (call: RpcCall): Promise<Answer> => {
+  const answerOf = (call: RpcCall): Promise<Answer> => {
+    const sealedNumber = network.sealedNumber?.();
+    return sealedNumber === undefined ? passOn(call) : preconfirmed(call, sealedNumber, tally, passOn);
+  };
+
+  const passOn = async (call: RpcCall): Promise<Answer> => {
     const { method } = call;
     const params = call.params.map((one) => network.resolveTag?.(one) ?? one);
     const [first, block] = params;
@@ -109,6 +112,9 @@ export async function startProvider(network: Behind, plan?: Plan): Promise<Provi
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     calls,
     refused,
+    get earlyCount() {
+      return tally.earlyCount;
+    },
     close() {
       server.close();
       server.closeAllConnections();

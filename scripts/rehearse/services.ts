@@ -2,7 +2,7 @@ import { join } from "node:path";
 
 import type { Closing } from "../../server/base/closing.ts";
 import { freePort } from "../../server/base/freePort.ts";
-import { launch } from "../../world/launch.ts";
+import { launch, type Running } from "../../world/launch.ts";
 import { startProvider, type Plan, type Provider } from "./provider.ts";
 import { API_DATABASE, PROGRAM, type Stage } from "./stage.ts";
 
@@ -11,6 +11,9 @@ export interface Services {
   readonly oracleUrls: readonly string[];
   readonly apiUrl: string;
   readonly accounts: ReadonlyMap<string, Provider>;
+  stop(name: string): Promise<unknown>;
+  /** Starts a stopped program again with further arguments. `settings` replaces those of the timing. */
+  start(name: string, moreArgs: readonly string[], settings?: NodeJS.ProcessEnv): Promise<Running>;
 }
 
 /** The settings that differ between compressed time and real time. */
@@ -38,9 +41,9 @@ export async function startServices(stage: Stage, timing: Timing, closing: Closi
     ...cast.oracles.map((reportKey, index) => ({
       name: `oracle${index}`,
       args: ["oracle"],
+      timingEnv: timing.oracleEnv,
       env: {
         ...placeOf(index),
-        ...timing.oracleEnv,
         RACKBOND_PEER_PORT: String(peerPorts[index]),
         RACKBOND_PEERS: peerPorts.map((port) => `http://127.0.0.1:${port}`).join(","),
         RACKBOND_REPORT_KEY: keyOf(reportKey),
@@ -48,11 +51,17 @@ export async function startServices(stage: Stage, timing: Timing, closing: Closi
         RACKBOND_INGEST_THREADS: "0",
       },
     })),
-    { name: "keeper", args: ["keeper", ...(timing.keeperArgs ?? [])], env: { RACKBOND_GAS_KEY: keyOf(cast.keeper) } },
+    {
+      name: "keeper",
+      args: ["keeper", ...(timing.keeperArgs ?? [])],
+      timingEnv: {},
+      env: { RACKBOND_GAS_KEY: keyOf(cast.keeper) },
+    },
     {
       name: "api",
       args: ["api"],
-      env: { ...placeOf(API_DATABASE), ...timing.apiEnv, RACKBOND_FILES: "oracle0/files" },
+      timingEnv: timing.apiEnv,
+      env: { ...placeOf(API_DATABASE), RACKBOND_FILES: "oracle0/files" },
     },
   ];
   const accounts = new Map<string, Provider>();
@@ -61,13 +70,29 @@ export async function startServices(stage: Stage, timing: Timing, closing: Closi
     closing.add(() => account.close());
     accounts.set(name, account);
   }
-  const started = programs.map(({ name, args, env }) => {
-    const variables = { ...stage.env, ...env, RACKBOND_DATA: name, RACKBOND_RPC_URL: accounts.get(name)!.url };
+  const started = new Map<string, Running>();
+  const start: Services["start"] = async (name, moreArgs, settings) => {
+    const { args, timingEnv, env } = programs.find((one) => one.name === name)!;
+    const variables = {
+      ...stage.env,
+      ...(settings ?? timingEnv),
+      ...env,
+      RACKBOND_DATA: name,
+      RACKBOND_RPC_URL: accounts.get(name)!.url,
+    };
     const logFile = join(folder, `${name}.log`);
-    return launch([process.execPath, PROGRAM, ...args], { folder, variables, logFile, stopMs: STOP_MS });
-  });
-  closing.add(() => Promise.all(started.map(({ stop }) => stop())));
-  await Promise.all(started.map(({ ready }) => ready()));
+    const running = launch([process.execPath, PROGRAM, ...args, ...moreArgs], {
+      folder,
+      variables,
+      logFile,
+      stopMs: STOP_MS,
+    });
+    started.set(name, running);
+    await running.ready();
+    return running;
+  };
+  closing.add(() => Promise.all([...started.values()].map(({ stop }) => stop())));
+  await Promise.all(programs.map(({ name }) => start(name, [])));
   await stage.run(cast.operator, "operator publish", { lot: 1, oracles: oracleUrls.join(","), "allow-private": true });
-  return { oracleUrls, apiUrl: urls[API_DATABASE]!, accounts };
+  return { oracleUrls, apiUrl: urls[API_DATABASE]!, accounts, start, stop: (name) => started.get(name)!.stop() };
 }
