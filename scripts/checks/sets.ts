@@ -102,6 +102,7 @@ export const RELEASE_PATHS = {
     "test/job/rehearse.ts",
     "test/job/replicas.ts",
     "test/server/api/fuzz.ts",
+    "test/server/chain/blockTimes.ts",
     "test/server/cli/deployAmsterdam.ts",
     "test/server/cli/oracle.ts",
   ],
