@@ -188,7 +188,7 @@ describe("the stored events, compared with the contracts", () => {
         return (await stage.provider.send(method, params)) as unknown;
       },
     };
-    const follower = followerAt(provider as FollowOptions["provider"]);
+    const follower = followerAt(provider);
     await follower.turn(12_000);
     expect(follower.isCompleteAt((FIRST_EPOCH + 1n) * 3600n)).to.equal(true);
   });
