@@ -13,6 +13,7 @@ import { HOUR_SEC } from "../../server/protocol/seconds.ts";
 import type { Facility, LotMeterRecord } from "../../server/schemas/api.ts";
 import { startJob, type Job } from "../../world/job.ts";
 import { launch } from "../../world/launch.ts";
+import { until } from "../../world/until.ts";
 import { blocks } from "../docs/markdown.ts";
 import { sampleSources } from "../server/api/sample.ts";
 import { testConfig } from "../server/testConfig.ts";
@@ -176,6 +177,11 @@ describe("the page for integrators, followed on the demo", function () {
   });
 
   it("indexes every class token, the payment date, and the claims of class tokens only", async () => {
+    const { items } = await ask<{ items: Facility[] }>("/v1/facilities");
+    const all = items.flatMap(({ classes }) => classes.map(({ token }) => token));
+    const ofTokens = all.map((one) => job.program.contracts.classToken(one));
+    const events = await Promise.all(ofTokens.map((token) => token.queryFilter(token.filters.Claimed())));
+    const claimCount = events.flat().length;
     save(true);
     await run(blockWith("npm install ponder"));
     const PORT = String(await freePort());
@@ -184,17 +190,21 @@ describe("the page for integrators, followed on the demo", function () {
     await indexer.ready(async () => (await fetch(`http://127.0.0.1:${PORT}/ready`)).ok);
     const body = JSON.stringify({ query: blockWith("claims", "graphql") });
     const headers = { "content-type": "application/json" };
-    const answer = await fetch(`http://127.0.0.1:${PORT}/graphql`, { method: "POST", headers, body });
-    const { tokens, payments, claims } = ((await answer.json()) as { data: Indexed }).data;
+    // It is ready before it has the newest blocks, which hold the two claims of this test.
+    const { tokens, payments, claims } = await until(
+      async () => {
+        const answer = await fetch(`http://127.0.0.1:${PORT}/graphql`, { method: "POST", headers, body });
+        const { data } = (await answer.json()) as { data: Indexed };
+        return data.claims.items.length >= claimCount && data;
+      },
+      () => `${claimCount} claims in the indexer:\n${indexer.transcript().slice(-2000)}`,
+      { limitMs: 120_000, everyMs: 1_000 },
+    );
     await indexer.stop();
 
-    const { items } = await ask<{ items: Facility[] }>("/v1/facilities");
-    const all = items.flatMap(({ classes }) => classes.map(({ token }) => token));
     expect(tokens.items.map(({ address }) => address)).to.have.members(all.map((one) => one.toLowerCase()));
     expect(payments.items).to.have.length(items.reduce((sum, { paymentCount }) => sum + paymentCount, 0));
-    const ofTokens = all.map((one) => job.program.contracts.classToken(one));
-    const events = await Promise.all(ofTokens.map((token) => token.queryFilter(token.filters.Claimed())));
-    expect(claims.items).to.have.length(events.flat().length);
+    expect(claims.items).to.have.length(claimCount);
     const own = { holder: new Wallet(key).address.toLowerCase(), assets: String(parseUnits(claimed, 6)) };
     expect(claims.items).to.deep.include(own);
     await run(`${TSC} --module preserve --target es2022 ponder*.ts src/*.ts src/api/*.ts`);
