@@ -104,7 +104,13 @@ export function maintenanceGpuSec(
   return gpuSec;
 }
 
-function rentOf(terms: InvoicedTerms, period: InvoicePeriod, allocatedGpuSec: bigint): bigint {
+type RentTerms = Pick<
+  InvoicedTerms,
+  "pricing" | "baseRentAssets" | "gpuHourRateAssets" | "dollarAssets" | "index" | "exit"
+>;
+
+/** A period's rent before credits and bonuses. */
+export function rentOf(terms: RentTerms, period: InvoicePeriod, allocatedGpuSec: bigint): bigint {
   if (terms.pricing === "TakeOrPay") {
     const base = renewed(terms, period, terms.baseRentAssets);
     return (base * (period.endAt - period.fromAt)) / (period.untilAt - period.fromAt);
@@ -117,13 +123,13 @@ function hourlyRate(terms: InvoicedTerms, period: InvoicePeriod): bigint {
   return renewed(terms, period, rate);
 }
 
-function indexRate({ index, dollarAssets }: InvoicedTerms, indexWad: bigint | undefined): bigint {
+function indexRate({ index, dollarAssets }: RentTerms, indexWad: bigint | undefined): bigint {
   if (indexWad === undefined) return index.floorAssets;
   const rate = (indexWad * dollarAssets * index.participationBps) / (WAD * BPS);
   return min(index.capAssets, max(index.floorAssets, rate));
 }
 
-function renewed({ exit }: InvoicedTerms, { isRenewed }: InvoicePeriod, assets: bigint): bigint {
+function renewed({ exit }: RentTerms, { isRenewed }: InvoicePeriod, assets: bigint): bigint {
   return isRenewed ? (assets * exit.renewalRentBps) / BPS : assets;
 }
 

@@ -35,6 +35,7 @@ import { tradingSources, type ChainOptions } from "./marketSources.ts";
 import { answerOrNull } from "./markets/markets.ts";
 import { openVaultPrices } from "./markets/vaultPrices.ts";
 import { moneySources } from "./moneySources.ts";
+import { fleetSources } from "./operator/fleet.ts";
 import { operatorSources } from "./operator/operatorSources.ts";
 import { credentialSources } from "./papers/credentials.ts";
 import { applicationSources } from "./papers/applications.ts";
@@ -51,6 +52,7 @@ import {
   type LotFilter,
   type MeterRange,
 } from "./registry/lots.ts";
+import { openIdentityIndex } from "./registry/identityIndex.ts";
 import { profilesAfter } from "./registry/profiles.ts";
 import { lastHourReader } from "./telemetry/lastHour.ts";
 import { gapReader } from "./telemetry/metricGaps.ts";
@@ -148,6 +150,7 @@ export function readModel(options: ReadModelOptions) {
   };
 
   const gapsUpTo = gapReader(view, options.files);
+  const index = openIdentityIndex(options.files);
   const modulesIn = moduleReader(deployment, options.provider);
   const platform = platformSources({ ...options, view });
   const { takesSignature } = platform;
@@ -156,8 +159,9 @@ export function readModel(options: ReadModelOptions) {
     ...moneySources({ view, deployment, tokens, pastPrices, vaultPrices, contractsAfter, gapsUpTo }),
     ...platform,
     ...tradingSources(options),
-    ...factSources({ ...options, takesSignature }),
+    ...factSources({ ...options, takesSignature, index }),
     ...operatorSources({ ...options, gapsUpTo }),
+    ...fleetSources({ view, registry: options.registry, index, gapsUpTo, withSealedHosts }),
     ...credentialSources(options),
     ...applicationSources(options),
     ...prospectusSources({ ...options, takesSignature }),

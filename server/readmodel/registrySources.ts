@@ -10,7 +10,7 @@ import type { ChainOptions } from "./marketSources.ts";
 import { contractsAfter } from "../chain/contractsAt.ts";
 import type { Registry } from "../chain/registry.ts";
 import type { Files } from "../store/files.ts";
-import { openIdentityIndex } from "./registry/identityIndex.ts";
+import type { IdentityIndex } from "./registry/identityIndex.ts";
 import { openNameIndex } from "./registry/nameIndex.ts";
 import { accessNow, kindsOf, operationsBefore, rolesNow, type AccessFilter } from "./access/access.ts";
 import { openDeployedCode } from "./access/deployedCode.ts";
@@ -37,17 +37,17 @@ import { sharedHead, viewsOf } from "./views.ts";
 export interface FactsOptions extends ChainOptions {
   readonly files: Pick<Files, "has" | "open" | "stampOf">;
   readonly registry: Registry;
+  readonly index: IdentityIndex;
   readonly takesSignature: PlatformSources["takesSignature"];
 }
 
 /** The queries on registry, bonds, access, statements and lease drafts. */
 export function factSources(options: FactsOptions) {
-  const { store, provider, deployment, registry } = options;
+  const { store, provider, deployment, registry, index } = options;
   const view = viewsOf(store);
   const newest = sharedHead(store.db);
   const recent = openRecent(newest);
   const alertsNow = alertsReader();
-  const index = openIdentityIndex(options.files);
   const names = openNameIndex(options.files);
   const codeOf = openDeployedCode(provider, deployment.addresses);
   const deployedCode = async () => codeOf((await view((now) => kindsOf(now, deployment))).keys());

@@ -30,7 +30,12 @@ const LotUseSchema = Type.Object(
 );
 
 export const LastHourQuerySchema = Type.Object(
-  { facility: Type.Optional(Address), operator: Type.Optional(Address), pageIndex: Type.Optional(U64) },
+  {
+    facility: Type.Optional(Address),
+    operator: Type.Optional(Address),
+    isRunning: Type.Optional(Type.String({ pattern: "^true$", description: "only lots that the report names" })),
+    pageIndex: Type.Optional(U64),
+  },
   strict,
 );
 
@@ -50,6 +55,19 @@ export const LastHourSchema = Type.Object(
     trendBps: Type.Array(orNull(Bps), {
       description: "allocated time over all time of these GPUs, for 48 hours up to the report; null without a reading",
     }),
+    idle: orNull(
+      Type.Object(
+        {
+          gpuCount: Count,
+          facilityEnergyWh: Type.String({ ...U64, description: "their part of their lots' site energy" }),
+          openEnergyWh: Type.String({ ...U64, description: "the site energy of all lots that are not wholly sealed" }),
+        },
+        {
+          ...strict,
+          description: "GPUs measured as neither allocated nor active; null if the readings were not examined",
+        },
+      ),
+    ),
     lotCount: Count,
     pageCount: Count,
     lots: Type.Array(LotUseSchema, { description: "24 a page; those with a doubt or a silent GPU first, then by id" }),

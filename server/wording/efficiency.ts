@@ -10,14 +10,14 @@ const NOTES = {
       `covers ${count} of ${counted(all, "lot")}; the others show no activity or no energy`,
     noEnergy: (count: number) => `too high: no energy from ${counted(count, "GPU")}`,
     noActivity: (count: number) => `too low: no activity metric on ${counted(count, "GPU")}`,
-    sealed: (count: number) => `gaps in energy cannot be seen on ${counted(count, "sealed GPU")}`,
+    sealed: (count: number) => `energy unchecked on ${counted(count, "sealed GPU")}`,
     joint: "; ",
   },
   ja: {
     lots: (count: number, all: number) => `${all}ロット中${count}ロットが対象（他は演算稼働または電力量の記録なし）`,
     noEnergy: (count: number) => `${count}基の電力量が未計測のため過大`,
     noActivity: (count: number) => `${count}基の演算稼働が未計測のため過小`,
-    sealed: (count: number) => `非公開の${count}基は電力量の欠測を確認できません`,
+    sealed: (count: number) => `非公開の${count}基は電力量の欠測が未確認`,
     joint: "、",
   },
 };

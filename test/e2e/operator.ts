@@ -18,6 +18,7 @@ const SHOWN_MS = scaledMs(120_000);
 const SENT_MS = scaledMs(120_000);
 const DAY_MS = 86_400_000;
 const UNITS = 10n ** 6n;
+const CHANGES = "Replace a GPU, correct or retire a lot";
 const NEW_BOARD = "GPU-5F2C9A10-77AA-4C1E-9D3B-1B0F6E2D4A01";
 
 describe("an operator", function () {
@@ -31,7 +32,7 @@ describe("an operator", function () {
   const contracts = () => stage.job.program.contracts;
   const dialog = () => page.getByRole("dialog");
   const button = (name: string, within: Page | Locator = page) => within.getByRole("button", { name, exact: true });
-  const tab = (name: string) => page.getByRole("tab", { name }).click();
+  const step = (title: string) => page.locator(`tr[data-lot="${lotId}"] td[data-title="${title}"]`);
   const balance = () => contracts().classToken(stage.job.world.deployment.addresses.asset).balanceOf(visitor.account);
 
   before(async () => {
@@ -118,8 +119,8 @@ describe("an operator", function () {
 
   it("corrects the cost before it counts, and posts the bond", async () => {
     await open("/operator");
-    await page.getByText("registered, not attested, 0 of 8 reporting").waitFor();
-    await tab("Changes");
+    await step("Attested").getByText("Auditor's turn").waitFor();
+    await unfold(page, CHANGES);
     await page.getByLabel("Right cost of the lot").fill("240,000");
     await button("Correct the lot").click();
     await dialog().getByText("240,000.00").first().waitFor();
@@ -132,7 +133,7 @@ describe("an operator", function () {
     expect([await registry.isRetired(wrongId), right.costAssets]).to.deep.equal([true, 240_000n * UNITS]);
     expect(right.identityRoot).to.equal(wrong.identityRoot);
     await open("/operator");
-    await tab("Deposits");
+    await unfold(page, "Hosts, sites and deposits");
     await button("Add what is missing").click();
     await confirmAll(page);
   });
@@ -233,22 +234,26 @@ describe("an operator", function () {
   it("sees the first telemetry within the hour, beside that of other lots; a day later it is final", async () => {
     await stage.passHours(2);
     await open("/operator");
-    await page.getByText("registered, attested (class 2), 8 of 8 reporting, leased").waitFor();
+    await step("Attested").getByText("Level 2 of 4").waitFor();
+    await step("Reporting").getByText("8 of 8").waitFor();
+    await step("Financed").getByText("Your turn").waitFor();
+    await button(`Lot ${lotId}: show its hours`).click();
     const telemetry = page.getByTestId("telemetry");
     await telemetry.getByText("In the challenge window").waitFor();
     expect(await telemetry.getByTestId("newest-final").innerText()).to.equal("—");
     await page.locator("#gpus").getByText("8 of 8").first().waitFor();
-    await tab("Comparison");
+    await unfold(page, "Comparison with other lots of the same model");
     await page.getByTestId("comparison").getByText("this lot", { exact: true }).waitFor();
     expect(await page.getByTestId("comparison").locator("tbody tr").count()).to.be.above(1);
     await stage.passChallenge();
     await open("/operator");
+    await unfold(page, "Use and power, hour by hour");
     await page.getByTestId("newest-final").filter({ hasText: "UTC" }).waitFor();
   });
 
   it("replaces one board with one row, also if the connection is lost between its two steps", async () => {
     const [old = ""] = rows[2]!.split(",");
-    await tab("Changes");
+    await unfold(page, CHANGES);
     await page.getByLabel("Old GPU (UUID or serial)").fill(old);
     await page.getByLabel("UUID of the new GPU").fill(NEW_BOARD);
     await button("Replace the GPU").click();

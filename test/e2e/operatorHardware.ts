@@ -14,7 +14,7 @@ import { GPU_MODELS, gpuModel } from "../../world/catalogue.ts";
 import { generateHost } from "../../world/exporter.ts";
 import { HOUR_SEC } from "../../server/protocol/seconds.ts";
 import { startStage, type Newcomer, type Stage } from "./stage.ts";
-import { confirmAll, confirmClosing, settled } from "./visiting.ts";
+import { confirmAll, confirmClosing, settled, unfold } from "./visiting.ts";
 
 // A host that the demo knows nothing of, from a fresh browser to its first reading. The agent is a process of its own,
 // and gets only what the portal shows.
@@ -110,22 +110,15 @@ describe("an operator with hardware of its own", function () {
     await state("reading", "later");
   });
 
-  it("reads in the fleet's summary what its rows say", async () => {
+  it("sees no alarm in the fleet while the lot waits, and finds its way back", async () => {
     await page.goto("/operator");
-    for (const [name, row] of Object.entries({ Deposits: "too small", Hosts: "not reported yet" })) {
-      await page.getByRole("tab", { name }).click();
-      await page.getByText(row, { exact: true }).waitFor();
-    }
-    const alerts = page.getByTestId("alerts");
-    for (const line of [
-      "No auditor has attested",
-      "The performance deposit is too small",
-      "Not all hosts are reporting",
-    ])
-      await alerts.getByText(line).waitFor();
-    await page.locator("#gpus").getByText("0 of 4").first().waitFor();
-    expect(await page.locator("main").innerText()).not.to.contain("Nothing needs attention");
-    await alerts.getByRole("link").first().click();
+    await page.getByText("4 wait for an auditor").waitFor();
+    await unfold(page, "Hosts, sites and deposits");
+    for (const row of ["too small", "not reported yet"]) await page.getByText(row, { exact: true }).waitFor();
+    expect(await page.locator("main").innerText())
+      .to.contain("No lot has reported an hour yet")
+      .and.not.match(/Needs attention|0 of 4|running GPUs report/);
+    await page.getByRole("link", { name: "See the set-up" }).click();
   });
 
   it("posts the bond, and sees the first reading of its agent arrive", async () => {
@@ -168,7 +161,8 @@ describe("an operator with hardware of its own", function () {
     await stage.job.program.follow();
     await page.goto("/operator");
     await settled(page);
-    for (const text of ["4 of 4 reporting", "Nothing needs attention"]) await page.getByText(text).waitFor();
+    await page.getByText("All 4 running GPUs report").waitFor();
+    await page.getByRole("link", { name: "Lease it out", exact: true }).waitFor();
     await page.locator("#gpus").getByText("4 of 4").first().waitFor();
     expect(visitor.complaints).to.deep.equal([]);
   });

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import type { Facility } from "../../server/schemas/api.ts";
 import type { OrderRecord } from "../../server/schemas/exchange.ts";
-import { featuredOf, isInTrouble, offerListOf, shortModelOf } from "../../web/pages/home/offerList.ts";
+import { featuredOf, isInTrouble, offerListOf, shortModelOf, shownRowsOf } from "../../web/pages/home/offerList.ts";
 
 const NOW_AT = 1000;
 const SOUND = {
@@ -40,6 +40,13 @@ describe("the first page's offers", () => {
     const all = [unprotected, facility("A"), facility("B", { gpuCount: "64" }, [{}, {}, {}])];
     const asks = ["U0", "A0", "A1", "B0", "B1"].map((token) => ask(token));
     expect(listed(all, asks)).to.deep.equal(["B0 A0 B1 A1 U0 B2 U1", ""]);
+  });
+
+  it("leave out a loan of which nothing is on offer, unless nothing else is", () => {
+    const shown = (asks: OrderRecord[]) =>
+      shownRowsOf(offerListOf([facility("A"), facility("L")], asks, NOW_AT).rows).map(({ of }) => of.token);
+    expect(shown([ask("A0")])).to.deep.equal(["A0", "A1"]);
+    expect(shown([])).to.have.length(4);
   });
 
   it("count no order for a named buyer or in another currency", () => {

@@ -3,7 +3,6 @@ import { concat } from "ethers";
 import { nodeKeyOf } from "../../world/cast.ts";
 import { madeUpUuid } from "../../world/exporter.ts";
 import { readListFile, readListFiles } from "../../web/pages/operator/register/readList.ts";
-import { openSteps } from "../../web/pages/operator/way/attention.ts";
 import { stepsOfLot } from "../../web/pages/operator/way/steps.ts";
 
 const file = (name: string, lines: string[], encoding: BufferEncoding = "utf8") => ({
@@ -64,28 +63,5 @@ describe("portal: an operator's way", () => {
       (lienHolder) => stepsOfLot({ evidenceClass: 2, lienHolder }, { isMet: false }, []).bond,
     );
     expect(states).to.deep.equal(["optional", "open"]);
-  });
-
-  it("needs attention for each row that is not in order, unless an alert names that row", () => {
-    const ids = ["1", "2", "3"];
-    const fleet = {
-      lots: ids.map((lotId) => ({
-        lotId,
-        evidenceClass: lotId === "1" ? 1 : 0,
-        isRetired: lotId === "3",
-        isFrozen: false,
-      })),
-      bonds: ids.map((lotId) => ({ lotId, isMet: lotId === "3" })),
-      nodes: ids.map((lotId) => ({ lotId, nodeId: `1${lotId}`, isSilent: lotId !== "3" })),
-    };
-    const alerts = [
-      { kind: "BondShort", lotId: "1", nodeId: null },
-      { kind: "MissingNode", lotId: "1", nodeId: "11" },
-    ] as const;
-    expect(openSteps(fleet, alerts).map(({ kind, lotId }) => `${kind} ${lotId}`)).to.deep.equal([
-      "NotAttested 2",
-      "BondShort 2",
-      "SilentNodes 2",
-    ]);
   });
 });

@@ -60,6 +60,7 @@ import type {
   PaymentSchema,
   ReleasePricesSchema,
 } from "../../server/schemas/facilities.ts";
+import type { FleetLotSchema, FleetSchema } from "../../server/schemas/fleet.ts";
 import type { HistoryEventSchema, ReserveSchema } from "../../server/schemas/history.ts";
 import type { NumberedInvoiceSchema } from "../../server/schemas/invoices.ts";
 import type { LastHourSchema } from "../../server/schemas/lastHour.ts";
@@ -206,6 +207,8 @@ export interface Answers {
   "/v1/facilities/:address/values": Page<Static<typeof AppraisalSchema>>;
   "/v1/fills": Page<Static<typeof FillSchema>>;
   "/v1/findings/:findingsHash": Static<typeof FindingsSchema>;
+  "/v1/fleet": Static<typeof FleetSchema>;
+  "/v1/fleet/lots": Page<Static<typeof FleetLotSchema>>;
   "/v1/gate": Static<typeof GateSchema>;
   "/v1/hosts": Static<typeof HostsSchema>;
   "/v1/indexes/:model/history": Page<Static<typeof IndexDaySchema>>;

@@ -1,8 +1,8 @@
-import { Badge } from "@mantine/core";
-import { useEffect, useState } from "react";
+import { Badge, SegmentedControl } from "@mantine/core";
+import { useEffect, useState, type ComponentType } from "react";
 import { Link } from "wouter";
 import type { LastHour } from "../../server/schemas/lastHour.ts";
-import { useAnswer } from "../api/api.tsx";
+import { useAnswer, type Answer } from "../api/api.tsx";
 import { useFreshness } from "../api/freshness.tsx";
 import { Figure, Figures } from "../components/Figure.tsx";
 import { Glyph } from "../components/Glyph.tsx";
@@ -27,21 +27,28 @@ interface GpuMapProps {
   /** Without card and panel, for a `.deep` background. `name` says whose GPUs they are. */
   isCompact?: boolean;
   name?: string | undefined;
+  /** The fleet's own foot. With it, the map is wide, opens on efficiency and has only lots that run. */
+  Totals?: ComponentType<LastHour>;
 }
 
 /** The GPUs of a facility, an operator or all lots in the newest report. */
-export function GpuMap({ facility, operator, isCompact = false, name }: GpuMapProps) {
+export function GpuMap({ facility, operator, isCompact = false, name, Totals }: GpuMapProps) {
   const words = useWords(gpuWords);
   const { language } = useLanguage();
   const textsOf = useTexts();
-  const query = { facility, operator };
+  const isWide = Totals !== undefined;
+  const [isEfficiency, setEfficiency] = useState(isWide);
+  // GPUs that are not delivered or attested yet count in no total, unless a facility holds them.
+  const running = { facility, operator, isRunning: facility === undefined ? "true" : undefined };
+  const query = isWide ? running : { facility, operator };
   const answer = useAnswer("/v1/last-hour", { query });
-  const { nowAt, isDemo } = useClock();
-  const isLost = useFreshness().contact === "lost" || answer.isStale;
+  const counted = useAnswer("/v1/last-hour", { query: running });
+  const isDemo = useAnswer("/v1/chain").data?.hasDemo === true;
+  const isOld = useIsOld(answer);
   const hour = answer.data;
-  if (hour === undefined || hour.report === null || hour.lotCount === 0) {
+  if (hour === undefined || counted.data === undefined || hour.report === null || hour.lotCount === 0) {
     const state = (
-      <Answered of={answer} loading={<Loading lineCount={8} />}>
+      <Answered of={counted.data === undefined ? counted : answer} loading={<Loading lineCount={8} />}>
         {({ lotCount }) => <Empty title={lotCount === 0 ? words.noLots : words.noReport}>{words.emptyHint}</Empty>}
       </Answered>
     );
@@ -54,9 +61,9 @@ export function GpuMap({ facility, operator, isCompact = false, name }: GpuMapPr
     );
   }
 
-  const { report, total } = hour;
+  const { report } = hour;
+  const { total, trendBps } = counted.data;
   const startAt = Number(report.epoch) * HOUR_SEC;
-  const isOld = isLost || isOverdue(report.epoch, hour.chainTimeAt, nowAt);
   const isStale = isOld || report.state === "Halted";
   const when = isStale ? (
     <span className="warn" role="status">
@@ -71,8 +78,21 @@ export function GpuMap({ facility, operator, isCompact = false, name }: GpuMapPr
   );
   const texts = textsOf(measuresOf(total), total);
   const isSmall =
-    hour.lotCount <= MOST_LOT_COUNT && total.gpuCount <= (isCompact ? MOST_COMPACT_GPU_COUNT : MOST_GPU_COUNT);
-  const racks = <Racks key={facility ?? operator} {...{ query, hour, report, isSmall, isCompact }} />;
+    hour.lotCount <= MOST_LOT_COUNT && hour.total.gpuCount <= (isCompact ? MOST_COMPACT_GPU_COUNT : MOST_GPU_COUNT);
+  const heights = !isCompact && (
+    <SegmentedControl
+      size={isWide ? "sm" : "xs"}
+      aria-label={words.height}
+      data={[words.useSwitch, words.efficiency]}
+      value={isEfficiency ? words.efficiency : words.useSwitch}
+      onChange={(value) => setEfficiency(value === words.efficiency)}
+    />
+  );
+  const racks = (
+    <Racks key={facility ?? operator} {...{ query, hour, report, isSmall, isCompact, isEfficiency }}>
+      {!isWide && heights}
+    </Racks>
+  );
   const className = isStale ? "gpu-map gpu-stale" : "gpu-map";
   if (isCompact)
     return (
@@ -100,33 +120,42 @@ export function GpuMap({ facility, operator, isCompact = false, name }: GpuMapPr
             <Glyph name="arrow" />
           </Link>
         </div>
-        {isSmall ? racks : <Trend of={hour.trendBps} />}
+        {isSmall ? racks : <Trend of={trendBps} />}
       </div>
     );
   return (
     <Section
       id="gpus"
-      className={`deep ${className}`}
+      className={`deep ${className} ${isWide ? "gpu-wide" : ""}`}
       title={isStale ? words.plainTitle : words.title}
       lead={
         <>
           {when}
-          {isSmall ? words.lead : words.lotsLead}
+          {isEfficiency ? words.efficiencyLead : isSmall ? words.lead : words.lotsLead}
         </>
       }
-      actions={isDemo && <Badge>{words.sample}</Badge>}
+      actions={
+        <>
+          {isDemo && <Badge>{words.sample}</Badge>}
+          {isWide && heights}
+        </>
+      }
       footer={
-        <div className="gpu-totals">
-          <Figures>
-            <Figure label={words.reported} tone={total.reportingCount < total.gpuCount ? "bad" : undefined}>
-              {texts.reported}
-            </Figure>
-            <Figure label={words.use}>{texts.use}</Figure>
-            <Figure label={words.activity}>{texts.activity}</Figure>
-            <EfficiencyFigure of={total} />
-          </Figures>
-          <Trend of={hour.trendBps} />
-        </div>
+        isWide ? (
+          <Totals {...hour} />
+        ) : (
+          <div className="gpu-totals">
+            <Figures>
+              <Figure label={words.reported} tone={total.reportingCount < total.gpuCount ? "bad" : undefined}>
+                {texts.reported}
+              </Figure>
+              <Figure label={words.use}>{texts.use}</Figure>
+              <Figure label={words.activity}>{texts.activity}</Figure>
+              <EfficiencyFigure of={total} />
+            </Figures>
+            <Trend of={trendBps} />
+          </div>
+        )
       }
     >
       {racks}
@@ -134,8 +163,9 @@ export function GpuMap({ facility, operator, isCompact = false, name }: GpuMapPr
   );
 }
 
-/** The present by the browser's clock, or by a demo's own, which may be months away. 0 while that is not known. */
-function useClock() {
+/** Whether the newest hour is out of date: by the browser's clock or a demo's own, or for lack of a connection. */
+export function useIsOld({ data, isStale }: Answer<LastHour>): boolean {
+  const isLost = useFreshness().contact === "lost" || isStale;
   const [wallMs, setWallMs] = useState(Date.now);
   useEffect(() => {
     const timer = setInterval(() => setWallMs(Date.now()), 60_000);
@@ -143,8 +173,8 @@ function useClock() {
   }, []);
   const chain = useAnswer("/v1/chain");
   const demo = useDemo();
-  const isDemo = chain.data?.hasDemo === true;
-  return { isDemo, nowAt: isDemo || chain.isLoading ? Number(demo?.time.nowAt ?? 0) : wallMs / 1000 };
+  const nowAt = chain.data?.hasDemo === true || chain.isLoading ? Number(demo?.time.nowAt ?? 0) : wallMs / 1000;
+  return isLost || (!!data?.report && isOverdue(data.report.epoch, data.chainTimeAt, nowAt));
 }
 
 /** Use by the hour, from 0 to 100%. An hour without a reading is a gap. */

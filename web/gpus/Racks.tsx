@@ -1,6 +1,6 @@
-import { Button, SegmentedControl } from "@mantine/core";
+import { Button } from "@mantine/core";
 import { useQueries } from "@tanstack/react-query";
-import { useRef, useState, type CSSProperties, type KeyboardEvent, type MouseEvent } from "react";
+import { useRef, useState, type CSSProperties, type KeyboardEvent, type MouseEvent, type ReactNode } from "react";
 import { flushSync } from "react-dom";
 import { Link } from "wouter";
 import type { LastHour } from "../../server/schemas/lastHour.ts";
@@ -42,12 +42,16 @@ interface RacksProps {
   /** Each GPU has a cell. Otherwise each lot has one, and a small lot opens into its GPUs. */
   isSmall: boolean;
   isCompact: boolean;
+  /** The height of a cell is its efficiency. */
+  isEfficiency: boolean;
+  /** Stands beside the legend. */
+  children: ReactNode;
 }
 
 const keyOf = ({ lot, index }: Cell) => `${lot.lotId} ${index ?? ""}`;
 
 /** The cells, with their legend and the reading of the chosen one. */
-export function Racks({ query, hour, report: firstReport, isSmall, isCompact }: RacksProps) {
+export function Racks({ query, hour, report: firstReport, isSmall, isCompact, isEfficiency, children }: RacksProps) {
   const words = useWords(gpuWords);
   const textsOf = useTexts();
   const root = useRef<HTMLDivElement>(null);
@@ -55,7 +59,6 @@ export function Racks({ query, hour, report: firstReport, isSmall, isCompact }: 
   const [askedIndex, setPageIndex] = useState(0);
   const [openId, setOpenId] = useState<string>();
   const [chosenKey, choose] = useState<string>();
-  const [isEfficiency, setEfficiency] = useState(false);
   const pageIndex = Math.min(askedIndex, hour.pageCount - 1);
   const page = useAnswer("/v1/last-hour", { query: { ...query, pageIndex: pageIndex || undefined } });
   const report = page.data?.report ?? firstReport;
@@ -96,6 +99,8 @@ export function Racks({ query, hour, report: firstReport, isSmall, isCompact }: 
     ...(doubts.size === 1 && { doubted: [...doubts].join() }),
     used: usedText,
     ...(isByLot && { absent: words.someAbsent, idle: words.noUse }),
+    // The first page has room only for a word.
+    ...(isCompact && { idle: words.idle, sealed: words.private }),
   };
 
   const open = (lotId: string | undefined) => {
@@ -162,14 +167,23 @@ export function Racks({ query, hour, report: firstReport, isSmall, isCompact }: 
     const first = racks[at]![0]![0]!;
     const isWhole = leaves[at]!.data?.length === lot.gpuCount;
     return (
-      <div key={lot.lotId}>
+      <div key={lot.lotId} style={{ "--hosts": Math.min(3, racks[at]!.length) } as CSSProperties}>
         <small className="spread">
           <span>
             <b>{words.lot(lot.lotId)}</b> · {words.gpus(lot.gpuCount)}
-            {lot.isSealed ? words.sealedLot : isWhole && words.inHosts(racks[at]!.length)}
+            {isEfficiency ? (
+              <>
+                {words.lotEfficiency}
+                <b>{texts.perMWh}</b>
+              </>
+            ) : lot.isSealed ? (
+              words.sealedLot
+            ) : (
+              isWhole && words.inHosts(racks[at]!.length)
+            )}
             {lot.doubt !== null && <span className="warn"> · {words.doubts[lot.doubt]}</span>}
           </span>
-          {lot.reportingCount === 0 ? words.kinds.absent : words.inUse(texts.use)}
+          {lot.reportingCount === 0 ? words.kinds.absent : !isEfficiency && words.inUse(texts.use)}
         </small>
         {first.index === undefined ? drawn(first) : hostsOf(racks[at]!)}
       </div>
@@ -232,17 +246,11 @@ export function Racks({ query, hour, report: firstReport, isSmall, isCompact }: 
             ),
           )}
         </ul>
-        {!isCompact && (
-          <SegmentedControl
-            size="xs"
-            aria-label={words.height}
-            data={[words.useSwitch, words.efficiency]}
-            value={isEfficiency ? words.efficiency : words.useSwitch}
-            onChange={(value) => setEfficiency(value === words.efficiency)}
-          />
-        )}
+        {children}
       </div>
-      {!isCompact && chosen !== undefined && <Reading cell={chosen} report={report} onOpen={openerOf(chosen)} />}
+      {!isCompact && chosen !== undefined && (
+        <Reading cell={chosen} {...{ report, isEfficiency }} onOpen={openerOf(chosen)} />
+      )}
     </div>
   );
 }

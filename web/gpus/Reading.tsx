@@ -30,23 +30,35 @@ export function useTexts() {
 interface ReadingProps {
   cell: Cell;
   report: NonNullable<LastHour["report"]>;
+  /** A GPU's figures are then the two sides of its efficiency. */
+  isEfficiency: boolean;
   /** Shows the GPUs of the cell's lot. */
   onOpen: (() => void) | undefined;
 }
 
 /** The figures of one cell. Nothing is verified here, so it never says "proven". */
-export function Reading({ cell, report, onOpen }: ReadingProps) {
+export function Reading({ cell, report, isEfficiency, onOpen }: ReadingProps) {
   const words = useWords(gpuWords);
   const { lot, index, leaf, kind } = cell;
   const isLot = index === undefined;
-  const texts = useTexts()(cell, isLot ? lot : undefined, kind === "sealed" ? words.sealed : undefined);
-  const names = [...(isLot ? (["reported"] as const) : []), "activity", "use", "energy", "perMWh"] as const;
+  const { language } = useLanguage();
+  const unknown = kind === "sealed" ? words.sealed : words.notKnown;
+  const { activityBps, siteWh } = cell;
+  const texts = {
+    ...useTexts()(cell, isLot ? lot : undefined, unknown),
+    computing: activityBps === undefined ? unknown : words.hours(numberText(activityBps / 10_000, language, 3)),
+    siteEnergy: siteWh === undefined ? unknown : `${numberText(siteWh / 1000, language, 3)} kWh`,
+  };
+  const names =
+    isEfficiency && !isLot
+      ? (["computing", "siteEnergy", "perMWh"] as const)
+      : ([...(isLot ? (["reported"] as const) : []), "activity", "use", "energy", "perMWh"] as const);
   const labels = {
     ...words,
     ...(!isLot && { use: words.useTime }),
-    ...(cell.isFromEngine === true && { activity: words.engine }),
+    ...(isEfficiency && { perMWh: words.efficiency }),
+    ...(cell.isFromEngine === true && { activity: words.engine, computing: words.engine }),
   };
-  const { language } = useLanguage();
   const note = isLot ? efficiencyNote(lot, language) : undefined;
   const isSigned = isLot ? lot.reportingCount > 0 : leaf !== undefined;
   const action =

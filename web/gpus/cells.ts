@@ -33,6 +33,8 @@ export interface Cell extends Measures {
   readonly index?: number;
   readonly leaf?: DeviceLeafJson;
   readonly isFromEngine?: boolean;
+  /** The GPU's part of the site's energy. */
+  readonly siteWh?: number | undefined;
 }
 
 function measured(
@@ -93,7 +95,8 @@ function gpuCell(lot: LotUse, leaf: DeviceLeafJson): Cell {
     Number(energyMJ) / 3_600_000,
     perMWh,
   );
-  const cell = { lot, index, leaf, ...measures, isFromEngine: has(FROM_ENGINE) };
+  const siteWh = Number(share.facilityEnergyWh) / Number(lot.gpuEnergyWh) / 3_600_000 || undefined;
+  const cell = { lot, index, leaf, ...measures, siteWh, isFromEngine: has(FROM_ENGINE) };
   if (has(UNKNOWN)) return { ...cell, activityBps: undefined, kind: fault ?? "unknown" };
   return { ...cell, kind: fault ?? (measures.useBps === 0 && measures.activityBps === 0 ? "idle" : "used") };
 }

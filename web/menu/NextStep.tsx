@@ -16,6 +16,7 @@ const stepWords = inBoth({
     register: "Register your hardware",
     finish: "Finish the set-up",
     lease: "Lease out your GPUs",
+    leaseMore: "Lease out another lot",
     finance: "Get financing",
     watch: "Watch your fleet",
     attest: "Check a lot's inventory",
@@ -37,6 +38,7 @@ const stepWords = inBoth({
     register: "GPUを登録する",
     finish: "設定を完了する",
     lease: "GPUをリースする",
+    leaseMore: "別のロットをリースする",
     finance: "資金を調達する",
     watch: "設備の状況を見る",
     attest: "棚卸表を照合する",
@@ -91,11 +93,17 @@ function Investor({ address }: Own) {
   return <Step name={hasClaim ? "claim" : "hold"} href="/portfolio" />;
 }
 
-/** The lot that has come furthest decides. */
+/** The lot that has come furthest decides. Once one is financed, a lot without a lease is next. */
 function Operator({ address }: Own) {
   const lots = useAnswer("/v1/lots", { query: { operator: address, isRetired: "false" } }).data?.items;
   if (lots === undefined) return null;
-  if (lots.some(({ lienHolder }) => lienHolder !== null)) return <Step name="watch" href="/operator" />;
+  const free = lots.find(({ evidenceClass, leaseId }) => evidenceClass > 0 && leaseId === null);
+  if (lots.some(({ lienHolder }) => lienHolder !== null))
+    return free ? (
+      <Step name="leaseMore" href={`/operator/leases?lot=${free.lotId}`} />
+    ) : (
+      <Step name="watch" href="/operator" />
+    );
   if (lots.some(({ leaseId }) => leaseId !== null)) return <Step name="finance" href="/operator/financing" />;
   if (lots.some(({ evidenceClass }) => evidenceClass > 0)) return <Step name="lease" href="/operator/leases" />;
   return <Step name={lots.length === 0 ? "register" : "finish"} href="/operator/register" />;

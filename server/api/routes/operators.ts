@@ -1,4 +1,5 @@
-import { LotParamsSchema, NoQuerySchema } from "../../schemas/api.ts";
+import { LotParamsSchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../schemas/api.ts";
+import { FleetLotSchema, FleetLotsQuerySchema, FleetQuerySchema, FleetSchema } from "../../schemas/fleet.ts";
 import { LeaseParamsSchema } from "../../schemas/leases.ts";
 import {
   ComparisonQuerySchema,
@@ -17,13 +18,48 @@ import type { Api } from "../http.ts";
 import { answers } from "../openapi.ts";
 import { unknown } from "../problems.ts";
 import { demandViewer } from "../viewer.ts";
-import { addressOf, givenAddress, numberOf } from "./parameters.ts";
+import { addressOf, givenAddress, givenNumber, numberOf, pageOf } from "./parameters.ts";
 
 /** A price is a forecast of the whole facility. */
 const PRICE_LIMITS = { madePerMinute: 120 };
 
-/** What an operator asks: financing, waiting rent, maintenance, comparisons, and the names of its hosts. */
+/** What an operator asks: its fleet, financing, waiting rent, maintenance, comparisons, and the names of its hosts. */
 export function operatorRoutes(app: Api, sources: Sources): void {
+  app.get(
+    "/v1/fleet",
+    {
+      schema: {
+        operationId: "getFleet",
+        summary: "Rent, liens, and 30 days of uptime and efficiency of an operator's lots together, or of all lots",
+        tags: ["lots"],
+        querystring: FleetQuerySchema,
+        response: answers({ 200: FleetSchema }),
+      },
+    },
+    ({ query }) => sources.fleet(givenAddress(query.operator, "operator")),
+  );
+
+  app.get(
+    "/v1/fleet/lots",
+    {
+      schema: {
+        operationId: "listFleetLots",
+        summary: "Lots with their stage, rent, and 30 days of uptime and efficiency; those in trouble come first",
+        tags: ["lots"],
+        querystring: FleetLotsQuerySchema,
+        response: answers({ 200: pageSchemaOf(FleetLotSchema) }),
+      },
+    },
+    ({ query }) => {
+      const from = Number(givenNumber(query.after, "after") ?? 0n);
+      return pageOf(
+        query.limit,
+        (limit) => sources.fleetLots(givenAddress(query.operator, "operator"), from, limit),
+        () => String(from + Number(query.limit)),
+      );
+    },
+  );
+
   app.get(
     "/v1/lots/:lotId/financing",
     {

@@ -70,7 +70,11 @@ export function telemetryRoutes(app: Api, sources: Sources): void {
     },
     ({ query }) =>
       sources.lastHour(
-        { facility: givenAddress(query.facility, "facility"), operator: givenAddress(query.operator, "operator") },
+        {
+          facility: givenAddress(query.facility, "facility"),
+          operator: givenAddress(query.operator, "operator"),
+          isRunning: query.isRunning !== undefined,
+        },
         Number(givenNumber(query.pageIndex, "pageIndex") ?? 0n),
       ),
   );

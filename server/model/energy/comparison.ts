@@ -213,7 +213,7 @@ function feeOf({ settings, datesAt, events }: EnergyFacts, indices: ReadonlySet<
 }
 
 /** The usual number of months between two payment dates. */
-function monthsApart(datesAt: readonly string[]): bigint {
+export function monthsApart(datesAt: readonly string[]): bigint {
   if (datesAt.length < 2) return 1n;
   const meanSec = (Number(datesAt.at(-1)) - Number(datesAt[0])) / (datesAt.length - 1);
   return max(1n, BigInt(Math.round(meanSec / Number(MONTH_HOURS * HOUR_SEC))));

@@ -61,7 +61,8 @@ export async function expectedRentOf(facts: RentFacts, lease: Lease) {
   return { invoicedAssets, estimatedAssets };
 }
 
-function periodOf({ startAt, endAt }: Lease, index: number) {
+/** A period of a lease. `endAt` is before `untilAt` if the lease ends early in it. */
+export function periodOf({ startAt, endAt }: Lease, index: number) {
   const [fromAt, untilAt] = [addMonths(BigInt(startAt), index), addMonths(BigInt(startAt), index + 1)];
   return { fromAt, untilAt, endAt: endAt === null ? untilAt : min(untilAt, BigInt(endAt)) };
 }

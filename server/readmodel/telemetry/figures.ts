@@ -12,18 +12,21 @@ import type { LotGaps, MetricGaps } from "./metricGaps.ts";
 export type LotGrowth = readonly [lotId: string, growth: Computed | undefined];
 
 /**
- * The efficiency of some lots together. A lot counts only if it has an efficiency of its own: activity without energy
- * would raise the sum's, and energy without a metric of activity would lower it.
+ * The lots that count in a common efficiency, and their sums. A lot counts only if it has an efficiency of its own:
+ * activity without energy would raise the figure, and energy without a metric of activity would lower it.
  */
-export function efficiencyOf(lots: readonly LotGrowth[], gaps?: MetricGaps): Efficiency {
+export function countedSumOf(lots: readonly LotGrowth[]): Computed & { readonly counted: LotGrowth[] } {
   const counted = lots.filter(([, growth]) => growth !== undefined && activeGpuHoursPerMWh(growth) !== null);
   const added = (name: keyof Computed) => counted.reduce((sum, [, growth]) => sum + growth![name], 0n);
+  return { counted, smActiveGpuSec: added("smActiveGpuSec"), facilityEnergyWh: added("facilityEnergyWh") };
+}
+
+/** The efficiency of some lots together. */
+export function efficiencyOf(lots: readonly LotGrowth[], gaps?: MetricGaps): Efficiency {
+  const { counted, ...sums } = countedSumOf(lots);
   const lacking = (name: keyof LotGaps) =>
     gaps === undefined ? null : counted.reduce((sum, [lotId]) => sum + (gaps.lots.get(lotId)?.[name] ?? 0), 0);
-  const figure = activeGpuHoursPerMWh({
-    smActiveGpuSec: added("smActiveGpuSec"),
-    facilityEnergyWh: added("facilityEnergyWh"),
-  });
+  const figure = activeGpuHoursPerMWh(sums);
   return {
     activeGpuHoursPerMWh: figure === null ? null : String(figure),
     efficiencyBasis: {

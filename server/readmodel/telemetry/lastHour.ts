@@ -3,7 +3,7 @@ import { LRUCache } from "lru-cache";
 import type { View } from "../../chain/events.ts";
 import { emptyMeter, subtractMeter, unpackMeter, type Meter } from "../../protocol/telemetry/meter.ts";
 import { metersOfWords } from "../../protocol/telemetry/report.ts";
-import { BPS, EPOCH_SEC } from "../../protocol/units.ts";
+import { BPS, EPOCH_SEC, MJ_PER_WH } from "../../protocol/units.ts";
 import type { LotDetail } from "../../schemas/api.ts";
 import type { HourUse, LastHour, LotUse } from "../../schemas/lastHour.ts";
 import { ALL } from "../pages.ts";
@@ -28,18 +28,22 @@ export interface Growths {
   readonly allocated: readonly ReadonlyMap<string, bigint>[];
 }
 
+/** With the lots that the newest report names, whether or not they reported. */
+type Named = Growths & { readonly namedIds: ReadonlySet<string> };
+type Filter = Pick<LotFilter, "facility" | "operator"> & { readonly isRunning?: boolean };
+
 /** Returns the query of the last hour. The meters are read once for each report, whose hash covers all earlier ones. */
 export function lastHourReader(
   view: InView,
   withSealedHosts: (lots: LotDetail[]) => Promise<LotDetail[]>,
   gapsUpTo?: GapReader,
 ) {
-  const kept = new LRUCache<string, Growths, () => Promise<Growths>>({
+  const kept = new LRUCache<string, Named, () => Promise<Named>>({
     max: 2,
     ignoreFetchAbort: true,
     fetchMethod: (_hash, _old, { context }) => context(),
   });
-  return async (filter: Pick<LotFilter, "facility" | "operator">, pageIndex: number): Promise<LastHour> => {
+  return async ({ isRunning = false, ...filter }: Filter, pageIndex: number): Promise<LastHour> => {
     const { lots, growths, disputes, ...head } = await view(async (now) => {
       const report = await newestReport(now);
       return {
@@ -56,7 +60,8 @@ export function lastHourReader(
       .map(({ lotId }) => lotId);
     const known = growths ?? { newest: new Map<string, Meter>(), allocated: [] };
     const gaps = head.report === null ? undefined : await gapsUpTo?.(BigInt(head.report.epoch));
-    return { ...head, ...usesOf(await withSealedHosts(lots), known, disputedIds, pageIndex, gaps) };
+    const shown = isRunning ? lots.filter(({ lotId }) => growths?.namedIds.has(lotId)) : lots;
+    return { ...head, ...usesOf(await withSealedHosts(shown), known, disputedIds, pageIndex, gaps) };
   };
 }
 
@@ -75,22 +80,25 @@ async function newestReport(view: View): Promise<LastHour["report"]> {
 }
 
 /** Reads one report at a time: with 2,000 lots each has half a megabyte, and other requests must get their turn. */
-async function growthsUpTo(view: View, epoch: string): Promise<Growths> {
+async function growthsUpTo(view: View, epoch: string): Promise<Named> {
   const allocated: Map<string, bigint>[] = [];
   const meters = new Map<string, Meter>();
   const newest = new Map<string, Meter>();
+  const namedIds = new Set<string>();
   for (let mark = BigInt(epoch) - HOUR_COUNT; mark <= BigInt(epoch); mark++) {
     const [report] = await reportsUpTo(view, [mark]);
     newest.clear();
+    namedIds.clear();
     for (const words of metersOfWords(report!.words ?? [])) {
       const [lotId, meter] = [String(words.lotId), unpackMeter(words)];
       if (report!.epoch === mark && meter.reportingCount > 0n)
         newest.set(lotId, subtractMeter(meter, meters.get(lotId) ?? emptyMeter(0n)));
       meters.set(lotId, meter);
+      namedIds.add(lotId);
     }
     allocated.push(new Map([...newest].map(([lotId, growth]) => [lotId, growth.allocatedGpuSec])));
   }
-  return { newest, allocated: allocated.slice(1) };
+  return { newest, namedIds, allocated: allocated.slice(1) };
 }
 
 type Lot = Pick<LotDetail, "lotId" | "modelName" | "gpuCount" | "isFrozen" | "evidenceClass" | "sealedHostCount">;
@@ -134,8 +142,22 @@ export function usesOf(
       if (seconds.length === 0) return null;
       return Number((seconds.reduce((sum, sec) => sum + sec) * BPS) / (BigInt(total.gpuCount) * EPOCH_SEC));
     }),
+    idle: gaps === undefined ? null : idleOf(lots, newest, gaps),
     lotCount: lots.length,
     pageCount: Math.ceil(lots.length / PAGE_LOT_COUNT),
     lots: uses.slice(pageIndex * PAGE_LOT_COUNT, (pageIndex + 1) * PAGE_LOT_COUNT),
   };
+}
+
+/** Host and cooling are known only for a lot. Its idle GPUs bear them in proportion to their own energy. */
+function idleOf(lots: readonly Lot[], newest: Growths["newest"], gaps: MetricGaps): LastHour["idle"] {
+  let [gpuCount, idleMJ, openWh] = [0, 0n, 0n];
+  for (const { lotId } of lots) {
+    const [found, growth] = [gaps.lots.get(lotId), newest.get(lotId)];
+    if (found === undefined || growth === undefined || found.sealedCount === found.availableCount) continue;
+    gpuCount += found.idleCount;
+    openWh += growth.facilityEnergyWh;
+    if (growth.gpuEnergyWh > 0n) idleMJ += (BigInt(found.idleMJ) * growth.facilityEnergyWh) / growth.gpuEnergyWh;
+  }
+  return { gpuCount, facilityEnergyWh: String(idleMJ / MJ_PER_WH), openEnergyWh: String(openWh) };
 }

@@ -19,10 +19,10 @@ export interface Day extends Span {
   readonly lots: ReadonlyMap<string, LotDay>;
 }
 
-/** The UTC days of a range, up to the newest epoch on-chain. The first and the last one may be incomplete. */
+/** The UTC days of some lots, or of all, in a range up to the newest epoch on-chain. The first and the last one may be incomplete. */
 export async function daysOf(
   view: View,
-  lotIds: ReadonlySet<string>,
+  lotIds: ReadonlySet<string> | undefined,
   range: Omit<TelemetryRange, "step">,
 ): Promise<Day[]> {
   const spans = await reportedSpans(view, { ...range, step: "day" });

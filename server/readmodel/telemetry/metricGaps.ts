@@ -7,14 +7,17 @@ import type { Files } from "../../store/files.ts";
 import type { InView } from "../views.ts";
 import { dataHashesUpTo } from "./epochs.ts";
 
-// A meter adds up whatever its GPUs measure. Only the readings show that some GPUs lack a metric.
+// A meter adds up whatever its GPUs measure. Only the readings show that some GPUs lack a metric, or are idle.
 
-/** A lot's GPUs in one report that were available, and those of them that lack a metric. */
+/** A lot's GPUs in one report that were available, and those of them that lack a metric or were idle. */
 export interface LotGaps {
   availableCount: number;
   noEnergyCount: number;
   noActivityCount: number;
   sealedCount: number;
+  /** Measured as neither allocated nor active. */
+  idleCount: number;
+  idleMJ: number;
 }
 
 export interface MetricGaps {
@@ -49,22 +52,29 @@ export function gapReader(view: InView, files: Pick<Files, "open" | "find">): Ga
   };
 }
 
+const NO_GAPS = { availableCount: 0, noEnergyCount: 0, noActivityCount: 0, sealedCount: 0, idleCount: 0, idleMJ: 0 };
+
 /** Counts the gaps in the lines of a reading set, by lot. */
 export async function gapsIn(lines: AsyncIterable<string> | Iterable<string>): Promise<Map<string, LotGaps>> {
   const lots = new Map<string, LotGaps>();
   for await (const line of lines) {
     const { reading } = JSON.parse(line) as Partial<SignedReadingJson>;
     if (reading === undefined) continue;
-    const gaps = lots.get(reading.lotId) ?? { availableCount: 0, noEnergyCount: 0, noActivityCount: 0, sealedCount: 0 };
+    const gaps = lots.get(reading.lotId) ?? { ...NO_GAPS };
     lots.set(reading.lotId, gaps);
     // A wall meter counts the energy of GPUs that do not measure their own.
     const hasWallEnergy = reading.itEnergyStartMJ !== reading.itEnergyEndMJ;
-    for (const { availableSec, energyStartMJ, energyEndMJ, smActiveMilliSec, flagsBitmap } of reading.devices) {
+    for (const device of reading.devices) {
+      const { availableSec, allocatedSec, energyStartMJ, energyEndMJ, smActiveMilliSec, flagsBitmap } = device;
       if (availableSec === "0") continue;
       gaps.availableCount++;
       if ((flagsBitmap & FLAG_SM_UNKNOWN) !== 0 && smActiveMilliSec === "0") gaps.noActivityCount++;
       if ((flagsBitmap & FLAG_SEALED) !== 0) gaps.sealedCount++;
       else if (energyStartMJ === energyEndMJ && !hasWallEnergy) gaps.noEnergyCount++;
+      if ((flagsBitmap & (FLAG_SEALED | FLAG_SM_UNKNOWN)) !== 0 || allocatedSec !== "0" || smActiveMilliSec !== "0")
+        continue;
+      gaps.idleCount++;
+      gaps.idleMJ += Number(BigInt(energyEndMJ) - BigInt(energyStartMJ));
     }
   }
   return lots;

@@ -1,4 +1,5 @@
 import type { Vault } from "../../../server/schemas/exchange.ts";
+import { fleetFiguresOf } from "../../../server/readmodel/operator/fleetDays.ts";
 import type { Sources } from "../../../server/readmodel/readmodel.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 
@@ -90,6 +91,18 @@ export function sampleCapital() {
     putDraft: refused,
     signDraft: unknown,
     withdrawDraft: unknown,
+    fleet: () =>
+      Promise.resolve({
+        operatorCount: 0,
+        operator: null,
+        modelName: null,
+        gpuCounts: { Running: 0, Starting: 0, Unattested: 0, Planned: 0 },
+        rents: [],
+        liens: [],
+        promisedBps: [],
+        ...fleetFiguresOf([], []),
+      }),
+    fleetLots: none,
     financing: unknown,
     lotPrice: unknown,
     comparison: unknown,

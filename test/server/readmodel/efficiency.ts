@@ -9,6 +9,7 @@ import { jsonFields } from "../../../server/protocol/eventJson.ts";
 import { COUNTERS, type Meter } from "../../../server/protocol/telemetry/meter.ts";
 import { FLAG_SEALED, FLAG_SM_UNKNOWN } from "../../../server/protocol/telemetry/reading.ts";
 import { comparedLot } from "../../../server/readmodel/operator/comparison.ts";
+import { fleetSources } from "../../../server/readmodel/operator/fleet.ts";
 import { dailyMetersOf, metersOf } from "../../../server/readmodel/registry/lots.ts";
 import { lastHourReader } from "../../../server/readmodel/telemetry/lastHour.ts";
 import { gapReader, gapsIn } from "../../../server/readmodel/telemetry/metricGaps.ts";
@@ -59,8 +60,16 @@ const HOURS: Partial<Meter>[] = [
 ];
 const LOT_IDS = ["1", "2", "3", "4", "5"];
 
-const GPU = { availableSec: "3600", energyStartMJ: "1", energyEndMJ: "9", smActiveMilliSec: "5", flagsBitmap: 0 };
+const GPU = {
+  availableSec: "3600",
+  allocatedSec: "0",
+  energyStartMJ: "1",
+  energyEndMJ: "9",
+  smActiveMilliSec: "5",
+  flagsBitmap: 0,
+};
 const POWERLESS = { energyEndMJ: "1" };
+const IDLE = { energyEndMJ: "360000001", smActiveMilliSec: "0" };
 const lineOf = (lotId: string, devices: Partial<typeof GPU>[], itEnergyEndMJ: string | null = null) =>
   JSON.stringify({
     reading: {
@@ -73,7 +82,7 @@ const lineOf = (lotId: string, devices: Partial<typeof GPU>[], itEnergyEndMJ: st
 const files = {
   find: () => Promise.resolve(undefined),
   async *open() {
-    yield await Promise.resolve(lineOf("2", [{}, POWERLESS]));
+    yield await Promise.resolve(lineOf("2", [{}, POWERLESS, IDLE]));
     yield lineOf("3", [POWERLESS, POWERLESS]);
   },
 };
@@ -88,7 +97,7 @@ describe("compute hours per MWh", () => {
   before(async () => {
     const { ethers, networkHelpers } = await network.create({ override: { initialDate: START_AT } });
     const { registry, telemetry, operator, oracles, stranger } = await deployTelemetry(ethers, 1);
-    await registerLots(registry, operator, LOT_IDS.length);
+    await registerLots(registry, operator, LOT_IDS.length + 1); // the last one is never attested
     for (const lotId of LOT_IDS) await registry.attest(lotId, 3, endOf(80), hashOf("evidence"));
     const feed = await openFeed(telemetry, stranger);
     const pen = new Pen(telemetry, oracles, networkHelpers.time);
@@ -189,7 +198,36 @@ describe("compute hours per MWh", () => {
     const { total } = await lastHourReader(view, (some) => Promise.resolve(some), gapsUpTo)({}, 0);
     // (0.06 + 0.7 + 0.5) hours ÷ (216 + 840 + 840) Wh
     expect(total.activeGpuHoursPerMWh).to.equal("664");
-    expect(total.efficiencyBasis).to.include({ lotCount: 5, countedLotCount: 3, noEnergyCount: 1 });
+    expect(total.efficiencyBasis).to.include({ lotCount: 6, countedLotCount: 3, noEnergyCount: 1 });
+  });
+
+  it("is a fleet's only over its running lots, as are its uptime and its last hour", async () => {
+    const gapsUpTo = gapReader(view, files);
+    const withSealedHosts = <T>(some: T) => Promise.resolve(some);
+    const registry = { at: () => Promise.resolve({ lots: new Map(), nodes: new Map() }) };
+    const index = { nodeIdsIn: () => Promise.resolve(BigUint64Array.of(4n, 4n, 5n)) };
+    const sources = fleetSources({ view, registry, index, gapsUpTo, withSealedHosts });
+    const fleet = await sources.fleet(undefined);
+    expect(fleet.gpuCounts).to.deep.equal({ Running: 40, Starting: 0, Unattested: 8, Planned: 0 });
+    // Four lots owe 45 observed hours and the fifth 17, of which lot 2 loses three.
+    expect(fleet).to.include({ availabilityBps: 9847, lostGpuSec: String(3 * 8 * 3600), lostLotId: "2" });
+    expect(fleet.days.map(({ availabilityBps }) => availabilityBps)).to.deep.equal([10_000, 9714]);
+    // (45 × 0.06 + 42 × 0.7 + 17 × 0.5) hours ÷ (45 × 216 + 59 × 840) Wh
+    expect(fleet).to.include({ activeGpuHoursPerMWh: "684", facilityEnergyWh: String(8 * (45 * 216 + 59 * 840)) });
+    const rows = await sources.fleetLots(undefined, 0, 9);
+    expect(rows.map((row) => `${row.stage} ${row.availabilityBps} ${row.activeGpuHoursPerMWh}`)).to.deep.equal([
+      "Running 10000 277",
+      "Running 9333 833",
+      "Running 10000 null",
+      "Running 10000 null",
+      "Running 10000 595",
+      "Unattested null null",
+    ]);
+    expect(rows.at(-1)!.hostCount).to.equal(2);
+    const { total, idle: unused } = await lastHourReader(view, withSealedHosts, gapsUpTo)({ isRunning: true }, 0);
+    expect(total).to.include({ gpuCount: 40, reportingCount: 40 });
+    // 100 Wh of a lot that draws 840 Wh at the site for each 500 Wh of its GPUs
+    expect(unused).to.include({ gpuCount: 1, facilityEnergyWh: "168" });
   });
 
   it("sees no gap in a GPU that is down or behind a wall meter, and counts sealed GPUs apart", async () => {
@@ -206,6 +244,6 @@ describe("compute hours per MWh", () => {
         { ...blank, flagsBitmap: FLAG_SEALED | FLAG_SM_UNKNOWN },
       ]),
     ]);
-    expect(gaps.get("1")).to.deep.equal({ availableCount: 5, noEnergyCount: 1, noActivityCount: 2, sealedCount: 2 });
+    expect(gaps.get("1")).to.include({ availableCount: 5, noEnergyCount: 1, noActivityCount: 2, sealedCount: 2 });
   });
 });

@@ -12,7 +12,7 @@ import { partsWords } from "../../words/parts.ts";
 import { trancheName } from "../facility/offer/trancheTexts.ts";
 import { trancheWords } from "../facility/offer/trancheWords.ts";
 import { FacilityTable } from "./FacilityTable.tsx";
-import { trancheHref, type Tranche } from "./offerList.ts";
+import { shownRowsOf, trancheHref, type Tranche } from "./offerList.ts";
 import { OfferRow } from "./OfferRow.tsx";
 
 /** Each row sends requests of its own, so only this many are added at a time. */
@@ -28,12 +28,13 @@ interface OffersProps {
 }
 
 /** The tranches that can be bought, and below them the list of all facilities. */
-export function Offers({ facilities, rows, full, isWhole }: OffersProps) {
+export function Offers({ facilities, rows: all, full, isWhole }: OffersProps) {
   const words = useWords(homeWords);
   const labels = useWords(trancheWords);
   const { more } = useWords(partsWords);
   const { language } = useLanguage();
   const [count, setCount] = useState(ROW_COUNT);
+  const rows = isWhole ? shownRowsOf(all) : all;
   const nameOf = ({ facility, of }: Tranche) =>
     shownName(facility.name, language) +
     (rows.some((row) => row.facility === facility) ? ` · ${trancheName(facility, of, language)}` : "");

@@ -68,6 +68,12 @@ export function offerListOf(facilities: readonly Facility[], asks: readonly Orde
   return { rows: rows.sort((one, other) => differences(one, other).find(Boolean) ?? 0), full };
 }
 
+/** The rows under the heading "On offer now": those of facilities that offer something. If none does, all of them. */
+export function shownRowsOf(rows: readonly Tranche[]): readonly Tranche[] {
+  const offering = new Set(rows.flatMap(({ facility, isOffered }) => (isOffered ? facility : [])));
+  return offering.size === 0 ? rows : rows.filter(({ facility }) => offering.has(facility));
+}
+
 /** "H100" for "NVIDIA H100 80GB HBM3". Undefined unless all models have the same short name. */
 export function shortModelOf(models: readonly string[]): string | undefined {
   const names = new Set(models.map((model) => /\b[A-Z]{1,2}\d{1,4}[A-Z]?\b/.exec(model)?.[0]));

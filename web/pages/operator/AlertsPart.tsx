@@ -5,9 +5,8 @@ import type { LotDetail } from "../../../server/schemas/api.ts";
 import type { Alert } from "../../../server/schemas/registry.ts";
 import { BUDGET_WORDS } from "../../../server/wording/budgetWords.ts";
 import { shownName } from "../../../server/wording/givenNames.ts";
-import { useList, type ListAnswer } from "../../api/api.tsx";
+import { useList } from "../../api/api.tsx";
 import { Amount } from "../../components/Amount.tsx";
-import { Glyph } from "../../components/Glyph.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
@@ -18,72 +17,52 @@ import { Mark } from "./Mark.tsx";
 import { useMoney } from "./money.ts";
 import { useCostOverruns } from "./useCostOverruns.ts";
 import { useHostnames } from "./useHostnames.ts";
-import { wayOf } from "./way/steps.ts";
-import { ROW_COUNT, useFleet } from "./way/useFleet.ts";
-import { wayWords } from "./way/wayWords.ts";
+import { ROW_COUNT } from "./way/useUnfinished.ts";
 
 const TONES = { critical: "bad", warning: "warn", notice: "plain" } as const;
 
-/** What needs attention now: the alerts, the most serious first, then the steps that are open. */
-export function AlertsPart({ operator, lots }: { operator: string | undefined; lots: ListAnswer<LotDetail> }) {
-  const words = useWords(fleetWords);
-  const way = useWords(wayWords);
-  const { language } = useLanguage();
+/** The alerts of a fleet, and the facilities whose fee does not pay for running the lots that are shown. */
+export function useAttention(operator: string | undefined, lots: readonly LotDetail[] | undefined) {
   const alerts = useList("/v1/alerts", "after", { query: { operator, limit: ROW_COUNT } });
-  const open = useFleet(operator, alerts.data);
-  const overruns = useCostOverruns(lots.data);
-  const unread = [alerts, open].find(({ hasMore }) => hasMore);
+  const overruns = useCostOverruns(lots);
+  const isAlarming = overruns.length > 0 || alerts.data?.some(({ severity }) => severity !== "notice") === true;
+  return { alerts, overruns, isAlarming };
+}
+
+interface AlertsPartProps {
+  attention: ReturnType<typeof useAttention>;
+  hasMoreLots: boolean;
+}
+
+/** What needs attention now, the most serious first. It shows nothing while all is well. */
+export function AlertsPart({ attention: { alerts, overruns }, hasMoreLots }: AlertsPartProps) {
+  const words = useWords(fleetWords);
+  const { language } = useLanguage();
   const hostnames = useHostnames(alerts.data);
+  if (alerts.problem === undefined && (alerts.data?.length ?? 0) + overruns.length === 0) return null;
   return (
-    <Section title={words.alertsTitle} footer={lots.hasMore && <small>{words.costsOfShown}</small>}>
+    <Section title={words.alertsTitle} footer={hasMoreLots && <small>{words.costsOfShown}</small>}>
       <Answered of={alerts} isEmpty={() => false}>
         {(list) => (
-          <Answered of={open} isEmpty={(steps) => list.length + overruns.length + steps.length === 0} empty={<Calm />}>
-            {(steps) => (
-              <Stack gap="sm" component="ul" m={0} p={0} style={{ listStyle: "none" }} data-testid="alerts">
-                {list.map((alert) => (
-                  <AlertLine key={alert.alertId} alert={alert} hostname={hostnames.get(alert.nodeId ?? "")} />
-                ))}
-                {overruns.map(({ address, name }) => (
-                  <Line key={address} severity="warning" title={BUDGET_WORDS[language].overFeeTitle}>
-                    {" · "}
-                    <Link href={`/facilities/${address}`}>{shownName(name, language)}</Link>
-                  </Line>
-                ))}
-                {steps.map(({ kind, lotId }) => (
-                  <Line key={`${kind} ${lotId}`} severity="notice" title={words[kind]}>
-                    {" · "}
-                    <Link href={wayOf(lotId)}>{way.title(lotId)}</Link>
-                  </Line>
-                ))}
-              </Stack>
-            )}
-          </Answered>
+          <Stack gap="sm" component="ul" m={0} p={0} style={{ listStyle: "none" }} data-testid="alerts">
+            {list.map((alert) => (
+              <AlertLine key={alert.alertId} alert={alert} hostname={hostnames.get(alert.nodeId ?? "")} />
+            ))}
+            {overruns.map(({ address, name }) => (
+              <Line key={address} severity="warning" title={BUDGET_WORDS[language].overFeeTitle}>
+                {" · "}
+                <Link href={`/facilities/${address}`}>{shownName(name, language)}</Link>
+              </Line>
+            ))}
+          </Stack>
         )}
       </Answered>
-      {unread && (
-        <Button variant="default" size="xs" mt="md" loading={unread.isLoadingMore} onClick={unread.more}>
+      {alerts.hasMore && (
+        <Button variant="default" size="xs" mt="md" loading={alerts.isLoadingMore} onClick={alerts.more}>
           {words.moreAlerts}
         </Button>
       )}
     </Section>
-  );
-}
-
-function Calm() {
-  const words = useWords(fleetWords);
-  return (
-    <Group gap={8} wrap="nowrap">
-      <span className="good" style={{ display: "flex" }}>
-        <Glyph name="check" />
-      </span>
-      <Text size="sm">
-        <b>{words.noAlerts}.</b>{" "}
-        <Text span inherit c="dimmed">
-          {words.noAlertsHint}
-        </Text>
-      </Text>
-    </Group>
   );
 }
 

@@ -97,7 +97,7 @@ function ChosenLot({ lots, lot }: { lots: readonly LotDetail[]; lot: LotDetail }
         maw={420}
       />
       <Text size="sm" c="dimmed" mt="xs" data-testid="lot-status">
-        {status?.text ?? "…"}
+        {status ?? "…"}
       </Text>
       <SealedNote lots={[lot]} mt="sm" />
     </Box>

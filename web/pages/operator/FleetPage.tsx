@@ -1,115 +1,162 @@
-import { Button, Tabs } from "@mantine/core";
-import { useState } from "react";
+import { Button } from "@mantine/core";
+import { useState, type ReactNode } from "react";
 import { Link } from "wouter";
-import { useAnswer, useList } from "../../api/api.tsx";
+import type { Fleet, FleetLot } from "../../../server/schemas/fleet.ts";
+import { useAnswer, useList, type ListAnswer } from "../../api/api.tsx";
+import { useProfile } from "../../api/profiles.ts";
 import { PageHead } from "../../components/PageHead.tsx";
-import { Section } from "../../components/Section.tsx";
-import { Answered, Empty } from "../../components/States.tsx";
-import { GpuMap } from "../../gpus/GpuMap.tsx";
-import { useWords } from "../../language.tsx";
+import { Answered, Empty, Loading } from "../../components/States.tsx";
+import { countText, dateText, shortHex, timeText } from "../../format.ts";
+import { HOUR_SEC } from "../../gpus/cells.ts";
+import { GpuMap, useIsOld } from "../../gpus/GpuMap.tsx";
+import { gpuWords } from "../../gpus/gpuWords.ts";
+import { useLanguage, useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
-import { WhoseSwitch } from "./WhoseSwitch.tsx";
+import { shortModelOf } from "../home/offerList.ts";
+import { AlertsPart, useAttention } from "./AlertsPart.tsx";
+import { Details } from "./fleet/Details.tsx";
+import { HourTotals } from "./fleet/HourTotals.tsx";
+import { LotsTable } from "./fleet/LotsTable.tsx";
+import { lotWords } from "./fleet/lotWords.ts";
+import { EnergyEfficiency, Uptime } from "./fleet/MeterVitals.tsx";
+import { MoneyVitals } from "./fleet/MoneyVitals.tsx";
+import { vitalWords } from "./fleet/vitalWords.ts";
 import { fleetWords } from "./fleetWords.ts";
-import { AlertsPart } from "./AlertsPart.tsx";
-import { BondsPart } from "./BondsPart.tsx";
-import { ComparisonPart } from "./ComparisonPart.tsx";
-import { LotsPart } from "./LotsPart.tsx";
-import { CorrectionsPart } from "./corrections/CorrectionsPart.tsx";
-import { useMoney } from "./money.ts";
-import { NodesPart } from "./NodesPart.tsx";
-import { SitesPart } from "./SitesPart.tsx";
-import { TelemetryPart } from "./TelemetryPart.tsx";
-import { ROW_COUNT } from "./way/useFleet.ts";
+import { Mark } from "./Mark.tsx";
+import { ROW_COUNT } from "./way/useUnfinished.ts";
 import { useIsOwn, useWhose } from "./whose.ts";
+import { WhoseSwitch } from "./WhoseSwitch.tsx";
+import "./fleet/fleet.css";
 
-/** An operator's hardware: what there is, what it reports, and what needs attention. */
+/** An operator's hardware: what it earns and owes, how it runs, and what each lot needs next. */
 export default function FleetPage() {
   const words = useWords(fleetWords);
   const { account } = useWallet();
   const { isMine, operator, choose } = useWhose();
-  const [chosenLotId, chooseLot] = useState<string>();
-  const [tab, setTab] = useState<string | null>("telemetry");
-  const lots = useList("/v1/lots", "after", { query: { operator, limit: ROW_COUNT } });
-  const isOwn = useIsOwn();
-  const money = useMoney();
-  const firstLot = lots.data?.find(({ isRetired }) => !isRetired) ?? lots.data?.[0];
-  // The first choice stays, so that a lot is still shown after its retirement, with the button that frees its bond.
-  if (chosenLotId === undefined && firstLot !== undefined) chooseLot(firstLot.lotId);
-  const lotId = chosenLotId ?? firstLot?.lotId ?? "";
-  const lot = useAnswer("/v1/lots/:lotId", lotId === "" ? null : { params: { lotId } }).data;
-  const panels = Object.entries({
-    telemetry: <TelemetryPart lotId={lotId} />,
-    comparison: money && <ComparisonPart lotId={lotId} money={money} />,
-    changes: money && lot && isOwn(lot.operator) && (
-      <CorrectionsPart key={lotId} lot={lot} money={money} onCorrected={chooseLot} />
-    ),
-    nodes: <NodesPart operator={operator} />,
-    deposits: <BondsPart operator={operator} />,
-    sites: <SitesPart operator={operator} />,
-  }).filter(([, panel]) => panel !== false);
+  const fleet = useAnswer("/v1/fleet", { query: { operator } });
+  const lots = useList("/v1/fleet/lots", "after", { query: { operator, limit: ROW_COUNT } });
+  const isEmpty = lots.data?.length === 0;
   const register = (
-    <Button component={Link} href="/operator/register">
+    <Button component={Link} href="/operator/register" variant={isEmpty ? "filled" : "default"}>
       {words.register}
     </Button>
   );
+  const actions = (
+    <>
+      {account !== undefined && <WhoseSwitch words={words} isMine={isMine} onChoose={choose} />}
+      {!isEmpty && register}
+    </>
+  );
+  if (fleet.data !== undefined && lots.data !== undefined && !isEmpty)
+    return <Lots key={operator} fleet={fleet.data} {...{ lots, operator, actions }} />;
   return (
     <>
-      <PageHead
-        title={words.title}
-        lead={words.lead}
-        actions={
-          <>
-            {account !== undefined && (
-              <WhoseSwitch
-                words={words}
-                isMine={isMine}
-                onChoose={(isOwnChosen) => {
-                  choose(isOwnChosen);
-                  chooseLot(undefined);
-                }}
-              />
-            )}
-            {register}
-          </>
-        }
-      />
-      <Answered
-        of={lots}
-        empty={
-          <>
-            <Section title={words.lotsTitle}>
-              <Empty title={words.noLots}>{isMine ? words.noLotsHint : words.noLotsAnyone}</Empty>
-            </Section>
-            <SitesPart operator={operator} />
-          </>
-        }
-      >
+      <PageHead title={words.title} actions={actions} />
+      <section className="card">
+        <Answered
+          of={lots}
+          loading={<Loading lineCount={8} />}
+          empty={
+            <Empty title={words.noLots}>
+              {isMine ? words.noLotsHint : words.noLotsAnyone}
+              <div className="fleet-start">{register}</div>
+            </Empty>
+          }
+        >
+          {() => (
+            <Answered of={fleet} loading={<Loading lineCount={8} />}>
+              {() => null}
+            </Answered>
+          )}
+        </Answered>
+      </section>
+    </>
+  );
+}
+
+interface LotsProps {
+  fleet: Fleet;
+  lots: ListAnswer<FleetLot>;
+  operator: string | undefined;
+  actions: ReactNode;
+}
+
+function Lots({ fleet, lots, operator, actions }: LotsProps) {
+  const words = useWords(fleetWords);
+  const heads = useWords(lotWords);
+  const { lastReport } = useWords(gpuWords);
+  const { today } = useWords(vitalWords);
+  const { language } = useLanguage();
+  const isOwn = useIsOwn()(operator ?? fleet.operator ?? undefined);
+  // The first choice stays, so that a lot is still shown after its retirement, with the button that frees its bond.
+  const [lotId, choose] = useState(lots.data![0]!.lotId);
+  const [askedCount, setAskedCount] = useState(0);
+  const attention = useAttention(operator, lots.data);
+  const hour = useAnswer("/v1/last-hour", { query: { operator, isRunning: "true" } });
+  const isOld = useIsOld(hour);
+  const { report, total } = hour.data ?? {};
+  const count = (value: number) => countText(value, language);
+
+  const badgeOf = () => {
+    if (attention.isAlarming) return <Mark tone="bad">{words.alertsTitle}</Mark>;
+    if (!report || total === undefined || total.gpuCount === 0) return undefined;
+    if (isOld) return <Mark tone="warn">{lastReport(timeText((Number(report.epoch) + 1) * HOUR_SEC, language))}</Mark>;
+    const silentCount = total.gpuCount - total.reportingCount;
+    if (silentCount > 0) return <Mark tone="bad">{heads.silent(count(silentCount), count(total.gpuCount))}</Mark>;
+    return <Mark tone="good">{heads.allReport(count(total.gpuCount))}</Mark>;
+  };
+  const newestDay = fleet.days.at(-1);
+  const lastDay = isOld && newestDay ? dateText(newestDay.dayAt, language, "day") : today;
+  return (
+    <>
+      <PageHead title={words.title} badge={badgeOf()} lead={<Lead {...{ fleet, isOwn }} />} actions={actions} />
+      <AlertsPart attention={attention} hasMoreLots={lots.hasMore} />
+      <Answered of={lots}>
         {() => (
           <>
-            <AlertsPart operator={operator} lots={lots} />
-            <GpuMap operator={operator} />
-            <LotsPart lots={lots} query={{ operator }} chosenLotId={lotId} onChoose={chooseLot} />
-            <Tabs
-              value={panels.some(([name]) => name === tab) ? tab : "telemetry"}
-              onChange={setTab}
-              keepMounted={false}
-            >
-              <Tabs.List mb="lg" aria-label={words.title}>
-                {panels.map(([name]) => (
-                  <Tabs.Tab key={name} value={name} miw={{ base: "30%", xs: 0 }}>
-                    {words.tabs[name as keyof typeof words.tabs]}
-                  </Tabs.Tab>
-                ))}
-              </Tabs.List>
-              {panels.map(([name, panel]) => (
-                <Tabs.Panel key={name} value={name}>
-                  {panel}
-                </Tabs.Panel>
-              ))}
-            </Tabs>
+            <section className="card section fleet-vitals" data-stale={isOld}>
+              <MoneyVitals {...{ fleet, isOwn }} />
+              <Uptime {...{ fleet, lastDay }} />
+              <EnergyEfficiency {...{ fleet, lastDay }} />
+            </section>
+            <LotsTable
+              lots={lots}
+              asset={fleet.rents[0]?.asset}
+              onOpen={(asked) => {
+                choose(asked);
+                setAskedCount(askedCount + 1);
+              }}
+            />
           </>
         )}
       </Answered>
+      {fleet.gpuCounts.Running > 0 && <GpuMap operator={operator} Totals={HourTotals} />}
+      <Details onChoose={choose} {...{ operator, lots, lotId, askedCount }} />
     </>
+  );
+}
+
+/** How many GPUs there are, and how far they have come. */
+function Lead({ fleet, isOwn }: { fleet: Fleet; isOwn: boolean }) {
+  const words = useWords(lotWords);
+  const { language } = useLanguage();
+  const { operator, modelName, gpuCounts } = fleet;
+  const profile = useProfile(operator ?? "");
+  const stages = (["Running", "Starting", "Unattested", "Planned"] as const).filter((stage) => gpuCounts[stage] > 0);
+  if (stages.length === 0) return null;
+  // Anyone can declare any name, so that of another account stands with its address.
+  const named = profile ? (isOwn ? profile.name : `${profile.name} · ${shortHex(operator!)}`) : undefined;
+  const who =
+    operator === null
+      ? words.operators(fleet.operatorCount)
+      : isOwn && named === undefined
+        ? words.you
+        : words.named(named ?? shortHex(operator));
+  const allCount = stages.reduce((sum, stage) => sum + gpuCounts[stage], 0);
+  return words.lead(
+    who,
+    countText(allCount, language),
+    modelName === null ? "" : (shortModelOf([modelName]) ?? modelName),
+    stages.map((stage) => words[stage](countText(gpuCounts[stage], language))),
   );
 }

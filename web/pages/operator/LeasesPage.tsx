@@ -40,8 +40,9 @@ export default function LeasesPage() {
   const drafts = useWholeList("/v1/lease-drafts", "before", useOwnViewer() ? {} : null).data;
   const isFirst = free.length > 0 && drafts?.length === 0 && own.data!.every((lot) => lot.leaseId === null);
   const unfinanced = own.data?.find((lot) => lot.leaseId !== null && lot.lienHolder === null);
+  const askedLot = free.find(({ lotId }) => lotId === search.get("lot"));
 
-  if (isAsked ?? (isFirst && leaseId === undefined))
+  if (isAsked ?? ((isFirst || askedLot !== undefined) && leaseId === undefined))
     return (
       <>
         <PageHead title={drafting.title} />
@@ -49,7 +50,11 @@ export default function LeasesPage() {
           <Loading />
         ) : (
           <Opened takesFocus={isAsked === true}>
-            <DraftForm lots={free} dollar={money} onDone={() => setDrafting(false)} />
+            <DraftForm
+              lots={[...new Set([askedLot ?? [], free].flat())]}
+              dollar={money}
+              onDone={() => setDrafting(false)}
+            />
           </Opened>
         )}
       </>

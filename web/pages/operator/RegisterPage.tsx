@@ -25,7 +25,7 @@ import { EnrolPart } from "./way/EnrolPart.tsx";
 import { LotWay } from "./way/LotWay.tsx";
 import { StepList } from "./way/StepList.tsx";
 import { stepsOfList, wayOf } from "./way/steps.ts";
-import { useFleet } from "./way/useFleet.ts";
+import { useUnfinished } from "./way/useUnfinished.ts";
 import { wayWords } from "./way/wayWords.ts";
 
 const NOTHING: LotFields = { modelId: null, day: "" };
@@ -173,7 +173,7 @@ function SendPart({ missing, given, onEnrolled }: SendPartProps) {
 /** Leads back to the operator's lots that have steps left. */
 function Unfinished({ operator }: { operator: string }) {
   const words = useWords(wayWords);
-  const lotIds = [...new Set(useFleet(operator).data?.map(({ lotId }) => lotId))];
+  const lotIds = useUnfinished(operator);
   return (
     lotIds.length > 0 && (
       <Alert color="gray" role="note" title={words.unfinished} mb="md">

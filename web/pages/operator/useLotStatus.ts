@@ -6,13 +6,13 @@ import { countText } from "../../format.ts";
 import { inBoth, useLanguage, useWords } from "../../language.tsx";
 
 const statusWords = inBoth({
-  en: LOT_STATUS_WORDS,
+  en: { ...LOT_STATUS_WORDS, attested: (evidenceClass: string) => `attested (level ${evidenceClass} of 4)` },
   ja: {
     registered: "登録済み",
     retired: "除却",
     frozen: "凍結",
     notAttested: "未証明",
-    attested: (evidenceClass: string) => `証明済み（証拠レベル${evidenceClass}）`,
+    attested: (evidenceClass: string) => `証明済み（レベル${evidenceClass}/4）`,
     reporting: (some: string, all: string) => `${all}基中${some}基が報告中`,
     leased: "リース中",
     pledged: "担保提供中",
@@ -20,8 +20,8 @@ const statusWords = inBoth({
   },
 });
 
-/** Says in a line how far a lot is, and whether all is well with it. Undefined until the newest report is read. */
-export function useLotStatus(lot: LotDetail): { text: string; isWell: boolean } | undefined {
+/** Says in a line how far a lot is. Undefined until the newest report is read. */
+export function useLotStatus(lot: LotDetail): string | undefined {
   const words = useWords(statusWords);
   const { language } = useLanguage();
   const epoch = useAnswer("/v1/summary").data?.lastEpoch;
@@ -35,6 +35,5 @@ export function useLotStatus(lot: LotDetail): { text: string; isWell: boolean } 
   });
   if (data === undefined && epoch !== null) return undefined;
   const count = data?.items.find(({ state }) => state !== "Skipped")?.meter.reportingCount ?? 0;
-  const text = lotStatus(lot, count, words, (value) => countText(value, language));
-  return { text, isWell: lot.evidenceClass > 0 && count === lot.gpuCount };
+  return lotStatus(lot, count, words, (value) => countText(value, language));
 }

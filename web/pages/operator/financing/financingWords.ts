@@ -5,7 +5,7 @@ import { inBoth } from "../../../language.tsx";
 export const financingWords = inBoth({
   en: {
     title: "Financing",
-    lead: "Borrow against a leased lot, and follow it from the draw to the end of its lien.",
+    lead: "Borrow against a leased lot, and follow it from the draw to the end of its pledge.",
     noLots: "You have no lots to finance",
     register: "Register hardware",
     lot: "Lot",
@@ -72,7 +72,7 @@ export const financingWords = inBoth({
     // offer
     offerStep: "The operator offers the lot",
     offerHint: (evidenceClass: string) =>
-      `The facility needs evidence class ${evidenceClass}. The offer can be taken back until the first draw.`,
+      `The facility needs verification at level ${evidenceClass} of 4. The offer can be taken back until the first draw.`,
     offer: "Offer the lot",
     offerTitle: (id: string, name: string) => `Offer lot ${id} to ${name}`,
     withdrawOffer: "Take the offer back",
@@ -110,7 +110,7 @@ export const financingWords = inBoth({
     startPerforming: "Close the availability period",
     withdraw: "Withdraw your money",
     // history
-    historyTitle: "History of the lien",
+    historyTitle: "History of the pledge",
     time: "Time",
     event: "Event",
     events: {
@@ -228,7 +228,7 @@ export const financingWords = inBoth({
     startFunding: "募集を終了",
     startPerforming: "引出期間を終了",
     withdraw: "資金を受け取る",
-    historyTitle: "担保権の履歴",
+    historyTitle: "担保の履歴",
     time: "日時",
     event: "内容",
     events: {

@@ -18,7 +18,7 @@ export const draftWords = inBoth({
     lesseeHint: "Account or wallet contract of the lessee",
     demoLessee: "The demo's simulated lessee",
     payee: "The rent goes to",
-    payeeHolder: "the holder of the lot's lien",
+    payeeHolder: "the lender to whom the lot is pledged",
     payeeOperator: "the operator",
     start: "Start",
     startHint: "At midnight UTC. The lease must be signed and opened by the end of that day.",

@@ -26,7 +26,7 @@ export const powerWords = inBoth({
     programme: "Programme",
     payer: "Payer",
     cap: "Highest price for a MWh",
-    evidence: "Lowest evidence class",
+    evidence: "Lowest verification, 1 to 4",
     joined: "Joined",
     offered: "Not joined",
     join: "Join",

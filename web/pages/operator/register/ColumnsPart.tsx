@@ -1,6 +1,6 @@
-import { NativeSelect, SimpleGrid, Stack } from "@mantine/core";
+import { NativeSelect, SimpleGrid } from "@mantine/core";
 import type { ColumnChoice, DeviceColumn, TableHead } from "../../../../server/protocol/telemetry/deviceTable.ts";
-import { Hint } from "../../../components/Hint.tsx";
+import { Fold } from "../../../components/Fold.tsx";
 import { useWords } from "../../../language.tsx";
 import { registerWords } from "./registerWords.ts";
 
@@ -10,11 +10,13 @@ const EXAMPLE_LENGTH = 24;
 interface ColumnsPartProps {
   head: TableHead;
   columns: ColumnChoice;
+  /** The file cannot be used as it is read, or the operator has chosen a column already. */
+  isOpen: boolean;
   onChoose: (columns: ColumnChoice) => void;
 }
 
 /** Says which column of an export has what. Those whose names were recognised are chosen already. */
-export function ColumnsPart({ head: { header, example }, columns, onChoose }: ColumnsPartProps) {
+export function ColumnsPart({ head: { header, example }, columns, isOpen, onChoose }: ColumnsPartProps) {
   const words = useWords(registerWords);
   const options = header.flatMap((name, place) => {
     const shown = (example[place] ?? "").slice(0, EXAMPLE_LENGTH);
@@ -23,8 +25,7 @@ export function ColumnsPart({ head: { header, example }, columns, onChoose }: Co
       : [{ value: name, label: shown === "" ? name : `${name}: ${shown}` }];
   });
   return (
-    <Stack gap="xs" className="surface" p="md" data-testid="columns">
-      <Hint>{words.columnsLead}</Hint>
+    <Fold title={words.columnsTitle} lead={words.columnsLead} isOpen={isOpen}>
       <SimpleGrid cols={{ base: 1, xs: 2, md: 3 }} spacing="sm">
         {COLUMNS.map((column) => (
           <NativeSelect
@@ -36,6 +37,6 @@ export function ColumnsPart({ head: { header, example }, columns, onChoose }: Co
           />
         ))}
       </SimpleGrid>
-    </Stack>
+    </Fold>
   );
 }

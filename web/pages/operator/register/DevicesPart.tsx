@@ -64,7 +64,14 @@ export function DevicesPart({ reading, onFiles, onColumns, onClear }: DevicesPar
           </Alert>
         )}
         {"mapping" in reading && reading.mapping !== undefined && (
-          <ColumnsPart {...reading.mapping} onChoose={onColumns} />
+          <ColumnsPart
+            {...reading.mapping}
+            isOpen={
+              Object.keys(reading.mapping.columns).length > 0 ||
+              (reading.kind === "read" && (lacksKeys(reading) || reading.list.faultCount > 0))
+            }
+            onChoose={onColumns}
+          />
         )}
         {reading.kind === "read" &&
           !lacksKeys(reading) &&

@@ -96,6 +96,7 @@ export const registerWords = inBoth({
     DeviceList_NotCsv: "The file is not valid CSV from this line on",
     Device_BadName: "This is not a serial number or UUID",
     // columns
+    columnsTitle: "Choose the columns",
     columnsLead:
       "Which column of your file has what? If it has no keys, drop the hosts' key files (HOSTNAME.pem) with it, and choose the host column as key file.",
     columns: {
@@ -196,6 +197,7 @@ export const registerWords = inBoth({
     DeviceList_NotGpu: "物理GPUではありません。この行を削除してください",
     DeviceList_NotCsv: "ここから先はCSVではありません",
     Device_BadName: "シリアル番号でもUUIDでもありません",
+    columnsTitle: "列を選択する",
     columnsLead:
       "ファイルのどの列に何が入っているかを指定してください。鍵の列がない場合は、ホストの鍵ファイル（ホスト名.pem）を一緒にドロップし、鍵ファイル名の列にホストの列を選びます。",
     columns: {

@@ -1,0 +1,55 @@
+import type { CSSProperties, ReactNode } from "react";
+
+interface VitalProps {
+  title: string;
+  figure: ReactNode;
+  /** What the figure covers. */
+  scope: ReactNode;
+  sketch?: ReactNode;
+  /** The texts below the two ends of the sketch. */
+  axis?: readonly [ReactNode, ReactNode];
+  facts?: readonly (readonly [label: string, value: ReactNode])[];
+  /** In place of the facts. */
+  children?: ReactNode;
+}
+
+/** One of the fleet's four leading figures. Its five rows line up with those of its neighbours. */
+export function Vital({ title, figure, scope, sketch, axis, facts = [], children }: VitalProps) {
+  return (
+    <div>
+      <h2>{title}</h2>
+      <b className="figure">{figure}</b>
+      <small>{scope}</small>
+      <div className="fleet-sketch">
+        {sketch}
+        {axis !== undefined && (
+          <div className="axis">
+            <span>{axis[0]}</span>
+            <span>{axis[1]}</span>
+          </div>
+        )}
+      </div>
+      {facts.length === 0 ? (
+        <div>{children}</div>
+      ) : (
+        <dl className="facts">
+          {facts.flatMap(([label, value]) => [<dt key={label}>{label}</dt>, <dd key={`${label} value`}>{value}</dd>])}
+        </dl>
+      )}
+    </div>
+  );
+}
+
+/** Two parts of a whole. The axis below has their figures. */
+export function Split({ parts, tones }: { parts: readonly [bigint, bigint]; tones: readonly [string, string] }) {
+  const whole = parts[0] + parts[1];
+  return (
+    <div className="fleet-split" aria-hidden="true">
+      {parts.map((part, place) => {
+        if (part === 0n) return null;
+        const style = { "--part": Number((part * 10_000n) / whole), "--tone": `var(--${tones[place]})` };
+        return <i key={tones[place]} style={style as CSSProperties} />;
+      })}
+    </div>
+  );
+}
