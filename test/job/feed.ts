@@ -4,9 +4,11 @@ import { join } from "node:path";
 
 import { expect } from "chai";
 
+import { send } from "../../server/protocol/contracts.ts";
+import { filingAt } from "../../server/protocol/filingAt.ts";
 import { DAY_SEC, HOUR_SEC } from "../../server/protocol/seconds.ts";
 import { startJob, type Job } from "../../world/job.ts";
-import { until } from "../../world/until.ts";
+import { Pen } from "../contracts/reports.ts";
 import { watchLot } from "../worlds/feedDays.ts";
 import { optionsIn } from "../worlds/month.ts";
 
@@ -39,11 +41,14 @@ describe("the demo's telemetry feed", function () {
     for (let day = 1; day <= 4; day++) {
       const endAt = START_AT + day * DAY_SEC;
       if (day === 3) {
-        // The oracles skip an hour that is too old for a report.
-        const epoch = (await job.passHour()).epoch + 1n;
-        await job.tick(Number((epoch + 1n) * BigInt(HOUR_SEC) + (await telemetry.maxDelaySec())) + 60);
-        await until(async () => (await program.openEpoch()) === epoch + 1n, "the hour is skipped");
-        expect(await telemetry.skipped(epoch)).to.equal(true);
+        // The oracles would skip an hour only after days, so the test signs that with their keys.
+        const { epoch, endAt: reportedAt } = await job.passHour();
+        const signers = world.cast.oracles.toSorted((a, b) => (BigInt(a.address) < BigInt(b.address) ? -1 : 1));
+        const pen = new Pen(telemetry.connect(lender), signers, undefined as never);
+        Object.assign(pen, { epoch: epoch + 1n, prior: await filingAt(telemetry, epoch) });
+        await job.tick(reportedAt + HOUR_SEC);
+        await send(pen.send(await pen.notice()));
+        expect(await program.openEpoch()).to.equal(epoch + 2n);
       }
       while (Number(program.nextEpoch()) * HOUR_SEC < endAt) await job.passInBulk(endAt);
       if (day === 1) continue;
@@ -51,10 +56,11 @@ describe("the demo's telemetry feed", function () {
       await program.follow();
       days.push(await Promise.all(watched.map((check) => check(program.apiUrl, dayAt))));
     }
-    console.log(days);
-    const [ordinary, outage, skipped] = days.map(([open]) => open);
-    expect(ordinary).to.match(/^24 h, .* met$/);
-    expect(outage).to.match(/^24 h, 7\d{3} bps, breached$/);
-    expect(skipped).to.match(/^23 h/);
+    const [whole, skipped] = ["24 h, 10000 bps, met", "23 h, 10000 bps, met"];
+    expect(days).to.deep.equal([
+      [whole, whole],
+      ["24 h, 7500 bps, breached", whole],
+      [skipped, skipped],
+    ]);
   });
 });
