@@ -85,8 +85,7 @@ describe("the wallet's prompts", function () {
     await says("The permission stays until it is used");
     await look("stopped");
 
-    const release = visitor.wallet!.holdNext();
-    await click("Continue with step 2");
+    const [release] = await Promise.all([visitor.wallet!.holdNext(), click("Continue with step 2")]);
     await says("Confirm in your wallet");
     await look("running");
     await page.keyboard.press("Escape");
@@ -102,9 +101,7 @@ describe("the wallet's prompts", function () {
 
   it("leave an allowance that can be removed, and stop at another account, whose visitor is signed out", async () => {
     await buyer("a buyer who stops");
-    const release = visitor.wallet!.holdNext();
-    await confirm(page);
-    await says("Confirm in your wallet");
+    const [release] = await Promise.all([visitor.wallet!.holdNext(), confirm(page)]);
     await visitor.wallet!.select(stage.job.world.cast.saver);
     release();
     await says("Your wallet has switched to another account");

@@ -12,7 +12,7 @@ export interface Setting {
   readonly rpcUrl: string;
   readonly origin: string;
   readonly privateKey: string;
-  /** MetaMask's contract for upgraded accounts. Without it the wallet offers no batches. */
+  /** The contract to which the account is upgraded. Without it the wallet offers no batches. */
   readonly delegate: string | undefined;
 }
 
@@ -22,8 +22,8 @@ interface Asked {
   readonly params?: readonly Record<string, string>[];
 }
 
-/** What the thread tells the test: a message for the page, a question to the person, or an address that was refused. */
-export type Told = { readonly toPage: object } | { readonly prompt: string } | { readonly refused: string };
+/** What the thread tells the test: a message for the page, or a question to the person. */
+export type Told = { readonly toPage: object } | { readonly prompt: string };
 
 type Any = (...given: never[]) => unknown;
 type Calls<Names extends string, Result = Promise<unknown>> = Record<Names, (...given: unknown[]) => Result>;
@@ -36,8 +36,6 @@ const CHAIN_ID = "0x7a69";
 const NETWORK = "test";
 /** MetaMask's own node takes 10,000 blocks, which is more than a test's chain has. */
 const SEARCH_COUNT = 500;
-/** MetaMask estimates the first batch of an account with a service of its own. */
-const UPGRADE_GAS = "0x7a1200";
 
 const { rpcUrl, origin, privateKey, delegate } = workerData as Setting;
 const tell = (told: Told) => parentPort!.postMessage(told);
@@ -46,7 +44,7 @@ const anywhere = fetch;
 globalThis.fetch = (url, init) => {
   const href = url instanceof Request ? url.url : url.toString();
   if (new URL(href).origin === new URL(rpcUrl).origin) return anywhere(url, init);
-  tell({ refused: href });
+  // The controllers ask MetaMask's services, for fees among other things, and do without them.
   return Promise.reject(new Error(`${href} is not the test's chain`));
 };
 
@@ -55,7 +53,9 @@ const { Messenger, MOCK_ANY_NAMESPACE } = load<{
   MOCK_ANY_NAMESPACE: string;
 }>("@metamask/messenger");
 const { JsonRpcEngine, createAsyncMiddleware } = load<{
-  JsonRpcEngine: Class<Calls<"push", void> & Calls<"handle", Promise<object>>>;
+  JsonRpcEngine: Class<
+    Calls<"push", void> & Calls<"handle", Promise<{ error?: Record<"code" | "message" | "data", unknown> }>>
+  >;
   createAsyncMiddleware: (handle: (request: Asked, response: Response, next: () => Promise<void>) => unknown) => Any;
 }>("@metamask/json-rpc-engine");
 const middleware = load<Calls<"createWalletMiddleware" | "providerAsMiddleware", Any>>(
@@ -78,9 +78,7 @@ const { SignatureController } = load<{
   SignatureController: Class<Calls<"newUnsignedPersonalMessage" | "newUnsignedTypedMessage">>;
 }>("@metamask/signature-controller");
 const { default: Keyring } = load<{
-  default: Class<
-    Calls<"deserialize" | `sign${"Transaction" | "PersonalMessage" | "TypedData" | "Eip7702Authorization"}`>
-  >;
+  default: Class<Calls<"deserialize" | `sign${"Transaction" | "PersonalMessage" | "TypedData"}`>>;
 }>("@metamask/eth-simple-keyring");
 // The package exports its client, with the tracker of blocks and the caches, only inside a controller of all networks.
 const { createNetworkClient } = load<Calls<"createNetworkClient", { provider: unknown }>>(
@@ -114,8 +112,6 @@ const HANDLERS: Record<string, Any> = {
   "AccountsController:getSelectedAccount": () => account,
   "AccountsController:getState": () => ({ internalAccounts: { accounts: { account } } }),
   "ApprovalController:addRequest": ({ type }: { type: string }) => (tell({ prompt: type }), Promise.resolve({})),
-  "KeyringController:signEip7702Authorization": (one: Record<string, unknown>) =>
-    keyring.signEip7702Authorization(one["from"], [one["chainId"], one["contractAddress"], one["nonce"]]),
   "KeyringController:signPersonalMessage": ({ from, data }: Message) => keyring.signPersonalMessage(from, data),
   "KeyringController:signTypedMessage": ({ from, data }: Message, version: string) =>
     keyring.signTypedData(from, data, { version }),
@@ -144,13 +140,6 @@ const transactions = new TransactionController({
   isSimulationEnabled: no,
   publicKeyEIP7702: flagKey.address,
   sign: (transaction: unknown, from: string) => keyring.signTransaction(from, transaction),
-  hooks: {
-    beforeSign: () => ({
-      updateTransaction({ txParams }: { txParams: Record<string, unknown> }) {
-        if (txParams["authorizationList"] !== undefined) txParams["gas"] = txParams["gasLimit"] = UPGRADE_GAS;
-      },
-    }),
-  },
 });
 
 const hooks = {
@@ -221,5 +210,10 @@ engine.push(
 engine.push(middleware.providerAsMiddleware(client.provider));
 
 parentPort!.on("message", (request: Asked) => {
-  void engine.handle({ ...request, origin, networkClientId: NETWORK }).then((toPage) => tell({ toPage }));
+  void engine.handle({ ...request, origin, networkClientId: NETWORK }).then(({ error, ...answer }) => {
+    // An error would lose its code between threads.
+    tell({
+      toPage: error ? { ...answer, error: { code: error.code, message: error.message, data: error.data } } : answer,
+    });
+  });
 });

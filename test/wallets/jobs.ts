@@ -10,7 +10,7 @@ import { theStage, type Stage, type Visitor } from "../e2e/stage.ts";
 import { confirm, connect } from "../e2e/visiting.ts";
 import { needs } from "../needs.ts";
 import { BROWSERS, type Browser } from "./browsers.ts";
-import { deployDelegate, injectMetaMask, type MetaMask } from "./metaMask.ts";
+import { injectMetaMask, upgrade, type MetaMask } from "./metaMask.ts";
 import { installPackages } from "./packages.ts";
 
 // The main jobs with the code of a real wallet, and in the two other engines of browsers.
@@ -26,15 +26,10 @@ describe("the portal with others' wallets and browsers", function () {
   });
 
   describe("with MetaMask's provider and controllers", () => {
-    let delegate: string;
     let visitor: Visitor;
     let page: Page;
     let wallet: MetaMask;
-    before(async () => {
-      const payer = new Wallet(id("the deployer of MetaMask's contract"), stage.job.provider);
-      await stage.job.demo!.admit(payer.address, "buyer");
-      delegate = await deployDelegate(payer);
-    });
+    let accountCount = 0;
     afterEach(async function () {
       if (this.currentTest!.isFailed())
         process.stderr.write(`${wallet.faults.join("\n")}\n${await page.innerText("body")}\n`);
@@ -44,12 +39,15 @@ describe("the portal with others' wallets and browsers", function () {
 
     /** Connects a new account. It gets its money and its role only then, in blocks that the wallet has not seen. */
     const arrive = async (role: DemoRole, hasBatches: boolean) => {
-      const { address, privateKey } = new Wallet(id(`${role} with MetaMask ${hasBatches}`));
+      const key = new Wallet(id(`account ${++accountCount} with MetaMask`), stage.job.provider);
+      const { address, privateKey } = key;
+      await stage.job.provider.send("hardhat_setBalance", [address, "0xde0b6b3a7640000"]);
+      const delegate = hasBatches ? await upgrade(key) : undefined;
       visitor = await stage.visit("/health");
       ({ page } = visitor);
       page.setDefaultTimeout(SHOWN_MS);
       const setting = { rpcUrl: stage.job.chainUrl, origin: stage.url, privateKey };
-      wallet = await injectMetaMask(page, { ...setting, delegate: hasBatches ? delegate : undefined });
+      wallet = await injectMetaMask(page, { ...setting, delegate });
       await page.goto("/vault");
       await connect(visitor);
       expect(wallet.prompts.splice(0)).to.deep.equal(["addChain", "personal_sign"]);
@@ -72,6 +70,18 @@ describe("the portal with others' wallets and browsers", function () {
         expect(await ending()).to.match(/^You invested (99|100)\.\d\d/);
         expect(wallet.prompts).to.deep.equal(prompts);
       });
+
+    it("borrows against shares in one batch", async () => {
+      await arrive("investor", true);
+      await page.goto("/portfolio");
+      await page.getByRole("main").getByRole("link", { name: "Borrow", exact: true }).click();
+      await page.getByRole("textbox", { name: "You pledge" }).fill("2000");
+      await page.getByRole("textbox", { name: "You borrow" }).fill("1000");
+      await press(page, "Review loan");
+      await confirm(page);
+      expect(await ending()).to.match(/^You borrowed 1,000\.00 tUSD against 2,000/);
+      expect(wallet.prompts).to.deep.equal(["transaction"]);
+    });
 
     it("attests a lot, although its node limits searches", async () => {
       await arrive("auditor", false);
@@ -122,6 +132,16 @@ describe("the portal with others' wallets and browsers", function () {
           found?.click();
           return found !== undefined;`,
         );
+      /** React notices a new value only if the input's own setter is passed over. */
+      const type = (label: string, text: string) =>
+        succeed(
+          `the field ${label}`,
+          `const all = [...root.querySelectorAll("input:enabled")];
+          const field = all.find((one) => one.labels?.[0]?.innerText.startsWith(${JSON.stringify(label)}));
+          if (field === undefined) return false;
+          Object.getOwnPropertyDescriptor(HTMLInputElement.prototype, "value").set.call(field, ${JSON.stringify(text)});
+          return field.dispatchEvent(new Event("input", { bubbles: true }));`,
+        );
       const open = async (path: string) => {
         await browser!.open(stage.url + path);
         await browser!.run(`window.faults = [];
@@ -130,13 +150,20 @@ describe("the portal with others' wallets and browsers", function () {
       };
       const START = /^(Confirm in the wallet|Start with step 1)$/;
 
-      it("an investor buys shares", async () => {
+      it("an investor buys shares, and borrows against them", async () => {
         await open("/");
         await click(/^Try it with test money$/);
         await see(/Balance [\d,.]+/);
         await click(/^Review purchase$/);
         await click(START);
         await see(/You invested [\d,.]+/);
+        await click(/^Open Portfolio$/);
+        await click(/^Borrow$/);
+        await type("You pledge", "2000");
+        await type("You borrow", "1000");
+        await click(/^Review loan$/);
+        await click(START);
+        await see(/You borrowed 1,000\.00 tUSD against 2,000/);
       });
 
       it("an operator registers a lot", async () => {
@@ -149,10 +176,15 @@ describe("the portal with others' wallets and browsers", function () {
         await see(/You registered the lot/);
       });
 
-      it("an auditor proves an hour", async () => {
+      it("an auditor proves an hour, and recomputes a payout", async () => {
         await open("/");
         await click(/^Prove one$/);
         await see(/^Proven$/m);
+        expect(await browser!.run("return window.faults")).to.deep.equal([]);
+        await open(`/audit/waterfall?facility=${stage.performing}&date=0`);
+        await see(/Correct, if the GPU meters are right/);
+        await click(/^Check a sample$/);
+        await see(/30 of [\d,]+ checked/);
       });
     });
 });

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
-import { ContractFactory, id, type InterfaceAbi, type Signer } from "ethers";
+import { ContractFactory, id, type InterfaceAbi, type Wallet } from "ethers";
 import type { Page } from "playwright-core";
 import { build } from "rolldown";
 
@@ -26,7 +26,7 @@ const INPAGE = `
 export interface MetaMask {
   /** What the person was asked, in order. */
   readonly prompts: string[];
-  /** The addresses that the wallet tried to reach besides the chain, and its own errors. */
+  /** The errors that ended its thread. */
   readonly faults: string[];
 }
 
@@ -53,7 +53,6 @@ export async function injectMetaMask(page: Page, setting: Setting): Promise<Meta
   worker.on("error", (error) => wallet.faults.push(String(error)));
   worker.on("message", (told: Told) => {
     if ("prompt" in told) wallet.prompts.push(told.prompt);
-    else if ("refused" in told) wallet.faults.push(told.refused);
     // A page that was left takes no answer.
     else page.evaluate(`fromWallet(${JSON.stringify(told.toPage)})`).catch(() => undefined);
   });
@@ -62,14 +61,20 @@ export async function injectMetaMask(page: Page, setting: Setting): Promise<Meta
   return wallet;
 }
 
-/** Deploys the contract to which MetaMask upgrades accounts (EIP-7702). */
-export async function deployDelegate(payer: Signer): Promise<string> {
+/**
+ * Upgrades an account to MetaMask's contract (EIP-7702), and returns its address. The published controller cannot do that:
+ * its library of transactions has a draft of the standard.
+ */
+export async function upgrade(account: Wallet): Promise<string> {
   const name = "EIP7702StatelessDeleGator";
   const abi = load<Record<string, InterfaceAbi>>("@metamask/delegation-abis")[name]!;
   const bytecode = load<Record<string, string>>("@metamask/delegation-abis/bytecode")[name]!;
   // It names a manager of delegations and an entry point, which a batch does not use.
   const unused = id("unused").slice(0, 42);
-  const contract = await new ContractFactory(abi, bytecode, payer).deploy(unused, unused);
+  const contract = await new ContractFactory(abi, bytecode, account).deploy(unused, unused);
   await send(Promise.resolve(contract.deploymentTransaction()!));
-  return await contract.getAddress();
+  const [address, nonce] = await Promise.all([contract.getAddress(), account.getNonce()]);
+  const authorizationList = [await account.authorize({ address, nonce: nonce + 1 })];
+  await send(account.sendTransaction({ type: 4, to: account.address, nonce, authorizationList, gasLimit: 200_000 }));
+  return address;
 }

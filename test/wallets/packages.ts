@@ -23,9 +23,11 @@ const PACKAGES = {
   "@metamask/transaction-controller": "61.2.0",
   "puppeteer-core": "25.16.0",
   // The packages above use these without installing them.
-  "@babel/runtime": "8.1.8",
+  "@babel/runtime": "7.29.20",
   "@metamask/approval-controller": "8.0.0",
+  "@metamask/gas-fee-controller": "25.0.0",
   "@metamask/keyring-controller": "24.0.0",
+  "@metamask/logging-controller": "7.0.0",
   buffer: "6.0.3",
   deepmerge: "4.3.1",
   events: "3.3.0",

@@ -38,8 +38,8 @@ export interface TestWallet extends Eip1193Provider {
   readonly watched: readonly object[];
   /** Rejects a request to sign or send, as a user would: the next one, or the one after `otherCount` others. */
   rejectNext(otherCount?: number): void;
-  /** Leaves such a request unanswered until the returned function is called. */
-  holdNext(otherCount?: number): () => void;
+  /** Waits for the next such request, and leaves it unanswered until the resulting function is called. */
+  holdNext(): Promise<() => void>;
   /** Selects another account. Without one, the page loses its permission. */
   select(key: Wallet | undefined): Promise<void>;
 }
@@ -171,11 +171,7 @@ export function openTestWallet(
     rejectNext(otherCount = 0) {
       next = { otherCount, answer: () => Promise.reject(new RpcError(4001, "User rejected the request.")) };
     },
-    holdNext(otherCount = 0) {
-      const { promise, resolve } = Promise.withResolvers<undefined>();
-      next = { otherCount, answer: () => promise };
-      return () => resolve(undefined);
-    },
+    holdNext: () => new Promise((onAsked) => (next = { otherCount: 0, answer: () => new Promise(onAsked) })),
     async select(key) {
       isConnected = key !== undefined;
       signer = key?.connect(provider) ?? signer;

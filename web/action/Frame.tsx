@@ -40,12 +40,11 @@ export function Frame({ title, stage, isWide, onClose, children }: FrameProps) {
       onClose={isRunning ? () => undefined : onClose}
       returnFocus={false}
       size={isWide ? 640 : 480}
-      radius={14}
       xOffset={8}
       padding="min(28px, 5vw)"
     >
       <Modal.Overlay />
-      <Modal.Content aria-label={title}>
+      <Modal.Content radius={14} aria-label={title}>
         <Modal.Body>
           <div className="spread">
             <span className="dialog-mark" data-mark={mark}>
