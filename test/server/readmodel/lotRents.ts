@@ -10,7 +10,7 @@ import { headBlock, insertBlocks, insertEvents, type EventRow } from "../../../s
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { ContractName } from "../../../server/protocol/contracts.ts";
 import type { Created } from "../../../server/readmodel/facility/deals.ts";
-import { lotRentsOf } from "../../../server/readmodel/facility/lotRents.ts";
+import { dateReceiptsOf, lotRentsOf } from "../../../server/readmodel/facility/lotRents.ts";
 import type { Store } from "../../../server/store/store.ts";
 import { openStoreIn } from "../../worlds/database.ts";
 import type { ToldArgs } from "./told.ts";
@@ -65,7 +65,7 @@ describe("the rent of a payment date by lot", () => {
     await tell("registry", "LienTaken", { lotId: "4", holder: payee });
     await tell("leases", "RentCapped", { lotId: "4", payee, assets: "3" });
     for (const lotId of ["4", "5"])
-      await tell("leases", "Remitted", { lotId, payee, asset, assets: "10", dayAt: at(20) });
+      await tell("leases", "Remitted", { lotId, payee, asset, category: "2", assets: "10", dayAt: at(20) });
     await on(36);
     await pay("2", "200");
     await on(37);
@@ -90,6 +90,19 @@ describe("the rent of a payment date by lot", () => {
       "lot 2: 200 until hour 719",
       "lot 3: 30 until hour 719",
       "lot 4: 7 until hour 479",
+    ]);
+  });
+
+  it("is made of single payments, each with its invoice or its category", async () => {
+    const created = { address: payee, settings: { asset }, debtTerms: null } as Created;
+    const receipts = await dateReceiptsOf({ db: store.db, head: (await headBlock(store.db))! }, created, 0n);
+    expect(
+      receipts.map(({ lotId, assets, invoiceId, categoryIndex }) => [lotId, assets, invoiceId, categoryIndex]),
+    ).to.deep.equal([
+      ["1", 1000n, 31_000_001n, null],
+      ["4", 7n, null, 2],
+      ["2", 200n, 31_000_003n, null],
+      ["3", 30n, 31_000_005n, null],
     ]);
   });
 

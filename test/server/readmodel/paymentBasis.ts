@@ -44,6 +44,8 @@ const SKIPPED = [300, 310] as const;
 const OUTAGE = [100, 120] as const;
 const CURTAILED = [400, 480] as const;
 const RETIRED_HOUR = 660;
+/** The lease that ends early is invoiced while the oracles have filed only this many hours. */
+const METERED_HOUR = 600;
 /** It says that a lot was committed for 16 hours of every 256, which are 48 in this month. */
 const POWER_CODE = "0x61ffff60005260206000f3";
 
@@ -139,7 +141,11 @@ describe("the invoices behind a payout", () => {
       (await leases.connect(lessee).pay(leaseId, periodIndex, assets)).blockNumber!;
     const collectable = () => leases.collectableAssets(payee, coin);
     await time.increaseTo(ENDS[1]);
-    for (const leaseId of Object.values(LOTS)) await leases.settle(leaseId, 0);
+    for (const leaseId of Object.values(LOTS)) if (leaseId !== LOTS.ended) await leases.settle(leaseId, 0);
+    await time.increase(3 * DAY);
+    await world.record(hour(METERED_HOUR), countersOf(LOTS.ended, METERED_HOUR), LOTS.ended);
+    await meters.setFiledUntil(hour(METERED_HOUR));
+    await leases.settle(LOTS.ended, 0);
     for (const leaseId of Object.values(LOTS)) if (leaseId !== LOTS.late) await pay(leaseId, 0, 2n * BASE);
     const firstBlock = await pay(LOTS.late, 0, BASE / 4n);
     const firstAssets = await collectable();
@@ -249,7 +255,7 @@ describe("the invoices behind a payout", () => {
     expect(invoiceOf(checked, LOTS.late)).to.include({ leftAssets: (3n * BASE) / 4n, isLate: false });
   });
 
-  for (const name of ["Announced", "CurtailmentAgreed", "LotCommitted"])
+  for (const name of ["Announced", "CurtailmentAgreed", "LotCommitted", "MetersMissed"])
     it(`depend on ${name}`, () => expect(check(0, { basis: without(name) }).first?.step).to.equal("invoices"));
 
   it("follow late rent with its fees into the next date, and keep a termination fee apart from the rent", () => {
@@ -295,7 +301,7 @@ describe("the invoices behind a payout", () => {
     const less = (basis: PaymentBasis) =>
       ((eventOf(basis, "Paid", LOTS.maintained) as Paid).reduction["paidAssets"] = "1");
     expect(check(0, { basis: less }).first).to.deep.include({ step: "rent", key: `invoice ${LOTS.maintained} 0` });
-    expect(statesOf(check(0, { payout: { rentAssets: dates[0]!.paidAssets - 1n } }))).to.equal("checked, differs");
+    expect(check(0, { payout: { rentAssets: dates[0]!.paidAssets - 1n } }).first?.key).to.equal("rent");
     const dearer = (basis: PaymentBasis) => {
       const { terms } = eventOf(basis, "Opened", LOTS.late) as { terms: { payment: Record<string, string> } };
       terms.payment["lateFeeBps"] = "1900";
