@@ -217,8 +217,18 @@ function namedProxy(url: URL, env: NodeJS.ProcessEnv): string | undefined {
   // As in curl, a name also stands for its subdomains. Node would take "ample.org" for "example.org" too.
   const names: string[] = (env["no_proxy"] || env["NO_PROXY"] || "").toLowerCase().match(/[^\s,]+/g) ?? [];
   const ends = [`.${host}`, `.${url.hostname}`, `.${url.hostname}:${url.port || 443}`];
-  const isNamed = (name: string) => name === "*" || ends.some((end) => end.endsWith(name.replace(/^(\*?\.)?/, ".")));
+  const isNamed = (name: string) =>
+    name.startsWith("*.")
+      ? ends.some((end) => end.slice(1).endsWith(name.slice(1)))
+      : name === "*" || isInRange(host, name) || ends.some((end) => end.endsWith(name.replace(/^\.?/, ".")));
   return names.some(isNamed) ? undefined : env["https_proxy"] || env["HTTPS_PROXY"] || undefined;
+}
+
+/** Whether a host is in a range of IPv4 addresses, which is written as FIRST-LAST. */
+function isInRange(host: string, range: string): boolean {
+  const [first = "", last = ""] = range.split("-");
+  const numberOf = (ip: string) => (isIP(ip) === 4 ? ip.split(".").reduce((sum, part) => 256 * sum + +part, 0) : NaN);
+  return numberOf(first) <= numberOf(host) && numberOf(host) <= numberOf(last);
 }
 
 /** No message shows the proxy's address, which may hold a password. */

@@ -345,5 +345,12 @@ describe("a store of metrics", () => {
       for (const name of Object.keys(allowed))
         expect(proxyFor(hosted, { ...allowed, [name]: false }, env)).to.equal(undefined);
     });
+
+    it("is asked directly within a range of NO_PROXY, and a wildcard names only subdomains", () => {
+      const env = { https_proxy: "http://proxy.example", NO_PROXY: "11.0.0.9-11.0.1.0,*.a.example,1-b" };
+      const isDirect = (host: string) => proxyFor(new URL(`https://${host}`), allowed, env) === undefined;
+      const direct = ["11.0.0.9", "11.0.0.10", "11.0.1.0", "store.a.example"];
+      expect([...direct, "11.0.0.8", "11.0.1.1", "a.example"].filter(isDirect)).to.deep.equal(direct);
+    });
   });
 });
