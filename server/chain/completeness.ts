@@ -83,7 +83,9 @@ export function openCompleteness({ store, provider, deployment, mend, log }: Com
       [compared, difference] = [found !== undefined && difference === undefined ? undefined : head, found];
     } catch (error) {
       // This is no evidence of a hole. After a long search, for example, a full node has dropped the block's state.
-      log(`the events up to block ${head.number} cannot be compared with the contracts: ${messageOf(error)}`);
+      log(
+        `the events up to block ${head.number} cannot be compared with the contracts, which an oracle needs before it votes: ${messageOf(error)}; if this lasts, use a node that answers eth_call at a block's hash`,
+      );
       asking.lengthen(UNANSWERED_COUNT);
       if (difference !== undefined) compared = undefined;
       return;

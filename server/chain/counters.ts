@@ -2,6 +2,7 @@ import { ZeroAddress, isError } from "ethers";
 
 import type { Hex } from "../protocol/bytes.ts";
 import { answerOr, type Contracts } from "../protocol/contracts.ts";
+import { vaultsOf } from "../protocol/currencies.ts";
 import type { Deployment } from "../protocol/deployment.ts";
 import { isContractFailure } from "../protocol/nodeError.ts";
 import { nodeKeyHash } from "../protocol/telemetry/identity.ts";
@@ -10,6 +11,7 @@ import { eventSql, type EventName, type NamedEvent } from "./eventFields.ts";
 
 // What the stored events say about the state of the contracts. A contract that says otherwise has emitted an event that
 // is not stored. Only views that every version has are used, except `changeCount`.
+// No query joins two kinds of events that strangers can add. With old statistics, PostgreSQL would try every pair.
 
 /** A value according to the stored events, and the call that gives it. */
 export interface Tally {
@@ -20,7 +22,7 @@ export interface Tally {
 }
 
 export interface TallyOptions {
-  readonly deployment: Partial<Pick<Deployment, "facilities">>;
+  readonly deployment: Pick<Deployment, "addresses" | "vaults"> & Partial<Pick<Deployment, "facilities">>;
   /** Strangers can add any number of nodes, lots, leases and holders, so only this page of each is compared, or none. */
   readonly page: number | undefined;
 }
@@ -31,7 +33,7 @@ const SHORT_PAGE_COUNT = 10;
 
 /** The tallies of all stored events. `db` must show one state of them. */
 export async function talliesOf(db: Db, { deployment, page }: TallyOptions): Promise<Tally[]> {
-  const lots = await lotsOf(db);
+  const { lots, ...registered } = await registryOf(db);
   const always = [
     ...(await countedTallies(db)),
     ...(await telemetryTallies(db)),
@@ -50,8 +52,8 @@ export async function talliesOf(db: Db, { deployment, page }: TallyOptions): Pro
   return [
     ...always,
     ...lots.slice(first, first + SHORT_PAGE_COUNT).flatMap(lotTallies),
-    ...(await nodeTallies(paged)),
-    ...(await moneyTallies(paged)),
+    ...(await nodeTallies(paged, registered)),
+    ...(await moneyTallies(paged, deployment)),
     ...(await createdTallies(db, deployment)),
   ];
 }
@@ -124,8 +126,8 @@ async function countedTallies(db: Db): Promise<Tally[]> {
 /** Epochs are filed one after the other, from the opening and again from each rollback. */
 async function telemetryTallies(db: Db): Promise<Tally[]> {
   const mark = eventSql("telemetry", ["Opened", "Halted", "Resolved"], "e");
-  const { rows } = await db.query<{ name: string; epoch: bigint; isBack: boolean; time: bigint; filedCount: bigint }>(
-    `select e.name, ${mark.text("epoch")}::int8 epoch, e.args @> '{"rolledBack": true}' "isBack", b.time,
+  const { rows } = await db.query<{ name: string; epoch: string; isBack: boolean; time: bigint; filedCount: bigint }>(
+    `select e.name, ${mark.text("epoch")} epoch, e.args @> '{"rolledBack": true}' "isBack", b.time,
        (select count(*) from events f where ${eventSql("telemetry", ["Submitted", "Skipped"], "f").is}
          and (f.block, f.log_index) > (e.block, e.log_index)) "filedCount"
      from events e join blocks b on b.number = e.block where ${mark.is} order by e.block, e.log_index`,
@@ -138,10 +140,10 @@ async function telemetryTallies(db: Db): Promise<Tally[]> {
   return [
     ...starts.map(({ epoch, filedCount }, place): Tally => {
       const next = starts[place + 1];
-      const stored = epoch - 1n + filedCount - (next?.filedCount ?? 0n);
+      const stored = BigInt(epoch) - 1n + filedCount - (next?.filedCount ?? 0n);
       if (next === undefined)
         return { what: "the last of the filed epochs", stored, ask: ({ telemetry }) => telemetry.lastEpoch() };
-      return { what: "the last epoch before a rollback", stored, ask: () => Promise.resolve(next.epoch - 1n) };
+      return { what: "the last epoch before a rollback", stored, ask: () => Promise.resolve(BigInt(next.epoch) - 1n) };
     }),
     { what: "rollbacks", stored: BigInt(starts.length - 1), ask: ({ telemetry }) => telemetry.rollbackCount() },
     {
@@ -188,23 +190,36 @@ interface StoredLot {
   wasAttested: boolean;
 }
 
-/** The lots that are not retired. */
-async function lotsOf(db: Db): Promise<StoredLot[]> {
-  const [revoked, node] = [eventSql("registry", "NodeRevoked", "e"), eventSql("registry", "NodeRegistered", "n")];
-  const { rows } = await db.query<NamedEvent<"registry", (typeof LOT_EVENTS)[number]> & { nodeSiteId: string }>(
-    `select e.name, e.args, case when ${revoked.is} then (select ${node.text("siteId")} from events n
-       where ${node.is} and ${node.text("nodeId")}::int8 = ${revoked.text("nodeId")}::int8 limit 1) end "nodeSiteId"
-     from events e where ${eventSql("registry", LOT_EVENTS, "e").is} order by e.block, e.log_index`,
+interface Registered {
+  /** By site. */
+  readonly operators: ReadonlyMap<string, string>;
+  readonly revokedIds: ReadonlySet<string>;
+}
+
+/** The registry according to its events. Retired lots are left out. */
+async function registryOf(db: Db): Promise<Registered & { lots: StoredLot[] }> {
+  const { rows } = await db.query<NamedEvent<"registry", (typeof LOT_EVENTS)[number]>>(
+    `select e.name, e.args from events e where ${eventSql("registry", LOT_EVENTS, "e").is} order by e.block, e.log_index`,
   );
+  const revokedIds = new Set(rows.flatMap(({ name, args }) => (name === "NodeRevoked" ? [args.nodeId] : [])));
+  const node = eventSql("registry", "NodeRegistered", "e");
+  const revoked = await db.query<{ nodeId: string; siteId: string }>(
+    `select ${node.text("nodeId")} "nodeId", ${node.text("siteId")} "siteId" from events e
+     where ${node.is} and ${node.text("nodeId")}::int8 = any ($1::int8[])`,
+    [[...revokedIds]],
+  );
+  const siteIds = new Map(revoked.rows.map(({ nodeId, siteId }) => [nodeId, siteId]));
   const [operators, lots] = [new Map<string, string>(), new Map<string, StoredLot>()];
   // When a lot comes to a site, the operator's earlier revocations are subtracted. All are added when it leaves.
   const revokedCounts = new Map<string | undefined, bigint>();
   const revokedAt = (siteId: string) => revokedCounts.get(operators.get(siteId)) ?? 0n;
-  for (const { name, args, nodeSiteId } of rows) {
+  for (const { name, args } of rows) {
     const lot = "lotId" in args ? lots.get(args.lotId) : undefined;
     if (name === "SiteRegistered") operators.set(args.siteId, args.operator);
-    else if (name === "NodeRevoked") revokedCounts.set(operators.get(nodeSiteId), revokedAt(nodeSiteId) + 1n);
-    else if (name === "LotRegistered") {
+    else if (name === "NodeRevoked") {
+      const siteId = siteIds.get(args.nodeId) ?? "";
+      revokedCounts.set(operators.get(siteId), revokedAt(siteId) + 1n);
+    } else if (name === "LotRegistered") {
       const { lotId, siteId, operator } = args;
       const fresh = { expiresAt: {}, lienHolder: ZeroAddress, isFrozen: false, wasAttested: false };
       lots.set(lotId, { lotId, siteId, operator, changeCount: -revokedAt(siteId), ...fresh });
@@ -221,7 +236,8 @@ async function lotsOf(db: Db): Promise<StoredLot[]> {
     else if (name === "LotRetired") lots.delete(args.lotId);
     else lot.isFrozen = name === "DuplicateProven";
   }
-  return [...lots.values()].map((lot) => ({ ...lot, changeCount: lot.changeCount + revokedAt(lot.siteId) }));
+  for (const lot of lots.values()) lot.changeCount += revokedAt(lot.siteId);
+  return { lots: [...lots.values()], operators, revokedIds };
 }
 
 const CHANGES = "swaps, moves and revoked keys";
@@ -260,28 +276,27 @@ function lotTallies(lot: StoredLot): Tally[] {
 }
 
 /** A lot's count of changes lacks the keys that were revoked before it was registered. */
-async function nodeTallies(paged: Paged): Promise<Tally[]> {
+async function nodeTallies(paged: Paged, { operators, revokedIds }: Registered): Promise<Tally[]> {
   const node = eventSql("registry", "NodeRegistered", "e");
-  const [site, revoked] = [eventSql("registry", "SiteRegistered", "s"), eventSql("registry", "NodeRevoked", "r")];
-  const nodes = await paged<{ key: bigint; operator: string; x: Hex; y: Hex }>(
-    `select ${node.text("nodeId")}::int8 "key", ${site.text("operator")} "operator", ${node.text("publicX")} x,
-       ${node.text("publicY")} y from events e join events s on ${site.is} and ${site.text("siteId")} = ${node.text("siteId")}
-     where ${node.is} and not exists (
-       select from events r where ${revoked.is} and ${revoked.text("nodeId")} = ${node.text("nodeId")})`,
+  const nodes = await paged<{ key: bigint; siteId: string; x: Hex; y: Hex }>(
+    `select ${node.text("nodeId")}::int8 "key", ${node.text("siteId")} "siteId", ${node.text("publicX")} x,
+       ${node.text("publicY")} y from events e where ${node.is}`,
     PAGE_COUNT,
   );
-  return nodes.map(({ key, operator, x, y }) => ({
+  return nodes.map(({ key, siteId, x, y }) => ({
     what: `node ${key} is revoked`,
-    stored: false,
-    ask: ({ registry }) => registry.nodes(operator, nodeKeyHash(x, y)).then((found) => found.revoked),
+    stored: revokedIds.has(String(key)),
+    // A missing site shows in the number of sites.
+    ask: ({ registry }) =>
+      registry.nodes(operators.get(siteId) ?? ZeroAddress, nodeKeyHash(x, y)).then((found) => found.revoked),
   }));
 }
 
-async function moneyTallies(paged: Paged): Promise<Tally[]> {
-  const [opened, invoiced] = [eventSql("leases", "Opened", "e"), eventSql("leases", "Invoiced", "i")];
+async function moneyTallies(paged: Paged, deployment: TallyOptions["deployment"]): Promise<Tally[]> {
+  const lease = eventSql("leases", ["Opened", "Invoiced"], "e");
   const leases = await paged<{ key: bigint; count: bigint }>(
-    `select ${opened.text("leaseId")}::int8 "key", (select count(*) from events i where ${invoiced.is}
-       and ${invoiced.text("leaseId")} = ${opened.text("leaseId")}) count from events e where ${opened.is}`,
+    `select ${lease.text("leaseId")}::int8 "key", count(*) filter (where ${is("leases", "Invoiced")}) count
+     from events e where ${lease.is} group by 1`,
     PAGE_COUNT,
   );
   const created = eventSql("facilities", "FacilityCreated", "e");
@@ -306,13 +321,16 @@ async function moneyTallies(paged: Paged): Promise<Tally[]> {
        union select address, contract from events e where ${eventSql("vault", "VaultUpdate", "e").is}) t`,
     SHORT_PAGE_COUNT,
   );
-  const holders = await paged<{ token: string; account: string; shares: string }>(
-    `select a.address || account "key", a.address token, account, sum(sign * ${shares})::text shares
+  const holders = await paged<{ token: string; account: string; shares: string; contract: string }>(
+    `select a.address || account "key", a.address token, a.contract, account, sum(sign * ${shares})::text shares
      from events a cross join lateral (values (${from}, -1), (${to}, 1)) side (account, sign)
      where a.contract in ('classToken', 'vault') and a.name = 'Transfer' and account <> '${ZeroAddress}'
-     group by a.address, account having sum(sign * ${shares}) <> 0`,
+     group by a.address, a.contract, account having sum(sign * ${shares}) <> 0`,
     PAGE_COUNT,
   );
+  // The events of a vault end when it is taken out of the deployment file.
+  const isFollowed = (contract: string, token: string) =>
+    contract !== "vault" || vaultsOf(deployment).some(({ address }) => address === token);
   // A vault answers the calls of ERC-20 as a class token does.
   const ofToken = (
     what: string,
@@ -335,17 +353,21 @@ async function moneyTallies(paged: Paged): Promise<Tally[]> {
       stored: count,
       ask: ({ facility }) => facility(key).paymentCount(),
     })),
-    ...tokens.flatMap(({ key, contract, supply, ...perShare }) => [
-      ofToken("shares", key, supply, "totalSupply"),
-      ...(contract === "vault" ? [] : ACCRUALS).map((kind) =>
-        ofToken(`${kind} per share`, key, perShare[kind], `${kind}PerShareRay`),
-      ),
-    ]),
-    ...holders.map(({ token, account, shares: stored }): Tally => ({
-      what: `shares of ${token} that ${account} holds`,
-      stored,
-      ask: ({ classToken }) => classToken(token).balanceOf(account).then(String),
-    })),
+    ...tokens
+      .filter(({ contract, key }) => isFollowed(contract, key))
+      .flatMap(({ key, contract, supply, ...perShare }) => [
+        ofToken("shares", key, supply, "totalSupply"),
+        ...(contract === "vault" ? [] : ACCRUALS).map((kind) =>
+          ofToken(`${kind} per share`, key, perShare[kind], `${kind}PerShareRay`),
+        ),
+      ]),
+    ...holders
+      .filter(({ contract, token }) => isFollowed(contract, token))
+      .map(({ token, account, shares: stored }): Tally => ({
+        what: `shares of ${token} that ${account} holds`,
+        stored,
+        ask: ({ classToken }) => classToken(token).balanceOf(account).then(String),
+      })),
   ];
 }
 

@@ -5,11 +5,12 @@ import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 
 import { expect } from "chai";
-import { ZeroHash, id } from "ethers";
+import { ZeroAddress, ZeroHash, getAddress, id } from "ethers";
 
 import type { RpcCall } from "../../../scripts/rehearse/limits.ts";
 import { openClosing } from "../../../server/base/closing.ts";
 import { messageOf } from "../../../server/base/failure.ts";
+import { talliesOf } from "../../../server/chain/counters.ts";
 import { startFollower, type FollowOptions } from "../../../server/chain/follow.ts";
 import type { LogRequest, RpcLog } from "../../../server/chain/logs.ts";
 import { connectChain } from "../../../server/chain/provider.ts";
@@ -129,6 +130,60 @@ describe("the stored events, compared with the contracts", () => {
       expect((await stored()).length, name).to.equal(whole.length);
       expect(await stored(), name).to.deep.equal(whole);
     }
+  });
+
+  it("agree after a halt from the highest epoch that the contract takes", async () => {
+    await stage.provider.send("anvil_setCode", [stage.world.deployment.addresses.authority, "0x600160005260406000f3"]);
+    await send(asOperator().telemetry.halt(2n ** 64n - 1n));
+    await send(asOperator().telemetry.resolve(false));
+    await followerAt(stage.provider).catchUp();
+  });
+
+  it("leave out a vault that is no longer in the deployment file", async () => {
+    const { deployment } = stage.world;
+    const { vault, ...addresses } = deployment.addresses;
+    const args = { from: ZeroAddress, to: vault, value: "1" };
+    // A transfer that the chain has since undone, in blocks for which the vault was not followed.
+    await stage.store.db.query(
+      `insert into events (block, log_index, tx_hash, address, contract, name, args)
+       select block, 1000000, tx_hash, address, contract, 'Transfer', $1 from events where name = 'VaultUpdate'`,
+      [args],
+    );
+    const followerOf = (address: string) =>
+      startFollower({
+        store: stage.store,
+        provider: stage.provider,
+        deployment: { ...deployment, addresses: { ...addresses, vault: address } },
+      });
+    expect(await followerOf(vault).catchUp().catch(messageOf)).to.contain(`shares of ${vault}`);
+    await followerOf(getAddress(`0x${"1".repeat(40)}`)).catchUp();
+    await stage.store.db.query("delete from events where log_index = 1000000");
+  });
+
+  it("are tallied in linear time if a stranger adds thousands of sites, nodes and leases", async () => {
+    const undone = new Error("undone");
+    const tallied = stage.store.transaction(async (db) => {
+      const add = (place: number, contract: string, name: string, count: number) =>
+        db.query(
+          `insert into events (block, log_index, tx_hash, address, contract, name, args)
+           select block, $1 * 1000000 + n, tx_hash, address, $2, $3, jsonb_build_object('siteId', n::text,
+             'nodeId', n::text, 'leaseId', n::text, 'operator', address)
+           from (select * from events limit 1) e, generate_series(100, 100 + $4) n`,
+          [place, contract, name, count],
+        );
+      // The planner's statistics are from before the stranger came.
+      await add(1, "markets", "Other", 20_000);
+      await db.query("analyze events");
+      await add(2, "registry", "SiteRegistered", 5_000);
+      await add(3, "registry", "NodeRegistered", 5_000);
+      await add(4, "registry", "NodeRevoked", 2_500);
+      await add(5, "leases", "Opened", 2_500);
+      await add(6, "leases", "Invoiced", 2_500);
+      await db.query("set local statement_timeout = '3s'");
+      await talliesOf(db, { deployment: stage.world.deployment, page: 0 });
+      throw undone;
+    });
+    expect(await tallied.catch(messageOf)).to.equal(undone.message);
   });
 
   it("are read from the fallback if the first node leaves one out", async () => {
