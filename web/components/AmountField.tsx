@@ -57,6 +57,9 @@ interface AmountFieldProps {
   /** The label of the maximum. */
   mostLabel?: string;
   hint?: ReactNode;
+  /** The text of the button. The hint must then name the maximum. */
+  allLabel?: string;
+  isDisabled?: boolean;
   /** The field has the focus when it appears. */
   isFocused?: boolean;
   /** The main amount of a form: large digits, in one frame with the label, and the hint or else the maximum. */
@@ -65,7 +68,7 @@ interface AmountFieldProps {
 
 /** A field for an amount, with its unit and the maximum. It says in words how it has read the amount. */
 export function AmountField(props: AmountFieldProps) {
-  const { label, input, unit, most, all = most, mostLabel, hint, isFocused, isLarge } = props;
+  const { label, input, unit, most, all = most, mostLabel, hint, allLabel, isDisabled, isFocused, isLarge } = props;
   const signs = useSigns();
   const unitText = useUnitText();
   const words = useWords(fieldWords);
@@ -79,7 +82,7 @@ export function AmountField(props: AmountFieldProps) {
   const isSpelled = language === "en" && unit !== "%" && (!isLarge || /^\d{5}/.test(input.text));
   const inWords =
     isSpelled && input.units !== undefined ? `${amountWords(input.units, decimalCount)} ${unit}` : undefined;
-  const namesAll = all !== undefined && !(isLarge && hint !== undefined && all === most);
+  const namesAll = all !== undefined && allLabel === undefined && !(isLarge && hint !== undefined && all === most);
   const error =
     input.meanings !== undefined
       ? words.twoMeanings(...input.meanings)
@@ -92,6 +95,7 @@ export function AmountField(props: AmountFieldProps) {
     <TextInput
       label={label}
       autoFocus={isFocused}
+      disabled={isDisabled}
       inputMode="decimal"
       autoComplete="off"
       spellCheck={false}
@@ -115,7 +119,8 @@ export function AmountField(props: AmountFieldProps) {
           {unitText(unit)}
         </Text>
       }
-      rightSectionWidth={`${Math.max(unit.length, 3) + 3}ch`}
+      // A large field's `ch` is that of its digits, and would leave them too little room.
+      rightSectionWidth={`calc(${Math.max(unit.length, 3) + 3} * ${isLarge ? "0.62rem" : "1ch"})`}
       description={
         all === undefined && hint === undefined && inWords === undefined ? undefined : (
           <Group component="span" gap={6} justify="space-between">
@@ -131,10 +136,12 @@ export function AmountField(props: AmountFieldProps) {
                 size="compact-xs"
                 onClick={() => input.fill(all, all === most)}
                 aria-label={
-                  !namesAll ? `${label}: ${words.largest}, ${textOf(all)}` : words.takeMost(label, textOf(all))
+                  !namesAll
+                    ? `${label}: ${allLabel ?? words.largest}, ${textOf(all)}`
+                    : words.takeMost(label, textOf(all))
                 }
               >
-                {namesAll ? words.max : words.largest}
+                {allLabel ?? (namesAll ? words.max : words.largest)}
               </Button>
             )}
           </Group>
