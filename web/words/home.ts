@@ -27,7 +27,7 @@ export const homeWords = inBoth({
     buttons: { buy: "Buy", subscribe: "Subscribe", order: "Place an order" },
     loseAll: "You can lose all that you pay.",
     assumes:
-      "The loss assumes that the GPUs sell at 65% of book value; it can be worse. This list is not a recommendation, and sponsors choose their facilities' names.",
+      "The loss assumes that the GPUs sell at 65% of depreciated cost; it can be worse. This list is not a recommendation, and sponsors choose their facilities' names.",
     full: "Fully subscribed: ",
     all: "All facilities",
     trouble: "In trouble",
@@ -86,7 +86,7 @@ export const homeWords = inBoth({
     buttons: { buy: "購入", subscribe: "申込", order: "指値注文" },
     loseAll: "元本は保証されず、全額を失うおそれがあります。",
     assumes:
-      "損失率はGPUを簿価の65%で売却する想定で、これを上回ることがあります。掲載は推奨ではありません。案件名はスポンサーが付けたものです。",
+      "損失率はGPUを減価償却後の価額の65%で売却する想定で、これを上回ることがあります。掲載は推奨ではありません。案件名はスポンサーが付けたものです。",
     full: "満額申込済み：",
     all: "すべての案件",
     trouble: "要注意の案件",

@@ -1,5 +1,5 @@
 import { Button, Group } from "@mantine/core";
-import { useDocumentTitle, useIntersection } from "@mantine/hooks";
+import { useDocumentTitle, useIntersection, useMediaQuery } from "@mantine/hooks";
 import { lazy, Suspense, useState } from "react";
 import { Link } from "wouter";
 import type { Facility } from "../../../server/schemas/api.ts";
@@ -40,6 +40,11 @@ export default function HomePage() {
   const hasPaid = featured !== undefined && featured.paymentCount > 0;
   const troubled = facilities.filter(isInTrouble);
   const loading = <Loading lineCount={10} />;
+  // On a phone the map would push the first yield out of sight, so it follows the offers.
+  const isPhone = useMediaQuery("(width < 600px)", undefined, { getInitialValueInEffect: false });
+  const map = !isLoading && (
+    <GpuMap isCompact {...(featured && { facility: featured.address, name: shownName(featured.name, language) })} />
+  );
   return (
     <>
       <section className="home-hero deep full-width">
@@ -59,12 +64,7 @@ export default function HomePage() {
               )}
             </Group>
           </div>
-          {!isLoading && (
-            <GpuMap
-              isCompact
-              {...(featured && { facility: featured.address, name: shownName(featured.name, language) })}
-            />
-          )}
+          {!isPhone && map}
         </div>
       </section>
       <div className="wrap">
@@ -79,6 +79,7 @@ export default function HomePage() {
             }
           </Answered>
         </section>
+        {isPhone && map && <div className="section card deep">{map}</div>}
         {troubled.length > 0 && (
           <Section title={words.trouble} lead={words.troubleLead} id="trouble">
             <FacilityTable caption={words.trouble} facilities={troubled} />
