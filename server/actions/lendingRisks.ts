@@ -12,7 +12,7 @@ import { answerOr, type Contracts } from "../protocol/contracts.ts";
 import { convertedAssets, rateRayOf } from "../protocol/currencies.ts";
 import { FACILITY_STATES } from "../protocol/deal.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
-import { BPS } from "../protocol/units.ts";
+import { BPS, WAD } from "../protocol/units.ts";
 import { chainTimeAt, type ActionContext } from "./action.ts";
 import { figureText, percent, type Text } from "./figures.ts";
 import type { MarketPlace } from "./marketNow.ts";
@@ -40,6 +40,10 @@ const WORDS = {
     en: `If GPU prices fell by ${FALL} and all lessees defaulted, these shares would keep about ${percentText(coverBps)} of their claim. The largest loan and the liquidator's bonus need ${percentText(safeBps)}. Its borrower could lose all posted shares, and lenders could lose money.`,
     ja: `GPU価格が${FALL}下落し、すべてのリース先が債務不履行になった場合、この持分の価値は債権額の約${percentText(coverBps)}になります。最大の貸付と清算ボーナスを賄うには${percentText(safeBps)}が必要です。借り手は差し入れた持分をすべて失い、貸し手にも損失が生じるおそれがあります。`,
   }),
+  liquidated: (coverBps: number) => ({
+    en: `If GPU prices fell by ${FALL} and all lessees defaulted, these shares would keep about ${percentText(coverBps)} of their claim. Your loan could then be liquidated.`,
+    ja: `GPU価格が${FALL}下落し、すべてのリース先が債務不履行になった場合、この持分の価値は債権額の約${percentText(coverBps)}になり、この借入は清算されるおそれがあります。`,
+  }),
   insiders: (bps: number) => ({
     en: `The deal's sponsor, operators and lessees hold ${percentText(bps)} of this tranche. They can borrow against it and then stop the rent or remove the hardware, at the lenders' cost. Ask the guardian to pause borrowing in this market.`,
     ja: `この案件のスポンサー、GPU事業者、リース先が、このトランシェの${percentText(bps)}を保有しています。持分を担保に借り入れた後で賃料を止めたりハードウェアを持ち出したりすると、損失は貸し手が負います。ガーディアンにこの市場の借入停止を依頼してください。`,
@@ -54,8 +58,15 @@ const WORDS = {
   },
 };
 
-/** The warnings for a deposit or a loan in a market of the deployment file. */
-export async function lendingWarnings(source: Source, { params }: MarketPlace): Promise<Text[]> {
+/**
+ * The warnings for a deposit or a loan in a market of the deployment file. A borrower gives its loan to value. Against a
+ * senior tranche it is then warned of the stress if its own loan would not stand it, whatever the largest one does.
+ */
+export async function lendingWarnings(
+  source: Source,
+  { params }: MarketPlace,
+  loanToValueBps?: number,
+): Promise<Text[]> {
   const place = source.deployment.facilities.find(({ classTokens }) => classTokens.includes(params.collateralToken));
   if (place === undefined) return [WORDS.notChecked];
   const classIndex = place.classTokens.indexOf(params.collateralToken);
@@ -74,9 +85,14 @@ export async function lendingWarnings(source: Source, { params }: MarketPlace): 
   if (found === undefined) return [WORDS.notChecked];
   const [unratedIds, coverBps, heldBps] = found;
   const safeBps = safeCoverBps(params.lltv);
+  const isOwn = loanToValueBps !== undefined && classIndex < place.classTokens.length - 1;
+  const stress = (bps: number) =>
+    isOwn
+      ? BigInt(loanToValueBps) * WAD > BigInt(bps) * params.lltv && WORDS.liquidated(bps)
+      : bps < safeBps && WORDS.weak(bps, safeBps);
   return [
     unratedIds.length > 0 && WORDS.unrated(unratedIds),
-    coverBps === null ? WORDS.noCover : coverBps < safeBps && WORDS.weak(coverBps, safeBps),
+    coverBps === null ? WORDS.noCover : stress(coverBps),
     heldBps > INSIDER_LIMIT_BPS && WORDS.insiders(heldBps),
   ].filter((warning) => warning !== false);
 }

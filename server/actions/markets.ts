@@ -1,32 +1,45 @@
 import {
   effectOf,
   healthOf,
+  loanToValueBpsOf,
   MARKET_VERBS,
   mostOf,
   owedAssets,
   PRICE_SCALE,
   suppliedAssets,
   utilizationWad,
-  yearlyWad,
+  yearlyRatesOf,
   type MarketAmount,
+  type MarketEffect,
   type MarketHealth,
   type MarketPosition,
   type MarketPrice,
   type MarketTotals,
   type MarketVerb,
 } from "../model/market.ts";
-import { answerOr } from "../protocol/contracts.ts";
+import { sum } from "../model/waterfall.ts";
+import { answerOr, answerOrRefusal } from "../protocol/contracts.ts";
 import { vaultsOf } from "../protocol/currencies.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
-import { demand } from "../protocol/refusal.ts";
+import { demand, Refusal } from "../protocol/refusal.ts";
 import { BPS, WAD } from "../protocol/units.ts";
 import { centOf } from "../wording/shownAmounts.ts";
-import { defineAction, stepOf, type ActionContext, type Effect, type Field, type Plan } from "./action.ts";
+import {
+  defineAction,
+  stepOf,
+  type ActionContext,
+  type CallStep,
+  type Effect,
+  type Field,
+  type Plan,
+} from "./action.ts";
 import { AMOUNT, CLASS_FIELDS, SHARES, type ClassPlace } from "./classes.ts";
 import { amountField, optional, orAll } from "./fields.ts";
 import { amount, change, figureText, percent, price, ratio, type Figure, type Text } from "./figures.ts";
+import { lossEffects } from "./lendersLoss.ts";
 import { lendingWarnings } from "./lendingRisks.ts";
 import { marketNow, rateAfterWad, type MarketPlace } from "./marketNow.ts";
+import { framingOf, isMined, sentencesOf, TAKE_BACK, type Told } from "./marketSentences.ts";
 import { demandOpenLending } from "./modules.ts";
 import { assetOfClass, inAsset } from "./planAsset.ts";
 import { folded, leading } from "./ranks.ts";
@@ -38,12 +51,12 @@ import { signingMarginAssets } from "./signingDelay.ts";
 export const MARKET_TITLES: Readonly<Record<MarketVerb | "claimIncome" | "repayFromIncome", Text>> = {
   supply: { en: "Lend", ja: "貸出" },
   withdraw: { en: "Withdraw what was lent", ja: "貸出金の引出" },
-  supplyCollateral: { en: "Post collateral", ja: "担保の差入" },
-  withdrawCollateral: { en: "Take collateral out", ja: "担保の引出" },
+  supplyCollateral: { en: "Pledge shares", ja: "担保の差入" },
+  withdrawCollateral: { en: "Take shares back", ja: "担保の引出" },
   borrow: { en: "Borrow", ja: "借入" },
   repay: { en: "Repay", ja: "返済" },
-  claimIncome: { en: "Pay the income out", ja: "分配金の受取" },
-  repayFromIncome: { en: "Repay with the income", ja: "分配金で返済" },
+  claimIncome: { en: "Take the payments out", ja: "分配金の受取" },
+  repayFromIncome: { en: "Repay with the payments", ja: "分配金で返済" },
 };
 
 const VERBS: Readonly<Record<MarketVerb, { name: string; aliases?: string[]; about: string }>> = {
@@ -66,12 +79,14 @@ const WORDS = {
   supplied: { en: "Lent", ja: "貸出額" },
   debt: { en: "Debt", ja: "債務" },
   health: { en: "Health", ja: "健全度" },
+  loanToValue: { en: "Loan to value", ja: "LTV（借入比率）" },
   noDebt: { en: "no debt", ja: "債務なし" },
   noPrice: { en: "no price", ja: "価格なし" },
-  liquidationPrice: { en: "Liquidated if the price falls below", ja: "この価格を下回ると清算" },
+  liquidationPrice: { en: "Liquidation at a share value of", ja: "清算が始まる評価単価" },
   utilization: { en: "Utilization", ja: "利用率" },
-  rate: { en: "Variable yearly rate right after this", ja: "取引直後の年利（変動）" },
+  rate: { en: "Variable rate, a year", ja: "年利（変動）" },
   income: { en: "Income of the collateral", ja: "担保の分配金" },
+  repaidFromIncome: { en: "Your shares' payments went to the loan.", ja: "分配金を返済に充てました。" },
   lendingRisk: {
     en: "If a borrower's collateral does not cover its debt, all lenders share the loss. That is likelier if nobody independent bids for the shares or the hardware.",
     ja: "借り手の担保で債務を賄えない場合、損失はすべての貸し手が分担します。持分やハードウェアに独立した入札者がいない場合、その可能性が高まります。",
@@ -88,6 +103,10 @@ const WORDS = {
     en: `If the share price falls by ${fall}, this position can be liquidated. Repay or add collateral.`,
     ja: `価格が${fall}下落すると、このポジションは清算の対象になります。返済するか、担保を追加してください。`,
   }),
+  acceptsRisk: {
+    en: "I accept a loan this close to liquidation. Each payment of the shares brings it closer unless I repay.",
+    ja: "清算ラインに近い借入であり、返済しなければ分配のたびにさらに近づくことを了承します。",
+  },
   atLiquidation: {
     en: "This takes the position to its liquidation line. Interest alone soon carries it over. Choose a smaller amount.",
     ja: "このポジションは清算ラインに達します。利息だけでもまもなく清算の対象になるため、数量を減らしてください。",
@@ -112,11 +131,14 @@ export function roomBpsOf({ healthWad }: Pick<MarketHealth, "healthWad">): numbe
   return 10 * Number((1000n * (healthWad - WAD)) / healthWad);
 }
 
+/** The loan to value at which the warning of a liquidation would begin, less a margin for the interest until the block. */
+export function calmLimitWad(lltvWad: bigint): bigint {
+  return (lltvWad * WAD) / (CALM_WAD + CALM_WAD / MARGIN_PARTS);
+}
+
 /** Like `mostOf`, but a loan or a withdrawal of collateral stops where the warning of a liquidation would begin. */
 export function calmMostOf(verb: MarketVerb, totals: MarketTotals, position: MarketPosition, market: MarketPrice) {
-  // The debt grows until the block of the transaction.
-  const lltvWad = (market.lltvWad * WAD) / (CALM_WAD + CALM_WAD / MARGIN_PARTS);
-  return mostOf(verb, totals, position, { ...market, lltvWad });
+  return mostOf(verb, totals, position, { ...market, lltvWad: calmLimitWad(market.lltvWad) });
 }
 
 function liquidationWarning(health: MarketHealth): Text {
@@ -173,105 +195,102 @@ function meansWholeDebt(assets: bigint, debtAssets: bigint, cash: Holding): bool
   return assets >= cent && assets > debtAssets - cent && assets < debtAssets + cent && cash.units > debtAssets;
 }
 
+/** A verb with its amount. */
+export interface Move {
+  readonly verb: MarketVerb;
+  readonly asked: bigint | "all";
+}
+
 /** Moves money or collateral. */
-export async function marketPlan(
+export function marketPlan(context: ActionContext, market: MarketPlace, verb: MarketVerb, asked: Move["asked"]) {
+  return movesPlan(context, market, [{ verb, asked }]);
+}
+
+/**
+ * One move, a pledge with its loan, or a repayment with the shares that it frees. All calls are known at once, so a
+ * wallet can send them as one batch. `mined` has the labels of the steps that an earlier attempt completed.
+ */
+export async function movesPlan(
   context: ActionContext,
   market: MarketPlace,
-  verb: MarketVerb,
-  given: bigint | "all",
+  wished: readonly Move[],
+  mined: ReadonlySet<string> = new Set(),
 ): Promise<Plan> {
-  if (verb === "supply" || verb === "supplyCollateral") await demandOpenLending(context);
-  const isOpening = OPENING_VERBS.includes(verb);
+  const moves = wished.filter(({ verb }) => !isMined(verb, mined));
+  demand(moves.length > 0, "Market_ZeroAmount", {});
+  const has = (...verbs: readonly MarketVerb[]) => moves.some(({ verb }) => verbs.includes(verb));
+  if (has("supply", "supplyCollateral")) await demandOpenLending(context);
   const isKnown = marketsIn(context.deployment).some(({ id }) => id === market.id);
-  demand(isKnown || !isOpening, "Invest_UnknownMarket", {
+  demand(isKnown || !has(...OPENING_VERBS), "Invest_UnknownMarket", {
     en: "This market is not in the platform's deployment file. Whoever made it chose its price source, and could take your money or shares. Use a market of the platform. You can still repay and withdraw here.",
     ja: "この市場はプラットフォームのデプロイファイルにありません。作成者が価格ソースを選んでおり、資金や持分を奪われるおそれがあります。プラットフォームの市場を利用してください。返済と引き出しは可能です。",
   });
   const { loanToken, collateralToken } = market.params;
-  const [before, cash, shares, dealRisks] = await Promise.all([
+  const [before, cash, shares] = await Promise.all([
     marketNow(context, market, context.account),
     holdingOf(context, loanToken),
-    isOfShares(verb) ? holdingOf(context, collateralToken) : undefined,
-    verb === "supply" || verb === "borrow" ? lendingWarnings(context, market) : [],
+    has("supplyCollateral", "withdrawCollateral") ? holdingOf(context, collateralToken) : undefined,
   ]);
-  if (verb === "supply" && context.contracts.currencies !== undefined) {
-    // Anyone can open a market that takes a price in yen for one in dollars.
-    const vault = vaultsOf(context.deployment).find(
-      ({ address }) => address.toLowerCase() === collateralToken.toLowerCase(),
-    );
-    const pricedIn = vault?.asset ?? (await answerOr(assetOfClass(context, collateralToken), loanToken));
-    demand(pricedIn.toLowerCase() === loanToken.toLowerCase(), "Invest_OtherCurrency", {
-      en: "This market lends another token than its collateral is priced in, so you could lose all. Lend in the facility's own market.",
-      ja: "この市場の貸出トークンは担保の価格の通貨と異なり、全額を失うおそれがあります。案件本来の市場で貸し出してください。",
-    });
+  if (has("supply")) await demandSameCurrency(context, market);
+  const made: Made[] = [];
+  for (const move of moves) {
+    const held = isOfShares(move.verb) ? shares! : cash;
+    made.push(await makeMove(context, market, move, { ...(made.at(-1) ?? before), price: before.price }, held, cash));
   }
-  const debtAssets = owedAssets(before.totals, before.position.borrowShares);
-  const asked = verb === "repay" && given !== "all" && meansWholeDebt(given, debtAssets, cash) ? "all" : given;
-  const moved = movedOf(verb, asked, before.position);
-  let after: ReturnType<typeof effectOf>;
-  try {
-    after = effectOf(verb, moved, before.totals, before.position, before.price);
-  } catch (error) {
-    throw inAsset(error, cash);
-  }
-  const [held, units] = shares === undefined ? [cash, after.movedAssets] : [shares, after.movedShares];
-  if (isPaying(verb)) demandHeld(held, units);
-  const mostUnits =
-    asked === "all" ? units + units / MARGIN_PARTS + signingMarginAssets(context, units, MARGIN_PARTS) + 1n : units;
-  const call = await stepOf(MARKET_TITLES[verb], callOf(context, market, verb, moved));
-  const approvals = isPaying(verb) ? await approvalSteps(context, held, mostUnits, call.to, MARKETS_NAME) : [];
+  const after = made.at(-1)!;
+  if (has("supplyCollateral") && has("borrow")) await demandBorrower(context, market, after.movedAssets);
 
   const was = healthOf(before.totals, before.position, before.price);
   const is = healthOf(after.totals, after.position, before.price);
-  const row = (label: Text, figureOf: (state: typeof before | typeof after, health: MarketHealth) => Figure) => ({
+  const row = (label: Text, figureOf: (state: typeof before | Made, health: MarketHealth) => Figure) => ({
     label,
     before: figureOf(before, was),
     after: figureOf(after, is),
   });
-  const utilization = row(WORDS.utilization, ({ totals }) => percent((utilizationWad(totals) * BPS) / WAD, 1));
-  const loan: Effect[] = [
-    row(WORDS.debt, (_, health) => amount(health.owedAssets, cash)),
-    { ...row(WORDS.health, (_, health) => healthFigure(health)), tone: toneOf(is) },
-    row(WORDS.liquidationPrice, (_, { liquidationPrice }) =>
-      liquidationPrice === null || liquidationPrice === 0n ? null : price((liquidationPrice * WAD) / PRICE_SCALE, cash),
-    ),
-  ];
-  const lent = row(WORDS.supplied, ({ totals, position }) =>
-    amount(suppliedAssets(totals, position.supplyShares), cash),
-  );
-  const collateral = row(WORDS.collateral, ({ position }) => amount(position.collateralShares, held));
-  const isLender = verb === "supply" || verb === "withdraw";
-  const rateWad =
-    verb === "borrow" || verb === "supply" ? await rateAfterWad(context, market, before, after.totals) : null;
-  // Lenders share the interest on the borrowed part, less the fee.
-  const yearly = (wad: bigint, { totals }: typeof before | typeof after) => {
-    const ownWad = isLender ? (wad * utilizationWad(totals) * (WAD - before.stored.feeWad)) / WAD / WAD : wad;
-    return percent((yearlyWad(ownWad) * BPS) / WAD);
-  };
+  const isLender = has("supply", "withdraw");
+  const rateWad = has("borrow", "supply") ? await rateAfterWad(context, market, before, after.totals) : null;
+  const yearly = (wad: bigint, { totals }: typeof before | Made) =>
+    percent(BigInt(yearlyRatesOf(wad, totals, before.stored.feeWad)[isLender ? "lentBps" : "borrowedBps"]));
   const rates =
     rateWad === null
       ? []
       : [leading({ label: WORDS.rate, before: yearly(before.rateWad, before), after: yearly(rateWad, after) })];
-  const isRisky = (verb === "borrow" || verb === "withdrawCollateral") && toneOf(is) !== undefined;
-  const wallet = (isOfShares(verb) ? sharesEffect : walletEffect)(held, isPaying(verb) ? -units : units);
-  const isUnpriced = before.price.price === null && before.totals.totalBorrowAssets > 0n;
-  const isPaused = verb === "supply" && (await answerOr(context.contracts.markets.isBorrowingPaused(market.id), false));
-  const lendingRisks = [
-    ...(isPaused ? [WORDS.paused] : []),
-    WORDS.lendingRisk,
-    ...(isUnpriced ? [WORDS.unpriced] : []),
+  // A first loan has no earlier figures to compare with.
+  const ofLoan = (effect: Effect) => (was.owedAssets > 0n ? effect : { label: effect.label, after: effect.after });
+  const risk = [
+    { ...ofLoan(row(WORDS.loanToValue, (_, health) => loanToValueFigure(health))), tone: toneOf(is) },
+    ofLoan(row(WORDS.liquidationPrice, (_, health) => liquidationFigure(health, cash))),
   ];
+  const debt = row(WORDS.debt, (_, health) => amount(health.owedAssets, cash));
+  const lent = row(WORDS.supplied, ({ totals, position }) =>
+    amount(suppliedAssets(totals, position.supplyShares), cash),
+  );
+  const own = isLender
+    ? [...(has("supply") ? await lossEffects(context, market.id, after.totals) : []), ...folded(lent)]
+    : [
+        ...(is.owedAssets > 0n ? risk.map(leading) : folded(...risk)),
+        ...(was.owedAssets > 0n ? [leading(debt)] : folded(debt)),
+        ...folded(
+          ...(shares ? [row(WORDS.collateral, ({ position }) => amount(position.collateralShares, shares))] : []),
+          row(WORDS.health, (_, health) => healthFigure(health)),
+        ),
+      ];
+  const utilization = row(WORDS.utilization, ({ totals }) => percent((utilizationWad(totals) * BPS) / WAD, 1));
+  const isRisky = has("borrow", "withdrawCollateral") && toneOf(is) !== undefined;
+  const ownBps = has("borrow") ? (loanToValueBpsOf(is) ?? undefined) : undefined;
+  const dealRisks = has("supply", "borrow") ? await lendingWarnings(context, market, ownBps) : [];
+  const depositRisks = has("supply") ? await depositWarnings(context, market, before) : [];
   return {
-    steps: [...approvals, call],
-    effects: isOfShares(verb)
-      ? [wallet, collateral, ...(debtAssets > 0n ? loan : folded(...loan))]
-      : [wallet, ...rates, ...(isLender ? [lent] : loan), ...folded(utilization)],
-    warnings: [...(verb === "supply" ? lendingRisks : isRisky ? [liquidationWarning(is)] : []), ...dealRisks],
+    ...framingOf(made),
+    steps: made.flatMap(({ steps }) => steps),
+    effects: [...made.map(balanceEffect), ...rates, ...own, ...(isOfShares(after.verb) ? [] : folded(utilization))],
+    warnings: [...depositRisks, ...(isRisky ? [liquidationWarning(is)] : []), ...dealRisks],
+    ...(isRisky && { consent: WORDS.acceptsRisk }),
     preview: {
-      verb,
+      verb: after.verb,
       market: market.id,
-      movedAssets: after.movedAssets,
-      movedShares: after.movedShares,
+      movedAssets: sum(made.map(({ movedAssets }) => movedAssets)),
+      movedShares: sum(made.map(({ movedShares }) => movedShares)),
       owedBeforeAssets: was.owedAssets,
       owedAfterAssets: is.owedAssets,
       maxDebtAfterAssets: is.maxAssets,
@@ -280,6 +299,88 @@ export async function marketPlan(
       utilizationAfterWad: utilizationWad(after.totals),
     },
   };
+}
+
+/** A move with its steps, and the totals and the position that it leaves. */
+type Made = MarketEffect & Told & { readonly unit: Holding; readonly steps: readonly CallStep[] };
+
+async function makeMove(
+  context: ActionContext,
+  market: MarketPlace,
+  { verb, asked: given }: Move,
+  from: { totals: MarketTotals; position: MarketPosition; price: MarketPrice },
+  held: Holding,
+  cash: Holding,
+): Promise<Made> {
+  const debtAssets = owedAssets(from.totals, from.position.borrowShares);
+  const isAll = given === "all" || (verb === "repay" && meansWholeDebt(given, debtAssets, cash));
+  const moved = movedOf(verb, isAll ? "all" : given, from.position);
+  let effect: MarketEffect;
+  try {
+    effect = effectOf(verb, moved, from.totals, from.position, from.price);
+  } catch (error) {
+    throw inAsset(error, cash);
+  }
+  const units = isOfShares(verb) ? effect.movedShares : effect.movedAssets;
+  if (isPaying(verb)) demandHeld(held, units);
+  const mostUnits = isAll
+    ? units + units / MARGIN_PARTS + signingMarginAssets(context, units, MARGIN_PARTS) + 1n
+    : units;
+  const told = { verb, units, unit: held, isAll };
+  const { label, done: _, ...notes } = sentencesOf(told);
+  const call = await stepOf(label, callOf(context, market, verb, moved));
+  const undo =
+    verb === "supplyCollateral" && (await stepOf(TAKE_BACK, callOf(context, market, "withdrawCollateral", moved)));
+  const approvals = isPaying(verb) ? await approvalSteps(context, held, mostUnits, call.to, MARKETS_NAME) : [];
+  return { ...effect, ...told, steps: [...approvals, { ...call, ...notes, ...(undo && { undo }) }] };
+}
+
+/** The step's label names the amount, unless it is all of a debt or a deposit. */
+function balanceEffect({ verb, units, unit, isAll }: Made): Effect {
+  const effect = (isOfShares(verb) ? sharesEffect : walletEffect)(unit, isPaying(verb) ? -units : units);
+  return isAll && !isOfShares(verb) ? effect : { ...effect, moved: undefined };
+}
+
+/** Anyone can open a market that takes a price in yen for one in dollars. */
+async function demandSameCurrency(context: ActionContext, { params }: MarketPlace): Promise<void> {
+  if (context.contracts.currencies === undefined) return;
+  const { loanToken, collateralToken } = params;
+  const vault = vaultsOf(context.deployment).find(
+    ({ address }) => address.toLowerCase() === collateralToken.toLowerCase(),
+  );
+  const pricedIn = vault?.asset ?? (await answerOr(assetOfClass(context, collateralToken), loanToken));
+  demand(pricedIn.toLowerCase() === loanToken.toLowerCase(), "Invest_OtherCurrency", {
+    en: "This market lends another token than its collateral is priced in, so you could lose all. Lend in the facility's own market.",
+    ja: "この市場の貸出トークンは担保の価格の通貨と異なり、全額を失うおそれがあります。案件本来の市場で貸し出してください。",
+  });
+}
+
+/** Refuses a loan before its shares are pledged. The contract checks health last, and only that needs the pledge. */
+async function demandBorrower({ contracts, account }: ActionContext, { params }: MarketPlace, assets: bigint) {
+  const answer = await answerOrRefusal(
+    contracts.markets.borrow.staticCall(params, assets, 0n, account, account, { from: account }),
+  );
+  if (answer instanceof Refusal && answer.code !== "Market_Unhealthy") throw answer;
+}
+
+async function depositWarnings(
+  { contracts }: ActionContext,
+  { id }: MarketPlace,
+  now: { totals: MarketTotals; price: MarketPrice },
+): Promise<Text[]> {
+  const isPaused = await answerOr(contracts.markets.isBorrowingPaused(id), false);
+  const isUnpriced = now.price.price === null && now.totals.totalBorrowAssets > 0n;
+  return [...(isPaused ? [WORDS.paused] : []), WORDS.lendingRisk, ...(isUnpriced ? [WORDS.unpriced] : [])];
+}
+
+function loanToValueFigure(health: MarketHealth): Figure {
+  if (health.owedAssets === 0n) return WORDS.noDebt;
+  const bps = loanToValueBpsOf(health);
+  return bps === null ? WORDS.noPrice : percent(BigInt(bps), 1);
+}
+
+function liquidationFigure({ liquidationPrice }: MarketHealth, cash: Holding): Figure {
+  return liquidationPrice ? price((liquidationPrice * WAD) / PRICE_SCALE, cash) : null;
 }
 
 function healthFigure(health: MarketHealth): Figure {
@@ -327,6 +428,7 @@ function moving(verb: MarketVerb) {
       })
     : defineAction({
         ...head,
+        ...(verb === "supply" && { api: "optional" }),
         fields: { ...MARKET_FIELDS, amount: asked },
         plan: (context, input) => marketPlan(context, input.market, verb, input.amount),
       });
@@ -384,6 +486,7 @@ export const repayFromIncome = defineAction({
     const call = contracts.markets.repayFromIncome.populateTransaction(market.params, account);
     return {
       steps: [await stepOf(MARKET_TITLES.repayFromIncome, call)],
+      done: WORDS.repaidFromIncome,
       effects: [
         { label: WORDS.income, ...change(incomeAssets, -repaidAssets, cash) },
         leading({ label: WORDS.debt, ...change(debtAssets, -repaidAssets, cash) }),

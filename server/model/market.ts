@@ -131,6 +131,19 @@ export function yearlyWad(ratePerSecondWad: bigint): bigint {
   return growthWad(ratePerSecondWad, YEAR_SEC);
 }
 
+/** The yearly rates at a borrow rate per second. Lenders share the interest on the borrowed part, less the fee. */
+export function yearlyRatesOf(ratePerSecondWad: bigint, totals: MarketTotals, feeWad: bigint) {
+  const lentWad = (ratePerSecondWad * utilizationWad(totals) * (WAD - feeWad)) / WAD / WAD;
+  const bpsOf = (wad: bigint) => Number((yearlyWad(wad) * BPS) / WAD);
+  return { borrowedBps: bpsOf(ratePerSecondWad), lentBps: bpsOf(lentWad) };
+}
+
+/** The debt as a part of the collateral's value; null if there is a debt, and that value is not known or is 0. */
+export function loanToValueBpsOf(health: Pick<MarketHealth, "owedAssets" | "collateralAssets">): number | null {
+  if (health.owedAssets === 0n) return 0;
+  return health.collateralAssets ? Number((health.owedAssets * BPS) / health.collateralAssets) : null;
+}
+
 export function healthOf(totals: MarketTotals, position: MarketPosition, market: MarketPrice): MarketHealth {
   const { price, lltvWad } = market;
   const { borrowShares, collateralShares } = position;

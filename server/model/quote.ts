@@ -2,10 +2,10 @@ import type { CalendarDate } from "../schemas/facilities.ts";
 import type { ClassValue } from "../schemas/values.ts";
 import { BPS, WAD, YEAR_SEC } from "../protocol/units.ts";
 import { PRICE_SCALE } from "./market.ts";
-import { min } from "./waterfall.ts";
+import { min, sum } from "./waterfall.ts";
 import { yearlyRate } from "./yields.ts";
 
-// Projections from a class's coming payments: the yield at a price, a loan's health after each payment date, and the
+// Projections from a class's coming payments: the yield at a price, a loan's course over the payment dates, and the
 // day on which the vault can pay a redemption.
 
 /** A class now, and what it pays if it follows its schedule. Without a schedule it has no dates. */
@@ -85,33 +85,61 @@ export interface Loan {
   readonly incomeAssets: bigint;
 }
 
-/** A loan's health after a payment date: if nothing is repaid, and if all income repays it (null: no debt is left). */
-export interface HealthAhead {
+/** A loan after a payment date of its collateral. */
+export interface LoanDate {
   readonly dueAt: bigint;
-  readonly keptWad: bigint;
-  readonly repaidWad: bigint | null;
+  /** What the shares pay on that date, and their value afterwards. */
+  readonly paidAssets: bigint;
+  readonly collateralAssets: bigint;
+  /** If every payment goes to the loan: the interest since the date before, the repayment, and the debt that is left. */
+  readonly interestAssets: bigint;
+  readonly repaidAssets: bigint;
+  readonly owedAssets: bigint;
+  /** The debt if nothing is ever repaid. */
+  readonly keptAssets: bigint;
+}
+
+export interface LoanCourse {
+  readonly dates: readonly LoanDate[];
+  /** The dates on which a payment goes to the loan. */
+  readonly repayments: readonly LoanDate[];
+  readonly interestAssets: bigint;
+  /** The first date after which the loan can be liquidated: if nothing is repaid, and although every payment repays it. */
+  readonly keptFatal: LoanDate | undefined;
+  readonly repaidFatal: LoanDate | undefined;
 }
 
 /**
- * The health after each coming payment date. A date takes its interest and principal out of the share's price, and the
- * market does not count that income as collateral. The price keeps its ratio to what the class is owed, and the rate of
- * the loan stays as it is.
+ * A loan over the coming payment dates; undefined without debt or schedule. A date takes its interest and principal out
+ * of the share's price, and the market does not count that income as collateral. The price keeps its ratio to what the
+ * class is owed, and the rate of the loan stays as it is.
  */
-export function healthsAhead(plan: ClassPlan, loan: Loan): HealthAhead[] {
-  if (loan.owedAssets === 0n || plan.owedAssets === 0n) return [];
+export function loanCourseOf(plan: ClassPlan, loan: Loan): LoanCourse | undefined {
+  if (loan.owedAssets === 0n || plan.owedAssets === 0n || plan.dates.length === 0) return undefined;
   const worthAssets = (loan.collateralShares * loan.price) / PRICE_SCALE;
   const grown = (assets: bigint, sec: bigint) =>
     BigInt(Math.ceil(Number(assets) * (1 + loan.borrowRateBps / Number(BPS)) ** (Number(sec) / Number(YEAR_SEC))));
   let [fromAt, keptAssets] = [plan.nowAt, loan.owedAssets];
-  let repaidAssets = loan.owedAssets - min(loan.incomeAssets, loan.owedAssets);
-  return plan.dates.map(({ dueAt, assets, leftAssets }) => {
+  let owedAssets = loan.owedAssets - min(loan.incomeAssets, loan.owedAssets);
+  const dates = plan.dates.map(({ dueAt, assets, leftAssets }) => {
+    const paidAssets = (assets * loan.collateralShares) / plan.shares;
+    const interestAssets = grown(owedAssets, dueAt - fromAt) - owedAssets;
+    const repaidAssets = min(paidAssets, owedAssets + interestAssets);
+    owedAssets += interestAssets - repaidAssets;
     keptAssets = grown(keptAssets, dueAt - fromAt);
-    repaidAssets = grown(repaidAssets, dueAt - fromAt);
-    repaidAssets -= min((assets * loan.collateralShares) / plan.shares, repaidAssets);
     fromAt = dueAt;
-    const limitWad = (worthAssets * leftAssets * loan.lltvWad) / plan.owedAssets;
-    return { dueAt, keptWad: limitWad / keptAssets, repaidWad: repaidAssets === 0n ? null : limitWad / repaidAssets };
+    const collateralAssets = (worthAssets * leftAssets) / plan.owedAssets;
+    return { dueAt, paidAssets, collateralAssets, interestAssets, repaidAssets, owedAssets, keptAssets };
   });
+  const fatal = (debt: "keptAssets" | "owedAssets") =>
+    dates.find((date) => date[debt] * WAD > date.collateralAssets * loan.lltvWad);
+  return {
+    dates,
+    repayments: dates.filter(({ repaidAssets }) => repaidAssets > 0n),
+    interestAssets: sum(dates.map(({ interestAssets }) => interestAssets)),
+    keptFatal: fatal("keptAssets"),
+    repaidFatal: fatal("owedAssets"),
+  };
 }
 
 /** The money that a vault has now, and what it expects, the earliest first. */

@@ -47,6 +47,11 @@ const PAGES: readonly Shown[] = [
     path: ({ job }) => `/markets/${job.world.deployment.facilities[0]!.markets[0]!.id}`,
     wallet: investor,
   },
+  {
+    name: "market-lend",
+    path: ({ job }) => `/markets/${job.world.deployment.facilities[0]!.markets[0]!.id}?tab=lend`,
+    wallet: ({ job }) => job.world.cast.lender,
+  },
   { name: "compute", path: fixed("/compute"), wallet: investor, main: "td:has-text('tUSD')" },
   { name: "compute-hours", path: fixed("/compute/hours"), wallet: investor },
   { name: "operator-compute", path: fixed("/operator/compute"), wallet: operator },

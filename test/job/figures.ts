@@ -169,10 +169,8 @@ describe("a figure that is shown in several places", function () {
     });
   });
 
-  it("is the same borrow rate in the list, on the market's page and at the end of its chart", async () => {
+  it("is the same borrow rate in the loan's form, among the market's figures and at the end of its chart", async () => {
     const [market] = (await get("/v1/markets")).items;
-    await open("/markets");
-    const list = unitsIn(await (await column("Lending markets", "Borrow rate")).first().innerText());
     await open(`/markets/${market!.id}`);
     await page.getByText("Show the figures as a table").first().click();
     await table("Borrow rate").waitFor();
@@ -180,7 +178,12 @@ describe("a figure that is shown in several places", function () {
     const newest = drawn.sort(([a], [b]) => Date.parse(a!) - Date.parse(b!)).at(-1)!;
     agree({
       API: unitsIn(percentText(market!.borrowRateBps, "en")),
-      list,
+      form: unitsIn(
+        await page
+          .getByRole("group", { name: /^The loan costs/ })
+          .locator("b")
+          .innerText(),
+      ),
       page: unitsIn(await (await figure("Borrow rate")).innerText()),
       chart: unitsIn(newest[1]),
     });

@@ -7,7 +7,7 @@ import { callsOf, type Action } from "../../../server/actions/action.ts";
 import { planFromTexts } from "../../../server/actions/fields.ts";
 import { bidForCollateral, flagLoan, unflagLoan } from "../../../server/actions/liquidation.ts";
 import { marketNow, rateAfterWad } from "../../../server/actions/marketNow.ts";
-import { MARKET_ACTIONS } from "../../../server/actions/markets.ts";
+import { MARKET_ACTIONS, movesPlan, type Move } from "../../../server/actions/markets.ts";
 import { freeSeat, transfer } from "../../../server/actions/shares.ts";
 import { deposit, redeem } from "../../../server/actions/vault.ts";
 import { unitOf } from "../../../server/actions/wallet.ts";
@@ -122,6 +122,28 @@ describe("forced prices, as the actions, the keeper and the API have them", () =
       expect(effects.find(({ rank }) => rank === "leading")!.after).to.include({ bps: BigInt(shown[rate]) });
     }
     await carryOut(verb("repay"), borrower, { market: market().id, amount: "100" });
+  });
+
+  it("plans a pledge with its loan, never pledges twice, and refuses a paused loan before the pledge", async () => {
+    const { deployment, provider, cast } = world;
+    const contracts = contractsAt(deployment.addresses, provider);
+    const asset = await unitOf({ contracts }, deployment.addresses.asset);
+    const context = { deployment, provider, contracts, account: borrower.address, asset };
+    const plan = (moves: Move[], ...mined: string[]) =>
+      movesPlan(context, { id: market().id, params: market() }, moves, new Set(mined));
+    const labelsOf = async (...given: Parameters<typeof plan>) =>
+      (await plan(...given)).steps.map(({ label }) => label.en);
+    const pledge = { verb: "supplyCollateral", asked: 5_000n * USD } as const;
+    const moves: Move[] = [pledge, { verb: "borrow", asked: 1_000n * USD }];
+    expect(await labelsOf(moves)).to.deep.equal(["Pledge 5,000 shares", "Borrow 1,000.00 tUSD"]);
+    expect((await plan(moves)).done!.en).to.equal("You borrowed 1,000.00 tUSD against 5,000 shares.");
+    const small: Move[] = [pledge, { verb: "borrow", asked: USD }];
+    expect(await labelsOf(small, "Pledge 5,000 shares")).to.deep.equal(["Borrow 1.00 tUSD"]);
+
+    await send(as(cast.admin).markets.pauseBorrowing(market()));
+    const refusal = await plan(moves).catch((error: unknown) => error);
+    await send(as(cast.admin).markets.resumeBorrowing(market()));
+    expect(refusal).to.include({ code: "Market_BorrowingPaused" });
   });
 
   it("includes how far an adaptive rate has moved since the market's last action", async () => {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { PRICE_SCALE } from "../../../server/model/market.ts";
-import { healthsAhead, paidInFullAt, quoteOfClean, quoteOfDirty, type ClassPlan } from "../../../server/model/quote.ts";
+import { loanCourseOf, paidInFullAt, quoteOfClean, quoteOfDirty, type ClassPlan } from "../../../server/model/quote.ts";
 import { WAD, YEAR_SEC } from "../../../server/protocol/units.ts";
 
 const hundredths = (count: bigint) => (WAD * count) / 100n;
@@ -26,7 +26,7 @@ describe("a quote", () => {
   });
 });
 
-describe("the health of a loan after coming payment dates", () => {
+describe("a loan over the coming payment dates", () => {
   const dates = [900_000n, 600_000n].map((leftAssets, place) => ({
     dueAt: BigInt(place + 1) * YEAR_SEC,
     assets: place === 0 ? 110_000n : 309_000n,
@@ -41,18 +41,27 @@ describe("the health of a loan after coming payment dates", () => {
     borrowRateBps: 0,
     incomeAssets: 0n,
   };
-  const shown = (wad: bigint | null) => (wad === null ? null : Number(wad / hundredths(1n)) / 100);
+  const courseOf = (other: Partial<typeof loan> = {}) => loanCourseOf(plan, { ...loan, ...other })!;
 
-  it("falls with the principal that is left, unless the income repays the debt", () => {
-    const ahead = healthsAhead(plan, loan);
-    expect(ahead.map(({ keptWad }) => shown(keptWad))).to.deep.equal([1.44, 0.96]);
-    expect(ahead.map(({ repaidWad }) => shown(repaidWad))).to.deep.equal([1.84, 5.92]);
+  it("loses the principal that the shares pay, and is liquidated unless those payments repay it", () => {
+    const { dates: after, keptFatal, repaidFatal } = courseOf();
+    expect(after.map(({ collateralAssets }) => collateralAssets)).to.deep.equal([90_000n, 60_000n]);
+    expect(after.map(({ owedAssets }) => owedAssets)).to.deep.equal([39_000n, 8_100n]);
+    expect([keptFatal, repaidFatal]).to.deep.equal([after[1], undefined]);
+    expect(courseOf({ owedAssets: 90_000n }).repaidFatal?.dueAt).to.equal(YEAR_SEC);
   });
 
-  it("falls further with the loan's interest, and ends where the income repays all", () => {
-    expect(shown(healthsAhead(plan, { ...loan, borrowRateBps: 1_000 })[0]!.keptWad)).to.equal(1.3);
-    expect(healthsAhead(plan, { ...loan, incomeAssets: 10_000n })[1]!.repaidWad).to.equal(null);
-    expect(healthsAhead(plan, { ...loan, owedAssets: 0n })).to.deep.equal([]);
+  it("ends with a smaller payment, and costs the interest on what was still owed", () => {
+    // At 25 %, 20,000 grow to 25,000. After 11,000 the rest grows from 14,000 to 17,500.
+    const { repayments, interestAssets } = courseOf({ owedAssets: 20_000n, borrowRateBps: 2_500 });
+    expect(repayments.map(({ repaidAssets }) => repaidAssets)).to.deep.equal([11_000n, 17_500n]);
+    expect(repayments[1]).to.include({ owedAssets: 0n, keptAssets: 31_250n });
+    expect(interestAssets).to.equal(8_500n);
+  });
+
+  it("is first repaid from the income that waits, and has no course without a debt", () => {
+    expect(courseOf({ incomeAssets: 40_000n }).repayments.map((one) => one.repaidAssets)).to.deep.equal([10_000n]);
+    expect(courseOf({ owedAssets: 0n })).to.equal(undefined);
   });
 });
 

@@ -1,10 +1,10 @@
 import { toneOf } from "../../../server/actions/markets.ts";
+import { loanToValueBpsOf } from "../../../server/model/market.ts";
 import type { Liquidation, Market, Position } from "../../../server/schemas/markets.ts";
-import { WAD } from "../../../server/protocol/units.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { ListTable, type Column } from "../../components/DataTable.tsx";
-import { Fold } from "../../components/Fold.tsx";
+import { Section } from "../../components/Section.tsx";
 import { When } from "../../components/When.tsx";
 import type { MarketFormatter } from "./marketFormatter.tsx";
 
@@ -16,7 +16,7 @@ export function MarketLists({ market, formatter }: { market: Market; formatter: 
   const liquidations = useList("/v1/markets/:id/liquidations", "before", { params: { id } });
   return (
     <>
-      <Fold title={words.positions} lead={words.positionsLead} isSection>
+      <Section title={words.positions} lead={words.positionsLead}>
         <ListTable
           of={positions}
           caption={words.positions}
@@ -24,9 +24,9 @@ export function MarketLists({ market, formatter }: { market: Market; formatter: 
           rowKey={({ positionIndex }) => String(positionIndex)}
           listHref={hrefOf("/v1/markets/:id/positions", { params: { id } })}
         />
-      </Fold>
+      </Section>
       {liquidations.data?.length !== 0 && (
-        <Fold title={words.liquidations} isSection>
+        <Section title={words.liquidations}>
           <ListTable
             of={liquidations}
             caption={words.liquidations}
@@ -34,7 +34,7 @@ export function MarketLists({ market, formatter }: { market: Market; formatter: 
             rowKey={({ eventId }) => eventId}
             listHref={hrefOf("/v1/markets/:id/liquidations", { params: { id } })}
           />
-        </Fold>
+        </Section>
       )}
     </>
   );
@@ -42,10 +42,8 @@ export function MarketLists({ market, formatter }: { market: Market; formatter: 
 
 function positionColumns(formatter: MarketFormatter): Column<Position>[] {
   const { words } = formatter;
-  const healthOf = ({ healthWad, borrowAssets }: Position) => ({
-    healthWad: healthWad === null ? null : BigInt(healthWad),
-    owedAssets: BigInt(borrowAssets),
-  });
+  const bpsOf = ({ borrowAssets, collateralAssets }: Position) =>
+    loanToValueBpsOf({ owedAssets: BigInt(borrowAssets), collateralAssets: BigInt(collateralAssets ?? 0) });
   return [
     {
       title: words.account,
@@ -71,12 +69,15 @@ function positionColumns(formatter: MarketFormatter): Column<Position>[] {
       sortBy: ({ borrowAssets }) => BigInt(borrowAssets),
     },
     {
-      title: words.health,
+      title: formatter.loan.loanToValue,
       isFigure: true,
-      cell: (position) => (
-        <span className={toneOf(healthOf(position)) ?? ""}>{formatter.health(healthOf(position))}</span>
-      ),
-      sortBy: ({ healthWad }) => (healthWad === null ? WAD * WAD : BigInt(healthWad)),
+      cell(position) {
+        const [bps, { healthWad }] = [bpsOf(position), position];
+        if (position.borrowAssets === "0") return "—";
+        const tone = toneOf({ healthWad: healthWad === null ? null : BigInt(healthWad) });
+        return <span className={tone}>{bps === null ? words.noPrice : formatter.percent(bps)}</span>;
+      },
+      sortBy: (position) => bpsOf(position) ?? Infinity,
     },
   ];
 }

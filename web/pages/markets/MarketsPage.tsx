@@ -1,28 +1,38 @@
-import { Text } from "@mantine/core";
 import { Link } from "wouter";
+import { lostBpsOf } from "../../../server/model/lendersLoss.ts";
+import { liquidAssets } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 import { Amount } from "../../components/Amount.tsx";
 import { ListTable, type Column } from "../../components/DataTable.tsx";
-import { Hint } from "../../components/Hint.tsx";
 import { IfOpen } from "../../components/IfOpen.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
-import { Empty } from "../../components/States.tsx";
-import { percentText } from "../../format.ts";
-import { useLanguage, useWords } from "../../language.tsx";
+import { Empty, Loading, Stale } from "../../components/States.tsx";
+import { bpsOfWad } from "../../format.ts";
 import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
-import { marketsWords } from "./marketsWords.ts";
-import { PRICE_DECIMALS } from "./marketFormatter.tsx";
-import { UtilizationBar } from "./UtilizationBar.tsx";
+import { Caution } from "./LoanCard.tsx";
+import { useMarketFormatter, type MarketFormatter } from "./marketFormatter.tsx";
+import { marketOf } from "./marketNow.ts";
+import { MarketView } from "./MarketView.tsx";
+import { useLendersLoss } from "./useRates.ts";
 
 const OWN = { inDeployment: "true" };
 
-/** The platform's lending markets. */
+/** The platform's lending markets. If it has only one, that market is shown in place of the list. */
 export default function MarketsPage() {
-  const words = useWords(marketsWords);
+  const formatter = useMarketFormatter(undefined, "");
+  const { words, lend } = formatter;
   const markets = useList("/v1/markets", "after", { query: OWN });
-  const columns = useColumns();
+  const columns = useColumns(formatter);
+  if (markets.isLoading) return <Loading lineCount={6} />;
+  if (markets.data?.length === 1)
+    return (
+      <>
+        {markets.isStale && <Stale blockNumber={markets.blockNumber} />}
+        <MarketView market={markets.data[0]!} />
+      </>
+    );
   return (
     <>
       <PageHead title={words.title} lead={words.lead} />
@@ -36,83 +46,59 @@ export default function MarketsPage() {
           rowKey={({ id }) => id}
           listHref={hrefOf("/v1/markets", { query: OWN })}
         />
+        {Boolean(markets.data?.length) && (
+          <footer>
+            <Caution lead={lend.canTakeAll}>{lend.ofTodaysLoans}</Caution>
+          </footer>
+        )}
       </div>
     </>
   );
 }
 
-function useColumns(): Column<Market>[] {
-  const words = useWords(marketsWords);
-  const { language } = useLanguage();
+function useColumns(formatter: MarketFormatter): Column<Market>[] {
+  const { words, lend, percent } = formatter;
   const { coinOf } = useCoins();
   const titleOf = useTrancheTitle();
-  const cash = ({ params }: Market, assets: string) => {
-    const { decimalCount, unit } = coinOf(params.loanToken);
-    return <Amount assets={assets} decimalCount={decimalCount} unit={unit} />;
-  };
+  const freeOf = (market: Market) => liquidAssets(marketOf(market).totals);
   return [
     {
-      title: words.market,
-      cell: (market) => (
+      title: words.collateral,
+      cell: ({ id, params, symbol, priceScaled }) => (
         <>
-          <Text component="span" fw={500}>
-            <Link href={`/markets/${market.id}`}>
-              {market.symbol} / {coinOf(market.params.loanToken).unit}
-            </Link>
-          </Text>
-          <Hint isSmall>{titleOf(market.params.collateralToken)}</Hint>
+          <Link href={`/markets/${id}`}>{titleOf(params.collateralToken) ?? symbol}</Link>
+          <small>
+            {symbol} / {coinOf(params.loanToken).unit}
+            {priceScaled === null && <span className="warn"> · {words.noPrice}</span>}
+          </small>
         </>
       ),
       sortBy: ({ symbol }) => symbol,
     },
     {
-      title: words.supplied,
+      title: words.liquid,
       isFigure: true,
-      cell: (market) => cash(market, market.totalSupplyAssets),
-      sortBy: ({ totalSupplyAssets }) => BigInt(totalSupplyAssets),
+      cell: (market) => <Amount assets={freeOf(market)} {...coinOf(market.params.loanToken)} />,
+      sortBy: freeOf,
     },
-    {
-      title: words.borrowed,
-      isFigure: true,
-      cell: (market) => cash(market, market.totalBorrowAssets),
-      sortBy: ({ totalBorrowAssets }) => BigInt(totalBorrowAssets),
-    },
-    {
-      title: words.utilization,
-      cell: ({ utilizationBps }) => <UtilizationBar bps={utilizationBps} />,
-      sortBy: ({ utilizationBps }) => utilizationBps,
-    },
+    { title: words.lltv, isFigure: true, cell: ({ params }) => percent(bpsOfWad(params.lltv)) },
     {
       title: words.borrowRate,
       isFigure: true,
-      cell: ({ borrowRateBps }) => percentText(borrowRateBps, language),
+      cell: ({ borrowRateBps }) => percent(borrowRateBps, 2),
       sortBy: ({ borrowRateBps }) => borrowRateBps,
     },
-    {
-      title: words.supplyRate,
-      isFigure: true,
-      cell: ({ supplyRateBps }) => percentText(supplyRateBps, language),
-      sortBy: ({ supplyRateBps }) => supplyRateBps,
-    },
-    {
-      title: words.lltv,
-      isFigure: true,
-      cell: ({ params }) => percentText(BigInt(params.lltv) / 10n ** 14n, language, 1),
-    },
-    {
-      title: words.price,
-      isFigure: true,
-      cell: ({ priceScaled, params }) =>
-        priceScaled === null ? (
-          <span className="warn">{words.noPrice}</span>
-        ) : (
-          <Amount
-            assets={priceScaled}
-            decimalCount={PRICE_DECIMALS}
-            unit={coinOf(params.loanToken).unit}
-            digitCount={4}
-          />
-        ),
-    },
+    { title: words.supplyRate, isFigure: true, cell: (market) => <Lending {...{ market, formatter }} of="rate" /> },
+    { title: lend.inDefault, isFigure: true, cell: (market) => <Lending {...{ market, formatter }} of="loss" /> },
   ];
+}
+
+/** A market's lending rate or its loss. Neither is shown before the other is read. */
+function Lending({ market, formatter, of }: { market: Market; formatter: MarketFormatter; of: "rate" | "loss" }) {
+  const loss = useLendersLoss(market);
+  if (loss === undefined) return <Loading lineCount={1} />;
+  if (of === "rate") return formatter.percent(market.supplyRateBps, 2);
+  return (
+    <span className="bad">{formatter.loss(loss && lostBpsOf(loss.lostAssets, BigInt(market.totalSupplyAssets)))}</span>
+  );
 }

@@ -1,4 +1,5 @@
 import { chainTimeAt } from "../../../server/actions/action.ts";
+import { totalsOf } from "../../../server/actions/lendersLoss.ts";
 import type { MarketPlace } from "../../../server/actions/marketNow.ts";
 import { isUnhealthy, rangeOf, saleOf, type Sale } from "../../../server/model/liquidation.ts";
 import type { MarketPosition, MarketPrice, MarketTotals } from "../../../server/model/market.ts";
@@ -10,12 +11,7 @@ import type { Chain } from "../../wallet/chain.ts";
 export function marketOf(market: Market): { totals: MarketTotals; price: MarketPrice } {
   const { params, priceScaled } = market;
   return {
-    totals: {
-      totalSupplyAssets: BigInt(market.totalSupplyAssets),
-      totalSupplyShares: BigInt(market.totalSupplyShares),
-      totalBorrowAssets: BigInt(market.totalBorrowAssets),
-      totalBorrowShares: BigInt(market.totalBorrowShares),
-    },
+    totals: totalsOf(market),
     price: { price: priceScaled === null ? null : BigInt(priceScaled), lltvWad: BigInt(params.lltv) },
   };
 }

@@ -1,0 +1,206 @@
+import { Button } from "@mantine/core";
+import type { ReactNode } from "react";
+import { Link } from "wouter";
+import { MARKET_TITLES, movesPlan } from "../../../server/actions/markets.ts";
+import { liquidAssets, PRICE_SCALE } from "../../../server/model/market.ts";
+import { min, minus } from "../../../server/model/waterfall.ts";
+import type { Market } from "../../../server/schemas/markets.ts";
+import { centOf } from "../../../server/wording/shownAmounts.ts";
+import type { Action } from "../../action/action.tsx";
+import { planned } from "../../action/planned.tsx";
+import { useModules } from "../../api/modules.ts";
+import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
+import { clearing } from "../../components/clearing.ts";
+import { Loading } from "../../components/States.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
+import { BehindSection } from "./BehindSection.tsx";
+import { CourseSection } from "./CourseSection.tsx";
+import { Gauge } from "./Gauge.tsx";
+import { LoanCard, Review } from "./LoanCard.tsx";
+import { loanDraftOf, type LoanDraft, type Side } from "./loanDraft.ts";
+import { LoanEnding } from "./LoanEnding.tsx";
+import { LoanTerms } from "./LoanTerms.tsx";
+import type { MarketFormatter } from "./marketFormatter.tsx";
+import { marketOf, placeOf, type OwnMarket } from "./marketNow.ts";
+import { WaitingIncome } from "./OwnLoan.tsx";
+import { useRatesAfter } from "./useRates.ts";
+
+export interface PartProps {
+  market: Market;
+  own: OwnMarket | undefined;
+  /** The choice of Borrow, Repay and Lend. */
+  tabs: ReactNode;
+  formatter: MarketFormatter;
+}
+
+/** The form of a pledge with its loan, or of a repayment with the shares that it frees, and what follows from them. */
+export function LoanPart({ market, own, tabs, formatter, side }: PartProps & { side: Side }) {
+  const { loan: words, coin, count, money } = formatter;
+  const { totals, price } = marketOf(market);
+  const [shares, cash] = [useAmountInput(coin.decimalCount), useAmountInput(coin.decimalCount)];
+  const draft = loanDraftOf({ totals, price, decimalCount: coin.decimalCount, own }, side, shares, cash);
+  const { before, after, lackingShares } = draft;
+  const freeAssets = liquidAssets(totals);
+  const rates = useRatesAfter(market, "totalBorrowAssets", min(after.owedAssets - before.owedAssets, freeAssets));
+  const isOpen = useModules().isOpen("lending");
+  // Until a wallet's position is read, the gauge must not say that it owes nothing.
+  const isUnread = useWallet().account !== undefined && own === undefined;
+  const isBorrowing = side === "borrow";
+  const halt = !isOpen
+    ? words.closed
+    : market.isBorrowingPaused
+      ? words.paused
+      : price.price === null
+        ? words.unpriced
+        : freeAssets === 0n
+          ? words.drained
+          : undefined;
+  const hasNoShares = own?.walletShares === 0n && before.collateralShares === 0n;
+  const isTyped = [shares, cash].every(({ text, typed }) => text.trim() === "" || typed.kind === "amount");
+  const isHalted = isBorrowing && (!isOpen || (halt !== undefined && cash.units !== undefined));
+  const worth = price.price !== null && shares.units ? (shares.units * price.price) / PRICE_SCALE : undefined;
+  const pledgeHint = [
+    worth !== undefined && words.worth(money(worth)),
+    own !== undefined && words.held(count(own.walletShares)),
+    before.collateralShares > 0n && words.pledged(count(before.collateralShares)),
+  ];
+  const borrowHint =
+    after.collateralShares === 0n
+      ? words.pledgeFirst
+      : draft.cash.all === 0n
+        ? words.noRoom
+        : (freeAssets - draft.cash.all! < centOf(coin.decimalCount) ? words.upToCash : words.upTo)(
+            count(draft.cash.all!),
+          );
+  const canAdd = own === undefined || (shares.units ?? 0n) + lackingShares <= own.walletShares;
+  const fields = isBorrowing ? (
+    <>
+      <AmountField
+        isLarge
+        label={words.pledge}
+        input={shares}
+        unit={words.shares}
+        most={hasNoShares ? undefined : draft.shares.most}
+        allLabel={words.all}
+        hint={formatter.sentences(pledgeHint) || (isUnread ? words.reading : words.tryShares)}
+        isDisabled={!isOpen}
+      />
+      <AmountField
+        isLarge
+        label={words.borrow}
+        input={cash}
+        unit={coin.unit}
+        {...(halt === undefined && !isUnread && draft.cash)}
+        allLabel={words.most}
+        hint={halt === undefined ? borrowHint : <span className="warn">{halt}</span>}
+        isDisabled={halt !== undefined && cash.text === ""}
+      />
+      {halt === undefined && !isUnread && lackingShares > 0n && (
+        <small className="warn" role="status">
+          {words.overSuggested}{" "}
+          {canAdd ? (
+            <button type="button" className="link" onClick={() => shares.fill((shares.units ?? 0n) + lackingShares)}>
+              {words.addShares(count(lackingShares, 0))}
+            </button>
+          ) : (
+            words.lacksShares(count(lackingShares, 0))
+          )}
+        </small>
+      )}
+    </>
+  ) : (
+    <>
+      <AmountField
+        isLarge
+        label={words.repay}
+        input={cash}
+        unit={coin.unit}
+        {...(own && draft.cash)}
+        allLabel={words.all}
+        hint={
+          own && (before.owedAssets === 0n ? words.noDebt : words.owed(count(before.owedAssets), count(own.cashAssets)))
+        }
+      />
+      <AmountField
+        isLarge
+        label={words.takeBack}
+        input={shares}
+        unit={words.shares}
+        {...(own && draft.shares)}
+        allLabel={after.owedAssets === 0n ? words.all : words.most}
+        hint={
+          own &&
+          formatter.sentences([
+            words.pledged(count(before.collateralShares)),
+            after.owedAssets > 0n &&
+              (price.price === null ? words.repayAllFirst : words.spare(count(draft.shares.all!))),
+          ])
+        }
+      />
+    </>
+  );
+  const canDrag = isBorrowing && halt === undefined && after.collateralShares > 0n;
+  const drag = (owedAssets: bigint) => {
+    const assets = minus(owedAssets, before.owedAssets);
+    const whole = assets - (assets % 10n ** BigInt(coin.decimalCount));
+    if (assets === 0n) cash.set("");
+    else cash.fill(assets >= draft.cash.all! ? draft.cash.all! : whole);
+  };
+  const isPledgeOnly = shares.units !== undefined && cash.units === undefined;
+  return (
+    <>
+      <LoanCard
+        fields={
+          <>
+            {tabs}
+            {fields}
+          </>
+        }
+        panel={
+          <>
+            {isUnread ? (
+              <Loading lineCount={6} />
+            ) : (
+              <Gauge {...{ before, after, price, formatter }} onDrag={canDrag ? drag : undefined} />
+            )}
+            {market.isInDeployment && <LoanTerms {...{ market, after, rates, formatter }} />}
+          </>
+        }
+      >
+        {isBorrowing && hasNoShares && market.facility !== null ? (
+          <Button component={Link} href={`/facilities/${market.facility}?tranche=${market.classIndex}#buy`} size="md">
+            {words.buy}
+          </Button>
+        ) : (
+          <Review
+            action={clearing(actionOf(market, side, draft, formatter), shares, cash)}
+            disabled={own === undefined || !draft.isPossible || !isTyped || isHalted}
+          >
+            {words.reviews[isBorrowing ? (isPledgeOnly ? "pledge" : "loan") : isPledgeOnly ? "takeBack" : "repay"]}
+          </Review>
+        )}
+        <small>{!isBorrowing ? words.repayNote : hasNoShares ? words.noShares : words.borrowNote}</small>
+        {own !== undefined && <WaitingIncome {...{ market, own, formatter }} />}
+      </LoanCard>
+      {market.isInDeployment && (
+        <div className="loan-behind">
+          <CourseSection {...{ market, own, after, formatter }} rateBps={rates.borrowedBps} />
+          <BehindSection {...{ market, formatter }} title={words.behind} />
+        </div>
+      )}
+    </>
+  );
+}
+
+function actionOf(market: Market, side: Side, { moves }: LoanDraft, formatter: MarketFormatter): Action {
+  const action = planned(MARKET_TITLES[side], (context, mined) => movesPlan(context, placeOf(market), moves, mined));
+  const assets = moves.find(({ verb }) => verb === "borrow")?.asked;
+  if (typeof assets !== "bigint") return action;
+  return {
+    ...action,
+    async plan(chain, mined) {
+      const plan = await action.plan(chain, mined);
+      return { ...plan, ending: () => <LoanEnding {...{ market, assets, formatter }} done={plan.done!} /> };
+    },
+  };
+}
