@@ -1,13 +1,18 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
 import { id, Wallet } from "ethers";
-import type { Page } from "playwright-core";
+import type { Locator, Page } from "playwright-core";
 import { readSheet } from "read-excel-file/node";
 
 import { scaledMs } from "../../server/base/timeLimit.ts";
 import { contractsAt, send } from "../../server/protocol/contracts.ts";
+import type { Facility } from "../../server/schemas/api.ts";
+import type { OrderRecord } from "../../server/schemas/exchange.ts";
+import type { Market, Position } from "../../server/schemas/markets.ts";
 import type { EquityOutcomes } from "../../server/schemas/outcomes.ts";
+import { numberOf } from "./borrowing.ts";
 import { checkFacilityStates } from "./facilityStates.ts";
+import { checkLendingStates } from "./lendingStates.ts";
 import { axeFindings } from "./looking.ts";
 import { theStage, type Newcomer, type Stage } from "./stage.ts";
 import { CONFIRM, settled, unfold, unfoldAll } from "./visiting.ts";
@@ -41,6 +46,12 @@ describe("investor's story", function () {
   const senior = () => contracts().classToken(place().classTokens[0]!);
   const cash = () => contracts().classToken(stage.job.world.deployment.addresses.asset).balanceOf(first.account);
   const field = (name: string, on = page) => on.getByRole("textbox", { name, exact: true });
+
+  const type = (name: string, text: string) =>
+    field(name)
+      .click()
+      .then(() => page.keyboard.type(text));
+  const confirmButton = (dialog: Locator) => dialog.getByRole("button", { name: CONFIRM });
 
   const panel = (on = page) => on.locator("#buy");
 
@@ -77,6 +88,7 @@ describe("investor's story", function () {
       await on.waitForTimeout(POLL_MS);
     }
     expect(await failed.allInnerTexts()).to.deep.equal([]);
+    await dialog.locator("[aria-busy=true]").waitFor({ state: "detached" });
     const ending = await dialog.innerText();
     if (String(button).startsWith("Review")) expect(await axeFindings(on)).to.deep.equal([]);
     await dialog.getByRole("button", { name: "Close" }).last().click();
@@ -133,7 +145,11 @@ describe("investor's story", function () {
     const asks = page.getByRole("region", { name: "Asks" }).getByText(/^\d+\.\d\d%$/);
     await asks.first().waitFor();
     const best = Math.max(...(await asks.allInnerTexts()).map(parseFloat));
-    const phone = await stage.visit(`/facilities/${stage.performing}`, { width: 390, height: 844 });
+    const phone = await stage.visit("/", { width: 390, height: 844 });
+    await settled(phone.page);
+    const firstYield = (await phone.page.locator(".figure.yield").first().boundingBox())!;
+    expect(firstYield.y + firstYield.height, "on the first page").to.be.below(844);
+    await phone.page.goto(`/facilities/${stage.performing}`);
     await settled(phone.page);
     const offer = panel(phone.page);
     const risk = (await phone.page.locator("p", { hasText: "Main risk" }).boundingBox())!;
@@ -207,44 +223,111 @@ describe("investor's story", function () {
     expect((await cash()) - before).to.equal(claimable);
   });
 
-  it("borrows against posted shares, sees its health fall with the schedule, and repays", async () => {
-    const { id } = place().markets[0]!;
-    await page.goto(`/markets/${id}`);
-    await field("Shares").fill("2000");
-    await act("Post collateral");
-    await shown("You can borrow");
-    await page.setViewportSize({ width: 390, height: 844 });
-    await shown("Borrowing limit");
-    await field("Amount").click();
-    const top = async () => (await field("Amount").boundingBox())!.y - (await page.locator("h1").boundingBox())!.y;
-    const emptyTop = await top();
-    await field("Amount").fill("1");
-    await shown("Health after the coming payment dates");
-    expect(await top(), "the field stays where it is").to.equal(emptyTop);
-    await page.setViewportSize({ width: 1440, height: 900 });
-    await page.getByRole("button", { name: /^Amount: use all/ }).click();
-    await shown("The price can fall by 23.1% before liquidation");
-    await field("Amount").fill("1900");
-    await shown(/^You would owe 1,900(\.01)? tUSD, and your collateral allows/);
-    await field("Amount").fill("1000");
-    expect(await act("Borrow")).to.match(
-      /You get\s+1,000\.00\s*tUSD\s+Variable yearly rate right after this\s+\d+\.\d\d%[^]+Health[^]*1\.\d\d/,
-    );
-    await shown("If you repay nothing, this position can be liquidated by");
-    const ahead = page.getByRole("region", { name: "Health after the coming payment dates" });
-    const healths = (await ahead.locator("tbody td:nth-child(2)").allInnerTexts()).map(Number);
-    expect(healths.slice(1).map((health, date) => health < healths[date]!)).to.deep.equal([true, true, true]);
-
+  it("pledges and borrows in five clicks, and is shown figures that its own arithmetic gives", async () => {
+    const { id, ...params } = place().markets[0]!;
+    const value = Number(await contracts().classPrice(params.oracle).price()) / 1e36;
     await page.goto("/portfolio");
-    expect(await shown("cash and money to claim")).to.match(/Net value\s+1,0\d\d,\d{3}\.[^]+Debt\s+1,000\.\d\d\s*tUSD/);
-    await page.getByRole("link", { name: "Repay" }).click();
-    await page.getByRole("button", { name: /^Amount: use all/ }).click();
-    await act("Repay");
-    expect((await contracts().markets.position(id, first.account)).borrowShares).to.equal(0n);
+    const clickCount = await countClicks(page);
+    await page.getByRole("main").getByRole("link", { name: "Borrow", exact: true }).click();
+    await type("You pledge", "2000");
+    await type("You borrow", "1000");
+    await shown("before this");
+    await settled(page);
+    const text = await page.innerText("main");
+    const figure = (pattern: RegExp) => numberOf(pattern.exec(text)![1]!);
+    expect(figure(/Loan to value\s+([\d.]+)%/)).to.be.closeTo(50 / value, 0.07);
+    expect(figure(/falls to\s+([\d.]+)/)).to.be.closeTo(0.5 / 0.77, 0.0001);
+    // The payments are level, so all but the last add up with it to the loan and its interest.
+    const [count, level, interest, last] = /(\d+) payments of up to (\S+) .* with (\S+) .* The last is (\S+)/
+      .exec(text)!
+      .slice(1)
+      .map(numberOf) as [number, number, number, number];
+    expect((count - 1) * level + last).to.be.closeTo(1000 + interest, count / 100);
+    const monthly = (1 + figure(/variable rate\s+([\d.]+)%/) / 100) ** (1 / 12) - 1;
+    expect(count).to.be.closeTo(-Math.log(1 - (1000 * monthly) / level) / Math.log(1 + monthly), 1);
+    expect(text).to.match(/liquidation can begin by \w+ 20\d\d[^]+Behind your shares[^]+Rent overdue\s+None/);
+
+    expect(await act("Review loan")).to.match(
+      /Pledge 2,000 shares[^]+Borrow 1,000\.00 tUSD[^]+Loan to value\s+5\d\.\d%[^]+You borrowed 1,000\.00 tUSD against 2,000 shares[^]+The loan ends[^]+begins at 0\.649/,
+    );
+    expect(await clickCount()).to.equal(5);
+    expect((await contracts().markets.position(id, first.account)).collateralShares).to.equal(2_000n * UNIT);
+    const { borrowRateBps } = (await (await page.request.get(`/v1/markets/${id}`)).json()) as Market;
+    expect(borrowRateBps / 100).to.be.closeTo(figure(/variable rate\s+([\d.]+)%/), 0.011);
+  });
+
+  it("sees an open loan before and after, and must accept one above the suggested limit", async () => {
+    await page.setViewportSize({ width: 390, height: 844 });
+    await shown("Pledged so far: 2,000.00");
+    await field("You borrow").fill("1900");
+    await shown("The amount is too high");
+    await field("You borrow").fill("400");
+    expect(await shown("This loan is above the suggested limit")).to.match(/5\d\.\d% → 7\d\.\d%/);
+    const topOf = async (part: Locator) => (await part.boundingBox())!.y;
+    expect(await topOf(page.getByTestId("gauge"))).to.be.below(await topOf(page.getByText("Review loan")));
+    const { dialog } = await open("Review loan");
+    await dialog.getByText("Your loan could then be liquidated").waitFor();
+    expect(await confirmButton(dialog).isEnabled()).to.equal(false);
+    await dialog.getByRole("button", { name: "Cancel" }).click();
+    await page.getByRole("button", { name: /^Pledge \d+ more shares/ }).click();
+    await shown(/→ 59\.[12]%/);
+    await page.setViewportSize({ width: 1440, height: 900 });
+    await checkLendingStates(page, place().markets[0]!.id);
+  });
+
+  it("sees a yield and its loss in the portfolio, repays in four clicks, and takes the shares back in four", async () => {
+    const position = () => contracts().markets.position(place().markets[0]!.id, first.account);
+    await page.goto("/portfolio");
+    await shown("before any debt");
+    expect(await shown("cash and money to claim"))
+      .to.match(/Net value\s+1,0\d\d,\d{3}\.[^]+Debt\s+1,000\.\d\d\s*tUSD/)
+      .and.match(/if all rent is paid\s+\d+\.\d\d%[^]+lessees default\s+−\d+\.\d%/);
+    for (const [link, name, button, ending] of [
+      ["Repay", "You repay", "Review repayment", "You repaid the whole loan."],
+      ["Take shares back", "You take back", "Review withdrawal", "You took 2,000 shares back."],
+    ] as const) {
+      await page.goto("/portfolio");
+      const clickCount = await countClicks(page);
+      await page.getByRole("main").getByRole("link", { name: link }).click();
+      await page.getByRole("button", { name: new RegExp(`^${name}: All`) }).click();
+      expect(await act(button)).to.contain(ending);
+      expect(await clickCount(), link).to.equal(4);
+    }
+    expect([...(await position())]).to.deep.equal([0n, 0n, 0n]);
+  });
+
+  it("is shown the lending rate beside the loss of the market's own loans, lends, and withdraws", async () => {
+    const path = `/markets/${place().markets[0]!.id}`;
+    const get = async <T>(route: string) => (await (await page.request.get(`/v1${route}`)).json()) as T;
+    const [market, { items }] = [await get<Market>(path), await get<{ items: Position[] }>(`${path}/positions`)];
+    // The demo's loans survive the scenario, so the tranche is made to lose 70 % in it.
+    const { owedAssets, totalShares } = (await get<Facility>(`/facilities/${stage.performing}`)).classes[0]!;
+    const outcomes = await get<EquityOutcomes>(`/facilities/${stage.performing}/outcomes`);
+    const defaultLossAssets = [String((BigInt(owedAssets) * 7_001n) / 10_000n)];
+    await page.route("**/outcomes", (route) =>
+      route.fulfill({ json: { ...outcomes, outcomes: [], defaultLossAssets } }),
+    );
+    const paid = (0.3 * Number(owedAssets)) / Number(totalShares) / (1 + Number(market.fullBonusWad) / 1e18);
+    const lost = items.reduce((sum, one) => sum + Math.max(0, +one.borrowAssets - paid * +one.collateralShares), 0);
+    await page.goto(`${path}?tab=lend`);
+    const text = await shown("You earn a year");
+    expect(lost).to.be.above(0);
+    expect(Number(LOSS.exec(text)![1])).to.be.closeTo((100 * lost) / Number(market.totalSupplyAssets), 0.1);
+    expect(text).to.match(/cash is frozen\s+up to\s*−100%/);
+    await field("You lend").fill("300");
+    expect(await act("Review deposit")).to.match(
+      /Variable rate[^]+lessee defaults\s+−\d[^]+up to 100%[^]+You lent 300/,
+    );
+    await page.unrouteAll({ behavior: "ignoreErrors" });
+    await page.goto("/portfolio");
+    await shown("A fire or frozen cash can take up to all that is lent.");
+    await page.getByRole("main").getByRole("link", { name: "Withdraw" }).click();
+    await page.getByRole("button", { name: /^You withdraw: Max/ }).click();
+    expect(await act("Review withdrawal")).to.contain("You withdrew all that you lent.");
   });
 
   it("is offered nothing in a market that a stranger created with its own price source", async () => {
-    const { id: ownId, ...params } = place().markets[0]!;
+    const { id: _, ...params } = place().markets[0]!;
     const { world } = stage.job;
     const stranger = contractsAt(
       world.deployment.addresses,
@@ -252,19 +335,22 @@ describe("investor's story", function () {
     );
     const { logs } = await send(stranger.markets.createMarket({ ...params, oracle: place().prices[1]! }));
     const strangeId = logs.at(-1)!.topics[1]!;
+    await stage.job.program.follow();
     await page.goto(`/markets/${strangeId}?tab=lend`);
     expect(await shown("This is not a market of this platform")).to.contain("you can only repay and withdraw");
-    expect(await field("Amount").count()).to.equal(0);
+    await field("You withdraw").waitFor();
+    expect(await page.innerText("main")).to.not.match(/You lend|You earn|Borrow\b/);
     await page.goto("/markets");
-    await page.locator(`a[href="/markets/${ownId}"]`).waitFor();
-    expect(await page.locator(`a[href="/markets/${strangeId}"]`).count()).to.equal(0);
+    await shown("Borrow against your shares"); // with a second market, this would be a list
   });
 
-  it("buys from the simulated dealer on the facility's page, and sells to it in four clicks from Portfolio", async () => {
+  it("buys from the simulated dealer on the facility's page, and sells to it from Portfolio, in three clicks each", async () => {
     const [heldShares, before] = [await senior().balanceOf(first.account), await cash()];
     await page.goto(`/facilities/${stage.performing}`);
-    await field("You invest").fill("100");
+    const buyingCount = await countClicks(page);
+    await type("You invest", "100");
     expect(await act("Review purchase")).to.match(LOSS);
+    expect(await buyingCount()).to.equal(3);
     const boughtShares = (await senior().balanceOf(first.account)) - heldShares;
     await page.goto("/portfolio");
     const clickCount = await countClicks(page);
@@ -289,6 +375,25 @@ describe("investor's story", function () {
     await dialog.getByRole("checkbox").check();
     expect(await confirm.isEnabled()).to.equal(true);
     await dialog.getByRole("button", { name: "Cancel" }).click();
+  });
+
+  it("must accept the price of a purchase that skips an order of the book", async () => {
+    await page.route(/\/v1\/orders\?.*side=sell/, async (route) => {
+      const { items } = (await (await route.fetch()).json()) as { items: OrderRecord[] };
+      const order = { ...items[0]!.order, assets: String((BigInt(items[0]!.order.assets) * 99n) / 100n) };
+      await route.fulfill({
+        json: { items: [{ ...items[0], order, orderHash: id("unsigned") }, ...items], next: null },
+      });
+    });
+    await page.goto(`/facilities/${stage.performing}`);
+    await field("You invest").fill("100");
+    const { dialog } = await open("Review purchase");
+    await dialog.getByText("Skipped 1 order of the book").waitFor();
+    expect(await confirmButton(dialog).isEnabled()).to.equal(false);
+    await dialog.getByRole("checkbox").check();
+    expect(await confirmButton(dialog).isEnabled()).to.equal(true);
+    await dialog.getByRole("button", { name: "Cancel" }).click();
+    await page.unrouteAll({ behavior: "ignoreErrors" });
   });
 
   it("offers shares; another newcomer sees both prices and the yield, and buys them", async () => {
@@ -331,7 +436,9 @@ describe("investor's story", function () {
     await shown("Earned in 7 days");
     await unfoldAll(page);
     await shown("Demo Allocator");
-    expect(await shown("Earned in 7 days")).to.match(/Earned in 30 days[^]+Money back\s+\w{3} \d+, 20\d\d/);
+    expect(await shown("Earned in 7 days")).to.match(
+      /is paid\s+\d+\.\d\d%[^]+default\s+−\d[^]+7 days\s+\d+\.\d\d%\s*a year[^]+Money back\s+\w{3} \d+, 20\d\d/,
+    );
     await field("Amount").fill("5000");
     expect(await act("Deposit")).to.include("Value of your shares");
     await page.getByRole("radiogroup").getByText("Redeem", { exact: true }).click();

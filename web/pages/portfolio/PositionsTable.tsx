@@ -15,15 +15,17 @@ import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
 import { ownShares, vaultsIn } from "./figures.ts";
 import { portfolioWords } from "./portfolioWords.ts";
 import { TrancheActions, VaultActions } from "./PositionActions.tsx";
+import { ProspectText } from "./ProspectPair.tsx";
+import type { Prospects } from "./useProspects.ts";
 
-const CELLS = ["holding", "shares", "cost", "value", "yearly", "claimable", "actions"] as const;
+const CELLS = ["holding", "shares", "cost", "value", "yearly", "inDefault", "claimable", "actions"] as const;
 
 type Row = { key: string } & Partial<Record<(typeof CELLS)[number], ReactNode>>;
 
 /** The tranches and vaults in which the account has shares or money. A column that no row fills is left out. */
-export function PositionsTable({ portfolio }: { portfolio: Portfolio }) {
+export function PositionsTable({ portfolio, prospects }: { portfolio: Portfolio; prospects: Prospects }) {
   const words = useWords(portfolioWords);
-  const rows = useRows(portfolio);
+  const rows = useRows(portfolio, prospects);
   const columns = CELLS.filter((key) => rows.some((row) => row[key] !== undefined)).map((key): Column<Row> => ({
     key,
     title: key === "actions" ? "" : words[key],
@@ -49,7 +51,7 @@ export function PositionsTable({ portfolio }: { portfolio: Portfolio }) {
   );
 }
 
-function useRows(portfolio: Portfolio): Row[] {
+function useRows(portfolio: Portfolio, prospects: Prospects): Row[] {
   const words = useWords(portfolioWords);
   const { language } = useLanguage();
   const { coinOf, facilityOf } = useCoins();
@@ -65,6 +67,20 @@ function useRows(portfolio: Portfolio): Row[] {
       value: of.valueAssets === null ? words.unknown : money(of.valueAssets),
       claimable: readyAssets === 0n ? undefined : money(readyAssets),
     };
+  };
+  const prospectCells = (key: string, xirrBps: number | null = null) => {
+    const of = prospects.get(key);
+    return (
+      of && {
+        yearly: (
+          <>
+            <ProspectText of={of} name="yieldBps" />
+            {xirrBps !== null && <small>{words.yearlySoFar(percentText(xirrBps, language))}</small>}
+          </>
+        ),
+        inDefault: <ProspectText of={of} name="lossBps" />,
+      }
+    );
   };
   const tranches = portfolio.positions.flatMap((position): Row[] => {
     const { token, exitPriceWad, valueState = "None", xirrBps } = position;
@@ -92,7 +108,7 @@ function useRows(portfolio: Portfolio): Row[] {
             {exitPriceWad !== null && <ValueNote state={valueState} priceWad={exitPriceWad} />}
           </>
         ),
-        yearly: xirrBps === null ? undefined : percentText(xirrBps, language),
+        ...prospectCells(token, xirrBps),
         actions: <TrancheActions position={position} markets={markets} loans={loans} isReady={readyAssets > 0n} />,
       },
     ];
@@ -104,6 +120,7 @@ function useRows(portfolio: Portfolio): Row[] {
     return [
       {
         ...moneyCells(vault, BigInt(claimableAssets)),
+        ...prospectCells(vault.asset),
         key: vault.asset,
         holding: (
           <>

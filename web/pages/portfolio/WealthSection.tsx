@@ -1,6 +1,9 @@
 import { Stack } from "@mantine/core";
+import { Fragment } from "react";
 import { Link } from "wouter";
 import { claimAllPlan } from "../../../server/actions/claimAll.ts";
+import { sum } from "../../../server/model/waterfall.ts";
+import { BPS } from "../../../server/protocol/units.ts";
 import { roundedWealth } from "../../../server/wording/portfolioFigures.ts";
 import type { Portfolio, Wealth } from "../../../server/schemas/money.ts";
 import { ActionButton } from "../../action/action.tsx";
@@ -12,20 +15,26 @@ import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { InMoney, Money } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
-import { priceText } from "../../format.ts";
+import { bpsOfWad, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { toneOf } from "../../../server/actions/markets.ts";
 import { useOwn } from "../../own.ts";
 import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
+import { lendWords } from "../markets/lendWords.ts";
+import { Caution } from "../markets/LoanCard.tsx";
 import { knownSum } from "./figures.ts";
 import { To } from "./PositionActions.tsx";
 import { portfolioWords } from "./portfolioWords.ts";
 import { PositionsTable } from "./PositionsTable.tsx";
+import { ProspectPair, ProspectText } from "./ProspectPair.tsx";
+import { blended, type Prospect, type Weighted } from "./prospects.ts";
+import { useProspects, type Prospects } from "./useProspects.ts";
 
 /** All that the account has and owes: the sums in each token, its positions and its loans. */
 export function WealthSection({ portfolio }: { portfolio: Portfolio }) {
   const words = useWords(portfolioWords);
   const { currencies = [] } = useCoins();
+  const prospects = useProspects(portfolio);
   const wealth = portfolio.wealth.map(roundedWealth);
   const uninvested = currencies.filter(({ asset }) => !wealth.some((one) => one.asset === asset));
   const claimAll = wealth.some(({ claimableAssets }) => claimableAssets !== "0") && (
@@ -37,10 +46,13 @@ export function WealthSection({ portfolio }: { portfolio: Portfolio }) {
     <Section title={words.have} actions={claimAll}>
       <Stack gap="xl">
         {[...wealth, ...uninvested].map((one) => (
-          <WealthFigures key={one.asset} of={one} />
+          <Fragment key={one.asset}>
+            <WealthFigures of={one} />
+            <WholeProspect parts={[...prospects.values()].filter(({ asset }) => asset === one.asset)} />
+          </Fragment>
         ))}
-        <PositionsTable portfolio={portfolio} />
-        <LoansTable portfolio={portfolio} />
+        <PositionsTable portfolio={portfolio} prospects={prospects} />
+        <LoansTable portfolio={portfolio} prospects={prospects} />
       </Stack>
     </Section>
   );
@@ -61,7 +73,7 @@ function WealthFigures({ of }: { of: Pick<Wealth, "asset" | "assetSymbol" | "ass
   ] as const;
   return (
     <InMoney of={{ decimalCount: of.assetDecimalCount, unit: of.assetSymbol }}>
-      <Figures>
+      <Figures perRow={6}>
         {netAssets !== undefined && (
           <Figure
             label={words.net}
@@ -92,12 +104,21 @@ function WealthFigures({ of }: { of: Pick<Wealth, "asset" | "assetSymbol" | "ass
   );
 }
 
+/** The yield and the loss of all that is invested or lent in one token. */
+function WholeProspect({ parts }: { parts: (Weighted & { isLoading: boolean })[] }) {
+  const words = useWords(portfolioWords);
+  if (parts.length === 0) return null;
+  const whole = blended(parts, sum(parts.map(({ assets }) => assets ?? 0n)));
+  return <ProspectPair of={parts.some(({ isLoading }) => isLoading) ? undefined : whole} words={words} />;
+}
+
 type Loan = Portfolio["loans"][number];
 
 /** What the account lent and owes in each market. */
-function LoansTable({ portfolio: { loans, wealth } }: { portfolio: Portfolio }) {
+function LoansTable({ portfolio: { loans, wealth }, prospects }: { portfolio: Portfolio; prospects: Prospects }) {
   const words = useWords(portfolioWords);
   const { language } = useLanguage();
+  const lend = useWords(lendWords);
   const titleOf = useTrancheTitle();
   const markets = useWholeList("/v1/markets", "after", { query: { limit: 200 } }).data;
   if (loans.length === 0) return null;
@@ -110,38 +131,55 @@ function LoansTable({ portfolio: { loans, wealth } }: { portfolio: Portfolio }) 
       return <Amount assets={loan[field]} decimalCount={assetDecimalCount} unit={assetSymbol} />;
     },
   });
+  const prospect = (title: string, name: keyof Prospect): Column<Loan> => ({
+    key: name,
+    title,
+    isFigure: true,
+    cell: ({ marketId }) => prospects.has(marketId) && <ProspectText of={prospects.get(marketId)!} name={name} />,
+  });
+  const paramsOf = ({ marketId }: Loan) => markets?.find(({ id }) => id === marketId)?.params;
+  const lends = loans.some(({ supplyAssets }) => supplyAssets !== "0");
+  const owes = loans.some(({ borrowAssets }) => borrowAssets !== "0");
   const columns: Column<Loan>[] = [
     {
       key: "market",
       title: words.market,
-      cell: ({ marketId, symbol }) => (
-        <Link href={`/markets/${marketId}`}>
-          {titleOf(markets?.find(({ id }) => id === marketId)?.params.collateralToken) ?? (symbol || words.market)}
+      cell: (loan) => (
+        <Link href={`/markets/${loan.marketId}${loan.supplyAssets === "0" ? "" : "?tab=lend"}`}>
+          {titleOf(paramsOf(loan)?.collateralToken) ?? (loan.symbol || words.market)}
         </Link>
       ),
     },
-    money(words.lent, "supplyAssets"),
-    money(words.debt, "borrowAssets"),
-    {
-      key: "health",
-      title: words.health,
-      isFigure: true,
-      cell: ({ healthWad }) =>
-        healthWad === null ? (
-          "—"
-        ) : (
-          <span className={toneOf({ healthWad: BigInt(healthWad) }) ?? ""}>{priceText(healthWad, language, 2)}</span>
-        ),
-    },
-    {
-      key: "repay",
-      title: "",
-      cell: ({ marketId, borrowAssets }) =>
-        borrowAssets !== "0" && <To href={`/markets/${marketId}?tab=repay`} text={words.repay} />,
-    },
+    ...(lends
+      ? [money(words.lent, "supplyAssets"), prospect(words.yearly, "yieldBps"), prospect(words.inDefault, "lossBps")]
+      : []),
+    ...(owes || !lends ? [money(words.debt, "borrowAssets")] : []),
+    ...(owes ? [{ key: "ratio", title: words.loanToValue, isFigure: true, cell: loanToValue }] : []),
+    { key: "actions", title: "", cell: (loan) => <LoanActions loan={loan} /> },
   ];
-  const lends = loans.some(({ supplyAssets }) => supplyAssets !== "0");
-  const owes = loans.some(({ borrowAssets }) => borrowAssets !== "0");
-  const shown = columns.filter(({ key }) => key === "market" || (key === "supplyAssets" ? lends : owes || !lends));
-  return <DataTable caption={words.loans} columns={shown} rows={loans} rowKey={({ marketId }) => marketId} />;
+  function loanToValue(loan: Loan) {
+    const [lltv, healthWad] = [paramsOf(loan)?.lltv, BigInt(loan.healthWad ?? 0)];
+    if (loan.borrowAssets === "0") return "—";
+    if (lltv === undefined || healthWad === 0n) return words.unknown;
+    return (
+      <>
+        <span className={toneOf({ healthWad })}>{percentText((BigInt(lltv) * BPS) / healthWad, language, 1)}</span>
+        <small>{words.liquidatedAt(percentText(bpsOfWad(lltv), language, 1))}</small>
+      </>
+    );
+  }
+  return (
+    <div>
+      <DataTable caption={words.loans} columns={columns} rows={loans} rowKey={({ marketId }) => marketId} />
+      {lends && <Caution lead={lend.canTakeAll}>{lend.ofTodaysLoans}</Caution>}
+    </div>
+  );
+}
+
+/** The way out of a market: to repay, or else to withdraw a deposit, or else to take pledged shares back. */
+function LoanActions({ loan: { marketId, borrowAssets, supplyAssets } }: { loan: Loan }) {
+  const words = useWords(portfolioWords);
+  if (borrowAssets === "0" && supplyAssets !== "0")
+    return <To href={`/markets/${marketId}?tab=lend&withdraw`} text={words.withdraw} />;
+  return <To href={`/markets/${marketId}?tab=repay`} text={borrowAssets === "0" ? words.takeBack : words.repay} />;
 }

@@ -1,43 +1,34 @@
 import { Stack, Text } from "@mantine/core";
-import { useQueries } from "@tanstack/react-query";
+import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import type { VaultOutlook } from "../../../server/schemas/vaultOutlook.ts";
-import { API_KEY, ask, hrefOf, useAnswer, useWholeList } from "../../api/api.tsx";
+import { portalApi } from "../../action/portalApi.ts";
+import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { Section } from "../../components/Section.tsx";
-import { Answered, Loading } from "../../components/States.tsx";
+import { Answered } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { percentText, priceText, spanText, timeText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
+import { SCENARIO_ASKING } from "../markets/useRates.ts";
+import { ProspectPair } from "../portfolio/ProspectPair.tsx";
+import { readVault, UNKNOWN_PROSPECT } from "../portfolio/prospects.ts";
 import { moneyBackAt, useVaultQuery, type VaultFormatter } from "./vaultFormatter.tsx";
-import { vaultLossBps } from "./vaultLoss.ts";
 
-const OUTCOMES = "/v1/facilities/:address/outcomes";
-
-/** What the vault earned, beside what it can lose. Neither is shown before the other is read. */
+/** What the vault's holdings yield beside what they can lose, and what it has earned. */
 export function VaultRecord({ formatter }: { formatter: VaultFormatter }) {
   const { words, vault } = formatter;
   const asked = useVaultQuery();
   const outlook = useAnswer("/v1/vault/outlook", asked);
-  const holdings = useWholeList("/v1/vault/holdings", "after", asked);
-  const facilities = useWholeList("/v1/facilities", "after");
-  const held = holdings.data?.filter(({ shares }) => shares !== "0") ?? [];
-  const outcomes = useQueries({
-    queries: held.map(({ facility: address, classToken }) => ({
-      queryKey: [API_KEY, hrefOf(OUTCOMES, { params: { address } }), classToken],
-      queryFn: () => ask(OUTCOMES, { params: { address } }),
-      retry: 1,
-    })),
+  const { data, isError } = useQuery({
+    queryKey: ["vault's prospect", vault.address, vault.cashAssets, vault.isUsable],
+    queryFn: () => readVault(portalApi, asked.query.currency),
+    placeholderData: keepPreviousData,
+    ...SCENARIO_ASKING,
   });
-  const tranches = held.map((holding, place) => ({
-    holding,
-    facility: facilities.data?.find(({ address }) => address === holding.facility),
-    outcomes: outcomes[place]!.isError ? undefined : outcomes[place]!.data,
-  }));
-  const lossBps = holdings.data && !holdings.hasMore ? vaultLossBps(BigInt(vault.exitAssets), tranches) : null;
-  const isLoading = holdings.isLoading || facilities.isLoading || outcomes.some(({ isFetched }) => !isFetched);
+  const prospect = isError ? UNKNOWN_PROSPECT : data;
   const caution = (
     <p className="caution">
       <Glyph name="warn" /> {words.caution}
@@ -45,21 +36,18 @@ export function VaultRecord({ formatter }: { formatter: VaultFormatter }) {
   );
   return (
     <Section title={words.record} footer={caution}>
-      <Answered of={outlook}>
-        {(shown) => (isLoading ? <Loading /> : <Results outlook={shown} lossBps={lossBps} formatter={formatter} />)}
-      </Answered>
+      <Stack gap="lg">
+        <ProspectPair of={prospect} words={words} />
+        {prospect !== undefined && (
+          <Answered of={outlook}>{(shown) => <Results outlook={shown} formatter={formatter} />}</Answered>
+        )}
+      </Stack>
     </Section>
   );
 }
 
-interface ResultsProps {
-  outlook: VaultOutlook;
-  lossBps: number | null;
-  formatter: VaultFormatter;
-}
-
-/** Earnings and loss, the invested part, and when a small request that is made now would be paid. */
-function Results({ outlook, lossBps, formatter }: ResultsProps) {
+/** The past earnings, the invested part, and when a small request that is made now would be paid. */
+function Results({ outlook, formatter }: { outlook: VaultOutlook; formatter: VaultFormatter }) {
   const { words, vault } = formatter;
   const { language } = useLanguage();
   const exitAssets = BigInt(vault.exitAssets);
@@ -67,29 +55,30 @@ function Results({ outlook, lossBps, formatter }: ResultsProps) {
   const investedBps = exitAssets <= cashAssets ? 0n : ((exitAssets - cashAssets) * 10_000n) / exitAssets;
   const backAt = moneyBackAt(formatter, 1n);
   return (
-    <Figures perRow={3}>
-      {outlook.earnings.map(({ dayCount, earned }) => (
-        <Figure
-          key={dayCount}
-          label={words.earned(dayCount)}
-          isLarge
-          tone={earned === null ? undefined : earned.gainBps < 0 ? "bad" : "yield"}
-          note={
-            earned === null
-              ? words.earnedUnknown
-              : words.earnedNote(
-                  earned.yearlyBps === null ? "—" : percentText(earned.yearlyBps, language),
-                  priceText(earned.fromWad, language),
-                  timeText(earned.fromAt, language, true),
-                )
-          }
-        >
-          {earned === null ? "—" : percentText(earned.gainBps, language)}
-        </Figure>
-      ))}
-      <Figure label={words.loss} note={words.lossNote} tone="bad" isLarge>
-        {lossBps === null ? words.unknown : percentText(-lossBps, language, 1)}
-      </Figure>
+    <Figures perRow={2}>
+      {outlook.earnings.map(({ dayCount, earned }) => {
+        // A loss is given as it is, because its yearly rate would say only how soon it came.
+        const yearlyBps = earned !== null && earned.gainBps >= 0 ? earned.yearlyBps : null;
+        return (
+          <Figure
+            key={dayCount}
+            label={words.earned(dayCount)}
+            tone={earned !== null && earned.gainBps < 0 ? "bad" : undefined}
+            note={
+              earned === null
+                ? words.earnedUnknown
+                : words.earnedNote(
+                    percentText(earned.gainBps, language),
+                    priceText(earned.fromWad, language),
+                    timeText(earned.fromAt, language, true),
+                  )
+            }
+          >
+            {earned === null ? words.unknown : percentText(yearlyBps ?? earned.gainBps, language)}
+            {yearlyBps !== null && <span className="unit">{words.aYear}</span>}
+          </Figure>
+        );
+      })}
       <Figure label={words.invested} note={words.investedNote}>
         {percentText(investedBps, language, 1)}
       </Figure>
