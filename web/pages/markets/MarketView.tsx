@@ -30,17 +30,18 @@ export function MarketView({ market }: { market: Market }) {
   const offered = TABS.slice(isInDeployment ? 0 : 1);
   const tab = offered.find((name) => name === search.get("tab")) ?? offered[0]!;
   // Each tab has its own form, so that no typed amount passes to another action. The focus follows to the new switch.
-  const [switchRef, isChosen] = [useRef<HTMLDivElement>(null), useRef(false)];
+  const switchRef = useRef<HTMLDivElement>(null);
+  const isChosenRef = useRef(false);
   useEffect(() => {
-    if (isChosen.current) switchRef.current?.querySelector<HTMLElement>(`[value=${tab}]`)?.focus();
-  }, [tab, switchRef, isChosen]);
+    if (isChosenRef.current) switchRef.current?.querySelector<HTMLElement>(`[value=${tab}]`)?.focus();
+  }, [tab]);
   const tabs = (
     <SegmentedControl
       ref={switchRef}
       aria-label={words.tabs}
       value={tab}
       onChange={(name) => {
-        isChosen.current = true;
+        isChosenRef.current = true;
         setSearch({ tab: name }, { replace: true });
       }}
       data={offered.map((value) => ({ value, label: words.tabNames[value] }))}
