@@ -111,7 +111,7 @@ export function LendPart({ market, own, tabs, formatter }: PartProps) {
         <Review action={clearing(action, input)} disabled={input.units === undefined || input.units > (most ?? 0n)}>
           {words.reviews[verb]}
         </Review>
-        <small>{words.onlyCash(formatter.money(freeAssets), percent(10_000 - market.utilizationBps, 0))}</small>
+        <small>{words.onlyCash(formatter.money(freeAssets))}</small>
       </LoanCard>
       {market.isInDeployment && (
         <div className="loan-behind">

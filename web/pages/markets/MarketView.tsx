@@ -44,7 +44,10 @@ export function MarketView({ market }: { market: Market }) {
         isChosenRef.current = true;
         setSearch({ tab: name }, { replace: true });
       }}
-      data={offered.map((value) => ({ value, label: words.tabNames[value] }))}
+      data={offered.map((value) => ({
+        value,
+        label: value === "lend" && !isInDeployment ? formatter.lend.directions.withdraw : words.tabNames[value],
+      }))}
     />
   );
   const side = tab === "lend" ? "lend" : "borrow";

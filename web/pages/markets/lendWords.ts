@@ -11,8 +11,7 @@ export const lendWords = inBoth({
     reviews: { supply: "Review deposit", withdraw: "Review withdrawal" },
     balance: (amount: string) => `Balance ${amount}.`,
     lent: (amount: string) => `You have lent ${amount}.`,
-    onlyCash: (amount: string, part: string) =>
-      `You can withdraw only cash that is not lent out: now ${amount}, or ${part} of all deposits.`,
+    onlyCash: (amount: string) => `You can withdraw only cash that is not lent out: now ${amount}.`,
     earns: "You earn a year, at a variable rate",
     ifRepaid: "if all loans are repaid",
     inDefault: "Loss if the largest lessee defaults",
@@ -51,7 +50,7 @@ export const lendWords = inBoth({
     reviews: { supply: "貸出内容の確認", withdraw: "引出内容の確認" },
     balance: (amount) => `残高${amount}。`,
     lent: (amount) => `貸出中${amount}。`,
-    onlyCash: (amount, part) => `引き出せるのは借り入れられていない現金のみです（現在${amount}、預入総額の${part}）。`,
+    onlyCash: (amount) => `引き出せるのは借り入れられていない現金のみです（現在${amount}）。`,
     earns: "貸出金利（年率・変動）",
     ifRepaid: "すべての貸付が返済された場合",
     inDefault: "最大リース先の債務不履行時の損失率",
