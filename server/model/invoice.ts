@@ -118,7 +118,7 @@ export function rentOf(terms: RentTerms, period: InvoicePeriod, allocatedGpuSec:
   return (allocatedGpuSec * hourlyRate(terms, period)) / HOUR_SEC;
 }
 
-function hourlyRate(terms: InvoicedTerms, period: InvoicePeriod): bigint {
+function hourlyRate(terms: RentTerms, period: InvoicePeriod): bigint {
   const rate = terms.pricing === "Metered" ? terms.gpuHourRateAssets : indexRate(terms, period.indexWad);
   return renewed(terms, period, rate);
 }
