@@ -50,7 +50,7 @@ describe("investor's story", function () {
   const type = (name: string, text: string) =>
     field(name)
       .click()
-      .then(() => page.keyboard.type(text));
+      .then(() => field(name).fill(text));
   const confirmButton = (dialog: Locator) => dialog.getByRole("button", { name: CONFIRM });
 
   const panel = (on = page) => on.locator("#buy");
@@ -347,6 +347,7 @@ describe("investor's story", function () {
   it("buys from the simulated dealer on the facility's page, and sells to it from Portfolio, in three clicks each", async () => {
     const [heldShares, before] = [await senior().balanceOf(first.account), await cash()];
     await page.goto(`/facilities/${stage.performing}`);
+    await shown(/^Balance/);
     const buyingCount = await countClicks(page);
     await type("You invest", "100");
     expect(await act("Review purchase")).to.match(LOSS);
