@@ -154,6 +154,7 @@ describe("investor's story", function () {
     const offer = panel(phone.page);
     const risk = (await phone.page.locator("p", { hasText: "Main risk" }).boundingBox())!;
     expect(risk.y + risk.height).to.be.below(844);
+    await unfold(offer, "About the price");
     const text = await offer.innerText();
     expect(/is paid\s+([\d.]+)%/.exec(text)![1]).to.equal(best.toFixed(2));
     expect(text).to.match(
