@@ -1,3 +1,4 @@
+import { sentence } from "../../../../server/actions/figures.ts";
 import {
   freezeCall,
   slashCall,
@@ -44,8 +45,8 @@ export async function proofPlan(chain: Chain, places: Places, isKeepingBounty: b
   const stays = await staysOf(chain, places, words);
   const verdict = await verdictOn(contracts, stays);
   if (verdict instanceof Refusal) {
-    const sentence = (words.refusals as Partial<Record<string, string>>)[verdict.code];
-    throw sentence === undefined ? verdict : new FailedAction(verdict.code, {}, sentence);
+    const said = (words.refusals as Partial<Record<string, string>>)[verdict.code];
+    throw said === undefined ? verdict : new FailedAction(verdict.code, {}, said);
   }
   const bountyTo = isKeepingBounty ? account : await contracts.bonds.treasury();
   return {
@@ -54,6 +55,11 @@ export async function proofPlan(chain: Chain, places: Places, isKeepingBounty: b
       ...(await slashEffects(chain, verdict, bountyTo, words)),
     ],
     warnings: [words.final],
+    done: sentence(
+      "You proved that lot {0} holds a copied GPU. The lot is frozen.",
+      "ロット{0}の二重登録を証明しました。ロットは凍結されました。",
+      verdict.lotId,
+    ),
     steps: [
       stepOf(words.freeze, freezeCall(addresses, verdict, stays, bountyTo)),
       stepOf(words.slash, slashCall(addresses, verdict.lotId)),
