@@ -84,7 +84,7 @@ export const dialogWords = inBoth({
       Batch_Unknown:
         "Your wallet does not say what became of these steps, and they may still take effect. Check its activity before you repeat them.",
       Transaction_Cancelled:
-        "You cancelled it in the wallet. It had no effect; the wallet paid only for gas. Continue to send it again.",
+        "You cancelled it in the wallet. It had no effect; the wallet paid only for gas. Send it again if you still want it.",
       Transaction_Replaced:
         "Another transaction of this account took its place, so it had no effect. Preview again to repeat it.",
       Transaction_Pending:
@@ -187,7 +187,7 @@ export const dialogWords = inBoth({
       Batch_Unknown:
         "ウォレットから結果を確認できません。これらのステップは今後実行される可能性があります。繰り返す前に、ウォレットの履歴を確認してください。",
       Transaction_Cancelled:
-        "ウォレットでキャンセルされました。操作は行われず、ガス代だけが支払われました。続行すると、もう一度送信します。",
+        "ウォレットでキャンセルされました。操作は行われず、ガス代だけが支払われました。必要であれば、もう一度送信してください。",
       Transaction_Replaced:
         "このアカウントの別のトランザクションに置き換えられたため、操作は行われませんでした。繰り返すには、もう一度プレビューしてください。",
       Transaction_Pending:

@@ -38,6 +38,9 @@ export type Stage =
   | { name: "halted"; of: Prepared; prompt: Prompt | undefined; failure: FailedAction; leftOver?: Grant | undefined }
   | { name: "done"; of: Prepared };
 
+/** How long a finished preview waits for the wallet's word on batches. Some never answer a method that they lack. */
+const ANSWER_MS = 5_000;
+
 /** This tab remembers the accounts that get single steps. */
 const singleKey = ({ account }: Chain) => `rackbond.single ${account.toLowerCase()}`;
 
@@ -76,7 +79,9 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
       if (plan.steps.some(({ label }) => mined.current.has(englishOf(label))))
         throw new FailedAction("Action_PartlyDone", {});
       const run = { steps: plan.steps, doneCount: 0, receipts: [], hashes: [] };
-      return { name: "planned", of: { plan, chain, isSlow, deferral, batching: await asking, grants, run } };
+      const silence = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), ANSWER_MS));
+      const batching = await Promise.race([asking, silence]);
+      return { name: "planned", of: { plan, chain, isSlow, deferral, batching, grants, run } };
     } catch (error) {
       return { name: "refused", failure: failureOf(error) };
     }

@@ -28,8 +28,6 @@ interface Status {
   }[];
 }
 
-/** Some wallets never answer a method that they do not know. */
-const ANSWER_MS = 3_000;
 /** The codes with which a wallet turns a batch down before it sends anything: those of EIP-5792, and of a bad request. */
 const REFUSALS: readonly unknown[] = [5700, 5710, 5740, 5750, 5760, -32_600, -32_602];
 const PATIENT = { pollMs: 1000, patienceMs: 20_000 };
@@ -39,8 +37,7 @@ const MAX_LOOK_COUNT = 300;
 /** Whether the wallet sends atomic batches for this account on this chain. */
 export async function batchingOf({ wallet, account, chainId }: Sender): Promise<Batching> {
   const asked = wallet.request({ method: "wallet_getCapabilities", params: [account, [toQuantity(chainId)]] });
-  const silence = new Promise((resolve) => setTimeout(resolve, ANSWER_MS));
-  const answer = await Promise.race([asked, silence]).catch(() => undefined);
+  const answer = await asked.catch(() => undefined);
   const byChain = Object.entries(Object(answer) as Record<string, { atomic?: { status?: string } } | null>);
   // Chain 0 stands for all chains.
   const statusOn = (id: number) => byChain.find(([key]) => Number(key) === id)?.[1]?.atomic?.status;
