@@ -108,7 +108,7 @@ function NewLot() {
       <PageHead title={words.title} lead={words.lead} />
       {account !== undefined && <Unfinished operator={account} />}
       <StepList steps={stepsOfList(list !== undefined)} />
-      <EnrolPart onSimulated={simulate} />
+      <EnrolPart onSimulated={models.data && simulate} />
       <DevicesPart reading={reading} onFiles={add} onColumns={chooseColumns} onClear={clear} />
       <Section title={steps.register} id="register" footer={send}>
         <SitePart

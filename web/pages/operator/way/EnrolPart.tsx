@@ -17,14 +17,14 @@ sudo -u rackbond ${AGENT_PLACES.program} enrol --key pem:${AGENT_PLACES.key} > "
 `;
 
 /** The commands that give a host its key. They need no lot, no account and no chain. */
-export function EnrolPart({ onSimulated }: { onSimulated: (file: File, nowAt: number) => void }) {
+export function EnrolPart({ onSimulated }: { onSimulated: ((file: File, nowAt: number) => void) | undefined }) {
   const words = useWords(wayWords);
   const { account } = useWallet();
   const demo = useDemo();
-  const hasSimulated = demo !== undefined && account !== undefined;
+  const hasSimulated = demo !== undefined && account !== undefined && onSimulated !== undefined;
   const { attempt, busyWith, failure } = useAttempt();
   const takeSimulated = async () => {
-    onSimulated(
+    onSimulated!(
       new File([await askFile(`/v1/demo/operators/${account}/devices`)], "simulated-host.csv"),
       Number(demo!.time.nowAt),
     );
