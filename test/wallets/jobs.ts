@@ -100,7 +100,7 @@ describe("the portal with others' wallets and browsers", function () {
       await leaseNewLot(stage, { ...visitor, account }, "8400");
       await stage.passHours(1);
       expect(await borrow(stage, page)).to.match(/^You borrowed [\d,.]+ tUSD against lot \d+\./);
-      const [_registration, ...prompts] = wallet.prompts;
+      const prompts = wallet.prompts.slice(1); // the first is the registration
       expect(prompts).to.deep.equal(["transaction", "transaction", "transaction", "eth_signTypedData", "transaction"]);
     });
   });
@@ -119,8 +119,8 @@ describe("the portal with others' wallets and browsers", function () {
       /** Repeats a script, which has the dialog or else the page as `root`, until it returns true. */
       const succeed = async (what: string, script: string) => {
         const probe = () => browser!.run<boolean>(ROOT + script);
-        await until(probe, what, { limitMs: 90_000, everyMs: 500 }).catch(async (error: Error) =>
-          expect.fail(`${error.message}\n${await browser!.run<string>(`${ROOT} return root.innerText`)}`),
+        await until(probe, what, { limitMs: 90_000, everyMs: 500 }).catch(async (error: unknown) =>
+          expect.fail(`${String(error)}\n${await browser!.run<string>(`${ROOT} return root.innerText`)}`),
         );
       };
       const see = (text: RegExp) => succeed(String(text), `return ${String(text)}.test(root.innerText)`);
