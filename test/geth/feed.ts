@@ -101,7 +101,9 @@ describe("The telemetry feed on Geth", () => {
     const checkDay = await watchLot(w.lotFeed, 1n, AUDITOR.connect(lender));
     const variables = { ...w.place, RACKBOND_PORT: "0", RACKBOND_DATA: "data", RACKBOND_POLL_SEC: "1" };
     const api = await startService(w.folder, variables, "api");
-    closing.add(async () => void (await api.stop()));
+    closing.add(async () => {
+      await api.stop();
+    });
     const dark = (lot: Reading) => ({ ...lot, reportingCount: 0n });
     const lit = (lot: Reading) => later({ ...lot, reportingCount: lot.gpuCount });
     const hourOf = (day: number, hour: number) => {
@@ -132,12 +134,11 @@ describe("The telemetry feed on Geth", () => {
         const w = await deployed(fork, lotCount, closing);
         const days: number[] = [];
         for (let day = 1; day <= 3; day++) {
-          for (let hour = 0; hour < 24; hour++) await w.passHour(hour === 23 ? later : "skipped");
+          for (let hour = 0; hour < 24; hour++) await w.passHour(later);
           if (day > 1) days.push((await w.keep()).reduce((sum, gas) => sum + gas));
         }
         const measured = { "first update of the feed": days[0], "daily update of the feed": days[1] };
         const reading = await w.gasOf(ADMIN, await w.lotFeed.latest.populateTransaction(1));
-        process.stdout.write(`${JSON.stringify({ fork, lotCount, ...measured, reading })}\n`);
         for (const [row, gas] of Object.entries(measured)) expectStated(fork, `${row} | ${lotCount}`, gas);
         expectStated(fork, "transaction that reads the feed | 1", reading);
       });
