@@ -62,8 +62,9 @@ describe("a transaction that a node shows before its block", () => {
       const minedCount = chain.blocks.flatMap(({ transactions }) => transactions).length;
       if (method === "eth_getTransactionCount" && second === "latest")
         return { result: toQuantity(minedCount + chain.pool.length) };
-      // A search for a replacement waits, because this service has no blocks with whole transactions.
-      if (method === "eth_getTransactionByHash" || second === true) return { result: null };
+      if (method === "eth_getTransactionByHash") return { result: null };
+      // A search for a replacement finds none, because this service has no blocks with whole transactions.
+      if (second === true) return { result: { ...chain.blocks[Number(first)]!.header, transactions: [] } };
       if (method !== "eth_getTransactionReceipt" || !chain.pool.some(({ hash }) => hash === first)) return undefined;
       return { result: fields && { ...receiptOf(first as string, chain.blocks.length), ...fields } };
     };
