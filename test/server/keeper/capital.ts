@@ -111,6 +111,7 @@ describe("keeper of the vault and the markets", function () {
       "observe",
       "observe",
       "appraise",
+      "update",
     ]);
     await run();
     await actorsOf(world, stage.fleet, provider).payRent();

@@ -274,8 +274,9 @@ describe("the keeper in the compute market", function () {
         `record lot 2, epoch ${epochBefore(24)}`,
         `settle ${name}, day 2026-01-01`,
         `collect ${s.facility}`,
+        "update the feed of 3 lots from 1 to 3, for 2026-01-01",
       ]);
-      expect(did).to.have.length(4);
+      expect(did).to.have.length(5);
       expect(waits).to.include(
         `${name}, day 2026-01-02: the report of hour ${epochBefore(48)} can still be challenged; it is final at 2026-01-04 00:01 UTC`,
       );

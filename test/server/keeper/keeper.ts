@@ -59,8 +59,9 @@ describe("keeper", function () {
   const verbs = async (at: number) => {
     await stage.advanceTo(at);
     const { actions } = await keeper.run(BigInt(at));
-    // Valuing has its own test below.
-    return actions.filter((action) => !isValuing(action)).map(({ verb, subject }) => `${verb} ${subject}`);
+    // Valuing has its own test below, and the telemetry feed has its own file.
+    const own = actions.filter((action) => !isValuing(action) && action.verb !== "update");
+    return own.map(({ verb, subject }) => `${verb} ${subject}`);
   };
   const place = () => stage.world.deployment.facilities[0]!;
   /** The lessees pay what is invoiced: a payment date waits for it. */
