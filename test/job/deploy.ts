@@ -20,7 +20,7 @@ import { databaseOf } from "../worlds/database.ts";
 
 const SEED = "7";
 const KILL_COUNT = 10;
-const STEP_COUNT = 61;
+const STEP_COUNT = 62;
 const LLTV_STEP = 58;
 const WAIT_MS = 240_000;
 

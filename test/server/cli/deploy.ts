@@ -24,7 +24,7 @@ import {
   type DeployStage,
 } from "../../worlds/deploying.ts";
 
-const [STEP_COUNT, CONTRACT_COUNT] = [61, 48];
+const [STEP_COUNT, CONTRACT_COUNT] = [62, 49];
 /** A contract that returns 5 to every call, as a token with five decimals does. */
 const RETURNS_FIVE = "0x600560005260206000f3";
 
