@@ -145,7 +145,7 @@ describe("a lender without a facility", function () {
   it("compares lots over the observed hours, and sees what each figure rests on", async () => {
     const said = await run(bank, `operator compare --lot 2 --api ${program.apiUrl}`);
     expect(said).to.include("3 hours so far");
-    expect(said).to.match(/2 \* +2 +2 of 3 +75% measured +absent +0% measured +1\.\d\d assumed +absent/);
+    expect(said).to.match(/2 \* +2 +2 of 3 +75% measured +absent +0% measured +1\.\d\d assumed +not known/);
     expect(said).to.match(/1 +2 +2 of 3 +0% measured +absent +absent/);
   });
 
