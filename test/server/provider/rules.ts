@@ -51,6 +51,15 @@ function bookingsIn(series: Series, nowAt: bigint) {
   return bookingsOf({ book, nowAt, origins: new Map(), extendedAssets: new Map(), cuts: new Map() }, new Set([1]));
 }
 
+/** A sent transaction that is in the newest block. */
+const MINED = {
+  hash: "0x02",
+  provider: {
+    getTransactionReceipt: () => Promise.resolve({ status: 1, blockNumber: 1, blockHash: "0x01" }),
+    getBlock: () => Promise.resolve({ number: 1, hash: "0x01" }),
+  },
+};
+
 describe("the rules of the hand-over", () => {
   describe("a public key", () => {
     const { n } = generateKeyPairSync("rsa", { modulusLength: 2048 }).publicKey.export({ format: "jwk" });
@@ -247,7 +256,7 @@ describe("the rules of the hand-over", () => {
       const pause = (seriesId: bigint) => {
         pauseCount++;
         book.series.get(seriesId)!.isPaused = true;
-        return Promise.resolve({ wait: () => Promise.resolve({ status: 1 }) });
+        return Promise.resolve(MINED);
       };
       const duties = openDuties({ address: "daemon", market: { pause } as unknown as Daemon["market"] }, SILENT);
       const offers = () => readinessOf({ book, nowAt: 0n }, [HOST], (host) => hosts.healthOf(host));
@@ -289,7 +298,7 @@ describe("the rules of the hand-over", () => {
       const sent: string[] = [];
       const call = (verb: string) => (id: bigint) => {
         sent.push(`${verb} ${id}`);
-        return Promise.resolve({ wait: () => Promise.resolve({ status: 1 }) });
+        return Promise.resolve(MINED);
       };
       const market = { pause: call("pause"), waive: call("waive") } as unknown as Daemon["market"];
       const duties = openDuties({ address: "daemon", market }, SILENT);
