@@ -419,11 +419,12 @@ export function startTransmitter(
     if (isElsewhere && (await effectOf(item)) === "none") await outbox.requeueUndone(db, key);
   };
 
-  const letGo = async () => {
-    await queue.ended();
-    await lock?.release();
-    lock = undefined;
-  };
+  /** Gives the lead up between two rounds. A round that ran meanwhile could take a lock that would be forgotten here. */
+  const letGo = () =>
+    queue.run(async () => {
+      await lock?.release();
+      lock = undefined;
+    });
 
   return {
     pass,

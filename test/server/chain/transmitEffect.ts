@@ -1,4 +1,5 @@
 import { expect } from "chai";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import type { Outgoing, Sender } from "../../../server/chain/transmit.ts";
 import { send } from "../../../server/protocol/contracts.ts";
@@ -193,6 +194,28 @@ describe("transmitter's effect", function () {
       await second.transmit(mint("c", 100n));
       expect(await minted()).to.equal(111n);
       expect(await wallet().getNonce()).to.equal(Number((await item("c")).nonce) + 1);
+    });
+
+    it("a caller that begins while another gives the lead up does not leave the lead with nobody", async () => {
+      const { store } = bench.stage();
+      let second: Promise<unknown> | undefined;
+      // The database has freed the lock, and its answer comes late.
+      const tryLock: Store["tryLock"] = async (name) => {
+        const lock = await store.tryLock(name);
+        if (lock === undefined || second !== undefined) return lock;
+        const release = async () => {
+          await lock.release();
+          if (second !== undefined) return;
+          second = transmitter.pass();
+          await Promise.race([second, sleep(500)]);
+        };
+        return { isHeld: () => lock.isHeld(), release };
+      };
+      const transmitter = start({}, { store: { ...store, tryLock } });
+      await transmitter.transmit(mint("a", 1n));
+      await second;
+      await transmitter.transmit(mint("b", 10n));
+      expect(await minted()).to.equal(11n);
     });
 
     it("the lead goes over when the leader's connection drops, and the two share no nonce", async () => {
