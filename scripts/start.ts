@@ -34,7 +34,7 @@ async function main(options: RunOptions): Promise<void> {
     // With a clock, the offer comes when the world has caught up.
     if (!options.once && job.clock === undefined) progress.say(offerOf(job));
     if (job.clock?.isDue((Number(job.program.nextEpoch()) + 1) * HOUR_SEC) === true)
-      progress.say(`The world now catches up with ${dateText(job.clock.nowAt())}. You can already open the portal.`);
+      progress.say(`The demo now catches up with ${dateText(job.clock.nowAt())}. You can already open the portal.`);
     const startedMs = Date.now();
     const months = await runMonths(job, options, progress, () => isStopping);
     const summary = await summaryOf(job, options, months, (Date.now() - startedMs) / 1000);
@@ -121,7 +121,7 @@ async function runMonths(
     factor: options.factor,
     isOver: () => isStopping() || (options.once && job.paymentCount() >= options.months),
     onHour,
-    onSteady: () => progress.say(`The world has caught up; from now on an hour takes an hour.\n${offerOf(job)}`),
+    onSteady: () => progress.say(`The demo has caught up; from now on an hour takes an hour.\n${offerOf(job)}`),
     say: (text) => progress.say(text),
   });
   return options.once ? job.paymentCount() : job.paymentCount() - firstPayment;

@@ -105,7 +105,7 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
     const timeline = takeTimeline(folder.path, followsWallClock ? nowAt : undefined, historyMonths);
     const { genesisAt, startAt } = timeline;
     if (historyMonths !== undefined && startAt !== timelineUntil(nowAt, historyMonths).startAt)
-      say(`--history is for a new world; this folder's began on ${dateText(startAt)}`);
+      say(`--history is for a new folder; this one's history began on ${dateText(startAt)}`);
     const fleet = fleetOf({ ...options, startAt });
     // The database is created while the contracts are deployed. If that fails, the program's start reports why.
     const stored = isNew ? createStore(folder.path).catch(() => undefined) : undefined;
@@ -170,7 +170,7 @@ export async function startJob(options: RunOptions, say: (text: string) => void,
     chain.failed.catch(() => program.provider.destroy());
     closing.add(() => opened?.stop());
     closing.add(() => turns.ended());
-    if (hasDemo && !world.hasDemo) say("no demo: this folder's world was made without one; start with a new folder");
+    if (hasDemo && !world.hasDemo) say("no demo: this folder was made without one; start with a new folder");
     if (program.demoBar !== undefined) say(`no demo: ${program.demoBar}`);
     const demo = program.demoBar === undefined ? opened : undefined;
     await demo?.answer();

@@ -38,19 +38,26 @@ export interface RunOptions {
   rateCents: ReadonlyMap<string, number>;
 }
 
+/** The arguments with which the help ends. */
+export const EXAMPLE = "--data .data/demo --history 3";
 const DEFAULT_FACTOR = 36_000; // ten simulated hours a second, if the machine is that fast
 const DEFAULT_LIVE_HOURS = 24;
 /** The demo's second facility raises for 300 days. */
 const MAX_HISTORY_MONTHS = 8;
 
 /** Reads the command line; a wrong one ends the program with an error message. */
-export function readOptions(args: string[], usage?: string): RunOptions {
+export function readOptions(args: string[], usage = "rackbond start"): RunOptions {
   const command = new Command(usage)
-    .description("Runs the main job: GPU telemetry becomes an investor's payout on a local EVM.")
-    .option("--once", "run a fixed number of months as fast as it goes, print a JSON summary last, and exit", false)
+    .description(
+      "Runs the whole system on a local chain: simulated GPUs report each hour, lessees pay rent, and investors are paid.",
+    )
+    .option("--once", "run a fixed number of months as fast as possible, print a JSON summary last, and exit", false)
     .option("--months <n>", "how many payment dates --once runs", whole(1, Number(DEAL.termMonths)), 3)
     .addOption(
-      new Option("--history <months>", "how many paid months lie behind a new world (1); with --once, use --months")
+      new Option(
+        "--history <months>",
+        "how many paid months of history a new demo begins with (1); with --once, use --months",
+      )
         .argParser(whole(1, MAX_HISTORY_MONTHS))
         .conflicts(["once", "factor"]),
     )
@@ -59,24 +66,25 @@ export function readOptions(args: string[], usage?: string): RunOptions {
       "how many of the last hours run through the live oracles (24; with --once, all); earlier ones are written in bulk",
       whole(0, 1e6),
     )
-    .option("--seed <text>", "what the generated telemetry and the keys are a function of", "1")
+    .option("--seed <text>", "seed of the generated telemetry and keys", "1")
     .option(
       "--factor <n>",
-      "simulated seconds a second, instead of the wall clock; 0 is as fast as it goes",
+      "simulated seconds a second, instead of the wall clock; 0 is as fast as possible",
       whole(0, 1e9),
     )
     .option("--demo", "offer the demo in the portal; this is the default without --once")
-    .option("--no-demo", "offer no demo, and seed only the facility that performs")
+    .option("--no-demo", "offer no demo, and create only the facility that pays")
     .option("--sealed", "seal the readings of the facility's lots, so that only their totals are public", false)
-    .option("--data <dir>", "keep chain, database and spools here, and go on from there the next time")
-    .option("--port <n>", "of the API on 127.0.0.1 (3000); 0 takes any", whole(0, 65_535))
-    .option("--rpc-port <n>", "of the chain's JSON-RPC on 127.0.0.1; 0 takes any", whole(0, 65_535), 8545)
+    .option("--data <dir>", "keep all data in this folder, and continue from it at the next start")
+    .option("--port <n>", "port of the portal and the API on 127.0.0.1 (3000); 0 takes any", whole(0, 65_535))
+    .option("--rpc-port <n>", "port of the chain's JSON-RPC on 127.0.0.1; 0 takes any", whole(0, 65_535), 8545)
     .addOption(new Option("--chain <engine>", "the local chain's program").choices(["anvil", "hardhat"]))
     .option("--scrape <files...>", "replay recorded dcgm-exporter text instead of generating telemetry", [])
     .option("--power <file...>", "replay wall-power traces (CSV, .gz too) of hosts of eight GPUs", [])
     .option("--quantiles <file>", "sample these quantiles of real telemetry (AcmeTrace's CSV) in the generator")
     .option("--cluster <name>", "which cluster's columns of --quantiles", "kalos")
     .option("--prices <file>", "rents are the newest daily medians of this CSV (date,gpu,…,median,…)")
+    .addHelpText("after", `\nExample:\n  ${usage} ${EXAMPLE}`)
     .showHelpAfterError()
     .parse(args, { from: "user" });
   const given = command.opts<Record<string, never> & Given>();

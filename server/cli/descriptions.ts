@@ -11,7 +11,7 @@ export const DESCRIPTIONS = {
   compute: "buy, resell and use GPU-hours, and sell those of your lots",
   credential: "ask for, sign, present and revoke permission to hold shares",
   deadlines: "list who must act by when, what happens otherwise, and the command; needs no key",
-  deal: "write a template of a deal file, or check a deal file (docs/reference/deal-file.md)",
+  deal: "write or check a deal file, and compute its credit report (docs/reference/deal-file.md)",
   deploy: "deploy the contracts to a network, compare their code with the build, hand the roles over",
   dispute: "dispute an hour of a lot, or answer a dispute as its operator",
   document: "hash a legal document, or check your copy of one",
@@ -49,7 +49,7 @@ export type CommandName = keyof typeof DESCRIPTIONS;
 
 /** The commands that are scripts for a local chain, and their heading in `--help`. */
 export const SCRIPT_DESCRIPTIONS = {
-  start: "run the whole system on a local chain, with generated telemetry",
+  start: "run the whole system on a local chain, from simulated GPUs to the payout of their rent",
   trial: "prepare and start a network of separate services on a local chain",
   "trial prepare": "make keys, a chain with the contracts and settings in a folder, and print the settings for a shell",
   "trial start": "run the folder's chain, four oracles, keeper and API until Ctrl-C",

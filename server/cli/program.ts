@@ -2,6 +2,8 @@ import { Command } from "commander";
 
 import { VERSION } from "../base/version.ts";
 import { DESCRIPTIONS, type CommandName } from "./descriptions.ts";
+import { withExamples } from "./examples.ts";
+import { withHelpLayout } from "./help.ts";
 
 /**
  * The commands by name, under their headings in `--help`. Each loads only its own parts, so that a start does not take
@@ -69,11 +71,10 @@ const isCommand = (word: string) => COMMANDS.some(({ name }) => name === word);
 /** The `rackbond` command line: one folder here for each command. Given the name of a command, it has only that one. */
 export async function program(name = ""): Promise<Command> {
   const { withFromAlias } = await import("./multisig/flags.ts");
-  const { withHelpLayout } = await import("./help.ts");
   const commands: Command[] = [];
   for (const one of COMMANDS)
     if (!isCommand(name) || one.name === name) commands.push(withFromAlias(await one.load()).helpGroup(one.heading));
-  return rootOf(commands.map(withHelpLayout));
+  return rootOf(commands.map((command) => withExamples(withHelpLayout(command))));
 }
 
 /** As much of `program` as these arguments need. If they name no command, the commands are only listed, and not loaded. */
@@ -86,7 +87,7 @@ export async function programFor(args: readonly string[]): Promise<Command> {
 }
 
 function rootOf(commands: readonly Command[]): Command {
-  const root = new Command("rackbond")
+  const root = withHelpLayout(new Command("rackbond"))
     .description("run and check GPU leases: telemetry, rent and payments to investors")
     .version(VERSION, "--version")
     .enablePositionalOptions();

@@ -1,5 +1,7 @@
 import { join } from "node:path";
 
+import type { AddHelpTextContext } from "commander";
+
 import { readAtMost } from "../base/boundedFile.ts";
 import { openClosing, toldToEnd, type Closing } from "../base/closing.ts";
 import { loadConfig, type Config, type SettingName } from "../base/config.ts";
@@ -10,6 +12,7 @@ import { outlasting } from "../base/outage.ts";
 import type { StoreOptions } from "../store/store.ts";
 import { decodeText } from "../protocol/files/text.ts";
 import { parseDeployment, type Deployment } from "../protocol/deployment.ts";
+import { helpList } from "./help.ts";
 
 // Shared by the processes that run until they are stopped: their settings, and closing everything in the right order.
 
@@ -65,16 +68,17 @@ export function configWith(needed: readonly SettingName[]): Config {
 }
 
 /** The part of a service's help that lists its settings. */
-export function settingsHelp(needed: readonly SettingName[], usual: readonly SettingName[]): string {
-  const linesOf = (names: readonly SettingName[]) =>
+export function settingsHelp(needed: readonly SettingName[], usual: readonly SettingName[]) {
+  const rowsOf = (names: readonly SettingName[]) =>
     names.map((name) => {
       const { env, description, default: value } = SETTINGS[name];
-      return `  ${env.padEnd(27)}${description}${value === undefined ? "" : ` (default: ${value})`}`;
+      return [env, `${description}${value === undefined ? "" : ` (default: ${value})`}`] as const;
     });
-  const others = "\nOther usual settings (docs/reference/settings.md has all):";
-  return ["\nSettings that it needs, as environment variables:", ...linesOf(needed), others, ...linesOf(usual)].join(
-    "\n",
-  );
+  return ({ command }: AddHelpTextContext): string =>
+    [
+      helpList(command, "Settings that it needs, as environment variables:", rowsOf(needed)),
+      helpList(command, "Other usual settings (docs/reference/settings.md has all):", rowsOf(usual)),
+    ].join("\n");
 }
 
 function missingSettings(names: readonly SettingName[]): Failure {
