@@ -57,6 +57,7 @@ const CI_PATHS = [
   "test/contracts/valuation/random.ts",
   "test/contracts/vault/hostile.ts",
   "test/docs/commands.ts",
+  "test/docs/readmeSolidity.ts",
   "test/server/model/deal/accepted.ts",
   "test/server/model/deal/raiseEnd.ts",
   "test/server/model/deal/review.ts",
