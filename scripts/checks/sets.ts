@@ -114,6 +114,7 @@ export const RELEASE_PATHS = {
     "test/job/power.ts",
     "test/job/rentingGuide.ts",
     "test/job/sponsorGuide.ts",
+    "test/job/tutorial.ts",
   ],
   provider: [
     "test/server/provider/earlyEnd.ts",

@@ -87,6 +87,8 @@ export interface DemoContext {
   /** Gives an account gas, test money and a credential, and what its role needs. */
   admit(address: string, role: DemoRole): Promise<void>;
   skip(until: DemoSkip): Promise<void>;
+  /** Lets the simulated parties answer, skips the rest of the running hour, and waits until that hour is reported. */
+  finishHour(): Promise<void>;
   /** A list of simulated devices that only this operator has, as CSV. */
   deviceList(operator: string): string;
   /** The inventory of a lot that was left to visiting auditors, as CSV; undefined for other lots. */

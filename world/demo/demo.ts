@@ -13,6 +13,7 @@ import { headAt } from "../blockTime.ts";
 import type { GpuModel } from "../catalogue.ts";
 import type { WorldClock } from "../clock.ts";
 import type { Exporter } from "../exporter.ts";
+import { until as waitUntil } from "../until.ts";
 import type { World } from "../world.ts";
 import { openPartiesApi } from "./api.ts";
 import { openBastion, type Bastion } from "./bastion.ts";
@@ -38,7 +39,7 @@ export interface RunningDemo extends DemoContext {
   hasBuyers(): Promise<boolean>;
   /** The simulated hosts beyond the fleet whose readings count in the hour that ends at a time. */
   hostsUntil(endAt: number): ReportingHost[];
-  /** Ends the bastion. */
+  /** Ends the bastion, and the requests that wait for a report. */
   stop(): Promise<void>;
 }
 
@@ -66,6 +67,8 @@ export interface DemoOptions {
 }
 
 const NOTE_COUNT = 20;
+/** A slow machine catches up with the longest history within this time. */
+const CATCH_UP_MS = 3_600_000;
 
 export function openDemo(options: DemoOptions): RunningDemo {
   const { world, provider, program, clock, turns } = options;
@@ -191,11 +194,21 @@ export function openDemo(options: DemoOptions): RunningDemo {
 
   const openHourEndAt = () => (Number(program().nextEpoch()) + 1) * HOUR_SEC;
 
+  const movableClock = () => {
+    if (clock === undefined)
+      throw new Refusal("Demo_NoSkipping", { remedy: "start the demo without --once and --factor" });
+    return clock;
+  };
+  const stopping = new AbortController();
+
   return {
     answer: () => turns.run(answer),
     hasBuyers: watchBuyers(scene),
     hostsUntil: (endAt) => [...reporting.values()].filter(({ sinceAt }) => sinceAt <= endAt),
-    stop: () => bastion?.stop() ?? Promise.resolve(),
+    async stop() {
+      stopping.abort();
+      await bastion?.stop();
+    },
     async state() {
       const nowAt = await headAt(provider);
       const driven = { pace: "Driven", nowAt: String(nowAt), untilAt: String(nowAt), aheadSec: 0 } as const;
@@ -225,10 +238,19 @@ export function openDemo(options: DemoOptions): RunningDemo {
         await scene.follow();
       }),
     async skip(until) {
-      if (clock === undefined)
-        throw new Refusal("Demo_NoSkipping", { remedy: "start the demo without --once and --factor" });
       const facilities = deployment.facilities.map(({ address }) => program().contracts.facility(address));
-      clock.skipTo(await skipEndAt(until, openHourEndAt(), facilities));
+      movableClock().skipTo(await skipEndAt(until, openHourEndAt(), facilities));
+    },
+    async finishHour() {
+      const moved = movableClock();
+      // The regular turns report a party's failure.
+      await turns.run(answer).catch(() => undefined);
+      // Just after a full hour, the next report is still that of the hour before.
+      const endAt = (Math.floor(Math.max(moved.nowAt(), await headAt(provider)) / HOUR_SEC) + 1) * HOUR_SEC;
+      moved.skipTo(endAt);
+      const polling = { limitMs: CATCH_UP_MS, signal: stopping.signal };
+      await waitUntil(() => openHourEndAt() > endAt, "the report of the running hour", polling);
+      await turns.run(() => scene.follow());
     },
     deviceList: (operator) => lots.deviceListOf(lots.visitorHost(scene, operator)),
     inventory(lotId) {

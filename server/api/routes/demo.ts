@@ -73,6 +73,13 @@ export function demoRoutes(app: Api, demo: DemoContext): void {
     return reply.code(204).send();
   });
 
+  app.post("/v1/demo/hour", { ...own, schema: hidden }, async (_request, reply) => {
+    // A demo that still catches up reaches the running hour only after minutes.
+    if (reply.raw.socket instanceof Socket) reply.raw.socket.setTimeout(0);
+    await demo.finishHour();
+    return reply.code(204).send();
+  });
+
   app.post(
     "/v1/demo/rpc",
     // One preview makes dozens of calls.

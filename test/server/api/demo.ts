@@ -13,6 +13,7 @@ const ROUTES = [
   ["GET", "/v1/demo/lots/4/inventory"],
   ["POST", "/v1/demo/faucet", { address: ADDRESS, role: "auditor" }],
   ["POST", "/v1/demo/skip", { until: "day" }],
+  ["POST", "/v1/demo/hour"],
   ["POST", "/v1/demo/rpc", { method: "eth_chainId", params: [] }],
 ] as const;
 
@@ -42,6 +43,7 @@ describe("the demo's routes", () => {
     ),
     admit: counted(Promise.resolve()),
     skip: counted(Promise.resolve()),
+    finishHour: counted(Promise.resolve()),
     deviceList: counted("uuid\n"),
     inventory: counted("uuid\n"),
     relay: counted(Promise.resolve({ result: "0x7a69" })),
@@ -63,7 +65,7 @@ describe("the demo's routes", () => {
 
   it("answer the portal and a program on this machine", async () => {
     for (const headers of [{}, { origin: `http://${HOST}`, "sec-fetch-site": "same-origin" }])
-      expect(await statusesOf(demo, { ...headers, host: HOST })).to.deep.equal([200, 200, 200, 204, 204, 200]);
+      expect(await statusesOf(demo, { ...headers, host: HOST })).to.deep.equal([200, 200, 200, 204, 204, 204, 200]);
     expect((await demo.inject("/v1/chain")).json()).to.include({ hasDemo: true });
   });
 
