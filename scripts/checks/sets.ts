@@ -127,6 +127,7 @@ export const RELEASE_PATHS = {
   life: ["test/job/life.ts"],
   e2e: [BROWSER_TESTS],
   wallets: ["test/wallets"],
+  site: ["test/site"],
 };
 
 export const PATHS_BY_SET = { short: SHORT_PATHS, ci: CI_PATHS, ...RELEASE_PATHS };

@@ -19,13 +19,13 @@ const MADE_FILES = new Set([
   "test/vectors/monitor-0.5.0.tar.br",
 ]);
 
-/** The one file that may be called index, because web servers expect that name. */
-const ENTRY_PAGE = "web/index.html";
+/** The files that may be called index, because web servers and VitePress expect that name. */
+const ENTRY_FILES = ["web/index.html", "site/.vitepress/theme/index.ts"];
 
 /** Files and folders whose name says nothing about what is inside. */
 export function bannedNames(paths: string[]): string[] {
   return paths
-    .filter((path) => path !== ENTRY_PAGE)
+    .filter((path) => !ENTRY_FILES.includes(path))
     .filter((path) => path.split("/").some((part) => BANNED_NAMES.has(part.replace(/\..*$/, "").toLowerCase())))
     .map((path) => `${path}: a name that says nothing about what is inside`);
 }

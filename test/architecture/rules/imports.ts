@@ -164,7 +164,10 @@ const TYPESCRIPT: Record<string, string[]> = {
   // The page that needs no server reads the chain by itself.
   "web/exit": [...BASE, "web", "server/exit", "server/actions", "server/chain"],
   web: [...CORE, "server/model", "server/older", "server/actions", "types"],
+  // The manual's site has its own package, and runs without the project's.
+  site: [],
   test: [
+    "site",
     "server/localChain",
     "server/monitor",
     "world",
