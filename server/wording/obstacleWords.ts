@@ -65,7 +65,7 @@ export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
     NoMoney: () => "案件の資金はすべて引き出し済みです。",
     Full: (_found, needed) => `案件のロットは上限の${needed}件に達しています。段階賃料のロットは3件と数えます。`,
     WeakEvidence: (found, needed) =>
-      `ロットの証拠レベルは${found}ですが、${needed}が必要です。監査人に証明を依頼してください。`,
+      `ロットの検証レベルは${found}ですが、${needed}が必要です。監査人に証明を依頼してください。`,
     AllDrawn: (_found, needed) => `このロットの限度額${needed}はすべて引き出し済みです。`,
     HoursIssued: () => "ロットの時間が31日より先まで計算市場に出ています。期日が近づくまでお待ちください。",
     Bought: () => "リース先がロットを購入済みです。",
@@ -90,7 +90,7 @@ export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
     CoverTooLow: (found, needed) =>
       `手数料控除後の年間賃料は${found}ですが、限度額まで引き出すにはDSCR条項により${needed}が必要です。賃料を上げるか、引き出し額を減らしてください。`,
     ValueTooLow: (found, needed) =>
-      `掛目適用後の評価額は${found}ですが、限度額まで引き出すにはLTV条項により${needed}が必要です。証拠レベルを上げるか、引き出し額を減らしてください。`,
+      `掛目適用後の評価額は${found}ですが、限度額まで引き出すにはLTV条項により${needed}が必要です。検証レベルを上げるか、引き出し額を減らしてください。`,
     NotPaying: () => "案件は投資家への支払いをまだ開始していません。",
     SeniorsOwed: (found) => `シニアノートへの未返済額が${found}あります。`,
     ResidualOwed: (found) => `劣後持分への未返済額が${found}あります。`,

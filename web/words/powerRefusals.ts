@@ -20,7 +20,7 @@ export const JAPANESE_POWER_REFUSALS: Sentences<keyof typeof POWER_REFUSALS> = {
   Power_OtherSite: (f) =>
     `ロット${f.text("lotId")}は拠点${f.text("siteId")}にありません。対象はその拠点のロットだけです。その中から選んでください。`,
   Power_EvidenceLow: (f) =>
-    `ロット${f.text("lotId")}の証拠レベルは${f.text("evidenceClass")}ですが、${f.text("minEvidenceClass")}が必要です。監査人に証明を依頼してください。`,
+    `ロット${f.text("lotId")}の検証レベルは${f.text("evidenceClass")}ですが、${f.text("minEvidenceClass")}が必要です。監査人に証明を依頼してください。`,
   Power_HoursNotAllowed: (f) =>
     `イベントは${f.text("hourCount")}時間ですが、リース${f.text("leaseId")}のリース先の許可は${f.text("allowedCount")}時間です。リース先に追加の許可を依頼してください。`,
   Power_HourTaken: (f) =>

@@ -104,7 +104,7 @@ const FIELDS = {
   },
   evidence: optional(
     countField(
-      { en: "Evidence class", ja: "証拠レベル" },
+      { en: "Evidence class", ja: "検証レベル" },
       "lowest evidence class that you promise; default: the lot's",
       1,
       4,

@@ -57,7 +57,7 @@ const WORDS = {
     en: "The lot is offered to a facility. Take the offer back first (rackbond operator pledge --withdraw).",
     ja: "ロットは案件に申し出されています。先に申し出を取り下げてください。",
   },
-  evidence: { en: "Evidence class", ja: "証拠レベル" },
+  evidence: { en: "Evidence class", ja: "検証レベル" },
   swap: { en: "Register the new GPU", ja: "新しいGPUを登録" },
   keptWarning: {
     en: "The other GPUs keep reporting for 14 days. Have the lot attested again by then. Only after that, give the new identities to the agent of this host.",

@@ -15,10 +15,10 @@ const KEPT_CLASS = 2n;
 const WORDS = {
   move: { en: "Move the lot to another site", ja: "ロットを別の拠点に移す" },
   site: { en: "Site", ja: "拠点" },
-  evidence: { en: "Evidence class", ja: "証拠レベル" },
+  evidence: { en: "Evidence class", ja: "検証レベル" },
   voided: {
     en: "Moving voids the evidence of levels 3 and 4. Values count it for at most 14 more days, so have the lot attested at the new site by then.",
-    ja: "移設すると証拠レベル3と4は無効になります。評価に算入されるのは最長14日間なので、それまでに新しい拠点で証明を受けてください。",
+    ja: "移設すると検証レベル3と4は無効になります。評価に算入されるのは最長14日間なので、それまでに新しい拠点で証明を受けてください。",
   },
   down: (leaseId: bigint) => ({
     en: `Hours in transit count as down under lease ${leaseId}, unless they are agreed maintenance.`,

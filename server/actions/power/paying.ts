@@ -44,7 +44,7 @@ const TERMS = {
   name: { ...textField(NAME, "name of the programme, such as that of its OpenADR program"), byDefault: "" },
   evidenceClass: {
     ...countField(
-      { en: "Lowest evidence class", ja: "必要な証拠レベル" },
+      { en: "Lowest evidence class", ja: "必要な検証レベル" },
       "lowest evidence class of a lot; 3 has an independent meter",
       1,
       4,

@@ -149,7 +149,7 @@ async function creationClauses(
       both("Draws", "引き出し"),
       both(
         `Up to ${part(advanceBps)} of a lot's cost, from evidence class ${minEvidenceClass} on.`,
-        `証拠レベル${minEvidenceClass}以上のロットについて、取得原価の${part(advanceBps)}まで。`,
+        `検証レベル${minEvidenceClass}以上のロットについて、取得原価の${part(advanceBps)}まで。`,
       ),
       listings.length === 0 &&
         both("No lot is listed: the sponsor chooses them later.", "ロットの掲載はなく、スポンサーが後で選びます。"),
@@ -349,7 +349,7 @@ async function lotClause(
   const label = both(`Lot ${lotId}`, `ロット${lotId}`);
   const hardware = both(
     `${gpus} in ${countryText(code)}, at a cost of ${cost}, of evidence class ${evidence}, run by ${lot.operator}.`,
-    `${gpus}（${countryText(code)}）、取得原価${cost}、証拠レベル${evidence}、GPU事業者${lot.operator}。`,
+    `${gpus}（${countryText(code)}）、取得原価${cost}、検証レベル${evidence}、GPU事業者${lot.operator}。`,
   );
   if (leaseId === 0n) return clause(label, hardware, both("No lease is listed with it.", "リースの掲載はありません。"));
   const { lessee, startAt, periodCount, exit } = (await leases.lease(leaseId)).terms;

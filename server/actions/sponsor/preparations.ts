@@ -75,7 +75,7 @@ async function lotSteps(
       by: "auditor",
       text: {
         en: `Lot ${lotId} needs an auditor's attestation of evidence level ${level}, and has level ${attested}.`,
-        ja: `ロット${lotId}には監査人による証拠レベル${level}の証明が必要です（現在はレベル${attested}）。`,
+        ja: `ロット${lotId}には監査人による検証レベル${level}の証明が必要です（現在はレベル${attested}）。`,
       },
       commands: [attestCommandOf(lotId, level)],
       page: "/audit/attest",

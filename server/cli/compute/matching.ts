@@ -65,7 +65,7 @@ export const CONDITIONS = {
     ),
   ),
   evidence: optional(
-    countField({ en: "Evidence class", ja: "証拠レベル" }, "lowest evidence class, 1 to 4", 1, 4, "class"),
+    countField({ en: "Evidence class", ja: "検証レベル" }, "lowest evidence class, 1 to 4", 1, 4, "class"),
   ),
   efficiency: optional(
     countField(

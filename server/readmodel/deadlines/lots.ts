@@ -42,7 +42,7 @@ export function evidenceDuties(facts: Facts): Duty[] {
           }
         : {
             en: "Without it the lot falls to a lower evidence class, with a larger haircut.",
-            ja: "失効すると証拠レベルが下がり、掛目が大きくなります。",
+            ja: "失効すると検証レベルが下がり、掛目が大きくなります。",
           };
     return [
       {
@@ -58,7 +58,7 @@ export function evidenceDuties(facts: Facts): Duty[] {
           voiding === undefined ? renewalStages(at, actByAt) : { warning: voiding.at, critical: actByAt - days(3) },
         what: {
           en: `Attest level ${level} of the evidence of lot ${lotId} again.`,
-          ja: `ロット${lotId}の証拠レベル${level}を改めて証明してください。`,
+          ja: `ロット${lotId}の検証レベル${level}を改めて証明してください。`,
         },
         otherwise: { en: `${until.en} ${result.en}`, ja: until.ja + result.ja },
         command: attestCommand(lotId, level),

@@ -195,7 +195,7 @@ export const financingWords = inBoth({
     priceDates: (unit: string) => `支払日ごとの賃料の使途（${unit}）`,
     offerStep: "GPU事業者がロットを申し出る",
     offerHint: (evidenceClass: string) =>
-      `案件には証拠レベル${evidenceClass}が必要です。最初の引き出しまでは申し出を取り下げられます。`,
+      `案件には検証レベル${evidenceClass}が必要です。最初の引き出しまでは申し出を取り下げられます。`,
     offer: "ロットを申し出る",
     offerTitle: (id: string, name: string) => `ロット${id}を${name}に申し出る`,
     withdrawOffer: "申し出を取り下げる",

@@ -102,7 +102,7 @@ export const powerWords = inBoth({
     programme: "プログラム",
     payer: "支払者",
     cap: "上限単価（MWhあたり）",
-    evidence: "必要な証拠レベル",
+    evidence: "必要な検証レベル",
     joined: "参加中",
     offered: "未参加",
     join: "参加",
