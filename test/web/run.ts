@@ -48,7 +48,8 @@ describe("portal: sending the steps of an action", () => {
     const wallet = openTestWallet(node, key, habits);
     const addresses = new Proxy({}, { get: () => PAYEE });
     const deployment = { chainId: 31_337, startBlock: 0, addresses } as PublicDeployment;
-    const chain = await openChain({ request: tamper((asked) => wallet.request(asked)) }, key.address, deployment);
+    const spelled = key.address.toLowerCase(); // as MetaMask gives it
+    const chain = await openChain({ request: tamper((asked) => wallet.request(asked)) }, spelled, deployment);
     const kept = new Map<string, string>();
     const storage = {
       get length() {
@@ -75,9 +76,14 @@ describe("portal: sending the steps of an action", () => {
         () => "done",
         (error: unknown) => failureOf(error).code,
       );
-    return { wallet, key, run, store, outcome, paid: async () => Number(await coin.balanceOf(PAYEE)) };
+    return { wallet, key, chain, run, store, outcome, paid: async () => Number(await coin.balanceOf(PAYEE)) };
   }
   const BATCHES = { batches: "offered" } as const;
+
+  it("gives a plan the account as the contracts spell it, so that it finds what the account holds", async () => {
+    const { chain, key } = await paying([]);
+    expect(chain.account).to.equal(key.address);
+  });
 
   it("goes on after a rejection without repeating a step", async () => {
     const { wallet, run, outcome, paid } = await paying([1, 2, 4]);

@@ -22,6 +22,7 @@ export interface Chain {
   wallet: Eip1193Provider;
   provider: BrowserProvider;
   signer: WalletSigner;
+  /** With its checksum, as contracts and events give addresses. A wallet may spell it in lower case. */
   account: string;
   chainId: number;
   /** Runs work that only reads, with few requests. Each question keeps its first answer until the work ends. */
@@ -56,7 +57,17 @@ export async function openChain(
   const signer = new WalletSigner(provider, account);
   const { addresses, chainId } = deployment;
   const contracts = contractsAt(addresses, signer);
-  return { contracts, deployment, addresses, wallet: node, provider, signer, account, chainId, reading };
+  return {
+    contracts,
+    deployment,
+    addresses,
+    wallet: node,
+    provider,
+    signer,
+    account: signer.address,
+    chainId,
+    reading,
+  };
 }
 
 /** Throws unless the wallet is open and has this account selected. */
