@@ -19,6 +19,7 @@ interface Watched {
   countedMs: number;
   observedMJ: bigint | null;
   powerMilliW: bigint | null;
+  smActivePpm?: bigint | null;
   isMeasured: boolean;
   isLost: boolean;
 }
@@ -59,6 +60,7 @@ export function watchBoards(
       board.measuredMs = atMs;
       board.observedMJ = sample.energyMJ ?? board.observedMJ;
       board.powerMilliW = sample.powerMilliW;
+      board.smActivePpm = sample.smActivePpm ?? board.smActivePpm ?? null;
       board.isMeasured = true;
     }
     if (atMs - board.measuredMs <= 1000 * maxGapSec) return undefined;

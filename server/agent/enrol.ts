@@ -6,7 +6,7 @@ import { Failure, messageOf } from "../base/failure.ts";
 import { gpusText, isOtherModel, MAX_MODEL_LENGTH, notWholeGpu } from "../protocol/hardware/modelNames.ts";
 import { isUuid, namesOf, type Board } from "../protocol/telemetry/boardNames.ts";
 import { textOfPoint, type NodePoint } from "../protocol/telemetry/nodePoint.ts";
-import { readScrape } from "../protocol/telemetry/scrape.ts";
+import { otherIdsOf, readScrape } from "../protocol/telemetry/scrape.ts";
 import { boardNameOf } from "./node.ts";
 import type { Source } from "./source.ts";
 
@@ -117,7 +117,7 @@ async function shownBoards(sources: readonly Source[]): Promise<ShownBoard[]> {
   const texts = await Promise.all(sources.map((source) => source.read()));
   const known = readScrape(texts.join("\n"))
     .samples.map((board) => ({
-      names: [board, ...(board.dies ?? [])].map(({ uuid }) => boardNameOf(uuid, {})),
+      names: [board.uuid, ...otherIdsOf(board)].map((id) => boardNameOf(id, {})),
       // The model becomes a cell, so it must not hold a separator or begin a formula.
       model: board.model
         .slice(0, MAX_MODEL_LENGTH)

@@ -24,6 +24,19 @@ export function hostOf(metric: Labels): string {
   return names.find((name) => !NO_HOST.test(name)) ?? names[0] ?? "unnamed";
 }
 
+/** The labels that say which host a series is of, and which scrape target. */
+export const TARGET_LABELS = [...new Set([...HOST_LABELS, ...PLACE_LABELS])];
+
+/** The scrape target of a series, as JSON. */
+export const targetOf = (metric: Labels) => JSON.stringify(metric, TARGET_LABELS);
+
+/** A target's labels, and the one that selects its series. Undefined if no label names a host. */
+export function readTarget(target: string) {
+  const labels = JSON.parse(target) as Labels;
+  const label = ["instance", ...HOST_LABELS].find((one) => labels[one] !== undefined);
+  return label === undefined ? undefined : { labels, label, value: labels[label]! };
+}
+
 export const slotOf = (metric: Labels) => metric["gpu"] ?? metric["gpu_id"];
 
 /** Two GPUs in one slot at the same time are in two hosts. Their common name then gets a label in which they differ. */

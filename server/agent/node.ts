@@ -56,6 +56,15 @@ export interface NodeState {
   readonly readingHash: Hex;
   /** Samples that came after their epoch's reading, by board. The next reading counts them as dropped. */
   readonly lateCounts: ReadonlyMap<string, number>;
+  readonly remembered?: Remembered;
+}
+
+/** What only a monitor keeps of a host, because later hours may no longer show it. */
+export interface Remembered {
+  /** The scrape targets that last showed its GPUs, as `targetOf` writes them. */
+  readonly targets: readonly string[];
+  /** The GPUs that have shown a fault, and not yet its end, by canonical name. */
+  readonly faults: Readonly<Record<string, "remap" | "power">>;
 }
 
 /** The state of a node without any reading. */
@@ -119,6 +128,7 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
   const held = new Map<string, HeldSample[]>();
   /** The boards whose counter was found to stand, until it runs again. */
   const standing = new Set<string>();
+  const activities = new Map<string, bigint>();
   const lateCounts = new Map(state.lateCounts);
   let wall = state.wall;
   const hours = new Map<bigint, Hour>();
@@ -199,7 +209,9 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
 
   const observeBoard = (name: string, sample: AccumulatorSample, atMilliSec: bigint) => {
     const last = accumulators.get(name);
-    const isNew = isMeasured(last ?? newAccumulator(), sample);
+    const { observedMJ, powerMilliW } = last ?? newAccumulator();
+    const isNew = isMeasured({ observedMJ, powerMilliW, smActivePpm: activities.get(name) }, sample);
+    if (sample.smActivePpm !== null) activities.set(name, sample.smActivePpm);
     const spanMilliSec = atMilliSec - (last?.atMilliSec ?? atMilliSec);
     const stepMilliSec = atMilliSec - (held.get(name)?.at(-1)?.atMilliSec ?? atMilliSec - spanMilliSec);
     const isBehind =
@@ -257,10 +269,10 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
       hour.drops = addDrops(hour.drops, scrape.drops);
       hour.drops.unidentifiedCount += named.length - known.length;
       for (const { sample, name } of known) {
-        const { energyMJ, powerMilliW, smActivePpm, smSource } = sample;
+        const { energyMJ, powerMilliW, smActivePpm, smSource, isAlive } = sample;
         const isAllocated = settings.allocation === "dedicated" || sample.workload !== "";
         countDropped(name, hour, sample.droppedCount);
-        observeBoard(name, { energyMJ, powerMilliW, smActivePpm, smSource, isAllocated }, atMilliSec);
+        observeBoard(name, { energyMJ, powerMilliW, smActivePpm, smSource, isAlive, isAllocated }, atMilliSec);
       }
       if (wallEnergyMJ !== undefined) takeWall(wallEnergyMJ, atMilliSec, hour);
     },
@@ -338,12 +350,17 @@ export function boardNameOf(uuid: string, { registeredNames }: Pick<NodeSettings
   }
 }
 
-/** A scrape with the dies of a board in place of the board, if the node registered each of them. */
+/**
+ * A scrape with AMD's boards as the node registered them: by their UUID in place of their serial number, or as their two
+ * dies.
+ */
 export function asRegistered(scrape: Scrape, node: Pick<NodeSettings, "deviceIndex" | "registeredNames">): Scrape {
-  if (scrape.samples.every(({ dies }) => dies === undefined)) return scrape;
-  const registered = new Set([...node.deviceIndex.keys()].map(canonicalDeviceName));
+  if (scrape.samples.every(({ dies, gpuUuid }) => (dies ?? gpuUuid) === undefined)) return scrape;
+  const registered = new Set([...node.deviceIndex.keys()].map((name) => boardNameOf(name, {})));
+  const isRegistered = (id: string) => registered.has(boardNameOf(id, node));
   const samples = scrape.samples.flatMap((board) => {
-    const { dies = [] } = board;
+    const { dies = [], gpuUuid } = board;
+    if (gpuUuid !== undefined && !isRegistered(board.uuid) && isRegistered(gpuUuid)) return { ...board, uuid: gpuUuid };
     const names = new Set(dies.map(({ uuid }) => boardNameOf(uuid, node)).filter((name) => registered.has(name)));
     return names.size > 1 ? dies : [board];
   });

@@ -3,22 +3,50 @@ import { utcText } from "../protocol/calendar.ts";
 import { someOf } from "../protocol/files/records.ts";
 import { notWholeGpu } from "../protocol/hardware/modelNames.ts";
 import { DAY_SEC, HOUR_SEC } from "../protocol/seconds.ts";
+import { isNoName } from "../protocol/telemetry/boardNames.ts";
 import {
   COUNTED_METRICS,
   COUNTED_NAMES,
   NAME_LABELS,
   isCountedLabel,
   isLaterPartition,
+  otherIdsOf,
   scrapeOf,
   type Scrape,
 } from "../protocol/telemetry/scrape.ts";
 import { epochEndAt } from "../protocol/units.ts";
-import { hostOf, isTargetOf, slotOf, withDistinctHosts, type Sighting } from "./hostLabels.ts";
+import {
+  TARGET_LABELS,
+  hostOf,
+  isTargetOf,
+  readTarget,
+  slotOf,
+  targetOf,
+  withDistinctHosts,
+  type Sighting,
+} from "./hostLabels.ts";
+import {
+  VITAL_METRICS,
+  absencesIn,
+  rowsOfGpu,
+  vitalsIn,
+  type DoubtedHost,
+  type Inquiry,
+  type Signs,
+} from "./inquiry.ts";
 import { boardNameOf } from "./node.ts";
-import { openQuery, openSelect, type PrometheusAccess, type QueryTime, type Row } from "./prometheusQuery.ts";
+import {
+  openQuery,
+  openSelect,
+  type Metrics,
+  type PrometheusAccess,
+  type QueryTime,
+  type Row,
+} from "./prometheusQuery.ts";
 import {
   LOOKBACK_SEC,
   REMAP_METRICS,
+  isRemapRead,
   mergedMoments,
   momentsOf,
   remapFailureIn,
@@ -37,6 +65,10 @@ export interface FoundGpu {
   readonly model: string;
   /** The time between its last two scrapes; zero if it has only one. */
   readonly stepSec?: number;
+  /** The UUIDs of an AMD board that is named by its serial number. */
+  readonly otherIds?: readonly string[];
+  /** Its newest scrape target, as `targetOf` writes it. */
+  readonly target?: string;
 }
 
 /** Means of one sample every quarter of an hour. A figure is missing if the exporter has no such metric. */
@@ -51,15 +83,18 @@ export interface PulledHost {
   readonly uuids: readonly string[];
 }
 
-/** A part of an hour in which the server itself collected nothing, between two of its samples. */
-export interface Pause {
-  readonly fromMs: number;
-  readonly toMs: number;
+export interface Pulled {
+  readonly scrapeCount: number;
+  /** The scrape targets that showed each host's GPUs. */
+  readonly targets: ReadonlyMap<string, readonly string[]>;
+  /** The GPUs of which the exporter said whether their row remapping had failed. */
+  readonly remapNames: ReadonlySet<string>;
 }
 
 export interface PullOptions {
-  /** Only a longer time without any sample is a pause. */
   readonly maxGapSec: number;
+  /** The GPUs whose row remapping had failed before the hour. */
+  readonly failedNames?: ReadonlySet<string>;
   readonly nowSec?: number | undefined;
   /** For so long after the hour's end, a late host causes `Prometheus_Behind`. */
   readonly waitSec?: number | undefined;
@@ -70,6 +105,8 @@ export interface Prometheus {
   check(): Promise<void>;
   /** The GPUs that were seen in the hour before a time, each under its newest host name. */
   discover(atSec: number): Promise<FoundGpu[]>;
+  /** The GPUs that were seen in the day before a time, each with its ids in their one spelling. Newer sightings come last. */
+  seenInDay(atSec: number): Promise<{ names: string[]; hostname: string }[]>;
   /** The use of the GPUs that `discover(toSec)` finds, by their `uuid`. */
   useOf(fromSec: number, toSec: number): Promise<Map<string, GpuUse>>;
   /**
@@ -89,7 +126,9 @@ export interface Prometheus {
     hosts: readonly PulledHost[],
     take: (hostname: string, atMilliSec: bigint, scrape: Scrape) => void,
     options: PullOptions,
-  ): Promise<{ scrapeCount: number; pauses: Pause[] }>;
+  ): Promise<Pulled>;
+  /** The signs of life and of absence of some GPUs in an hour, by their registered names. */
+  inquire(epoch: bigint, hosts: readonly DoubtedHost[], inquiry: Inquiry): Promise<Map<string, Signs>>;
   /**
    * The hosts whose samples may still be on their way, each with its name in the labels. They were seen in this hour or
    * the one before, and since its end there is neither a sample of any of their GPUs nor their exporter's `up`.
@@ -106,7 +145,6 @@ export const LATE_WAIT_SEC = 1800;
 /** So many ids make a query of 3 kB; VictoriaMetrics allows 16. An hour of them is about 60,000 samples. */
 const BATCH_COUNT = 64;
 const USE_STEP_SEC = 900;
-const PAUSE_STEP_SEC = 10;
 const OF_GPUS = { pattern: COUNTED_METRICS, names: COUNTED_NAMES };
 
 /** The label that selects a GPU's series, and the canonical names that these series carry. */
@@ -123,11 +161,11 @@ export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false
   const select = openSelect(query);
   const isKept = (label: string) => isCountedLabel(label) && !(isPodOfExporter && label === "pod");
 
-  const listed = async (time: number, rangeSec = HOUR_SEC): Promise<Listed[]> => {
+  const listed = async (time: number, rangeSec = HOUR_SEC, metrics: Metrics = OF_GPUS): Promise<Listed[]> => {
     const queryOf = (gpus: string) => `group by (${NAME_LABELS.join(",")}) (last_over_time(${gpus}[${rangeSec}s]))`;
-    const rows = await select(OF_GPUS, queryOf, { time });
+    const rows = await select(metrics, queryOf, { time });
     const all = rows.flatMap(({ metric }) => {
-      const labels = NAME_LABELS.filter((label) => (metric[label] ?? "") !== "");
+      const labels = idLabelsOf(metric);
       const names = labels.map((label) => boardNameOf(metric[label]!, {}));
       return labels.slice(0, 1).map((label) => ({ label, value: metric[label]!, names, metric }));
     });
@@ -140,13 +178,12 @@ export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false
   };
 
   /** The series of each GPU, a batch at a time. If a batch exceeds a limit of the server, smaller ones are tried. */
-  async function* batchesOf<Gpu extends Listed>(
+  async function* batchesOf<Gpu extends Pick<Listed, "label" | "value">>(
     gpus: readonly Gpu[],
+    metrics: Metrics,
     range: string,
     when: QueryTime,
-    more: string[] = [],
   ) {
-    const metrics = metricsOf(gpus, more);
     let size = BATCH_COUNT;
     for (const [label, waiting] of Map.groupBy(gpus, (gpu) => gpu.label)) {
       while (waiting.length > 0) {
@@ -188,7 +225,8 @@ export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false
     if (silent.length === 0) return late;
     const oneEach = new Map(inHosts(await listed(endSec, 2 * HOUR_SEC), silent).map((gpu) => [gpu.hostname, gpu]));
     const ups = oneEach.size === 0 ? [] : await query(`last_over_time(up[${time - endSec}s])`, { time });
-    for await (const batch of batchesOf([...oneEach.values()], "[2h]", { time: endSec })) {
+    const gpus = [...oneEach.values()];
+    for await (const batch of batchesOf(gpus, metricsOf(gpus), "[2h]", { time: endSec })) {
       for (const { gpu, rows } of batch) {
         const isCurrent = rows.some(({ metric }) => ups.some((up) => isTargetOf(up.metric, metric)));
         if (!isCurrent) late.set(gpu.hostname, hostOf(rows[0]?.metric ?? {}));
@@ -216,7 +254,7 @@ export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false
     if (late.length > 0)
       throw new Failure(
         "Prometheus_Behind",
-        `Prometheus has nothing of ${someOf(late)} after ${end} yet, and what is still missing at ${utcText(BigInt(endSec + waitSec))} counts as downtime; check the site and its remote write`,
+        `Prometheus has nothing of ${someOf(late)} after ${end} yet, and what is still missing at ${utcText(BigInt(endSec + waitSec))} counts as unknown; check the site and its remote write`,
       );
     const all = await listed(endSec);
     if (all.length === 0 && !(await hasRecord(endSec - HOUR_SEC + 1, endSec)))
@@ -235,15 +273,11 @@ export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false
     take: (hostname: string, scrapes: Moment[], gpus: Map<string, Row[]>) => unknown,
   ) => {
     const endSec = Number(epochEndAt(epoch));
-    const all = await listedIn(epoch, hosts, options);
-    const gpus = inHosts(all, hosts);
+    const gpus = inHosts(await listedIn(epoch, hosts, options), hosts);
     const awaited = Map.groupBy(gpus, (gpu) => gpu.hostname);
     const begun = new Map<string, Map<string, Row[]>>(); // a host's GPUs can be in several batches
-    const seenMs = new Set<number>();
     let scrapeCount = 0;
-    // The samples before the hour show whether it began in a pause.
-    const range = `[${options.maxGapSec + HOUR_SEC + LOOKBACK_SEC}s]`;
-    for await (const batch of batchesOf(gpus, range, { time: endSec + LOOKBACK_SEC }, options.more)) {
+    for await (const batch of batchesOf(gpus, metricsOf(gpus, options.more), ...aroundHour(epoch, options))) {
       for (const { gpu, rows } of batch) {
         const { hostname, name } = gpu;
         const own = begun.get(hostname) ?? new Map<string, Row[]>();
@@ -253,9 +287,7 @@ export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false
         begun.delete(hostname);
         const scrapes = new Map<number, Moment[1]>();
         for (const series of own.values()) {
-          const moments = mergedMoments(series, isKept);
-          for (const [atMs] of moments) seenMs.add(atMs);
-          for (const [atMs, rows] of thinned(moments, endSec * 1000))
+          for (const [atMs, rows] of thinned(mergedMoments(series, isKept), endSec * 1000))
             scrapes.set(atMs, scrapes.get(atMs)?.concat(rows) ?? rows);
         }
         const inOrder = [...scrapes].sort(([a], [b]) => a - b);
@@ -263,26 +295,50 @@ export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false
         scrapeCount += scrapes.size;
       }
     }
-    return { scrapeCount, all, seenMs };
+    return scrapeCount;
   };
 
-  /** Where no host has a sample, other series show whether the server was collecting. */
-  const pausesIn = async (endSec: number, all: readonly Listed[], seenMs: Set<number>, options: PullOptions) => {
-    for (const { fromMs, toMs } of gapsIn(seenMs, endSec, options.maxGapSec)) {
-      // The first step must not reach back to the sample before the gap.
-      const start = Math.floor(fromMs / 1000) + PAUSE_STEP_SEC + 1;
-      const when = { start, end: Math.max(start, Math.ceil(toMs / 1000)), step: PAUSE_STEP_SEC };
-      for (const { values = [] } of await select(metricsOf(all, ["up"]), countOver(PAUSE_STEP_SEC), when))
-        for (const [atSec] of values) seenMs.add(atSec * 1000);
+  const inquire: Prometheus["inquire"] = async (epoch, hosts, inquiry) => {
+    const [range, when] = aroundHour(epoch, inquiry);
+    const hostOfGpu = new Map(hosts.flatMap((host) => host.names.map((name) => [name, host] as const)));
+    const signs = new Map([...hostOfGpu.keys()].map((name): [string, Signs] => [name, { vitals: [], absentMs: [] }]));
+    const aliases = { registeredNames: new Map(hosts.flatMap(({ registeredNames = [] }) => [...registeredNames])) };
+    const doubtedIn = ({ names }: Listed) =>
+      new Set(names.map((id) => boardNameOf(id, aliases)).filter((name) => signs.has(name)));
+    const gpus = (await listed(when.time, HOUR_SEC + LOOKBACK_SEC, VITAL_METRICS)).filter((one) => doubtedIn(one).size);
+    for await (const batch of batchesOf(gpus, VITAL_METRICS, range, when)) {
+      for (const { gpu, rows } of batch) {
+        for (const name of doubtedIn(gpu)) {
+          const vitals = vitalsIn(rowsOfGpu(rows, name, hostOfGpu.get(name)!));
+          if (vitals.length > signs.get(name)!.vitals.length) signs.set(name, { vitals, absentMs: [] });
+        }
+      }
     }
-    return gapsIn(seenMs, endSec, options.maxGapSec).map(({ fromMs, toMs }) => ({
-      fromMs: Math.max(fromMs, (endSec - HOUR_SEC) * 1000),
-      toMs: Math.min(toMs, endSec * 1000),
-    }));
+
+    const targets = hosts.flatMap((host) =>
+      host.targets.flatMap((one) => readTarget(one) ?? []).map((target) => ({ ...target, host })),
+    );
+    const awaited = Map.groupBy(targets, ({ host }) => host);
+    const begun = new Map<DoubtedHost, Row[]>();
+    const metrics = { pattern: `up|${COUNTED_METRICS}`, names: ["up", ...COUNTED_NAMES] };
+    for await (const batch of batchesOf(targets, metrics, range, when)) {
+      for (const { gpu: target, rows } of batch) {
+        const { host, labels } = target;
+        const own = [...(begun.get(host) ?? []), ...rows.filter(({ metric }) => isTargetOf(metric, labels))];
+        begun.set(host, own);
+        awaited.get(host)!.pop();
+        if (awaited.get(host)!.length > 0) continue;
+        begun.delete(host);
+        for (const name of host.names)
+          signs.set(name, { ...signs.get(name)!, absentMs: absencesIn(own, name, host, inquiry) });
+      }
+    }
+    return signs;
   };
 
   return {
     lateHosts,
+    inquire,
 
     async check() {
       await query("vector(1)", { time: Math.floor(Date.now() / 1000) });
@@ -290,7 +346,8 @@ export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false
 
     async discover(time) {
       const found = new Map<string, Required<FoundGpu> & Sighting>();
-      for await (const batch of batchesOf(await listed(time), "[1h]", { time })) {
+      const gpus = await listed(time);
+      for await (const batch of batchesOf(gpus, metricsOf(gpus), "[1h]", { time })) {
         for (const { gpu, rows } of batch) {
           // GPUs without a valid id can all have the same one.
           const isValid = gpu.names[0] !== "" && notWholeGpu({ uuid: gpu.value }) === undefined;
@@ -302,17 +359,41 @@ export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false
             const [toMs, newest] = moments.at(-1)!;
             const stepSec = (toMs - (moments.at(-2)?.[0] ?? toMs)) / 1000;
             const { metric } = newest[0]!;
-            const seen = { hostname: hostOf(metric), metric, fromMs: moments[0]![0], toMs, stepSec };
+            const seen = {
+              hostname: hostOf(metric),
+              metric,
+              fromMs: moments[0]![0],
+              toMs,
+              stepSec,
+              target: targetOf(metric),
+            };
             // AMD's `card_model` is a part number.
-            for (const { uuid, model } of scrapeOf(newest).samples)
-              found.set(boardNameOf(uuid, {}) + place, { ...seen, uuid, model: metric["card_series"] ?? model });
+            for (const sample of scrapeOf(newest).samples) {
+              const gpu = { uuid: sample.uuid, model: metric["card_series"] ?? sample.model };
+              found.set(boardNameOf(gpu.uuid, {}) + place, { ...seen, ...gpu, otherIds: otherIdsOf(sample) });
+            }
           }
         }
       }
+      // A board whose serial number has vanished within the hour was found twice.
+      for (const { otherIds } of [...found.values()]) for (const id of otherIds) found.delete(boardNameOf(id, {}));
       const order = new Intl.Collator("en", { numeric: true });
       return withDistinctHosts([...found.values()])
-        .map(({ uuid, hostname, model, stepSec }) => ({ uuid, hostname, model, stepSec }))
+        .map(({ metric: _, fromMs: _from, toMs: _to, ...gpu }) => gpu)
         .sort((a, b) => order.compare(a.hostname, b.hostname) || order.compare(a.uuid, b.uuid));
+    },
+
+    async seenInDay(end) {
+      const labels = [...NAME_LABELS, ...TARGET_LABELS, "gpu_partition_id"].join();
+      const queryOf = (gpus: string) => `group by (${labels}) (last_over_time(${gpus}[1h]))`;
+      const rows = await select(OF_GPUS, queryOf, { start: end - DAY_SEC + HOUR_SEC, end, step: HOUR_SEC });
+      return rows
+        .filter(({ metric }) => !isLaterPartition(metric["gpu_partition_id"]))
+        .sort((a, b) => (a.values?.at(-1)?.[0] ?? 0) - (b.values?.at(-1)?.[0] ?? 0))
+        .map(({ metric }) => ({
+          names: idLabelsOf(metric).map((label) => boardNameOf(metric[label]!, {})),
+          hostname: hostOf(metric),
+        }));
     },
 
     async oldestAt(fromSec, toSec) {
@@ -329,7 +410,8 @@ export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false
     async useOf(fromSec, end) {
       const uses = new Map<string, GpuUse>();
       const start = fromSec + ((end - fromSec) % USE_STEP_SEC);
-      for await (const batch of batchesOf(await listed(end), "", { start, end, step: USE_STEP_SEC })) {
+      const gpus = await listed(end);
+      for await (const batch of batchesOf(gpus, metricsOf(gpus), "", { start, end, step: USE_STEP_SEC })) {
         const samples = batch.flatMap(({ rows }) => momentsOf(rows, isKept).flatMap(samplesOf));
         for (const [uuid, own] of Map.groupBy(samples, (sample) => sample.uuid)) {
           const powers = own.flatMap(({ powerMilliW }) => powerMilliW ?? []);
@@ -345,16 +427,20 @@ export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false
 
     async pull(epoch, hosts, take, nowSec, waitSec) {
       const options = { maxGapSec: SETTLE_SEC, nowSec, waitSec };
-      const { scrapeCount } = await pullHosts(epoch, hosts, options, (hostname, scrapes) =>
+      return await pullHosts(epoch, hosts, options, (hostname, scrapes) =>
         Promise.all(scrapes.map(([atMs, rows]) => take(hostname, BigInt(atMs), textOf(rows)))),
       );
-      return scrapeCount;
     },
 
     async pullSamples(epoch, hosts, take, options) {
       const withRemap = { ...options, more: REMAP_METRICS };
-      const { scrapeCount, all, seenMs } = await pullHosts(epoch, hosts, withRemap, (hostname, scrapes, gpus) => {
-        const failures = new Map([...gpus].map(([name, rows]) => [name, remapFailureIn(rows)]));
+      const targets = new Map<string, string[]>();
+      const remapNames = new Set<string>();
+      const scrapeCount = await pullHosts(epoch, hosts, withRemap, (hostname, scrapes, gpus) => {
+        targets.set(hostname, [...new Set([...gpus.values()].flat().map(({ metric }) => targetOf(metric)))]);
+        for (const [name, rows] of gpus) if (isRemapRead(rows)) remapNames.add(name);
+        const hadFailed = (name: string) => options.failedNames?.has(name) === true;
+        const failures = new Map([...gpus].map(([name, rows]) => [name, remapFailureIn(rows, hadFailed(name))]));
         const hasFailure = [...failures.values()].some(Boolean);
         for (const [atMs, rows] of scrapes) {
           const { samples, drops } = scrapeOf(rows);
@@ -366,7 +452,7 @@ export function openPrometheus(access: PrometheusAccess, isPodOfExporter = false
           take(hostname, BigInt(atMs), { samples: marked, drops });
         }
       });
-      return { scrapeCount, pauses: await pausesIn(Number(epochEndAt(epoch)), all, seenMs, options) };
+      return { scrapeCount, targets, remapNames };
     },
   };
 }
@@ -382,17 +468,18 @@ function inHosts(gpus: readonly Listed[], hosts: readonly PulledHost[]) {
     .sort((a, b) => (a.hostname < b.hostname ? -1 : 1));
 }
 
-/** The spans between samples that are longer than `maxGapSec` and reach into the hour. */
-function gapsIn(seenMs: ReadonlySet<number>, endSec: number, maxGapSec: number): Pause[] {
-  const startMs = (endSec - HOUR_SEC) * 1000;
-  const times = Float64Array.from([startMs - maxGapSec * 1000, ...seenMs, (endSec + maxGapSec) * 1000]).sort();
-  return [...times.subarray(1)].flatMap((toMs, index) => {
-    const fromMs = times[index]!;
-    return toMs - fromMs > maxGapSec * 1000 && toMs > startMs && fromMs < endSec * 1000 ? [{ fromMs, toMs }] : [];
-  });
+/** The labels that name a series' GPU. A text such as N/A counts only if there is no other. */
+function idLabelsOf(metric: Row["metric"]): string[] {
+  const filled = NAME_LABELS.filter((label) => (metric[label] ?? "") !== "");
+  const valid = filled.filter((label) => !isNoName(metric[label]!));
+  return valid.length > 0 ? valid : filled;
 }
 
-const metricsOf = (gpus: readonly Listed[], more: readonly string[]) => ({
+/** The range and time of a query for an hour, with the samples just before and after it. */
+const aroundHour = (epoch: bigint, { maxGapSec }: { maxGapSec: number }) =>
+  [`[${maxGapSec + HOUR_SEC + LOOKBACK_SEC}s]`, { time: Number(epochEndAt(epoch)) + LOOKBACK_SEC }] as const;
+
+const metricsOf = (gpus: readonly Listed[], more: readonly string[] = []) => ({
   pattern: [...more, COUNTED_METRICS].join("|"),
   names: [...more, ...gpus.flatMap(({ metrics }) => metrics)],
 });

@@ -7,7 +7,7 @@ import { newAccumulator, type Accumulator } from "../protocol/telemetry/accumula
 import { bytes32 } from "../protocol/bytes.ts";
 import { parseReading, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { replaceFileSync, syncFolderSync, writeDurably } from "../base/disk.ts";
-import { newNodeState, type NodeState } from "./node.ts";
+import { newNodeState, type NodeState, type Remembered } from "./node.ts";
 
 /** The changes that closing an epoch makes. They are stored all together or not at all. */
 export interface Commit {
@@ -190,7 +190,7 @@ function parseState(text: string): SpoolState {
 }
 
 function node(value: unknown): NodeState {
-  const { accumulators, wall, sequenceIndex, epoch, readingHash, lateCounts } = fieldsOf(value, "a node");
+  const { accumulators, wall, sequenceIndex, epoch, readingHash, lateCounts, remembered } = fieldsOf(value, "a node");
   return {
     accumulators: mapOf(accumulators, "accumulators", text, (one) => accumulator(one, "an accumulator")),
     wall: accumulator(wall, "wall"),
@@ -201,7 +201,14 @@ function node(value: unknown): NodeState {
       if (!Number.isSafeInteger(count)) throw new Error("a late count is not an integer");
       return count as number;
     }),
+    ...(remembered !== undefined && { remembered: rememberedOf(remembered) }),
   };
+}
+
+function rememberedOf(value: unknown): Remembered {
+  const { targets, faults } = fieldsOf(value, "remembered");
+  if (!Array.isArray(targets)) throw new Error("targets is not a list");
+  return { targets: targets.map(text), faults: fieldsOf(faults, "faults") as Remembered["faults"] };
 }
 
 function mapOf<K, V>(

@@ -93,10 +93,23 @@ export function thinned(moments: readonly Moment[], endMs: number): Moment[] {
   return after === undefined ? within : [...within, after];
 }
 
-/** Tells whether row remapping had failed at a time. Undefined if it never had. Values above 1 are DCGM's blanks. */
-export function remapFailureIn(rows: readonly Row[]): ((atMs: number) => boolean) | undefined {
-  const own = rows.filter(({ metric }) => REMAP_METRICS.includes(metric["__name__"] ?? ""));
-  if (!own.some(({ values }) => values?.some((sample) => sample[1] === "1"))) return undefined;
-  const samples = own.flatMap(({ values = [] }) => values).sort(([a], [b]) => b - a);
-  return (atMs) => samples.find(([sec]) => sec <= atMs / 1000 && sec > atMs / 1000 - LOOKBACK_SEC)?.[1] === "1";
+/** The values 0 and 1 of row remapping. Any other value is a blank of DCGM, and says nothing. */
+const isRemapValue = ([, value]: readonly [number, string]) => value === "0" || value === "1";
+const remapRows = (rows: readonly Row[]) =>
+  rows.filter(({ metric }) => REMAP_METRICS.includes(metric["__name__"] ?? ""));
+
+export const isRemapRead = (rows: readonly Row[]) => remapRows(rows).some(({ values }) => values?.some(isRemapValue));
+
+/**
+ * Tells whether row remapping had failed at a time. Undefined if it never had. A failure does not heal, so it lasts until
+ * the metric shows 0, also one from before these samples.
+ */
+export function remapFailureIn(rows: readonly Row[], hadFailed: boolean): ((atMs: number) => boolean) | undefined {
+  const own = remapRows(rows);
+  if (!hadFailed && !own.some(({ values }) => values?.some((sample) => sample[1] === "1"))) return undefined;
+  const samples = own.flatMap(({ values = [] }) => values.filter(isRemapValue)).sort(([a], [b]) => b - a);
+  return (atMs) => {
+    const newest = samples.find(([sec]) => sec <= atMs / 1000);
+    return newest === undefined ? hadFailed : newest[1] === "1";
+  };
 }

@@ -1,12 +1,12 @@
 import { boardNameOf } from "../agent/node.ts";
 import { Failure, messageOf } from "../base/failure.ts";
 import { someOf } from "../protocol/files/records.ts";
-import { isSameModel } from "../protocol/hardware/gpuModels.ts";
 import { commandLine } from "../wording/deadlineWords.ts";
 import { changesFor, declarationsOf, hostsAt, saveDeclarations, type Declarations } from "./declarations.ts";
 import { FILES, clockAt, deploymentOf, exclusively, fleetOf, prometheusOf, settingsOf, type Say } from "./folder.ts";
+import { asKnown, isOneModel, renamed } from "./fleet.ts";
 import { readEntries } from "./hostList.ts";
-import { renamed, saveFleet, wholeGpus } from "./init.ts";
+import { saveFleet, wholeGpus } from "./init.ts";
 import { withLedger, type Ledger } from "./ledger.ts";
 import { datedFrom, declareTerms, type LoanOptions } from "./loans.ts";
 import { followHosts, hostsOfOldLots, liveLots } from "./lots.ts";
@@ -92,14 +92,15 @@ export function correctHosts(folder: string, lot: number | undefined, say: Say):
 
 /** Puts a GPU that Prometheus shows in the place of another of the same model. */
 export async function replaceGpu(folder: string, oldId: string, newId: string, say: Say): Promise<void> {
-  const [gone, come] = [boardNameOf(oldId, {}), boardNameOf(newId, {})];
+  const [gone, given] = [boardNameOf(oldId, {}), boardNameOf(newId, {})];
   const refused = (why: string) => new Failure("Monitor_BadReplacement", `${why}; check --old and --new`);
   const found = await prometheusOf(folder, settingsOf(folder)).discover(clockAt());
   const [gpu] = wholeGpus(
-    found.filter(({ uuid }) => boardNameOf(uuid, {}) === come),
+    asKnown(found, fleetOf(folder)).filter(({ uuid, otherIds = [] }) => [uuid, ...otherIds].includes(given)),
     say,
   );
   if (gpu === undefined) throw refused(`Prometheus has no GPU ${newId} in the last hour`);
+  const come = gpu.uuid;
   await declareIn(folder, say, (declared) => {
     const fleet = fleetOf(folder);
     const other = [...hostsAt(declared).values()].find(({ uuids }) => uuids.includes(come));
@@ -108,7 +109,7 @@ export async function replaceGpu(folder: string, oldId: string, newId: string, s
     if (fleet.some(({ id, uuids }) => id === recorded?.id && uuids.includes(come))) return; // it was interrupted
     const host = fleet.find(({ uuids }) => uuids.includes(gone));
     if (host === undefined || gone === come) throw refused(`the fleet has no other GPU ${oldId}`);
-    if (!isSameModel(gpu.model, host.model))
+    if (!isOneModel(gpu.model, host.model))
       throw refused(`the old GPU is ${host.model}, but the new one is ${gpu.model}`);
     for (const one of fleet)
       one.uuids = one.uuids.filter((uuid) => uuid !== come).map((uuid) => (uuid === gone ? come : uuid));
@@ -152,5 +153,8 @@ export function stateDebt(folder: string, options: LoanOptions, say: Say): Promi
 /** Gives the hosts the names that Prometheus now has for them. */
 export async function renameHosts({ folder, say }: Ledger): Promise<void> {
   const found = wholeGpus(await prometheusOf(folder, settingsOf(folder)).discover(clockAt()), () => undefined);
-  await exclusively(folder, say, () => saveFleet(folder, renamed(fleetOf(folder), found), declarationsOf(folder)));
+  await exclusively(folder, say, () => {
+    const fleet = fleetOf(folder);
+    for (const line of saveFleet(folder, renamed(fleet, asKnown(found, fleet)), declarationsOf(folder))) say(line);
+  });
 }

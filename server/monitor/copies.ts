@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { createHash, hash } from "node:crypto";
 import { existsSync, statSync } from "node:fs";
 import { mkdir, mkdtemp, open, readFile, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join, resolve, sep } from "node:path";
@@ -6,8 +6,10 @@ import { dirname, join, resolve, sep } from "node:path";
 import { replaceFile, syncFolder } from "../base/disk.ts";
 import { Failure, codeOf } from "../base/failure.ts";
 import { openFiles } from "../store/files.ts";
-import { declarationsOf, loansAt } from "./declarations.ts";
+import { declarationsFor, declarationsOf, loansAt, saveDeclarations } from "./declarations.ts";
 import { FILES, deploymentOf, exclusively, pathIn, settingsOf, type Say } from "./folder.ts";
+import { loanNamed, loanText } from "./loans.ts";
+import { savedMonths } from "./months.ts";
 import { writeUnit } from "./unit.ts";
 
 // Copies of a monitor's folder: the auditor's, which has no secret, and the backup. Each appears whole or not at all.
@@ -18,16 +20,39 @@ const SUMS = "SHA256SUMS";
 const PASSING =
   /(?:^|\/)(?:unfinished\/|\.[\da-f-]{36}$|(?:chain\.)?run\.json$)|\.(?:lock(?:\.\d+)?|new|fresh)(?:\/|$)/;
 
-/** Saves the record and the reports. */
-export async function exportRecord(folder: string, to: string, say: Say): Promise<void> {
-  await saveCopy(folder, to, (name) => name === FILES.record || name === FILES.reports, say);
-  if (loansAt(declarationsOf(to)).length > 1) say("the copy shows the hosts, costs and terms of all lenders");
+/** What the hours' hashes and the chain cover of all loans, so that no copy that passes an audit can leave it out. */
+const SHARED =
+  "Every copy must have the whole chain and all signed readings. From them, its reader learns this of the other lenders' GPUs: their number, models, countries and UUIDs; the total cost and the first day of service with which each lot was registered; when they were pledged, replaced and released; and each GPU's hourly availability, faults, use and energy. To keep that from a lender, run one monitor's folder for each lender.";
+
+/** Saves the record and the reports, of all loans or of one. */
+export async function exportRecord(folder: string, to: string, loanName: string | undefined, say: Say): Promise<void> {
+  deploymentOf(folder);
+  const loans = loansAt(declarationsOf(folder));
+  const loan = loanName === undefined ? undefined : loanNamed(loans, loanName);
+  if (loan === undefined || loans.length === 1) {
+    await saveCopy(folder, to, say, (fresh) => copyTree(folder, fresh, [FILES.record, FILES.reports]));
+    if (loans.length > 1)
+      say("The copy shows the hosts, costs, terms, debts and reports of all lenders. For one lender, give --loan.");
+  } else {
+    await saveCopy(folder, to, say, async (fresh) => {
+      const months = savedMonths(folder, loan.loanId).map(({ name }) => `${FILES.reports}/${name}`);
+      const sums = await copyTree(folder, fresh, [FILES.record, ...months]);
+      saveDeclarations(fresh, declarationsFor(declarationsOf(folder), loan.loanId));
+      for (const path of [FILES.declarations, FILES.terms])
+        sums.set(path, hash("sha256", await readFile(join(fresh, path))));
+      return sums;
+    });
+    say(`The copy has the terms, debt, hosts and reports of ${loanText(loan)} only.`);
+  }
+  if (loans.length > 1) say(SHARED);
 }
 
 /** Saves everything that a start cannot make again. */
 export function backUp(folder: string, to: string, say: Say): Promise<void> {
   settingsOf(folder);
-  return saveCopy(folder, to, (name) => name !== FILES.data && name !== SUMS && name !== "lost+found", say);
+  return saveCopy(folder, to, say, async (fresh) =>
+    copyTree(folder, fresh, await namesBut(folder, FILES.data, SUMS, "lost+found")),
+  );
 }
 
 export async function restore(backup: string, folder: string): Promise<void> {
@@ -36,16 +61,20 @@ export async function restore(backup: string, folder: string): Promise<void> {
   const listed = new Map([...sums.matchAll(/^(\w{64}) {2}(.+)$/gm)].map(([, sum, path]) => [path!, sum!]));
   if (!listed.has(FILES.secret)) throw damaged("was not made by rackbond monitor backup");
   await intoNewFolder(backup, folder, async (fresh) => {
-    const copied = await copyTree(backup, fresh, (name) => name !== SUMS);
+    const copied = await copyTree(backup, fresh, await namesBut(backup, SUMS));
     for (const [path, sum] of listed) if (copied.get(path) !== sum) throw damaged(`has lost or changed ${path}`);
   });
   writeUnit(folder);
 }
 
-async function saveCopy(folder: string, to: string, isWanted: (name: string) => boolean, say: Say): Promise<void> {
+const namesBut = async (folder: string, ...left: string[]) =>
+  (await readdir(folder)).filter((name) => !left.includes(name));
+
+/** `copy` fills the new folder, and returns each file's SHA-256. */
+async function saveCopy(folder: string, to: string, say: Say, copy: (fresh: string) => Promise<Map<string, string>>) {
   deploymentOf(folder);
   await intoNewFolder(folder, to, async (fresh) => {
-    const sums = await exclusively(folder, say, () => copyTree(folder, fresh, isWanted));
+    const sums = await exclusively(folder, say, () => copy(fresh));
     await openFiles(pathIn(fresh, "published")); // a reader expects the empty folders too
     await replaceFile(join(fresh, SUMS), [...sums].map(([path, sum]) => `${sum}  ${path}\n`).join(""));
   });
@@ -76,25 +105,25 @@ async function* filesAt(folder: string, path: string): AsyncGenerator<string> {
 }
 
 /**
- * Copies the wanted entries of a folder, and returns each file's SHA-256. The chain's journal comes before its state, so
+ * Copies some entries of a folder, and returns each file's SHA-256. The chain's journal comes before its state, so
  * a save between the two only makes the journal redundant.
  */
-async function copyTree(from: string, to: string, isWanted: (name: string) => boolean): Promise<Map<string, string>> {
+async function copyTree(from: string, to: string, names: readonly string[]): Promise<Map<string, string>> {
   const sums = new Map<string, string>();
-  for (const name of (await readdir(from)).filter(isWanted)) {
+  for (const name of names) {
     for await (const path of filesAt(from, name)) {
       const source = await open(join(from, path)).catch((error: unknown) => {
         if (codeOf(error) !== "ENOENT") throw error; // an old hour was pruned, and is in the archive
       });
       if (source === undefined) continue;
       await mkdir(dirname(join(to, path)), { recursive: true });
-      const hash = createHash("sha256");
+      const sum = createHash("sha256");
       const chunks = source.createReadStream().map((chunk: Buffer) => {
-        hash.update(chunk);
+        sum.update(chunk);
         return chunk;
       });
       await writeFile(join(to, path), chunks, { mode: 0o600, flush: true });
-      sums.set(path, hash.digest("hex"));
+      sums.set(path, sum.digest("hex"));
     }
   }
   return sums;

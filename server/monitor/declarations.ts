@@ -26,6 +26,7 @@ const Terms = Type.Object(
     currency: Text,
     advanceRate: Text,
     lifeMonths: Text,
+    windowHours: Text,
     debtCents: Text,
     plan: Type.Optional(Type.Union([PlanSchema, Type.Literal("")])),
   },
@@ -35,7 +36,7 @@ const Terms = Type.Object(
 const Host = Type.Object(
   {
     ...DATED,
-    ...Type.Omit(ScheduledHostSchema, ["gpus", "spans"]).properties,
+    ...Type.Omit(ScheduledHostSchema, ["gpus", "spans", "formerNames"]).properties,
     loanId: Text,
     country: Type.String(),
     watts: Type.Integer(),
@@ -45,8 +46,15 @@ const Host = Type.Object(
 );
 /** An empty reason ends an exclusion. */
 const Exclusion = Type.Object({ ...DATED, uuid: Type.String(), reason: Type.String() }, strict);
+/** A host's new name, and when it was noticed. All entries of the host then have the new name. */
+const Renaming = Type.Object({ id: Type.String(), at: Type.Integer(), from: Type.String(), to: Type.String() }, strict);
 const Declarations = Type.Object(
-  { terms: Type.Array(Terms), hosts: Type.Array(Host), exclusions: Type.Array(Exclusion) },
+  {
+    terms: Type.Array(Terms),
+    hosts: Type.Array(Host),
+    exclusions: Type.Array(Exclusion),
+    renamings: Type.Optional(Type.Array(Renaming)),
+  },
   strict,
 );
 const ENTERED = ["loanId", "model", "gpuCostCents", "commissioned", "site", "serial"] as const;
@@ -114,6 +122,37 @@ export function changesFor(declared: Declarations, entries: readonly Entry[], co
   return changes;
 }
 
+/** The renamings of hosts that were pledged to a loan at the time. */
+export function renamingsOf(declared: Declarations, loanId: string) {
+  return [...Map.groupBy(declared.renamings ?? [], ({ at }) => at)].flatMap(([at, own]) => {
+    const hosts = hostsAt(declared, at + 1);
+    return own.filter(({ id }) => hosts.get(id)?.loanId === loanId);
+  });
+}
+
+/** What is declared for one loan. Whatever a host was before or after its pledge is left out. */
+export function declarationsFor(declared: Declarations, loanId: string): Declarations {
+  const newest = new Map<string, DeclaredHost>();
+  const pledgedUntil = new Map<string, number>();
+  const hosts = declared.hosts.flatMap((host) => {
+    const old = newest.get(host.id);
+    newest.set(host.id, host);
+    if (old?.loanId === loanId) for (const uuid of old.uuids) pledgedUntil.set(uuid, host.fromAt);
+    if (host.loanId === loanId) return host;
+    if (old?.loanId !== loanId) return [];
+    const { loanId: _, ...released } = old;
+    return { ...released, madeAt: host.madeAt, fromAt: host.fromAt, uuids: [] };
+  });
+  for (const host of newest.values())
+    if (host.loanId === loanId) for (const uuid of host.uuids) pledgedUntil.set(uuid, Infinity);
+  return {
+    terms: declared.terms.filter((one) => one.loanId === loanId),
+    hosts,
+    exclusions: declared.exclusions.filter(({ uuid, fromAt }) => fromAt < (pledgedUntil.get(uuid) ?? 0)),
+    renamings: renamingsOf(declared, loanId),
+  };
+}
+
 /** The schedules of the loans that had a host in a period. It needs no key, so it also works on an export. */
 export const schedulesOf = (folder: string, period: Period) => schedulesIn(declarationsOf(folder), period);
 
@@ -123,7 +162,14 @@ export function schedulesIn(declared: Declarations, period: Period): Schedule[] 
   const exclusions = new Map(before(declared.exclusions, untilAt).map((one) => [one.uuid, one]));
   return loansAt(declared, untilAt).flatMap((loan) => {
     const { loanId, holder, lender, borrower, reference, currency, advanceRate, plan } = loan;
-    const hosts = histories.flatMap((history) => scheduledHost(history, loanId, period) ?? []);
+    // A host is shown under its newest name, so a renaming after the period is listed too.
+    const renamings = Map.groupBy(renamingsOf(declared, loanId), ({ id, at }) => (at < period.fromAt ? undefined : id));
+    const hosts = histories
+      .flatMap((history) => scheduledHost(history, loanId, period) ?? [])
+      .map((host) => ({
+        ...host,
+        formerNames: renamings.get(host.id)?.map(({ from, at }) => ({ name: from, untilAt: at })),
+      }));
     const debt = before(declared.terms, untilAt)
       .filter((one) => one.loanId === loanId && one.debtCents !== undefined)
       .sort((a, b) => a.fromAt - b.fromAt)
@@ -137,6 +183,7 @@ export function schedulesIn(declared: Declarations, period: Period): Schedule[] 
       currency,
       advanceRateBps: advanceRate && Math.round(Number(advanceRate) * 100),
       lifeMonthCount: Number(loan.lifeMonths ?? LIFE_MONTH_COUNT),
+      windowHourCount: loan.windowHours && Number(loan.windowHours),
       debt: debt && { cents: debt.debtCents, day: dayOf(debt.fromAt) },
       hosts,
       exclusions: hosts

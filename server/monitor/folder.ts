@@ -70,6 +70,10 @@ const Host = Type.Object({
   seenWatts: Type.Number(),
   /** The day that its row last had. A spreadsheet may save that with the month first or last. */
   commissioned: Text,
+  /** The scrape targets at which its GPUs were last found. */
+  targets: Type.Optional(Type.Array(Type.String())),
+  /** The listed name of an AMD board by its other id, since an exporter can stop showing either. */
+  aliases: Type.Optional(Type.Record(Type.String(), Type.String())),
 });
 const [SETTINGS, TERMS, FLEET] = [Compile(Settings), Compile(Terms), Compile(Type.Array(Host))];
 

@@ -35,11 +35,12 @@ export async function newestHour({ files }: Ledger, apiUrl: string, known?: Obse
   return { epoch: BigInt(epoch), times };
 }
 
-function faultOf({ workingSec, brokenSec, downSec, isRemapFailed, isFrozen }: GpuTime): string | undefined {
+function faultOf({ workingSec, brokenSec, downSec, unknownSec, isRemapFailed, isFrozen }: GpuTime): string | undefined {
   if (workingSec > 0) return undefined;
   if (brokenSec > 0) return isRemapFailed ? "broken (failed row remapping)" : "broken (no power draw)";
-  if (isFrozen) return "of unknown state (frozen exporter)";
-  return downSec > 0 ? "missing" : undefined;
+  if (isFrozen) return "of unknown state (frozen exporter or dead GPU)";
+  if (downSec > 0) return "missing";
+  return unknownSec > 0 ? "of unknown state (not scraped)" : undefined;
 }
 
 /** A GPU that is excluded by hand is left out, because the lender has heard of it. */

@@ -8,12 +8,12 @@ import { counted } from "../protocol/plural.ts";
 import { DAY_SEC, HOUR_SEC } from "../protocol/seconds.ts";
 import { gpuTimeOf } from "../protocol/telemetry/gpuTime.ts";
 import { readingDomain, sentJson, type ReadingJson } from "../protocol/telemetry/reading.ts";
-import { energyBoundMJ } from "../protocol/telemetry/rules.ts";
 import { epochEndAt, epochOf, epochStartAt } from "../protocol/units.ts";
 import { commandLine } from "../wording/deadlineWords.ts";
 import { explained } from "../wording/refusals/explain.ts";
 import { dayOf, declarationsOf } from "./declarations.ts";
 import { clockAt, pathIn, prometheusOf, type Settings } from "./folder.ts";
+import { foundWith } from "./fleet.ts";
 import { importOf } from "./history.ts";
 import type { Ledger } from "./ledger.ts";
 import { followHosts, nodesOf, renewLots } from "./lots.ts";
@@ -56,8 +56,8 @@ export function openHours(ledger: Ledger, program: Program, settings: Settings) 
     const hosts = (await lotsAt(epochEndAt(epoch))).flatMap(({ lot: { lotId, tdpW }, devices }) =>
       [...Map.groupBy(devices.entries(), ([, { nodeId }]) => nodeId)].map(([nodeId, own]) => {
         const deviceIndex = new Map(own.map(([index, { name }]) => [name, index]));
-        const boundMJ = energyBoundMJ(tdpW, 1n, BigInt(HOUR_SEC));
-        return { nodeId, lotId, deviceIndex, boundMJ, hostname: String(nodeId), state: spool.stateOf(nodeId) };
+        const found = foundWith(nodes.get(nodeId) ?? {});
+        return { nodeId, lotId, deviceIndex, tdpW, ...found, hostname: String(nodeId), state: spool.stateOf(nodeId) };
       }),
     );
     const measured = await measureHour(prometheus, hosts, {

@@ -5,15 +5,14 @@ import { boardNameOf } from "../agent/node.ts";
 import type { FoundGpu, GpuUse } from "../agent/prometheus.ts";
 import { replaceFileSync } from "../base/disk.ts";
 import { Failure, messageOf } from "../base/failure.ts";
-import { pagesOf } from "../base/pages.ts";
 import { someOf } from "../protocol/files/records.ts";
 import { gpusText, notWholeGpu } from "../protocol/hardware/modelNames.ts";
 import { counted } from "../protocol/plural.ts";
 import { DAY_SEC } from "../protocol/seconds.ts";
-import { MAX_DEVICES } from "../protocol/telemetry/reading.ts";
 import { commandLine } from "../wording/deadlineWords.ts";
 import { changesFor, declarationsOf, hostsAt, loansAt, saveDeclarations, type Declarations } from "./declarations.ts";
-import { dryRunLines } from "./dryRun.ts";
+import { dryRunLines, expectedOf } from "./dryRun.ts";
+import { asKnown, mergedFleet } from "./fleet.ts";
 import {
   SETTING_NAMES,
   clockAt,
@@ -53,7 +52,8 @@ export async function initMonitor(folder: string, options: InitOptions, say: Say
   const settings = changed<Settings>(isNew ? { prometheus: "", ...DEFAULTS } : settingsOf(folder), given);
   if (!settings.prometheus) throw new Failure("Config_Missing", "give the address of Prometheus with --prometheus");
   const [prometheus, nowAt] = [prometheusOf(folder, settings), clockAt()];
-  const found = wholeGpus(await prometheus.discover(nowAt), say);
+  const discovered = await prometheus.discover(nowAt);
+  const found = wholeGpus(discovered, say);
   if (found.length === 0)
     throw new Failure(
       "Monitor_NoGpus",
@@ -68,7 +68,10 @@ export async function initMonitor(folder: string, options: InitOptions, say: Say
     [...(await prometheus.useOf(nowAt - DAY_SEC, nowAt))].map(([id, use]) => [boardNameOf(id, {}), use]),
   );
   for (const line of useLines(found, uses)) say(line);
-  for (const line of await dryRunLines(prometheus, settings, found)) say(line);
+  const fleet = hasFile(folder, "fleet") ? fleetOf(folder) : [];
+  const recorded = hasFile(folder, "terms") ? declarationsOf(folder) : undefined;
+  const expected = expectedOf(fleet, recorded, discovered, await prometheus.seenInDay(nowAt));
+  for (const line of await dryRunLines(prometheus, settings, asKnown(found, fleet), expected)) say(line);
 
   mkdirSync(pathIn(folder, "record"), { recursive: true, mode: 0o700 });
   await exclusively(folder, say, () => {
@@ -92,14 +95,14 @@ export async function initMonitor(folder: string, options: InitOptions, say: Say
     const listedIds = hasFile(folder, "hostList")
       ? withHostList(folder, (bytes) => updatedList(bytes, known, [], {}).ids)
       : new Set(known.map(({ id }) => id));
-    const all = mergedFleet(known, found, uses, onSwapped, listedIds);
+    const all = mergedFleet(known, asKnown(found, known), uses, onSwapped, listedIds);
     if (commissioned !== undefined) for (const host of all) host.commissioned ??= commissioned;
     const [added, filling] = [all.slice(known.length), { costPerGpu, commissioned, watts }];
     const list = hasFile(folder, "hostList")
       ? withHostList(folder, (bytes) => updatedList(bytes, all, added, filling))
       : updatedList(undefined, all, all, filling);
     writeJson(pathIn(folder, "settings"), settings);
-    saveFleet(folder, all, declared);
+    news.push(...saveFleet(folder, all, declared));
     replaceFileSync(pathIn(folder, "hostList"), list.text);
     writeUnit(folder);
     say(`Added ${counted(added.length, "row")} to ${pathIn(folder, "hostList")}.`);
@@ -115,12 +118,18 @@ export async function initMonitor(folder: string, options: InitOptions, say: Say
   say(`Then start the monitor, or restart it: ${commandLine(["monitor", "start", folder])}`);
 }
 
-/** Saves the fleet, and the declarations under its names. A new name is no change to the collateral. */
-export function saveFleet(folder: string, fleet: readonly Host[], declared: Declarations): void {
+/** Saves the fleet, and the declarations under its names. Returns a sentence for each host of the record with a new name. */
+export function saveFleet(folder: string, fleet: readonly Host[], declared: Declarations): string[] {
   const names = new Map(fleet.map(({ id, hostname }) => [id, hostname]));
+  const renamings = [...hostsAt(declared).values()].flatMap(({ id, name: from }) => {
+    const to = names.get(id) ?? from;
+    return to === from ? [] : { id, at: clockAt(), from, to };
+  });
+  if (renamings.length > 0) declared.renamings = [...(declared.renamings ?? []), ...renamings];
   for (const host of declared.hosts) host.name = names.get(host.id) ?? host.name;
   writeJson(pathIn(folder, "fleet"), fleet);
   saveDeclarations(folder, declared);
+  return renamings.map(({ from, to }) => `${from} is now called ${to}.`);
 }
 
 /** What the list pledges to each lender, and how it differs from what is in force. */
@@ -161,49 +170,6 @@ export function wholeGpus(found: readonly FoundGpu[], say: Say): FoundGpu[] {
     if (rule !== undefined) say(`Left out ${gpu.uuid} of ${gpu.hostname}: ${rule}.`);
     return rule === undefined ? [{ ...gpu, uuid }] : [];
   });
-}
-
-/** A host keeps its name for as long as one of its GPUs has it. */
-export function renamed(known: readonly Host[], found: readonly FoundGpu[]): Host[] {
-  const hostnames = new Map(found.map(({ uuid, hostname }) => [uuid, hostname]));
-  return known.map((host) => {
-    const names = host.uuids.flatMap((uuid) => hostnames.get(uuid) ?? []);
-    return { ...host, hostname: names.includes(host.hostname) ? host.hostname : (names[0] ?? host.hostname) };
-  });
-}
-
-/**
- * The known hosts under their newest names, then hosts for the new GPUs. A GPU that may have replaced a listed one
- * is only passed to `onSwapped`, since it would otherwise be pledged on top of it.
- */
-export function mergedFleet(
-  known: readonly Host[],
-  found: readonly FoundGpu[],
-  uses: ReadonlyMap<string, GpuUse>,
-  onSwapped: (goneUuid: string, come: FoundGpu) => void,
-  listedIds: ReadonlySet<string | undefined>,
-): Host[] {
-  const fleet = renamed(known, found);
-  const present = new Set(found.map(({ uuid }) => uuid));
-  const placeOf = ({ hostname, model }: Host | FoundGpu) => JSON.stringify([hostname, model]);
-  const [hostsAt, knownUuids] = [
-    Map.groupBy(
-      fleet.filter(({ id }) => listedIds.has(id)),
-      placeOf,
-    ),
-    new Set(known.flatMap(({ uuids }) => uuids)),
-  ];
-  const fresh = found.filter(({ uuid }) => !knownUuids.has(uuid));
-  for (const [place, gpus] of Map.groupBy(fresh, placeOf)) {
-    const gone = (hostsAt.get(place) ?? []).flatMap(({ uuids }) => uuids).filter((uuid) => !present.has(uuid));
-    for (const [index, gpu] of gpus.splice(0, gone.length).entries()) onSwapped(gone[index]!, gpu);
-    for (const page of pagesOf(gpus, MAX_DEVICES)) {
-      const [{ hostname, model }, uuids] = [page[0]!, page.map(({ uuid }) => uuid)];
-      const seenWatts = Math.round(Math.max(...uuids.map((uuid) => uses.get(uuid)?.meanWatts ?? 0)));
-      fleet.push({ id: `h${fleet.length + 1}`, hostname, model, uuids, seenWatts });
-    }
-  }
-  return fleet;
 }
 
 function useLines(found: readonly FoundGpu[], uses: ReadonlyMap<string, GpuUse>): string[] {

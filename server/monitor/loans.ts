@@ -8,7 +8,16 @@ import { keysOf } from "./keys.ts";
 
 // Finds the loan that a user means, and declares its terms.
 
-const TERMS = ["lender", "borrower", "reference", "currency", "advanceRate", "lifeMonths", "plan"] as const;
+const TERMS = [
+  "lender",
+  "borrower",
+  "reference",
+  "currency",
+  "advanceRate",
+  "lifeMonths",
+  "windowHours",
+  "plan",
+] as const;
 
 export type LoanOptions = Pick<DeclaredTerms, (typeof TERMS)[number]> & {
   readonly loan?: string;

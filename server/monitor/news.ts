@@ -2,14 +2,25 @@ import { isDeepStrictEqual } from "node:util";
 
 import { someOf } from "../protocol/files/records.ts";
 import { gpusText } from "../protocol/hardware/modelNames.ts";
-import { LIFE_MONTH_COUNT } from "../schemas/papers.ts";
+import { counted } from "../protocol/plural.ts";
+import { LIFE_MONTH_COUNT, MISSING_HOUR_COUNT } from "../schemas/papers.ts";
 import { coinDigitCount, decimalText } from "../wording/shownAmounts.ts";
-import { dayOf, hostsAt, loansAt, type Declarations, type DeclaredHost, type Loan } from "./declarations.ts";
+import {
+  dayOf,
+  hostsAt,
+  loansAt,
+  renamingsOf,
+  type Declarations,
+  type DeclaredHost,
+  type Loan,
+} from "./declarations.ts";
 
 // Says what has changed in one loan's declarations, with old and new values. It never mentions another loan.
 
 export const moneyText = (cents: bigint | string, currency: string) =>
   `${decimalText(BigInt(cents), 2, coinDigitCount(currency))} ${currency}`;
+
+const SHOWN_COUNT = 10;
 
 type Shown = Record<string, string | undefined>;
 
@@ -18,12 +29,13 @@ const differences = (old: Shown, now: Shown) =>
     old[name] === now[name] ? [] : `the ${name} changed from ${old[name] ?? "none"} to ${now[name] ?? "none"}`,
   );
 
-const shownTerms = ({ lender, borrower, reference, advanceRate, lifeMonths }: Loan): Shown => ({
+const shownTerms = ({ lender, borrower, reference, advanceRate, lifeMonths, windowHours }: Loan): Shown => ({
   lender,
   borrower,
   reference,
   "advance rate": advanceRate && `${advanceRate} %`,
   "useful life": `${lifeMonths ?? LIFE_MONTH_COUNT} months`,
+  "window of eligibility": counted(Number(windowHours ?? MISSING_HOUR_COUNT), "hour"),
 });
 
 function hostChanges(old: DeclaredHost | undefined, now: DeclaredHost, { loanId, currency }: Loan): string[] {
@@ -89,7 +101,13 @@ export function newsOf(declared: Declarations, loan: Loan): { id: string; madeAt
     const state = reason === "" ? "no longer excluded." : `excluded from the collateral: ${reason}`;
     return { id: `exclusions/${place}`, madeAt, text: `As of ${dayOf(fromAt)}, ${uuid} of ${host.name} is ${state}` };
   });
-  return [...terms, ...hosts, ...exclusions];
+
+  const renamings = [...Map.groupBy(renamingsOf(declared, loan.loanId), ({ at }) => at)].map(([madeAt, own]) => {
+    const sentences = [...new Set(own.map(({ from, to }) => `${from} is now called ${to}.`))];
+    const rest = sentences.length > SHOWN_COUNT ? ["The collateral report lists the other renamed hosts."] : [];
+    return { id: `renamings/${madeAt}`, madeAt, text: [...sentences.slice(0, SHOWN_COUNT), ...rest].join(" ") };
+  });
+  return [...terms, ...hosts, ...exclusions, ...renamings];
 }
 
 /** What `now` has added to `old` in any loan, for the one who runs the monitor. */

@@ -2,8 +2,9 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 
 import { messageOf } from "../base/failure.ts";
-import type { Notice } from "../notify/notice.ts";
-import { openOutbox } from "../notify/outbox.ts";
+import { isOwnHost } from "../base/outbound.ts";
+import type { Message, Notice } from "../notify/notice.ts";
+import { openOutbox, type Recipient } from "../notify/outbox.ts";
 import { readNotifySettings } from "../notify/settings.ts";
 import { startWatch } from "../notify/watch.ts";
 import { DAY_SEC } from "../protocol/seconds.ts";
@@ -18,6 +19,8 @@ import { mailMonths } from "./reports.ts";
 const PATIENCE_COUNT = 2;
 /** A new recipient hears of the changes of this time. */
 const NEWS_SEC = 92 * DAY_SEC;
+/** The text of an error can name the portal or the chain by its address. */
+const OWN_ADDRESS = /http:\/\/127\.0\.0\.1[\w:/?=&%-]*(?<!:)/g;
 
 const ownNotice = (id: string, text: string, isRecord: boolean): Notice => ({
   id: `monitor/${id}`,
@@ -89,6 +92,19 @@ export function openNotices(ledger: Ledger, apiUrl: string) {
   return { warn, send };
 }
 
+/** A lender reads its mail on another machine, and cannot open a link to this one's loopback address. */
+export function linkedTo(portal: URL, recipient: Recipient): Recipient {
+  const host = portal.hostname.replace(/^\[|\]$/g, "");
+  if (!isOwnHost(host) && host !== "0.0.0.0") return recipient;
+  const send = ({ notices, ...message }: Message) =>
+    recipient.send({
+      ...message,
+      notices: notices.map((one) => ({ ...one, text: one.text.replace(OWN_ADDRESS, "the monitor") })),
+      isUnlinked: true,
+    });
+  return { ...recipient, send };
+}
+
 function openPost({ folder, say }: Ledger, apiUrl: string, { loanId, holder }: Loan) {
   const name = notifyFileOf(loanId);
   let settings;
@@ -104,6 +120,7 @@ function openPost({ folder, say }: Ledger, apiUrl: string, { loanId, holder }: L
   const check = startWatch({ ...settings.watched, api: new URL(apiUrl) }, PATIENCE_COUNT);
   const outbox = openOutbox({
     ...settings,
+    recipients: settings.recipients.map((one) => linkedTo(settings.watched.api, one)),
     file: join(folder, name.replace("notify", "notified")),
     portal: settings.watched.api,
     log: say,

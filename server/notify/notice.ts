@@ -99,6 +99,8 @@ export interface Message {
   readonly id: string;
   readonly madeMs: number;
   readonly notices: readonly NoticeUpdate[];
+  /** Whether its text leaves out the links, because the reader cannot reach the portal. */
+  readonly isUnlinked?: boolean;
 }
 
 /** A mail with its own words and files. */
@@ -142,11 +144,11 @@ export function titleOf({ notices }: Message): string {
  * The notices as text, as many as fit, and the number of the others.
  * @param escape keeps a notice's text from being read as the receiver's markup
  */
-export function bodyOf({ notices }: Message, escape = (text: string) => text, maxBytes = Infinity): string {
+export function bodyOf({ notices, isUnlinked }: Message, escape = (text: string) => text, maxBytes = Infinity): string {
   const shown: string[] = [];
   let leftBytes = maxBytes - Buffer.byteLength(`… and ${notices.length} more.`);
   for (const notice of notices.slice(0, SHOWN_COUNT)) {
-    const [head, tail] = [`${labelOf(notice)}: `, `\n${notice.url}`];
+    const [head, tail] = [`${labelOf(notice)}: `, isUnlinked ? "" : `\n${notice.url}`];
     leftBytes -= Buffer.byteLength(`${head}${tail}\n\n`);
     // The first notice is always shown, if need be in part.
     const text = cut(escape(notice.text), shown.length === 0 ? leftBytes : Infinity);

@@ -1,6 +1,7 @@
 import { Type, type Static } from "typebox";
 
 import { Address, Amount, strict } from "../protocol/schemaTypes.ts";
+import { MISSING_HOUR_COUNT } from "./papers.ts";
 import { PlanSchema } from "./plan.ts";
 
 // What is declared about one loan for one period, as opposed to what is measured. It is plain JSON, so that it can be
@@ -26,6 +27,8 @@ export const ScheduledHostSchema = Type.Object(
   {
     id: Type.String(),
     name: Type.String(),
+    /** The names that it has lost since the period began, the oldest first. */
+    formerNames: Type.Optional(Type.Array(Type.Object({ name: Type.String(), untilAt: Time }, strict))),
     site: Text,
     serial: Text,
     model: Type.String(),
@@ -49,6 +52,8 @@ export const ScheduleSchema = Type.Object(
     currency: Type.String({ pattern: "^[A-Z]{3}$" }),
     advanceRateBps: Type.Optional(Type.Integer({ minimum: 0, maximum: 10_000 })),
     lifeMonthCount: Type.Integer({ minimum: 1 }),
+    /** The last hours of the period that decide whether a GPU counts, if the loan has fewer than the usual 72. */
+    windowHourCount: Type.Optional(Type.Integer({ minimum: 1, maximum: MISSING_HOUR_COUNT })),
     /** The newest figure up to the period's end, and the day for which it was stated. */
     debt: Type.Optional(Type.Object({ cents: Amount, day: Day }, strict)),
     /** The hosts that were pledged at any time in the period. */

@@ -25,7 +25,7 @@ const SAMPLE_WIDTHS = {
 /** A loan's table of values is too wide for a page, so these columns form a table of their own. */
 const HOST_WIDTHS = { Host: 4, Site: 2.4, Commissioned: 1.9, Model: 3.4, Serial: 2.2, GPUs: 0.9 };
 /** The items of a loan's summary that leave the first page to its amounts. */
-const DETAILS = /^(Reference|Period|Value|Debt|Excess|Deficiency|Checks|Last |Previous )/;
+const DETAILS = /^(Reference|Period|Value|Debt|Excess|Deficiency|Renamed |Checks|Last |Previous )/;
 
 const RELIANCE = 'One party keeps this record. See "What this report proves, and what it does not".';
 const SIGNATURE: BookletTable = {
@@ -70,7 +70,11 @@ export async function collateralPdf(report: CollateralReport): Promise<Buffer> {
   const opening = isLoan
     ? [
         [headlineOf(report, shown("certificate")), ...filled("change"), shown("certificate"), parties, ...signature],
-        [...filled("ineligible", "movements", "replacements"), { ...summary, rows: details }, shown("limits")],
+        [
+          ...filled("ineligible", "movements", "replacements", "renamings"),
+          { ...summary, rows: details },
+          shown("limits"),
+        ],
         [
           print({
             ...resized("values", HOST_WIDTHS),

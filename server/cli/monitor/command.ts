@@ -10,6 +10,7 @@ import { MAX_WATTS } from "../../monitor/hostList.ts";
 import { initMonitor, type InitOptions } from "../../monitor/init.ts";
 import { counted } from "../../protocol/plural.ts";
 import { printable } from "../../protocol/printable.ts";
+import { MISSING_HOUR_COUNT } from "../../schemas/papers.ts";
 import { countryCodeOf } from "../../wording/countries.ts";
 import { typedCount } from "../../wording/typedAmount.ts";
 import { bpsIn } from "../../wording/typedRate.ts";
@@ -52,6 +53,9 @@ export function monitorCommand(): Command {
     .option("--borrower <name>", "the borrower's name in the report", nameOf)
     .option("--life-months <n>", "months of straight-line depreciation; 60 at first", (text) =>
       String(countFrom(1, 240)(text)),
+    )
+    .option("--window-hours <n>", "a GPU counts only if it worked in so many last hours; 72 at first", (text) =>
+      String(countFrom(1, MISSING_HOUR_COUNT)(text)),
     )
     .option("--advance-rate <percent>", "share of the eligible value that may be borrowed", rateOf)
     .option("--reference <text>", "the loan's number or name in the report", nameOf)
@@ -154,8 +158,9 @@ export function monitorCommand(): Command {
 
   command("export", "copy the record and the reports for an auditor, without any key")
     .argument("<copy>", "a new folder")
-    .action(async (folder: string, copy: string) => {
-      await exportRecord(folder, copy, log);
+    .option("--loan <name>", "only the terms, hosts and reports of the loan with this lender, reference or id")
+    .action(async (folder: string, copy: string, { loan }: { loan?: string }) => {
+      await exportRecord(folder, copy, loan, log);
       print(`Saved in ${resolve(copy)}. It has no keys; rackbond monitor audit checks it.`);
     });
 

@@ -48,22 +48,26 @@ export function newAccumulator(): Accumulator {
 }
 
 /** The parts of a sample that an accumulator needs. */
-export interface AccumulatorSample extends Pick<GpuSample, "energyMJ" | "powerMilliW" | "smActivePpm" | "smSource"> {
+export interface AccumulatorSample extends Pick<
+  GpuSample,
+  "energyMJ" | "powerMilliW" | "smActivePpm" | "smSource" | "isAlive"
+> {
   readonly isAllocated: boolean;
 }
 
 /**
- * Whether a sample shows that the board was measured since the one before. It does not if all its values are blank. It
- * does not either if the energy counter and the power are both as before, and the power is not zero: a board that draws
- * power uses energy, so the exporter repeats old values.
+ * Whether a sample shows that the board was measured since the one before. A board that draws power uses energy, so it
+ * does not if the energy counter and a power above zero are both as before. Without a power, the counter or the activity
+ * must have changed. A power alone always counts, because an idle board can draw the same watts for hours.
  */
 export function isMeasured(
-  before: Pick<Accumulator, "observedMJ" | "powerMilliW">,
-  { energyMJ, powerMilliW, smActivePpm }: Pick<GpuSample, "energyMJ" | "powerMilliW" | "smActivePpm">,
+  before: Pick<Accumulator, "observedMJ" | "powerMilliW"> & { readonly smActivePpm?: bigint | null | undefined },
+  { energyMJ, powerMilliW, smActivePpm, isAlive }: Omit<AccumulatorSample, "smSource" | "isAllocated">,
 ): boolean {
-  if (energyMJ === null && powerMilliW === null) return smActivePpm !== null;
-  const isRepeated = energyMJ !== null && energyMJ === before.observedMJ && powerMilliW === before.powerMilliW;
-  return !isRepeated || powerMilliW === null || powerMilliW === 0n;
+  if (isAlive !== undefined) return isAlive;
+  if (energyMJ !== null && energyMJ !== before.observedMJ) return true;
+  if (powerMilliW === null) return smActivePpm !== null && smActivePpm !== before.smActivePpm;
+  return energyMJ === null || powerMilliW === 0n || powerMilliW !== before.powerMilliW;
 }
 
 /**

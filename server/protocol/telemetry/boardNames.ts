@@ -27,6 +27,9 @@ const KINDS = ["uuid", "serial", "ueid"] as const;
 const UNKNOWN =
   /^(?:(?:0x|GPU-0)?[0—–-]*|0[.,]0+|\[?(?:#?N\/?A|None|Null|Unknown(?: Error)?|Not (?:Supported|Specified|Available|Applicable)|Insufficient Permissions|Default string|To be filled by O\.E\.M\.)\]?)$/i;
 
+/** Whether a text says that there is no name. */
+export const isNoName = (text: string) => UNKNOWN.test(text);
+
 /** The board's name in a field of a table; undefined if the field says that there is none. */
 export function nameInField(text: string): string | undefined {
   const field = text.normalize("NFKC").trim();

@@ -1,3 +1,4 @@
+import { isNoName } from "./boardNames.ts";
 import { noDrops, type DropReason, type Drops } from "./drops.ts";
 import { readExposition, type Series } from "./exposition.ts";
 import { parseScaled } from "../units.ts";
@@ -28,6 +29,8 @@ const LEAST_NARROW_BLANK = Math.min(...NARROW_BLANKS.flat().map(Number));
 export interface GpuSample {
   /** NVIDIA's UUID; AMD's serial number. */
   readonly uuid: string;
+  /** AMD's UUID of a board that is named by its serial number. It may be registered by either. */
+  readonly gpuUuid?: string;
   readonly model: string;
   /** The pod or job in the labels of the board or of one of its slices; empty if there is none. */
   readonly workload: string;
@@ -38,12 +41,17 @@ export interface GpuSample {
   readonly droppedCount: number;
   /** Whether the GPU could not replace a faulty row of its memory. Only a monitor reads this, so no bill depends on it. */
   readonly isRemapFailed?: true;
+  /** Whether the GPU showed a sign of life. Only a monitor sets this, because it sees the whole hour and more metrics. */
+  readonly isAlive?: boolean | undefined;
   /**
    * The two dies of an MI250, if the exporter gives each a UUID. Each has its own activity and workload, and half of the
    * board's energy and power, which only the board measures.
    */
   readonly dies?: readonly GpuSample[];
 }
+
+/** The ids under which an AMD board can also be registered. */
+export const otherIdsOf = ({ gpuUuid, dies = [] }: GpuSample) => (gpuUuid ? [gpuUuid] : dies.map(({ uuid }) => uuid));
 
 /** One scrape: the boards by UUID, and what was dropped. */
 export interface Scrape {
@@ -175,6 +183,12 @@ function isBlank(value: string, ranges: readonly Range[]): boolean {
   return whole !== null && ranges.some(([from, to]) => whole >= from && whole <= to);
 }
 
+/** Whether a value of any metric is a number, and not one of those that mean "no value". */
+export function isValue(value: string): boolean {
+  const number = Number(value);
+  return number < LEAST_NARROW_BLANK || !(Number.isNaN(number) || isBlank(value, [...BLANKS, ...NARROW_BLANKS]));
+}
+
 /** Returns the value in the quantity's unit, or the reason why it is dropped. */
 function readValue(value: string, quantity: Quantity): bigint | DropReason {
   if (value === "NaN") return "notANumberCount";
@@ -230,7 +244,9 @@ function labelOf({ labels }: Series, ...names: readonly string[]): string {
 }
 
 function nameOf(series: Series, { vendor }: Quantity): string {
-  return vendor === "amd" ? labelOf(series, ...AMD_NAMES) : labelOf(series, ...NVIDIA_NAMES);
+  if (vendor === "nvidia") return labelOf(series, ...NVIDIA_NAMES);
+  const name = labelOf(series, ...AMD_NAMES);
+  return (isNoName(name) && labelOf(series, AMD_UUID)) || name;
 }
 
 /** Whether a row is about a part of a board: a MIG instance, or any partition of an AMD board but the first. */
@@ -369,6 +385,10 @@ function sampleOf({ uuid, model, droppedCount, values }: Board, workload: string
 /** A board's sample, with those of its dies if it has two that can be told apart. */
 function withDies(board: Board, workloadOf: (board: Board) => string): GpuSample {
   const whole = sampleOf(board, workloadOf(board));
+  if (board.dies.size === 1) {
+    const { uuid: gpuUuid } = board.dies.values().next().value!;
+    return gpuUuid === board.uuid || isNoName(gpuUuid) ? whole : { ...whole, gpuUuid };
+  }
   if (board.dies.size !== 2) return whole;
   const both = [...board.dies.values()].sort((a, b) => (a.uuid < b.uuid ? -1 : 1));
   if (both[0]!.uuid === "" || both[0]!.uuid === both[1]!.uuid) return whole;

@@ -24,6 +24,7 @@ export interface Terms {
   readonly currency: string;
   readonly advanceRateBps?: number | undefined;
   readonly lifeMonthCount: number;
+  readonly windowHourCount?: number | undefined;
 }
 
 export interface Amounts {

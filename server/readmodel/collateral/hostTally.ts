@@ -18,6 +18,8 @@ export interface WatchedGpu {
   readonly name: string;
   readonly anchor: string;
   seenCount: number;
+  /** The figures that cover any of its time in the period. */
+  readonly covered: Record<"isPledged" | keyof typeof COVERED_SECS, boolean>;
   /** The last hour in which it answered, and how it spent that hour. */
   lastEpoch?: bigint;
   lastAnswer?: GpuTime;
@@ -26,6 +28,14 @@ export interface WatchedGpu {
   /** Its time in service and in the record, within the hours that decide whether it counts. */
   readonly recent: { recordedSec: number; workingSec: number; downSec: number; doubt?: string };
 }
+
+/** The GPU time on which each figure rests. */
+export const COVERED_SECS = {
+  availability: "owedSec",
+  activity: "profiledSec",
+  energy: "meteredSec",
+  remapping: "remapReadSec",
+} as const;
 
 const UNKNOWN: GpuTime = { ...gpuTimeOf(), downSec: 0, unknownSec: HOUR_SEC };
 
@@ -54,7 +64,8 @@ export function openHostTally(hosts: readonly PledgedHost[], recentEpoch: bigint
   };
   for (const { uuid } of hosts.flatMap(({ gpus }) => gpus.flatMap((gpu) => [gpu, ...(gpu.replaced ?? [])]))) {
     const recent = { recordedSec: 0, workingSec: 0, downSec: 0 };
-    const unseen = { seenCount: 0, lastTime: UNKNOWN, activityBps: null, recent };
+    const covered = { isPledged: false, availability: false, activity: false, energy: false, remapping: false };
+    const unseen = { covered, seenCount: 0, lastTime: UNKNOWN, activityBps: null, recent };
     tally.gpus.set(uuid, { name: uuid, anchor: identityAnchor(uuid), ...unseen });
   }
 
@@ -78,7 +89,7 @@ export function openHostTally(hosts: readonly PledgedHost[], recentEpoch: bigint
         if (sums === undefined) continue;
         if (gpu.lastEpoch === epoch) gpu.seenCount++;
         const uses = place === undefined ? sums : [...sums, useIn(tally.lots, place.lotId)];
-        for (const use of uses) addTime(use, gpu.lastTime);
+        addTime(uses, gpu, row);
         if (place === undefined || rows.size === 0) continue;
         if (row !== undefined) addRow(uses, row);
         if (!indexes.has(place.lotId)) indexes.set(place.lotId, []);
@@ -112,12 +123,24 @@ function watch(gpu: WatchedGpu, epoch: bigint, row: Row | undefined, isRecent: b
   // Scrapes that are too far apart give no available time, but a growing energy counter shows that the GPU is there.
   if (downSec === HOUR_SEC && row?.energyEndMJ !== row?.energyStartMJ) gpu.recent.doubt = "scraped too rarely";
   else gpu.recent.downSec += downSec;
-  if (isFrozen) gpu.recent.doubt = "exporter frozen";
+  if (isFrozen) gpu.recent.doubt = "exporter frozen or GPU dead";
 }
 
-function addTime(use: Use, { workingSec, downSec, brokenSec, unknownSec, beforeServiceSec }: GpuTime): void {
-  use.owedSec += workingSec + downSec + brokenSec;
-  use.brokenSec += brokenSec;
-  use.unknownSec += unknownSec;
-  use.beforeServiceSec += beforeServiceSec;
+function addTime(uses: readonly Use[], { lastTime, covered, activityBps }: WatchedGpu, row: Row | undefined): void {
+  const { workingSec, downSec, brokenSec, unknownSec, beforeServiceSec, isEnergyPartial, isRemapRead } = lastTime;
+  const meteredSec = isEnergyPartial === true || row?.energyEndMJ === row?.energyStartMJ ? 0 : workingSec;
+  const remapReadSec = isRemapRead === true ? workingSec : 0;
+  for (const use of uses) {
+    use.owedSec += workingSec + downSec + brokenSec;
+    use.brokenSec += brokenSec;
+    use.unknownSec += unknownSec;
+    use.beforeServiceSec += beforeServiceSec;
+    use.meteredSec += meteredSec;
+    use.remapReadSec += remapReadSec;
+  }
+  covered.isPledged = true;
+  covered.availability ||= workingSec + downSec + brokenSec > 0;
+  covered.activity ||= activityBps !== null;
+  covered.energy ||= meteredSec > 0;
+  covered.remapping ||= isRemapRead === true;
 }

@@ -20,7 +20,7 @@ function faultOf({ lastAnswer, lastTime, recent }: WatchedGpu): { state: GpuStat
   // A dead GPU often answers for some minutes after its host restarts.
   if (lastTime.workingSec > 0 || recent.workingSec >= HOUR_SEC) return undefined;
   if (2 * recent.downSec > recent.recordedSec) return { state: "missing", cause: "does not answer" };
-  const cause = recent.doubt ?? (recent.recordedSec === 0 ? "not recorded yet" : "no recent data");
+  const cause = recent.doubt ?? (recent.recordedSec === 0 ? "not recorded yet" : "no data from Prometheus");
   return { state: "unverified", cause };
 }
 

@@ -51,6 +51,20 @@ export function movementsTable({ closing }: Figures, opening: Closing | undefine
   };
 }
 
+export function renamingsTable(hosts: readonly ScheduledHost[]): PaperTable {
+  return {
+    name: "renamings",
+    title: "Renamed hosts",
+    lead: "A host takes the name that Prometheus gives most of its GPUs. All other tables use its newest name.",
+    columns: columnsOf({ Host: 4, "Former name": 4, "Noticed on": 2 }),
+    rows: rowsOf(
+      hosts.flatMap(({ name, formerNames = [] }) =>
+        formerNames.map((old) => [name, old.name, { dayAt: BigInt(old.untilAt) }]),
+      ),
+    ),
+  };
+}
+
 export function ineligibleTable(holdings: readonly Holding[], { amounts }: Figures): PaperTable {
   const deducted = rankedGpus(holdings).filter(({ gpu }) => isDeducted(gpu.state));
   const groups = Map.groupBy(deducted, ({ host, gpu }) => [host!.id, gpu.state, gpu.cause, gpu.lastEpoch].join());
@@ -84,7 +98,7 @@ export function hostsTable(hosts: readonly ScheduledHost[], uses: readonly Use[]
   return {
     name: "hosts",
     title: "Time by host",
-    lead: "Down: Prometheus ran, and the GPU did not answer. Broken: it answered with a fault. Unknown: Prometheus had nothing, or the exporter was frozen; availability leaves this time out. Hosts that lost the most time come first.",
+    lead: "Down: Prometheus asked the exporter, and the GPU did not answer. Broken: it answered with a fault. Unknown: the exporter was not scraped, or the GPU's values stood still; availability leaves this time out. Hosts that lost the most time come first.",
     columns: columnsOf({ Host: 2.4, Site: 1.6, ...FIGURES, ...LOST_TIME }),
     rows: [
       ...rowsOf(ranked.map(({ name, site, use }) => [name, site ?? null, ...cellsOf(use)])),

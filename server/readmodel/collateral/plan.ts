@@ -139,7 +139,7 @@ function coverLines(plan: Plan, actuals: Actuals): Line[] {
       whole,
       (meanW * use.owedSec) / 3.6e6 || NaN,
       Number(use.energyMJ) / 3.6e9 || NaN,
-      "measured; the plan is scaled to the same known GPU-hours",
+      `measured${use.meteredSec < use.availableSec ? ", but incomplete" : ""}; the plan is scaled to the same known GPU-hours`,
     ],
     ["Rent, less prepaid rent", money, planned.rent, actual.rent, `declared: ${rent}`],
     ["Operating costs and fees", money, planned.costs, actual.costs, `declared: ${costs}`],

@@ -8,7 +8,7 @@ import { demand } from "../../protocol/refusal.ts";
 import { subtractMeter } from "../../protocol/telemetry/meter.ts";
 import { isSealed } from "../../protocol/telemetry/reading.ts";
 import { DAY_SEC, MJ_PER_WH, epochEndAt, epochStartAt, parseAssets } from "../../protocol/units.ts";
-import { LIFE_MONTH_COUNT, SAMPLE_COUNT, type CollateralQuery } from "../../schemas/papers.ts";
+import { LIFE_MONTH_COUNT, MISSING_HOUR_COUNT, SAMPLE_COUNT, type CollateralQuery } from "../../schemas/papers.ts";
 import type { Schedule } from "../../schemas/schedule.ts";
 import type { ArchivePlace } from "../../store/archive/archive.ts";
 import { noteGap } from "../asOf.ts";
@@ -22,7 +22,7 @@ import { collateralFacts, type CollateralFacts } from "./facts.ts";
 import type { Figures, Loan, Terms } from "./figures.ts";
 import { isPledgedIn, uuidIn, type HostTally } from "./hostTally.ts";
 import { valuedHosts } from "./hostValuation.ts";
-import { changeTable, hostsTable, ineligibleTable, movementsTable } from "./loanTables.ts";
+import { changeTable, hostsTable, ineligibleTable, movementsTable, renamingsTable } from "./loanTables.ts";
 import { planTables } from "./plan.ts";
 import { WARNINGS, checksText, itemsTable, limitsOf, summaryOf } from "./summary.ts";
 import * as tables from "./tables.ts";
@@ -105,7 +105,7 @@ export async function collateralOf(
   const importedHourCount = hours.filter(({ epoch }) => epoch <= importedEpoch).length;
   const figures = certifiedFigures(holdings, terms, loan, { asOfAt, use, importedHourCount });
   const certificateHash = schedule ? scheduleHash(facts, loan, figures) : lotsHash(facts, terms, held);
-  const findings = { facts, loan, terms, holder: schedule?.holder ?? holder, lots, holdings, hours, use, figures };
+  const findings = { facts, loan, terms, holder: schedule?.holder ?? holder, lots, holdings, hours, use, own, figures };
   const checks = checksText(differing, sampled.table.rows.length, sampled.exceptionCount);
   const source = `Chain ${deployment.chainId}, registry ${deployment.addresses.registry}.`;
   const summary = itemsTable("summary", "Summary", source, summaryOf(findings, checks, certificateHash));
@@ -114,17 +114,12 @@ export async function collateralOf(
   const all = [
     // A workbook opens on its first sheet, which must not hide a warning.
     ...(WARNINGS.includes(summary.rows[0]!.cells[0]) ? [summary, certificate] : [certificate, summary]),
-    itemsTable(
-      "limits",
-      "What this report proves, and what it does not",
-      "",
-      limitsOf(deployment.chainId, hasSchedule),
-    ),
+    itemsTable("limits", "What this report proves, and what it does not", "", limitsOf(deployment.chainId, schedule)),
     tables.lotsTable(lots, asOfAt),
     tables.valuesTable(holdings, hasSchedule && figures.amounts === null),
     tables.gpusTable(holdings),
     tables.replacementsTable(holdings),
-    tables.useTable(lots, use),
+    tables.useTable(lots, use, hasSchedule),
     tables.daysTable(hours, tally, importedEpoch),
     tables.coverageTable(hours, tally, importedEpoch),
     { ...populationTable(spans), lead: "The observed hours of each lot." },
@@ -136,6 +131,7 @@ export async function collateralOf(
       movementsTable(figures, opening),
       ineligibleTable(holdings, figures),
       hostsTable(schedule.hosts, own!.hosts, use),
+      renamingsTable(schedule.hosts),
     );
   if (schedule?.plan) {
     const period = { fromAt: Number(hours[0] ? epochStartAt(hours[0].epoch) : facts.fromAt), asOfAt: Number(asOfAt) };
@@ -161,13 +157,22 @@ export async function collateralOf(
 }
 
 function termsOf(query: CollateralQuery, schedule: Schedule | undefined): Terms {
-  const { lender, borrower, reference, currency, advanceRateBps, lifeMonthCount }: Terms = schedule ?? {
-    ...query,
-    currency: "USD",
-    advanceRateBps: query.advanceRate === undefined ? undefined : Number(parseAssets(query.advanceRate, 2)),
-    lifeMonthCount: Number(query.lifeMonths ?? LIFE_MONTH_COUNT),
+  const { lender, borrower, reference, currency, advanceRateBps, lifeMonthCount, windowHourCount }: Terms =
+    schedule ?? {
+      ...query,
+      currency: "USD",
+      advanceRateBps: query.advanceRate === undefined ? undefined : Number(parseAssets(query.advanceRate, 2)),
+      lifeMonthCount: Number(query.lifeMonths ?? LIFE_MONTH_COUNT),
+    };
+  return {
+    lender,
+    borrower,
+    reference,
+    currency,
+    advanceRateBps,
+    lifeMonthCount,
+    ...(windowHourCount && { windowHourCount }),
   };
-  return { lender, borrower, reference, currency, advanceRateBps, lifeMonthCount };
 }
 
 /** The part of a lot that carried a schedule's GPUs, if any. */
@@ -196,7 +201,7 @@ function planOf(facts: CollateralFacts, counted: readonly FiledHour[], schedule:
     lots,
     hours: hours.map(({ epoch, dataHash, isObserved }) => ({ epoch, dataHash: isObserved ? dataHash : null })),
     hosts: schedule?.hosts.map(({ gpus, spans }) => ({ gpus, spans })),
-    recentEpoch,
+    recentEpoch: recentEpoch + BigInt(MISSING_HOUR_COUNT - (schedule?.windowHourCount ?? MISSING_HOUR_COUNT)),
   };
 }
 

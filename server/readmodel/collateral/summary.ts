@@ -4,12 +4,12 @@ import { isLocalChain } from "../../protocol/localChain.ts";
 import { counted } from "../../protocol/plural.ts";
 import { HOUR_SEC } from "../../protocol/seconds.ts";
 import { epochStartAt, parseAssets } from "../../protocol/units.ts";
-import { MISSING_HOUR_COUNT } from "../../schemas/papers.ts";
 import { columnsOf, type PaperTable } from "../audit/paperTable.ts";
 import type { FiledHour } from "../telemetry/epochs.ts";
 import type { CollateralFacts } from "./facts.ts";
 import { isDeducted, type Figures, type Loan, type Terms } from "./figures.ts";
-import { NOT_CERTIFIED, availabilityOf, lostTimeOf } from "./tables.ts";
+import { COVERED_SECS, type HostTally } from "./hostTally.ts";
+import { NOT_CERTIFIED, availabilityOf, gpuSecOf, lostTimeOf, shareText, windowText } from "./tables.ts";
 import type { Use } from "./use.ts";
 import { advanceOn, centsOf, digitCountOf, type Holding, type ValuedGpu, type ValuedLot } from "./valuation.ts";
 
@@ -29,6 +29,7 @@ interface Findings {
   readonly holdings: readonly Holding[];
   readonly hours: readonly FiledHour[];
   readonly use: Use;
+  readonly own: HostTally | undefined;
   readonly figures: Figures;
 }
 
@@ -73,12 +74,14 @@ export function summaryOf(findings: Findings, checks: string, certificateHash: s
     Debt: schedule?.debt && `${moneyText(figures.debtCents!, terms)}, as declared for ${schedule.debt.day}`,
     ...(excess && { [excess.startsWith("-") ? "Deficiency" : "Excess"]: moneyText(excess.replace("-", ""), terms) }),
     "Changed terms": schedule && previous?.closing ? changedTermsText(previous.closing.terms, terms) : undefined,
+    "Renamed hosts": renamedText(findings),
     Availability:
       availability === "absent"
         ? availability
         : `${availability.count.toFixed(2)} % of the observed GPU-hours, measured`,
     "GPU-hours":
       schedule && hours.length > 0 ? `${down!} down, ${broken!} broken, ${unknown!} unknown${early}` : undefined,
+    Coverage: findings.own && hours.length > 0 ? coverageText(findings.own) : undefined,
     Hours: `${observedCount} observed, ${hours.length - observedCount} unobserved${firstAt > facts.fromAt ? `, counted from ${utcText(firstAt)}` : ""}${imported}`,
     Checks: checks,
     "Certificate hash": certificateHash,
@@ -89,6 +92,37 @@ export function summaryOf(findings: Findings, checks: string, certificateHash: s
 }
 
 const isCountedUnseen = ({ state, isSilent }: ValuedGpu) => isSilent && !isDeducted(state);
+
+function coverageText({ gpus, total }: HostTally): string {
+  const pledged = [...gpus.values()].filter(({ covered }) => covered.isPledged);
+  const coverOf = (figure: keyof typeof COVERED_SECS, wholeSec = total.availableSec) => {
+    const count = pledged.filter(({ covered }) => covered[figure]).length;
+    return `${shareText(total[COVERED_SECS[figure]], wholeSec)} (${counted(count, "GPU")})`;
+  };
+  return `The period had ${counted(pledged.length, "GPU")}. Of their recorded time, availability covers ${coverOf("availability", gpuSecOf(total))}. Of their working time, activity covers ${coverOf("activity")}, energy ${coverOf("energy")}, and the check of row remapping ${coverOf("remapping")}.`;
+}
+
+function renamedText({ loan }: Findings): string | undefined {
+  const [first, ...others] = loan.schedule?.hosts.filter(({ formerNames }) => formerNames) ?? [];
+  const rest = others.length === 0 ? "" : `; ${counted(others.length, "other host")} also changed names`;
+  return first && `${first.formerNames![0]!.name} is now called ${first.name}${rest}`;
+}
+
+/** What the certificate would show if the GPUs that are counted, but not seen, were deducted. */
+function withoutUnseenText({ holdings, terms, figures }: Findings): string | undefined {
+  const unseen = holdings.flatMap(({ gpus }) => gpus.filter(isCountedUnseen));
+  if (unseen.length === 0) return undefined;
+  const eligible = unseen.reduce((rest, gpu) => rest - gpu.bookCents!, centsOf(holdings, "eligible"));
+  const base = advanceOn(eligible, terms);
+  const lead = `Without ${unseen.length === 1 ? "it" : "them"}, the`;
+  if (base === null) return `${lead} eligible collateral is ${moneyText(eligible, terms)}.`;
+  const excess = figures.debtCents === null ? null : base - BigInt(figures.debtCents);
+  const rest =
+    excess === null
+      ? ""
+      : `, and the ${excess < 0n ? `deficiency ${moneyText(-excess, terms)}` : `excess ${moneyText(excess, terms)}`}`;
+  return `${lead} borrowing base is ${moneyText(base, terms)}${rest}.`;
+}
 
 /** A sentence on some GPUs of a schedule, with their hosts and value. */
 function stakeText({ holdings, terms }: Findings, lead: string, isMeant: (gpu: ValuedGpu) => boolean) {
@@ -106,13 +140,14 @@ function warningsOf(findings: Findings) {
   const warnings: Record<string, string> = {};
   const gpuCount = Object.values(figures.counts).reduce((sum, count) => sum + count);
   const fleet = counted(gpuCount, "GPU");
-  const lack = `The record lacks evidence of the last ${MISSING_HOUR_COUNT} hours for ${figures.counts.unverified} of ${fleet}.`;
+  const lack = `The record lacks evidence of the last ${windowText(terms)} for ${figures.counts.unverified} of ${fleet}.`;
   // An import cannot tell a GPU that was bought late from one that was down until then.
   const unmeasuredSec = use.unknownSec + use.beforeServiceSec;
   const percent = (100 * unmeasuredSec) / (use.owedSec + unmeasuredSec);
   const doubts = schedule && [
     percent > WARNED_PERCENT && `Availability and energy leave out ${percent.toFixed(1)} % of the GPU time.`,
     stakeText(findings, "Counted, but not seen in the last hour", isCountedUnseen),
+    withoutUnseenText(findings),
     stakeText(findings, "Deducted for lack of data", ({ state }) => state === "unverified"),
     schedule.debt && schedule.debt.day < facts.fromDay && `The debt was last declared for ${schedule.debt.day}.`,
   ];
@@ -144,11 +179,15 @@ function valueText(eligible: bigint, terms: Terms): string {
 }
 
 function changedTermsText(old: Terms, now: Terms): string {
-  const worded = ({ advanceRateBps, lifeMonthCount, ...names }: Terms): Record<string, string | undefined> => ({
-    "advance rate": advanceRateBps === undefined ? undefined : `${advanceRateBps / 100} %`,
-    "useful life": counted(lifeMonthCount, "month"),
-    ...names,
-  });
+  const worded = (terms: Terms): Record<string, string | undefined> => {
+    const { advanceRateBps, lifeMonthCount, windowHourCount: _, ...names } = terms;
+    return {
+      "advance rate": advanceRateBps === undefined ? undefined : `${advanceRateBps / 100} %`,
+      "useful life": counted(lifeMonthCount, "month"),
+      "window of eligibility": windowText(terms),
+      ...names,
+    };
+  };
   const before = worded(old);
   const changed = Object.entries(worded(now)).filter(([term, value]) => before[term] !== value);
   return (
@@ -164,7 +203,8 @@ export function checksText(differing: readonly bigint[], sampleCount: number, fa
   return `${sums}; ${counted(sampleCount, "GPU-hour")} sampled, ${failedCount === 0 ? "no exceptions" : `EXCEPTIONS: ${failedCount}`}`;
 }
 
-export function limitsOf(chainId: number, hasSchedule: boolean): Record<string, string> {
+export function limitsOf(chainId: number, schedule: Terms | undefined): Record<string, string> {
+  const hasSchedule = schedule !== undefined;
   return {
     "It shows": `The measured figures follow from signed hourly readings. The last report hash covers the readings of all earlier hours, and returns in the next report as the previous one. The certificate hash also covers ${hasSchedule ? "the schedule, the figures and the previous certificate" : "the lots and terms"}. Keep them, because with them an auditor notices a rewritten history.`,
     "It does not prove":
@@ -175,9 +215,9 @@ export function limitsOf(chainId: number, hasSchedule: boolean): Record<string, 
       ? "One party keeps this record and holds all keys, so its attestations are self-declared, and it could sign false readings. Preferably that party is the lender."
       : "The operator holds the hosts' keys. The oracles and auditors are only as independent as those who hold theirs.",
     ...(hasSchedule && {
-      Eligibility: `A GPU counts if it worked in the last hour or for a total of one hour in the last ${MISSING_HOUR_COUNT}, was not broken in the last hour in which it answered, and is not excluded. One that worked less is missing if it was down for most of those hours, and otherwise unverified. A GPU is listed under the host with which it was pledged, even if it has moved.`,
+      Eligibility: `A GPU counts if it worked in the last hour or for a total of one hour in the last ${windowText(schedule)}, was not broken in the last hour in which it answered, and is not excluded. One that worked less is missing if it was down for most of those hours, and otherwise unverified. A GPU is listed under the host with which it was pledged, even if it has moved.`,
       Health:
-        "A GPU is broken if it draws no power, or if its exporter reports failed row remapping (NVIDIA only, and only where that metric is collected). XID and ECC errors, temperature, throttling, NVLink and speed are not read, so a GPU that counts can still be faulty.",
+        "A GPU works while one of its values changes. It is broken if it draws no power, or if its exporter reports failed row remapping (NVIDIA only, and only where that metric is collected). It stays broken until a value shows the end of the fault. XID and ECC errors, overheating, throttling, NVLink and speed are not checked, so a GPU that counts can still be faulty.",
     }),
   };
 }

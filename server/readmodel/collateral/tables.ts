@@ -1,6 +1,7 @@
 import { cellAt, formula, type Formula } from "../../protocol/files/formula.ts";
 import { allocationBasis } from "../../protocol/telemetry/basis.ts";
 import { FLAG_SM_FROM_ENGINE, isSealed } from "../../protocol/telemetry/reading.ts";
+import { counted } from "../../protocol/plural.ts";
 import { HOUR_SEC } from "../../protocol/seconds.ts";
 import { BPS, EPOCH_SEC, MJ_PER_WH, epochEndAt, epochStartAt } from "../../protocol/units.ts";
 import { MISSING_HOUR_COUNT } from "../../schemas/papers.ts";
@@ -20,6 +21,17 @@ const HOST = { Host: 2.2, Site: 1.6 };
 export const LOST_TIME = { "Down (GPU-hours)": 1.7, "Broken (GPU-hours)": 1.7, "Unknown (GPU-hours)": 1.7 };
 /** The columns from one of these on need a schedule. */
 const SCHEDULE_TITLES = new Set(["Advance rate (%)", "Host", "GPU model", "Broken", "Down (GPU-hours)"]);
+
+/** The hours that decide whether a GPU counts, in words. */
+export const windowText = ({ windowHourCount = MISSING_HOUR_COUNT }: Terms) => counted(windowHourCount, "hour");
+
+/** A share of GPU time, rounded down so that any hole shows. */
+export function shareText(sec: number, wholeSec: number): string {
+  return `${wholeSec === 0 ? 0 : Math.floor((1000 * sec) / wholeSec) / 10} %`;
+}
+
+/** All GPU time of the recorded hours, known or not. */
+export const gpuSecOf = (use: Use) => use.owedSec + use.unknownSec + use.beforeServiceSec;
 
 export const rowsOf = (rows: readonly PaperCell[][]) => rows.map((cells) => ({ cells }));
 export const amountCell = (cents: string | bigint | null = null) => (cents === null ? null : { assets: BigInt(cents) });
@@ -56,7 +68,7 @@ export function certificateTable(
     ? `assumed: line 6 times an advance rate of ${rate.count} %`
     : "absent: no advance rate was given";
   const unseen = schedule
-    ? `measured: down, and working under 1 of the last ${MISSING_HOUR_COUNT} hours`
+    ? `measured: down, and working under 1 of the last ${windowText(terms)}`
     : `measured: not seen for ${MISSING_HOUR_COUNT} observed hours`;
   const causes = schedule
     ? `measured: ${counts.broken} broken, ${counts.unverified} unverified; assumed: ${counts.excluded} excluded`
@@ -267,8 +279,8 @@ export function figuresOf(use: Use): PaperCell[] {
   return [availabilityOf(use), percent(use.activeMilliSec, 1000 * use.profiledSec), energy];
 }
 
-function allocationAndBasis(use: Use): PaperCell[] {
-  const { allocatedSec, availableSec, profiledSec, flagsBitmap } = use;
+function allocationAndBasis(use: Use, hasSchedule: boolean): PaperCell[] {
+  const { allocatedSec, availableSec, profiledSec, meteredSec, flagsBitmap } = use;
   if (isSealed(use))
     return [
       "sealed",
@@ -278,8 +290,18 @@ function allocationAndBasis(use: Use): PaperCell[] {
   const basis = allocationBasis(BigInt(allocatedSec), BigInt(availableSec));
   const notes = [
     "measured",
-    profiledSec === 0 && "activity absent: no such metric",
-    profiledSec > 0 && profiledSec < availableSec && "activity absent for a part of the time",
+    hasSchedule &&
+      use.owedSec < gpuSecOf(use) &&
+      `availability covers ${shareText(use.owedSec, gpuSecOf(use))} of the GPU time`,
+    profiledSec === 0 && `activity absent: no ${hasSchedule ? "usable" : "such"} metric`,
+    profiledSec > 0 &&
+      profiledSec < availableSec &&
+      (hasSchedule
+        ? `activity covers ${shareText(profiledSec, availableSec)} of the available time`
+        : "activity absent for a part of the time"),
+    hasSchedule &&
+      meteredSec < availableSec &&
+      `energy is complete for ${shareText(meteredSec, availableSec)} of the available time`,
     (flagsBitmap & FLAG_SM_FROM_ENGINE) !== 0 && "activity is engine-busy time",
     basis === "absent" && "allocation absent: no workload was named",
     basis === "assumed" && "allocation assumed: dedicated hosts always report 100 %",
@@ -287,7 +309,7 @@ function allocationAndBasis(use: Use): PaperCell[] {
   return [basis === "absent" ? basis : percent(allocatedSec, availableSec), notes.filter(Boolean).join("; ")];
 }
 
-export function useTable(lots: readonly ValuedLot[], total: Use): PaperTable {
+export function useTable(lots: readonly ValuedLot[], total: Use, hasSchedule: boolean): PaperTable {
   const cellsOf = (use: Use) => [{ count: Math.round(use.owedSec / HOUR_SEC) }, ...figuresOf(use)];
   return {
     name: "use",
@@ -306,7 +328,7 @@ export function useTable(lots: readonly ValuedLot[], total: Use): PaperTable {
         lots.map(({ lotId, use, modelName }) => [
           { count: lotId },
           ...cellsOf(use),
-          ...allocationAndBasis(use),
+          ...allocationAndBasis(use, hasSchedule),
           modelName,
         ]),
       ),

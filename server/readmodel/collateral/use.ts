@@ -21,6 +21,9 @@ export const NO_USE = {
   allocatedSec: 0,
   /** The available time in which activity was measured. */
   profiledSec: 0,
+  /** In a monitor's record, the available time with complete energy, and that with the metric of row remapping. */
+  meteredSec: 0,
+  remapReadSec: 0,
   activeMilliSec: 0,
   energyMJ: 0n,
   /** The flags that any reading had. */

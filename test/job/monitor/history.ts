@@ -34,13 +34,13 @@ describe("a monitor with a backlog", function () {
   after(() => (world as MonitorWorld | undefined)?.stop());
 
   it("imports the stored days across a kill, and at once saves the month that has ended", async () => {
-    // For 14 hours, service discovery has no GPU host, and Prometheus scrapes only itself. The second host comes later.
+    // For 14 hours, every scrape of the first host fails. The second host comes later.
     await world.scrape(gpusOf(0), at(-90));
     const samples = Array.from({ length: 14 * 60 }, (_, minute): [number, number] => [
-      1,
+      0,
       (at(-90) + 60 * minute) * 1000,
     ]);
-    await world.prometheus.writeSeries([{ labels: { __name__: "up", job: "prometheus" }, samples }]);
+    await world.prometheus.writeSeries([{ labels: { Hostname: "host-0", __name__: "up" }, samples }]);
     await world.scrape([], at(-76));
     await world.scrape(gpusOf(0), at(-44));
     await passTo(30, 0, 1);

@@ -132,7 +132,9 @@ describe("rackbond monitor", function () {
     monitor = await world.start("fleet");
     expect(await reportOf(monitor, at(97))).to.equal("23 of 24 GPUs");
     await mailed(/1 of 24 pledged GPUs missing, in train-0/);
-    expect(text("fleet/record/declarations.json")).to.contain("renamed").and.not.to.contain("infer-0");
+    expect(text("fleet/record/declarations.json")).to.contain("renamed");
+    await mailed(/infer-0 is now called renamed/);
+    expect(mail.got.join(), "a link to the monitor's machine").not.to.contain("http://127.0.0.1");
     expect(existsSync(path("fleet/reports/2026-01")), "a report of hours that are not Final").to.equal(false);
   });
 

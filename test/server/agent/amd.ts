@@ -63,6 +63,15 @@ describe("agent with AMD's exporter", () => {
     expect(hour.flagsBitmap).to.equal(FLAG_SM_FROM_ENGINE);
   });
 
+  it("goes by the registered UUID if a serial number appears, or is only N/A", () => {
+    for (const serial of [SERIAL, "N/A"]) {
+      const given = { uuid: GPU_UUID, partition: "0", energyMicroJ: "0" };
+      expect(hourOf(GPU_UUID, (sec) => scrapeOf({ ...given, serial: sec < 1800 ? "" : serial })).availableSec).to.equal(
+        3600n,
+      );
+    }
+  });
+
   it("takes the average power of a board whose other sensors say 0 W, in any order", () => {
     const rows = ["gpu_package_power 0", "gpu_average_package_power 280", "gpu_power_usage 0"].map((row) =>
       row.replace(" ", `{serial_number="${SERIAL}"} `),

@@ -3,7 +3,7 @@ import { expect } from "chai";
 import { watchBoards } from "../../../server/agent/boardWatch.ts";
 import { readScrape } from "../../../server/protocol/telemetry/scrape.ts";
 import { canonicalDeviceName } from "../../../server/protocol/telemetry/identity.ts";
-import { NODE, UUIDS, scrapeOf, type Row } from "./bench.ts";
+import { AT, EPOCH, NODE, UUIDS, bench, scrapeOf, type Row } from "./bench.ts";
 
 const NAMES = UUIDS.map(canonicalDeviceName);
 
@@ -65,6 +65,30 @@ describe("agent's watch over its boards", () => {
     other.see(1, both);
     other.see(20, (index) => scrapeOf({ gpu: 0, energyMJ: BigInt(index + 1) }));
     expect(other.lines[0]).to.match(new RegExp(`^${NAMES[1]}: no rows in the exporter's answer since`));
+  });
+
+  it("takes neither a standing counter nor a standing activity alone for a measurement, but steady watts", () => {
+    const rows: ((index: number) => Row)[] = [
+      () => ({ energyMJ: 5n }),
+      () => ({ smActive: 0 }),
+      () => ({ powerW: 70 }),
+      (index) => ({ energyMJ: 5n, smActive: index / 1000 }),
+    ];
+    const results = rows.map((rowAt) => {
+      const { watch, see } = watched();
+      const node = bench({ maxGapSec: 120 });
+      see(241, (index) => {
+        node.agent.observe(scrapeOf(rowAt(index)), AT + 15 * index);
+        return scrapeOf(rowAt(index));
+      });
+      return [watch.measuredCount(), node.read(EPOCH).reading.devices[0]!.availableSec];
+    });
+    expect(results).to.deep.equal([
+      [0, 0n],
+      [0, 0n],
+      [1, 3600n],
+      [1, 3600n],
+    ]);
   });
 
   it("is unhealthy at once if the exporter shows other boards, or none", () => {

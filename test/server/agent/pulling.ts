@@ -120,7 +120,8 @@ describe("pulling from the query API", () => {
       after(() => hasMetricsServer(program) && server.stop());
 
       it("finds each GPU once, under its newest host", async () => {
-        expect(await prometheus.discover(START + 7200)).to.deep.equal([
+        const found = await prometheus.discover(START + 7200);
+        expect(found.map(({ target: _, otherIds: _ids, ...gpu }) => gpu)).to.deep.equal([
           { uuid: SERIAL, hostname: "amd-1", model: "AMD Instinct MI300X", stepSec: 15 },
           ...EIGHT.map((uuid) => ({ uuid, hostname: "new", model: H100, stepSec: 15 })),
           { uuid: uuidOf(8), hostname: "paired", model: H100, stepSec: 13 },
@@ -153,17 +154,11 @@ describe("pulling from the query API", () => {
               maxGapSec: 120,
               nowSec: START + 6 * 3600 + 120,
             })
-            .then(
-              ({ scrapeCount, pauses }) => ({
-                scrapeCount,
-                wasInterrupted: pauses.some(({ fromMs, toMs }) => toMs - fromMs > 300_000),
-              }),
-              codeOf,
-            );
+            .then(({ scrapeCount }) => scrapeCount, codeOf);
         expect(await Promise.all([2, 3, 5, 6].map(outcomeOf))).to.deep.equal([
-          { scrapeCount: 3, wasInterrupted: true },
+          3,
           "Prometheus_NoRecord",
-          { scrapeCount: 0, wasInterrupted: false },
+          0,
           "Prometheus_Behind",
         ]);
       });

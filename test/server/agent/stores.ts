@@ -142,8 +142,8 @@ describe("a store of metrics", () => {
   describe("with several sites", () => {
     it("is waited for, for half an hour, if a site has sent nothing since the hour's end", async () => {
       const refusal = await pulled(prometheus, [2], 1799).catch(messageOf);
-      expect(refusal).to.match(/nothing of gpu-1 after 2025-11-24 17:00 UTC.*17:30 UTC counts as downtime/);
-      expect(await pulled(prometheus, [2], 1800)).to.deep.include({ scrapeCount: 80, pauses: [] });
+      expect(refusal).to.match(/nothing of gpu-1 after 2025-11-24 17:00 UTC.*17:30 UTC counts as unknown/);
+      expect(await pulled(prometheus, [2], 1800)).to.deep.include({ scrapeCount: 80 });
       expect(await pulled(prometheus, [14]).catch(messageOf)).to.contain("nothing of later");
     });
 
@@ -221,33 +221,32 @@ describe("a store of metrics", () => {
   });
 
   for (const program of ["prometheus", "victoria-metrics"] as const)
-    it(`shows since when ${program} has GPUs, and when it collected nothing`, async function () {
+    it(`shows since when ${program} has GPUs, and when it saw that one was absent`, async function () {
       needs(this, hasMetricsServer(program), `install Debian's ${program}`);
       const server = await start(program);
-      // The host is down from 2,000 to 3,000 seconds. The second pause reaches 40 seconds into the next hour.
+      // The host is down from 2,000 to 3,000 seconds. In the other gaps, the server collects nothing.
+      const target = { instance: "gpu-1:9400" };
       await server.write([
-        ...scrapes(() => "up 0", {}, -7193, 0),
+        ...scrapes(() => "up 0", target, -7193, 0),
         ...[
           [7, 600],
           [907, 2000],
           [3007, 3300],
           [3640, 7320],
-        ].flatMap(([from, to]) => scrapes(gpu(1), {}, from, to)),
-        ...scrapes(() => "up 0", {}, 2017, 3000),
+        ].flatMap(([from, to]) => scrapes(gpu(1), target, from, to)),
+        ...scrapes(() => "up 0", target, 2017, 3000),
       ]);
       const own = openPrometheus({ url: server.url });
       const oldestAt = await until(() => own.oldestAt(START - 9 * 86_400 + 5, START + 7300), "the stored samples");
       expect(oldestAt).to.equal(START + 3600);
       expect(await own.oldestAt(START - 86_400, START)).to.equal(undefined);
-      const pausesOf = async (epoch: bigint) =>
-        (await pulled(own, [1], 150, epoch)).pauses.map(({ fromMs, toMs }) =>
-          [fromMs, toMs].map((ms) => ms / 1000 - START),
-        );
-      expect(await pausesOf(EPOCH)).to.deep.equal([
-        [577, 907],
-        [3277, 3600],
-      ]);
-      expect(await pausesOf(EPOCH + 1n)).to.deep.equal([[3600, 3640]]);
+      const name = uuidOf(1).toUpperCase();
+      const targets = (await pulled(own, [1], 150)).targets.get("host-1")!;
+      const signs = await own.inquire(EPOCH, [{ names: [name], targets }], { maxGapSec: 150, showsGpus: () => true });
+      const absentSecs = signs.get(name)!.absentMs.map((ms) => ms / 1000 - START);
+      expect(absentSecs.filter((sec) => sec > 0)).to.deep.equal(
+        Array.from({ length: 33 }, (_, step) => 2017 + 30 * step),
+      );
     });
 
   describe("of a cloud", () => {
@@ -269,7 +268,7 @@ describe("a store of metrics", () => {
         return form.get("query")!.includes("__name__") ? [501, "Unsupported matcher"] : undefined;
       });
       const found = { uuid: uuidOf(12).toLowerCase(), hostname: "aks", model: "nvidia h100", stepSec: 30 };
-      expect(await azure.discover(START + 3600)).to.deep.include(found);
+      expect((await azure.discover(START + 3600)).find(({ hostname }) => hostname === "aks")).to.include(found);
       expect(await useOf(azure, 12)).to.deep.equal([500, 0]);
     });
 

@@ -116,6 +116,9 @@ describe("the collateral report of a loan", () => {
     await record.report(1, (n) => (n === 10 ? { workingSec: 600 } : may[n]));
     await record.report(30, (n) => may[n]);
     await record.report(1, (n) => (n === 11 ? { workingSec: 600 } : may[n]));
+    record.jumpTo("06-30T22:00Z");
+    await record.report(1);
+    await record.report(1, (n) => ({ workingSec: 3600, isEnergyPartial: n === 10 }));
     january = await made("01-31", { schedule: JANUARY });
     february = await varied({});
   });
@@ -126,7 +129,7 @@ describe("the collateral report of a loan", () => {
       `ash,Reno,${gpu(10)},broken: row remapping failed,2026-02-28 22:00:00,23500`,
       `ash,Reno,${gpu(11)},broken: draws no power,2026-02-28 23:00:00,23500`,
       `birch,Reno,${gpu(20)},missing: does not answer,2026-02-25 23:00:00,23500`,
-      `birch,Reno,${gpu(21)},unverified: exporter frozen,2026-02-25 23:00:00,23500`,
+      `birch,Reno,${gpu(21)},unverified: exporter frozen or GPU dead,2026-02-25 23:00:00,23500`,
       `birch,Reno,${gpu(22)},excluded: water damage,2026-02-28 23:00:00,23500`,
       "Total,,,,,117500",
     ]);
@@ -207,6 +210,33 @@ describe("the collateral report of a loan", () => {
       "leave out 7.7 % of the GPU time. Counted, but not seen in the last hour: 1 GPU of ash, book value 23,500.00 USD.",
     );
     expect(february.figures.hosts[0]!.gpus.map(({ lastHour }) => lastHour).join()).to.equal("down,broken,working,down");
+  });
+
+  it("gives the base without the GPUs that are counted but not seen, and what each figure covers", async function () {
+    // GPU 13 is worth 23,500. Of 1,200 GPU-hours, 1,108 are known, and all 504 working ones have activity and energy.
+    expect(await firstPageOf(this, february))
+      .to.include("Without it, the borrowing base is 53,000.00 USD, and the deficiency 17,000.00 USD.")
+      .and.include(
+        "availability covers 92.3 % (13 GPUs). Of their working time, activity covers 100 % (13 GPUs), energy 100 % (13 GPUs), and the check of row remapping 0 % (0 GPUs)",
+      );
+  });
+
+  it("says for how much of the time a lot's energy is complete", async () => {
+    expect(rowsOf(await made("06-30", { schedule: FEBRUARY }), "use")[0]).to.include("energy is complete for 95 % of");
+  });
+
+  it("deducts a silent GPU sooner if the loan has a shorter window, and says so", async () => {
+    const report = await varied({ windowHourCount: 24 });
+    expect(report.figures.amounts?.baseCents).to.equal("5300000");
+    expect(rowsOf(report, "certificate")[3]).to.include("of the last 24 hours");
+    expect(rowsOf(report, "summary").join()).to.include("window of eligibility from 72 hours to 24 hours");
+  });
+
+  it("names the former name of a host", async () => {
+    const formerNames = [{ name: "alder", untilAt: REGROUPED_AT }];
+    const report = await varied({ hosts: [{ ...FEBRUARY.hosts[0]!, formerNames }] });
+    expect(rowsOf(report, "renamings")).to.deep.equal(["ash,alder,2026-02-25"]);
+    expect(rowsOf(report, "summary")).to.include("Renamed hosts,alder is now called ash");
   });
 
   it("marks imported hours, and counts no time before a GPU's first sample", () => {

@@ -6,8 +6,8 @@ import { expect } from "chai";
 import { ZeroAddress } from "ethers";
 
 import { declarationsOf, loansAt } from "../../../server/monitor/declarations.ts";
+import { mergedFleet } from "../../../server/monitor/fleet.ts";
 import { clockAt, fleetOf } from "../../../server/monitor/folder.ts";
-import { mergedFleet } from "../../../server/monitor/init.ts";
 import { SYSTEM_CONTRACTS } from "../../../server/protocol/systemContracts.ts";
 import { needs } from "../../needs.ts";
 import { runHere } from "../../worlds/commands.ts";

@@ -1,9 +1,18 @@
 import { expect } from "chai";
 import { ZeroAddress } from "ethers";
 
-import { loansAt, schedulesIn, type Declarations, type DeclaredHost } from "../../../server/monitor/declarations.ts";
+import {
+  declarationsFor,
+  loansAt,
+  schedulesIn,
+  type Declarations,
+  type DeclaredHost,
+} from "../../../server/monitor/declarations.ts";
 import { gpuNotices } from "../../../server/monitor/gpuNotices.ts";
 import { newsOf } from "../../../server/monitor/news.ts";
+import { linkedTo } from "../../../server/monitor/notices.ts";
+import { bodyOf, updateOf, type Message } from "../../../server/notify/notice.ts";
+import type { Recipient } from "../../../server/notify/outbox.ts";
 import { monthOf } from "../../../server/protocol/calendar.ts";
 import { gpuTimeOf } from "../../../server/protocol/telemetry/gpuTime.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
@@ -91,6 +100,20 @@ describe("a monitor's declarations", () => {
     ]);
   });
 
+  it("give one loan the same schedules without what a host was for another lender", () => {
+    for (const [loanId, foreign] of [
+      ["loan-1", /Beta|120000000/],
+      ["loan-2", /Alpha|800000|Water|host-1/],
+    ] as const) {
+      const own = declarationsFor(DECLARED, loanId);
+      expect(JSON.stringify(own)).not.to.match(foreign);
+      for (const month of ["01", "02", "03"])
+        expect(schedulesIn(own, monthOf(`2026-${month}`))).to.deep.equal(
+          schedules(month).filter((one) => one.loanId === loanId),
+        );
+    }
+  });
+
   it("tell the lender of each later term that a backdated one overrides", () => {
     const terms = [
       ...DECLARED.terms,
@@ -109,5 +132,26 @@ describe("a monitor's declarations", () => {
     const told = (loanId: string) => gpuNotices(DECLARED, loanId, hour).map(({ text }) => /shows (.+):/.exec(text)![1]);
     expect(told("loan-1")).to.deep.equal(["1 of 2 pledged GPUs broken (failed row remapping), in host-3"]);
     expect(told("loan-2")).to.deep.equal(["1 of 1 pledged GPU missing, in host-2"]);
+    hour.times.set(identityAnchor(uuidOf(2)), { ...gpuTimeOf(), downSec: 0, unknownSec: 3600 });
+    expect(told("loan-2")).to.deep.equal(["1 of 1 pledged GPU of unknown state (not scraped), in host-2"]);
+  });
+});
+
+describe("a monitor's mail", () => {
+  it("links to the portal only if that has an address beyond its own machine", async () => {
+    const notice = { id: "1", subject: "Monitor", severity: "warning", page: "" } as const;
+    const bodies: string[] = [];
+    const recipient = { send: (message: Message) => Promise.resolve(void bodies.push(bodyOf(message))) } as Recipient;
+    for (const portal of ["http://127.0.0.1:3000", "http://localhost:3000", "http://[::1]", "https://gpus.example"]) {
+      const text = bodies.length === 0 ? "No answer from http://127.0.0.1:3000/v1/lots: refused" : "Late";
+      const notices = [updateOf({ ...notice, text }, "began", new URL(portal))];
+      await linkedTo(new URL(portal), recipient).send({ id: "1", madeMs: 0, notices });
+    }
+    expect(bodies).to.deep.equal([
+      "warning: No answer from the monitor: refused",
+      "warning: Late",
+      "warning: Late",
+      "warning: Late\nhttps://gpus.example/",
+    ]);
   });
 });

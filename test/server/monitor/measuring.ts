@@ -1,10 +1,9 @@
 import { expect } from "chai";
 
 import { newNodeState } from "../../../server/agent/node.ts";
-import type { Prometheus } from "../../../server/agent/prometheus.ts";
 import { Failure, codeOf } from "../../../server/base/failure.ts";
 import { dryRunLines } from "../../../server/monitor/dryRun.ts";
-import { measureHour, skippingLostHours, type Measuring } from "../../../server/monitor/measuring.ts";
+import { measureHour, skippingLostHours, type Measuring, type Store } from "../../../server/monitor/measuring.ts";
 import { ZERO_BYTES32 } from "../../../server/protocol/bytes.ts";
 import { noDrops } from "../../../server/protocol/telemetry/drops.ts";
 import { gpuTimeOf } from "../../../server/protocol/telemetry/gpuTime.ts";
@@ -24,20 +23,25 @@ const between =
   (from: number, until: number, sample: ReturnType<Course>): Course =>
   (minute) =>
     minute >= from && minute < until ? sample : {};
+const activeAt = (minute: number) => ({ smActivePpm: BigInt(900_000 + minute) });
+const PULLED = { scrapeCount: 0, targets: new Map<string, string[]>(), remapNames: new Set<string>() };
 const DEAD = { powerMilliW: 0n, energyMJ: counterAt(20), smActivePpm: 0n };
 
 /** A store with one GPU in each host, scraped every minute. A pause goes from one minute with a scrape to the next. */
-function storeOf(
-  courses: readonly Course[],
-  pauses: readonly [number, number][] = [],
-): Pick<Prometheus, "pullSamples"> {
+function storeOf(courses: readonly Course[], pauses: readonly [number, number][] = []): Store {
+  const isPaused = (minute: number) => pauses.some(([from, to]) => minute > from && minute < to);
   return {
+    inquire(epoch, hosts) {
+      const minutes = Array.from({ length: 62 }, (_, minute) => Number(epoch - EPOCH) * 60 + minute);
+      const signs = { vitals: [], absentMs: minutes.filter((minute) => !isPaused(minute)).map(msOf) };
+      return Promise.resolve(new Map(hosts.flatMap(({ names }) => names.map((name) => [name, signs]))));
+    },
     pullSamples(epoch, hosts, take) {
       const start = Number(epoch - EPOCH) * 60;
       for (const [place, { hostname, uuids }] of hosts.entries()) {
         for (let minute = start + 1; minute <= start + 61; minute++) {
           const own = courses[place]!(minute);
-          if (own === false || pauses.some(([from, to]) => minute > from && minute < to)) continue;
+          if (own === false || isPaused(minute)) continue;
           const sample: GpuSample = {
             uuid: uuids[0]!,
             model: "H100",
@@ -52,8 +56,7 @@ function storeOf(
           take(hostname, BigInt(msOf(minute)), { samples: [sample], drops: noDrops() });
         }
       }
-      const spans = pauses.map(([from, to]) => ({ fromMs: msOf(from), toMs: msOf(to) }));
-      return Promise.resolve({ scrapeCount: 0, pauses: epoch === EPOCH ? spans : [] });
+      return Promise.resolve(PULLED);
     },
   };
 }
@@ -65,8 +68,7 @@ async function hourOf(course: Course, more: Partial<Measuring> & { pauses?: [num
   for (const epoch of [EPOCH - 1n, EPOCH, EPOCH + 1n]) {
     const before = hours.at(-1);
     const state = before?.state ?? newNodeState();
-    const boundMJ = 1120n * 3_600_000n;
-    const host = { hostname: "host", nodeId: 1n, lotId: 1n, deviceIndex: new Map([[name, 0]]), state, boundMJ };
+    const host = { hostname: "host", nodeId: 1n, lotId: 1n, deviceIndex: new Map([[name, 0]]), state, tdpW: 700n };
     const usual = { epoch, domain: ZERO_BYTES32, olderNames: new Set([name]), isImported: false, isLate: false };
     hours.push(...(await measureHour(storeOf([course], pauses), [host], { ...RULES, ...usual, ...more })));
     const { reading } = hours.at(-1)!;
@@ -152,15 +154,19 @@ describe("a monitor's hour", () => {
     ],
     ["0 W without a counter as broken", () => ({ ...DEAD, energyMJ: null }), { brokenSec: 3600 }],
     ["0 W and a running counter as working", () => ({ powerMilliW: 0n, smActivePpm: 0n }), { workingSec: 3600 }],
-    ["0 W of a busy GPU as working", () => ({ powerMilliW: 0n, energyMJ: 0n }), { workingSec: 3600 }],
+    [
+      "0 W of a busy GPU as working",
+      (minute) => ({ powerMilliW: 0n, energyMJ: 0n, ...activeAt(minute) }),
+      { workingSec: 3600 },
+    ],
     [
       "a GPU without a power metric as working",
-      () => ({ ...DEAD, powerMilliW: null, energyMJ: null }),
+      (minute) => ({ powerMilliW: null, energyMJ: null, ...activeAt(minute) }),
       { workingSec: 3600 },
     ],
     [
       "an AMD board without a sensor as working",
-      () => ({ ...DEAD, energyMJ: null }),
+      (minute) => ({ ...DEAD, energyMJ: null, ...(minute % 20 === 0 && activeAt(minute)) }),
       { workingSec: 3600 },
       { name: "692251001124" },
     ],
@@ -195,9 +201,9 @@ describe("an old hour that the store refuses", () => {
     const pullSamples = (epoch: bigint) =>
       epoch === 1n || isDown(day)
         ? Promise.reject(new Failure("Prometheus_NoAnswer", "outside the retention"))
-        : Promise.resolve({ scrapeCount: 1, pauses: [] });
+        : Promise.resolve(PULLED);
     const ignore = () => undefined;
-    const store = skippingLostHours({ pullSamples }, ignore, () => day * 86_400);
+    const store = skippingLostHours({ ...storeOf([]), pullSamples }, ignore, () => day * 86_400);
     const codes: unknown[] = [];
     for (; day < 5; day++) codes.push(await store.pullSamples(1n, [], ignore, RULES).catch(codeOf));
     return codes;
@@ -215,7 +221,7 @@ describe("an old hour that the store refuses", () => {
 describe("the dry run of monitor init", () => {
   const found = [0, 1].map((index) => ({ uuid: uuidOf(index), hostname: `host-${index}`, model: "H100" }));
   const textOf = async (store: ReturnType<typeof storeOf>) =>
-    (await dryRunLines(store, RULES, found, EPOCH)).join("\n");
+    (await dryRunLines(store, RULES, found, { hosts: [], strays: [] }, EPOCH)).join("\n");
 
   it("gives a sound fleet one line", async () => {
     expect(await textOf(storeOf([sound, sound]))).to.match(/^Availability .*: 100\.00 %\.$/);
@@ -228,14 +234,15 @@ describe("the dry run of monitor init", () => {
   });
 
   it("names broken GPUs, frozen exporters and the missing metric of activity", async () => {
-    const frozen = () => ({ energyMJ: 5n, smActivePpm: null, smSource: null });
-    const text = await textOf(storeOf([() => DEAD, frozen]));
+    const frozen = between(30, 99, { energyMJ: counterAt(30) });
+    const unprofiled: Course = (minute) => ({ ...frozen(minute), smActivePpm: null, smSource: null });
+    const text = await textOf(storeOf([() => DEAD, unprofiled]));
     expect(text).to.match(/No power.*1 GPU of host-0\.\n.*old values.*1 GPU of host-1\.\n.*GPU_UTIL is not used/);
   });
 
   it("gives no figure for an hour that Prometheus lacks", async () => {
     for (const code of ["Prometheus_NoRecord", "Prometheus_Behind"])
-      expect(await textOf({ pullSamples: () => Promise.reject(new Failure(code, "none")) })).to.match(
+      expect(await textOf({ ...storeOf([]), pullSamples: () => Promise.reject(new Failure(code, "none")) })).to.match(
         /: unknown[^%]*$/,
       );
   });

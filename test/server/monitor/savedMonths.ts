@@ -9,6 +9,7 @@ import { strFromU8, strToU8, unzipSync, zipSync } from "fflate";
 
 import { fetchCollateral, writePapers } from "../../../server/base/savedPapers.ts";
 import { auditMonths, auditServed } from "../../../server/cli/monitor/audit.ts";
+import { exportRecord } from "../../../server/monitor/copies.ts";
 import type { Declarations } from "../../../server/monitor/declarations.ts";
 import { openLoanSources } from "../../../server/monitor/loanSources.ts";
 import { certificateHashOf, fileOf, manifestOf, monthAt, savedMonths } from "../../../server/monitor/months.ts";
@@ -512,6 +513,27 @@ describe("a monitor's saved months", function () {
       expect((await report("--out", "out")).said).to.contain("--loan");
       expect((await report("--out", "copy/reports/2026-02")).said).to.contain("place of a saved month");
       expect((await report("--out", "out", "--loan", "例示銀行")).out).to.contain(hashOf("loan-2/2026-01"));
+    });
+
+    it("exports one loan without the other's terms, hosts and reports, and says what the record still shows", async () => {
+      const loans = {
+        "First Bank & Co": /infer-|例示銀行|120000000|JPY/,
+        例示銀行: /train-|First Bank|"2000000"|20000000"/,
+      };
+      for (const [place, [lender, foreign]] of Object.entries(loans).entries()) {
+        const copy = join(root, `lender-${place}`);
+        const said: string[] = [];
+        await exportRecord(folder, copy, lender, (line) => said.push(line));
+        expect(said.join()).to.contain("one monitor's folder for each lender");
+        for (const name of globSync(["record/{terms,declarations}.json", "reports/**/*.{csv,json,txt}"], { cwd: copy }))
+          expect(
+            readFileSync(join(copy, name), "utf8").replaceAll('"120000000"', place ? "" : "$&"),
+            name,
+          ).not.to.match(foreign);
+        execFileSync("sha256sum", ["--check", "--quiet", "SHA256SUMS"], { cwd: copy });
+        const hash = [hashOf(place === 0 ? RESTATED : "loan-2/2026-01")];
+        expect(await auditServed(copy, { ...served, sources: sources() }, { hash }, quiet)).to.deep.equal([]);
+      }
     });
 
     it("computes the fleet page once for each loan, however often it is asked", async () => {

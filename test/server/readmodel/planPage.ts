@@ -69,6 +69,7 @@ const USE = {
   owedSec: 0.9 * GPU_SEC,
   unknownSec: 0.1 * GPU_SEC,
   availableSec: 0.8 * GPU_SEC,
+  meteredSec: 0.8 * GPU_SEC,
   allocatedSec: 0.45 * GPU_SEC,
   energyMJ: 2_500n * 3_600_000_000n,
 };
