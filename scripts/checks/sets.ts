@@ -61,6 +61,7 @@ const CI_PATHS = [
   "test/server/model/deal/accepted.ts",
   "test/server/model/deal/raiseEnd.ts",
   "test/server/model/deal/review.ts",
+  "test/server/model/relations.ts",
   "test/server/protocol/consensusStorm.ts",
   "test/web/bundle.ts",
 ];

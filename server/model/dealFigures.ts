@@ -59,7 +59,7 @@ export function refuse(file: string, path: string, value: unknown, rule: string)
   return new Error(`${file}: ${faultText(path, value, rule)}`);
 }
 
-export const MARK_RULE = `a figure with a source must have the form { value, mark, source }, where mark is one of ${MARKS.join(", ")}`;
+export const MARK_RULE = `a figure with a source must have the form { value, mark, source }, where mark is one of ${MARKS.join(", ")}; only the mark A needs no source`;
 
 export function isMarked(json: unknown): json is { value: unknown; mark: unknown } {
   return typeof json === "object" && json !== null && "mark" in json && "value" in json;
@@ -67,7 +67,8 @@ export function isMarked(json: unknown): json is { value: unknown; mark: unknown
 
 /** The figure of a marked value; undefined if it breaks `MARK_RULE`. */
 export function figureOf(path: string, json: object): Figure | undefined {
-  const { value, mark: written, source, ...others } = json as Record<string, unknown>;
+  const { value, mark: written, source: named, ...others } = json as Record<string, unknown>;
+  const source = named ?? (written === "A" ? "Assumed by the file's author" : undefined);
   const mark = MARKS.find((known) => known === written);
   const isSound = mark !== undefined && typeof source === "string" && source !== "" && Object.keys(others).length === 0;
   return isSound ? { path, value, mark, source } : undefined;

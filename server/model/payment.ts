@@ -143,13 +143,15 @@ function serviceOf(facility: Facility, index: number, interestAssets: readonly b
   facility.classes.forEach(({ terms, schedule, outstandingAssets }, classIndex) => {
     if (terms.kind === "Residual") return;
     service += interestAssets[classIndex]!;
-    if (index >= terms.termMonthCount) return;
-    service += minus(
-      min(servedAfter(terms, schedule, index - 1), outstandingAssets),
-      servedAfter(terms, schedule, index),
-    );
+    service += servedOn(terms, schedule, index, outstandingAssets);
   });
   return service;
+}
+
+/** The principal that the coverage test counts on a date, for a class that is owed so much before it. */
+export function servedOn(terms: ClassTerms, schedule: Schedule, index: number, outstandingAssets: bigint): bigint {
+  if (index >= terms.termMonthCount) return 0n;
+  return minus(min(servedAfter(terms, schedule, index - 1), outstandingAssets), servedAfter(terms, schedule, index));
 }
 
 /** V(k): the principal that is left after a date, as the coverage test counts it. */

@@ -11,6 +11,12 @@ export const PlanSchema = Type.Object({
   useBps: Figure,
   /** The part of the market curve value that a forced sale brings. */
   bidBps: Figure,
+  /** What the lender has set of its own policy. `bidBps` already has its sale price. */
+  policy: Type.Optional(
+    Type.Partial(
+      Type.Object({ targetCoverBps: Figure, targetAdvanceBps: Figure, salePriceBps: Figure, saleMonths: Figure }),
+    ),
+  ),
   lots: Type.Array(
     Type.Object({
       model: Type.String(),

@@ -1,12 +1,14 @@
 import { openWorkbook, type Cell, type NumberCell } from "../../api/tables/workbook.ts";
-import type { Marked } from "../../model/dealFigures.ts";
 import type { Deal } from "../../model/dealFile.ts";
 import { conclusionTable, premiseOf } from "../../model/risk/conclusion.ts";
 import { className } from "../../model/risk/figureWords.ts";
 import { figureInWords } from "../../model/risk/fileWords.ts";
 import { totalOf } from "../../model/risk/lettings.ts";
+import { markOf } from "../../model/risk/marks.ts";
+import type { ReviewedDeal } from "../../model/risk/reportBooklet.ts";
 import {
   leadFirst,
+  shownSensitivityOf,
   type CaseDate,
   type CoverTest,
   type CreditReport,
@@ -14,17 +16,10 @@ import {
 } from "../../model/risk/reportData.ts";
 import { assumptionRows, detailRows, subjectRows, termRows } from "../../model/risk/termWords.ts";
 import { cellAt, formula, type Formula } from "../../protocol/files/formula.ts";
-import { DAY_SEC } from "../../protocol/seconds.ts";
+import { calculatorPage } from "./calculatorPage.ts";
+import { day, figure, MONEY, PERCENT, TIMES, type Page } from "./sheetCells.ts";
 
 // The credit report as a workbook. What the waterfall pays are numbers, and what follows from them are formulas.
-
-interface Page {
-  readonly name: string;
-  readonly titles: readonly string[];
-  /** Of the first columns; the others fit their titles. */
-  readonly widths: readonly number[];
-  readonly rows: readonly (readonly Cell[])[];
-}
 
 /** A scenario's sheet has a row for the first day, one for each date, and one of totals. */
 interface Column {
@@ -34,31 +29,40 @@ interface Column {
   readonly hasTotal?: boolean;
 }
 
-/** Spreadsheets count days from this one. */
-const DAY_ZERO = "1899-12-30";
 /** A lower yield is printed as -100.00 %. */
 const LEAST_YIELD = -0.99995;
-const MONEY = "#,##0";
-const PERCENT = "0.00%";
-const TIMES = '0.00"x"';
 
-function figure(value: number | null | undefined, format = MONEY, code?: Formula): Cell {
-  return value === null || value === undefined ? null : { number: String(value), format, formula: code };
-}
-
-function day(on: string): Cell {
-  return figure((Date.parse(on) - Date.parse(DAY_ZERO)) / 1000 / DAY_SEC, "yyyy-mm-dd");
-}
-
-export function reportWorkbook(deal: Marked<Deal>, report: CreditReport, notes: readonly string[]): Buffer {
+/** `file` is the content of the deal's file. */
+export function reportWorkbook(
+  deal: ReviewedDeal,
+  report: CreditReport,
+  notes: readonly string[],
+  file: unknown,
+): Buffer {
+  const expected = report.classes
+    .slice(0, report.hasEquityStake ? undefined : -1)
+    .map(({ name, expectedLoss }) => [
+      `${className(name)}: expected loss on random paths`,
+      figure(expectedLoss, PERCENT),
+    ]);
   const cases = leadFirst(report).map((scenario) => casePage(deal.content, report, scenario));
   const summary: Page = {
     name: "Summary",
     titles: [`Figure (${report.currency})`, ...cases.map(({ name }) => name)],
-    widths: [34],
-    rows: cases[0]!.results.map(([title], row) => [title, ...cases.map(({ results }) => results[row]![1])]),
+    widths: [42],
+    rows: [
+      ...cases[0]!.results.map(([title], row) => [title, ...cases.map(({ results }) => results[row]![1])]),
+      [],
+      ...expected,
+    ],
   };
-  const pages = [summary, assumptionPage(deal, report, notes), gridPage(report), ...cases];
+  const pages = [
+    summary,
+    assumptionPage(deal, report, notes),
+    gridPage(report),
+    ...cases,
+    calculatorPage(deal.content, report, file),
+  ];
   const workbook = openWorkbook(
     pages.map(({ name, titles, widths }) => ({
       name,
@@ -70,23 +74,24 @@ export function reportWorkbook(deal: Marked<Deal>, report: CreditReport, notes: 
 }
 
 function assumptionPage(
-  { content: deal, figures }: Marked<Deal>,
+  { content: deal, figures, stated }: ReviewedDeal,
   report: CreditReport,
   notes: readonly string[],
 ): Page {
+  const mark = markOf(stated);
   const texts = [
     [deal.title, notes.join(" ")],
     [
       "This workbook",
-      "Payments come from the deal's waterfall, so a changed cell moves totals, cover, loss and yield, but no other payment. A yield is the XIRR of the cash flows; its formula first tests whether it rounds to -100 %, where XIRR fails.",
+      "To try another price, use, debt or coupon, or other bills, change the inputs of the last sheet, Calculator. On a scenario's sheet, payments come from the deal's waterfall, so a changed cell moves totals, cover, loss and yield, but no other payment. A yield is the XIRR of the cash flows; its formula first tests whether it rounds to -100 %, where XIRR fails.",
     ],
     ["Leading case", premiseOf(deal)],
-    ...conclusionTable(deal, report).rows.map(([subject = "", ...rest]) => [subject, rest.join(". ")]),
-    ...subjectRows(deal),
-    ...termRows(deal),
-    ...detailRows(deal),
-    ...report.assumptions.map(({ text }) => ["Not enforced by the contracts", text.en]),
-    ...assumptionRows(deal),
+    ...conclusionTable(deal, report, mark).rows.map(([subject = "", ...rest]) => [subject, rest.join(". ")]),
+    ...subjectRows(deal, mark),
+    ...termRows(deal, mark),
+    ...detailRows(deal, mark),
+    ...report.assumptions.map(({ text }) => ["Counted here, but not on-chain", text.en]),
+    ...assumptionRows(deal, report.policy),
     ...report.scenarios.map(({ title, story }) => [`Scenario: ${title.en}`, story.en]),
   ];
   const rows = texts.flatMap(([subject = "", text = ""]) =>
@@ -100,7 +105,8 @@ function assumptionPage(
 }
 
 /** The covers, and below them what each is made of. */
-function gridPage({ sensitivity: { prices, rows } }: CreditReport): Page {
+function gridPage(report: CreditReport): Page {
+  const { prices, rows, isOnPayingMonths } = shownSensitivityOf(report);
   const block = (title: string, cellOf: (test: CoverTest, column: number, row: number) => Cell) => [
     ...rows.map(({ use, covers }, row) => [
       title,
@@ -112,7 +118,11 @@ function gridPage({ sensitivity: { prices, rows } }: CreditReport): Page {
   const height = rows.length + 1;
   return {
     name: "Grid",
-    titles: ["On the agreed schedule", "Use", ...prices.map((price) => `Price at ${Math.round(100 * price)} %`)],
+    titles: [
+      isOnPayingMonths ? "On the months that pay" : "On the agreed schedule",
+      "Use",
+      ...prices.map((price) => `Price at ${Math.round(100 * price)} %`),
+    ],
     widths: [34],
     rows: [
       ...block("Lowest cover after bills", ({ ratio }, column, row) =>
@@ -144,7 +154,12 @@ function casePage(deal: Deal, report: CreditReport, scenario: ScenarioReport): P
   const on = add({ title: "Date", opening: day(report.outlook[0]!.on), cellOf: (date) => day(date.on) });
   const rent = amounts("Rent", (date) => date.rent);
   const fees = amounts("Senior fees due", (date) => date.rent - date.topUp - date.net);
-  const topUp = amounts("Bills above the fee", (date) => date.topUp);
+  // This formula and that of the cover after bills read columns that are added last.
+  const topUp = amounts(
+    "Bills above the fee",
+    (date) => date.topUp,
+    (row) => formula`MAX(0,${cellAt(bills, row)}-${cellAt(operatingFee, row)})`,
+  );
   const afterFees = (row: number) => formula`${cellAt(rent, row)}-${cellAt(fees, row)}`;
   const net = amounts(
     "Cash after bills",
@@ -159,7 +174,7 @@ function casePage(deal: Deal, report: CreditReport, scenario: ScenarioReport): P
   const service = amounts("Debt service due", (date) => date.service);
   const real = add({
     title: "Cover after bills",
-    cellOf: (date, row) => figure(date.realCover, TIMES, formula`${tested(net, row)}/${tested(service, row)}`),
+    cellOf: (date, row) => figure(date.realCover, TIMES, formula`${tested(net, row)}/${tested(realService, row)}`),
   });
   const covenant = add({
     title: "Covenant's cover",
@@ -216,7 +231,7 @@ function casePage(deal: Deal, report: CreditReport, scenario: ScenarioReport): P
       [`${title}: yield`, figure(rate > LEAST_YIELD ? rate : -1, PERCENT, rateCode)],
     );
   }
-  amounts("Real bills", (date) => date.bills);
+  const bills: number = amounts("Real bills", (date) => date.bills);
   amounts("Fees and bills paid", (date) => date.fees);
   add({
     title: "Reserve and trapped cash",
@@ -224,6 +239,8 @@ function casePage(deal: Deal, report: CreditReport, scenario: ScenarioReport): P
     cellOf: (date) => figure(date.reserve + date.trapped),
   });
   add({ title: "Collateral value", opening: figure(report.collateral.value), cellOf: (date) => figure(date.value) });
+  const operatingFee: number = amounts("Operating fee due", (date) => date.operatingFee);
+  const realService: number = amounts("Debt service without balloon", (date) => date.realService);
   return { name, titles: columns.map(({ title }) => title), widths: [12], rows: rowsOf(columns, dates), results };
 }
 

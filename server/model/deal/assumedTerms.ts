@@ -1,5 +1,5 @@
 import { assetsOf, groupedOf } from "../dealFigures.ts";
-import { sum } from "../waterfall.ts";
+import { max, sum } from "../waterfall.ts";
 import { plannedMonthsOf } from "./budget.ts";
 import { dayOf, noonOf, paymentAtOf } from "./dates.ts";
 import type { Written } from "./fields.ts";
@@ -85,11 +85,14 @@ function checkPrepayments(file: Written, deal: Deal, reading: Reading): void {
 
 function checkBalances(deal: Deal, reading: Reading): void {
   const { asOf, startOn, classes, reserve } = deal;
+  const costAssets = sum(deal.lots.map(({ cost }) => assetsOf(cost)));
   for (const [index, { balance, target }] of [...classes, reserve].entries()) {
     if (balance === undefined) continue;
     const path = index < classes.length ? `/classes/${index}/balance` : "/reserve/balance";
     reading.demand(asOf !== undefined, path, "needs the deal's asOf, the day of this balance");
-    reading.demand(assetsOf(balance) <= assetsOf(target), path, `must be at most ${groupedOf(assetsOf(target))}`);
+    // Arrears can take a tranche above its principal, and so can the largest debt that the report gives.
+    const mostAssets = max(assetsOf(target), index < classes.length ? costAssets : 0n);
+    reading.demand(assetsOf(balance) <= mostAssets, path, `must be at most ${groupedOf(mostAssets)}`);
   }
   if (asOf === undefined) return;
   reading.demand(asOf >= startOn, "/asOf", `must not be before the start, ${startOn}`);

@@ -1,8 +1,9 @@
+import { RESIDUAL_BPS } from "../../protocol/hardware/gpuModels.ts";
 import { counted } from "../../protocol/plural.ts";
 import type { Bilingual } from "../risk/reportData.ts";
 import { later, noonOf } from "./dates.ts";
 import { money, percent } from "./figureTexts.ts";
-import type { Deal, DealClass, DealLease } from "./types.ts";
+import type { Deal, DealClass, DealLease, DealLot } from "./types.ts";
 
 // The terms of a deal file that the contracts cannot enforce. The credit report follows them, and nothing else does.
 
@@ -22,6 +23,11 @@ const TERMS = {
     fields: ["ageMonths"],
     en: "A lot's age would count from the commissioning date with which it is registered, whatever ageMonths says.",
     ja: "ロットの経過期間は、ageMonthsではなく登録された稼働開始日から数えます。",
+  },
+  curve: {
+    fields: [],
+    en: "A deployment has one resale curve for each model, so all lots of a model would follow the first one that is not the default.",
+    ja: "残価曲線はGPUの型式ごとに1つのため、同じ型式のロットはすべて、既定値と異なる最初の曲線に従います。",
   },
   asOf: {
     fields: ["asOf", "balance"],
@@ -54,18 +60,25 @@ const NAMES = Object.keys(TERMS) as AssumptionName[];
 /** A report is out of date if its first day is longer ago than this. */
 const FRESH_MONTHS = 3;
 
-/** The deal as the contracts would have it, or without only some of its assumptions. */
+/** The deal as the contracts would have it, or without only some of its assumptions. Only the latter keeps its policy. */
 export function withoutAssumptions(deal: Deal, names: readonly AssumptionName[] = NAMES): Deal {
-  const fields = names.flatMap((name) => TERMS[name].fields);
+  const fields = [...names.flatMap((name) => TERMS[name].fields), ...(names === NAMES ? ["policy"] : [])];
+  const curved = (lot: DealLot) => (names.includes("curve") ? { ...lot, residualBps: modelCurveOf(deal, lot) } : lot);
   const bare = <T extends object>(part: T) =>
     Object.fromEntries(Object.entries(part).filter(([field]) => !fields.includes(field))) as T;
   return {
     ...bare(deal),
-    lots: deal.lots.map(bare),
+    lots: deal.lots.map(curved).map(bare),
     leases: deal.leases.map(bare),
     classes: deal.classes.map(bare),
     reserve: bare(deal.reserve),
   };
+}
+
+/** The one curve that a facility would give all lots of a lot's model. */
+function modelCurveOf({ lots }: Deal, lot: DealLot): number[] {
+  const isOwn = ({ model, residualBps }: DealLot) => model === lot.model && residualBps.join() !== RESIDUAL_BPS.join();
+  return (lots.find(isOwn) ?? lot).residualBps;
 }
 
 /** One entry for each kind of assumption that the deal has. */
@@ -78,6 +91,12 @@ export function assumptionsOf(deal: Deal): Assumption[] {
       .map(({ name, ageMonths = 0 }) => ({
         en: `${name} is ${counted(ageMonths, "month")} old at the start, and its cost is its price when new.`,
         ja: `${name}は開始時点で${ageMonths}か月を経過しており、取得原価は新品時の価格です。`,
+      })),
+    curve: deal.lots
+      .filter((lot) => lot.residualBps.join() !== modelCurveOf(deal, lot).join())
+      .map(({ name, model }) => ({
+        en: `${name} has another resale curve than other lots of the ${model}.`,
+        ja: `${name}の残価曲線は、${model}の他のロットと異なります。`,
       })),
     asOf: balanceWords(deal),
     upfrontFee: deal.classes
@@ -157,14 +176,22 @@ function relettingWords(deal: Deal, { lot, reletting }: DealLease): Bilingual[] 
 function balanceWords(deal: Deal): Bilingual[] {
   if (deal.asOf === undefined) return [];
   const { balance: reserve } = deal.reserve;
-  const owed = ({ name, balance }: DealClass) => ({
-    en: `Tranche ${name} is owed ${balance ? amountText(deal, balance) : "its scheduled balance"}.`,
-    ja: `トランシェ${name}の残高は${balance ? amountText(deal, balance) : "予定どおり"}です。`,
-  });
+  const owed = ({ name, balance, principal }: DealClass) => {
+    if (balance === undefined)
+      return {
+        en: `Tranche ${name} is assumed to be owed its scheduled balance.`,
+        ja: `トランシェ${name}の残高は予定どおりと仮定します。`,
+      };
+    const isScaled = principal !== "Sequential";
+    return {
+      en: `Tranche ${name} is owed ${amountText(deal, balance)}${isScaled ? ", to which its later instalments are scaled" : ""}.`,
+      ja: `トランシェ${name}の残高は${amountText(deal, balance)}です。${isScaled ? "以後の返済額は残高に比例して調整します。" : ""}`,
+    };
+  };
   return [
     {
-      en: `As of ${deal.asOf}, nothing is overdue, and the reserve holds ${reserve ? amountText(deal, reserve) : "what is still required of its initial amount"}.`,
-      ja: `${deal.asOf}時点で延滞はなく、準備金は${reserve ? amountText(deal, reserve) : "当初積立額のうち必要な額"}です。`,
+      en: `As of ${deal.asOf}, all rent and interest are assumed to be paid, and the reserve ${reserve ? `holds ${amountText(deal, reserve)}` : "is assumed to hold what is still required of its initial amount"}.`,
+      ja: `${deal.asOf}時点で賃料と利息の延滞はないものと仮定します。準備金は${reserve ? `${amountText(deal, reserve)}です` : "当初積立額のうち必要な額と仮定します"}。`,
     },
     ...deal.classes.map(owed),
   ];

@@ -5,6 +5,7 @@ import { bookOf } from "../risk/value.ts";
 import { EVIDENCE_HAIRCUT_BPS } from "../risk/valueInputs.ts";
 import { sum } from "../waterfall.ts";
 import { paymentAtOf } from "./dates.ts";
+import { instalmentsOf } from "./levelTable.ts";
 import type { Deal, DealClass } from "./types.ts";
 
 /** A class's balloon, and the exit value of all hardware on its date by the deal's curves, in base units of the token. */
@@ -14,6 +15,14 @@ export function balloonCoverOf(deal: Deal, one: DealClass): { balloonAssets: big
     (lot) => (BigInt(Math.floor(bookOf(deal, lot, dueAt))) * (BPS - EVIDENCE_HAIRCUT_BPS[lot.evidenceClass]!)) / BPS,
   );
   return { balloonAssets: balloonOf(deal, one), hardwareAssets: sum(values) };
+}
+
+/** The balloon that the cover after bills leaves out: the written one, or else the one that a table appears to have. */
+export function uncountedBalloonOf(deal: Deal, one: DealClass): bigint {
+  if (one.scheduleBalloon !== undefined) return amountOf(deal, one.scheduleBalloon);
+  // After a short period, an ordinary level payment can be twice as large too.
+  const isLevel = one.levelPayment !== undefined && instalmentsOf(one).at(-1)! <= assetsOf(one.levelPayment);
+  return isLevel ? 0n : balloonOf(deal, one);
 }
 
 /** A table has a balloon if its last instalment is more than twice the one before. The balloon is their difference. */

@@ -68,7 +68,7 @@ export function operatingFeeIndexOf({ lots, fees }: Pick<Deal, "lots" | "fees">)
 }
 
 /** The place of the fee for operating costs, with or without a budget; -1 if there is none. */
-export function costFeeIndexOf({ fees }: Pick<Deal, "fees">): number {
+export function costFeeIndexOf({ fees }: { fees: readonly { name: string }[] }): number {
   return fees.findIndex(({ name }) => name.trim().toLowerCase() === OPERATING_FEE.toLowerCase());
 }
 

@@ -33,10 +33,11 @@ export function seniorsOf(file: Written, timetable: Timetable, termMonths: numbe
     names.push(one.name.toUpperCase());
     checkRepayment(one, path, reading);
     if (one.principal !== "LevelPay" || one.months > MAX_DATE_COUNT) return one;
-    if (written.amortisation === "Linear") return withLinearTable(one);
+    const tabled = { ...one, ...(assetsOf(one.balloon ?? "0") > 0n && { scheduleBalloon: one.balloon! }) };
+    if (written.amortisation === "Linear") return withLinearTable(tabled);
     const paidMonths = paidMonthsOf(one.months, tabledCount === undefined ? term : termMonths, timetable, reading);
     if (isLevelOnChain(one, file, timetable) && paidMonths.every((months) => months === 1)) return one;
-    return withLevelTable(one, timetable.dates, paidMonths, timetable.periodMonths);
+    return withLevelTable(tabled, timetable.dates, paidMonths, timetable.periodMonths);
   });
   const isCounted = seniors.length >= 1 && seniors.length <= MAX_SENIOR_COUNT;
   reading.demand(isCounted, "/classes", `must have 1 to ${MAX_SENIOR_COUNT} senior tranches`, ["residual"]);
@@ -85,7 +86,7 @@ function withLinearTable({ balloon = "0", ...one }: DealClass): DealClass {
 }
 
 function checkRepayment(one: DealClass, path: string, reading: Reading): void {
-  const { principal, target, balloon = "0", schedule, levelPayment, months } = one;
+  const { principal, target, balloon = "0", schedule, scheduleBalloon, levelPayment, months } = one;
   const demand = (isSound: boolean, key: string, rule: string, needs: string[] = []) =>
     reading.demand(isSound, `${path}/${key}`, rule, ["amortisation", ...needs]);
   demand(
@@ -103,7 +104,11 @@ function checkRepayment(one: DealClass, path: string, reading: Reading): void {
   if (principal === "Scheduled") {
     demand(schedule?.length === months, "schedule", `must have ${months} entries, one for each date`, DATE_FIELDS);
     demand(schedule?.some((part) => assetsOf(part) > 0n) ?? true, "schedule", "must have an entry above zero");
+    demand(assetsOf(scheduleBalloon ?? "0") <= assetsOf(target), "scheduleBalloon", "must not be above the target", [
+      "target",
+    ]);
   } else {
+    demand(scheduleBalloon === undefined, "scheduleBalloon", "needs a schedule; otherwise write balloon");
     demand(schedule === undefined, "schedule", "must have no entries unless the tranche is Scheduled");
     demand(levelPayment === undefined, "levelPayment", "is computed; leave it out");
   }

@@ -146,7 +146,7 @@ const LOT = objectOf({
   evidenceClass: preset(whole(0, 4), "the lot's evidence; a draw needs the deal's lowest", 2),
   residualBps: optional(
     listOf(PART, 1, 21),
-    "the model's value as a part of cost after year 0, 1, …",
+    "the lot's value as a part of cost after year 0, 1, …",
     "the H100's: 100%, 62.5%, 42.5%, 30%, 17.5%, 12.5%",
   ),
   ageMonths: optional(whole(0, 240), "report only: the age at the start; cost is then the price when new", "0"),
@@ -213,6 +213,11 @@ const CLASS = objectOf({
   months: optional(MONTHS, "as termMonths, but beside paymentDates it counts dates"),
   balloon: optional(AMOUNT, "what level or linear payments leave for the last date"),
   schedule: optional(listOf(SHARE, 1, 120), "the principal due on each date, in any unit"),
+  scheduleBalloon: optional(
+    AMOUNT,
+    "report only: the balloon within a schedule's last instalment, as an amount",
+    "the excess over the instalment before, if the last is more than twice as large",
+  ),
   levelPayment: optional(AMOUNT, "the payment behind a computed schedule; it only informs"),
   callPremiumBps: optional(PART, "the premium of an early redemption", "0%"),
   residual: optional(YES_OR_NO, "this last tranche is the equity", "false"),
@@ -337,6 +342,23 @@ const PATHS = objectOf({
   exchangeVolatilityBpsAYear: optional(PART, "the volatility of the exchange rate", "10%"),
 });
 
+export const MAX_SALE_MONTHS = 36;
+
+const POLICY = objectOf({
+  targetCoverBps: optional(
+    rate(10_000, 99_999),
+    "the cover after bills that sizes the debt",
+    "1.35x, or the covenant if that is higher",
+  ),
+  targetAdvanceBps: optional(rate(1), "the most debt as a part of the hardware's market curve value", "70%"),
+  salePriceBps: optional(PART, "what a forced sale brings, as a part of the market curve value", "65%"),
+  saleMonths: optional(
+    whole(0, MAX_SALE_MONTHS),
+    "the months from a default to the sale of the lots",
+    "as long as the contracts take",
+  ),
+});
+
 export const DEAL_FILE = objectOf({
   $schema: optional(PROSE, "where an editor finds the JSON Schema"),
   name: required(
@@ -380,7 +402,11 @@ export const DEAL_FILE = objectOf({
     "the equity, unless classes has it",
     "cost + initial reserve − senior tranches; 1 in a loan",
   ),
-  advanceBps: preset(PART, "the most that is drawn of a lot's cost", "100%"),
+  advanceBps: preset(
+    PART,
+    "the most that is drawn of a lot's cost; to size the debt, write policy.targetAdvance",
+    "100%",
+  ),
   operatingCosts: optional(
     OPERATING_COSTS,
     "the budget of lots whose lease is not triple-net; it becomes a senior fee to the operator",
@@ -402,6 +428,7 @@ export const DEAL_FILE = objectOf({
   anticipatedRepaymentMonth: optional(MONTHS, "the month from which all spare cash repays debt", "never"),
   operation: preset(OPERATION, "how the GPUs run in a simulation", {}),
   paths: preset(PATHS, "the assumptions of random paths", {}),
+  policy: optional(POLICY, "report only: the lender's own limits, and what it expects of a sale", "Rackbond's"),
 });
 
 /** A file's values, before the defaults that follow from other fields. */
@@ -416,7 +443,8 @@ export const DEAL_SCHEMA = {
     marked: {
       type: "object",
       properties: { value: {}, mark: { enum: MARKS }, source: { type: "string", minLength: 1 } },
-      required: ["value", "mark", "source"],
+      required: ["value", "mark"],
+      anyOf: [{ required: ["source"] }, { properties: { mark: { const: "A" } } }],
       additionalProperties: false,
     },
   },

@@ -68,6 +68,7 @@ export function readValue<T>(kind: Kind<T>, json: unknown, path: string, name: s
   const figure = figureOf(reading.writtenPath(path), json);
   if (figure === undefined) reading.refuse(path, MARK_RULE);
   else reading.figures.push(figure);
+  if (figure?.mark === "A") reading.guesses.push(path);
   reading.see(path, name, json.value);
   return kind.read(json.value, path, reading);
 }

@@ -14,7 +14,7 @@ const WORST_BUCKET = 7;
 const [MAX_STEP_COUNT, MAX_STEP_BPS] = [10, 60_000];
 const STEP_FIELDS = ["steps", "freeMonths", "stepDownBpsPerYear", "stepUpBpsPerYear"] as const;
 
-/** The lots. Those of one model share its power and its curve, so only one of them has to give these. */
+/** The lots. Those of one model share its power, so only one of them has to give that. */
 export function lotsOf({ lots }: Written, reading: Reading): DealLot[] {
   const isOwnModel = (model: string) => lots.some((lot) => lot.model === model && lot.tdpW !== undefined);
   const models = lots.map(({ model }) => (isOwnModel(model) ? model : (catalogued(model)?.name ?? model)));
@@ -25,19 +25,18 @@ export function lotsOf({ lots }: Written, reading: Reading): DealLot[] {
       alike.find((one) => one.tdpW !== undefined)?.tdpW ??
       reading.assume(`${path}/tdpW`, catalogued(model)?.tdpW ?? 0, `the catalogue's ${model}`);
     const residualBps =
-      alike.find((one) => one.residualBps !== undefined)?.residualBps ??
-      reading.assume(`${path}/residualBps`, [...RESIDUAL_BPS], "reported resale values of the H100");
+      lot.residualBps ?? reading.assume(`${path}/residualBps`, [...RESIDUAL_BPS], "reported resale values of the H100");
     const known = GPU_CATALOGUE.map(({ name }) => name).join(", ");
     reading.demand(tdpW > 0, `${path}/model`, `must be one of ${known}; for another model, add its watts as tdpW`);
     const own = lot.residualBps ?? [];
     const falls = own.every((bps, year) => bps <= (own[year - 1] ?? bps));
     reading.demand(falls, `${path}/residualBps`, "must not rise from year to year", ["residualBps"]);
-    reading.demand(
-      (lot.tdpW ?? tdpW) === tdpW && (lot.residualBps ?? residualBps).join() === residualBps.join(),
-      `${path}/model`,
-      "another lot gives the same model a different tdpW or residualBps",
-      ["tdpW", "residualBps"],
-    );
+    const rule = "another lot gives the same model a different tdpW";
+    reading.demand((lot.tdpW ?? tdpW) === tdpW, `${path}/model`, rule, ["tdpW"]);
+    if (lot.residualBps === undefined && alike.some((one) => one.residualBps !== undefined))
+      reading.notes.push(
+        `${path} has no resale curve, so the credit report gives it the default one, and not that of another ${model}. To share a curve, write residual in each lot.`,
+      );
     return { name: `Lot ${index + 1}`, gridZone: lot.country, ...lot, model, tdpW, residualBps };
   });
 }

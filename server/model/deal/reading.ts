@@ -22,6 +22,8 @@ export class Reading {
   readonly currencies = new Map<string, string>();
   /** The decimal marks of the numbers that have only one reading. */
   readonly decimalMarks: Set<DecimalMark>;
+  /** The paths of the values that the file itself marks as assumed. */
+  readonly guesses: string[] = [];
   readonly isOlder: boolean;
   readonly #written = new Map<string, { name: string; value: unknown }>();
   readonly #faulty: string[] = [];
@@ -34,6 +36,13 @@ export class Reading {
   /** Records the name and the value that the file has at a path. */
   see(path: string, name: string, value: unknown): void {
     this.#written.set(path, { name, value });
+  }
+
+  /** The paths of all values that the file has, and does not mark as assumed. */
+  statedPaths(): string[] {
+    return [...this.#written.keys()].filter(
+      (path) => !this.guesses.some((guess) => `${path}/`.startsWith(`${guess}/`)),
+    );
   }
 
   writtenPath(path: string): string {

@@ -82,6 +82,7 @@ export function resolveWritten({ file, reading }: Pick<Resolved, "file" | "readi
     ...(anticipatedRepaymentMonth !== undefined && { anticipatedRepaymentMonth }),
     operation,
     paths: withDefaultRate(paths, leases, reading),
+    ...(file.policy && { policy: file.policy }),
   };
   if (reading.faults.length > 0) return { deal, reading, file, timetable };
   Object.assign(deal, costsOf(file, deal, timetable, reading));

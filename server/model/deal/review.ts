@@ -5,7 +5,7 @@ import { startOf } from "../risk/start.ts";
 import { assumptionsOf } from "./assumptions.ts";
 import { baseCaseOf, realCoverLines } from "./baseCase.ts";
 import { exposureNotesOf } from "./exposures.ts";
-import { resolveDeal } from "./resolve.ts";
+import { readWritten, resolveDeal } from "./resolve.ts";
 import { summaryLines } from "./summary.ts";
 import type { Deal, DealFault } from "./types.ts";
 
@@ -19,9 +19,21 @@ export interface Review {
   readonly yieldToWorst?: YieldToWorst;
 }
 
-/** As `parseDeal`, but with all notes of the check. */
-export function reviewedDeal(file: string, json: unknown): ReturnType<typeof parseDeal> {
-  return { ...parseDeal(file, json), notes: [...reviewOf(json).notes] };
+/** As `parseDeal`, but with all notes of the check, and with the paths of what the file states as a fact. */
+export function reviewedDeal(file: string, json: unknown): ReturnType<typeof parseDeal> & { stated: Set<string> } {
+  return { ...parseDeal(file, json), notes: [...reviewOf(json).notes], stated: statedPathsOf(json) };
+}
+
+/** A lease has its path in the deal, whose list begins with the leases that the file writes in their lots. */
+function statedPathsOf(json: unknown): Set<string> {
+  const { file, reading } = readWritten(json);
+  const places = [
+    ...file.lots.flatMap(({ lease }, lot) => (lease ? `/lots/${lot}/lease` : [])),
+    ...file.leases.map((_, index) => `/leases/${index}`),
+  ];
+  const inDeal = (path: string) =>
+    path.replace(/^\/(lots\/\d+\/lease|leases\/\d+)/, (place) => `/leases/${places.indexOf(place)}`);
+  return new Set(reading.statedPaths().map(inDeal));
 }
 
 /** The check of a deal file, as the command line and the portal show it. */

@@ -11,6 +11,7 @@ import { dayOf, lagDaysOf, later, noonOf, paymentAtOf } from "./dates.ts";
 import { applying, cents, money, percent, times } from "./figureTexts.ts";
 import { instalmentsOf, paysLevel } from "./levelTable.ts";
 import { OWNERSHIP_WORDS } from "./ownership.ts";
+import { ownPolicyWords } from "./policyWords.ts";
 import type { Resolved } from "./resolve.ts";
 import type { Deal, DealClass, DealLease, DealLetting } from "./types.ts";
 import { vendorTieLines } from "./vendorTies.ts";
@@ -36,7 +37,9 @@ export function summaryLines(resolved: Resolved): string[] {
     ...deal.lots.flatMap((_, index) => lotLines(deal, index)),
     ...costLines(deal),
     `Draws: at most ${percent(deal.advanceBps)} of a lot's cost, with evidence class ${evidenceClass} or higher`,
-    ...deal.classes.flatMap((one, index) => classLines(resolved, one, file.classes[index]!.balloon)),
+    ...deal.classes.flatMap((one, index) =>
+      classLines(resolved, one, file.classes[index]!.balloon ?? one.scheduleBalloon),
+    ),
     `Equity: ${money(deal.residual.target)}`,
     reserveLine(deal),
     deal.fees.length === 0 ? "Fees: none" : "Fees, before interest:",
@@ -46,6 +49,7 @@ export function summaryLines(resolved: Resolved): string[] {
     letting && `Later leases: ${lettingText(letting)}`,
     `Simulated operation: used ${percent(operation.allocatedBps)} of the time at ${percent(operation.powerBps)} of design power, IT energy ${times(operation.itPerGpuE4)} the GPUs', PUE ${operation.pueE4 / 10_000}, ${percent(operation.cfeBps)} carbon-free`,
     ...assumptionsOf(deal).map(({ text }) => `Assumed in the credit report: ${text.en}`),
+    ownPolicyWords(deal.policy)?.en,
     ...vendorTieLines(deal),
     ...closingLines(deal),
   );

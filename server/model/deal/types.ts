@@ -76,6 +76,8 @@ export interface DealClass {
   target: string;
   balloon?: string;
   schedule?: string[];
+  /** The balloon that the last instalment of `schedule` includes. The contracts take it for an instalment. */
+  scheduleBalloon?: string;
   /** The payment from which `schedule` was computed. */
   levelPayment?: string;
   callPremiumBps: number;
@@ -89,6 +91,14 @@ export interface DealLetting {
   minRentBps: number;
   maxUnpaidDays: number;
   maxMonths: number;
+}
+
+/** What a lender sets in place of Rackbond's limits and of the contracts' auction. */
+export interface DealPolicy {
+  targetCoverBps?: number;
+  targetAdvanceBps?: number;
+  salePriceBps?: number;
+  saleMonths?: number;
 }
 
 export interface Deal {
@@ -142,6 +152,7 @@ export interface Deal {
     rateVolatilityBpsAYear?: number;
     exchangeVolatilityBpsAYear?: number;
   };
+  policy?: DealPolicy;
 }
 
 /** What is wrong at one place of a deal file. The path and the value are as the file has them. */

@@ -1,7 +1,14 @@
+import type { Deal } from "../deal/types.ts";
+
 // What buyers pay for a lot. The credit report, the portal's outcomes and the simulation all follow this rule.
 
 /** Buyers bid this part of a lot's book value on the day of the sale, and nothing for its lease. It is an assumption. */
 export const BID_SHARE = 0.65;
+
+/** That part in a deal's credit report, where the lender can set its own. */
+export function bidShareOf({ policy }: Pick<Deal, "policy">): number {
+  return policy?.salePriceBps === undefined ? BID_SHARE : policy.salePriceBps / 10_000;
+}
 
 /** A price that falls evenly to its floor, and then stays there. */
 export interface FallingPrice {

@@ -3,12 +3,13 @@ import { bookProceeds, cloneFacility, seniorOwedAssets } from "../facility.ts";
 import type { StepKind } from "../types.ts";
 import { sum } from "../waterfall.ts";
 import { seniorFeeOf } from "./bills.ts";
-import type { Course } from "./course.ts";
+import { leadCourse, type Course } from "./course.ts";
 import { dayText } from "./figureWords.ts";
 import { totalOf } from "./lettings.ts";
 import { coverOf, runPath } from "./path.ts";
 import type { CaseDate } from "./reportData.ts";
 import type { Run } from "./run.ts";
+import { realServiceOf, scheduleEqually } from "./service.ts";
 import type { Start } from "./start.ts";
 
 const UNLIMITED = 2n ** 128n;
@@ -18,7 +19,8 @@ export function caseOf(start: Start, course: Course): { path: Run; dates: CaseDa
   const unit = Number(amountOf(start.deal, "1"));
   const whole = (assets: bigint | number) => Number(assets) / unit;
   const dates: CaseDate[] = [];
-  const path = runPath(start, course, (facility, date, nowAt, value, { month, worths, billsAssets, topUpAssets }) => {
+  const path = runPath(start, course, (facility, date, nowAt, value, details) => {
+    const { month, worths, billsAssets, topUpAssets, spareAssets } = details;
     const paid = (kinds: StepKind[], index?: number) => {
       let assets = 0n;
       for (const [place, { kind, subjectIndex }] of date.steps.entries())
@@ -42,9 +44,11 @@ export function caseOf(start: Start, course: Course): { path: Run; dates: CaseDa
       month,
       bills: whole(billsAssets),
       topUp: whole(topUpAssets),
+      operatingFee: whole(billsAssets - topUpAssets + spareAssets),
       covenantNet: whole(date.netAssets),
       net: whole(date.rentAssets - feeAssets - topUpAssets),
       service: whole(date.serviceAssets),
+      realService: whole(realServiceOf(start, facility, date)),
       realCover: null,
       rentCover: null,
       hardware: whole(totalOf([...facility.lots.keys()].map((lotId) => worths[Number(lotId)]!.book))),
@@ -66,9 +70,10 @@ export function caseOf(start: Start, course: Course): { path: Run; dates: CaseDa
     for (const [index, one] of date.classes.entries()) one.flow = whole(path.flows[index]![place + 1]!);
     const isOver = place >= termCount || (sale !== undefined && date.on >= dayText(sale.at));
     if (!isOver || !isPaying) date.rentCover = date.cover;
-    if (isOver || place + 1 < length || date.service === 0) continue;
+    if (isOver || place + 1 < length || date.realService === 0) continue;
+    if (start.untested?.slice(place + 1 - length, place + 1).includes(true)) continue;
     const window = dates.slice(place + 1 - length, place + 1);
-    date.realCover = totalOf(window.map(({ net }) => net)) / totalOf(window.map(({ service }) => service));
+    date.realCover = totalOf(window.map(({ net }) => net)) / totalOf(window.map(({ realService }) => realService));
   }
   return { path, dates };
 }
@@ -82,7 +87,7 @@ export function withoutRemedies(start: Start): Start {
     covenants: { ...facility.terms.covenants, trapDscrBps: 0n, amortiseDscrBps: 0n },
   };
   facility.standstillUntilAt = UNLIMITED;
-  return { ...start, facility, deal: { ...deal, covenants: { ...deal.covenants, maxLtvBps: 0 } } };
+  return { ...start, facility, deal: { ...deal, policy: {}, covenants: { ...deal.covenants, maxLtvBps: 0 } } };
 }
 
 /**
@@ -96,6 +101,20 @@ export function onSchedule(start: Start): Start {
     bookProceeds(patient.facility, UNLIMITED);
   // A used purchase option pays the last rent as a part of its price, which would look like a fall in cover.
   return { ...patient, leases: start.leases.map((plan) => ({ ...plan, strike: Infinity })) };
+}
+
+/**
+ * The dates of the term on the agreed instalments alone. Principal that a sweep or a shrinking reserve repays early
+ * would lower the later debt service, and so flatter the cover.
+ */
+export function agreedDatesOf(start: Start, course = leadCourse(start)): CaseDate[] {
+  const agreed = onSchedule(start);
+  const { facility } = agreed;
+  facility.terms = { ...facility.terms, anticipatedRepaymentAt: 0n, reserveBps: 0n };
+  const swept = facility.classes.slice(0, -1).filter(({ terms }) => terms.principalKind === "Sequential");
+  for (const book of swept) scheduleEqually(start, book);
+  if (swept.length > 0) bookProceeds(facility, UNLIMITED);
+  return caseOf(agreed, course).dates.slice(0, termCountOf(start));
 }
 
 /** The number of payment dates that are left until the last tranche matures. */

@@ -5,12 +5,17 @@ import type { OperatingCosts } from "../deal/types.ts";
 import type { Deal } from "../dealFile.ts";
 import { percentOf, signOf, wholeText } from "./figureWords.ts";
 import { totalOf } from "./lettings.ts";
+import { budgetMark, markOf, type Mark } from "./marks.ts";
 import type { CashFlow, CreditReport } from "./reportData.ts";
 
 type Line = [name: string, amount: number, basis: string];
 
 /** The way from rent through operating costs and fees to the cash for debt service. */
-export function cashTable(deal: Deal, { lead: { cashFlow, monthlyService }, currency }: CreditReport): BookletTable {
+export function cashTable(
+  deal: Deal,
+  { lead: { cashFlow, monthlyService }, currency }: CreditReport,
+  mark = markOf(),
+): BookletTable {
   const { monthCount, rent, otherFees, forDebtService } = cashFlow;
   const monthly = (amount: number) => wholeText(amount / monthCount, currency);
   const cells = ([name, amount, basis]: Line) => [
@@ -23,7 +28,7 @@ export function cashTable(deal: Deal, { lead: { cashFlow, monthlyService }, curr
   const others = deal.fees.filter((_, index) => index !== operatingFeeIndexOf(deal)).map(({ name }) => name);
   const lines: Line[] = [
     ["Rent", rent, `The mean of ${counted(monthCount, "month")}; ${wholeText(rent, currency)} in all`],
-    ...budgetLines(deal, cashFlow),
+    ...budgetLines(deal, cashFlow, mark),
     ...unbudgetedLines(deal),
   ];
   if (others.length > 0)
@@ -42,13 +47,14 @@ export function cashTable(deal: Deal, { lead: { cashFlow, monthlyService }, curr
   };
 }
 
-function budgetLines(deal: Deal, { costs, operatingFee }: CashFlow): Line[] {
+function budgetLines(deal: Deal, { costs, operatingFee }: CashFlow, mark: Mark): Line[] {
   const lots = deal.lots.filter((lot) => lot.operatingCosts);
   if (lots.length === 0) return [];
   const each = (wordOf: (prices: OperatingCosts) => string) =>
     [...new Set(lots.map((lot) => wordOf(lot.operatingCosts!)))].join(" or ");
   const price = (key: keyof OperatingCosts) =>
     each((one) => signOf(deal.currency?.code) + Number(one[key]).toLocaleString("en", { maximumFractionDigits: 6 }));
+  const marked = (...keys: (keyof OperatingCosts)[]) => budgetMark(deal, mark, ...keys);
   const kW = (key: "siteW" | "reservedW") => {
     const watts = totalOf(lots.map((lot) => Number(monthlyBudgetOf(lot, lot.operatingCosts!)[key])));
     return `${(watts / 1000).toLocaleString("en", { maximumFractionDigits: watts < 100_000 ? 1 : 0 })} kW`;
@@ -59,13 +65,17 @@ function budgetLines(deal: Deal, { costs, operatingFee }: CashFlow): Line[] {
     [
       "– Power",
       costs.power,
-      `${kW("siteW")} with a PUE of ${each((one) => String(one.pueE4 / 10_000))}, at ${price("powerPerKWh")} a kWh`,
+      `${kW("siteW")}${marked("loadBps", "itPerGpuE4")} with a PUE of ${each((one) => String(one.pueE4 / 10_000))}${marked("pueE4")}, at ${price("powerPerKWh")} a kWh${marked("powerPerKWh")}`,
     ],
-    ["– Colocation", costs.colocation, `${kW("reservedW")} reserved, at ${price("colocationPerKWMonth")} a kW`],
+    [
+      "– Colocation",
+      costs.colocation,
+      `${kW("reservedW")} reserved${marked("reservedPowerBps")}, at ${price("colocationPerKWMonth")} a kW${marked("colocationPerKWMonth")}`,
+    ],
     [
       "– Staff, spares and insurance",
       costs.staff + costs.spares + costs.insurance,
-      `${price("staffPerGpuMonth")} a GPU, and ${upkeep} of the cost a year`,
+      `${price("staffPerGpuMonth")} a GPU${marked("staffPerGpuMonth")}, and ${upkeep} of the cost a year${marked("sparesBpsAYear", "insuranceBpsAYear")}`,
     ],
     [
       Math.round(margin) < 0 ? "+ Bills not yet paid" : "– Operator's contingency",

@@ -14,15 +14,15 @@ export const DEFINITIONS = {
   ),
   realCover: defined(
     "Cover after bills",
-    'As the covenant\'s cover, but the real operating costs come off the rent where they exceed their fee. "On the agreed schedule", no breach leads to a cash sweep or to enforcement, and earlier instalments count as paid.',
+    'As the covenant\'s cover, but the real operating costs come off the rent where they exceed their fee, and no balloon counts. A tranche that is all balloon counts as repaid in equal parts. "On the agreed schedule", nothing is repaid early or enforced, earlier instalments count as paid, and a sequential tranche is repaid in equal parts while there is rent.',
     "実費控除後DSCR",
-    "財務制限条項のDSCRと同じ計算で、運営費の実費が手数料を上回る場合は実費を差し引きます。約定返済ベースでは、早期償還も担保権の実行もないものとします。",
+    "財務制限条項のDSCRと同じ計算で、運営費の実費が手数料を上回る場合は実費を差し引きます。バルーンは含めず、一括返済は均等返済とみなします。約定返済ベースでは、早期償還も担保権の実行もないものとします。",
   ),
   worstDefault: defined(
     "Worst loss on a default",
-    "The loss if all lessees stop paying in the worst month of the leading case, no lot is let again, and resale prices follow their curve. The facility pays the bills, unless it is worse that the operator does: the reserve then lasts longer, and delays the sale.",
+    "The loss if all lessees stop paying in the worst month of the leading case, no lot is let again, and resale prices follow their curve. The months until the sale count from the end of the first unpaid month. Bills and interest are paid before principal. By the contracts' rules, the loss is also tried with an operator that pays the bills, because the reserve then lasts longer and delays the sale.",
     "債務不履行時の最大損失",
-    "主シナリオで最も不利な月に全リース先が支払いを止め、再リースがなく、中古価格が残価曲線に従う場合の損失。運営実費を案件が支払う場合と、事業者が負担して売却が遅れる場合のうち、大きい方を示します。",
+    "主シナリオで最も不利な月に全リース先が支払いを止め、再リースがなく、中古価格が残価曲線に従う場合の損失。コントラクトの規則に従う場合は、運営実費を案件が支払う場合と、事業者が負担して売却が遅れる場合のうち、大きい方を示します。",
   ),
   yield: defined(
     "Yield",
@@ -110,9 +110,9 @@ export const DEFINITIONS = {
   ),
   cover: defined(
     "Debt service cover (DSCR)",
-    "The covenant's cover: rent after capped fees ÷ interest and scheduled principal, over as many dates as the covenant averages. The balloon after level payments does not count. Bullet and sequential tranches count as repaid in equal parts, but no principal counts that was repaid ahead of time.",
+    "The covenant's cover: rent after capped fees ÷ interest and scheduled principal, over as many dates as the covenant averages. A balloon counts, unless it follows monthly level payments at a fixed coupon and a year of 360 days. Bullet and sequential tranches count as repaid in equal parts, but no principal counts that was repaid ahead of time.",
     "DSCR",
-    "上限内の手数料控除後の賃料 ÷ 利息と約定元本（財務制限条項が平均する回数分）。元利均等のバルーンは含めず、一括返済とシーケンシャルは均等返済とみなします。前倒しで返済済みの元本は数えません。",
+    "上限内の手数料控除後の賃料 ÷ 利息と約定元本（財務制限条項が平均する回数分）。固定金利・毎月払い・年360日計算の元利均等に限りバルーンは含めず、一括返済とシーケンシャルは均等返済とみなします。前倒しで返済済みの元本は数えません。",
   ),
   coverage: defined(
     "Coverage over life",

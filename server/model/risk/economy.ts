@@ -11,9 +11,12 @@ import { totalOf } from "./lettings.ts";
 import { openDeal, type Start } from "./start.ts";
 import { bookOf } from "./value.ts";
 
-/** A deal as its lenders would fare: it pays its real bills, and follows the file's assumptions. */
-export function economyOf(deal: Deal): Start {
-  const opened = openDeal(deal, [...deal.fees, TOP_UP_FEE]);
+/**
+ * A deal as its lenders would fare: it pays its real bills, and follows the file's assumptions. `alike` is the same deal
+ * with another debt, and only saves time.
+ */
+export function economyOf(deal: Deal, alike?: Start): Start {
+  const opened = openDeal(deal, [...deal.fees, TOP_UP_FEE], alike?.allMoments);
   const start = deal.asOf === undefined ? atClosing(opened) : atAsOfDate(opened);
   return { ...start, paysBills: true, leases: start.leases.map((plan) => ({ ...plan, ...billsOf(start, plan) })) };
 }

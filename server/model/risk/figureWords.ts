@@ -14,6 +14,11 @@ export function percentOf(ratio: number | null, digits = 2): string {
   return ratio === null ? "–" : `${(ratio * 100).toFixed(digits)} %`;
 }
 
+/** A rate that somebody has written, with just its own decimals: 62.5 %. */
+export function shareText(ratio: number): string {
+  return `${Math.round(ratio * 10_000) / 100} %`;
+}
+
 /** A loss in percent. Only no loss at all reads as none. */
 export function lossText(loss: number): string {
   if (loss === 0) return "none";

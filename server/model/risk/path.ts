@@ -11,9 +11,10 @@ import {
 import { chargeBills, NO_BILLS, spareOf, type DateBills } from "./bills.ts";
 import type { Course } from "./course.ts";
 import { distributeByRank } from "./equalRanks.ts";
+import { enforceByPolicy } from "./lendersDefault.ts";
 import { invoice, standingOf } from "./lettings.ts";
 import { claim, openRun, payOperator, units, type Run } from "./run.ts";
-import { auctionLots, OPERATOR, windUp } from "./sales.ts";
+import { auctionLots, OPERATOR, sellLots, windUp } from "./sales.ts";
 import { publishRates, type Moment, type Start } from "./start.ts";
 import { poolValue, type HeldLot } from "./value.ts";
 import { RECEIVABLES_HAIRCUT_BPS } from "./valueInputs.ts";
@@ -52,9 +53,12 @@ export function advance(run: Run, untilMonth: number, onDate?: DateListener): Ru
     else if (moment.kind === "invoice")
       for (const tenancy of run.tenancies) if (tenancy !== undefined) invoice(run, tenancy, moment.month);
     if (run.isShort) declareDefaults(facility, moment.nowAt);
+    enforceByPolicy(run, moment);
     if (facility.state !== state) noteState(run, moment.at);
     if (moment.kind === "date" && isOver(run)) run.place = start.moments.length;
-    if (facility.state === "Enforcement" || model.isPurchase(facility))
+    if (run.saleMonth !== undefined) {
+      if (moment.kind === "invoice" && moment.month >= run.saleMonth) sellLots(run, moment.month);
+    } else if (facility.state === "Enforcement" || model.isPurchase(facility))
       auctionLots(run, moment, start.moments[run.place]?.at ?? moment.at);
   }
   return run;
@@ -63,6 +67,8 @@ export function advance(run: Run, untilMonth: number, onDate?: DateListener): Ru
 function payDate(run: Run, moment: DateMoment, onDate: DateListener | undefined): void {
   const { start, course, facility, flows } = run;
   const bills = start.paysBills ? chargeBills(run) : NO_BILLS;
+  // The waterfall spends trapped cash like rent, but no fee and no cover counts it.
+  if (start.outsideAssets) facility.trappedAssets += start.outsideAssets[flows[0]!.length - 1] ?? 0n;
   const date = distributeByRank(facility, moment.nowAt, start.equalRanks);
   publishRates(facility, start.indexBps, moment.dueAt, course.shiftBps(moment.month));
   facility.classes.forEach((book, index) => flows[index]!.push(claim(book)));
@@ -71,6 +77,7 @@ function payDate(run: Run, moment: DateMoment, onDate: DateListener | undefined)
   run.net += Number(date.netAssets - bills.topUpAssets);
   run.lowestDscr = Math.min(run.lowestDscr, coverOf(facility, date) ?? Infinity);
   run.isShort = hasMissed(date);
+  run.isUncovered = date.netAssets - bills.topUpAssets < date.serviceAssets;
   onDate?.(facility, date, moment.nowAt, valueOf(run, moment), { ...moment, ...bills });
   if (model.areSeniorsWhole(facility)) windUp(run, moment, moment.worths);
   else testValue(run, moment);

@@ -6,7 +6,8 @@ import { cutOffAt, dayOf } from "../facility.ts";
 import { openDate } from "../payment.ts";
 import { leftAfter } from "../schedule.ts";
 import { sum } from "../waterfall.ts";
-import { BID_SHARE } from "./bids.ts";
+import { bidShareOf } from "./bids.ts";
+import { agreedDatesOf } from "./cases.ts";
 import { leadCourse } from "./course.ts";
 import { economyOf } from "./economy.ts";
 import { plannedRent, totalOf } from "./lettings.ts";
@@ -29,6 +30,7 @@ export function planOf(deal: Deal): Plan {
   }));
   // Without a budget, the fixed part of the operating fee is a bill too.
   const fixedBill = operatingFeeIndexOf(deal) < 0 ? (fees[costFeeIndexOf(deal)]?.fixed ?? 0) : 0;
+  const services = agreedDatesOf(start).map(({ realService }) => Math.round(100 * realService));
   const seniors = facility.classes.slice(0, -1);
   const debt = () => cents(sum(seniors.map((book) => book.outstandingAssets)));
   const balances = [{ at: start.fundedAt, debt: debt() }];
@@ -37,14 +39,14 @@ export function planOf(deal: Deal): Plan {
   while (facility.nextIndex < periodCountOf(deal)) {
     const first = start.firstMonth + months.length;
     const count = endsAt.slice(first).filter((endAt) => dayOf(BigInt(endAt)) <= dayOf(cutOffAt(facility))).length;
-    const { index, dueAt, serviceAssets } = openDate(facility, 0n);
+    const { index, dueAt } = openDate(facility, 0n);
     publishRates(facility, start.indexBps, Number(dueAt), 0);
     // A sequential tranche has no instalments, so none of it is scheduled before it matures.
     for (const book of seniors)
       if (book.terms.principalKind !== "Sequential" || index + 1 >= book.terms.termMonthCount)
         book.outstandingAssets = leftAfter(book.schedule, index);
+    service += services[balances.length - 1] ?? 0;
     balances.push({ at: Number(dueAt), debt: debt() });
-    service += cents(serviceAssets);
     for (let month = first; month < first + count; month++) {
       const power = ofLeases(({ lease, rents, powerBills }) =>
         month < lease.startMonth + lease.months || rents[month]! > 0 ? powerBills[month]! : 0,
@@ -70,5 +72,6 @@ export function planOf(deal: Deal): Plan {
     residualBps: lot.residualBps,
   }));
   const terms = { title: deal.title, currency: deal.currency?.code ?? "USD", useBps: deal.operation.allocatedBps };
-  return { ...terms, bidBps: Math.round(BID_SHARE * 10_000), lots, fees, balances, months };
+  const bidBps = Math.round(bidShareOf(deal) * 10_000);
+  return { ...terms, bidBps, ...(deal.policy && { policy: deal.policy }), lots, fees, balances, months };
 }

@@ -3,25 +3,31 @@ import { LIFE_MONTH_COUNT } from "../../schemas/papers.ts";
 import { yieldToWorstOf } from "../call/dealWorst.ts";
 import { assumptionsOf, withoutAssumptions } from "../deal/assumptions.ts";
 import { noonOf } from "../deal/dates.ts";
+import { costFeeIndexOf, operatingFeeIndexOf } from "../deal/budget.ts";
+import { ownPolicyWords } from "../deal/policyWords.ts";
+import { readWritten } from "../deal/resolve.ts";
+import type { DealPolicy } from "../deal/types.ts";
 import { amountOf, type Deal } from "../dealFile.ts";
-import { caseOf, onSchedule, termCountOf } from "./cases.ts";
+import { agreedDatesOf, caseOf, onSchedule, termCountOf } from "./cases.ts";
 import { collateralOf } from "./collateral.ts";
 import { calmCourse, leadCourse, type Course } from "./course.ts";
 import { economyOf } from "./economy.ts";
 import { dayText } from "./figureWords.ts";
+import { gapOf } from "./gap.ts";
 import { totalOf } from "./lettings.ts";
 import { averageLifeOf, hasHappened, lossOf, salesOf, yieldOf } from "./measures.ts";
 import { cashFlowOf, operatorOf } from "./operating.ts";
 import { runPath } from "./path.ts";
+import { policyOf } from "./policy.ts";
 import { randomPaths } from "./randomPaths.ts";
-import type { CreditReport, KeyFigures, ScenarioReport, Sizing, WorstDefault } from "./reportData.ts";
-import type { Run } from "./run.ts";
+import type { CreditReport, KeyFigures, ScenarioReport, Sizing } from "./reportData.ts";
 import { leadNameOf, stressesOf, type Stress } from "./scenarios.ts";
 import { lowestTestOf, scheduledCoverOf, sensitivityOf } from "./sensitivity.ts";
-import { sizingOf } from "./sizing.ts";
+import { sizerOf } from "./sizing.ts";
 import type { Start } from "./start.ts";
 import { storyOf } from "./story.ts";
 import { bookOf } from "./value.ts";
+import { defaultsOf } from "./worstDefault.ts";
 
 export const REPORT_PATHS = 2_000;
 export const MAX_REPORT_PATHS = 100_000;
@@ -34,12 +40,16 @@ interface ReportOptions {
   readonly seed?: string;
   /** The content of the deal's file. The debt is sized only with it, because defaults such as the reserve follow the debt. */
   readonly file?: unknown;
+  /** These two overrule the policy of the deal's file. */
   readonly targetCover?: number | undefined;
+  readonly policy?: DealPolicy;
 }
 
 /** The figures that a credit committee needs, from the independent model alone. Equal arguments give equal figures. */
-export function creditReport(deal: Deal, options: ReportOptions = {}): CreditReport {
+export function creditReport(written: Deal, options: ReportOptions = {}): CreditReport {
   const { paths = REPORT_PATHS, seed = "1", file, targetCover } = options;
+  const cover = targetCover === undefined ? {} : { targetCoverBps: Math.round(targetCover * 10_000) };
+  const deal = { ...written, policy: { ...written.policy, ...options.policy, ...cover } };
   if (!Number.isInteger(paths) || paths < 1 || paths > MAX_REPORT_PATHS)
     throw new RangeError(`the number of paths must be a whole number from 1 to ${MAX_REPORT_PATHS}`);
   const start = economyOf(deal);
@@ -51,14 +61,20 @@ export function creditReport(deal: Deal, options: ReportOptions = {}): CreditRep
     amount: Number(target),
   }));
   const runs = stressesOf(start).map((stress) => scenarioOf(start, stress, unit));
-  const { losses, ...shares } = sampleOf(start, paths, seed);
+  const { losses, enforced, ...shares } = sampleOf(start, paths, seed);
   const unlinked = sampleOf(start, paths, seed, 0);
   const breakEvens = breakEvensOf(start);
   const yieldToWorst = yieldToWorstOf(deal);
   const scheduled = onSchedule(start);
   const defaults = defaultsOf(start, leadCourse(start));
   const halved = defaultsOf(start, { ...leadCourse(start), resale: () => 0.5 });
-  const sizing = file === undefined ? undefined : sizingOf(file, start, targetCover);
+  const gap = gapOf(start);
+  const [sizer, gapSizer] = file === undefined ? [] : [sizerOf(file, start), gap && sizerOf(file, gap.paying)];
+  const [sizing, gapSizing] = [sizer?.size(), gapSizer?.size()];
+  const isFeeDerived = file !== undefined && hasDerivedFee(deal, file);
+  const unscaled = unscaledOf(deal);
+  const text = ownPolicyWords(deal.policy);
+  const [policy, usual] = [policyOf(deal), policyOf({ ...deal, policy: {} })];
   return {
     deal: deal.name,
     currency: deal.currency?.code ?? "USD",
@@ -83,24 +99,84 @@ export function creditReport(deal: Deal, options: ReportOptions = {}): CreditRep
         balance: Number(start.facility.classes[index]!.outstandingAssets) / unit,
         flow: (runs[0]!.path.flows[index]![0]! - start.stakes[index]!) / unit,
       },
+      ...(hasScaledSchedule(deal.classes[index]) && { scheduledBalance: unscaled!.stakes[index]! / unit }),
     })),
     ...(yieldToWorst && { yieldToWorst }),
     scenarios: runs.map(({ scenario }) => scenario),
     dates: runs[0]!.dates,
     paths: { count: paths, seed, ...shares },
-    lead: leadMonthOf(scheduled, unit),
+    lead: leadMonthOf(start, unit),
     closing: { prepayment: closing.prepayment / unit, upfrontFees: closing.upfrontFees / unit },
     hasEquityStake: start.hasStake,
     ...(sizing && { sizing }),
-    sensitivity: sensitivityOf(start),
+    sensitivity: sensitivityOf(start, isFeeDerived),
     worstDefault: { ...defaults.debt, lossAtHalfResale: halved.debt.loss },
     outlook: outlookOf(scheduled, unit),
     keyFigures: keyFiguresOf(start, sizing, defaults),
-    assumptions: casesWithout(deal, options),
+    assumptions: casesWithout(deal, file),
+    policy: { ...policy, ...(text && { text }) },
+    ...(policy.own.length > 0 && {
+      underContractRules: {
+        policy: usual,
+        ...(sizer && { sizing: sizer.size(usual) }),
+        ...(gapSizer && { sizingOnPayingMonths: gapSizer.size(usual) }),
+        ...contractLossesOf(start, seed, { losses, enforced }, defaults),
+      },
+    }),
+    ...(gap && {
+      gap: {
+        pauses: gap.pauses,
+        on: gap.on,
+        cash: gap.cash,
+        ...(gapSizing && { sizing: { ...gapSizing, cash: gapSizer!.gapCashAt(gapSizing.largestDebt) } }),
+        sensitivity: sensitivityOf(gap.paying, isFeeDerived),
+      },
+    }),
+    ...(unscaled && { unscaledCover: scheduledCoverOf(unscaled) }),
   };
 }
 
-function casesWithout(deal: Deal, { file, targetCover }: ReportOptions): CreditReport["assumptions"] {
+/** Whether the deal's operating fee follows from its budget, because the file does not write one. */
+export function hasDerivedFee(deal: Deal, file: unknown): boolean {
+  return operatingFeeIndexOf(deal) >= 0 && costFeeIndexOf({ fees: readWritten(file).file.fees }) < 0;
+}
+
+function hasScaledSchedule(one: Deal["classes"][number] | undefined): boolean {
+  return one?.balance !== undefined && one.principal !== "Sequential";
+}
+
+/** A running deal that owes what its schedules say; undefined if its file gives no balance in their place. */
+function unscaledOf(deal: Deal): Start | undefined {
+  if (!deal.classes.some(hasScaledSchedule)) return undefined;
+  const classes = deal.classes.map((one) => {
+    const { balance: _balance, ...scheduled } = one;
+    return hasScaledSchedule(one) ? scheduled : one;
+  });
+  return economyOf({ ...deal, classes });
+}
+
+/** The tranches' losses if the contracts' auction replaces the lender's sale. Only an enforced path can differ. */
+function contractLossesOf(
+  start: Start,
+  seed: string,
+  { losses, enforced }: Pick<ReturnType<typeof sampleOf>, "losses" | "enforced">,
+  defaults: ReturnType<typeof defaultsOf>,
+) {
+  const { salePriceBps, saleMonths } = start.deal.policy!;
+  const seniors = losses.slice(0, -1).map((own) => own.slice());
+  if ((salePriceBps ?? saleMonths) === undefined)
+    return { worstDefault: defaults.debt, expectedLosses: seniors.map(meanOf) };
+  const usual = economyOf({ ...start.deal, policy: {} });
+  const pathOf = randomPaths(usual, seed);
+  // A late sale lengthens the paths, which gives all of them other random numbers.
+  for (const number of usual.endsAt.length === start.endsAt.length ? enforced : losses[0]!.keys()) {
+    const path = pathOf(number);
+    seniors.forEach((own, index) => (own[number] = lossOf(path, index)));
+  }
+  return { worstDefault: defaultsOf(usual, leadCourse(usual)).debt, expectedLosses: seniors.map(meanOf) };
+}
+
+function casesWithout(deal: Deal, file: unknown): CreditReport["assumptions"] {
   const each = assumptionsOf(deal).map(({ name, text }) => ({ name, text, dropped: [name] }));
   const all = {
     name: "all",
@@ -109,7 +185,7 @@ function casesWithout(deal: Deal, { file, targetCover }: ReportOptions): CreditR
   };
   return (each.length > 1 ? [...each, all] : each).map(({ name, text, dropped }) => {
     const start = economyOf(withoutAssumptions(deal, dropped));
-    const sizing = file === undefined ? undefined : sizingOf(file, start, targetCover, dropped);
+    const sizing = file === undefined ? undefined : sizerOf(file, start, dropped).size();
     return { name, text, without: keyFiguresOf(start, sizing) };
   });
 }
@@ -126,7 +202,8 @@ function keyFiguresOf(start: Start, sizing?: Sizing, defaults = defaultsOf(start
 }
 
 /** The path ends with its last rent, so that later bills and instalments do not count towards the months with rent. */
-function leadMonthOf(scheduled: Start, unit: number): CreditReport["lead"] {
+function leadMonthOf(start: Start, unit: number): CreditReport["lead"] {
+  const scheduled = onSchedule(start);
   const course = leadCourse(scheduled);
   const last = caseOf(scheduled, course).dates.findLast(({ rent }) => rent > 0);
   const moments = scheduled.moments.filter(({ month }) => month <= (last?.month ?? Infinity));
@@ -134,11 +211,12 @@ function leadMonthOf(scheduled: Start, unit: number): CreditReport["lead"] {
   const months = scheduled.leases.flatMap(({ lease, untilMonth }) =>
     path.lotMonths!.filter(({ lot, month }) => lot === lease.lot && month < untilMonth).map(({ month }) => month),
   );
-  const servedYears = scheduled.years[dates.findLastIndex(({ service }) => service > 0) + 1]!;
+  const services = agreedDatesOf({ ...start, moments }).map(({ realService }) => realService);
+  const servedYears = scheduled.years[services.findLastIndex((service) => service > 0) + 1]!;
   return {
     name: leadNameOf(scheduled.deal),
     cashFlow: { ...cashFlowOf(path, dates, unit), monthCount: Math.max(1, new Set(months).size) },
-    monthlyService: totalOf(dates.map(({ service }) => service)) / Math.max(1, Math.round(12 * servedYears)),
+    monthlyService: totalOf(services) / Math.max(1, Math.round(12 * servedYears)),
   };
 }
 
@@ -156,34 +234,6 @@ function outlookOf(scheduled: Start, unit: number): CreditReport["outlook"] {
       straightLine: totalOf(deal.lots.map((lot) => Number(lot.cost) * left(lot.ageMonths))),
     };
   });
-}
-
-/**
- * Lets all lessees stop paying, in each month in turn. Bills that empty the reserve bring the sale forward, and that can
- * lower the loss. So each month is also tried with an operator that pays them itself.
- */
-function defaultsOf(start: Start, course: Course): { debt: WorstDefault; classes: WorstDefault[] } {
-  const { firstMonth, leases, lessees, stakes } = start;
-  const length = Math.max(1, ...leases.map(({ untilMonth }) => untilMonth - firstMonth));
-  const paths = Array.from({ length }, (_, month) =>
-    [start, { ...start, paysBills: false }].map((one) =>
-      runPath(one, { ...course, stopMonths: lessees.map(() => firstMonth + month) }),
-    ),
-  );
-  const worstOf = (lossOn: (path: Run) => number) => {
-    const losses = paths.map((both) => Math.max(...both.map(lossOn)));
-    const loss = Math.max(...losses);
-    const monthAt = (place: number) => (loss > 0 ? firstMonth + place + 1 : null);
-    return { loss, month: monthAt(losses.indexOf(loss)), untilMonth: monthAt(losses.findLastIndex((one) => one > 0)) };
-  };
-  const { debt } = collateralOf(start);
-  const unit = Number(amountOf(start.deal, "1"));
-  return {
-    debt: worstOf(
-      (path) => totalOf(stakes.slice(0, -1).map((stake, index) => stake * lossOf(path, index))) / unit / debt || 0,
-    ),
-    classes: stakes.map((_, index) => worstOf((path) => lossOf(path, index))),
-  };
 }
 
 function scenarioOf(start: Start, { name, title, premise, course }: Stress, unit: number) {
@@ -229,14 +279,17 @@ function scenarioOf(start: Start, { name, title, premise, course }: Stress, unit
 function sampleOf(start: Start, count: number, seed: string, correlationBps?: number) {
   const losses = start.facility.classes.map(() => new Float64Array(count));
   const seen = { CashTrap: 0, EarlyAmortisation: 0, Enforcement: 0 };
+  const enforced: number[] = [];
   const pathOf = randomPaths(start, seed, correlationBps);
   for (let number = 0; number < count; number++) {
     const path = pathOf(number);
     losses.forEach((own, index) => (own[number] = lossOf(path, index)));
     for (const state of STATES) seen[state] += Number(hasHappened(path, state));
+    if (hasHappened(path, "Enforcement")) enforced.push(number);
   }
   return {
     losses,
+    enforced,
     trappedShare: seen.CashTrap / count,
     amortisedShare: seen.EarlyAmortisation / count,
     enforcedShare: seen.Enforcement / count,

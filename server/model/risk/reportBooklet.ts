@@ -13,6 +13,7 @@ import { definitionRows, DEFINITIONS, type FigureName } from "./definitions.ts";
 import { className, coverText, lossText, percentOf, STATE_WORDS, wholeText } from "./figureWords.ts";
 import { factsOf, figureInWords, isDefault } from "./fileWords.ts";
 import { totalOf } from "./lettings.ts";
+import { markOf, PLACES, type Mark } from "./marks.ts";
 import {
   classesOf,
   leadFirst,
@@ -21,12 +22,13 @@ import {
   type CreditReport,
   type ScenarioReport,
 } from "./reportData.ts";
-import { assumptionRows, defaultRateText, detailRows, subjectRows, termRows } from "./termWords.ts";
+import { assumptionRows, couponText, defaultRateText, detailRows, subjectRows, termRows } from "./termWords.ts";
 import { curveBpsOf } from "./value.ts";
 
 /** With more lines for assumptions, tranches and vendors than these, the grid moves to the second page. */
 const LINE_COUNT_BESIDE_GRID = 10;
 const PROSE = [1, 6];
+const TERMS_LEAD = "What is marked as assumed is no term of the loan, unless the loan agreement says the same.";
 /** These figures are only in the outputs of `simulate`. */
 const UNUSED: readonly FigureName[] = ["writtenOff", "coverage"];
 
@@ -38,12 +40,16 @@ const isPool = ({ leases }: Deal) => gradedLesseesOf(leases).length > 1;
 const sampled = (loss: number) => (loss === 0 ? "on no path" : lossText(loss));
 const life = ({ averageLifeYears: years }: ClassFigures) => (years === null ? "–" : counted(years.toFixed(2), "year"));
 
+/** A deal with what `reviewedDeal` knows of its file. */
+export type ReviewedDeal = Marked<Deal> & { notes?: readonly string[]; stated?: ReadonlySet<string> };
+
 /** The report for a credit committee. Its parts are the conclusion, the terms and the details. */
 export function reportBooklet(
-  { content: deal, figures, notes = [] }: Marked<Deal> & { notes?: readonly string[] },
+  { content: deal, figures, notes = [], stated }: ReviewedDeal,
   report: CreditReport,
   made: { on: string; version: string },
 ): Booklet {
+  const mark = markOf(stated);
   const unused = [...UNUSED, !report.yieldToWorst && "yieldToWorst", !isPool(deal) && "breakEvenDefault"];
   const names = (Object.keys(DEFINITIONS) as FigureName[]).filter((name) => !unused.includes(name));
   // The yield to worst is among the points, and replaces the note that only refers to it.
@@ -51,10 +57,11 @@ export function reportBooklet(
   const isStale = staleWarningsOf(deal, made.on).length > 0;
   const dated = `Prepared on ${made.on} with Rackbond ${made.version}. Figures as of ${deal.asOf ?? deal.startOn}`;
   const points = [...pointsOf(deal, report), ...others].map((point) => [
-    followsMarket(deal) ? point.replaceAll("base case", "flat-price case") : point,
+    markedPoint(followsMarket(deal) ? point.replaceAll("base case", "flat-price case") : point, mark),
   ]);
   const grid = gridTable(deal, report);
-  const lineCount = 3 * report.assumptions.length + deal.classes.length + 2 * (deal.vendorTies?.length ?? 0);
+  const lineCount =
+    3 * report.assumptions.length + deal.classes.length + 2 * (deal.vendorTies?.length ?? 0) + (report.gap ? 4 : 0);
   const isCrowded = lineCount > LINE_COUNT_BESIDE_GRID;
   const about = deal.about === "" ? [] : [["About", deal.about]];
   return {
@@ -65,18 +72,18 @@ export function reportBooklet(
     datedOn: made.on,
     parts: [
       [
-        { title: "The deal", widths: PROSE, rows: subjectRows(deal) },
-        conclusionTable(deal, report),
-        classTable(deal, report),
+        { title: "The deal", widths: PROSE, rows: subjectRows(deal, mark) },
+        conclusionTable(deal, report, mark),
+        classTable(deal, report, mark),
         ...(report.assumptions.length === 0 ? [] : [assumptionTable(report)]),
         chartTable(report),
         ...(isCrowded ? [] : [grid]),
       ],
       [
         ...(isCrowded ? [grid] : []),
-        { title: "Terms", widths: PROSE, rows: termRows(deal) },
+        { title: "Terms", lead: TERMS_LEAD, widths: PROSE, rows: termRows(deal, mark) },
         fundsTable(deal, report),
-        cashTable(deal, report),
+        cashTable(deal, report, mark),
         collateralTable(report),
         ...(points.length === 0 ? [] : [{ title: "Points to note", widths: [1], rows: points }]),
       ],
@@ -90,14 +97,22 @@ export function reportBooklet(
         pathTable(report),
         breakEvenTable(deal, report),
         lotTable(report),
-        { title: "Lots, leases and fees", widths: PROSE, rows: [...about, ...detailRows(deal)] },
-        { title: "Assumptions", widths: PROSE, rows: assumptionRows(deal) },
+        { title: "Lots, leases and fees", widths: PROSE, rows: [...about, ...detailRows(deal, mark)] },
+        { title: "Assumptions", widths: PROSE, rows: assumptionRows(deal, report.policy) },
         { title: "Definitions", widths: [1, 4], rows: definitionRows(...names) },
         dateTable(report),
         ...(figures.length === 0 ? [] : [sourceTable(figures)]),
       ],
     ],
   };
+}
+
+/** The check's notes name terms without saying whether the file wrote them. */
+function markedPoint(point: string, mark: Mark): string {
+  return point
+    .replace("has no call date", `$&${mark("/callableMonth")}`)
+    .replace(/the covenant of [\d.]+x/, `$&${mark(...PLACES.trap)}`)
+    .replace(/loan-to-value covenant(?= is breached)|above its covenant/, `$&${mark("/covenants/maxLtvBps")}`);
 }
 
 const NOTABLE_TRAP_SHARE = 0.25;
@@ -207,8 +222,11 @@ function collateralTable(report: CreditReport): BookletTable {
   };
 }
 
-function classTable(deal: Deal, report: CreditReport): BookletTable {
-  const { paths, yieldToWorst, currency } = report;
+function classTable(deal: Deal, report: CreditReport, mark: Mark): BookletTable {
+  const { paths, yieldToWorst, currency, policy, underContractRules: usual } = report;
+  const beside = policy.own.some((name) => name.startsWith("sale"))
+    ? ` Under the contracts' rules, the expected loss is ${usual!.expectedLosses.map((loss, index) => `${sampled(loss)} for ${deal.classes[index]!.name}`).join(", ")}.`
+    : "";
   const names = [
     "yield",
     "averageLifeYears",
@@ -219,13 +237,14 @@ function classTable(deal: Deal, report: CreditReport): BookletTable {
   ] as const;
   return {
     title: "Tranches",
-    lead: `Expected loss (± its standard error) is over the whole life, from ${counted(paths.count.toLocaleString("en"), "random path")}. ${defaultRateText(deal)}`,
-    widths: [1.1, 1.2, ...names.map((name) => (name === "expectedLoss" ? 1.2 : 1))],
+    lead: `Expected loss (± its standard error) is over the whole life, from ${counted(paths.count.toLocaleString("en"), "random path")}. ${defaultRateText(deal)}${beside}`,
+    widths: [1, 1.4, 1.2, ...names.map((name) => (name === "expectedLoss" ? 1.3 : 0.95))],
     isFigure,
-    heads: ["Tranche", "At stake", ...names.map(term)],
-    rows: classesOf(report).map((one) => [
+    heads: ["Tranche", "At stake", "Coupon", ...names.map(term)],
+    rows: classesOf(report).map((one, index) => [
       className(one.name),
       wholeText(one.opening.stake, currency),
+      index < deal.classes.length ? couponText(deal, index, mark) : "–",
       yieldToWorst !== undefined && one.name === "residual"
         ? `${percentOf(one.yield)}; ${percentOf(yieldToWorst.yield)} to worst${followsMarket(deal) ? " at a flat price" : ""}`
         : percentOf(one.yield),

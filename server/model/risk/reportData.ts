@@ -34,12 +34,69 @@ export interface CreditReport {
   sizing?: Sizing;
   sensitivity: Sensitivity;
   /** Of all senior tranches together. */
-  worstDefault: WorstDefault & { lossAtHalfResale: number };
+  worstDefault: WorstDefault & { lossAtHalfResale: number; sale: Sale | null };
   /** Debt and hardware on the first day and on each date of the agreed schedule. */
   outlook: { on: string; debt: number; hardware: number; straightLine: number }[];
   keyFigures: KeyFigures;
-  /** What the contracts cannot enforce. Several are followed by one named "all". */
+  /** The terms that a facility on the contracts would lack. Several are followed by one named "all". */
   assumptions: { name: string; text: Bilingual; without: KeyFigures }[];
+  policy: Policy;
+  /** Only if the lender has a policy of its own: the figures without it. Expected losses are by senior tranche. */
+  underContractRules?: {
+    policy: Policy;
+    sizing?: Sizing;
+    sizingOnPayingMonths?: Sizing;
+    worstDefault: WorstDefault & { sale: Sale | null };
+    expectedLosses: number[];
+  };
+  /** Only if months without rent set the lowest cover. */
+  gap?: Gap;
+  /** Only if the file gives balances: the lowest cover on the instalments that they replace. */
+  unscaledCover?: CoverTest | null;
+}
+
+export interface Policy {
+  targetCover: number;
+  targetAdvance: number;
+  /** What a forced sale brings, as a part of the market curve value. */
+  salePrice: number;
+  /** From a default to the sale; null if the contracts' rules decide. */
+  saleMonths: number | null;
+  /** What the lender has set. The others are Rackbond's assumptions. */
+  own: ("targetCover" | "targetAdvance" | "salePrice" | "saleMonths")[];
+  /** Those in a sentence, if there are any. */
+  text?: Bilingual;
+}
+
+/** The forced sale after a default: its last day, the months from the end of the first unpaid month, and its proceeds. */
+export interface Sale {
+  on: string;
+  months: number;
+  amount: number;
+}
+
+/** The figures on the months that pay, which leave out every test that includes one of the dates `on`. */
+export interface Gap {
+  pauses: Pause[];
+  on: string[];
+  /** What these dates lack for bills and debt service: with the deal's debt, and in `sizing` with the largest. */
+  cash: number;
+  sizing?: Sizing & { cash: number };
+  sensitivity: Sensitivity;
+}
+
+/** Months of the deal, from 1, in which a lot lacks rent. It is "empty" between its lease and a reletting. */
+export interface Pause {
+  lot: string;
+  cause: "notStarted" | "free" | "prepaid" | "empty" | "ended";
+  firstMonth: number;
+  lastMonth: number;
+}
+
+/** The grid and the break-evens that the papers show: those of the months that pay, if no price can close a gap. */
+export function shownSensitivityOf({ sensitivity, gap }: CreditReport): Sensitivity & { isOnPayingMonths: boolean } {
+  const isOnPayingMonths = gap !== undefined && sensitivity.breakEvenPrice === null;
+  return { ...(isOnPayingMonths ? gap.sensitivity : sensitivity), isOnPayingMonths };
 }
 
 export function leadOf({ scenarios, lead }: CreditReport): ScenarioReport {
@@ -195,6 +252,8 @@ export interface ClassRisk extends ClassFigures {
   worstDefault: WorstDefault;
   /** The first day: its flow is minus the stake, plus any upfront fee and undrawn money. */
   opening: { stake: number; balance: number; flow: number };
+  /** Only if the file gives a balance in its place: what the tranche's schedule leaves on the first day. */
+  scheduledBalance?: number;
 }
 
 export interface ScenarioReport {
@@ -243,13 +302,17 @@ export interface CaseDate extends DateReport {
   /** The real operating costs, and the part of them that the operating fee does not pay. */
   bills: number;
   topUp: number;
+  /** What the operating fee takes of the rent before interest. */
+  operatingFee: number;
   /** The rent less the senior fees, and at least 0. */
   covenantNet: number;
   /** The rent less the senior fees and the top-up. */
   net: number;
   /** Interest and scheduled principal, as the covenant counts them. */
   service: number;
-  /** `net` ÷ `service` over the covenant's number of dates, or over all dates of a shorter term. */
+  /** The same, but without any balloon. A tranche that is all balloon counts in equal parts. */
+  realService: number;
+  /** `net` ÷ `realService` over the covenant's number of dates, or over all dates of a shorter term. */
   realCover: number | null;
   /** As `cover`, but null after a forced sale or the term if a lessee still pays. */
   rentCover: number | null;

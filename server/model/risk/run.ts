@@ -27,6 +27,10 @@ export interface Run {
   lowestDscr: number;
   /** The last date left interest or principal unpaid. */
   isShort: boolean;
+  /** The last date's rent after the bills was less than its debt service. */
+  isUncovered: boolean;
+  /** The month at whose end a lender with its own time to a sale sells the lots; undefined before a default. */
+  saleMonth: number | undefined;
 }
 
 interface LotMonth {
@@ -82,6 +86,8 @@ export function openRun(start: Start, course: Course, from?: Run): Run {
     net,
     lowestDscr,
     isShort,
+    isUncovered: from?.isUncovered ?? false,
+    saleMonth: from?.saleMonth,
   };
 }
 

@@ -2,7 +2,7 @@ import type { Surroundings } from "../collateral.ts";
 import { auctionPrice, buyLot, releaseLot, startAuction } from "../enforcement.ts";
 import { areSeniorsWhole, isPurchase } from "../facility.ts";
 import { declareMaturityDefault } from "../triggers.ts";
-import { BID_SHARE, meetsBidAt } from "./bids.ts";
+import { BID_SHARE, bidShareOf, meetsBidAt } from "./bids.ts";
 import { isLet, listedRent, standingOf } from "./lettings.ts";
 import { payOperator, units, type Run } from "./run.ts";
 import type { Moment } from "./start.ts";
@@ -41,6 +41,16 @@ export function auctionLots(run: Run, { at, month }: Moment, untilAt: number): v
       soldAt = saleAt();
     }
     if (soldAt < untilAt) sell(run, lotId, soldAt, around);
+  }
+}
+
+/** Sells the lots at the buyers' bids when a month ends, without an auction, until the cash covers all claims. */
+export function sellLots(run: Run, month: number): void {
+  const at = run.start.endsAt[month]!;
+  for (const [lotId, lot] of run.facility.lots) {
+    if (!startAuction(run.facility, BigInt(at), lotId)) continue;
+    lot.startAssets = lot.floorAssets = bidOf(run, lotId, at, month);
+    sell(run, lotId, at, {});
   }
 }
 
@@ -99,5 +109,7 @@ function costOf({ start }: Run, lotId: string): number {
 }
 
 function bidOf({ start: { deal }, course }: Run, lotId: string, at: number, month: number): bigint {
-  return units(bookOf(deal, deal.lots[Number(lotId)]!, at) * course.resale(month) * course.exchange(month) * BID_SHARE);
+  return units(
+    bookOf(deal, deal.lots[Number(lotId)]!, at) * course.resale(month) * course.exchange(month) * bidShareOf(deal),
+  );
 }

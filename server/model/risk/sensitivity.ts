@@ -1,5 +1,6 @@
+import { operatingFeeIndexOf } from "../deal/budget.ts";
 import type { Deal } from "../dealFile.ts";
-import { caseOf, onSchedule } from "./cases.ts";
+import { agreedDatesOf } from "./cases.ts";
 import { followsMarket, leadCourse } from "./course.ts";
 import { economyOf } from "./economy.ts";
 import { totalOf } from "./lettings.ts";
@@ -20,13 +21,13 @@ export function lowestTestOf({ covenants }: Deal, dates: readonly CaseDate[]): C
   const place = dates.findIndex(({ realCover }) => realCover !== null && realCover <= ratio + 1e-7);
   if (place < 0) return null;
   const tested = dates.slice(0, place + 1).slice(-covenants.dscrPeriods);
-  const total = (key: "net" | "service") => totalOf(tested.map((date) => date[key]));
-  return { ratio, on: dates[place]!.on, net: total("net"), service: total("service") };
+  const total = (key: "net" | "realService") => totalOf(tested.map((date) => date[key]));
+  return { ratio, on: dates[place]!.on, net: total("net"), service: total("realService") };
 }
 
 /** The lowest cover on the agreed schedule, which no sale of the lots cuts short. */
 export function scheduledCoverOf(start: Start, course = leadCourse(start)): CoverTest | null {
-  return lowestTestOf(start.deal, caseOf(onSchedule(start), course).dates);
+  return lowestTestOf(start.deal, agreedDatesOf(start, course));
 }
 
 /** That cover if each reletting began at once; undefined if all do. */
@@ -46,11 +47,30 @@ export function lastHolding(low: number, high: number, holds: (number: number) =
   return holds(middle) ? lastHolding(middle + 1, high, holds) : lastHolding(low, middle - 1, holds);
 }
 
-export function sensitivityOf(start: Start): Sensitivity {
+/** The same start, but the operator gets just its bills. */
+function withoutOperatingFee(start: Start): Start {
+  const { terms } = start.facility;
+  const index = operatingFeeIndexOf(start.deal);
+  const fees = terms.fees.with(index, { ...terms.fees[index]!, collectionsBps: 0n });
+  return { ...start, facility: { ...start.facility, terms: { ...terms, fees } } };
+}
+
+/**
+ * `isFeeDerived` says that the operating fee is the share of the written rent that pays the budget. If that rent is too
+ * low, the share is large, and would take far more than the bills of the rent that the debt needs.
+ */
+export function sensitivityOf(start: Start, isFeeDerived = false): Sensitivity {
   const { deal } = start;
   const { allocatedBps } = deal.operation;
+  const assumedUse = allocatedBps / 10_000;
+  const cover = scheduledCoverOf(start);
+  const dearer = isFeeDerived && (cover?.ratio ?? 1) < 1 ? withoutOperatingFee(start) : start;
   const testAt = (price: number, use: number | null) =>
-    scheduledCoverOf(start, { ...leadCourse(start), paid: () => price, use: () => use ?? allocatedBps / 10_000 });
+    scheduledCoverOf(price * (use ?? assumedUse) > assumedUse ? dearer : start, {
+      ...leadCourse(start),
+      paid: () => price,
+      use: () => use ?? assumedUse,
+    });
   const breakEven = (most: number, testOf: (level: number) => CoverTest | null) => {
     const level = (lastHolding(0, most * 1000, (step) => (testOf(step / 1000)?.ratio ?? 1) < 1) + 1) / 1000;
     return level > most ? null : level;
@@ -58,7 +78,7 @@ export function sensitivityOf(start: Start): Sensitivity {
   const uses = new Set(USE_STEPS_BPS.map((step) => Math.min(1, Math.max(0, (allocatedBps + step) / 10_000))));
   const isHourly = followsMarket(deal);
   return {
-    cover: testAt(1, null),
+    cover,
     breakEvenPrice: breakEven(MOST_PRICE, (price) => testAt(price, null)),
     breakEvenUse: isHourly ? breakEven(1, (use) => testAt(1, use)) : null,
     prices: PRICES,

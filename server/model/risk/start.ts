@@ -3,6 +3,7 @@ import { DAY_SEC, HOUR_SEC, YEAR_SEC } from "../../protocol/seconds.ts";
 import { BPS } from "../../protocol/units.ts";
 import { drawLimit } from "../collateral.ts";
 import { equalRanksOf, withoutAssumptions } from "../deal/assumptions.ts";
+import { uncountedBalloonOf } from "../deal/balloon.ts";
 import { gradedLesseesOf } from "../deal/defaultRates.ts";
 import { amountOf, drawsOf, rentOf, type Deal, type DealLease } from "../dealFile.ts";
 import { calendarOf, facilityTermsOf, later, paymentAtOf, RUN_LAG_SEC } from "../dealTerms.ts";
@@ -22,6 +23,11 @@ export interface Start {
   /** Whether the real bills come out of the rent, or only the fees. */
   readonly paysBills: boolean;
   readonly equalRanks: readonly number[][];
+  /** By tranche: the balloon of its schedule, before a balance or a prepayment scales that. */
+  readonly balloonsAssets: readonly bigint[];
+  /** By the dates that are left: those whose cover is not tested, and the cash that comes from outside the deal. */
+  readonly untested?: readonly boolean[];
+  readonly outsideAssets?: readonly bigint[];
   /** The prepayments that are still to be credited, and the upfront fees. The equity's stake allows for both. */
   readonly prepayment: number;
   readonly upfrontFees: number;
@@ -36,6 +42,8 @@ export interface Start {
   /** The end of each month that a path can reach. */
   readonly endsAt: readonly number[];
   readonly moments: readonly Moment[];
+  /** Those before an as-of date too. They take long to compute, and do not depend on the size of the debt. */
+  readonly allMoments: readonly Moment[];
   /** The years from funding to the first day, and to each payment date. */
   readonly years: Float64Array;
   readonly leases: readonly LeasePlan[];
@@ -74,13 +82,15 @@ export type Moment = { readonly at: number; readonly nowAt: bigint; readonly mon
 
 /** How long a path goes on after the last date and the last lease. What is unpaid then is lost. */
 const AFTER_MONTHS = 24;
+/** A lender's own time to a sale lengthens a path, so that so many months follow the latest sale. */
+const AFTER_SALE_MONTHS = 6;
 
 /** A deal by the contracts' rules alone. `economyOf` adds the real bills and the file's assumptions. */
 export function startOf(deal: Deal): Start {
   return openDeal(withoutAssumptions(deal), deal.fees);
 }
 
-export function openDeal(deal: Deal, fees: Deal["fees"]): Start {
+export function openDeal(deal: Deal, fees: Deal["fees"], knownMoments?: readonly Moment[]): Start {
   const { startAt, fundedAt, monthCount } = calendarOf(deal);
   const terms = facilityTermsOf(
     { ...deal, fees },
@@ -101,9 +111,10 @@ export function openDeal(deal: Deal, fees: Deal["fees"]): Start {
   });
   model.startPerforming(facility, BigInt(fundedAt));
 
-  const length = Math.max(monthCount, ...deal.leases.map(untilMonthOf)) + AFTER_MONTHS;
+  const afterMonths = Math.max(AFTER_MONTHS, (deal.policy?.saleMonths ?? 0) + AFTER_SALE_MONTHS);
+  const length = Math.max(monthCount, ...deal.leases.map(untilMonthOf)) + afterMonths;
   const endsAt = Array.from({ length }, (_, month) => later(startAt, month + 1));
-  const moments = momentsOf(deal, facility, endsAt);
+  const moments = knownMoments ?? momentsOf(deal, facility, endsAt);
   const years = moments.flatMap((one) => (one.kind === "date" ? (one.dueAt - fundedAt) / YEAR_SEC : []));
   const graded = gradedLesseesOf(deal.leases);
   const lessees = graded.map(({ lessee }) => lessee);
@@ -135,6 +146,10 @@ export function openDeal(deal: Deal, fees: Deal["fees"]): Start {
     firstMonth: 0,
     paysBills: false,
     equalRanks: equalRanksOf(deal),
+    balloonsAssets: deal.classes.map((one, index) => {
+      const { schedule, raisedAssets } = facility.classes[index]!;
+      return (uncountedBalloonOf(deal, one) * schedule.startAssets) / raisedAssets;
+    }),
     prepayment: 0,
     upfrontFees: 0,
     hasStake: true,
@@ -145,12 +160,19 @@ export function openDeal(deal: Deal, fees: Deal["fees"]): Start {
     monthCount,
     endsAt,
     moments,
+    allMoments: moments,
     years: Float64Array.of(0, ...years),
     leases,
     lessees,
     defaultBps: graded.map(({ bps }) => deal.paths.defaultBpsAYear ?? bps),
     indexBps,
   };
+}
+
+/** The number of the deal's months whose rent falls to a payment date or to an earlier one. */
+export function rentMonthCountOf({ facility, endsAt }: Start, index: number): number {
+  const day = model.dayOf(model.cutOffAt({ ...facility, nextIndex: index }));
+  return index < 0 ? 0 : endsAt.findLastIndex((endAt) => endAt / DAY_SEC <= day) + 1;
 }
 
 /** Publishes each index for the period that starts at `fromAt`. */

@@ -1,13 +1,15 @@
 import { VENDOR_TIE_WORDS } from "../../wording/papers/vendorTies.ts";
 import { gradeName } from "../../wording/ratingScale.ts";
 import { counted } from "../../protocol/plural.ts";
+import { uncountedBalloonOf } from "../deal/balloon.ts";
 import { gradedLesseesOf } from "../deal/defaultRates.ts";
 import { vendorTieLines } from "../deal/vendorTies.ts";
-import { periodCountOf, type Deal, type DealClass, type DealLease } from "../dealFile.ts";
+import { amountOf, periodCountOf, type Deal, type DealLease } from "../dealFile.ts";
 import { paymentAtOf } from "../dealTerms.ts";
-import { BID_SHARE } from "./bids.ts";
 import { isForeign, pathParameters } from "./course.ts";
-import { dayText, percentOf, signOf, wholeText } from "./figureWords.ts";
+import { dayText, shareText, signOf, wholeText } from "./figureWords.ts";
+import { assumedSubjectsOf, PLACES, type Mark } from "./marks.ts";
+import type { Policy } from "./reportData.ts";
 import { LOT_BOND_BPS } from "./valueInputs.ts";
 
 // A deal's terms and assumptions in words, as rows of a subject and a text.
@@ -26,7 +28,8 @@ const OWNERS = {
 };
 
 /** What is financed, and who pays for it. */
-export function subjectRows(deal: Deal): string[][] {
+export function subjectRows(deal: Deal, mark: Mark): string[][] {
+  const assumed = assumedSubjectsOf(deal, mark);
   const { lots, leases, currency } = deal;
   const gpuCount = lots.reduce((sum, lot) => sum + lot.gpuCount, 0);
   return [
@@ -34,105 +37,126 @@ export function subjectRows(deal: Deal): string[][] {
       "Hardware",
       `${counted(gpuCount.toLocaleString("en"), "GPU")} (${listOf(lots.map(({ model }) => model))}) in ${listOf(lots.map(({ country }) => country))}`,
       OWNERS[deal.ownership ?? "undeclared"],
-      isForeign(deal) && `valued in dollars, at ${signOf(currency!.code)}${currency!.perDollar} to the dollar`,
+      isForeign(deal) &&
+        `valued in dollars, at ${signOf(currency!.code)}${currency!.perDollar} to the dollar${mark("/currency/perDollar")}`,
     ),
     leases.length === 1
-      ? row("Lease", leaseText(deal, leases[0]!))
+      ? row("Lease", leaseText(deal, leases[0]!, mark))
       : row(
           "Leases",
-          `${counted(leases.length, "lease")} of ${listOf(leases.map(({ months }) => String(months)))} months to ${listOf(gradedLesseesOf(leases).map(({ lessee }) => lessee))}`,
+          `${counted(leases.length, "lease")} of ${listOf(leases.map(({ months }, index) => `${months}${mark(`/leases/${index}/months`)}`))} months to ${listOf(gradedLesseesOf(leases).map(({ lessee }) => lessee))}`,
           "their terms are under Lots, leases and fees",
         ),
+    ...(assumed.length === 0 ? [] : [["Assumed", `The deal's file does not state as facts: ${assumed.join(", ")}`]]),
     ...vendorTieLines(deal).map((line) => [VENDOR_TIE_WORDS.en.title, `${line} ${VENDOR_TIE_WORDS.en.caveat}`]),
   ];
 }
 
-export function termRows(deal: Deal): string[][] {
+export function termRows(deal: Deal, mark: Mark): string[][] {
   const { reserve, covenants, callableMonth, anticipatedRepaymentMonth } = deal;
   const money = moneyOf(deal);
   const count = periodCountOf(deal);
   const times = (bps: number) => `${(bps / 10_000).toFixed(2)}x`;
+  const ruled = (key: keyof Deal["covenants"]) => mark(`/covenants/${key}`);
   return [
     row(
       "Dates",
       `Funded on ${deal.startOn}`,
-      `${counted(count, "payment date")} from ${dayText(paymentAtOf(deal, 0))} to ${dayText(paymentAtOf(deal, count - 1))}`,
+      `${counted(count, "payment date")}${mark(...PLACES.dates)} from ${dayText(paymentAtOf(deal, 0))} to ${dayText(paymentAtOf(deal, count - 1))}`,
       callableMonth !== undefined && `callable after ${counted(callableMonth, "month")}`,
       anticipatedRepaymentMonth !== undefined && `full cash sweep after ${counted(anticipatedRepaymentMonth, "month")}`,
     ),
-    ...deal.classes.map((one) => classRow(deal, one)),
+    ...deal.classes.map((_, index) => classRow(deal, index, mark)),
     row(
       "Reserve",
-      `${money(reserve.initial)} at the start`,
-      `target ${money(reserve.target)}`,
+      `${money(reserve.initial)} at the start${mark("/reserve/initial")}`,
+      `target ${money(reserve.target)}${mark(...PLACES.reserve)}`,
       (reserve.debtBps ?? 0) > 0 &&
-        `it shrinks to ${rate(reserve.debtBps!)} of the debt, with a floor of ${money(reserve.floor ?? "0")}`,
+        `it shrinks to ${rate(reserve.debtBps!)} of the debt, with a floor of ${money(reserve.floor ?? "0")}${mark("/reserve/floor")}`,
     ),
     row(
       "Covenants",
-      `Cash is trapped below a cover of ${times(covenants.trapDscrBps)} over ${counted(covenants.dscrPeriods, "date")}`,
-      `early amortisation below ${times(covenants.amortiseDscrBps)} for ${counted(covenants.covenantCureDays, "day")}`,
+      `Cash is trapped below a cover of ${times(covenants.trapDscrBps)}${mark(...PLACES.trap)} over ${counted(covenants.dscrPeriods, "date")}${ruled("dscrPeriods")}`,
+      `early amortisation below ${times(covenants.amortiseDscrBps)}${ruled("amortiseDscrBps")} for ${counted(covenants.covenantCureDays, "day")}${ruled("covenantCureDays")}`,
       covenants.maxLtvBps === 0
         ? "the loan to value is not tested"
-        : `loan to value at most ${rate(covenants.maxLtvBps)}`,
+        : `loan to value at most ${rate(covenants.maxLtvBps)}${ruled("maxLtvBps")}`,
     ),
   ];
 }
 
-function classRow(deal: Deal, one: DealClass): string[] {
-  const { floating, couponBps, balloon = "0", schedule } = one;
-  // The last of equal instalments has what rounding has left.
-  const isLinear = schedule?.every((part) => Math.abs(Number(part) / Number(schedule[0]) - 1) < 1e-6);
-  const coupon =
-    floating === undefined
-      ? `${rate(couponBps)} fixed`
-      : `${floating.index} + ${rate(couponBps)} (index assumed at ${rate(floating.assumedBps)}, floor ${rate(floating.floorBps)}, cap ${rate(floating.capBps)})`;
+/** A tranche's coupon, or its index and spread. */
+export function couponText(deal: Deal, index: number, mark: Mark): string {
+  const { floating, couponBps } = deal.classes[index]!;
+  const coupon = rate(couponBps) + mark(`/classes/${index}/couponBps`);
+  return floating === undefined ? coupon : `${floating.index} (${rate(floating.assumedBps)} assumed) + ${coupon}`;
+}
+
+function classRow(deal: Deal, index: number, mark: Mark): string[] {
+  const one = deal.classes[index]!;
+  const { floating, schedule } = one;
+  const own = (key: string) => mark(`/classes/${index}/${key}`);
+  const balloon = Number(uncountedBalloonOf(deal, one)) / Number(amountOf(deal, "1"));
+  // The last of equal instalments has what rounding has left, and any balloon.
+  const parts = one.scheduleBalloon === undefined ? schedule : schedule?.slice(0, -1);
+  const isLinear = parts?.every((part) => Math.abs(Number(part) / Number(parts[0]) - 1) < 1e-6);
+  const repayment = isLinear
+    ? "equal principal"
+    : REPAYMENTS[one.levelPayment === undefined ? one.principal : "LevelPay"];
   return row(
     `Tranche ${one.name}`,
-    `${coupon}, ${one.dayCount}`,
-    `repayment: ${isLinear ? "equal principal" : REPAYMENTS[one.levelPayment === undefined || floating !== undefined ? one.principal : "LevelPay"]}`,
-    Number(balloon) > 0 && `balloon ${moneyOf(deal)(balloon)}`,
+    `${couponText(deal, index, mark)}${floating ? "" : " fixed"}, ${one.dayCount}${own("dayCount")}`,
+    floating !== undefined &&
+      `the index has a floor of ${rate(floating.floorBps)}${own("floating/floorBps")} and a cap of ${rate(floating.capBps)}${own("floating/capBps")}`,
+    `repayment: ${repayment}${mark(...PLACES.repayment(index))}`,
+    balloon > 0 &&
+      one.principal !== "Balloon" &&
+      `balloon ${wholeText(balloon, deal.currency?.code)}${own("balloon") && own("scheduleBalloon")}`,
     one.pariPassu === true && "ranks equally with the tranche above",
     `matures on ${dayText(paymentAtOf(deal, one.months - 1))}`,
   );
 }
 
-function leaseText(deal: Deal, lease: DealLease): string {
+function leaseText(deal: Deal, lease: DealLease, mark: Mark): string {
   const money = moneyOf(deal);
   const { steps = [], purchase = "0" } = lease;
+  const own = (...keys: string[]) => mark(...keys.map((key) => `/leases/${deal.leases.indexOf(lease)}/${key}`));
+  const grade = lease.unrated
+    ? "unrated"
+    : `grade ${lease.bucket}, ${gradeName(lease.bucket).en}${own("bucket") && ", assumed"}`;
   return clausesOf(
-    `${lease.lessee} (${lease.unrated ? "unrated" : `grade ${lease.bucket}, ${gradeName(lease.bucket).en}`}), ${counted(lease.months, "month")} from month ${lease.startMonth + 1}`,
+    `${lease.lessee} (${grade}), ${counted(lease.months, "month")}${own("months")} from month ${lease.startMonth + 1}`,
     lease.pricing === "TakeOrPay"
-      ? `take-or-pay, ${money(lease.rent!)} a month`
-      : `${signOf(deal.currency?.code)}${lease.gpuHourRate!} for each GPU-hour that is used, with no minimum`,
+      ? `take-or-pay${own("pricing", "rent")}, ${money(lease.rent!)} a month${own("rent", "rentPerGpuHour")}`
+      : `${signOf(deal.currency?.code)}${lease.gpuHourRate!}${own("gpuHourRate", "rentPerGpuHour")} for each GPU-hour that is used, with no minimum`,
     steps.length > 0 &&
       "of that " +
         steps
           .map(({ fromMonth, rentBps }) => `${rate(rentBps)} from month ${lease.startMonth + fromMonth + 1}`)
           .join(", "),
-    `${counted(lease.dueDays, "day")} to pay`,
-    Number(lease.deposit) > 0 ? `deposit ${money(lease.deposit)}` : "no deposit",
-    Number(purchase) > 0 && `option to buy for ${money(purchase)}`,
+    `${counted(lease.dueDays, "day")} to pay${own("dueDays")}`,
+    (Number(lease.deposit) > 0 ? `deposit ${money(lease.deposit)}` : "no deposit") + own("deposit"),
+    Number(purchase) > 0 && `option to buy for ${money(purchase)}${own("purchase")}`,
   );
 }
 
 /** Each lot with its curve and lease, and each fee. */
-export function detailRows(deal: Deal): string[][] {
+export function detailRows(deal: Deal, mark: Mark): string[][] {
   const money = moneyOf(deal);
   const lots = deal.lots.map((lot, index) => {
     const lease = deal.leases.find((one) => one.lot === index);
     const hardware = clausesOf(
       `${lot.gpuCount.toLocaleString("en")} ${lot.model} in ${lot.country}`,
-      `evidence class ${lot.evidenceClass}`,
-      `residual curve by year: ${lot.residualBps.map(rate).join(", ")}`,
+      `evidence class ${lot.evidenceClass}${mark(`/lots/${index}/evidenceClass`)}`,
+      `residual curve by year${mark(`/lots/${index}/residualBps`)}: ${lot.residualBps.map(rate).join(", ")}`,
     );
-    return [lot.name, `${hardware}\n${lease === undefined ? "Not let" : `Let to ${leaseText(deal, lease)}`}`];
+    return [lot.name, `${hardware}\n${lease === undefined ? "Not let" : `Let to ${leaseText(deal, lease, mark)}`}`];
   });
-  const fees = deal.fees.map(({ name, fixed, collectionsBps, cap }) =>
+  const fees = deal.fees.map(({ name, fixed, collectionsBps, cap }, index) =>
     row(
       `Fee: ${name}`,
-      `${money(fixed)} a date and ${rate(collectionsBps)} of the rent`,
-      `up to ${money(cap)} a date ranks before interest`,
+      `${money(fixed)} a date and ${rate(collectionsBps)} of the rent${mark(`/fees/${index}/fixed`, `/fees/${index}/collectionsBps`)}`,
+      `up to ${money(cap)} a date${mark(`/fees/${index}/cap`)} ranks before interest`,
     ),
   );
   return [...lots, ...fees];
@@ -147,7 +171,7 @@ export function defaultRateText({ leases, paths: { defaultBpsAYear: ownBps } }: 
     : `The deal's file assumes a yearly chance of default of ${rate(ownBps)} for each lessee; by grade it would be ${rates}.`;
 }
 
-export function assumptionRows(deal: Deal): string[][] {
+export function assumptionRows(deal: Deal, { salePrice, saleMonths }: Policy): string[][] {
   const cost = deal.lots.reduce((sum, lot) => sum + Number(lot.cost), 0);
   const paths = pathParameters(deal);
   const rows = [
@@ -173,7 +197,13 @@ export function assumptionRows(deal: Deal): string[][] {
     ],
     [
       "Sales",
-      `A lessee uses its purchase option only if the hardware is worth the price. Other buyers pay ${percentOf(BID_SHARE, 0)} of a lot's market curve value on the day of the sale, and nothing for a running lease. No lot is let after its lease's term, unless page 1 assumes it.`,
+      `A lessee uses its purchase option only if the hardware is worth the price. Other buyers pay ${shareText(salePrice)} of a lot's market curve value on the day of the sale, and nothing for a running lease. No lot is let after its lease's term, unless page 1 assumes it.`,
+    ],
+    [
+      "Enforcement",
+      saleMonths === null
+        ? "Rackbond's smart contracts enforce once interest is missed, principal is half a year behind, or a tranche is unpaid at maturity. They then hold an auction. A reserve that pays the interest delays the sale, while the hardware ages."
+        : `The lender enforces at the end of the first month that no lessee pays for, or on the first date that lacks rent after one lessee's default or after the last lease. It also enforces whenever Rackbond's smart contracts would. It sells the lots ${counted(saleMonths, "month")} later, and gets the proceeds on the next payment date. Bills and interest run on until then.`,
     ],
     deal.ownership === "purchase" && [
       "End",

@@ -1,4 +1,5 @@
 import { gpusText, isOtherModel } from "../../protocol/hardware/modelNames.ts";
+import { counted } from "../../protocol/plural.ts";
 import { allocationBasis } from "../../protocol/telemetry/basis.ts";
 import type { Plan } from "../../schemas/plan.ts";
 import type { Schedule } from "../../schemas/schedule.ts";
@@ -157,7 +158,28 @@ function coverLines(plan: Plan, actuals: Actuals): Line[] {
       actual.cover,
       "rent less costs and fees, divided by debt service; not the covenant's test",
     ],
+    ...targetLines("Target cover", ratio, plan.policy?.targetCoverBps, actual.cover, (cover, least) => cover >= least),
   ];
+}
+
+/** The line of a limit that the lender's policy sets, beside the actual figure; none if it sets no such limit. */
+function targetLines(
+  item: string,
+  cellOf: Line[1],
+  bps: number | undefined,
+  actual: number,
+  isMet: (actual: number, limit: number) => boolean,
+): Line[] {
+  if (bps === undefined) return [];
+  const verdict = Number.isNaN(actual) ? "unknown whether it is met" : isMet(actual, bps / 10_000) ? "met" : "not met";
+  return [[item, cellOf, bps / 10_000, actual, `declared: the lender's policy; ${verdict}`]];
+}
+
+/** Lots of one model can have different curves. A holding then follows the lot whose GPUs cost most nearly the same. */
+function curveOf({ lots }: Plan, model: string | undefined, { cents, gpuCount }: Actuals["holdings"][number]) {
+  const distanceOf = (lot: Plan["lots"][number]) => Math.abs(lot.cost / lot.gpuCount - Number(cents.cost) / gpuCount);
+  const own = lots.filter((lot) => lot.model === model).sort((one, other) => distanceOf(one) - distanceOf(other));
+  return own[0]?.residualBps ?? [NaN];
 }
 
 function curveAt(residualBps: readonly number[], ageDayCount: bigint): number {
@@ -180,18 +202,36 @@ function lossLines(plan: Plan, actuals: Actuals): Line[] {
       : NaN;
   const straight = planned((_, ageDayCount) => Math.max(0, 1 - Number(ageDayCount) / (30 * schedule.lifeMonthCount)));
   const held = (name: "cost" | "book") => total(holdings, ({ cents }) => Number(cents[name]));
-  const marketOf = (one: Actuals["holdings"][number]) =>
-    Number(one.cents.cost) * curveAt(lotOf(one.modelName)?.residualBps ?? [NaN], one.ageDayCount);
-  const eligible = actuals.isCertified
-    ? total(holdings, (one) => (marketOf(one) * (one.counts.present + one.counts.replaced)) / one.gpuCount)
-    : NaN;
+  const marketOf = (one: Actuals["holdings"][number], laterDayCount = 0n) =>
+    Number(one.cents.cost) * curveAt(curveOf(plan, lotOf(one.modelName)?.model, one), one.ageDayCount + laterDayCount);
+  const eligibleAfter = (dayCount: bigint) =>
+    actuals.isCertified
+      ? total(holdings, (one) => (marketOf(one, dayCount) * (one.counts.present + one.counts.replaced)) / one.gpuCount)
+      : NaN;
+  const eligible = eligibleAfter(0n);
+  const { saleMonths, salePriceBps, targetAdvanceBps } = plan.policy ?? {};
+  const saleDayCount = BigInt(30 * (saleMonths ?? 0));
+  const plannedAtSale = planned((curve, ageDayCount) => curveAt(curve, ageDayCount + saleDayCount));
+  const eligibleAtSale = eligibleAfter(saleDayCount);
+  const ageing: Line[] =
+    saleMonths === undefined
+      ? []
+      : [
+          [
+            "Of that, left at the sale",
+            money,
+            plannedAtSale,
+            eligibleAtSale,
+            `declared: the lender's policy sells ${counted(saleMonths, "month")} later`,
+          ],
+        ];
   const saleOf = (value: number) => Math.round((value * plan.bidBps) / 10_000);
   const market = planned(curveAt);
   const scheduled = applies ? balance.debt : NaN;
   const declared = Number(schedule.debt?.cents);
   const debt = schedule.debt ? declared : scheduled;
-  const plannedLoss = Math.max(0, scheduled - saleOf(market));
-  const loss = Math.max(0, debt - saleOf(eligible));
+  const plannedLoss = Math.max(0, scheduled - saleOf(plannedAtSale));
+  const loss = Math.max(0, debt - saleOf(eligibleAtSale));
   const debtBasis = schedule.debt
     ? `declared for ${schedule.debt.day}`
     : "none is declared, so the loss takes the scheduled debt";
@@ -208,7 +248,7 @@ function lossLines(plan: Plan, actuals: Actuals): Line[] {
       "Market curve value",
       money,
       market,
-      total(holdings, marketOf),
+      total(holdings, (one) => marketOf(one)),
       "assumed: the file's resale curve by age; the basis of losses",
     ],
     [
@@ -218,12 +258,13 @@ function lossLines(plan: Plan, actuals: Actuals): Line[] {
       eligible,
       "measured: as the certificate counts them, if it has enough evidence",
     ],
+    ...ageing,
     [
       "Proceeds of a forced sale",
       money,
-      saleOf(market),
-      saleOf(eligible),
-      `assumed: ${plan.bidBps / 100} % of the line above`,
+      saleOf(plannedAtSale),
+      saleOf(eligibleAtSale),
+      `${salePriceBps === undefined ? "assumed:" : "declared: the lender's policy expects"} ${plan.bidBps / 100} % of the line above`,
     ],
     ["Debt: scheduled, declared", money, scheduled, declared, `the principal of all tranches; ${debtBasis}`],
     [
@@ -231,8 +272,15 @@ function lossLines(plan: Plan, actuals: Actuals): Line[] {
       money,
       plannedLoss,
       loss,
-      "debt less proceeds; unlike the credit report, without reserves and deposits, or the interest, bills and ageing until a sale",
+      `debt less proceeds; unlike the credit report, without reserves and deposits, or the ${saleMonths === undefined ? "interest, bills and ageing" : "interest and bills"} until a sale`,
     ],
     ["Loss (% of debt)", percent, plannedLoss && plannedLoss / scheduled, loss && loss / debt, ""],
+    ...targetLines(
+      "Advance on eligible GPUs (%)",
+      percent,
+      targetAdvanceBps,
+      debt && debt / eligible,
+      (advance, most) => advance <= most,
+    ),
   ];
 }

@@ -4,11 +4,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { expect } from "chai";
+import { strFromU8, unzipSync } from "fflate";
 
 import { VERSION } from "../../../server/base/version.ts";
 import { dealTemplate } from "../../../server/model/deal/template.ts";
+import type { CreditReport } from "../../../server/model/risk/reportData.ts";
 import { readDeal } from "../../../simulate/deal.ts";
-import { ASSUMED_LOAN } from "../../smallLoans.ts";
+import { expectCalculated } from "../../creditWorkbooks.ts";
+import { randomLoan } from "../../randomLoans.ts";
+import { ASSUMED_LOAN, FIRM_LOAN } from "../../smallLoans.ts";
 import { needs } from "../../needs.ts";
 import { runHere } from "../../worlds/commands.ts";
 
@@ -45,7 +49,7 @@ describe("rackbond deal report", () => {
       "Use for a cover of 1.0 does not matter",
       "Worst loss on a default",
       "Straight-line book value",
-      "Tranche B ¥300,000,000 7.71 %",
+      "Tranche B ¥300,000,000 7.5 % 7.71 %",
       "石狩",
     ])
       expect(first).to.contain(words);
@@ -58,7 +62,7 @@ describe("rackbond deal report", () => {
     writeFileSync(join(folder, "long.json"), JSON.stringify({ ...ASSUMED_LOAN, asOf: "2027-05-10" }));
     await run("long.json", "--pdf", "long.pdf");
     const text = execFileSync("pdftotext", ["-raw", "-l", "1", join(folder, "long.pdf"), "-"]).toString();
-    expect(text).to.match(/cannot enforce.*prepays.*All of these together.*Straight-line book value/s);
+    expect(text).to.match(/would lack.*prepays.*All of these together.*Straight-line book value/s);
   });
 
   it("points out that a class loses in the base case", async () => {
@@ -90,6 +94,30 @@ describe("rackbond deal report", () => {
     );
   });
 
+  it("follows the file's policy, as far as no flag overrules it", async () => {
+    const policy = { targetCover: "1.2x", targetAdvance: "60%", salePrice: "40%" };
+    writeFileSync(join(folder, "policy.json"), JSON.stringify({ ...FIRM_LOAN, policy }));
+    const { out } = await run("policy.json", "--json", "--target-advance", "55", "--sale-months", "0");
+    expect(JSON.parse(out)).to.nested.include({
+      "sizing.targets.cover": 1.2,
+      "sizing.largestDebt": 1_640_000,
+      "policy.salePrice": 0.4,
+      "worstDefault.sale.months": 0,
+      "underContractRules.sizing.largestDebt": 1_880_000,
+    });
+  });
+
+  it("writes a workbook whose covers follow the bills, and whose last sheet has the report's figures", async () => {
+    const deals = [0, 1, 2].map(randomLoan);
+    for (const deal of deals) {
+      writeFileSync(join(folder, "sheet.json"), JSON.stringify(deal));
+      const { out } = await run("sheet.json", "--json", "--xlsx", "sheet.xlsx");
+      expectCalculated(join(folder, "sheet.xlsx"), JSON.parse(out) as CreditReport, deal.name);
+    }
+    const sheet = strFromU8(unzipSync(readFileSync(join(folder, "sheet.xlsx")))["xl/worksheets/sheet4.xml"]!);
+    expect(sheet).to.match(/<c r="D3"[^>]*><f>MAX\(0,[A-Z]+3-[A-Z]+3\)/);
+  });
+
   it("refuses vendors that invest more than the deal raises", async () => {
     const vendorTies = ["stake", "investment", "investment"].map((kind) => ({ vendor: "Maker", kind, amount: "6m" }));
     expect((await withTemplate({ vendorTies })).said)
@@ -105,6 +133,10 @@ describe("rackbond deal report", () => {
       ["must be different files", "yen.json", "--pdf", "./yen.json"],
       ["must be different files", "yen.json", "--xlsx", "yen.json"],
       ["like 1.25x", "yen.json", "--target-cover", "135"],
+      ["like 65%", "yen.json", "--target-advance", "0.65"],
+      ["like 65%", "yen.json", "--target-advance", "0%"],
+      ["like 65%", "yen.json", "--sale-price", "120%"],
+      ["from 0 to 36", "yen.json", "--sale-months", "2.5"],
       ["cannot write none/a.html", "yen.json", "--html", "none/a.html"],
     ]) {
       const { code, said } = await run(...args);

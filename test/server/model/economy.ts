@@ -240,7 +240,7 @@ describe("the usual terms of a loan", () => {
       [{ lease: { reletting, months: 6, tripleNet: true } }, "/lots/0/lease/reletting"],
       [{ senior: { pariPassu: true } }, "/classes/0/pariPassu"],
       [{ senior: { balance: 1 } }, "/classes/0/balance"],
-      [{ asOf: "2027-06-01", senior: { balance: "601k" } }, "/classes/0/balance"],
+      [{ asOf: "2027-06-01", senior: { balance: "1,000,001" } }, "/classes/0/balance"],
       [{ asOf: "2027-06-01", senior: { amortisation: "sequential" } }, "/classes/0/balance"],
       [{ asOf: "2027-01-31" }, "/asOf"],
       [{ asOf: "2028-02-01" }, "/asOf"],

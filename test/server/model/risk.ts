@@ -157,7 +157,11 @@ describe("the risk of a deal", () => {
       const [level, weak] = [1, 0.8].map((rate) => pathOf(japan, { stopMonths: [0], exchange: () => rate }));
       isNear(salesOf(weak!) / salesOf(level!), 0.8, 1e-4);
       isNear(weak!.values[0]! / level!.values[0]!, 0.8, 0.01);
-      const lots = pool.lots.map((lot, index) => ({ ...lot, residualBps: [index === 0 ? 5_000 : 2_500] }));
+      const lots = pool.lots.map((lot, index) => ({
+        ...lot,
+        model: lot.name,
+        residualBps: [index === 0 ? 5_000 : 2_500],
+      }));
       isNear(salesOf(pathOf({ ...pool, lots }, { stopMonths: [0, 0, 0, 0] })) / 1e12, 0.65 * (80 + 60), 0.01);
     });
 

@@ -131,6 +131,24 @@ describe("the plan page of a monthly report", () => {
     expect(pageOf({ schedule: TERMS })["Loss"]).to.deep.equal([28_125, 40_312.5]);
   });
 
+  it("follows the lender's policy in the deal file", () => {
+    const policy = { targetCover: "1.25x", targetAdvance: "60%", salePrice: "50%", saleMonths: 6 };
+    const { bidBps, policy: saved } = planOf(dealWith({ policy }));
+    // Half a year later, the curve has fallen from 62.5 % to 52.5 %.
+    expect(pageOf({}, { ...PLAN, bidBps, policy: saved! })).to.deep.include({
+      "Target cover": [1.25, 0.82],
+      "Of that, left at the sale": [157_500, 141_750],
+      "Proceeds of a forced sale": [78_750, 70_875],
+      Loss: [71_250, 89_125],
+      "Advance on eligible GPUs (%)": [60, 94.81],
+    });
+  });
+
+  it("values pledged GPUs by the curve of the lot that cost as much", () => {
+    const used = { ...PLAN.lots[0]!, cost: 100_000_00, residualBps: [10_000, 9_000] };
+    expect(pageOf({}, { ...PLAN, lots: [used, ...PLAN.lots] })["Market curve value"]).to.deep.equal([277_500, 187_500]);
+  });
+
   it("says if the plan is for other GPUs, another currency or other dates", () => {
     const cases: [string, Partial<Actuals>, object][] = [
       ["Other number", { holdings: [{ ...HOLDING, gpuCount: 5 }] }, { "Rent, less prepaid rent": [17_280, 5_400] }],

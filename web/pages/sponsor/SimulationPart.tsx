@@ -93,7 +93,7 @@ function Saving({ text, report }: { text: string; report: CreditReport }) {
 }
 
 function Report({ report }: { report: CreditReport }) {
-  const { currency, sources, uses, collateral, sizing, sensitivity, assumptions, yieldToWorst } = report;
+  const { currency, sources, uses, collateral, sizing, sensitivity, assumptions, yieldToWorst, policy, gap } = report;
   const words = useWords(sponsorWords);
   const { language } = useLanguage();
   const say = useDealSentence();
@@ -147,6 +147,16 @@ function Report({ report }: { report: CreditReport }) {
         </Figure>
       </Figures>
       <DataTable caption={words.simulation} columns={columns} rows={classesOf(report)} rowKey={({ name }) => name} />
+      {policy.text && (
+        <Text size="sm" className="warn">
+          {say(policy.text[language])}
+        </Text>
+      )}
+      {gap?.sizing && (
+        <Text size="sm" className="warn">
+          {words.gap(money(gap.cash), money(gap.sizing.largestDebt))}
+        </Text>
+      )}
       {assumptions.map(({ name, text, without }) => (
         <Text key={name} size="sm" className="warn">
           {words.assumed(say(text[language]), times(without.cover), percentOf(without.yields.at(-1)!))}

@@ -81,6 +81,8 @@ export const sponsorWords = inBoth({
     anyUse: "Use does not change take-or-pay rent",
     assumed: (text: string, cover: string, rate: string) =>
       `The contracts cannot enforce this: ${text} Without it, the cover is ${cover} and the equity's yield ${rate}.`,
+    gap: (cash: string, debt: string) =>
+      `Months without rent lack ${cash}, and lower the cover and the largest debt. If that gap is funded, the other months bear a debt of ${debt}.`,
     valueBehind: (value: string, ofCost: string) =>
       `of a value of ${value} after haircuts; the debt is ${ofCost} of cost`,
     class: "Tranche",
@@ -192,6 +194,8 @@ export const sponsorWords = inBoth({
     anyUse: "固定賃料は利用率に左右されません",
     assumed: (text, cover, rate) =>
       `コントラクトでは強制できない仮定：${text}これがない場合、DSCRは${cover}、劣後持分の利回りは${rate}です。`,
+    gap: (cash, debt) =>
+      `賃料のない月に${cash}が不足し、DSCRと借入可能額の上限が下がります。不足分を別に手当てすれば、残りの月で${debt}の債務を返済できます。`,
     valueBehind: (value, ofCost) => `掛目適用後の価値${value}に対する比率。債務は取得原価の${ofCost}`,
     doneSteps: (count) => `完了した手順（${count}）`,
     allDeadlines: "すべての当事者の期限",

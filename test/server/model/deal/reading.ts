@@ -87,10 +87,10 @@ describe("a deal file", () => {
       expect(notes.join()).to.contain("make /classes/1/principal 412,000");
     });
 
-    it("the curve that another lot gives its model", () => {
+    it("the default curve, although another lot of the model has its own", () => {
       const [lot] = fileWith().lots;
       const { lots } = dealWith({ lots: [lot, { ...lot, residualBps: ["100%", "70%"] }, { ...lot, model: "B200" }] });
-      expect(lots.map(({ residualBps }) => residualBps[1])).to.deep.equal([7_000, 7_000, 6_250]);
+      expect(lots.map(({ residualBps }) => residualBps[1])).to.deep.equal([6_250, 7_000, 6_250]);
     });
   });
 

@@ -57,6 +57,7 @@ describe("The summary of a deal file", () => {
     { ...QUARTERLY, termMonths: 8, currency: { code: "EUR" }, lease: { rent: undefined, rentPerGpuHour: 15 } },
     { termMonths: 24, senior: { floating: { index: "SOFR" } }, reserve: { debt: "1%" }, fees: [{ name: "agent" }] },
     { lease: { rent: undefined } },
+    { termMonths: 3, senior: { schedule: [1, 1, 2] } },
     {
       lease: { steps: [{ fromMonth: 6, rentBps: "99%" }], sla: [{ availabilityBps: "99%", creditBps: "1%" }] },
       documents: [{ title: "Deed", hash: hashes[0] }],

@@ -1,0 +1,57 @@
+import { agreedDatesOf } from "./cases.ts";
+import { totalOf } from "./lettings.ts";
+import type { CaseDate, Pause } from "./reportData.ts";
+import { lowestTestOf, scheduledCoverOf } from "./sensitivity.ts";
+import { rentMonthCountOf, type LeasePlan, type Start } from "./start.ts";
+
+// Months in which lots bring no rent. One such month can set the lowest cover, or leave no size at all, although a
+// lender could lend on the other months and ask for cash to bridge the gap.
+
+/** Why a lot brings no cash in a month, or less than its rent. */
+function causeOf({ lease, rents, credits, untilMonth }: LeasePlan, month: number): Pause["cause"] | undefined {
+  if (month < lease.startMonth) return "notStarted";
+  if (month >= untilMonth) return "ended";
+  if (rents[month] === 0) return month < lease.startMonth + lease.months ? "free" : "empty";
+  return credits[month]! > 0 ? "prepaid" : undefined;
+}
+
+/** The dates that a gap leaves short of rent, if they set the lowest cover; `paying` tests only the others. */
+export function gapOf(start: Start): { paying: Start; pauses: Pause[]; on: string[]; cash: number } | undefined {
+  const { deal, leases, facility } = start;
+  const dates = agreedDatesOf(start);
+  const gapMonths = dates.map(({ net }, place) => {
+    const from = rentMonthCountOf(start, facility.nextIndex + place - 1);
+    const length = rentMonthCountOf(start, facility.nextIndex + place) - from;
+    return Array.from({ length }, (_, at) => from + at).filter((month) => {
+      const causes = leases.map((plan) => causeOf(plan, month));
+      if (net <= 0) return causes.some((cause) => cause !== undefined);
+      return causes.includes("empty") || causes.every((cause) => cause !== undefined && cause !== "prepaid");
+    });
+  });
+  const untested = gapMonths.map((months) => months.length > 0);
+  const cash = totalOf(shortfallsOf(dates, untested));
+  if (cash === 0) return undefined;
+  const paying = { ...start, untested };
+  const cover = scheduledCoverOf(paying);
+  if (cover === null || cover.net <= 0 || cover.ratio <= lowestTestOf(deal, dates)!.ratio) return undefined;
+  const on = dates.filter((_, place) => untested[place]).map((date) => date.on);
+  return { paying, on, cash, pauses: leases.flatMap((plan) => pausesOf(start, plan, gapMonths.flat())) };
+}
+
+/** By date, what the rent of a gap lacks for the bills, the interest and the instalments that are really due. */
+export function shortfallsOf(dates: readonly CaseDate[], untested: readonly boolean[]): number[] {
+  return dates.map(({ realService, interest, principal, net }, place) =>
+    untested[place] ? Math.max(0, Math.min(realService, interest + principal) - net) : 0,
+  );
+}
+
+function pausesOf({ deal }: Start, plan: LeasePlan, months: readonly number[]): Pause[] {
+  const pauses: Pause[] = [];
+  for (const month of months) {
+    const [cause, last] = [causeOf(plan, month), pauses.at(-1)];
+    if (cause === undefined) continue;
+    if (last?.cause === cause && last.lastMonth === month) last.lastMonth++;
+    else pauses.push({ lot: deal.lots[plan.lease.lot]!.name, cause, firstMonth: month + 1, lastMonth: month + 1 });
+  }
+  return pauses;
+}
