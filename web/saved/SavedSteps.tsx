@@ -89,7 +89,13 @@ function StepForm({ kind, obstacle, busyWith, resume }: StepFormProps) {
   const words = useWords(savedWords);
   const [text, setText] = useState("");
   const button = (name: string, work: Work, variant = "filled", pasted = text) => (
-    <Button size="xs" variant={variant} loading={busyWith === name} onClick={() => resume(name, work, pasted)}>
+    <Button
+      size="xs"
+      variant={variant}
+      loading={busyWith === name}
+      disabled={busyWith !== undefined}
+      onClick={() => resume(name, work, pasted)}
+    >
       {name}
     </Button>
   );

@@ -56,6 +56,7 @@ function RoleChoice({ demo, attempt, busyWith, failure }: { demo: Demo } & Retur
   const hasOwnWallet = account !== undefined && demoRole === undefined;
   const choosing = (role: DemoRole, wallet: "own" | "demo") => ({
     loading: busyWith === wallet + role,
+    disabled: busyWith !== undefined,
     onClick: () =>
       attempt(wallet + role, async () => {
         if (wallet === "own" && isOnChain === false) await switchChain();

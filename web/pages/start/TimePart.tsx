@@ -30,7 +30,7 @@ export function TimePart({ time: { pace, nowAt, aheadSec } }: { time: DemoTime }
                   key={until}
                   variant="default"
                   size="xs"
-                  disabled={pace === "Racing"}
+                  disabled={pace === "Racing" || busyWith !== undefined}
                   loading={busyWith === until}
                   onClick={() => attempt(until, () => tell("POST", "/v1/demo/skip", { until }))}
                 >
