@@ -168,12 +168,10 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
       boards.set(name, { start: boards.get(name)?.start ?? start, end });
     }
     const hour = hourOf(epochUntil(atMilliSec));
+    const count = Object.values(split.drops).reduce((sum, value) => sum + value, 0);
+    if (count === 0) return; // as for nearly every sample, and adding up is slow
     hour.drops = addDrops(hour.drops, split.drops);
-    countDropped(
-      name,
-      hour,
-      Object.values(split.drops).reduce((sum, value) => sum + value, 0),
-    );
+    countDropped(name, hour, count);
   };
 
   /**
@@ -271,7 +269,7 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
       for (const { sample, name } of known) {
         const { energyMJ, powerMilliW, smActivePpm, smSource, isAlive } = sample;
         const isAllocated = settings.allocation === "dedicated" || sample.workload !== "";
-        countDropped(name, hour, sample.droppedCount);
+        if (sample.droppedCount > 0) countDropped(name, hour, sample.droppedCount);
         observeBoard(name, { energyMJ, powerMilliW, smActivePpm, smSource, isAlive, isAllocated }, atMilliSec);
       }
       if (wallEnergyMJ !== undefined) takeWall(wallEnergyMJ, atMilliSec, hour);
