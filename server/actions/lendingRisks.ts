@@ -37,12 +37,12 @@ const WORDS = {
     ja: `この案件の次のリースには、格付けのある独立したリース先がいません：${leaseIds.join(", ")}。持分の価値はハードウェアだけに依存するため、賃料がすべて支払われていても、証拠の失効や価格指数の下落で貸付が清算されることがあります。`,
   }),
   weak: (coverBps: number, safeBps: number) => ({
-    en: `If GPU prices fell by ${FALL} and all lessees defaulted, these shares would keep about ${percentText(coverBps)} of their claim. The largest loan and the liquidator's bonus need ${percentText(safeBps)}. Its borrower could lose all posted shares, and lenders could lose money.`,
-    ja: `GPU価格が${FALL}下落し、すべてのリース先が債務不履行になった場合、この持分の価値は債権額の約${percentText(coverBps)}になります。最大の貸付と清算ボーナスを賄うには${percentText(safeBps)}が必要です。借り手は差し入れた持分をすべて失い、貸し手にも損失が生じるおそれがあります。`,
+    en: `If GPU prices fell by ${FALL} and all lessees defaulted, these shares would keep about ${percentText(coverBps)} of their claim as appraised, and a forced sale can bring much less. A loan at the limit and the liquidator's bonus need ${percentText(safeBps)}. Its borrower could lose all posted shares, and lenders could lose money.`,
+    ja: `GPU価格が${FALL}下落し、すべてのリース先が債務不履行になった場合、この持分の価値は債権額の約${percentText(coverBps)}になります。これは評価額であり、強制売却ではさらに大きく下回ることがあります。上限まで借りた貸付と清算ボーナスを賄うには${percentText(safeBps)}が必要です。借り手は差し入れた持分をすべて失い、貸し手にも損失が生じるおそれがあります。`,
   }),
   liquidated: (coverBps: number) => ({
-    en: `If GPU prices fell by ${FALL} and all lessees defaulted, these shares would keep about ${percentText(coverBps)} of their claim. Your loan could then be liquidated.`,
-    ja: `GPU価格が${FALL}下落し、すべてのリース先が債務不履行になった場合、この持分の価値は債権額の約${percentText(coverBps)}になり、この借入は清算されるおそれがあります。`,
+    en: `If GPU prices fell by ${FALL} and all lessees defaulted, these shares would keep about ${percentText(coverBps)} of their claim as appraised, and a forced sale can bring much less. Your loan could then be liquidated.`,
+    ja: `GPU価格が${FALL}下落し、すべてのリース先が債務不履行になった場合、この持分の価値は債権額の約${percentText(coverBps)}になり、この借入は清算されるおそれがあります。これは評価額であり、強制売却ではさらに大きく下回ることがあります。`,
   }),
   insiders: (bps: number) => ({
     en: `The deal's sponsor, operators and lessees hold ${percentText(bps)} of this tranche. They can borrow against it and then stop the rent or remove the hardware, at the lenders' cost. Ask the guardian to pause borrowing in this market.`,

@@ -8,8 +8,8 @@ const NOTES = {
   en: {
     lots: (count: number, all: number) =>
       `covers ${count} of ${counted(all, "lot")}; the others show no activity or no energy`,
-    noEnergy: (count: number) => `too high: no energy from ${counted(count, "GPU")}`,
-    noActivity: (count: number) => `too low: no activity metric on ${counted(count, "GPU")}`,
+    noEnergy: (count: number) => `overstated: no energy from ${counted(count, "GPU")}`,
+    noActivity: (count: number) => `understated: no activity metric on ${counted(count, "GPU")}`,
     sealed: (count: number) => `energy unchecked on ${counted(count, "sealed GPU")}`,
     joint: "; ",
   },

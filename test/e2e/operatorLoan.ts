@@ -105,7 +105,7 @@ describe("an operator's own loan", function () {
     await page.route("**/v1/demo", (route) =>
       route.fulfill({ json: { ...demo, time: { ...demo.time, pace: "Steady" } } }),
     );
-    await page.route("**/v1/demo/skip", (route) => stage.passHours(1).then(() => route.fulfill({ json: {} })));
+    await page.route("**/v1/demo/hour", (route) => stage.passHours(1).then(() => route.fulfill({ json: {} })));
     await page.reload();
     await press(page, "Skip to the next report");
     await obstacle.waitFor({ state: "detached" });

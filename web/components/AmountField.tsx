@@ -78,8 +78,8 @@ export function AmountField(props: AmountFieldProps) {
   const malformed = isForeign ? amountFault(typed, decimalCount, unit)[language] : words.malformed(decimalCount);
   const isOver = most !== undefined && input.units !== undefined && input.units > most;
   const textOf = (units: bigint) => withSigns(`${amountText(units, decimalCount, language)} ${unit}`, signs);
-  // A large field spells out only an amount whose digits are hard to count.
-  const isSpelled = language === "en" && unit !== "%" && (!isLarge || /^\d{5}/.test(input.text));
+  // A large field spells out only an amount whose digits are hard to count, and not the maximum that its button gave.
+  const isSpelled = language === "en" && unit !== "%" && (!isLarge || (!input.isMost && /^\d{5}/.test(input.text)));
   const inWords =
     isSpelled && input.units !== undefined ? `${amountWords(input.units, decimalCount)} ${unit}` : undefined;
   const namesAll = all !== undefined && allLabel === undefined && !(isLarge && hint !== undefined && all === most);

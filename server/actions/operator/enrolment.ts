@@ -119,7 +119,7 @@ export async function planEnrolment(context: ActionContext, enrolling: Enrolling
       { label: WORDS.newHosts, after: String(missingCount) },
       { rank: "folded", label: WORDS.knownHosts, after: String(list.hosts.length - missingCount) },
       { label: LOT, after: lotId !== undefined ? known : goal.kind === "swap" ? String(goal.lotId) : WORDS.lotNew },
-      { label: WORDS.transactions, after: String(steps.length) },
+      { label: WORDS.transactions, after: String(steps.length + (isSiteNew ? 1 : 0)) },
     ],
     portions,
     nodeIds,

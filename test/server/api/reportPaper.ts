@@ -42,7 +42,7 @@ describe("a monthly report", () => {
 
   it("gives compute hours per MWh with what they leave out, or says that they are not known", () => {
     expect(reportCsv({ ...sampleReport, telemetry })).to.match(
-      /Compute hours per MWh,277,\r\n.*: note,too high: no energy from 2 GPUs; covers 1 of 2 lots/,
+      /Compute hours per MWh,277,\r\n.*: note,overstated: no energy from 2 GPUs; covers 1 of 2 lots/,
     );
     const unknown = { ...telemetry, activeGpuHoursPerMWh: null };
     expect(reportCsv({ ...sampleReport, telemetry: unknown })).to.contain("Compute hours per MWh,not known,");

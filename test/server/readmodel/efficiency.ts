@@ -194,7 +194,7 @@ describe("compute hours per MWh", () => {
       ["833", null],
       ["833", 1],
     ]);
-    expect(efficiencyNote(days[1]!, "en")).to.match(/^too high: no energy from 1 GPU; covers 1 of 3 lots/);
+    expect(efficiencyNote(days[1]!, "en")).to.match(/^overstated: no energy from 1 GPU; covers 1 of 3 lots/);
     const { total } = await lastHourReader(view, (some) => Promise.resolve(some), gapsUpTo)({}, 0);
     // (0.06 + 0.7 + 0.5) hours ÷ (216 + 840 + 840) Wh
     expect(total.activeGpuHoursPerMWh).to.equal("664");

@@ -19,7 +19,7 @@ export function SkipToReport() {
         size="xs"
         mt="xs"
         loading={pace === "Racing" || busyWith !== undefined}
-        onClick={() => attempt("hour", () => tell("POST", "/v1/demo/skip", { until: "hour" }))}
+        onClick={() => attempt("hour", () => tell("POST", "/v1/demo/hour"))}
       >
         {words.skip}
       </Button>

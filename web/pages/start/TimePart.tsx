@@ -10,6 +10,11 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { startWords } from "./startWords.ts";
 import { useAttempt } from "./useAttempt.ts";
 
+/** The route for an hour answers only when its report is on the chain. */
+function skip(until: (typeof DEMO_SKIPS)[number]) {
+  return until === "hour" ? tell("POST", "/v1/demo/hour") : tell("POST", "/v1/demo/skip", { until });
+}
+
 /** The time of the demo's world, and skipping ahead in it. */
 export function TimePart({ time: { pace, nowAt, aheadSec } }: { time: DemoTime }) {
   const words = useWords(startWords);
@@ -32,7 +37,7 @@ export function TimePart({ time: { pace, nowAt, aheadSec } }: { time: DemoTime }
                   size="xs"
                   disabled={pace === "Racing" || busyWith !== undefined}
                   loading={busyWith === until}
-                  onClick={() => attempt(until, () => tell("POST", "/v1/demo/skip", { until }))}
+                  onClick={() => attempt(until, () => skip(until))}
                 >
                   {words.skips[until]}
                 </Button>

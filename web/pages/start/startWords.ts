@@ -128,7 +128,7 @@ export const startWords = inBoth({
     paces: {
       Steady: "Time passes as on your clock. Each hour is reported a few minutes after its end.",
       Racing:
-        "Time runs fast, some four hours a second, until the world has caught up. Wait for that before you draft a lease or place an order.",
+        "Time runs fast, some four hours a second, until the demo has caught up. Wait for that before you draft a lease or place an order.",
       Driven: "Time passes as the demo's options say.",
     },
     now: (time: string) => `On the chain it is ${time}.`,

@@ -40,7 +40,7 @@ export const financingWords = inBoth({
     declined: (id: string, reason: string) => `Application ${id} was declined: ${reason}`,
     waitsForIssuer:
       "You have applied. Come back to sign the prospectus after the issuer's approval: it names the facility, which exists only then.",
-    lacksDeposit: "You have applied, but the performance deposit is not paid yet.",
+    lacksDeposit: "You have applied. The performance deposit does not show as paid yet, which can take a moment.",
     approved: (until: string) =>
       `The issuer has approved the loan and created its facility. The raise needs your signed prospectus and your payment for the equity, and ends on ${until}.`,
     finish: "Finish applying",
@@ -165,7 +165,8 @@ export const financingWords = inBoth({
     declined: (id, reason) => `申請${id}は却下されました：${reason}`,
     waitsForIssuer:
       "申し込みを受け付けました。目論見書には承認時に作成される案件を記載するため、発行者の承認後にこのページで署名してください。",
-    lacksDeposit: "申し込みを受け付けましたが、保証金がまだ預けられていません。",
+    lacksDeposit:
+      "申し込みを受け付けました。保証金の入金はまだ確認できていません。反映まで少し時間がかかることがあります。",
     approved: (until) =>
       `融資が承認され、案件が作成されました。募集には目論見書への署名と劣後持分の払込みが必要です。期限は${until}です。`,
     finish: "申込の完了",

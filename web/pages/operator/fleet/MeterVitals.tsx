@@ -15,6 +15,11 @@ export function uptimeText(bps: number, language: Language): string {
   return `${numberFormat(language, { maximumFractionDigits: 2 }).format(bps / 100)}%`;
 }
 
+function hoursText(gpuSec: string, language: Language): string {
+  const hours = Number(gpuSec) / HOUR_SEC;
+  return numberText(hours, language, hours > 0 && hours < 10 ? 1 : 0);
+}
+
 interface MeterProps {
   fleet: Fleet;
   /** The name of the newest day: today, unless the reports have stopped. */
@@ -30,7 +35,6 @@ export function Uptime({ fleet, lastDay }: MeterProps) {
   const shortCount = days.filter((day) => kindOf(day.availabilityBps) === "short").length;
   const downtime = shortCount === 0 ? words.noShortDay : words.shortDays(shortCount);
   const promises = [...new Set([promisedBps[0], promisedBps.at(-1)])].flatMap((bps) => bps ?? []);
-  const lostHours = Number(fleet.lostGpuSec) / HOUR_SEC;
   return (
     <Vital
       title={words.uptime}
@@ -53,10 +57,7 @@ export function Uptime({ fleet, lastDay }: MeterProps) {
       }
       axis={[downtime, lastDay]}
       facts={[
-        [
-          lostLotId === null ? words.lost : words.lostIn(lostLotId),
-          numberText(lostHours, language, lostHours > 0 && lostHours < 10 ? 1 : 0),
-        ],
+        [lostLotId === null ? words.lost : words.lostIn(lostLotId), hoursText(fleet.lostGpuSec, language)],
         [words.promised, promises.map((bps) => uptimeText(bps, language)).join(words.upTo) || words.nothing],
       ]}
     />
@@ -98,7 +99,7 @@ export function EnergyEfficiency({ fleet, lastDay }: MeterProps) {
       sketch={known.length > 1 && <Line values={values} least={least} most={most} />}
       {...(known.length > 1 && { axis: [words.byDay(countText(least, language), countText(most, language)), lastDay] })}
       facts={[
-        [words.computing, countText(BigInt(fleet.smActiveGpuSec) / BigInt(HOUR_SEC), language)],
+        [words.computing, hoursText(fleet.smActiveGpuSec, language)],
         [
           words.energy,
           energyWh < 1e6
