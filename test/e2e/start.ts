@@ -134,7 +134,7 @@ describe("the way in", function () {
     await page.getByText("Proven", { exact: true }).waitFor();
     await page.getByText(/that lot 1 earned for the payout of Rackbond One/).waitFor();
     expect(
-      (await page.locator("main dd:not(#gpus *)").allInnerTexts()).filter((text) => text.startsWith("0")),
+      (await page.locator("main dd:not(#gpus *)").allInnerTexts()).filter((text) => parseFloat(text) === 0),
     ).to.deep.equal([]);
   });
 
