@@ -43,7 +43,7 @@ export function reviewOf(json: unknown): Review {
   if (reading.faults.length > 0) return { faults: reading.faults, deal: undefined, summary: [], notes: [] };
   const start = startOf(deal);
   const { line, notes } = baseCaseOf(start.deal, timetable, start);
-  const opening = assumptionsOf(deal).length > 0 ? "Without the file's assumptions: " : "";
+  const opening = assumptionsOf(deal).length > 0 ? "By the contracts' rules alone: " : "";
   const yieldToWorst = yieldToWorstOf(deal, start);
   return {
     faults: [],

@@ -78,7 +78,7 @@ function budgetLines(deal: Deal, { costs, operatingFee }: CashFlow, mark: Mark):
       `${price("staffPerGpuMonth")} a GPU${marked("staffPerGpuMonth")}, and ${upkeep} of the cost a year${marked("sparesBpsAYear", "insuranceBpsAYear")}`,
     ],
     [
-      Math.round(margin) < 0 ? "+ Bills not yet paid" : "– Operator's contingency",
+      Math.round(margin) < 0 ? "+ Bills not yet paid" : "– Operating fee above the bills",
       Math.abs(margin),
       "Each date pays the operating fee, or the bills if they are higher",
     ],
