@@ -8,6 +8,7 @@ import { parse } from "csv-parse/sync";
 import { strFromU8, strToU8, unzipSync, zipSync } from "fflate";
 
 import { shownSensitivityOf, type CreditReport } from "../server/model/risk/reportData.ts";
+import { expectNear } from "./near.ts";
 
 /** The results of a workbook's formulas, by sheet and cell. */
 function resultsOf(file: string): Map<string, number> {
@@ -54,11 +55,10 @@ export function expectCalculated(file: string, report: CreditReport, name: strin
   const { breakEvenPrice, isOnPayingMonths } = shownSensitivityOf(report);
   const { sizing, gap, sensitivity } = report;
   const paying = ", on the months that pay";
-  expect(resultOf("Lowest cover after bills"), name).to.be.closeTo(sensitivity.cover!.ratio, 1e-6);
+  expectNear(resultOf("Lowest cover after bills"), sensitivity.cover!.ratio, 1e-6, name);
   const price = resultOf(`Price for a cover of 1.0${isOnPayingMonths ? paying : ""}`);
-  if (breakEvenPrice !== null) expect(price, name).to.be.closeTo(breakEvenPrice, 1e-9);
-  if (gap)
-    expect(resultOf(`Lowest cover after bills${paying}`), name).to.be.closeTo(gap.sensitivity.cover!.ratio, 1e-6);
+  if (breakEvenPrice !== null) expectNear(price, breakEvenPrice, 1e-9, name);
+  if (gap) expectNear(resultOf(`Lowest cover after bills${paying}`), gap.sensitivity.cover!.ratio, 1e-6, name);
   const sizes = [
     ["Largest debt by cover", "cover", sizing],
     ["Largest debt by advance", "advance", sizing],

@@ -6,6 +6,7 @@ import { checkDeal } from "../../../server/model/dealFile.ts";
 import { creditReport } from "../../../server/model/risk/report.ts";
 import { reportBooklet } from "../../../server/model/risk/reportBooklet.ts";
 import { FIRM_LOAN, HOURLY_LOAN, LOT } from "../../smallLoans.ts";
+import { expectNear } from "../../near.ts";
 
 // The credit report once put Rackbond's policy and the contracts' ways in place of what a lender had written.
 
@@ -56,10 +57,10 @@ describe("a credit report", () => {
       for (const [cause, lease] of Object.entries(gaps)) {
         const { sizing, gap, text } = reportOf(withLease(lease), true);
         expect(sizing!.largestDebt).to.equal(0);
-        expect(gap!.cash).to.be.closeTo(4 * (30_000 + 2e6 / ANNUITY), 1);
-        expect(gap!.sizing!.cash).to.be.closeTo(4 * (30_000 + 1.88e6 / ANNUITY), 1);
+        expectNear(gap!.cash, 4 * (30_000 + 2e6 / ANNUITY), 1);
+        expectNear(gap!.sizing!.cash, 4 * (30_000 + 1.88e6 / ANNUITY), 1);
         expect(text).to.contain("on the months that pay | $1,880,000").and.contain(cause);
-        expect(gap!.sensitivity.cover!.ratio).to.be.closeTo(120_000 / (2e6 / ANNUITY), 1e-6);
+        expectNear(gap!.sensitivity.cover!.ratio, 120_000 / (2e6 / ANNUITY), 1e-6);
       }
     });
 
@@ -67,14 +68,14 @@ describe("a credit report", () => {
       const { gap } = reportOf(withLease({ months: 8 }), true);
       // Eight months leave 960,000 and sixteen cost 480,000. The reserve is 3 % of the debt and 90,000.
       expect(gap!.sizing).to.include({ binding: "repayment" });
-      expect(gap!.sizing!.largestDebt).to.be.closeTo(570_000 / (24 / ANNUITY - 0.03), 1_000);
+      expectNear(gap!.sizing!.largestDebt, 570_000 / (24 / ANNUITY - 0.03), 1_000);
     });
   });
 
   it("values each lot by its own curve, and says that a facility would not", () => {
     const lots = [FIRM_LOAN.lots[0], { ...FIRM_LOAN.lots[0], cost: "100,000", residual: ["100%", "80%", "65%"] }];
     const { outlook, deal, notes, assumptions } = reportOf({ ...FIRM_LOAN, lots });
-    expect(outlook.at(-1)!.hardware).to.be.closeTo(0.425 * 3e6 + 65_000, 5_000);
+    expectNear(outlook.at(-1)!.hardware, 0.425 * 3e6 + 65_000, 5_000);
     expect(withoutAssumptions(deal).lots.map(({ residualBps }) => residualBps[1])).to.deep.equal([8_000, 8_000]);
     expect(assumptions.map(({ name }) => name)).to.deep.equal(["curve"]);
     expect(notes.join()).to.contain("To share a curve").and.contain("one resale curve for each model");
@@ -99,7 +100,7 @@ describe("a credit report", () => {
       const flat = [{ ...FIRM_LOAN.lots[0], residual: ["100%"] }];
       const { worstDefault, text } = reportOf({ ...FIRM_LOAN, lots: flat, reserveMonths: 0, policy });
       // Five dates pass without rent. Each adds 20,000 of interest, and one fee ranks before the debt.
-      expect(worstDefault.loss).to.be.closeTo((2e6 + 5 * 20_000 + 30_000 - 1.5e6) / 2e6, 1e-6);
+      expectNear(worstDefault.loss, (2e6 + 5 * 20_000 + 30_000 - 1.5e6) / 2e6, 1e-6);
       expect(worstDefault.sale).to.deep.equal({ on: "2027-07-01", months: 4, amount: 1.5e6 });
       expect(text).to.contain("sale at 50 % of the market curve value, 4 months after a default");
       expect(text).to.match(/Under the contracts' rules, with a sale at 65 % after [\d.]+ months/);
@@ -121,17 +122,16 @@ describe("a credit report", () => {
     it("for a balloon with any day count, a floating coupon, or a schedule", () => {
       const expected = 120_000 / ((2e6 - 600_000 / 1.01 ** 24) / ANNUITY);
       const ways = [{}, { dayCount: "actual/365" }, { coupon: "8%", floating: "SOFR", dayCount: "30/360" }];
-      for (const way of ways)
-        expect(coverOf(withTranche({ balloon: "600,000", ...way }))).to.be.closeTo(expected, 0.005);
+      for (const way of ways) expectNear(coverOf(withTranche({ balloon: "600,000", ...way })), expected, 0.005);
       const schedule = [...Array.from({ length: 23 }, () => 50), 850];
       for (const way of [{ amortisation: "linear", balloon: "800,000" }, { schedule }])
-        expect(coverOf(withTranche({ coupon: "0%", ...way }))).to.be.closeTo(2.4, 1e-6);
+        expectNear(coverOf(withTranche({ coupon: "0%", ...way })), 2.4, 1e-6);
     });
 
     it("for a bullet, however it is written", () => {
       const schedule = [...Array.from({ length: 23 }, () => 0), 1];
       for (const way of [{ amortisation: "bullet" }, { balloon: "2,000,000" }, { schedule }])
-        expect(coverOf(withTranche(way))).to.be.closeTo(120_000 / (20_000 + 2e6 / 24), 1e-6);
+        expectNear(coverOf(withTranche(way)), 120_000 / (20_000 + 2e6 / 24), 1e-6);
     });
 
     it("for a sweep as for equal principal", () => {
@@ -141,7 +141,7 @@ describe("a credit report", () => {
         { ...linear, anticipatedRepaymentMonth: 1 },
         { ...linear, reserveMonths: undefined, reserve: { debt: "10%" } },
       ];
-      for (const file of swept) expect(coverOf(file)).to.be.closeTo(coverOf(linear), 1e-9);
+      for (const file of swept) expectNear(coverOf(file), coverOf(linear), 1e-9);
     });
   });
 
@@ -150,7 +150,7 @@ describe("a credit report", () => {
       const file = { ...HOURLY_LOAN, lots: [{ ...LOT, lease: { rentPerGpuHour } }] };
       return reportOf(file, true).sensitivity.breakEvenPrice! * rentPerGpuHour;
     });
-    for (const price of prices) expect(price).to.be.closeTo(80_000 / 73_000, 0.003);
+    for (const price of prices) expectNear(price, 80_000 / 73_000, 0.003);
   });
 
   describe("of a running loan", () => {
