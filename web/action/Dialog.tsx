@@ -73,14 +73,22 @@ export function Dialog({ action, opener }: DialogProps) {
   const onPreview = () => (isConnected ? void preview() : onClose());
   const content = () => {
     if (stage.name === "done") return <Ending title={title} of={stage.of} onClose={onClose} />;
-    if (stage.name === "saved") return <Saved {...{ heading, stage, onClose }} />;
+    if (stage.name === "saved") return <Saved heading={heading} stage={stage} onClose={onClose} />;
     if (stage.name === "halted") {
       const onUndo = (undoing: Action) => show(<Dialog key="undo" action={{ current: undoing }} opener={opener} />);
-      return <Halted {...{ stage, onPreview, onUndo, onClose }} onContinue={() => void confirm(stage.of)} />;
+      return (
+        <Halted
+          stage={stage}
+          onPreview={onPreview}
+          onUndo={onUndo}
+          onClose={onClose}
+          onContinue={() => void confirm(stage.of)}
+        />
+      );
     }
     if (stage.name === "running" || (stage.name === "planned" && isOnChain !== false)) {
       const [onConfirm, onSingly] = [() => void confirm(stage.of), () => sendSingly(stage.of)];
-      return <Preview title={heading} {...{ stage, onConfirm, onSingly, onClose }} />;
+      return <Preview title={heading} stage={stage} onConfirm={onConfirm} onSingly={onSingly} onClose={onClose} />;
     }
     const isRefused = stage.name === "refused" && isOnChain !== false;
     const isPlanning = !isRefused && isOnChain !== false;

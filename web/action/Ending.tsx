@@ -43,7 +43,7 @@ export function Ending({ title, of, onClose }: Done & { onClose: () => void }) {
   const onClick = ({ target }: MouseEvent) => {
     if ((target as Element).closest("a:not([target], [download])") !== null) onClose();
   };
-  const plain = <PlainEnding {...{ title, of, onClose }} />;
+  const plain = <PlainEnding title={title} of={of} onClose={onClose} />;
   return (
     <div className="dialog-parts" onClick={onClick} data-testid="done">
       <div className="dialog-parts" role="status">

@@ -56,7 +56,7 @@ export function Preview({ title, stage, onConfirm, onSingly, onClose }: PreviewP
             ) : stage.name === "running" ? (
               words.keepOpen
             ) : (
-              <Announcement {...{ stage, prompts, onSingly }} />
+              <Announcement stage={stage} prompts={prompts} onSingly={onSingly} />
             )}
           </p>
         )}

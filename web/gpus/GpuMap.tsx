@@ -89,7 +89,15 @@ export function GpuMap({ facility, operator, isCompact = false, name, Totals }: 
     />
   );
   const racks = (
-    <Racks key={facility ?? operator} {...{ query, hour, report, isSmall, isCompact, isEfficiency }}>
+    <Racks
+      key={facility ?? operator}
+      query={query}
+      hour={hour}
+      report={report}
+      isSmall={isSmall}
+      isCompact={isCompact}
+      isEfficiency={isEfficiency}
+    >
       {!isWide && heights}
     </Racks>
   );

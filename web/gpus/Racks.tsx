@@ -249,7 +249,7 @@ export function Racks({ query, hour, report: firstReport, isSmall, isCompact, is
         {children}
       </div>
       {!isCompact && chosen !== undefined && (
-        <Reading cell={chosen} {...{ report, isEfficiency }} onOpen={openerOf(chosen)} />
+        <Reading cell={chosen} report={report} isEfficiency={isEfficiency} onOpen={openerOf(chosen)} />
       )}
     </div>
   );

@@ -89,7 +89,8 @@ export function CourseSection({ market, own, after, rateBps, formatter }: Course
       }
     >
       <CourseChart
-        {...{ course, formatter }}
+        course={course}
+        formatter={formatter}
         nowAt={plan.nowAt}
         nowBps={loan.loanToValueBps ?? 0}
         limitBps={bpsOfWad(lltvWad)}

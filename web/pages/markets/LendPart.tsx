@@ -116,9 +116,13 @@ export function LendPart({ market, own, tabs, formatter }: PartProps) {
       {market.isInDeployment && (
         <div className="loan-behind">
           <Section title={words.working} lead={words.workingLead} footer={<small>{words.assumes}</small>}>
-            {loss === undefined ? <Loading /> : <Working {...{ market, loss, allAssets, formatter }} />}
+            {loss === undefined ? (
+              <Loading />
+            ) : (
+              <Working market={market} loss={loss} allAssets={allAssets} formatter={formatter} />
+            )}
           </Section>
-          <BehindSection {...{ market, formatter }} title={words.behind} />
+          <BehindSection market={market} formatter={formatter} title={words.behind} />
         </div>
       )}
     </>

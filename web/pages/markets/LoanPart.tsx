@@ -161,9 +161,15 @@ export function LoanPart({ market, own, tabs, formatter, side }: PartProps & { s
             {isUnread ? (
               <Loading lineCount={6} />
             ) : (
-              <Gauge {...{ before, after, price, formatter }} onDrag={canDrag ? drag : undefined} />
+              <Gauge
+                before={before}
+                after={after}
+                price={price}
+                formatter={formatter}
+                onDrag={canDrag ? drag : undefined}
+              />
             )}
-            {market.isInDeployment && <LoanTerms {...{ market, after, rates, formatter }} />}
+            {market.isInDeployment && <LoanTerms market={market} after={after} rates={rates} formatter={formatter} />}
           </>
         }
       >
@@ -180,12 +186,12 @@ export function LoanPart({ market, own, tabs, formatter, side }: PartProps & { s
           </Review>
         )}
         <small>{!isBorrowing ? words.repayNote : hasNoShares ? words.noShares : words.borrowNote}</small>
-        {own !== undefined && <WaitingIncome {...{ market, own, formatter }} />}
+        {own !== undefined && <WaitingIncome market={market} own={own} formatter={formatter} />}
       </LoanCard>
       {market.isInDeployment && (
         <div className="loan-behind">
-          <CourseSection {...{ market, own, after, formatter }} rateBps={rates.borrowedBps} />
-          <BehindSection {...{ market, formatter }} title={words.behind} />
+          <CourseSection market={market} own={own} after={after} formatter={formatter} rateBps={rates.borrowedBps} />
+          <BehindSection market={market} formatter={formatter} title={words.behind} />
         </div>
       )}
     </>
@@ -200,7 +206,10 @@ function actionOf(market: Market, side: Side, { moves }: LoanDraft, formatter: M
     ...action,
     async plan(chain, mined) {
       const plan = await action.plan(chain, mined);
-      return { ...plan, ending: () => <LoanEnding {...{ market, assets, formatter }} done={plan.done!} /> };
+      return {
+        ...plan,
+        ending: () => <LoanEnding market={market} assets={assets} formatter={formatter} done={plan.done!} />,
+      };
     },
   };
 }

@@ -36,7 +36,9 @@ export function LoanTerms({ market, after, rates, formatter }: LoanTermsProps) {
           {percent(rates.borrowedBps, 2)}
         </Tile>
         {facility !== undefined && (
-          <WithFacts facility={facility}>{(facts) => <Shares {...{ facts, market, after, formatter }} />}</WithFacts>
+          <WithFacts facility={facility}>
+            {(facts) => <Shares facts={facts} market={market} after={after} formatter={formatter} />}
+          </WithFacts>
         )}
       </div>
       <Caution lead={words.sold(percent(bonusBps, bonusBps % 100 === 0 ? 0 : 1))}>

@@ -88,8 +88,16 @@ function useColumns(formatter: MarketFormatter): Column<Market>[] {
       cell: ({ borrowRateBps }) => percent(borrowRateBps, 2),
       sortBy: ({ borrowRateBps }) => borrowRateBps,
     },
-    { title: words.supplyRate, isFigure: true, cell: (market) => <Lending {...{ market, formatter }} of="rate" /> },
-    { title: lend.inDefault, isFigure: true, cell: (market) => <Lending {...{ market, formatter }} of="loss" /> },
+    {
+      title: words.supplyRate,
+      isFigure: true,
+      cell: (market) => <Lending market={market} formatter={formatter} of="rate" />,
+    },
+    {
+      title: lend.inDefault,
+      isFigure: true,
+      cell: (market) => <Lending market={market} formatter={formatter} of="loss" />,
+    },
   ];
 }
 

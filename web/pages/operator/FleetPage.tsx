@@ -48,7 +48,7 @@ export default function FleetPage() {
     </>
   );
   if (fleet.data !== undefined && lots.data !== undefined && !isEmpty)
-    return <Lots key={operator} fleet={fleet.data} {...{ lots, operator, actions }} />;
+    return <Lots key={operator} fleet={fleet.data} lots={lots} operator={operator} actions={actions} />;
   return (
     <>
       <PageHead title={words.title} actions={actions} />
@@ -109,15 +109,15 @@ function Lots({ fleet, lots, operator, actions }: LotsProps) {
   const lastDay = isOld && newestDay ? dateText(newestDay.dayAt, language, "day") : today;
   return (
     <>
-      <PageHead title={words.title} badge={badgeOf()} lead={<Lead {...{ fleet, isOwn }} />} actions={actions} />
+      <PageHead title={words.title} badge={badgeOf()} lead={<Lead fleet={fleet} isOwn={isOwn} />} actions={actions} />
       <AlertsPart attention={attention} hasMoreLots={lots.hasMore} />
       <Answered of={lots}>
         {() => (
           <>
             <section className="card section fleet-vitals" data-stale={isOld}>
-              <MoneyVitals {...{ fleet, isOwn }} />
-              <Uptime {...{ fleet, lastDay }} />
-              <EnergyEfficiency {...{ fleet, lastDay }} />
+              <MoneyVitals fleet={fleet} isOwn={isOwn} />
+              <Uptime fleet={fleet} lastDay={lastDay} />
+              <EnergyEfficiency fleet={fleet} lastDay={lastDay} />
             </section>
             <LotsTable
               lots={lots}
@@ -131,7 +131,7 @@ function Lots({ fleet, lots, operator, actions }: LotsProps) {
         )}
       </Answered>
       {fleet.gpuCounts.Running > 0 && <GpuMap operator={operator} Totals={HourTotals} />}
-      <Details onChoose={choose} {...{ operator, lots, lotId, askedCount }} />
+      <Details onChoose={choose} operator={operator} lots={lots} lotId={lotId} askedCount={askedCount} />
     </>
   );
 }

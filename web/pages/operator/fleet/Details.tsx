@@ -36,7 +36,7 @@ export function Details({ operator, lots, lotId, onChoose, askedCount }: Details
   const lot = useAnswer("/v1/lots/:lotId", { params: { lotId } }).data;
   const ofLot = (part: ReactNode) => (
     <Stack gap="md">
-      <LotChoice {...{ lots, lotId, onChoose }} />
+      <LotChoice lots={lots} lotId={lotId} onChoose={onChoose} />
       {part}
     </Stack>
   );

@@ -68,7 +68,14 @@ export function LotsTable({ lots, asset, onOpen }: LotsTableProps) {
         </thead>
         <tbody>
           {rows.map((lot) => (
-            <Row key={lot.lotId} lender={lenderOf(lot, facilities)} {...{ lot, asset, titles, onOpen }} />
+            <Row
+              key={lot.lotId}
+              lender={lenderOf(lot, facilities)}
+              lot={lot}
+              asset={asset}
+              titles={titles}
+              onOpen={onOpen}
+            />
           ))}
         </tbody>
       </table>

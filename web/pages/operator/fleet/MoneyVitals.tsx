@@ -42,8 +42,8 @@ export function MoneyVitals({ fleet, isOwn }: MoneyProps) {
   const calendars = new Map(asked.map(({ address }, place) => [address, answers[place]!.data?.items]));
   return (
     <>
-      <Rent {...{ fleet, isOwn, calendars }} />
-      <Owed {...{ fleet, isOwn, calendars, debts }} />
+      <Rent fleet={fleet} isOwn={isOwn} calendars={calendars} />
+      <Owed fleet={fleet} isOwn={isOwn} calendars={calendars} debts={debts} />
     </>
   );
 }
