@@ -71,12 +71,12 @@ export const MarketSchema = Type.Object(
     supplierCount: Count,
     borrowerCount: Count,
     badDebtAssets: Amount,
-    isInDeployment: Type.Boolean({
-      description: "false if the deployment file lacks the market; its creator may then control its price source",
-    }),
     takesBids: Type.Boolean({
       description:
         "false on contracts from before version 0.3.0, where a forced price falls with time, also while nobody can buy",
+    }),
+    isInDeployment: Type.Boolean({
+      description: "false if the deployment file lacks the market; its creator may then control its price source",
     }),
   },
   strict,

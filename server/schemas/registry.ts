@@ -209,6 +209,8 @@ export const BondSchema = Type.Object(
     requiredAssets: Amount,
     isMet: Type.Boolean(),
     coverAssets: Type.String({ ...Amount, description: "sum of the covers that have not expired, whomever they pay" }),
+    slashedAssets: Amount,
+    unmetAssets: Type.String({ ...Amount, description: "losses that neither the bond nor the covers have paid yet" }),
     covers: Type.Array(
       Type.Object({ coverIndex: U64, assets: Amount, expiresAt: UnixTime, creditor: orNull(Address) }, strict),
       {
@@ -216,8 +218,6 @@ export const BondSchema = Type.Object(
           "the 100 largest of these covers. Each pays only its creditor; with the zero address, only a party that a ruling finds injured. On contracts of version 0.1.0 the creditor is null, and the lien's holder is paid",
       },
     ),
-    slashedAssets: Amount,
-    unmetAssets: Type.String({ ...Amount, description: "losses that neither the bond nor the covers have paid yet" }),
   },
   strict,
 );

@@ -1,5 +1,10 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "chai";
 import { format } from "prettier";
+import type { TSchema } from "typebox";
 import { buildApp } from "../../server/api/app.ts";
+import { columnsOf } from "../../server/api/csv.ts";
 import * as kinds from "../../server/protocol/schemaTypes.ts";
 import { sampleSources } from "../server/api/sample.ts";
 import { matchSnapshot, sortedJson } from "./snapshot.ts";
@@ -75,5 +80,27 @@ describe("snapshot of the OpenAPI description", () => {
     // Anything that fits on one line is written on one.
     const dense = JSON.stringify(JSON.parse(text));
     matchSnapshot("openapi.json", await format(dense, { parser: "json", printWidth: 120, useTabs: true }));
+  });
+});
+
+type Contents = Record<string, { schema: { properties: { items: { items: TSchema } } } } | undefined>;
+type Paths = Record<string, { get?: { responses: { 200?: { content?: Contents } } } }>;
+
+describe("snapshot of the lists' CSV columns", () => {
+  // The snapshot above sorts the fields, but their order decides a column's place in a CSV file and in a workbook.
+  it("is the one committed, and gains columns only at the end", async () => {
+    const app = await buildApp({ config: testConfig(), sources: sampleSources() });
+    const { paths } = app.swagger() as unknown as { paths: Paths };
+    await app.close();
+    const lines = Object.entries(paths).flatMap(([path, { get }]) => {
+      const content = get?.responses[200]?.content;
+      if (content?.["text/csv"] === undefined || content["application/json"] === undefined) return [];
+      const columns = columnsOf(content["application/json"].schema.properties.items.items);
+      return `${path} ${columns.map((column) => column.join(".")).join()}`;
+    });
+    const committed = readFileSync(join(import.meta.dirname, "columns.txt"), "utf8").trim().split("\n");
+    const moved = committed.filter((old) => !lines.some((line) => `${line},`.startsWith(`${old},`)));
+    expect(moved, "these lists' columns have moved; put a new field at the end of its schema").to.deep.equal([]);
+    matchSnapshot("columns.txt", `${lines.sort().join("\n")}\n`);
   });
 });
