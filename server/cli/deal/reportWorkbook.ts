@@ -56,11 +56,13 @@ export function reportWorkbook(
       ...expected,
     ],
   };
+  const shown = shownSensitivityOf(report);
   const pages = [
     summary,
     assumptionPage(deal, report, notes),
-    gridPage(report),
+    gridPage("Grid", "On the agreed schedule", report.sensitivity),
     ...cases,
+    ...(shown.isOnPayingMonths ? [gridPage("Grid without the gap", "On the months that pay", shown)] : []),
     calculatorPage(deal.content, report, file),
   ];
   const workbook = openWorkbook(
@@ -105,8 +107,7 @@ function assumptionPage(
 }
 
 /** The covers, and below them what each is made of. */
-function gridPage(report: CreditReport): Page {
-  const { prices, rows, isOnPayingMonths } = shownSensitivityOf(report);
+function gridPage(name: string, basis: string, { prices, rows }: CreditReport["sensitivity"]): Page {
   const block = (title: string, cellOf: (test: CoverTest, column: number, row: number) => Cell) => [
     ...rows.map(({ use, covers }, row) => [
       title,
@@ -117,12 +118,8 @@ function gridPage(report: CreditReport): Page {
   ];
   const height = rows.length + 1;
   return {
-    name: "Grid",
-    titles: [
-      isOnPayingMonths ? "On the months that pay" : "On the agreed schedule",
-      "Use",
-      ...prices.map((price) => `Price at ${Math.round(100 * price)} %`),
-    ],
+    name,
+    titles: [basis, "Use", ...prices.map((price) => `Price at ${Math.round(100 * price)} %`)],
     widths: [34],
     rows: [
       ...block("Lowest cover after bills", ({ ratio }, column, row) =>

@@ -131,7 +131,6 @@ export async function collateralOf(
       movementsTable(figures, opening),
       ineligibleTable(holdings, figures),
       hostsTable(schedule.hosts, own!.hosts, use),
-      renamingsTable(schedule.hosts),
     );
   if (schedule?.plan) {
     const period = { fromAt: Number(hours[0] ? epochStartAt(hours[0].epoch) : facts.fromAt), asOfAt: Number(asOfAt) };
@@ -139,6 +138,7 @@ export async function collateralOf(
       ...planTables(schedule.plan, { ...period, schedule, holdings, use, isCertified: figures.amounts !== null }),
     );
   }
+  if (hasSchedule) all.push(renamingsTable(schedule.hosts));
   return {
     name: terms.reference ?? (hasSchedule || lotId === undefined ? "Pledged GPUs" : `Lot ${lotId}`),
     fromDay,

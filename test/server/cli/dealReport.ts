@@ -9,10 +9,11 @@ import { strFromU8, unzipSync } from "fflate";
 import { VERSION } from "../../../server/base/version.ts";
 import { dealTemplate } from "../../../server/model/deal/template.ts";
 import type { CreditReport } from "../../../server/model/risk/reportData.ts";
+import { readWorkbook } from "../../../server/monitor/paperContent.ts";
 import { readDeal } from "../../../simulate/deal.ts";
 import { expectCalculated } from "../../creditWorkbooks.ts";
 import { randomLoan } from "../../randomLoans.ts";
-import { ASSUMED_LOAN, FIRM_LOAN } from "../../smallLoans.ts";
+import { ASSUMED_LOAN, FIRM_LOAN, LOT } from "../../smallLoans.ts";
 import { needs } from "../../needs.ts";
 import { runHere } from "../../worlds/commands.ts";
 
@@ -116,6 +117,18 @@ describe("rackbond deal report", () => {
     }
     const sheet = strFromU8(unzipSync(readFileSync(join(folder, "sheet.xlsx")))["xl/worksheets/sheet4.xml"]!);
     expect(sheet).to.match(/<c r="D3"[^>]*><f>MAX\(0,[A-Z]+3-[A-Z]+3\)/);
+  });
+
+  it("keeps the agreed schedule on the sheet Grid, and gives the months that pay a later sheet", async () => {
+    const lots = [{ ...LOT, lease: { rent: "150,000", months: 20 } }];
+    writeFileSync(join(folder, "gap.json"), JSON.stringify({ ...FIRM_LOAN, lots }));
+    const { sensitivity, gap } = JSON.parse(
+      (await run("gap.json", "--json", "--xlsx", "gap.xlsx")).out,
+    ) as CreditReport;
+    const sheets = readWorkbook(readFileSync(join(folder, "gap.xlsx")));
+    const firstCovers = ["Grid", "Grid without the gap"].map((name) => Number(sheets.get(name)?.[1]![2]));
+    expect(firstCovers).to.deep.equal([sensitivity, gap!.sensitivity].map(({ rows }) => rows[0]!.covers[0]!.ratio));
+    expect([...sheets.keys()].slice(-2)).to.deep.equal(["Grid without the gap", "Calculator"]);
   });
 
   it("refuses vendors that invest more than the deal raises", async () => {

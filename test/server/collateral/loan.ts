@@ -5,6 +5,8 @@ import { strFromU8, unzipSync } from "fflate";
 
 import { collateralPdf } from "../../../server/api/papers/collateralPdf.ts";
 import { paperCsv, papersWorkbook } from "../../../server/api/papers/spreadsheets.ts";
+import { reviewedDeal } from "../../../server/model/deal/review.ts";
+import { planOf } from "../../../server/model/risk/plan.ts";
 import type { GpuTime } from "../../../server/protocol/telemetry/gpuTime.ts";
 import { sampleTable, type SampleSources } from "../../../server/readmodel/audit/sampleTables.ts";
 import type { Loan } from "../../../server/readmodel/collateral/figures.ts";
@@ -12,6 +14,7 @@ import type { CollateralReport } from "../../../server/readmodel/collateral/repo
 import type { CollateralQuery } from "../../../server/schemas/papers.ts";
 import type { Schedule } from "../../../server/schemas/schedule.ts";
 import { needs } from "../../needs.ts";
+import { FIRM_LOAN } from "../../smallLoans.ts";
 import { all } from "../archive/hours.ts";
 import { HOLDER, at, gpu, host, openToldRecord, word } from "./toldRecord.ts";
 
@@ -237,6 +240,13 @@ describe("the collateral report of a loan", () => {
     const report = await varied({ hosts: [{ ...FEBRUARY.hosts[0]!, formerNames }] });
     expect(rowsOf(report, "renamings")).to.deep.equal(["ash,alder,2026-02-25"]);
     expect(rowsOf(report, "summary")).to.include("Renamed hosts,alder is now called ash");
+  });
+
+  it("has the renamings after the plan, so that the sheets of 0.6.0 keep their places", async () => {
+    const { tables } = await varied({ plan: planOf(reviewedDeal("deal", FIRM_LOAN).content) });
+    const names = tables.map(({ name }) => name);
+    expect(names[names.indexOf("hosts") + 1]).to.match(/^plan/);
+    expect(names.at(-1)).to.equal("renamings");
   });
 
   it("marks imported hours, and counts no time before a GPU's first sample", () => {
