@@ -92,8 +92,9 @@ export function operatorSources(options: ChainOptions & { readonly registry: Reg
       });
       // Only the readings tell idle GPUs from an exporter that has no metric of activity.
       const idle = comparison?.lots.filter(({ basis }) => basis?.smActiveBps === "absent") ?? [];
+      const examined = gaps ?? (idle.length === 0 ? undefined : await gapsUpTo(undefined, true));
       for (const lot of idle) {
-        const { availableCount = 0, noActivityCount = 0 } = gaps?.lots.get(lot.lotId) ?? {};
+        const { availableCount = 0, noActivityCount = 0 } = examined?.lots.get(lot.lotId) ?? {};
         if (noActivityCount < availableCount) lot.basis!.smActiveBps = "measured";
       }
       return comparison;

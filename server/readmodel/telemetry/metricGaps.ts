@@ -25,8 +25,11 @@ export interface MetricGaps {
   readonly lots: ReadonlyMap<string, LotGaps>;
 }
 
-/** The gaps in the last report up to an epoch, or in the newest one; undefined if its readings were not examined. */
-export type GapReader = (toEpoch?: bigint) => Promise<MetricGaps | undefined>;
+/**
+ * The gaps in the last report up to an epoch, or in the newest one; undefined if its readings were not examined. With
+ * `isNeeded`, it waits for a large set however long that takes.
+ */
+export type GapReader = (toEpoch?: bigint, isNeeded?: boolean) => Promise<MetricGaps | undefined>;
 
 /** Anyone can ask for any past hour, so those are read only if their sets take at most this much on disk. */
 const PAST_BYTES = 1 << 18;
@@ -41,13 +44,13 @@ export function gapReader(view: InView, files: Pick<Files, "open" | "find">): Ga
     const isSmall = ((await files.find("readings", dataHash))?.storedByteCount ?? Infinity) <= PAST_BYTES;
     return isSmall ? await pastKept.fetch(dataHash) : undefined;
   };
-  return async (toEpoch) => {
+  return async (toEpoch, isNeeded = false) => {
     const found = await view((now) => dataHashesUpTo(now, toEpoch));
     if (found === undefined) return undefined;
     const { epoch, dataHash, newestHash } = found;
     // The figures are shown also while a set cannot be read. The routes of files and proofs say why.
     const reading = (dataHash === newestHash ? newestKept.fetch(dataHash) : pastGaps(dataHash)).catch(() => undefined);
-    const lots = await Promise.race([reading, sleep(WAIT_MS, undefined, { ref: false })]);
+    const lots = await (isNeeded ? reading : Promise.race([reading, sleep(WAIT_MS, undefined, { ref: false })]));
     return lots && { epoch, lots };
   };
 }

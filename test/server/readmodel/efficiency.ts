@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
 import { network } from "hardhat";
 import { insertBlocks, insertEvents } from "../../../server/chain/events.ts";
@@ -10,6 +11,7 @@ import { COUNTERS, type Meter } from "../../../server/protocol/telemetry/meter.t
 import { FLAG_SEALED, FLAG_SM_UNKNOWN } from "../../../server/protocol/telemetry/reading.ts";
 import { comparedLot } from "../../../server/readmodel/operator/comparison.ts";
 import { fleetSources } from "../../../server/readmodel/operator/fleet.ts";
+import { operatorSources } from "../../../server/readmodel/operator/operatorSources.ts";
 import { dailyMetersOf, metersOf } from "../../../server/readmodel/registry/lots.ts";
 import { lastHourReader } from "../../../server/readmodel/telemetry/lastHour.ts";
 import { gapReader, gapsIn } from "../../../server/readmodel/telemetry/metricGaps.ts";
@@ -228,6 +230,20 @@ describe("compute hours per MWh", () => {
     expect(total).to.include({ gpuCount: 40, reportingCount: 40 });
     // 100 Wh of a lot that draws 840 Wh at the site for each 500 Wh of its GPUs
     expect(unused).to.include({ gpuCount: 1, facilityEnergyWh: "168" });
+  });
+
+  it("calls an idle lot's activity measured in a comparison, however long its readings take to read", async () => {
+    const slow = {
+      ...files,
+      async *open() {
+        yield await sleep(1_500, lineOf("4", [IDLE]));
+      },
+    };
+    const registry = { at: () => Promise.resolve({ lots: new Map(), nodes: new Map() }) };
+    const options = { store, registry, deployment: { addresses: { asset: "0x" } }, gapsUpTo: gapReader(view, slow) };
+    const sources = operatorSources(options as unknown as Parameters<typeof operatorSources>[0]);
+    const { lots } = (await sources.comparison(4n, 1n))!;
+    expect(lots.find(({ lotId }) => lotId === "4")!.basis!.smActiveBps).to.equal("measured");
   });
 
   it("sees no gap in a GPU that is down or behind a wall meter, and counts sealed GPUs apart", async () => {
