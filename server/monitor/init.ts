@@ -70,7 +70,12 @@ export async function initMonitor(folder: string, options: InitOptions, say: Say
   for (const line of useLines(found, uses)) say(line);
   const fleet = hasFile(folder, "fleet") ? fleetOf(folder) : [];
   const recorded = hasFile(folder, "terms") ? declarationsOf(folder) : undefined;
-  const expected = expectedOf(fleet, recorded, discovered, await prometheus.seenInDay(nowAt));
+  // This one query covers a day of the whole fleet, so it can exceed a server's limits. It only serves a warning.
+  const ofDay = await prometheus.seenInDay(nowAt).catch((error: unknown) => {
+    say(`It is unknown whether the last day had GPUs that are silent now: ${messageOf(error)}.`);
+    return [];
+  });
+  const expected = expectedOf(fleet, recorded, discovered, ofDay);
   for (const line of await dryRunLines(prometheus, settings, asKnown(found, fleet), expected)) say(line);
 
   mkdirSync(pathIn(folder, "record"), { recursive: true, mode: 0o700 });

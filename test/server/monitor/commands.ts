@@ -1,6 +1,10 @@
 import { randomUUID } from "node:crypto";
+import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
+import { text as bodyOf } from "node:stream/consumers";
 
 import { expect } from "chai";
 import { ZeroAddress } from "ethers";
@@ -114,6 +118,24 @@ describe("a monitor's folder", function () {
     expect(existsSync(path("none"))).to.equal(false);
     mkdirSync(path("taken/data"), { recursive: true });
     expect((await init("taken")).said).to.contain("name a new folder");
+  });
+
+  it("is made if Prometheus refuses to list a whole day's GPUs at once, and says what is unknown", async () => {
+    const answerTo = async (url: string, body: URLSearchParams) =>
+      body.has("step") && body.get("query")!.startsWith("group by")
+        ? Response.json({ status: "error", error: "the query hit the max number of chunks limit" }, { status: 422 })
+        : await fetch(world!.prometheus.url + url, { method: "POST", body });
+    const limited = createServer((request, response) => {
+      void bodyOf(request)
+        .then((body) => answerTo(request.url!, new URLSearchParams(body)))
+        .then(async (answer) => response.writeHead(answer.status).end(await answer.text()));
+    });
+    await once(limited.listen(0, "127.0.0.1"), "listening");
+    const url = `http://127.0.0.1:${(limited.address() as AddressInfo).port}`;
+    const { code, out } = await run("init", "limited", "--prometheus", url).finally(() => limited.close());
+    expect(code).to.equal(0);
+    expect(out).to.match(/unknown whether the last day had GPUs that are silent now: .*chunks limit/);
+    expect(text("limited/hosts.csv")).to.contain("train-1");
   });
 
   it("has a unit in which its name stays text", async () => {
