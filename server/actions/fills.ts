@@ -133,7 +133,7 @@ export async function tradePlan(
   const wanted = wish.choose(wish.offers);
   demand(wanted.fills[0] !== undefined, "Order_NoShares", {});
   await demandOffered(context, token);
-  await demandTaker(context, wanted.fills[0].offer.order, wanted.shares);
+  await demandTaker(context, wanted.fills[0].offer.order, wanted.shares).catch(throwNotFillable);
   const { fills, missingShares, skipped } = await chooseFills(context, wish, (...given) => slackOf(context, ...given));
   const skips = skipWarnings(skipped);
   const why = { en: skips.map(({ en }) => en).join(" "), ja: skips.map(({ ja }) => ja).join("") };
@@ -171,6 +171,15 @@ async function demandTaker(
   if (unfrozen === undefined || shares <= unfrozen) return;
   const unit = assetFacts(await unitOf(context, asset));
   throw new Refusal("ERC7943InsufficientUnfrozenBalance", { account, amount: shares, unfrozen, ...unit });
+}
+
+/** Scripts know a trade that the gate refuses as `Invest_NotFillable`, so the account's own refusal becomes its cause. */
+function throwNotFillable(error: unknown): never {
+  if (!(error instanceof Refusal)) throw error;
+  const status = BigInt(ORDER_STATUSES.indexOf("MayNotTransfer"));
+  const refusal = new Refusal("Invest_NotFillable", { status, reason: error.code, ...error.facts });
+  refusal.cause = error;
+  throw refusal;
 }
 
 /** A plan with the average price of a share, including accrued interest. */

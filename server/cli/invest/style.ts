@@ -25,7 +25,7 @@ export const INVEST: VerbStyle = {
     Invest_NotFillable: (f) =>
       f.text("status") === "0" && f.text("fillableShares") !== "0"
         ? `This order can be filled with up to ${f.number("fillableShares", "down", "asset")} shares.`
-        : ENGLISH_REFUSALS["ShareExchange_NotFillable"]!(f),
+        : ENGLISH_REFUSALS[f.has("reason") ? f.text("reason") : "ShareExchange_NotFillable"]!(f),
   },
 };
 

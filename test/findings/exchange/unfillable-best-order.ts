@@ -214,7 +214,9 @@ describe("Finding: one order that cannot be filled stops every trade behind it",
     );
     expect(await trade(holder, "sell --limit-price 0.95")).to.deep.equal([990]);
     const { out, said } = await invest(holder, "sell --limit-price 0.95 --class 0 --shares 10");
-    expect(out + said).to.include("shares that are not frozen");
+    expect(out + said)
+      .to.include("shares that are not frozen")
+      .and.include("Invest_NotFillable");
   });
 
   it("orders that share one balance are filled once", async () => {
@@ -292,7 +294,8 @@ describe("Finding: one order that cannot be filled stops every trade behind it",
     expect(await states(buyer)).to.deep.equal(["MayNotTransfer 0"]);
     const { out, said } = await invest(buyer, "buy --limit-price 1.05 --class 0 --shares 1");
     expect(out + said)
-      .to.match(/credential/)
+      .to.match(/^rackbond: .*credential/m)
+      .and.include("Invest_NotFillable")
       .and.not.match(/Skipped/);
   });
 });
