@@ -1,5 +1,7 @@
 import { Option, type Command } from "commander";
 
+import { outboundUrl } from "../base/outbound.ts";
+
 // The option that names the portal's server.
 
 /** `--api` without a default, for a verb that hands something to the portal only if it is asked to. */
@@ -17,4 +19,14 @@ export function usingDefaultApiIf(isNeeded: (command: Command) => boolean): (com
   return (command) => {
     if (command.getOptionValueSource("api") === "env" && !isNeeded(command)) command.setOptionValue("api", undefined);
   };
+}
+
+/** Whether a command's `--api` is an address that may be asked. */
+export function hasUsableApi(command: Command): boolean {
+  try {
+    outboundUrl(String(command.getOptionValue("api")), "--api");
+    return true;
+  } catch {
+    return false;
+  }
 }

@@ -1,5 +1,6 @@
 import { Command } from "commander";
 
+import { hasUsableApi, usingDefaultApiIf } from "../apiOption.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { addAction, addActions } from "../verb.ts";
 import { mint } from "./mint.ts";
@@ -16,5 +17,7 @@ export function investCommand(): Command {
   addOrders(command);
   addActions(command, INVEST);
   addAction(command, INVEST, mint);
+  // The portal only adds the lenders' loss to the preview, so a wrong RACKBOND_API must not stop a deposit.
+  command.commands.find((verb) => verb.name() === "supply")!.hook("preAction", usingDefaultApiIf(hasUsableApi));
   return command;
 }

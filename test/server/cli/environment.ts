@@ -11,9 +11,9 @@ const VARIABLES = { RACKBOND_API: PORTAL, RACKBOND_DEPLOYMENT: "own.json", RACKB
 const treeOf = (command: Command): Command[] => [command, ...command.commands.flatMap(treeOf)];
 
 /** The options that a verb would act on. */
-async function optionsOf(line: string): Promise<OptionValues> {
+async function optionsOf(line: string, variables = VARIABLES): Promise<OptionValues> {
   let options: OptionValues = {};
-  const { code, said } = await runHere(process.cwd(), VARIABLES, line.split(" "), async (name) => {
+  const { code, said } = await runHere(process.cwd(), variables, line.split(" "), async (name) => {
     const root = await program(name);
     for (const verb of treeOf(root)) verb.action(() => void (options = verb.opts()));
     return root;
@@ -35,6 +35,13 @@ describe("options from the environment", () => {
     it(`${line} asks ${api ?? "no portal"}`, async () => {
       expect((await optionsOf(line))["api"]).to.equal(api);
     });
+
+  it("invest supply goes on without a RACKBOND_API that cannot be used", async () => {
+    const apiWith = async (RACKBOND_API: string) =>
+      (await optionsOf("invest supply --amount 1 --gas-key unused", { ...VARIABLES, RACKBOND_API }))["api"] as unknown;
+    expect(await apiWith(PORTAL)).to.equal(PORTAL);
+    for (const unusable of ["", "http://portal.invalid"]) expect(await apiWith(unusable), unusable).to.equal(undefined);
+  });
 
   it("RACKBOND_API serves every verb but those where --api hands something to the portal", async () => {
     const without = treeOf(await program()).filter(({ options }) =>
