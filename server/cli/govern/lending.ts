@@ -39,14 +39,18 @@ export interface LendingReview {
   readonly faults: readonly string[];
 }
 
-/** Whether `deploy --guarded` made this deployment, in any version. Either of its two marks is enough. */
+/**
+ * Whether `deploy --guarded` made this deployment. An administrator can close the factory of any deployment, so that mark
+ * is enough only for the versions that enabled no lower LLTV.
+ */
 export async function isGuarded({ contracts: { authority, facilities, markets } }: Governance): Promise<boolean> {
   const [roleId, hasLower, hasUsual] = await Promise.all([
     authority.getTargetFunctionRole(facilities, selectorOf(PERMITS.CLOSED)),
     markets.isLltvEnabled(GUARDED_LLTV_WAD),
     markets.isLltvEnabled(LLTV_WAD),
   ]);
-  return roleId !== ADMIN_ROLE_ID || (hasLower && !hasUsual);
+  const isClosed = roleId !== ADMIN_ROLE_ID;
+  return hasLower ? isClosed || !hasUsual : isClosed && (await lacksCreationRole(markets));
 }
 
 /** Reviews the lending of a guarded deployment. It searches all blocks for markets. */
@@ -102,11 +106,15 @@ export async function demandSafeLending(governance: Governance, call: OfficeCall
         "Govern_UnsafeLending",
         `${faults.join(". Also, ")}. Keep lending closed until \`rackbond deploy verify\` gives no such warning`,
       );
-  } else if (meant.kind === "role" ? meant.roleId !== RISK_ID : !(await keepsCreationToRisk(governance, meant.manager)))
-    throw new Failure(
-      "Govern_OpenMarkets",
-      "after this call, others than the risk manager could create a market with their own price source; markets.createMarket must keep the role RISK, because even the administrator's role opens it to everybody",
-    );
+  } else {
+    // Older markets ignore the role, so neither call changes who can create one.
+    if (await lacksCreationRole(governance.contracts.markets)) return;
+    if (meant.kind === "role" ? meant.roleId !== RISK_ID : !(await keepsCreationToRisk(governance, meant.manager)))
+      throw new Failure(
+        "Govern_OpenMarkets",
+        "after this call, others than the risk manager could create a market with their own price source; markets.createMarket must keep the role RISK, because even the administrator's role opens it to everybody",
+      );
+  }
 }
 
 /** What the signer of a call about lending must know, although the call is allowed. */
