@@ -100,7 +100,8 @@ describe("TypeScript", () => {
     it("fails on the waits and the transport of ethers, and on a fetch without a signal", () => {
       const found = (text: string, path = "world/a.ts") => endlessWaits([{ path, text }]).length;
       for (const text of ["(await a()).wait()", "a.waitForDeployment()", "a?.waitForTransaction(b)"])
-        expect([found(text), found(text, "test/worlds/a.ts")], text).to.deep.equal([1, 1]);
+        for (const path of ["world/a.ts", "test/worlds/a.ts", "test/findings/exchange/a.ts"])
+          expect(found(text, path), `${text} in ${path}`).to.equal(1);
       for (const text of ["a.wait(2)", "new JsonRpcProvider(a)", "fetch(a)"]) expect(found(text), text).to.equal(1);
       expect(found("fetch(a, { signal }); cache.fetch(a); // a.wait()")).to.equal(0);
     });

@@ -3,7 +3,7 @@ import ts from "typescript";
 import type { TextFile } from "./files.ts";
 
 /** These tests run on Hardhat's chain in their own process, which mines a transaction before it answers. */
-const IN_PROCESS = /^test\/(?:contracts|coalition|differential|snapshots|findings(?!\/server))\//;
+const IN_PROCESS = /^test\/(?:contracts|coalition|differential|snapshots)\//;
 const WAITS = /\.waitFor(?:Deployment|Transaction|Block)$/;
 
 /** Calls that can wait for ever: the waits of ethers, and outside tests its HTTP transport and a bare `fetch`. */

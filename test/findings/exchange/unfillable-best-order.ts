@@ -272,8 +272,9 @@ describe("Finding: one order that cannot be filled stops every trade behind it",
     const { asset } = world.deployment.addresses;
     const signer = world.cast.admin.connect(world.provider);
     // The token keeps its balances, and gets the code of one with a blocklist.
-    const { hash } = await signer.sendTransaction(await new MockToken__factory().getDeployTransaction(6));
-    const { contractAddress } = (await world.provider.waitForTransaction(hash))!;
+    const { contractAddress } = await send(
+      signer.sendTransaction(await new MockToken__factory().getDeployTransaction(6)),
+    );
     await world.provider.send("anvil_setCode", [asset, await world.provider.getCode(contractAddress!)]);
     const listedOne = await maker(5n, 5n);
     await offer(listedOne, false, 5n, 995n);

@@ -1,4 +1,5 @@
 import { expect } from "chai";
+import { send } from "../../../server/protocol/contracts.ts";
 import { capitalFixture, type CapitalFixture } from "../../contracts/capital-fixture.ts";
 import { DAY, UNIT } from "../../contracts/capital-stage.ts";
 
@@ -10,7 +11,7 @@ const MOST_GAS = 2n ** 24n;
 /** Extrapolates the gas for 100 lots from what a second lot adds to the first. */
 async function gasOfHundred({ valuation, deal1, deal2 }: CapitalFixture): Promise<bigint> {
   const gasOf = async (facility: typeof deal1.facility, lotIds: bigint[]) =>
-    (await (await valuation.appraise(facility, lotIds)).wait())!.gasUsed;
+    (await send(valuation.appraise(facility, lotIds))).gasUsed;
   const [two, one] = [await gasOf(deal1.facility, [1n, 2n]), await gasOf(deal2.facility, [3n])];
   return one + 99n * (two - one);
 }
