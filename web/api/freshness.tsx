@@ -2,7 +2,8 @@ import { useQueryClient } from "@tanstack/react-query";
 import { createContext, use, useEffect, useState, type ReactNode } from "react";
 import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import { API_KEY } from "./api.tsx";
-import { isDue, visit } from "./pace.ts";
+import { visit } from "./pace.ts";
+import { refresh } from "./refresh.ts";
 
 // Says whether the figures shown are up to date. The API's stream reports new blocks; while there is no stream, the API
 // is polled.
@@ -36,9 +37,7 @@ export function FreshnessProvider({ children }: { children: ReactNode }) {
     const askAgain = () => {
       settling ??= setTimeout(() => {
         settling = undefined;
-        // A hidden tab asks when it is shown again.
-        const refetchType = document.hidden ? "none" : "active";
-        void client.invalidateQueries({ queryKey: [API_KEY], predicate: isDue, refetchType }, { cancelRefetch: false });
+        void refresh(client, [API_KEY], document.hidden);
       }, SETTLE_MS);
     };
     const stand = (contact: Contact, headBlock?: string) =>
