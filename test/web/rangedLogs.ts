@@ -14,7 +14,7 @@ function chainOf(head: number) {
   const chain = { head, searchCount: 0 };
   const answer = (method: string, [first]: unknown[]) => {
     if (method === "eth_blockNumber") return toQuantity(chain.head);
-    if (method === "eth_getBlockByNumber") return { transactions: [first] };
+    if (method === "eth_getBlockByNumber") return { number: first, transactions: [first] };
     if (method === "eth_getTransactionReceipt") return { blockNumber: first };
     chain.searchCount++;
     const { fromBlock, toBlock } = first as Record<string, string>;
@@ -84,14 +84,19 @@ describe("portal: a search through a wallet", () => {
 
 describe("portal: a wallet that keeps an old block", () => {
   const QUICK = { pollMs: 1, patienceMs: 20 };
-  const head = async (wallet: Eip1193Provider) => Number(await wallet.request({ method: "eth_blockNumber" }));
+  /** The block at which the wallet answers calls. */
+  const head = async (wallet: Eip1193Provider) => {
+    const block = await wallet.request({ method: "eth_getBlockByNumber", params: ["latest", false] });
+    return Number((block as { number: string }).number);
+  };
 
   it("is brought to the page's block without waiting for its next look", async () => {
     const chain = chainOf(100);
     const wallet = walletNode(chain);
     await head(wallet);
     chain.head = 105;
-    expect(await head(wallet)).to.equal(100);
+    // Its block number is the node's, and does not show that it is behind.
+    expect([await head(wallet), await wallet.request({ method: "eth_blockNumber" })]).to.deep.equal([100, "0x69"]);
     expect([await catchUp(wallet, 104, QUICK), await head(wallet)]).to.deep.equal([true, 105]);
   });
 

@@ -22,7 +22,7 @@ const BLOCK_PLACES: Partial<Record<string, number>> = {
 };
 
 export function walletNode(node: Eip1193Provider, { blockMs = 20_000, searchCount = 500 }: NodeHabits = {}) {
-  let known = { number: 0, atMs: -Infinity };
+  let known: { number: number; atMs: number; told?: Promise<unknown> } = { number: 0, atMs: -Infinity };
   const look = async () => {
     const number = Number(await node.request({ method: "eth_blockNumber" }));
     known = { number: Math.max(number, known.number), atMs: Date.now() };
@@ -33,7 +33,11 @@ export function walletNode(node: Eip1193Provider, { blockMs = 20_000, searchCoun
   };
 
   const request = async (method: string, params: unknown[]): Promise<unknown> => {
-    if (method === "eth_blockNumber") return await head();
+    if (method === "eth_blockNumber") {
+      // The node's first answer is kept as long as the block, and can be ahead of it.
+      await head();
+      return await (known.told ??= node.request({ method }));
+    }
     if (method === "eth_getLogs") {
       const [{ fromBlock = "latest", toBlock = "latest", blockHash }] = params as [Partial<Record<string, string>>];
       const newest = Number(await node.request({ method: "eth_blockNumber" }));

@@ -9,7 +9,8 @@ const LOOK_COUNT = 8;
 
 /** Waits until a wallet has a block. Returns false if it does not get there in time. */
 export async function catchUp(wallet: Eip1193Provider, blockNumber: number, { pollMs, patienceMs } = PATIENT) {
-  const head = async () => Number(await wallet.request({ method: "eth_blockNumber" }));
+  // MetaMask passes `eth_blockNumber` on to its node, so that number can be ahead of the block at which it answers calls.
+  const head = async () => Number((await blockOf(wallet, "latest"))?.number ?? 0);
   const known = await head();
   if (known >= blockNumber) return true;
   // If that fails, the wallet still notices the block in its own time.
@@ -25,13 +26,14 @@ export async function catchUp(wallet: Eip1193Provider, blockNumber: number, { po
 /** MetaMask looks for the newest block at once when it passes on a receipt from a block that it does not know. */
 async function showBlock(wallet: Eip1193Provider, newest: number, known: number): Promise<void> {
   for (let number = newest; number > Math.max(known, newest - LOOK_COUNT); number--) {
-    const params = [`0x${number.toString(16)}`, false];
-    const block = (await wallet.request({ method: "eth_getBlockByNumber", params })) as {
-      transactions: string[];
-    } | null;
-    const hash = block?.transactions[0];
+    const hash = (await blockOf(wallet, `0x${number.toString(16)}`))?.transactions[0];
     if (hash === undefined) continue;
     await wallet.request({ method: "eth_getTransactionReceipt", params: [hash] });
     return;
   }
+}
+
+async function blockOf(wallet: Eip1193Provider, tag: string) {
+  const block = await wallet.request({ method: "eth_getBlockByNumber", params: [tag, false] });
+  return block as { number: string; transactions: string[] } | null;
 }
