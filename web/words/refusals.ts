@@ -44,7 +44,8 @@ export const JAPANESE_REFUSALS = withSynonyms({
   Wallet_NotEnough: (f) =>
     `${f.amount("askedUnits", "up")}が必要ですが、残高は${f.number("heldUnits", "down")}です。不足分を入金してください。`,
   ERC20InsufficientBalance: () => "トークンの残高が不足しています。不足分を入金してください。",
-  ERC20InsufficientAllowance: () => "トークンの使用許可が足りません。最初からやり直し、先に使用を許可してください。",
+  ERC20InsufficientAllowance: () =>
+    "支払う側のトークンの使用許可が足りません。ご自身が支払う場合は、最初からやり直して先に使用を許可してください。それ以外の場合は、支払う側に許可を依頼してください。",
   ERC20InvalidReceiver: () => "このアドレスはトークンを受け取れません。アドレスを確認してください。",
   SafeERC20FailedOperation: () =>
     "トークンが送金を拒否しました。残高と、発行者がアカウントを制限していないかを確認してください。",

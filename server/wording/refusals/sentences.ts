@@ -52,7 +52,7 @@ const OWN = {
     `You need ${f.amount("askedUnits", "up")}; you have ${f.number("heldUnits", "down")}. Add the difference.`,
   ERC20InsufficientBalance: () => "The account has less of the token than this takes. Add the difference.",
   ERC20InsufficientAllowance: () =>
-    "The contract may not take this much of your token. Begin again, so that the approval comes first.",
+    "The payer has not approved this amount. If you pay, begin again, so that the approval comes first. Otherwise ask the payer to approve it.",
   ERC20InvalidReceiver: () => "This address cannot receive tokens. Check the address.",
   SafeERC20FailedOperation: () =>
     "The token refused the payment. Check your balance, and whether its issuer blocks your account.",
