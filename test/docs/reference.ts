@@ -19,6 +19,17 @@ describe("reference", () => {
     expect(pages.get("command-list.md"), "run npm run reference").to.equal(page);
   });
 
+  it("has the commands that messages name, in their group", () => {
+    const listed = [...pages.get("command-list.md")!.matchAll(/^- `([a-z -]+)`/gm)].map(([, name]) => name!);
+    const verbs = new Set(listed.flatMap((name) => name.split(" ")));
+    const isMisplaced = ([, group, verb]: string[]) =>
+      verbs.has(group!) && verbs.has(verb!) && !listed.includes(`${group} ${verb}`);
+    const wrong = [...read("server", ".ts"), ...read("web", ".ts", ".tsx")].flatMap(({ path, text }) =>
+      [...text.matchAll(/rackbond ([a-z-]+) ([a-z-]+)/g)].filter(isMisplaced).map(([named]) => `${path}: ${named}`),
+    );
+    expect(wrong).to.deep.equal([]);
+  });
+
   it("has one row of five cells for each setting", () => {
     const rows = settingsPage()
       .split("\n")

@@ -110,8 +110,8 @@ async function demandTime(context: ActionContext, leaseId: bigint): Promise<void
   const isOpen = answer instanceof Refusal && answer.code === "Lease_HandOverOpen";
   const minedAt = (await chainTimeAt(context)) + (signingDelaySec ?? 0n) + MINING_SEC;
   demand(isOpen && minedAt < BigInt(answer.facts["untilAt"]!), "Lease_HandOverLate", {
-    en: `The 30 days for the hand-over under lease ${leaseId} are over, or end before it is sure to be sent. Anyone could then end the purchase first, and you would lose both the lot and its price. Send both steps as one batch of a multisig, or end the purchase with rackbond lease end-purchase and agree on a new sale.`,
-    ja: `リース${leaseId}の引き渡し期限（30日）を過ぎているか、送信が確実になる前に期限を迎えます。期限後は誰でも先に購入を終了でき、ロットと代金の両方を失うおそれがあります。マルチシグで両方の手順を一括送信するか、rackbond lease end-purchase で購入を終了し、改めて売買を合意してください。`,
+    en: `The 30 days for the hand-over under lease ${leaseId} are over, or end before it is sure to be sent. Anyone could then end the purchase first, and you would lose both the lot and its price. Send both steps as one batch of a multisig, or end the purchase with rackbond operator lease end-purchase and agree on a new sale.`,
+    ja: `リース${leaseId}の引き渡し期限（30日）を過ぎているか、送信が確実になる前に期限を迎えます。期限後は誰でも先に購入を終了でき、ロットと代金の両方を失うおそれがあります。マルチシグで両方の手順を一括送信するか、rackbond operator lease end-purchase で購入を終了し、改めて売買を合意してください。`,
   });
 }
 

@@ -105,7 +105,7 @@ function waitingRaiseLines(facility: Facility, nowAt: string): string[] {
   const choice = `--facility ${facility.address}`;
   if (wait === "full") return [en];
   return [
-    `WARNING: ${en} Run \`rackbond sponsor start-funding ${choice}\`. If a tranche missed its minimum, \`rackbond exit refund ${choice}\` returns your money.`,
+    `WARNING: ${en} Run \`rackbond sponsor start-funding ${choice}\`. If a tranche missed its minimum, \`rackbond invest refund ${choice}\` returns your money.`,
   ];
 }
 

@@ -13,8 +13,8 @@ const WORDS = {
     ja: `対象ロットの旧リースがこの案件に譲渡され、賃料が未払いです（リース${ids}）。この入金は見込まないでください。未払いの間は、対象リースの賃料が評価から除かれ、LTV条項に抵触したり、劣後持分の価格が付かなくなったりすることがあります。案件の終了も1年遅れることがあります。`,
   }),
   FormerLeaseOpen: (ids: string) => ({
-    en: `A former lease of a listed lot still lacks its last invoice (lease ${ids}). That is usual for some days after a default. But once the lot is pledged, the payee can pass that rent to the facility, where it lowers the appraised value until it is paid. Nobody should invest before the invoice is made. The keeper makes it, and anyone can with rackbond lease settle.`,
-    ja: `対象ロットの旧リースに、最後の請求書がまだ発行されていません（リース${ids}）。債務不履行後の数日間は通常のことです。ただし、ロットが担保に入ると、受取人はその賃料を案件に譲渡でき、支払われるまで評価額が下がります。投資は請求書の発行を待ってください。請求書はキーパーが発行し、誰でも rackbond lease settle で発行できます。`,
+    en: `A former lease of a listed lot still lacks its last invoice (lease ${ids}). That is usual for some days after a default. But once the lot is pledged, the payee can pass that rent to the facility, where it lowers the appraised value until it is paid. Nobody should invest before the invoice is made. The keeper makes it, and anyone can with rackbond operator lease settle.`,
+    ja: `対象ロットの旧リースに、最後の請求書がまだ発行されていません（リース${ids}）。債務不履行後の数日間は通常のことです。ただし、ロットが担保に入ると、受取人はその賃料を案件に譲渡でき、支払われるまで評価額が下がります。投資は請求書の発行を待ってください。請求書はキーパーが発行し、誰でも rackbond operator lease settle で発行できます。`,
   }),
 };
 
