@@ -67,6 +67,14 @@ export function figureText(figure: Figure): string {
   }
 }
 
+/** A figure in a plan's table of effects. Unlike `figureText`, this rounds a percentage as the portal does. */
+export function effectText(figure: Figure): string {
+  if (figure === null || typeof figure === "string" || "en" in figure || figure.kind !== "percent")
+    return figureText(figure);
+  const halfBps = 10n ** BigInt(Math.max(0, 2 - figure.digitCount)) / 2n;
+  return figureText({ ...figure, bps: figure.bps + (figure.bps < 0n ? -halfBps : halfBps) });
+}
+
 /** A sentence in both languages, each with the same figures in the places of `{0}`, `{1}` and so on. */
 export function sentence(en: string, ja: string, ...figures: readonly (Figure | bigint)[]): Text {
   const texts = figures.map((figure) => (typeof figure === "bigint" ? String(figure) : figureText(figure)));

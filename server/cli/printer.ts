@@ -1,6 +1,6 @@
 import { shownPrice, shownUnits } from "../wording/shownAmounts.ts";
 import type { Plan } from "../actions/action.ts";
-import { amount, figureText, percent, time } from "../actions/figures.ts";
+import { amount, effectText, figureText, percent, time } from "../actions/figures.ts";
 import { printable } from "../base/apiClient.ts";
 import { KWH_DECIMAL_COUNT } from "../protocol/power/amounts.ts";
 import type { Unit } from "../wording/refusals/telling.ts";
@@ -58,7 +58,7 @@ export function planLines(plan: Plan): string[] {
   const { effects, steps } = plan;
   const hasBefore = effects.some(({ before }) => before !== undefined);
   const rows = effects.map(({ label, spelled, before = "", after }) =>
-    [spelled === undefined ? label : `${label.en} (${spelled})`, before, after].map(figureText),
+    [spelled === undefined ? label : `${label.en} (${spelled})`, before, after].map(effectText),
   );
   return [
     ...(hasBefore ? tableLines(["", "now", "after"], rows, 1) : rows.map(([label, , after]) => `${label!}: ${after!}`)),

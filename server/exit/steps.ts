@@ -2,7 +2,7 @@ import { formatUnits, isError, type Provider } from "ethers";
 
 import { callsOf, type ActionContext, type Call, type Plan } from "../actions/action.ts";
 import type { Caller } from "../actions/due/call.ts";
-import { figureText } from "../actions/figures.ts";
+import { effectText } from "../actions/figures.ts";
 import { checkTokens, withTokenCause } from "../actions/tokenRefusals.ts";
 import { tryPlan } from "../actions/trial.ts";
 import { approvalSteps, isApproval, unitOf } from "../actions/wallet.ts";
@@ -163,7 +163,7 @@ export async function attemptPlan(exit: Exit, text: string, planned: Plan | Prom
   }
   const effects = plan.effects.map(
     ({ label, before, after }) =>
-      `${label.en}: ${before === undefined ? "" : `${figureText(before)} → `}${figureText(after)}`,
+      `${label.en}: ${before === undefined ? "" : `${effectText(before)} → `}${effectText(after)}`,
   );
   const calls = callsOf(plan);
   for (const call of calls) {

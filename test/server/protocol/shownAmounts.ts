@@ -2,9 +2,9 @@ import { expect } from "chai";
 import fc from "fast-check";
 
 import { hourPrice } from "../../../server/actions/compute/plan.ts";
-import { amount, change, figureText } from "../../../server/actions/figures.ts";
+import { amount, change, figureText, percent } from "../../../server/actions/figures.ts";
 import { formatterOf } from "../../../server/actions/operator/amounts.ts";
-import { fieldLines } from "../../../server/cli/printer.ts";
+import { fieldLines, planLines } from "../../../server/cli/printer.ts";
 import { sum } from "../../../server/model/waterfall.ts";
 import { decimalText, roundedParts, shownDebt } from "../../../server/wording/shownAmounts.ts";
 
@@ -16,6 +16,14 @@ describe("an amount that people read", () => {
     expect(figureText(amount(assets, unit))).to.equal("323,124.99 tUSD");
     expect(formatterOf(unit).amount(assets)).to.equal("323,124.99 tUSD");
     expect(fieldLines({ interestAssets: "-5096760" }, unit)).to.deep.equal(["interest: -5.09 tUSD"]);
+  });
+
+  it("is rounded as in the portal if it is a percentage in a command's preview", () => {
+    const figures = [percent(-2935n, 1), percent(-2934n, 1), percent(4049n, 1), percent(-4n, 1), percent(999n)];
+    const effects = figures.map((after) => ({ label: { en: "Rate", ja: "率" }, after }));
+    expect(planLines({ effects, steps: [] })).to.deep.equal(
+      ["-29.4", "-29.3", "40.5", "0.0", "9.99"].map((text) => `Rate: ${text} %`),
+    );
   });
 
   it("is rounded up if it is a debt, and a small one only to four decimals", () => {
