@@ -89,7 +89,7 @@ export function Racks({ query, hour, report: firstReport, isSmall, isCompact, is
   const kindOf = ({ kind, perMWh }: Cell) =>
     isEfficiency && kind === "used" && perMWh === undefined ? "unknown" : kind;
   const usedText = isEfficiency
-    ? words.byEfficiency(textsOf({ perMWh: bestPerMWh }).perMWh)
+    ? words.byEfficiency(cells.some(({ perMWh }) => perMWh) ? textsOf({ perMWh: bestPerMWh }).perMWh : undefined)
     : isByLot
       ? words.byUse
       : words.kinds.used;

@@ -81,7 +81,10 @@ export async function planEnrolment(context: ActionContext, enrolling: Enrolling
   const hostSteps = portions.map((places): CallStep => {
     const [from, to] = [places[0]! + 1, places.at(-1)! + 1];
     return {
-      label: { en: `Register hosts ${from} to ${to}`, ja: `ホスト${from}〜${to}を登録` },
+      label:
+        from === to
+          ? { en: `Register host ${from}`, ja: `ホスト${from}を登録` }
+          : { en: `Register hosts ${from} to ${to}`, ja: `ホスト${from}〜${to}を登録` },
       to: context.deployment.addresses.registry,
       // Encoded when it is sent, because a list can have a million devices.
       get data() {

@@ -24,6 +24,7 @@ export function BuyPanel({ facts, of, input }: TrancheProps & { input: AmountInp
   const isBorrower = facility.borrower?.toLowerCase() === account.toLowerCase();
   const refusal = isRaising && isBorrower ? undefined : tradeRefusalOf(facility, of);
   const isTraded = !isRaising && !isRefunding && refusal === undefined;
+  const isSelling = isTraded && !isBuying;
   const offered = depthOf(asks).allAssets > availableAssets ? words.offeredAtBest : words.offered;
   return (
     <Stack component="section" id="buy" className="card" aria-label={of.symbol} style={{ boxShadow: "var(--lift)" }}>
@@ -32,7 +33,7 @@ export function BuyPanel({ facts, of, input }: TrancheProps & { input: AmountInp
           <h2>{trancheName(facility, of, language)}</h2>
           <small>
             {of.symbol}
-            {availableAssets > 0n && refusal === undefined && offered(roughly(availableAssets))}
+            {availableAssets > 0n && refusal === undefined && !isSelling && offered(roughly(availableAssets))}
           </small>
         </div>
         {isTraded && control}
@@ -41,7 +42,7 @@ export function BuyPanel({ facts, of, input }: TrancheProps & { input: AmountInp
         <p>{words.refundLead}</p>
       ) : refusal !== undefined ? (
         <p className="dim">{isRaising ? words.reserved : TRADE_REFUSAL_WORDS[refusal][language]}</p>
-      ) : isTraded && !isBuying ? (
+      ) : isSelling ? (
         <SellForm key={of.token} facts={facts} of={of} isFocused={isLinked} />
       ) : (
         <BuyForm {...{ facts, of, input, tranche }} />
