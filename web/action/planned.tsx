@@ -79,7 +79,9 @@ function FigureText({ figure }: { figure: Figure }) {
   if (typeof figure === "string" || "en" in figure) {
     const text = typeof figure !== "string" ? sentence(figure[language]) : isProse(figure) ? figure : sentence(figure);
     const prose = /[.。]$/.test(text) && ({ display: "block", textAlign: "start", fontWeight: 400 } as const);
-    return <span style={{ whiteSpace: "normal", overflowWrap: "anywhere", ...prose }}>{text}</span>;
+    // An address or a hash may break anywhere, but a narrow column must not split an ordinary word.
+    const overflowWrap = /\S{16}/.test(text) ? "anywhere" : "normal";
+    return <span style={{ whiteSpace: "normal", overflowWrap, ...prose }}>{text}</span>;
   }
   switch (figure.kind) {
     case "amount": {

@@ -24,8 +24,8 @@ import { LEASE, LEASE_CONTRACT } from "./leases.ts";
 const WORDS = {
   willPay: { en: "To pay at the start", ja: "開始時の支払額" },
   lesseePays: { en: "The lessee pays at the start", ja: "開始時にリース先が支払う額" },
-  rent: { en: "Rent", ja: "賃料" },
-  baseRent: { en: "Base rent, before its steps", ja: "基準賃料（段階適用前）" },
+  rent: { en: "Monthly rent", ja: "毎月の賃料" },
+  baseRent: { en: "Monthly base rent, before its steps", ja: "毎月の基準賃料（段階適用前）" },
   digest: { en: "Hash of the terms", ja: "条件のハッシュ" },
   sign: { en: "Sign the terms", ja: "条件に署名" },
   open: { en: "Open", ja: "開始" },
