@@ -5,7 +5,7 @@ import { refresh } from "../../web/api/refresh.ts";
 describe("portal: a new block", () => {
   it("repeats a query that had begun before it, and the others once", async () => {
     const client = new QueryClient({ defaultOptions: { queries: { gcTime: Infinity } } });
-    const slow = Promise.withResolvers<void>();
+    const slow = Promise.withResolvers<undefined>();
     const chain = { block: 1 };
     const watch = (path: string, delay?: Promise<void>) => {
       const readBlocks: number[] = [];
@@ -21,7 +21,7 @@ describe("portal: a new block", () => {
     await new Promise(setImmediate);
     chain.block = 2;
     const refreshing = refresh(client, ["api"], false);
-    slow.resolve();
+    slow.resolve(undefined);
     await refreshing;
     expect({ ofSlow, ofQuick }).to.deep.equal({ ofSlow: [1, 2], ofQuick: [1, 2] });
   });
