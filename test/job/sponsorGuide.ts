@@ -184,7 +184,8 @@ describe("the sponsor's way", function () {
         .and.contain("at a cost of 100,000.00 tUSD")
         .and.contain("A month costs 800,000.00 MOCK")
         .and.contain("A date uses the rent up to")
-        .and.not.match(/^(Note:|Warning)/m);
+        // February is shorter than the 31 days to draw, so the raise ends early.
+        .and.not.match(/^(Note:(?! The raise ends at 2026-01-29 12:00 UTC)|Warning)/m);
     await job.demo!.answer();
     await run(SPONSOR, `sponsor prospectus --application ${applicationId}`);
     await job.demo!.answer();
