@@ -2,11 +2,12 @@ import { expect } from "chai";
 
 import { parseDeal } from "../../../server/model/dealFile.ts";
 import { collateralOf } from "../../../server/model/risk/collateral.ts";
-import { leadCourse } from "../../../server/model/risk/course.ts";
+import { leadCourse, randomCourse, type Course } from "../../../server/model/risk/course.ts";
 import { economyOf } from "../../../server/model/risk/economy.ts";
 import { totalOf } from "../../../server/model/risk/lettings.ts";
 import { lossOf } from "../../../server/model/risk/measures.ts";
 import { runPath } from "../../../server/model/risk/path.ts";
+import { randomOf, seedOf } from "../../../server/model/risk/random.ts";
 import { randomPaths } from "../../../server/model/risk/randomPaths.ts";
 import { scheduledCoverOf, sensitivityOf } from "../../../server/model/risk/sensitivity.ts";
 import { sizerOf } from "../../../server/model/risk/sizing.ts";
@@ -17,7 +18,7 @@ import { edited, randomLoan, scaleDebts, scalePrices, type LoanFile } from "../.
 // Each loan is compared with changed copies of itself. CI tries a third of the changes on each of a few loans.
 
 const [LOAN_COUNT, SHARE] = IS_DEEP ? [40, 1] : [4, 3];
-const PATH_COUNT = 20;
+const [PATH_COUNT, PATH_SEED] = [20, "1"];
 
 /** Each figure is computed when it is first asked for. */
 function figuresOf(file: LoanFile) {
@@ -28,18 +29,18 @@ function figuresOf(file: LoanFile) {
   };
   const sensitivity = once(() => sensitivityOf(start, true));
   const sizing = once(() => sizerOf(file, start).size());
-  const pathOf = randomPaths(start, "1");
+  const pathOf = randomPaths(start, PATH_SEED);
+  const losses = once(() => Array.from({ length: PATH_COUNT }, (_, path) => lossOf(pathOf(path), 0)));
   return {
     file,
     start,
     sizing,
+    losses,
     size: () => sizing().largestDebt,
     cover: once(() => scheduledCoverOf(start)!.ratio),
     price: () => sensitivity().breakEvenPrice ?? Infinity,
     worst: once(() => defaultsOf(start, leadCourse(start)).debt.loss),
-    expected: once(
-      () => totalOf(Array.from({ length: PATH_COUNT }, (_, path) => lossOf(pathOf(path), 0))) / PATH_COUNT,
-    ),
+    expected: () => totalOf(losses()) / PATH_COUNT,
   };
 }
 
@@ -144,8 +145,19 @@ function isNoBetter(name: Name, base: Figures, other: Figures): boolean {
   return before === after || sign * (after - before) <= slack;
 }
 
-function failsWithAllRent({ start }: Figures): boolean {
-  return lossOf(runPath(start, leadCourse(start)), 0) > 0;
+function failsWithAllRent({ start }: Figures, course: Course): boolean {
+  const stopMonths = course.stopMonths.map(() => Infinity);
+  return lossOf(runPath(start, { ...course, stopMonths }), 0) > 0;
+}
+
+/** Whether a loss falls only where the loan fails although all rent is paid. Each random path has its own prices. */
+function fallsOnlyWhereItFails(name: "worst" | "expected", base: Figures, other: Figures): boolean {
+  if (name === "worst") return failsWithAllRent(base, leadCourse(base.start));
+  const falls = base.losses().map((loss, path) => {
+    const course = randomCourse(base.start, randomOf(seedOf(PATH_SEED, path)));
+    return failsWithAllRent(base, course) ? 0 : loss - other.losses()[path]!;
+  });
+  return totalOf(falls) / PATH_COUNT <= SENSES.expected[1];
 }
 
 function withoutCovenants(file: LoanFile): Figures {
@@ -173,7 +185,7 @@ function brokenRelationsOf(number: number): string[] {
       if (title === "more debt" && name === "size" && file.asOf !== undefined) continue;
       // If a loan fails although all rent is paid, an earlier end of the rent sells younger hardware.
       const isLoss = name === "worst" || name === "expected";
-      if (isLoss && /grade|lease/.test(title) && failsWithAllRent(base)) continue;
+      if (isLoss && /grade|lease/.test(title) && fallsOnlyWhereItFails(name, base, other)) continue;
       // A worse deal breaches a covenant sooner, and the cash that this traps does lower a loss.
       const isSound = isLoss && isNoBetter(name, withoutCovenants(file), withoutCovenants(other.file));
       hold(isSound, `${name} with ${title}`, base[name](), other[name]());
