@@ -225,6 +225,20 @@ export const SETTINGS = {
     default: "off",
     secret: false,
   },
+  keeperPort: {
+    env: "RACKBOND_KEEPER_PORT",
+    description: "port at which the keeper serves /health, /ready and /metrics; without it, the keeper opens no port",
+    type: integer(1, 65_535),
+    default: undefined,
+    secret: false,
+  },
+  keeperUrl: {
+    env: "RACKBOND_KEEPER_URL",
+    description: "address of the keeper's port, which the API asks for `rackbond deploy status` and `rackbond notify`",
+    type: { kind: "text", pattern: /^https?:\/\/[0-9A-Za-z._:[\]-]{1,253}\/?$/, form: "http(s)://host:port" },
+    default: undefined,
+    secret: false,
+  },
   graceSec: {
     env: "RACKBOND_GRACE_SEC",
     description: "seconds after the end of an hour until its report is proposed",

@@ -1,0 +1,91 @@
+import { formatEther, type JsonRpcProvider } from "ethers";
+
+import type { Contracts } from "../protocol/contracts.ts";
+import { counted } from "../protocol/plural.ts";
+import { suggestedFees } from "./fees.ts";
+
+// For how long a gas key can still pay. Checks, logs, metrics and notices all use this estimate.
+
+export type GasDuty = "oracle" | "keeper";
+
+/**
+ * The gas of an hour, by "A month's cost" in docs/guide/running/networks.md under Amsterdam. An oracle is assumed to
+ * send every report. A node takes a transaction only if the key can pay its whole limit, so `limitGas` is never spent.
+ */
+const NEEDS = {
+  oracle: { hourGas: 175_000n, lotHourGas: 16_000n, limitGas: 450_000n },
+  keeper: { hourGas: 60_000n, lotHourGas: 29_000n, limitGas: 2_000_000n },
+} as const;
+
+/** Below this, somebody is warned. It outlasts a weekend. */
+export const LOW_HOUR_COUNT = 72;
+/** Below this, a check fails and a notice is critical. */
+export const CRITICAL_HOUR_COUNT = 24;
+/** A year stands for any longer time, also on a chain whose gas is free. */
+const MOST_HOUR_COUNT = 8_760n;
+
+/** What all keys of a deployment pay for. */
+export interface GasCosts {
+  /** The base fee and the tip. */
+  readonly priceWei: bigint;
+  /** What a transaction offers at most for a unit of gas. */
+  readonly offerWei: bigint;
+  readonly lotCount: bigint;
+}
+
+export interface GasRunway {
+  readonly address: string;
+  readonly balanceWei: bigint;
+  /** Whole hours for which the balance pays at the present fees. */
+  readonly hourCount: number;
+}
+
+/** The present costs. Before there is a deployment, leave `registry` out: one lot is then assumed. */
+export async function readGasCosts(
+  provider: JsonRpcProvider,
+  registry?: Pick<Contracts["registry"], "lotCount">,
+): Promise<GasCosts> {
+  const [{ fees, baseFeeWei }, lotCount = 0n] = await Promise.all([suggestedFees(provider), registry?.lotCount()]);
+  return {
+    priceWei: baseFeeWei + fees.priorityFeePerGasWei,
+    offerWei: fees.maxFeePerGasWei,
+    lotCount: lotCount > 1n ? lotCount : 1n,
+  };
+}
+
+/** The whole hours for which a balance pays, rounded down. */
+export function payableHourCount(balanceWei: bigint, duty: GasDuty, costs: GasCosts): number {
+  const { hourGas, lotHourGas, limitGas } = NEEDS[duty];
+  const spareWei = balanceWei - limitGas * costs.offerWei;
+  const hourWei = (hourGas + lotHourGas * costs.lotCount) * costs.priceWei;
+  if (spareWei < 0n) return 0;
+  return Number(spareWei >= MOST_HOUR_COUNT * hourWei ? MOST_HOUR_COUNT : spareWei / hourWei);
+}
+
+export async function readGasRunway(
+  provider: Pick<JsonRpcProvider, "getBalance">,
+  address: string,
+  duty: GasDuty,
+  costs: GasCosts,
+): Promise<GasRunway> {
+  const balanceWei = await provider.getBalance(address);
+  return { address, balanceWei, hourCount: payableHourCount(balanceWei, duty, costs) };
+}
+
+/** What is to be said about a key. `whose` begins the sentence, such as "the keeper's gas key". */
+export function gasFinding(
+  whose: string,
+  { address, balanceWei, hourCount }: GasRunway,
+): { readonly state: "ok" | "warn" | "fail"; readonly text: string; readonly remedy?: string } {
+  const lasting =
+    hourCount === Number(MOST_HOUR_COUNT)
+      ? "can pay for a year or more"
+      : `can pay for about ${counted(hourCount, "more hour")}`;
+  if (hourCount >= LOW_HOUR_COUNT) return { state: "ok", text: `${whose} ${lasting}` };
+  const little = balanceWei === 0n ? "is empty" : `has only ${formatEther(balanceWei)} ETH, too little for an hour`;
+  return {
+    state: hourCount < CRITICAL_HOUR_COUNT ? "fail" : "warn",
+    text: `${whose} ${hourCount === 0 ? little : lasting}`,
+    remedy: `Send ETH to ${address}`,
+  };
+}
