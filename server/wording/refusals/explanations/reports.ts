@@ -13,6 +13,20 @@ export const REPORTS = {
     "Lot {lotId} is retired, frozen or not attested, so the feed gives no figures. Have an auditor attest it, or choose another lot.",
   Feed_Halted:
     "Reports are halted from epoch {fromEpoch} on, so the feed gives no figures. Wait until governance has upheld them or rolled them back.",
+  Card_Malformed: "This is not an oracle's card. Ask its firm for the card.json that `rackbond oracle init` wrote.",
+  CardList_Malformed: "This is not a list of oracles' cards. Use the oracles.json that the platform publishes.",
+  Card_BadName:
+    "A firm's name must have at most 96 letters, digits and plain punctuation marks, and must not imitate an address or other letters.",
+  Card_BadUrl:
+    "The {field} must be a plain address such as https://oracle.example.org, without a user, a password or a query.",
+  Card_NotSecure: "The {field} does not use HTTPS, and leads to another machine. Give an https address.",
+  Card_OtherChain:
+    "The card is for chain {cardChainId}. Have its firm run `rackbond oracle init` with `--chain-id {chainId}`.",
+  Card_BadSignature:
+    "The card was changed, or the key {reportAddress} did not sign it. Ask its firm for the card again, and confirm the address over another channel.",
+  Card_BadGasKey: "The card's gas key must be a key of its own, and not its report key.",
+  Card_Future:
+    "The card is dated more than a day ahead. Check this machine's clock, or have the firm correct its own and run `rackbond oracle init` again.",
   Telemetry_BadConfig:
     "The number of oracles does not fit the number f that may fail. Give 3f + 1 of them, from 4 to 256.",
   Telemetry_SignersUnsorted: "{signer} is out of order or repeated. List the oracles once each, by rising address.",
