@@ -53,6 +53,7 @@ import { marketRoutes } from "./routes/markets.ts";
 import { dealMetricsRoutes, fleetMetricsRoutes, metricsRoutes } from "./routes/metrics.ts";
 import { monitorRoutes, type LoanSources } from "./routes/monitor.ts";
 import { operatorRoutes } from "./routes/operators.ts";
+import { oracleListRoutes } from "./routes/oracleList.ts";
 import { paperRoutes } from "./routes/papers.ts";
 import { powerRoutes } from "./routes/power/programmes.ts";
 import { proofRoutes } from "./routes/proofs.ts";
@@ -241,6 +242,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   const allowanceOf = nodeBudget(app, sources, config);
   sessionRoutes(app, await sessions(app, { config, sources, allowanceOf, secret: sessionSecret(config) }));
   serviceRoutes(app, sources, config, options.demo !== undefined, options.monitor);
+  oracleListRoutes(app, sources, config);
   if (options.demo !== undefined) demoRoutes(app, options.demo);
   facilityRoutes(app, sources);
   historyRoutes(app, sources);
