@@ -19,6 +19,9 @@ export interface Setting {
 /** Addresses that wallets accept: https, or http on the visitor's own machine. */
 const WALLET_URL = /^(https:\/\/[^\s,/@]+|http:\/\/(localhost|127\.0\.0\.1)(:\d{1,5})?)(\/[^\s,]*)?$/;
 
+/** The path of a keystore may have spaces. */
+const KEY_URI = /^[a-z0-9]+:\S+( +\S+)*$/;
+
 const integer = (min: number, max: number) => ({ kind: "integer" as const, min, max });
 
 export const SETTINGS = {
@@ -184,23 +187,30 @@ export const SETTINGS = {
   reportKey: {
     env: "RACKBOND_REPORT_KEY",
     description: "URI of the key that signs reports (docs/guide/running/keys.md has the forms)",
-    type: { kind: "text", pattern: /^[a-z0-9]+:\S+$/, form: "URI of a key" },
+    type: { kind: "text", pattern: KEY_URI, form: "URI of a key" },
     default: undefined,
     secret: true,
   },
   gasKey: {
     env: "RACKBOND_GAS_KEY",
     description: "URI of the key that pays for transactions; must not be the report key",
-    type: { kind: "text", pattern: /^[a-z0-9]+:\S+$/, form: "URI of a key" },
+    type: { kind: "text", pattern: KEY_URI, form: "URI of a key" },
     default: undefined,
     secret: true,
   },
   peerUrls: {
     env: "RACKBOND_PEERS",
     description:
-      "addresses of the peer ports of all oracles, including this one, comma-separated and in the order of the signers on-chain; public addresses for an intake, and for an oracle without a peer port",
+      "addresses of the peer ports of all oracles, including this one, comma-separated and in the order of the signers on-chain; public addresses for an intake, and for an oracle without a peer port; without it, an oracle takes them from oracles.json beside the deployment file",
     type: { kind: "text", pattern: /^https?:\/\/[^\s,]+(,https?:\/\/[^\s,]+)*$/, form: "http(s)://host:port,…" },
     default: undefined,
+    secret: false,
+  },
+  privatePeers: {
+    env: "RACKBOND_PRIVATE_PEERS",
+    description: "whether an oracle follows a card in oracles.json to this machine or into a private network",
+    type: { kind: "choice", of: ["on", "off"] },
+    default: "off",
     secret: false,
   },
   peerPort: {

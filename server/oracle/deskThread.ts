@@ -10,7 +10,7 @@ import type { Window } from "../protocol/telemetry/rules.ts";
 import { openFiles } from "../store/files.ts";
 import { openStore, type StoreOptions } from "../store/store.ts";
 import { openDesk, type Desk } from "./desk.ts";
-import { peerClients } from "./peerClient.ts";
+import { openPeerBook } from "./peerBook.ts";
 import type { TokenClaim } from "./peerToken.ts";
 import { startReadings } from "./readings.ts";
 
@@ -20,7 +20,6 @@ export interface DeskSettings extends Window, Pick<DirectoryOptions, "identities
   readonly oracleId: number;
   readonly store: Pick<StoreOptions, "dataDir" | "statementTimeoutMs"> & { readonly databaseUrl: string };
   readonly filesFolder: string;
-  readonly peerUrls: readonly string[];
   readonly peerTimeoutMs: number;
   readonly readingDomain: Hex;
   readonly methodologyHash: Hex;
@@ -39,6 +38,8 @@ export type DeskClaim = KeyClaim | TokenClaim;
 const CONNECTION_COUNT = 2;
 const settings = workerData as DeskSettings;
 const note: (note: DeskNote) => void = noteApart;
+const signToken = (claim: TokenClaim) => askApart(claim) as Promise<string>;
+const { peers, set: setPlaces } = openPeerBook(settings.peerTimeoutMs, signToken, note);
 /** The time at which readings from peers count as received. Only a proposal asks for it. */
 let nowAt = 0n;
 let isSealingAllowed = false;
@@ -47,16 +48,14 @@ async function open() {
   const log = (line: string) => note({ line });
   const files = await openFiles(settings.filesFolder);
   const store = await openStore({ ...settings.store, connectionCount: CONNECTION_COUNT, log });
-  const signToken = (claim: TokenClaim) => askApart(claim) as Promise<string>;
-  const peers = peerClients(settings.peerUrls, settings.peerTimeoutMs, signToken, note);
   let version = 0; // the follower is in another thread, so the database is asked for changes each time
   const registry = openRegistry({
     ...settings,
     db: store.db,
     files,
     version: () => version++,
-    fetchIdentities: (root, index) => peers[index]!.file("identities", root),
-    peerCount: () => peers.length,
+    fetchIdentities: (root, index) => peers()[index]!.file("identities", root),
+    peerCount: () => peers().length,
   });
   const signClaim = (claim: KeyClaim) => askApart(claim) as Promise<Hex>;
   const shared = {
@@ -67,7 +66,7 @@ async function open() {
     files,
     registry,
     log,
-    peers: () => peers,
+    peers,
     now: () => nowAt,
   };
   return { registry, desk: openDesk({ ...shared, readings: startReadings(shared) }) };
@@ -81,6 +80,7 @@ const opened = () =>
   }));
 
 const jobs = {
+  setPlaces,
   async follow(head: TelemetryHead) {
     const { desk, registry } = await opened();
     await desk.follow(head);

@@ -49,6 +49,8 @@ export interface OracleHostOptions extends FollowedOptions {
   readonly methodology: Methodology;
   /** All oracles, also those of this process, in the order of the signers. */
   readonly peers: () => readonly Peer[];
+  /** Gets each new head before anybody else does, so that the peers can follow a change of signers. */
+  readonly onHead?: ((head: TelemetryHead) => void) | undefined;
 }
 
 /** What the oracles of one process share: the store, the chain's events, the published files. */
@@ -138,6 +140,7 @@ export async function openOracleHost(options: OracleHostOptions): Promise<Oracle
       if (kept?.version !== version) {
         const read = await telemetryHead(store.db);
         await sealing.look(read.block.time);
+        options.onHead?.(read);
         kept = { version, head: read };
       }
       return kept.head;

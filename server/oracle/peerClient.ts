@@ -11,7 +11,7 @@ import type { SignedReadingJson } from "../protocol/telemetry/reading.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { parseU64 } from "../protocol/units.ts";
 import { askPeer, type PeerRequest } from "./peerRequest.ts";
-import { RENEW_MS, type SignToken } from "./peerToken.ts";
+import { RENEW_MS } from "./peerToken.ts";
 import { FILE_FACTOR, HELD_LIMITS, type HeldReading, type Peer } from "./peers.ts";
 
 export interface PeerClientOptions {
@@ -20,6 +20,8 @@ export interface PeerClientOptions {
   readonly timeoutMs: number;
   /** Answers the peer's challenge. Without it, only a public port answers. */
   readonly tokenFor?: ((challenge: Hex) => Promise<string>) | undefined;
+  /** Whether an address in a private network is refused. */
+  readonly isPublicOnly?: boolean | undefined;
   /** Called for each request that fails, also in the middle of its answer. */
   readonly onFailure?: (line: string) => void;
 }
@@ -27,23 +29,6 @@ export interface PeerClientOptions {
 const MESSAGE_LIMIT_BYTES = 1 << 22;
 const READINGS_LIMIT_BYTES = 1 << 25;
 const CHALLENGE_LIMIT_BYTES = 1 << 10;
-
-/** A client for each address of a list of peers. */
-export function peerClients(
-  urls: readonly string[],
-  timeoutMs: number,
-  signToken: SignToken | undefined,
-  onFailure: (failure: { line: string; peerUrl: string }) => void,
-): Peer[] {
-  return urls.map((url, place) =>
-    peerClient({
-      url,
-      timeoutMs,
-      tokenFor: signToken && ((challenge) => signToken({ challenge, place })),
-      onFailure: (line) => onFailure({ line, peerUrl: url }),
-    }),
-  );
-}
 
 /** Another oracle over HTTP. Its answers are limited in time and size; the caller must check their content. */
 export function peerClient(options: PeerClientOptions): Peer {
@@ -68,8 +53,8 @@ export function peerClient(options: PeerClientOptions): Peer {
   };
 }
 
-function overHttp({ url, timeoutMs, tokenFor }: PeerClientOptions): Required<Peer> {
-  const base = url.replace(/\/+$/, "");
+function overHttp({ url, timeoutMs, tokenFor, isPublicOnly }: PeerClientOptions): Required<Peer> {
+  const target = { base: url.replace(/\/+$/, ""), isPublicOnly };
 
   let kept: { readonly token: string | undefined; readonly untilMs: number } | undefined;
 
@@ -77,7 +62,7 @@ function overHttp({ url, timeoutMs, tokenFor }: PeerClientOptions): Required<Pee
   const tokenNow = async (signal: AbortSignal): Promise<string | undefined> => {
     if (tokenFor === undefined) return undefined;
     if (kept !== undefined && performance.now() < kept.untilMs) return kept.token;
-    const response = await askPeer({ base, path: "challenge", signal });
+    const response = await askPeer({ ...target, path: "challenge", signal });
     let token: string | undefined;
     if (response !== undefined) {
       const json = (await jsonOf(response, CHALLENGE_LIMIT_BYTES)) as { challenge?: unknown } | null;
@@ -92,13 +77,13 @@ function overHttp({ url, timeoutMs, tokenFor }: PeerClientOptions): Required<Pee
   /** One time limit covers the token and the request. A peer that has restarted needs a new token. */
   const ask = async (request: Pick<PeerRequest, "path" | "body" | "isFile">, extraMs = 0) => {
     const signal = AbortSignal.timeout(Math.ceil(timeoutMs * (request.isFile === true ? FILE_FACTOR : 1) + extraMs));
-    const attempt = async () => await askPeer({ ...request, base, signal, token: await tokenNow(signal) });
+    const attempt = async () => await askPeer({ ...request, ...target, signal, token: await tokenNow(signal) });
     try {
       return await attempt();
     } catch (error) {
       // A public port has no challenge, and serves files to anyone, such as an oracle that is not a signer yet.
       if (codeOf(error) === "Peer_WrongPort" && request.isFile === true)
-        return await askPeer({ ...request, base, signal });
+        return await askPeer({ ...request, ...target, signal });
       if (codeOf(error) !== "Peer_NoToken" || tokenFor === undefined) throw error;
       kept = undefined;
       return await attempt();

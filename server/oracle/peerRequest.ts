@@ -7,7 +7,7 @@ import { constants, createZstdDecompress } from "node:zlib";
 
 import { Failure, messageOf } from "../base/failure.ts";
 import { inSlices } from "../base/inSlices.ts";
-import { demandNodeProxy } from "../base/outbound.ts";
+import { checkedLookup, demandNodeProxy } from "../base/outbound.ts";
 import { TOKEN_HEADER } from "./peerToken.ts";
 
 // One request to another oracle, whose answer may cost no more than its content. It does not use `fetch`, which decodes
@@ -23,6 +23,8 @@ export interface PeerRequest {
   readonly body?: unknown;
   /** Whether the answer is a published file, which is compressed. */
   readonly isFile?: boolean;
+  /** Whether an address in a private network is refused. */
+  readonly isPublicOnly?: boolean | undefined;
 }
 
 /** Oracles compress their files with half this window. */
@@ -38,6 +40,11 @@ export async function askPeer(asked: PeerRequest): Promise<AsyncIterable<Uint8Ar
   const { base, path, body, signal, token } = asked;
   const target = new URL(`${base}/peer/v1/${path}`);
   demandNodeProxy(target);
+  const refusal = () =>
+    new Failure(
+      "Peer_Private",
+      `the card's address ${base} leads into a private network; ask its firm for a public one, or set RACKBOND_PRIVATE_PEERS=on`,
+    );
   const request = (target.protocol === "https:" ? https : http).request(target, {
     method: body === undefined ? "GET" : "POST",
     headers: {
@@ -46,6 +53,7 @@ export async function askPeer(asked: PeerRequest): Promise<AsyncIterable<Uint8Ar
       ...(token !== undefined && { [TOKEN_HEADER]: token }),
     },
     signal,
+    ...(asked.isPublicOnly === true && { lookup: checkedLookup(target, { isPrivateAllowed: false }, refusal) }),
   });
   let spareBytes = AHEAD_BYTES;
   const count = ({ length }: Uint8Array) => {
@@ -60,9 +68,10 @@ export async function askPeer(asked: PeerRequest): Promise<AsyncIterable<Uint8Ar
   request.on("error", ignore).end(JSON.stringify(body)); // a later error also ends the answer's stream
 
   const [response] = (await once(request, "response", { signal }).catch((error: unknown) => {
+    if (error instanceof Failure) throw error;
     throw new Failure(
       "Peer_Unreachable",
-      `the oracle ${base} does not answer: ${messageOf(signal.reason ?? error)}; check that it runs, and its address in RACKBOND_PEERS`,
+      `the oracle ${base} does not answer: ${messageOf(signal.reason ?? error)}; check that it runs, and its address in its card or in RACKBOND_PEERS`,
     );
   })) as [IncomingMessage];
   const status = response.statusCode;
@@ -79,7 +88,7 @@ export async function askPeer(asked: PeerRequest): Promise<AsyncIterable<Uint8Ar
     if (status === 403)
       throw new Failure(
         "Peer_WrongPort",
-        `the oracle ${base} answered ${path} with status 403; put the address of its peer port into RACKBOND_PEERS`,
+        `the oracle ${base} answered ${path} with status 403; put the address of its peer port into its card or into RACKBOND_PEERS`,
       );
     throw new Failure(
       "Peer_Refused",

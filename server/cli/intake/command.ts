@@ -5,11 +5,12 @@ import { AGENTS_BACKLOG, listen } from "../../api/listen.ts";
 import type { Closing } from "../../base/closing.ts";
 import type { Config } from "../../base/config.ts";
 import { Failure } from "../../base/failure.ts";
+import { openPeerBook, placesAt } from "../../oracle/peerBook.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { markOf } from "../../store/queries.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { ORACLE_MARK, hostOf, intakeOf } from "../oracle/parts.ts";
-import { deploymentOf, runningPatiently, settingsHelp } from "../service.ts";
+import { deploymentOf, required, runningPatiently, settingsHelp } from "../service.ts";
 
 const NEEDED = ["deploymentFile", "rpcUrls", "databaseUrl", "peerUrls"] as const;
 const USUAL = [
@@ -34,9 +35,9 @@ export function intakeCommand(): Command {
 
 async function startServing(config: Config, closing: Closing): Promise<string> {
   const deployment = deploymentOf(config);
-  const host = await hostOf(config, deployment, {
-    onNote: ({ line, peerUrl }) => app.log.warn({ peer: peerUrl }, line),
-  });
+  const book = openPeerBook(config.roundMs, undefined, ({ line, peerUrl }) => app.log.warn({ peer: peerUrl }, line));
+  book.set(placesAt(required(config, "peerUrls")));
+  const host = await hostOf(config, deployment, { peers: book.peers });
   closing.add(() => host.close());
   if ((await markOf(host.store.db, ORACLE_MARK)) === undefined)
     throw new Failure(

@@ -13,6 +13,8 @@ import { Failure } from "../../base/failure.ts";
 import { openDeskApart } from "../../oracle/deskApart.ts";
 import type { DeskNote } from "../../oracle/deskThread.ts";
 import type { Oracle } from "../../oracle/oracle.ts";
+import { openPeerBook } from "../../oracle/peerBook.ts";
+import { watchPeers } from "../../oracle/peerPlaces.ts";
 import { urlOfEmbedded } from "../../store/store.ts";
 import { tokenCheck, tokenSigner, type SignToken } from "../../oracle/peerToken.ts";
 import { withArchive } from "../../store/archive/archive.ts";
@@ -32,11 +34,22 @@ import { domainOf, domainSeparator } from "../../protocol/typed.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { MARK_FILE, deploymentOf, filesFolderOf, required, runningPatiently, settingsHelp } from "../service.ts";
 import { setMark } from "../../store/queries.ts";
-import { HEAP_FLAGS, ORACLE_ID, ORACLE_MARK, clockOf, hostOf, readMethodology } from "./parts.ts";
+import {
+  HEAP_FLAGS,
+  ORACLE_ID,
+  ORACLE_MARK,
+  clockOf,
+  hostOf,
+  neededBy,
+  placeRulesOf,
+  readMethodology,
+} from "./parts.ts";
+import { watchSelf } from "./selfWatch.ts";
 import { supervisePublic } from "./supervisor.ts";
 
-const NEEDED = ["deploymentFile", "rpcUrls", "reportKey", "gasKey", "peerUrls"] as const;
+const NEEDED = ["deploymentFile", "rpcUrls", "reportKey", "gasKey"] as const;
 const USUAL = [
+  "peerUrls",
   "passwordFile",
   "host",
   "port",
@@ -67,7 +80,7 @@ export function oracleCommand(): Command {
 
 async function run(): Promise<void> {
   setFlagsFromString(HEAP_FLAGS.join(" "));
-  await runningPatiently("oracle", NEEDED, startServing);
+  await runningPatiently("oracle", neededBy(NEEDED), startServing);
 }
 
 async function startServing(config: Config, closing: Closing): Promise<string> {
@@ -79,16 +92,24 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
   closing.add(() => gas.close());
   if (gas.address === report.address)
     throw new Failure("Config_SameKey", `the report key and the gas key are both ${gas.address}; use two keys`);
-  const peerUrls = required(config, "peerUrls").split(",");
-  const peerFailures = new Map(peerUrls.map((url) => [url, 0]));
+  const peerFailures = new Map<string | undefined, number>();
   const onNote = ({ line, peerUrl }: DeskNote) => {
-    if (peerUrl !== undefined) peerFailures.set(peerUrl, peerFailures.get(peerUrl)! + 1);
+    if (peerUrl !== undefined) peerFailures.set(peerUrl, (peerFailures.get(peerUrl) ?? 0) + 1);
     app.log.warn({ peer: peerUrl }, line);
   };
   const { dataDir } = config;
   const ballots = ballotDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);
   const signToken: SignToken = tokenSigner(ballots, (preimage) => marked.signMessage(preimage));
-  const oracleHost = await hostOf(config, deployment, { onNote, signToken, connectionCount: CONNECTION_COUNT });
+  const watch = watchPeers(
+    placeRulesOf(config, deployment, { report, gas }),
+    openPeerBook(config.roundMs, signToken, onNote),
+    (line) => app.log.warn(line),
+  );
+  const oracleHost = await hostOf(config, deployment, {
+    peers: watch.peers,
+    onHead: ({ lastSigners }) => watch.follow(lastSigners),
+    connectionCount: CONNECTION_COUNT,
+  });
   closing.add(() => oracleHost.close());
   const { store, provider, contracts, follower, files } = oracleHost;
 
@@ -116,7 +137,6 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     identities: deployment.identities,
     methodology: readMethodology(config),
     methodologyHash: oracleHost.methodologyHash,
-    peerUrls,
     peerTimeoutMs: config.roundMs,
     readingDomain: domain,
     maxDelaySec: oracleHost.maxDelaySec,
@@ -130,6 +150,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
       onNote,
       (claim) => ("challenge" in claim ? signToken(claim) : oracle.signClaim(claim)),
       () => oracleHost.sealingObstacle() === null,
+      watch.places,
     ),
     oracleId: ORACLE_ID,
     signer: marked,
@@ -147,11 +168,12 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
   });
   const { peerPort } = config;
   const relaySecret = peerPort === undefined || config.peerRelay === "on" ? randomUUID() : undefined;
+  const tokens = tokenCheck(ballots, () => oracle.signers());
   const app = await buildPeerListener({
     config,
     peer: oracle.peer,
     files: withArchive(files, oracleHost.archive),
-    tokens: tokenCheck(ballots, () => oracle.signers()),
+    tokens,
     relaySecret,
   });
   closing.add(() => app.close());
@@ -162,7 +184,18 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     peerPort === undefined ? "127.0.0.1" : (config.peerHost ?? config.host),
     peerPort ?? 0,
   );
+  closing.add(watch.start(peerUrl));
   if (relaySecret !== undefined) app.log.warn(RELAY_WARNING);
+  const self = watchSelf(oracleHost, {
+    address: report.address,
+    gasAddress: gas.address,
+    signers: () => oracle.signers(),
+    places: watch.places,
+    signToken,
+    ownChallenge: () => tokens.challenge(),
+    log: (line) => app.log.warn(line),
+  });
+  closing.add(() => self.stop());
   let turnCount = 0;
   const supervisor = supervisePublic(
     {
@@ -177,7 +210,9 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
         gap: follower.gap(),
         version: follower.version(),
         turnCount,
-        peerFailures: [...peerFailures.values()],
+        ...self.facts(),
+        places: watch.places(),
+        peerFailures: watch.places().map(({ url }) => peerFailures.get(url) ?? 0),
         cpuSec: (process.cpuUsage().user + process.cpuUsage().system) / 1e6,
         residentBytes: process.memoryUsage.rss(),
         chainRequests: [...provider.requestCounts()],
@@ -198,6 +233,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
   follower.start(pace.followMs, warn("cannot read new blocks from the chain; trying again"));
   transmitter.start(pace.outboxMs);
   oracle.start(STEP_EVERY_MS);
+  self.start();
   const retention = oracleHost.openRetention(
     { oracleIds: [ORACLE_ID], retentionDays: config.retentionDays, clock, log: app.log },
     async () => (await viewsOf(store)(newestEpochs)).finalEpoch,

@@ -3,13 +3,12 @@ import { dirname, join } from "node:path";
 
 import { chainClock, systemClock, type Clock } from "../../base/clock.ts";
 import { openIntake, type Intake } from "../../ingest/intake.ts";
-import { openOracleHost, type OracleHost } from "../../oracle/oracleHost.ts";
-import type { DeskNote } from "../../oracle/deskThread.ts";
+import { openOracleHost, type OracleHost, type OracleHostOptions } from "../../oracle/oracleHost.ts";
+import type { PlaceRules } from "../../oracle/peerPlaces.ts";
 import { archiveOf } from "../../oracle/retention.ts";
-import { peerClients } from "../../oracle/peerClient.ts";
-import type { SignToken } from "../../oracle/peerToken.ts";
 import { parseMethodology, type Methodology } from "../../protocol/telemetry/methodology.ts";
-import type { Config } from "../../base/config.ts";
+import { cardListBeside } from "../../base/cardFiles.ts";
+import type { Config, SettingName } from "../../base/config.ts";
 import { Failure } from "../../base/failure.ts";
 import { SETTINGS } from "../../base/settings.ts";
 import type { Hex } from "../../protocol/bytes.ts";
@@ -35,18 +34,15 @@ export const HEAP_FLAGS = [
   "--no-parallel-scavenge",
 ];
 
-interface HostParts {
-  readonly onNote: (note: DeskNote) => void;
-  readonly signToken?: SignToken;
+interface HostParts extends Pick<OracleHostOptions, "peers" | "onHead"> {
   readonly connectionCount?: number;
 }
 
 export async function hostOf(
   config: Config,
   deployment: Deployment,
-  { onNote, signToken, connectionCount }: HostParts,
+  { peers, onHead, connectionCount }: HostParts,
 ): Promise<OracleHost> {
-  const peers = peerClients(required(config, "peerUrls").split(","), config.roundMs, signToken, onNote);
   const methodology = readMethodology(config);
   return await openOracleHost({
     deployment,
@@ -55,8 +51,30 @@ export async function hostOf(
     filesFolder: filesFolderOf(config),
     archive: archiveOf(config),
     methodology,
-    peers: () => peers,
+    peers,
+    onHead,
   });
+}
+
+/** These settings, and RACKBOND_PEERS unless a list of cards is beside the deployment file. */
+export function neededBy(needed: readonly SettingName[]): readonly SettingName[] {
+  const file = process.env[SETTINGS.deploymentFile.env];
+  return file !== undefined && existsSync(cardListBeside(file)) ? needed : [...needed, "peerUrls"];
+}
+
+export function placeRulesOf(
+  config: Config,
+  { chainId }: Deployment,
+  keys: Record<"report" | "gas", { readonly address: string }>,
+): PlaceRules {
+  return {
+    peerUrls: config.peerUrls,
+    listFile: cardListBeside(required(config, "deploymentFile")),
+    chainId,
+    reportAddress: keys.report.address,
+    gasAddress: keys.gas.address,
+    isPrivateAllowed: config.privatePeers === "on",
+  };
 }
 
 export function clockOf(config: Config, oracleHost: OracleHost): Clock {

@@ -11,12 +11,14 @@ import { END_SIGNALS, outliveReaders } from "../../base/signals.ts";
 import { openEvidenceIntake } from "../../ingest/evidenceIntake.ts";
 import { openIdentityIntake } from "../../ingest/identityIntake.ts";
 import { openNameIntake } from "../../ingest/nameIntake.ts";
+import { openPeerBook } from "../../oracle/peerBook.ts";
 import type { SignToken } from "../../oracle/peerToken.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { openReadModel } from "../../readmodel/readmodel.ts";
 import { withArchive } from "../../store/archive/archive.ts";
 import { deploymentOf, filesFolderOf } from "../service.ts";
-import { hostOf, intakeOf } from "./parts.ts";
+import { clockOf, hostOf, intakeOf } from "./parts.ts";
+import { ownStatusOf } from "./selfWatch.ts";
 import type { FromPublic, Opening, ToPublic, VoterState } from "./supervisor.ts";
 
 // The process behind an oracle's public port: readings, uploads, lookups and metrics. It has no signing key, and finds
@@ -45,11 +47,12 @@ const signToken: SignToken = async (claim) => {
 
 async function serve({ config, relay }: Opening, closing: Closing): Promise<void> {
   const deployment = deploymentOf(config);
-  const host = await hostOf(config, deployment, {
-    signToken,
-    connectionCount: CONNECTION_COUNT,
-    onNote: ({ line, peerUrl }) => app.log.warn({ peer: peerUrl }, line),
-  });
+  const book = openPeerBook(config.roundMs, signToken, ({ line, peerUrl }) => app.log.warn({ peer: peerUrl }, line));
+  const peers = () => {
+    book.set(voter.places);
+    return book.peers();
+  };
+  const host = await hostOf(config, deployment, { peers, connectionCount: CONNECTION_COUNT });
   closing.add(() => host.close());
   const { store, provider, files } = host;
   const { db } = store;
@@ -84,6 +87,7 @@ async function serve({ config, relay }: Opening, closing: Closing): Promise<void
     sources: { ...sources, chainRequests, readings, identities, names, evidence },
     peers: { files: withArchive(files, host.archive), relay },
     voter: () => voter,
+    ownStatus: ownStatusOf(deployment, host, clockOf(config, host), () => voter),
     isOracle: true,
   });
   closing.add(() => app.close());

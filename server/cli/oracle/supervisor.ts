@@ -7,8 +7,10 @@ import type { Relay } from "../../api/peerRelay.ts";
 import type { Config } from "../../base/config.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
 import { environmentForOthers } from "../../base/subprocess.ts";
+import type { PeerPlace } from "../../oracle/peerBook.ts";
 import type { SignToken, TokenClaim } from "../../oracle/peerToken.ts";
 import { HEAP_FLAGS } from "./parts.ts";
+import type { SelfFacts } from "./selfWatch.ts";
 
 // The voting process starts the public one, and replaces it if it ends or hangs. It does not end with it, because the
 // public could then stop the vote.
@@ -19,8 +21,9 @@ export interface Opening {
 }
 
 /** What only the voting process knows, and the public one shows. */
-export interface VoterState extends VoterFigures {
+export interface VoterState extends Omit<VoterFigures, keyof SelfFacts>, SelfFacts {
   readonly isCurrent: boolean;
+  readonly places: readonly PeerPlace[];
   /** Cause and remedy while events are missing. */
   readonly gap?: string | undefined;
   /** Changes whenever the stored events change. */
