@@ -20,6 +20,7 @@ interface Watched {
   observedMJ: bigint | null;
   powerMilliW: bigint | null;
   smActivePpm?: bigint | null;
+  hasUsedEnergy?: boolean;
   isMeasured: boolean;
   isLost: boolean;
 }
@@ -61,11 +62,13 @@ export function watchBoards(
       board.observedMJ = sample.energyMJ ?? board.observedMJ;
       board.powerMilliW = sample.powerMilliW;
       board.smActivePpm = sample.smActivePpm ?? board.smActivePpm ?? null;
+      board.hasUsedEnergy ||= sample.energyMJ !== null || (sample.powerMilliW ?? 0n) > 0n;
       board.isMeasured = true;
     }
     if (atMs - board.measuredMs <= 1000 * maxGapSec) return undefined;
     board.isMeasured = false;
     if (sample === undefined) return "no rows in the exporter's answer";
+    if (sample.powerMilliW === 0n) return "0 W, as from a dead GPU,";
     const isBlank = sample.energyMJ === null && sample.powerMilliW === null;
     return isBlank ? "only blank values" : "the exporter repeats the same values";
   };

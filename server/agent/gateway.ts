@@ -80,7 +80,7 @@ export async function runGateway(settings: GatewaySettings, clock = SYSTEM_CLOCK
     closing.add(
       takeLock(join(folder, "agent.lock"), { code: "Agent_InUse", what: `the gateway's folder ${folder}`, remedy }),
     );
-    const agent = startAgentHost({ folder, nodes, domain, maxJournalBytes, isMixed: !isPulling });
+    const agent = startAgentHost({ folder, nodes, domain, maxJournalBytes, isMixed: !isPulling, log });
     closing.add(() => agent.close());
     await beginSealing(settings, agent.spool, clock.nowMs(), log);
     const { oracles, isPrivateAllowed, timeoutMs, backoffMs } = settings;

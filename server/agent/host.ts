@@ -7,6 +7,7 @@ import { Refusal, demand } from "../protocol/refusal.ts";
 import { isCounted, scrapeOf } from "../protocol/telemetry/scrape.ts";
 import { MILLI, epochEndAt, epochStartAt, u64 } from "../protocol/units.ts";
 import { openQueue } from "../base/queue.ts";
+import { hourWarnings, type DoubtedHour } from "./hourWarnings.ts";
 import { epochUntil } from "./hours.ts";
 import { fromOneServer, type TimedScrape } from "./oneServer.ts";
 import { openJournal, type JournalStatus, type Segment } from "./journal.ts";
@@ -31,6 +32,8 @@ export interface AgentHostOptions {
   readonly maxJournalBytes?: number;
   /** Whether two Prometheus servers, whose clocks differ, may send the scrapes of the same host. */
   readonly isMixed?: boolean;
+  /** Gets a warning for each closed hour that may bill less than the GPUs did. */
+  readonly log?: (line: string) => void;
 }
 
 /** Sums up the scrapes of GPU hosts into one signed reading per host and epoch. No scrape that it accepted is lost. */
@@ -148,25 +151,38 @@ export function startAgentHost(options: AgentHostOptions): AgentHost {
       hours.observe(scrape, atMilliSec, wallEnergyMJ);
       if (atMilliSec > endMilliSec) break; // the first one after the epoch shows how it ended
     }
+    const { hostname } = node;
     const readings: SignedReadingJson[] = [];
+    const doubted: DoubtedHour[] = [];
     for (const open of hours.open()) {
       const closed = open <= epoch ? hours.close(open) : undefined;
       if (closed === undefined) continue;
       readings.push(sentJson(closed.reading, await node.sign(closed.hash)));
+      const { unmeasuredNames, unlabelledNames } = closed;
+      doubted.push({ hostname, epoch: open, unmeasuredNames, unlabelledNames });
     }
-    return { readings, state: hours.state() };
+    const state = hours.state();
+    // An hour in which every scrape repeats old values has no reading.
+    if (
+      state.epoch < epoch &&
+      places.some(({ atMilliSec }) => epochUntil(atMilliSec) === epoch && atMilliSec < endMilliSec)
+    )
+      doubted.push({ hostname, epoch, unmeasuredNames: [...node.deviceIndex.keys()], unlabelledNames: [] });
+    return { readings, doubted, state };
   };
 
   const closeNow = async (epochs: ReadonlyMap<string, bigint>): Promise<SignedReadingJson[]> => {
     const sealed = await journal.seal([...epochs.values()].reduce((most, epoch) => (epoch > most ? epoch : most), -1n));
     const states = new Map<bigint, NodeState>();
     const readings: SignedReadingJson[] = [];
+    const doubted: DoubtedHour[] = [];
     const { places, kept } = recordsOf(sealed, epochs);
     for (const [hostname, own] of places) {
       const node = hosted.get(hostname) as HostedNode;
       const closed = await closeHost(node, own, epochs.get(hostname) as bigint);
       states.set(node.nodeId, closed.state);
       readings.push(...closed.readings);
+      doubted.push(...closed.doubted);
     }
     if (sealed.length === 0 && readings.length === 0) return [];
     const names = new Set(sealed.map(({ name }) => name));
@@ -174,6 +190,7 @@ export function startAgentHost(options: AgentHostOptions): AgentHost {
     const others = [...spool.kept].filter(([name]) => !names.has(name));
     await spool.commit({ states, readings, dropped, kept: new Map([...others, ...kept]) });
     journal.drop(dropped);
+    for (const line of hourWarnings(doubted)) options.log?.(line);
     return readings;
   };
 

@@ -7,6 +7,7 @@ import {
   type Accumulator,
   type AccumulatorSample,
 } from "../protocol/telemetry/accumulator.ts";
+import { MOST_IDLE_PPM, isActiveUnallocated } from "../protocol/telemetry/basis.ts";
 import { ZERO_BYTES32, type Hex } from "../protocol/bytes.ts";
 import { addDrops, noDrops, type Drops } from "../protocol/telemetry/drops.ts";
 import { canonicalDeviceName, identityAnchor } from "../protocol/telemetry/identity.ts";
@@ -15,7 +16,7 @@ import { Refusal, demand } from "../protocol/refusal.ts";
 import type { ViewingKeys } from "../protocol/sealed/keys.ts";
 import { sealReading } from "../protocol/sealed/seal.ts";
 import { MAX_BOARD_MW, type Scrape } from "../protocol/telemetry/scrape.ts";
-import { MILLI, epochEndAt, epochStartAt } from "../protocol/units.ts";
+import { EPOCH_SEC, MILLI, epochEndAt, epochStartAt } from "../protocol/units.ts";
 import { epochUntil, splitSample, type Limits, type Span, type Split } from "./hours.ts";
 
 /**
@@ -79,8 +80,16 @@ export function newNodeState(): NodeState {
   };
 }
 
+/** The boards whose hour may bill less than they did, by their canonical names. */
+export interface HourDoubts {
+  /** Those with time that nobody measured. */
+  readonly unmeasuredNames: readonly string[];
+  /** Those that worked while no label named a workload. */
+  readonly unlabelledNames: readonly string[];
+}
+
 /** A reading and its hash, which the node signs. */
-export interface ClosedHour {
+export interface ClosedHour extends HourDoubts {
   readonly reading: Reading;
   readonly hash: Hex;
 }
@@ -108,6 +117,8 @@ interface Hour {
   isWallBroken?: boolean;
   drops: Drops;
   readonly droppedCounts: Map<string, number>;
+  /** The boards that worked without a workload for longer than the allowed gap. */
+  readonly unlabelled: Set<string>;
 }
 
 /** A sample that is held back until a later one shows whether it counts. */
@@ -129,6 +140,9 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
   /** The boards whose counter was found to stand, until it runs again. */
   const standing = new Set<string>();
   const activities = new Map<string, bigint>();
+  /** For how long each board has been working without a workload. */
+  const unlabelledMilliSecs = new Map<string, bigint>();
+  let firstMilliSec: bigint | undefined;
   const lateCounts = new Map(state.lateCounts);
   let wall = state.wall;
   const hours = new Map<bigint, Hour>();
@@ -137,7 +151,13 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
   const wallLimits: Limits = { maxGapMilliSec, maxMilliW: MAX_WALL_MW };
 
   const hourOf = (epoch: bigint): Hour => {
-    const hour = hours.get(epoch) ?? { boards: new Map(), wall: undefined, drops: noDrops(), droppedCounts: new Map() };
+    const hour = hours.get(epoch) ?? {
+      boards: new Map(),
+      wall: undefined,
+      drops: noDrops(),
+      droppedCounts: new Map(),
+      unlabelled: new Set(),
+    };
     hours.set(epoch, hour);
     return hour;
   };
@@ -161,13 +181,20 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
   };
 
   const take = (name: string, sample: AccumulatorSample, atMilliSec: bigint) => {
-    const split = splitSample(accumulators.get(name) ?? newAccumulator(), sample, atMilliSec, boardLimits);
+    const last = accumulators.get(name) ?? newAccumulator();
+    const split = splitSample(last, sample, atMilliSec, boardLimits);
     accumulators.set(name, split.accumulator);
     for (const [epoch, { start, end }] of openSpans(split)) {
       const { boards } = hourOf(epoch);
       boards.set(name, { start: boards.get(name)?.start ?? start, end });
     }
     const hour = hourOf(epochUntil(atMilliSec));
+    if (!sample.isAllocated && (sample.smActivePpm ?? 0n) > MOST_IDLE_PPM) {
+      const addedMilliSec = split.accumulator.availableMilliSec - last.availableMilliSec;
+      const runMilliSec = (unlabelledMilliSecs.get(name) ?? 0n) + addedMilliSec;
+      unlabelledMilliSecs.set(name, runMilliSec);
+      if (runMilliSec > maxGapMilliSec) hour.unlabelled.add(name);
+    } else unlabelledMilliSecs.delete(name);
     const count = Object.values(split.drops).reduce((sum, value) => sum + value, 0);
     if (count === 0) return; // as for nearly every sample, and adding up is slow
     hour.drops = addDrops(hour.drops, split.drops);
@@ -207,8 +234,9 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
 
   const observeBoard = (name: string, sample: AccumulatorSample, atMilliSec: bigint) => {
     const last = accumulators.get(name);
-    const { observedMJ, powerMilliW } = last ?? newAccumulator();
-    const isNew = isMeasured({ observedMJ, powerMilliW, smActivePpm: activities.get(name) }, sample);
+    const { observedMJ, powerMilliW, energyMJ } = last ?? newAccumulator();
+    const before = { observedMJ, powerMilliW, smActivePpm: activities.get(name), hasUsedEnergy: energyMJ > 0n };
+    const isNew = isMeasured(before, sample);
     if (sample.smActivePpm !== null) activities.set(name, sample.smActivePpm);
     const spanMilliSec = atMilliSec - (last?.atMilliSec ?? atMilliSec);
     const stepMilliSec = atMilliSec - (held.get(name)?.at(-1)?.atMilliSec ?? atMilliSec - spanMilliSec);
@@ -251,6 +279,19 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
     hour.drops = addDrops(hour.drops, { ...noDrops(), counterResetCount });
   };
 
+  /** A node's first hour begins with its first scrape. */
+  const doubtsIn = (epoch: bigint, hour: Hour, devices: readonly DeviceHour[]): HourDoubts => {
+    const startAt = state.sequenceIndex < 0n ? wholeSec(firstMilliSec ?? 0n) + 1n : 0n;
+    const wholeHourSec = least(EPOCH_SEC, epochEndAt(epoch) - startAt);
+    const rows = new Map(devices.map((row) => [row.deviceIndex, row]));
+    const namesOf = (holds: (row: DeviceHour | undefined, name: string) => boolean) =>
+      [...places].flatMap(([name, index]) => (holds(rows.get(index), name) ? name : []));
+    return {
+      unmeasuredNames: namesOf((row) => !row || row.availableSec + row.curtailedSec < wholeHourSec),
+      unlabelledNames: namesOf((row, name) => !!row && (hour.unlabelled.has(name) || isActiveUnallocated(row))),
+    };
+  };
+
   return {
     observe(scrape, atMilliSec, wallEnergyMJ) {
       demand(atMilliSec > 0n, "Agent_BadTime", { atMilliSec });
@@ -263,6 +304,7 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
         for (const { name } of known) lateCounts.set(name, (lateCounts.get(name) ?? 0) + 1);
         return;
       }
+      firstMilliSec ??= atMilliSec;
       const hour = hourOf(epoch);
       hour.drops = addDrops(hour.drops, scrape.drops);
       hour.drops.unidentifiedCount += named.length - known.length;
@@ -311,6 +353,7 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
       const reading = settings.sealKeys === undefined ? whole : sealReading(whole, settings.sealKeys);
       const hash = readingHash(domain, reading);
       const ends = [...hour.boards].map(([name, { end }]) => [name, end] as const);
+      const doubts = doubtsIn(epoch, hour, devices);
       lateCounts.clear();
       state = {
         accumulators: new Map([...state.accumulators, ...ends]),
@@ -321,7 +364,7 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
         lateCounts: new Map(),
       };
       for (const past of [...hours.keys()].filter((key) => key <= epoch)) hours.delete(past);
-      return { reading, hash };
+      return { reading, hash, ...doubts };
     },
 
     state: () => ({ ...state, lateCounts: new Map(lateCounts) }),

@@ -82,7 +82,7 @@ export async function runAgent(settings: AgentSettings, clock: AgentClock = SYST
     closing.add(lock(folder));
     const { node, hostname, domain, sign, maxJournalBytes, isPrivateAllowed, timeoutMs, backoffMs } = settings;
     const nodes = [{ ...node, hostname, sign }];
-    const host = startAgentHost({ folder, domain, nodes, maxJournalBytes });
+    const host = startAgentHost({ folder, domain, nodes, maxJournalBytes, log });
     closing.add(() => host.close());
     await beginSealing({ ...settings, nodes }, host.spool, clock.nowMs(), log);
     const { cutByteCount } = host.status();

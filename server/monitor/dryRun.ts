@@ -107,6 +107,15 @@ export async function dryRunLines(
     ...unseen,
     ...Object.entries(FAULTS).flatMap(([text, has]) => byHost(`  ${text}`, gpus.filter(has))),
   ];
+  const unlabelled = new Set(measured.flatMap(({ unlabelledNames }) => unlabelledNames));
+  if (unlabelled.size > 0)
+    lines.push(
+      ...byHost(
+        "  Busy without a workload label, which counts as not allocated",
+        gpus.filter(({ uuid }) => unlabelled.has(uuid)),
+      ),
+      "  Let the exporter name pods or jobs, or give --allocation dedicated. Availability and value do not depend on allocation.",
+    );
   if (gapped.length > 0)
     lines.push(
       `  Gaps of over ${settings.maxGapSec} seconds between scrapes count as downtime: ${hostsText(gapped)}. If these hosts were running, scrape each exporter directly instead of through a Service or load balancer, or raise --max-gap-sec.`,

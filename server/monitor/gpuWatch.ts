@@ -1,6 +1,6 @@
 import type { Remembered } from "../agent/node.ts";
 import { HOUR_SEC } from "../protocol/seconds.ts";
-import { isMeasured, type Accumulator } from "../protocol/telemetry/accumulator.ts";
+import { isCounterBehind, isMeasured, type Accumulator } from "../protocol/telemetry/accumulator.ts";
 import type { GpuSample } from "../protocol/telemetry/scrape.ts";
 import { isBlank, type Hour } from "./signsOfLife.ts";
 
@@ -73,7 +73,10 @@ export function watchGpu({ startMs, endMs, maxGapSec }: Hour, { before, fault, t
       const hasPower = (powerMilliW ?? 0n) > 0n && (energyMJ === null || powerMilliW !== last?.powerMilliW);
       if (grownMJ !== 0n || hasPower || isDead() || !isCounted) meteredMs = atMs;
       isEnergyPartial ||= isLong({ fromMs: meteredMs, toMs: span.toMs });
-      const watts = powerMilliW === null ? Number(grownMJ) / spanMs : Number(powerMilliW) / 1000;
+      // Activity is a mean over an interval, and power is that of one moment. So the power of the interval must contradict
+      // the activity too: that of the counter if it runs, and otherwise the power at the interval's start.
+      const isRunning = grownMJ > 0n && !isCounterBehind(shown, given, BigInt(Math.round(spanMs)));
+      const watts = [wattsOf(given), isRunning ? Number(grownMJ) / spanMs : wattsOf(last)].filter((one) => one > 0);
       if (isCounted && !isDead() && !isPlausible(smActivePpm, watts, tdpW)) sumsMs.unprofiled += spanMs;
 
       firstMs = Math.min(firstMs, atMs);
@@ -113,12 +116,14 @@ export function watchGpu({ startMs, endMs, maxGapSec }: Hour, { before, fault, t
   };
 }
 
-/** Profiling metrics can stand at an old value while the load changes. The power then contradicts them. */
-function isPlausible(activePpm: bigint | null, watts: number, tdpW: bigint | undefined): boolean {
+const wattsOf = (sample: GpuSample | undefined) => Number(sample?.powerMilliW ?? 0n) / 1000;
+
+/** Profiling metrics can stand at an old value while the load changes. Every measure of power then contradicts them. */
+function isPlausible(activePpm: bigint | null, watts: readonly number[], tdpW: bigint | undefined): boolean {
   if (activePpm === null) return false;
-  if (tdpW === undefined || !(watts > 0)) return true;
-  if (activePpm === 0n) return watts <= Math.max(MOST_IDLE_W, Number(tdpW) / 2);
-  return activePpm <= 500_000n || watts >= Number(tdpW) / 8;
+  if (tdpW === undefined || watts.length === 0) return true;
+  if (activePpm === 0n) return Math.min(...watts) <= Math.max(MOST_IDLE_W, Number(tdpW) / 2);
+  return activePpm <= 500_000n || Math.max(...watts) >= Number(tdpW) / 8;
 }
 
 /** The parts of a silence in which signs of absence follow each other without a long gap. */

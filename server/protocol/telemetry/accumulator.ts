@@ -58,16 +58,22 @@ export interface AccumulatorSample extends Pick<
 /**
  * Whether a sample shows that the board was measured since the one before. A board that draws power uses energy, so it
  * does not if the energy counter and a power above zero are both as before. Without a power, the counter or the activity
- * must have changed. A power alone always counts, because an idle board can draw the same watts for hours.
+ * must have changed. A power alone always counts, because an idle board can draw the same watts for hours. A dead board
+ * shows 0 W, which is therefore no power, except on a board that has never had a counter or used energy: AMD's exporter
+ * writes 0 W for a sensor that the board lacks.
  */
 export function isMeasured(
-  before: Pick<Accumulator, "observedMJ" | "powerMilliW"> & { readonly smActivePpm?: bigint | null | undefined },
+  before: Pick<Accumulator, "observedMJ" | "powerMilliW"> & {
+    readonly smActivePpm?: bigint | null | undefined;
+    readonly hasUsedEnergy?: boolean;
+  },
   { energyMJ, powerMilliW, smActivePpm, isAlive }: Omit<AccumulatorSample, "smSource" | "isAllocated">,
 ): boolean {
   if (isAlive !== undefined) return isAlive;
   if (energyMJ !== null && energyMJ !== before.observedMJ) return true;
-  if (powerMilliW === null) return smActivePpm !== null && smActivePpm !== before.smActivePpm;
-  return energyMJ === null || powerMilliW === 0n || powerMilliW !== before.powerMilliW;
+  const isPowerless = powerMilliW === 0n && (energyMJ !== null || before.hasUsedEnergy === true);
+  if (powerMilliW === null || isPowerless) return smActivePpm !== null && smActivePpm !== before.smActivePpm;
+  return energyMJ === null || powerMilliW !== before.powerMilliW;
 }
 
 /**

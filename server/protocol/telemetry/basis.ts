@@ -10,3 +10,20 @@ export function allocationBasis(allocatedSec: bigint, availableSec: bigint): Bas
   if (allocatedSec === 0n) return "absent";
   return allocatedSec >= availableSec ? "assumed" : "measured";
 }
+
+/** An idle MI300X can show an activity of up to 19 %. */
+export const MOST_IDLE_PPM = 200_000;
+/** A label is read at one moment and activity over an interval, so the two differ a little at each change of job. */
+const MARGIN_SEC = 120;
+
+/**
+ * Whether a GPU was more active in an hour than its allocated time explains. Activity never allocates, because it may be
+ * the host's own work, but it shows that workload labels may be missing.
+ */
+export function isActiveUnallocated(
+  hour: Record<"availableSec" | "allocatedSec" | "smActiveMilliSec", bigint | number | string>,
+): boolean {
+  const allocatedSec = Number(hour.allocatedSec);
+  const idleActiveSec = ((Number(hour.availableSec) - allocatedSec) * MOST_IDLE_PPM) / 1e6;
+  return Number(hour.smActiveMilliSec) / 1000 > allocatedSec + idleActiveSec + MARGIN_SEC;
+}

@@ -343,12 +343,13 @@ function joinDies({ dies, values }: Board): void {
 
 function takeLabels(board: Board, series: Series): void {
   if (board.model === "") board.model = labelOf(series, ...MODELS);
-  if (board.job === "") board.job = labelOf(series, ...JOBS);
+  // Slurm's ids begin at 1, and some sites write 0 or N/A for an idle GPU. A pod can have any name.
+  board.job ||= JOBS.map((name) => labelOf(series, name)).find((id) => id !== "" && !isNoName(id)) ?? "";
   const pod = labelOf(series, POD);
   if (pod !== "") board.pods.set(pod, { hasNamespace: labelOf(series, NAMESPACE) !== "" });
 }
 
-function takeSeries(boards: Map<string, Board>, drops: Drops, series: Series): void {
+function takeSeries(boards: Map<string, Board>, drops: Drops, series: Series, isOld: boolean): void {
   const quantity = quantityOf(series.name, series.labels);
   if (quantity === undefined) return;
   const uuid = nameOf(series, quantity);
@@ -358,13 +359,14 @@ function takeSeries(boards: Map<string, Board>, drops: Drops, series: Series): v
   }
   const board = boards.get(uuid) ?? newBoard(uuid);
   boards.set(uuid, board);
-  takeLabels(board, series);
+  if (!isOld) takeLabels(board, series);
   const isOfSlice = isSlice(series, quantity);
   const die = quantity.vendor === "amd" && !isOfSlice ? dieOf(board, series) : undefined;
-  if (die !== undefined) takeLabels(die, series);
+  if (die !== undefined && !isOld) takeLabels(die, series);
   const read = readValue(series.value, quantity);
   let dropped: DropReason | null;
   if (typeof read === "string") dropped = read;
+  else if (isOld) dropped = "duplicateCount";
   else if (isOfSlice) dropped = takeSliceRow(board, quantity, read, series);
   else dropped = takeBoardRow(die ?? board, quantity, read);
   if (dropped !== null) {
@@ -418,13 +420,40 @@ function workloadIn(boards: Iterable<Board>, exportersPods: ReadonlySet<string>)
   return (board) => podsOf(board).find(([, { hasNamespace }]) => hasNamespace || !isNamespaced)?.[0] ?? board.job;
 }
 
+/**
+ * The series that are old copies. After a board's labels have changed, a collector can serve its old series beside the
+ * new ones for minutes. An energy counter is old if the same board, slice and die has a higher one, and so are all series
+ * with its labels, unless the higher one has the same labels.
+ */
+function oldCopiesIn(all: readonly Series[]): ReadonlySet<Series> {
+  const highest = new Map<string, bigint>();
+  const counters = all.flatMap((series) => {
+    const quantity = quantityOf(series.name, series.labels);
+    if (quantity?.field !== "energyMJ") return [];
+    const value = readValue(series.value, quantity);
+    if (typeof value === "string") return [];
+    const places = [NVIDIA_SLICE, AMD_SLICE, AMD_UUID, AMD_DIE].map((name) => labelOf(series, name));
+    const part = [quantity.rank, nameOf(series, quantity), ...places].join();
+    if (value > (highest.get(part) ?? -1n)) highest.set(part, value);
+    return { series, part, value };
+  });
+  const old = new Set(counters.flatMap(({ series, part, value }) => (value < highest.get(part)! ? series : [])));
+  if (old.size === 0) return old;
+  const labelsOf = ({ labels }: Series) => JSON.stringify([...labels].sort(([a], [b]) => (a < b ? -1 : 1)));
+  const oldLabels = new Set([...old].map(labelsOf));
+  for (const { series } of counters) if (!old.has(series)) oldLabels.delete(labelsOf(series));
+  return new Set(all.filter((series) => old.has(series) || oldLabels.has(labelsOf(series))));
+}
+
 /** The boards in the series of one scrape, with the number of dropped values by reason. */
-export function scrapeOf(all: Iterable<Series>): Scrape {
+export function scrapeOf(given: Iterable<Series>): Scrape {
+  const all = [...given];
+  const old = oldCopiesIn(all);
   const boards = new Map<string, Board>();
   const exportersPods = new Set<string>();
   const drops = noDrops();
   for (const series of all) {
-    takeSeries(boards, drops, series);
+    takeSeries(boards, drops, series, old.has(series));
     if ((series.labels.get(EXPORTED.get(POD)!) ?? "") !== "") exportersPods.add(series.labels.get(POD) ?? "");
   }
   const workloadOf = workloadIn(boards.values(), exportersPods);

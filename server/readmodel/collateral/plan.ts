@@ -89,16 +89,18 @@ function differencesOf(plan: Plan, actuals: Actuals): Record<string, string | fa
   };
 }
 
-function measuredUse({ owedSec, unknownSec, availableSec, allocatedSec }: Use): { share: number; basis: string } {
+function measuredUse(use: Use): { share: number; basis: string } {
+  const { owedSec, unknownSec, availableSec, allocatedSec, unlabelledSec } = use;
   if (owedSec <= unknownSec) return { share: NaN, basis: "absent: too few GPU-hours are known" };
   const basis = availableSec === 0 ? "measured" : allocationBasis(BigInt(allocatedSec), BigInt(availableSec));
   if (basis === "absent")
     return { share: NaN, basis: "absent: the GPUs were idle, or the exporters name no workloads" };
   if (basis === "assumed")
     return { share: NaN, basis: "absent: always allocated, as even idle dedicated hosts report" };
+  const doubt = unlabelledSec > 0 ? "; may be too low, as GPUs were busy without a workload label" : "";
   return {
     share: allocatedSec / owedSec,
-    basis: "measured: known GPU-hours with a workload, paid for or not; downtime is unused",
+    basis: `measured: known GPU-hours with a workload, paid for or not; downtime is unused${doubt}`,
   };
 }
 

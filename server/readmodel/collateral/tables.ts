@@ -280,7 +280,7 @@ export function figuresOf(use: Use): PaperCell[] {
 }
 
 function allocationAndBasis(use: Use, hasSchedule: boolean): PaperCell[] {
-  const { allocatedSec, availableSec, profiledSec, meteredSec, flagsBitmap } = use;
+  const { allocatedSec, availableSec, unlabelledSec, profiledSec, meteredSec, flagsBitmap } = use;
   if (isSealed(use))
     return [
       "sealed",
@@ -303,6 +303,10 @@ function allocationAndBasis(use: Use, hasSchedule: boolean): PaperCell[] {
       meteredSec < availableSec &&
       `energy is complete for ${shareText(meteredSec, availableSec)} of the available time`,
     (flagsBitmap & FLAG_SM_FROM_ENGINE) !== 0 && "activity is engine-busy time",
+    hasSchedule &&
+      basis === "measured" &&
+      unlabelledSec > 0 &&
+      `allocation may be too low: activity without a workload label contradicts it in ${shareText(unlabelledSec, availableSec).replace(/^0 %/, "under 0.1 %")} of the GPU-hours`,
     basis === "absent" && "allocation absent: no workload was named",
     basis === "assumed" && "allocation assumed: dedicated hosts always report 100 %",
   ];

@@ -1,3 +1,4 @@
+import { isActiveUnallocated } from "../../protocol/telemetry/basis.ts";
 import {
   FLAG_SEALED,
   FLAG_SM_UNKNOWN,
@@ -19,6 +20,8 @@ export const NO_USE = {
   beforeServiceSec: 0,
   curtailedSec: 0,
   allocatedSec: 0,
+  /** The available time of the hours in which a GPU was more active than its allocation explains. */
+  unlabelledSec: 0,
   /** The available time in which activity was measured. */
   profiledSec: 0,
   /** In a monitor's record, the available time with complete energy, and that with the metric of row remapping. */
@@ -50,11 +53,13 @@ export function isProfiled({ smActiveMilliSec, flagsBitmap }: Row): boolean {
 export function addRow(uses: readonly Use[], row: Row): void {
   const availableSec = Number(row.availableSec);
   const profiledSec = isProfiled(row) ? availableSec : 0;
+  const unlabelledSec = isActiveUnallocated(row) ? availableSec : 0;
   const energyMJ = BigInt(row.energyEndMJ) - BigInt(row.energyStartMJ);
   for (const use of uses) {
     use.availableSec += availableSec;
     use.curtailedSec += Number(row.curtailedSec);
     use.allocatedSec += Number(row.allocatedSec);
+    use.unlabelledSec += unlabelledSec;
     use.profiledSec += profiledSec;
     use.activeMilliSec += Number(row.smActiveMilliSec);
     use.energyMJ += energyMJ;

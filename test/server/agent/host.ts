@@ -127,7 +127,7 @@ describe("agent host", () => {
       expect(host.status()).to.include({ orphanCount: 2, byteCount: 0 });
     });
 
-    it("picks the same of two conflicting values of a series, whichever came first", async () => {
+    it("picks the higher of two conflicting counters of a series, whichever came first", async () => {
       const values = await Promise.all(
         [
           [0, 1],
@@ -142,7 +142,7 @@ describe("agent host", () => {
           return [devices[0]!.energyEndMJ, drops.duplicateCount];
         }),
       );
-      expect(values).to.deep.equal([[1000n, 1], [1000n, 1]]); // prettier-ignore
+      expect(values).to.deep.equal([[2000n, 1], [2000n, 1]]); // prettier-ignore
     });
 
     it("a host that falls silent and comes back with old scrapes gets its hours, though others' are closed", async () => {

@@ -76,7 +76,8 @@ async function hourOf(course: Course, more: Partial<Measuring> & { pauses?: [num
     if (before !== undefined) checkFollows(reading, before.reading, before.hash);
   }
   const row = hours[1]!.reading.devices[0]!;
-  return { ...gpuTimeOf(row), energyWh: Number(row.energyEndMJ - row.energyStartMJ) / 3.6e6 };
+  const energyWh = Number(row.energyEndMJ - row.energyStartMJ) / 3.6e6;
+  return { ...gpuTimeOf(row), energyWh, activeSec: Number(row.smActiveMilliSec) / 1000 };
 }
 
 describe("a monitor's hour", () => {
@@ -153,6 +154,30 @@ describe("a monitor's hour", () => {
       { workingSec: 1200, brokenSec: 2400, isRemapFailed: false },
     ],
     ["0 W without a counter as broken", () => ({ ...DEAD, energyMJ: null }), { brokenSec: 3600 }],
+    [
+      "the activity of tasks that often end just before a scrape",
+      (minute) => (minute % 5 < 2 ? { powerMilliW: 70_000n } : {}),
+      { activeSec: 3240 },
+    ],
+    [
+      "the activity of such tasks without an energy counter",
+      (minute) => ({ energyMJ: null, powerMilliW: minute % 5 === 0 ? 70_000n : 500_000n + BigInt(minute) }),
+      { activeSec: 3240 },
+    ],
+    [
+      "an idle GPU's activity although some tasks begin just before a scrape",
+      (minute) => ({
+        energyMJ: counterAt(minute) / 5n,
+        powerMilliW: minute % 5 === 0 ? 600_000n : 70_000n,
+        smActivePpm: minute % 5 === 0 ? 0n : 10_000n,
+      }),
+      { activeSec: 28.8 },
+    ],
+    [
+      "no activity that stands at 0 for a while at full power, beside a counter that creeps",
+      (minute) => ({ energyMJ: BigInt(1000 + minute), ...(minute > 50 && { smActivePpm: 0n }) }),
+      { activeSec: 0 },
+    ],
     ["0 W and a running counter as working", () => ({ powerMilliW: 0n, smActivePpm: 0n }), { workingSec: 3600 }],
     [
       "0 W of a busy GPU as working",
@@ -238,6 +263,11 @@ describe("the dry run of monitor init", () => {
     const unprofiled: Course = (minute) => ({ ...frozen(minute), smActivePpm: null, smSource: null });
     const text = await textOf(storeOf([() => DEAD, unprofiled]));
     expect(text).to.match(/No power.*1 GPU of host-0\.\n.*old values.*1 GPU of host-1\.\n.*GPU_UTIL is not used/);
+  });
+
+  it("names the hosts whose GPUs work without a workload label", async () => {
+    const text = await textOf(storeOf([sound, between(20, 30, { workload: "" })]));
+    expect(text).to.contain("Busy without a workload label, which counts as not allocated: 1 GPU of host-1.\n");
   });
 
   it("gives no figure for an hour that Prometheus lacks", async () => {
