@@ -1,3 +1,5 @@
+import { resolve } from "node:path";
+
 import { Failure } from "../base/failure.ts";
 
 // A URI says where a key is kept: SCHEME:PLACE?NAME=VALUE&… Secrets are never part of it, except with `plain:`. So
@@ -47,4 +49,19 @@ export function decoded(text: string, what: string): string {
   } catch {
     throw new Failure("Config_Key", `${what}: a % must be followed by two hexadecimal digits`);
   }
+}
+
+/** The URI with the paths of its files resolved from a folder, so that it means the same in every working directory. */
+export function keyUriFrom(folder: string, uri: string): string {
+  const [, start, place = "", query] = /^(\w+:)([^?]*)(?:\?(.*))?$/.exec(uri) ?? [];
+  if (start === undefined) return uri;
+  const file = ["keystore:", "module:"].includes(start) && place !== "" ? resolve(folder, place) : place;
+  if (file.includes("?"))
+    throw new Failure("Config_Key", `a key's URI cannot name ${file}; use a folder without a question mark`);
+  const options = query?.split("&").map((option) => {
+    const [, name, path = ""] = /^([a-z]+-file=|pin-source=file:|module-path=(?=\.))(.+)$/.exec(option) ?? [];
+    if (name === undefined) return option;
+    return `${name}${resolve(folder, decoded(path, "a key's URI")).replace(/[%&]/g, encodeURIComponent)}`;
+  });
+  return `${start}${file}${options === undefined ? "" : `?${options.join("&")}`}`;
 }

@@ -37,12 +37,15 @@ export interface EmbeddedOptions {
   isDisposable?: boolean;
 }
 
-export interface EmbeddedPostgres {
+export interface PostgresAccess {
   readonly host: string;
   readonly port: number;
   readonly user: string;
   readonly password: string;
   readonly database: string;
+}
+
+export interface EmbeddedPostgres extends PostgresAccess {
   /** The process id of the server that runs now; undefined between a crash and the restart. */
   pid(): number | undefined;
   /** Shuts the server down in order and releases the data folder. */
@@ -102,6 +105,15 @@ export async function startPostgres(options: EmbeddedOptions): Promise<EmbeddedP
     release();
     throw error;
   }
+}
+
+/** How to reach the PostgreSQL that another process runs in this data folder; undefined if none is ready. */
+export function runningPostgres(dataDir: string): PostgresAccess | undefined {
+  const folder = join(dataDir, "postgres");
+  const [pid, , , port, , , , status] = readPidFile(folder);
+  if (status?.trim() !== "ready" || !isPostgresOf(Number(pid), folder)) return undefined;
+  const password = readFileSync(join(dataDir, "postgres.password"), "utf8").trim();
+  return { host: "127.0.0.1", port: Number(port), user: USER, password, database: DATABASE };
 }
 
 // The cluster's files

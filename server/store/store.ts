@@ -2,7 +2,7 @@ import pg from "pg";
 import { Failure, codeOf, messageOf } from "../base/failure.ts";
 import type { Db, Lock, Transact } from "./db.ts";
 import { migrate } from "./migrate.ts";
-import { type EmbeddedPostgres, startPostgres } from "./postgres.ts";
+import { type EmbeddedPostgres, type PostgresAccess, startPostgres } from "./postgres.ts";
 import { connectionOf, demandSessions } from "./remote.ts";
 
 // The store: a PostgreSQL database with its migrations and queries (queries.ts, outbox.ts). By default it is an
@@ -192,7 +192,7 @@ function limitsOf(statementTimeoutMs: number): (client: pg.ClientBase) => unknow
 }
 
 /** The URL at which another thread opens the embedded server. */
-export function urlOfEmbedded({ host, port, user, password, database }: EmbeddedPostgres): string {
+export function urlOfEmbedded({ host, port, user, password, database }: PostgresAccess): string {
   return `postgres://${user}:${encodeURIComponent(password)}@${host}:${port}/${database}?sslmode=disable`;
 }
 

@@ -22,6 +22,7 @@ import { damageOf, hoursText, listedSets } from "../../store/archive/checking.ts
 import { filesIn } from "../../store/files.ts";
 import { deploymentIn, epochIn, progress } from "../audit/command.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
+import { withFolder } from "../folderOption.ts";
 import { filesFolderOf } from "../service.ts";
 
 interface Flags {
@@ -38,8 +39,7 @@ interface Flags {
 export function archiveCommand(): Command {
   const command = new Command("archive").description(DESCRIPTIONS.archive);
   const needed = (flags: string, text: string, env: string) => new Option(flags, text).env(env).makeOptionMandatory();
-  command
-    .command("check")
+  withFolder(command.command("check"), { service: "oracle" })
     .description(
       "compare an archive with the Final reports on the chain, and name each missing or damaged hour or file",
     )

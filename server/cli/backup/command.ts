@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { Command } from "commander";
+import { Command, Option } from "commander";
 
 import { loadConfig, type Config } from "../../base/config.ts";
 import { replaceFileSync } from "../../base/disk.ts";
@@ -18,10 +18,12 @@ import { copyArchive } from "../../store/archive/copying.ts";
 import { forgetHours } from "../../store/archive/ledger.ts";
 import { copyFiles, hasBackup, restoreRows, saveRows } from "../../store/backup.ts";
 import { filesIn } from "../../store/files.ts";
+import { runningPostgres } from "../../store/postgres.ts";
 import { markOf } from "../../store/queries.ts";
-import { openStore, type Store } from "../../store/store.ts";
+import { openStore, urlOfEmbedded, type Store } from "../../store/store.ts";
 import { printResult } from "../commandContext.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
+import { withFolder } from "../folderOption.ts";
 import { MARK_FILE, deploymentOf, filesFolderOf, storeOf } from "../service.ts";
 
 // A backup never holds an oracle's high-water mark: with an old one the key could sign an hour twice. It holds the file
@@ -34,6 +36,7 @@ const FETCHING_SEC = 600n;
 interface Flags {
   readonly json?: boolean;
   readonly allowMissing?: boolean;
+  readonly service?: "oracle" | "api";
 }
 
 /** `rackbond backup` and its verbs. They take the settings of the oracle or the API. */
@@ -48,12 +51,24 @@ export function backupCommand(): Command {
     .command("restore <folder>")
     .description("add the rows and files of a backup that are missing")
     .action(restore);
-  for (const verb of command.commands) verb.option("--json", "print the result as one line of JSON");
+  for (const verb of command.commands)
+    withFolder(verb, { service: () => verb.opts<Flags>().service ?? "oracle" })
+      .addOption(
+        new Option("--service <name>", "whose data in --folder is meant; default: oracle").choices(["oracle", "api"]),
+      )
+      .option("--json", "print the result as one line of JSON")
+      .hook("preAction", () => {
+        if (verb.opts<Flags>().service !== undefined && verb.getOptionValue("folder") === undefined)
+          verb.error("error: --service needs --folder");
+      });
   return command;
 }
 
 async function save(folder: string, { json = false, allowMissing = false }: Flags): Promise<void> {
-  const config = loadConfig(process.env);
+  const given = loadConfig(process.env);
+  // A running service holds its embedded database, so that one is read like any other server.
+  const running = given.databaseUrl === undefined ? runningPostgres(given.dataDir) : undefined;
+  const config = running === undefined ? given : { ...given, databaseUrl: urlOfEmbedded(running) };
   const { id } = deploymentOf(config);
   const isUpdate = await hasBackup(folder, id);
   const [rowCount, { hours, needed }] = await withStore(config, async (store) => {

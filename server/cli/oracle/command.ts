@@ -32,8 +32,10 @@ import { ballotDomain } from "../../protocol/telemetry/ballot.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { domainOf, domainSeparator } from "../../protocol/typed.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
+import { withFolder } from "../folderOption.ts";
 import { MARK_FILE, deploymentOf, filesFolderOf, required, runningPatiently, settingsHelp } from "../service.ts";
 import { setMark } from "../../store/queries.ts";
+import { addInit } from "./init.ts";
 import {
   HEAP_FLAGS,
   ORACLE_ID,
@@ -72,10 +74,13 @@ const CONNECTION_COUNT = 6;
 
 /** `rackbond oracle`: runs one of the n oracles until it is stopped. This process votes, and its child serves the public. */
 export function oracleCommand(): Command {
-  return new Command("oracle")
+  const command = withFolder(new Command("oracle"), { service: "oracle" })
     .description(DESCRIPTIONS.oracle)
+    .enablePositionalOptions()
     .addHelpText("after", settingsHelp(NEEDED, USUAL))
     .action(run);
+  addInit(command);
+  return command;
 }
 
 async function run(): Promise<void> {

@@ -21,6 +21,7 @@ import { typedAddress } from "../../wording/typedAddress.ts";
 import { moneyTextOf } from "../auditor/money.ts";
 import { deploymentIn, epochIn, warnIfUnreached } from "../audit/command.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
+import { filesFolderIn, withFolder } from "../folderOption.ts";
 import { feeRules, openGasKey } from "../gasKey.ts";
 import { claimedBoards, claimText, type BoardClaims } from "./claims.ts";
 import { duplicates, owedSlashes, rootedLots } from "./duplicates.ts";
@@ -139,7 +140,8 @@ async function settle({ trial, ...fault }: Found, { sender, onSending, onOpen }:
 interface Given extends KeylessOptions {
   deployment: string;
   rpc: string;
-  files: string[];
+  files?: string[];
+  folder?: string;
   from?: string;
   to?: string;
   inputs?: string[];
@@ -153,7 +155,7 @@ interface Given extends KeylessOptions {
 
 /** `rackbond prove`. */
 export function proveCommand(): Command {
-  return withKeyless(new Command("prove"))
+  return withKeyless(withFolder(new Command("prove"), { replaces: ["--files"] }))
     .description(DESCRIPTIONS.prove)
     .addOption(new Option("--deployment <file>", "deployment file").env("RACKBOND_DEPLOYMENT").makeOptionMandatory())
     .addOption(
@@ -161,7 +163,10 @@ export function proveCommand(): Command {
         .env("RACKBOND_RPC_URL")
         .makeOptionMandatory(),
     )
-    .requiredOption("--files <source...>", "source of the published files: addresses of oracles, or a folder")
+    .requiredOption(
+      "--files <source...>",
+      "source of the published files: addresses of oracles, or a folder; default with --folder: its own",
+    )
     .option("--from <epoch>", "first epoch to search")
     .option("--to <epoch>", "last epoch to search")
     .option(
@@ -190,7 +195,7 @@ async function run(given: Given, command: Command): Promise<void> {
   const request: ProveRequest = {
     deployment,
     rpcUrl: given.rpc,
-    sources: given.files,
+    sources: given.files ?? [filesFolderIn(given.folder!)],
     isPrivateAllowed: given.allowPrivate === true,
     ...(given.from === undefined ? {} : { fromEpoch: epochIn(given.from) }),
     ...(given.to === undefined ? {} : { toEpoch: epochIn(given.to) }),
