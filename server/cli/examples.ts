@@ -33,6 +33,8 @@ export const EXAMPLES: Readonly<Record<string, string>> = {
   "operator publish": "--lot 1 --oracles https://oracle.example",
   "operator register":
     '--devices fleet.csv --site 1 --model "NVIDIA H100 80GB HBM3" --cost 240000 --commissioned 2025-12-01 --dry-run',
+  "oracle init":
+    'oracle --name "Firm A" --chain-id 84532 --rpc $NODE --url https://oracle.example --peer-url https://peers.example',
   prove: "--files https://oracle.example --dry-run",
   "sponsor show": "--application 1",
 };

@@ -28,8 +28,12 @@ export interface FoundPlaces {
   readonly warnings: readonly string[];
 }
 
+export function notSignerText(reportAddress: string): string {
+  return `the report key ${reportAddress} is not among the signers on-chain, so this oracle does not vote; send its card to the platform, which can make it one`;
+}
+
 /**
- * Makes a function that reads the list and gives the places of the signers. A signer keeps its newest card when the
+ * Makes a function that reads the list and gives the places of the signers, whose addresses have checksums. A signer keeps its newest card when the
  * file is damaged, lacks it or has an older one. The oracle asks itself at `ownUrl`, if that is given, because its
  * public address may be unreachable from inside.
  */
@@ -55,15 +59,9 @@ export function placeFinder(rules: PlaceRules): (signers: readonly string[], own
     }
   };
 
-  return (given, ownUrl) => {
-    const signers = given.map((signer) => getAddress(signer));
+  return (signers, ownUrl) => {
     const isSigner = signers.includes(reportAddress);
-    const warnings =
-      isSigner || signers.length === 0
-        ? []
-        : [
-            `the report key ${reportAddress} is not among the signers on-chain, so this oracle does not vote; send its card to the platform, which can make it one`,
-          ];
+    const warnings: string[] = [];
     if (peerUrls !== undefined) {
       const places = placesAt(peerUrls);
       if (signers.length > 0 && places.length !== signers.length)
@@ -103,8 +101,10 @@ export function watchPeers(rules: PlaceRules, book: PeerBook, log: (line: string
 
   const look = () => {
     const before = found.warnings;
-    found = find(signers, ownUrl);
-    book.set(found.places);
+    const { places, warnings } = find(signers, ownUrl);
+    const isLeftOut = signers.length > 0 && !signers.includes(rules.reportAddress);
+    found = { places, warnings: isLeftOut ? [notSignerText(rules.reportAddress), ...warnings] : warnings };
+    book.set(places);
     for (const line of found.warnings) if (!before.includes(line)) log(line);
   };
 
@@ -113,8 +113,8 @@ export function watchPeers(rules: PlaceRules, book: PeerBook, log: (line: string
     places: () => found.places,
     /** Takes the signers of the newest block. */
     follow(newest: readonly string[]): void {
-      if (newest.join() === signers.join()) return;
-      signers = newest;
+      if (newest.join().toLowerCase() === signers.join().toLowerCase()) return;
+      signers = newest.map((signer) => getAddress(signer));
       if (ownUrl !== undefined) look();
     },
     /** Begins when the oracle's own peer port listens at this URL. Returns a function that ends the watch. */

@@ -97,7 +97,7 @@ export async function prepareFolder(folder: string, wishes: FolderWishes): Promi
   try {
     makeFolder(folder);
     closing.add(takeLock(join(folder, "init.lock"), { code: "Oracle_InitRuns", what: folder, remedy: "wait for it" }));
-    const [stored, former] = [readFolderSettings(folder), formerCard(folder)];
+    const [stored, former] = [readFolderSettings(folder), storedCard(folder)];
     const named = namedBy(wishes, former);
     const settings = settingsFor(named, wishes, stored, former);
     demandValid(folder, settings);
@@ -135,7 +135,7 @@ export async function prepareFolder(folder: string, wishes: FolderWishes): Promi
 }
 
 /** The folder's card, even if a wrong clock has dated it far ahead. */
-function formerCard(folder: string): OracleCard | undefined {
+export function storedCard(folder: string): OracleCard | undefined {
   const file = join(folder, CARD_FILE);
   if (!existsSync(file)) return undefined;
   try {

@@ -8,8 +8,6 @@ import { listen } from "../../api/listen.ts";
 import { buildPeerListener } from "../../api/peerListener.ts";
 import type { Closing } from "../../base/closing.ts";
 import type { Config } from "../../base/config.ts";
-import { SETTINGS } from "../../base/settings.ts";
-import { Failure } from "../../base/failure.ts";
 import { openDeskApart } from "../../oracle/deskApart.ts";
 import type { DeskNote } from "../../oracle/deskThread.ts";
 import type { Oracle } from "../../oracle/oracle.ts";
@@ -25,7 +23,6 @@ import { paceOf } from "../../chain/pace.ts";
 import { startTransmitter } from "../../chain/transmit.ts";
 import { GasSigner } from "../../keys/gasSigner.ts";
 import { markedSigner } from "../../keys/marks.ts";
-import { openSigner } from "../../keys/signer.ts";
 import { newestEpochs } from "../../readmodel/telemetry/epochs.ts";
 import { viewsOf } from "../../readmodel/views.ts";
 import { ballotDomain } from "../../protocol/telemetry/ballot.ts";
@@ -33,8 +30,10 @@ import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { domainOf, domainSeparator } from "../../protocol/typed.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { withFolder } from "../folderOption.ts";
-import { MARK_FILE, deploymentOf, filesFolderOf, required, runningPatiently, settingsHelp } from "../service.ts";
+import { MARK_FILE, deploymentOf, filesFolderOf, runningPatiently, settingsHelp } from "../service.ts";
 import { setMark } from "../../store/queries.ts";
+import { addBond } from "./bond.ts";
+import { addCheck } from "./check.ts";
 import { addInit } from "./init.ts";
 import {
   HEAP_FLAGS,
@@ -43,6 +42,7 @@ import {
   clockOf,
   hostOf,
   neededBy,
+  openKeys,
   placeRulesOf,
   readMethodology,
 } from "./parts.ts";
@@ -80,6 +80,8 @@ export function oracleCommand(): Command {
     .addHelpText("after", settingsHelp(NEEDED, USUAL))
     .action(run);
   addInit(command);
+  addCheck(command);
+  addBond(command);
   return command;
 }
 
@@ -90,13 +92,7 @@ async function run(): Promise<void> {
 
 async function startServing(config: Config, closing: Closing): Promise<string> {
   const deployment = deploymentOf(config);
-  const rules = { isProduction: config.mode === "production", passwordFile: config.passwordFile };
-  const report = await openSigner(required(config, "reportKey"), rules, SETTINGS.reportKey.env);
-  closing.add(() => report.close());
-  const gas = await openSigner(required(config, "gasKey"), rules, SETTINGS.gasKey.env);
-  closing.add(() => gas.close());
-  if (gas.address === report.address)
-    throw new Failure("Config_SameKey", `the report key and the gas key are both ${gas.address}; use two keys`);
+  const { report, gas } = await openKeys(config, closing);
   const peerFailures = new Map<string | undefined, number>();
   const onNote = ({ line, peerUrl }: DeskNote) => {
     if (peerUrl !== undefined) peerFailures.set(peerUrl, (peerFailures.get(peerUrl) ?? 0) + 1);

@@ -2,6 +2,8 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 
 import { chainClock, systemClock, type Clock } from "../../base/clock.ts";
+import type { Closing } from "../../base/closing.ts";
+import { openSigner, type KeySigner } from "../../keys/signer.ts";
 import { openIntake, type Intake } from "../../ingest/intake.ts";
 import { openOracleHost, type OracleHost, type OracleHostOptions } from "../../oracle/oracleHost.ts";
 import type { PlaceRules } from "../../oracle/peerPlaces.ts";
@@ -62,11 +64,20 @@ export function neededBy(needed: readonly SettingName[]): readonly SettingName[]
   return file !== undefined && existsSync(cardListBeside(file)) ? needed : [...needed, "peerUrls"];
 }
 
-export function placeRulesOf(
-  config: Config,
-  { chainId }: Deployment,
-  keys: Record<"report" | "gas", { readonly address: string }>,
-): PlaceRules {
+export type OracleKeys = Record<"report" | "gas", KeySigner>;
+
+export async function openKeys(config: Config, closing: Closing): Promise<OracleKeys> {
+  const rules = { isProduction: config.mode === "production", passwordFile: config.passwordFile };
+  const report = await openSigner(required(config, "reportKey"), rules, SETTINGS.reportKey.env);
+  closing.add(() => report.close());
+  const gas = await openSigner(required(config, "gasKey"), rules, SETTINGS.gasKey.env);
+  closing.add(() => gas.close());
+  if (gas.address === report.address)
+    throw new Failure("Config_SameKey", `the report key and the gas key are both ${gas.address}; use two keys`);
+  return { report, gas };
+}
+
+export function placeRulesOf(config: Config, { chainId }: Deployment, keys: OracleKeys): PlaceRules {
   return {
     peerUrls: config.peerUrls,
     listFile: cardListBeside(required(config, "deploymentFile")),
