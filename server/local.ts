@@ -61,6 +61,7 @@ export type { PastScrape } from "./bulk/readingsThread.ts";
 export { connectChain } from "./chain/provider.ts";
 export { sealingObstacle } from "./chain/sealing.ts";
 export { readViewingKeys } from "./keys/viewingKeys.ts";
+export { prepareFolder } from "./oracle/prepareFolder.ts";
 export { startDemoBastion } from "./provider/demo.ts";
 
 /** A GPU host whose agent runs in this program. */
@@ -323,6 +324,7 @@ export async function startProgram(options: ProgramOptions): Promise<Program> {
     };
     const app = await buildApp({
       config,
+      following: oracleHost,
       demo: bar === undefined ? options.demo : undefined,
       monitor: options.monitor,
       loans: options.loansOf?.(sources),

@@ -7,7 +7,7 @@ import {
   useComputedColorScheme,
   useMantineColorScheme,
 } from "@mantine/core";
-import { lazy, Suspense, useEffect, useMemo, useRef } from "react";
+import { lazy, Suspense, useEffect, useMemo, useRef, useSyncExternalStore } from "react";
 import { Link, Route, Switch, useLocation } from "wouter";
 import { DialogPlace } from "./components/DialogPlace.tsx";
 import { Glyph } from "./components/Glyph.tsx";
@@ -18,6 +18,7 @@ import { WrongChain } from "./components/WrongChain.tsx";
 import { useDemo } from "./demo/useDemo.ts";
 import { countText } from "./format.ts";
 import { useFreshness } from "./api/freshness.tsx";
+import { isApiBehind, watchApiBehind } from "./api/ownBlock.ts";
 import { useLanguage, useWords } from "./language.tsx";
 import { Menu } from "./menu/Menu.tsx";
 import { ROUTES } from "./routes.tsx";
@@ -146,10 +147,11 @@ function Footer() {
 function LostContact() {
   const words = useWords(shellWords);
   const { contact } = useFreshness();
+  const isBehind = useSyncExternalStore(watchApiBehind, isApiBehind);
   return (
-    contact === "lost" && (
+    (contact === "lost" || isBehind) && (
       <Alert color="yellow" icon={<Glyph name="warn" />} mb="md">
-        {words.lostHint}
+        {contact === "lost" ? words.lostHint : words.behindHint}
       </Alert>
     )
   );

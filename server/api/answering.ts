@@ -123,6 +123,7 @@ export function answering(
       return await kept.answerFor(inputs, {
         make: () => make(request, reply, form),
         mayBeStale: !isPaper,
+        minBlock: request.minBlock?.number,
         renew: isRenewable && !isBudgeted(request) && form === "json" ? renew : undefined,
       });
     };

@@ -22,6 +22,7 @@ import { fleetMetrics } from "./fleetMetrics.ts";
 import { clientOf, type Api } from "./http.ts";
 import { loggerOf } from "./logger.ts";
 import { metrics, requestMetrics, type VoterFigures } from "./metrics.ts";
+import { minBlock, type Following } from "./minBlock.ts";
 import { nodeBudget } from "./nodeBudget.ts";
 import { openapi } from "./openapi.ts";
 import { openDocuments } from "./papers/documentTurns.ts";
@@ -63,10 +64,12 @@ import { registryRoutes } from "./routes/registry.ts";
 import { reportRoutes } from "./routes/reports.ts";
 import { serviceRoutes } from "./routes/service.ts";
 import { sessionRoutes } from "./routes/session.ts";
+import { statusRoutes, type OwnStatus } from "./routes/status.ts";
 import { streamRoutes } from "./routes/stream.ts";
 import { telemetryRoutes } from "./routes/telemetry.ts";
 import { vaultOutlookRoutes, vaultRoutes } from "./routes/vault.ts";
 import type { ReadingSink, Sinks } from "../ingest/sinks.ts";
+import { BEHIND_HEADER } from "../protocol/serverLag.ts";
 import { PACKED_TYPE } from "../protocol/telemetry/packed.ts";
 import type { DemoContext } from "../schemas/demo.ts";
 import type { MonitorFacts } from "../schemas/walletChain.ts";
@@ -101,8 +104,12 @@ export interface AppOptions {
   /** What an oracle's public port answers below /peer/v1. */
   readonly peers?: PublicPeerSources;
   readonly voter?: (() => VoterFigures) | undefined;
+  /** What an oracle says about itself. */
+  readonly ownStatus?: OwnStatus | undefined;
   /** An oracle has no routes for orders, drafts and the like: what it stored would reach nobody who uses the portal. */
   readonly isOracle?: boolean;
+  /** With it, the server reads a block that a request names. An oracle has none, so that nobody can hurry it. */
+  readonly following?: Following | undefined;
   /** The demo, which only the main job has. */
   readonly demo?: DemoContext | undefined;
   /** Set by `rackbond monitor`. The portal then shows only the fleet, and names the lenders. */
@@ -222,7 +229,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   await app.register(cors, {
     origin: config.corsOrigins === "*" ? "*" : (config.corsOrigins?.split(",") ?? false),
     methods: ["GET", "HEAD"], // private answers and changes are for this site only
-    exposedHeaders: ["etag", "link", "x-block-number", "x-request-id", "retry-after"],
+    exposedHeaders: ["etag", "link", "x-block-number", BEHIND_HEADER, "x-request-id", "retry-after"],
     maxAge: 600,
   });
   await app.register(compress, { threshold: 1_400, encodings: ["gzip"], globalDecompression: false });
@@ -240,9 +247,12 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   metricsRoutes(app, metrics(app, { sources, answers: kept, streams, voter, version: VERSION }));
   streamRoutes(app, streams);
   const allowanceOf = nodeBudget(app, sources, config);
+  if (options.following !== undefined || options.isOracle === true)
+    minBlock(app, sources, allowanceOf, options.following);
   sessionRoutes(app, await sessions(app, { config, sources, allowanceOf, secret: sessionSecret(config) }));
   serviceRoutes(app, sources, config, options.demo !== undefined, options.monitor);
   oracleListRoutes(app, sources, config);
+  statusRoutes(app, sources, config, options.ownStatus);
   if (options.demo !== undefined) demoRoutes(app, options.demo);
   facilityRoutes(app, sources);
   historyRoutes(app, sources);

@@ -40,6 +40,8 @@ interface Maker {
   readonly make: Make;
   /** Whether the answer before may be given while a new one is made, within `staleMs`. */
   readonly mayBeStale: boolean;
+  /** An answer of an earlier block than this one is never given in its place. */
+  readonly minBlock?: bigint | undefined;
   /** Makes the answer after its request has ended; undefined if only a request may cause that work. */
   readonly renew: Make | undefined;
 }
@@ -111,7 +113,8 @@ export function openKeptAnswers({ cacheBytes, staleMs }: Pick<Config, "cacheByte
   };
 
   return {
-    async answerFor({ key, head, documentCount }: Inputs, { make, mayBeStale, renew }: Maker): ReturnType<Make> {
+    async answerFor({ key, head, documentCount }: Inputs, maker: Maker): ReturnType<Make> {
+      const { make, mayBeStale, minBlock = 0n, renew } = maker;
       const [hash, name] = [head?.hash ?? "", `${documentCount ?? ""} ${key}`];
       const flight = `${hash} ${name}`;
       const hit = (answer: Answer) => {
@@ -124,7 +127,8 @@ export function openKeptAnswers({ cacheBytes, staleMs }: Pick<Config, "cacheByte
       const found = kept.get(name);
       if (found?.block?.hash === hash) return hit(found);
       const isComing = underWay.has(flight) || due.has(name);
-      if (found !== undefined && mayBeStale && isComing && isRecent(found)) return hit(found);
+      if (found !== undefined && mayBeStale && isComing && isRecent(found) && found.block!.number >= minBlock)
+        return hit(found);
       for (let waitCount = 0; waitCount < MAX_WAIT_COUNT && underWay.has(flight); waitCount++) {
         const answer = await underWay.get(flight)!.catch(() => undefined); // its own request reports the error
         if (answer !== undefined) return hit(answer);

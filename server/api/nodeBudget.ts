@@ -20,7 +20,9 @@ declare module "fastify" {
 
 /** Each purpose has its own part of the budget, so that open pages cannot use up what sign-ins and orders need. */
 const PARTS = { pages: 0.4, chainReads: 0.4, actions: 0.2 };
-type Purpose = keyof typeof PARTS;
+/** Reading a block that a request names counts as a page's use, and may take this much of the whole. */
+const CATCH_UP_PART = 0.3;
+type Purpose = keyof typeof PARTS | "catchUp";
 
 /** The allowance of a request's client. `burst` is a further budget that it must keep to. */
 export type AllowanceOf = (request: FastifyRequest, purpose: Purpose, burst?: SharedBudget) => Allowance;
@@ -39,7 +41,13 @@ export function nodeBudget(
   // A shared budget gives its size at once, and as much again within a day.
   const size = (chainReadsPerDay ?? USUAL_DAY_COUNT) / 2;
   const open = (part: number) => openSharedBudget(Math.max(1, part * size), DAY_MS);
-  const daily = { pages: open(PARTS.pages), chainReads: open(PARTS.chainReads), actions: open(PARTS.actions) };
+  const pages = open(PARTS.pages);
+  const daily = {
+    pages,
+    catchUp: [pages, open(CATCH_UP_PART)],
+    chainReads: open(PARTS.chainReads),
+    actions: open(PARTS.actions),
+  };
 
   const allowanceOf: AllowanceOf = (request, purpose, burst) => {
     const client = clientOf(request);

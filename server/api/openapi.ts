@@ -164,6 +164,11 @@ const WORKBOOK = { type: "string", description: "Excel workbook" };
 
 const HEADERS = {
   "x-block-number": { description: "the block at which the answer is true", schema: { type: "string" } },
+  "x-behind": {
+    description:
+      "true if the server has not read the block that the request names in x-min-block (a number, or latest)",
+    schema: { type: "string" },
+  },
   etag: {
     description: "identifies the answer; it changes with the block. Only public answers have it",
     schema: { type: "string" },

@@ -154,9 +154,24 @@ export function tooMany(max: number, span: string, seconds: number): HttpProblem
 
 const READING_SCHEME = 'Rackbond-Reading realm="readings"';
 
+/** Whether a refusal may be wrong, because the server has not read the block that the request names by its number. */
+function mayBeFalse({ status }: Problem, { minBlock }: FastifyRequest): boolean {
+  return minBlock?.isBehind === true && !minBlock.isLatest && [403, 404, 409, 422].includes(status);
+}
+
+function serverBehind(block: bigint): RetryLater {
+  return new RetryLater(
+    "Server_Behind",
+    `the server has not read block ${block} yet, so it cannot answer this; try again in a minute, and if this lasts, check that it serves your chain and tell its platform`,
+    false,
+    RETRY_SEC * 1000,
+  );
+}
+
 /** Answers an error. */
 export function sendProblem(error: unknown, request: FastifyRequest, reply: FastifyReply): void {
-  const problem = problemOf(error, request.id);
+  let problem = problemOf(error, request.id);
+  if (mayBeFalse(problem, request)) problem = problemOf((error = serverBehind(request.minBlock!.number)), request.id);
   const isWaiting = problem.status === 503 && waitingFor(error) !== undefined;
   if (problem.code === "Server_Failed" || problem.code === "Store_NoAnswer")
     request.log.error({ err: error }, problem.code);

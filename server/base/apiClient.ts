@@ -1,9 +1,10 @@
 import { randomBytes } from "node:crypto";
 
 import { printable } from "../protocol/printable.ts";
+import { BEHIND_HEADER, MIN_BLOCK_HEADER, untilRead } from "../protocol/serverLag.ts";
 import { codeOf, Failure } from "./failure.ts";
 import { ask, outboundUrl, type Outbound, type OutboundAnswer } from "./outbound.ts";
-import { askPatiently } from "./retryAfter.ts";
+import { askPatiently, isRefusedAsBehind } from "./retryAfter.ts";
 import type { Problem } from "../schemas/api.ts";
 import type { Challenge, Session } from "../schemas/session.ts";
 
@@ -45,9 +46,19 @@ export interface ApiClient {
 interface Limits extends Pick<Outbound, "timeoutMs" | "limitBytes"> {
   /** Whether a request fails at once when the server asks for a short wait. */
   readonly isSingleTry?: boolean;
+  /** The block that answers should include. Without it, the first request asks for the newest one. */
+  readonly minBlock?: () => Promise<MinBlock>;
+  /** How long the server is given to read that block. */
+  readonly patienceMs?: number;
 }
 
-const LIMITS: Limits = { timeoutMs: 60_000, limitBytes: 8 << 20 };
+export interface MinBlock {
+  readonly number: number;
+  /** Whether it has a transaction of this command. An answer without it is then waited out, and not only marked. */
+  readonly isOwn: boolean;
+}
+
+export const LIMITS: Limits = { timeoutMs: 60_000, limitBytes: 8 << 20 };
 /** For a service, which tries again in its next turn, and whose other work a wait would hold up. */
 export const SINGLE_TRY: Limits = { ...LIMITS, isSingleTry: true };
 const PAGE_COUNT = "200";
@@ -68,17 +79,38 @@ export function apiAt(address: string, limits = LIMITS, what = "--api", cookie?:
     throw new Failure("Api_NotJson", `${base.host} does not answer like a Rackbond server (${status}); check ${what}`);
   };
 
+  // A service reads again in its next turn, so it does not make the server hurry.
+  let isFirst = limits.isSingleTry !== true;
+  const told = new Set<string>();
+  const tellOnce = (news: string) => {
+    if (!told.has(news)) process.stderr.write(`rackbond: ${base.host} ${news}\n`);
+    told.add(news);
+  };
+
   const answer: ApiClient["answer"] = async (method, path, body) => {
+    const block = await limits.minBlock?.();
     const headers: Record<string, string> = {};
+    if (block !== undefined || isFirst) headers[MIN_BLOCK_HEADER] = String(block?.number ?? "latest");
+    isFirst = false;
     if (cookie !== undefined) headers["cookie"] = cookie;
     if (body !== undefined) headers["content-type"] = "application/json";
-    const answered = await send(new URL(path.replace(/^\/+/, ""), base), {
-      ...limits,
-      method,
-      headers,
-      body: body === undefined ? undefined : JSON.stringify(body),
-      isPrivateAllowed: true,
-    });
+    const url = new URL(path.replace(/^\/+/, ""), base);
+    const text = body === undefined ? undefined : JSON.stringify(body);
+    const isEarly = (given: OutboundAnswer) =>
+      isRefusedAsBehind(given) || (isBehind(given) && block?.isOwn === true && method === "GET" && given.status < 300);
+    const askOnce = async () => {
+      const given = await send(url, { ...limits, method, headers, body: text, isPrivateAllowed: true });
+      if (isEarly(given)) tellOnce(`has not read block ${block?.number} yet; waiting for it`);
+      return given;
+    };
+    const answered = await untilRead(askOnce, { answer: isEarly }, limits.patienceMs);
+    if (isEarly(answered) && answered.status < 300)
+      throw new Failure(
+        "Server_Behind",
+        `${base.host} has not read block ${block?.number} yet, so it may lack your transaction; ask it again later, and if this lasts, tell its platform`,
+      );
+    if (isBehind(answered) && !isEarly(answered) && block?.isOwn !== true)
+      tellOnce("may be behind the chain, so its answers can lack the newest transactions");
     cookie = answered.headers["set-cookie"]?.[0]?.split(";")[0] ?? cookie;
     if (answered.status < 300) return answered;
     const { code = "Api_Failed", detail = `status ${answered.status}` } = jsonIn(answered) as Partial<Problem>;
@@ -151,6 +183,10 @@ export function apiAt(address: string, limits = LIMITS, what = "--api", cookie?:
       await request("DELETE", "v1/session");
     },
   };
+}
+
+function isBehind({ headers }: OutboundAnswer): boolean {
+  return headers[BEHIND_HEADER] === "true";
 }
 
 export { printable };

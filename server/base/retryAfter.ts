@@ -46,6 +46,13 @@ export async function askPatiently(
 }
 
 /** A POST that lost its database may have taken effect. An overloaded server refuses it before doing anything. */
-function isRepeatable({ status, body }: OutboundAnswer, { method }: Outbound): boolean {
+function isRepeatable(answer: OutboundAnswer, { method }: Outbound): boolean {
+  const { status, body } = answer;
+  if (isRefusedAsBehind(answer)) return false; // whoever names a block waits for it
   return status === 429 || (status === 503 && (method !== "POST" || body.includes('"Server_Busy"')));
+}
+
+/** Whether a server has done nothing, because it lacks the block that the request names. */
+export function isRefusedAsBehind({ status, body }: OutboundAnswer): boolean {
+  return status === 503 && body.includes('"Server_Behind"');
 }

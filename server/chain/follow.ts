@@ -74,6 +74,11 @@ export interface Follower {
    */
   turn(everyMs: number): Promise<void>;
   /**
+   * Takes a turn up to the newest block for somebody who waits for it, unless events are missing. The timer's turns go on
+   * beside it, and only they decide whether the follower is current.
+   */
+  extraTurn(): Promise<void>;
+  /**
    * Takes a turn at this interval, and deletes old blocks that nothing needs. An error goes to `onError`, and the next turn
    * tries again.
    */
@@ -497,6 +502,11 @@ export function startFollower(options: FollowOptions): Follower {
   return {
     catchUp: () => enqueue(),
     turn: (everyMs) => enqueue(everyMs),
+    extraTurn: () =>
+      queue.run(async () => {
+        // The comparison with the contracts, and the search for missing events, are left to the timer.
+        if (completeness.gap() === undefined) await catchUpBesideOthers(SHORT_EVERY_MS);
+      }),
     start(everyMs, onError) {
       timer ??= setInterval(() => {
         if (waitingCount > 0) return;

@@ -17,7 +17,7 @@ import { assetOfPlan } from "../actions/planAsset.ts";
 import { withTokenCause } from "../actions/tokenRefusals.ts";
 import { throwExplained, tryPlan } from "../actions/trial.ts";
 import { unitOf } from "../actions/wallet.ts";
-import { apiAt, printable, type ApiClient } from "../base/apiClient.ts";
+import { printable, type ApiClient } from "../base/apiClient.ts";
 import { Failure } from "../base/failure.ts";
 import { connectFirst } from "../chain/provider.ts";
 import { reasonOf } from "../exit/reasons.ts";
@@ -27,6 +27,7 @@ import { Refusal } from "../protocol/refusal.ts";
 import { DAY_SEC } from "../protocol/units.ts";
 import { ALL_REFUSALS } from "../wording/refusals/explain.ts";
 import { sentenceOf, type Sentences } from "../wording/refusals/telling.ts";
+import { apiBeside } from "./apiBeside.ts";
 import { apiOption } from "./apiOption.ts";
 import { demandConsent, isAtTerminal } from "./asking.ts";
 import {
@@ -302,7 +303,7 @@ async function chainContext(
 ): Promise<ChainContext> {
   const contracts = contractsAt(deployment.addresses, provider);
   const asset = await unitOf({ contracts }, deployment.addresses.asset);
-  const api = options.api === undefined ? undefined : apiAt(options.api);
+  const api = options.api === undefined ? undefined : apiBeside(options.api, provider);
   return { deployment, provider, contracts, asset, api, boardsOf: deviceLists(options), isJson: options.json === true };
 }
 

@@ -91,6 +91,7 @@ export const dialogWords = inBoth({
         "It was sent and is not in a block yet, but may still take effect. Check it in your wallet, and speed it up or cancel it there.",
       Transaction_Unseen:
         "It was sent, but your wallet's node does not answer. Look it up in the wallet's activity before you repeat it.",
+      Server_Behind: "The server has not read your last transaction yet. Try again in a minute.",
       Wallet_Behind:
         "Your wallet's node does not have the block that this page shows. Wait a minute, or choose another node in the wallet's network settings.",
       Wallet_NarrowSearch:
@@ -194,6 +195,8 @@ export const dialogWords = inBoth({
         "送信済みですが、まだブロックに取り込まれていません。今後実行される可能性があります。ウォレットで確認し、高速化またはキャンセルしてください。",
       Transaction_Unseen:
         "送信されましたが、ウォレットのノードが応答しません。繰り返す前に、ウォレットの履歴で結果を確認してください。",
+      Server_Behind:
+        "サーバーは直前のトランザクションをまだ読み込んでいません。1分ほど待ってから、もう一度お試しください。",
       Wallet_Behind:
         "ウォレットのノードに、このページが表示しているブロックがまだありません。少し待つか、ウォレットのネットワーク設定で別のノードを選んでください。",
       Wallet_NarrowSearch:

@@ -1,4 +1,5 @@
 import type { TransactionReceipt } from "ethers";
+import { noteOwnBlock } from "../api/ownBlock.ts";
 import type { ActionStep } from "../saved/deferred.ts";
 import { savedUntil, type NewAction, type SavedActions } from "../saved/savedActions.ts";
 import { sendBatch, untilBatchMined } from "../wallet/batches.ts";
@@ -53,6 +54,7 @@ export async function goOn(run: Run, on: Running): Promise<void> {
       });
       run.open = undefined;
       run.receipts.push(...receipts);
+      for (const { blockNumber } of receipts) noteOwnBlock(blockNumber);
       for (let place = prompt.from; place < prompt.until; place++) run.hashes[place] = receipts.at(-1)!.hash;
     }
     run.doneCount = prompt.until;

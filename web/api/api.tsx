@@ -3,6 +3,7 @@ import { useEffect } from "react";
 import { timedFetch, TRANSFER_MS } from "../../server/protocol/timedFetch.ts";
 import type { Problem } from "../../server/schemas/api.ts";
 import type { Answers, Page } from "./answers.ts";
+import { withOwnBlock } from "./ownBlock.ts";
 import { pacedInterval, visit } from "./pace.ts";
 
 // Requests to the API. Each answer names the block that it belongs to. If a later request fails, the last answer is
@@ -92,7 +93,11 @@ export async function tell(method: "GET" | "POST" | "DELETE" | "PUT", path: stri
   return (await receive(path, { method, ...said })).data;
 }
 
-type Asking = Omit<RequestInit, "headers"> & { headers?: Record<string, string> };
+type Asking = Omit<RequestInit, "headers"> & {
+  headers?: Record<string, string>;
+  /** A page takes an answer that lacks the visitor's last transaction, because it says so and asks again. */
+  isForPage?: boolean;
+};
 
 async function receive<T>(href: string, init: Asking = {}): Promise<Received<T>> {
   const response = await responseOf(href, { ...init, headers: { accept: "application/json", ...init.headers } });
@@ -106,7 +111,19 @@ async function receive<T>(href: string, init: Asking = {}): Promise<Received<T>>
   throw problemIn(response, body);
 }
 
-async function responseOf(href: string, init: Asking, limitMs?: number): Promise<Response> {
+/** Waits while the API lacks the visitor's last transaction, unless it has carried out a change all the same. */
+async function responseOf(href: string, { isForPage = false, ...init }: Asking, limitMs?: number): Promise<Response> {
+  const send = (headers: object) => fetched(href, { ...init, headers: { ...init.headers, ...headers } }, limitMs);
+  const { response, isEarly } = await withOwnBlock(send, !isForPage && (init.method ?? "GET") === "GET");
+  if (!isEarly) return response;
+  throw new ApiProblem(
+    503,
+    "Server_Behind",
+    "the server has not read your last transaction yet; try again in a minute",
+  );
+}
+
+async function fetched(href: string, init: RequestInit, limitMs?: number): Promise<Response> {
   try {
     return await timedFetch(href, init, limitMs);
   } catch (error) {
@@ -158,7 +175,7 @@ export function useAnswer<P extends Path>(path: P, ...[asked]: AskedArgs<P> | [n
   const href = asked === null ? "" : addressed(path, asked?.params, asked?.query);
   const query = useQuery({
     queryKey: [API_KEY, href],
-    queryFn: ({ signal }) => receive<Answers[P]>(href, { signal }),
+    queryFn: ({ signal }) => receive<Answers[P]>(href, { signal, isForPage: true }),
     enabled: asked !== null,
     ...ASKING,
   });
@@ -176,7 +193,7 @@ export function useList<P extends ListPath>(
     queryKey: [API_KEY, "list", href],
     queryFn: ({ pageParam, signal }) => {
       const parameters = { ...asked?.query, ...(pageParam === "" ? {} : { [pages]: pageParam }) };
-      return receive<Page<ItemOf<P>>>(addressed(path, asked?.params, parameters), { signal });
+      return receive<Page<ItemOf<P>>>(addressed(path, asked?.params, parameters), { signal, isForPage: true });
     },
     initialPageParam: "",
     getNextPageParam: ({ data }) => data.next ?? undefined,

@@ -2,6 +2,7 @@ import { useQueryClient } from "@tanstack/react-query";
 import { createContext, use, useEffect, useState, type ReactNode } from "react";
 import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import { API_KEY } from "./api.tsx";
+import { isApiBehind, watchApiBehind } from "./ownBlock.ts";
 import { visit } from "./pace.ts";
 import { refresh } from "./refresh.ts";
 
@@ -46,6 +47,11 @@ export function FreshnessProvider({ children }: { children: ReactNode }) {
     const onInput = () => void (visit.usedAtMs = Date.now());
     for (const input of INPUTS) addEventListener(input, onInput);
 
+    // Some queries are not repeated for a new block, and would keep the answers from before the visitor's transaction.
+    const unwatch = watchApiBehind(() => {
+      if (!isApiBehind()) void client.invalidateQueries({ queryKey: [API_KEY] });
+    });
+
     const stream = new EventSource(STREAM);
     const onEvent = (event: MessageEvent<string>) => {
       const headBlock = event.type === "head" ? blockOf(event.data) : undefined;
@@ -76,6 +82,7 @@ export function FreshnessProvider({ children }: { children: ReactNode }) {
       isEnded = true;
       for (const input of INPUTS) removeEventListener(input, onInput);
       stream.close();
+      unwatch();
       clearInterval(timer);
       clearTimeout(settling);
     };

@@ -19,6 +19,7 @@ import { transactionAt } from "../../server/protocol/history.ts";
 import { minedReceipt } from "../../server/protocol/mined.ts";
 import { isSignedBy } from "../../server/protocol/signedBy.ts";
 import { asContractsTake } from "../../server/protocol/telemetry/signature.ts";
+import { noteOwnBlock } from "../api/ownBlock.ts";
 import { withSignature, type DeferredCalls, type DeferredSignature } from "./deferred.ts";
 import { isOpen, type SavedAction, type SavedActions } from "./savedActions.ts";
 
@@ -80,6 +81,7 @@ export async function checkExecution(on: Resuming, action: SavedAction, pasted: 
       store.keep({ ...present, searchedBlock: settledBlock });
   }
   if (typeof outcome !== "object") return outcome ?? (given.length > 0 ? "otherCalls" : "notFound");
+  for (const { receipt } of outcome.by) noteOwnBlock(receipt.blockNumber);
   const hashes = [...action.hashes, ...outcome.by.map(({ sent }) => sent.hash)];
   if (outcome.hasFailed) store.keep({ ...action, hashes, hasFailed: true });
   else await passStep(on, { ...action, hashes });
@@ -163,6 +165,7 @@ export async function takeSignature(on: Resuming, action: SavedAction, pasted: s
   const signature = asContractsTake(joinSignatures(safeHash, parts), digest, account);
   if (!(await isSignedBy(on.provider, account, digest, signature)))
     return signature === "0x" ? "notSignedOnChain" : "badSignature";
+  if (signature === "0x") noteOwnBlock(await on.provider.getBlockNumber());
   await passStep(on, { ...action, steps: withSignature(action.steps, marker, signature) });
   return undefined;
 }

@@ -66,6 +66,8 @@ export const shellWords = inBoth({
     polled: "Updated every 30 seconds",
     lost: "No connection",
     lostHint: "The server does not answer. The figures shown are the last ones it sent and may be out of date.",
+    behindHint:
+      "The server has not read your last transaction yet. The figures shown do not include it. Do not send it again.",
     apiExplorer: "API explorer",
     notFound: "This page does not exist",
     notFoundHint: "Check the address for a typing error.",
@@ -139,6 +141,8 @@ export const shellWords = inBoth({
     polled: "30秒ごとに更新",
     lost: "接続が切れています",
     lostHint: "サーバーが応答しません。表示中の数値は最後に受信したもので、最新ではない可能性があります。",
+    behindHint:
+      "サーバーは直前のトランザクションをまだ読み込んでいません。表示中の数値には反映されていません。再送しないでください。",
     apiExplorer: "APIエクスプローラー",
     notFound: "ページが見つかりません",
     notFoundHint: "アドレスに入力ミスがないか確認してください。",

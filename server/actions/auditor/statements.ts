@@ -6,6 +6,7 @@ import { utcText } from "../../protocol/calendar.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { keccakText } from "../../protocol/keccak.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
+import { untilRead } from "../../protocol/serverLag.ts";
 import { domainOf } from "../../protocol/typed.ts";
 import { epochStartAt } from "../../protocol/units.ts";
 import {
@@ -24,10 +25,6 @@ import { folded } from "../ranks.ts";
 import { auditorRefusal } from "./role.ts";
 
 // An auditor's statements: one is signed and recorded, its text is published, and it can be withdrawn.
-
-/** How long the API is given to see the block of a new statement. */
-const PATIENCE_MS = 120_000;
-const RETRY_MS = 1_000;
 
 const WORDS = {
   subject: { en: "Contract", ja: "対象" },
@@ -155,17 +152,13 @@ export function planPublishing({ api }: ActionContext, findings: string): Plan {
 }
 
 /** Hands the text of a recorded statement to the server, which keeps and serves it. */
-export async function publishFindings(api: PortalApi, text: string, patienceMs = PATIENCE_MS): Promise<void> {
-  const untilMs = Date.now() + patienceMs;
-  for (;;) {
-    try {
-      await api.request("PUT", `v1/findings/${keccakText(text)}`, { text });
-      return;
-    } catch (error) {
-      if ((error as { code?: unknown }).code !== "Findings_NotRecorded" || Date.now() >= untilMs) throw error;
-    }
-    await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
-  }
+export async function publishFindings(api: PortalApi, text: string, patienceMs?: number): Promise<void> {
+  const mayPass = (error: unknown) => (error as { code?: unknown }).code === "Findings_NotRecorded";
+  await untilRead(
+    () => api.request("PUT", `v1/findings/${keccakText(text)}`, { text }),
+    { error: mayPass },
+    patienceMs,
+  );
 }
 
 /** The hash of an hour's report, or of its skip, from the chain's own events. */

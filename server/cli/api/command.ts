@@ -11,6 +11,7 @@ import { openReadModel } from "../../readmodel/readmodel.ts";
 import { paceOf } from "../../chain/pace.ts";
 import { rebuild } from "../../chain/rebuild.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
+import { withFolder } from "../folderOption.ts";
 import {
   configWith,
   deploymentOf,
@@ -20,6 +21,7 @@ import {
   settingsHelp,
   storeOf,
 } from "../service.ts";
+import { openForwarding } from "./forwarding.ts";
 
 const NEEDED = ["deploymentFile", "rpcUrls"] as const;
 const USUAL = ["filesDir", "host", "port", "publicUrl", "sessionKeyFile", "dataDir", "databaseUrl", "mode"] as const;
@@ -28,12 +30,12 @@ const REBUILD_MS = 86_400_000;
 
 /** `rackbond api`: serves only the API and the portal. It follows the chain and accepts no readings. */
 export function apiCommand(): Command {
-  const command = new Command("api")
+  const command = withFolder(new Command("api"), { service: "api" })
     .description(DESCRIPTIONS.api)
+    .enablePositionalOptions()
     .addHelpText("after", settingsHelp(NEEDED, USUAL))
     .action(() => runningPatiently("api", NEEDED, startServing));
-  command
-    .command("rebuild")
+  withFolder(command.command("rebuild"), { service: "api" })
     .description("read all events from the chain again and replace the stored ones if they differ")
     .option("--dry-run", "only compare; change nothing")
     .option("--json", "print the result as one line of JSON")
@@ -47,7 +49,19 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
   closing.add(() => followed.close());
   await requirePort(config.host, config.port); // reading the chain can take hours
   const { provider, follower } = followed;
-  const app = await buildApp({ config, sources: openReadModel(followed, deployment) });
+  const stopping = new AbortController();
+  closing.add(() => stopping.abort());
+  const identities = openForwarding({
+    db: followed.store.db,
+    files: followed.files,
+    config,
+    deploymentFile: required(config, "deploymentFile"),
+    chainId: deployment.chainId,
+    log: (line) => app.log.warn(line),
+    signal: stopping.signal,
+  });
+  const sources = { ...openReadModel({ ...followed, isSeparate: true }, deployment), identities };
+  const app = await buildApp({ config, following: followed, sources });
   closing.add(() => app.close());
   const warn = (error: unknown) => app.log.warn({ err: error }, "cannot read new blocks from the chain; trying again");
   await follower.catchUp().catch(warn);

@@ -21,6 +21,7 @@ import type { FacilityValue } from "../../schemas/values.ts";
 import type { VaultOutlook } from "../../schemas/vaultOutlook.ts";
 import { exactSpan } from "../../wording/termLines.ts";
 import { typedAddress } from "../../wording/typedAddress.ts";
+import { apiBeside } from "../apiBeside.ts";
 import { apiOption } from "../apiOption.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
 import { indented, tableLines } from "../printer.ts";
@@ -316,11 +317,14 @@ async function portfolio(context: KeyContext, options: Options): Promise<VerbRes
   };
 }
 
-async function tax({ signer, isDryRun }: KeyContext, { year, form, method, ...options }: Options): Promise<VerbResult> {
+async function tax(
+  { signer, provider, isDryRun }: KeyContext,
+  { year, form, method, ...options }: Options,
+): Promise<VerbResult> {
   const ending = form === "excel" ? ".xlsx" : form === "table" ? ".csv" : form === "pdf" ? ".pdf" : `-${form}.csv`;
   const file = options.out ?? `rackbond-tax-${year}${ending}`;
   demandWritable(file);
-  const api = apiAt(options.api, FILE_LIMITS);
+  const api = apiBeside(options.api, provider, FILE_LIMITS);
   await api.signIn(signer);
   const { totals } = await api.request<TaxYear>("GET", `v1/accounts/${signer.address}/tax/${year}?method=${method}`);
   if (!isDryRun)
