@@ -9,6 +9,7 @@ import type { Sources } from "../readmodel/readmodel.ts";
 // The metrics of lots and their nodes, for Prometheus (docs/monitoring).
 
 const MAX_LOT_COUNT = 2_000;
+const MAX_UNKNOWN_COUNT = 1_000;
 const KEPT_MS = 10_000;
 
 /** The counters of a lot's meter that are shown, each with its name and what it counts. */
@@ -23,7 +24,7 @@ const COUNTERS = [
 
 /** Returns the function that makes the text for one operator's lots, or else for all attested lots. */
 export function fleetMetrics(
-  sources: Pick<Sources, "lots" | "epoch" | "standing" | "alerts">,
+  sources: Pick<Sources, "lots" | "epoch" | "standing" | "alerts" | "nodes">,
 ): (operator: string | undefined) => Promise<string> {
   const measure = async (operator: string | undefined): Promise<string> => {
     const registry = new Registry();
@@ -42,6 +43,7 @@ export function fleetMetrics(
     );
     const alerts = gauge("alerts", "what needs attention, by kind, as in /v1/alerts", ["kind"]);
     const missing = gauge("node_missing", "1 for a node without a reading in the newest report", ["lot", "node"]);
+    const unknown = gauge("lot_unknown_nodes", "nodes of the lot of which this server cannot tell whether they report");
 
     // Anyone can register lots, so those of strangers count only once they are attested.
     const filter = { operator, isRetired: false, evidenceClass: operator === undefined ? 1 : 0 };
@@ -64,6 +66,8 @@ export function fleetMetrics(
       alerts.inc({ kind });
       if (kind === "MissingNode") missing.set({ lot: lotId ?? "", node: nodeId ?? "" }, 1);
     }
+    for (const { lotId } of await sources.nodes({ limit: MAX_UNKNOWN_COUNT }, { operator, isUnknown: true }))
+      if (lotId !== null && shown.has(lotId)) unknown.inc({ lot: lotId });
     return await registry.metrics();
   };
   const kept = new LRUCache<string, string>({ max: 64, ttl: KEPT_MS, fetchMethod: (key) => measure(key || undefined) });

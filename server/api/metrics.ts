@@ -1,7 +1,9 @@
 import { Counter, Gauge, Histogram, Registry, collectDefaultMetrics } from "prom-client";
 import type { PlatformSources, Standing } from "../readmodel/platformSources.ts";
+import type { PeerStatus } from "../schemas/status.ts";
 import type { AnswerCounts } from "./keptAnswers.ts";
 import type { Api } from "./http.ts";
+import { gasMetrics, peerMetrics, type GasFigures } from "./statusMetrics.ts";
 import type { Streams } from "./stream.ts";
 
 // The metrics for Prometheus (docs/monitoring/server.json shows them). Routes are named by their pattern, never by the
@@ -24,6 +26,8 @@ export interface VoterFigures {
   readonly peerFailures: readonly number[];
   readonly cpuSec: number;
   readonly residentBytes: number;
+  readonly gas?: GasFigures | undefined;
+  readonly peers?: readonly PeerStatus[];
 }
 
 export interface MetricsOptions {
@@ -153,6 +157,8 @@ export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type
 
   const { voter } = options;
   if (voter !== undefined) {
+    gasMetrics(own, () => voter().gas);
+    peerMetrics(own, () => voter().peers ?? []);
     total("rackbond_voter_cpu_seconds_total", "processor time of the voting process", () => voter().cpuSec);
     gauge("rackbond_voter_resident_memory_bytes", "memory of the voting process", () => voter().residentBytes);
     new Counter({
@@ -198,8 +204,20 @@ export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type
       registers,
     }),
   };
-  let archive: Standing["archive"];
-  for (const [name, field, help] of ARCHIVE_GAUGES) gauge(name, help, () => Number(archive?.[field] ?? 0));
+  const archiveGauges = ARCHIVE_GAUGES.map(
+    ([name, field, help]) => [field, new Gauge({ name, help, registers })] as const,
+  );
+  /** Without an archive's status the gauges have no value, except that an oracle says that it makes no check. */
+  const showArchive = (archive?: Standing["archive"], finalEpoch: bigint | null = null) => {
+    for (const [field, one] of archiveGauges) {
+      if (archive !== undefined || (field === "checkedAt" && voter !== undefined))
+        one.set(Number(archive?.[field] ?? 0));
+      else one.remove();
+    }
+    if (archive === undefined) standing.unarchived.remove();
+    else standing.unarchived.set(Math.max(0, Number(finalEpoch) - Number(archive.archivedEpoch ?? finalEpoch)));
+  };
+  showArchive();
   const stand = async () => {
     try {
       const now = await sources.standing();
@@ -209,8 +227,7 @@ export function metrics(app: Api, options: MetricsOptions): () => Promise<{ type
       standing.time.set(Number(now.headAt));
       if (now.lastEpoch !== null) standing.last.set(Number(now.lastEpoch));
       if (now.finalEpoch !== null) standing.final.set(Number(now.finalEpoch));
-      archive = now.archive;
-      standing.unarchived.set(Math.max(0, Number(now.finalEpoch) - Number(archive?.archivedEpoch ?? now.finalEpoch)));
+      showArchive(now.archive, now.finalEpoch);
       standing.events.set(Number(now.eventCount));
       standing.rollbacks.set(now.rollbackCount);
     } catch {

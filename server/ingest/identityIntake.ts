@@ -20,37 +20,9 @@ export function openIdentityIntake(options: UploadOptions): FileSink {
   const { db, files } = options;
   const uploads = openUploads();
 
-  /** Passes the lines on, and throws at the end if they do not hash to the root. */
-  async function* checked(
-    identityRoot: Hex,
-    devices: AsyncIterable<NamedDevice>,
-    keyHashes: ReadonlyMap<bigint, Hex>,
-  ): AsyncGenerator<string, void, undefined> {
-    const pieces: Uint8Array[] = [];
-    let index = 0;
-    for await (const device of devices) {
-      const { name, nodeId } = device;
-      const keyHash = keyHashes.get(nodeId);
-      if (keyHash === undefined) throw new Refusal("Identities_UnknownNode", { deviceIndex: index, nodeId });
-      if (index % PIECE_COUNT === 0) pieces.push(new Uint8Array(32 * PIECE_COUNT));
-      const leaf = identityLeafHash({ index, anchor: identityAnchor(name), nodeKeyHash: keyHash });
-      pieces.at(-1)?.set(leaf, 32 * (index++ % PIECE_COUNT));
-      yield identityLine(device);
-    }
-    if (index === 0) throw new Refusal("Identities_None", { identityRoot });
-    const found = rootOf(buildTree(Buffer.concat(pieces, 32 * index)));
-    if (found !== identityRoot) throw new Refusal("Identities_WrongRoot", { identityRoot, found });
-  }
-
   const take = async (identityRoot: Hex, maxCount: number, pieces: AsyncIterable<Uint8Array>): Promise<void> => {
     await requireSpace(options.files.folder, options.minFreeBytes);
-    const { maxLineBytes, maxBytes } = FILE_LIMITS.identities;
-    const lines = linesOf(whole(pieces), { maxLineBytes, maxBytes: Math.min(maxBytes, maxCount * maxLineBytes) });
-    await files.put(
-      "identities",
-      identityRoot,
-      checked(identityRoot, readIdentities(lines, maxCount), await keysOf(db)),
-    );
+    await files.put("identities", identityRoot, await checkedIdentities(db, identityRoot, maxCount, pieces));
   };
 
   return {
@@ -62,6 +34,40 @@ export function openIdentityIntake(options: UploadOptions): FileSink {
       return "kept";
     },
   };
+}
+
+/** The lines of an upload of at most `maxCount` devices. They end in a refusal unless they hash to the root. */
+export async function checkedIdentities(
+  db: Db,
+  identityRoot: Hex,
+  maxCount: number,
+  pieces: AsyncIterable<Uint8Array>,
+): Promise<AsyncIterable<string>> {
+  const { maxLineBytes, maxBytes } = FILE_LIMITS.identities;
+  const lines = linesOf(whole(pieces), { maxLineBytes, maxBytes: Math.min(maxBytes, maxCount * maxLineBytes) });
+  return checked(identityRoot, readIdentities(lines, maxCount), await keysOf(db));
+}
+
+/** Passes the lines on, and throws at the end if they do not hash to the root. */
+async function* checked(
+  identityRoot: Hex,
+  devices: AsyncIterable<NamedDevice>,
+  keyHashes: ReadonlyMap<bigint, Hex>,
+): AsyncGenerator<string, void, undefined> {
+  const pieces: Uint8Array[] = [];
+  let index = 0;
+  for await (const device of devices) {
+    const { name, nodeId } = device;
+    const keyHash = keyHashes.get(nodeId);
+    if (keyHash === undefined) throw new Refusal("Identities_UnknownNode", { deviceIndex: index, nodeId });
+    if (index % PIECE_COUNT === 0) pieces.push(new Uint8Array(32 * PIECE_COUNT));
+    const leaf = identityLeafHash({ index, anchor: identityAnchor(name), nodeKeyHash: keyHash });
+    pieces.at(-1)?.set(leaf, 32 * (index++ % PIECE_COUNT));
+    yield identityLine(device);
+  }
+  if (index === 0) throw new Refusal("Identities_None", { identityRoot });
+  const found = rootOf(buildTree(Buffer.concat(pieces, 32 * index)));
+  if (found !== identityRoot) throw new Refusal("Identities_WrongRoot", { identityRoot, found });
 }
 
 /** The number of devices in the largest lot that has or had this root; undefined if there is no such lot. */

@@ -38,7 +38,8 @@ export function alertNotice(alert: Alert, money: Money): Notice {
   });
   switch (alert.kind) {
     case "MissingNode": {
-      const since = sinceAt === null ? "has never sent a reading" : `has sent no reading since ${utcText(sinceAt)}`;
+      const since =
+        sinceAt === null ? "has no reading in the newest report" : `has sent no reading since ${utcText(sinceAt)}`;
       return notice(
         "NodeMissing",
         `Node ${alert.nodeId} of lot ${lotId} ${since}. Its GPUs count as down: check the host and its agent.`,

@@ -48,6 +48,14 @@ export const orNull = <T extends TSchema>(schema: T) => Type.Union([schema, Type
 export const oneOf = <const T extends readonly string[]>(names: T) =>
   Type.Unsafe<T[number]>({ type: "string", enum: [...names] });
 
+/** The fields of an answer that its server cannot know. They keep their type, so they hold null, false, 0 or []. */
+export const unknownOf = <const T extends readonly string[]>(names: T) =>
+  Type.Optional(
+    Type.Array(oneOf(names), {
+      description: "fields whose values this server cannot know, and which say nothing; absent if there are none",
+    }),
+  );
+
 /** Like `oneOf`, but for a query parameter: parameters are text that is checked by a pattern. */
 export const queryChoice = <const T extends readonly string[]>(names: T) =>
   Type.Unsafe<T[number]>({ type: "string", pattern: `^(${names.join("|")})$` });

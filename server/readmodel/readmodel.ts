@@ -72,6 +72,8 @@ interface Opened extends ChainOptions {
   readonly archive?: Archive;
   /** The registry of the oracles, if they run in this process. */
   readonly registry?: Registry | undefined;
+  /** Whether this program runs without an oracle, so that it receives no readings. */
+  readonly isSeparate?: boolean;
 }
 
 export interface ReadModelOptions extends Opened {
@@ -100,6 +102,7 @@ export function openReadModel(opened: Omit<Opened, "deployment">, deployment: De
     provider,
     files: archive === undefined ? files : withArchive(files, archive),
     ...(archive && { archive }),
+    isSeparate: opened.isSeparate === true,
     deployment,
     registry:
       opened.registry ??

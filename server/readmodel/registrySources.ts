@@ -31,11 +31,14 @@ import { lotAt } from "./registry/lots.ts";
 import { lotsOfNodes, waitingPlaces } from "./registry/waitingNodes.ts";
 import { modelsAfter, nodesAfter, sitesAfter, type NodeFilter } from "./registry/sites.ts";
 import { statementsBefore, type StatementFilter } from "./access/statements.ts";
+import { presenceReader } from "./telemetry/presence.ts";
 import { keyOf, openRecent } from "./recent.ts";
 import { sharedHead, viewsOf } from "./views.ts";
 
 export interface FactsOptions extends ChainOptions {
-  readonly files: Pick<Files, "has" | "open" | "stampOf">;
+  readonly files: Pick<Files, "has" | "open" | "find" | "stampOf">;
+  /** Whether this program runs without an oracle, so that it receives no readings. */
+  readonly isSeparate?: boolean;
   readonly registry: Registry;
   readonly index: IdentityIndex;
   readonly takesSignature: PlatformSources["takesSignature"];
@@ -48,6 +51,7 @@ export function factSources(options: FactsOptions) {
   const newest = sharedHead(store.db);
   const recent = openRecent(newest);
   const alertsNow = alertsReader();
+  const presenceNow = options.isSeparate === true ? presenceReader(view, options.files) : undefined;
   const names = openNameIndex(options.files);
   const codeOf = openDeployedCode(provider, deployment.addresses);
   const deployedCode = async () => codeOf((await view((now) => kindsOf(now, deployment))).keys());
@@ -74,7 +78,8 @@ export function factSources(options: FactsOptions) {
         const lots =
           (filter.lotId ?? filter.operator) === undefined ? [] : await view((now) => lotsOfNodes(now, filter));
         const waiting = await waitingPlaces(index, directory, lots);
-        return await view((now) => nodesAfter(now, directory, page, filter, waiting));
+        const presence = await presenceNow?.();
+        return await view((now) => nodesAfter(now, { directory, waiting, presence }, page, filter));
       }),
     models: (page: PageAfter<Hex>) => view((now) => modelsAfter(now, page)),
     identity: (anchor: Hex) =>
@@ -87,8 +92,8 @@ export function factSources(options: FactsOptions) {
     disputes: (page: PageBefore<bigint>, filter: DisputeFilter) => view((now) => disputesBefore(now, page, filter)),
     alerts: (filter: AlertFilter) =>
       recent.of(keyOf("alerts", filter), async () => {
-        const directory = await directoryNow();
-        return await view((now) => alertsNow(now, directory, filter));
+        const nodes = { directory: await directoryNow(), presence: await presenceNow?.() };
+        return await view((now) => alertsNow(now, nodes, filter));
       }),
 
     access: (filter: AccessFilter) =>

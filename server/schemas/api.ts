@@ -15,6 +15,7 @@ import {
   PageLimit,
   orNull,
   oneOf,
+  unknownOf,
 } from "../protocol/schemaTypes.ts";
 
 // The requests and answers of the REST API. Ids, epochs, times, amounts and counters are decimal strings, since they do
@@ -314,6 +315,7 @@ export const EpochDetailSchema = Type.Object(
     readings: orNull(
       Type.Object({ path: Type.String({ description: "path of the published file" }), storedByteCount: U64 }, strict),
     ),
+    unknownFields: unknownOf(["signatures"]),
   },
   strict,
 );

@@ -1,5 +1,5 @@
 import { Type, type Static } from "typebox";
-import { Address, Bps, Count, Hash, U64, UnixTime, oneOf, orNull, strict } from "../protocol/schemaTypes.ts";
+import { Address, Bps, Count, Hash, U64, UnixTime, oneOf, orNull, strict, unknownOf } from "../protocol/schemaTypes.ts";
 import { EfficiencySchema } from "./efficiency.ts";
 
 // The newest report for any number of lots, in an answer of bounded size.
@@ -44,7 +44,13 @@ export const LastHourSchema = Type.Object(
     chainTimeAt: UnixTime,
     report: orNull(
       Type.Object(
-        { epoch: U64, reportHash: Hash, state: oneOf(["Submitted", "Final", "Halted"]), signerCount: Count },
+        {
+          epoch: U64,
+          reportHash: Hash,
+          state: oneOf(["Submitted", "Final", "Halted"]),
+          signerCount: Count,
+          unknownFields: unknownOf(["signerCount"]),
+        },
         {
           ...strict,
           description: "the newest that was not rolled back; signerCount counts the signatures stored here",

@@ -24,6 +24,18 @@ export const BatchResultSchema = Type.Object(
 export const BatchResultsSchema = Type.Object({ results: Type.Array(BatchResultSchema) }, strict);
 
 /** Whether an oracle takes sealed readings, or why not. */
-export const SealingSchema = Type.Object({ isAccepted: Type.Boolean(), reason: orNull(Type.String()) }, strict);
+export const SealingSchema = Type.Object(
+  {
+    isAccepted: Type.Boolean(),
+    reason: orNull(Type.String()),
+    hasOracle: Type.Optional(
+      Type.Boolean({
+        description:
+          "false if this server takes no readings at all, so that the answer says nothing about the oracles; otherwise absent",
+      }),
+    ),
+  },
+  strict,
+);
 
 export type BatchResult = Static<typeof BatchResultSchema>;

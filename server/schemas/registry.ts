@@ -14,6 +14,7 @@ import {
   orNull,
   strict,
   queryChoice,
+  unknownOf,
 } from "../protocol/schemaTypes.ts";
 
 // The REST API's answers about sites, nodes, models, identities, bonds, disputes and alerts.
@@ -38,7 +39,9 @@ export const SitesQuerySchema = Type.Object(
 
 /**
  * A node, and its newest reading on this server. `isMissing`: it sent no reading for the newest hour that was reported.
- * `isSilent` says the same, and includes the nodes of lots that are in no report, such as new ones.
+ * `isSilent` says the same, and includes the nodes of lots that are in no report, such as new ones. A server without
+ * an oracle knows only the readings that were published. The filter `isUnknown` selects the nodes whose `isSilent` is
+ * among the unknown fields.
  */
 export const NodeSchema = Type.Object(
   {
@@ -56,6 +59,7 @@ export const NodeSchema = Type.Object(
     lastReceivedAt: orNull(UnixTime),
     isMissing: Type.Boolean(),
     isSilent: Type.Boolean(),
+    unknownFields: unknownOf(["lastEpoch", "lastReceivedAt", "isMissing", "isSilent"]),
   },
   strict,
 );
@@ -68,6 +72,7 @@ export const NodesQuerySchema = Type.Object(
     lotId: Type.Optional(U64),
     isMissing: Type.Optional(Flag),
     isSilent: Type.Optional(Flag),
+    isUnknown: Type.Optional(Flag),
   },
   strict,
 );

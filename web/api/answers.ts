@@ -81,6 +81,7 @@ import type {
   MaintenanceSchema,
   WaitingRentSchema,
 } from "../../server/schemas/operators.ts";
+import type { OracleListSchema } from "../../server/schemas/oracles.ts";
 import type { EquityOutcomesSchema } from "../../server/schemas/outcomes.ts";
 import type { FindingsSchema } from "../../server/schemas/papers.ts";
 import type { PaymentBasisSchema, PaymentHoursSchema } from "../../server/schemas/paymentBasis.ts";
@@ -108,6 +109,7 @@ import type {
 import type { MonthlyReportSchema, ReportListSchema } from "../../server/schemas/reports.ts";
 import type { ServicingSchema } from "../../server/schemas/servicing.ts";
 import type { SessionSchema } from "../../server/schemas/session.ts";
+import type { KeeperStatusSchema, OracleStatusSchema } from "../../server/schemas/status.ts";
 import type {
   AppraisalSchema,
   FacilityTelemetrySchema,
@@ -237,6 +239,7 @@ export interface Answers {
   "/v1/monitor/loans": Static<typeof MonitorLoansSchema>;
   "/v1/nodes": Page<Static<typeof NodeSchema>>;
   "/v1/nodes/:nodeId/evidence": Static<typeof SignedEvidenceSchema>;
+  "/v1/oracles": Static<typeof OracleListSchema>;
   "/v1/orders": Page<Static<typeof OrderSchema>>;
   "/v1/orders/:orderHash": Static<typeof OrderSchema>;
   "/v1/payees/:address/rent": Static<typeof WaitingRentSchema>;
@@ -253,6 +256,8 @@ export interface Answers {
   "/v1/session": Static<typeof SessionSchema>;
   "/v1/sites": Page<Static<typeof SiteSchema>>;
   "/v1/statements": Page<Static<typeof StatementSchema>>;
+  "/v1/status/keeper": Static<typeof KeeperStatusSchema>;
+  "/v1/status/oracle": Static<typeof OracleStatusSchema>;
   "/v1/summary": Static<typeof SummarySchema>;
   "/v1/vault": Static<typeof VaultSchema>;
   "/v1/vault/holdings": Page<Static<typeof VaultHoldingSchema>>;

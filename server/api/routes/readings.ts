@@ -42,7 +42,8 @@ export async function readingRoutes(app: Api, sinks: Sinks, config: Config): Pro
       },
     },
     () => {
-      const reason = (sinks.readings?.sealingObstacle ?? (() => NO_ORACLE))();
+      if (sinks.readings === undefined) return { isAccepted: false, reason: NO_ORACLE, hasOracle: false };
+      const reason = (sinks.readings.sealingObstacle ?? (() => NO_ORACLE))();
       return { isAccepted: reason === null, reason };
     },
   );

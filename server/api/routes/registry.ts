@@ -50,7 +50,7 @@ export function registryRoutes(app: Api, sources: Sources): void {
       config: { isLive: true },
       schema: {
         operationId: "listNodes",
-        summary: "Nodes by id, with the newest reading that this server received from each",
+        summary: "Nodes by id, with the newest reading of each that this server knows",
         tags: ["registry"],
         querystring: NodesQuerySchema,
         response: answers({ 200: pageSchemaOf(NodeSchema) }),
@@ -63,6 +63,7 @@ export function registryRoutes(app: Api, sources: Sources): void {
         lotId: givenNumber(query.lotId, "lotId"),
         isMissing: flagOf(query.isMissing),
         isSilent: flagOf(query.isSilent),
+        isUnknown: flagOf(query.isUnknown),
       };
       return pageOf(
         query.limit,

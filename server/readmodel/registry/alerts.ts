@@ -1,12 +1,11 @@
 import type { LotDetail } from "../../schemas/api.ts";
 import type { Alert } from "../../schemas/registry.ts";
-import type { Directory } from "../../chain/registry.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { bondsOf, disputesBefore } from "./bonds.ts";
 import { haltOf, newestEpochs } from "../telemetry/epochs.ts";
 import { lotsAfter } from "./lots.ts";
-import { nodesAfter } from "./sites.ts";
+import { nodesAfter, type NodeFacts } from "./sites.ts";
 
 // Alerts: what needs somebody's attention at the head. An alert is shown as long as its cause lasts.
 
@@ -33,12 +32,12 @@ export interface AlertFilter {
 }
 
 /** Returns the query of the alerts. Only those of nodes can change within a block, so the others are read once for each. */
-export function alertsReader(): (view: View, directory: Directory, filter: AlertFilter) => Promise<Alert[]> {
+export function alertsReader(): (view: View, nodes: NodeFacts, filter: AlertFilter) => Promise<Alert[]> {
   let kept: { hash: string; alerts: Alert[] } | undefined;
-  return async (view, directory, filter) => {
+  return async (view, nodes, filter) => {
     const { hash } = view.head;
     if (kept?.hash !== hash) kept = { hash, alerts: await chainAlerts(view) };
-    return ranked([...kept.alerts, ...(await nodeAlerts(view, directory, filter.operator))], filter);
+    return ranked([...kept.alerts, ...(await nodeAlerts(view, nodes, filter.operator))], filter);
   };
 }
 
@@ -162,10 +161,10 @@ function evidenceAlerts({ lotId, operator, levels, isRetired }: LotDetail, nowAt
   });
 }
 
-async function nodeAlerts(view: View, directory: Directory, operator?: string): Promise<Alert[]> {
-  const { lastEpoch } = await newestEpochs(view);
+async function nodeAlerts(view: View, facts: NodeFacts, operator?: string): Promise<Alert[]> {
+  const lastEpoch = facts.presence?.epoch ?? (await newestEpochs(view)).lastEpoch;
   const epoch = lastEpoch === null ? null : String(lastEpoch);
-  const nodes = await nodesAfter(view, directory, { limit: MAX_COUNT }, { operator, isMissing: true });
+  const nodes = await nodesAfter(view, facts, { limit: MAX_COUNT }, { operator, isMissing: true });
   return nodes.map((node) => ({
     ...NOTHING,
     alertId: `node/${node.nodeId}`,

@@ -1,4 +1,5 @@
 import type { Model, NodeRecord, Site } from "../../schemas/registry.ts";
+import { isUnknown } from "../../schemas/unknownNode.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { isPublished } from "../../protocol/financing/referenceDay.ts";
 import { nodeKeyHash } from "../../protocol/telemetry/identity.ts";
@@ -10,12 +11,11 @@ import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { newestRate } from "../markets/prices.ts";
 import { newestEpochs } from "../telemetry/epochs.ts";
+import { isPresent, LOOKED_AT_HOURS, type Presence } from "../telemetry/presence.ts";
 import { lotIsRetired, SITE } from "./lots.ts";
 
-// Sites, nodes and models, from the registry's events. A node's newest reading comes from what the oracles store.
-
-/** How far back a node's newest reading is looked for, in hours. */
-const LOOKED_AT_COUNT = 168;
+// Sites, nodes and models, from the registry's events. A node's newest reading comes from what the oracles store in this
+// database, or else from what they published.
 
 /** The least number of nodes in one query when only some of them are wanted. */
 const MIN_ROUND_COUNT = 500;
@@ -148,26 +148,45 @@ export interface NodeFilter {
   readonly lotId?: bigint | undefined;
   readonly isMissing?: boolean | undefined;
   readonly isSilent?: boolean | undefined;
+  readonly isUnknown?: boolean | undefined;
 }
 
-/** Nodes by id. `directory` is the registry at the view's head; `waiting` has the nodes of lots that do not report. */
+/** What is read about nodes before a view is opened. */
+export interface NodeFacts {
+  /** The registry at the view's head. */
+  readonly directory: Directory;
+  /** The nodes of lots that do not report. */
+  readonly waiting?: NodePlaces;
+  /** Undefined if an oracle stores its readings in this database. */
+  readonly presence?: Presence | undefined;
+}
+
+/** Nodes by id. */
 export async function nodesAfter(
   view: View,
-  directory: Directory,
+  { directory, waiting = new Map(), presence }: NodeFacts,
   page: PageAfter<bigint>,
   filter: NodeFilter,
-  waiting: NodePlaces = new Map(),
 ): Promise<NodeRecord[]> {
   const nodeIds =
     filter.lotId === undefined ? undefined : nodesOfLot([...placesOf(directory), ...waiting], filter.lotId);
   if (nodeIds?.length === 0) return [];
   const { lastEpoch } = await newestEpochs(view);
   const found: NodeRecord[] = [];
-  const limit =
-    (filter.isMissing ?? filter.isSilent) === undefined ? page.limit : Math.max(page.limit, MIN_ROUND_COUNT);
+  const isSifted = (filter.isMissing ?? filter.isSilent ?? filter.isUnknown) !== undefined;
+  const limit = isSifted ? Math.max(page.limit, MIN_ROUND_COUNT) : page.limit;
   for (let after = page.after ?? -1n; found.length < page.limit;) {
     const rows = await nodeRows(view, { limit, after }, filter, nodeIds);
-    for (const record of await shownNodes(view.db, directory, waiting, lastEpoch, rows)) {
+    const stateOf =
+      presence === undefined
+        ? await receivedStates(view.db, directory, lastEpoch, rows)
+        : publishedStates(presence, directory);
+    for (const row of rows) {
+      const place = placesOf(directory).get(row.nodeId) ?? waiting.get(row.nodeId);
+      const record = { ...shownNode(row, place), ...stateOf(row, place?.lotId) };
+      if (filter.isUnknown !== undefined && isUnknown(record) !== filter.isUnknown) continue;
+      // A node of which nothing is known is neither among the missing ones nor among the others.
+      if (isUnknown(record) && (filter.isMissing ?? filter.isSilent) !== undefined) continue;
       if (filter.isMissing !== undefined && record.isMissing !== filter.isMissing) continue;
       if (filter.isSilent !== undefined && record.isSilent !== filter.isSilent) continue;
       found.push(record);
@@ -215,13 +234,52 @@ async function nodeRows(
   return rows;
 }
 
-async function shownNodes(
+function shownNode({ nodeId, at, ...row }: NodeRow, place: ReturnType<NodePlaces["get"]>) {
+  return {
+    ...row,
+    nodeId: String(nodeId),
+    nodeKeyHash: nodeKeyHash(row.publicX, row.publicY),
+    registeredAt: String(at),
+    lotId: place === undefined ? null : String(place.lotId),
+    deviceCount: place?.deviceCount ?? 0,
+  };
+}
+
+type StateOf = (
+  row: NodeRow,
+  lotId: bigint | undefined,
+) => Pick<NodeRecord, "lastEpoch" | "lastReceivedAt" | "isMissing" | "isSilent" | "unknownFields">;
+
+/** The states of nodes by the published reports, which say nothing of a lot whose readings do not count. */
+function publishedStates(presence: Presence, directory: Directory): StateOf {
+  const places = placesOf(directory);
+  return ({ nodeId, isRevoked }, lotId) => {
+    const isExpected = lotId !== undefined && !isRevoked;
+    const isThere = isExpected && places.has(nodeId) ? isPresent(presence, nodeId, lotId) : undefined;
+    const lastEpoch = isThere === true ? presence.epoch : (presence.heard?.lastEpochs.get(nodeId) ?? null);
+    const isOpen = isExpected && isThere === undefined;
+    const isLastKnown = lastEpoch !== null || (!isOpen && presence.heard?.isComplete === true);
+    return {
+      lastEpoch: lastEpoch === null ? null : String(lastEpoch),
+      lastReceivedAt: null,
+      isMissing: isThere === false,
+      isSilent: isThere === false,
+      unknownFields: [
+        ...(isLastKnown ? [] : (["lastEpoch"] as const)),
+        "lastReceivedAt",
+        ...(isOpen ? (["isMissing", "isSilent"] as const) : []),
+      ],
+    };
+  };
+}
+
+/** The states of some nodes by the readings that an oracle received. */
+async function receivedStates(
   db: Db,
   directory: Directory,
-  waiting: NodePlaces,
   lastEpoch: bigint | null,
   rows: readonly NodeRow[],
-): Promise<NodeRecord[]> {
+): Promise<StateOf> {
   const places = placesOf(directory);
   const periodEndAt = ((lastEpoch ?? 0n) + 1n) * 3600n;
   const reported = new Set(lastEpoch === null ? [] : reportedLots(directory, periodEndAt).map(({ lotId }) => lotId));
@@ -230,23 +288,16 @@ async function shownNodes(
     lastEpoch,
     rows.map(({ nodeId }) => nodeId),
   );
-  return rows.map(({ nodeId, at, ...row }) => {
-    const place = places.get(nodeId) ?? waiting.get(nodeId);
+  return ({ nodeId, isRevoked }, lotId) => {
     const last = newest.get(nodeId);
-    const isSilent = place !== undefined && !row.isRevoked && (last === undefined || last.epoch < (lastEpoch ?? 0n));
+    const isSilent = lotId !== undefined && !isRevoked && (last === undefined || last.epoch < (lastEpoch ?? 0n));
     return {
-      ...row,
-      nodeId: String(nodeId),
-      nodeKeyHash: nodeKeyHash(row.publicX, row.publicY),
-      registeredAt: String(at),
-      lotId: place === undefined ? null : String(place.lotId),
-      deviceCount: place?.deviceCount ?? 0,
       lastEpoch: last === undefined ? null : String(last.epoch),
       lastReceivedAt: last === undefined ? null : String(last.receivedAt),
-      isMissing: isSilent && places.has(nodeId) && reported.has(place.lotId),
+      isMissing: isSilent && places.has(nodeId) && reported.has(lotId),
       isSilent,
     };
-  });
+  };
 }
 
 /** The newest reading of each node within the last hours, as stored by the first oracle in this database. */
@@ -262,7 +313,7 @@ async function newestReadings(
      from unnest($1::int8[]) n (id) cross join generate_series($2::int8, $3::int8) h (epoch)
        join readings r on r.oracle_id = (select min(oracle_id) from readings) and r.epoch = h.epoch and r.node_id = n.id
      order by n.id, r.epoch desc`,
-    [int8Array(nodeIds), until - BigInt(LOOKED_AT_COUNT), until],
+    [int8Array(nodeIds), until - LOOKED_AT_HOURS, until],
   );
   return new Map(rows.map(({ nodeId, ...last }) => [nodeId, last]));
 }

@@ -129,11 +129,14 @@ export async function epochAt(
   if (row === undefined) return undefined;
   const shown = epochOf(row, await finality(view));
   const report = reportOf(row.args);
+  const signatures = await signaturesOver(view, epoch, shown.reportHash);
   return {
     detail: {
       ...shown,
       report: report === undefined ? null : shownReport(report),
-      signatures: await signaturesOver(view, epoch, shown.reportHash),
+      signatures,
+      // Nothing is filed without signatures, but only an oracle that voted stores them.
+      ...(signatures.length === 0 && { unknownFields: ["signatures" as const] }),
     },
     args: report,
   };

@@ -76,6 +76,7 @@ async function newestReport(view: View): Promise<LastHour["report"]> {
     reportHash,
     state: halt !== undefined && halt.fromEpoch <= epoch ? "Halted" : state === "Final" ? state : "Submitted",
     signerCount: signatures.length,
+    ...(signatures.length === 0 && { unknownFields: ["signerCount" as const] }),
   };
 }
 

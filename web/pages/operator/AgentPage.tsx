@@ -2,6 +2,7 @@ import { Button, Group, Select, Text } from "@mantine/core";
 import { useState } from "react";
 import { Link, useSearchParams } from "wouter";
 import type { LotDetail } from "../../../server/schemas/api.ts";
+import { isUnknown } from "../../../server/schemas/unknownNode.ts";
 import type { NodeRecord } from "../../../server/schemas/registry.ts";
 import { useList, useWholeList } from "../../api/api.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
@@ -113,6 +114,15 @@ function CheckPart({ node }: { node: NodeRecord }) {
   const words = useWords(agentWords);
   const { language } = useLanguage();
   const { lastEpoch, lastReceivedAt, isSilent } = node;
+  // Without a newest reading, a server that receives none can tell only whether the host is in the newest report.
+  if (isUnknown(node) || (lastEpoch === null && node.unknownFields !== undefined))
+    return (
+      <Section title={words.checkTitle} lead={words.checkLead}>
+        <Text size="sm" role="status" className={isSilent ? "bad" : ""}>
+          {isSilent ? words.missing : words.unknown}
+        </Text>
+      </Section>
+    );
   return (
     <Section title={words.checkTitle} lead={words.checkLead}>
       <Text size="sm" role="status" className={lastEpoch === null ? "" : isSilent ? "bad" : "good"} component="div">

@@ -9,6 +9,7 @@ import { useWords } from "../../language.tsx";
 import { isSealedLot } from "../../sealed/SealedNote.tsx";
 import { agentWords } from "./agentWords.ts";
 import { CopyBlock } from "./CopyBlock.tsx";
+import { useOracleAddresses } from "./useOracleAddresses.ts";
 import { InstallFold } from "./way/EnrolPart.tsx";
 
 const START = `sudo systemctl daemon-reload
@@ -104,9 +105,10 @@ interface SettingsPartProps extends AgentSetupProps {
 function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) {
   const words = useWords(agentWords);
   const deployment = useAnswer("/v1/deployment").data;
-  const here = window.location.origin;
-  const [oracles, setOracles] = useState(here);
-  const [isPrivate, setPrivate] = useState(LOOPBACK.test(here));
+  const { urls, isIncomplete } = useOracleAddresses();
+  const [typedOracles, setOracles] = useState<string>();
+  const oracles = typedOracles ?? urls.join(",");
+  const [isPrivate, setPrivate] = useState(LOOPBACK.test(window.location.origin));
   const [allocation, setAllocation] = useState("pod");
   const [wallUrl, setWallUrl] = useState("");
   const [wallMetric, setWallMetric] = useState("");
@@ -135,6 +137,7 @@ function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) 
           <TextInput
             label={words.oracles}
             description={words.oraclesHint}
+            error={isIncomplete && typedOracles === undefined && words.oraclesUnknown}
             value={oracles}
             onChange={(event) => setOracles(event.currentTarget.value)}
             miw={260}

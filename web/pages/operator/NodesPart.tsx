@@ -1,6 +1,7 @@
 import { Switch } from "@mantine/core";
 import { useState } from "react";
 import type { NodeRecord } from "../../../server/schemas/registry.ts";
+import { isUnknown } from "../../../server/schemas/unknownNode.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { ListTable } from "../../components/DataTable.tsx";
@@ -20,6 +21,9 @@ export function NodesPart({ operator }: { operator: string | undefined }) {
   const [isMissingOnly, setMissingOnly] = useState(false);
   const query = { operator, isSilent: isMissingOnly ? "true" : undefined };
   const nodes = useList("/v1/nodes", "after", { query });
+  // An empty list of missing hosts is good news only if every host's state is known.
+  const unknown = useList("/v1/nodes", "after", { query: { operator, isUnknown: "true", limit: 1 } }).data;
+  const noneMissing = unknown?.length === 0 ? words.noneMissing : words.noneKnownMissing;
   const hostnames = useHostnames(nodes.data);
   const only = (
     <Switch
@@ -33,7 +37,7 @@ export function NodesPart({ operator }: { operator: string | undefined }) {
     <Section title={words.nodesTitle} actions={only}>
       <ListTable
         of={nodes}
-        empty={<Empty title={isMissingOnly ? words.noneMissing : words.noNodes} />}
+        empty={<Empty title={isMissingOnly ? noneMissing : words.noNodes} />}
         caption={words.nodesTitle}
         rowKey={({ nodeId }) => nodeId}
         listHref={hrefOf("/v1/nodes", { query })}
@@ -55,9 +59,16 @@ export function NodesPart({ operator }: { operator: string | undefined }) {
           {
             title: words.lastReading,
             sortBy: ({ lastEpoch }) => BigInt(lastEpoch ?? 0),
-            cell: ({ lastEpoch }) => (lastEpoch === null ? words.never : epochText(lastEpoch, language)),
+            cell: ({ lastEpoch, unknownFields }) => {
+              if (lastEpoch !== null) return epochText(lastEpoch, language);
+              return unknownFields?.includes("lastEpoch") ? words.unknown : words.never;
+            },
           },
-          { title: words.arrived, cell: ({ lastReceivedAt }) => <When at={lastReceivedAt} /> },
+          {
+            title: words.arrived,
+            cell: ({ lastReceivedAt, unknownFields }) =>
+              unknownFields?.includes("lastReceivedAt") ? words.unknown : <When at={lastReceivedAt} />,
+          },
           { title: words.state, cell: (node) => <NodeState node={node} /> },
         ]}
       />
@@ -65,11 +76,13 @@ export function NodesPart({ operator }: { operator: string | undefined }) {
   );
 }
 
-function NodeState({ node: { isRevoked, isMissing, isSilent, lotId, lastEpoch } }: { node: NodeRecord }) {
+function NodeState({ node }: { node: NodeRecord }) {
+  const { isRevoked, isMissing, isSilent, lotId, lastEpoch } = node;
   const words = useWords(fleetWords);
   if (isRevoked) return <Mark tone="plain">{words.revoked}</Mark>;
   if (isMissing) return <Mark tone="bad">{words.missing}</Mark>;
   if (lotId === null) return <Mark tone="plain">{words.idle}</Mark>;
+  if (isUnknown(node)) return <Mark tone="plain">{words.unknown}</Mark>;
   if (isSilent) return <Mark tone="warn">{lastEpoch === null ? words.waits : words.missing}</Mark>;
   return <Mark tone="good">{words.reports}</Mark>;
 }

@@ -37,7 +37,8 @@ export function SealingPart({ lot }: { lot: LotDetail }) {
               ) : (
                 <WhoSees hostCount={list.filter(({ isRevoked }) => !isRevoked).length} />
               )}
-              {sealing?.isAccepted === false && (
+              {sealing?.hasOracle === false && <Hint>{words.unknown}</Hint>}
+              {sealing?.isAccepted === false && sealing.hasOracle !== false && (
                 <Text size="sm" className="bad" style={{ overflowWrap: "anywhere" }}>
                   {words.refused} {sealing.reason}
                 </Text>

@@ -8,6 +8,8 @@ export const sealingWords = inBoth({
     title: (lotId: string) => `Sealing of lot ${lotId}`,
     lead: "Sealing is optional. It hides each host's load, and changes no meter, invoice or value. A lot with one tenant still shows that tenant's load. All keys are made in your browser.",
     refused: "This server does not take sealed readings:",
+    unknown:
+      "This portal cannot tell whether the oracles take sealed readings. rackbond agent check asks each of them.",
     secret: "The lot's secret",
     make: "Make and download a new secret",
     makeHint:
@@ -35,6 +37,8 @@ export const sealingWords = inBoth({
     title: (lotId: string) => `ロット${lotId}の封印`,
     lead: "封印は任意です。各ホストの負荷を非公開にしますが、メーター、請求額、評価額は変わりません。テナントが1社だけのロットでは、その負荷が合計値に表れます。鍵はすべてブラウザ内で作成されます。",
     refused: "このサーバーは封印された計測値を受け付けていません：",
+    unknown:
+      "オラクルが封印された計測値を受け付けるかは、このポータルでは分かりません。rackbond agent check で各オラクルに確認できます。",
     secret: "ロットのシークレット",
     make: "新しいシークレットを作成して保存",
     makeHint:

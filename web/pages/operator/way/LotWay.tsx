@@ -4,6 +4,7 @@ import { useEffect } from "react";
 import { Link } from "wouter";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { Bond, NodeRecord } from "../../../../server/schemas/registry.ts";
+import { isUnknown } from "../../../../server/schemas/unknownNode.ts";
 import { askFile, useAnswer, useList, useWholeList } from "../../../api/api.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
@@ -36,7 +37,7 @@ export function LotWay({ lotId }: { lotId: string }) {
   const bonds = useList("/v1/bonds", "after", { query: { lotId, kind: "lot" } });
   const nodes = useWholeList("/v1/nodes", "after", { query: { lotId, limit: NODES_PER_PAGE } });
   // Identities and readings arrive without a block, so nothing else would ask again.
-  const isAwaited = nodes.data?.length === 0 || nodes.data?.some(({ isSilent }) => isSilent) === true;
+  const isAwaited = nodes.data?.length === 0 || nodes.data?.some((node) => node.isSilent || isUnknown(node)) === true;
   const pageCount = 1 + Math.floor((nodes.data?.length ?? 0) / NODES_PER_PAGE);
   const { retry } = nodes;
   useEffect(() => {
@@ -141,6 +142,7 @@ function ReadingPart({ lot, nodes }: { lot: LotDetail; nodes: NodeRecord[] }) {
   const isDemo = useDemo() !== undefined;
   const { lotId, operator } = lot;
   const awaited = nodes.filter(({ lastEpoch }) => lastEpoch === null);
+  const isUnseen = awaited.some(isUnknown);
   const named = awaited.slice(0, NAMED_COUNT);
   const hostnames = useHostnames(named);
   const names = named.map(({ nodeId }) => hostnames.get(nodeId) ?? fleet.ofNode(nodeId)).join(", ");
@@ -161,9 +163,13 @@ function ReadingPart({ lot, nodes }: { lot: LotDetail; nodes: NodeRecord[] }) {
       >
         <Stack gap="sm">
           <b role="status">
-            {words.reported(countText(nodes.length - awaited.length, language), countText(nodes.length, language))}
+            {isUnseen
+              ? words.unseen
+              : words.reported(countText(nodes.length - awaited.length, language), countText(nodes.length, language))}
           </b>
-          {awaited.length > 0 && <p>{words.awaited(awaited.length > named.length ? `${names}, …` : names)}</p>}
+          {awaited.length > 0 && !isUnseen && (
+            <p>{words.awaited(awaited.length > named.length ? `${names}, …` : names)}</p>
+          )}
           <Group gap="xs">
             {[
               ["/operator", words.toFleet],

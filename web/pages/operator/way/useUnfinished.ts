@@ -9,6 +9,10 @@ export function useUnfinished(operator: string): string[] {
   const lots = useList("/v1/lots", "after", { query: { ...query, isRetired: "false", isFrozen: "false" } }).data;
   const bonds = useList("/v1/bonds", "after", { query: { ...query, kind: "lot", isMet: "false" } }).data;
   const silent = useList("/v1/nodes", "after", { query: { ...query, isSilent: "true" } }).data;
+  const unknown = useList("/v1/nodes", "after", { query: { ...query, isUnknown: "true" } }).data;
+  const unseen = unknown?.filter(({ lastEpoch }) => lastEpoch === null);
   const unattested = lots?.filter(({ evidenceClass }) => evidenceClass === 0);
-  return [...new Set([unattested, bonds, silent].flatMap((rows = []) => rows.flatMap(({ lotId }) => lotId ?? [])))];
+  return [
+    ...new Set([unattested, bonds, silent, unseen].flatMap((rows = []) => rows.flatMap(({ lotId }) => lotId ?? []))),
+  ];
 }
