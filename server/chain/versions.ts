@@ -9,6 +9,7 @@ import {
   mostGasOf,
   spareGasOf,
   TRANSACTION_FEE_WEI,
+  TRANSFER_GAS,
 } from "../protocol/gasLimit.ts";
 import { nodeErrorOf } from "../protocol/nodeError.ts";
 import { Refusal } from "../protocol/refusal.ts";
@@ -21,6 +22,8 @@ import { eip1559, feesOf, firstFees, priceCapOf, raisedFees, suggestedFees, type
 interface Call {
   readonly to: string | null;
   readonly data: string;
+  /** The chain's coins that go with it. */
+  readonly value?: bigint | undefined;
 }
 
 /** How one key sends. */
@@ -48,17 +51,16 @@ export interface Reception {
   readonly rejected: readonly Rejected[];
 }
 
-const TRANSFER_GAS = 21_000n;
 /** Rejections for what a version may cost. */
 const TOO_DEAR = /funds|balance|fee/i;
 /** Rejections that would meet the sender's next call as well. */
 const OF_SENDER = /funds|balance|sender|account|nonce/i;
 
 /** The gas that a call needs now. Throws if it would revert, or is too large for the node. */
-export async function gasOf(signing: Signing, { to, data }: Call): Promise<bigint> {
+export async function gasOf(signing: Signing, { to, data, value }: Call): Promise<bigint> {
   demandSize(data, signing.maxDataBytes);
   try {
-    return await signing.provider.estimateGas({ from: signing.from, to, data });
+    return await signing.provider.estimateGas({ from: signing.from, to, data, ...(value ? { value } : {}) });
   } catch (error) {
     const knownGas = to === null ? await signing.gasAboveCap?.(error) : undefined;
     if (knownGas !== undefined) return knownGas;
@@ -118,7 +120,7 @@ export async function nextVersion(signing: Signing, reception: Reception, isInTh
       throw error;
     }
   };
-  const versionOf = ({ to, data }: Call, gas: bigint, keptLimit = 0n) => {
+  const versionOf = ({ to, data, value }: Call, gas: bigint, keptLimit = 0n) => {
     const fits = (limit: bigint) => gas <= limit && limit <= mostGasOf(gas, room);
     const freshLimit = gasLimitOf(gas, signing.marginPercent, room, spareGasOf(data));
     const gasLimit = fits(keptLimit) && keptLimit < freshLimit ? keptLimit : freshLimit;
@@ -132,7 +134,8 @@ export async function nextVersion(signing: Signing, reception: Reception, isInTh
       offeredWei(version) > maxFeeWei ||
       10n * gasLimit * fees.maxFeePerGasWei < 9n * offeredWei(version);
     const { chainId, nonce } = newest;
-    return rejected.every(cures) ? { type: 2, chainId, nonce, to, data, gasLimit, ...eip1559(fees) } : undefined;
+    const call = { to, data, ...(value ? { value } : {}) };
+    return rejected.every(cures) ? { type: 2, chainId, nonce, ...call, gasLimit, ...eip1559(fees) } : undefined;
   };
 
   // Each version is estimated again: Geth keeps a transaction that a fork made invalid, and calls it known.

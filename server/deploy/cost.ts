@@ -22,6 +22,8 @@ export interface Cost {
   /** The fee for the transactions' data on L1; undefined if the chain has no contract that tells it. */
   readonly l1FeeWei: bigint | undefined;
   readonly costWei: bigint;
+  /** The coins that the steps send to other keys. They are no part of `costWei`. */
+  readonly sentWei: bigint;
   /** The balance that the deployer needs. */
   readonly neededWei: bigint;
 }
@@ -36,15 +38,16 @@ export async function costOf(provider: JsonRpcProvider, steps: readonly PlannedS
   const l1FeeWei = await l1FeeOf(provider, steps, price);
   const { room } = await newestBlock(provider);
   const { maxFeeWei = TRANSACTION_FEE_WEI } = price;
-  let [gasUnits, spentWei, neededWei] = [0n, l1FeeWei ?? 0n, 0n];
+  let [gasUnits, spentWei, sentWei, neededWei] = [0n, l1FeeWei ?? 0n, 0n, 0n];
   for (const step of steps) {
     const offeredWei = gasLimitOf(step.gasUnits, 5n, room) * price.offeredWei;
-    const untilHereWei = withReserve(spentWei) + (offeredWei < maxFeeWei ? offeredWei : maxFeeWei);
+    sentWei += step.valueWei ?? 0n;
+    const untilHereWei = sentWei + withReserve(spentWei) + (offeredWei < maxFeeWei ? offeredWei : maxFeeWei);
     if (untilHereWei > neededWei) neededWei = untilHereWei;
     gasUnits += step.gasUnits;
     spentWei += step.gasUnits * price.paidWei;
   }
-  return { gasUnits, l1FeeWei, costWei: spentWei, neededWei };
+  return { gasUnits, l1FeeWei, costWei: spentWei, sentWei, neededWei };
 }
 
 async function l1FeeOf(

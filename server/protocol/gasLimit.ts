@@ -17,6 +17,8 @@ export const TRANSACTION_FEE_WEI = 10n ** 18n;
 
 /** The most gas that a node gives to an estimate or a trial: the default of Geth's `--rpc.gascap`. */
 export const TRIAL_GAS = 50_000_000n;
+/** The gas of a transfer of the chain's coins to a key. */
+export const TRANSFER_GAS = 21_000n;
 
 /** The least margin. It pays for two unforeseen slots of storage, which cost about 110,000 each under Amsterdam. */
 const LEAST_MARGIN_GAS = 250_000n;

@@ -4,6 +4,7 @@ import type { Builder } from "../../deploy/builder.ts";
 import { placeContracts, type SystemOptions } from "../../deploy/deploy.ts";
 import { placeFeed } from "../../deploy/feed.ts";
 import type { Addresses } from "../../protocol/deployment.ts";
+import { isFundingStep } from "./funding.ts";
 import type { StepState } from "./state.ts";
 
 // A state file may come from another version of this program. Contracts of two versions do not work together, so a
@@ -46,7 +47,8 @@ export async function readSteps<Result>(
 
 /** A state in which no step counts as done. The steps stay in it under other names, for their nonces and their cost. */
 export function abandoned(state: StepState): StepState {
-  const renamed = (name: string) => `abandoned ${name}`;
+  // A key that was funded keeps its coins, so it is not paid again.
+  const renamed = (name: string) => (isFundingStep(name) ? name : `abandoned ${name}`);
   return {
     ...state,
     steps: state.steps.map((step) => ({ ...step, name: renamed(step.name) })),
