@@ -7,6 +7,7 @@ import type { Hex } from "../protocol/bytes.ts";
 import type { LotDetail } from "../schemas/api.ts";
 import type { IdentitySearch, NodeRecord } from "../schemas/registry.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
+import { parseCardList, verifyCardList } from "../protocol/oracleCards.ts";
 import { LEAST_HIDING_HOSTS } from "../protocol/sealed/keys.ts";
 import { canonicalDeviceName, identityAnchor } from "../protocol/telemetry/identity.ts";
 import type { NodePoint } from "../protocol/telemetry/nodePoint.ts";
@@ -35,6 +36,8 @@ export interface OracleAccess {
 const ANSWER_LIMIT_BYTES = 4 * 1024 * 1024;
 const MAX_SKEW_SEC = 120; // as far as oracles tolerate by default
 const SHOWN_COUNT = 3;
+/** An API of 0.7.0 or earlier tells only by these words that it has no oracle. */
+const NO_ORACLE = "this server accepts no readings";
 
 /** Runs the checks in order and prints a line for each. Returns whether all of them passed. */
 export async function runChecks(checks: readonly Check[], print: (line: string) => void): Promise<boolean> {
@@ -139,7 +142,7 @@ export async function designPowerOf(
   return undefined;
 }
 
-/** Whether an oracle answers, serves the same contracts, and has the same time. */
+/** Whether an oracle answers, serves the same contracts, takes readings, and has the same time. */
 export async function checkOracle(
   access: OracleAccess,
   { chainId, telemetry }: { readonly chainId: number; readonly telemetry: string },
@@ -153,6 +156,12 @@ export async function checkOracle(
       `it is an oracle of chain ${served?.chainId ?? "?"} and telemetry contract ${servedTelemetry}`,
       "Correct --chain-id and --telemetry, or the oracle's address",
     );
+  const sealing = (await get(access, "v1/sealing")).json as { hasOracle?: unknown; reason?: unknown } | undefined;
+  if (sealing?.hasOracle === false || String(sealing?.reason).startsWith(NO_ORACLE))
+    throw failed(
+      "it is a portal without an oracle, and refuses every reading",
+      "Give --oracle the oracles' own addresses: `rackbond operator agents` writes them",
+    );
   const skewSec = Number.isNaN(dateMs) ? 0 : Math.round((dateMs - nowMs()) / 1000);
   if (Math.abs(skewSec) > MAX_SKEW_SEC)
     throw failed(
@@ -160,6 +169,26 @@ export async function checkOracle(
       "Run an NTP client on this host",
     );
   return "answers, serves the same contracts, and has the same time";
+}
+
+/**
+ * A warning if an oracle's list of cards differs from the agent's oracles, or else "". The agent cannot ask the chain
+ * whose cards count, so it never sends to an address from the list.
+ */
+export async function outdatedWarning(access: OracleAccess, own: readonly string[], chainId: number): Promise<string> {
+  const listed = await get(access, "v1/oracles")
+    .then(({ json }) => verifyCardList(parseCardList(json), chainId).cards.map(({ url }) => url))
+    .catch((): string[] => []); // the oracle has no list, or is of an earlier version
+  const plain = (url: string) => new URL(url).href.replace(/\/+$/, "");
+  const lacking = listed.filter((url) => !own.map(plain).includes(url));
+  const differences = [
+    ...(listed.length === 0 || listed.includes(plain(access.oracle)) ? [] : ["does not have this address"]),
+    ...(lacking.length === 0
+      ? []
+      : [`has ${lacking.slice(0, SHOWN_COUNT).join(", ")}, to which this agent does not send`]),
+  ];
+  if (differences.length === 0) return "";
+  return `; warning: its list of oracles ${differences.join(", and ")}. The settings may be outdated, so have them written again with \`rackbond operator agents\``;
 }
 
 /** Whether the registry has this node with this key, and its boards in this lot. */

@@ -55,7 +55,7 @@ const CODES: Readonly<Record<string, string>> = {
 };
 
 /** The options that say how a command runs. With other values it is still the same command. */
-const MANNER = ["api", "confirmations", "deployment", "dryRun", "gasKey", "json", "rpc", "state", "yes"];
+const MANNER = ["api", "confirmations", "deployment", "dryRun", "gasKey", "json", "portal", "rpc", "state", "yes"];
 /** Further such options, which are part of the literal digest. */
 const FURTHER_MANNER = ["acceptPrice", "acceptRate", "folder", "out", "wait"];
 

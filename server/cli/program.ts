@@ -4,6 +4,9 @@ import { VERSION } from "../base/version.ts";
 import { DESCRIPTIONS, type CommandName } from "./descriptions.ts";
 import { withExamples } from "./examples.ts";
 import { withHelpLayout } from "./help.ts";
+import { fillInDeployment, withPortalDefault } from "./portalDefault.ts";
+
+const PLATFORM = "For those who run the platform:";
 
 /**
  * The commands by name, under their headings in `--help`. Each loads only its own parts, so that a start does not take
@@ -46,7 +49,7 @@ const GROUPS: Readonly<Record<string, Partial<Record<CommandName, () => Promise<
   "For every role:": {
     deadlines: async () => (await import("./deadlines/command.ts")).deadlinesCommand(),
   },
-  "For those who run the platform:": {
+  [PLATFORM]: {
     deploy: async () => (await import("./deploy/command.ts")).deployCommand(),
     staff: async () => (await import("./staff/command.ts")).staffCommand(),
     govern: async () => (await import("./govern/command.ts")).governCommand(),
@@ -68,13 +71,22 @@ const COMMANDS = Object.entries(GROUPS).flatMap(([heading, commands]) =>
 
 const isCommand = (word: string) => COMMANDS.some(({ name }) => name === word);
 
+/** The platform has the deployment file, and some of its commands change it. `exit` and `prove` rely on no portal. */
+function needsOwnFile({ name, heading }: (typeof COMMANDS)[number]): boolean {
+  return heading === PLATFORM || ["facility", "exit", "prove"].includes(name);
+}
+
 /** The `rackbond` command line: one folder here for each command. Given the name of a command, it has only that one. */
 export async function program(name = ""): Promise<Command> {
   const { withFromAlias } = await import("./multisig/flags.ts");
   const commands: Command[] = [];
-  for (const one of COMMANDS)
-    if (!isCommand(name) || one.name === name) commands.push(withFromAlias(await one.load()).helpGroup(one.heading));
-  return rootOf(commands.map((command) => withExamples(withHelpLayout(command))));
+  for (const one of COMMANDS) {
+    if (isCommand(name) && one.name !== name) continue;
+    const command = withFromAlias(await one.load()).helpGroup(one.heading);
+    commands.push(needsOwnFile(one) ? command : withPortalDefault(command));
+  }
+  const root = rootOf(commands.map((command) => withExamples(withHelpLayout(command))));
+  return root.hook("preAction", (_, verb) => fillInDeployment(verb));
 }
 
 /** As much of `program` as these arguments need. If they name no command, the commands are only listed, and not loaded. */

@@ -10,7 +10,7 @@ export const VERB_GROUPS: Readonly<Record<string, Readonly<Record<string, string
     "Set up an account:": "mint recover",
   },
   operator: {
-    "Register GPUs:": "key site models register publish names hosts",
+    "Register GPUs:": "key site models register publish agents names hosts",
     "Lease and watch a lot:": "lease status compare collect",
     "Change a lot:": "replace swap correct move pass revoke-host retire",
     "Keep the performance deposit:": "bond unbond rebond",

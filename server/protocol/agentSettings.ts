@@ -234,7 +234,7 @@ const MUST = (Object.keys(AGENT_SETTINGS) as AgentSettingName[]).filter(
   (name) => (AGENT_SETTINGS[name] as AgentSetting).default === undefined,
 );
 // Values that systemd reads from an EnvironmentFile unchanged.
-const PLAIN = /^[\w.,:;=?&%@+/~-]*$/;
+const PLAIN = /^[\w.,:;=?&%@+/~[\]-]*$/;
 
 /**
  * A host's settings as an environment file, in the order of the table. Settings with their default value are left out.

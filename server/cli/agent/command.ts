@@ -11,6 +11,7 @@ import {
   checkSources,
   checkWall,
   designPowerOf,
+  outdatedWarning,
   runChecks,
   type Check,
 } from "../../agent/check.ts";
@@ -40,6 +41,7 @@ import { namesOf, parseBoards, type Board } from "../../protocol/telemetry/board
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { markRequired } from "../help.ts";
+import { readAgentSettings } from "./settingsFile.ts";
 
 type AgentFlags = Record<keyof typeof AGENT_SETTINGS, string>;
 
@@ -50,9 +52,20 @@ export function agentCommand(): Command {
     const option = new Option(setting.flag, setting.what).env(setting.env);
     option.attributeName = () => name;
     if (setting.default !== undefined) option.default(setting.default);
-    else markRequired(option);
+    else markRequired(option, "--settings");
     command.addOption(option);
   }
+  command
+    .option(
+      "--settings <file>",
+      "file of settings, as `rackbond operator register` writes it; options and environment variables override it",
+    )
+    .hook("preAction", () => {
+      const { settings: file } = command.opts<{ settings?: string }>();
+      for (const [name, value] of Object.entries(file === undefined ? {} : readAgentSettings(file)))
+        if ((command.getOptionValueSource(name) ?? "default") === "default")
+          command.setOptionValueWithSource(name, value, "config");
+    });
   command
     .command("check")
     .description(
@@ -124,6 +137,10 @@ function checksOf(options: Partial<AgentFlags>): Check[] {
     isPrivateAllowed,
     timeoutMs,
   });
+  const registered = once(async () => {
+    const own = await needed(settings, "configuration");
+    return await checkRegistry(oracleOf(own, own.oracles[0]!), own.node, await needed(key, "key"));
+  });
   return [
     {
       what: "configuration",
@@ -163,13 +180,7 @@ function checksOf(options: Partial<AgentFlags>): Check[] {
       what: "key",
       run: async () => `the key with the hash ${await key().then(({ x, y }) => nodeKeyHash(x, y))} signs`,
     },
-    {
-      what: "registry entry",
-      run: async () => {
-        const own = await needed(settings, "configuration");
-        return await checkRegistry(oracleOf(own, own.oracles[0]!), own.node, await needed(key, "key"));
-      },
-    },
+    { what: "registry entry", run: registered },
     ...((options.evidenceCommand ?? "") === ""
       ? []
       : [
@@ -189,12 +200,17 @@ function checksOf(options: Partial<AgentFlags>): Check[] {
         return await checkSealing({ ...own, nodes: [own.node] });
       },
     },
-    ...(options.oracle ?? "").split(",").map((oracle) => ({
+    ...(options.oracle ?? "").split(",").map((oracle, index) => ({
       what: `oracle ${oracle.trim()}`,
       run: async () => {
         const own = await needed(settings, "configuration");
         const { chainId, telemetry } = given;
-        return await checkOracle(oracleOf(own, oracle.trim()), { chainId: Number(chainId), telemetry }, Date.now);
+        const access = oracleOf(own, oracle.trim());
+        const found = await checkOracle(access, { chainId: Number(chainId), telemetry }, Date.now);
+        // Each oracle judges a reading by its own copy of the registry. What the first one refuses is said already.
+        if (index > 0 && (await registered().then(Boolean, () => false)))
+          await checkRegistry(access, own.node, await key());
+        return `${found}${await outdatedWarning(access, own.oracles, Number(chainId))}`;
       },
     })),
   ];

@@ -25,6 +25,8 @@ import { attestOptions, everyHoursOf, lotIdOf, validDaysOf, type AttestOptions }
 import { requireRegistered } from "./registered.ts";
 import { fromFiles, type Gathered } from "./vendorFiles.ts";
 import { readBoards } from "../operator/boardFiles.ts";
+import { portalOf, takePortalDeployment } from "../portalDefault.ts";
+import { portalOracles } from "../portalOracles.ts";
 import { runSaving } from "../verb.ts";
 
 const HOUR_MS = 3_600_000;
@@ -42,6 +44,7 @@ export function attestCommand(rootFingerprint = NVIDIA_ROOT): Command {
     lotIdOf(options);
     validDaysOf(options);
     const everyHours = everyHoursOf(options);
+    await takeFromPortal(command);
     const once = async () => {
       const chain = await openLotChain(options);
       try {
@@ -52,6 +55,18 @@ export function attestCommand(rootFingerprint = NVIDIA_ROOT): Command {
     };
     await (everyHours === undefined ? once() : again(once, everyHours * HOUR_MS));
   });
+}
+
+/** Fills in the deployment and the oracles that a run needs and was not given. `--tokens` alone needs neither. */
+async function takeFromPortal(command: Command): Promise<void> {
+  const { deployment, rpcUrl, tokens, key, as, files } = command.opts<AttestOptions>();
+  const portal = portalOf(command);
+  if (portal === undefined || rpcUrl === undefined) return;
+  if (deployment === undefined && (tokens === undefined || (key ?? as) !== undefined))
+    await takePortalDeployment(command, portal, rpcUrl);
+  if (tokens !== undefined || files.length > 0) return;
+  const { urls, isPrivateAllowed } = (await portalOracles(command, "--files"))!;
+  command.setOptionValue("files", urls).setOptionValue("allowPrivate", isPrivateAllowed);
 }
 
 /** Does the work at an interval until the process is stopped. After a failure, it is tried again within the hour. */

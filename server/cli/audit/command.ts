@@ -22,6 +22,7 @@ import { formatAssets, parseU64 } from "../../protocol/units.ts";
 import { INCOME_CATEGORIES } from "../../protocol/leasing/incomeCategories.ts";
 import { readViewingKeys } from "../../keys/viewingKeys.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
+import { portalOracles } from "../portalOracles.ts";
 import { disputeLines, sealedLines, writingOpened } from "./sealed.ts";
 
 /** The parameters of an audit. */
@@ -177,7 +178,10 @@ export function auditCommand(): Command {
         .env("RACKBOND_RPC_URL")
         .makeOptionMandatory(),
     )
-    .option("--files <source...>", "source of the published files: addresses of oracles, or a folder")
+    .option(
+      "--files <source...>",
+      "source of the published files: addresses of oracles, or a folder; default: the oracles of --api",
+    )
     .addOption(
       new Option("--income-only", "take the reports as they were signed, which needs no files").conflicts([
         "files",
@@ -196,16 +200,18 @@ export function auditCommand(): Command {
     .option("--opened <file>", "with --viewing-key: save the opened figures in this new CSV file")
     .option("--allow-private", "allow files from this machine and from private networks")
     .option("--json", "print the result as JSON")
-    .action(async (given: AuditFlags) => {
-      if (given.files === undefined && given.incomeOnly !== true)
+    .action(async (given: AuditFlags, own: Command) => {
+      const needsSources = given.files === undefined && given.incomeOnly !== true;
+      const oracles = needsSources ? await portalOracles(own, "--files") : undefined;
+      if (needsSources && oracles === undefined)
         throw new Failure("Config_NoFiles", "name a source of the published files with --files, or use --income-only");
       if (given.opened !== undefined && given.viewingKey === undefined)
         throw new Failure("Config_Opened", "--opened needs keys; name their file with --viewing-key");
       const request: AuditRequest = {
         deployment: deploymentIn(given.deployment),
         rpcUrl: given.rpc,
-        sources: given.files ?? [],
-        isPrivateAllowed: given.allowPrivate === true,
+        sources: given.files ?? oracles?.urls ?? [],
+        isPrivateAllowed: oracles?.isPrivateAllowed ?? given.allowPrivate === true,
         ...(given.from === undefined ? {} : { fromEpoch: epochIn(given.from) }),
         ...(given.to === undefined ? {} : { toEpoch: epochIn(given.to) }),
         maxDifferences: countIn(given.continue),

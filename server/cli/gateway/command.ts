@@ -15,20 +15,23 @@ import { readSettingsFile } from "../../base/jsonFile.ts";
 import { authorizationOf } from "../../keys/login.ts";
 import { openNodeSigner, type NodeSigner } from "../../keys/nodeSigner.ts";
 import { readSecret } from "../../keys/secrets.ts";
+import { AGENT_SETTINGS, type AgentSettingName } from "../../protocol/agentSettings.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { devicesOf, sealingOf } from "../agent/command.ts";
+import { readAgentSettings } from "../agent/settingsFile.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
 
 const strict = { additionalProperties: false };
 const Id = Type.Integer({ minimum: 0 });
+const WHOLE = /^[1-9][0-9]{0,14}$/;
 const Text = Type.Optional(Type.String({ minLength: 1 }));
 
 /** The gateway's settings file. Its paths are relative to its folder. docs/guide/running/gateway.md has an example. */
 const GatewayFile = Type.Object(
   {
-    chainId: Type.Integer({ minimum: 1 }),
-    telemetry: Type.String(),
-    oracles: Type.Array(Type.String(), { minItems: 1 }),
+    chainId: Type.Optional(Type.Integer({ minimum: 1 })),
+    telemetry: Type.Optional(Type.String()),
+    oracles: Type.Optional(Type.Array(Type.String(), { minItems: 1 })),
     allowPrivate: Type.Optional(Type.Boolean()),
     listen: Type.Object({ host: Type.String(), port: Type.Integer({ minimum: 0, maximum: 65_535 }) }, strict),
     tokenFile: Type.Optional(Type.String()),
@@ -47,10 +50,10 @@ const GatewayFile = Type.Object(
         {
           hostname: Type.String({ minLength: 1, maxLength: 253 }),
           nodeId: Id,
-          lotId: Id,
+          lotId: Type.Optional(Id),
           key: Type.String(),
           keyPasswordFile: Type.Optional(Type.String()),
-          devices: Type.String(),
+          devices: Type.Optional(Type.String()),
           allocation: Type.Union([Type.Literal("pod"), Type.Literal("dedicated")]),
           seal: Type.Optional(Type.Literal(false)),
           maxGapSec: Type.Optional(Type.Integer({ minimum: 1, maximum: 1800 })),
@@ -64,6 +67,13 @@ const GatewayFile = Type.Object(
 );
 const validator = Compile(GatewayFile);
 
+interface GatewayFlags {
+  readonly config: string;
+  readonly settings?: string;
+  readonly data: string;
+  readonly seal?: string;
+}
+
 /** `rackbond gateway`: signs the readings of several hosts from the metrics of a Prometheus server. */
 export function gatewayCommand(): Command {
   return new Command("gateway")
@@ -72,14 +82,18 @@ export function gatewayCommand(): Command {
       "--config <file>",
       "settings file (JSON) with the hosts, their keys and GPUs, and the oracles; docs/guide/running/gateway.md has an example",
     )
+    .option(
+      "--settings <file>",
+      "agents' settings from `rackbond operator register`; they give the chain, oracles, lot and GPUs that --config leaves out",
+    )
     .option("--data <folder>", "folder for the gateway's data; only one gateway can use it at a time", ".gateway")
     .option(
       "--seal <file>",
       "file with the lots' secrets, which seal the readings; no ends the sealing; default: sealFile of the settings",
     )
-    .action(async ({ config, data, seal = "" }: { config: string; data: string; seal?: string }) => {
+    .action(async (flags: GatewayFlags) => {
       const log = (line: string) => process.stderr.write(`rackbond gateway: ${line}\n`);
-      const { settings, signers } = await settingsOf(config, data, seal, log);
+      const { settings, signers } = await settingsOf(flags, log);
       const { runGateway } = await import("../../agent/gateway.ts"); // loaded here, so that an agent need not load the web server
       try {
         // A wrong address or login shows now, and not only after the hour.
@@ -98,13 +112,37 @@ export function gatewayCommand(): Command {
     });
 }
 
+/** The gateway's file, with what it leaves out from the agents' settings. */
+function completed(file: string, agentFile: string | undefined) {
+  const own = readSettingsFile(file, validator);
+  const agents = agentFile === undefined ? {} : readAgentSettings(agentFile);
+  const taken = (field: string, name: AgentSettingName, form = /./): string => {
+    const value = agents[name] ?? "";
+    if (form.test(value)) return value;
+    throw new Failure(
+      "Config_Invalid",
+      `${file} must have ${field}, unless --settings names a file with a valid ${AGENT_SETTINGS[name].env}`,
+    );
+  };
+  return {
+    ...own,
+    chainId: own.chainId ?? Number(taken("chainId", "chainId", WHOLE)),
+    telemetry: own.telemetry ?? taken("telemetry", "telemetry"),
+    oracles: own.oracles ?? taken("oracles", "oracle").split(/\s*,\s*/),
+    allowPrivate: own.allowPrivate ?? agents.allowPrivate === "yes",
+    hosts: own.hosts.map((host) => ({
+      ...host,
+      lotId: host.lotId ?? Number(taken(`lotId for ${host.hostname}`, "lotId", WHOLE)),
+      devices: host.devices ?? taken(`devices for ${host.hostname}`, "devices"),
+    })),
+  };
+}
+
 async function settingsOf(
-  file: string,
-  folder: string,
-  seal: string,
+  { config: file, data: folder, seal = "", settings: agentFile }: GatewayFlags,
   log: (line: string) => void,
 ): Promise<{ settings: GatewaySettings; signers: NodeSigner[] }> {
-  const given = readSettingsFile(file, validator);
+  const given = completed(file, agentFile);
   const at = (path: string) => resolve(dirname(file), path);
   if (!isAddress(given.telemetry))
     throw new Failure("Config_Invalid", `${file}: telemetry must be the address of a contract`);
@@ -149,7 +187,7 @@ async function settingsOf(
       host: given.hostLabels ?? ["Hostname", "hostname", "instance"],
       isPodOfExporter: given.podIsExporters ?? false,
     },
-    isPrivateAllowed: given.allowPrivate ?? false,
+    isPrivateAllowed: given.allowPrivate,
     maxJournalBytes: (given.journalMiB ?? 2048) * 1024 * 1024,
     closeDelaySec: given.closeDelaySec ?? 60,
     ...(given.maxDelaySec === undefined ? {} : { maxDelaySec: given.maxDelaySec }),

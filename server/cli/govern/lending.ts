@@ -69,7 +69,7 @@ export async function reviewLending(governance: Governance): Promise<LendingRevi
 }
 
 /** Why others than the risk manager can create a market, if they can. */
-async function creationFaultOf(governance: Governance): Promise<string | undefined> {
+export async function creationFaultOf(governance: Governance): Promise<string | undefined> {
   const { markets } = governance.contracts;
   if (await lacksCreationRole(markets))
     return "these markets are from version 0.6.0 or earlier, so any holder could create one with its own price source and take its deposits; keep lending closed, and make a new deployment to lend";

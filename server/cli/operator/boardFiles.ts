@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
-import { mkdir, rename } from "node:fs/promises";
-import { join } from "node:path";
+import { chmod, mkdir, rename } from "node:fs/promises";
+import { dirname, join } from "node:path";
 
 import { syncFolder, writeDurably } from "../../base/disk.ts";
 import { Failure } from "../../base/failure.ts";
@@ -22,10 +22,16 @@ import { filesIn } from "../../store/files.ts";
 export async function keepBoards(folder: string, identityRoot: Hex, boards: Iterable<Board>): Promise<string> {
   const file = fileOf(folder, identityRoot);
   await mkdir(join(folder, "boards"), { recursive: true });
-  await writeDurably(`${file}.new`, piecesOf(boards));
-  await rename(`${file}.new`, file);
-  await syncFolder(join(folder, "boards"));
+  await writeBoards(file, boards);
   return file;
+}
+
+/** Replaces a file of boards as a whole. Only its owner can read it, unless `mode` says otherwise. */
+export async function writeBoards(file: string, boards: Iterable<Board>, mode?: number): Promise<void> {
+  await writeDurably(`${file}.new`, piecesOf(boards));
+  if (mode !== undefined) await chmod(`${file}.new`, mode);
+  await rename(`${file}.new`, file);
+  await syncFolder(dirname(file));
 }
 
 /** The boards of a lot with the names that are known here; undefined if the folder does not have the lot. */

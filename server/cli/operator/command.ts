@@ -4,10 +4,12 @@ import { dirname, resolve } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { id } from "ethers";
 
-import { chainTimeAt } from "../../actions/action.ts";
+import { chainTimeAt, type Plan } from "../../actions/action.ts";
+import { planFromTexts } from "../../actions/fields.ts";
 import { typedAssets } from "../../actions/operator/amounts.ts";
 import type { Goal } from "../../actions/operator/enrolment.ts";
 import { modelNames } from "../../actions/operator/events.ts";
+import { registerSite } from "../../actions/operator/sites.ts";
 import { startBar } from "../../base/bar.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
 import { unreadableText } from "../../base/unreadable.ts";
@@ -36,7 +38,10 @@ import {
 import { DESCRIPTIONS } from "../descriptions.ts";
 import { withListSources } from "../deviceLists.ts";
 import { openGasKey } from "../gasKey.ts";
+import { markRequired } from "../help.ts";
 import { withoutKeyless } from "../multisig/flags.ts";
+import { usesPortalDeployment } from "../portalDefault.ts";
+import { portalOracles } from "../portalOracles.ts";
 import { plainLines, planLines, warningLines } from "../printer.ts";
 import { argumentOf } from "../typedArgument.ts";
 import {
@@ -51,6 +56,7 @@ import {
   type VerbContext,
   type VerbResult,
 } from "../verb.ts";
+import { registeredBoards, writeAgentFiles } from "./agentFiles.ts";
 import { addBeginning } from "./beginning.ts";
 import { keepBoards, keptBoards, signedNamesFile } from "./boardFiles.ts";
 import { readDeviceList } from "./deviceList.ts";
@@ -82,7 +88,9 @@ type PublishOptions = PlaceOptions &
   };
 
 interface RegisterOptions extends ListOptions {
-  readonly site: bigint;
+  readonly site?: bigint;
+  readonly country?: string;
+  readonly gridZone?: string;
   readonly model: string;
   readonly cost: string;
   readonly commissioned: bigint;
@@ -101,9 +109,15 @@ const LIST_COLUMNS =
 export function operatorCommand(): Command {
   const command = new Command("operator").description(DESCRIPTIONS.operator);
   addBeginning(command);
+  const site = new Option("--site <id>", "id of the site where the GPUs are").argParser(wholeNumber);
+  markRequired(site.conflicts(["country", "gridZone"]), "--country and --grid-zone");
   withList(command.command("register"))
-    .description("register a lot from a CSV file of its GPUs, together with their hosts")
-    .requiredOption("--site <id>", "id of the site where the GPUs are", wholeNumber)
+    .description(
+      "register a lot from a CSV file of its GPUs, together with their hosts, and write its agents' settings",
+    )
+    .addOption(site)
+    .option("--country <name>", "country of the site, which is registered unless this key has one in that grid zone")
+    .option("--grid-zone <name>", registerSite.fields.gridZone.about)
     .requiredOption("--model <name>", "name of the GPU model, as `rackbond operator models` lists it")
     .requiredOption("--cost <amount>", "purchase price of the whole lot, in the settlement asset")
     .requiredOption("--commissioned <date>", "day on which the lot went into service, YYYY-MM-DD (UTC)", dayStart)
@@ -113,11 +127,12 @@ export function operatorCommand(): Command {
     .requiredOption("--old <name>", "UUID or serial of the GPU that was taken out")
     .option("--uuid <uuid>", "UUID of the new GPU")
     .option("--serial <serial>", "serial number of the new GPU")
-    .action((options: ListOptions & Replacing, self: Command) =>
-      runSending(options, self, GOING_ON, (context) =>
+    .action(async (given: ListOptions & Replacing, self: Command) => {
+      const options = await withCardsUnlessFile(given, self);
+      await runSending(options, self, GOING_ON, (context) =>
         replace(context, options, { ...handing(options), oracles: oracleUrls(options.oracles) }),
-      ),
-    );
+      );
+    });
   withList(command.command("swap"))
     .description("replace the GPUs of a lot by those of a CSV file; its evidence of levels 1 and 2 becomes invalid")
     .requiredOption("--lot <id>", "id of the lot", wholeNumber)
@@ -128,6 +143,10 @@ export function operatorCommand(): Command {
     .option("--names", "publish all names of the GPUs too, signed with the operator's key; anyone can then read them")
     .addOption(new Option("--gas-key <uri>", "with --names: URI of the operator's key").env("RACKBOND_GAS_KEY"))
     .action(publish);
+  withLot(withOracles(withPlace(command.command("agents"))))
+    .description("write the settings and the list of GPUs for a lot's agents again, as after a change of the oracles")
+    .addOption(apiOption("which has the oracles' cards"))
+    .action(writeAgents);
   withPlace(command.command("names"))
     .description("add the UUIDs, serials and attestation ids of a CSV file to the GPUs of a registered lot")
     .requiredOption("--lot <id>", "id of the lot", wholeNumber)
@@ -153,9 +172,10 @@ function withOracles(command: Command): Command {
   return command
     .option("--publish <folder>", "folder for the published identities", "published")
     .addOption(
-      new Option("--oracles <urls>", "addresses of the oracles that get the identities, comma-separated").env(
-        "RACKBOND_ORACLE_URLS",
-      ),
+      new Option(
+        "--oracles <urls>",
+        "addresses of the oracles, comma-separated; without --deployment, the default is the cards that --api serves",
+      ).env("RACKBOND_ORACLE_URLS"),
     )
     .option("--allow-private", "allow oracles on this machine or in a private network");
 }
@@ -186,15 +206,40 @@ function withList(command: Command): Command {
     .addOption(wholeOption("--batch <count>", "hosts to register in one transaction", BigInt(HOSTS_PER_TRANSACTION)));
 }
 
-async function register(options: RegisterOptions, command: Command): Promise<void> {
+type OracleOptions = Pick<ListOptions, "oracles" | "allowPrivate">;
+
+/** The options with the oracles of the portal's cards, unless they name oracles or no portal. */
+async function withCards<Options extends OracleOptions>(options: Options, command: Command): Promise<Options> {
+  const found = options.oracles === undefined ? await portalOracles(command, "--oracles") : undefined;
+  return found ? { ...options, oracles: found.urls.join(), allowPrivate: found.isPrivateAllowed } : options;
+}
+
+/** With a deployment file and without `--oracles`, a verb sends only to the chain, and `publish` does the rest. */
+async function withCardsUnlessFile<Options extends OracleOptions>(options: Options, command: Command) {
+  return usesPortalDeployment(command) ? await withCards(options, command) : options;
+}
+
+/** The site that the options name, and the plan that registers it if it is new. */
+async function siteOf(context: VerbContext, { site, country, gridZone }: RegisterOptions) {
+  if (site !== undefined) return { siteId: site };
+  const plan = await planFromTexts(registerSite, context, { country: country!, gridZone: gridZone! });
+  const { siteId } = plan.preview as { siteId: bigint | null };
+  return siteId === null ? { siteId: (await context.contracts.registry.siteCount()) + 1n, newSite: plan } : { siteId };
+}
+
+async function register(given: RegisterOptions, command: Command): Promise<void> {
+  if (given.site === undefined && (given.country === undefined || given.gridZone === undefined))
+    command.error("error: required option '--site <id>' not specified; give it, or both --country and --grid-zone");
+  const options = await withCardsUnlessFile(given, command);
   await runSending(options, command, GOING_ON, async (context) => {
+    const { siteId, newSite } = await siteOf(context, options);
     const terms = {
-      siteId: options.site,
+      siteId,
       modelId: id(await registryNameOf(context, options.model)) as Hex,
       costAssets: typedAssets(options.cost, context.asset),
       commissionedAt: options.commissioned,
     };
-    return await enrolList(context, options, { kind: "register", terms });
+    return await enrolList(context, options, { kind: "register", terms }, newSite);
   });
 }
 
@@ -206,13 +251,14 @@ async function registryNameOf(context: VerbContext, typed: string): Promise<stri
   return name;
 }
 
-async function swap(options: ListOptions & { readonly lot: bigint }, command: Command): Promise<void> {
+async function swap(given: ListOptions & { readonly lot: bigint }, command: Command): Promise<void> {
+  const options = await withCardsUnlessFile(given, command);
   await runSending(options, command, GOING_ON, (context) =>
     enrolList(context, options, { kind: "swap", lotId: options.lot }),
   );
 }
 
-async function enrolList(context: VerbContext, options: ListOptions, goal: Goal): Promise<VerbResult> {
+async function enrolList(context: VerbContext, options: ListOptions, goal: Goal, newSite?: Plan): Promise<VerbResult> {
   const bar = startBar();
   const onProgress = (what: string, count: number, total: number | undefined) => bar.show(count, total, what);
   const list = await readList(options, (count) => onProgress("GPUs read", count, undefined));
@@ -225,6 +271,7 @@ async function enrolList(context: VerbContext, options: ListOptions, goal: Goal)
     provider,
     list,
     goal,
+    newSite,
     operator: signer.address,
     hostsPerTransaction: Number(options.batch),
     boardsOf: context.boardsOf,
@@ -250,7 +297,7 @@ async function enrolList(context: VerbContext, options: ListOptions, goal: Goal)
     };
   }
   const files = await openFiles(options.publish);
-  const { lotId, registeredHostCount, gasUsed } = await enrol(enrolment, sender, files);
+  const { lotId, registeredHostCount, gasUsed, siteId } = await enrol(enrolment, sender, files);
   bar.end();
   if (list.boards.length > 0) {
     const known = (await keptBoards(options.publish, list.identityRoot)) ?? [];
@@ -263,6 +310,16 @@ async function enrolList(context: VerbContext, options: ListOptions, goal: Goal)
     process.stderr.write(
       `no oracle has the identities yet; send them with: rackbond operator publish --lot ${lotId} --oracles …\n`,
     );
+  let agentSettings: string | undefined;
+  if (oracles.length > 0 && goal.kind === "register") {
+    const boards = (await keptBoards(options.publish, list.identityRoot))!;
+    const agents = { folder: options.publish, deployment, lotId, boards, oracles, isPrivateAllowed };
+    agentSettings = await writeAgentFiles(agents).catch((error: unknown) => {
+      const remedy = `write them later with: rackbond operator agents --lot ${lotId}`;
+      process.stderr.write(`the agents' settings are not written (${messageOf(error)}); ${remedy}\n`);
+      return undefined;
+    });
+  }
   const handed = await handOver({ ...handing(options), oracles, files, lotId, identityRoot: list.identityRoot });
   // The lot is registered, so a portal that is behind or away does not make the command fail.
   if (portal !== undefined)
@@ -270,9 +327,24 @@ async function enrolList(context: VerbContext, options: ListOptions, goal: Goal)
       const remedy = `tell it later with: rackbond operator hosts --devices ${options.devices} --api …`;
       process.stderr.write(`the portal does not have the host names yet (${messageOf(error)}); ${remedy}\n`);
     });
-  return {
-    json: { ...counts, lotId, registeredHostCount, gasUsed, handedTo: handed.length },
-  };
+  const added = { ...(siteId !== undefined && { siteId }), ...(agentSettings !== undefined && { agentSettings }) };
+  return { json: { ...counts, lotId, registeredHostCount, gasUsed, handedTo: handed.length, ...added } };
+}
+
+async function writeAgents(given: PublishOptions, command: Command): Promise<void> {
+  const options = await withCards(given, command);
+  const [oracles, isPrivateAllowed] = [oracleUrls(options.oracles), options.allowPrivate === true];
+  if (oracles.length === 0)
+    throw new Failure("Config_Missing", "name the portal with --api, or the agents' oracles with --oracles");
+  requireReachable(oracles, isPrivateAllowed);
+  await runReading(options, OPERATOR, async (context) => {
+    const { lot: lotId, publish: folder } = options;
+    const boards = await registeredBoards(context, lotId);
+    const { deployment } = context;
+    const agentSettings = await writeAgentFiles({ folder, deployment, lotId, boards, oracles, isPrivateAllowed });
+    process.stderr.write(`give both files in ${dirname(agentSettings)} to each host, and restart its agent\n`);
+    return { json: { lotId, deviceCount: boards.length, oracleCount: oracles.length, agentSettings } };
+  });
 }
 
 async function hosts(options: ListOptions, command: Command): Promise<void> {
@@ -284,10 +356,14 @@ async function hosts(options: ListOptions, command: Command): Promise<void> {
   });
 }
 
-async function publish(options: PublishOptions, command: Command): Promise<void> {
+async function publish(given: PublishOptions, command: Command): Promise<void> {
+  const options = await withCards(given, command);
   const oracles = oracleUrls(options.oracles);
   if (oracles.length === 0)
-    throw new Failure("Config_Missing", "name the oracles that should get the identities with --oracles");
+    throw new Failure(
+      "Config_Missing",
+      "name the oracles that should get the identities with --oracles, or give --api",
+    );
   await runReading(options, OPERATOR, async (context) => {
     const { lot: lotId } = options;
     const identityRoot = (await context.contracts.registry.lot(lotId)).identityRoot as Hex;

@@ -1,6 +1,6 @@
 import type { JsonRpcProvider } from "ethers";
 
-import type { ActionContext, BoardsOf } from "../../actions/action.ts";
+import { callsOf, type ActionContext, type BoardsOf, type Plan } from "../../actions/action.ts";
 import { demandFreeGpus, intakeOf } from "../../actions/duplicates/check.ts";
 import { planEnrolment, type EnrolmentPlan, type Goal } from "../../actions/operator/enrolment.ts";
 import { liveLotWith, readNodes, registeredId } from "../../actions/operator/events.ts";
@@ -25,17 +25,24 @@ export interface Enrolment {
   /** The account that registers: the site's operator. */
   readonly operator: string;
   readonly hostsPerTransaction: number;
+  /** The plan that registers the site first, if it is new. `goal` then has the id that the site would get now. */
+  readonly newSite?: Plan | undefined;
   readonly boardsOf?: BoardsOf | undefined;
   /** Called before anything is sent. */
-  readonly onPlanned?: (plan: EnrolmentPlan) => Promise<void>;
+  readonly onPlanned?: ((plan: EnrolmentPlan) => Promise<void>) | undefined;
   readonly onProgress?: (what: string, count: number, total: number) => void;
 }
 
 /** Compares the list with the chain and with the other lots, and tries what would be sent. */
 export async function triedEnrolment(context: ActionContext, enrolment: Enrolment): Promise<EnrolmentPlan> {
-  const { goal, list, boardsOf } = enrolment;
+  const { goal, list, boardsOf, newSite } = enrolment;
   const [nodes, lotId] = [await readNodes(context, context.account), await findLot(context, enrolment)];
-  let plan = await planEnrolment(context, { ...enrolment, nodes, lotId });
+  let plan = await planEnrolment(context, { ...enrolment, nodes, lotId, isSiteNew: newSite !== undefined });
+  if (newSite !== undefined) {
+    // The chain can try the hosts and the lot only once it has their site.
+    const trials = callsOf(newSite);
+    plan = { ...plan, steps: [...trials, ...plan.steps], effects: [...newSite.effects, ...plan.effects], trials };
+  }
   if (lotId === undefined && boardsOf !== undefined) {
     const ownLotId = goal.kind === "swap" ? goal.lotId : undefined;
     const chain = { ...context, boardsOf, searchesAllEvents: true };
@@ -47,8 +54,16 @@ export async function triedEnrolment(context: ActionContext, enrolment: Enrolmen
   return plan;
 }
 
-/** Registers the missing hosts, publishes the identities, then registers the lot or swaps its devices. */
-export async function enrol(enrolment: Enrolment, sender: Sender, files: Files) {
+interface Enrolled {
+  readonly lotId: bigint;
+  readonly registeredHostCount: number;
+  readonly gasUsed: bigint;
+  /** The site, if it was registered now. */
+  readonly siteId?: bigint;
+}
+
+/** Registers a new site and the missing hosts, publishes the identities, then registers the lot or swaps its devices. */
+export async function enrol(enrolment: Enrolment, sender: Sender, files: Files): Promise<Enrolled> {
   const { provider, deployment, goal, list, operator: account, onProgress } = enrolment;
   const contracts = contractsAt(deployment.addresses, provider);
   const context = {
@@ -60,6 +75,15 @@ export async function enrol(enrolment: Enrolment, sender: Sender, files: Files) 
   };
   let gasUsed = (await sender.resume())?.gasUsed ?? 0n;
   const { steps, portions, nodeIds, missingCount, lotId } = await triedEnrolment(context, enrolment);
+  if (enrolment.newSite !== undefined && goal.kind === "register") {
+    const receipt = await sender.send(steps[0]!);
+    // Another account may have taken the expected id meanwhile, so the rest is planned again. It was shown already.
+    const siteId = registeredId(context, "SiteRegistered", [receipt]);
+    const atSite = { ...goal, terms: { ...goal.terms, siteId } };
+    const rest = { ...enrolment, goal: atSite, newSite: undefined, boardsOf: undefined, onPlanned: undefined };
+    const enrolled = await enrol(rest, sender, files);
+    return { ...enrolled, siteId, gasUsed: gasUsed + receipt.gasUsed + enrolled.gasUsed };
+  }
   let doneCount = 0;
   for (const [at, places] of portions.entries()) {
     const receipt = await sender.send(steps[at]!);

@@ -7,7 +7,7 @@ import { flatJson, type VerbStyle } from "../verb.ts";
 export const OPERATOR: VerbStyle = {
   whose: "operator",
   noGasCode: "Operator_NoGas",
-  titles: { siteId: "siteId", lotId: "lotId", leaseId: "leaseId", draftId: "draftId" },
+  titles: { siteId: "siteId", lotId: "lotId", leaseId: "leaseId", draftId: "draftId", agentSettings: "agentSettings" },
   json: flatJson,
 };
 

@@ -5,14 +5,16 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect } from "chai";
+import { Wallet, id } from "ethers";
 
-import { checkOracle, checkRegistry, checkSources, runChecks } from "../../../server/agent/check.ts";
+import { checkOracle, checkRegistry, checkSources, outdatedWarning, runChecks } from "../../../server/agent/check.ts";
 import { pointOf } from "../../../server/attestation/nodekey.ts";
 import { scaledMs } from "../../../server/base/timeLimit.ts";
 import type { LotDetail } from "../../../server/schemas/api.ts";
 import type { IdentitySearch, NodeRecord } from "../../../server/schemas/registry.ts";
 import { canonicalDeviceName, identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import type { NodePoint } from "../../../server/protocol/telemetry/nodePoint.ts";
+import { cardOf } from "../cli/cards/signed.ts";
 import { NODE, POINT, UUIDS, newFolder, scrapeOf } from "./bench.ts";
 import { end, exporterText, serve } from "./places.ts";
 
@@ -25,6 +27,8 @@ interface Registry {
   lot: Partial<LotDetail>;
   indexes: number[];
   skewMs: number;
+  /** Further answers, by their paths. */
+  others?: Record<string, unknown>;
 }
 
 /** An oracle that answers as the API does, about one node with two boards in lot 7. */
@@ -32,6 +36,7 @@ async function oracleWith(point: NodePoint, changed: Partial<Registry> = {}) {
   const registry: Registry = { chainId: 31_337, node: {}, lot: {}, indexes: [0, 1], skewMs: 0, ...changed };
   const node = { nodeId: "3", publicX: point.x, publicY: point.y, isRevoked: false, ...registry.node };
   const answers: Record<string, unknown> = {
+    ...registry.others,
     "/v1/deployment": { chainId: registry.chainId, addresses: { telemetry: TELEMETRY } },
     "/v1/nodes?limit=1&after=2": { items: [node], next: null },
     "/v1/lots/7": {
@@ -94,6 +99,28 @@ describe("rackbond agent check", () => {
     const gone = await oracleWith(POINT);
     for (const close of closing.splice(0)) await close();
     expect(await faultOf(checkOracle(gone, contracts, Date.now))).to.contain("Check the oracle's address");
+  });
+
+  it("finds a portal without an oracle, also one of an earlier version", async () => {
+    const check = async (sealing: object) => {
+      const access = await oracleWith(POINT, { others: { "/v1/sealing": { isAccepted: false, ...sealing } } });
+      return await faultOf(checkOracle(access, { chainId: 31_337, telemetry: TELEMETRY }, Date.now));
+    };
+    expect(await check({ reason: "the contracts are too old" })).to.contain("none: answers");
+    for (const sealing of [{ hasOracle: false }, { reason: "this server accepts no readings; send them to an oracle" }])
+      expect(await check(sealing)).to.contain("a portal without an oracle");
+  });
+
+  it("warns if an oracle's signed cards have other addresses than the agent", async () => {
+    const card = await cardOf(new Wallet(id("a")), "a");
+    const warningOf = async (cards: object[] | null, ...others: string[]) => {
+      const access = await oracleWith(POINT, { others: { "/v1/oracles": { cards } } });
+      return await outdatedWarning(access, [access.oracle, ...others], 31_337);
+    };
+    expect(await warningOf(null)).to.equal("");
+    expect(await warningOf([{ ...card, url: "https://thief.example" }])).to.equal("");
+    expect(await warningOf([card])).to.contain("does not have this address, and has https://a.example, to which");
+    expect(await warningOf([card], "https://a.example/")).to.not.contain("a.example");
   });
 
   it("finds boards that the exporter does not show, or without values", async () => {

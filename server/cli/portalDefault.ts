@@ -1,0 +1,51 @@
+import { Option, type Command } from "commander";
+
+import { markRequired } from "./help.ts";
+
+// Lets a user's commands work without a deployment file: they then take the one that is saved for the portal.
+
+/** The source of a `--deployment` that came from the portal. */
+const FROM_PORTAL = "portal";
+
+/** The verbs that need a deployment file or a portal. */
+const needing = new WeakSet<Command>();
+
+/** Lets `--api` stand in for `--deployment`, in a command and all its verbs. */
+export function withPortalDefault(command: Command): Command {
+  command.commands.forEach(withPortalDefault);
+  const deployment = command.options.find(({ long, mandatory }) => long === "--deployment" && mandatory);
+  if (deployment === undefined) return command;
+  markRequired(deployment.makeOptionMandatory(false), "--api");
+  needing.add(command);
+  if (command.options.some(({ long }) => long === "--api")) return command;
+  // The value has another name, because a verb that finds `api` among its options asks the portal for more.
+  const api = new Option("--api <url>", "address of the portal, which names the contracts; default: RACKBOND_API");
+  api.attributeName = () => "portal";
+  return command.addOption(api);
+}
+
+/** The portal that a verb was given, by its option or the environment. */
+export function portalOf(verb: Command): string | undefined {
+  const { api, portal } = verb.opts<{ api?: string; portal?: string }>();
+  return (api ?? portal ?? process.env["RACKBOND_API"]) || undefined;
+}
+
+/** Whether a verb runs without a deployment file of the user's own. */
+export function usesPortalDeployment(verb: Command): boolean {
+  return verb.getOptionValueSource("deployment") === FROM_PORTAL;
+}
+
+/** Gives a verb that needs it the portal's deployment. It must run before the verb's own hooks, which read the file. */
+export async function fillInDeployment(verb: Command): Promise<void> {
+  if (!needing.has(verb) || verb.getOptionValue("deployment") !== undefined) return;
+  const portal = portalOf(verb);
+  if (portal === undefined)
+    verb.error("error: required option '--deployment <file>' not specified, and no --api gives it");
+  await takePortalDeployment(verb, portal, String(verb.getOptionValue("rpc")));
+}
+
+/** Sets a verb's `--deployment` to the file that is saved for a portal. */
+export async function takePortalDeployment(verb: Command, portal: string, rpc: string): Promise<void> {
+  const { portalDeploymentFile } = await import("./portalDeployment.ts");
+  verb.setOptionValueWithSource("deployment", await portalDeploymentFile(portal, rpc), FROM_PORTAL);
+}

@@ -1,0 +1,154 @@
+import { randomUUID } from "node:crypto";
+import { existsSync, mkdirSync, renameSync } from "node:fs";
+import { homedir } from "node:os";
+import { dirname, join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+
+import { getAddress } from "ethers";
+
+import { SINGLE_TRY, apiAt } from "../base/apiClient.ts";
+import { replaceFileSync } from "../base/disk.ts";
+import { Failure, messageOf } from "../base/failure.ts";
+import { outboundUrl } from "../base/outbound.ts";
+import { isLocalChain } from "../chain/pace.ts";
+import { connectFirst } from "../chain/provider.ts";
+import { facilitiesOf } from "../exit/places.ts";
+import { parseDeployment, type Deployment } from "../protocol/deployment.ts";
+import { readDeployment } from "./commandContext.ts";
+import { governanceOf, type Governance } from "./govern/authority.ts";
+import { creationFaultOf } from "./govern/lending.ts";
+import { plainLines } from "./printer.ts";
+
+// The deployment names the contracts that get a user's approvals and money, so a false portal could take both. A portal
+// is therefore believed only once, at its first use. What it names later counts only as far as the chain confirms it.
+
+type Place = Deployment["facilities"][number];
+
+/** The portal may be away or slow, and a command that has its deployment does not need it. */
+const LATER_LIMITS = { ...SINGLE_TRY, timeoutMs: 10_000 };
+
+/** The path of a file that is kept for a portal, in the user's home folder. */
+export function portalFile(portal: string, name: string): string {
+  const { host, pathname } = outboundUrl(portal, "--api");
+  const folder = encodeURIComponent(`${host}${pathname.replace(/\/+$/, "")}`).replaceAll("%3A", "+");
+  return join(process.env["HOME"] || homedir(), ".rackbond", "portals", `@${folder}`, name);
+}
+
+/** Replaces a file that is kept for a portal. Several commands may do that at once. */
+export function savePortalFile(file: string, json: object): void {
+  try {
+    mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+    const own = `${file}.${randomUUID()}`;
+    replaceFileSync(own, `${JSON.stringify(json, null, 2)}\n`);
+    renameSync(own, file);
+  } catch (error) {
+    throw new Failure(
+      "Config_Home",
+      `cannot save ${file}: ${messageOf(error)}; set HOME to a folder that can be written and is kept`,
+    );
+  }
+}
+
+/** The file with a portal's deployment: saved at the first use, and extended by the facilities that the chain confirms. */
+export async function portalDeploymentFile(portal: string, rpc: string): Promise<string> {
+  const file = portalFile(portal, "deployment.json");
+  if (!existsSync(file)) return await pin(file, await servedBy(portal), rpc);
+  const saved = readDeployment(file);
+  const served = await servedBy(portal, LATER_LIMITS).catch((error: unknown) => {
+    say(`Note: ${file} is used as it is, because the portal does not give its deployment: ${messageOf(error)}`);
+    return saved;
+  });
+  if (served.id !== saved.id || served.chainId !== saved.chainId) {
+    // A local chain holds nothing of value, and gets a new deployment with each demo.
+    if (isLocalChain(saved.chainId) && isLocalChain(served.chainId)) return await pin(file, served, rpc);
+    throw new Failure(
+      "Api_OtherDeployment",
+      `the portal names another deployment than at its first use, so nothing was done. To go on with the known one, add --deployment ${file}. Delete that file only if the platform confirms the change over another channel`,
+    );
+  }
+  if (isDeepStrictEqual(served, saved)) return file;
+  const extended = { ...saved, facilities: await confirmedFacilities(saved, served, rpc) };
+  if (!isDeepStrictEqual(extended, saved)) savePortalFile(file, extended);
+  const unconfirmed = differencesOf(extended, served);
+  if (unconfirmed.length > 0)
+    say(
+      `Warning: the portal names other ${unconfirmed.join(", ")} than at its first use, and the chain cannot confirm them, so they are not used. If the platform confirms them over another channel, delete ${file}.`,
+    );
+  return file;
+}
+
+function say(line: string): void {
+  process.stderr.write(plainLines([line]));
+}
+
+async function servedBy(portal: string, limits?: typeof LATER_LIMITS): Promise<Deployment> {
+  return { ...parseDeployment(await apiAt(portal, limits).request("GET", "v1/deployment")), identities: [] };
+}
+
+/** Saves a deployment whose contracts the user's own node has. */
+async function pin(file: string, served: Deployment, rpc: string): Promise<string> {
+  const provider = await connectFirst(rpc, served);
+  try {
+    if ((await provider.getCode(served.addresses.authority)) === "0x")
+      throw new Failure(
+        "Api_OtherDeployment",
+        `the node does not have the contracts that the portal names on chain ${served.chainId}; check --api and --rpc`,
+      );
+  } finally {
+    provider.destroy();
+  }
+  savePortalFile(file, served);
+  say(
+    `Note: the portal's contracts are saved in ${file}, and it cannot replace them later. Before you send money, compare that file with the platform's from another source.`,
+  );
+  return file;
+}
+
+/** The saved facilities, with the served ones and their markets as far as the saved contracts know them. */
+async function confirmedFacilities(saved: Deployment, served: Deployment, rpc: string): Promise<Place[]> {
+  const places = new Map(saved.facilities.map((place) => [getAddress(place.address), place]));
+  const provider = await connectFirst(rpc, saved);
+  try {
+    const governance = await governanceOf(saved, provider);
+    for (const { address: named, markets } of served.facilities) {
+      const address = getAddress(named.toLowerCase());
+      const known = places.get(address) ?? (await facilityAt(governance, address));
+      if (known === undefined) continue;
+      const all = [...known.markets];
+      for (const { id } of markets) {
+        const market = all.some((one) => one.id === id) ? undefined : await officialMarket(governance, id);
+        if (market !== undefined && known.classTokens.includes(market.collateralToken)) all.push(market);
+      }
+      places.set(address, { ...known, markets: all });
+    }
+  } finally {
+    provider.destroy();
+  }
+  return [...places.values()];
+}
+
+/** A facility of the factory. Only the platform's own commands read `prices`, which the chain does not list. */
+async function facilityAt(governance: Governance, address: string): Promise<Place | undefined> {
+  if (!(await governance.contracts.facilities.isFacility(address))) return undefined;
+  const [place] = await facilitiesOf(governance, { facility: address });
+  return { address, classTokens: [...place!.classTokens], prices: [], markets: [] };
+}
+
+/** A market's creator chooses its price source, so a market counts only where none but the risk manager can create one. */
+async function officialMarket(governance: Governance, id: string): Promise<Place["markets"][number] | undefined> {
+  if ((await creationFaultOf(governance)) !== undefined) return undefined;
+  const { loanToken, collateralToken, oracle, irm, lltv } = await governance.contracts.markets.idToMarketParams(id);
+  return { id, loanToken, collateralToken, oracle, irm, lltv: String(lltv) };
+}
+
+/** The parts that can get a user's money, and that are not as the portal names them. */
+function differencesOf(used: Deployment, served: Deployment): string[] {
+  const partsOf = ({ addresses, facilities, vaults = [] }: Deployment) => ({
+    contracts: addresses,
+    facilities: facilities.map(({ address, classTokens }) => [address, ...classTokens].join()).sort(),
+    markets: facilities.flatMap(({ markets }) => markets).sort((a, b) => a.id.localeCompare(b.id)),
+    vaults,
+  });
+  const [own, other] = [partsOf(used), partsOf(served)];
+  return (Object.keys(own) as (keyof typeof own)[]).filter((part) => !isDeepStrictEqual(own[part], other[part]));
+}

@@ -1,0 +1,172 @@
+import { generateKeyPairSync } from "node:crypto";
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+import { expect } from "chai";
+import { Wallet, concat, id } from "ethers";
+
+import { pointOf } from "../../../../server/attestation/nodekey.ts";
+import { readAgentSettings } from "../../../../server/cli/agent/settingsFile.ts";
+import { readDeployment } from "../../../../server/cli/commandContext.ts";
+import { MARKET_CREATION, ROLES } from "../../../../server/deploy/governance.ts";
+import { contractsAt, send } from "../../../../server/protocol/contracts.ts";
+import type { Deployment } from "../../../../server/protocol/deployment.ts";
+import type { OracleCard } from "../../../../server/protocol/oracleCards.ts";
+import { runHere } from "../../../worlds/commands.ts";
+import { startWorld, type RunningWorld } from "../../../worlds/withProgram.ts";
+import { serve, type Served } from "../../agent/places.ts";
+import { ISSUED_AT, cardOf } from "./signed.ts";
+
+const STRANGER = new Wallet(id("stranger"));
+
+describe("a user's commands, with only a portal and a node", () => {
+  let world: RunningWorld;
+  /** It is the portal, and below /a to /d each of the oracles. */
+  let portal: Served;
+  let cards: OracleCard[];
+  let served: { deployment: Deployment; cards: readonly OracleCard[] | null };
+  let handedTo: string[];
+  let model: string;
+  const registry = () => contractsAt(world.deployment.addresses, world.provider).registry;
+  const sentCount = () => world.provider.getTransactionCount(world.cast.operator.address);
+
+  function run(...args: string[]) {
+    const variables = {
+      HOME: world.folder,
+      RACKBOND_API: portal.url,
+      RACKBOND_RPC_URL: world.rpcUrl,
+      RACKBOND_GAS_KEY: `plain:${world.cast.operator.privateKey}`,
+    };
+    return runHere(world.folder, variables, args);
+  }
+  async function resultOf(...args: string[]): Promise<Record<string, string>> {
+    const { code, said, out } = await run(...args, "--json");
+    expect(code, said).to.equal(0);
+    return JSON.parse(out) as Record<string, string>;
+  }
+  const registering = () => [
+    ..."operator register --devices fleet.csv --country Finland --grid-zone FI --cost 1000".split(" "),
+    ...["--commissioned", "2025-12-01", "--model", model],
+  ];
+  /** Runs a command, and returns what it says and the deployment that it has used. */
+  async function pinned() {
+    const { code, said } = await run("operator", "models");
+    const file = join(world.folder, ".rackbond/portals", `@127.0.0.1+${new URL(portal.url).port}`, "deployment.json");
+    return { code, said, saved: readDeployment(file) };
+  }
+
+  before(async () => {
+    world = await startWorld();
+    portal = await serve((request, response) => {
+      if (request.method === "PUT") handedTo.push(request.url!.split("/")[1]!);
+      const answers: Record<string, object> = {
+        "/v1/deployment": served.deployment,
+        "/v1/oracles": { cards: served.cards, reason: "it was not copied" },
+      };
+      const answer = request.method === "PUT" ? { outcome: "kept" } : answers[request.url!];
+      request.resume().on("end", () => response.writeHead(answer ? 200 : 404).end(JSON.stringify(answer ?? {})));
+    });
+    cards = await Promise.all(
+      world.cast.oracles.map((key, at) => cardOf(key, "abcd"[at]!, { url: `${portal.url}/${"abcd"[at]!}` })),
+    );
+    model = (await registry().models((await registry().lot(1)).modelId)).name;
+    const { privateKey } = generateKeyPairSync("ec", { namedCurve: "prime256v1" });
+    const { x, y } = pointOf(privateKey);
+    writeFileSync(join(world.folder, "fleet.csv"), `serial,hostname,node_point\nSN-1-000A,new,${concat([x, y])}\n`);
+  });
+  beforeEach(() => {
+    served = { deployment: world.deployment, cards };
+    handedTo = [];
+    rmSync(join(world.folder, ".rackbond"), { recursive: true, force: true });
+  });
+  after(async () => {
+    await portal.close();
+    await world.stop();
+  });
+
+  it("send nothing if the portal has no list, or cards that the signers have not signed", async () => {
+    const before = await sentCount();
+    const forged = { ...cards[2]!, url: `${portal.url}/thief` };
+    for (const [list, expected] of [
+      [null, "the portal has no list of oracles (it was not copied)"],
+      [[cards[0]!, cards[1]!, forged, await cardOf(STRANGER, "x")], "no valid card of 2 of the 4 oracles"],
+    ] as const) {
+      served.cards = list;
+      expect((await run(...registering())).said).to.contain(expected);
+    }
+    expect(await sentCount()).to.equal(before);
+  });
+
+  let lot: Record<string, string>;
+
+  it("register the site and the lot once, and give the list to the signers alone", async () => {
+    served.cards = [...cards, await cardOf(STRANGER, "x", { url: `${portal.url}/thief` })];
+    const siteCount = await registry().siteCount();
+    expect(await resultOf(...registering(), "--dry-run")).to.include({ transactionCount: 3 });
+    lot = await resultOf(...registering());
+    expect(lot).to.include({ siteId: String(siteCount + 1n), handedTo: 4 });
+    expect(handedTo).to.have.members(["a", "b", "c", "d"]);
+    const before = await sentCount();
+    expect(await resultOf(...registering())).to.include({ lotId: lot["lotId"] });
+    expect(await sentCount()).to.equal(before);
+  });
+
+  it("write settings that an agent reads, and that its options override", async () => {
+    const check = (...args: string[]) => run("agent", "check", "--settings", lot["agentSettings"]!, ...args);
+    const given = ["--node-id", String(await registry().nodeCount()), "--exporter", portal.url];
+    const { out } = await check(...given);
+    expect(out).to.match(new RegExp(`ok +configuration: 1 boards of node \\d+ in lot ${lot["lotId"]}\n`));
+    for (const { url } of cards) expect(out).to.contain(`oracle ${url}:`);
+    expect((await check(...given, "--lot-id", "77")).out).to.contain("in lot 77");
+  });
+
+  it("renew the agents' oracles, keep the operator's own lines, and never go back to an older card", async () => {
+    const file = join(world.folder, lot["agentSettings"]!);
+    appendFileSync(file, "RACKBOND_AGENT_ALLOCATION=dedicated\r\n");
+    const moved = await cardOf(world.cast.oracles[0]!, "a", { url: `${portal.url}/moved`, issuedAt: ISSUED_AT + 1 });
+    for (const list of [cards.with(0, moved), cards]) {
+      served.cards = list;
+      await resultOf("operator", "agents", "--lot", lot["lotId"]!);
+      const { oracle, allocation } = readAgentSettings(file);
+      expect(oracle!.split(",")).to.have.members(cards.with(0, moved).map(({ url }) => url));
+      expect(allocation).to.equal("dedicated");
+    }
+    writeFileSync(file, `${readFileSync(file, "utf8")}RACKBOND_AGENT_ORACLES=https://typo.example\n`);
+    expect(() => readAgentSettings(file)).to.throw(/agent\.env:\d+: this is no setting/);
+  });
+
+  it("keep the contracts of the first use, whatever the portal names later", async () => {
+    const { deployment } = world;
+    expect((await pinned()).said).to.contain("the portal's contracts are saved in");
+    served.deployment = { ...deployment, addresses: { ...deployment.addresses, markets: STRANGER.address } };
+    const changed = await pinned();
+    expect(changed.said).to.contain("Warning: the portal names other contracts");
+    expect(changed.saved.addresses).to.deep.equal(deployment.addresses);
+    served.deployment = { ...deployment, chainId: 1 };
+    expect(await pinned()).to.deep.include({ code: 1, saved: changed.saved });
+  });
+
+  it("take a later facility as the chain has it, and its markets once only the risk manager can create one", async () => {
+    const { deployment } = world;
+    served.deployment = { ...deployment, facilities: [] };
+    await pinned();
+    const real = deployment.facilities[0]!;
+    expect(real.markets).to.not.have.length(0);
+    const facilities = [
+      { ...real, classTokens: [STRANGER.address] },
+      { ...real, address: STRANGER.address },
+    ];
+    served.deployment = { ...deployment, facilities };
+    const { said, saved } = await pinned();
+    expect(said).to.contain("other facilities, markets than at its first use");
+    const { address, classTokens } = real;
+    expect(saved.facilities).to.deep.equal([{ address, classTokens, prices: [], markets: [] }]);
+
+    const { authority } = contractsAt(deployment.addresses, world.cast.admin.connect(world.provider));
+    const { selector, role } = MARKET_CREATION;
+    await send(authority.setTargetFunctionRole(deployment.addresses.markets, [selector], ROLES[role].roleId));
+    const markets = real.markets.map((market) => ({ ...market, oracle: STRANGER.address }));
+    served.deployment = { ...deployment, facilities: [{ ...real, markets }] };
+    expect((await pinned()).saved.facilities[0]!.markets).to.deep.equal(real.markets);
+  });
+});
