@@ -7,8 +7,6 @@ import { isHistoryPruned, kindOf, namesRate, nodeErrorOf, type RpcError } from "
 export type { RpcError };
 
 const INTERNAL_ERROR = -32_603;
-/** A part of an address that is this long may be an access key. */
-const SECRET = /[\w-]{12,}/g;
 
 /**
  * Whether a service refuses a request because there were too many. The same request is accepted later. The codes for
@@ -35,15 +33,6 @@ export function isLateNode(error: RpcError): boolean {
 /** Whether another node may answer otherwise. Nodes use one code both for rejections and for faults of their own. */
 export function mayDependOnNode(error: RpcError): boolean {
   return isLateNode(error) || isHistoryPruned(error) || (error.code === INTERNAL_ERROR && kindOf(error) === "rejected");
-}
-
-/** An answer without the access key in `url`, which some services repeat in their errors. */
-export function withoutKey<T extends { readonly error?: RpcError }>(answer: T, url: string): T {
-  const { error } = answer;
-  if (typeof error?.message !== "string") return answer;
-  const keys: string[] = url.replace(new URL(url).host, "").match(SECRET) ?? [];
-  const message = keys.reduce((text, key) => text.replaceAll(key, "…"), error.message);
-  return { ...answer, error: { ...error, message } };
 }
 
 /** Whether a call failed because the node no longer has the state of an old block. */

@@ -30,7 +30,15 @@ export async function reportFailure(error: unknown): Promise<void> {
 /** Makes a command and its subcommands throw. Otherwise commander would end the process with its own exit code. */
 export function throwing(command: Command): Command {
   command.commands.forEach(throwing);
-  return command.exitOverride();
+  return command.exitOverride().configureOutput({ outputError: (text, write) => write(withHostsOnly(text)) });
+}
+
+/** Commander repeats an unknown option or a wrong value, which can be a node's address with its provider's key. */
+function withHostsOnly(text: string): string {
+  return text.replace(
+    /\b((?:http|ws)s?:\/\/)(?:\S*@)?([^\s/?#']*)([/?#]\S*?(?='?[.:,]?(?:\s|$)))?/gi,
+    (_, scheme: string, host: string, rest?: string) => `${scheme}${host}${rest === undefined ? "" : "/…"}`,
+  );
 }
 
 function exitCodeOf(error: unknown): number {

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { request, type IncomingMessage } from "node:http";
+import { request, setGlobalProxyFromEnv, type IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
 import { zstdCompressSync } from "node:zlib";
 
@@ -10,6 +10,7 @@ import { MAX_OPEN_COUNT } from "../../../server/api/peerListener.ts";
 import { RELAY_HEADER, type Relay } from "../../../server/api/peerRelay.ts";
 import { openClosing } from "../../../server/base/closing.ts";
 import { codeOf, messageOf } from "../../../server/base/failure.ts";
+import { ask } from "../../../server/base/outbound.ts";
 import { peerClient } from "../../../server/oracle/peerClient.ts";
 import { RENEW_MS, TOKEN_HEADER, tokenCheck, tokenSigner } from "../../../server/oracle/peerToken.ts";
 import { ZERO_BYTES32, type Hex } from "../../../server/protocol/bytes.ts";
@@ -159,6 +160,21 @@ describe("an oracle's ports", () => {
     older.inventory(0n).catch(() => undefined);
     await until(() => asked.length === 1, "the first inventory");
     expect(await clientOf(front).inventory(1n)).to.deep.equal([]);
+  });
+
+  it("relay past the proxy of the environment, which would get the relay's secret", async () => {
+    const seen: unknown[] = [];
+    const proxy = await serve(({ headers }, response) => void response.end(String(seen.push(headers[RELAY_HEADER]))));
+    closing.add(proxy.close);
+    const { url } = await start({ relaySecret: "secret" });
+    const front = await publicPort({ url, secret: "secret" });
+    closing.add(setGlobalProxyFromEnv({ HTTP_PROXY: proxy.url }));
+    const { status } = await ask(new URL("/peer/v1/inventory/1", front), {
+      timeoutMs,
+      limitBytes: 1000,
+      isPrivateAllowed: true,
+    });
+    expect({ seen, status }).to.deep.equal({ seen: [], status: 200 });
   });
 
   it("serve only files to the public once the relay is off", async () => {

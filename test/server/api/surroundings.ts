@@ -346,7 +346,8 @@ describe("around the API's routes", () => {
       const left = new Promise((resolve) => app.server.once("connection", (socket) => socket.once("close", resolve)));
       const first = fetch(url, { signal: ending.signal }).catch(() => undefined);
       while (askedCount === 0) await sleep(5);
-      expect((await fetch(url)).status).to.equal(503);
+      const refused = await fetch(url);
+      expect([refused.status, refused.headers.get("retry-after")]).to.deep.equal([503, "30"]);
       ending.abort();
       await first;
       await left;
