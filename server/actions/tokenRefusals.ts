@@ -2,6 +2,7 @@ import { ZeroAddress, dataSlice, getAddress } from "ethers";
 
 import { answerOr, explainRevert, failedCallOf } from "../protocol/contracts.ts";
 import { vaultsOf } from "../protocol/currencies.ts";
+import { namedAddresses } from "../protocol/deployment.ts";
 import { isContractFailure } from "../protocol/nodeError.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import type { Call } from "./action.ts";
@@ -59,7 +60,7 @@ function feeTaken(symbol: string, percent: string): Refusal {
 
 function nameOf({ deployment }: ChainView, account: string, caller: string): Text {
   if (account === getAddress(caller)) return { en: `your account ${account}`, ja: `あなたのアカウント${account}` };
-  const [name] = Object.entries(deployment.addresses).find(([, address]) => address === account) ?? [];
+  const [name] = namedAddresses(deployment.addresses).find(([, address]) => address === account) ?? [];
   if (name !== undefined) return { en: `the ${name} contract ${account}`, ja: `${name}コントラクト${account}` };
   const isFacility = deployment.facilities.some(({ address }) => address === account);
   return isFacility ? { en: `the facility ${account}`, ja: `案件${account}` } : { en: account, ja: account };

@@ -2,6 +2,7 @@ import type { Interface, Result } from "ethers";
 
 import { INTERFACES, type ContractName } from "../protocol/contracts.ts";
 import { vaultsOf } from "../protocol/currencies.ts";
+import { namedAddresses } from "../protocol/deployment.ts";
 import type { ActionContext, Call } from "./action.ts";
 import { tokenOf } from "./planAsset.ts";
 
@@ -158,7 +159,7 @@ function flowsOf(tables: readonly Flows[], view: ChainView, { to, data }: Call) 
 /** The contracts that can be at an address. Facilities and their classes are told apart by the function. */
 function candidatesAt({ deployment }: ChainView, target: string): ContractName[] {
   const places = [
-    ...Object.entries(deployment.addresses),
+    ...namedAddresses(deployment.addresses),
     ...vaultsOf(deployment).map(({ address }) => ["vault", address] as const),
   ];
   const [name] = places.find(([, address]) => address.toLowerCase() === target.toLowerCase()) ?? [];

@@ -18,7 +18,7 @@ import { IndexFeed__factory } from "../../types/factories/valuation/IndexFeed__f
 import { Failure } from "../base/failure.ts";
 import { implementationIn } from "../protocol/clones.ts";
 import { contractsAt, type Contracts } from "../protocol/contracts.ts";
-import type { Deployment } from "../protocol/deployment.ts";
+import { namedAddresses, type Deployment } from "../protocol/deployment.ts";
 import type { SystemContract } from "../protocol/systemContracts.ts";
 import { HOLDER_CATEGORIES, type HolderCategory } from "../schemas/credentials.ts";
 import type { Builder, Creation } from "./builder.ts";
@@ -81,7 +81,7 @@ export async function compareCode(provider: JsonRpcProvider, deployment: Deploym
   await demandReplacedCode(provider);
   const contracts = contractsAt(deployment.addresses, provider);
   const system = await systemOf(contracts, deployment);
-  const known = new Set<string>(Object.values(deployment.addresses));
+  const known = new Set(namedAddresses(deployment.addresses).map(([, address]) => address));
   for (const { address } of deployment.vaults ?? []) known.add(address);
   const standIns: StandIns = new Map(
     system.flatMap(({ address }) => (known.has(address) ? [] : [[address, undefined] as const])),

@@ -9,7 +9,8 @@ import { DAY_HOUR_COUNT, FEED_FIGURES } from "./telemetry/feed.ts";
 const Address = Type.String({ pattern: "^0x[0-9a-fA-F]{40}$" });
 const OptionalAddress = Type.Optional(Address);
 type SystemAddresses = Record<RequiredContract, typeof Address> & Record<OptionalContract, typeof OptionalAddress>;
-const strict = { additionalProperties: false };
+/** A later version may add fields at any level. Readers keep them, and writers and the API pass them on. */
+const open = { additionalProperties: true };
 
 /** The addresses of a system's contracts, of its settlement token, and of the markets' rate model. */
 const AddressesSchema = Type.Object(
@@ -22,7 +23,7 @@ const AddressesSchema = Type.Object(
       SYSTEM_CONTRACTS.map((name) => [name, isOptional(name) ? OptionalAddress : Address]),
     ) as SystemAddresses),
   },
-  strict,
+  open,
 );
 
 /** One lending market: Morpho Blue's MarketParams, and its id. */
@@ -35,7 +36,7 @@ const MarketSchema = Type.Object(
     irm: Address,
     lltv: Type.String({ pattern: "^[0-9]+$" }),
   },
-  strict,
+  open,
 );
 
 /** One figure of one lot's telemetry as a Chainlink feed. */
@@ -47,7 +48,7 @@ const FigureFeedSchema = Type.Object(
     minHourCount: Type.Integer({ minimum: 1, maximum: DAY_HOUR_COUNT }),
     address: Address,
   },
-  strict,
+  open,
 );
 
 /** The public part of a deployment: the addresses of everything in it. */
@@ -70,15 +71,15 @@ export const PublicDeploymentSchema = Type.Object(
           prices: Type.Array(Address),
           markets: Type.Array(MarketSchema),
         },
-        strict,
+        open,
       ),
     ),
     /** The compute index of each model as a Chainlink feed. */
-    indexFeeds: Type.Array(Type.Object({ model: Type.String(), address: Address }, strict)),
+    indexFeeds: Type.Array(Type.Object({ model: Type.String(), address: Address }, open)),
     figureFeeds: Type.Optional(Type.Array(FigureFeedSchema)),
     /** The contracts that `addresses.faults` named before, the oldest first. Each was replaced in `untilBlock`. */
     replacedFaults: Type.Optional(
-      Type.Array(Type.Object({ address: Address, untilBlock: Type.Integer({ minimum: 1 }) }, strict)),
+      Type.Array(Type.Object({ address: Address, untilBlock: Type.Integer({ minimum: 1 }) }, open)),
     ),
     /** The vaults in other currencies than the dollar, one for each. None has an event before its `startBlock`. */
     vaults: Type.Optional(
@@ -91,12 +92,12 @@ export const PublicDeploymentSchema = Type.Object(
             assetDecimalCount: Type.Integer({ minimum: 6, maximum: 18 }),
             startBlock: Type.Integer({ minimum: 1 }),
           },
-          strict,
+          open,
         ),
       ),
     ),
   },
-  strict,
+  open,
 );
 
 /** The only record of where everything is: the deployment writes it, everything else reads it. */
@@ -111,15 +112,13 @@ const DeploymentSchema = Type.Object(
       Type.Object(
         {
           lotId: Type.String({ pattern: "^[0-9]+$" }),
-          devices: Type.Array(
-            Type.Object({ name: Type.String(), nodeId: Type.String({ pattern: "^[0-9]+$" }) }, strict),
-          ),
+          devices: Type.Array(Type.Object({ name: Type.String(), nodeId: Type.String({ pattern: "^[0-9]+$" }) }, open)),
         },
-        strict,
+        open,
       ),
     ),
   },
-  strict,
+  open,
 );
 
 export type Addresses = Type.Static<typeof AddressesSchema>;
@@ -129,7 +128,12 @@ export type Deployment = Type.Static<typeof DeploymentSchema>;
 
 const validator = Compile(DeploymentSchema);
 
-/** Reads a deployment from JSON, or only its public part as the API serves it. Refuses anything else. */
+/** The addresses that this version knows, each with its name. */
+export function namedAddresses(addresses: Addresses): [name: string, address: string][] {
+  return Object.entries(addresses).filter(([name]) => Object.hasOwn(AddressesSchema.properties, name));
+}
+
+/** Reads a deployment from JSON, or only its public part as the API serves it. It keeps unknown fields. */
 export function parseDeployment(given: unknown): Deployment {
   const json = typeof given === "object" ? { identities: [], ...given } : given;
   if (validator.Check(json)) return json;

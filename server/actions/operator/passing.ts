@@ -5,6 +5,7 @@ import { defineAction, stepOf, type ActionContext } from "../action.ts";
 import { addressField } from "../fields.ts";
 import { formatterOf } from "./amounts.ts";
 import { LOT, lotField, ownLot } from "./lots.ts";
+import { namedAddresses } from "../../protocol/deployment.ts";
 
 const WORDS = {
   pass: { en: "Pass the lot to another operator", ja: "ロットを別のGPU事業者に譲渡" },
@@ -94,7 +95,8 @@ export async function demandPassable(context: ActionContext, lotId: bigint): Pro
 /** The registry accepts any recipient, but the platform's contracts could never operate a lot or give it back. */
 async function demandRecipient({ account, contracts, deployment }: ActionContext, to: string): Promise<void> {
   const tokens = deployment.facilities.flatMap(({ classTokens }) => classTokens);
-  const isRefused = [account, ZeroAddress, ...Object.values(deployment.addresses), ...tokens].some(
+  const own = namedAddresses(deployment.addresses).map(([, address]) => address);
+  const isRefused = [account, ZeroAddress, ...own, ...tokens].some(
     (address) => address.toLowerCase() === to.toLowerCase(),
   );
   demand(!isRefused && !(await contracts.facilities.isFacility(to)), "Operator_BadRecipient", {

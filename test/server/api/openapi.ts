@@ -145,7 +145,8 @@ describe("openapi", () => {
       for (const [key, part] of Object.entries(schema)) walk(part, `${at}/${key}`);
     };
     for (const [name, { responses, requestBody }] of operations)
-      if (name !== "get /openapi.json") walk({ responses, requestBody }, name);
+      // The deployment file is passed on whole, also with the fields of a later version.
+      if (!["get /openapi.json", "get /v1/deployment"].includes(name)) walk({ responses, requestBody }, name);
     walk(document.components, "components");
     expect(open).to.deep.equal([]);
   });
