@@ -40,7 +40,7 @@ export async function attestInventory(context: VerbContext, options: InventoryOp
   const listed = inventoryIn(options.list);
   const invoiceFiles = options.invoices && (await invoiceFilesAt(options.invoices));
   const { registry } = context.contracts;
-  const { read } = openApi(options);
+  const { read } = openApi(options, context.provider);
   const lot = await answerOrRefusal(seenNow(registry, lotId));
   if (lot instanceof Refusal)
     throw new Failure(lot.code, `there is no lot ${lotId}; the newest is lot ${await registry.lotCount()}`);

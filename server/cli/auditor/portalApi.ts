@@ -1,9 +1,11 @@
 import type { Command } from "commander";
+import type { JsonRpcProvider } from "ethers";
 
 import { apiAt, printable, type ApiClient } from "../../base/apiClient.ts";
 import { Failure, codeOf } from "../../base/failure.ts";
 import type { Facility } from "../../schemas/api.ts";
 import type { ReadPath } from "../../audit/servedLots.ts";
+import { apiBeside } from "../apiBeside.ts";
 import { apiOption } from "../apiOption.ts";
 
 // The API behind a portal, as the auditor's commands ask it.
@@ -25,8 +27,9 @@ export function withApi(command: Command): Command {
   return command.addOption(apiOption("or of an API of your own").makeOptionMandatory());
 }
 
-export function openApi({ api }: ApiOptions): PortalApi {
-  const client = apiAt(api, LIMITS);
+/** With the command's node, the API has to read that node's newest block before it may refuse something. */
+export function openApi({ api }: ApiOptions, provider?: JsonRpcProvider): PortalApi {
+  const client = provider === undefined ? apiAt(api, LIMITS) : apiBeside(api, provider, LIMITS);
   const read: ReadPath = async (path) => {
     try {
       return (await client.answer("GET", path)).body.toString();

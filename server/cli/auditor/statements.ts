@@ -34,7 +34,7 @@ export async function recordStatement(context: VerbContext, options: StatementOp
   const { contracts, deployment } = context;
   const written = await findingsIn(options.findings);
   const invoiceFiles = options.invoices && (await invoiceFilesAt(options.invoices));
-  const api = openApi(options);
+  const api = openApi(options, context.provider);
   await api.answer("GET", "/v1/statements?limit=1"); // nothing is recorded whose text could not be published
   const { subject: given, opinion } = options;
   const subject =
