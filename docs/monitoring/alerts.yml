@@ -30,6 +30,28 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations: { summary: "No hour was reported for two hours. Check the oracles and their gas." }
+      - alert: RackbondPeerUnreached
+        expr: rackbond_peer_reached == 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          { summary: "{{ $labels.instance }} does not reach the oracle {{ $labels.signer }}. Its log has the cause." }
+      - alert: RackbondGasLow
+        expr: rackbond_gas_hours < 72 and rackbond_gas_hours >= 24
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "{{ $labels.instance }} has gas for {{ $value }} hours. Fund {{ $labels.address }}." }
+      - alert: RackbondGasCritical
+        expr: rackbond_gas_hours < 24
+        for: 5m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.instance }} has gas for {{ $value }} hours. Fund {{ $labels.address }}." }
+      - alert: RackbondKeeperNotReady
+        expr: rackbond_keeper_ready == 0
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          { summary: "The keeper {{ $labels.instance }} cannot do its work. Its /ready and its log say why." }
       - alert: RackbondArchiveBehind
         expr: rackbond_unarchived_epochs > 3
         for: 1h

@@ -1,8 +1,7 @@
 import { formatEther, type JsonRpcProvider } from "ethers";
 
-import type { Contracts } from "../protocol/contracts.ts";
+import { Failure } from "../base/failure.ts";
 import { counted } from "../protocol/plural.ts";
-import { suggestedFees } from "./fees.ts";
 
 // For how long a gas key can still pay. Checks, logs, metrics and notices all use this estimate.
 
@@ -14,7 +13,7 @@ export type GasDuty = "oracle" | "keeper";
  */
 const NEEDS = {
   oracle: { hourGas: 175_000n, lotHourGas: 16_000n, limitGas: 450_000n },
-  keeper: { hourGas: 60_000n, lotHourGas: 29_000n, limitGas: 2_000_000n },
+  keeper: { hourGas: 60_000n, lotHourGas: 30_000n, limitGas: 2_000_000n },
 } as const;
 
 /** Below this, somebody is warned. It outlasts a weekend. */
@@ -42,15 +41,13 @@ export interface GasRunway {
 
 /** The present costs. Before there is a deployment, leave `registry` out: one lot is then assumed. */
 export async function readGasCosts(
-  provider: JsonRpcProvider,
-  registry?: Pick<Contracts["registry"], "lotCount">,
+  provider: Pick<JsonRpcProvider, "getFeeData">,
+  registry?: { lotCount(): Promise<bigint> },
 ): Promise<GasCosts> {
-  const [{ fees, baseFeeWei }, lotCount = 0n] = await Promise.all([suggestedFees(provider), registry?.lotCount()]);
-  return {
-    priceWei: baseFeeWei + fees.priorityFeePerGasWei,
-    offerWei: fees.maxFeePerGasWei,
-    lotCount: lotCount > 1n ? lotCount : 1n,
-  };
+  const [{ gasPrice, maxFeePerGas }, lotCount = 0n] = await Promise.all([provider.getFeeData(), registry?.lotCount()]);
+  const priceWei = gasPrice ?? maxFeePerGas;
+  if (priceWei === null) throw new Failure("Chain_NoGasPrice", "the node names no price of gas; use another node");
+  return { priceWei, offerWei: maxFeePerGas ?? priceWei, lotCount: lotCount > 1n ? lotCount : 1n };
 }
 
 /** The whole hours for which a balance pays, rounded down. */

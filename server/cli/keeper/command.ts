@@ -5,18 +5,24 @@ import { outlasting } from "../../base/outage.ts";
 import { SETTINGS } from "../../base/settings.ts";
 import { messageOf } from "../../base/failure.ts";
 import { DAY_ERRAND_COUNT } from "../../keeper/compute/errands.ts";
+import { keeperHealth } from "../../keeper/health.ts";
 import { startKeeper } from "../../keeper/keeper.ts";
 import { ReplacingSigner } from "../replacingSigner.ts";
 import { openSigner } from "../../keys/signer.ts";
 import { feeRulesOf } from "../../chain/fees.ts";
+import { watchGas, type GasWatch } from "../../chain/gasWatch.ts";
+import { isLocalChain } from "../../chain/pace.ts";
 import { connectChain } from "../../chain/provider.ts";
+import type { SwitchingProvider } from "../../chain/rpc.ts";
 import { turnRunner } from "../../chain/turnRunner.ts";
 import { contractsAt } from "../../protocol/contracts.ts";
 import { isAlert, waitText } from "../../protocol/waits.ts";
 import { wholeOption } from "../commandContext.ts";
 import { lotsIn } from "../deploy/flags.ts";
 import { DESCRIPTIONS } from "../descriptions.ts";
+import { withFolder } from "../folderOption.ts";
 import { configWith, deploymentOf, repeating, required, settingsHelp } from "../service.ts";
+import { openProbe } from "./probe.ts";
 
 interface Options {
   readonly every: bigint;
@@ -32,7 +38,7 @@ const NEEDED = ["deploymentFile", "rpcUrls", "gasKey"] as const;
 
 /** `rackbond keeper`: does what is due and anyone may do, until the process is stopped. */
 export function keeperCommand(): Command {
-  return new Command("keeper")
+  return withFolder(new Command("keeper"), { service: "keeper" })
     .description(DESCRIPTIONS.keeper)
     .addOption(wholeOption("--every <seconds>", "seconds between two checks of what is due", 30n))
     .addOption(
@@ -51,7 +57,7 @@ export function keeperCommand(): Command {
     .option("--once", "do what is due now, say what is still waiting, and exit")
     .option("--dry-run", "show once what would be done and what is waiting, but send nothing")
     .option("--json", "print what was done and what is waiting as lines of JSON")
-    .addHelpText("after", settingsHelp(NEEDED, ["passwordFile", "mode"]))
+    .addHelpText("after", settingsHelp(NEEDED, ["passwordFile", "mode", "keeperPort"]))
     .action(run);
 }
 
@@ -65,6 +71,15 @@ async function run(options: Options): Promise<void> {
     closing.add(() => key.close());
     const isDryRun = options.dryRun === true;
     const isOnce = options.once === true || isDryRun;
+    const everyMs = Number(options.every) * 1_000;
+    // The port opens first, so that it answers while the keeper waits for its node.
+    const opened: { provider?: SwitchingProvider; gas?: GasWatch } = {};
+    const runway = () => opened.gas?.runway();
+    const isLocal = isLocalChain(deployment.chainId);
+    const health = keeperHealth({ everyMs, isLocal, gasHourCount: () => runway()?.hourCount });
+    const chainRequestCount = () => [...(opened.provider?.requestCounts().values() ?? [])].reduce((a, b) => a + b, 0);
+    if (!isOnce)
+      await openProbe(config, closing, { deployment, gasAddress: key.address, health, runway, chainRequestCount });
     const urls = required(config, "rpcUrls");
     const connect = () => connectChain(urls, deployment.chainId, { startBlock: deployment.startBlock });
     const tell = (line: string) => void process.stderr.write(`rackbond: the keeper waits: ${line}\n`);
@@ -73,9 +88,16 @@ async function run(options: Options): Promise<void> {
     const signer = new ReplacingSigner(key, provider, feeRulesOf(config));
     const runner = turnRunner(signer, provider);
     const contracts = contractsAt(deployment.addresses, runner);
-    let failureCount = 0;
+    const gas = watchGas({
+      provider,
+      registry: contractsAt(deployment.addresses, provider).registry,
+      address: key.address,
+      duty: "keeper",
+      log: (line) => void process.stderr.write(`rackbond: keeper: warning: ${line}\n`),
+    });
+    Object.assign(opened, { provider, gas });
     const onFailure = (subject: string, error: unknown) => {
-      failureCount += 1;
+      health.countFailure();
       process.stderr.write(`rackbond: keeper: ${subject}: ${messageOf(error)}\n`);
     };
     const dayErrandCount = Number(options.errands);
@@ -94,6 +116,7 @@ async function run(options: Options): Promise<void> {
     };
     let saidBefore = new Set<string>();
     const turn = async () => {
+      const { failureCount } = health.figures();
       const block = await provider.getBlock("latest");
       const nowAt = BigInt(block?.timestamp ?? 0);
       if (typeof block?.hash === "string") await runner.begin(block.hash);
@@ -108,17 +131,20 @@ async function run(options: Options): Promise<void> {
         if (isAlert(wait.cause)) process.stderr.write(`rackbond: keeper: alert: ${wait.waits}\n`);
       }
       saidBefore = new Set(waits.map(({ waits: text }) => text));
+      if (!isDryRun) await gas.look(actions.length > 0 || health.figures().failureCount > failureCount);
+      const alertCount = waiting.filter(({ cause }) => isAlert(cause)).length;
+      return { blockAt: nowAt, actionCount: actions.length, alertCount };
     };
     if (isOnce) {
       await turn();
-      if (failureCount > 0) process.exitCode = 1;
+      if (health.figures().failureCount > 0) process.exitCode = 1;
     } else {
       process.stderr.write(`rackbond: keeper ${key.address}, every ${options.every} s\n`);
       if (!options.covenants)
         process.stderr.write(
           "Warning: with --no-covenants this keeper ends no raise and no funding. Unless somebody else does, a sponsor can draw late and keep listed rent.\n",
         );
-      await repeating("keeper", turn, Number(options.every) * 1_000);
+      await repeating("keeper", () => health.during(turn), everyMs);
     }
   } finally {
     await closing.close();

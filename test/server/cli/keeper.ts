@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
+import { Wallet } from "ethers";
 import { freePort } from "../../../server/base/freePort.ts";
 import { until } from "../../../world/until.ts";
 import { FIRST_EPOCH, readingOf, startStage, wire, type Stage } from "../../worlds/withOracles.ts";
@@ -67,6 +68,34 @@ describe("rackbond keeper", function () {
       rent: { leaseId: "1", periodIndex: "0" },
     });
     expect(wait!["cause"]).to.include({ kind: "HourNotFinal", epoch: String(LAST) });
+  });
+
+  it("has a probe and metrics if a port is set, and is not ready without its node or without gas", async () => {
+    const [port, { address, privateKey }] = [await freePort(), Wallet.createRandom()];
+    const probed = { ...variables(), RACKBOND_KEEPER_PORT: String(port) };
+    const get = (path: string) => fetch(`http://127.0.0.1:${port}/${path}`);
+    const readyWith = async (changed: object, sign: RegExp) => {
+      const { printed, ready, stop } = startProcess(stage.folder, { ...probed, ...changed }, ["keeper"]);
+      try {
+        await ready(sign);
+        const answer = await get("ready");
+        const { obstacle } = (await answer.json()) as { obstacle: string | null };
+        const statuses = [(await get("health")).status, answer.status, obstacle];
+        return { statuses, metrics: await (await get("metrics")).text(), said: printed.said };
+      } finally {
+        await stop();
+      }
+    };
+    const away = await readyWith({ RACKBOND_RPC_URL: `http://127.0.0.1:${await freePort()}` }, /no chain answers/);
+    expect(away.statuses).to.deep.equal([200, 503, "starting"]);
+    expect(away.metrics).to.not.match(/^rackbond_gas_hours/m);
+    const empty = await readyWith({ RACKBOND_GAS_KEY: `plain:${privateKey}` }, /warning: /);
+    expect(empty.statuses).to.deep.equal([200, 503, "gas"]);
+    expect(empty.said).to.include(`the gas key is empty. Send ETH to ${address}`);
+    expect(empty.metrics.split("\n")).to.include.members([
+      `rackbond_gas_hours{address="${address}"} 0`,
+      "rackbond_keeper_ready 0",
+    ]);
   });
 
   it("says it once while it goes on, and again when it changes", async () => {

@@ -4,10 +4,13 @@ import { pipeline } from "node:stream";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "chai";
+import { Wallet } from "ethers";
 import { TestStable__factory } from "../../../types/factories/mocks/TestStable__factory.ts";
 import { SITE_FACTORS } from "../../../world/catalogue.ts";
+import { freePort } from "../../../server/base/freePort.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { methodologyText } from "../../../server/protocol/telemetry/methodology.ts";
+import type { OracleStatus } from "../../../server/schemas/status.ts";
 import { enqueue } from "../../../server/store/outbox.ts";
 import { until } from "../../../world/until.ts";
 import { serve } from "../agent/places.ts";
@@ -143,6 +146,39 @@ describe("rackbond oracle", function () {
     } finally {
       await stop();
       await peer.close();
+    }
+  });
+
+  it("publishes its status without its peers' addresses, and stays ready while it warns of an empty gas key", async () => {
+    const gas = Wallet.createRandom();
+    const closed = `http://127.0.0.1:${await freePort()}/private`;
+    const peers = Array.from({ length: 4 }, () => closed).join();
+    const { url, printed, stop } = await startOracle({
+      RACKBOND_GAS_KEY: `plain:${gas.privateKey}`,
+      RACKBOND_PEERS: peers,
+    });
+    try {
+      const textAt = async (path: string) => await (await fetch(`${url}${path}`)).text();
+      const probed = async () => {
+        const text = await textAt("/v1/status/oracle");
+        return text.match(/"silent"/g)?.length === 3 && text;
+      };
+      const text = await until(probed, "three silent peers", { everyMs: 200 });
+      const status = JSON.parse(text) as OracleStatus;
+      expect(status).to.include({
+        reportAddress: world.cast.oracles[0]!.address,
+        gasAddress: gas.address,
+        isSigner: true,
+      });
+      expect(Number(status.nowAt)).to.be.closeTo(Date.now() / 1000, 60);
+      expect(text).to.not.include("127.0.0.1");
+      const gauge = `rackbond_gas_hours{address="${gas.address}"} 0`;
+      await until(async () => (await textAt("/metrics")).includes(gauge), "the gauge", { everyMs: 200 });
+      expect((await textAt("/metrics")).match(/^rackbond_peer_reached\S+ 0$/gm)).to.have.length(3);
+      expect(printed.said).to.include(`the gas key is empty. Send ETH to ${gas.address}`);
+      expect(await textAt("/ready")).to.include('"status":"ready"');
+    } finally {
+      await stop();
     }
   });
 

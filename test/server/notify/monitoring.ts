@@ -6,6 +6,8 @@ import { parse, stringify } from "yaml";
 import { startGatewayMetrics } from "../../../server/agent/gatewayMetrics.ts";
 import { startMetrics } from "../../../server/agent/metrics.ts";
 import { buildApp } from "../../../server/api/app.ts";
+import { buildKeeperListener } from "../../../server/api/keeperListener.ts";
+import { CRITICAL_HOUR_COUNT, LOW_HOUR_COUNT } from "../../../server/chain/gasRunway.ts";
 import type { Alert } from "../../../server/schemas/registry.ts";
 import { emptyMeter, packMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { archiveNotices } from "../../../server/notify/oracles.ts";
@@ -25,6 +27,10 @@ const CASES = {
   RackbondEventsMissing: ["rackbond_events_missing", "0x175 1x5", "1x180"],
   RackbondHeadOld: ["rackbond_head_time_seconds", "0+60x180", "0x180"],
   RackbondReportLate: ["rackbond_epoch_last", "1x180", "-1x180"],
+  RackbondPeerUnreached: ["rackbond_peer_reached", "1x175 0x5", "0x180"],
+  RackbondGasLow: ['rackbond_gas_hours{address="low"}', `${LOW_HOUR_COUNT}x180`, `${CRITICAL_HOUR_COUNT}x180`],
+  RackbondGasCritical: ['rackbond_gas_hours{address="dry"}', "8760x180", `${CRITICAL_HOUR_COUNT - 1}x180`],
+  RackbondKeeperNotReady: ["rackbond_keeper_ready", "1x175 0x5", "0x180"],
   RackbondServerErrors: ["rackbond_http_server_errors_total", "1x180", "0x175 1x5"],
   RackbondNodeMissing: ["rackbond_node_missing", "1x100 stale", "1x180"],
   RackbondLotDark: ["rackbond_lot_reporting_gpus", "8x180", "0x180"],
@@ -67,7 +73,8 @@ describe("monitoring", () => {
       epoch: () => Promise.resolve({ ...detail, report: { ...detail.report!, meters } }),
       alerts: () => Promise.resolve([missing("1"), missing("99")]),
     });
-    const app = await buildApp({ config: testConfig(), sources });
+    const voter = () => ({ peerFailures: [], cpuSec: 0, residentBytes: 0 });
+    const app = await buildApp({ config: testConfig(), sources, voter });
     texts.fleet = (await app.inject("/metrics/fleet")).body;
     texts.deals = (await app.inject("/metrics/deals")).body;
     texts.server = (await app.inject("/metrics")).body;
@@ -105,7 +112,15 @@ describe("monitoring", () => {
       { get: (own, name) => (name in own ? (Reflect.get(own, name) as unknown) : 0) },
     );
     const measure = () => Promise.resolve(figures as never);
+    const probe = () => ({ version: "1.0.0" }) as never;
+    const keeper = buildKeeperListener({
+      config: testConfig(),
+      probe,
+      figures: () => zeros as never,
+      gas: () => undefined,
+    });
     const served = [
+      (await keeper.inject("/metrics")).body,
       texts.server,
       texts.fleet,
       texts.deals,
