@@ -10,7 +10,7 @@ const TITLE = { en: "Mint test money", ja: "テスト資金を発行" };
 const BALANCE = { en: "Balance", ja: "残高" };
 const MINTING = new Interface(["function mint(address to, uint256 assets)"]);
 /** The symbol of the token that `deploy --asset test` makes. */
-const TEST_SYMBOL = "tUSD";
+export const TEST_SYMBOL = "tUSD";
 
 /** `rackbond invest mint`. The portal has no form for it, because its demo hands out test money by itself. */
 export const mint = defineAction({

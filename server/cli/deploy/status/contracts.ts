@@ -1,0 +1,173 @@
+import { Type } from "typebox";
+
+import { gasFinding, readGasCosts, readGasRunway, type GasDuty, type GasRunway } from "../../../chain/gasRunway.ts";
+import { ROLES } from "../../../deploy/governance.ts";
+import { ZERO_BYTES32 } from "../../../protocol/bytes.ts";
+import { utcText } from "../../../protocol/calendar.ts";
+import { answerOr } from "../../../protocol/contracts.ts";
+import { counted } from "../../../protocol/plural.ts";
+import { Address, U64 } from "../../../protocol/schemaTypes.ts";
+import { epochEndAt } from "../../../protocol/units.ts";
+import type { Finding } from "../../checkLines.ts";
+import { TEST_SYMBOL } from "../../invest/mint.ts";
+import { shortOracleBondsOf } from "../oracleBonds.ts";
+import type { Server } from "./asking.ts";
+import { namesOf, spanText, type Firm, type Network } from "./network.ts";
+import type { NewestReport } from "./portal.ts";
+
+// What the chain says about reports, bonds, gas and roles.
+
+/** Oracles that have just started wait six minutes, and each has a minute to send the report. */
+const LATE_SEC = 900;
+/** As in the alert RackbondReportLate. */
+const OVERDUE_SEC = 3_600;
+const INCIDENTS = "docs/guide/running/incidents.md";
+
+export async function reportFindings(
+  { contracts: { telemetry, registry }, head }: Network,
+  newest: NewestReport | undefined,
+): Promise<Finding[]> {
+  const [lastEpoch, startEpoch, reportedUntilAt, haltedFromEpoch, configDigest, expiresAt, lotCount] =
+    await Promise.all([
+      telemetry.lastEpoch(),
+      telemetry.startEpoch(),
+      telemetry.reportedUntilAt(),
+      telemetry.haltedFromEpoch(),
+      telemetry.configDigest(),
+      answerOr(telemetry.configExpiresAt(), 0n),
+      registry.lotCount(),
+    ]);
+  if (haltedFromEpoch !== 0n) return [{ state: "fail", text: "telemetry is halted", remedy: `Follow ${INCIDENTS}` }];
+  if (configDigest === ZERO_BYTES32 || (expiresAt !== 0n && head.timeAt >= expiresAt))
+    return [
+      {
+        state: "fail",
+        text: "no set of oracles is in force, so no report is accepted",
+        remedy: `The administrator calls setConfig (${INCIDENTS})`,
+      },
+    ];
+
+  const findings: Finding[] = [];
+  const dueAt = epochEndAt(lastEpoch + 1n);
+  const waitedSec = head.timeAt - Number(dueAt);
+  const ended = `the newest hour ended ${spanText(Math.max(0, head.timeAt - Number(epochEndAt(lastEpoch))))} ago`;
+  const counts = newest?.epoch === String(lastEpoch) ? newest : undefined;
+  if (waitedSec > LATE_SEC)
+    findings.push({
+      state: waitedSec > OVERDUE_SEC ? "fail" : "warn",
+      text: `the hour that ended ${spanText(waitedSec)} ago has no report`,
+      remedy: "Mend what the lines on oracles and gas name, or else have the firms read their logs",
+    });
+  else if (lastEpoch < startEpoch)
+    findings.push({ state: "todo", text: `none yet; the first comes a few minutes after ${utcText(dueAt)}` });
+  else if (reportedUntilAt < epochEndAt(lastEpoch))
+    findings.push({ state: "warn", text: `${ended}, and was skipped`, remedy: "Have the firms read their logs" });
+  else if (counts === undefined)
+    findings.push({ state: "ok", text: `${ended}; the portal does not show its GPUs yet` });
+  else findings.push(coverageFinding(ended, counts, lotCount));
+
+  if (lotCount === 0n)
+    findings.push({
+      state: "todo",
+      text: "no lot is registered",
+      remedy: "An operator runs `rackbond operator register`, and then `rackbond agent` on each host",
+    });
+  return findings;
+}
+
+function coverageFinding(ended: string, report: NewestReport, lotCount: bigint): Finding {
+  const { devicesRegisteredCount: allCount, devicesReportingCount: reportingCount } = report;
+  if (allCount === "0") {
+    const remedy = lotCount === 0n ? undefined : "Keep the agents running until the next report";
+    return { state: "todo", text: `${ended}, without any GPU`, remedy };
+  }
+  const text = `${ended}, with ${reportingCount} of ${counted(allCount, "GPU")}`;
+  if (reportingCount === allCount) return { state: "ok", text };
+  return { state: "warn", text, remedy: "The operators run `rackbond agent check` on the hosts that are missing" };
+}
+
+export async function bondFindings({ contracts, deployment }: Network, firms: readonly Firm[]): Promise<Finding[]> {
+  const [short, symbol] = await Promise.all([
+    shortOracleBondsOf(contracts),
+    contracts.classToken(deployment.addresses.asset).symbol(),
+  ]);
+  const lacking = firms.filter(({ signer }) => short.some((one) => one.signer === signer));
+  const findings: Finding[] = [];
+  if (lacking.length > 0)
+    findings.push({
+      state: "warn",
+      text: `the bond of ${namesOf(lacking)} is missing, too small or being withdrawn`,
+      remedy: "Its firm runs `rackbond oracle bond`",
+    });
+  else findings.push({ state: "ok", text: `all ${firms.length} oracles have the required bond` });
+  if (symbol !== TEST_SYMBOL) return findings;
+  const worthless = "bonds are in the test token, which anybody can mint, so they secure nothing";
+  return findings.map((finding) => ({ ...finding, state: "warn", text: `${finding.text}; ${worthless}` }));
+}
+
+export interface GasKey {
+  readonly name: string;
+  readonly duty: GasDuty;
+  /** Undefined if nothing names it. */
+  readonly address: string | undefined;
+}
+
+export type ReadGasKey = GasKey & { readonly runway: GasRunway | undefined };
+
+export async function readGasKeys({ provider, contracts }: Network, keys: readonly GasKey[]): Promise<ReadGasKey[]> {
+  const costs = await readGasCosts(provider, contracts.registry);
+  return await Promise.all(
+    keys.map(async (key) => ({
+      ...key,
+      runway: key.address === undefined ? undefined : await readGasRunway(provider, key.address, key.duty, costs),
+    })),
+  );
+}
+
+export function gasFindings(keys: readonly ReadGasKey[]): Finding[] {
+  const known = keys.flatMap(({ name, runway }) => (runway === undefined ? [] : { name, runway }));
+  const unknown = keys.filter(({ runway }) => runway === undefined);
+  const findings: Finding[] = known
+    .map(({ name, runway }) => gasFinding(`the gas key of ${name}`, runway))
+    .filter(({ state }) => state !== "ok");
+  const [lowest] = known.toSorted((a, b) => a.runway.hourCount - b.runway.hourCount);
+  if (findings.length === 0 && lowest !== undefined)
+    findings.push(gasFinding(`the lowest of ${counted(known.length, "key")}, that of ${lowest.name},`, lowest.runway));
+  if (unknown.length > 0)
+    findings.push({ state: "warn", text: `not checked for ${namesOf(unknown)}, whose gas address is not known` });
+  return findings;
+}
+
+const RolesSchema = Type.Object({
+  items: Type.Array(
+    Type.Object({ roleId: U64, members: Type.Array(Type.Object({ account: Address }), { maxItems: 1_000 }) }),
+  ),
+});
+const MAX_ADMIN_COUNT = 20;
+
+/** The portal names the administrators, because a search of all events grows with the chain. The chain confirms them. */
+export async function roleFinding({ contracts }: Network, portal: Server | undefined): Promise<Finding> {
+  const { roleId } = ROLES.ADMIN;
+  const roles = await portal?.get("/v1/access/roles?limit=200", RolesSchema);
+  const named = roles?.items.find((role) => role.roleId === String(roleId))?.members.slice(0, MAX_ADMIN_COUNT) ?? [];
+  const confirmed = await Promise.all(
+    named.map(async ({ account }) => {
+      const { isMember, executionDelay } = await contracts.authority.hasRole(roleId, account);
+      return isMember ? [{ account, delaySec: Number(executionDelay) }] : [];
+    }),
+  );
+  const [quickest] = confirmed.flat().toSorted((a, b) => a.delaySec - b.delaySec);
+  if (quickest === undefined)
+    return {
+      state: "warn",
+      text: "not checked, because the portal names no present administrator",
+      remedy: "Run `rackbond govern offices`",
+    };
+  if (quickest.delaySec > 0)
+    return { state: "ok", text: `handed over; the administrator acts after ${spanText(quickest.delaySec)}` };
+  return {
+    state: "todo",
+    text: `the deployer ${quickest.account} still holds them, without a delay`,
+    remedy: "As the last step, run `rackbond deploy handover`",
+  };
+}

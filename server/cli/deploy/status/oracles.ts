@@ -1,0 +1,198 @@
+import { codeOf, messageOf } from "../../../base/failure.ts";
+import { parseDeployment } from "../../../protocol/deployment.ts";
+import { plural } from "../../../protocol/plural.ts";
+import { ORACLE_STATUS_PATH, OracleStatusSchema, type OracleStatus, type PeerState } from "../../../schemas/status.ts";
+import type { Finding } from "../../checkLines.ts";
+import { serverAt } from "./asking.ts";
+import {
+  CLOCK_SEC,
+  isOfDeployment,
+  isSameAddress,
+  lagText,
+  namesOf,
+  spanText,
+  type Firm,
+  type Network,
+} from "./network.ts";
+
+// Asks each oracle at the public address of its card, and compares the answers.
+
+/** An oracle after it was asked. It has either a status or a finding that says why not. */
+export interface Asked extends Firm {
+  readonly status?: OracleStatus;
+  /** How far its clock is ahead of this machine's. */
+  readonly aheadSec?: number;
+  /** Why its public port gave no answer. */
+  readonly silence?: string;
+  readonly finding?: Finding;
+}
+
+type Answering = Asked & { readonly status: OracleStatus };
+
+const NEW_CARD = "`rackbond oracle init`, and sends the new card to the platform";
+const CHECK = "`rackbond oracle check`";
+
+export async function askOracle({ deployment }: Network, firm: Firm, isPrivateAllowed: boolean): Promise<Asked> {
+  const { card, name, signer } = firm;
+  if (card === undefined) return firm;
+  const without = (state: Finding["state"], text: string, remedy: string) => ({
+    ...firm,
+    finding: { state, text, remedy },
+  });
+  const elsewhere = (what: string) =>
+    without("fail", `the card of ${name} leads to ${what}`, `Its firm corrects the URL with ${NEW_CARD}`);
+  const otherDeployment = without(
+    "fail",
+    `${name} serves another deployment`,
+    "Its firm copies the platform's deployment.json, and restarts the oracle with an empty database",
+  );
+  try {
+    const server = serverAt(card.url, "the card's URL", isPrivateAllowed);
+    const askedAt = Date.now() / 1000;
+    const status = await server.get(ORACLE_STATUS_PATH, OracleStatusSchema);
+    if (status === undefined) {
+      const served = await server.json("/v1/deployment");
+      if (served === undefined) return elsewhere("no Rackbond server");
+      const { chainId, addresses } = parseDeployment(served);
+      if (!isOfDeployment(deployment, { chainId, ...addresses })) return otherDeployment;
+      const text = `${name} answers, but is not checked, because it publishes no status`;
+      return without("warn", text, `Its firm upgrades it, and checks that ${card.url} leads to its oracle`);
+    }
+    if (!isOfDeployment(deployment, status)) return otherDeployment;
+    if (!isSameAddress(status.reportAddress, signer)) return elsewhere(`the oracle ${status.reportAddress}`);
+    // The oracle read its clock at some time during the request.
+    const nowAt = Number(status.nowAt);
+    return { ...firm, status, aheadSec: nowAt - Math.min(Math.max(nowAt, askedAt), Date.now() / 1000) };
+  } catch (error) {
+    if (codeOf(error) !== "Url_Private") return { ...firm, silence: messageOf(error) };
+    const text = `${name} is not checked, because ${card.url} is in a private network`;
+    return without("warn", text, "Add --allow-private if that network is yours");
+  }
+}
+
+/** `reportedHash` is the methodology of the newest report, which decides a tie. */
+export async function oracleFindings(
+  network: Network,
+  all: readonly Asked[],
+  reportedHash: string | undefined,
+): Promise<Finding[]> {
+  const answering = all.filter((one): one is Answering => one.status !== undefined);
+  const methodologies = methodologyFindings(answering, reportedHash);
+  const each = await Promise.all(
+    all.map(async (one) => {
+      const findings = [
+        one.finding,
+        ...(one.status === undefined ? [] : await ownFindings(network, one as Answering)),
+        methodologies.get(one.signer),
+        ...reachFindings(one, answering),
+      ];
+      return { one, findings: findings.filter((finding) => finding !== undefined) };
+    }),
+  );
+  const findings = each.flatMap((one) => one.findings);
+  const well = each.filter(({ one, findings: own }) => one.status !== undefined && own.length === 0);
+  if (well.length === 0) return findings;
+  const versions = new Intl.ListFormat("en-GB").format(new Set(well.map(({ one }) => one.status!.version)));
+  const counts = `${well.length} of ${all.length} ${plural(well.length, "runs", "run")} ${versions}`;
+  const text =
+    well.length === all.length
+      ? `${counts}, reach each other, and have the same methodology and time`
+      : `${counts} and ${plural(well.length, "is", "are")} ready`;
+  return [{ state: "ok", text }, ...findings];
+}
+
+async function ownFindings(network: Network, { name, card, status, aheadSec = 0 }: Answering): Promise<Finding[]> {
+  const findings: Finding[] = [];
+  const lag = status.blockCount === null ? undefined : await lagText(network, status.blockCount);
+  if (status.blockCount === null)
+    findings.push({
+      state: "fail",
+      text: `${name} is not ready: it lacks its database, its node or some events`,
+      remedy: `Its firm reads its log, and runs ${CHECK}`,
+    });
+  else if (lag !== undefined)
+    findings.push({ state: "warn", text: `${name} is ${lag}`, remedy: "Its firm checks its node" });
+  else if (!status.isSigner)
+    findings.push({
+      state: "warn",
+      text: `${name} has not read yet that it is a signer`,
+      remedy: `If this lasts, its firm runs ${CHECK}`,
+    });
+  // This machine's clock or the newest block can be the one that is off, so an oracle is wrong only against both.
+  if (Math.min(Math.abs(aheadSec), Math.abs(aheadSec + network.headAgeSec)) > CLOCK_SEC)
+    findings.push({
+      state: "fail",
+      text: `the clock of ${name} is ${spanText(Math.abs(aheadSec))} ${aheadSec > 0 ? "ahead" : "behind"}`,
+      remedy: "Its firm runs an NTP client on that machine",
+    });
+  if (!isSameAddress(status.gasAddress, card!.gasAddress))
+    findings.push({
+      state: "warn",
+      text: `${name} pays with ${status.gasAddress}, but its card names ${card!.gasAddress}, which others fund and watch`,
+      remedy: `Its firm runs ${NEW_CARD}`,
+    });
+  return findings;
+}
+
+/** By signer: those whose methodology is not that of most others. In a tie, all are named. */
+function methodologyFindings(answering: readonly Answering[], reportedHash: string | undefined): Map<string, Finding> {
+  const weightOf = (hash: string) =>
+    answering.filter(({ status }) => status.methodologyHash === hash).length + (hash === reportedHash ? 0.5 : 0);
+  const hashes = [...new Set(answering.map(({ status }) => status.methodologyHash))];
+  const usual = hashes.find((hash) => hashes.every((other) => other === hash || weightOf(other) < weightOf(hash)));
+  return new Map(
+    answering
+      .filter(({ status }) => status.methodologyHash !== usual)
+      .map(({ signer, name, status: { methodologyHash } }) => {
+        const others = answering.filter(({ status }) => status.methodologyHash !== methodologyHash);
+        const text = `${name} has another methodology (${methodologyHash.slice(0, 10)}…) than ${namesOf(others)}, so they refuse each other's reports`;
+        const remedy = "Its firm copies the platform's methodology.json, and restarts the oracle";
+        return [signer, { state: "fail", text, remedy }];
+      }),
+  );
+}
+
+/** What the other oracles say about this one's peer port. A stopped oracle gets one line, not one for each port. */
+function reachFindings({ signer, name, card, silence }: Asked, answering: readonly Answering[]): Finding[] {
+  const stateOf = ({ status }: Answering) => status.peers.find((peer) => isSameAddress(peer.signer, signer))?.state;
+  const askers = answering.filter((one) => one.signer !== signer && one.status.isSigner);
+  const byState = Map.groupBy(askers, (one) => stateOf(one) ?? "unknown");
+  const isReached = byState.has("reached");
+  if (silence !== undefined)
+    return [
+      isReached
+        ? {
+            state: "fail",
+            text: `${name} does not answer at its public address (${silence}), although its peers last reached it`,
+            remedy: "Its firm starts the oracle if it has just stopped, or else checks its proxy and firewall",
+          }
+        : {
+            state: "fail",
+            text: `${name} does not answer (${silence})`,
+            remedy: `Its firm starts \`rackbond oracle\`, or reads its log and runs ${CHECK}`,
+          },
+    ];
+  const port = `the peer port of ${name}`;
+  const theirList = "copy the platform's newest oracles.json, or correct RACKBOND_PEERS";
+  const words = (who: string): Record<Exclude<PeerState, "reached">, [text: string, remedy: string]> => ({
+    unknown: [`${port} has not been checked by ${who} yet`, `If this lasts for a minute, have ${who} run ${CHECK}`],
+    silent: [
+      `${port} is closed to ${who}`,
+      isReached
+        ? `Others reach it, so have ${name} check its firewall, and have ${who} ${theirList}`
+        : `Its firm opens ${card?.peerUrl ?? "it"} to the other oracles, and checks RACKBOND_PEER_PORT and its proxy`,
+    ],
+    refused: [`${port} refuses the token of ${who}`, `Have ${name} check that it follows this deployment's chain`],
+    wrongPort: [
+      `something other than ${port} answers ${who}`,
+      `Have ${name} check that its peer URL leads to RACKBOND_PEER_PORT, and have ${who} ${theirList}`,
+    ],
+    noAddress: [`the address of ${port} is not known to ${who}`, `Have ${who} ${theirList}`],
+    itself: [`the address of ${port} leads ${who} back to itself`, `Have ${who} ${theirList}`],
+  });
+  return [...byState].flatMap(([state, group]) => {
+    if (state === "reached") return [];
+    const [text, remedy] = words(namesOf(group))[state];
+    return { state: state === "unknown" ? "warn" : "fail", text, remedy };
+  });
+}

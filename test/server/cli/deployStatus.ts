@@ -1,0 +1,202 @@
+import { expect } from "chai";
+import { Wallet, id } from "ethers";
+
+import { freePort } from "../../../server/base/freePort.ts";
+import type { CheckLine } from "../../../server/cli/checkLines.ts";
+import { readNetwork } from "../../../server/cli/deploy/status/network.ts";
+import { askOracle } from "../../../server/cli/deploy/status/oracles.ts";
+import { openCheckedNetwork, type CheckedNetwork } from "../../worlds/checkedNetwork.ts";
+import { runHere } from "../../worlds/commands.ts";
+import { startDeployed } from "../../worlds/deployed.ts";
+import { serve } from "../agent/places.ts";
+import { HASH, sampleSources } from "../api/sample.ts";
+
+describe("rackbond deploy status", () => {
+  let world: Awaited<ReturnType<typeof startDeployed>>;
+  let network: CheckedNetwork;
+  before(async () => (world = await startDeployed()));
+  after(() => world.stop());
+  beforeEach(async () => (network = await openCheckedNetwork(world)));
+  afterEach(() => network.close());
+
+  const run = (api: string, ...args: string[]) =>
+    runHere(world.folder, { RACKBOND_RPC_URL: world.chain.url }, ["deploy", "status", "--api", api, ...args]);
+  /** The exit code, and each line as "state subject text. remedy". */
+  const check = async (api?: string, ...args: string[]) => {
+    const { code, out, said } = await run(api ?? (await network.openPortal()), "--json", ...args);
+    expect(said).to.equal("");
+    const { hasFailed, checks } = JSON.parse(out) as { hasFailed: boolean; checks: CheckLine[] };
+    expect(code).to.equal(Number(hasFailed));
+    const lines = checks.map(({ state, subject, text, remedy = "" }) =>
+      `${state} ${subject} ${text}. ${remedy}`.trim(),
+    );
+    const starting = (start: string) => lines.filter((line) => line.startsWith(start));
+    return { failed: starting("fail"), starting };
+  };
+  const expectLines = (lines: readonly string[], ...patterns: RegExp[]) => {
+    expect(lines, lines.join("\n")).to.have.length(patterns.length);
+    patterns.forEach((pattern, index) => expect(lines[index]).to.match(pattern));
+  };
+
+  it("says of a new network what is well and what is still to do, and that test money secures nothing", async () => {
+    const { code, out } = await run(await network.openPortal());
+    expectLines(
+      out.trimEnd().split("\n"),
+      /^ok {4}Chain {4}chain 31337, block \d+$/,
+      /^ok {4}Oracles {2}4 of 4 run 9\.9\.9, reach each other, and have the same methodology and time$/,
+      /^todo {2}Reports {2}none yet; the first comes a few minutes after 2026-01-01 01:00 UTC$/,
+      /^todo {2}Reports {2}no lot is registered\. An operator runs `rackbond operator register`/,
+      /^ok {4}Portal {3}ready/,
+      /^ok {4}Keeper {3}runs 9\.9\.9/,
+      /^warn {2}Bonds .*Firm A, Firm B, Firm C and Firm D .*secure nothing.*`rackbond oracle bond`$/,
+      /^ok {4}Gas {6}the lowest of 5 keys, that of .*, can pay for/,
+      new RegExp(`^todo {2}Roles {4}the deployer ${world.cast.admin.address} .*rackbond deploy handover`),
+    );
+    expect(code).to.equal(0);
+  });
+
+  it("names a stopped oracle once, and not its peer port", async () => {
+    const { publicPort, peerPort } = network.firms[1]!;
+    await Promise.all([publicPort.close(), peerPort.close()]);
+    await network.probe();
+    const { failed, starting } = await check();
+    expectLines(failed, /^fail Oracles Firm B does not answer \(.*ECONNREFUSED\)\. Its firm starts `rackbond oracle`/);
+    expectLines(starting("ok Oracles"), /3 of 4 run/);
+  });
+
+  it("names a closed peer port, and tells it from one firm's wrong address", async () => {
+    const api = await network.openPortal();
+    const { peerPort, peerUrl } = network.firms[2]!;
+    await peerPort.close();
+    await network.firms[0]!.probes.probe();
+    expectLines((await check(api)).failed, /the peer port of Firm C is closed to Firm A\. Others reach it/);
+    await network.probe();
+    expect((await check(api)).failed).to.deep.equal([
+      `fail Oracles the peer port of Firm C is closed to Firm A, Firm B and Firm D. Its firm opens ${peerUrl} to the other oracles, and checks RACKBOND_PEER_PORT and its proxy`,
+    ]);
+  });
+
+  it("names another methodology, a wrong clock, and a keeper that cannot work", async () => {
+    network.firms[0]!.changed.methodologyHash = id("other");
+    network.firms[3]!.changed.nowAt = String(Math.floor(Date.now() / 1000) + 650);
+    network.keeperProbe.obstacle = "failing";
+    expectLines(
+      (await check()).failed,
+      /Firm A has another methodology .* than Firm B, Firm C and Firm D.*copies the platform's methodology\.json/,
+      /the clock of Firm D is 10 minutes ahead\. Its firm runs an NTP client/,
+      /^fail Keeper the keeper runs, but its last turn failed\. .*reads its log/,
+    );
+  });
+
+  it("names all oracles if two methodologies have as many", async () => {
+    for (const { changed } of network.firms.slice(2)) changed.methodologyHash = id("other");
+    const { failed, starting } = await check();
+    expect([failed.length, starting("ok Oracles")]).to.deep.equal([4, []]);
+  });
+
+  it("names empty gas keys, also the keeper's, and the key that an oracle uses instead of its card's", async () => {
+    const [{ gasAddress }, unfunded] = [network.firms[1]!, Wallet.createRandom().address];
+    await network.setBalance(gasAddress, "0");
+    await network.setBalance(world.cast.keeper.address, "0");
+    network.firms[2]!.changed.gasAddress = unfunded;
+    const { failed, starting } = await check();
+    expect(failed).to.deep.equal([
+      `fail Keeper the keeper runs, but its gas key cannot pay for another hour. Send ETH to ${world.cast.keeper.address}`,
+      `fail Gas the gas key of Firm B is empty. Send ETH to ${gasAddress}`,
+      `fail Gas the gas key of Firm C is empty. Send ETH to ${unfunded}`,
+      `fail Gas the gas key of the keeper is empty. Send ETH to ${world.cast.keeper.address}`,
+    ]);
+    expectLines(starting("warn Oracles"), /Firm C pays with .* but its card names/);
+  });
+
+  it("names a stopped keeper, whose address the portal does not reveal", async () => {
+    await network.keeper.close();
+    const api = await network.openPortal();
+    expectLines((await check(api)).failed, /^fail Keeper the keeper does not answer .* starts `rackbond keeper`/);
+    expect(await (await fetch(`${api}/v1/status/keeper`)).json()).to.deep.equal({ state: "silent", keeper: null });
+  });
+
+  it("names a list that has another key in the place of a signer", async () => {
+    const [first, ...others] = network.firms;
+    const stranger = new Wallet(id("stranger"));
+    const card = await first!.cardWith({ name: "Firm E", reportAddress: stranger.address }, stranger);
+    network.publish([card, ...others.map((firm) => firm.card)]);
+    const { failed, starting } = await check();
+    expectLines(failed, new RegExp(`no valid card of oracle ${first!.reportAddress}.*rackbond deploy oracles`));
+    expectLines(starting("warn Oracles"), /a card of Firm E .* no signer/);
+  });
+
+  it("names a portal without the published readings", async () => {
+    const sample = sampleSources();
+    const hashes = {
+      configDigest: HASH,
+      readingsRoot: HASH,
+      prevReportHash: HASH,
+      dataHash: HASH,
+      methodologyHash: HASH,
+    };
+    const counts = { periodStartAt: "1", periodEndAt: "1", devicesRegisteredCount: "8", devicesReportingCount: "8" };
+    const epoch = async (number: bigint) => {
+      return { ...(await sample.epoch(number))!, report: { ...hashes, ...counts, epoch: String(number), meters: [] } };
+    };
+    const api = await network.openPortal({ epochs: (page) => sample.epochs(page), epoch });
+    expectLines((await check(api)).failed, /^fail Portal it lacks the published readings.*RACKBOND_FILES/);
+  });
+
+  it("calls an older oracle unchecked, and does not fail", async () => {
+    const older = await serve(({ url }, response) =>
+      response.writeHead(url === "/v1/deployment" ? 200 : 404).end(JSON.stringify(world.deployment)),
+    );
+    const [first, ...others] = network.firms;
+    network.publish([await first!.cardWith({ url: older.url }), ...others.map(({ card }) => card)]);
+    const { failed, starting } = await check().finally(() => older.close());
+    expect(failed).to.deep.equal([]);
+    expectLines(starting("ok Oracles"), /3 of 4 run 9\.9\.9 and are ready/);
+    expectLines(starting("warn Oracles"), /Firm A answers, but is not checked/);
+  });
+
+  it("calls oracles without cards and a keeper without a probe unchecked, and does not fail", async () => {
+    const { failed, starting } = await check(
+      await network.openPortal({}, { deploymentFile: undefined, keeperUrl: undefined }),
+    );
+    expect([...failed, ...["Oracles", "Keeper", "Gas"].flatMap((subject) => starting(`ok ${subject}`))]).to.deep.equal(
+      [],
+    );
+    for (const subject of ["Oracles", "Keeper", "Gas"]) expectLines(starting(`warn ${subject}`), /not checked/);
+  });
+
+  it("checks the oracles without the portal if it has the deployment file, and the portal without a node", async () => {
+    const away = `http://127.0.0.1:${await freePort()}`;
+    const alone = await check(away);
+    expect([alone.failed.length, alone.starting("ok")]).to.deep.equal([1, []]);
+    const withFile = await check(away, "--deployment", "deployment.json");
+    expectLines(withFile.failed, /^fail Portal .*starts `rackbond api`/);
+    expectLines(withFile.starting("ok Oracles"), /4 of 4/);
+    const noNode = await check(await network.openPortal(), "--rpc", away);
+    expectLines(noNode.failed, /^fail Chain no chain answers/);
+    expectLines(noNode.starting("ok"), /Portal/, /Keeper/);
+  });
+
+  it("keeps a server's text from steering the terminal", async () => {
+    const detail = `\u001b[2J\u009b\u202e\nok    Oracles${"x".repeat(5_000)}`;
+    const hostile = await serve((_request, response) => response.writeHead(503).end(JSON.stringify({ detail })));
+    const { out } = await run(hostile.url).finally(() => hostile.close());
+    expect(out.replaceAll("\n", "")).to.not.match(/\p{C}/u);
+    expect([out.trimEnd().split("\n").length, out.length < 1_500]).to.deep.equal([8, true]);
+  });
+
+  it("does not follow a card into a private network unless that is allowed", async () => {
+    const { card, name, reportAddress: signer } = network.firms[0]!;
+    const asked = await askOracle(await readNetwork(world.deployment, world.provider), { card, name, signer }, false);
+    expect([asked.status, asked.finding?.state]).to.deep.equal([undefined, "warn"]);
+    expect(asked.finding?.remedy).to.contain("--allow-private");
+  });
+
+  it("fails when no hour has been reported for long", async () => {
+    const snapshot = (await world.provider.send("evm_snapshot", [])) as string;
+    await world.provider.send("evm_mine", [Date.UTC(2026, 0, 1, 2, 10) / 1000]);
+    const { failed, starting } = await check().finally(() => world.provider.send("evm_revert", [snapshot]));
+    expectLines(failed, /^fail Reports the hour that ended 70 minutes ago has no report/);
+    expectLines(starting("warn Portal"), /behind the chain/);
+  });
+});
