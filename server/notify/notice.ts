@@ -52,6 +52,7 @@ export const SUBJECTS = [
   "LoanAtRisk",
   "LoanLiquidated",
   "Archive",
+  "GasLow",
   "GpuMissing",
   "ReportsStalled",
   "CollateralReport",

@@ -11,6 +11,7 @@ import { outboundUrl } from "../base/outbound.ts";
 import { strict } from "../protocol/schemaTypes.ts";
 import { ROLE_FILTERS, type RoleFilter } from "../schemas/deadlines.ts";
 import { typedAddress } from "../wording/typedAddress.ts";
+import type { GasKeys } from "./gas.ts";
 import { mailRecipient } from "./mail.ts";
 import { SUBJECTS, type Subject } from "./notice.ts";
 import type { Recipient } from "./outbox.ts";
@@ -31,6 +32,7 @@ const NotifyFile = Type.Object(
     sessionFile: Type.Optional(Text),
     agents: listOf(10_000),
     oracles: listOf(100),
+    gasKeys: listOf(100),
     covenantMarginPercent: Type.Optional(Type.Number({ minimum: 0, maximum: 100 })),
     remindHours: Type.Optional(Type.Integer({ minimum: 1, maximum: 8760 })),
     recipients: Type.Array(
@@ -82,6 +84,8 @@ export interface Watched {
   readonly agents: readonly URL[];
   /** Oracles whose archives are watched. */
   readonly oracles?: readonly URL[];
+  /** Gas keys whose balances are watched. They need `rpc`. */
+  readonly gasKeys?: readonly GasKeys[];
   readonly marginBps: number;
 }
 
@@ -154,9 +158,14 @@ export function readNotifySettings(file: string, defaults: Pick<NotifyFile, "api
     return { ...mailRecipient(email, { ...server, login, signing }), subjects: wanted };
   };
 
-  const { account, facilities = [], roles = [], agents = [], oracles = [] } = given;
-  if (account === undefined && facilities.length + roles.length + agents.length + oracles.length === 0)
-    throw invalid('nothing is watched; give an "account", "facilities", "roles", "agents" or "oracles"');
+  const { account, facilities = [], roles = [], agents = [], oracles = [], gasKeys = [] } = given;
+  if (account === undefined && facilities.length + roles.length + agents.length + oracles.length + gasKeys.length === 0)
+    throw invalid('nothing is watched; give an "account", "facilities", "roles", "agents", "oracles" or "gasKeys"');
+  if (gasKeys.length > 0 && given.rpc === undefined) throw invalid('"gasKeys" needs "rpc"; add the address of a node');
+  const groups = (["oracles", "keeper"] as const).filter((group) =>
+    gasKeys.some((text) => text.toLowerCase() === group),
+  );
+  const named = gasKeys.filter((text) => !groups.some((group) => text.toLowerCase() === group)).map(addressOf);
   const recipients = given.recipients.map(recipientOf);
   if (new Set(recipients.map(({ key }) => key)).size < recipients.length)
     throw invalid("a recipient is listed twice; list it once, with all its subjects");
@@ -176,6 +185,7 @@ export function readNotifySettings(file: string, defaults: Pick<NotifyFile, "api
       sessionFile: given.sessionFile && resolve(dirname(file), given.sessionFile),
       agents: agents.map((url) => outboundUrl(url, `${file}: an agent's address`, true)),
       oracles: oracles.map((url) => outboundUrl(url.replace(/\/?$/, "/"), `${file}: an oracle's address`, true)),
+      gasKeys: named.length === 0 ? groups : [...groups, [...new Set(named)]],
       marginBps: Math.round((given.covenantMarginPercent ?? 10) * 100),
     },
     remindHours: given.remindHours ?? 12,

@@ -10,6 +10,7 @@ import type { EnergyMonth } from "../schemas/energy.ts";
 import type { NextPayment } from "../schemas/facilities.ts";
 import type { Invoice, Lease } from "../schemas/leases.ts";
 import type { Alert, NodeRecord } from "../schemas/registry.ts";
+import { isUnknown } from "../schemas/unknownNode.ts";
 import type { Currency } from "../schemas/money.ts";
 import type { LotValue } from "../schemas/values.ts";
 import type { LotAuction } from "../schemas/workout.ts";
@@ -19,6 +20,7 @@ import { parseDeployment } from "../protocol/deployment.ts";
 import { shownDebt } from "../wording/shownAmounts.ts";
 import { claimNotices } from "./claims.ts";
 import { deadlineNotices } from "./deadlines.ts";
+import { gasWatch } from "./gas.ts";
 import { lienNotices } from "./liens.ts";
 import { loanWatch, unwatchedLoanNotices } from "./loans.ts";
 import type { Notice } from "./notice.ts";
@@ -62,6 +64,10 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
     account === undefined ? [] : await api.list<T>(path, "after", { [field]: account });
   const failedCounts = new Map<string, number>();
   const watchLoans = loanWatch(api);
+  const gasWatches = (watched.gasKeys ?? []).map((keys) => ({
+    name: typeof keys === "string" ? keys : "named keys",
+    find: gasWatch(api, rpc!, keys, nowMs),
+  }));
   let measured: { epoch: string; notices: Notice[] } | undefined;
 
   /** Meters change once an hour, so they are read once for each report. */
@@ -70,13 +76,18 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
     const missing = await api.list<NodeRecord>("v1/nodes", "after", { operator, isMissing: "true" });
     const missingOf = Map.groupBy(missing, ({ lotId }) => lotId);
     const notices: Notice[] = [];
+    let isSettled = true;
     for (const lot of lots.filter(({ evidenceClass }) => evidenceClass > 0)) {
       const range = `from=${BigInt(epoch) - 1n}&to=${epoch}`;
       const { items } = await get<{ items: LotMeterRecord[] }>(`v1/lots/${lot.lotId}/meters?${range}`);
       const missingCount = (missingOf.get(lot.lotId) ?? []).reduce((sum, node) => sum + node.deviceCount, 0);
-      notices.push(...lostTimeNotices(lot, items, missingCount));
+      const lost = lostTimeNotices(lot, items, missingCount);
+      // The lost time may be that of missing hosts, as long as the server cannot tell which ones report.
+      const nodes = lost.length === 0 ? [] : await api.list<NodeRecord>("v1/nodes", "after", { lotId: lot.lotId });
+      if (nodes.some(isUnknown)) isSettled = false;
+      else notices.push(...lost);
     }
-    measured = { epoch, notices };
+    if (isSettled) measured = { epoch, notices };
     return notices;
   };
 
@@ -247,6 +258,7 @@ export function startWatch(watched: Watched, patienceCount: number, nowMs = Date
       await check("api", ofApi, unwatched("The API"));
     if (account !== undefined && rpc !== undefined)
       await check("vault", () => ofChain(rpc, account), unwatched("The chain"));
+    for (const { name, find } of gasWatches) await check(`gas/${name}`, find, unwatched(`The gas of the ${name}`));
     await atMost(AGENTS_AT_ONCE, watched.oracles ?? [], (url) =>
       check(`oracle/${url.href}`, () => archiveNotices(url), unwatched(`The oracle at ${url.href}`)),
     );
