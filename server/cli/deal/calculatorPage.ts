@@ -14,7 +14,7 @@ import { wholeOf } from "../../model/risk/operating.ts";
 import { hasDerivedFee } from "../../model/risk/report.ts";
 import { shownSensitivityOf, type CaseDate, type CreditReport } from "../../model/risk/reportData.ts";
 import { rentStreamsOf, trancheModelOf, type TrancheModel } from "../../model/risk/scheduleParts.ts";
-import type { Start } from "../../model/risk/start.ts";
+import { earlyDateCountOf, type Start } from "../../model/risk/start.ts";
 import { cellAt } from "../../protocol/files/formula.ts";
 import { day, figure, MONEY, PERCENT, TIMES, type Page } from "./sheetCells.ts";
 import {
@@ -146,7 +146,7 @@ export function calculatorPage(deal: Deal, report: CreditReport, file: unknown):
   }
   sheet.line("Largest debt by advance", threeDigits(times(hardware, targetAdvance)));
   sheet.heading("What this sheet cannot express");
-  for (const [subject, text] of limitsOf(deal)) sheet.lines.push([subject!, null, text!]);
+  for (const [subject, text] of limitsOf(deal, earlyDateCountOf(start))) sheet.lines.push([subject!, null, text!]);
 
   const { lines, columns } = sheet;
   const rows = Array.from({ length: Math.max(lines.length, dates.length) }, (_, row) => [
@@ -287,7 +287,7 @@ function trancheOf(sheet: Sheet, model: TrancheModel) {
 }
 
 /** What no deal's sheet computes, and then what this deal's sheet gets wrong once an input changes. */
-function limitsOf({ leases, classes, advanceBps, asOf }: Deal): string[][] {
+function limitsOf({ leases, classes, advanceBps, asOf }: Deal, earlyCount: number): string[][] {
   const limit = (applies: boolean, subject: string, text: string) => [
     `${subject}: ${applies ? "THIS DEAL" : "not this deal"}`,
     text,
@@ -311,7 +311,8 @@ function limitsOf({ leases, classes, advanceBps, asOf }: Deal): string[][] {
     ),
     limit(
       classes.some(
-        ({ levelPayment, schedule }) => levelPayment !== undefined && schedule!.some((part) => Number(part) === 0),
+        ({ levelPayment, schedule }) =>
+          levelPayment !== undefined && schedule!.slice(earlyCount).some((part) => Number(part) === 0),
       ),
       "Interest above a level payment",
       "A date that pays only interest is exact for the file's coupon and balloon, but not for others.",

@@ -22,6 +22,11 @@ export function dealHashOf(file: string, change = asWritten): string {
   );
 }
 
+/** The rules of the version that began a run, by the options in its state file. */
+export function rulesOfRun(options: Readonly<Record<string, string>>): ReadingRules {
+  return { isOlder: !("ownership" in options), repaysBeforeRent: !("dealRules" in options) };
+}
+
 export function readDealFile(file: string, change = asWritten, rules?: ReadingRules): Deal {
   return withoutAssumptions(parsed(file, change, rules).content);
 }

@@ -14,7 +14,7 @@ import { parseWithRepeats } from "./repeats.ts";
 
 /** A stored application keeps the deal that its file gave when it was submitted. */
 export function rulesOf({ dealRules }: Pick<Application, "dealRules">): ReadingRules {
-  return { isOlder: dealRules === undefined };
+  return { isOlder: dealRules === undefined, repaysBeforeRent: (dealRules ?? 0) < 3 };
 }
 
 /** The deal in the text of an application, as the contracts will have it. */

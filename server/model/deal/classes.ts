@@ -34,8 +34,10 @@ export function seniorsOf(file: Written, timetable: Timetable, termMonths: numbe
     checkRepayment(one, path, reading);
     if (one.principal !== "LevelPay" || one.months > MAX_DATE_COUNT) return one;
     const tabled = { ...one, ...(assetsOf(one.balloon ?? "0") > 0n && { scheduleBalloon: one.balloon! }) };
-    if (written.amortisation === "Linear") return withLinearTable(tabled);
+    const earlyCount = reading.repaysBeforeRent ? 0 : countBeforeRent(one.months, timetable);
+    if (written.amortisation === "Linear") return withLinearTable(tabled, earlyCount);
     const paidMonths = paidMonthsOf(one.months, tabledCount === undefined ? term : termMonths, timetable, reading);
+    paidMonths.fill(0, 0, earlyCount);
     if (isLevelOnChain(one, file, timetable) && paidMonths.every((months) => months === 1)) return one;
     return withLevelTable(tabled, timetable.dates, paidMonths, timetable.periodMonths);
   });
@@ -77,11 +79,18 @@ function seniorOf(file: Written, index: number, dateCount: number, reading: Read
   };
 }
 
-/** Equal instalments. The last one also has the balloon, and what rounding has left. */
-function withLinearTable({ balloon = "0", ...one }: DealClass): DealClass {
+/** The number of first dates that come before the first month's rent, and so pay only interest. The last date never does. */
+function countBeforeRent(dateCount: number, { monthsOf }: Timetable): number {
+  let count = 0;
+  while (count < dateCount - 1 && monthsOf(count, Infinity) === 0) count++;
+  return count;
+}
+
+/** Equal instalments after `earlyCount` dates. The last one also has the balloon, and what rounding has left. */
+function withLinearTable({ balloon = "0", ...one }: DealClass, earlyCount: number): DealClass {
   const count = Math.max(1, one.months);
-  const assets = minus(assetsOf(one.target), assetsOf(balloon)) / BigInt(count);
-  const parts = Array.from({ length: count - 1 }, () => assets);
+  const assets = minus(assetsOf(one.target), assetsOf(balloon)) / BigInt(count - earlyCount);
+  const parts = Array.from({ length: count - 1 }, (_, index) => (index < earlyCount ? 0n : assets));
   return { ...one, principal: "Scheduled", schedule: [...parts, assetsOf(one.target) - sum(parts)].map(decimalOf) };
 }
 

@@ -7,6 +7,8 @@ export type DecimalMark = "first" | "second";
 export interface ReadingRules {
   /** The file is read as version 0.3.0 read it, because parties may have signed the deal that came of that. */
   readonly isOlder?: boolean;
+  /** As up to version 0.7.0, and for the same reason, a date before the first rent repays principal too. */
+  readonly repaysBeforeRent?: boolean;
 }
 
 /**
@@ -25,11 +27,13 @@ export class Reading {
   /** The paths of the values that the file itself marks as assumed. */
   readonly guesses: string[] = [];
   readonly isOlder: boolean;
+  readonly repaysBeforeRent: boolean;
   readonly #written = new Map<string, { name: string; value: unknown }>();
   readonly #faulty: string[] = [];
 
-  constructor(decimalMarks = new Set<DecimalMark>(), { isOlder = false }: ReadingRules = {}) {
+  constructor(decimalMarks = new Set<DecimalMark>(), { isOlder = false, repaysBeforeRent = false }: ReadingRules = {}) {
     this.isOlder = isOlder;
+    this.repaysBeforeRent = isOlder || repaysBeforeRent;
     this.decimalMarks = decimalMarks;
   }
 

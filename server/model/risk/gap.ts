@@ -15,6 +15,11 @@ function causeOf({ lease, rents, credits, untilMonth }: LeasePlan, month: number
   return credits[month]! > 0 ? "prepaid" : undefined;
 }
 
+/** Whether a lease brings no cash at all in a month before its end. */
+function isPaused({ rents, credits, untilMonth }: LeasePlan, month: number): boolean {
+  return month < untilMonth && rents[month]! <= credits[month]!;
+}
+
 /** The dates that a gap leaves short of rent, if they set the lowest cover; `paying` tests only the others. */
 export function gapOf(start: Start): { paying: Start; pauses: Pause[]; on: string[]; cash: number } | undefined {
   const { deal, leases, facility } = start;
@@ -25,7 +30,8 @@ export function gapOf(start: Start): { paying: Start; pauses: Pause[]; on: strin
     return Array.from({ length }, (_, at) => from + at).filter((month) => {
       const causes = leases.map((plan) => causeOf(plan, month));
       if (net <= 0) return causes.some((cause) => cause !== undefined);
-      return causes.includes("empty") || causes.every((cause) => cause !== undefined && cause !== "prepaid");
+      // One lot's pause is a gap, since its rent comes back. The end of one lot's rent is not, while another lot pays.
+      return leases.some((plan) => isPaused(plan, month)) || causes.every((cause) => cause === "ended");
     });
   });
   const untested = gapMonths.map((months) => months.length > 0);

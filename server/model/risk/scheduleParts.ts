@@ -11,7 +11,7 @@ import { agreedDatesOf } from "./cases.ts";
 import { totalOf } from "./lettings.ts";
 import type { CaseDate } from "./reportData.ts";
 import { isBullet } from "./service.ts";
-import type { Start } from "./start.ts";
+import { earlyDateCountOf, type Start } from "./start.ts";
 
 // The agreed schedule of a deal, taken apart into what a spreadsheet multiplies by prices, debts and coupons.
 
@@ -96,7 +96,11 @@ export function trancheModelOf(start: Start, dates: readonly CaseDate[], index: 
   const isLevel = one.principal === "LevelPay" && !bullet;
   const payments = instalments.map((amount, place) => amount + own[place]!.interest);
   const fullPayment = Math.max(...payments);
+  // A date before the first rent has no part in the annuity, and so pays just its interest at any coupon.
+  const earlyCount = earlyDateCountOf(start) - facility.nextIndex;
+  const isEarly = (place: number) => place < earlyCount && instalments[place] === 0;
   const weights = instalments.map((amount, place) => {
+    if (isTable && isEarly(place)) return 0;
     if (bullet) return 1 / (facility.nextIndex + own.length);
     return isLevel ? 1 : isTable ? payments[place]! / fullPayment : amount / (debt - balloon);
   });
@@ -109,6 +113,10 @@ export function trancheModelOf(start: Start, dates: readonly CaseDate[], index: 
     isBullet: bullet,
     years,
     weights,
-    levelYears: isLevel ? years.map(() => 1 / 12) : isTable ? years : undefined,
+    levelYears: isLevel
+      ? years.map(() => 1 / 12)
+      : isTable
+        ? years.map((year, place) => (isEarly(place) ? 0 : year))
+        : undefined,
   };
 }

@@ -2,7 +2,7 @@ import { RAY } from "../../protocol/units.ts";
 import type { ClassBook, Facility } from "../facility.ts";
 import { servedOn, type PaymentDate } from "../payment.ts";
 import { sum } from "../waterfall.ts";
-import { rentMonthCountOf, type Start } from "./start.ts";
+import { earlyDateCountOf, rentMonthCountOf, type Start } from "./start.ts";
 
 // The principal that the cover after bills counts, however a loan is written: every instalment, but no balloon. A tranche
 // without instalments counts as repaid in equal parts. The covenant differs where the contracts keep a table.
@@ -36,7 +36,7 @@ export function realServiceOf(start: Start, facility: Facility, date: PaymentDat
 /** Gives a sequential tranche equal instalments on the dates that are left, as far as they have rent to sweep. */
 export function scheduleEqually(start: Start, book: ClassBook): void {
   const { terms, outstandingAssets } = book;
-  const from = start.facility.nextIndex;
+  const from = Math.max(start.facility.nextIndex, Math.min(earlyDateCountOf(start), terms.termMonthCount - 1));
   const untilMonth = Math.max(...start.leases.map((plan) => plan.untilMonth));
   let count = 1;
   while (from + count < terms.termMonthCount && rentMonthCountOf(start, from + count - 1) < untilMonth) count++;

@@ -175,6 +175,13 @@ export function rentMonthCountOf({ facility, endsAt }: Start, index: number): nu
   return index < 0 ? 0 : endsAt.findLastIndex((endAt) => endAt / DAY_SEC <= day) + 1;
 }
 
+/** The number of the deal's first payment dates that come before the first month's rent. */
+export function earlyDateCountOf(start: Start): number {
+  let count = 0;
+  while (rentMonthCountOf(start, count) === 0) count++;
+  return count;
+}
+
 /** Publishes each index for the period that starts at `fromAt`. */
 export function publishRates(
   facility: model.Facility,

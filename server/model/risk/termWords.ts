@@ -98,10 +98,13 @@ function classRow(deal: Deal, index: number, mark: Mark): string[] {
   const own = (key: string) => mark(`/classes/${index}/${key}`);
   const balloon = Number(uncountedBalloonOf(deal, one)) / Number(amountOf(deal, "1"));
   // The last of equal instalments has what rounding has left, and any balloon.
-  const parts = one.scheduleBalloon === undefined ? schedule : schedule?.slice(0, -1);
-  const isLinear = parts?.every((part) => Math.abs(Number(part) / Number(parts[0]) - 1) < 1e-6);
+  const earlyCount = schedule?.findIndex((part) => Number(part) > 0) ?? 0;
+  const parts = schedule?.slice(earlyCount, one.scheduleBalloon === undefined ? undefined : -1);
+  const isLinear =
+    (earlyCount === 0 || parts!.length > 1) &&
+    parts?.every((part) => Math.abs(Number(part) / Number(parts[0]) - 1) < 1e-6);
   const repayment = isLinear
-    ? "equal principal"
+    ? `equal principal${earlyCount === 0 ? "" : ` after ${counted(earlyCount, "date")} with interest only`}`
     : REPAYMENTS[one.levelPayment === undefined ? one.principal : "LevelPay"];
   return row(
     `Tranche ${one.name}`,

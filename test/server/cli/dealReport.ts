@@ -109,7 +109,8 @@ describe("rackbond deal report", () => {
   });
 
   it("writes a workbook whose covers follow the bills, and whose last sheet has the report's figures", async () => {
-    const deals = [0, 1, 2].map(randomLoan);
+    const broken = { ...FIRM_LOAN, start: "2027-03-15", paymentDates: ["2027-04-01", "2027-05-01"] };
+    const deals = [broken, ...[0, 1, 2].map(randomLoan)];
     for (const deal of deals) {
       writeFileSync(join(folder, "sheet.json"), JSON.stringify(deal));
       const { out } = await run("sheet.json", "--json", "--xlsx", "sheet.xlsx");

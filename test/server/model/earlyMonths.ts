@@ -1,0 +1,95 @@
+import { expect } from "chai";
+
+import { rulesOfRun } from "../../../server/cli/deploy/facilityDeal.ts";
+import { dealIn, rulesOf } from "../../../server/model/deal/application.ts";
+import { parseDeal } from "../../../server/model/dealFile.ts";
+import { agreedDatesOf } from "../../../server/model/risk/cases.ts";
+import { economyOf } from "../../../server/model/risk/economy.ts";
+import { gapOf } from "../../../server/model/risk/gap.ts";
+import { trancheModelOf } from "../../../server/model/risk/scheduleParts.ts";
+import { scheduledCoverOf } from "../../../server/model/risk/sensitivity.ts";
+import { DEAL_RULES } from "../../../server/schemas/applications.ts";
+
+const lotWith = (lease = {}) => ({
+  model: "NVIDIA H200",
+  gpus: 64,
+  country: "US",
+  cost: "2m",
+  lease: { lessee: "Lab", grade: "BBB", rent: "100,000", ...lease },
+});
+const loanWith = (changes = {}, senior = {}) => ({
+  name: "loan",
+  ownership: "loan",
+  start: "2027-03-15",
+  termMonths: 24,
+  lots: [lotWith(), lotWith()],
+  classes: [{ principal: "2.8m", coupon: "10%", ...senior }],
+  ...changes,
+});
+const startOf = (file: object) => economyOf(parseDeal("deal", file).content);
+
+describe("a payment date before the first rent", () => {
+  const monthly = ["2027-04-01", "2027-05-01"];
+  const quarterly = Array.from({ length: 9 }, (_, count) => new Date(Date.UTC(2027, 3 + 3 * count)).toISOString());
+  const tables = { monthly, quarterly: quarterly.map((time) => time.slice(0, 10)) };
+
+  for (const [period, paymentDates] of Object.entries(tables))
+    for (const amortisation of ["level", "linear", "sequential"])
+      it(`counts no principal, and costs little cover (${period}, ${amortisation})`, () => {
+        const start = startOf(loanWith({ paymentDates }, { amortisation }));
+        const without = startOf(loanWith({ paymentDates: paymentDates.slice(1) }, { amortisation }));
+        const [first, second] = agreedDatesOf(start);
+        expect(first).to.include({ rent: 0, principal: 0 });
+        expect(first!.interest).to.be.above(0);
+        expect(second!.principal).to.be.above(0);
+        expect(scheduledCoverOf(start)!.ratio).to.be.above(0.95 * scheduledCoverOf(without)!.ratio);
+      });
+
+  it("is no part of the workbook's annuity, whose other inputs hold for any coupon", () => {
+    const [low, high] = ["6%", "14%"].map((coupon) => {
+      const start = startOf(loanWith({ paymentDates: monthly }, { coupon }));
+      const { weights, levelYears } = trancheModelOf(start, agreedDatesOf(start), 0);
+      return [weights.map((weight) => Number(weight.toFixed(5))), levelYears!];
+    });
+    expect(low).to.deep.equal(high);
+    expect(low!.map(([first]) => first)).to.deep.equal([0, 0]);
+  });
+
+  it("keeps its principal in an application or a run that an earlier version began", () => {
+    for (const amortisation of ["level", "linear"]) {
+      const text = JSON.stringify(loanWith({ paymentDates: monthly }, { amortisation, dayCount: "actual/365" }));
+      const isRepaying = (rules: Parameters<typeof dealIn>[1]) =>
+        Number(dealIn(text, rules).classes[0]!.schedule![0]) > 0;
+      const earlier = [rulesOf({}), rulesOf({ dealRules: 2 }), rulesOfRun({ ownership: "loan" })];
+      const today = [rulesOf({ dealRules: DEAL_RULES }), rulesOfRun({ ownership: "loan", dealRules: "3" })];
+      expect([...earlier, ...today].map(isRepaying)).to.deep.equal([true, true, true, false, false]);
+    }
+  });
+});
+
+describe("months in which one of two lots brings no cash", () => {
+  const gapWith = (lease: object, changes = {}) =>
+    gapOf(startOf(loanWith({ lots: [lotWith(), lotWith(lease)], ...changes })));
+  const pauses = {
+    notStarted: { startMonth: 2 },
+    free: { freeMonths: 2 },
+    prepaid: { prepayment: { amount: "200,000", fromMonth: 0, months: 2 } },
+  };
+
+  for (const [cause, lease] of Object.entries(pauses))
+    it(`are a gap, with their cash (${cause})`, () => {
+      const gap = gapWith(lease)!;
+      expect(gap.pauses).to.have.length(1);
+      expect(gap.pauses[0]).to.include({ cause, firstMonth: 1, lastMonth: 2 });
+      expect(gap.on).to.deep.equal(["2027-04-15", "2027-05-15"]);
+      expect(gap.cash).to.be.within(50_000, 70_000);
+    });
+
+  it("are a gap with quarterly payments too", () => {
+    expect(gapWith({ startMonth: 3 }, { paymentFrequency: "quarterly" })!.on).to.deep.equal(["2027-06-15"]);
+  });
+
+  it("are no gap once that lot's lease has ended", () => {
+    expect(gapWith({ months: 20 })).to.equal(undefined);
+  });
+});
