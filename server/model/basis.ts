@@ -1,7 +1,7 @@
 import { min } from "./waterfall.ts";
 
-// The cost of an owner's shares of one class, which is needed to compute the gain when some of them leave. Repaid
-// principal lowers the cost of all shares alike. A write-off takes its part of the cost with it.
+// The cost of an owner's shares of one class, which is needed to compute the gain when some of them leave. Principal
+// that is repaid or written off takes its part of the cost with it.
 
 export type BasisMethod = "fifo" | "average";
 
@@ -85,31 +85,19 @@ export function dispose({ parcels }: Basis, shares: bigint, heir?: Basis): bigin
 }
 
 /**
- * Takes repaid principal off the cost, the same amount for each share. Returns by how much the cost fell; the rest of
- * the principal is a gain.
+ * Takes off the part of the cost that `assets`, which are repaid or written off, are of `outstandingAssets`. Returns that
+ * cost. It is rounded once for all parcels and to the nearest unit, so that shares bought at par show no gain.
  */
-export function giveBack({ parcels }: Basis, assets: bigint): bigint {
-  let sharesLeft = parcels.reduce((sum, { shares }) => sum + shares, 0n);
-  let [assetsLeft, given] = [assets, 0n];
+export function release({ parcels }: Basis, assets: bigint, outstandingAssets: bigint): bigint {
+  let [costAssets, released] = [0n, 0n];
   for (const parcel of parcels) {
-    const part = (assetsLeft * parcel.shares) / sharesLeft;
-    sharesLeft -= parcel.shares;
-    assetsLeft -= part;
-    const off = min(parcel.costAssets, part);
-    parcel.costAssets -= off;
-    given += off;
+    costAssets += parcel.costAssets;
+    const total =
+      outstandingAssets <= assets
+        ? costAssets
+        : (2n * costAssets * assets + outstandingAssets) / (2n * outstandingAssets);
+    parcel.costAssets -= total - released;
+    released = total;
   }
-  return given;
-}
-
-/** Writes off `lossAssets` of a principal of `outstandingAssets`. Returns the cost that is lost with it. */
-export function writeOff({ parcels }: Basis, lossAssets: bigint, outstandingAssets: bigint): bigint {
-  let lost = 0n;
-  for (const parcel of parcels) {
-    const part =
-      outstandingAssets <= lossAssets ? parcel.costAssets : (parcel.costAssets * lossAssets) / outstandingAssets;
-    parcel.costAssets -= part;
-    lost += part;
-  }
-  return lost;
+  return released;
 }

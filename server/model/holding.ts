@@ -1,14 +1,14 @@
+import { DAY_SEC } from "../protocol/seconds.ts";
 import { RAY } from "../protocol/units.ts";
 import {
   acquire,
   costOf,
   dispose,
-  giveBack,
   openBasis,
+  release,
   sharesOf,
   unknownCostOf,
   unknownSharesOf,
-  writeOff,
   type Basis,
   type BasisMethod,
   type UnknownCost,
@@ -159,13 +159,14 @@ export function accrueTo(
 ): { interestAssets: bigint; principalAssets: bigint; principal: Effect } {
   const shares = sharesOf(holding.basis);
   const [interestRay, principalRay] = [now.interestRay - holding.interestRay, now.principalRay - holding.principalRay];
+  const outstanding = outstandingOf(holding);
   const [interestBefore, principalBefore] = [holding.interestFine / FINE, holding.principalFine / FINE];
   holding.interestFine += (shares * interestRay * FINE) / RAY;
   holding.principalFine += (shares * principalRay * FINE) / RAY;
   [holding.interestRay, holding.principalRay] = [now.interestRay, now.principalRay];
   const interestAssets = holding.interestFine / FINE - interestBefore;
   const principalAssets = holding.principalFine / FINE - principalBefore;
-  const basisAssets = principalAssets === 0n ? 0n : giveBack(holding.basis, principalAssets);
+  const basisAssets = principalRay === 0n ? 0n : releaseCost(holding, principalAssets, outstanding);
   const gainAssets = principalAssets - basisAssets;
   holding.realisedAssets += gainAssets;
   const assets = interestAssets + principalAssets;
@@ -181,10 +182,16 @@ export function loseTo(holding: Holding, lossRay: bigint): { lossAssets: bigint 
   holding.lossFine += (sharesOf(holding.basis) * (lossRay - holding.lossRay) * FINE) / RAY;
   holding.lossRay = lossRay;
   const lossAssets = holding.lossFine / FINE - before;
-  const basisAssets = writeOff(holding.basis, lossAssets, outstanding);
+  const basisAssets = releaseCost(holding, lossAssets, outstanding);
   holding.realisedAssets -= basisAssets;
   const unknown = unknownCostOf(unknownSharesOf(holding.basis), sharesIn(holding), 0n, -basisAssets);
   return { lossAssets, basisAssets, gainAssets: -basisAssets, ...unknown };
+}
+
+/** The cost that goes with some of the principal. The last payment takes all of it, whatever rounding has left. */
+function releaseCost(holding: Holding, assets: bigint, outstandingBefore: bigint): bigint {
+  const isLast = sharesOf(holding.basis) * (RAY - holding.principalRay - holding.lossRay) < RAY;
+  return release(holding.basis, assets, isLast ? 0n : outstandingBefore);
 }
 
 /** The principal of `shares` (by default all) that is neither repaid nor written off. */
@@ -214,17 +221,25 @@ export function costIn({ basis }: Holding): bigint {
   return costOf(basis);
 }
 
-/** A holding younger than this has no yearly rate of return, because a few days say nothing about a year. */
-const YOUNG_SEC = 7 * 86_400;
+/** Over a shorter time, a yearly rate mostly multiplies the spread of the purchase. */
+const YOUNG_SEC = 180 * DAY_SEC;
+
+/** The mean time of some payments, weighted by their amounts. */
+function meanAt(flows: readonly Flow[]): number | undefined {
+  const total = flows.reduce((sum, { assets }) => sum + assets, 0n);
+  return total === 0n
+    ? undefined
+    : Number(flows.reduce((sum, { at, assets }) => sum + BigInt(at) * assets, 0n) / total);
+}
 
 /**
- * The yearly rate of return of all flows and the current value. Null if there is no value, in the first week, and
- * if the rate is outside the range of `xirr`.
+ * The yearly rate of return of all flows and the current value. Null if there is no value, if the money was invested for
+ * less than 180 days on average, and if the rate is outside the range of `xirr`.
  */
 export function rateOfReturn(flows: readonly Flow[], valueAssets: bigint | null, nowAt: bigint): number | null {
   if (valueAssets === null) return null;
-  const inOrder = [...flows].sort((a, b) => a.at - b.at);
-  const [first] = inOrder;
-  if (first === undefined || Number(nowAt) - first.at < YOUNG_SEC) return null;
-  return yearlyRate([...inOrder, { at: Number(nowAt), assets: valueAssets }]);
+  const all = [...flows.toSorted((a, b) => a.at - b.at), { at: Number(nowAt), assets: valueAssets }];
+  const paidAt = meanAt(all.filter(({ assets }) => assets < 0n));
+  const returnedAt = meanAt(all.filter(({ assets }) => assets > 0n)) ?? Number(nowAt);
+  return paidAt === undefined || returnedAt - paidAt < YOUNG_SEC ? null : yearlyRate(all);
 }

@@ -210,7 +210,7 @@ function supply(isOut: boolean, { assets, shares }: Amounts, totals: MarketTotal
     totalSupplyAssets: totals.totalSupplyAssets + (isOut ? -assets : assets),
     totalSupplyShares: totals.totalSupplyShares + (isOut ? -shares : shares),
   };
-  if (isOut) demandLiquid(left);
+  if (isOut) demandLiquid(left, totals);
   return { totals: left, position: { ...position, supplyShares } };
 }
 
@@ -234,14 +234,18 @@ function debt(
   };
   const after = { totals: left, position: { ...position, borrowShares } };
   if (!isOut) return after;
-  demandLiquid(left);
+  demandLiquid(left, totals);
   demandHealthy(left, after.position, market);
   return after;
 }
 
-function demandLiquid({ totalSupplyAssets, totalBorrowAssets }: MarketTotals): void {
+function demandLiquid({ totalSupplyAssets, totalBorrowAssets }: MarketTotals, before: MarketTotals): void {
   const isLiquid = totalBorrowAssets <= totalSupplyAssets;
-  demand(isLiquid, "Market_NotEnoughLiquidity", { totalSupplyAssets, totalBorrowAssets });
+  demand(isLiquid, "Market_NotEnoughLiquidity", {
+    totalSupplyAssets,
+    totalBorrowAssets,
+    freeAssets: liquidAssets(before),
+  });
 }
 
 function demandHealthy(totals: MarketTotals, position: MarketPosition, market: MarketPrice): void {

@@ -85,7 +85,8 @@ export const PositionSchema = Type.Object(
     /** The state of the class's price, or `Escrow` while the subscribed money waits for the raise's end or a refund. */
     valueState: Type.Optional(oneOf([...PRICE_STATES, "Escrow"] as const)),
     xirrBps: Type.Union([SignedBps, Type.Null()], {
-      description: "yearly return (XIRR) of all payments and the present value; transfers count with their value then",
+      description:
+        "yearly return (XIRR) of all payments and the present value; transfers count with their value then; null until the money has been invested for 180 days on average",
     }),
     ...UNKNOWN_COST,
   },
@@ -225,7 +226,7 @@ export const FlowsQuerySchema = Type.Object(
 
 /**
  * The shares and money of one flow: positive to the account, negative from it. The gain on shares that left the account
- * is `proceedsAssets` less `basisAssets`. Repaid principal is a gain only as far as it exceeds the cost.
+ * is `proceedsAssets` less `basisAssets`. Repaid principal takes its part of the cost with it, and the rest is a gain or a loss.
  */
 export const FlowSchema = Type.Object(
   {
@@ -307,6 +308,9 @@ export const TaxYearSchema = Type.Object(
             ...Amount,
             description: "cash claimed from classes; income counts on its payment date instead",
           }),
+          debtReliefAssets: Type.Optional(
+            Type.String({ ...Amount, description: "borrowed money that a liquidation wrote off, if there is any" }),
+          ),
           unknownFields: Type.Optional(
             Type.Array(oneOf(["basisAssets", "gainAssets", "lossAssets", "vaultGainAssets"] as const), {
               description: "the sums that are not known, because they take an unknown cost as zero",

@@ -25,6 +25,7 @@ const TAX_SUMS = [
   ["knownGainAssets", "Of these gains, on shares of known cost", "損益のうち取得原価が判明している分"],
   ["lendingInterestAssets", "Interest on money lent", "貸出の受取利息"],
   ["loanInterestAssets", "Interest paid on loans", "借入の支払利息"],
+  ["debtReliefAssets", "Own debt written off", "償却された借入金"],
   ["claimedAssets", "Cash claimed from tranches", "受取済みの分配金"],
 ] as const;
 

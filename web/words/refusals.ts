@@ -168,7 +168,10 @@ export const JAPANESE_REFUSALS = withSynonyms({
   Market_NoBorrower: () => "ウォレットのノードに、借り手を示すイベントがありません。しばらくしてからお試しください。",
   Market_MayNotHold: (f) =>
     `${f.text("account")}はこの持分を保有できません。有効な資格証明と、保有者数に上限がある場合は名簿の枠が必要です。まず資格を確認してください。`,
-  Market_NotEnoughLiquidity: () => "市場の資金が不足しています。金額を減らすか、借り手の返済をお待ちください。",
+  Market_NotEnoughLiquidity: (f) =>
+    f.has("freeAssets")
+      ? `市場で利用できる資金は${f.amount("freeAssets", "down")}です。これ以下の金額にするか、借り手の返済をお待ちください。`
+      : "市場の資金が不足しています。金額を減らすか、借り手の返済をお待ちください。",
   Market_NotEnoughShares: () =>
     "この市場での担保、貸出金または債務を超えています。数量を減らすか、全額を選んでください。",
   Market_NotOneAmount: () => "金額、またはこの市場での債務や貸出金が0です。金額とポジションを確認してください。",

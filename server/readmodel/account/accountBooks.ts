@@ -68,6 +68,7 @@ export function taxYearOf(
       (total, { gainAssets, uncertainGainAssets = 0n }) => total + gainAssets - uncertainGainAssets,
       0n,
     );
+    const debtReliefAssets = sum("Market", ({ gainAssets }) => gainAssets);
     const { coin } = own[0]!;
     return {
       asset,
@@ -84,6 +85,7 @@ export function taxYearOf(
       lendingInterestAssets: sum("Market", ({ incomeAssets }) => incomeAssets, ["Withdrawn"]),
       loanInterestAssets: sum("Market", ({ incomeAssets }) => -incomeAssets, ["Repaid", "Liquidated"]),
       claimedAssets: sum("Class", ({ assets }) => assets, ["Claimed"]),
+      ...(debtReliefAssets !== "0" && { debtReliefAssets }),
       ...(unknownFields.length > 0 && { unknownFields, knownGainAssets: String(knownGainAssets) }),
     };
   });

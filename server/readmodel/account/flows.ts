@@ -63,7 +63,7 @@ export async function ledgerOf(
   asset: TokenFacts,
   until?: ShareEvent,
 ): Promise<Ledger> {
-  const all = await shareEvents(view, { account, leverage: addresses.leverage }, held.token);
+  const all = await shareEvents(view, { account, leverage: addresses.leverage }, held);
   const events = until === undefined ? all : all.filter((event) => isBefore(event, until));
   const holding = openHolding(method);
   const transactions = Map.groupBy(events, ({ transactionHash }) => transactionHash);
@@ -91,7 +91,6 @@ export async function ledgerOf(
     flows.add(flow);
     principals.set(flow.key, principal);
     if (flow.kind === "Interest") unclaimed.push(flow);
-    if (flow.kind === "Claimed") unclaimed = [];
   };
   for (const event of events) {
     if (isRecovery(event) && event.args.lost === account)
@@ -115,6 +114,8 @@ export async function ledgerOf(
       unexplained -= principal;
       book(flowOf(held, asset, holding, event, part, partIndex), principal);
     }
+    // A market pays out only the income of the pledged shares.
+    if (event.name === "Claimed" || (event.name === "TakeIncome" && holding.heldShares === 0n)) unclaimed = [];
   }
   return { held, asset, holding, flows: [...flows], principals, unclaimed };
 }
@@ -156,19 +157,25 @@ function partsOf(holding: Holding, event: ShareEvent, context: FlowContext): Flo
         ...(interestAssets > 0n
           ? [{ kind: "Interest", accruedAssets: interestAssets, incomeAssets: interestAssets } as const]
           : []),
-        ...(principalAssets > 0n
+        ...(principalAssets > 0n || principal.basisAssets > 0n
           ? [{ kind: "Principal", accruedAssets: principalAssets, effect: principal } as const]
           : []),
       ];
     }
+    // Shares that were bought after their principal was repaid have no write-off, but lose their cost at the close.
+    case "FacilityClosed":
     case "LossAccrued": {
-      const { lossAssets, ...effect } = loseTo(holding, BigInt(event.args.lossPerShareRay));
-      return lossAssets > 0n ? [{ kind: "Loss", effect }] : [];
+      const lossRay = event.name === "LossAccrued" ? BigInt(event.args.lossPerShareRay) : holding.lossRay;
+      const { lossAssets, ...effect } = loseTo(holding, lossRay);
+      return lossAssets > 0n || effect.basisAssets > 0n ? [{ kind: "Loss", effect }] : [];
     }
+    // Income that repays a loan goes to the markets themselves, and the repayment has an entry of its own.
+    case "TakeIncome":
     case "Claimed": {
       const assets = BigInt(event.args.assets);
       holding.claimedAssets += assets;
-      return [{ kind: "Claimed", assets, counterparty: event.args.to }];
+      const counterparty = event.name === "Claimed" ? event.args.to : event.args.receiver;
+      return assets > 0n ? [{ kind: "Claimed", assets, counterparty }] : [];
     }
     case "Transfer":
       return event.args.value === "0" ? [] : transfer(holding, event, context);

@@ -17,6 +17,8 @@ type LoanEvent = NamedEvent<"markets", (typeof NAMES)[number] | "Liquidate"> & {
   readonly at: bigint;
   readonly transactionHash: Hex;
   readonly params: EventArgs<"markets", "CreateMarket">["params"];
+  /** The event only passes a lost wallet's debt to its successor, so no money moves. */
+  readonly isRecovery: boolean;
 };
 
 /** What an account lent to one market and what it owes there, each at its cost. */
@@ -37,9 +39,13 @@ export async function loanEntriesOf(
   const moved = eventSql("markets", NAMES, "e");
   const liquidated = eventSql("markets", "Liquidate", "e");
   const created = eventSql("markets", "CreateMarket", "m");
+  const recovered = eventSql("markets", "Recover", "r");
   const { rows } = await db.query<LoanEvent>(
     `select e.block, e.log_index "logIndex", b.time at, e.tx_hash "transactionHash", e.contract, e.name, e.args,
-       ${created.json("params")} params
+       ${created.json("params")} params,
+       -- A recovery emits Repay, Borrow and Recover, one after the other.
+       exists (select from events r where ${recovered.is} and r.block = e.block and r.tx_hash = e.tx_hash
+         and r.log_index = e.log_index + case e.name when 'Repay' then 2 when 'Borrow' then 1 end) "isRecovery"
      from events e join blocks b on b.number = e.block
        join events m on ${created.is} and ${created.text("id")} = ${moved.text("id")}
      where (${moved.is} and ${moved.text("onBehalf")} = $1 or ${liquidated.is} and ${liquidated.text("borrower")} = $1)
@@ -60,6 +66,7 @@ export async function loanEntriesOf(
     return events.map((event): Entry => ({
       ...NO_FIGURES,
       ...figuresOf(loans, event),
+      ...(event.isRecovery && { assets: 0n }),
       key: `${event.block}-${event.logIndex}-${event.name === "Liquidate" ? 2 : 0}`, // after the collateral's flows
       at: event.at,
       transactionHash: event.transactionHash,

@@ -3,8 +3,8 @@ import { eventSql, type NamedEvent } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { CREATED, facilityCreated, type Created } from "../facility/deals.ts";
 
-// Events that concern an account's shares of one class: those of the class, the exchange, the markets and the leverage
-// helper.
+// Events that concern an account's shares of one class: those of the class, its facility, the exchange, the markets and
+// the leverage helper.
 
 interface Place {
   readonly block: bigint;
@@ -18,7 +18,8 @@ export type ShareEvent = Place &
   (
     | NamedEvent<"classToken", "Accrued" | "LossAccrued" | "Claimed" | "Transfer" | "Recovered">
     | NamedEvent<"exchange", "Traded">
-    | NamedEvent<"markets", "SupplyCollateral" | "WithdrawCollateral" | "Liquidate" | "Recover">
+    | NamedEvent<"markets", "SupplyCollateral" | "WithdrawCollateral" | "Liquidate" | "Recover" | "TakeIncome">
+    | NamedEvent<"facility", "FacilityClosed">
     | NamedEvent<"leverage", "Leveraged" | "Deleveraged">
   );
 
@@ -59,7 +60,7 @@ export async function heldClasses({ db, head }: View, account: string): Promise<
 export async function shareEvents(
   { db, head }: View,
   { account, leverage }: { readonly account: string; readonly leverage: string },
-  token: string,
+  { token, deal }: HeldClass,
 ): Promise<ShareEvent[]> {
   const created = eventSql("markets", "CreateMarket", "e");
   const leveraged = eventSql("leverage", "Leveraged", "e");
@@ -74,6 +75,8 @@ export async function shareEvents(
   const liquidated = eventSql("markets", "Liquidate", "e");
   const recovered = eventSql("classToken", "Recovered", "e");
   const loanRecovered = eventSql("markets", "Recover", "e");
+  const taken = eventSql("markets", "TakeIncome", "e");
+  const closed = eventSql("facility", "FacilityClosed", "e");
   const [from, to] = [transfer.text("from"), transfer.text("to")];
   const isTradeOfToken = `${traded.is} and ${traded.text("shareToken")} = $2`;
   // The accounts of all three events of collateral. An event lacks some of them.
@@ -95,6 +98,8 @@ export async function shareEvents(
          union ${found(`e.address = $2 and ${recovered.is} and $1 in (${recovered.text("lost")}, ${recovered.text("to")})`)}
          union ${found(`${loanRecovered.is} and ${loanRecovered.text("id")} in (select id from market)
            and $1 in (${loanRecovered.text("lost")}, ${loanRecovered.text("successor")})`)}
+         union ${found(`${taken.is} and ${taken.text("id")} in (select id from market) and ${taken.text("onBehalf")} = $1`)}
+         union ${found(`e.address = $5 and ${closed.is}`)}
          union ${found(`${isTradeOfToken} and ${traded.text("seller")} = $1`)}
          union ${found(`${isTradeOfToken} and ${traded.text("buyer")} = $1`)}
          union ${found(`(${supplied.is} or ${withdrawn.is} or ${liquidated.is})
@@ -106,7 +111,7 @@ export async function shareEvents(
      from places p join events e on e.block = p.block and e.log_index = p.log_index
        join blocks b on b.number = e.block
      where e.block <= $3 order by e.block, e.log_index`,
-    [account, token, head.number, leverage],
+    [account, token, head.number, leverage, deal.address],
   );
   return rows;
 }

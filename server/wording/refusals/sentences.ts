@@ -184,8 +184,10 @@ const OWN = {
     "Your wallet's node does not have the event that names this borrower. Try again in a moment.",
   Market_MayNotHold: (f) =>
     `${f.text("account")} cannot own these shares. It needs a valid credential, and a seat if the tranche limits its holders. Check its credential first.`,
-  Market_NotEnoughLiquidity: () =>
-    "The market has less money available than this. Choose a lower amount, or wait until borrowers repay.",
+  Market_NotEnoughLiquidity: (f) =>
+    f.has("freeAssets")
+      ? `The market has only ${f.amount("freeAssets", "down")} available. Choose at most that, or wait until borrowers repay.`
+      : "The market has less money available than this. Choose a lower amount, or wait until borrowers repay.",
   Market_NotEnoughShares: () =>
     "This is more than you have posted, lent or borrowed in this market. Choose a lower amount, or all.",
   Market_NotOneAmount: () =>

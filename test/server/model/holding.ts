@@ -4,10 +4,9 @@ import {
   acquire,
   costOf,
   dispose,
-  giveBack,
   openBasis,
+  release,
   sharesOf,
-  writeOff,
   type BasisMethod,
 } from "../../../server/model/basis.ts";
 import {
@@ -43,18 +42,11 @@ describe("what shares cost", () => {
     expect([dispose(average, 150n), costOf(average)]).to.deep.equal([135n, 45n]);
   });
 
-  it("falls evenly per share with repaid principal, and never below zero", () => {
+  it("leaves each parcel in proportion to the principal that is repaid or written off", () => {
     const basis = twice("fifo");
-    expect(giveBack(basis, 20n)).to.equal(20n);
-    expect(basis.parcels.map(({ costAssets }) => costAssets)).to.deep.equal([90n, 70n]);
-    expect(giveBack(basis, 180n), "the second parcel had 70 left").to.equal(160n);
-    expect(costOf(basis)).to.equal(0n);
-  });
-
-  it("is lost in proportion to a write-off", () => {
-    const basis = twice("fifo");
-    expect(writeOff(basis, 50n, 200n)).to.equal(45n);
-    expect(writeOff(basis, 150n, 150n)).to.equal(135n);
+    expect(release(basis, 50n, 200n)).to.equal(45n);
+    expect(basis.parcels.map(({ costAssets }) => costAssets)).to.deep.equal([75n, 60n]);
+    expect(release(basis, 150n, 150n)).to.equal(135n);
   });
 
   it("is conserved: what was added equals what was removed plus what is left", () => {
@@ -71,7 +63,7 @@ describe("what shares cost", () => {
           } else if (sharesOf(basis) > 0n) {
             const most = sharesOf(basis);
             gone += dispose(basis, shares < most ? shares : most);
-            if (sharesOf(basis) > 0n) gone += giveBack(basis, cost / 7n);
+            if (sharesOf(basis) > 0n) gone += release(basis, cost / 7n, most);
           }
           expect(costOf(basis)).to.equal(paid - gone);
           if (sharesOf(basis) === 0n) expect(costOf(basis)).to.equal(0n);
@@ -133,12 +125,25 @@ describe("an account's shares of a class", () => {
     expect([holding.heldShares, holding.postedShares, costIn(holding)]).to.deep.equal([60n, 40n, 60n]);
   });
 
-  it("have no yearly rate in their first week, or beyond the searched range", () => {
+  it("realise a premium with each repayment, and all of it with the last, although the rate per share is rounded", () => {
+    const holding = openHolding("fifo");
+    bring(holding, 0n, 3_000n, flat(3_060n));
+    const gains = [RAY / 3n, RAY - 1n].map(
+      (principalRay) => accrueTo(holding, 1n, { interestRay: 0n, principalRay }).principal.gainAssets,
+    );
+    expect([...gains, costIn(holding)]).to.deep.equal([-20n, -41n, 0n]);
+  });
+
+  it("have no yearly rate until the money was invested for 180 days on average, or beyond the searched range", () => {
     const young = openHolding("fifo");
     bring(young, 0n, 100n, flat(100n));
     const ageAt = (days: bigint) => days * 86_400n;
-    expect(rateOfReturn(young.flows, 99n, ageAt(7n) - 1n), "younger than a week").to.equal(null);
-    expect(Math.abs(rateOfReturn(young.flows, 99n, ageAt(7n))! - (0.99 ** (365 / 7) - 1))).to.be.below(1e-9);
-    for (const worth of [1n, 1_000n]) expect(rateOfReturn(young.flows, worth, ageAt(8n)), "no rate").to.equal(null);
+    expect(rateOfReturn(young.flows, 99n, ageAt(180n) - 1n), "too young").to.equal(null);
+    expect(Math.abs(rateOfReturn(young.flows, 99n, ageAt(180n))! - (0.99 ** (365 / 180) - 1))).to.be.below(1e-9);
+    expect(rateOfReturn(young.flows, 10n ** 9n, ageAt(181n)), "no rate").to.equal(null);
+    const toppedUp = [...young.flows, { at: Number(ageAt(357n)), assets: -10_000n }];
+    expect(rateOfReturn(toppedUp, 10_000n, ageAt(365n)), "most of it is young").to.equal(null);
+    take(young, ageAt(8n), 100n, flat(99n));
+    expect(rateOfReturn(young.flows, 0n, ageAt(365n)), "sold after a week").to.equal(null);
   });
 });

@@ -281,8 +281,8 @@ describe("a facility that pays less than is due", () => {
     const moved = await paymentsOf(ledger, transfers, { at: () => Promise.resolve(prices) });
     // In at the appraisal's 0.98. Out after a repayment that no appraisal knows: with the principal that is left.
     expect(moved.map(({ assets }) => assets)).to.deep.equal([-98n, 45n]);
-    // It got 10, 45 and 20, and has 25: 2 more than 98 within 29 to 57 days.
-    const rate = rateOfReturn([...ledger.holding.flows, ...moved], 25n, FEBRUARY_AT + 28n * DAY);
-    expect(rate).to.be.within(0.19, 0.21);
+    // It got 10, 45 and 20 within two months, and has 25 two years later: 2 more than 98, in 0.6 years on average.
+    const rate = rateOfReturn([...ledger.holding.flows, ...moved], 25n, FEBRUARY_AT + 730n * DAY);
+    expect(rate).to.be.within(0.03, 0.04);
   });
 });

@@ -167,13 +167,13 @@ describe("flows out of events", () => {
     const accrued = { interestAssets: "0", principalAssets: "0", interestPerShareRay: "0" };
     await addEvents(["classToken", at.token, "Accrued", { ...accrued, principalPerShareRay: String(RAY / 2n) }]);
     expect(await newest()).to.include({ unknownCostShares: "80", uncertainGainAssets: "40" });
-    expect(shown(await newest())).to.equal("Principal 0 0 400 40 880 396"); // no cash until it is claimed
+    expect(shown(await newest())).to.equal("Principal 0 0 398 42 880 398"); // no cash until it is claimed
     expect((await newest()).accruedAssets).to.equal("440");
     await addEvents(["classToken", at.token, "LossAccrued", { lossAssets: "1", lossPerShareRay: String(RAY / 2n) }]);
-    expect(shown(await newest())).to.equal("Loss 0 0 396 -396 880 0");
+    expect(shown(await newest())).to.equal("Loss 0 0 398 -398 880 0");
     const year = await model.taxYear(at.holder, 1970, "fifo");
-    expect(year.totals[0]).to.include({ principalAssets: "440", lossAssets: "396", proceedsAssets: "207" });
-    expect(year.totals[0]).to.include({ gainAssets: String(-10 - 1 - 2 + 40 - 396), basisAssets: "220" });
+    expect(year.totals[0]).to.include({ principalAssets: "440", lossAssets: "398", proceedsAssets: "207" });
+    expect(year.totals[0]).to.include({ gainAssets: String(-10 - 1 - 2 + 42 - 398), basisAssets: "220" });
     expect(year.totals[0]).to.deep.include({ unknownFields: ["gainAssets", "lossAssets"], knownGainAssets: "-409" });
   });
 

@@ -258,7 +258,7 @@ describe("read model of money", () => {
       expect(body.totals.map(({ costAssets: cost, xirrBps }) => [cost, xirrBps])).to.deep.equal([
         [costAssets, position!.xirrBps],
       ]);
-      expect(position!.xirrBps).to.equal(null); // it is not a week old
+      expect(position!.xirrBps).to.equal(null); // it is too young
     });
 
     it("has its vault shares and its loans in its portfolio", async () => {
