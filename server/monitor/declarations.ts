@@ -190,7 +190,7 @@ export function schedulesIn(declared: Declarations, period: Period): Schedule[] 
         .flatMap(({ spans, gpus }) => (spans.at(-1)!.untilAt === undefined ? gpus : []))
         .flatMap(({ uuid }) => exclusions.get(uuid) ?? [])
         .flatMap(({ uuid, reason, fromAt }) => (reason === "" ? [] : { uuid, reason, fromAt })),
-      plan: plan || undefined,
+      plan: plan ? { ...plan, usesCatalogue: true } : undefined,
     };
     // It must equal what is read back from its file, where nothing is undefined.
     return hosts.length === 0 ? [] : (JSON.parse(JSON.stringify(schedule)) as Schedule);

@@ -9,7 +9,7 @@ import { Records, someOf, type Units } from "../protocol/files/records.ts";
 import { plainName, readTable } from "../protocol/files/table.ts";
 import { FileFault, decodeText } from "../protocol/files/text.ts";
 import { WATTS } from "../protocol/files/units.ts";
-import { wattsOf } from "../protocol/hardware/gpuModels.ts";
+import { isBoardName, wattsOf } from "../protocol/hardware/gpuModels.ts";
 import { printable } from "../protocol/printable.ts";
 import { DAY_SEC } from "../protocol/seconds.ts";
 import { notationOf } from "../wording/amountNotation.ts";
@@ -167,9 +167,10 @@ export function entriesIn(bytes: Uint8Array, fleet: readonly Host[], declared: D
   return { entries, warnings };
 }
 
-/** The user may name a model only if the exporter's name is unknown, as AMD's part numbers are. */
+/** The user may name a model only if the exporter's name is unknown, as AMD's part numbers are, or is the board's. */
 function modelOf({ model }: Host, typed = ""): string {
-  return typed === "" || wattsOf(model) !== undefined || plainName(typed) === plainName(model) ? model : typed;
+  const isKnown = wattsOf(model) !== undefined && !isBoardName(model);
+  return typed === "" || isKnown || plainName(typed) === plainName(model) ? model : typed;
 }
 
 /** The list with rows for new hosts, and the ids in it. The user's cells, columns, title and separator stay. */

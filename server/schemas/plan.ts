@@ -8,6 +8,8 @@ const Figure = Type.Number();
 export const PlanSchema = Type.Object({
   title: Type.String(),
   currency: Type.String(),
+  /** Absent in a month that version 0.7.0 or earlier saved, whose audit compares the models' names as they are written. */
+  usesCatalogue: Type.Optional(Type.Boolean()),
   useBps: Figure,
   /** The part of the market curve value that a forced sale brings. */
   bidBps: Figure,

@@ -6,6 +6,8 @@ interface Entry {
   /** The thermal design power of one GPU. */
   tdpW: number;
   aliases?: readonly string[];
+  /** The name on the board, which the vendor's tools give too, if it has another series than the model. */
+  boardName?: string;
   /** People usually mean this model by these names, but they also fit models of another power. */
   shortNames?: readonly string[];
 }
@@ -76,10 +78,10 @@ export const GPU_CATALOGUE: readonly (Entry | GpuModel)[] = [
   { name: "NVIDIA GeForce RTX 3090", tdpW: 350 },
   { name: "NVIDIA GeForce RTX 4090", tdpW: 450 },
   { name: "AMD Instinct MI250X", tdpW: 500 },
-  { name: "AMD Instinct MI300X", tdpW: 750 },
-  { name: "AMD Instinct MI325X", tdpW: 1000 },
-  { name: "AMD Instinct MI350X", tdpW: 1000 },
-  { name: "AMD Instinct MI355X", tdpW: 1400 },
+  { name: "AMD Instinct MI300X", tdpW: 750, shortNames: ["MI300"] },
+  { name: "AMD Instinct MI325X", tdpW: 1000, boardName: "MI325" },
+  { name: "AMD Instinct MI350X", tdpW: 1000, boardName: "MI350" },
+  { name: "AMD Instinct MI355X", tdpW: 1400, boardName: "MI355" },
 ];
 
 /** The models that have a published rent. */
@@ -91,7 +93,14 @@ function bare(name: string): string {
 
 /** The entry for a whole name, with or without the vendor's. A GB200 is no B200, so parts do not match. */
 export function exactModel(model: string): Entry | undefined {
-  return GPU_CATALOGUE.find(({ name, aliases = [] }) => [name, ...aliases].map(bare).includes(bare(model)));
+  return GPU_CATALOGUE.find(({ name, boardName = name, aliases = [] }) =>
+    [name, boardName, ...aliases].map(bare).includes(bare(model)),
+  );
+}
+
+/** Whether a name is only that on a model's board, as "AMD Instinct MI355 OAM" is for the MI355X. */
+export function isBoardName(model: string): boolean {
+  return GPU_CATALOGUE.some(({ boardName }) => boardName !== undefined && bare(boardName) === bare(model));
 }
 
 /** The entry for a whole name or a short one, such as H100. */

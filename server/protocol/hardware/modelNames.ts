@@ -1,3 +1,5 @@
+import { catalogued, isSameModel } from "./gpuModels.ts";
+
 // What a name says about a device. Drivers, inventory systems and people spell one model in many ways, so two names
 // differ only if they contradict each other. A name that is not understood, such as a part number, contradicts nothing.
 
@@ -8,7 +10,7 @@ export const MAX_MODEL_LENGTH = 120;
 const SERIES = new RegExp(
   `\\b(?:${[
     "A(?:2|10G?|16|30|40|[18]00|[1-6][05]00)|H(?:20|[128]00)|GH200|G?B[123]00|L(?:[24]0?|40S)|T4|V100S?|P(?:40?|100)",
-    "MI\\d{2,3}[AX]?|GAUDI ?\\d",
+    "MI\\d{2,3}[APX]?|GAUDI ?\\d",
     "(?:RTX|GTX?|RX) ?(?:PRO ?)?A?\\d{3,4}(?: ?(?:TI|SUPER|ADA|D|XTX?))*",
     // Some drivers give the number of the circuit board, such as PG509, in place of a model.
     "(?<=(?:NVIDIA|TESLA|QUADRO) )(?!PG)[A-Z]{1,2}\\d{1,4}[A-Z]?",
@@ -21,6 +23,15 @@ const DETAILS = /\b(?:AMD|INTEL|PCIE|OAM|VF|GPU|ACCELERATOR|MEMORY|TENSOR CORE|\
 const SXM = /\bSXM\d?\b|\bH100 80 ?GB HBM3\b|^NVIDIA H[28]00$/;
 /** Memory is given gross or net: a B200 has 192 or 180 GB. */
 const MEMORY_TOLERANCE = 1.1;
+
+/** The suffixes that tell the editions of one series apart. The first that a name has counts. */
+const EDITIONS = {
+  laptop: /\b(?:LAPTOP|MOBILE)\b/,
+  maxQ: /\bMAX ?Q\b/,
+  small: /\bSFF\b/,
+  server: /RTX.*\bSERVER ED(?:ITION)?\b|PRO ?6000\b.*\b(?:SERVER|B?SE)\b/,
+  workstation: /RTX.*\b(?:WORKSTATION|WS)\b/,
+};
 
 const NOT_WHOLE: readonly (readonly [RegExp, string])[] = [
   [/^MIG-(?:GPU-)?[0-9a-f]{8}-|\b\dg\.\d+gb\b/i, "a MIG instance"],
@@ -57,8 +68,37 @@ function traitsOf(name: string) {
   return { series, form, memoryGB: Number(memory) };
 }
 
-/** Whether two names cannot mean one model, because they differ in series, form or memory. */
+/** A name's words with the catalogue's series for that of a board, and without what hides its series or memory. */
+function usualWordsOf(name: string): string {
+  return wordsOf(name)
+    .replace(/\bMI ?(\d{3}[APX]?)\b/g, (_, number: string) => wordsOf(catalogued(`MI${number}`)?.name ?? `MI${number}`))
+    .replace(/ SFF\b/, "")
+    .replace(/\bH20 3E\b/, "H20 141GB")
+    .replace(/^NVIDIA H20$/, "H20 96GB");
+}
+
+/**
+ * A name without a suffix is the ordinary card, which is the one for workstations. But if the catalogue has several
+ * editions under a series' short name, such a name does not say which it is.
+ */
+function editionOf(name: string): string | undefined {
+  const words = wordsOf(name);
+  const edition = Object.entries(EDITIONS).find(([, suffix]) => suffix.test(words))?.[0];
+  const hasEditions = words.match(SERIES)?.some((series) => catalogued(series)?.name.endsWith(" Edition"));
+  return edition ?? (hasEditions === true ? undefined : "workstation");
+}
+
+/** Whether two names cannot mean one model, because they differ in series, edition, form or memory. */
 export function isOtherModel(name: string, otherName: string): boolean {
+  if (isSameModel(name, otherName)) return false;
+  const names = [name, otherName];
+  const [edition, other] = names.map((one) => (traitsOf(one).series.length === 0 ? undefined : editionOf(one)));
+  const isOtherEdition = edition !== undefined && other !== undefined && edition !== other;
+  return isOtherEdition || hasOtherTraits(usualWordsOf(name), usualWordsOf(otherName));
+}
+
+/** Whether two names differ in series, form or memory as they are written, without the catalogue. */
+export function hasOtherTraits(name: string, otherName: string): boolean {
   const [one, other] = [traitsOf(name), traitsOf(otherName)];
   if (one.series.length === 0 || other.series.length === 0) return false;
   return (

@@ -1,4 +1,4 @@
-import { gpusText, isOtherModel } from "../../protocol/hardware/modelNames.ts";
+import { gpusText, hasOtherTraits, isOtherModel } from "../../protocol/hardware/modelNames.ts";
 import { counted } from "../../protocol/plural.ts";
 import { allocationBasis } from "../../protocol/telemetry/basis.ts";
 import type { Plan } from "../../schemas/plan.ts";
@@ -54,9 +54,10 @@ function tableOf(name: string, title: string, column: string, lines: readonly Li
 }
 
 /** Compares the pledged GPUs with the planned ones, model by model. */
-function fleetOf({ lots }: Plan, { holdings }: Actuals) {
+function fleetOf({ lots, usesCatalogue }: Plan, { holdings }: Actuals) {
+  const isOther = usesCatalogue === true ? isOtherModel : hasOtherTraits;
   const lotOf = (name: string) =>
-    lots.find(({ model }) => model === name) ?? lots.find(({ model }) => !isOtherModel(model, name));
+    lots.find(({ model }) => model === name) ?? lots.find(({ model }) => !isOther(model, name));
   const matchedCount = total([...Map.groupBy(lots, ({ model }) => model)], ([model, own]) =>
     Math.min(countOf(own), countOf(holdings.filter(({ modelName }) => lotOf(modelName)?.model === model))),
   );

@@ -35,7 +35,7 @@ type Vendor = keyof typeof VENDORS;
 
 function textOf(vendor: Vendor, all: readonly Shown[]): string {
   return all
-    .map(VENDORS[vendor])
+    .map((shown) => VENDORS[vendor](shown))
     .flatMap(({ labels, ...values }) =>
       Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : `${name}{${labels}} ${value}\n`)),
     )

@@ -1,5 +1,7 @@
 import { expect } from "chai";
 
+import { differencesOf } from "../../../server/cli/monitor/comparison.ts";
+import { FORMAT } from "../../../server/monitor/months.ts";
 import { useTable } from "../../../server/readmodel/collateral/tables.ts";
 import { NO_USE, addRow, type Row } from "../../../server/readmodel/collateral/use.ts";
 import type { ValuedLot } from "../../../server/readmodel/collateral/valuation.ts";
@@ -21,6 +23,15 @@ describe("a monitor's report on allocation", () => {
       { count: 75, digitCount: 2 },
       "measured; allocation may be too low: activity without a workload label contradicts it in 25 % of the GPU-hours",
     ]);
+  });
+
+  it("is no difference for the audit of a month that was saved without that sentence", () => {
+    const filesOf = (basis: unknown) => ({
+      "use.csv": Buffer.from(`Lot,Allocated (%),Basis\n1,75.00,${String(basis)}\n`),
+    });
+    const [, basis] = allocationOf([...labelled, [0, 3000], [3600, 0], [3600, 0]]);
+    expect(basis).to.contain("16.6 %");
+    expect(differencesOf(filesOf("measured"), filesOf(basis), FORMAT, () => undefined)).to.deep.equal([]);
   });
 
   it("does not take the activity of an idle GPU, or a short job between two scrapes, for a contradiction", () => {

@@ -2,7 +2,7 @@ import { expect } from "chai";
 
 import { compareInventory, readInventory } from "../../../server/audit/inventory.ts";
 import { RowDescriber } from "../../../server/protocol/hardware/describedRows.ts";
-import { wattsOf } from "../../../server/protocol/hardware/gpuModels.ts";
+import { GPU_CATALOGUE, wattsOf } from "../../../server/protocol/hardware/gpuModels.ts";
 import { isOtherModel } from "../../../server/protocol/hardware/modelNames.ts";
 import { readDeviceTable } from "../../../server/protocol/telemetry/deviceTable.ts";
 import { textOfPoint } from "../../../server/protocol/telemetry/nodePoint.ts";
@@ -30,7 +30,22 @@ describe("a GPU model", () => {
     "NVIDIA RTX A1000|A1000",
     "NVIDIA GeForce RTX 3090|RTX3090",
     "NVIDIA GeForce RTX 3090 Ti",
-    "AMD Instinct MI300X|AMD Instinct MI300X VF|MI300X OAM",
+    "AMD Instinct MI300X|AMD Instinct MI300X VF|MI300X OAM|AMD Instinct MI300 OAM",
+    "AMD Instinct MI325X|AMD Instinct MI325 OAM",
+    "AMD Instinct MI350X|AMD Instinct MI350 OAM",
+    "AMD Instinct MI350P",
+    "AMD Instinct MI355X|AMD Instinct MI355 OAM|AMD_Instinct_MI355_OAM|Instinct MI-355 OAM 288GB",
+    "NVIDIA RTX PRO 6000 Blackwell Server Edition|RTX PRO 6000 SE|GB202GL [RTX PRO 6000 Blackwell Server Edition]",
+    "NVIDIA RTX PRO 6000 Blackwell Workstation Edition|RTX PRO 6000 WS 96GB",
+    "NVIDIA RTX PRO 6000 Blackwell Max-Q Workstation Edition|RTX Pro 6000 MaxQ",
+    "NVIDIA RTX PRO 4500 Blackwell|RTX PRO 4500 Workstation Edition",
+    "NVIDIA RTX PRO 4500 Blackwell Server Edition",
+    "NVIDIA RTX 4000 Ada Generation",
+    "NVIDIA RTX 4000 SFF Ada Generation|RTX 4000 Ada SFF",
+    "NVIDIA GeForce RTX 4090",
+    "NVIDIA GeForce RTX 4090 Laptop GPU|RTX 4090 Mobile",
+    "NVIDIA H20|H20 96GB",
+    "NVIDIA H20-3e|H20 141GB",
     "AMD Instinct MI300A",
     "NVIDIA L4",
     "NVIDIA L40",
@@ -49,6 +64,17 @@ describe("a GPU model", () => {
   it("is not contradicted by a name that says less, or nothing", () => {
     for (const name of ["A100", "DGX A100 640GB", "NVIDIA PG509-210", "NVIDIA Graphics Device", ""])
       expect(isOtherModel(name, "NVIDIA A100-SXM4-80GB"), name).to.equal(false);
+  });
+
+  it("is each entry of the catalogue, under all its names", () => {
+    for (const one of GPU_CATALOGUE)
+      for (const other of GPU_CATALOGUE) {
+        expect(isOtherModel(one.name, other.name), `${one.name}, ${other.name}`).to.equal(one !== other);
+        for (const name of [...(one.aliases ?? []), ...(one.shortNames ?? [])])
+          expect(isOtherModel(name, one.name), name).to.equal(false);
+      }
+    expect(isOtherModel("RTX PRO 6000 96GB", "RTX PRO 6000 Max-Q")).to.equal(false);
+    expect(wattsOf("AMD Instinct MI355 OAM")).to.equal(1400);
   });
 
   it("has its design power only under its whole name", () => {

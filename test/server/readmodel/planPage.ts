@@ -126,6 +126,27 @@ describe("the plan page of a monthly report", () => {
     expect(pageOf({ use: { ...NO_USE, owedSec: GPU_SEC } })["Cover (DSCR)"]).to.deep.equal([1.59, -0.51]);
   });
 
+  it("matches models by the catalogue, except in a month that was saved without it", () => {
+    const hasOther = (planned: string, modelName: string, marks = {}) => {
+      const lots = PLAN.lots.map((lot) => ({ ...lot, model: planned }));
+      return "Other model" in pageOf({ holdings: [{ ...HOLDING, modelName }] }, { ...PLAN, lots, ...marks });
+    };
+    const pairs = [
+      ["AMD Instinct MI355X", "AMD Instinct MI355 OAM"],
+      ["RTX PRO 6000 Server Edition", "RTX PRO 6000 Max-Q"],
+    ] as const;
+    expect(pairs.map(([planned, held]) => hasOther(planned, held, { usesCatalogue: true }))).to.eql([false, true]);
+    expect(pairs.map(([planned, held]) => hasOther(planned, held))).to.eql([true, false]);
+  });
+
+  it("says that the use may be too low if GPUs were busy without a label", () => {
+    const textOf = (unlabelledSec: number) =>
+      planTables(PLAN, { ...ACTUALS, use: { ...USE, unlabelledSec } })
+        .flatMap(({ rows }) => rows)
+        .find(({ cells }) => cells[0] === "Use (%)")!.cells[3] as string;
+    expect([0, 3600].map((sec) => textOf(sec).includes("without a workload label"))).to.eql([false, true]);
+  });
+
   it("gives no loss without evidence, and takes the scheduled debt if none is declared", () => {
     expect(pageOf({ isCertified: false })["Loss"]).to.deep.equal([28_125, "unknown"]);
     expect(pageOf({ schedule: TERMS })["Loss"]).to.deep.equal([28_125, 40_312.5]);
