@@ -1,5 +1,6 @@
-import { Option, type Command } from "commander";
+import type { Command } from "commander";
 
+import { apiOption } from "./apiOption.ts";
 import { markRequired } from "./help.ts";
 
 // Lets a user's commands work without a deployment file: they then take the one that is saved for the portal.
@@ -19,7 +20,7 @@ export function withPortalDefault(command: Command): Command {
   needing.add(command);
   if (command.options.some(({ long }) => long === "--api")) return command;
   // The value has another name, because a verb that finds `api` among its options asks the portal for more.
-  const api = new Option("--api <url>", "address of the portal, which names the contracts; default: RACKBOND_API");
+  const api = apiOption("which names the contracts");
   api.attributeName = () => "portal";
   return command.addOption(api);
 }

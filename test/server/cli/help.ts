@@ -102,7 +102,7 @@ describe("the help of a command", () => {
   });
 
   it("marks the options that a command demands by itself, and names what stands in for one", async () => {
-    expect(await helpOf("agent")).to.match(/--key \S+ \(required\)/);
+    expect(await helpOf("agent")).to.match(/--key \S+ \(required without --settings\)/);
     expect(await helpOf("deploy", "system")).to.contain("--rpc <url> (required without --network)");
     expect(await helpOf("invest", "subscribe")).to.contain("--gas-key <uri> (required without --as)");
   });

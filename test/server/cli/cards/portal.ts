@@ -72,6 +72,7 @@ describe("a user's commands, with only a portal and a node", () => {
     model = (await registry().models((await registry().lot(1)).modelId)).name;
     const { privateKey } = generateKeyPairSync("ec", { namedCurve: "prime256v1" });
     const { x, y } = pointOf(privateKey);
+    writeFileSync(join(world.folder, "node.pem"), privateKey.export({ type: "pkcs8", format: "pem" }), { mode: 0o600 });
     writeFileSync(join(world.folder, "fleet.csv"), `serial,hostname,node_point\nSN-1-000A,new,${concat([x, y])}\n`);
   });
   beforeEach(() => {
@@ -118,6 +119,16 @@ describe("a user's commands, with only a portal and a node", () => {
     expect(out).to.match(new RegExp(`ok +configuration: 1 boards of node \\d+ in lot ${lot["lotId"]}\n`));
     for (const { url } of cards) expect(out).to.contain(`oracle ${url}:`);
     expect((await check(...given, "--lot-id", "77")).out).to.contain("in lot 77");
+  });
+
+  it("write settings from which a gateway takes what its own file leaves out", async () => {
+    const hosts = [{ hostname: "new", nodeId: 999, key: "pem:node.pem", allocation: "pod" }];
+    writeFileSync(join(world.folder, "gateway.json"), JSON.stringify({ listen: { host: "::1", port: 0 }, hosts }));
+    const gateway = async (...args: string[]) => (await run("gateway", "--config", "gateway.json", ...args)).said;
+    expect(await gateway()).to.contain("gateway.json must have chainId, unless --settings");
+    expect(await gateway("--settings", lot["agentSettings"]!)).to.contain(
+      `lot-${lot["lotId"]}/identities.ndjson: it has no GPU of node 999`,
+    );
   });
 
   it("renew the agents' oracles, keep the operator's own lines, and never go back to an older card", async () => {
