@@ -40,8 +40,8 @@ import {
 export interface FolderWishes extends Partial<Pick<CardContent, "name" | "chainId" | "url" | "peerUrl">> {
   /** The portal's address. With it, the folder also serves an API and a keeper. */
   readonly portalUrl?: string | undefined;
-  /** These replace the stored settings and the defaults. No key is made where they name one. */
-  readonly settings?: Partial<Record<keyof FolderSettings, Partial<Variables>>>;
+  /** These replace the stored settings and the defaults, and null removes one. No key is made where they name one. */
+  readonly settings?: Partial<Record<keyof FolderSettings, Partial<Record<string, string | null>>>>;
 }
 
 export interface PreparedFolder {
@@ -168,7 +168,8 @@ function settingsFor(
   const section = (name: keyof FolderSettings, defaults: Partial<Variables>, implied: Partial<Variables> = {}) => {
     const layers = [defaults, stored?.[name], implied, wishes.settings?.[name]];
     const entries = layers.flatMap((layer) => Object.entries(layer ?? {}));
-    return Object.fromEntries(entries.filter(([, value]) => value !== undefined)) as FolderSettings["all"];
+    const merged = new Map(entries.filter(([, value]) => value !== undefined));
+    return Object.fromEntries([...merged].filter(([, value]) => value !== null)) as FolderSettings["all"];
   };
   const all = section("all", { RACKBOND_MODE: "production", RACKBOND_DEPLOYMENT: "deployment.json" });
   const isOnePort = url === peerUrl;

@@ -13,7 +13,7 @@ import { parseDeployment } from "../../server/protocol/deployment.ts";
 import { headAt } from "../blockTime.ts";
 import { requireContract, startChain } from "../chain.ts";
 import { wallClockAt } from "../clock.ts";
-import { launch } from "../launch.ts";
+import { launch, type Variables } from "../launch.ts";
 import { endOrphan, isRunning } from "../../server/localChain/orphans.ts";
 import { portsPlace, urlOf, type Trial } from "./folder.ts";
 
@@ -111,7 +111,7 @@ export function startCommand(
   closing: Closing,
   name: string,
   args: readonly string[],
-  settings: Readonly<Record<string, string>>,
+  settings: Variables,
 ): Started {
   mkdirSync(trial.at("logs"), { recursive: true });
   const file = trial.at("logs", `${name}.log`);
