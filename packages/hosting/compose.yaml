@@ -27,6 +27,7 @@ x-oracle-settings: &oracle-settings # The peer ports are not published, so only 
   RACKBOND_ARCHIVE_REGION: ${ARCHIVE_REGION:-us-east-1}
   RACKBOND_ARCHIVE_KEY_FILE: /dev/shm/rackbond/archive
   RACKBOND_PROXIES: ${PROXIES:-1}
+  BACKUP_EVERY_SEC: ${BACKUP_EVERY_SEC:-}
 
 x-replica: &replica
   <<: *server
@@ -110,6 +111,10 @@ services:
     environment:
       RACKBOND_RPC_URL: ${KEEPER_RPC_URL:?set it in .env}
       RACKBOND_GAS_KEY: keystore:/dev/shm/rackbond/gas.json
+      RACKBOND_KEEPER_PORT: "3002"
+    healthcheck:
+      test: [CMD, node, -e, "fetch('http://127.0.0.1:3002/ready').then(({ ok }) => process.exit(ok ? 0 : 1))"]
+      interval: 60s
     volumes:
       - ./deployment:/etc/rackbond:ro
       - ./secrets/keeper:/run/secrets/rackbond:ro
@@ -120,6 +125,8 @@ services:
     command: [api]
     ports: ["127.0.0.1:3000:3000"]
     environment: &api-settings
+      BACKUP_EVERY_SEC: ${BACKUP_EVERY_SEC:-}
+      RACKBOND_KEEPER_URL: http://keeper:3002
       RACKBOND_RPC_URL: ${API_RPC_URL:?set it in .env}
       RACKBOND_PUBLIC_URL: ${PUBLIC_URL:?set it in .env}
       RACKBOND_SESSION_KEY_FILE: /dev/shm/rackbond/session
@@ -134,6 +141,32 @@ services:
       - ./backup/api:/backup
       - api:/var/lib/rackbond/data
       - files-0:/var/lib/rackbond/files:ro
+
+  # It reads the first oracle's folder, and asks the portal for hours that have moved to a bucket.
+  prove:
+    <<: *program
+    profiles: [prove]
+    command: >-
+      every ${PROVE_EVERY_SEC:-14400} prove --state /var/lib/rackbond/data/prove.json
+      --allow-private --files /var/lib/rackbond/files ${PUBLIC_URL}
+    environment:
+      RACKBOND_RPC_URL: ${PROVE_RPC_URL:-${API_RPC_URL}}
+      RACKBOND_GAS_KEY: keystore:/dev/shm/rackbond/gas.json
+    healthcheck:
+      test: [CMD, test, "!", -e, /var/lib/rackbond/data/failed]
+    volumes:
+      - ./deployment:/etc/rackbond:ro
+      - ./secrets/prove:/run/secrets/rackbond:ro
+      - prove:/var/lib/rackbond/data
+      - files-0:/var/lib/rackbond/files:ro
+
+  notify:
+    <<: *program
+    profiles: [notify]
+    command: notify --config /dev/shm/rackbond/notify.json --state /var/lib/rackbond/data/notify.json
+    volumes:
+      - ./secrets/notify:/run/secrets/rackbond:ro
+      - notify:/var/lib/rackbond/data
 
   intake-0:
     <<: *replica
@@ -182,7 +215,7 @@ services:
   api-replica:
     <<: *replica
     command: [api]
-    environment: *api-settings
+    environment: { <<: *api-settings, BACKUP_EVERY_SEC: "" }
     volumes:
       - ./deployment:/etc/rackbond:ro
       - ./secrets/api:/run/secrets/rackbond:ro
@@ -254,5 +287,7 @@ volumes:
   files-3:
   objects:
   keeper:
+  prove:
+  notify:
   api:
   postgres:

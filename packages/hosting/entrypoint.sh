@@ -1,6 +1,14 @@
 #!/bin/sh
-# Starts `rackbond` in a container.
+# Starts `rackbond` in a container. With `every SECONDS` before the arguments, the command is repeated.
 set -eu
+
+require_seconds() {
+  case $2 in "" | 0* | *[!0-9]*)
+    echo "rackbond: $1 must be a whole number of seconds, such as 3600" >&2
+    exit 2
+    ;;
+  esac
+}
 
 # The program's own locks name a process id, which means nothing in another container. The kernel holds this one.
 exec 9>>"$RACKBOND_DATA/container.lock"
@@ -23,4 +31,31 @@ if [ -f /run/secrets/rackbond/archive ]; then
   done 9>&- >/dev/null 2>&1 &
 fi
 
-exec rackbond "$@"
+# Backups run beside the service, because no second container may open its data. Replicas take turns at one folder.
+if [ -n "${BACKUP_EVERY_SEC:-}" ]; then
+  require_seconds BACKUP_EVERY_SEC "$BACKUP_EVERY_SEC"
+  install -d -m 0700 /backup/scheduled
+  while sleep "$BACKUP_EVERY_SEC" && kill -0 $$ 2>/dev/null; do
+    flock /backup/scheduled rackbond backup save /backup/scheduled --json ||
+      echo "rackbond: the scheduled backup failed, and is tried again in $BACKUP_EVERY_SEC seconds" >&2
+  done 9>&- &
+fi
+
+if [ "${1:-}" != every ]; then exec rackbond "$@"; fi
+
+# The file `failed` is there while the newest run has failed. The container's health check looks for it.
+require_seconds every "${2:-}"
+seconds=$2
+shift 2
+trap 'kill $! 2>/dev/null || :; wait $! || :; exit 0' TERM INT
+while :; do
+  rackbond "$@" &
+  if wait $!; then
+    rm -f "$RACKBOND_DATA/failed"
+  else
+    echo "rackbond: $1 exited with $?, and runs again in $seconds seconds" >&2
+    : >"$RACKBOND_DATA/failed"
+  fi
+  sleep "$seconds" &
+  wait $!
+done

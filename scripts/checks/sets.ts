@@ -103,11 +103,13 @@ export const RELEASE_PATHS = {
     "test/job/publicPorts.ts",
     "test/job/rehearse.ts",
     "test/job/replicas.ts",
+    "test/job/tls.ts",
     "test/server/api/fuzz.ts",
     "test/server/chain/blockTimes.ts",
     "test/server/cli/deployAmsterdam.ts",
     "test/server/cli/oracle.ts",
   ],
+  pilot: ["test/job/pilot"],
   geth: ["test/geth"],
   guides: [
     "test/job/auditor.ts",

@@ -7,7 +7,7 @@ import { parseAllDocuments } from "yaml";
 
 export const HOSTING = "packages/hosting";
 export const RECIPE = readFileSync(`${HOSTING}/Containerfile`, "utf8");
-const PUBLIC_URL = "https://portal.example";
+export const PUBLIC_URL = "https://portal.example";
 export const CHART = [`${HOSTING}/chart`, "--set", `image=rackbond,api.publicUrl=${PUBLIC_URL}`];
 const IMAGE_ENV = Object.fromEntries(
   [...RECIPE.matchAll(/^ENV (\w+)=(.+)$/gm)].map(([, name, value]) => [name!, value!]),
@@ -71,7 +71,7 @@ interface Pod {
     {
       args: string[];
       livenessProbe?: { httpGet: { port: string } };
-      env: { name: string; value?: string; valueFrom?: { secretKeyRef: { key: string } } }[];
+      env?: { name: string; value?: string; valueFrom?: { secretKeyRef: { key: string } } }[];
       volumeMounts: { name: string; mountPath: string; readOnly?: boolean }[];
     },
   ];
@@ -111,7 +111,8 @@ export function chartContainers(rpcUrl: string, ...args: string[]): Container[] 
       const [container] = containers;
       const env = { ...IMAGE_ENV };
       if (enableServiceLinks) env["RACKBOND_API_SERVICE_PORT"] = "3000";
-      for (const { name, value, valueFrom } of container.env) env[name] = value ?? secret[valueFrom!.secretKeyRef.key]!;
+      for (const { name, value, valueFrom } of container.env ?? [])
+        env[name] = value ?? secret[valueFrom!.secretKeyRef.key]!;
       const mounts = container.volumeMounts.map(({ name, mountPath, readOnly: isReadOnly = false }) => {
         const volume = volumes.find((one) => one.name === name)!;
         const source =

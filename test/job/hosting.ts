@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 
 import { expect } from "chai";
@@ -11,6 +11,7 @@ import { loadConfig } from "../../server/base/config.ts";
 import { messageOf } from "../../server/base/failure.ts";
 import { freePort } from "../../server/base/freePort.ts";
 import { methodologyText } from "../../server/protocol/telemetry/methodology.ts";
+import { hasBackup } from "../../server/store/backup.ts";
 import { openStore } from "../../server/store/store.ts";
 import { launch, type Running } from "../../world/launch.ts";
 import { until } from "../../world/until.ts";
@@ -20,6 +21,7 @@ import { PROGRAM, untilReady } from "../worlds/commands.ts";
 import {
   CHART,
   HOSTING,
+  PUBLIC_URL,
   RECIPE,
   chartContainers,
   composeContainers,
@@ -44,14 +46,17 @@ describe("hosting", function () {
   after(() => closing.close());
 
   /** Makes a container's mounts below a folder, and returns what starts its entry point there, with addresses on loopback. */
-  function unpack({ args, env, mounts }: Container, peerPort: number): () => Running {
-    const root = mkdtempSync(join(world.folder, "root-"));
+  function unpack(
+    { args, env, mounts }: Container,
+    peerPort: number,
+    root = mkdtempSync(join(world.folder, "root-")),
+  ): () => Running {
     const below = (text: string) =>
-      text.replace(/\/(etc|dev\/shm|var\/lib|run\/secrets)\/rackbond/g, (path) => root + path);
+      text.replace(/\/(etc|dev\/shm|var\/lib|run\/secrets)\/rackbond|\/backup\b/g, (path) => root + path);
     const write = (path: string, text: string, mode = 0o440) => writeFileSync(join(root, path), text, { mode });
     const keystore = ({ address, privateKey }: Wallet) =>
       encryptKeystoreJsonSync({ address, privateKey }, "word", { scrypt: { N: 16 } });
-    for (const path of mounts.keys()) mkdirSync(join(root, path), { recursive: true });
+    for (const path of [...mounts.keys(), "/etc/rackbond"]) mkdirSync(join(root, path), { recursive: true });
     const database = new URL(postgres.urlOf(args[0] === "api" ? 1 : 0, postgres.port));
     write("/etc/rackbond/deployment.json", JSON.stringify(world.deployment));
     write("/etc/rackbond/methodology.json", methodologyText({ factors: CHAOS_FACTORS, exceptions: new Map() }));
@@ -60,19 +65,27 @@ describe("hosting", function () {
     write(`${SECRETS}/password`, "word\n");
     write(`${SECRETS}/session`, id("session"));
     write(`${SECRETS}/pgpass`, `*:*:*:${database.username}:${database.password}\n`);
+    const recipients = [{ webhook: `http://127.0.0.1:${peerPort}` }];
+    write(
+      `${SECRETS}/notify.json`,
+      JSON.stringify({ api: `http://127.0.0.1:${peerPort}`, roles: ["rater"], recipients }),
+    );
     write("rackbond", `#!/bin/sh\nexec "${process.execPath}" "${PROGRAM}" "$@"\n`, 0o700);
     write("entrypoint.sh", below(readFileSync(`${HOSTING}/entrypoint.sh`, "utf8")));
     database.password = "";
     const local: Record<string, string> = {
       RACKBOND_HOST: "127.0.0.1",
       RACKBOND_PEER_PORT: String(peerPort),
+      RACKBOND_KEEPER_PORT: String(peerPort),
+      RACKBOND_KEEPER_URL: `http://127.0.0.1:${peerPort}`,
       RACKBOND_PEERS: world.rpcUrl,
       DATABASE_URL: database.href,
     };
     const own = Object.fromEntries(Object.entries(env).map(([name, value]) => [name, local[name] ?? below(value)]));
     const variables = { ...own, RACKBOND_PORT: "0", PATH: [root, process.env["PATH"]].join(delimiter) };
     return () => {
-      const service = launch(["sh", "entrypoint.sh", ...args], { folder: root, variables });
+      const given = args.map((text) => (text === PUBLIC_URL ? `http://127.0.0.1:${peerPort}` : below(text)));
+      const service = launch(["sh", "entrypoint.sh", ...given], { folder: root, variables });
       closing.add(service.stop);
       return service;
     };
@@ -107,12 +120,60 @@ describe("hosting", function () {
         expect(running("oracle")[0]!.mounts.get(filesDir)!.isReadOnly).to.equal(false);
       });
 
+      it("tells the API where the keeper answers", () => {
+        const [{ name, env }] = running("keeper") as [Container];
+        expect(loadConfig(running("api")[0]!.env).keeperUrl).to.equal(`http://${name}:${loadConfig(env).keeperPort}`);
+      });
+
+      describe("with the scheduled work", () => {
+        let scheduled: Container[];
+        const of = (verb: string) => scheduled.find(({ args }) => args.includes(verb))!;
+        before(() => {
+          const variables = { COMPOSE_PROFILES: "prove,notify", PROVE_EVERY_SEC: "1", BACKUP_EVERY_SEC: "1" };
+          const values = "prove.enabled=true,prove.everySec=1,notify.enabled=true,backup.everySec=1";
+          scheduled =
+            title === "the chart"
+              ? chartContainers(world.rpcUrl, "--set", values)
+              : composeContainers(world.rpcUrl, variables);
+        });
+
+        it("has secrets and data for each program, and a lasting backup for each database", () => {
+          const sourcesAt = (path: string, some = scheduled) =>
+            new Set(some.map(({ mounts }) => mounts.get(path)!.source));
+          for (const path of [SECRETS, "/var/lib/rackbond/data"]) expect(sourcesAt(path).size, path).to.equal(8);
+          const backups = sourcesAt(
+            "/backup",
+            scheduled.filter(({ env }) => env["BACKUP_EVERY_SEC"] === "1"),
+          );
+          expect([...backups].filter((source) => /-backup$|\/backup\/./.test(source))).to.have.length(5);
+        });
+
+        it("runs prove and notify", async () => {
+          const port = await freePort();
+          const both = [unpack(of("prove"), port)(), unpack(of("notify"), port)()] as const;
+          await both[0].ready(/0 reports, 0 faults/, 90_000);
+          await both[1].ready(/notify: watching/);
+          for (const one of both) expect((await one.stop()).code).to.equal(0);
+        });
+
+        if (title === "the chart")
+          it("backs up a running service", async () => {
+            const root = mkdtempSync(join(world.folder, "root-"));
+            const api = unpack(of("api"), await freePort(), root)();
+            await api.ready(/"rowCount"/);
+            expect(await hasBackup(join(root, "backup/scheduled"), world.deployment.id)).to.equal(true);
+            await api.stop();
+          });
+      });
+
       for (const verb of ["oracle", "keeper", "api"])
         it(`starts the ${verb}, but not twice, and stops it in order`, async () => {
-          const start = unpack(running(verb)[0]!, await freePort());
+          const port = await freePort();
+          const start = unpack(running(verb)[0]!, port);
           const first = start();
           const place = await first.ready();
           if (verb !== "keeper") await untilReady(place);
+          else expect((await fetch(`http://127.0.0.1:${port}/health`)).status).to.equal(200);
           if (verb === "oracle") expect((await fetch(`${place}/peer/v1/inventory/1`)).status).to.equal(403);
           expect(await start().ready().catch(messageOf)).to.contain("another container uses the volume");
           expect((await first.stop()).code).to.equal(0);
@@ -198,6 +259,24 @@ describe("hosting", function () {
     await service.stop();
   });
 
+  it("repeats a command after a failure, and marks the container until a run succeeds", async () => {
+    const root = mkdtempSync(join(world.folder, "root-"));
+    const write = (name: string, text: string) => writeFileSync(join(root, name), text, { mode: 0o700 });
+    write("rackbond", "#!/bin/sh\ntest -e mended\n");
+    write("entrypoint.sh", readFileSync(`${HOSTING}/entrypoint.sh`, "utf8").replaceAll("/dev/shm/rackbond", "copies"));
+    const variables = { RACKBOND_DATA: root, PATH: [root, process.env["PATH"]].join(delimiter) };
+    const start = (seconds: string) =>
+      launch(["sh", "entrypoint.sh", "every", seconds, "prove"], { folder: root, variables });
+    expect((await start("4h").ended).said).to.contain("must be a whole number of seconds");
+    const service = start("1");
+    closing.add(service.stop);
+    await service.ready(/prove exited with 1/);
+    await until(() => existsSync(join(root, "failed")), "the mark");
+    write("mended", "");
+    await until(() => !existsSync(join(root, "failed")), "a run that succeeds");
+    expect((await service.stop()).code).to.equal(0);
+  });
+
   describe("the chart's values", () => {
     const oracles = (...list: object[]) => ["--set-json", `oracles=${JSON.stringify(list)}`];
     const other = { url: "https://other.example" };
@@ -253,13 +332,14 @@ describe("hosting", function () {
       const specs = ["oracle-0", "keeper", "api"].map((name) => specOf("Deployment", name));
       expect(specs.map(({ strategy }) => strategy!.type)).to.deep.equal(["Recreate", "Recreate", "RollingUpdate"]);
       const probed = specs.map(({ template }) => template.spec.containers[0].livenessProbe?.httpGet.port);
-      expect(probed).to.deep.equal(["peers", undefined, "http"]);
+      expect(probed).to.deep.equal(["peers", "http", "http"]);
     });
 
     it("are refused with one key twice, or without all signers", () => {
       expect(() => manifestsOf(...oracles({ secret: "a" }, { secret: "a" }, other, other))).to.throw(
         "must not run twice",
       );
+      expect(() => manifestsOf("--set", "prove.enabled=true,prove.secret=keeper")).to.throw("must not run twice");
       expect(() => manifestsOf(...oracles({ secret: "a" }, other))).to.throw("3f+1");
     });
   });

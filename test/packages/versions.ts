@@ -25,11 +25,18 @@ describe("the version number in package.json", () => {
     expect(/^## ([\d.]+)/m.exec(fileText("CHANGELOG.md"))?.[1]).to.equal(version);
   });
 
+  it("is chosen by no wildcard in a container recipe, where an earlier archive could win", () => {
+    for (const path of pathsOf("packages/*/Containerfile")) expect(fileText(path), path).not.to.match(/^COPY .*[*?]/m);
+  });
+
   it("is that of every image and archive that a manifest or a page names", () => {
     const named = pathsOf("{docs,packages}/**/{*.md,*.yaml,Containerfile}").flatMap((path) =>
       [...fileText(path).matchAll(/rackbond[a-z-]*[:-](\d+\.\d+\.\d+)/g)].map(([, number]) => ({ path, number })),
     );
-    expect(named.map(({ path }) => path)).to.include("packages/hosting/compose.yaml");
+    expect(named.map(({ path }) => path)).to.include.members([
+      "packages/hosting/compose.yaml",
+      "packages/hosting/Containerfile",
+    ]);
     expect(named.filter(({ number }) => number !== version)).to.deep.equal([]);
   });
 });

@@ -3,7 +3,7 @@
 # The image of the container recipe, in your registry. Required.
 image: ""
 imagePullSecrets: []
-# The ConfigMap with deployment.json and methodology.json, as `rackbond deploy --guarded` writes them.
+# The ConfigMap with deployment.json, methodology.json and oracles.json, as `rackbond deploy --guarded` writes them.
 deploymentConfigMap: rackbond-deployment
 # A class of a CSI driver; empty for the cluster's default.
 storageClass: ""
@@ -58,6 +58,33 @@ keeper:
   resources: { requests: { cpu: 50m, memory: 256Mi } }
   settings:
     RACKBOND_GAS_KEY: keystore:/dev/shm/rackbond/gas.json
+
+# Searches the reports for faults, and sends the proofs with a gas key of its own.
+prove:
+  enabled: false
+  secret: prove
+  everySec: 14400
+  # Addresses that serve the published files. Empty: api.publicUrl, and the `url` of each of the oracles.
+  files: []
+  dataSize: 1Gi
+  resources: { requests: { cpu: 50m, memory: 256Mi } }
+  settings:
+    RACKBOND_GAS_KEY: keystore:/dev/shm/rackbond/gas.json
+
+# Its Secret holds notify.json, and the files that this names.
+notify:
+  enabled: false
+  secret: notify
+  dataSize: 1Gi
+  resources: { requests: { cpu: 50m, memory: 128Mi } }
+  settings: {}
+
+# With `everySec`, each oracle and the API keep a backup up to date on a volume of their own.
+backup:
+  everySec: 0
+  size: 20Gi
+  # Choose a class that does not share its disks with the other volumes. Empty: the same class.
+  storageClass: ""
 
 api:
   enabled: true

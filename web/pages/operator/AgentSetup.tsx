@@ -137,7 +137,7 @@ function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) 
           <TextInput
             label={words.oracles}
             description={words.oraclesHint}
-            error={isIncomplete && typedOracles === undefined && words.oraclesUnknown}
+            error={typedOracles === undefined ? isIncomplete && words.oraclesUnknown : typedOracles === ""}
             value={oracles}
             onChange={(event) => setOracles(event.currentTarget.value)}
             miw={260}
@@ -198,9 +198,11 @@ function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) 
           file={nodeId === "auto" ? "agent.env" : `agent-node-${nodeId}.env`}
         />
       ) : (
-        <Alert color="yellow" variant="light" role="alert">
-          {written.fault}
-        </Alert>
+        oracles !== "" && (
+          <Alert color="yellow" variant="light" role="alert">
+            {written.fault}
+          </Alert>
+        )
       )}
     </Section>
   );

@@ -7,21 +7,29 @@ mount the data volume. So neither a second release nor a second replica runs the
 {{- $own := get $values .verb }}
 {{- $isIntake := eq .verb "intake" }}
 {{- $name := printf "rackbond-%s%s" .secret (ternary "-intake" "" $isIntake) }}
-{{- $hasKey := has .verb (list "oracle" "keeper") }}
+{{- $isSingle := has .verb (list "oracle" "keeper" "prove" "notify") }}
+{{- $isOracle := eq .verb "oracle" }}
+{{- $isKeeper := eq .verb "keeper" }}
+{{- $backupSec := ternary (dig "backup" "everySec" 0 $values.AsMap | int) 0 (not (empty .filesOf)) }}
+{{- $backup := ternary (dict "BACKUP_EVERY_SEC" $backupSec) (dict) (gt $backupSec 0) }}
 {{- $archive := dict }}
 {{- $archiveUrl := ternary "http://rackbond-objects:8333/rackbond" $values.archive.url $values.objects.enabled }}
 {{- if and .filesOf $archiveUrl }}
   {{- $archive = dict "RACKBOND_ARCHIVE" (printf "%s-%s" $archiveUrl .filesOf) "RACKBOND_ARCHIVE_REGION" $values.archive.region "RACKBOND_ARCHIVE_KEY_FILE" "/dev/shm/rackbond/archive" }}
 {{- end }}
-{{- $serves := ne .verb "keeper" }}
+{{- $serves := has .verb (list "oracle" "intake" "api") }}
 {{- $proxies := ternary (dict "RACKBOND_PROXIES" (dig "proxies" 1 $values.AsMap)) (dict) $serves }}
-{{- if $hasKey }}
+{{- if $isSingle }}
   {{- include "rackbond.volume" (dict "root" .root "name" (print $name "-data") "mode" "ReadWriteOncePod" "size" $own.dataSize) }}
 {{- end }}
-{{- if eq .verb "oracle" }}
+{{- if $backup }}
+  {{- include "rackbond.volume" (dict "root" .root "name" (print $name "-backup") "mode" "ReadWriteOnce" "size" $values.backup.size "storageClass" $values.backup.storageClass) }}
+{{- end }}
+{{- if $isOracle }}
   {{- include "rackbond.volume" (dict "root" .root "name" (print $name "-files") "mode" "ReadWriteOnce" "size" $own.filesSize) }}
 {{- end }}
-{{- if $serves }}
+{{- $port := ternary 3002 3000 $isKeeper }}
+{{- if or $serves $isKeeper }}
 ---
 apiVersion: v1
 kind: Service
@@ -29,9 +37,9 @@ metadata:
   name: {{ quote $name }}
 spec:
   selector: { app.kubernetes.io/instance: {{ quote $name }} }
-  ports: [{ name: http, port: 3000 }]
+  ports: [{ name: http, port: {{ $port }} }]
 {{- end }}
-{{- if eq .verb "oracle" }}
+{{- if $isOracle }}
 ---
 # A Service of its own, so that publishing the other one does not publish the vote.
 apiVersion: v1
@@ -43,7 +51,7 @@ spec:
   publishNotReadyAddresses: true
   ports: [{ name: peers, port: 3001 }]
 {{- end }}
-{{- if not $hasKey }}
+{{- if not $isSingle }}
   {{- include "rackbond.budget" (dict "names" (list $name) "count" 1) }}
 {{- end }}
 ---
@@ -52,8 +60,8 @@ kind: Deployment
 metadata:
   name: {{ quote $name }}
 spec:
-  replicas: {{ ternary 1 $own.replicas $hasKey }}
-  strategy: { type: {{ ternary "Recreate" "RollingUpdate" $hasKey }} }
+  replicas: {{ ternary 1 $own.replicas $isSingle }}
+  strategy: { type: {{ ternary "Recreate" "RollingUpdate" $isSingle }} }
   selector:
     matchLabels: { app.kubernetes.io/instance: {{ quote $name }} }
   template:
@@ -95,33 +103,40 @@ spec:
       containers:
         - name: {{ .verb }}
           image: {{ required "set image" $values.image | quote }}
-          args: [{{ .verb }}]
+          args: {{ .args | default (list .verb) | toJson }}
           resources: {{ toJson $own.resources }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
           env:
+            {{- if ne .verb "notify" }}
             - name: RACKBOND_RPC_URL
               valueFrom: { secretKeyRef: { name: {{ quote .secret }}, key: rpc-url } }
+            {{- end }}
             {{- if $serves }}
             - name: DATABASE_URL
               valueFrom: { secretKeyRef: { name: {{ quote .secret }}, key: database-url } }
             {{- end }}
-            {{- range $setting, $value := merge (dict) .settings $own.settings $archive $proxies }}
+            {{- range $setting, $value := merge (dict) .settings $own.settings $archive $proxies $backup }}
             - name: {{ quote $setting }}
               value: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }}
             {{- end }}
-          {{- if $serves }}
+          {{- if eq .verb "prove" }}
+          readinessProbe:
+            exec: { command: [test, "!", -e, /var/lib/rackbond/data/failed] }
+          {{- end }}
+          {{- if or $serves $isKeeper }}
           ports:
-            - { name: http, containerPort: 3000 }
-            {{- if $hasKey }}
+            - { name: http, containerPort: {{ $port }} }
+            {{- if $isOracle }}
             - { name: peers, containerPort: 3001 }
             {{- end }}
-          {{- $probed := ternary "peers" "http" $hasKey }}
+          {{- $probed := ternary "peers" "http" $isOracle }}
           # An oracle is probed at its peer port, so that the public cannot have it restarted.
+          # A keeper that lacks gas stays in its Service, so that the API can ask it why.
           readinessProbe:
-            httpGet: { port: {{ $probed }}, path: {{ ternary "/health" "/ready" $hasKey }} }
+            httpGet: { port: {{ $probed }}, path: {{ ternary "/health" "/ready" $isSingle }} }
             timeoutSeconds: 5
           # A start may migrate the database, or wait for it, for up to a day.
           startupProbe:
@@ -154,13 +169,17 @@ spec:
             items: [{ key: pgpass, path: pgpass }]
             {{- end }}
         - { name: memory, emptyDir: { medium: Memory } }
-        {{- if $hasKey }}
+        {{- if $isSingle }}
         - { name: data, persistentVolumeClaim: { claimName: {{ print $name "-data" | quote }} } }
         {{- else }}
         - { name: data, emptyDir: {} }
         {{- end }}
         {{- if .filesOf }}
         - { name: files, persistentVolumeClaim: { claimName: {{ printf "rackbond-%s-files" .filesOf | quote }} } }
+        {{- if $backup }}
+        - { name: backup, persistentVolumeClaim: { claimName: {{ print $name "-backup" | quote }} } }
+        {{- else }}
         - { name: backup, emptyDir: {} }
+        {{- end }}
         {{- end }}
 {{- end }}

@@ -8,7 +8,7 @@ metadata:
   annotations: { helm.sh/resource-policy: keep }
 spec:
   accessModes: [{{ .mode }}]
-  {{- with .root.Values.storageClass }}
+  {{- with .storageClass | default .root.Values.storageClass }}
   storageClassName: {{ quote . }}
   {{- end }}
   resources: { requests: { storage: {{ quote .size }} } }

@@ -18,6 +18,9 @@
 {{- end }}
 {{- if ne (mod (len $peers) 3) 1 }}{{ fail "oracles must list all 3f+1 signers: 4, 7, 10 …" }}{{ end }}
 {{- $all := concat $secrets (list .Values.keeper.secret .Values.api.secret) }}
+{{- $prove := .Values.prove | default dict }}
+{{- $notify := .Values.notify | default dict }}
+{{- range list $prove $notify }}{{ if .enabled }}{{ $all = append $all .secret }}{{ end }}{{ end }}
 {{- if ne (len $all) (len (uniq $all)) }}{{ fail "a key must not run twice: give each program its own secret" }}{{ end }}
 
 {{- range .Values.oracles }}
@@ -36,11 +39,28 @@
 {{- end }}
 
 {{- if .Values.keeper.enabled }}
-  {{- include "rackbond.program" (dict "root" $ "verb" "keeper" "secret" .Values.keeper.secret "settings" dict) }}
+  {{- include "rackbond.program" (dict "root" $ "verb" "keeper" "secret" .Values.keeper.secret "settings" (dict "RACKBOND_KEEPER_PORT" "3002")) }}
+{{- end }}
+
+{{- if $prove.enabled }}
+  {{- $files := list .Values.api.publicUrl }}
+  {{- range .Values.oracles }}{{ $files = append $files .url }}{{ end }}
+  {{- $files = $prove.files | default (compact $files) }}
+  {{- if not $files }}{{ fail "set prove.files to addresses that serve the published files" }}{{ end }}
+  {{- $args := list "every" ($prove.everySec | int | toString) "prove" "--state" "/var/lib/rackbond/data/prove.json" "--allow-private" "--files" }}
+  {{- include "rackbond.program" (dict "root" $ "verb" "prove" "secret" $prove.secret "args" (concat $args $files) "settings" dict) }}
+{{- end }}
+
+{{- if $notify.enabled }}
+  {{- $args := list "notify" "--config" "/dev/shm/rackbond/notify.json" "--state" "/var/lib/rackbond/data/notify.json" }}
+  {{- include "rackbond.program" (dict "root" $ "verb" "notify" "secret" $notify.secret "args" $args "settings" dict) }}
 {{- end }}
 
 {{- if .Values.api.enabled }}
   {{- $oracle := first $secrets | required "the API serves the files of an oracle: run one here, or set api.enabled=false" }}
   {{- $settings := dict "RACKBOND_PUBLIC_URL" (required "set api.publicUrl" .Values.api.publicUrl) }}
+  {{- if .Values.keeper.enabled }}
+    {{- $_ := set $settings "RACKBOND_KEEPER_URL" (.Values.api.settings.RACKBOND_KEEPER_URL | default (printf "http://rackbond-%s:3002" .Values.keeper.secret)) }}
+  {{- end }}
   {{- include "rackbond.program" (dict "root" $ "verb" "api" "secret" .Values.api.secret "filesOf" $oracle "settings" $settings) }}
 {{- end }}

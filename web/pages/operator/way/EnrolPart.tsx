@@ -11,6 +11,9 @@ import { useAttempt } from "../../start/useAttempt.ts";
 import { CopyBlock } from "../CopyBlock.tsx";
 import { wayWords } from "./wayWords.ts";
 
+declare const RACKBOND_VERSION: string;
+
+const INSTALL = `sudo npm install --global --prefix /usr/local ./rackbond-agent-${RACKBOND_VERSION}.tgz`;
 const ENROL = `sudo useradd --system rackbond
 sudo install -d -o rackbond -m 0700 /etc/rackbond
 sudo -u rackbond ${AGENT_PLACES.program} enrol --key pem:${AGENT_PLACES.key} > "$(hostname).csv"
@@ -52,7 +55,7 @@ export function InstallFold() {
     <Fold title={words.install}>
       <CopyBlock title={words.build} text="npm run package -- agent" />
       <Text my="sm">{words.installHint}</Text>
-      <CopyBlock title={words.onEachHost} text="sudo npm install --global --prefix /usr/local ./rackbond-agent-*.tgz" />
+      <CopyBlock title={words.onEachHost} text={INSTALL} />
     </Fold>
   );
 }
