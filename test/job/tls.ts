@@ -55,7 +55,7 @@ describe("the example of a proxy with TLS", function () {
     closing.add(() => peerPort.app.close());
     ports = { public: await freePort(), peers: await freePort() };
     const own = {
-      "  log /dev/log local0\n": "",
+      "  log /dev/log local0\n  user haproxy\n  group haproxy\n": "",
       "/etc/haproxy/certs": join(folder, "certs"),
       "bind :443": `bind 127.0.0.1:${ports.public}`,
       "bind :8443": `bind 127.0.0.1:${ports.peers}`,
