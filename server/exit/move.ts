@@ -1,9 +1,11 @@
 import { ZeroAddress } from "ethers";
 
 import { fundingEndAt } from "../actions/due/fundingEnd.ts";
+import { planStart } from "../actions/operator/financing.ts";
 import { recordOf } from "../actions/operator/price.ts";
 import { drawDeadlineText } from "../wording/raiseDeadlines.ts";
 import { MOVE_WARNINGS } from "../actions/operator/refinancing.ts";
+import { movedSaleOf } from "../actions/operator/salePrice.ts";
 import { successorWarnings } from "../actions/operator/selling.ts";
 import { lotsOf } from "../actions/pledged.ts";
 import { Failure } from "../base/failure.ts";
@@ -11,7 +13,7 @@ import { answerOr, answerOrRefusal } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { facilitiesOf, stateOf } from "./places.ts";
 import { reasonOf } from "./reasons.ts";
-import { attempt, type Exit } from "./steps.ts";
+import { attempt, attemptPlan, type Exit } from "./steps.ts";
 import { appraise, catchUp } from "./upkeep.ts";
 import { signingMarginAssets } from "../actions/signingDelay.ts";
 
@@ -33,10 +35,10 @@ export async function move(exit: Exit, from: string, to: string): Promise<void> 
   }
   if ((await old.lotCount()) > 0n && !(await redeem(exit, from, to))) return;
   if ((await stateOf(exit, to)) === "Funding")
-    await attempt(
+    await attemptPlan(
       exit,
       `end the funding of ${to}; nothing more can be drawn`,
-      successor.startPerforming.populateTransaction(),
+      planStart(exit, "startPerforming", { address: to, asset: await successor.asset() }),
     );
   if ((await stateOf(exit, from)) !== "Closed")
     await attempt(exit, `close ${from}, which pays its equity`, old.close.populateTransaction());
@@ -80,9 +82,12 @@ async function redeem(exit: Exit, from: string, to: string): Promise<boolean> {
     );
     return false;
   }
+  // The price is known before the raise is ended, which starts the successor's interest.
+  const sale = await movedSaleOf(exit, from, to);
+  const prices = sale === undefined ? [] : [sale.text];
   const isFunded =
     (await stateOf(exit, to)) !== "Raising" ||
-    (await attempt(exit, `end the raise of ${to}`, successor.startFunding.populateTransaction()));
+    (await attempt(exit, `end the raise of ${to}`, successor.startFunding.populateTransaction(), prices));
   if (!isFunded) return false;
   // The factory of an older deployment has only one version.
   const isNamed =
@@ -95,10 +100,10 @@ async function redeem(exit: Exit, from: string, to: string): Promise<boolean> {
   if (!isNamed) return false;
   // Interest accrues until the block. What is drawn beyond the price becomes the sponsor's claim.
   const wantedAssets = priceAssets + priceAssets / 10_000n + signingMarginAssets(exit, priceAssets);
-  const draws = await drawsOf(exit, from, wantedAssets < escrowAssets ? wantedAssets : escrowAssets);
+  const draws = sale?.draws ?? (await drawsOf(exit, from, wantedAssets < escrowAssets ? wantedAssets : escrowAssets));
   const text = `pay ${exit.amount(priceAssets, from, "up")} to the holders of ${from}, and move its lots and leases to ${to}`;
-  const warnings = (await successorWarnings(exit, from, { address: to })).map(({ en }) => en);
-  return await attempt(exit, text, successor.refinance.populateTransaction(from, draws), warnings);
+  const warnings = (await successorWarnings(exit, from, sale?.buyer ?? { address: to })).map(({ en }) => en);
+  return await attempt(exit, text, successor.refinance.populateTransaction(from, draws), [...prices, ...warnings]);
 }
 
 /** Divides a sum among a facility's lots by their costs, as the advance rate does. */

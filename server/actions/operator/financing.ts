@@ -4,7 +4,7 @@ import { countryText } from "../../protocol/bytes.ts";
 import { answerOr } from "../../protocol/contracts.ts";
 import { ownershipOf } from "../../protocol/financing/ownershipOf.ts";
 import { limitOf, type Lender } from "../../model/financing/advance.ts";
-import { min, minus, sum } from "../../model/waterfall.ts";
+import { min, minus } from "../../model/waterfall.ts";
 import type { Advance } from "../../schemas/operators.ts";
 import { OBSTACLE_WORDS, obstacleText, type AnyObstacle } from "../../wording/obstacleWords.ts";
 import { demand } from "../../protocol/refusal.ts";
@@ -24,6 +24,7 @@ import { fundingEndAt } from "../due/fundingEnd.ts";
 import { earlyWarnings, lateWarnings, lienEndAtOf } from "./loanTiming.ts";
 import { lotField } from "./lots.ts";
 import { pricePreview, recordOf } from "./price.ts";
+import { budgetAssetsOf, lowPriceWarnings, unpaidPriceWarnings } from "./salePrice.ts";
 import { offerWarnings } from "./selling.ts";
 
 // Makes a lot the collateral of a facility: its operator offers it, the facility's sponsor draws on it, and the facility
@@ -71,6 +72,10 @@ const WORDS = {
   breaching: {
     en: "I draw although this lot does not meet the covenants, which can trap the facility's cash",
     ja: "このロットが財務制限条項を満たさず、資金が留保されるおそれがあることを承知して引き出します",
+  },
+  lowPrice: {
+    en: "I accept this lower price for the hardware",
+    ja: "ハードウェアの売却代金が低くなることを承知します",
   },
   release: { en: "Release the lot", ja: "担保を解除" },
   lien: { en: "Lien", ja: "担保権" },
@@ -166,7 +171,11 @@ export async function planOffer(context: ActionContext, lotId: bigint, lender: L
   const isOffered = lien === facility;
   const promisedAt = isOwn && advance.ownership === "loan" ? await lienEndAtOf(context, facility, lotId) : 0n;
   const price = isSale ? { effects: [], warnings: [] } : await pricePreview(context, lender, lotId, unit, promisedAt);
-  const losses = offerWarnings(advance, context.account, formatterOf(unit).amount);
+  // While a facility raises, its advance is only the lot's limit. It cannot pay more than it is to raise.
+  const budgetAssets = await budgetAssetsOf(context, facility, BigInt(advance.keptAssets));
+  const mostAssets = min(BigInt(advance.advanceAssets), budgetAssets);
+  const offered = { ...advance, advanceAssets: String(mostAssets) };
+  const losses = offerWarnings(offered, context.account, formatterOf(unit).amount);
   return {
     done: isSale
       ? sentence("You offered lot {0} for sale.", "ロット{0}の売却を申し出ました。", lotId)
@@ -176,7 +185,7 @@ export async function planOffer(context: ActionContext, lotId: bigint, lender: L
       : [await stepOf(isSale ? WORDS.sell : WORDS.offer, registry.offerLien.populateTransaction(lotId, facility))],
     effects: [
       { label: WORDS.offeredTo, after: lender.name },
-      finalEffect(isSale ? WORDS.salePrice : WORDS.mayDraw, await mostDrawOf(context, advance), unit),
+      finalEffect(isSale ? WORDS.salePrice : WORDS.mayDraw, mostAssets, unit),
       ...price.effects,
     ],
     warnings: [
@@ -201,15 +210,6 @@ export async function planOffer(context: ActionContext, lotId: bigint, lender: L
     preview: { lotId, facility, pledged: isOffered },
     outcome: () => ({ pledged: true }),
   };
-}
-
-/** While a facility raises, its advance is only the lot's limit. It cannot pay more than it is to raise. */
-async function mostDrawOf({ contracts }: ActionContext, advance: Advance): Promise<bigint> {
-  const facility = contracts.facility(advance.facility);
-  const length = Number(await facility.classCount());
-  const classes = await Promise.all(Array.from({ length }, (_, index) => facility.classAt(index)));
-  const targetAssets = sum(classes.map(({ terms }) => terms.targetAssets));
-  return min(BigInt(advance.advanceAssets), minus(targetAssets, BigInt(advance.keptAssets)));
 }
 
 /** `name` is shown in place of the facility's address. */
@@ -300,6 +300,11 @@ export async function planDraw(
   const isPledging = assets > 0n && drawnAssets === 0n;
   const isHeld = advance.state === "Funding" && (await answerOr(facility.missingLotCount(), 0n)) > BigInt(isPledging);
   const isDraining = assets > 0n && escrowAssets - assets <= BigInt(advance.keptAssets);
+  const lowPrices = isPledging ? await lowPriceWarnings(context, advance, assets, unit) : [];
+  const consents = [
+    ...(advance.covenantObstacles.length > 0 ? [WORDS.breaching] : []),
+    ...(lowPrices.length > 0 ? [WORDS.lowPrice] : []),
+  ];
   const withdrawnAssets = isHeld ? 0n : claimedAssets + assets;
   const paidAssets = isHeld || operator.toLowerCase() === account.toLowerCase() ? 0n : owedAssets;
   const payment = () => contracts.classToken(lender.asset).transfer.populateTransaction(operator, paidAssets);
@@ -328,13 +333,16 @@ export async function planDraw(
       ...(isHeld ? [] : [paid]),
     ],
     warnings: [
+      ...lowPrices,
       ...obstacleTexts(advance.covenantObstacles, unit),
       ...(isPledging ? await lateWarnings(context, lender.address, lender.asset, lotId) : []),
       ...(isPledging ? facilitySizeWarnings(Number(await facility.lotCount()) + 1) : []),
       ...(isHeld ? [WORDS.poolWarning, ...(isDraining ? [WORDS.drainWarning] : [])] : []),
     ],
-    needsConsent: advance.covenantObstacles.length > 0,
-    ...(advance.covenantObstacles.length > 0 && { consent: WORDS.breaching }),
+    needsConsent: consents.length > 0,
+    ...(consents.length > 0 && {
+      consent: bothLanguages((to) => consents.map((one) => one[to]).join(to === "ja" ? "。" : ". ")),
+    }),
     preview: { lotId, facility: lender.address, drawnAssets, withdrawnAssets: 0n, paidAssets: 0n },
     outcome: async () => ({ drawnAssets: await facility.drawnAssets(lotId), withdrawnAssets, paidAssets }),
   };
@@ -427,16 +435,18 @@ export async function planStart(
     en: `Nothing can be drawn afterwards. The ${left} that are left fill the reserve or go back to the investors.`,
     ja: `以後は引き出せません。残りの${left}は準備金に充てられるか、投資家に返還されます。`,
   };
+  const lowPrices = start === "startPerforming" ? await unpaidPriceWarnings(context, lender.address) : [];
   return {
     steps: [await stepOf(title, facility[start].populateTransaction())],
     effects: [{ label: WORDS.state, before, after }],
     warnings:
       start === "startPerforming"
-        ? [warning]
+        ? [...lowPrices, warning]
         : [
             ...(await earlyWarnings(context, lender.address)),
             drawDeadlineText(await fundingEndAt(facility, await chainTimeAt(context))),
           ],
+    ...(lowPrices.length > 0 && { needsConsent: true, consent: WORDS.lowPrice }),
     preview: { facility: lender.address, started: false },
     outcome: () => ({ started: true }),
   };

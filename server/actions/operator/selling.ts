@@ -1,4 +1,5 @@
 import { limitOf, type Lender } from "../../model/financing/advance.ts";
+import { min } from "../../model/waterfall.ts";
 import { ownershipOf } from "../../protocol/financing/ownershipOf.ts";
 import { BPS } from "../../protocol/units.ts";
 import type { Advance } from "../../schemas/operators.ts";
@@ -7,6 +8,7 @@ import type { Text } from "../figures.ts";
 import { lotsOf } from "../pledged.ts";
 import { formatterOf, namedUnitOf } from "./amounts.ts";
 import { coverWarnings } from "./lapsingCovers.ts";
+import { budgetAssetsOf } from "./salePrice.ts";
 
 // What an operator gives up to a purchase, or to somebody else's loan.
 
@@ -46,11 +48,11 @@ export async function successorWarnings(context: ActionContext, from: string, su
   return [...(await ownershipWarnings(context, from, successor)), ...covers];
 }
 
-/** Only events have the successor's advance rate. Without it, the most that can be drawn is the lots' cost. */
+/** Only events have the successor's advance rate and reserve. Without them, the price is bounded less tightly. */
 async function ownershipWarnings(
   context: ActionContext,
   from: string,
-  { address, advanceBps = BPS }: Successor,
+  { address, advanceBps = BPS, initialReserveAssets = 0n }: Successor,
 ): Promise<Text[]> {
   const { contracts, account } = context;
   const successor = contracts.facility(address);
@@ -62,7 +64,8 @@ async function ownershipWarnings(
     if ((await contracts.registry.lot(lotId)).operator.toLowerCase() === account.toLowerCase())
       mostAssets += (await limitOf(contracts, { address, advanceBps, isOlder: false }, lotId)).limitAssets;
   if (mostAssets === 0n) return [FOR_GOOD];
-  const most = formatterOf(await namedUnitOf(context, await successor.asset())).amount(mostAssets);
+  const { amount } = formatterOf(await namedUnitOf(context, await successor.asset()));
+  const most = amount(min(mostAssets, await budgetAssetsOf(context, address, initialReserveAssets)));
   const sponsor = await successor.sponsor();
   const sale = {
     en: `The successor is a purchase, so you are SELLING your hardware, for at most ${most}. That money pays the holders of the present facility, and any rest goes to the sponsor ${sponsor}.`,

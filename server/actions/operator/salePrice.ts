@@ -1,0 +1,110 @@
+import { limitOf, type Lender } from "../../model/financing/advance.ts";
+import { min, minus, sum } from "../../model/waterfall.ts";
+import { ownershipOf } from "../../protocol/financing/ownershipOf.ts";
+import { BPS } from "../../protocol/units.ts";
+import type { Advance } from "../../schemas/operators.ts";
+import type { Unit } from "../../wording/refusals/telling.ts";
+import type { ActionContext } from "../action.ts";
+import type { Text } from "../figures.ts";
+import { lotsOf } from "../pledged.ts";
+import { formatterOf, namedUnitOf } from "./amounts.ts";
+import { recordOf } from "./price.ts";
+
+// A borrower that draws less owes less. But the draws of a purchase are its price, so a seller that draws less loses
+// the difference for good.
+
+const LIMITED = {
+  en: " Downtime in the last four weeks, or a lower book value, limits the draw.",
+  ja: "過去4週間の停止または簿価の下落により、引き出し額が制限されています。",
+};
+
+/** A difference below one token is a matter of rounding. */
+const isMaterial = (assets: bigint, { decimalCount }: Unit) => assets >= 10n ** BigInt(decimalCount);
+
+/** What a facility is to raise for its lots: the targets of its classes, less its initial reserve. */
+export async function budgetAssetsOf({ contracts }: ActionContext, address: string, reserveAssets: bigint) {
+  const facility = contracts.facility(address);
+  const length = Number(await facility.classCount());
+  const classes = await Promise.all(Array.from({ length }, (_, index) => facility.classAt(index)));
+  return minus(sum(classes.map(({ terms }) => terms.targetAssets)), reserveAssets);
+}
+
+/** A warning if a first draw of `assets` sells a lot for less than the deal's terms provide. */
+export async function lowPriceWarnings(
+  context: ActionContext,
+  advance: Advance,
+  assets: bigint,
+  unit: Unit,
+): Promise<Text[]> {
+  if (advance.ownership !== "purchase") return [];
+  const [budgetAssets, spentAssets] = await Promise.all([
+    budgetAssetsOf(context, advance.facility, BigInt(advance.keptAssets)),
+    context.contracts.facility(advance.facility).totalDrawnAssets(),
+  ]);
+  const byCostAssets = (BigInt(advance.costAssets) * BigInt(advance.advanceBps)) / BPS;
+  const wholeAssets = min(byCostAssets, minus(budgetAssets, spentAssets));
+  if (!isMaterial(wholeAssets - assets, unit)) return [];
+  const [price, whole] = [assets, wholeAssets].map(formatterOf(unit).amount);
+  const cause = BigInt(advance.limitAssets) < wholeAssets ? LIMITED : { en: "", ja: "" };
+  return [
+    {
+      en: `This draw SELLS the lot for ${price}, although the deal provides for ${whole}.${cause.en} What is not drawn when the funding ends goes back to the investors. If you do not accept that price, do not draw.`,
+      ja: `案件の条件では${whole}ですが、この引き出しにより${price}でロットの売却が成立します。${cause.ja}引出期間の終了時に残った資金は投資家に返還されます。この代金を受け入れない場合は、引き出さないでください。`,
+    },
+  ];
+}
+
+/** A warning if the end of a purchase's funding returns money that was raised for its lots. */
+export async function unpaidPriceWarnings(context: ActionContext, address: string): Promise<Text[]> {
+  const facility = context.contracts.facility(address);
+  if ((await ownershipOf(facility)).ownership !== "purchase") return [];
+  const [{ raisedAssets }, drawnAssets, unit] = await Promise.all([
+    buyerOf(context, address),
+    facility.totalDrawnAssets(),
+    facility.asset().then((asset) => namedUnitOf(context, asset)),
+  ]);
+  if (!isMaterial(raisedAssets, unit)) return [];
+  const [price, rest] = [drawnAssets, raisedAssets].map(formatterOf(unit).amount);
+  return [
+    {
+      en: `This fixes the price of the hardware at ${price} for good. Another ${rest} was raised for it, and goes back to the investors.`,
+      ja: `ハードウェアの売却代金は${price}で確定します。その購入のために調達された残りの${rest}は、投資家に返還されます。`,
+    },
+  ];
+}
+
+/**
+ * The draws by which a purchase buys the lots of a facility that does not own them: all that it may pay. If it has less
+ * than the lots' limits, they share its money by those limits. Undefined for any other move.
+ */
+export async function movedSaleOf(context: ActionContext, from: string, to: string) {
+  const { contracts } = context;
+  const [old, next] = await Promise.all([ownershipOf(contracts.facility(from)), ownershipOf(contracts.facility(to))]);
+  if (old.ownership === "purchase" || next.ownership !== "purchase") return undefined;
+  const { buyer, raisedAssets } = await buyerOf(context, to);
+  const lots = [];
+  for (const lotId of await lotsOf(context, from))
+    lots.push({ lotId, ...(await limitOf(contracts, { ...buyer, isOlder: false }, lotId)) });
+  const limitsAssets = sum(lots.map(({ limitAssets }) => limitAssets));
+  const draws = lots.map(({ lotId, limitAssets }) => ({
+    lotId,
+    assets: limitsAssets <= raisedAssets ? limitAssets : (raisedAssets * limitAssets) / limitsAssets,
+  }));
+  const isLimited = limitsAssets < raisedAssets && lots.some(({ bookAssets }) => bookAssets !== undefined);
+  const { amount } = formatterOf(await namedUnitOf(context, await contracts.facility(to).asset()));
+  const price = amount(sum(draws.map(({ assets }) => assets)));
+  const text = `The sale price is ${price}, of the ${amount(raisedAssets)} that was raised for it.${isLimited ? LIMITED.en : ""} \`rackbond exit claim\` withdraws what the present holders do not get.`;
+  return { buyer, draws, text };
+}
+
+/** The terms on which a purchase buys, and what it has raised for its lots and not yet paid. */
+async function buyerOf(context: ActionContext, address: string) {
+  const { settings } = await recordOf(context, address);
+  const buyer: Pick<Lender, "address" | "advanceBps" | "initialReserveAssets"> = {
+    address,
+    advanceBps: BigInt(settings.advanceBps),
+    initialReserveAssets: BigInt(settings.initialReserveAssets),
+  };
+  const escrowAssets = await context.contracts.facility(address).escrowAssets();
+  return { buyer, raisedAssets: minus(escrowAssets, buyer.initialReserveAssets) };
+}
