@@ -72,6 +72,14 @@ export async function lacksCreationRole(markets: Asked): Promise<boolean> {
   return !code.includes(id("getTargetFunctionRole(address,bytes4)").slice(2, 10));
 }
 
+/** Whether a contract that is no clone lacks a function. The compiler leaves out a selector's leading zero bytes. */
+export async function lacksFunction(contract: Asked, selector: string): Promise<boolean> {
+  const address = await contract.getAddress();
+  const code = await contract.runner!.provider!.getCode(address);
+  demandContract(code, address);
+  return !code.includes(selector.replace(/^0x(00)*/, ""));
+}
+
 /** Like `lacksPermits`, for a caller that has read the contract's code itself. */
 export function codeLacksPermits(code: string, address: string): boolean {
   demandContract(code, address);

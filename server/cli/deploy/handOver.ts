@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 
-import { OFFICES, ROLES, delayText, type Office } from "../../deploy/governance.ts";
+import { CONTRACT_ROLES, OFFICES, ROLES, delayText, type Office } from "../../deploy/governance.ts";
 import { filledSeats, handOverCall, type Seats } from "../../deploy/handover.ts";
 import { Failure } from "../../base/failure.ts";
 import { unreadableText } from "../../base/unreadable.ts";
@@ -9,6 +9,8 @@ import { lacksWorkout } from "../../older/marks.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { typedAccount } from "../../wording/typedAddress.ts";
 import { withContext } from "../commandContext.ts";
+import { governanceOf, holdersOf, type Governance } from "../govern/authority.ts";
+import { roleName } from "../govern/names.ts";
 import { printOutline } from "../govern/outline.ts";
 import type { HandOverFlags } from "./flags.ts";
 import { demandPayable, plain } from "./run.ts";
@@ -31,12 +33,22 @@ export async function handOverOffices(flags: HandOverFlags, command: Command): P
     const shown = Object.fromEntries(
       filled.map(({ office, account }) => [office, `${account}, delay: ${delayText(ROLES[office].delaySec)}`]),
     );
+    // The hand-over must not be reported as failed because a node does not serve old events.
+    const warnOfOthers = () =>
+      governanceOf(deployment, provider)
+        .then((governance) => warnOfOtherHolders(governance, seats, signer.address))
+        .catch(() => {
+          process.stderr.write(
+            "Warning: the node did not tell who else holds a role. Check that with `rackbond govern offices`.\n",
+          );
+          return null;
+        });
     const sender = flags.dryRun === true ? undefined : await open({ isRepeatable: true });
     if (!(await holds(contracts, "ADMIN", signer.address))) {
       const areSeated = (
         await Promise.all(filled.map(({ office, account }) => holds(contracts, office, account)))
       ).every(Boolean);
-      if (areSeated) return { handedOver: true, ...shown };
+      if (areSeated) return { handedOver: true, ...shown, otherHolders: await warnOfOthers() };
       throw new Failure(
         "Deploy_NoAdministrator",
         `${signer.address} is not the administrator of this deployment, so it cannot hand the roles over; use the administrator's key`,
@@ -56,8 +68,29 @@ export async function handOverOffices(flags: HandOverFlags, command: Command): P
       throw error;
     });
     await sender?.send(call);
-    return { handedOver: sender !== undefined, ...shown };
+    return { handedOver: sender !== undefined, ...shown, otherHolders: await warnOfOthers() };
   });
+}
+
+/** Names each account that keeps a role which the seats do not give it, such as the auditor of the deployment. */
+async function warnOfOtherHolders(governance: Governance, seats: Seats, deployer: string): Promise<string[]> {
+  const { addresses } = governance.deployment;
+  const expected = new Set(
+    [
+      ...filledSeats(seats).map(({ office, account }) => `${office} ${account}`),
+      // The hand-over revokes these, but a dry run still finds them.
+      ...OFFICES.map((office) => `${office} ${deployer}`),
+      ...Object.entries(CONTRACT_ROLES).flatMap(([role, names]) => names.map((name) => `${role} ${addresses[name]}`)),
+    ].map((holder) => holder.toLowerCase()),
+  );
+  const others = (await holdersOf(governance))
+    .map(({ roleId, account }) => `${roleName(roleId)} ${account}`)
+    .filter((holder) => !expected.has(holder.toLowerCase()));
+  if (others.length > 0)
+    process.stderr.write(
+      `Warning: these accounts keep roles that the file does not give them: ${others.join(", ")}. Unless that is intended, have the administrator revoke each role.\n`,
+    );
+  return others;
 }
 
 async function holds({ authority }: Contracts, office: Office, account: string): Promise<boolean> {

@@ -19,6 +19,7 @@ import { governanceOf, type Governance } from "../govern/authority.ts";
 import { isGuarded, reviewLending } from "../govern/lending.ts";
 import { printOutline } from "../govern/outline.ts";
 import { switchesOf } from "../govern/switches.ts";
+import { warnOfChangedRules } from "./accessRules.ts";
 import { verifyOn, type Explorer } from "./explorer.ts";
 import type { VerifyFlags } from "./flags.ts";
 import { warnOfOracleBonds } from "./oracleBonds.ts";
@@ -61,6 +62,7 @@ export async function verify(flags: VerifyFlags): Promise<void> {
       ...(await read(warnOfLending)),
       plantedFacilities: await read(warnOfPlanted),
       underbondedOracles: await read(warnOfOracleBonds),
+      changedRules: await read(warnOfChangedRules),
     };
     printOutline({ comparedCount: compared.length, differing: names, ...admitted, ...published }, flags.json === true);
     if (differing.length > 0 || Object.values(published).some(({ failed }) => failed.length > 0)) process.exitCode = 1;
