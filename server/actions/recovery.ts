@@ -15,6 +15,11 @@ const WORDS = {
   lost: { en: "Lost wallet", ja: "紛失したウォレット" },
   loan: { en: "Take over the collateral and its loan", ja: "担保と借入を引き継ぐ" },
   collateral: { en: "Collateral taken over", ja: "引き継ぐ担保" },
+  income: { en: "Unclaimed payments taken over", ja: "引き継ぐ未受取の分配金" },
+  waiting: {
+    en: "The payments stay in the market until you claim them, with rackbond invest claim-income.",
+    ja: "分配金は、rackbond invest claim-income で受け取るまで市場に残ります。",
+  },
   vault: { en: "Take over the vault's shares and requests", ja: "ボールトの持分と請求を引き継ぐ" },
   shares: { en: "Vault shares taken over", ja: "引き継ぐボールトの持分" },
   debt: {
@@ -51,10 +56,16 @@ export const recoverWallet = defineAction({
     for (const { id, params } of marketsIn(deployment).filter((market) => market.params.collateralToken === token)) {
       const { supplyShares, borrowShares, collateralShares } = await contracts.markets.position(id, lost);
       if (supplyShares > 0n) warnings.add(WORDS.lent);
-      if (collateralShares === 0n) continue;
+      // Shares that were withdrawn have left their unclaimed payments in the market.
+      const incomeAssets = await contracts.markets.claimableIncome(params, lost);
+      if (collateralShares === 0n && incomeAssets === 0n) continue;
+      if (incomeAssets > 0n) warnings.add(WORDS.waiting);
       if (borrowShares > 0n) warnings.add(WORDS.debt);
       steps.push(await stepOf(WORDS.loan, contracts.markets.recover.populateTransaction(params, lost)));
-      effects.push({ label: WORDS.collateral, after: amount(collateralShares, await unitOf(context, token)) });
+      effects.push(
+        { label: WORDS.collateral, after: amount(collateralShares, await unitOf(context, token)) },
+        { label: WORDS.income, after: amount(incomeAssets, await unitOf(context, params.loanToken)) },
+      );
     }
     for (const { address } of vaultsOf(deployment)) {
       const { vault } = contractsAt({ ...deployment.addresses, vault: address }, provider);
