@@ -12,6 +12,7 @@ import { optional, orAll } from "../fields.ts";
 import { amount, change, figureText, time, type Text } from "../figures.ts";
 import { hourField, period } from "../quantities.ts";
 import { leading } from "../ranks.ts";
+import { reportingWarnings } from "../operator/reportingCovenant.ts";
 import { bookOf, hasHandOver, headOf, marketOf, seriesOf, type SeriesFacts } from "./book.ts";
 import { assetsField, placeField, priceField, SERIES, SPAN, spanOf } from "./fields.ts";
 import { LEAST_PRICE, OFFER, POWER_PRICE, powerEffect, SELLERS_BOND } from "./offer.ts";
@@ -117,6 +118,7 @@ export const MAINTENANCE = defineAction({
     return await marketPlan(context, MAINTENANCE.title, {
       calls: [await marketOf(context).announce.populateTransaction(series.seriesId, span.fromAt, span.untilAt, place)],
       effects: [{ label: period(span), after: REASON_NAMES[reason] }],
+      warnings: await reportingWarnings(context, BigInt(series.lotId)),
       preview: { ...headOf(series), ...span, reason, leftWindowCount: series.leftWindowCount - 1n },
     });
   },

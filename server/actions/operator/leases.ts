@@ -1,3 +1,4 @@
+import { FREE_CURTAILED_SEC } from "../../model/invoice.ts";
 import { isOlder } from "../../older/marks.ts";
 import { addMonths, utcText } from "../../protocol/calendar.ts";
 import { tokenNamed } from "../../protocol/currencies.ts";
@@ -25,11 +26,14 @@ import { change, time } from "../figures.ts";
 import { leading } from "../ranks.ts";
 import { walletEffect } from "../wallet.ts";
 import { bothLanguages, coveringHolding, inCents, formatterOf, namedUnitOf } from "./amounts.ts";
+import { reportingWarnings } from "./reportingCovenant.ts";
 
 // What the two parties do in a lease that is on the chain: invoices, rent, notice and maintenance.
 
 export const LEASE = { en: "Lease", ja: "リース" };
 export const LEASE_CONTRACT = { en: "the lease contract", ja: "リースコントラクト" };
+
+const FREE_HOUR_COUNT = FREE_CURTAILED_SEC / EPOCH_SEC;
 
 const WORDS = {
   settle: { en: "Make the invoice", ja: "請求書を発行" },
@@ -54,6 +58,10 @@ const WORDS = {
   hoursAYear: { en: "Hours a year", ja: "年間の時間数" },
   hoursAMonth: { en: "Hours a month", ja: "月間の時間数" },
   agreeCurtailment: { en: "Agree to curtailment", ja: "出力抑制に同意" },
+  excusedHours: {
+    en: `With the ${FREE_HOUR_COUNT} hours that every lease excuses`,
+    ja: `すべてのリースで免除される${FREE_HOUR_COUNT}時間との合計`,
+  },
   curtailmentWarning: {
     en: "You get no credit for these hours if the operator reports them as curtailed. They can never be lowered.",
     ja: "GPU事業者が出力抑制として報告した場合、この時間分の減額はありません。時間数を後から減らすことはできません。",
@@ -231,7 +239,10 @@ export const agreeToCurtailment = defineAction({
     const call = () => maintenance.agreeCurtailment.populateTransaction(leaseId, hours);
     return {
       steps: agreed === hours ? [] : [await stepOf(WORDS.agreeCurtailment, call())],
-      effects: [{ label: WORDS.hoursAMonth, before: String(agreed), after: String(hours) }],
+      effects: [
+        { label: WORDS.hoursAMonth, before: String(agreed), after: String(hours) },
+        { label: WORDS.excusedHours, before: String(FREE_HOUR_COUNT + agreed), after: String(FREE_HOUR_COUNT + hours) },
+      ],
       warnings: [WORDS.curtailmentWarning],
       preview: { leaseId, curtailedHourCount: Number(hours) },
     };
@@ -299,7 +310,7 @@ export const announceMaintenance = defineAction({
         { label: WORDS.reason, after: MAINTENANCE_REASON_WORDS[MAINTENANCE_REASONS[reasonIndex]!] },
         { label: WORDS.hoursLeft, before: String(leftCount), after: String(leftCount - Number(hours)) },
       ],
-      warnings: [WORDS.announceWarning],
+      warnings: [WORDS.announceWarning, ...(await reportingWarnings(context, terms.lotId))],
       preview: preview(),
     };
   },

@@ -184,7 +184,16 @@ describe("a deal in trouble", () => {
     const old = address;
     await create("purchase");
     const said = await run(s.cast.operator, `operator allow-move --from ${old} --to ${address}`);
-    expect(said).to.include("SELLING your hardware, for at most 200,000.00");
+    expect(said).to.include("SELLING your hardware, for at most 150,000.00");
+  });
+
+  it("shows the hours that need no consent, and that a reporting covenant excuses no maintenance", async () => {
+    expect(await run(s.bob, "operator lease agree-curtailment --lease 2 --hours 10")).to.match(/excuses.*24.*34/);
+    await run(s.bob, "operator lease agree --lease 2 --hours 100");
+    const announce = "operator lease announce --lease 2 --from earliest --hours 4 --reason firmware --dry-run";
+    expect(await run(s.cast.operator, announce)).not.to.include("midnight");
+    await perform("loan", { minCoverageBps: 8_000 });
+    expect(await run(s.cast.operator, announce)).to.include("Two dark midnights");
   });
 
   it("keeps a loan's equity for its borrower, says so to another operator, and shares the draws", async () => {
@@ -255,7 +264,7 @@ describe("a deal in trouble", () => {
     const back = await s.mark();
     await open(address, RENT);
     expect((await keeper()(dueAt + 10 * DAY)).verbs).not.to.include("startAuction");
-    expect(await offered(windUp)).to.include("although its lease pays well");
+    expect(await offered(windUp)).to.include("although a sale ends its lease");
     await back();
     await open(address, RENT / 10n);
     expect((await keeper()(dueAt + 10 * DAY)).verbs).to.include("startAuction");
