@@ -99,6 +99,10 @@ const WORDS = {
     en: "The guardian has paused borrowing here, which it does when the shares' price may hide a loss. Your deposit would let other lenders leave, and you would bear the open loans in their place.",
     ja: "この市場ではガーディアンが借入を停止しています。持分の価格に損失が反映されていないおそれがある場合の措置です。預け入れると他の貸し手が資金を引き出せるようになり、既存の貸付のリスクはお客さまが負います。",
   },
+  acceptsPause: {
+    en: "I lend although borrowing is paused, and accept that I may bear a loss that has already happened.",
+    ja: "借入が停止中であり、すでに発生した損失を負担するおそれがあることを承知して貸し出します。",
+  },
   nearLiquidation: (fall: string) => ({
     en: `If the share price falls by ${fall}, this position can be liquidated. Repay or add collateral.`,
     ja: `価格が${fall}下落すると、このポジションは清算の対象になります。返済するか、担保を追加してください。`,
@@ -286,6 +290,7 @@ export async function movesPlan(
     effects: [...made.map(balanceEffect), ...rates, ...own, ...(isOfShares(after.verb) ? [] : folded(utilization))],
     warnings: [...depositRisks, ...(isRisky ? [liquidationWarning(is)] : []), ...dealRisks],
     ...(isRisky && { consent: WORDS.acceptsRisk }),
+    ...(depositRisks.includes(WORDS.paused) && { needsConsent: true, consent: WORDS.acceptsPause }),
     preview: {
       verb: after.verb,
       market: market.id,

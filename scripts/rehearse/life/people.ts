@@ -57,6 +57,8 @@ async function isWilling(stage: Stage, notice: Letter["notice"]): Promise<boolea
   // The agent gives time only once, and only to a lessee that will pay.
   if (kind === "LeaseDefault" && stage.plot.standstillMonth === undefined) return false;
   if (kind === "LeaseDefault") return (await stage.contracts.facility(stage.facility()).standstillUntilAt()) === 0n;
+  // The guardian asks the operator about a lot that has only just gone dark, and none of these lots burns.
+  if (notice.id.includes("/dark/") && notice.severity === "warning") return false;
   return isChoice !== true || kind === "BondUnlocked" || kind === "PauseBorrowing";
 }
 

@@ -20,14 +20,21 @@ const SUBMITTED_AT = `${report.text("submittedAt")}::float8`;
 const REPORTS = `from events e where ${report.is} and ${isStanding("e")}`;
 const METERS = `select ${SUBMITTED_AT} "submittedAt", ${report.json("report.meterWords")} "meterWords" ${REPORTS}`;
 
-/**
- * Those of these lots that have had less than half of their GPUs up for more than six hours. Time counts from the filing
- * of a report, so neither absent oracles nor the backlog that they file on their return make a lot dark.
- */
-export async function darkLotsOf({ db }: View, lotIds: readonly string[]): Promise<string[]> {
+/** A lot that had less than half of its GPUs up in each of the two newest reports. */
+export interface DarkLot {
+  readonly lotId: string;
+  /**
+   * Whether that has lasted for more than six hours. Time counts from the filing of a report, so neither absent oracles
+   * nor the backlog that they file on their return make it last.
+   */
+  readonly isLasting: boolean;
+}
+
+export async function darkLotsOf({ db }: View, lotIds: readonly string[]): Promise<DarkLot[]> {
   if (lotIds.length === 0) return [];
-  const newest = (await db.query<FiledMeters>(`${METERS} order by ${EPOCH} desc limit 2`)).rows;
-  const suspects = darkThroughout(newest, lotIds);
+  // Meters are cumulative, so two hours take three reports.
+  const newest = (await db.query<FiledMeters>(`${METERS} order by ${EPOCH} desc limit 3`)).rows;
+  const suspects = newest.length < 3 ? [] : darkThroughout(newest, lotIds);
   if (suspects.length === 0) return [];
   const sinceAt = newest[0]!.submittedAt - PATIENCE_SEC;
   const { rows } = await db.query<FiledMeters>(
@@ -35,7 +42,8 @@ export async function darkLotsOf({ db }: View, lotIds: readonly string[]): Promi
      order by ${EPOCH} desc`,
     [sinceAt],
   );
-  return darkThroughout(rows, suspects);
+  const lasting = darkThroughout(rows, suspects);
+  return suspects.map((lotId) => ({ lotId, isLasting: lasting.includes(lotId) }));
 }
 
 /**

@@ -5,7 +5,8 @@ import { days, utc, type Duty } from "./duty.ts";
 import type { Deal, Facts } from "./facts.ts";
 import { callOf, officeDuty } from "./offices.ts";
 
-// A market lends at par until a loss shows in the value. Meanwhile only the guardian can stop new loans.
+// A market lends at par until a loss shows in the value. Meanwhile only the guardian can stop new loans. During a
+// pause collateral still leaves at par, so the causes for which the auditor may have to act are still reported.
 
 /** Rent that is this late is no slip of a payment run. The keeper waits as long before it declares a default. */
 const LATE_SEC = days(1);
@@ -27,13 +28,37 @@ const BLOCKLISTED = {
   markets: { en: "the lending markets", ja: "レンディング市場" },
 };
 
+const OPEN = {
+  what: (name: string) => ({
+    en: `Pause borrowing against ${name}.`,
+    ja: `${name}を担保とする借入を停止してください。`,
+  }),
+  risk: {
+    en: "The shares' price may not show this, so new loans can cost the lenders money. Repayments, withdrawals and liquidations go on during a pause.",
+    ja: "持分の価格に反映されていない可能性があり、新規の貸付で貸し手が損失を被るおそれがあります。停止中も返済、引き出し、清算は可能です。",
+  },
+};
+
+const PAUSED: typeof OPEN = {
+  what: (name) => ({
+    en: `Borrowing against ${name} is paused. Find out whether its loss is lasting.`,
+    ja: `${name}を担保とする借入は停止中です。損失が続くものかどうかを確認してください。`,
+  }),
+  risk: {
+    en: "Borrowers can still withdraw spare collateral at a price that may not show this. Only the auditor can stop that, by revoking attestations.",
+    ja: "借り手は、これが反映されていない可能性のある価格で、余剰の担保を引き出せます。それを止められるのは、監査人による証明の取り消しだけです。",
+  },
+};
+
 export function pauseDuties(facts: Facts): Duty[] {
   return facts.lendingMarkets.flatMap((market) => {
     const deal = facts.deals.find(({ address }) => address === market.facility)!;
     const name = facts.nameOf(deal.address);
     const call = callOf(facts, "pauseBorrowing");
     const verb = facts.officeOf(call.target, call.selector).delaySec > 0 ? "propose" : "call";
-    return [darkLots, refusingToken, shortRent, insiders]
+    const { isBorrowingPaused } = market;
+    const { what, risk } = isBorrowingPaused ? PAUSED : OPEN;
+    return [darkLots, refusingToken, ...(isBorrowingPaused ? [] : [shortRent, insiders])]
       .flatMap((rule) => rule(market, deal, facts))
       .map(({ key, severity, text }) => ({
         ...officeDuty(facts, call, {
@@ -44,26 +69,29 @@ export function pauseDuties(facts: Facts): Duty[] {
           target: market.id,
           dueAt: facts.nowAt,
           stages: () => ({ [severity]: facts.nowAt }),
-          what: { en: `Pause borrowing against ${name}.`, ja: `${name}を担保とする借入を停止してください。` },
-          otherwise: {
-            en: `${text.en} The shares' price may not show this, so new loans can cost the lenders money. Repayments, withdrawals and liquidations go on during a pause.`,
-            ja: `${text.ja}持分の価格に反映されていない可能性があり、新規の貸付で貸し手が損失を被るおそれがあります。停止中も返済、引き出し、清算は可能です。`,
-          },
-          command: ["govern", verb, "markets.pauseBorrowing", market.argument],
+          what: what(name),
+          otherwise: { en: `${text.en} ${risk.en}`, ja: text.ja + risk.ja },
+          command: isBorrowingPaused ? null : ["govern", verb, "markets.pauseBorrowing", market.argument],
         }),
         page: `markets/${market.id}`,
       }));
   });
 }
 
-const darkLots: Rule = ({ darkLotIds }) =>
-  darkLotIds.map((lotId) => ({
+/** A few minutes without a gateway can darken a whole hour, so the first notice asks a person to look. */
+const darkLots: Rule = (market) =>
+  market.darkLots.map(({ lotId, isLasting }) => ({
     key: `dark/${lotId}`,
-    severity: "critical",
-    text: {
-      en: `Lot ${lotId} has had less than half of its GPUs up for more than six hours. If it is destroyed, the auditor must also revoke its attestation.`,
-      ja: `ロット${lotId}は、稼働中のGPUが半数未満の状態が6時間を超えています。滅失した場合は、監査人による証明の取り消しも必要です。`,
-    },
+    severity: isLasting ? "critical" : "warning",
+    text: isLasting
+      ? {
+          en: `Lot ${lotId} has had less than half of its GPUs up for more than six hours. If it is destroyed, the auditor must also revoke its attestation.`,
+          ja: `ロット${lotId}は、稼働中のGPUが半数未満の状態が6時間を超えています。滅失した場合は、監査人による証明の取り消しも必要です。`,
+        }
+      : {
+          en: `Lot ${lotId} had less than half of its GPUs up in the last two reports. Ask its operator first, because a failed gateway looks the same as a fire.`,
+          ja: `ロット${lotId}は、直近2回の報告で稼働中のGPUが半数未満でした。ゲートウェイの障害も火災と同じように見えるため、まずGPU事業者に確認してください。`,
+        },
   }));
 
 /** A stuck payment date also shows a token whose pause and blocklist cannot be read. */

@@ -12,7 +12,7 @@ import { answerOrNull } from "../markets/markets.ts";
 import { ALL } from "../pages.ts";
 import { darkLotsOf } from "./darkLots.ts";
 
-// The markets that make new loans against a facility's shares, and the trouble that their price does not show.
+// The markets that lend against a facility's shares, and the trouble that their price does not show.
 
 export interface Collateral {
   readonly address: string;
@@ -37,14 +37,14 @@ export async function lendingMarketsOf(view: View, sources: LendingSources, deal
   const takesShares = ids.length > 0 && (await isListedHolder(view, markets));
   const open = (await inTurn(ids, (id) => marketBookOf(view.db, id))).flatMap((book) => {
     // A market that may take no more shares still lends against those that it has.
-    if (book === undefined || book.isBorrowingPaused || !(takesShares || book.collateralShares > 0n)) return [];
+    if (book === undefined || !(takesShares || book.collateralShares > 0n)) return [];
     const deal = deals.find(({ classTokens }) => classTokens.includes(book.params.collateralToken));
     return deal !== undefined && PAYING_STATES.includes(deal.state) ? [{ book, deal }] : [];
   });
-  const darkLotIds = await darkLotsOf(view, [...new Set(open.flatMap(({ deal }) => [...deal.lotIds]))]);
+  const darkLots = await darkLotsOf(view, [...new Set(open.flatMap(({ deal }) => [...deal.lotIds]))]);
   const { runner } = contracts.markets;
   return await Promise.all(
-    open.map(async ({ book: { id, params }, deal }) => {
+    open.map(async ({ book: { id, params, isBorrowingPaused }, deal }) => {
       const places = { facility: deal.address, leases, markets };
       const token = await readTokenStatus(
         { call: (call) => runner!.call!(call) },
@@ -61,7 +61,8 @@ export async function lendingMarketsOf(view: View, sources: LendingSources, deal
         facility: deal.address,
         /** How `rackbond govern` names it. Only a deployment file gives its id a meaning. */
         argument: fileIds.has(id) ? id : JSON.stringify({ ...market, id: undefined }),
-        darkLotIds: darkLotIds.filter((lotId) => deal.lotIds.has(lotId)),
+        isBorrowingPaused,
+        darkLots: darkLots.filter(({ lotId }) => deal.lotIds.has(lotId)),
         /** Null on the oldest contracts, which cannot be asked. */
         insiderBps: await answerOrNull(
           insiderBps(contracts, { ...deal, markets: [market] }, classIndex, { lots: drawn }),

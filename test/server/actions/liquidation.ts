@@ -146,6 +146,19 @@ describe("forced prices, as the actions, the keeper and the API have them", () =
     expect(refusal).to.include({ code: "Market_BorrowingPaused" });
   });
 
+  it("asks for consent to a deposit only while borrowing is paused", async () => {
+    const { deployment, provider, cast } = world;
+    const contracts = contractsAt(deployment.addresses, provider);
+    const asset = await unitOf({ contracts }, deployment.addresses.asset);
+    const context = { deployment, provider, contracts, account: borrower.address, asset };
+    const plan = () => movesPlan(context, { id: market().id, params: market() }, [{ verb: "supply", asked: USD }]);
+    await send(as(cast.admin).markets.pauseBorrowing(market()));
+    const paused = await plan();
+    await send(as(cast.admin).markets.resumeBorrowing(market()));
+    expect([paused.needsConsent, paused.consent?.en.includes("paused")]).to.deep.equal([true, true]);
+    expect(await plan()).not.to.have.any.keys("needsConsent", "consent");
+  });
+
   it("includes how far an adaptive rate has moved since the market's last action", async () => {
     const { deployment, provider, cast } = world;
     const creation = await new AdaptiveRate__factory().getDeployTransaction(deployment.addresses.markets);

@@ -58,16 +58,17 @@ const ofUnsent = [
 const MARKET = {
   id: "0x01" as const,
   facility: DEAL.address,
-  darkLotIds: [],
+  isBorrowingPaused: false,
+  darkLots: [],
   insiderBps: 0,
   isTokenPaused: false,
   blocklisted: [],
 };
 const MARKET_PARAMS = { loanToken: OFFICE, collateralToken: OFFICE, oracle: OFFICE, irm: OFFICE, lltv: "1" };
 /** The guardian's duties for a market that is not in the deployment file. The invoice was due on day −1. */
-const pausesAt = (nowAt: number, leftAssets: string, leases = [LEASE as object]) =>
+const pausesAt = (nowAt: number, leftAssets: string, leases = [LEASE as object], market = {}) =>
   deadlinesAt(nowAt, {
-    lendingMarkets: [{ ...MARKET, argument: JSON.stringify(MARKET_PARAMS) }],
+    lendingMarkets: [{ ...MARKET, ...market, argument: JSON.stringify(MARKET_PARAMS) }],
     leases,
     heldPrices: [],
     unpaid: [
@@ -176,6 +177,16 @@ describe("deadlines: the rules", () => {
     expect(pausesAt(NOW_AT - 1, "3000")).to.deep.equal([]);
     expect(pausesAt(NOW_AT, "99")).to.deep.equal([]);
     expect(pausesAt(NOW_AT, "3000", [LEASE, { ...LEASE, leaseId: "2" }])).to.deep.equal([]);
+  });
+
+  it("name only a dark lot and the token during a pause, and give no command", () => {
+    const trouble = { darkLots: [{ lotId: "1", isLasting: false }], blocklisted: ["facility"], insiderBps: 9_000 };
+    const causesOf = (isBorrowingPaused: boolean) =>
+      pausesAt(NOW_AT, "3000", [LEASE], { ...trouble, isBorrowingPaused }).map(
+        ({ deadlineId, command }) => `${deadlineId.split("/")[2]}${command === null ? "" : " with a command"}`,
+      );
+    expect(causesOf(false)).to.deep.equal(["dark", "token", "rent", "insiders"].map((one) => `${one} with a command`));
+    expect(causesOf(true)).to.deep.equal(["dark", "token"]);
   });
 
   it("ask for no revocation at a stuck date where an unattested lot is always a known zero", () => {

@@ -127,18 +127,20 @@ describe("notify: lending, on a chain", () => {
     await move(lessee, borrower, half);
   });
 
-  it("takes neither absent oracles, nor their backlog, nor six hours for a dark lot", async () => {
+  it("warns after two dark reports, and counts neither absent oracles nor their backlog as six hours", async () => {
     await runHours(1);
     await advanceTo(world.provider, START_AT + 9 * HOUR_SEC);
     expect(await pauses()).to.deep.equal([]);
     // The first report has no meters before it, so the run of dark hours begins with the backlog.
-    await runHours(8);
+    await runHours(1);
     expect(await pauses()).to.deep.equal([]);
-    await runHours(5);
-    expect(await pauses()).to.deep.equal([]);
+    for (const hourCount of [1, 6, 5]) {
+      await runHours(hourCount);
+      expect(keysOf(await pauses())).to.deep.equal(["warning dark"]);
+    }
   });
 
-  it("gives the guardian the call that pauses borrowing after one more hour, and is quiet during the pause", async () => {
+  it("gives the guardian the call that pauses borrowing after one more hour, and still names the lot then", async () => {
     const { admin } = world.cast;
     await runHours(1);
     const [notice, ...others] = await pauses();
@@ -147,7 +149,9 @@ describe("notify: lending, on a chain", () => {
     expect(await told(world.cast.operator, "PauseBorrowing")).to.deep.equal([]);
     await run(admin, notice!.command!);
     expect(await program.contracts.markets.isBorrowingPaused(market.id)).to.equal(true);
-    expect(await pauses()).to.deep.equal([]);
+    const [lasting] = await pauses();
+    expect([lasting!.id, lasting!.severity, lasting!.command]).to.deep.equal([notice!.id, "critical", undefined]);
+    expect(lasting!.text).to.match(/is paused.* revoke its attestation.* withdraw spare collateral/);
     await send(as(admin).markets.resumeBorrowing(market.params));
   });
 
