@@ -150,7 +150,7 @@ export function holderNotesOf({ facility, auctions, lotValues }: HolderFacts, fo
       words.forSale(lotId, amount(priceAssets)),
       endsAt !== null && words.falls(amount(floorAssets), time(endsAt)),
       stoppedUntilAt !== null && words.stopped(time(stoppedUntilAt)),
-      facility.ownership === "purchase" && words.bid,
+      (facility.ownership === "purchase" || facility.state === "Enforcement") && words.bid,
     ];
     add("LotForSale", `${lotId}/${startedAt}`, sentences.filter(Boolean).join(" "), { lotId });
   }

@@ -1,4 +1,5 @@
 import { GUARDED_LLTV_WAD } from "../../deploy/parameters.ts";
+import { SAFE_FLOOR_BPS } from "../../model/deal/exposures.ts";
 import type { Deal } from "../../model/dealFile.ts";
 import { INDEX_FALL_BPS, safeCoverBps } from "../../model/lendingStress.ts";
 import { leastCoverBps, leastPunctualBps } from "../../model/risk/leastCover.ts";
@@ -7,8 +8,6 @@ import { BPS, WAD } from "../../protocol/units.ts";
 // How good the most senior tranche of a deal is as collateral over its whole life, by the independent model.
 
 const LLTV_BPS = Number((GUARDED_LLTV_WAD * BPS) / WAD);
-/** Below this floor, a lone bidder's first auction already leaves the largest loan unpaid. */
-const SAFE_FLOOR_BPS = 5_000;
 
 export interface Weakness {
   readonly sentence: string;

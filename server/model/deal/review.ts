@@ -4,7 +4,8 @@ import type { YieldToWorst } from "../risk/reportData.ts";
 import { startOf } from "../risk/start.ts";
 import { assumptionsOf } from "./assumptions.ts";
 import { baseCaseOf, realCoverLines } from "./baseCase.ts";
-import { exposureNotesOf } from "./exposures.ts";
+import { exposureNotesOf, floorNote } from "./exposures.ts";
+import { applying } from "./figureTexts.ts";
 import { readWritten, resolveDeal } from "./resolve.ts";
 import { summaryLines } from "./summary.ts";
 import type { Deal, DealFault } from "./types.ts";
@@ -19,9 +20,14 @@ export interface Review {
   readonly yieldToWorst?: YieldToWorst;
 }
 
-/** As `parseDeal`, but with all notes of the check, and with the paths of what the file states as a fact. */
+/**
+ * As `parseDeal`, but with the notes of the check, and with the paths of what the file states as a fact. Reports and
+ * plans also serve loans that have no auction, so the note on its floor is left out.
+ */
 export function reviewedDeal(file: string, json: unknown): ReturnType<typeof parseDeal> & { stated: Set<string> } {
-  return { ...parseDeal(file, json), notes: [...reviewOf(json).notes], stated: statedPathsOf(json) };
+  const parsed = parseDeal(file, json);
+  const notes = reviewOf(json).notes.filter((note) => note !== floorNote(parsed.content));
+  return { ...parsed, notes, stated: statedPathsOf(json) };
 }
 
 /** A lease has its path in the deal, whose list begins with the leases that the file writes in their lots. */
@@ -55,6 +61,11 @@ export function reviewOf(json: unknown): Review {
       ...(yieldToWorst ? [yieldToWorst.text.en] : []),
     ],
     ...(yieldToWorst && { yieldToWorst }),
-    notes: [...reading.notes, ...notes.map((note) => opening + note), ...exposureNotesOf(start, timetable)],
+    notes: [
+      ...reading.notes,
+      ...notes.map((note) => opening + note),
+      ...exposureNotesOf(start, timetable),
+      ...applying(floorNote(deal)),
+    ],
   };
 }

@@ -16,7 +16,12 @@ const YEN = { currency: { code: "JPY", perDollar: 150 }, lot: { cost: "150m" }, 
 
 function review(changes: Changes = {}) {
   const result = reviewOf(
-    fileWith({ ownership: "purchase", ...changes, lease: { tripleNet: true, ...changes.lease } }),
+    fileWith({
+      ownership: "purchase",
+      auction: { floorBps: "50%" },
+      ...changes,
+      lease: { tripleNet: true, ...changes.lease },
+    }),
   );
   expect(result.faults).to.deep.equal([]);
   return result;
