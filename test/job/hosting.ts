@@ -65,7 +65,8 @@ describe("hosting", function () {
     write(`${SECRETS}/password`, "word\n");
     write(`${SECRETS}/session`, id("session"));
     write(`${SECRETS}/pgpass`, `*:*:*:${database.username}:${database.password}\n`);
-    const recipients = [{ webhook: `http://127.0.0.1:${peerPort}` }];
+    write(`${SECRETS}/webhook`, Buffer.alloc(32, 1).toString("base64"));
+    const recipients = [{ webhook: `http://127.0.0.1:${peerPort}`, secretFile: "webhook" }];
     write(
       `${SECRETS}/notify.json`,
       JSON.stringify({ api: `http://127.0.0.1:${peerPort}`, roles: ["rater"], recipients }),
