@@ -166,7 +166,10 @@ describe("a day of a gateway", function () {
     expect(lines.filter((line) => line.includes("too late"))).to.have.length(1);
     expect(lines.find((line) => line.includes("too late"))).to.include(`: ${lateHour}Z (gpu-a, gpu-b, gpu-c)`);
     expect(lines.filter((line) => line.includes("gpu-z"))).to.have.length(2); // once after each start
-    expect(lines).to.have.length(3);
+    // gpu-a works without a pod in every other hour. Two hours lose samples to the outage, and one to gpu-c's exporter.
+    expect(lines.filter((line) => /1 GPU of gpu-a .* without a workload label/.test(line))).to.have.length(12);
+    expect(lines.filter((line) => line.includes("counts as downtime"))).to.have.length(3);
+    expect(lines).to.have.length(18);
     expect(metrics).to.match(/^rackbond_gateway_unknown_hosts 1$/m);
     expect(metrics).to.match(/^rackbond_gateway_samples_total\{result="unknown_host"\} [1-9]/m);
     // 40 samples of three hosts in each server's 20 minutes: eight metrics in all.

@@ -172,7 +172,7 @@ describe("rackbond invest", function () {
     const nonce = await stage.provider.getTransactionCount(investor.address);
     const refused = await run("npm run rackbond -- invest borrow --amount 1000000");
     expect([refused.code, refused.out], refused.said).to.deep.equal([1, ""]);
-    expect(refused.said).to.match(/Market_NotEnoughLiquidity: .*has only [\d,.]+ \w+ available.*totalSupplyAssets/);
+    expect(refused.said).to.match(/has only [\d,.]+ \w+ available.*Market_NotEnoughLiquidity: .*totalSupplyAssets/s);
     const many = await run("npm run rackbond -- invest transfer --class 0 --to $OTHER --shares 99999999999");
     expect([many.code, many.said.includes("Invest_MayNotTransfer")]).to.deep.equal([1, true]);
     expect((await run("npm run rackbond -- invest transfer --class 7 --to nobody --shares 1")).code).to.equal(1);

@@ -26,8 +26,9 @@ describe("a monitor's report on allocation", () => {
   });
 
   it("is no difference for the audit of a month that was saved without that sentence", () => {
+    const titles = useTable([], NO_USE, true).columns.map(({ title }) => title);
     const filesOf = (basis: unknown) => ({
-      "use.csv": Buffer.from(`Lot,Allocated (%),Basis\n1,75.00,${String(basis)}\n`),
+      "use.csv": Buffer.from(`${titles.join()}\n1,6,100,50,1,75.00,${String(basis)},H100\n`),
     });
     const [, basis] = allocationOf([...labelled, [0, 3000], [3600, 0], [3600, 0]]);
     expect(basis).to.contain("16.6 %");
