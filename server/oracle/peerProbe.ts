@@ -10,8 +10,9 @@ import type { SignToken } from "./peerToken.ts";
 
 const TIMEOUT_MS = 10_000;
 const EVERY_MS = 20_000;
-/** Until all peers answer, they are asked sooner, so that a network that starts is soon shown as whole. */
-const RETRY_MS = 3_000;
+/** A peer that is not reached is asked sooner, so that a network that starts is soon shown as whole. */
+const RETRY_MS = 2_000;
+const TICK_MS = 1_000;
 const ANSWER_LIMIT_BYTES = 1 << 10;
 const CHALLENGE = /"challenge":\s*"(0x[0-9a-f]{64})"/;
 
@@ -91,6 +92,8 @@ export function openPeerProbes({
 }: PeerProbeOptions): PeerProbes {
   const stopping = new AbortController();
   const states = new Map<string, PeerState>();
+  const challenges = new Map<string, Hex>();
+  const dueMs = new Map<string, number>();
   let timer: NodeJS.Timeout | undefined;
 
   const isOwn = (signer: string) => signer.toLowerCase() === address.toLowerCase();
@@ -100,38 +103,44 @@ export function openPeerProbes({
 
   const probeOne = async ([place, signer]: [number, string]) => {
     const { url, isPublicOnly } = places()[place] ?? {};
+    const lastChallenge = challenges.get(signer);
+    const tokenFor = (challenge: Hex) => {
+      challenges.set(signer, challenge);
+      return signToken({ challenge, place });
+    };
+    dueMs.set(signer, Infinity);
     const { state, cause }: ProbeResult =
       url === undefined
         ? { state: "noAddress", cause: "neither the list of oracles nor RACKBOND_PEERS has its address" }
         : await probePeer(url, {
-            tokenFor: (challenge) => signToken({ challenge, place }),
+            tokenFor,
             ownChallenge: ownChallenge(),
             isPublicOnly,
             signal: AbortSignal.any([stopping.signal, AbortSignal.timeout(TIMEOUT_MS)]),
           });
+    // Each new challenge costs a signature, so a peer that keeps changing it must not be asked sooner.
+    const isChanging = lastChallenge !== undefined && challenges.get(signer) !== lastChallenge;
+    dueMs.set(signer, performance.now() + (state === "reached" || isChanging ? EVERY_MS : RETRY_MS));
     const before = states.get(signer) ?? "reached";
     states.set(signer, state);
     if (state === before || stopping.signal.aborted) return;
     log(cause === undefined ? `the peer ${signer} answers again` : `the peer ${signer} is not reached: ${cause}`);
   };
-  const probe = async () => void (await Promise.all(others().map(probeOne)));
-
-  const start = () =>
-    void probe()
-      .catch((error: unknown) => log(`the peers cannot be asked: ${messageOf(error)}`))
-      .then(() => {
-        const isWhole = isSigner() && peers().every(({ state }) => state === "reached");
-        if (!stopping.signal.aborted) timer = setTimeout(start, isWhole ? EVERY_MS : RETRY_MS);
-      });
+  const probeDue = () => {
+    for (const other of others()) if (performance.now() >= (dueMs.get(other[1]) ?? 0)) void probeOne(other);
+  };
 
   return {
     isSigner,
     peers,
-    probe,
-    start,
+    probe: async () => void (await Promise.all(others().map(probeOne))),
+    start() {
+      probeDue();
+      timer = setInterval(probeDue, TICK_MS);
+    },
     stop() {
       stopping.abort();
-      clearTimeout(timer);
+      clearInterval(timer);
     },
   };
 }

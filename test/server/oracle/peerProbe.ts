@@ -52,6 +52,31 @@ describe("probing a peer", () => {
     expect(await stateAt(await serving(() => undefined), { signal: AbortSignal.timeout(50) })).to.equal("silent");
   });
 
+  it("does not hurry for a peer whose challenge keeps changing, while it does for a closed port", async () => {
+    let [signedCount, droppedCount] = [0, 0];
+    const changing = await serving(({ url }, response) =>
+      response
+        .writeHead(url!.endsWith("challenge") ? 200 : 500)
+        .end(JSON.stringify({ challenge: id(`${signedCount}`) })),
+    );
+    const dropping = await serving(({ socket }) => void (droppedCount++, socket.destroy()));
+    const signers = CALLERS.slice(0, 3).map(({ address }) => address);
+    const probes = openPeerProbes({
+      address: signers[2]!,
+      signers: () => signers,
+      places: () => [{ url: changing }, { url: dropping }],
+      signToken: () => Promise.resolve(`token ${++signedCount}`),
+      ownChallenge: () => DOMAIN,
+      log: () => undefined,
+    });
+    closing.add(() => probes.stop());
+    await probes.probe();
+    await probes.probe();
+    probes.start();
+    await until(() => droppedCount === 4, "two more tries");
+    expect(signedCount).to.equal(2);
+  });
+
   it("goes on by itself, logs each change once, and asks nobody unless it is a signer", async () => {
     const { url, app } = await openPort();
     const lines: string[] = [];

@@ -63,7 +63,7 @@ export async function reportFindings(
   else if (reportedUntilAt < epochEndAt(lastEpoch))
     findings.push({ state: "warn", text: `${ended}, and was skipped`, remedy: "Have the firms read their logs" });
   else if (counts === undefined)
-    findings.push({ state: "ok", text: `${ended}; the portal does not show its GPUs yet` });
+    findings.push({ state: "ok", text: `${ended}; its GPUs are not checked, because the portal does not show it` });
   else findings.push(coverageFinding(ended, counts, lotCount));
 
   if (lotCount === 0n)
