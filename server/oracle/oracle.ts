@@ -114,6 +114,8 @@ export function startOracle(options: OracleOptions): Oracle {
   let isStopped = false;
   let bringing: Promise<void> | undefined;
   let notBeforeMs = 0;
+  // On a fast chain, the follower reads another oracle's transaction a minute late. A re-org can still undo it.
+  let filedElsewhere: { readonly lastEpoch: bigint; readonly untilMs: number } | undefined;
   let startedAt: bigint | undefined; // the time of the first step that could vote
   let prepared: { readonly done: RunningInstance; readonly preimage: Uint8Array } | undefined;
   let isRefused: string | undefined; // the decision that the report key refused to sign
@@ -213,6 +215,7 @@ export function startOracle(options: OracleOptions): Oracle {
     const turnIndex = Number((BigInt(selfIndex) - (epoch % n) + n) % n);
     const waitedSec = Math.floor(Date.now() / 1000) - Number(decision.decidedAt);
     if (waitedSec < turnIndex * options.turnSec) return;
+    if (filedElsewhere?.lastEpoch === head.lastEpoch && Date.now() < filedElsewhere.untilMs) return;
     const decided = { report: kind === 0 ? report : undefined, preimage };
     bring(filing.call(head, instance, config, decided, done.signatures), head.lastEpoch);
   };
@@ -225,7 +228,9 @@ export function startOracle(options: OracleOptions): Oracle {
       } catch (error) {
         notBeforeMs = Date.now() + RETRY_MILLI_SEC;
         const isOthers = current !== undefined && current.head.lastEpoch > lastEpoch; // another oracle filed it
-        if (!isOthers && !isStopped) options.onError(error);
+        if (error instanceof Refusal && error.code === "Outbox_DoneElsewhere")
+          filedElsewhere = { lastEpoch, untilMs: Date.now() + options.turnSec * 1000 };
+        else if (!isOthers && !isStopped) options.onError(error);
       }
       bringing = undefined;
       wake();
