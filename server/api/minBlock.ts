@@ -59,7 +59,10 @@ export function minBlock(
   // This comes after the rate limits, and before a session's roles are read.
   app.addHook("preValidation", (request, reply, done) => {
     const named = request.headers[MIN_BLOCK_HEADER];
-    if (named === undefined || request.routeOptions.url?.startsWith("/v1/") !== true) return done();
+    if (named === undefined || request.routeOptions.url?.startsWith("/v1/") !== true) {
+      done();
+      return;
+    }
     const settle = async () => {
       const isLatest = named === "latest";
       let wanted = isLatest ? undefined : blockIn(named);
@@ -127,7 +130,10 @@ function openLooks(app: Api, storedHead: () => Promise<bigint>, { provider, foll
   return (client: string, wanted: bigint | undefined, allowance: Allowance): Promise<bigint | undefined> =>
     new Promise((resolve) => {
       const ownCount = countsByClient.get(client) ?? 0;
-      if (ownCount >= MAX_WAITING_COUNT - waiters.size || isSpent(allowance)) return resolve(wanted);
+      if (ownCount >= MAX_WAITING_COUNT - waiters.size || isSpent(allowance)) {
+        resolve(wanted);
+        return;
+      }
       const end = () => {
         if (!waiters.delete(waiter)) return;
         clearTimeout(timer);

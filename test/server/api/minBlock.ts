@@ -281,7 +281,10 @@ describe("a request that names a block", function () {
       expect(follower.isCurrent()).to.equal(true);
 
       let turnCount = 0;
-      follower.afterEach(() => Promise.resolve(void turnCount++));
+      follower.afterEach(() => {
+        turnCount++;
+        return Promise.resolve();
+      });
       follower.start(20, () => undefined);
       // A second extra turn always waits behind the first, so the queue is never empty.
       const hurry = async () => {
