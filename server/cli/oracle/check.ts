@@ -101,7 +101,10 @@ async function checkOracle(config: Config, folder: string | undefined, closing: 
     const firm = { signer, card: listed[index], name: listed[index]?.name ?? signer };
     return askOracle(network, firm, config.privatePeers === "on");
   });
-  await add("Methodology", async () => methodologyFinding(config, keys, await Promise.all(asking)));
+  const asked = await Promise.all(asking);
+  const own = asked.find(({ signer }) => signer === keys.report.address);
+  if (own?.card !== undefined) await add("Address", () => addressFinding(own));
+  await add("Methodology", () => methodologyFinding(config, keys, asked));
   await add("Peers", () => peerFindings(config, network, keys));
   return lines;
 }
@@ -178,6 +181,13 @@ async function clockFinding(config: Config, provider: JsonRpcProvider, chainId: 
   };
 }
 
+/** Only a warning, because the oracle may not run yet, and its address can be unreachable from inside its network. */
+function addressFinding({ card, status, finding, silence }: Asked): Finding {
+  if (status !== undefined) return { state: "ok", text: `this oracle answers agents at ${card!.url}` };
+  const remedy = "Start the oracle, and check its proxy from another machine";
+  return finding ?? { state: "warn", text: `nothing answers agents: ${silence!}`, remedy };
+}
+
 /** Compares the file with what the running oracles publish. This oracle is wrong if fewer agree with it than differ. */
 function methodologyFinding(config: Config, { report }: OracleKeys, asked: readonly Asked[]): Finding {
   const hash = keccakText(methodologyText(readMethodology(config)));
@@ -204,7 +214,8 @@ function methodologyFinding(config: Config, { report }: OracleKeys, asked: reado
 
 async function peerFindings(config: Config, { deployment, signers }: Network, keys: OracleKeys): Promise<Finding[]> {
   const { places, warnings } = placeFinder(placeRulesOf(config, deployment, keys))(signers);
-  const findings = warnings.map((text): Finding => ({ state: "fail", text }));
+  const isWhole = places.length === signers.length && places.every(({ url }) => url !== undefined);
+  const findings = warnings.map((text): Finding => ({ state: isWhole ? "warn" : "fail", text }));
   if (!signers.includes(keys.report.address))
     return [...findings, { state: "todo", text: "they are not asked, because their peer ports answer only signers" }];
   const ballots = ballotDomain(BigInt(deployment.chainId), deployment.addresses.telemetry);

@@ -130,6 +130,7 @@ describe("an oracle firm's folder", function () {
     await fund(card.gasAddress);
     const good = await check();
     expect([good.code, good.textOf("Peers")]).to.deep.equal([0, "ok 3 other oracles take this key's token"]);
+    expect(good.textOf("Address")).to.equal(`ok this oracle answers agents at ${card.url}`);
     refusing = "/new1";
     const file = at(FOLDER, "methodology.json");
     const text = readFileSync(file, "utf8");
@@ -145,6 +146,7 @@ describe("an oracle firm's folder", function () {
     const { code, said } = await run(["backup", "save", "backup", "--folder", FOLDER]);
     expect(code, said).to.equal(0);
     await oracle!.stop();
+    expect((await check()).textOf("Address")).to.match(/^warn nothing answers/);
   });
 
   it("gives the keeper its own key, and `prove` none", async () => {
