@@ -23,6 +23,7 @@ import {
 import { buildTree, rootOf } from "../../server/protocol/telemetry/tree.ts";
 import { Bonds__factory } from "../../types/factories/bond/Bonds__factory.ts";
 import { Faults__factory } from "../../types/factories/bond/Faults__factory.ts";
+import type { Telemetry } from "../../types/telemetry/Telemetry.ts";
 import {
   HOUR_SEC,
   Pen,
@@ -83,7 +84,7 @@ export async function deployFaults() {
 export type World = Awaited<ReturnType<typeof deployFaults>>;
 
 /** The preimage of the configuration in force. */
-export async function configOf({ telemetry }: Pick<World, "telemetry">): Promise<ConfigCall> {
+export async function configOf({ telemetry }: { readonly telemetry: Telemetry }): Promise<ConfigCall> {
   const [configCount, faultyCount, oracles] = await Promise.all([
     ...([telemetry.configCount(), telemetry.faultyCount(), telemetry.signers()] as const),
   ]);
