@@ -1,0 +1,92 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+import { expect } from "chai";
+import { Wallet } from "ethers";
+
+import { OFFICES } from "../../../server/deploy/governance.ts";
+import { DAY_SEC } from "../../../server/protocol/seconds.ts";
+import { until } from "../../../world/until.ts";
+import { lastFirms } from "./changes.ts";
+import { PATIENT, dayText, type Pilot } from "./network.ts";
+
+// The guide's first deal, and the hand-over.
+
+const UNIT = 10n ** 6n;
+/** Without reports, the rent waits three days after its month, and the payment date fifteen at most. */
+const PAID_DAY_COUNT = 1 + 31 + 4;
+
+const investorOf = ({ ground }: Pilot) => ground.known["INVESTOR"]!;
+const cashOf = (pilot: Pilot, account: string) =>
+  pilot.contracts().classToken(pilot.deployment().addresses.asset).balanceOf(account);
+const seniorOf = (pilot: Pilot) => pilot.contracts().classToken(pilot.deployment().facilities[0]!.classTokens[0]!);
+
+export async function openLease(pilot: Pilot): Promise<void> {
+  const { operator, lessee, investor } = pilot;
+  for (const party of [lessee, investor]) await pilot.makeKey(party, "0.05");
+  await Promise.all([operator, lessee, investor].map((party) => party.follow("money")));
+  const DRAFT = /^draft\w*: (0x\w{64})/m.exec(await operator.follow("draft"))![1]!;
+  await lessee.follow("sign", { DRAFT });
+  await operator.follow("open");
+}
+
+export async function createFacility(pilot: Pilot): Promise<void> {
+  const { deployer, platform, chain } = pilot;
+  await deployer.follow("facility", { START: dayText(chain.nowAt() + DAY_SEC) });
+  pilot.equip(platform);
+  for (const service of ["api", "keeper"]) {
+    await platform.stop(service);
+    await platform.start(service);
+  }
+}
+
+export async function subscribe(pilot: Pilot): Promise<void> {
+  await pilot.investor.follow("request");
+  await pilot.deployer.follow("admit");
+  await pilot.investor.follow("subscribe");
+  expect(await seniorOf(pilot).balanceOf(investorOf(pilot))).to.equal(100_000n * UNIT);
+}
+
+export async function draw(pilot: Pilot): Promise<void> {
+  const operator = pilot.ground.known["OPERATOR"]!;
+  const beforeAssets = await cashOf(pilot, operator);
+  await pilot.operator.follow("draw");
+  expect((await cashOf(pilot, operator)) - beforeAssets).to.equal(240_000n * UNIT);
+}
+
+export async function order(pilot: Pilot): Promise<void> {
+  const beganMs = performance.now();
+  await pilot.investor.follow("order");
+  console.log(`      the first order, with its approval, took ${Math.round((performance.now() - beganMs) / 1000)} s`);
+  const { items } = await pilot.fromPortal<{ items: unknown[] }>(`/v1/orders?maker=${investorOf(pilot)}`);
+  expect(items).to.have.length(1);
+}
+
+export async function borrow(pilot: Pilot): Promise<void> {
+  const { prices } = pilot.deployment().facilities[0]!;
+  const price = pilot.contracts().classPrice(prices[0]!);
+  await until(() => price.price().then(Boolean, () => false), "the keeper's appraisal", PATIENT);
+  const beforeAssets = await cashOf(pilot, investorOf(pilot));
+  await pilot.investor.follow("borrow");
+  expect((await cashOf(pilot, investorOf(pilot))) - beforeAssets).to.equal((2_000n - 10_000n) * UNIT);
+}
+
+/** Oracles that follow a two-second chain would need hours for the month's reports, so the month passes without them. */
+export async function claim(pilot: Pilot): Promise<void> {
+  const { chain, host, investor } = pilot;
+  await Promise.all([host.stop("agent"), ...lastFirms(pilot).map((firm) => firm.stop("oracle"))]);
+  await chain.moveClock(chain.nowAt() + PAID_DAY_COUNT * DAY_SEC);
+  const claimable = () => seniorOf(pilot).claimableAssets(investorOf(pilot));
+  await until(async () => (await claimable()) > 0n, "the keeper's payment date", PATIENT);
+  const [dueAssets, beforeAssets] = [await claimable(), await cashOf(pilot, investorOf(pilot))];
+  await investor.follow("claim");
+  expect((await cashOf(pilot, investorOf(pilot))) - beforeAssets).to.equal(dueAssets);
+}
+
+export async function handOver(pilot: Pilot): Promise<void> {
+  const seats = OFFICES.map((office) => [office, Wallet.createRandom().address]);
+  writeFileSync(join(pilot.deployer.folder, "seats.json"), JSON.stringify(Object.fromEntries(seats)));
+  await pilot.deployer.follow("handover");
+  const isShown = async () => /^ok +Roles +handed over/m.test((await pilot.status()).text);
+  await until(isShown, "the hand-over in the status", { ...PATIENT, everyMs: 5_000 });
+}

@@ -1,0 +1,75 @@
+import { chmodSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+
+import { expect } from "chai";
+
+import { openClosing } from "../../../server/base/closing.ts";
+import { PATH, useInstallation } from "../../packages/installation.ts";
+import * as changes from "./changes.ts";
+import * as deal from "./deal.ts";
+import * as launch from "./launch.ts";
+import { openPilot, type Pilot } from "./network.ts";
+import { PROVIDER_KEY, guideBlocks } from "./party.ts";
+import * as portal from "./portal.ts";
+
+// Each test goes on where the one before has ended. After a failure, the parties' folders and logs are kept.
+
+describe("a pilot of separate firms, as its guide says", function () {
+  this.timeout(1_800_000);
+  this.bail(true);
+  const { modules } = useInstallation();
+  const closing = openClosing();
+  let folder: string;
+  let pilot: Pilot;
+  let isDone = false;
+
+  before(async () => {
+    folder = mkdtempSync(join(tmpdir(), "rackbond-pilot-"));
+    chmodSync(folder, 0o755); // under root, PostgreSQL runs as another user
+    pilot = await openPilot(folder, [join(modules(), ".bin"), PATH].join(delimiter), closing);
+  });
+
+  after(async () => {
+    await closing.close();
+    if (isDone) rmSync(folder, { recursive: true, force: true });
+    else console.log(`The pilot's folders and logs are in ${folder}`);
+  });
+
+  it("lets each party make its own keys", () => launch.makeCardsAndKeys(pilot));
+  it("refuses each bad card before the first transaction", () => launch.refuseBadCards(pilot));
+  it("deploys from the cards", () => launch.deploy(pilot));
+  it("starts the servers from their folders", () => launch.startServers(pilot));
+  it("registers and attests a lot with only the portal's address", () => launch.registerAndAttest(pilot));
+  it("reaches the first report in 20 steps, and four for a firm", () => launch.reachFirstReport(pilot));
+  it("passes the checks of a firm and the platform, and takes a bond", () => launch.passChecks(pilot));
+  it("passes an agent's check, which fails with the portal as its oracle", () => launch.checkAgent(pilot));
+  it("registers a lot in the portal", () => portal.registerInPortal(pilot));
+  it("shows a healthy host as reporting", () => portal.showHealthyHosts(pilot));
+  it("reports with an oracle of 0.7.0 beside three new ones", () => changes.runBesideOlder(pilot));
+  it("reports while a firm restores its backup", () => changes.restoreBackup(pilot));
+  it("shows a stopped host as missing", () => portal.showMissingHost(pilot));
+  it("reports while a firm is replaced", () => changes.replaceFirm(pilot));
+  it("has lost no hour", () => changes.expectNoLostHour(pilot));
+  it("names five faults in the status, each with its remedy", () => changes.nameFaults(pilot));
+  it("opens a lease", () => deal.openLease(pilot));
+  it("creates the facility", () => deal.createFacility(pilot));
+  it("admits a new investor, who subscribes", () => deal.subscribe(pilot));
+  it("pays the operator the price of its lot", () => deal.draw(pilot));
+  it("takes the investor's first order from the command line", () => deal.order(pilot));
+  it("takes its first buy order from the portal", () => portal.orderInPortal(pilot));
+  it("lends against its shares", () => deal.borrow(pilot));
+  it("pays its claim after a month", () => deal.claim(pilot));
+  it("hands the roles over", () => deal.handOver(pilot));
+
+  it("has run every block of the guide, and logged no provider's key and no false alarm", () => {
+    expect(pilot.ground.steps.map(({ block }) => block)).to.include.members([...guideBlocks().keys()]);
+    const logs = globSync(join(folder, "*.log"));
+    expect(logs.length).to.be.above(10);
+    const logsWith = (text: string) => logs.filter((log) => readFileSync(log, "utf8").includes(text));
+    expect(logsWith(PROVIDER_KEY)).to.deep.equal([]);
+    // Only the oracle of 0.7.0 takes another's report for a failure.
+    expect(logsWith("Outbox_DoneElsewhere").filter((log) => !log.endsWith(".older.log"))).to.deep.equal([]);
+    isDone = true;
+  });
+});
