@@ -133,7 +133,9 @@ export function openPeerProbes({
   return {
     isSigner,
     peers,
-    probe: async () => void (await Promise.all(others().map(probeOne))),
+    async probe() {
+      await Promise.all(others().map(probeOne));
+    },
     start() {
       probeDue();
       timer = setInterval(probeDue, TICK_MS);

@@ -63,7 +63,7 @@ export async function openCheckedNetwork({
     /** What a test changes in the oracle's status. */
     const changed: Partial<OracleStatus> = {};
     const publicPort = Fastify().addSchema({ ...ProblemSchema, $id: "Problem" });
-    statusRoutes(publicPort as never, { ready }, testConfig(), () => {
+    statusRoutes(publicPort, { ready }, testConfig(), () => {
       const nowAt = String(Math.floor(Date.now() / 1000));
       const own = { reportAddress, gasAddress, methodologyHash: id("usual"), nowAt, isSigner: true };
       return { ...service, ...own, peers: probes.peers(), ...changed };
