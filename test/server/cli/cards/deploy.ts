@@ -18,7 +18,9 @@ const FUND_WEI = parseEther("2");
 const DAY_SEC = 86_400;
 const ARGS = [
   ...`deploy --json --chain-id 31337 --asset test --deployment ${FILE} --oracle-cards cards`.split(" "),
-  ...["--auditor", AUDITOR, "--keeper", KEEPER, "--model", "H100 SXM", "--model", MODEL, "--fund", "2"],
+  ...`--auditor ${AUDITOR} --keeper ${KEEPER} --fund 2`.split(" "),
+  "--model=H100 SXM",
+  `--model=${MODEL}`,
 ];
 
 describe("rackbond deploy, with the oracles' cards", function () {

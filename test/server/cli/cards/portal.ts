@@ -9,9 +9,11 @@ import { pointOf } from "../../../../server/attestation/nodekey.ts";
 import { readAgentSettings } from "../../../../server/cli/agent/settingsFile.ts";
 import { readDeployment } from "../../../../server/cli/commandContext.ts";
 import { MARKET_CREATION, ROLES } from "../../../../server/deploy/governance.ts";
+import { GUARDED_LLTV_WAD } from "../../../../server/deploy/parameters.ts";
 import { contractsAt, send } from "../../../../server/protocol/contracts.ts";
 import type { Deployment } from "../../../../server/protocol/deployment.ts";
 import type { OracleCard } from "../../../../server/protocol/oracleCards.ts";
+import { PERMITS, selectorOf } from "../../../../server/protocol/permits.ts";
 import { runHere } from "../../../worlds/commands.ts";
 import { startWorld, type RunningWorld } from "../../../worlds/withProgram.ts";
 import { serve, type Served } from "../../agent/places.ts";
@@ -46,7 +48,8 @@ describe("a user's commands, with only a portal and a node", () => {
   }
   const registering = () => [
     ..."operator register --devices fleet.csv --country Finland --grid-zone FI --cost 1000".split(" "),
-    ...["--commissioned", "2025-12-01", "--model", model],
+    "--commissioned=2025-12-01",
+    `--model=${model}`,
   ];
   /** Runs a command, and returns what it says and the deployment that it has used. */
   async function pinned() {
@@ -157,7 +160,7 @@ describe("a user's commands, with only a portal and a node", () => {
     expect(await pinned()).to.deep.include({ code: 1, saved: changed.saved });
   });
 
-  it("take a later facility as the chain has it, and its markets once only the risk manager can create one", async () => {
+  it("take a later facility as the chain has it, and its markets only if the deployment is guarded", async () => {
     const { deployment } = world;
     served.deployment = { ...deployment, facilities: [] };
     await pinned();
@@ -173,11 +176,17 @@ describe("a user's commands, with only a portal and a node", () => {
     const { address, classTokens } = real;
     expect(saved.facilities).to.deep.equal([{ address, classTokens, prices: [], markets: [] }]);
 
-    const { authority } = contractsAt(deployment.addresses, world.cast.admin.connect(world.provider));
+    const { authority, markets: lending } = contractsAt(deployment.addresses, world.cast.admin.connect(world.provider));
     const { selector, role } = MARKET_CREATION;
     await send(authority.setTargetFunctionRole(deployment.addresses.markets, [selector], ROLES[role].roleId));
     const markets = real.markets.map((market) => ({ ...market, oracle: STRANGER.address }));
     served.deployment = { ...deployment, facilities: [{ ...real, markets }] };
+    // The markets that anybody could create until now are still there.
+    expect((await pinned()).saved.facilities[0]!.markets).to.deep.equal([]);
+
+    await send(lending.enableLltv(GUARDED_LLTV_WAD));
+    const { CLOSED } = PERMITS;
+    await send(authority.setTargetFunctionRole(deployment.addresses.facilities, [selectorOf(CLOSED)], CLOSED.roleId));
     expect((await pinned()).saved.facilities[0]!.markets).to.deep.equal(real.markets);
   });
 });
