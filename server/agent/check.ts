@@ -8,6 +8,7 @@ import type { LotDetail } from "../schemas/api.ts";
 import type { IdentitySearch, NodeRecord } from "../schemas/registry.ts";
 import type { PublicDeployment } from "../protocol/deployment.ts";
 import { parseCardList, verifyCardList } from "../protocol/oracleCards.ts";
+import { printable } from "../protocol/printable.ts";
 import { LEAST_HIDING_HOSTS } from "../protocol/sealed/keys.ts";
 import { canonicalDeviceName, identityAnchor } from "../protocol/telemetry/identity.ts";
 import type { NodePoint } from "../protocol/telemetry/nodePoint.ts";
@@ -44,10 +45,10 @@ export async function runChecks(checks: readonly Check[], print: (line: string) 
   let isWell = true;
   for (const { what, run } of checks) {
     try {
-      print(`ok      ${what}: ${await run()}`);
+      print(printable(`ok      ${what}: ${await run()}`));
     } catch (error) {
       isWell = false;
-      print(`FAILED  ${what}: ${messageOf(error)}`);
+      print(printable(`FAILED  ${what}: ${messageOf(error)}`));
     }
   }
   return isWell;

@@ -123,12 +123,12 @@ function verdictOf(result: Record<string, unknown>, retryAfterMs: number | undef
   // A refusal without one of our codes comes from a proxy or another program. The reading may be accepted once that is
   // repaired.
   if (isRefusal && /^[A-Z]\w+_\w+$/.test(code) && !PASSING_CODES.test(code)) return { kind: "rejected", code, detail };
-  return { kind: "later", reason: `status ${String(status)} ${code}`.trim(), retryAfterMs };
+  return { kind: "later", reason: printable(`status ${String(status)} ${code}`).trim(), retryAfterMs };
 }
 
 function failed(status: number, json: Record<string, unknown>, retryAfterMs: number | undefined): Delivery {
   const code = typeof json["code"] === "string" ? json["code"].slice(0, 80) : "";
-  return { kind: "failed", reason: `status ${status} ${code}`.trim(), retryAfterMs };
+  return { kind: "failed", reason: printable(`status ${status} ${code}`).trim(), retryAfterMs };
 }
 
 function jsonOf({ body }: OutboundAnswer): Record<string, unknown> {

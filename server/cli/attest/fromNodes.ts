@@ -16,6 +16,7 @@ import {
   type SignedEvidence,
 } from "../../audit/nodeEvidence.ts";
 import type { Hex } from "../../protocol/bytes.ts";
+import { printable } from "../../protocol/printable.ts";
 import { requireModestJson } from "../../protocol/files/json.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
 import { namesOf, type Board } from "../../protocol/telemetry/boardNames.ts";
@@ -112,7 +113,7 @@ async function fromNode(
       const attested = await checked(signed, { nodeId, lotId: BigInt(lot) }, chain, rootFingerprint);
       if (newest === undefined || attested[0]!.madeAt > newest.attested[0]!.madeAt) newest = { signed, attested };
     } catch (error) {
-      reasons.push(`${source}: ${messageOf(error)}`);
+      reasons.push(`${source}: ${printable(messageOf(error))}`);
     }
   }
   if (newest === undefined) throw new Failure("Evidence_None", `${reasons.join("; ")}. To mend it, ${REMEDY}`);
