@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 
 import { Option, type Command } from "commander";
 
@@ -72,6 +72,13 @@ function takeFolder(folder: string, service: Service | undefined): void {
     );
   const say = (line: string) => process.stderr.write(`rackbond: ${line}\n`);
   const variables = variablesOf(folder, settings, service);
+  const [ownData, givenData] = [variables[SETTINGS.dataDir.env], process.env[SETTINGS.dataDir.env]];
+  // Either of the two folders may have the newer mark, so neither wins.
+  if (service === "oracle" && ownData !== undefined && givenData !== undefined && resolve(givenData) !== ownData)
+    throw new Failure(
+      "Config_MarkLeft",
+      `RACKBOND_DATA of the environment is not the data folder of ${folder}, and without its mark the report key could sign an hour twice; unset the variable, or if the mark is there, name it with \`rackbond oracle init --data\``,
+    );
   for (const [name, value] of Object.entries(variables)) {
     const given = process.env[name];
     if (given === undefined || KEYS.includes(name)) process.env[name] = value;

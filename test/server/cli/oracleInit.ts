@@ -92,6 +92,14 @@ describe("rackbond oracle init", () => {
     expect(contents()).to.deep.equal(before);
   });
 
+  it("does not let the environment part the report key from its mark", async () => {
+    await init(...FIRM, ...URLS);
+    const saidWith = async (data: string) =>
+      (await run(["oracle", "--folder", "oracle"], { RACKBOND_DATA: data })).said;
+    expect(await saidWith("elsewhere")).to.contain("could sign an hour twice");
+    expect(await saidWith("oracle/data/")).to.contain("copy the platform's deployment.json");
+  });
+
   it("names what a folder lacks for a service, and never quotes damaged settings", async () => {
     await init(...FIRM, ...URLS);
     const saidBy = async (name: string) => (await run([name, "--folder", "oracle"])).said;
