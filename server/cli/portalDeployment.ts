@@ -16,7 +16,7 @@ import { facilitiesOf } from "../exit/places.ts";
 import { parseDeployment, type Deployment } from "../protocol/deployment.ts";
 import { readDeployment } from "./commandContext.ts";
 import { governanceOf, type Governance } from "./govern/authority.ts";
-import { creationFaultOf } from "./govern/lending.ts";
+import { creationFaultOf, isGuarded } from "./govern/lending.ts";
 import { plainLines } from "./printer.ts";
 
 // The deployment names the contracts that get a user's approvals and money, so a false portal could take both. A portal
@@ -134,9 +134,12 @@ async function facilityAt(governance: Governance, address: string): Promise<Plac
   return { address, classTokens: [...place!.classTokens], prices: [], markets: [] };
 }
 
-/** A market's creator chooses its price source, so a market counts only where none but the risk manager can create one. */
+/**
+ * A market's creator chooses its price source, so a market counts only where none but the risk manager can create one.
+ * Unless the deployment is guarded, others may have created theirs before that rule.
+ */
 async function officialMarket(governance: Governance, id: string): Promise<Place["markets"][number] | undefined> {
-  if ((await creationFaultOf(governance)) !== undefined) return undefined;
+  if (!(await isGuarded(governance)) || (await creationFaultOf(governance)) !== undefined) return undefined;
   const { loanToken, collateralToken, oracle, irm, lltv } = await governance.contracts.markets.idToMarketParams(id);
   return { id, loanToken, collateralToken, oracle, irm, lltv: String(lltv) };
 }
