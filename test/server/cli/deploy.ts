@@ -112,10 +112,22 @@ describe("rackbond deploy", function () {
   it("adds the fee for data on L1 where the chain tells it", async () => {
     const step = { name: "one", to: AUDITOR, data: "0x", gasUnits: 100n };
     const cost = () => costOf(stage.provider, [step, step], { paidWei: 2n, offeredWei: 3n });
-    expect(await cost()).to.deep.equal({ gasUnits: 200n, l1FeeWei: undefined, costWei: 400n, neededWei: 750_540n });
+    expect(await cost()).to.deep.equal({
+      gasUnits: 200n,
+      l1FeeWei: undefined,
+      costWei: 400n,
+      sentWei: 0n,
+      neededWei: 750_540n,
+    });
     const predeploy = "0x420000000000000000000000000000000000000F";
     await stage.provider.send("anvil_setCode", [predeploy, RETURNS_FIVE]);
-    expect(await cost()).to.deep.equal({ gasUnits: 200n, l1FeeWei: 10n, costWei: 410n, neededWei: 750_552n });
+    expect(await cost()).to.deep.equal({
+      gasUnits: 200n,
+      l1FeeWei: 10n,
+      costWei: 410n,
+      sentWei: 0n,
+      neededWei: 750_552n,
+    });
     await stage.provider.send("anvil_setCode", [predeploy, "0x"]);
   });
 
