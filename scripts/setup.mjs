@@ -1,13 +1,18 @@
 // Brings what a clean clone lacks, before `npm start` and `npm test`: the locked packages, the compiled contracts, then
-// the built portal. With --no-mocks, the first build leaves out the contracts that only tests use. With
-// --keep-packages, an install that npm has finished by itself is completed instead of repeated.
+// the built portal.
+//   --tools          also installs the packages of tools/package.json, which neither of those commands needs
+//   --no-build       builds neither the contracts nor the portal
+//   --no-portal      does not build the portal
+//   --no-mocks       leaves the contracts that only tests use out of the first build
+//   --keep-packages  completes an install that npm has finished by itself, instead of repeating it
 // Plain JavaScript without packages, for Node 20, 22 and 24. What it says goes to standard error.
 
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, linkSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { delimiter, join, relative } from "node:path";
+import { existsSync, linkSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { symlinkSync, writeFileSync } from "node:fs";
+import { delimiter, dirname, join, relative } from "node:path";
 import { clearInterval, setInterval } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
@@ -18,7 +23,9 @@ const bin = at("node_modules", ".bin");
 const installedMarker = at("node_modules", ".rackbond-installed");
 const builtMarker = at("cache", "rackbond-built");
 const portalMarker = at("cache", "rackbond-portal");
-const addressedLock = at("npm-shrinkwrap.json");
+const tools = at("tools");
+const toolsMarker = join(tools, "node_modules", ".rackbond-installed");
+const addressedLock = (folder) => join(folder, "npm-shrinkwrap.json");
 const lockFile = at(".data", "setup.lock");
 
 class SetupError extends Error {}
@@ -96,11 +103,11 @@ let running; // the program that runs now
 let lock; // what our lock file holds, while we hold it
 
 /** Runs a program to its end; resolves with how it ended and the last of what it said. */
-function run(command, args, path) {
+function run(command, args, path, cwd = root) {
   return new Promise((resolve) => {
     const env = { ...process.env, PATH: path };
     const child = spawn(command, args, {
-      cwd: root,
+      cwd,
       env,
       stdio: ["ignore", "pipe", "pipe"],
     });
@@ -139,19 +146,23 @@ function nodeMajor(path) {
 
 // Packages
 
-function packagesWanted() {
-  const hash = createHash("sha256").update(readFileSync(at("package-lock.json")));
+function packagesWanted(folder = root) {
+  const hash = createHash("sha256").update(readFileSync(join(folder, "package-lock.json")));
   return `${process.platform} ${process.arch} ${hash.digest("hex")}`;
 }
 
-const packagesThere = () => contentOf(installedMarker) === packagesWanted() && existsSync(join(bin, "node"));
+// A later `npm install NAME` under Node 20 removes the EVM's platform package.
+const evmScope = at("node_modules", "@nomicfoundation");
+const hasEvm = () => existsSync(evmScope) && readdirSync(evmScope).some((name) => name.startsWith("edr-"));
+const packagesThere = () =>
+  contentOf(installedMarker) === packagesWanted() && existsSync(join(bin, "node")) && hasEvm();
 
 /**
  * Writes a copy of the lock file with the address of each archive in the user's registry; npm prefers a file of that
  * name. Without addresses, npm spends half of its time on reading each package's list of versions. The checksums stay.
  */
-async function writeAddressedLock() {
-  const locked = JSON.parse(readFileSync(at("package-lock.json"), "utf8"));
+async function writeAddressedLock(folder) {
+  const locked = JSON.parse(readFileSync(join(folder, "package-lock.json"), "utf8"));
   const archives = Object.entries(locked.packages ?? {}).filter(([, { integrity }]) => integrity !== undefined);
   if (archives.length === 0) return;
   const { output } = await run("npm", ["config", "get", "registry"], outerPath);
@@ -161,7 +172,21 @@ async function writeAddressedLock() {
     const name = entry.name ?? path.split("node_modules/").at(-1);
     entry.resolved ??= `${registry}/${name}/-/${name.split("/").at(-1)}-${entry.version}.tgz`;
   }
-  writeFileSync(addressedLock, JSON.stringify(locked));
+  writeFileSync(addressedLock(folder), JSON.stringify(locked));
+}
+
+const NPM_FLAGS = ["--include=dev", "--include=optional", "--no-audit", "--no-fund", "--no-progress"];
+
+/** Runs the command that installs a folder's locked packages. */
+async function installIn(folder, command, args, path) {
+  await writeAddressedLock(folder);
+  let result = await run(command, args, path, folder);
+  rmSync(addressedLock(folder), { force: true });
+  // A registry may keep its archives at other addresses.
+  if (!result.ok && /\bE4\d\d\b/.test(result.output)) result = await run(command, args, path, folder);
+  const { ok, output, missing } = result;
+  if (missing) throw new SetupError(`${command} was not found.\n  Remedy: install npm (it comes with Node.js).`);
+  if (!ok) throw explain("the packages could not be installed", output);
 }
 
 async function installPackages() {
@@ -173,7 +198,7 @@ async function installPackages() {
     !existsSync(installedMarker) &&
     nodeMajor(bin) === 24;
   const [verb, path] = isKept ? [["install", "--no-save"], innerPath] : [["ci"], outerPath];
-  const ci = [...verb, "--include=dev", "--include=optional", "--no-audit", "--no-fund", "--no-progress"];
+  const ci = [...verb, ...NPM_FLAGS];
   // Under an older Node npm leaves out the EVM's platform package without a word.
   const borrowed = nodeMajor(path) < 22;
   const [command, args] = borrowed
@@ -181,16 +206,7 @@ async function installPackages() {
     : ["npm", ci];
   rmSync(installedMarker, { force: true });
   const what = `installing packages${borrowed ? ` through Node ${dependencies.node}` : ""}`;
-  await timed(what, async () => {
-    await writeAddressedLock();
-    let result = await run(command, args, path);
-    rmSync(addressedLock, { force: true });
-    // A registry may keep its archives at other addresses.
-    if (!result.ok && /\bE4\d\d\b/.test(result.output)) result = await run(command, args, path);
-    const { ok, output, missing } = result;
-    if (missing) throw new SetupError(`${command} was not found.\n  Remedy: install npm (it comes with Node.js).`);
-    if (!ok) throw explain("the packages could not be installed", output);
-  });
+  await timed(what, () => installIn(root, command, args, path));
   if (nodeMajor(bin) !== 24)
     throw new SetupError(
       "node_modules/.bin/node is not Node 24, because npm did not install the program of the node package.\n" +
@@ -203,6 +219,36 @@ async function installPackages() {
         "  Remedy: use npm with Node 22 or newer, and let it install optional packages (npm config get omit).",
     );
   writeWhole(installedMarker, packagesWanted());
+}
+
+// Tools
+
+const toolNames = () => Object.keys(JSON.parse(readFileSync(join(tools, "package.json"), "utf8")).dependencies);
+const toolsInstalled = () => contentOf(toolsMarker) === packagesWanted(tools);
+// npm removes the links whenever it installs the project's own packages.
+const toolsThere = () => toolsInstalled() && toolNames().every((name) => existsSync(at("node_modules", name)));
+
+/** Installs the tools, and links them into node_modules, so that they are imported and started like other packages. */
+async function installTools() {
+  if (!toolsInstalled()) {
+    rmSync(toolsMarker, { force: true });
+    await timed("installing the tools", () => installIn(tools, "npm", ["ci", ...NPM_FLAGS], innerPath));
+  }
+  for (const name of toolNames()) {
+    const { bin: programs = {} } = JSON.parse(readFileSync(join(tools, "node_modules", name, "package.json"), "utf8"));
+    // The project's own programs keep their names: tsc is TypeScript 5.
+    for (const program of typeof programs === "string" ? [name] : Object.keys(programs))
+      if (!existsSync(join(bin, program))) linkTool(join(".bin", program));
+    linkTool(name);
+  }
+  writeWhole(toolsMarker, packagesWanted(tools));
+}
+
+function linkTool(path) {
+  const link = at("node_modules", path);
+  mkdirSync(dirname(link), { recursive: true });
+  rmSync(link, { recursive: true, force: true });
+  symlinkSync(relative(dirname(link), join(tools, "node_modules", path)), link);
 }
 
 // Contracts
@@ -348,21 +394,24 @@ async function main() {
     );
   const major = Number(process.versions.node.split(".")[0]);
   if (major < 20) throw new SetupError(`Node ${process.versions.node} is too old.\n  Remedy: use Node 20, 22 or 24.`);
-  if (packagesThere() && contractsBuilt() && portalBuilt()) return;
+  const has = (flag) => process.argv.includes(flag);
+  const steps = [[packagesThere, installPackages]];
+  if (has("--tools")) steps.push([toolsThere, installTools]);
+  if (!has("--no-build")) steps.push([contractsBuilt, buildContracts]);
+  if (!has("--no-build") && !has("--no-portal")) steps.push([portalBuilt, buildPortal]);
+  if (steps.every(([isDone]) => isDone())) return;
   lock = await takeLock();
   // A terminal that closes fails every later write, and its signal can come twice.
   process.stderr.on("error", () => undefined);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"])
     process.on(signal, async () => {
       if (running?.kill(signal)) await once(running, "exit");
-      rmSync(addressedLock, { force: true });
+      for (const folder of [root, tools]) rmSync(addressedLock(folder), { force: true });
       freeLock();
       process.exit(130);
     });
   try {
-    if (!packagesThere()) await installPackages();
-    if (!contractsBuilt()) await buildContracts();
-    if (!portalBuilt()) await buildPortal();
+    for (const [isDone, step] of steps) if (!isDone()) await step();
   } finally {
     freeLock();
   }

@@ -64,6 +64,8 @@ const CI_PATHS = [
   "test/server/model/relations.ts",
   "test/server/protocol/consensusStorm.ts",
   "test/web/bundle.ts",
+  // This needs a package of tools/package.json.
+  "test/server/protocol/treeLibrary.ts",
 ];
 
 /** The parts of `npm run check:release` that have files of their own. */

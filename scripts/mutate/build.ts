@@ -17,7 +17,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { LISTENER } from "./schemata.ts";
 
-const LEFT_OUT = new Set([".git", "node_modules", "coverage", ".data"]);
+const LEFT_OUT = new Set([".git", "node_modules", "tools", "coverage", ".data"]);
 const BUILT = new Set(["artifacts", "types"]);
 /**
  * Hardhat's list of what it has built, by absolute paths. With adjusted paths the copy need not build unchanged files

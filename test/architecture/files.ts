@@ -40,7 +40,9 @@ describe("files", () => {
 
     it("has no comment that puts work off", () => {
       const own = "test/architecture/rules/files.ts"; // the list of the words
-      expect(rules.putOff(text.filter(({ path }) => path !== own && path !== "package-lock.json"))).to.deep.equal([]);
+      expect(
+        rules.putOff(text.filter(({ path }) => path !== own && !path.endsWith("package-lock.json"))),
+      ).to.deep.equal([]);
     });
 
     it("fails on work put off", () =>

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { symlinkSync, writeFileSync } from "node:fs";
+import { realpathSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -22,9 +22,15 @@ touch node_modules/begun
 if [ -n "$NPM_SLEEP" ]; then sleep "$NPM_SLEEP"; echo slept >> "$PROJECT/calls"; fi
 if [ -n "$NPM_ERROR" ]; then echo "npm error $NPM_ERROR" >&2; exit 1; fi
 if [ -n "$NPM_KILLED" ]; then kill -9 $$; fi
+if [ "$(basename "$PWD")" = tools ]; then
+  mkdir -p node_modules/@a/tool && echo '{"bin": {"tool": "a", "vite": "b"}}' > node_modules/@a/tool/package.json
+  touch node_modules/.bin/tool node_modules/.bin/vite
+  exit
+fi
 if [ -z "$NO_NODE" ]; then ln -sf "$REAL_NODE" node_modules/.bin/node; fi
 if [ -z "$NO_EVM" ]; then
-  mkdir -p node_modules/@nomicfoundation/edr && echo "" > node_modules/@nomicfoundation/edr/index.js
+  mkdir -p node_modules/@nomicfoundation/edr node_modules/@nomicfoundation/edr-linux
+  echo "" > node_modules/@nomicfoundation/edr/index.js
 fi
 printf '#!/bin/sh\\necho "hardhat $*" >> "$PROJECT/calls"\\n%s' \\
   'if [ -n "$BUILD_ERROR" ]; then echo "$BUILD_ERROR" >&2; exit 1; fi; mkdir -p artifacts types' > node_modules/.bin/hardhat
@@ -175,6 +181,73 @@ describe("setup", () => {
       { ...entry, name: "e", resolved: "https://packages.example/npm/e/-/e-1.0.0.tgz" },
     ]);
     expect(existsSync(join(project, "npm-shrinkwrap.json"))).to.equal(false);
+  });
+
+  it("installs again when the EVM's platform package has been removed", async () => {
+    await setup();
+    calls();
+    rmSync(join(project, "node_modules/@nomicfoundation/edr-linux"), { recursive: true });
+    await setup();
+    expect(calls()).to.deep.equal([`npm ${CI}`]);
+  });
+
+  it("adds the EVM after npm's own install has left it out, or names the remedy", () => {
+    copyFileSync(new URL("../../scripts/prepare.mjs", import.meta.url), join(project, "scripts", "prepare.mjs"));
+    for (const folder of ["node/bin", "@nomicfoundation/edr"])
+      mkdirSync(join(project, "node_modules", folder), { recursive: true });
+    symlinkSync(process.execPath, join(project, "node_modules/node/bin/node"));
+    const prepare = (settings = {}) => {
+      const env = { PATH: `${join(project, "tools")}:/usr/bin:/bin`, PROJECT: project, NO_NODE: "1", ...settings };
+      const { status, stderr } = spawnSync(process.execPath, ["scripts/prepare.mjs"], { cwd: project, env });
+      return { status, installCount: calls().length, hasRemedy: String(stderr).includes("Remedy") };
+    };
+    expect(prepare({ NPM_ERROR: "code ENOTFOUND" })).to.deep.equal({ status: 0, installCount: 1, hasRemedy: true });
+    expect(prepare()).to.deep.equal({ status: 0, installCount: 1, hasRemedy: false });
+    expect(prepare()).to.deep.equal({ status: 0, installCount: 0, hasRemedy: false });
+  });
+
+  describe("with --tools", () => {
+    const FLAGS = "--tools --no-build";
+    const isTool = (path: string) =>
+      realpathSync(join(project, "node_modules", path)).startsWith(realpathSync(join(project, "tools")));
+
+    beforeEach(async () => {
+      write("tools/package.json", JSON.stringify({ dependencies: { "@a/tool": "1.0.0" } }));
+      write("tools/package-lock.json", "{}");
+      await setup();
+      expect(calls()).to.deep.equal([`npm ${CI}`, BUILD, "vite build"]);
+    });
+
+    it("installs them once for two that start together, and links them without replacing a program", async () => {
+      const both = await Promise.all([1, 2].map(() => setup({ FLAGS, NPM_SLEEP: "0.3" })));
+      expect(both.map(({ code }) => code)).to.deep.equal([0, 0]);
+      expect(calls()).to.deep.equal([`npm ${CI}`, "slept"]);
+      expect(["@a/tool", ".bin/tool", ".bin/vite"].map(isTool)).to.deep.equal([true, true, false]);
+      expect(await setup({ FLAGS })).to.deep.equal({ code: 0, said: "" });
+    });
+
+    it("only links them again after the project's packages were installed anew", async () => {
+      await setup({ FLAGS });
+      calls();
+      rmSync(join(project, "node_modules"), { recursive: true });
+      await setup({ FLAGS });
+      expect([calls(), isTool("@a/tool")]).to.deep.equal([[`npm ${CI}`], true]);
+    });
+
+    it("installs them again after a change of their lock file, until that succeeds", async () => {
+      await setup({ FLAGS });
+      write("tools/package-lock.json", "{ }");
+      expect((await setup({ FLAGS, NPM_ERROR: "code ENOTFOUND" })).said).to.contain("registry cannot be reached");
+      write("tools/package-lock.json", "{}");
+      calls();
+      expect([(await setup({ FLAGS })).code, calls()]).to.deep.equal([0, [`npm ${CI}`]]);
+    });
+
+    it("builds no portal with --no-portal", async () => {
+      write("contracts/a/A.sol", "contract A { }");
+      await setup({ FLAGS: "--tools --no-portal" });
+      expect(calls()).to.deep.equal([`npm ${CI}`, BUILD]);
+    });
   });
 
   it("borrows Node 24 for npm when the Node outside is older than 22", async () => {

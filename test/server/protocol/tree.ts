@@ -1,8 +1,7 @@
 import { readFileSync } from "node:fs";
-import { SimpleMerkleTree, StandardMerkleTree } from "@openzeppelin/merkle-tree";
 import { expect } from "chai";
 import fc from "fast-check";
-import { bytesOf, hexOf, ZERO_BYTES32, type Hex } from "../../../server/protocol/bytes.ts";
+import { bytesOf, ZERO_BYTES32, type Hex } from "../../../server/protocol/bytes.ts";
 import { keccak256, keccakText } from "../../../server/protocol/keccak.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import { buildTree, proofLength, proofOf, rootOf, verifyProof } from "../../../server/protocol/telemetry/tree.ts";
@@ -26,27 +25,6 @@ describe("protocol tree", () => {
         expect(leaves.map((_, i) => proofOf(tree, i))).to.deep.equal(proofs);
       });
     }
-  });
-
-  describe("beside OpenZeppelin's library", () => {
-    it("every size from 1 to 70 has the same root and proofs", () => {
-      for (let count = 1; count <= 70; count++) {
-        const leaves = someLeaves(count);
-        const tree = buildTree(sideBySide(leaves));
-        const oracle = SimpleMerkleTree.of(leaves, { sortLeaves: false });
-        expect(rootOf(tree)).to.equal(oracle.root);
-        for (let i = 0; i < count; i++) expect(proofOf(tree, i)).to.deep.equal(oracle.getProof(i));
-      }
-    });
-    it("leaves of four words are those of its standard tree", () => {
-      const values = someLeaves(12);
-      const rows = [values.slice(0, 4), values.slice(4, 8), values.slice(8)];
-      const leaves = rows.map((row) => hexOf(keccak256(keccak256(sideBySide(row)))));
-      const types = ["bytes32", "bytes32", "bytes32", "bytes32"];
-      expect(rootOf(buildTree(sideBySide(leaves)))).to.equal(
-        StandardMerkleTree.of(rows, types, { sortLeaves: false }).root,
-      );
-    });
   });
 
   describe("proofs", () => {
