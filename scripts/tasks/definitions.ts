@@ -1,11 +1,12 @@
-import { task } from "hardhat/config";
+import { overrideTask, task } from "hardhat/config";
 import { ArgumentType } from "hardhat/types/arguments";
 import type { HardhatRuntimeEnvironment } from "hardhat/types/hre";
 import type { TaskArguments } from "hardhat/types/tasks";
 
 import type { TaskOptions } from "./options.ts";
 
-// Hardhat's tasks `deploy` and `simulate`. Their options go to the commands of the same names, which check them.
+// Hardhat's tasks `deploy` and `simulate`, whose options go to the commands of the same names, which check them; and the
+// files that `test` runs if none is named.
 
 const text = (name: string, description: string) =>
   ({ name, description, type: ArgumentType.STRING_WITHOUT_DEFAULT, defaultValue: undefined }) as const;
@@ -49,6 +50,11 @@ export const TASKS = [
     .addFlag(NO_COMPILE)
     .setInlineAction(afterBuild(async () => (await import("./simulate.ts")).simulate))
     .build(),
+  ...[["test"], ["test", "mocha"]].map((id) =>
+    overrideTask(id)
+      .setAction(() => import("./test.ts"))
+      .build(),
+  ),
 ];
 
 /** A task's code imports what the build generates, so it is loaded only after the build. */

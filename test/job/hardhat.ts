@@ -67,6 +67,14 @@ describe("Hardhat", () => {
     expect(verified.code, verified.said).to.equal(0);
   });
 
+  it("runs the contracts' tests if no file is named", async () => {
+    for (const task of ["test", "test mocha"]) {
+      const { code, out, said } = await hardhat(`${task} --grep ^Registry:.duplicates`);
+      expect(code, out + said).to.equal(0);
+      expect(out).to.match(/ [1-9]\d* passing/);
+    }
+  });
+
   it("gives a public chain neither test values nor a test key, and uses its network's account", async () => {
     await site.provider.send("anvil_setChainId", [11_155_111]);
     const refused = await hardhat("run scripts/deploy.ts --network own");

@@ -107,8 +107,8 @@ const TYPESCRIPT: Record<string, string[]> = {
     "server/actions",
     "server/deploy",
   ],
-  // Hardhat's tasks call the commands of the same names.
-  "scripts/tasks": [...BASE, "server/chain", "server/cli", "simulate"],
+  // Hardhat's tasks call the commands of the same names, and `test` reads the sets of tests.
+  "scripts/tasks": [...BASE, "server/chain", "server/cli", "simulate", "scripts"],
   // Its faults need a database of their own, and its liar signs tokens.
   "scripts/chaos": [
     ...BASE,
