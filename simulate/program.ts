@@ -11,7 +11,7 @@ import { htmlOf } from "./output/html.ts";
 import { runPaths, type PathsResult } from "./montecarlo.ts";
 import type { SimulationResult } from "./result.ts";
 import { readScenario } from "./scenario.ts";
-import { pathsText, periodText, summaryText } from "./output/text.ts";
+import { dealText, pathsText, periodText, summaryText } from "./output/text.ts";
 import { timesOf } from "./output/words.ts";
 import { dayText, marketCsv, marketHtml, marketSvg, marketText } from "./output/spot.ts";
 import { readInputs } from "./spot/inputs.ts";
@@ -57,9 +57,15 @@ async function runMarket(options: MarketOptions, say: (text: string) => void): P
   if (broken.length > 0) throw new Error(broken.join("; "));
 }
 
-async function runDeal(options: SimulateOptions, say: (text: string) => void): Promise<void> {
+async function runDeal(options: SimulateOptions, print: (text: string) => void): Promise<void> {
   const deal = readDeal(options.deal);
   const scenario = readScenario(options.scenario);
+  // The heading waits for the first result, so that a refusal leaves standard output empty.
+  let heading = `${dealText(deal.content)}\n`;
+  const say = (text: string) => {
+    print(heading + text);
+    heading = "";
+  };
   const run = options.isOnChain ? await onChain(options, deal, scenario, say) : undefined;
   const paths = options.paths === 0 ? undefined : await onPaths(options, deal, say);
   const worst = yieldToWorstOf(deal.content);

@@ -1,8 +1,21 @@
+import { dayOf, paymentAtOf } from "../../server/model/deal/dates.ts";
+import { amountOf, periodCountOf, raisedOf, type Deal } from "../../server/model/dealFile.ts";
 import { definitionRows } from "../../server/model/risk/definitions.ts";
 import { percentOf, signOf } from "../../server/model/risk/figureWords.ts";
 import type { Distribution, PathsResult } from "../montecarlo.ts";
 import type { ClassResult, PeriodResult, SimulationResult } from "../result.ts";
 import { CLASS_HEADS, classAmounts, moneyWriter, stepName, timesOf, type Money } from "./words.ts";
+
+/** The heading of a simulation: the deal's title, its size and its term. */
+export function dealText(deal: Deal): string {
+  const money = moneyWriter({ currency: deal.currency?.code, decimals: deal.currency?.decimals ?? 6 });
+  const debt = deal.classes.reduce((sum, { target }) => sum + amountOf(deal, target), 0n);
+  const count = periodCountOf(deal);
+  return (
+    `${deal.title} · ${money(raisedOf(deal))}, of which ${money(debt)} is debt · ` +
+    `${deal.startOn} to ${dayOf(paymentAtOf(deal, count - 1))} · ${count} payment dates`
+  );
+}
 
 /**
  * A payment date for a terminal: collections, what was due and paid for each step, the tests, the classes and the

@@ -13,7 +13,7 @@ import { distributionOf, runPaths } from "../../simulate/montecarlo.ts";
 import { creditReport } from "../../server/model/risk/report.ts";
 import type { Conservation, PeriodResult, SimulationResult } from "../../simulate/result.ts";
 import { facilityTermsOf } from "../../server/model/dealTerms.ts";
-import { periodText, summaryText } from "../../simulate/output/text.ts";
+import { dealText, periodText, summaryText } from "../../simulate/output/text.ts";
 import { xirr } from "../../server/model/yields.ts";
 
 const DAY_SEC = 86_400;
@@ -122,6 +122,11 @@ function isNear(actual: number | null | undefined, expected: number, tolerance: 
 }
 
 describe("what a simulation gives", () => {
+  it("begins with the deal's title, size and term", () =>
+    expect(dealText(readDeal("ddtl").content)).to.equal(
+      "CoreWeave DDTL-like · $15,520,000,000.00, of which $11,171,000,000.00 is debt · 2025-01-01 to 2031-01-01 · 72 payment dates",
+    ));
+
   describe("yields", () => {
     it("are the rate at which the flows' present value is zero", () => {
       const flows = [
