@@ -4,9 +4,8 @@ import { join } from "node:path";
 
 import { Failure, messageOf } from "../base/failure.ts";
 import { openQueue } from "../base/queue.ts";
-import type { Relay } from "./guard.ts";
 import { JOURNAL_FILE, appendToJournal, hasBlock, readJournal, replay, writeJournal, type Entry } from "./journal.ts";
-import { answerTo, blockAt, bodyOf, callsIn, post, resultOf, type Answer, type Call } from "./rpc.ts";
+import { answerTo, askOwn, blockAt, bodyOf, callsIn, post, resultOf, type Answer, type Call } from "./rpc.ts";
 import { STATE_FILE, saveState } from "./state.ts";
 
 // Keeps anvil's chain in a folder. No answer shows a change before the disk has it, so a crash cannot leave a database,
@@ -20,7 +19,8 @@ export interface Keeping {
 }
 
 export interface KeptChain {
-  readonly relay: Relay;
+  /** Answers the body of a request. The program's own reads reach the engine by the shortcut. */
+  readonly relay: (body: Buffer, isOwn?: boolean) => Promise<Buffer | string>;
   /** Resolves when the disk has every change that the engine has shown so far. */
   recorded(): Promise<unknown>;
   /** Rejects if a change could not be recorded. The chain then answers nothing more. */
@@ -142,12 +142,13 @@ export async function keepChain(url: string, keeping: Keeping, say: (line: strin
     return answer;
   };
 
-  const answerAll = async (body: Buffer): Promise<Buffer | string> => {
+  const answerAll = async (body: Buffer, isOwn: boolean): Promise<Buffer | string> => {
     const asked = callsIn(body);
     if (asked === undefined)
       return JSON.stringify({ jsonrpc: "2.0", id: null, error: { code: -32_600, message: "Invalid request" } });
     const calls = [asked].flat();
-    if (calls.every(({ method }) => READS.test(method))) return await bodyOf(await post(url, body));
+    if (calls.every(({ method }) => READS.test(method)))
+      return await (isOwn ? askOwn(url, String(body)) : post(url, body).then(bodyOf));
     const answers: object[] = [];
     for (const call of calls) {
       const answer = await (READS.test(call.method) ? answerTo(url, call) : changeInTurn(call));
@@ -159,8 +160,8 @@ export async function keepChain(url: string, keeping: Keeping, say: (line: strin
   return {
     failed,
     recorded: () => recorded,
-    async relay(body) {
-      const answer = await answerAll(body);
+    async relay(body, isOwn = false) {
+      const answer = await answerAll(body, isOwn);
       await recorded; // a read may have seen the change that is under way
       return answer;
     },

@@ -1,5 +1,7 @@
 import { Agent, request, type IncomingMessage } from "node:http";
 
+import { ownNodes } from "../base/ownNodes.ts";
+
 // JSON-RPC to the engine of a local chain. It does not use `fetch`, which refuses the engine's port as browsers do.
 
 export interface Call {
@@ -37,14 +39,24 @@ export function bodyOf(message: IncomingMessage): Promise<Buffer> {
   });
 }
 
-export async function answerTo(url: string, { method, params = [] }: Call, limitMs?: number): Promise<Answer> {
-  const answer = await post(url, JSON.stringify({ jsonrpc: "2.0", id: 1, method, params }), limitMs);
+/**
+ * The answer to a request of this program, by the shortcut if the thread has one. Others' requests must not take it: a
+ * subscription's events would be taken for answers.
+ */
+export async function askOwn(url: string, body: string): Promise<Buffer> {
+  return await (ownNodes.get(url)?.(body, REQUEST_MS) ?? post(url, body).then(bodyOf));
+}
+
+const textOf = ({ method, params = [] }: Call) => JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
+
+export async function answerTo(url: string, call: Call, limitMs?: number): Promise<Answer> {
+  const answer = await post(url, textOf(call), limitMs);
   return JSON.parse((await bodyOf(answer)).toString()) as Answer;
 }
 
 /** The result of a call. Throws if the engine refuses it. */
 export async function resultOf(url: string, method: string, ...params: readonly unknown[]): Promise<unknown> {
-  const { result, error } = await answerTo(url, { method, params });
+  const { result, error } = JSON.parse(String(await askOwn(url, textOf({ method, params })))) as Answer;
   if (error !== undefined) throw new Error(`${method}: ${error.message}`);
   return result;
 }

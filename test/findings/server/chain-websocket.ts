@@ -10,7 +10,7 @@ import { WebSocket, type ClientOptions } from "ws";
 
 import { openClosing } from "../../../server/base/closing.ts";
 import { messageOf } from "../../../server/base/failure.ts";
-import { blockAt, resultOf, type Answer, type Block } from "../../../server/localChain/rpc.ts";
+import { answerTo, blockAt, resultOf, type Answer, type Block } from "../../../server/localChain/rpc.ts";
 import { LOCAL_CHAIN_ID, startChain, type LocalChainOptions } from "../../../world/chain.ts";
 import { launch } from "../../../world/launch.ts";
 import { until } from "../../../world/until.ts";
@@ -107,6 +107,29 @@ describe("findings: the local chain took no WebSocket", function () {
     const head = await blockAt(url, "latest");
     await program.stop("SIGKILL");
     expect(await blockAt((await open()).url, "latest")).to.include({ number: "0x4", hash: head.hash });
+  });
+
+  it("keeps the writes that its own program made without HTTP, when that is killed", async () => {
+    const calls = [FUNDING, await payment(0), call("evm_mine")];
+    const code = `import { startChain } from "./world/chain.ts";
+      import { ownNodes } from "./server/base/ownNodes.ts";
+      const { url, directUrl } = await startChain(${JSON.stringify(options)});
+      for (const call of ${JSON.stringify(calls)}) await ownNodes.get(directUrl)(JSON.stringify(call), 60000);
+      console.log(url);`;
+    const program = launch([process.execPath, "--input-type=module", "-e", code]);
+    closing.add(program.stop);
+    const head = await blockAt(await program.ready(/(http:\S+)\n/), "latest");
+    await program.stop("SIGKILL");
+    expect(await blockAt((await open()).url, "latest")).to.include({ number: "0x2", hash: head.hash });
+  });
+
+  it("answers its own program's reads rightly after another has asked for a subscription over HTTP", async () => {
+    const { url, directUrl } = await open();
+    expect(await answerTo(url, call("eth_subscribe", "newHeads"))).to.have.property("error");
+    for (const number of ["0x1", "0x2"]) {
+      await resultOf(directUrl, "evm_mine");
+      expect(await blockAt(directUrl, "latest")).to.include({ number });
+    }
   });
 
   it("tells no subscriber of a block that the journal lacks", async () => {
