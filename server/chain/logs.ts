@@ -75,6 +75,8 @@ export interface LogOptions {
    * Whether the chain is a single node on this machine. On other chains, the blocks of the last minute count as new.
    */
   readonly isLocal?: boolean;
+  /** Whether this program has started the node. It is never late, so its new blocks are read in ranges too. */
+  readonly isOwn?: boolean;
 }
 
 export interface LogReader {
@@ -117,7 +119,7 @@ const DOUBTED_COUNT = 100n;
 const DOUBTED_SEC = 600;
 const FAILED = ["Chain_Unreachable", "Url_TooLong", "Audit_BadRpc"];
 
-export function openLogs({ ask, startBlock = 0, isLocal = false }: LogOptions): LogReader {
+export function openLogs({ ask, startBlock = 0, isLocal = false, isOwn = false }: LogOptions): LogReader {
   const size = openRangeSize();
   let newest: { readonly header: RpcHeader; readonly seenMs: number } | undefined;
   let blockSec: number | undefined;
@@ -355,6 +357,7 @@ export function openLogs({ ask, startBlock = 0, isLocal = false }: LogOptions): 
       const [given, to] = [await numberOf(fromBlock), await numberOf(toBlock)];
       const from = given < BigInt(startBlock) ? BigInt(startBlock) : given;
       if (from > to) return [];
+      if (isOwn) return await readInParts(filter, (part) => inRanges(part, from, to));
       const newFrom = BigInt(last.number) - BigInt(await newCountNow(last)) + 1n;
       const old = await readInParts(filter, (part) => inRanges(part, from, to < newFrom ? to : newFrom - 1n));
       return to < newFrom ? old : [...old, ...(await oneByOne(filter, from < newFrom ? newFrom : from, to))];
