@@ -8,13 +8,13 @@ import { endedChildrenSec } from "./processorTime.ts";
 import { runScript, runTests, sumLine, type Outcome, type RunOptions } from "./runner.ts";
 import { ALONE_PATHS, groupsOf, isWithin, longestFirst, runAtOnce } from "./schedule.ts";
 import { PROOFS, SOLIDITY_TESTS, testFiles } from "./sets.ts";
-import { readTimes, slowestLines, writeTimes, type Time } from "./times.ts";
+import { readTimes, slowestLines, unrecordedLines, writeTimes, type Time } from "./times.ts";
 
 // A run of tests and checks. The tests wait in one queue, the longest first. Each group gets one line, and its whole
 // output if it fails. The last line is the sum.
 
 const ROOT = join(import.meta.dirname, "../..");
-/** The times that order the queue. A run writes its own to `NEW_TIMES`. */
+/** The times that order the queue. A run writes its own to `NEW_TIMES`, which later runs prefer. */
 const RECORDED_TIMES = join(ROOT, "test/times.json");
 const NEW_TIMES = join(ROOT, "cache/times.json");
 /** Many tests wait for a timer, a socket or another process, so a core can serve two processes. */
@@ -64,6 +64,7 @@ export async function openRun(
   if (isDeep) console.log(`SUITE_SEED=${(process.env["SUITE_SEED"] ??= String(randomInt(2 ** 31)))}`);
 
   const recorded = readTimes(RECORDED_TIMES);
+  const known = { ...recorded, ...readTimes(NEW_TIMES) };
   const sum: Outcome = { passed: 0, failed: 0, skipped: 0 };
   const measured: Record<string, Time> = {};
   const failures: string[] = [];
@@ -90,7 +91,7 @@ export async function openRun(
   }
 
   const runQueue = (jobs: Job[], processCount: number, env: NodeJS.ProcessEnv) =>
-    runAtOnce(processCount, longestFirst(jobs, recorded), (job) => runJob(job, env));
+    runAtOnce(processCount, longestFirst(jobs, known), (job) => runJob(job, env));
 
   return {
     async scripts(names) {
@@ -119,7 +120,8 @@ export async function openRun(
       const files = new Set(testFiles());
       const newest = Object.entries({ ...recorded, ...readTimes(NEW_TIMES), ...measured });
       writeTimes(NEW_TIMES, Object.fromEntries(newest.filter(([name]) => !name.endsWith(".ts") || files.has(name))));
-      if (hasSlowest) console.log(["", ...slowestLines(measured, SLOWEST_COUNT)].join("\n"));
+      if (hasSlowest)
+        console.log(["", ...slowestLines(measured, SLOWEST_COUNT), ...unrecordedLines(measured, recorded)].join("\n"));
       const took = `${Math.round(process.uptime())} s, and ${Math.round(endedChildrenSec())} s of processor time`;
       console.log(["", took, ...failures, sumLine(sum)].join("\n"));
       process.exitCode = sum.failed === 0 ? 0 : 1;

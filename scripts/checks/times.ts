@@ -49,3 +49,13 @@ export function slowestLines(times: Times, count: number): string[] {
     ...slowest.slice(0, count).map(([name, time]) => row(sec(time.elapsedSec), sec(time.processorSec), name)),
   ];
 }
+
+/** A line that tells how much of a run the committed record lacks; none if it is complete. */
+export function unrecordedLines(measured: Times, recorded: Times): string[] {
+  const missing = Object.entries(measured).filter(([name]) => recorded[name] === undefined);
+  if (missing.length === 0) return [];
+  const sec = Math.round(missing.reduce((sum, [, time]) => sum + time.elapsedSec, 0));
+  return [
+    `test/times.json lacks ${missing.length} of these, which took ${sec} s. Renew it: cp cache/times.json test/times.json`,
+  ];
+}

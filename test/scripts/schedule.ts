@@ -6,7 +6,7 @@ import { PassThrough } from "node:stream";
 import { expect } from "chai";
 import { runScript, runTests } from "../../scripts/checks/runner.ts";
 import { ALONE_PATHS, groupsOf, longestFirst } from "../../scripts/checks/schedule.ts";
-import { readTimes, slowestLines, writeTimes } from "../../scripts/checks/times.ts";
+import { readTimes, slowestLines, unrecordedLines, writeTimes } from "../../scripts/checks/times.ts";
 import { put } from "../../scripts/packages/files.ts";
 
 const time = (elapsedSec: number, testCount = 1) => ({ elapsedSec, processorSec: elapsedSec / 2, testCount });
@@ -88,6 +88,12 @@ describe("the times of a run", () => {
     const options = { env: { SUITE_BUILT: "true" }, shown: new PassThrough().resume() };
     const outcome = await runTests("mocha", [join(folder, "fails.mjs")], options);
     expect(outcome).to.include({ failed: 2, firstFailure: "a till adds up: Error: one short" });
+  });
+
+  it("say how much of a run the record lacks", () => {
+    const measured = { known: time(1), added: time(20), renamed: time(4) };
+    expect(unrecordedLines(measured, { known: time(2) }).join()).to.contain("lacks 2 of these, which took 24 s");
+    expect(unrecordedLines(measured, measured)).to.deep.equal([]);
   });
 
   it("may be missing", () => expect(readTimes(join(folder, "none.json"))).to.deep.equal({}));
