@@ -15,6 +15,7 @@ import { createdIn, facilitySettings } from "../../world/facility.ts";
 import { fixDay } from "../../world/quotes.ts";
 import { fund } from "../../world/seed.ts";
 import type { Closing } from "../../server/base/closing.ts";
+import { askOwn } from "../../server/localChain/rpc.ts";
 import { contractsAt, send, sendAppraisal } from "../../server/protocol/contracts.ts";
 import { at, DAY, USD } from "../contracts/facility-world.ts";
 import { idle, later, Pen } from "../contracts/reports.ts";
@@ -28,6 +29,9 @@ import { installedPackage } from "../worlds/packages.ts";
 
 const [START_AT, GONE_AT] = [at("2026-01-01"), at("2026-02-01")];
 export const PAYMENT_AT = at("2026-02-02") + 3600;
+
+/** The blocks that the provider searches at a time, unless a test allows fewer. The chain has more. */
+const RANGE_COUNT = 40;
 
 export type Deserted = Awaited<ReturnType<typeof desertedWorld>>;
 
@@ -139,24 +143,26 @@ export async function desertedWorld(closing: Closing) {
       return createdIn(await send(contracts.facilities.create(facilitySettings(addresses, cast, offering))));
     },
     async reset() {
+      free.limit.blockCount = RANGE_COUNT;
       await provider.send("evm_revert", [snapshot]);
       snapshot = await provider.send("evm_snapshot", []);
     },
   };
 }
 
-/** A provider in front of the chain that searches five blocks at a time, and refuses some calls as too many. */
+/** A provider in front of the chain that searches few blocks at a time, and refuses some calls as too many. */
 async function freeProvider(chainUrl: string, closing: Closing) {
   const counts = { calls: 0, ranges: 0 };
+  const limit = { blockCount: RANGE_COUNT };
   const answer = async (call: { id: number; method: string; params: { fromBlock?: string; toBlock?: string }[] }) => {
     const refuse = (code: number, message: string) => ({ jsonrpc: "2.0", id: call.id, error: { code, message } });
     if (call.method === "eth_call" && ++counts.calls % 80 === 0) return refuse(-32_007, "request limit reached");
-    if (call.method === "eth_getLogs" && Number(call.params[0]!.toBlock) - Number(call.params[0]!.fromBlock) >= 5) {
+    const [filter] = call.method === "eth_getLogs" ? call.params : [];
+    if (Number(filter?.toBlock) - Number(filter?.fromBlock) >= limit.blockCount) {
       counts.ranges++;
-      return refuse(-32_615, "eth_getLogs is limited to a 5 range");
+      return refuse(-32_615, `eth_getLogs is limited to a ${limit.blockCount} range`);
     }
-    const headers = { "content-type": "application/json" };
-    return await (await fetch(chainUrl, { method: "POST", headers, body: JSON.stringify(call) })).json();
+    return JSON.parse(String(await askOwn(chainUrl, JSON.stringify(call)))) as unknown;
   };
   const server = createServer((request, response) => {
     text(request)
@@ -170,5 +176,5 @@ async function freeProvider(chainUrl: string, closing: Closing) {
   server.keepAliveTimeout = 0;
   await once(server.listen(0, "127.0.0.1"), "listening");
   closing.add(() => server.close().closeAllConnections());
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, counts };
+  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, counts, limit };
 }

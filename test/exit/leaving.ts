@@ -44,6 +44,7 @@ describe("leaving with all servers gone", function () {
   it("the package is small, sends nothing unasked, and names what is wrong", async () => {
     expect(statSync(w.made.archive).size).to.be.below(1_000_000);
     const head = await w.provider.getBlockNumber();
+    expect(head, "a search of the whole chain is refused").to.be.above(w.free.limit.blockCount);
     expect(await w.exit(w.holder, "claim", 2)).to.include("--yes");
     expect(await w.exit(w.holder, "claim --dry-run", 1)).to.include("record the meter of lot 1");
     expect(await w.exit(w.holder, `claim --yes --facility ${w.holder.address}`, 1)).to.include("is no facility");
@@ -51,6 +52,7 @@ describe("leaving with all servers gone", function () {
   });
 
   it("a holder does the keeper's steps and claims, after a lessee has settled", async () => {
+    w.free.limit.blockCount = 5;
     await w.give(w.holder, 10n * USD);
     expect(await w.exit(w.holder, "claim --yes", 1)).to.include("it waits for rent");
     expect(await w.exit(w.holder, "settle --yes --lease 2"), "it pays no rent of another").to.include("nothing to do");

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { cpSync, globSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { brotliDecompressSync, zstdCompressSync, zstdDecompressSync } from "node:zlib";
@@ -155,7 +155,12 @@ describe("a monitor's saved months", function () {
     );
     return { faults: faults.join("\n"), said: said.join("\n") };
   };
-  const keep = () => cpSync(folder, join(root, "kept"), { recursive: true });
+  const keep = () => cpSync(folder, join(root, "kept"), { recursive: true, preserveTimestamps: true });
+  /** Whether a file has been written or removed since it was kept. A folder may hold such a file. */
+  const mayDiffer = (kept: string, used: string) => {
+    const [before, now] = [statSync(kept), statSync(used, { throwIfNoEntry: false })];
+    return before.isDirectory() || before.mtime.getTime() !== now?.mtime.getTime();
+  };
 
   before(async () => {
     root = mkdtempSync(join(tmpdir(), "rackbond-saved-"));
@@ -173,7 +178,7 @@ describe("a monitor's saved months", function () {
   afterEach(() => {
     remove("");
     rmSync(join(folder, "mailed.json"), { force: true });
-    cpSync(join(root, "kept"), folder, { recursive: true });
+    cpSync(join(root, "kept"), folder, { recursive: true, preserveTimestamps: true, filter: mayDiffer });
   });
   after(async () => {
     finished.resolve(undefined);
