@@ -1,8 +1,10 @@
 import { Signature } from "ethers";
 import type { HardhatEthersSigner } from "@nomicfoundation/hardhat-ethers/types";
+import type { SnapshotRestorer } from "@nomicfoundation/hardhat-network-helpers/types";
 import type { Order } from "../../server/protocol/order.ts";
-import { ethers, stage as exchangeStage } from "./exchange-world.ts";
+import { ethers, networkHelpers, stage as exchangeStage } from "./exchange-world.ts";
 import { USD } from "./facility-world.ts";
+import { setUpOnce } from "./set-up-once.ts";
 
 // Leverage on shares of a real class, with the real gate, markets and exchange. Alice makes the orders and Bob lends.
 // Carol and Dave have money and a credential; Mallory has only money.
@@ -17,8 +19,15 @@ export const STEPS = [1000n, 790n, 630n, 500n, 80n].map((shares) => shares * USD
 /** The sales by which she unwinds: as much as she may withdraw each time, then the rest. */
 export const STEPS_BACK = [490n, 610n, 760n, 140n].map((shares) => shares * USD);
 
-/** Load it with `networkHelpers.loadFixture(stage)`. */
-export async function stage() {
+/** `setUpOnce` for this stage. The exchange's tests use the same chain, so the suite leaves it as it found it. */
+export function stageOnce() {
+  let found: SnapshotRestorer;
+  before(async () => (found = await networkHelpers.takeSnapshot()));
+  after(() => found.restore());
+  return setUpOnce(stage);
+}
+
+async function stage() {
   const s = await exchangeStage();
   const { bob, carol, mallory, asset, senior, gate, exchange } = s;
   const dave = (await ethers.getSigners())[9]!;

@@ -3,14 +3,15 @@ import type { BaseContract } from "ethers";
 import fc from "fast-check";
 import { ethers, networkHelpers, STATUS } from "../exchange-world.ts";
 import { DAY, USD } from "../facility-world.ts";
-import { OWN, stage, STEPS, STEPS_BACK, type Stage } from "../leverage-world.ts";
+import { OWN, stageOnce, STEPS, STEPS_BACK, type Stage } from "../leverage-world.ts";
 
 const NOTHING = [0n, 0n, 0n, 0n, 0n, 0n];
 
 describe("Leverage with hostile parties and tokens", () => {
+  const freshStage = stageOnce();
   let s: Stage;
   beforeEach(async () => {
-    s = await networkHelpers.loadFixture(stage);
+    s = await freshStage();
   });
 
   /** The call reverts with another contract's error, and neither money nor position of the account has changed. */

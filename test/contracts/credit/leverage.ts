@@ -2,16 +2,17 @@ import { expect } from "chai";
 import { Signature } from "ethers";
 import { ethers, networkHelpers } from "../exchange-world.ts";
 import { USD } from "../facility-world.ts";
-import { OWN, stage, STEPS, STEPS_BACK, type Stage } from "../leverage-world.ts";
+import { OWN, stageOnce, STEPS, STEPS_BACK, type Stage } from "../leverage-world.ts";
 
 const NOTHING = [0n, 0n, 0n, 0n, 0n, 0n];
 const TRIPLE = 3n * OWN;
 const DEBT = 2n * OWN;
 
 describe("Leverage", () => {
+  const freshStage = stageOnce();
   let s: Stage;
   beforeEach(async () => {
-    s = await networkHelpers.loadFixture(stage);
+    s = await freshStage();
   });
 
   const refused = (call: Promise<unknown>, error: string, ...args: unknown[]) =>

@@ -16,7 +16,8 @@ describe("ShareExchange", () => {
 
   it("refuses to quote an order of no shares", async () => {
     const order = { ...s.selling, shares: 0n };
-    await refused(s.exchange.quote(order, 1n), "ShareExchange_WrongShares", await s.exchange.hashOf(order), 1n, 0n);
+    const orderHash = await s.exchange.hashOf(order);
+    await refused(s.exchange.quote(order, 1n), "ShareExchange_WrongShares", orderHash, 1n, 0n);
   });
 
   describe("fill of a sell order", () => {
