@@ -15,7 +15,7 @@ describe("the first install", () => {
     read("", ".ts", ".tsx").map(({ path, text }) => {
       const found = text
         .replace(/^import type [^;]*;/gm, "")
-        .matchAll(/(?: from |\b(?:import|require|resolve)\()"(.+?)"/g);
+        .matchAll(/(?: from |\bimport |\b(?:import|require|resolve)\()"(.+?)"/g);
       return [path, [...found].map(([, name = ""]) => (name.startsWith(".") ? posix.join(path, "..", name) : name))];
     }),
   );
