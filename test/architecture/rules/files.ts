@@ -49,9 +49,9 @@ export function machinePaths(files: TextFile[]): string[] {
   );
 }
 
-/** Comments that put work off. */
+/** Comments that put work off. In quotes or at the start of a pattern, the first word is a state of `deploy status`. */
 export function putOff(files: TextFile[]): string[] {
-  const words = /\b(?:TODO|FIXME|XXX|HACK|(?<!\{ )placeholder(?!=)|for now|not implemented|coming soon)\b/gi;
+  const words = /\b(?:(?<!["`^])TODO|FIXME|XXX|HACK|(?<!\{ )placeholder(?!=)|for now|not implemented|coming soon)\b/gi;
   return files.flatMap(({ path, text }) => [...text.matchAll(words)].map((match) => `${path}: "${match[0]}"`));
 }
 

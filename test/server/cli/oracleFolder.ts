@@ -81,9 +81,12 @@ describe("an oracle firm's folder", function () {
     const { code, textOf } = await check();
     expect(code).to.equal(0);
     expect(textOf("Keys")).to.match(new RegExp(`^ok .*${card.reportAddress}`));
-    expect(["Chain", "Events", "Gas", "Signer"].map((one) => textOf(one).split(" ")[0]).join()).to.equal(
-      "ok,ok,todo,todo",
-    );
+    expect(["Chain", "Events", "Gas", "Signer"].map((one) => textOf(one).split(" ")[0])).to.deep.equal([
+      "ok",
+      "ok",
+      "todo",
+      "todo",
+    ]);
     const otherChain = await serve((request, response) => {
       void request.toArray().then((chunks) => {
         const answer = (call: { id: number }) => ({ jsonrpc: "2.0", id: call.id, result: "0x1" });
