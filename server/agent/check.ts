@@ -96,7 +96,12 @@ export async function checkSources(
       : "SM activity";
   const busyCount = own.filter(({ workload }) => workload !== "").length;
   const workloads = node.allocation === "dedicated" ? "always allocated" : `${busyCount} with a workload`;
-  return `${own.length} boards; ${energy}; ${activity}; ${workloads}`;
+  const ignoredCount = own.filter(({ ignored }) => ignored !== undefined).length;
+  const doubt =
+    ignoredCount > 0 && node.allocation !== "dedicated"
+      ? `, and ${ignoredCount} with one only in series that are ignored for their lower energy counter. Unless a job has just ended, let only the exporter that names workloads show these boards`
+      : "";
+  return `${own.length} boards; ${energy}; ${activity}; ${workloads}${doubt}`;
 }
 
 /** What the wall meter is taken for, and whether that fits the boards. A counter is read twice, `waitMs` apart. */

@@ -158,8 +158,8 @@ export function startAgentHost(options: AgentHostOptions): AgentHost {
       const closed = open <= epoch ? hours.close(open) : undefined;
       if (closed === undefined) continue;
       readings.push(sentJson(closed.reading, await node.sign(closed.hash)));
-      const { unmeasuredNames, unlabelledNames } = closed;
-      doubted.push({ hostname, epoch: open, unmeasuredNames, unlabelledNames });
+      const { unmeasuredNames, unlabelledNames, ignoredNames } = closed;
+      doubted.push({ hostname, epoch: open, unmeasuredNames, unlabelledNames, ignoredNames });
     }
     const state = hours.state();
     // An hour in which every scrape repeats old values has no reading.
@@ -167,7 +167,13 @@ export function startAgentHost(options: AgentHostOptions): AgentHost {
       state.epoch < epoch &&
       places.some(({ atMilliSec }) => epochUntil(atMilliSec) === epoch && atMilliSec < endMilliSec)
     )
-      doubted.push({ hostname, epoch, unmeasuredNames: [...node.deviceIndex.keys()], unlabelledNames: [] });
+      doubted.push({
+        hostname,
+        epoch,
+        unmeasuredNames: [...node.deviceIndex.keys()],
+        unlabelledNames: [],
+        ignoredNames: [],
+      });
     return { readings, doubted, state };
   };
 

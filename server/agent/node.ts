@@ -15,7 +15,7 @@ import { FLAG_SM_UNKNOWN, readingHash, type DeviceHour, type Reading } from "../
 import { Refusal, demand } from "../protocol/refusal.ts";
 import type { ViewingKeys } from "../protocol/sealed/keys.ts";
 import { sealReading } from "../protocol/sealed/seal.ts";
-import { MAX_BOARD_MW, type Scrape } from "../protocol/telemetry/scrape.ts";
+import { MAX_BOARD_MW, type GpuSample, type Scrape } from "../protocol/telemetry/scrape.ts";
 import { EPOCH_SEC, MILLI, epochEndAt, epochStartAt } from "../protocol/units.ts";
 import { epochUntil, splitSample, type Limits, type Span, type Split } from "./hours.ts";
 
@@ -86,6 +86,8 @@ export interface HourDoubts {
   readonly unmeasuredNames: readonly string[];
   /** Those that worked while no label named a workload. */
   readonly unlabelledNames: readonly string[];
+  /** Those whose workload only ignored series named, although these did not behave like old copies. */
+  readonly ignoredNames: readonly string[];
 }
 
 /** A reading and its hash, which the node signs. */
@@ -119,6 +121,8 @@ interface Hour {
   readonly droppedCounts: Map<string, number>;
   /** The boards that worked without a workload for longer than the allowed gap. */
   readonly unlabelled: Set<string>;
+  /** The boards whose workload only a second exporter named, which was ignored. */
+  readonly ignored: Set<string>;
 }
 
 /** A sample that is held back until a later one shows whether it counts. */
@@ -129,8 +133,12 @@ interface HeldSample {
   readonly isNew: boolean;
 }
 
+type Ignored = NonNullable<GpuSample["ignored"]>;
+
 // No host draws as much as this: 200 kW for a whole rack, in mW.
 const MAX_WALL_MW = 200_000_000n;
+// Collectors keep an old copy of a series for five minutes by default.
+const MAX_OLD_COPY_MILLI_SEC = 600_000n;
 
 export function startNode(settings: NodeSettings, domain: Hex, given: NodeState = newNodeState()): Node {
   let state = given;
@@ -142,6 +150,8 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
   const activities = new Map<string, bigint>();
   /** For how long each board has been working without a workload. */
   const unlabelledMilliSecs = new Map<string, bigint>();
+  /** The ignored series that last named each board's workload, and when they were first and last seen unchanged. */
+  const lastIgnored = new Map<string, Ignored & { sinceMilliSec: bigint; atMilliSec: bigint }>();
   let firstMilliSec: bigint | undefined;
   const lateCounts = new Map(state.lateCounts);
   let wall = state.wall;
@@ -157,6 +167,7 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
       drops: noDrops(),
       droppedCounts: new Map(),
       unlabelled: new Set(),
+      ignored: new Set(),
     };
     hours.set(epoch, hour);
     return hour;
@@ -265,6 +276,16 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
     }
   };
 
+  /** An old copy has a counter that stands, and soon expires. Other ignored series come from a second exporter. */
+  const watchIgnored = (name: string, ignored: Ignored, atMilliSec: bigint, hour: Hour) => {
+    const last = lastIgnored.get(name);
+    const isContinued = last?.workload === ignored.workload && atMilliSec - last.atMilliSec <= maxGapMilliSec;
+    const isStanding = isContinued && last.energyMJ === ignored.energyMJ;
+    const sinceMilliSec = isStanding ? last.sinceMilliSec : atMilliSec;
+    lastIgnored.set(name, { ...ignored, sinceMilliSec, atMilliSec });
+    if ((isContinued && !isStanding) || atMilliSec - sinceMilliSec > MAX_OLD_COPY_MILLI_SEC) hour.ignored.add(name);
+  };
+
   const takeWall = (energyMJ: bigint, atMilliSec: bigint, hour: Hour) => {
     const sample = { energyMJ, powerMilliW: null, smActivePpm: null, smSource: null, isAllocated: false };
     const split = splitSample(wall, sample, atMilliSec, wallLimits);
@@ -289,6 +310,7 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
     return {
       unmeasuredNames: namesOf((row) => !row || row.availableSec + row.curtailedSec < wholeHourSec),
       unlabelledNames: namesOf((row, name) => !!row && (hour.unlabelled.has(name) || isActiveUnallocated(row))),
+      ignoredNames: namesOf((_, name) => hour.ignored.has(name)),
     };
   };
 
@@ -311,6 +333,7 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
       for (const { sample, name } of known) {
         const { energyMJ, powerMilliW, smActivePpm, smSource, isAlive } = sample;
         const isAllocated = settings.allocation === "dedicated" || sample.workload !== "";
+        if (!isAllocated && sample.ignored !== undefined) watchIgnored(name, sample.ignored, atMilliSec, hour);
         if (sample.droppedCount > 0) countDropped(name, hour, sample.droppedCount);
         observeBoard(name, { energyMJ, powerMilliW, smActivePpm, smSource, isAlive, isAllocated }, atMilliSec);
       }

@@ -114,7 +114,7 @@ export async function dryRunLines(
         "  Busy without a workload label, which counts as not allocated",
         gpus.filter(({ uuid }) => unlabelled.has(uuid)),
       ),
-      "  Let the exporter name pods or jobs, or give --allocation dedicated. Availability and value do not depend on allocation.",
+      "  Let the exporter name pods or jobs. If one lessee has the whole host, give --allocation dedicated. Availability and value do not depend on allocation.",
     );
   if (gapped.length > 0)
     lines.push(

@@ -34,6 +34,8 @@ export interface GpuSample {
   readonly model: string;
   /** The pod or job in the labels of the board or of one of its slices; empty if there is none. */
   readonly workload: string;
+  /** On a board without a workload, the one that ignored series name, with the highest of their energy counters. */
+  readonly ignored?: { readonly workload: string; readonly energyMJ: bigint };
   readonly energyMJ: bigint | null;
   readonly powerMilliW: bigint | null;
   readonly smActivePpm: bigint | null;
@@ -215,6 +217,7 @@ interface Board {
   readonly seen: Set<Quantity>; // quantities that a row of the board itself has given
   readonly slices: Map<Quantity, Map<string, bigint>>; // activity of each MIG slice, in ppm times its size
   readonly dies: Map<string, Board>; // of an AMD board, each with its own rows; most boards have one
+  readonly oldCounters: Pick<Counter, "series" | "value">[];
 }
 
 function newBoard(uuid: string): Board {
@@ -228,6 +231,7 @@ function newBoard(uuid: string): Board {
     seen: new Set(),
     slices: new Map(),
     dies: new Map(),
+    oldCounters: [],
   };
 }
 
@@ -243,14 +247,14 @@ function labelOf({ labels }: Series, ...names: readonly string[]): string {
   return "";
 }
 
-function nameOf(series: Series, { vendor }: Quantity): string {
+function nameOf(series: Series, { vendor }: Pick<Quantity, "vendor">): string {
   if (vendor === "nvidia") return labelOf(series, ...NVIDIA_NAMES);
   const name = labelOf(series, ...AMD_NAMES);
   return (isNoName(name) && labelOf(series, AMD_UUID)) || name;
 }
 
 /** Whether a row is about a part of a board: a MIG instance, or any partition of an AMD board but the first. */
-function isSlice(series: Series, { vendor }: Quantity): boolean {
+function isSlice(series: Series, { vendor }: Pick<Quantity, "vendor">): boolean {
   if (vendor === "nvidia") return labelOf(series, NVIDIA_SLICE) !== "";
   return isLaterPartition(labelOf(series, AMD_SLICE));
 }
@@ -343,8 +347,9 @@ function joinDies({ dies, values }: Board): void {
 
 function takeLabels(board: Board, series: Series): void {
   if (board.model === "") board.model = labelOf(series, ...MODELS);
-  // Slurm's ids begin at 1, and some sites write 0 or N/A for an idle GPU. A pod can have any name.
-  board.job ||= JOBS.map((name) => labelOf(series, name)).find((id) => id !== "" && !isNoName(id)) ?? "";
+  // Slurm's ids begin at 1, and some sites write 0, -1 or N/A for an idle GPU. A pod can have any name.
+  const isJob = (id: string) => id !== "" && !isNoName(id) && !/^-\d+$/.test(id);
+  board.job ||= JOBS.map((name) => labelOf(series, name)).find(isJob) ?? "";
   const pod = labelOf(series, POD);
   if (pod !== "") board.pods.set(pod, { hasNamespace: labelOf(series, NAMESPACE) !== "" });
 }
@@ -364,6 +369,8 @@ function takeSeries(boards: Map<string, Board>, drops: Drops, series: Series, is
   const die = quantity.vendor === "amd" && !isOfSlice ? dieOf(board, series) : undefined;
   if (die !== undefined && !isOld) takeLabels(die, series);
   const read = readValue(series.value, quantity);
+  if (isOld && quantity.field === "energyMJ" && typeof read !== "string")
+    for (const one of [board, die]) one?.oldCounters.push({ series, value: read });
   let dropped: DropReason | null;
   if (typeof read === "string") dropped = read;
   else if (isOld) dropped = "duplicateCount";
@@ -376,17 +383,41 @@ function takeSeries(boards: Map<string, Board>, drops: Drops, series: Series, is
   }
 }
 
-function sampleOf({ uuid, model, droppedCount, values }: Board, workload: string): GpuSample {
+/** The workload that the highest of a board's old counters names, among those that name one. */
+function ignoredIn({ uuid, oldCounters }: Board, workloadOf: (board: Board) => string): GpuSample["ignored"] {
+  for (const { series, value } of oldCounters.toSorted((a, b) => Number(b.value - a.value))) {
+    const copy = newBoard(uuid);
+    takeLabels(copy, series);
+    const workload = workloadOf(copy);
+    if (workload !== "") return { workload, energyMJ: value };
+  }
+  return undefined;
+}
+
+function sampleOf(board: Board, workloadOf: (board: Board) => string): GpuSample {
+  const { uuid, model, droppedCount, values } = board;
+  const workload = workloadOf(board);
   const valueOf = (field: Quantity["field"]) => values.get(field)?.value ?? null;
   const [sm, engine] = [valueOf("smActivePpm"), valueOf("engineActivePpm")];
   const smSource = sm !== null ? "sm" : engine !== null ? "engine" : null;
   const [energyMJ, powerMilliW] = [valueOf("energyMJ"), valueOf("powerMilliW")];
-  return { uuid, model, workload, energyMJ, powerMilliW, smActivePpm: sm ?? engine, smSource, droppedCount };
+  const ignored = workload === "" ? ignoredIn(board, workloadOf) : undefined;
+  const sample: GpuSample = {
+    uuid,
+    model,
+    workload,
+    energyMJ,
+    powerMilliW,
+    smActivePpm: sm ?? engine,
+    smSource,
+    droppedCount,
+  };
+  return ignored === undefined ? sample : { ...sample, ignored };
 }
 
 /** A board's sample, with those of its dies if it has two that can be told apart. */
 function withDies(board: Board, workloadOf: (board: Board) => string): GpuSample {
-  const whole = sampleOf(board, workloadOf(board));
+  const whole = sampleOf(board, workloadOf);
   if (board.dies.size === 1) {
     const { uuid: gpuUuid } = board.dies.values().next().value!;
     return gpuUuid === board.uuid || isNoName(gpuUuid) ? whole : { ...whole, gpuUuid };
@@ -397,7 +428,7 @@ function withDies(board: Board, workloadOf: (board: Board) => string): GpuSample
   const dies = both.map((die, place) => {
     const halfOf = (value: bigint | null) => (value === null ? null : (value + BigInt(place)) / 2n);
     return {
-      ...sampleOf(die, workloadOf(die)),
+      ...sampleOf(die, workloadOf),
       energyMJ: halfOf(whole.energyMJ),
       powerMilliW: halfOf(whole.powerMilliW),
     };
@@ -420,29 +451,76 @@ function workloadIn(boards: Iterable<Board>, exportersPods: ReadonlySet<string>)
   return (board) => podsOf(board).find(([, { hasNamespace }]) => hasNamespace || !isNamespaced)?.[0] ?? board.job;
 }
 
+interface Counter {
+  readonly series: Series;
+  readonly value: bigint;
+  /** The counters of one board and die that are in the same unit share this key. */
+  readonly key: string;
+}
+
+/** Live MIG slices are read one by one, so their counters can differ by an interval of the exporter, usually 30 s. */
+const MAX_SLICE_LAG_SEC = 60n;
+
+const labelsOf = ({ labels }: Series) => JSON.stringify([...labels].sort(([a], [b]) => (a < b ? -1 : 1)));
+
+/** The power in the series with the same labels as the given one, or 0 if there is none. */
+function powerBeside(given: Series, all: readonly Series[]): bigint {
+  const labels = labelsOf(given);
+  for (const series of all) {
+    const quantity = quantityOf(series.name, series.labels);
+    if (quantity?.field !== "powerMilliW" || labelsOf(series) !== labels) continue;
+    const value = readValue(series.value, quantity);
+    if (typeof value !== "string") return value;
+  }
+  return 0n;
+}
+
+/**
+ * The old ones among the counters of one board. A counter is old if its slice has a higher one. MIG slices repeat their
+ * board's counter, so one is also old if it is further behind the highest than a live slice can be. That does not hold
+ * for 0, which some versions of DCGM show for every slice.
+ */
+function oldCountersIn(counters: readonly Counter[], all: readonly Series[]): Counter[] {
+  const highestOf = (some: readonly Counter[]) => some.reduce((most, one) => (one.value > most.value ? one : most));
+  const newest = highestOf(counters);
+  if (counters.every(({ value }) => value === newest.value)) return [];
+  const maxLagMJ = powerBeside(newest.series, all) * MAX_SLICE_LAG_SEC;
+  const isFarBehind = (value: bigint) => value > 0n && maxLagMJ > 0n && newest.value - value > maxLagMJ;
+  return [...Map.groupBy(counters, ({ series }) => labelOf(series, NVIDIA_SLICE)).values()].flatMap((own) => {
+    const highest = highestOf(own).value;
+    return own.filter(({ value }) => value < highest || isFarBehind(value));
+  });
+}
+
 /**
  * The series that are old copies. After a board's labels have changed, a collector can serve its old series beside the
- * new ones for minutes. An energy counter is old if the same board, slice and die has a higher one, and so are all series
- * with its labels, unless the higher one has the same labels.
+ * new ones for minutes. A series is old if only old counters have its labels. An AMD board's later partitions have no
+ * counter, so their series are old if only old counters of the board name their workload.
  */
 function oldCopiesIn(all: readonly Series[]): ReadonlySet<Series> {
-  const highest = new Map<string, bigint>();
-  const counters = all.flatMap((series) => {
+  const counters = all.flatMap((series): Counter | [] => {
     const quantity = quantityOf(series.name, series.labels);
     if (quantity?.field !== "energyMJ") return [];
     const value = readValue(series.value, quantity);
     if (typeof value === "string") return [];
-    const places = [NVIDIA_SLICE, AMD_SLICE, AMD_UUID, AMD_DIE].map((name) => labelOf(series, name));
-    const part = [quantity.rank, nameOf(series, quantity), ...places].join();
-    if (value > (highest.get(part) ?? -1n)) highest.set(part, value);
-    return { series, part, value };
+    const places = [AMD_SLICE, AMD_UUID, AMD_DIE].map((name) => labelOf(series, name));
+    return { series, value, key: [quantity.rank, nameOf(series, quantity), ...places].join() };
   });
-  const old = new Set(counters.flatMap(({ series, part, value }) => (value < highest.get(part)! ? series : [])));
+  const boards = [...Map.groupBy(counters, ({ key }) => key).values()];
+  const old = new Set(boards.flatMap((own) => oldCountersIn(own, all)).map(({ series }) => series));
   if (old.size === 0) return old;
-  const labelsOf = ({ labels }: Series) => JSON.stringify([...labels].sort(([a], [b]) => (a < b ? -1 : 1)));
-  const oldLabels = new Set([...old].map(labelsOf));
-  for (const { series } of counters) if (!old.has(series)) oldLabels.delete(labelsOf(series));
-  return new Set(all.filter((series) => old.has(series) || oldLabels.has(labelsOf(series))));
+  const isOnlyOldBy = (textOf: (series: Series) => string) => {
+    const texts = new Set([...old].map(textOf));
+    for (const { series } of counters) if (!old.has(series)) texts.delete(textOf(series));
+    return (series: Series) => texts.has(textOf(series));
+  };
+  const hasOldLabels = isOnlyOldBy(labelsOf);
+  const hasOldWorkload = isOnlyOldBy((series) =>
+    [nameOf(series, amd), ...[NAMESPACE, POD, ...JOBS].map((name) => labelOf(series, name))].join(),
+  );
+  return new Set(
+    all.filter((series) => old.has(series) || hasOldLabels(series) || (isSlice(series, amd) && hasOldWorkload(series))),
+  );
 }
 
 /** The boards in the series of one scrape, with the number of dropped values by reason. */

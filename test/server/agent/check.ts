@@ -138,6 +138,19 @@ describe("rackbond agent check", () => {
     );
   });
 
+  it("says if only an ignored exporter names a board's workload", async () => {
+    const rowsOf = (labels: string, energyMJ: number) =>
+      UUIDS.map((uuid) => `DCGM_FI_DEV_TOTAL_ENERGY_CONSUMPTION{UUID="${uuid}"${labels}} ${energyMJ}\n`).join("");
+    const check = (pod: string, energyMJ: number) =>
+      checkSources(
+        [{ name: "a", read: () => Promise.resolve(rowsOf(`,pod="${pod}"`, energyMJ) + rowsOf("", 5)) }],
+        NODE,
+      );
+    expect(await check("train", 4)).to.contain("0 with a workload, and 2 with one only in series that are ignored");
+    expect(await check("train", 6)).to.match(/2 with a workload$/);
+    expect(await check("dcgm-exporter-x", 4)).to.match(/0 with a workload$/);
+  });
+
   it("runs all checks even if one fails", async () => {
     const lines: string[] = [];
     const checks = [

@@ -10,22 +10,23 @@ const STEP_SEC = 30;
 const GAP_SEC = 120;
 const SEED_COUNT = 120;
 const SECS = Array.from({ length: 126 }, (_, step) => (step - 4) * STEP_SEC);
+const IGNORED = "only in series that are ignored";
 const FIGURES = ["joules", "watts", "activity"] as const;
 
-/** One set of series of a GPU. A figure that is undefined has no row. */
-type Shown = Partial<Record<(typeof FIGURES)[number], number | undefined>> & { job: string };
+/** One set of series of a GPU, or of its slice or partition `part`. A figure that is undefined has no row. */
+type Shown = Partial<Record<(typeof FIGURES)[number], number | undefined>> & { job: string; part?: number };
 /** The scrape at a second of the hour. */
 type Course = (sec: number) => Shown[];
 
 const VENDORS = {
-  nvidia: ({ joules, watts, activity, job }: Shown) => ({
-    labels: `UUID="${UUIDS[0]}",hpc_job="${job}"`,
+  nvidia: ({ joules, watts, activity, job, part }: Shown) => ({
+    labels: `UUID="${UUIDS[0]}",GPU_I_ID="${part ?? ""}",hpc_job="${job}"`,
     DCGM_FI_DEV_TOTAL_ENERGY_CONSUMPTION: joules && joules * 1e3,
     DCGM_FI_DEV_POWER_USAGE: watts,
     DCGM_FI_PROF_SM_ACTIVE: activity,
   }),
-  amd: ({ joules, watts, activity, job }: Shown) => ({
-    labels: `gpu_id="0",serial_number="",gpu_uuid="${UUIDS[0].slice(4)}",job_id="${job}"`,
+  amd: ({ joules, watts, activity, job, part }: Shown) => ({
+    labels: `gpu_id="0",serial_number="",gpu_uuid="${UUIDS[0].slice(4)}",gpu_partition_id="${part ?? 0}",job_id="${job}"`,
     gpu_energy_consumed: joules && joules * 1e6,
     gpu_package_power: watts,
     gpu_prof_sm_active: activity && Math.round(activity * 100),
@@ -81,6 +82,14 @@ const DEATHS: Record<string, (last: Shown) => Shown> = {
   "old values": (last) => last,
 };
 
+/** Two exporters without a metric of activity. The one that names the job has read its counter earlier. */
+function withSecondExporter({ joules, watts, job }: Shown): Shown[] {
+  return [
+    { joules: joules && joules - 500, watts, job },
+    { joules, watts, job: "" },
+  ];
+}
+
 /** What a fault makes of a scrape, given the last one before the fault. */
 const FAULTS: Record<string, (now: Shown, before: Shown) => Shown[]> = {
   "drop all": () => [],
@@ -90,6 +99,7 @@ const FAULTS: Record<string, (now: Shown, before: Shown) => Shown[]> = {
   "zero the label": (now) => [{ ...now, job: "0" }],
   "repeat the rows": (now) => [now, now],
   "repeat old rows": (now, before) => [before, now],
+  "add an exporter that is ahead": (now) => withSecondExporter(now),
 };
 for (const figure of FIGURES) {
   FAULTS[`drop ${figure}`] = (now) => [{ ...now, [figure]: undefined }];
@@ -146,7 +156,9 @@ describe("an agent's hour against the truth", function () {
       expect(isWarned("counts as downtime"), why).to.equal(availableSec < 3600);
       // A label that is gone for no longer than the gap looks like a pause between two jobs.
       const lostSec = truth.allocatedSec - allocatedSec - Math.max(0, truth.availableSec - availableSec);
-      if (lostSec > GAP_SEC * faultCount) expect(isWarned("without a workload label"), why).to.equal(true);
+      if (lostSec > GAP_SEC * faultCount)
+        expect(isWarned("without a workload label") || isWarned(IGNORED), why).to.equal(true);
+      if (!faults.some(({ name }) => /exporter|old rows/.test(name))) expect(isWarned(IGNORED), why).to.equal(false);
       if (!faults.some(({ name }) => /label|freeze activity/.test(name)))
         expect(isWarned("without a workload label"), why).to.equal(false);
       for (const { name } of faults) seen.add(name);
@@ -155,8 +167,8 @@ describe("an agent's hour against the truth", function () {
   });
 
   for (const vendor of ["nvidia", "amd"] as const) {
-    it(`takes a job that is called 0 or N/A for none (${vendor})`, async () => {
-      for (const label of ["0", "N/A"]) {
+    it(`takes a job that is called 0, -1 or N/A for none (${vendor})`, async () => {
+      for (const label of ["0", "-1", "N/A"]) {
         const shown = sound((sec) => (sec > 0 && sec <= 900 ? "10" : ""), label);
         const hour = await signed(vendor, (sec) => [shown(sec)]);
         expect(hour).to.deep.include({ availableSec: 3600, allocatedSec: 900, log: [] });
@@ -179,12 +191,73 @@ describe("an agent's hour against the truth", function () {
     });
   }
 
+  describe("with four jobs of five minutes under one name", () => {
+    const phaseOf = (sec: number) => (sec + 899) % 900;
+    const shown = sound((sec) => (phaseOf(sec) < 300 ? "7" : ""));
+    /** Keeps the last series of each job for five minutes, as a collector does. */
+    const collected =
+      (partsOf: (one: Shown) => Shown[]): Course =>
+      (sec) => {
+        const isKept = sec > 0 && phaseOf(sec) >= 300 && phaseOf(sec) < 600;
+        return [...partsOf(shown(sec)), ...(isKept ? partsOf(shown(sec - phaseOf(sec) + 299)) : [])];
+      };
+    const later = (job: string): Shown => ({ part: 1, joules: 0, watts: 0, job });
+
+    it("ignores the old copy of a MIG slice that was destroyed with its job, after a minute", async () => {
+      const course = collected((one) => [one.job === "" ? one : { ...one, part: 2 }]);
+      expect(await signed("nvidia", course)).to.deep.include({ availableSec: 3600, allocatedSec: 1440, log: [] });
+    });
+
+    it("ignores the old copies of a job on two partitions of an AMD board", async () => {
+      const course = collected((one) => [one, later(one.job)]);
+      expect(await signed("amd", course)).to.deep.include({ availableSec: 3600, allocatedSec: 1200, log: [] });
+    });
+
+    it("keeps a later partition's own job beside old copies of the first", async () => {
+      const course = collected((one) => [one, later("8")]);
+      expect(await signed("amd", course)).to.deep.include({ allocatedSec: 3600, log: [] });
+    });
+
+    it("cannot tell an old copy on a later partition alone from the truth, as the guide says", async () => {
+      const course = collected((one) => [{ ...one, job: "" }, later(one.job)]);
+      expect(await signed("amd", course)).to.deep.include({ allocatedSec: 2400, log: [] });
+    });
+
+    it("warns if the exporter that names them is ignored, always or at every other scrape", async () => {
+      for (const everySec of [30, 60]) {
+        const hour = await signed("amd", (sec) =>
+          sec % everySec === 0 ? withSecondExporter(shown(sec)) : [{ ...shown(sec), activity: undefined }],
+        );
+        expect(hour.allocatedSec).to.equal(everySec === 30 ? 0 : 600);
+        expect(hour.log.join()).to.contain(IGNORED);
+      }
+    });
+  });
+
+  it("keeps the job of a live MIG slice whose counter was read earlier, or is 0", async () => {
+    for (const joulesAt of [(sec: number) => busy(sec - 30).joules, () => 0]) {
+      const hour = await signed("nvidia", (sec) => [
+        { ...busy(sec), job: "" },
+        { ...busy(sec), part: 1, joules: joulesAt(sec) },
+      ]);
+      expect(hour).to.deep.include({ availableSec: 3600, allocatedSec: 3600, log: [] });
+    }
+  });
+
+  it("warns if the exporter that names the job is frozen for over ten minutes beside another", async () => {
+    const hour = await signed("nvidia", (sec) =>
+      sec > 0 && sec <= 720 ? [busy(0), { ...busy(sec), job: "", activity: 0.1 }] : [busy(sec)],
+    );
+    expect(hour.allocatedSec).to.equal(2880);
+    expect(hour.log.join()).to.contain(IGNORED);
+  });
+
   it("warns of a busy GPU without a label, also if the label flickers, but does not allocate it", async () => {
     const cases = [(sec: number) => sec <= 3300, (sec: number) => sec % 60 === 0];
     for (const [place, isNamed] of cases.entries()) {
       const hour = await signed("nvidia", (sec) => [{ ...busy(sec), job: isNamed(sec) ? "4711" : "" }]);
       expect(hour.allocatedSec).to.equal([3300, 1800][place]);
-      expect(hour.log.join()).to.match(/^in the hour from .* worked without a workload label/);
+      expect(hour.log.join()).to.match(/^in the hour from .* worked without a workload label.* whole host.* dedicated/);
     }
     expect((await signed("amd", (sec) => [{ ...busy(sec), activity: 0.19, job: "" }])).log).to.deep.equal([]);
   });

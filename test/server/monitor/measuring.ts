@@ -268,6 +268,7 @@ describe("the dry run of monitor init", () => {
   it("names the hosts whose GPUs work without a workload label", async () => {
     const text = await textOf(storeOf([sound, between(20, 30, { workload: "" })]));
     expect(text).to.contain("Busy without a workload label, which counts as not allocated: 1 GPU of host-1.\n");
+    expect(text).to.match(/whole host.* dedicated/);
   });
 
   it("gives no figure for an hour that Prometheus lacks", async () => {
