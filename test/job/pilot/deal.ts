@@ -57,7 +57,8 @@ export async function draw(pilot: Pilot): Promise<void> {
 export async function order(pilot: Pilot): Promise<void> {
   const beganMs = performance.now();
   await pilot.investor.follow("order");
-  console.log(`      the first order, with its approval, took ${Math.round((performance.now() - beganMs) / 1000)} s`);
+  const tookSec = Math.round((performance.now() - beganMs) / 1000);
+  process.stdout.write(`      the first order, with its approval, took ${tookSec} s\n`);
   const { items } = await pilot.fromPortal<{ items: unknown[] }>(`/v1/orders?maker=${investorOf(pilot)}`);
   expect(items).to.have.length(1);
 }

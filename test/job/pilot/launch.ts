@@ -47,7 +47,7 @@ export async function refuseBadCards({ deployer, firmA, provider, ground, chain 
     issuedAt: chain.nowAt(),
   };
   const signed = (changes: Partial<CardContent>) =>
-    signCard({ ...content, ...changes }, memorySigner(key.signingKey).sign);
+    signCard({ ...content, ...changes }, (preimage) => memorySigner(key.signingKey).sign(preimage));
   const cases: [object, RegExp][] = [
     [{ ...(JSON.parse(sound) as object), gasAddress: content.gasAddress }, /Card_BadSignature/],
     [await signed({ chainId: 1 }), /Card_OtherChain/],
@@ -90,7 +90,7 @@ export async function registerAndAttest({ host, operator, auditor }: Pilot): Pro
 
 export async function reachFirstReport(pilot: Pilot): Promise<void> {
   const { steps } = pilot.ground;
-  console.log(`      ${steps.length} steps to the first report`);
+  process.stdout.write(`      ${steps.length} steps to the first report\n`);
   expect(steps.length).to.be.at.most(MOST_STEP_COUNT);
   const firmStepCount = steps.filter(({ party }) => party === pilot.firmA.name).length + FIRM_MAIL_COUNT;
   expect(firmStepCount).to.be.at.most(MOST_FIRM_STEP_COUNT);

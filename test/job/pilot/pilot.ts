@@ -33,7 +33,7 @@ describe("a pilot of separate firms, as its guide says", function () {
   after(async () => {
     await closing.close();
     if (isDone) rmSync(folder, { recursive: true, force: true });
-    else console.log(`The pilot's folders and logs are in ${folder}`);
+    else process.stderr.write(`The pilot's folders and logs are in ${folder}\n`);
   });
 
   it("lets each party make its own keys", () => launch.makeCardsAndKeys(pilot));

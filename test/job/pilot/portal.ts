@@ -90,13 +90,13 @@ async function expectHost(pilot: Pilot, party: Party, state: string): Promise<vo
 
 export async function showHealthyHosts(pilot: Pilot): Promise<void> {
   expect(await pilot.passHour([pilot.host, pilot.secondHost])).to.equal(2 * GPU_COUNT);
-  await expectHost(pilot, pilot.secondOperator, "reporting");
+  await expectHost(pilot, pilot.secondOperator, "Reporting");
 }
 
 /** The second host has been stopped for a whole hour that is reported. */
 export async function showMissingHost(pilot: Pilot): Promise<void> {
-  await expectHost(pilot, pilot.secondOperator, "missing");
-  await expectHost(pilot, pilot.operator, "reporting");
+  await expectHost(pilot, pilot.secondOperator, "Missing");
+  await expectHost(pilot, pilot.operator, "Reporting");
 }
 
 /** The investor's first buy order needs an approval that the portal's server has not read yet. */
