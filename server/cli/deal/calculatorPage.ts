@@ -100,10 +100,17 @@ export function calculatorPage(deal: Deal, report: CreditReport, file: unknown):
     (place) => (dates[place]!.realCover === null ? undefined : over(summed(net, place), summed(service, place))),
     TIMES,
   );
-  const isInGap = (place: number) => windowOf(dates, place).some(({ on }) => report.gap?.on.includes(on));
+  const isInGap = (place: number) => windowOf(dates, place).some(({ on }) => report.gap?.untestedOn.includes(on));
+  const paused = report.gap?.pausedRents.some((amount) => amount > 0)
+    ? sheet.column("Paused rent after bills, at the file's prices", (place) => report.gap!.pausedRents[place])
+    : undefined;
+  const payingCoverAt = (place: number) =>
+    paused && covers[place]
+      ? over(plus(summed(net, place), summed(paused, place)), summed(service, place))
+      : covers[place];
   const paying =
     report.gap &&
-    sheet.column("Cover on the months that pay", (place) => (isInGap(place) ? undefined : covers[place]), TIMES);
+    sheet.column("Cover on the months that pay", (place) => (isInGap(place) ? undefined : payingCoverAt(place)), TIMES);
 
   sheet.heading("Results");
   const sized = (cells: Term[], months: string) => {
@@ -129,12 +136,20 @@ export function calculatorPage(deal: Deal, report: CreditReport, file: unknown):
           before &&
           sheet.column(`Step ${step}: price tried`, (place, above) => (place === 0 ? before : above[0]), PERCENT);
         const cash = sheet.column(`Step ${step}: cash`, (place) => cashAt(place, tried?.[place], feeShare));
-        const lacking = (place: number) => less(summed(service, place), summed(cash, place));
+        const pausedAt = (place: number) => (isOnPayingMonths && paused ? [summed(paused, place)] : []);
+        const lacking = (place: number) =>
+          less(
+            summed(service, place),
+            plus(summed(cash, place), ...pausedAt(place).map((one) => times(one, tried?.[place] ?? 1))),
+          );
         const needed = sheet.column(
           `Step ${step}: price needed`,
           (place) =>
             tests[place] &&
-            plus(tried?.[place] ?? 1, over(lacking(place), times(summed(rent.gross, place), keptShare))),
+            plus(
+              tried?.[place] ?? 1,
+              over(lacking(place), plus(times(summed(rent.gross, place), keptShare), ...pausedAt(place))),
+            ),
           PERCENT,
         );
         level = ofRange("MAX", needed.flat());

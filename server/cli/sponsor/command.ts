@@ -12,6 +12,7 @@ import { planProspectus } from "../../actions/sponsor/prospectus.ts";
 import { Failure, messageOf } from "../../base/failure.ts";
 import { readJsonFile } from "../../base/jsonFile.ts";
 import { defaultPayeesOf, payeesOf } from "../../model/deal/budget.ts";
+import { isReadOtherwise, rulesOf } from "../../model/deal/application.ts";
 import { withDocuments } from "../../model/deal/documents.ts";
 import type { ApplicationHead } from "../../schemas/applications.ts";
 import { apiOption } from "../apiOption.ts";
@@ -166,6 +167,10 @@ async function show(context: KeyContext, { application, api, save }: Flags): Pro
   } catch (error) {
     throw new Failure("Config_Deal", `cannot write the deal (${messageOf(error)}); give --save a new file`);
   }
+  if (save !== undefined && isReadOtherwise(file, rulesOf(dossier)))
+    process.stderr.write(
+      "Warning: This application keeps the deal that an earlier version read from its file. Commands read the saved file by today's rules, so take its credit report from the application's page in the portal.\n",
+    );
   const told = stages.map((stage) => ({ name: stage.name, state: stage.state, lines: stageLines(stage, api) }));
   return {
     json: { ...facts, stages: told, warnings: warnings.map(({ en }) => en) },

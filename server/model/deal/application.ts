@@ -22,6 +22,15 @@ export function dealIn(text: string, rules?: ReadingRules): Deal {
   return withoutAssumptions(writtenDealIn(text, rules));
 }
 
+/** Whether a stored application's text gives another deal, or none, if it is read as a new file. */
+export function isReadOtherwise(text: string, rules: ReadingRules): boolean {
+  try {
+    return JSON.stringify(dealIn(text)) !== JSON.stringify(dealIn(text, rules));
+  } catch {
+    return true;
+  }
+}
+
 /** What `dealIn` leaves out of that text. */
 export function assumptionWarningsIn(text: string, rules?: ReadingRules) {
   return creationWarningsOf(writtenDealIn(text, rules));

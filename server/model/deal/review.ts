@@ -6,6 +6,7 @@ import { assumptionsOf } from "./assumptions.ts";
 import { baseCaseOf, realCoverLines } from "./baseCase.ts";
 import { exposureNotesOf, floorNote } from "./exposures.ts";
 import { applying } from "./figureTexts.ts";
+import type { ReadingRules } from "./reading.ts";
 import { readWritten, resolveDeal } from "./resolve.ts";
 import { summaryLines } from "./summary.ts";
 import type { Deal, DealFault } from "./types.ts";
@@ -24,15 +25,19 @@ export interface Review {
  * As `parseDeal`, but with the notes of the check, and with the paths of what the file states as a fact. Reports and
  * plans also serve loans that have no auction, so the note on its floor is left out.
  */
-export function reviewedDeal(file: string, json: unknown): ReturnType<typeof parseDeal> & { stated: Set<string> } {
-  const parsed = parseDeal(file, json);
-  const notes = reviewOf(json).notes.filter((note) => note !== floorNote(parsed.content));
-  return { ...parsed, notes, stated: statedPathsOf(json) };
+export function reviewedDeal(
+  file: string,
+  json: unknown,
+  rules?: ReadingRules,
+): ReturnType<typeof parseDeal> & { stated: Set<string> } {
+  const parsed = parseDeal(file, json, rules);
+  const notes = reviewOf(json, rules).notes.filter((note) => note !== floorNote(parsed.content));
+  return { ...parsed, notes, stated: statedPathsOf(json, rules) };
 }
 
 /** A lease has its path in the deal, whose list begins with the leases that the file writes in their lots. */
-function statedPathsOf(json: unknown): Set<string> {
-  const { file, reading } = readWritten(json);
+function statedPathsOf(json: unknown, rules?: ReadingRules): Set<string> {
+  const { file, reading } = readWritten(json, rules);
   const places = [
     ...file.lots.flatMap(({ lease }, lot) => (lease ? `/lots/${lot}/lease` : [])),
     ...file.leases.map((_, index) => `/leases/${index}`),
@@ -43,8 +48,8 @@ function statedPathsOf(json: unknown): Set<string> {
 }
 
 /** The check of a deal file, as the command line and the portal show it. */
-export function reviewOf(json: unknown): Review {
-  const resolved = resolveDeal(json);
+export function reviewOf(json: unknown, rules?: ReadingRules): Review {
+  const resolved = resolveDeal(json, rules);
   const { deal, reading, timetable } = resolved;
   if (reading.faults.length > 0) return { faults: reading.faults, deal: undefined, summary: [], notes: [] };
   const start = startOf(deal);

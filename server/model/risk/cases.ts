@@ -28,6 +28,7 @@ export function caseOf(start: Start, course: Course): { path: Run; dates: CaseDa
       return whole(assets);
     };
     const feeAssets = sum(facility.terms.fees.map((fee) => seniorFeeOf(fee, date.rentAssets)));
+    const pausedRent = (start.pausedRents?.[dates.length] ?? 0) * course.paid(month);
     dates.push({
       on: dayText(date.dueAt),
       rent: whole(date.rentAssets),
@@ -47,6 +48,7 @@ export function caseOf(start: Start, course: Course): { path: Run; dates: CaseDa
       operatingFee: whole(billsAssets - topUpAssets + spareAssets),
       covenantNet: whole(date.netAssets),
       net: whole(date.rentAssets - feeAssets - topUpAssets),
+      ...(pausedRent > 0 && { pausedRent }),
       service: whole(date.serviceAssets),
       realService: whole(realServiceOf(start, facility, date)),
       realCover: null,
@@ -73,9 +75,14 @@ export function caseOf(start: Start, course: Course): { path: Run; dates: CaseDa
     if (isOver || place + 1 < length || date.realService === 0) continue;
     if (start.untested?.slice(place + 1 - length, place + 1).includes(true)) continue;
     const window = dates.slice(place + 1 - length, place + 1);
-    date.realCover = totalOf(window.map(({ net }) => net)) / totalOf(window.map(({ realService }) => realService));
+    date.realCover = totalOf(window.map(testedNetOf)) / totalOf(window.map(({ realService }) => realService));
   }
   return { path, dates };
+}
+
+/** The cash that the cover after bills counts. */
+export function testedNetOf({ net, pausedRent = 0 }: CaseDate): number {
+  return net + pausedRent;
 }
 
 /** The same start, but its lenders neither trap cash nor enforce. */

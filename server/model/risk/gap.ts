@@ -1,6 +1,6 @@
 import { agreedDatesOf } from "./cases.ts";
 import { totalOf } from "./lettings.ts";
-import type { CaseDate, Pause } from "./reportData.ts";
+import type { CaseDate, Gap, Pause } from "./reportData.ts";
 import { lowestTestOf, scheduledCoverOf } from "./sensitivity.ts";
 import { rentMonthCountOf, type LeasePlan, type Start } from "./start.ts";
 
@@ -20,35 +20,62 @@ function isPaused({ rents, credits, untilMonth }: LeasePlan, month: number): boo
   return month < untilMonth && rents[month]! <= credits[month]!;
 }
 
-/** The dates that a gap leaves short of rent, if they set the lowest cover; `paying` tests only the others. */
-export function gapOf(start: Start): { paying: Start; pauses: Pause[]; on: string[]; cash: number } | undefined {
+/** The same lease, but each paused month has the rent and the bills of its next month with rent. */
+function withoutPauses(plan: LeasePlan): LeasePlan {
+  const { lease, rents, credits } = plan;
+  const filled = (amounts: Float64Array) =>
+    amounts.map((amount, month) => amounts[rents.findIndex((rent, at) => at >= month && rent > 0)] ?? amount);
+  return {
+    ...plan,
+    lease: { ...lease, startMonth: 0, months: lease.startMonth + lease.months },
+    rents: filled(rents),
+    credits: credits.map((credit, month) => (isPaused(plan, month) ? 0 : credit)),
+    powerBills: filled(plan.powerBills),
+    otherBills: filled(plan.otherBills),
+  };
+}
+
+/**
+ * The dates that a gap leaves short of rent, if they set the lowest cover. `paying` does not test a date that has a month
+ * without any rent. While other lots pay, it tests the date with the paused rent, so that their own weakness still shows.
+ */
+export function gapOf(start: Start): (Omit<Gap, "sensitivity"> & { paying: Start }) | undefined {
   const { deal, leases, facility } = start;
   const dates = agreedDatesOf(start);
+  const isWithoutRent = (month: number, net: number) =>
+    net <= 0
+      ? leases.some((plan) => causeOf(plan, month) !== undefined)
+      : leases.every((plan) => isPaused(plan, month) || month >= plan.untilMonth);
   const gapMonths = dates.map(({ net }, place) => {
     const from = rentMonthCountOf(start, facility.nextIndex + place - 1);
     const length = rentMonthCountOf(start, facility.nextIndex + place) - from;
-    return Array.from({ length }, (_, at) => from + at).filter((month) => {
-      const causes = leases.map((plan) => causeOf(plan, month));
-      if (net <= 0) return causes.some((cause) => cause !== undefined);
-      // One lot's pause is a gap, since its rent comes back. The end of one lot's rent is not, while another lot pays.
-      return leases.some((plan) => isPaused(plan, month)) || causes.every((cause) => cause === "ended");
-    });
+    // One lot's pause is a gap, since its rent comes back. The end of one lot's rent is not, while another lot pays.
+    return Array.from({ length }, (_, at) => from + at).filter(
+      (month) => isWithoutRent(month, net) || leases.some((plan) => isPaused(plan, month)),
+    );
   });
-  const untested = gapMonths.map((months) => months.length > 0);
-  const cash = totalOf(shortfallsOf(dates, untested));
+  if (gapMonths.flat().length === 0) return undefined;
+  const untested = dates.map(({ net }, place) => gapMonths[place]!.some((month) => isWithoutRent(month, net)));
+  const pausedRents = agreedDatesOf({ ...start, leases: leases.map(withoutPauses) }).map(({ net }, place) =>
+    untested[place] || gapMonths[place]!.length === 0 ? 0 : Math.max(0, Math.round(net - dates[place]!.net)),
+  );
+  const paying = { ...start, untested, pausedRents };
+  const cash = totalOf(shortfallsOf(dates, paying));
   if (cash === 0) return undefined;
-  const paying = { ...start, untested };
   const cover = scheduledCoverOf(paying);
   if (cover === null || cover.net <= 0 || cover.ratio <= lowestTestOf(deal, dates)!.ratio) return undefined;
-  const on = dates.filter((_, place) => untested[place]).map((date) => date.on);
-  return { paying, on, cash, pauses: leases.flatMap((plan) => pausesOf(start, plan, gapMonths.flat())) };
+  const on = dates.filter((_, place) => gapMonths[place]!.length > 0).map((date) => date.on);
+  const untestedOn = dates.filter((_, place) => untested[place]).map((date) => date.on);
+  const pauses = leases.flatMap((plan) => pausesOf(start, plan, gapMonths.flat()));
+  return { paying, on, untestedOn, pausedRents, cash, pauses };
 }
 
 /** By date, what the rent of a gap lacks for the bills, the interest and the instalments that are really due. */
-export function shortfallsOf(dates: readonly CaseDate[], untested: readonly boolean[]): number[] {
-  return dates.map(({ realService, interest, principal, net }, place) =>
-    untested[place] ? Math.max(0, Math.min(realService, interest + principal) - net) : 0,
-  );
+export function shortfallsOf(dates: readonly CaseDate[], { untested = [], pausedRents = [] }: Start): number[] {
+  return dates.map(({ realService, interest, principal, net }, place) => {
+    const lacking = Math.max(0, Math.min(realService, interest + principal) - net);
+    return untested[place] ? lacking : Math.min(lacking, pausedRents[place] ?? 0);
+  });
 }
 
 function pausesOf({ deal }: Start, plan: LeasePlan, months: readonly number[]): Pause[] {

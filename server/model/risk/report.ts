@@ -5,6 +5,7 @@ import { assumptionsOf, withoutAssumptions } from "../deal/assumptions.ts";
 import { noonOf } from "../deal/dates.ts";
 import { costFeeIndexOf, operatingFeeIndexOf } from "../deal/budget.ts";
 import { ownPolicyWords } from "../deal/policyWords.ts";
+import type { ReadingRules } from "../deal/reading.ts";
 import { readWritten } from "../deal/resolve.ts";
 import type { DealPolicy } from "../deal/types.ts";
 import { amountOf, type Deal } from "../dealFile.ts";
@@ -40,6 +41,8 @@ interface ReportOptions {
   readonly seed?: string;
   /** The content of the deal's file. The debt is sized only with it, because defaults such as the reserve follow the debt. */
   readonly file?: unknown;
+  /** The rules by which that file gave the deal, if it is a stored application's. */
+  readonly rules?: ReadingRules | undefined;
   /** These two overrule the policy of the deal's file. */
   readonly targetCover?: number | undefined;
   readonly policy?: DealPolicy;
@@ -47,7 +50,7 @@ interface ReportOptions {
 
 /** The figures that a credit committee needs, from the independent model alone. Equal arguments give equal figures. */
 export function creditReport(written: Deal, options: ReportOptions = {}): CreditReport {
-  const { paths = REPORT_PATHS, seed = "1", file, targetCover } = options;
+  const { paths = REPORT_PATHS, seed = "1", file, rules, targetCover } = options;
   const cover = targetCover === undefined ? {} : { targetCoverBps: Math.round(targetCover * 10_000) };
   const deal = { ...written, policy: { ...written.policy, ...options.policy, ...cover } };
   if (!Number.isInteger(paths) || paths < 1 || paths > MAX_REPORT_PATHS)
@@ -69,9 +72,10 @@ export function creditReport(written: Deal, options: ReportOptions = {}): Credit
   const defaults = defaultsOf(start, leadCourse(start));
   const halved = defaultsOf(start, { ...leadCourse(start), resale: () => 0.5 });
   const gap = gapOf(start);
-  const [sizer, gapSizer] = file === undefined ? [] : [sizerOf(file, start), gap && sizerOf(file, gap.paying)];
+  const [sizer, gapSizer] =
+    file === undefined ? [] : [start, gap?.paying].map((one) => one && sizerOf(file, one, [], rules));
   const [sizing, gapSizing] = [sizer?.size(), gapSizer?.size()];
-  const isFeeDerived = file !== undefined && hasDerivedFee(deal, file);
+  const isFeeDerived = file !== undefined && hasDerivedFee(deal, file, rules);
   const unscaled = unscaledOf(deal);
   const text = ownPolicyWords(deal.policy);
   const [policy, usual] = [policyOf(deal), policyOf({ ...deal, policy: {} })];
@@ -113,7 +117,7 @@ export function creditReport(written: Deal, options: ReportOptions = {}): Credit
     worstDefault: { ...defaults.debt, lossAtHalfResale: halved.debt.loss },
     outlook: outlookOf(scheduled, unit),
     keyFigures: keyFiguresOf(start, sizing, defaults),
-    assumptions: casesWithout(deal, file),
+    assumptions: casesWithout(deal, file, rules),
     policy: { ...policy, ...(text && { text }) },
     ...(policy.own.length > 0 && {
       underContractRules: {
@@ -127,6 +131,8 @@ export function creditReport(written: Deal, options: ReportOptions = {}): Credit
       gap: {
         pauses: gap.pauses,
         on: gap.on,
+        untestedOn: gap.untestedOn,
+        pausedRents: gap.pausedRents,
         cash: gap.cash,
         ...(gapSizing && { sizing: { ...gapSizing, cash: gapSizer!.gapCashAt(gapSizing.largestDebt) } }),
         sensitivity: sensitivityOf(gap.paying, isFeeDerived),
@@ -137,8 +143,8 @@ export function creditReport(written: Deal, options: ReportOptions = {}): Credit
 }
 
 /** Whether the deal's operating fee follows from its budget, because the file does not write one. */
-export function hasDerivedFee(deal: Deal, file: unknown): boolean {
-  return operatingFeeIndexOf(deal) >= 0 && costFeeIndexOf({ fees: readWritten(file).file.fees }) < 0;
+export function hasDerivedFee(deal: Deal, file: unknown, rules?: ReadingRules): boolean {
+  return operatingFeeIndexOf(deal) >= 0 && costFeeIndexOf({ fees: readWritten(file, rules).file.fees }) < 0;
 }
 
 function hasScaledSchedule(one: Deal["classes"][number] | undefined): boolean {
@@ -176,7 +182,7 @@ function contractLossesOf(
   return { worstDefault: defaultsOf(usual, leadCourse(usual)).debt, expectedLosses: seniors.map(meanOf) };
 }
 
-function casesWithout(deal: Deal, file: unknown): CreditReport["assumptions"] {
+function casesWithout(deal: Deal, file: unknown, rules?: ReadingRules): CreditReport["assumptions"] {
   const each = assumptionsOf(deal).map(({ name, text }) => ({ name, text, dropped: [name] }));
   const all = {
     name: "all",
@@ -185,7 +191,7 @@ function casesWithout(deal: Deal, file: unknown): CreditReport["assumptions"] {
   };
   return (each.length > 1 ? [...each, all] : each).map(({ name, text, dropped }) => {
     const start = economyOf(withoutAssumptions(deal, dropped));
-    const sizing = file === undefined ? undefined : sizerOf(file, start, dropped).size();
+    const sizing = file === undefined ? undefined : sizerOf(file, start, dropped, rules).size();
     return { name, text, without: keyFiguresOf(start, sizing) };
   });
 }

@@ -75,11 +75,14 @@ export interface Sale {
   amount: number;
 }
 
-/** The figures on the months that pay, which leave out every test that includes one of the dates `on`. */
+/** The figures on the months that pay, without the tests that include a date in `untestedOn`. */
 export interface Gap {
   pauses: Pause[];
   on: string[];
-  /** What these dates lack for bills and debt service: with the deal's debt, and in `sizing` with the largest. */
+  untestedOn: string[];
+  /** By payment date: what paused lots would bring after their bills while others pay. These figures count it. */
+  pausedRents: readonly number[];
+  /** What the dates `on` lack for bills and debt service: with the deal's debt, and in `sizing` with the largest. */
   cash: number;
   sizing?: Sizing & { cash: number };
   sensitivity: Sensitivity;
@@ -312,6 +315,8 @@ export interface CaseDate extends DateReport {
   service: number;
   /** The same, but without any balloon. A tranche that is all balloon counts in equal parts. */
   realService: number;
+  /** Only on the months that pay: what paused lots would bring after their bills. */
+  pausedRent?: number;
   /** `net` ÷ `realService` over the covenant's number of dates, or over all dates of a shorter term. */
   realCover: number | null;
   /** As `cover`, but null after a forced sale or the term if a lessee still pays. */

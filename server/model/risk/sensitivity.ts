@@ -1,6 +1,6 @@
 import { operatingFeeIndexOf } from "../deal/budget.ts";
 import type { Deal } from "../dealFile.ts";
-import { agreedDatesOf } from "./cases.ts";
+import { agreedDatesOf, testedNetOf } from "./cases.ts";
 import { followsMarket, leadCourse } from "./course.ts";
 import { economyOf } from "./economy.ts";
 import { totalOf } from "./lettings.ts";
@@ -21,8 +21,8 @@ export function lowestTestOf({ covenants }: Deal, dates: readonly CaseDate[]): C
   const place = dates.findIndex(({ realCover }) => realCover !== null && realCover <= ratio + 1e-7);
   if (place < 0) return null;
   const tested = dates.slice(0, place + 1).slice(-covenants.dscrPeriods);
-  const total = (key: "net" | "realService") => totalOf(tested.map((date) => date[key]));
-  return { ratio, on: dates[place]!.on, net: total("net"), service: total("realService") };
+  const service = totalOf(tested.map(({ realService }) => realService));
+  return { ratio, on: dates[place]!.on, net: totalOf(tested.map(testedNetOf)), service };
 }
 
 /** The lowest cover on the agreed schedule, which no sale of the lots cuts short. */

@@ -61,7 +61,7 @@ function gapRow({ pauses, on, cash, sizing: paying }: Gap, { largestDebt }: Sizi
   const sentences = applying(
     ...causes,
     pauses.length > NAMED_PAUSE_COUNT && "Other lots lack rent too.",
-    `Before any reserve, this much is missing for bills and debt service on ${counted(on.length, "date")} (${days}).`,
+    `Before any reserve, the gap leaves this much missing for bills and debt service on ${counted(on.length, "date")} (${days}).`,
     paying !== undefined &&
       paying.largestDebt > largestDebt &&
       `The months that pay bear a debt of ${wholeText(paying.largestDebt, currency)}, if ${wholeText(paying.cash, currency)} is set aside or paid in for the gap.`,

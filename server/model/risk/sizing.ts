@@ -1,4 +1,5 @@
 import { withoutAssumptions, type AssumptionName } from "../deal/assumptions.ts";
+import type { ReadingRules } from "../deal/reading.ts";
 import { readWritten, resolveWritten } from "../deal/resolve.ts";
 import { amountOf, type Deal } from "../dealFile.ts";
 import { agreedDatesOf, caseOf, termCountOf, withoutRemedies } from "./cases.ts";
@@ -30,13 +31,14 @@ function rungOf(amount: number): number {
 }
 
 /** Sizes the debt to any policy, and runs no size twice. `start` is the deal of the file `json`, without the `dropped` assumptions. */
-export function sizerOf(json: unknown, start: Start, dropped: AssumptionName[] = []) {
+export function sizerOf(json: unknown, start: Start, dropped: AssumptionName[] = [], rules?: ReadingRules) {
   const { debt, cost, hardware } = collateralOf(start);
   const tried = new Map<number, Trial | undefined>();
   const trialAt = (rung: number) => {
     if (!tried.has(rung)) {
       const size = sizeAt(rung);
-      const deal = start.deal.asOf === undefined ? scaledDeal(json, size, dropped) : scaledBalances(start, size / debt);
+      const deal =
+        start.deal.asOf === undefined ? scaledDeal(json, size, dropped, rules) : scaledBalances(start, size / debt);
       tried.set(rung, deal && trialOf(deal, start));
     }
     return tried.get(rung);
@@ -82,8 +84,8 @@ function scaledBalances({ deal, stakes }: Start, factor: number): Deal {
  * The file with tranches that lend this much together, and an equity that pays the rest. It is undefined if the file is
  * refused, or if its limit on the draw would send some of that money back.
  */
-function scaledDeal(json: unknown, size: number, dropped: AssumptionName[]): Deal | undefined {
-  const { file, reading } = readWritten(json);
+function scaledDeal(json: unknown, size: number, dropped: AssumptionName[], rules?: ReadingRules): Deal | undefined {
+  const { file, reading } = readWritten(json, rules);
   delete file.residual;
   delete file.vendorTies;
   file.classes = file.classes.filter(({ residual }) => residual !== true);
@@ -110,16 +112,17 @@ function once<T>(compute: () => T): () => T {
 
 /**
  * The figures of the deal of `like` at one size. Each is computed only if a test asks for it. Outside cash meets the
- * untested dates, but the rent of the other dates must be able to pay it back.
+ * dates of a gap, but the rent of the other dates must be able to pay it back.
  */
 function trialOf(deal: Deal, like: Start) {
-  const { untested = [] } = like;
+  const { untested = [], pausedRents = [] } = like;
   const start = once(() => ({
     ...withoutRemedies(economyOf({ ...deal, policy: like.deal.policy ?? {} }, like)),
     untested,
+    pausedRents,
   }));
   const agreed = once(() => agreedDatesOf(start()));
-  const shortfalls = () => (untested.length === 0 ? [] : shortfallsOf(agreed(), untested));
+  const shortfalls = () => (untested.length === 0 ? [] : shortfallsOf(agreed(), like));
   const dates = once(() => {
     const outsideAssets = shortfalls().map((amount) => units(Math.ceil(amount) * Number(amountOf(deal, "1"))));
     return caseOf({ ...start(), outsideAssets }, leadCourse(start())).dates.slice(0, termCountOf(start()));

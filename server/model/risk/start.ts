@@ -28,6 +28,8 @@ export interface Start {
   /** By the dates that are left: those whose cover is not tested, and the cash that comes from outside the deal. */
   readonly untested?: readonly boolean[];
   readonly outsideAssets?: readonly bigint[];
+  /** By those dates too: what paused lots would bring after their bills, in whole tokens. The cover counts it. */
+  readonly pausedRents?: readonly number[];
   /** The prepayments that are still to be credited, and the upfront fees. The equity's stake allows for both. */
   readonly prepayment: number;
   readonly upfrontFees: number;

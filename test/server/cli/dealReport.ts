@@ -110,7 +110,12 @@ describe("rackbond deal report", () => {
 
   it("writes a workbook whose covers follow the bills, and whose last sheet has the report's figures", async () => {
     const broken = { ...FIRM_LOAN, start: "2027-03-15", paymentDates: ["2027-04-01", "2027-05-01"] };
-    const deals = [broken, ...[0, 1, 2].map(randomLoan)];
+    // Beside a late lot, the first lot pays all the time in one deal, and has free months in the other.
+    const paused = [0, 3].map((freeMonths) => ({
+      ...FIRM_LOAN,
+      lots: [{ freeMonths }, { startMonth: 8 }].map((lease) => ({ ...LOT, lease: { rent: "60,000", ...lease } })),
+    }));
+    const deals = [broken, ...paused, ...[0, 1, 2].map(randomLoan)];
     for (const deal of deals) {
       writeFileSync(join(folder, "sheet.json"), JSON.stringify(deal));
       const { out } = await run("sheet.json", "--json", "--xlsx", "sheet.xlsx");

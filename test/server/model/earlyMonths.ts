@@ -1,13 +1,16 @@
 import { expect } from "chai";
 
 import { rulesOfRun } from "../../../server/cli/deploy/facilityDeal.ts";
-import { dealIn, rulesOf } from "../../../server/model/deal/application.ts";
+import { dealIn, isReadOtherwise, rulesOf } from "../../../server/model/deal/application.ts";
+import { reviewedDeal } from "../../../server/model/deal/review.ts";
 import { parseDeal } from "../../../server/model/dealFile.ts";
 import { agreedDatesOf } from "../../../server/model/risk/cases.ts";
 import { economyOf } from "../../../server/model/risk/economy.ts";
 import { gapOf } from "../../../server/model/risk/gap.ts";
+import { creditReport } from "../../../server/model/risk/report.ts";
 import { trancheModelOf } from "../../../server/model/risk/scheduleParts.ts";
 import { scheduledCoverOf } from "../../../server/model/risk/sensitivity.ts";
+import { sizerOf } from "../../../server/model/risk/sizing.ts";
 import { DEAL_RULES } from "../../../server/schemas/applications.ts";
 
 const lotWith = (lease = {}) => ({
@@ -65,6 +68,20 @@ describe("a payment date before the first rent", () => {
       expect([...earlier, ...today].map(isRepaying)).to.deep.equal([true, true, true, false, false]);
     }
   });
+
+  it("keeps it in the report on such an application, and in its sizes", () => {
+    const file = loanWith({ paymentDates: monthly });
+    const [earlier, today] = [2, DEAL_RULES].map((dealRules) => {
+      const rules = rulesOf({ dealRules });
+      const { content } = reviewedDeal("deal", file, rules);
+      expect(content.classes).to.deep.equal(dealIn(JSON.stringify(file), rules).classes);
+      expect(isReadOtherwise(JSON.stringify(file), rules)).to.equal(dealRules < DEAL_RULES);
+      expect(isReadOtherwise(JSON.stringify(loanWith()), rules)).to.equal(false);
+      return creditReport(content, { file, rules, paths: 1 });
+    });
+    expect(earlier!.sensitivity.cover!.ratio).to.be.below(0.85 * today!.sensitivity.cover!.ratio);
+    expect(earlier!.sizing!.largestDebt).to.be.below(0.85 * today!.sizing!.largestDebt);
+  });
 });
 
 describe("months in which one of two lots brings no cash", () => {
@@ -88,6 +105,23 @@ describe("months in which one of two lots brings no cash", () => {
   it("are a gap with quarterly payments too", () => {
     expect(gapWith({ startMonth: 3 }, { paymentFrequency: "quarterly" })!.on).to.deep.equal(["2027-06-15"]);
   });
+
+  const smallPauses = {
+    notStarted: { startMonth: 12 },
+    empty: { months: 1, reletting: { emptyMonths: 11, months: 12, gpuHourRate: "1.37" } },
+  };
+
+  for (const [cause, lease] of Object.entries(smallPauses))
+    it(`do not hide the weak year of a much larger lot (${cause})`, () => {
+      const small = { ...lotWith({ rent: "1,000", ...lease }), gpus: 1, cost: "30,000" };
+      const large = { ...lotWith({ rent: "110,000", stepUpBpsPerYear: 3000 }), cost: "6m" };
+      const file = loanWith({ lots: [large, small] });
+      const start = startOf(file);
+      const { cash, paying } = gapOf(start)!;
+      expect(cash).to.be.above(0).and.at.most(12_000);
+      const [whole, onPaying] = [start, paying].map((one) => sizerOf(file, one).size().largestDebt);
+      expect(onPaying).to.be.within(whole!, 1.02 * whole!);
+    });
 
   it("are no gap once that lot's lease has ended", () => {
     expect(gapWith({ months: 20 })).to.equal(undefined);

@@ -2,6 +2,7 @@ import { Button, Group, TextInput } from "@mantine/core";
 import { useState } from "react";
 import { Link, useParams } from "wouter";
 import { APPLYING, planClosing } from "../../../server/actions/sponsor/applying.ts";
+import { rulesOf } from "../../../server/model/deal/application.ts";
 import { PAYING_STATES } from "../../../server/protocol/deal.ts";
 import { MAX_REASON_LENGTH, type Application } from "../../../server/schemas/applications.ts";
 import { shownName } from "../../../server/wording/givenNames.ts";
@@ -59,7 +60,7 @@ export default function ApplicationPage() {
           <>
             {application.facility !== null && <Running address={application.facility} />}
             <ProgressPart application={application} />
-            <SimulationPart key={applicationId} text={application.deal} />
+            <SimulationPart key={applicationId} text={application.deal} rules={rulesOf(application)} />
             {application.facility === null && application.closing === null && <Closing application={application} />}
           </>
         )}

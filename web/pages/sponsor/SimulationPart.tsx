@@ -1,5 +1,6 @@
 import { Button, Group, SimpleGrid, Stack, Text } from "@mantine/core";
 import { useEffect, useRef, useState } from "react";
+import type { ReadingRules } from "../../../server/model/deal/reading.ts";
 import { reviewedDeal } from "../../../server/model/deal/review.ts";
 import { DEFINITIONS, SIZING_TESTS } from "../../../server/model/risk/definitions.ts";
 import { lossText, wholeText } from "../../../server/model/risk/figureWords.ts";
@@ -22,7 +23,7 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { saveFile } from "../../save.ts";
 import { useDealSentence } from "../../signs.tsx";
 import { useAttempt } from "../start/useAttempt.ts";
-import type { ReportReply } from "./reportWorker.ts";
+import type { ReportReply, ReportRequest } from "./reportWorker.ts";
 import { sponsorWords } from "./sponsorWords.ts";
 
 /** Vite fills this in. */
@@ -31,7 +32,7 @@ declare const RACKBOND_VERSION: string;
 const CLASS_FIGURES = ["yield", "averageLifeYears", "expectedLoss", "worstDefault"] as const;
 
 /** The credit committee's report on the text of a deal file; undefined while that has faults. */
-export function SimulationPart({ text }: { text: string | undefined }) {
+export function SimulationPart({ text, rules }: { text: string | undefined; rules?: ReadingRules }) {
   const words = useWords(sponsorWords);
   const worker = useRef<Worker>(undefined);
   const [reply, setReply] = useState<ReportReply | "running">();
@@ -43,7 +44,7 @@ export function SimulationPart({ text }: { text: string | undefined }) {
     worker.current = fresh;
     fresh.onerror = () => setReply({ failure: words.simulationFailed });
     fresh.onmessage = ({ data }: MessageEvent<ReportReply>) => setReply(data);
-    fresh.postMessage(text);
+    fresh.postMessage({ text: text!, rules } satisfies ReportRequest);
     setReply("running");
   };
 
@@ -57,7 +58,7 @@ export function SimulationPart({ text }: { text: string | undefined }) {
       ) : (
         <>
           <Report report={done.report} />
-          <Saving text={text!} report={done.report} />
+          <Saving text={text!} rules={rules} report={done.report} />
         </>
       )}
       {typeof reply === "object" && "failure" in reply && <WalletFailure error={reply.failure} />}
@@ -65,12 +66,12 @@ export function SimulationPart({ text }: { text: string | undefined }) {
   );
 }
 
-function Saving({ text, report }: { text: string; report: CreditReport }) {
+function Saving({ text, rules, report }: ReportRequest & { report: CreditReport }) {
   const words = useWords(sponsorWords);
   const { attempt, busyWith, failure } = useAttempt();
   const name = `${report.deal}-report`;
   const made = () => ({ on: new Date().toISOString().slice(0, 10), version: RACKBOND_VERSION });
-  const booklet = () => reportBooklet(reviewedDeal("deal", JSON.parse(text)), report, made());
+  const booklet = () => reportBooklet(reviewedDeal("deal", JSON.parse(text), rules), report, made());
   const savePdf = () =>
     attempt("pdf", async () => {
       // The PDF library is large, so it is loaded only now.

@@ -208,7 +208,7 @@ describe("The check of a deal file", () => {
 
   it("has a note on every random file whose base case leaves the performing state", () => {
     const troubled = randomFiles(100, 2)
-      .map(reviewOf)
+      .map((one) => reviewOf(one))
       .filter(({ deal }) => {
         const start = deal && startOf(deal);
         return start && runPath(start, calmCourse(start)).happenings.some(({ kind }) => /^[A-Z]/.test(kind));

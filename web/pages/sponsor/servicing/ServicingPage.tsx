@@ -1,6 +1,7 @@
 import { Button, FileButton } from "@mantine/core";
 import { useRef, useState } from "react";
 import { Link, useParams } from "wouter";
+import { rulesOf } from "../../../../server/model/deal/application.ts";
 import { shownName } from "../../../../server/wording/givenNames.ts";
 import { useAnswer, useWholeList } from "../../../api/api.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
@@ -53,7 +54,7 @@ function CreditReport({ address }: { address: string }) {
   const [loaded, setLoaded] = useState<string>();
   const forget = useRef<() => void>(null);
   const { attempt, failure } = useAttempt();
-  if (applied.data !== undefined) return <SimulationPart text={applied.data.deal} />;
+  if (applied.data !== undefined) return <SimulationPart text={applied.data.deal} rules={rulesOf(applied.data)} />;
 
   const load = (chosen: File | null) =>
     attempt("load", async () => {
