@@ -84,6 +84,12 @@ async function redeem(exit: Exit, from: string, to: string): Promise<boolean> {
   }
   // The price is known before the raise is ended, which starts the successor's interest.
   const sale = await movedSaleOf(exit, from, to);
+  if (sale !== undefined && sale.priceAssets < priceAssets) {
+    exit.note(
+      `The price of ${from} is ${exit.amount(priceAssets, from, "up")}, but ${to} may pay only ${exit.amount(sale.priceAssets, to)} for its lots. Downtime lowers that limit for four weeks; otherwise the successor needs other terms`,
+    );
+    return false;
+  }
   const prices = sale === undefined ? [] : [sale.text];
   const isFunded =
     (await stateOf(exit, to)) !== "Raising" ||

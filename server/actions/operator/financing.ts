@@ -300,7 +300,7 @@ export async function planDraw(
   const isPledging = assets > 0n && drawnAssets === 0n;
   const isHeld = advance.state === "Funding" && (await answerOr(facility.missingLotCount(), 0n)) > BigInt(isPledging);
   const isDraining = assets > 0n && escrowAssets - assets <= BigInt(advance.keptAssets);
-  const lowPrices = isPledging ? await lowPriceWarnings(context, advance, assets, unit) : [];
+  const lowPrices = isPledging ? await lowPriceWarnings(context, advance, lotId, assets, unit) : [];
   const consents = [
     ...(advance.covenantObstacles.length > 0 ? [WORDS.breaching] : []),
     ...(lowPrices.length > 0 ? [WORDS.lowPrice] : []),

@@ -29,27 +29,44 @@ export async function budgetAssetsOf({ contracts }: ActionContext, address: stri
   return minus(sum(classes.map(({ terms }) => terms.targetAssets)), reserveAssets);
 }
 
-/** A warning if a first draw of `assets` sells a lot for less than the deal's terms provide. */
+/** What may still be drawn on the other lots that a facility lists and has not drawn on. */
+async function otherLimitsAssetsOf(context: ActionContext, { facility: address, advanceBps }: Advance, lotId: bigint) {
+  const { contracts } = context;
+  const facility = contracts.facility(address);
+  if ((await facility.missingLotCount()) <= 1n) return 0n;
+  const buyer = { address, advanceBps: BigInt(advanceBps), isOlder: false };
+  let assets = 0n;
+  for (const other of (await recordOf(context, address)).lotIds)
+    if (other !== lotId && (await facility.drawnAssets(other)) === 0n)
+      assets += (await limitOf(contracts, buyer, other)).limitAssets;
+  return assets;
+}
+
+/** A warning if a first draw of `assets` leaves more of the agreed price than the lots that follow can take. */
 export async function lowPriceWarnings(
   context: ActionContext,
   advance: Advance,
+  lotId: bigint,
   assets: bigint,
   unit: Unit,
 ): Promise<Text[]> {
   if (advance.ownership !== "purchase") return [];
-  const [budgetAssets, spentAssets] = await Promise.all([
+  const [budgetAssets, spentAssets, otherAssets] = await Promise.all([
     budgetAssetsOf(context, advance.facility, BigInt(advance.keptAssets)),
     context.contracts.facility(advance.facility).totalDrawnAssets(),
+    otherLimitsAssetsOf(context, advance, lotId),
   ]);
   const byCostAssets = (BigInt(advance.costAssets) * BigInt(advance.advanceBps)) / BPS;
-  const wholeAssets = min(byCostAssets, minus(budgetAssets, spentAssets));
+  const wholeAssets = min(byCostAssets, minus(budgetAssets, spentAssets + otherAssets));
   if (!isMaterial(wholeAssets - assets, unit)) return [];
   const [price, whole] = [assets, wholeAssets].map(formatterOf(unit).amount);
   const cause = BigInt(advance.limitAssets) < wholeAssets ? LIMITED : { en: "", ja: "" };
+  const least =
+    wholeAssets < byCostAssets && otherAssets > 0n ? { en: "at least ", ja: "少なくとも" } : { en: "", ja: "" };
   return [
     {
-      en: `This draw SELLS the lot for ${price}, although the deal provides for ${whole}.${cause.en} What is not drawn when the funding ends goes back to the investors. If you do not accept that price, do not draw.`,
-      ja: `案件の条件では${whole}ですが、この引き出しにより${price}でロットの売却が成立します。${cause.ja}引出期間の終了時に残った資金は投資家に返還されます。この代金を受け入れない場合は、引き出さないでください。`,
+      en: `This draw SELLS the lot for ${price}, although the deal provides for ${least.en}${whole}.${cause.en} What is not drawn when the funding ends goes back to the investors. If you do not accept that price, do not draw.`,
+      ja: `案件の条件では${least.ja}${whole}ですが、この引き出しにより${price}でロットの売却が成立します。${cause.ja}引出期間の終了時に残った資金は投資家に返還されます。この代金を受け入れない場合は、引き出さないでください。`,
     },
   ];
 }
@@ -92,9 +109,9 @@ export async function movedSaleOf(context: ActionContext, from: string, to: stri
   }));
   const isLimited = limitsAssets < raisedAssets && lots.some(({ bookAssets }) => bookAssets !== undefined);
   const { amount } = formatterOf(await namedUnitOf(context, await contracts.facility(to).asset()));
-  const price = amount(sum(draws.map(({ assets }) => assets)));
-  const text = `The sale price is ${price}, of the ${amount(raisedAssets)} that was raised for it.${isLimited ? LIMITED.en : ""} \`rackbond exit claim\` withdraws what the present holders do not get.`;
-  return { buyer, draws, text };
+  const priceAssets = sum(draws.map(({ assets }) => assets));
+  const text = `The sale price is ${amount(priceAssets)}, of the ${amount(raisedAssets)} that was raised for it.${isLimited ? LIMITED.en : ""} \`rackbond exit claim\` withdraws what the present holders do not get.`;
+  return { buyer, draws, priceAssets, text };
 }
 
 /** The terms on which a purchase buys, and what it has raised for its lots and not yet paid. */
