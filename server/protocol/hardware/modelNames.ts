@@ -79,13 +79,15 @@ function usualWordsOf(name: string): string {
 
 /**
  * A name without a suffix is the ordinary card, which is the one for workstations. But if the catalogue has several
- * editions under a series' short name, such a name does not say which it is.
+ * editions under a series' short name, such a name does not say which it is. Nor does an RTX PRO without its
+ * generation, since the driver calls the ordinary card "RTX PRO 4500 Blackwell".
  */
 function editionOf(name: string): string | undefined {
   const words = wordsOf(name);
   const edition = Object.entries(EDITIONS).find(([, suffix]) => suffix.test(words))?.[0];
   const hasEditions = words.match(SERIES)?.some((series) => catalogued(series)?.name.endsWith(" Edition"));
-  return edition ?? (hasEditions === true ? undefined : "workstation");
+  const isBare = /\bRTX ?PRO(?!.*BLACKWELL)/.test(words);
+  return edition ?? (hasEditions === true || isBare ? undefined : "workstation");
 }
 
 /** Whether two names cannot mean one model, because they differ in series, edition, form or memory. */

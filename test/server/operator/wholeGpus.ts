@@ -66,6 +66,13 @@ describe("a GPU model", () => {
       expect(isOtherModel(name, "NVIDIA A100-SXM4-80GB"), name).to.equal(false);
   });
 
+  it("can be any edition of an RTX PRO, if its name has only the series", () => {
+    for (const edition of ["", " Server Edition"])
+      for (const name of ["RTX PRO 4500", "NVIDIA RTX PRO4500 32GB"])
+        expect(isOtherModel(name, `NVIDIA RTX PRO 4500 Blackwell${edition}`), name + edition).to.equal(false);
+    expect(isOtherModel("RTX PRO 4500", "RTX PRO 6000 Server Edition")).to.equal(true);
+  });
+
   it("is each entry of the catalogue, under all its names", () => {
     for (const one of GPU_CATALOGUE)
       for (const other of GPU_CATALOGUE) {
