@@ -16,7 +16,7 @@ import type { Figures } from "../readmodel/collateral/figures.ts";
 import type { CollateralReport } from "../readmodel/collateral/report.ts";
 import type { Sources } from "../readmodel/readmodel.ts";
 import type { LoanAmounts } from "../schemas/monitor.ts";
-import { FIRST_LOAN } from "../schemas/schedule.ts";
+import { FIRST_LOAN, type Schedule } from "../schemas/schedule.ts";
 import { declarationsOf, loansAt, schedulesOf } from "./declarations.ts";
 import { exclusively, termsIn, writeJson, type Say } from "./folder.ts";
 import type { Ledger } from "./ledger.ts";
@@ -97,11 +97,17 @@ export function inputsOf(folder: string, { loanId, month }: SavedMonth) {
   return { earlier, schedule: schedulesOf(folder, monthOf(month)).find((one) => one.loanId === loanId) };
 }
 
+/** A plan's `usesCatalogue` follows from the version that saved the month, and nobody declares it. */
+function declaredIn(schedule: Schedule | undefined) {
+  return schedule?.plan === undefined ? schedule : { ...schedule, plan: { ...schedule.plan, usesCatalogue: true } };
+}
+
 /** Saves a month again, beside `last`, with what is declared now. */
 export async function restate(folder: string, sources: RecordSources, last: SavedMonth, reason: string, say: Say) {
   const { format, certificateHash, previous, amounts } = manifestOf(last);
   const { schedule, earlier } = inputsOf(folder, last);
-  if (format === FORMAT && previous?.name === earlier?.name && isDeepStrictEqual(schedule, months.scheduleOf(last)))
+  const isSame = () => isDeepStrictEqual(declaredIn(schedule), declaredIn(months.scheduleOf(last)));
+  if (format === FORMAT && previous?.name === earlier?.name && isSame())
     throw new Failure(
       "Monitor_NoChange",
       `nothing that is declared for ${last.month} has changed; first run rackbond monitor correct, or change a term with --as-of a day of that month`,

@@ -9,6 +9,9 @@ import { strFromU8, strToU8, unzipSync, zipSync } from "fflate";
 
 import { fetchCollateral, writePapers } from "../../../server/base/savedPapers.ts";
 import { auditMonths, auditServed } from "../../../server/cli/monitor/audit.ts";
+import { dealTemplate } from "../../../server/model/deal/template.ts";
+import { parseDeal } from "../../../server/model/dealFile.ts";
+import { planOf } from "../../../server/model/risk/plan.ts";
 import { exportRecord } from "../../../server/monitor/copies.ts";
 import type { Declarations } from "../../../server/monitor/declarations.ts";
 import { openLoanSources } from "../../../server/monitor/loanSources.ts";
@@ -343,6 +346,16 @@ describe("a monitor's saved months", function () {
     });
 
     it("refuses a restatement that changes nothing", async () => {
+      expect(await restate(folder, sources(), month(RESTATED), "Again", quiet).catch(String)).to.contain("has changed");
+    });
+
+    it("refuses it for a month with a plan that 0.7.0 saved, too", async () => {
+      const plan = planOf(parseDeal("deal", dealTemplate("2026-01-01")).content);
+      const declared = declarations("2000000");
+      const terms = declared.terms.map((one) => ({ ...one, plan }));
+      writeFileSync(join(folder, "record/declarations.json"), JSON.stringify({ ...declared, terms }));
+      const schedule = JSON.parse(text(`${RESTATED}/schedule.json`)) as object;
+      writeFileSync(path(`${RESTATED}/schedule.json`), JSON.stringify({ ...schedule, plan }));
       expect(await restate(folder, sources(), month(RESTATED), "Again", quiet).catch(String)).to.contain("has changed");
     });
 
