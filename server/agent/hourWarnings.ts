@@ -16,7 +16,7 @@ const TEXTS: Record<keyof HourDoubts, string> = {
   unlabelledNames:
     "worked without a workload label, so that time is not allocated and earns no metered rent. Check that the exporter names pods or jobs and is the only one of its GPUs. If one lessee has the whole host, set the allocation to dedicated",
   ignoredNames:
-    "had a workload only in series that are ignored for their lower energy counter, so that time is not allocated and earns no metered rent. Let only the exporter that names workloads show these GPUs",
+    "had a workload only in series that are ignored for their lower energy counter, so that time is not allocated and earns no metered rent. Let only the exporter that names workloads show these GPUs. With MIG, check that all slices of a GPU show the same counter",
 };
 
 /** Tells the operator which closed hours may bill less than the GPUs did, in one line for each hour and cause. */

@@ -276,10 +276,13 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
     }
   };
 
-  /** An old copy has a counter that stands, and soon expires. Other ignored series come from a second exporter. */
-  const watchIgnored = (name: string, ignored: Ignored, atMilliSec: bigint, hour: Hour) => {
+  /** An old copy has a counter that stands, and soon expires without coming back. Other ignored series were live. */
+  const watchIgnored = (name: string, { workload, ignored }: GpuSample, atMilliSec: bigint, hour: Hour) => {
     const last = lastIgnored.get(name);
-    const isContinued = last?.workload === ignored.workload && atMilliSec - last.atMilliSec <= maxGapMilliSec;
+    const isRecent = last !== undefined && atMilliSec - last.atMilliSec <= maxGapMilliSec;
+    if (isRecent && workload === last.workload) hour.ignored.add(name);
+    if (workload !== "" || ignored === undefined) return;
+    const isContinued = isRecent && last.workload === ignored.workload;
     const isStanding = isContinued && last.energyMJ === ignored.energyMJ;
     const sinceMilliSec = isStanding ? last.sinceMilliSec : atMilliSec;
     lastIgnored.set(name, { ...ignored, sinceMilliSec, atMilliSec });
@@ -333,7 +336,7 @@ export function startNode(settings: NodeSettings, domain: Hex, given: NodeState 
       for (const { sample, name } of known) {
         const { energyMJ, powerMilliW, smActivePpm, smSource, isAlive } = sample;
         const isAllocated = settings.allocation === "dedicated" || sample.workload !== "";
-        if (!isAllocated && sample.ignored !== undefined) watchIgnored(name, sample.ignored, atMilliSec, hour);
+        if (settings.allocation !== "dedicated") watchIgnored(name, sample, atMilliSec, hour);
         if (sample.droppedCount > 0) countDropped(name, hour, sample.droppedCount);
         observeBoard(name, { energyMJ, powerMilliW, smActivePpm, smSource, isAlive, isAllocated }, atMilliSec);
       }

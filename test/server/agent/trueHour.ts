@@ -244,6 +244,15 @@ describe("an agent's hour against the truth", function () {
     }
   });
 
+  it("warns if a live slice is ignored now and then, because the board's power dips", async () => {
+    const hour = await signed("nvidia", (sec) => [
+      { ...busy(sec), job: "", ...(sec % 150 === 0 && { watts: 80 }) },
+      { ...busy(sec), part: 1, joules: busy(sec - 30).joules },
+    ]);
+    expect(hour.allocatedSec).to.be.below(3600);
+    expect(hour.log.join()).to.contain(IGNORED);
+  });
+
   it("warns if the exporter that names the job is frozen for over ten minutes beside another", async () => {
     const hour = await signed("nvidia", (sec) =>
       sec > 0 && sec <= 720 ? [busy(0), { ...busy(sec), job: "", activity: 0.1 }] : [busy(sec)],
