@@ -24,7 +24,11 @@ interface GovernedTarget {
 }
 
 /** Every contract with restricted functions, and its kind. Each facility and each class token is one. */
-export function governedTargets(deployment: Place): GovernedTarget[] {
+export function governedTargets(
+  deployment: Omit<Place, "facilities"> & {
+    readonly facilities: readonly { readonly address: string; readonly classTokens: readonly string[] }[];
+  },
+): GovernedTarget[] {
   const { addresses, facilities, vaults = [] } = deployment;
   const single = (Object.keys(FUNCTIONS) as Governed[]).filter(
     (kind): kind is Governed & keyof Addresses => kind in addresses,

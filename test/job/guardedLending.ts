@@ -177,6 +177,17 @@ describe("lending on a guarded deployment", function () {
       await g.run(DEPLOYER, OPENING);
     });
 
+    it("has its token's changed access rule named by deploy verify, although the deployment file lacks it", async () => {
+      const [whole, { authority, classToken }] = [g.deployment(), g.as(DEPLOYER)];
+      const token = place().classTokens[0]!;
+      const { selector } = classToken(token).forcedTransfer.fragment;
+      await send(authority.setTargetFunctionRole(token, [selector], PUBLIC_ROLE_ID));
+      write("deployment.json", { ...whole, facilities: [] });
+      const { said } = await verified();
+      write("deployment.json", whole);
+      expect(said).to.contain(`classToken.forcedTransfer at ${token} is for EVERYBODY`);
+    });
+
     it("is not opened beside a market with a false price, whatever the file says", async () => {
       const params = marketWith({ oracle: place().prices[1] });
       await send(g.as(DEPLOYER).markets.createMarket(params));

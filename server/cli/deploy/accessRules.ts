@@ -2,6 +2,7 @@ import { Contract } from "ethers";
 
 import { ROLES, restrictionsOf, type Restriction } from "../../deploy/governance.ts";
 import { governedTargets } from "../../deploy/handover.ts";
+import { facilitiesOf } from "../../exit/places.ts";
 import { lacksFunction } from "../../older/marks.ts";
 import { OWNERLESS_CREATIONS, PERMITS } from "../../protocol/permits.ts";
 import { ADMIN_ROLE_ID } from "../../protocol/restricted.ts";
@@ -15,7 +16,8 @@ const MANAGED = ["function authority() view returns (address)"];
 /** Warns of each access rule that differs from the table of roles, and returns those sentences. */
 export async function warnOfChangedRules(governance: Governance): Promise<string[]> {
   const changes = await roleChangesOf(governance);
-  for (const target of governedTargets(governance.deployment))
+  const facilities = await facilitiesOf(governance, {});
+  for (const target of governedTargets({ ...governance.deployment, facilities }))
     changes.push(...(await contractChangesOf(governance, target)));
   for (const change of changes) process.stderr.write(`Warning: an access rule was changed: ${change}.\n`);
   if (changes.length > 0)
