@@ -1,3 +1,4 @@
+import { SAFE_FLOOR_BPS } from "../../../server/model/deal/exposures.ts";
 import { EXTRA_MONTHS } from "../../../server/model/deal/letting.ts";
 import { parseWithRepeats } from "../../../server/model/deal/repeats.ts";
 import { reviewOf, type Review } from "../../../server/model/deal/review.ts";
@@ -98,6 +99,7 @@ export function fileOf(typed: Typed): object {
     reserveMonths,
     minDscr,
     ...(String(callableMonth).trim() !== "" && { callableMonth }),
+    auction: { floorBps: SAFE_FLOOR_BPS },
     letting: { extraMonths: EXTRA_MONTHS },
   };
 }
