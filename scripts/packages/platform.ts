@@ -12,8 +12,8 @@ interface Manifest {
   readonly optionalDependencies: Record<string, string>;
 }
 
-/** These are shipped as they are: the portal, and the hook and units of `rackbond provider`. */
-const FOLDERS = ["web/dist", "packages/provider"];
+/** These are shipped as they are: the portal, the hook and units of `rackbond provider`, and the example of a proxy. */
+const AS_THEY_ARE = ["web/dist", "packages/provider", "packages/hosting/tls.cfg"];
 
 /**
  * Builds the content of the package `rackbond` in the folder `to`, with the layout of a clone. Returns the packages that
@@ -29,7 +29,7 @@ export function buildPlatform(to: string): string[] {
   rmSync(to, { recursive: true, force: true });
   for (const [path, code] of files) put(to, path, code);
   put(to, "package.json", JSON.stringify({ name, version, type: "module" }));
-  for (const path of [...pathsOf("{server,simulate}/**/*.{json,sql}"), ...FOLDERS, ...compilerFiles()])
+  for (const path of [...pathsOf("{server,simulate}/**/*.{json,sql}"), ...AS_THEY_ARE, ...compilerFiles()])
     cpSync(join(ROOT, path), join(to, path), { recursive: true });
   return [...packages.keys()];
 }

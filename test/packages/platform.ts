@@ -61,6 +61,10 @@ describe("the build of the package rackbond", () => {
     expect(String(spawnSync(join(folder, "files/host/rackbond-hook")).stderr)).to.contain("the verb must be");
   });
 
+  it("has the example of a proxy where the manual says", () => {
+    expect(existsSync(join(folder, "built/packages/hosting/tls.cfg"))).to.equal(true);
+  });
+
   it("names no path of this machine", () => {
     const paths = ["node_modules", "contracts", "server", "web"].map((name) => `"${join(ROOT, name)}/`);
     expect(filesWith("**/*.{js,json}", (text) => paths.some((path) => text.includes(path)))).to.deep.equal([]);

@@ -1,10 +1,6 @@
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
-
 import { expect } from "chai";
 import { Wallet } from "ethers";
 
-import { OFFICES } from "../../../server/deploy/governance.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import { until } from "../../../world/until.ts";
 import { lastFirms } from "./changes.ts";
@@ -85,9 +81,8 @@ export async function claim(pilot: Pilot): Promise<void> {
 }
 
 export async function handOver(pilot: Pilot): Promise<void> {
-  const seats = OFFICES.map((office) => [office, Wallet.createRandom().address]);
-  writeFileSync(join(pilot.deployer.folder, "seats.json"), JSON.stringify(Object.fromEntries(seats)));
-  await pilot.deployer.follow("handover");
+  const [ADMIN, STAFF] = [Wallet.createRandom().address, Wallet.createRandom().address];
+  expect(await pilot.deployer.follow("handover", { ADMIN, STAFF })).to.contain("changedRules: none");
   const isShown = async () => /^ok +Roles +handed over/m.test((await pilot.status()).text);
   await until(isShown, "the hand-over in the status", { ...PATIENT, everyMs: 5_000 });
 }

@@ -114,7 +114,7 @@ export async function openPilot(folder: string, PATH: string, closing: Closing) 
     return Number((await until(shown, `hour ${epoch} in the portal`, PATIENT)).devicesReportingCount);
   }
 
-  const auditor = await openParty(ground, "auditor");
+  const stranger = await openParty(ground, "stranger");
   return {
     ground,
     chain,
@@ -132,7 +132,7 @@ export async function openPilot(folder: string, PATH: string, closing: Closing) 
     firmC: await addFirm("Firm C"),
     newFirm: await addFirm("Firm D"),
     operator: await openParty(ground, "operator"),
-    auditor,
+    auditor: await openParty(ground, "auditor"),
     lessee: await openParty(ground, "lessee"),
     investor: await openParty(ground, "investor"),
     secondOperator: await openParty(ground, "second-operator"),
@@ -142,9 +142,9 @@ export async function openPilot(folder: string, PATH: string, closing: Closing) 
     equip(firm: Party): void {
       for (const file of NETWORK_FILES) deployer.send(`network/${file}`, firm, `oracle/${file}`);
     },
-    /** Runs the guide's `deploy status` as the auditor. */
+    /** Runs the guide's `deploy status` as somebody without a key or a setting. */
     async status(): Promise<{ hasFailed: boolean; text: string }> {
-      const { code, out } = await auditor.attempt("status");
+      const { code, out } = await stranger.attempt("status");
       expect(code, out).to.be.oneOf([0, 1]);
       return { hasFailed: code === 1, text: out };
     },
