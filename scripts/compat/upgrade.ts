@@ -48,6 +48,14 @@ const { investors, auditor } = castOf("1", 0);
 const [seller, buyer] = [investors[0]!, investors[1]!];
 const SELL = "invest order --class 0 --side sell --shares 2 --price 2 --accrued 1 --days 90 --out order.json";
 
+/** The differences that are corrected results. */
+const CORRECTED = [
+  // Up to 0.4.0, these forecasts took a buyer's bid from the end of a lot's year of age.
+  /\/outcomes\.json\.outcomes\.\d\.(?:payments\.\d+\.\w+|seniorLossAssets) was "/,
+  // Up to 0.7.0, a holding had a yearly return after its first week. These holdings are a month old.
+  /\/portfolio\.json\.(?:positions|totals)\.\d+\.xirrBps was -?\d+, is null$/,
+];
+
 /** Lets both versions serve the data at the same block, one after the other. Their rows and answers must match. */
 export async function compareAtRest(upgrade: Upgrade): Promise<OlderClient> {
   const { older, data, closing, report } = upgrade;
@@ -76,11 +84,9 @@ export async function compareAtRest(upgrade: Upgrade): Promise<OlderClient> {
   report(`${operationsOf(description).length} routes keep their parameters and fields`, routes);
   const after = await answersAt(url, paths, await signIn(url, auditor));
   delete before["/v1/session"]; // each session ends at its own time
-  // Up to 0.4.0, these forecasts took a buyer's bid from the end of a lot's year of age.
-  const corrected = /\/outcomes\.json\.outcomes\.\d\.(?:payments\.\d+\.\w+|seniorLossAssets) was "/;
   report(
     `${Object.keys(before).length} answers have the same values`,
-    differences(before, after).filter((line) => !corrected.test(line)),
+    differences(before, after).filter((line) => !CORRECTED.some((one) => one.test(line))),
   );
   await api.stop();
 
