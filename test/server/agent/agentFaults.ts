@@ -2,7 +2,7 @@
 import { expect } from "chai";
 
 import { checkReading } from "../../../server/protocol/telemetry/rules.ts";
-import { AT, EPOCH, LOT, bench, scrapeOf } from "../../server/agent/bench.ts";
+import { AT, EPOCH, LOT, bench, scrapeOf } from "./bench.ts";
 
 describe("Findings: agent", () => {
   it("a reading of scrapes that do not come on the hour stated more than an hour, and was refused", () => {

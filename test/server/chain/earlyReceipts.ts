@@ -17,8 +17,8 @@ import { inclusionOf } from "../../../server/protocol/mined.ts";
 import type { Store } from "../../../server/store/store.ts";
 import { untilMined } from "../../../web/wallet/following.ts";
 import { until } from "../../../world/until.ts";
-import { startService, type RpcService } from "../../server/rpcService.ts";
-import { simulatedChain, type SimulatedChain } from "../../server/simulatedChain.ts";
+import { startService, type RpcService } from "../rpcService.ts";
+import { simulatedChain, type SimulatedChain } from "../simulatedChain.ts";
 import { openStoreIn } from "../../worlds/database.ts";
 
 // Nodes differ in what they show of a transaction whose block is not sealed yet.

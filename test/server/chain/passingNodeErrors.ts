@@ -13,8 +13,8 @@ import { startSender, type SendingRules } from "../../../server/cli/sender.ts";
 import { GasSigner } from "../../../server/keys/gasSigner.ts";
 import { memorySigner } from "../../../server/keys/signer.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
-import { startService, type RpcService } from "../../server/rpcService.ts";
-import { simulatedChain, type SimulatedChain } from "../../server/simulatedChain.ts";
+import { startService, type RpcService } from "../rpcService.ts";
+import { simulatedChain, type SimulatedChain } from "../simulatedChain.ts";
 
 const CALL = { to: ZeroAddress, data: "0x" };
 const INTERNAL = { error: { code: -32_603, message: "internal error" } };

@@ -11,7 +11,7 @@ import { openSender } from "../../../server/cli/sender.ts";
 import { GasSigner } from "../../../server/keys/gasSigner.ts";
 import { memorySigner } from "../../../server/keys/signer.ts";
 import { send } from "../../../server/protocol/contracts.ts";
-import { transmitBench } from "../../server/chain/transmitBench.ts";
+import { transmitBench } from "./transmitBench.ts";
 
 // The rejections of a real node are tried in test/geth. Here a second node can take what the first one rejects.
 

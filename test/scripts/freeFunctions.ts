@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { compile } from "../../../scripts/compiler/hooks.ts";
+import { compile } from "../../scripts/compiler/hooks.ts";
 
 // After a change, Hardhat may compile a file of free functions by itself. The compiler then leaves `contracts` out, and
 // no simulated chain started until the artifacts were deleted.

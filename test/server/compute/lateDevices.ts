@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { ZeroAddress } from "ethers";
 import { allocations } from "../../../server/cli/compute/views.ts";
 import { openBook } from "../../../server/protocol/compute/book.ts";
-import { SSH_KEY } from "../../server/cli/compute/keys.ts";
+import { SSH_KEY } from "../cli/compute/keys.ts";
 
 // A device that is assigned late to an allocation belongs to it only from the hour of the assignment.
 

@@ -16,8 +16,8 @@ import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { transactionAt } from "../../../server/protocol/history.ts";
 import { SYSTEM_CONTRACTS } from "../../../server/protocol/systemContracts.ts";
 import type { Store } from "../../../server/store/store.ts";
-import { isRange, startService, type RpcService } from "../../server/rpcService.ts";
-import { eventLog, simulatedChain, type SimulatedChain } from "../../server/simulatedChain.ts";
+import { isRange, startService, type RpcService } from "../rpcService.ts";
+import { eventLog, simulatedChain, type SimulatedChain } from "../simulatedChain.ts";
 import { openStoreIn } from "../../worlds/database.ts";
 
 // What Nethermind, Reth, Besu, Nitro and the OP Stack's proxy answer, and what public reports say that nodes did.

@@ -4,8 +4,8 @@ import { Wallet, id, toBeHex } from "ethers";
 import { connectChain } from "../../../server/chain/provider.ts";
 import { turnRunner } from "../../../server/chain/turnRunner.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
-import { startService } from "../../server/rpcService.ts";
-import { simulatedChain } from "../../server/simulatedChain.ts";
+import { startService } from "../rpcService.ts";
+import { simulatedChain } from "../simulatedChain.ts";
 
 describe("a keeper's turn that lasts longer than the node keeps its block's state", () => {
   it("goes on at the newest block, and stays there", async () => {

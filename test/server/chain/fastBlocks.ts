@@ -13,8 +13,8 @@ import { connectChain } from "../../../server/chain/provider.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { SYSTEM_CONTRACTS } from "../../../server/protocol/systemContracts.ts";
 import type { Store } from "../../../server/store/store.ts";
-import { isRange, startService, type RpcService } from "../../server/rpcService.ts";
-import { eventLog, simulatedChain, type SimulatedChain } from "../../server/simulatedChain.ts";
+import { isRange, startService, type RpcService } from "../rpcService.ts";
+import { eventLog, simulatedChain, type SimulatedChain } from "../simulatedChain.ts";
 import { openStoreIn } from "../../worlds/database.ts";
 
 // Base makes five blocks a second since November 2026, and Arbitrum four.

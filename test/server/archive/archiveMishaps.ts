@@ -20,9 +20,9 @@ import { archiveStatusOf, forgetHours } from "../../../server/store/archive/ledg
 import { sha256Of } from "../../../server/store/archive/objects.ts";
 import { removeFile } from "../../../server/store/files.ts";
 import { IS_DEEP } from "../../deep.ts";
-import { serve, type Served } from "../../server/agent/places.ts";
-import { KEPT, retentionBench } from "../../server/archive/bench.ts";
-import { EPOCH, all, damage, domain, filesBelow } from "../../server/archive/hours.ts";
+import { serve, type Served } from "../agent/places.ts";
+import { KEPT, retentionBench } from "./bench.ts";
+import { EPOCH, all, damage, domain, filesBelow } from "./hours.ts";
 
 describe("an archive after an ordinary mishap", function () {
   this.timeout(240_000);

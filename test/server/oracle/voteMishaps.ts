@@ -12,8 +12,8 @@ import { scaledMs } from "../../../server/base/timeLimit.ts";
 import type { Oracle } from "../../../server/oracle/oracle.ts";
 import { peerClient } from "../../../server/oracle/peerClient.ts";
 import type { Peer } from "../../../server/oracle/peers.ts";
-import { sampleSources } from "../../server/api/sample.ts";
-import { testConfig } from "../../server/testConfig.ts";
+import { sampleSources } from "../api/sample.ts";
+import { testConfig } from "../testConfig.ts";
 import { laneForEach, openPeerPort, tokenOf } from "../../worlds/peerPorts.ts";
 import { FIRST_EPOCH as E, readingOf, startStage, wire, type Stage } from "../../worlds/withOracles.ts";
 

@@ -18,7 +18,7 @@ import { filingAt } from "../../../server/protocol/filingAt.ts";
 import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import type { AbsenceProof, DeviceProof } from "../../../server/protocol/telemetry/proof.ts";
 import { rangedLogs } from "../../../web/wallet/rangedLogs.ts";
-import { startForgetful, type ForgetfulNode, type Lacks } from "../../server/forgetfulNode.ts";
+import { startForgetful, type ForgetfulNode, type Lacks } from "../forgetfulNode.ts";
 import { runHere } from "../../worlds/commands.ts";
 import { advanceTo, getJson, runHour, startRunning, startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
 

@@ -30,7 +30,7 @@ import { Refusal } from "../../../server/protocol/refusal.ts";
 import { REPORT_STRUCT } from "../../../server/oracle/filing.ts";
 import { registryClock, type ContractEvent } from "../../../server/audit/registryHistory.ts";
 import { epochEndAt, epochStartAt } from "../../../server/protocol/units.ts";
-import { until } from "../../server/agent/places.ts";
+import { until } from "../agent/places.ts";
 
 // What one operator registers must not cost another operator anything, or halt anybody's telemetry.
 
