@@ -4,7 +4,7 @@ import { INTERFACES, answerOr, explainRevert } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { assetFacts, type Unit } from "../wording/refusals/telling.ts";
 import { callsOf, type ActionContext, type Call, type Plan } from "./action.ts";
-import { isApproval, unitOf } from "./wallet.ts";
+import { isApproval, unitOf } from "./stablecoin/wallet.ts";
 
 // The amounts in a contract's errors and in a plan's preview carry no token. It follows from the contract that is called.
 

@@ -1,7 +1,7 @@
 import { centOf } from "../wording/shownAmounts.ts";
 import type { Effect } from "./action.ts";
 import type { Figure } from "./figures.ts";
-import { YOU_GET } from "./wallet.ts";
+import { YOU_GET } from "./stablecoin/wallet.ts";
 
 // The places of a plan's effects in the portal's dialog. The command line prints them all, in the plan's order.
 

@@ -1,4 +1,4 @@
-import { claim as classClaim, refundPlan } from "../actions/shares.ts";
+import { claim as classClaim, refundPlan } from "../actions/shares/shares.ts";
 import { collect } from "./leases.ts";
 import { claimIncome } from "./loans.ts";
 import { facilitiesOf, marketsOf, stateOf, type Choice, type FacilityPlace } from "./places.ts";

@@ -1,6 +1,6 @@
 import { owedAssets, suppliedAssets } from "../model/market.ts";
 import { incomeOf } from "./loans.ts";
-import { marketNow } from "../actions/marketNow.ts";
+import { marketNow } from "../actions/lending/marketNow.ts";
 import { facilitiesOf, leasesOf, marketsOf, stateOf, type Choice } from "./places.ts";
 import { plainText } from "./reasons.ts";
 import type { Holder } from "./steps.ts";

@@ -1,7 +1,7 @@
-import { claimIncome as incomeClaim, marketPlan, repayFromIncome } from "../actions/markets.ts";
+import { claimIncome as incomeClaim, marketPlan, repayFromIncome } from "../actions/lending/markets.ts";
 import { liquidAssets, owedAssets, suppliedAssets } from "../model/market.ts";
 import { answerOrRefusal } from "../protocol/contracts.ts";
-import { marketNow, type MarketPlace } from "../actions/marketNow.ts";
+import { marketNow, type MarketPlace } from "../actions/lending/marketNow.ts";
 import { marketsOf, type Choice } from "./places.ts";
 import { attemptPlan, type Exit, type Holder } from "./steps.ts";
 

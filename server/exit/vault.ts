@@ -1,4 +1,4 @@
-import { inVault, redeemPlan, requestsOf, take, waitingIn } from "../actions/vault.ts";
+import { inVault, redeemPlan, requestsOf, take, waitingIn } from "../actions/vault/vault.ts";
 import { answerOrRefusal } from "../protocol/contracts.ts";
 import { vaultsOf } from "../protocol/currencies.ts";
 import { Refusal } from "../protocol/refusal.ts";

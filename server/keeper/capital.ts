@@ -1,5 +1,5 @@
-import { marketNow } from "../actions/marketNow.ts";
-import { bidPaidRayOf } from "../actions/paidPerShare.ts";
+import { marketNow } from "../actions/lending/marketNow.ts";
+import { bidPaidRayOf } from "../actions/shares/paidPerShare.ts";
 import { rangeOf, saleOf } from "../model/liquidation.ts";
 import { healthOf } from "../model/market.ts";
 import { min } from "../model/waterfall.ts";

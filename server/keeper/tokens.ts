@@ -1,5 +1,5 @@
-import { withTokenCause } from "../actions/tokenRefusals.ts";
-import { readTokenStatus } from "../actions/tokenStatus.ts";
+import { withTokenCause } from "../actions/stablecoin/tokenRefusals.ts";
+import { readTokenStatus } from "../actions/stablecoin/tokenStatus.ts";
 import { Failure } from "../base/failure.ts";
 import type { Contracts } from "../protocol/contracts.ts";
 import type { Deployment } from "../protocol/deployment.ts";

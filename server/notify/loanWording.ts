@@ -1,5 +1,5 @@
 import { figureText, percent } from "../actions/figures.ts";
-import { roomBpsOf, toneOf } from "../actions/markets.ts";
+import { roomBpsOf, toneOf } from "../actions/lending/markets.ts";
 import { fullBonusWad } from "../model/liquidation.ts";
 import { PRICE_SCALE } from "../model/market.ts";
 import { utcText } from "../protocol/calendar.ts";

@@ -1,4 +1,4 @@
-import { marketNow } from "../actions/marketNow.ts";
+import { marketNow } from "../actions/lending/marketNow.ts";
 import type { ApiClient } from "../base/apiClient.ts";
 import { inTurn } from "../chain/events.ts";
 import { owedAssets } from "../model/market.ts";

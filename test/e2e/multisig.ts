@@ -4,7 +4,7 @@ import { id, Wallet } from "ethers";
 import type { Locator, Page } from "playwright-core";
 
 import type { Call } from "../../server/actions/action.ts";
-import { order } from "../../server/actions/orders.ts";
+import { order } from "../../server/actions/trading/orders.ts";
 import { scaledMs } from "../../server/base/timeLimit.ts";
 import { send } from "../../server/protocol/contracts.ts";
 import type { SigningRequest } from "../../server/protocol/safe.ts";

@@ -7,7 +7,7 @@ import type { Fork } from "../../scripts/rehearse/geth.ts";
 import { callsOf, type ActionContext, type Call } from "../../server/actions/action.ts";
 import { planInventory } from "../../server/actions/auditor/inventory.ts";
 import { MAX_REPORTED_LOTS } from "../../server/actions/auditor/reportRoom.ts";
-import { unitOf } from "../../server/actions/wallet.ts";
+import { unitOf } from "../../server/actions/stablecoin/wallet.ts";
 import { openClosing, type Closing } from "../../server/base/closing.ts";
 import { pagesOf } from "../../server/base/pages.ts";
 import type { Builder } from "../../server/deploy/builder.ts";

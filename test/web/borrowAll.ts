@@ -1,6 +1,6 @@
 import { expect } from "chai";
 
-import { calmMostOf, roomBpsOf, toneOf } from "../../server/actions/markets.ts";
+import { calmMostOf, roomBpsOf, toneOf } from "../../server/actions/lending/markets.ts";
 import { effectOf, healthOf, PRICE_SCALE } from "../../server/model/market.ts";
 import { WAD } from "../../server/protocol/units.ts";
 

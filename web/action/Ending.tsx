@@ -3,7 +3,7 @@ import { useTimeout } from "@mantine/hooks";
 import { useQuery } from "@tanstack/react-query";
 import { useState, type MouseEvent } from "react";
 import { amount, figureText } from "../../server/actions/figures.ts";
-import { unitOf } from "../../server/actions/wallet.ts";
+import { unitOf } from "../../server/actions/stablecoin/wallet.ts";
 import { shownDigitCount } from "../../server/wording/shownAmounts.ts";
 import { Amount } from "../components/Amount.tsx";
 import { useShowDialog } from "../components/DialogPlace.tsx";

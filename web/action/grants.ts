@@ -1,5 +1,5 @@
 import { amount, figureText } from "../../server/actions/figures.ts";
-import { isApproval, unitOf } from "../../server/actions/wallet.ts";
+import { isApproval, unitOf } from "../../server/actions/stablecoin/wallet.ts";
 import { upToCents } from "../../server/wording/shownAmounts.ts";
 import type { ActionStep } from "../saved/deferred.ts";
 import type { Chain } from "../wallet/chain.ts";

@@ -6,7 +6,7 @@ import {
   type TransactionResponse,
 } from "ethers";
 import type { Call, PortalApi } from "../../server/actions/action.ts";
-import { isApproval } from "../../server/actions/wallet.ts";
+import { isApproval } from "../../server/actions/stablecoin/wallet.ts";
 import {
   carriesCalls,
   EXECUTION_TOPICS,

@@ -1,4 +1,4 @@
-import { isApproval } from "../../server/actions/wallet.ts";
+import { isApproval } from "../../server/actions/stablecoin/wallet.ts";
 import type { ActionStep, DeferredStep, Label } from "./deferred.ts";
 
 // The actions that a named account has saved for its signers. Only this browser stores them, each under its own key, so

@@ -1,10 +1,10 @@
 import type { Wallet } from "ethers";
 
 import type { ActionContext } from "../../server/actions/action.ts";
-import { farSideOf, shareValueOf, type ShareValue } from "../../server/actions/farPrice.ts";
-import { bookIn, fillsPlan } from "../../server/actions/fills.ts";
-import { amountsAt, orderPlan } from "../../server/actions/orders.ts";
-import { unitOf } from "../../server/actions/wallet.ts";
+import { farSideOf, shareValueOf, type ShareValue } from "../../server/actions/trading/farPrice.ts";
+import { bookIn, fillsPlan } from "../../server/actions/trading/fills.ts";
+import { amountsAt, orderPlan } from "../../server/actions/trading/orders.ts";
+import { unitOf } from "../../server/actions/stablecoin/wallet.ts";
 import { priceWad } from "../../server/model/book.ts";
 import type { SignedOffer } from "../../server/model/offers.ts";
 import { min } from "../../server/model/waterfall.ts";

@@ -8,7 +8,7 @@ import { planApproval, requestOf } from "../../server/actions/sponsor/approval.t
 import { dossierOf, lettingsOf, type Dossier } from "../../server/actions/sponsor/dossier.ts";
 import { versionCountOf } from "../../server/actions/sponsor/prospectus.ts";
 import { tryPlan } from "../../server/actions/trial.ts";
-import { unitOf } from "../../server/actions/wallet.ts";
+import { unitOf } from "../../server/actions/stablecoin/wallet.ts";
 import { codeOf, messageOf } from "../../server/base/failure.ts";
 import { ROLES } from "../../server/deploy/governance.ts";
 import { raiseEndOf } from "../../server/model/deal/raiseEnd.ts";

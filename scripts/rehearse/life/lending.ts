@@ -1,5 +1,5 @@
-import { marketNow } from "../../../server/actions/marketNow.ts";
-import { marketsIn } from "../../../server/actions/markets.ts";
+import { marketNow } from "../../../server/actions/lending/marketNow.ts";
+import { marketsIn } from "../../../server/actions/lending/markets.ts";
 import { assetsOf, decimalOf } from "../../../server/model/dealFigures.ts";
 import { healthOf } from "../../../server/model/market.ts";
 import { BPS } from "../../../server/protocol/units.ts";

@@ -6,7 +6,7 @@ import type { ActionContext, Call, Effect, Plan } from "../action.ts";
 import { amount, figureText, type Figure, type Text } from "../figures.ts";
 import { shownPrice } from "../../wording/shownAmounts.ts";
 import { period } from "../quantities.ts";
-import { approvalSteps, demandHeld, holdingOf, walletEffect } from "../wallet.ts";
+import { approvalSteps, demandHeld, holdingOf, walletEffect } from "../stablecoin/wallet.ts";
 
 // What the plans of the compute market have in common: paying, and the figures of hours.
 

@@ -8,7 +8,7 @@ import { countryName } from "../../wording/countries.ts";
 import type { ActionContext, Effect, Field } from "../action.ts";
 import { amountOf } from "../fields.ts";
 import { amount, figureText, time, type Figure, type Language, type Text } from "../figures.ts";
-import { demandHeld, holdingOf, unitOf, type Holding } from "../wallet.ts";
+import { demandHeld, holdingOf, unitOf, type Holding } from "../stablecoin/wallet.ts";
 
 // An operator's amounts are large and often final. They are read without guessing.
 

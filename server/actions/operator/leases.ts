@@ -24,7 +24,7 @@ import { chainTimeAt, defineAction, stepOf, type Field } from "../action.ts";
 import { choiceField, optional, textField, wholeField } from "../fields.ts";
 import { change, time } from "../figures.ts";
 import { leading } from "../ranks.ts";
-import { walletEffect } from "../wallet.ts";
+import { walletEffect } from "../stablecoin/wallet.ts";
 import { bothLanguages, coveringHolding, inCents, formatterOf, namedUnitOf } from "./amounts.ts";
 import { reportingWarnings } from "./reportingCovenant.ts";
 

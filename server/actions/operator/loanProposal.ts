@@ -21,7 +21,7 @@ import { chainTimeAt, type ActionContext, type Field, type Input } from "../acti
 import { optional, textField, wholeField } from "../fields.ts";
 import type { Text } from "../figures.ts";
 import { NO_OWNERSHIP, takesOwnership } from "../sponsor/platform.ts";
-import { unitOf } from "../wallet.ts";
+import { unitOf } from "../stablecoin/wallet.ts";
 import { formatterOf, typedAssets } from "./amounts.ts";
 
 // Proposes a facility of the operator's own: a loan on one leased lot.

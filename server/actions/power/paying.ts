@@ -10,7 +10,7 @@ import { amountField, choiceField, optional, textField, wholeField } from "../fi
 import { amount, figureText, percent, type Text } from "../figures.ts";
 import { countField, hourField, period, receiverField } from "../quantities.ts";
 import { leading } from "../ranks.ts";
-import { approvalSteps, demandHeld, holdingOf, walletEffect } from "../wallet.ts";
+import { approvalSteps, demandHeld, holdingOf, walletEffect } from "../stablecoin/wallet.ts";
 import { EVENT, eventsIn, powerOf, PROGRAMME, readProgrammes, type Programmes } from "./book.ts";
 import { energy, energyField, KIND, KIND_NAMES, SITE } from "./terms.ts";
 

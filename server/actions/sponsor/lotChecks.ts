@@ -6,7 +6,7 @@ import { demand } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 import { BPS } from "../../protocol/units.ts";
 import type { ActionContext } from "../action.ts";
-import { unitOf } from "../wallet.ts";
+import { unitOf } from "../stablecoin/wallet.ts";
 
 // What the factory does not check of a deal's lots. It is asked before the creation, because terms cannot be changed.
 

@@ -12,7 +12,7 @@ import { strayLeaseWarnings } from "../formerLeases.ts";
 import { formatterOf } from "../operator/amounts.ts";
 import { drawOnLot, pledgeLot, START_ACTIONS } from "../operator/financing.ts";
 import { lienOf } from "../operator/lenders.ts";
-import { subscribe } from "../shares.ts";
+import { subscribe } from "../shares/shares.ts";
 import { APPLYING } from "./applying.ts";
 import { planApproval, proposalTexts, requestClauses, requestOf, type Request } from "./approval.ts";
 import type { Clause } from "./callWords.ts";

@@ -12,7 +12,7 @@ import { amount, figureText, percent, price, type Figure, type Text } from "../f
 import { lendersOf } from "../operator/lenders.ts";
 import { pledgedLots } from "../pledgedLots.ts";
 import { folded } from "../ranks.ts";
-import { unitOf } from "../wallet.ts";
+import { unitOf } from "../stablecoin/wallet.ts";
 import { whatIf } from "./whatIf.ts";
 
 // What a new input of the valuation does to each facility. Both sides are fresh appraisals at the same block.

@@ -4,7 +4,7 @@ import type { ActionContext } from "../action.ts";
 import { optional, textField } from "../fields.ts";
 import { leading } from "../ranks.ts";
 import { coveringHolding, inCents, formatterOf, typedAssets } from "../operator/amounts.ts";
-import { approvalSteps, walletEffect } from "../wallet.ts";
+import { approvalSteps, walletEffect } from "../stablecoin/wallet.ts";
 import { signingMarginAssets } from "../signingDelay.ts";
 
 // Pays a facility a price that can move until the transaction is in a block.

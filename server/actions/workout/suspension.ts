@@ -1,7 +1,7 @@
 import { DAY_SEC } from "../../protocol/units.ts";
 import { chainTimeAt, defineAction, stepOf } from "../action.ts";
 import { amount, time } from "../figures.ts";
-import { CURRENCY, inVault } from "../vault.ts";
+import { CURRENCY, inVault } from "../vault/vault.ts";
 import { demandRole, demandWorkout } from "./access.ts";
 
 /** How long a suspension lasts, and how long fills are open before the next (contracts/vault/Holdings.sol). */

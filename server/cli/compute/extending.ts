@@ -1,7 +1,7 @@
 import type { ActionContext, Plan } from "../../actions/action.ts";
 import { marketOf, rightsOf } from "../../actions/compute/book.ts";
 import { EXTEND } from "../../actions/compute/renting.ts";
-import { holdingOf } from "../../actions/wallet.ts";
+import { holdingOf } from "../../actions/stablecoin/wallet.ts";
 import { rentalIdOf, type BookAt } from "../../chain/computeBook.ts";
 import { min } from "../../model/waterfall.ts";
 import { utcText } from "../../protocol/calendar.ts";

@@ -2,7 +2,7 @@ import { stepOf, type ActionContext, type Plan } from "../../actions/action.ts";
 import { disputeOf } from "../../actions/disputes.ts";
 import { amount, time, type Text } from "../../actions/figures.ts";
 import { leading } from "../../actions/ranks.ts";
-import { approvalSteps, demandHeld, holdingOf, walletEffect } from "../../actions/wallet.ts";
+import { approvalSteps, demandHeld, holdingOf, walletEffect } from "../../actions/stablecoin/wallet.ts";
 import { filingAt } from "../../protocol/filingAt.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { meterWordsOf } from "../../protocol/telemetry/report.ts";

@@ -1,8 +1,8 @@
 import { dataSlice, keccak256 } from "ethers";
 
-import { lendingWarnings } from "../../actions/lendingRisks.ts";
-import type { MarketPlace } from "../../actions/marketNow.ts";
-import { marketsIn } from "../../actions/markets.ts";
+import { lendingWarnings } from "../../actions/lending/lendingRisks.ts";
+import type { MarketPlace } from "../../actions/lending/marketNow.ts";
+import { marketsIn } from "../../actions/lending/markets.ts";
 import { Failure } from "../../base/failure.ts";
 import { inTurn } from "../../chain/events.ts";
 import { MARKET_CREATION, ROLES } from "../../deploy/governance.ts";

@@ -1,10 +1,10 @@
 import type { Command } from "commander";
 
 import { addressIn } from "../../actions/fields.ts";
-import { marketNow } from "../../actions/marketNow.ts";
-import { marketsIn } from "../../actions/markets.ts";
-import { inVault, requestsOf, waitingIn } from "../../actions/vault.ts";
-import { unitOf } from "../../actions/wallet.ts";
+import { marketNow } from "../../actions/lending/marketNow.ts";
+import { marketsIn } from "../../actions/lending/markets.ts";
+import { inVault, requestsOf, waitingIn } from "../../actions/vault/vault.ts";
+import { unitOf } from "../../actions/stablecoin/wallet.ts";
 import { healthOf, suppliedAssets } from "../../model/market.ts";
 import { vaultsOf } from "../../protocol/currencies.ts";
 import { assetFacts } from "../../wording/refusals/telling.ts";

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { RAISE_WORDS, waitingRaiseOf } from "../../wording/raiseWords.ts";
 import { InvalidArgumentError, Option, type Command } from "commander";
 
-import { waitText } from "../../actions/returns.ts";
+import { waitText } from "../../actions/shares/returns.ts";
 import { buyingQuote, maturityOf, returnsOf } from "../../model/buying.ts";
 import { worstAt, type Endings } from "../../model/call/worst.ts";
 import { WORST_WORDS, worstText } from "../../model/call/worstWords.ts";

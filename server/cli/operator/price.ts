@@ -5,7 +5,7 @@ import { figureText } from "../../actions/figures.ts";
 import { typedAssets } from "../../actions/operator/amounts.ts";
 import { lenderNamed } from "../../actions/operator/lenders.ts";
 import { priceEffects, priceFormatter, priceNow } from "../../actions/operator/price.ts";
-import { unitOf } from "../../actions/wallet.ts";
+import { unitOf } from "../../actions/stablecoin/wallet.ts";
 import { RENT_USES, type Price, type PriceGap } from "../../schemas/price.ts";
 import { PRICE_WORDS, priceAssumptions, priceWarnings } from "../../wording/priceWords.ts";
 import { demand } from "../../protocol/refusal.ts";

@@ -6,7 +6,7 @@ import { stepOf, type Plan } from "../../actions/action.ts";
 import { addressIn } from "../../actions/fields.ts";
 import { change, time } from "../../actions/figures.ts";
 import { coveringHolding, finalEffect, inCents, typedAssets } from "../../actions/operator/amounts.ts";
-import { approvalSteps, walletEffect } from "../../actions/wallet.ts";
+import { approvalSteps, walletEffect } from "../../actions/stablecoin/wallet.ts";
 import { cardListBeside, readCard, readCardList } from "../../base/cardFiles.ts";
 import { Failure } from "../../base/failure.ts";
 import { CARD_FILE } from "../../oracle/folder.ts";

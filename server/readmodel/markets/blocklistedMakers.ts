@@ -1,6 +1,6 @@
 import { LRUCache } from "lru-cache";
 
-import { findBlocklisted, type MakerSide } from "../../actions/orderState.ts";
+import { findBlocklisted, type MakerSide } from "../../actions/trading/orderState.ts";
 import type { CallProvider } from "../../chain/contractCalls.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 

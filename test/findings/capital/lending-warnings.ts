@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { lendingWarnings } from "../../../server/actions/lendingRisks.ts";
+import { lendingWarnings } from "../../../server/actions/lending/lendingRisks.ts";
 import { leastCoverBps, leastPunctualBps } from "../../../server/model/risk/leastCover.ts";
 import { contractsAt } from "../../../server/protocol/contracts.ts";
 import type { Addresses, PublicDeployment } from "../../../server/protocol/deployment.ts";

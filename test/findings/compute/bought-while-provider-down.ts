@@ -7,7 +7,7 @@ import type { Action } from "../../../server/actions/action.ts";
 import { BUY, ORDER } from "../../../server/actions/compute/buying.ts";
 import { EXTEND, RENT } from "../../../server/actions/compute/renting.ts";
 import { planFromTexts } from "../../../server/actions/fields.ts";
-import { unitOf } from "../../../server/actions/wallet.ts";
+import { unitOf } from "../../../server/actions/stablecoin/wallet.ts";
 import { apiAt } from "../../../server/base/apiClient.ts";
 import { SIGNALS } from "../../../server/protocol/compute/signals.ts";
 import { addressOf } from "../../../server/protocol/compute/ssh.ts";

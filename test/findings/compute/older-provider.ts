@@ -5,7 +5,7 @@ import { expect } from "chai";
 
 import { RENT } from "../../../server/actions/compute/renting.ts";
 import { planFromTexts } from "../../../server/actions/fields.ts";
-import { unitOf } from "../../../server/actions/wallet.ts";
+import { unitOf } from "../../../server/actions/stablecoin/wallet.ts";
 import { SIGNALS } from "../../../server/protocol/compute/signals.ts";
 import { addressOf } from "../../../server/protocol/compute/ssh.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";

@@ -4,8 +4,8 @@ import { expect } from "chai";
 import { Wallet, ZeroAddress, ZeroHash, id } from "ethers";
 
 import type { ActionContext } from "../../../server/actions/action.ts";
-import { exchangeApproval } from "../../../server/actions/orderAllowance.ts";
-import { chooseFills } from "../../../server/actions/skippedOrders.ts";
+import { exchangeApproval } from "../../../server/actions/trading/orderAllowance.ts";
+import { chooseFills } from "../../../server/actions/trading/skippedOrders.ts";
 import { apiAt } from "../../../server/base/apiClient.ts";
 import type { Program } from "../../../server/local.ts";
 import { offerOf, termsOf } from "../../../server/model/offers.ts";

@@ -3,7 +3,7 @@ import { id } from "ethers";
 
 import type { ActionContext } from "../../../server/actions/action.ts";
 import { drawOnLot } from "../../../server/actions/operator/financing.ts";
-import { unitOf } from "../../../server/actions/wallet.ts";
+import { unitOf } from "../../../server/actions/stablecoin/wallet.ts";
 import { contractsAt } from "../../../server/protocol/contracts.ts";
 import { enforcementWorld } from "../../contracts/enforcement-world.ts";
 import { USD } from "../../contracts/facility-world.ts";

@@ -9,7 +9,7 @@ import { build } from "vite";
 import { defineAction, stepOf, type Action, type Call } from "../../../server/actions/action.ts";
 import { CATALOGUE } from "../../../server/actions/catalogue.ts";
 import { addressField, amountField, planFromTexts } from "../../../server/actions/fields.ts";
-import { demandHeld, holdingOf, walletEffect } from "../../../server/actions/wallet.ts";
+import { demandHeld, holdingOf, walletEffect } from "../../../server/actions/stablecoin/wallet.ts";
 import { program } from "../../../server/cli/program.ts";
 import { addActions } from "../../../server/cli/verb.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";

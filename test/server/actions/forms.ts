@@ -11,7 +11,7 @@ import { postBond } from "../../../server/actions/operator/bonds.ts";
 import { START_ACTIONS } from "../../../server/actions/operator/financing.ts";
 import { collectRent } from "../../../server/actions/operator/leases.ts";
 import { COMMIT } from "../../../server/actions/power/delivering.ts";
-import { unitOf } from "../../../server/actions/wallet.ts";
+import { unitOf } from "../../../server/actions/stablecoin/wallet.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
 import { fieldText } from "../../../web/pages/actions/formTexts.ts";

@@ -3,7 +3,7 @@ import { expect } from "chai";
 import type { Effect } from "../../../server/actions/action.ts";
 import { amount, figureText, type Figure } from "../../../server/actions/figures.ts";
 import { folded, leading, ranked } from "../../../server/actions/ranks.ts";
-import { sharesEffect, walletEffect } from "../../../server/actions/wallet.ts";
+import { sharesEffect, walletEffect } from "../../../server/actions/stablecoin/wallet.ts";
 
 const CASH = { token: "", symbol: "USD", decimalCount: 6, units: 900_000_000n };
 const SHARES = { ...CASH, symbol: "A", units: 0n };

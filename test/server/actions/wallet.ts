@@ -8,7 +8,7 @@ import { Contract, JsonRpcProvider, toBeHex } from "ethers";
 import { network } from "hardhat";
 
 import type { ActionContext } from "../../../server/actions/action.ts";
-import { approvalSteps, unitOf } from "../../../server/actions/wallet.ts";
+import { approvalSteps, unitOf } from "../../../server/actions/stablecoin/wallet.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
 
 const ALLOW = "Allow the market to use your USD";

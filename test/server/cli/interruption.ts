@@ -9,7 +9,7 @@ import { expect } from "chai";
 import { AbstractProvider, id, Transaction, Wallet, type JsonRpcProvider } from "ethers";
 
 import { INVEST } from "../../../server/cli/invest/style.ts";
-import { isApproval } from "../../../server/actions/wallet.ts";
+import { isApproval } from "../../../server/actions/stablecoin/wallet.ts";
 import type { Program } from "../../../server/local.ts";
 import { seriesName } from "../../../server/protocol/compute/book.ts";
 import { send } from "../../../server/protocol/contracts.ts";

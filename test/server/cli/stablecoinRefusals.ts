@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { MaxUint256, ZeroHash, type Wallet } from "ethers";
 
-import { checkTokens, withTokenCause } from "../../../server/actions/tokenRefusals.ts";
-import { readTokenStatus } from "../../../server/actions/tokenStatus.ts";
+import { checkTokens, withTokenCause } from "../../../server/actions/stablecoin/tokenRefusals.ts";
+import { readTokenStatus } from "../../../server/actions/stablecoin/tokenStatus.ts";
 import { answerOrRefusal, contractsAt, send } from "../../../server/protocol/contracts.ts";
 import type { Refusal } from "../../../server/protocol/refusal.ts";
 import { causeOf, waitText } from "../../../server/protocol/waits.ts";

@@ -8,7 +8,7 @@ import { id } from "ethers";
 import type { ActionContext, Call } from "../../../server/actions/action.ts";
 import { planInventory } from "../../../server/actions/auditor/inventory.ts";
 import { demandReportRoom, inventoriedBy } from "../../../server/actions/auditor/reportRoom.ts";
-import { unitOf } from "../../../server/actions/wallet.ts";
+import { unitOf } from "../../../server/actions/stablecoin/wallet.ts";
 import { writeSafeFile } from "../../../server/cli/govern/safeFile.ts";
 import { INTERFACES, contractsAt } from "../../../server/protocol/contracts.ts";
 import { RETIRED_SEC } from "../../../server/protocol/telemetry/lotList.ts";

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import fc from "fast-check";
-import { amountsAt } from "../../../server/actions/orders.ts";
+import { amountsAt } from "../../../server/actions/trading/orders.ts";
 import { assetsAt, bookOf, planOf, priceWad, type Offer } from "../../../server/model/book.ts";
 import type { Order } from "../../../server/protocol/fill.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";

@@ -1,14 +1,14 @@
 import { expect } from "chai";
 import { ZeroAddress, id, type Wallet } from "ethers";
-import { marketPlan } from "../../../server/actions/markets.ts";
+import { marketPlan } from "../../../server/actions/lending/markets.ts";
 import type { MarketVerb } from "../../../server/model/market.ts";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { fund } from "../../../world/seed.ts";
 import { TestStable__factory } from "../../../types/factories/mocks/TestStable__factory.ts";
 import { callsOf } from "../../../server/actions/action.ts";
-import { claimAllPlan } from "../../../server/actions/claimAll.ts";
-import { unitOf } from "../../../server/actions/wallet.ts";
+import { claimAllPlan } from "../../../server/actions/shares/claimAll.ts";
+import { unitOf } from "../../../server/actions/stablecoin/wallet.ts";
 import type { Portfolio } from "../../../server/schemas/money.ts";
 import type { Program } from "../../../server/local.ts";
 import type { CalendarDate } from "../../../server/schemas/facilities.ts";

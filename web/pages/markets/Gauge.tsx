@@ -1,5 +1,5 @@
 import type { CSSProperties } from "react";
-import { calmLimitWad, roomBpsOf, toneOf } from "../../../server/actions/markets.ts";
+import { calmLimitWad, roomBpsOf, toneOf } from "../../../server/actions/lending/markets.ts";
 import type { MarketPrice } from "../../../server/model/market.ts";
 import { BPS, WAD } from "../../../server/protocol/units.ts";
 import { bpsOfWad } from "../../format.ts";

@@ -1,7 +1,7 @@
 import { SegmentedControl } from "@mantine/core";
 import { useState } from "react";
 import { useSearchParams } from "wouter";
-import { MARKET_TITLES, marketPlan } from "../../../server/actions/markets.ts";
+import { MARKET_TITLES, marketPlan } from "../../../server/actions/lending/markets.ts";
 import { lostBpsOf, type LendersLoss } from "../../../server/model/lendersLoss.ts";
 import { liquidAssets, suppliedAssets } from "../../../server/model/market.ts";
 import { min } from "../../../server/model/waterfall.ts";

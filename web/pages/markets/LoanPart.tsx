@@ -1,7 +1,7 @@
 import { Button } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
-import { MARKET_TITLES, movesPlan } from "../../../server/actions/markets.ts";
+import { MARKET_TITLES, movesPlan } from "../../../server/actions/lending/markets.ts";
 import { liquidAssets, PRICE_SCALE } from "../../../server/model/market.ts";
 import { min, minus } from "../../../server/model/waterfall.ts";
 import type { Market } from "../../../server/schemas/markets.ts";

@@ -1,4 +1,4 @@
-import { toneOf } from "../../../server/actions/markets.ts";
+import { toneOf } from "../../../server/actions/lending/markets.ts";
 import { loanToValueBpsOf } from "../../../server/model/market.ts";
 import type { Liquidation, Market, Position } from "../../../server/schemas/markets.ts";
 import { hrefOf, useList } from "../../api/api.tsx";

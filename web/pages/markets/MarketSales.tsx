@@ -1,6 +1,6 @@
 import { Group, Stack } from "@mantine/core";
 import type { ActionContext } from "../../../server/actions/action.ts";
-import { bidForCollateral, flagLoan } from "../../../server/actions/liquidation.ts";
+import { bidForCollateral, flagLoan } from "../../../server/actions/lending/liquidation.ts";
 import type { Market, Position } from "../../../server/schemas/markets.ts";
 import { demand } from "../../../server/protocol/refusal.ts";
 import { ActionButton } from "../../action/action.tsx";

@@ -1,6 +1,6 @@
 import { Alert, Group, Text } from "@mantine/core";
-import { unflagLoan } from "../../../server/actions/liquidation.ts";
-import { claimIncome, repayFromIncome } from "../../../server/actions/markets.ts";
+import { unflagLoan } from "../../../server/actions/lending/liquidation.ts";
+import { claimIncome, repayFromIncome } from "../../../server/actions/lending/markets.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";

@@ -1,4 +1,4 @@
-import { calmLimitWad, calmMostOf, type Move } from "../../../server/actions/markets.ts";
+import { calmLimitWad, calmMostOf, type Move } from "../../../server/actions/lending/markets.ts";
 import {
   healthOf,
   liquidAssets,

@@ -1,6 +1,6 @@
 import { chainTimeAt } from "../../../server/actions/action.ts";
-import { totalsOf } from "../../../server/actions/lendersLoss.ts";
-import type { MarketPlace } from "../../../server/actions/marketNow.ts";
+import { totalsOf } from "../../../server/actions/lending/lendersLoss.ts";
+import type { MarketPlace } from "../../../server/actions/lending/marketNow.ts";
 import { isUnhealthy, rangeOf, saleOf, type Sale } from "../../../server/model/liquidation.ts";
 import type { MarketPosition, MarketPrice, MarketTotals } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/schemas/markets.ts";

@@ -1,7 +1,7 @@
 import { useDebouncedValue } from "@mantine/hooks";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
-import { readLendersLoss } from "../../../server/actions/lendersLoss.ts";
-import { marketNow, rateAfterWad } from "../../../server/actions/marketNow.ts";
+import { readLendersLoss } from "../../../server/actions/lending/lendersLoss.ts";
+import { marketNow, rateAfterWad } from "../../../server/actions/lending/marketNow.ts";
 import { yearlyRatesOf, type MarketTotals } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
 import { portalApi } from "../../action/portalApi.ts";

@@ -1,6 +1,6 @@
 import { Button, Group } from "@mantine/core";
 import { Link } from "wouter";
-import { claimAllPlan, type Claimable } from "../../../server/actions/claimAll.ts";
+import { claimAllPlan, type Claimable } from "../../../server/actions/shares/claimAll.ts";
 import { tradeRefusalOf } from "../../../server/protocol/financing/offering.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
 import type { Portfolio, Position } from "../../../server/schemas/money.ts";

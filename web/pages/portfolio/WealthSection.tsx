@@ -1,7 +1,7 @@
 import { Stack } from "@mantine/core";
 import { Fragment } from "react";
 import { Link } from "wouter";
-import { claimAllPlan } from "../../../server/actions/claimAll.ts";
+import { claimAllPlan } from "../../../server/actions/shares/claimAll.ts";
 import { sum } from "../../../server/model/waterfall.ts";
 import { BPS } from "../../../server/protocol/units.ts";
 import { roundedWealth } from "../../../server/wording/portfolioFigures.ts";
@@ -17,7 +17,7 @@ import { InMoney, Money } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
 import { bpsOfWad, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { toneOf } from "../../../server/actions/markets.ts";
+import { toneOf } from "../../../server/actions/lending/markets.ts";
 import { useOwn } from "../../own.ts";
 import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
 import { lendWords } from "../markets/lendWords.ts";

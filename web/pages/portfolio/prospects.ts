@@ -1,5 +1,5 @@
 import type { PortalApi } from "../../../server/actions/action.ts";
-import { readLendersLoss } from "../../../server/actions/lendersLoss.ts";
+import { readLendersLoss } from "../../../server/actions/lending/lendersLoss.ts";
 import { returnsOf } from "../../../server/model/buying.ts";
 import { lostBpsOf } from "../../../server/model/lendersLoss.ts";
 import { WAD } from "../../../server/protocol/units.ts";

@@ -1,8 +1,8 @@
 import { Select, Stack, Switch } from "@mantine/core";
 import { useState } from "react";
 import { askingOnce } from "../../../server/actions/askingOnce.ts";
-import { amountsAt, orderPlan } from "../../../server/actions/orders.ts";
-import { withReturns } from "../../../server/actions/returns.ts";
+import { amountsAt, orderPlan } from "../../../server/actions/trading/orders.ts";
+import { withReturns } from "../../../server/actions/shares/returns.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { AmountField, useAmountInput } from "../../components/AmountField.tsx";

@@ -1,4 +1,4 @@
-import { cancelAllPlan, cancelPlan } from "../../../server/actions/orders.ts";
+import { cancelAllPlan, cancelPlan } from "../../../server/actions/trading/orders.ts";
 import { priceWad } from "../../../server/model/book.ts";
 import type { OrderRecord } from "../../../server/schemas/exchange.ts";
 import { ActionButton } from "../../action/action.tsx";

@@ -1,4 +1,4 @@
-import { shownFill } from "../../../server/actions/fills.ts";
+import { shownFill } from "../../../server/actions/trading/fills.ts";
 import { priceWad } from "../../../server/model/book.ts";
 import type { FillRecord } from "../../../server/schemas/exchange.ts";
 import { hrefOf, useList } from "../../api/api.tsx";

@@ -1,4 +1,4 @@
-import { buyClaim } from "../../../server/actions/vaultClaim.ts";
+import { buyClaim } from "../../../server/actions/vault/vaultClaim.ts";
 import type { VaultHolding } from "../../../server/schemas/exchange.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";

@@ -1,7 +1,7 @@
 import { Alert, Grid, SegmentedControl, Stack, Text } from "@mantine/core";
 import { useState } from "react";
 import { useSearchParams } from "wouter";
-import { cancelRedemption, deposit, inVault, redeem, redeemPlan, take } from "../../../server/actions/vault.ts";
+import { cancelRedemption, deposit, inVault, redeem, redeemPlan, take } from "../../../server/actions/vault/vault.ts";
 import type { Vault } from "../../../server/schemas/exchange.ts";
 import { DOLLAR } from "../../../server/protocol/currencies.ts";
 import { ActionButton } from "../../action/action.tsx";

@@ -1,6 +1,6 @@
 import { useMemo, type ReactNode } from "react";
 import { useSearchParams } from "wouter";
-import { BATCH_OPEN_SEC, requestsOf, type VaultRequest } from "../../../server/actions/vault.ts";
+import { BATCH_OPEN_SEC, requestsOf, type VaultRequest } from "../../../server/actions/vault/vault.ts";
 import { BATCH_STEP_SEC } from "../../../server/model/batch.ts";
 import { paidInFullAt } from "../../../server/model/quote.ts";
 import type { Vault } from "../../../server/schemas/exchange.ts";

@@ -7,7 +7,7 @@ import { id, type Wallet } from "ethers";
 
 import { RENT } from "../../../../server/actions/compute/renting.ts";
 import { planFromTexts } from "../../../../server/actions/fields.ts";
-import { unitOf } from "../../../../server/actions/wallet.ts";
+import { unitOf } from "../../../../server/actions/stablecoin/wallet.ts";
 import { followBook } from "../../../../server/chain/computeBook.ts";
 import { audit } from "../../../../server/cli/audit/command.ts";
 import { allocationIn } from "../../../../server/protocol/compute/allocations.ts";

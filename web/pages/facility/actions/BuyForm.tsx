@@ -1,7 +1,7 @@
 import { Button } from "@mantine/core";
 import { Link } from "wouter";
 import { SIGNING_DELAY_SEC } from "../../../../server/actions/action.ts";
-import { mostChargedAssets, spendableAssets } from "../../../../server/actions/fills.ts";
+import { mostChargedAssets, spendableAssets } from "../../../../server/actions/trading/fills.ts";
 import { priceWad } from "../../../../server/model/book.ts";
 import { ofParBps } from "../../../../server/model/buying.ts";
 import { depthOf } from "../../../../server/model/spending.ts";

@@ -1,7 +1,7 @@
 import { Button } from "@mantine/core";
 import { useId } from "react";
 import { Link } from "wouter";
-import type { Traded } from "../../../../server/actions/traded.ts";
+import type { Traded } from "../../../../server/actions/trading/traded.ts";
 import { priceWad } from "../../../../server/model/book.ts";
 import { paymentsOf, returnsOf } from "../../../../server/model/buying.ts";
 import { sum } from "../../../../server/model/waterfall.ts";

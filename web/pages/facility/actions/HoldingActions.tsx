@@ -1,6 +1,6 @@
 import { Button, Modal, Stack, TextInput } from "@mantine/core";
 import { useState } from "react";
-import { claim, transfer } from "../../../../server/actions/shares.ts";
+import { claim, transfer } from "../../../../server/actions/shares/shares.ts";
 import { typedAccount } from "../../../../server/wording/typedAddress.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";

@@ -1,4 +1,4 @@
-import { refundPlan } from "../../../../server/actions/shares.ts";
+import { refundPlan } from "../../../../server/actions/shares/shares.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";

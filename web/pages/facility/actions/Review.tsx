@@ -1,9 +1,9 @@
 import { Button } from "@mantine/core";
 import { Link } from "wouter";
-import { tradePlan } from "../../../../server/actions/fills.ts";
-import { subscribe } from "../../../../server/actions/shares.ts";
-import type { Wish } from "../../../../server/actions/skippedOrders.ts";
-import { tradedIn } from "../../../../server/actions/traded.ts";
+import { tradePlan } from "../../../../server/actions/trading/fills.ts";
+import { subscribe } from "../../../../server/actions/shares/shares.ts";
+import type { Wish } from "../../../../server/actions/trading/skippedOrders.ts";
+import { tradedIn } from "../../../../server/actions/trading/traded.ts";
 import { ActionButton, type Action } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { demoWords } from "../../../demo/demoWords.ts";

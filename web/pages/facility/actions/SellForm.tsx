@@ -1,6 +1,6 @@
 import { Button } from "@mantine/core";
 import { Link } from "wouter";
-import { shownFill } from "../../../../server/actions/fills.ts";
+import { shownFill } from "../../../../server/actions/trading/fills.ts";
 import { planOf, priceWad } from "../../../../server/model/book.ts";
 import { min, minus, sum } from "../../../../server/model/waterfall.ts";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";

@@ -1,7 +1,7 @@
-import type { PublicDeployment } from "../protocol/deployment.ts";
-import { demand } from "../protocol/refusal.ts";
-import type { ActionContext, Field } from "./action.ts";
-import { addressField, amountField, optional } from "./fields.ts";
+import type { PublicDeployment } from "../../protocol/deployment.ts";
+import { demand } from "../../protocol/refusal.ts";
+import type { ActionContext, Field } from "../action.ts";
+import { addressField, amountField, optional } from "../fields.ts";
 
 // How people name a class of a facility: by its symbol, or by its index.
 

@@ -1,20 +1,20 @@
-import { centOf } from "../wording/shownAmounts.ts";
-import { BATCH_STEP_SEC, neededStepCount } from "../model/batch.ts";
-import { max } from "../model/waterfall.ts";
-import { isOlder } from "../older/marks.ts";
-import { DOLLAR, vaultIn, vaultsOf, withVault, type VaultPlace } from "../protocol/currencies.ts";
-import { demand } from "../protocol/refusal.ts";
-import { assetFacts } from "../wording/refusals/telling.ts";
-import { BPS, HOUR_SEC } from "../protocol/units.ts";
-import { demandEligible } from "../wording/papers/credential.ts";
-import { chainTimeAt, defineAction, stepOf, type ActionContext, type Plan, type Step } from "./action.ts";
-import { AMOUNT, SHARES } from "./classes.ts";
-import { amountField, optional, wholeField } from "./fields.ts";
-import { amount, change, figureText, sentence, time } from "./figures.ts";
-import { demandOpenVault } from "./modules.ts";
-import { folded, leading } from "./ranks.ts";
+import { centOf } from "../../wording/shownAmounts.ts";
+import { BATCH_STEP_SEC, neededStepCount } from "../../model/batch.ts";
+import { max } from "../../model/waterfall.ts";
+import { isOlder } from "../../older/marks.ts";
+import { DOLLAR, vaultIn, vaultsOf, withVault, type VaultPlace } from "../../protocol/currencies.ts";
+import { demand } from "../../protocol/refusal.ts";
+import { assetFacts } from "../../wording/refusals/telling.ts";
+import { BPS, HOUR_SEC } from "../../protocol/units.ts";
+import { demandEligible } from "../../wording/papers/credential.ts";
+import { chainTimeAt, defineAction, stepOf, type ActionContext, type Plan, type Step } from "../action.ts";
+import { AMOUNT, SHARES } from "../shares/classes.ts";
+import { amountField, optional, wholeField } from "../fields.ts";
+import { amount, change, figureText, sentence, time } from "../figures.ts";
+import { demandOpenVault } from "../modules.ts";
+import { folded, leading } from "../ranks.ts";
 import { holdsOf, suspensionWarnings } from "./vaultHolds.ts";
-import { approvalSteps, demandHeld, holdingOf, sharesEffect, unitOf, walletEffect } from "./wallet.ts";
+import { approvalSteps, demandHeld, holdingOf, sharesEffect, unitOf, walletEffect } from "../stablecoin/wallet.ts";
 
 // An account's actions in the income vault.
 

@@ -1,12 +1,12 @@
-import { worstAt, type Endings } from "../model/call/worst.ts";
-import { WORST_WORDS, worstStory, yieldText } from "../model/call/worstWords.ts";
-import { answerOr } from "../protocol/contracts.ts";
-import { FACILITY_STATES } from "../protocol/deal.ts";
-import { CALLABLE_STATES, CAUTION_WORDS, isCallablePurchase } from "../protocol/financing/cautions.ts";
-import type { Facility } from "../schemas/api.ts";
-import type { ActionContext, Plan } from "./action.ts";
-import { amount, figureText } from "./figures.ts";
-import { unitOf } from "./wallet.ts";
+import { worstAt, type Endings } from "../../model/call/worst.ts";
+import { WORST_WORDS, worstStory, yieldText } from "../../model/call/worstWords.ts";
+import { answerOr } from "../../protocol/contracts.ts";
+import { FACILITY_STATES } from "../../protocol/deal.ts";
+import { CALLABLE_STATES, CAUTION_WORDS, isCallablePurchase } from "../../protocol/financing/cautions.ts";
+import type { Facility } from "../../schemas/api.ts";
+import type { ActionContext, Plan } from "../action.ts";
+import { amount, figureText } from "../figures.ts";
+import { unitOf } from "../stablecoin/wallet.ts";
 
 // Tells whoever subscribes to or buys the equity of a callable purchase what the sponsor's cheapest payoff leaves.
 
@@ -88,7 +88,7 @@ async function endingsOf(context: ActionContext, address: string, isRaising: boo
   if (answer?.payoffs !== undefined || (shown !== undefined && !isRaising)) return answer;
   // A page loads the model only if its server gives no figure.
   const [{ recordOf }, { raiseOutcomesOf }] = await Promise.all([
-    import("./operator/price.ts"),
+    import("../operator/price.ts"),
     import("./raiseOutcomes.ts"),
   ]);
   const record = await recordOf(context, address);

@@ -1,12 +1,12 @@
-import { returnsOf } from "../model/buying.ts";
-import { WORST_WORDS } from "../model/call/worstWords.ts";
-import type { Facility } from "../schemas/api.ts";
-import type { CalendarDate } from "../schemas/facilities.ts";
-import type { EquityOutcomes } from "../schemas/outcomes.ts";
-import type { FacilityValue } from "../schemas/values.ts";
-import { RAISE_WORDS } from "../wording/raiseWords.ts";
-import type { ActionContext, Effect, Plan } from "./action.ts";
-import { figureText, percent, time, type Text } from "./figures.ts";
+import { returnsOf } from "../../model/buying.ts";
+import { WORST_WORDS } from "../../model/call/worstWords.ts";
+import type { Facility } from "../../schemas/api.ts";
+import type { CalendarDate } from "../../schemas/facilities.ts";
+import type { EquityOutcomes } from "../../schemas/outcomes.ts";
+import type { FacilityValue } from "../../schemas/values.ts";
+import { RAISE_WORDS } from "../../wording/raiseWords.ts";
+import type { ActionContext, Effect, Plan } from "../action.ts";
+import { figureText, percent, time, type Text } from "../figures.ts";
 
 // Tells whoever buys or subscribes the yield and the loss at their price, and a subscriber the wait too.
 

@@ -1,13 +1,13 @@
 import { ZeroAddress, dataSlice, getAddress } from "ethers";
 
-import { answerOr, explainRevert, failedCallOf } from "../protocol/contracts.ts";
-import { vaultsOf } from "../protocol/currencies.ts";
-import { namedAddresses } from "../protocol/deployment.ts";
-import { isContractFailure } from "../protocol/nodeError.ts";
-import { Refusal } from "../protocol/refusal.ts";
-import type { Call } from "./action.ts";
-import type { Text } from "./figures.ts";
-import { assetOfClass } from "./planAsset.ts";
+import { answerOr, explainRevert, failedCallOf } from "../../protocol/contracts.ts";
+import { vaultsOf } from "../../protocol/currencies.ts";
+import { namedAddresses } from "../../protocol/deployment.ts";
+import { isContractFailure } from "../../protocol/nodeError.ts";
+import { Refusal } from "../../protocol/refusal.ts";
+import type { Call } from "../action.ts";
+import type { Text } from "../figures.ts";
+import { assetOfClass } from "../planAsset.ts";
 import { readTokenStatus, type TransferRole } from "./tokenStatus.ts";
 import {
   directTransfersOf,

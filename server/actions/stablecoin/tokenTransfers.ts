@@ -1,10 +1,10 @@
 import type { Interface, Result } from "ethers";
 
-import { INTERFACES, type ContractName } from "../protocol/contracts.ts";
-import { vaultsOf } from "../protocol/currencies.ts";
-import { namedAddresses } from "../protocol/deployment.ts";
-import type { ActionContext, Call } from "./action.ts";
-import { tokenOf } from "./planAsset.ts";
+import { INTERFACES, type ContractName } from "../../protocol/contracts.ts";
+import { vaultsOf } from "../../protocol/currencies.ts";
+import { namedAddresses } from "../../protocol/deployment.ts";
+import type { ActionContext, Call } from "../action.ts";
+import { tokenOf } from "../planAsset.ts";
 
 // Who pays whom in each call that moves a settlement token. The token's issuer can stop any of these accounts.
 

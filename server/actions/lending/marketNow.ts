@@ -1,6 +1,6 @@
-import { accrued, utilizationWad, type MarketPosition, type MarketTotals } from "../model/market.ts";
-import { answerOr, type Contracts } from "../protocol/contracts.ts";
-import { RAY, WAD, YEAR_SEC } from "../protocol/units.ts";
+import { accrued, utilizationWad, type MarketPosition, type MarketTotals } from "../../model/market.ts";
+import { answerOr, type Contracts } from "../../protocol/contracts.ts";
+import { RAY, WAD, YEAR_SEC } from "../../protocol/units.ts";
 
 /** The constants of `AdaptiveRate`: its target utilization, its speed in a year, and the limits of its yearly rate. */
 const ADAPTIVE = { target: 0.9, speed: 50, least: 0.001, most: 2 };

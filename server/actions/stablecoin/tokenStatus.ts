@@ -1,7 +1,7 @@
 import { concat, dataLength, id, zeroPadValue, type JsonRpcApiProvider, type Provider } from "ethers";
 
-import { runCalls } from "../protocol/callRunner.ts";
-import { isContractFailure } from "../protocol/nodeError.ts";
+import { runCalls } from "../../protocol/callRunner.ts";
+import { isContractFailure } from "../../protocol/nodeError.ts";
 
 // What the issuer of a stablecoin has switched on: a pause, a blocklist or a fee. ERC-20 has no views for these, so
 // those of the large issuers are tried.

@@ -1,8 +1,8 @@
 import type { Log } from "ethers";
 
-import { INTERFACES } from "../protocol/contracts.ts";
-import type { Fill } from "../protocol/fill.ts";
-import type { ClassPlace } from "./classes.ts";
+import { INTERFACES } from "../../protocol/contracts.ts";
+import type { Fill } from "../../protocol/fill.ts";
+import type { ClassPlace } from "../shares/classes.ts";
 
 export interface Traded extends Fill {
   readonly shares: bigint;

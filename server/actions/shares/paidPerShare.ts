@@ -1,8 +1,8 @@
 import { MaxUint256 } from "ethers";
 
-import { answerOr } from "../protocol/contracts.ts";
-import { RAY } from "../protocol/units.ts";
-import type { ActionContext } from "./action.ts";
+import { answerOr } from "../../protocol/contracts.ts";
+import { RAY } from "../../protocol/units.ts";
+import type { ActionContext } from "../action.ts";
 
 /**
  * What a class has paid per share so far. A purchase names it as its limit, so that it does not pay for money that

@@ -1,13 +1,13 @@
 import { ZeroAddress } from "ethers";
 
-import type { PlannedFill, Plan as BookPlan } from "../model/book.ts";
-import type { SignedOffer } from "../model/offers.ts";
-import { min, minus } from "../model/waterfall.ts";
-import { answerOr } from "../protocol/contracts.ts";
-import type { Order } from "../protocol/fill.ts";
-import { counted } from "../protocol/plural.ts";
-import type { ActionContext } from "./action.ts";
-import type { Text } from "./figures.ts";
+import type { PlannedFill, Plan as BookPlan } from "../../model/book.ts";
+import type { SignedOffer } from "../../model/offers.ts";
+import { min, minus } from "../../model/waterfall.ts";
+import { answerOr } from "../../protocol/contracts.ts";
+import type { Order } from "../../protocol/fill.ts";
+import { counted } from "../../protocol/plural.ts";
+import type { ActionContext } from "../action.ts";
+import type { Text } from "../figures.ts";
 import { findBlocklisted, readOrderState, readUnfrozenShares } from "./orderState.ts";
 
 // Chooses the fills of a trade so that each succeeds after those before it. The book judges each order by itself, for no

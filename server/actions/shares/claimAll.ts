@@ -1,14 +1,14 @@
-import { sum } from "../model/waterfall.ts";
-import { vaultsOf } from "../protocol/currencies.ts";
-import { Refusal } from "../protocol/refusal.ts";
-import type { Portfolio } from "../schemas/money.ts";
-import type { ActionContext, Plan } from "./action.ts";
-import { amount, type Text } from "./figures.ts";
-import { claimIncome } from "./markets.ts";
+import { sum } from "../../model/waterfall.ts";
+import { vaultsOf } from "../../protocol/currencies.ts";
+import { Refusal } from "../../protocol/refusal.ts";
+import type { Portfolio } from "../../schemas/money.ts";
+import type { ActionContext, Plan } from "../action.ts";
+import { amount, type Text } from "../figures.ts";
+import { claimIncome } from "../lending/markets.ts";
 import { claim } from "./shares.ts";
-import { tryPlan } from "./trial.ts";
-import { take } from "./vault.ts";
-import { holdingOf, walletEffect } from "./wallet.ts";
+import { tryPlan } from "../trial.ts";
+import { take } from "../vault/vault.ts";
+import { holdingOf, walletEffect } from "../stablecoin/wallet.ts";
 
 // One plan for all money that is ready: from shares in the wallet, from shares posted as collateral, and from vaults.
 

@@ -1,10 +1,10 @@
 import { ZeroAddress } from "ethers";
 
-import { min, minus } from "../model/waterfall.ts";
-import { answerOr, type Contracts } from "../protocol/contracts.ts";
-import type { Order } from "../protocol/fill.ts";
-import { ORDER_STATUSES, type OrderRecord } from "../schemas/exchange.ts";
-import { readTokenStatus, type TokenReader } from "./tokenStatus.ts";
+import { min, minus } from "../../model/waterfall.ts";
+import { answerOr, type Contracts } from "../../protocol/contracts.ts";
+import type { Order } from "../../protocol/fill.ts";
+import { ORDER_STATUSES, type OrderRecord } from "../../schemas/exchange.ts";
+import { readTokenStatus, type TokenReader } from "../stablecoin/tokenStatus.ts";
 
 // Whether anybody can fill an order, as far as its maker is concerned. The exchange asks the gate only for a given
 // taker, and never asks the settlement token.

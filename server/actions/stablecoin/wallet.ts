@@ -1,8 +1,8 @@
-import { isContractFailure } from "../protocol/nodeError.ts";
-import { Refusal } from "../protocol/refusal.ts";
-import type { Unit } from "../wording/refusals/telling.ts";
-import { stepOf, type ActionContext, type Call, type CallStep, type Effect } from "./action.ts";
-import { change, type Text } from "./figures.ts";
+import { isContractFailure } from "../../protocol/nodeError.ts";
+import { Refusal } from "../../protocol/refusal.ts";
+import type { Unit } from "../../wording/refusals/telling.ts";
+import { stepOf, type ActionContext, type Call, type CallStep, type Effect } from "../action.ts";
+import { change, type Text } from "../figures.ts";
 
 // The tokens in an account's wallet: what it holds, and the approvals with which a contract may take them.
 

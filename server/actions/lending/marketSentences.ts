@@ -1,8 +1,8 @@
-import type { MarketVerb } from "../model/market.ts";
-import { counted } from "../protocol/plural.ts";
-import type { Unit } from "../wording/refusals/telling.ts";
-import type { Plan, StepNotes } from "./action.ts";
-import { change, figureText, type Text } from "./figures.ts";
+import type { MarketVerb } from "../../model/market.ts";
+import { counted } from "../../protocol/plural.ts";
+import type { Unit } from "../../wording/refusals/telling.ts";
+import type { Plan, StepNotes } from "../action.ts";
+import { change, figureText, type Text } from "../figures.ts";
 
 // What a plan in a lending market says of its steps, and the sentence with which it ends.
 

@@ -1,10 +1,10 @@
-import { lacksWorkout } from "../older/marks.ts";
-import { answerOr } from "../protocol/contracts.ts";
-import { FACILITY_STATES } from "../protocol/deal.ts";
-import { chainTimeAt, type ActionContext } from "./action.ts";
-import { isAppraisedInDoubt } from "./due/doubt.ts";
-import { figureText, time, type Text } from "./figures.ts";
-import { unitOf } from "./wallet.ts";
+import { lacksWorkout } from "../../older/marks.ts";
+import { answerOr } from "../../protocol/contracts.ts";
+import { FACILITY_STATES } from "../../protocol/deal.ts";
+import { chainTimeAt, type ActionContext } from "../action.ts";
+import { isAppraisedInDoubt } from "../due/doubt.ts";
+import { figureText, time, type Text } from "../figures.ts";
+import { unitOf } from "../stablecoin/wallet.ts";
 
 const WORDS = {
   suspended: (until: string) => ({

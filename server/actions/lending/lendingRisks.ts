@@ -1,4 +1,4 @@
-import { residualAt } from "../model/financing/loanValue.ts";
+import { residualAt } from "../../model/financing/loanValue.ts";
 import {
   INDEX_FALL_BPS,
   safeCoverBps,
@@ -6,17 +6,17 @@ import {
   STRESS_SEC,
   stressedCoverBps,
   stressedValue,
-} from "../model/lendingStress.ts";
-import { min, sum } from "../model/waterfall.ts";
-import { answerOr, type Contracts } from "../protocol/contracts.ts";
-import { convertedAssets, rateRayOf } from "../protocol/currencies.ts";
-import { FACILITY_STATES } from "../protocol/deal.ts";
-import type { PublicDeployment } from "../protocol/deployment.ts";
-import { BPS, WAD } from "../protocol/units.ts";
-import { chainTimeAt, type ActionContext } from "./action.ts";
-import { figureText, percent, type Text } from "./figures.ts";
+} from "../../model/lendingStress.ts";
+import { min, sum } from "../../model/waterfall.ts";
+import { answerOr, type Contracts } from "../../protocol/contracts.ts";
+import { convertedAssets, rateRayOf } from "../../protocol/currencies.ts";
+import { FACILITY_STATES } from "../../protocol/deal.ts";
+import type { PublicDeployment } from "../../protocol/deployment.ts";
+import { BPS, WAD } from "../../protocol/units.ts";
+import { chainTimeAt, type ActionContext } from "../action.ts";
+import { figureText, percent, type Text } from "../figures.ts";
 import type { MarketPlace } from "./marketNow.ts";
-import { listedLots, pledgedLots } from "./pledgedLots.ts";
+import { listedLots, pledgedLots } from "../pledgedLots.ts";
 
 // What depositors and borrowers must know about the deal behind a market's collateral.
 

@@ -1,11 +1,11 @@
-import { cheapestPayoffs, type CallableLot } from "../model/call/payoffs.ts";
-import type { Endings } from "../model/call/worst.ts";
-import { equityOutcomes } from "../model/equityOutcomes.ts";
-import { limitOf } from "../model/financing/advance.ts";
-import { fundedFacility, type FacilityRecord } from "../model/financing/price.ts";
-import { isHourly, payoffValuerOf, readLot, startNow } from "../model/lotsAhead.ts";
-import { rateRayOf } from "../protocol/currencies.ts";
-import { chainTimeAt, type ActionContext } from "./action.ts";
+import { cheapestPayoffs, type CallableLot } from "../../model/call/payoffs.ts";
+import type { Endings } from "../../model/call/worst.ts";
+import { equityOutcomes } from "../../model/equityOutcomes.ts";
+import { limitOf } from "../../model/financing/advance.ts";
+import { fundedFacility, type FacilityRecord } from "../../model/financing/price.ts";
+import { isHourly, payoffValuerOf, readLot, startNow } from "../../model/lotsAhead.ts";
+import { rateRayOf } from "../../protocol/currencies.ts";
+import { chainTimeAt, type ActionContext } from "../action.ts";
 
 /** The outcomes of a callable purchase that is raising, as a portal gives them, but from the chain alone. */
 export async function raiseOutcomesOf(

@@ -1,11 +1,11 @@
-import { defaultPriceOf, lendersLossOf, lostBpsOf, type LendersLoss } from "../model/lendersLoss.ts";
-import type { MarketTotals } from "../model/market.ts";
-import type { Facility } from "../schemas/api.ts";
-import type { Market, Position } from "../schemas/markets.ts";
-import type { EquityOutcomes } from "../schemas/outcomes.ts";
-import type { ActionContext, Effect, PortalApi } from "./action.ts";
-import { percent } from "./figures.ts";
-import { leading } from "./ranks.ts";
+import { defaultPriceOf, lendersLossOf, lostBpsOf, type LendersLoss } from "../../model/lendersLoss.ts";
+import type { MarketTotals } from "../../model/market.ts";
+import type { Facility } from "../../schemas/api.ts";
+import type { Market, Position } from "../../schemas/markets.ts";
+import type { EquityOutcomes } from "../../schemas/outcomes.ts";
+import type { ActionContext, Effect, PortalApi } from "../action.ts";
+import { percent } from "../figures.ts";
+import { leading } from "../ranks.ts";
 
 // The losses that stand beside a lending rate.
 
