@@ -1,1 +1,1 @@
-export { until, type Polling } from "../server/base/until.ts";
+export { until } from "../server/base/until.ts";

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { scaledMs } from "./timeLimit.ts";
 
-export interface Polling {
+interface Polling {
   readonly limitMs?: number;
   readonly everyMs?: number;
   readonly signal?: AbortSignal;

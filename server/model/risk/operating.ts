@@ -11,11 +11,6 @@ export function wholeOf(assets: bigint): number {
   return Number(assets) / 1e6;
 }
 
-/** The part of the rent that the operator gets for its costs. */
-export function operatingShareOf(deal: Deal): number {
-  return (deal.fees[operatingFeeIndexOf(deal)]?.collectionsBps ?? 0) / 10_000;
-}
-
 /** The operator's costs on a path. A lot that has lost its lessee uses no power, but costs all the rest. */
 function costsOn({ start, course, lotMonths = [] }: Run): CashFlow["costs"] {
   const budgets = start.deal.lots.map((lot) => lot.operatingCosts && monthlyBudgetOf(lot, lot.operatingCosts));

@@ -2,15 +2,13 @@ import type { Surroundings } from "../collateral.ts";
 import { auctionPrice, buyLot, releaseLot, startAuction } from "../enforcement.ts";
 import { areSeniorsWhole, isPurchase } from "../facility.ts";
 import { declareMaturityDefault } from "../triggers.ts";
-import { BID_SHARE, bidShareOf, meetsBidAt } from "./bids.ts";
+import { bidShareOf, meetsBidAt } from "./bids.ts";
 import { isLet, listedRent, standingOf } from "./lettings.ts";
 import { payOperator, units, type Run } from "./run.ts";
 import type { Moment } from "./start.ts";
 import { bookOf, type LotWorth } from "./value.ts";
 
 // How lots leave a facility on a path (docs/rules/deal.md §6).
-
-export { BID_SHARE };
 
 /** The account of recourses. No fee can have this name. */
 export const OPERATOR = "";

@@ -115,5 +115,3 @@ export function layOut({ cards, bands, classIndexes }: Parts) {
     boxes: boxHeights.map((boxHeight, place): Place => ({ top: boxTops[place]!, height: boxHeight })),
   };
 }
-
-export type Layout = ReturnType<typeof layOut>;
