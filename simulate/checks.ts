@@ -1,5 +1,6 @@
 import type { Replay } from "../server/model/replay.ts";
 import type { ClassTerms } from "../server/model/types.ts";
+import { min } from "../server/protocol/bigints.ts";
 import type { PaidDate } from "./ledger.ts";
 import type { Checks, Conservation } from "./result.ts";
 
@@ -30,7 +31,7 @@ export function checkSeniorFirst(checks: Checks, where: string, date: PaidDate):
   let left = principalAssets;
   const payFromPrincipal = (kinds: RegExp, dueOf: (step: PaidStep) => bigint) => {
     for (const [place, step] of steps.entries()) {
-      const assets = kinds.test(step.kind) ? least(dueOf(step) - paidAssets[place]!, left) : 0n;
+      const assets = kinds.test(step.kind) ? min(dueOf(step) - paidAssets[place]!, left) : 0n;
       paidAssets[place]! += assets;
       left -= assets;
     }
@@ -59,7 +60,6 @@ export function checkModelled(checks: Checks, { dates, differenceCount }: Replay
 
 type PaidStep = PaidDate["steps"][number];
 
-const least = (one: bigint, other: bigint) => (one < other ? one : other);
 const listDueOf = ({ due, prepaidAssets = 0n }: PaidStep) => BigInt(due) - prepaidAssets;
 
 /**
@@ -73,13 +73,13 @@ function listOf(where: string, date: PaidDate): { paidAssets: bigint[]; beforeAs
   const beforeAssets: bigint[] = [];
   const paidAssets = steps.map((step) => {
     if (keepsReserve && step.kind === "Principal") {
-      const kept = least(reserveBeforeAssets, leftAssets);
+      const kept = min(reserveBeforeAssets, leftAssets);
       if (reserveAssets !== kept) throw new CheckFailed(`${where}: ${reserveAssets} of the reserve stays, not ${kept}`);
       leftAssets -= kept;
       keepsReserve = false;
     }
     beforeAssets.push(leftAssets);
-    const assets = least(listDueOf(step), leftAssets);
+    const assets = min(listDueOf(step), leftAssets);
     leftAssets -= assets;
     return assets;
   });

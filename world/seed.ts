@@ -2,7 +2,7 @@ import { encodeBytes32String, id, ZeroAddress, ZeroHash, type JsonRpcProvider, t
 
 import { USUAL_LETTING, lettingRulesOf } from "../server/model/deal/letting.ts";
 import { ceilDiv } from "../server/model/schedule.ts";
-import { min, sum } from "../server/model/waterfall.ts";
+import { min, sum } from "../server/protocol/bigints.ts";
 import { contractsAt, send, sendAppraisal, type Contracts } from "../server/protocol/contracts.ts";
 import type { Addresses, Deployment } from "../server/protocol/deployment.ts";
 import { RESIDUAL_BPS } from "../server/protocol/hardware/gpuModels.ts";

@@ -1,3 +1,4 @@
+import { sum } from "../server/protocol/bigints.ts";
 import type { Contracts } from "../server/protocol/contracts.ts";
 import { FACILITY_STATES } from "../server/protocol/deal.ts";
 import type { Deployment } from "../server/protocol/deployment.ts";
@@ -187,8 +188,4 @@ function ratio(value: bigint, scale: bigint, digits: number): string {
 function classLetter(place: Deployment["facilities"][number], classIndex: bigint): string {
   const isResidual = Number(classIndex) === place.classTokens.length - 1;
   return isResidual ? "residual" : String.fromCharCode(65 + Number(classIndex));
-}
-
-function sum(values: readonly bigint[]): bigint {
-  return values.reduce((total, value) => total + value, 0n);
 }

@@ -1,6 +1,7 @@
 import type { JsonRpcProvider, Transaction } from "ethers";
 
 import { Failure } from "../base/failure.ts";
+import { max } from "../protocol/bigints.ts";
 import { newestBlock, TRANSACTION_FEE_WEI, type Room } from "../protocol/gasLimit.ts";
 
 /** The gas fees that a transaction offers (EIP-1559), wei. */
@@ -88,10 +89,6 @@ function capped({ maxFeePerGasWei, priorityFeePerGasWei }: Fees, capWei: bigint)
     maxFeePerGasWei: maxFee,
     priorityFeePerGasWei: priorityFeePerGasWei < maxFee ? priorityFeePerGasWei : maxFee,
   };
-}
-
-function max(a: bigint, b: bigint): bigint {
-  return a > b ? a : b;
 }
 
 /** Fees under the names that ethers uses in a transaction. */

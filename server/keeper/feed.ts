@@ -1,7 +1,7 @@
 import { dataLength } from "ethers";
 
 import type { LotFeed } from "../../types/telemetry/LotFeed.ts";
-import { max, min } from "../model/waterfall.ts";
+import { max, min } from "../protocol/bigints.ts";
 import { answerOrRefusal, send, type Contracts } from "../protocol/contracts.ts";
 import { isChainNode, newestBlock, TRANSACTION_GAS } from "../protocol/gasLimit.ts";
 import { Refusal } from "../protocol/refusal.ts";

@@ -1,4 +1,4 @@
-import { min } from "../model/waterfall.ts";
+import { min } from "../protocol/bigints.ts";
 import { send, type Contracts } from "../protocol/contracts.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { DAY_SEC, HOUR_SEC } from "../protocol/units.ts";

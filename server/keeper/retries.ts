@@ -2,7 +2,7 @@ import { isError, type Provider } from "ethers";
 
 import type { DueCall } from "../actions/due/call.ts";
 import { codeOf } from "../base/failure.ts";
-import { max, min } from "../model/waterfall.ts";
+import { max, min } from "../protocol/bigints.ts";
 import { send } from "../protocol/contracts.ts";
 import { gasLimitOf, isChainNode, mostGasOf, newestBlock, TRANSACTION_GAS } from "../protocol/gasLimit.ts";
 import { nodeErrorOf } from "../protocol/nodeError.ts";

@@ -1,4 +1,4 @@
-import { min } from "./waterfall.ts";
+import { min } from "../protocol/bigints.ts";
 
 // The cost of an owner's shares of one class, which is needed to compute the gain when some of them leave. Principal
 // that is repaid or written off takes its part of the cost with it.

@@ -1,3 +1,4 @@
+import { max, min, minus, sum } from "../protocol/bigints.ts";
 import { BPS, RAY } from "../protocol/units.ts";
 import {
   accruedAssets,
@@ -13,7 +14,6 @@ import {
   type Receipt,
 } from "./facility.ts";
 import { ceilDiv } from "./schedule.ts";
-import { max, min, minus, sum } from "./waterfall.ts";
 
 // The prices at which a lot enters a facility and leaves it (docs/rules/deal.md §3, §6).
 

@@ -1,3 +1,4 @@
+import { max, min } from "../protocol/bigints.ts";
 import {
   addMonths,
   days30360,
@@ -9,7 +10,6 @@ import {
 } from "../protocol/calendar.ts";
 import { BPS, DAY_SEC } from "../protocol/units.ts";
 import type { ClassTerms, FacilityTerms } from "./types.ts";
-import { max, min } from "./waterfall.ts";
 
 // Payment dates, the rate of a period, and the interest of whole periods and of parts of a period
 // (docs/rules/deal.md §1).

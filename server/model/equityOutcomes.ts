@@ -1,3 +1,4 @@
+import { max, min, sum } from "../protocol/bigints.ts";
 import { BPS, DAY_SEC } from "../protocol/units.ts";
 import { EQUITY_SCENARIOS, type EquityOutcome } from "../schemas/outcomes.ts";
 import { RUN_LAG_SEC } from "./dealTerms.ts";
@@ -10,7 +11,6 @@ import { PREMISES } from "./premises.ts";
 import { meetsBidAt } from "./risk/bids.ts";
 import { OPERATOR } from "./risk/sales.ts";
 import { declareInterestDefault, declareMaturityDefault } from "./triggers.ts";
-import { max, min, sum } from "./waterfall.ts";
 
 // Runs a facility from its present state to its end, and notes what each tranche gets or loses (docs/reference/portal.md).
 

@@ -1,10 +1,10 @@
+import { min, sum } from "../protocol/bigints.ts";
 import { yearDaysOf } from "../protocol/calendar.ts";
 import { DAY_SEC, formatAssets } from "../protocol/units.ts";
 import { countedSec, E7_A_BPS } from "./dates.ts";
 import { couponE7, marginBps, periodOf, type Facility } from "./facility.ts";
 import { leftAfter } from "./schedule.ts";
 import type { PaidSteps } from "./steps.ts";
-import { min, sum } from "./waterfall.ts";
 
 // Explains how the amount due in each step of a payment date is computed, so that a person can check it with a
 // calculator. Products are rounded down to the token's smallest unit, except in `ceil`.

@@ -1,7 +1,7 @@
+import { max, min, minus } from "../protocol/bigints.ts";
 import { BPS, E4, HOUR_SEC, WAD } from "../protocol/units.ts";
 import { ceilDiv } from "./schedule.ts";
 import type { EfficiencyClause, LeaseMeter, LeaseTerms } from "./types.ts";
-import { max, min, minus } from "./waterfall.ts";
 
 // Computes the amount that a lessee owes for one period (docs/rules/leases.md). Every rounding is against the payee.
 

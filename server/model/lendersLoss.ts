@@ -1,10 +1,10 @@
+import { max, min, minus, sum } from "../protocol/bigints.ts";
 import { BPS, WAD } from "../protocol/units.ts";
 import type { Facility } from "../schemas/api.ts";
 import type { EquityOutcomes } from "../schemas/outcomes.ts";
 import { resultsOf } from "./buying.ts";
 import { fullBonusWad } from "./liquidation.ts";
 import { owedAssets, PRICE_SCALE, type MarketPosition, type MarketTotals } from "./market.ts";
-import { max, min, minus, sum } from "./waterfall.ts";
 
 // What a market's lenders lose if the largest lessee of the collateral's facility defaults. Each loan's shares are sold at
 // their value after that default, less the liquidator's full bonus. One loan's spare collateral covers no other loan, and

@@ -1,3 +1,4 @@
+import { max } from "../protocol/bigints.ts";
 import { HOUR_SEC, WAD } from "../protocol/units.ts";
 import { healthOf, owedAssets, PRICE_SCALE, type MarketPosition, type MarketTotals } from "./market.ts";
 
@@ -48,7 +49,6 @@ export interface Sale {
 }
 
 const divUp = (a: bigint, divisor: bigint) => (a + divisor - 1n) / divisor;
-const max = (a: bigint, b: bigint) => (a > b ? a : b);
 
 /** A market's full bonus: min(15 %, 1 / (1 − 0.3 · (1 − LLTV)) − 1). */
 export function fullBonusWad(lltvWad: bigint): bigint {

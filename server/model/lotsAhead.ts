@@ -1,5 +1,6 @@
 import { ZeroAddress } from "ethers";
 
+import { max, min, minus } from "../protocol/bigints.ts";
 import { answerOr, type Contracts } from "../protocol/contracts.ts";
 import { convertedAssets } from "../protocol/currencies.ts";
 import type { CallableLot } from "./call/payoffs.ts";
@@ -10,7 +11,6 @@ import { residualAt } from "./financing/loanValue.ts";
 import { lettingOf } from "./financing/price.ts";
 import { leaseRents, type Letting } from "./financing/rents.ts";
 import { leaseEndAt } from "./lease.ts";
-import { max, min, minus } from "./waterfall.ts";
 
 // Reads a facility's lots from the contracts, for a run from today to its end.
 

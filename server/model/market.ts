@@ -1,3 +1,4 @@
+import { min } from "../protocol/bigints.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { BPS, WAD, YEAR_SEC } from "../protocol/units.ts";
 
@@ -69,7 +70,6 @@ export interface MarketHealth {
 
 const mulDivDown = (a: bigint, b: bigint, divisor: bigint) => (a * b) / divisor;
 const mulDivUp = (a: bigint, b: bigint, divisor: bigint) => (a * b + divisor - 1n) / divisor;
-const min = (a: bigint, b: bigint) => (a < b ? a : b);
 
 type Rounding = typeof mulDivDown;
 

@@ -1,10 +1,10 @@
+import { max, min, sum } from "../protocol/bigints.ts";
 import { BPS } from "../protocol/units.ts";
 import type { DateForecast } from "../schemas/servicing.ts";
 import { cloneFacility, dayOf, moneyOf, paymentAt, principalAssets, type Facility } from "./facility.ts";
 import { openDate } from "./payment.ts";
 import { amountOf, replay, type FacilityEvent, type MoneyRules } from "./replay.ts";
 import { isAccelerated } from "./steps.ts";
-import { max, min, sum } from "./waterfall.ts";
 
 // The forecast of a running facility's next payment date: its life is replayed, and the model then runs one date more.
 

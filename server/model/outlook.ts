@@ -1,7 +1,7 @@
+import { min } from "../protocol/bigints.ts";
 import { dateAt, periodInterest, periodRateE7, type Dates, type Rates } from "./dates.ts";
 import { leftAfter, type Schedule } from "./schedule.ts";
 import type { ClassTerms } from "./types.ts";
-import { min } from "./waterfall.ts";
 import { yearlyRate, type Flow } from "./yields.ts";
 
 // The payments that a senior class can expect if every payment date pays what the schedule says

@@ -1,8 +1,8 @@
+import { min } from "../protocol/bigints.ts";
 import type { Facility } from "./facility.ts";
 import { ceilDiv } from "./schedule.ts";
 import type { PaidSteps } from "./steps.ts";
 import type { StepKind } from "./types.ts";
-import { min } from "./waterfall.ts";
 
 // The principal account: money that replaces collateral (docs/rules/deal.md §4). It reaches the residual class only once
 // the senior classes are repaid.

@@ -1,8 +1,8 @@
+import { min, sum } from "../protocol/bigints.ts";
 import type { CalendarDate } from "../schemas/facilities.ts";
 import type { ClassValue } from "../schemas/values.ts";
 import { BPS, WAD, YEAR_SEC } from "../protocol/units.ts";
 import { PRICE_SCALE } from "./market.ts";
-import { min, sum } from "./waterfall.ts";
 import { yearlyRate } from "./yields.ts";
 
 // Projections from a class's coming payments: the yield at a price, a loan's course over the payment dates, and the

@@ -1,9 +1,9 @@
+import { sum } from "../protocol/bigints.ts";
 import { fillOf } from "../protocol/fill.ts";
 import type { OrderRecord } from "../schemas/exchange.ts";
 import type { ClassValue } from "../schemas/values.ts";
 import { bookOf, mayTake, planOf, priceWad, type Book, type Offer, type Plan } from "./book.ts";
 import { offerOf, type SignedOffer } from "./offers.ts";
-import { sum } from "./waterfall.ts";
 
 // Turns an amount of money into fills of the order book.
 

@@ -1,7 +1,7 @@
+import { minus } from "../protocol/bigints.ts";
 import { MAX_STANDSTILL_DAYS } from "../protocol/deal.ts";
 import { DAY_SEC } from "../protocol/units.ts";
 import { isRunning, type Facility } from "./facility.ts";
-import { minus } from "./waterfall.ts";
 
 // The time that the security agent gives a deal (docs/rules/deal.md §5).
 

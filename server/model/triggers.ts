@@ -1,3 +1,4 @@
+import { max, minus, sum } from "../protocol/bigints.ts";
 import { BPS, DAY_SEC, HOUR_SEC } from "../protocol/units.ts";
 import { allCashAssets, bookValueOf, voidAuctions, type Surroundings } from "./collateral.ts";
 import {
@@ -16,7 +17,6 @@ import { leftAfter } from "./schedule.ts";
 import { isInStandstill } from "./standstill.ts";
 import { basisOf, duesOf, runList } from "./steps.ts";
 import type { Step } from "./types.ts";
-import { max, minus, sum } from "./waterfall.ts";
 
 // Facts that anyone may prove about a facility (docs/rules/deal.md §5). Each function returns whether the facts are
 // enough; if not, nothing changes.

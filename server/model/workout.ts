@@ -1,7 +1,7 @@
+import { max, sum } from "../protocol/bigints.ts";
 import { converted, netDebt, offerPrice, type Surroundings } from "./collateral.ts";
 import { leave, redeem } from "./enforcement.ts";
 import { bookProceeds, isPaymentDue, isRunning, type Facility } from "./facility.ts";
-import { max, sum } from "./waterfall.ts";
 
 // Payoff, casualty and unwinding (docs/rules/deal.md §6). If one of them is not allowed, nothing changes.
 

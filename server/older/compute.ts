@@ -1,7 +1,7 @@
 import { runsOf, type Day, type Run, type SettledDay } from "../model/compute/days.ts";
 import { MARKET_RULES, type MarketRules } from "../model/income/market.ts";
 import { ceilDiv } from "../model/schedule.ts";
-import { min, minus } from "../model/waterfall.ts";
+import { min, minus } from "../protocol/bigints.ts";
 import type { Shortfall } from "../protocol/compute/book.ts";
 import { stopCostOf, type StopCost, type Stoppable } from "../protocol/compute/stop.ts";
 import { BPS, DAY_SEC, HOUR_SEC, WAD } from "../protocol/units.ts";

@@ -8,7 +8,7 @@ import {
   runList,
   type PaidSteps,
 } from "../model/steps.ts";
-import { min, minus, sum } from "../model/waterfall.ts";
+import { min, minus, sum } from "../protocol/bigints.ts";
 
 // How an older facility pays its list of steps. A late date borrows from the money of later dates, the price of a lot
 // counts against the next instalments, and nothing falls due because all lots are gone.

@@ -2,7 +2,7 @@ import { addAccrued, callSeniors } from "../model/enforcement.ts";
 import { paymentAt, type Facility } from "../model/facility.ts";
 import { noteMissed, openDate } from "../model/payment.ts";
 import { amountOf, moneyRules, replay, type FacilityEvent, type MoneyRules, type Replay } from "../model/replay.ts";
-import { sum } from "../model/waterfall.ts";
+import { sum } from "../protocol/bigints.ts";
 import { runSteps } from "./payment.ts";
 
 // The replay of facilities of earlier versions.

@@ -1,3 +1,4 @@
+import { sum } from "../protocol/bigints.ts";
 import { formatAssets } from "../protocol/units.ts";
 
 // Amounts as people read them, in the portal, in commands, in notices and on paper. They are cut to cents, so that nobody
@@ -7,7 +8,6 @@ const CENT_DIGITS = 2;
 /** A rate for an hour or a kWh is below this many tokens, and has at most this many decimals. */
 const RATE = { limit: 100n, digitCount: 4 };
 
-const sumOf = (amounts: readonly bigint[]) => amounts.reduce((sum, one) => sum + one, 0n);
 const sizeOf = (units: bigint) => (units < 0n ? -units : units);
 
 /** A hundredth of a token in base units, or another coin by its decimals; the base unit if that is larger. */
@@ -93,7 +93,7 @@ export function roundedParts(
   const [parts, cent] = [amounts.map(BigInt), centOf(decimalCount, digitCount)];
   const rests = parts.map((units) => ((units % cent) + cent) % cent);
   const floors = parts.map((units, place) => units - rests[place]!);
-  const lackingCount = (openingUnits + sumOf(parts)) / cent - openingUnits / cent - sumOf(floors) / cent;
+  const lackingCount = (openingUnits + sum(parts)) / cent - openingUnits / cent - sum(floors) / cent;
   const byRest = [...parts.keys()].sort((one, other) => Number(rests[other]! - rests[one]!));
   const raised = new Set(byRest.slice(0, Number(lackingCount)));
   return floors.map((units, place) => (raised.has(place) ? units + cent : units));
@@ -101,7 +101,7 @@ export function roundedParts(
 
 /** The sum of amounts as they are shown. It is for parts that stand elsewhere on the page too, and so must not move. */
 export function shownSum(amounts: readonly (bigint | string)[], decimalCount: number): bigint {
-  return sumOf(amounts.map((units) => BigInt(units) - (BigInt(units) % centOf(decimalCount))));
+  return sum(amounts.map((units) => BigInt(units) - (BigInt(units) % centOf(decimalCount))));
 }
 
 /** Rows in which each named column adds up to its shown total. */

@@ -1,3 +1,4 @@
+import { min } from "../../server/protocol/bigints.ts";
 import { addMonths } from "../../server/protocol/calendar.ts";
 import type {
   ClassTerms,
@@ -8,7 +9,6 @@ import type {
   Step,
   StepKind,
 } from "../../server/model/types.ts";
-import { min } from "../../server/model/waterfall.ts";
 import type { Random } from "./random.ts";
 
 // Generates random deals. Each list of steps has a random order that docs/rules/deal.md allows.

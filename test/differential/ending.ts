@@ -2,7 +2,7 @@ import { ZeroAddress } from "ethers";
 import { drawLimit } from "../../server/model/collateral.ts";
 import * as enforcement from "../../server/model/enforcement.ts";
 import * as model from "../../server/model/facility.ts";
-import { min, sum } from "../../server/model/waterfall.ts";
+import { min, sum } from "../../server/protocol/bigints.ts";
 import { randomDeal } from "./deal.ts";
 import {
   LOTS,

@@ -2,7 +2,7 @@ import { ZeroAddress } from "ethers";
 import { drawLimit } from "../../server/model/collateral.ts";
 import * as model from "../../server/model/facility.ts";
 import type { FacilityTerms } from "../../server/model/types.ts";
-import { min } from "../../server/model/waterfall.ts";
+import { min } from "../../server/protocol/bigints.ts";
 import { PAYEES, SHARE_ASSETS } from "./deal.ts";
 import { ANYONE, FIRST_HOLDER, HOLDERS, LOTS, SPONSOR, type Both, type FacilityPlayer } from "./facilityPlayer.ts";
 import { max } from "./player.ts";

@@ -1,10 +1,10 @@
 import { expect } from "chai";
 import { getAddress, type Interface } from "ethers";
+import { sum } from "../../server/protocol/bigints.ts";
 import { INTERFACES } from "../../server/protocol/contracts.ts";
 import { jsonFields } from "../../server/protocol/eventJson.ts";
 import { checkPayout } from "../../server/model/payout/check.ts";
 import { replayPayouts } from "../../server/model/payout/payouts.ts";
-import { sum } from "../../server/model/waterfall.ts";
 import { ledgerOf, moneyRules, replay, type FacilityEvent } from "../../server/model/replay.ts";
 import { principalAssets } from "../../server/model/facility.ts";
 import { MAX_STANDSTILL_SEC } from "../../server/model/standstill.ts";

@@ -1,7 +1,7 @@
 import type { Wallet } from "ethers";
 
 import { owedAssets, PRICE_SCALE } from "../../server/model/market.ts";
-import { min } from "../../server/model/waterfall.ts";
+import { min } from "../../server/protocol/bigints.ts";
 import { answerOr, answerOrRefusal, send } from "../../server/protocol/contracts.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
 import { BPS, DAY_SEC, RAY, YEAR_SEC } from "../../server/protocol/units.ts";

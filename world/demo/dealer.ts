@@ -7,7 +7,7 @@ import { amountsAt, orderPlan } from "../../server/actions/trading/orders.ts";
 import { unitOf } from "../../server/actions/stablecoin/wallet.ts";
 import { priceWad } from "../../server/model/book.ts";
 import type { SignedOffer } from "../../server/model/offers.ts";
-import { min } from "../../server/model/waterfall.ts";
+import { min } from "../../server/protocol/bigints.ts";
 import type { FacilityValue } from "../../server/schemas/values.ts";
 import { answerOrRefusal, send } from "../../server/protocol/contracts.ts";
 import { BPS } from "../../server/protocol/units.ts";

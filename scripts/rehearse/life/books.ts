@@ -2,7 +2,7 @@ import { ZeroAddress } from "ethers";
 
 import { tableLines } from "../../../server/cli/printer.ts";
 import { centsOf, decimalOf } from "../../../server/model/dealFigures.ts";
-import { sum } from "../../../server/model/waterfall.ts";
+import { sum } from "../../../server/protocol/bigints.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import { expectedOf } from "./expected.ts";
 import type { Happening } from "./happening.ts";

@@ -1,7 +1,7 @@
 import { RATE_CURVE_WAD } from "../../../server/deploy/parameters.ts";
 import * as market from "../../../server/model/market.ts";
 import { claim, transfer, type ShareBook } from "../../../server/model/shares.ts";
-import { min } from "../../../server/model/waterfall.ts";
+import { min } from "../../../server/protocol/bigints.ts";
 import { RAY, WAD, YEAR_SEC } from "../../../server/protocol/units.ts";
 import type { Happening } from "./happening.ts";
 

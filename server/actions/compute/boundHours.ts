@@ -1,6 +1,6 @@
 import { MaxUint256 } from "ethers";
 
-import { max, min, minus } from "../../model/waterfall.ts";
+import { max, min, minus } from "../../protocol/bigints.ts";
 import { claimsOf, hoursOf, type Series } from "../../protocol/compute/book.ts";
 import { nextHourAt } from "../../protocol/compute/sale.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";

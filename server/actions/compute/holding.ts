@@ -1,6 +1,6 @@
 import { owedOf } from "../../model/compute/claims.ts";
-import { max } from "../../model/waterfall.ts";
 import { lacksPremiums } from "../../older/marks.ts";
+import { max } from "../../protocol/bigints.ts";
 import { premiumsOf, rightName, type Claim } from "../../protocol/compute/book.ts";
 import { rightIdOf, rightOf } from "../../protocol/compute/rights.ts";
 import { nextHourAt } from "../../protocol/compute/sale.ts";

@@ -1,6 +1,6 @@
 import { toUtf8String } from "ethers";
 
-import { max, min } from "../../model/waterfall.ts";
+import { max, min } from "../../protocol/bigints.ts";
 import { seriesName, type Floor, type SeriesTerms } from "../../protocol/compute/book.ts";
 import { INTERCONNECTS } from "../../protocol/compute/names.ts";
 import { bondFor } from "../../protocol/compute/sale.ts";

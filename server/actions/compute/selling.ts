@@ -1,7 +1,7 @@
 import { ZeroAddress } from "ethers";
 
-import { max, min } from "../../model/waterfall.ts";
 import { lacksPremiums } from "../../older/marks.ts";
+import { max, min } from "../../protocol/bigints.ts";
 import { claimsOf, hoursOf, type Series } from "../../protocol/compute/book.ts";
 import { rightOf } from "../../protocol/compute/rights.ts";
 import { MAINTENANCE_REASONS, type MaintenanceReason } from "../../protocol/leasing/maintenance.ts";

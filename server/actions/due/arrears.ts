@@ -1,5 +1,5 @@
 import { isSmallRest } from "../../model/lease.ts";
-import { max, min, minus, sum } from "../../model/waterfall.ts";
+import { max, min, minus, sum } from "../../protocol/bigints.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import { FAILED, type Caller, type DueCall } from "./call.ts";

@@ -1,4 +1,4 @@
-import { min } from "../../model/waterfall.ts";
+import { min } from "../../protocol/bigints.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import { PRICINGS } from "../../protocol/lease.ts";
 import { meteredUntilAt } from "../../protocol/leasing/missingMeters.ts";

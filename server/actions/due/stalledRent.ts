@@ -1,4 +1,4 @@
-import { max } from "../../model/waterfall.ts";
+import { max } from "../../protocol/bigints.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import { DAY_SEC, epochEndAt } from "../../protocol/units.ts";
 

@@ -7,7 +7,7 @@ import {
   stressedCoverBps,
   stressedValue,
 } from "../../model/lendingStress.ts";
-import { min, sum } from "../../model/waterfall.ts";
+import { min, sum } from "../../protocol/bigints.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import { convertedAssets, rateRayOf } from "../../protocol/currencies.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";

@@ -1,5 +1,5 @@
 import { ceilDiv } from "../../model/schedule.ts";
-import { max, min, sum } from "../../model/waterfall.ts";
+import { max, min, sum } from "../../protocol/bigints.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { addMonths } from "../../protocol/calendar.ts";
 import { openingAssets } from "../../protocol/leaseTerms.ts";

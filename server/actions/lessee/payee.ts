@@ -1,4 +1,4 @@
-import { sum } from "../../model/waterfall.ts";
+import { sum } from "../../protocol/bigints.ts";
 import { answerOr } from "../../protocol/contracts.ts";
 import { facilityNameOf } from "../../protocol/deal.ts";
 import { blockTimeOf } from "../../protocol/history.ts";

@@ -7,7 +7,7 @@ import { newestMeterOf, siteObstacles } from "../../model/financing/covenants.ts
 import { leasedLotOf } from "../../model/financing/leasedLot.ts";
 import { loanLimitsOf, loanOf } from "../../model/financing/loan.ts";
 import { closingOf, LOAN_TERMS, monthsLeftOf, type LeasedLot } from "../../model/financing/loanFile.ts";
-import { min } from "../../model/waterfall.ts";
+import { min } from "../../protocol/bigints.ts";
 import { listingOf } from "../../protocol/currencies.ts";
 import { listableLeaseOf } from "../../protocol/financing/listing.ts";
 import { counted } from "../../protocol/plural.ts";

@@ -4,7 +4,7 @@ import { LOAN_TERMS } from "../../model/financing/loanFile.ts";
 import { lettingOf } from "../../model/financing/price.ts";
 import type { Letting } from "../../model/financing/rents.ts";
 import { periodStartAt, rentAt } from "../../model/lease.ts";
-import { max } from "../../model/waterfall.ts";
+import { max } from "../../protocol/bigints.ts";
 import { ownershipOf } from "../../protocol/financing/ownershipOf.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 import { LOAN_WORDS } from "../../wording/loanWords.ts";

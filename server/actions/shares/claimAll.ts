@@ -1,4 +1,4 @@
-import { sum } from "../../model/waterfall.ts";
+import { sum } from "../../protocol/bigints.ts";
 import { vaultsOf } from "../../protocol/currencies.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 import type { Portfolio } from "../../schemas/money.ts";

@@ -1,4 +1,4 @@
-import { sum } from "../../model/waterfall.ts";
+import { sum } from "../../protocol/bigints.ts";
 import type { Facility } from "../../schemas/api.ts";
 import type { FacilityClass } from "../../schemas/facilities.ts";
 import type { DateForecast } from "../../schemas/servicing.ts";

@@ -1,5 +1,5 @@
+import { minus, sum } from "../../protocol/bigints.ts";
 import { centOf, roundedParts } from "../../wording/shownAmounts.ts";
-import { minus, sum } from "../../model/waterfall.ts";
 import { PAYING_STATES } from "../../protocol/deal.ts";
 import { invoiceNumber } from "../../protocol/leasing/invoiceNumber.ts";
 import { BPS } from "../../protocol/units.ts";

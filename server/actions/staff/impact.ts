@@ -1,8 +1,8 @@
 import { dataSlice } from "ethers";
 
 import type { Lender } from "../../model/financing/advance.ts";
-import { sum } from "../../model/waterfall.ts";
 import { lacksWorkout } from "../../older/marks.ts";
+import { sum } from "../../protocol/bigints.ts";
 import { answerOr } from "../../protocol/contracts.ts";
 import { lotValueOf } from "../../protocol/lotValue.ts";
 import { counted } from "../../protocol/plural.ts";

@@ -1,7 +1,7 @@
 import { id } from "ethers";
 
 import type { RatingStructOutput } from "../../../types/valuation/Valuation.ts";
-import { min } from "../../model/waterfall.ts";
+import { min } from "../../protocol/bigints.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import { printable } from "../../protocol/printable.ts";
 import { BPS } from "../../protocol/units.ts";

@@ -1,6 +1,6 @@
 import { ZeroAddress } from "ethers";
 
-import { min, minus } from "../../model/waterfall.ts";
+import { min, minus } from "../../protocol/bigints.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import type { Order } from "../../protocol/fill.ts";
 import { ORDER_STATUSES, type OrderRecord } from "../../schemas/exchange.ts";

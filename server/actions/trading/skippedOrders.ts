@@ -2,7 +2,7 @@ import { ZeroAddress } from "ethers";
 
 import type { PlannedFill, Plan as BookPlan } from "../../model/book.ts";
 import type { SignedOffer } from "../../model/offers.ts";
-import { min, minus } from "../../model/waterfall.ts";
+import { min, minus } from "../../protocol/bigints.ts";
 import { answerOr } from "../../protocol/contracts.ts";
 import type { Order } from "../../protocol/fill.ts";
 import { counted } from "../../protocol/plural.ts";

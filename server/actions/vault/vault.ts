@@ -1,6 +1,6 @@
+import { max } from "../../protocol/bigints.ts";
 import { centOf } from "../../wording/shownAmounts.ts";
 import { BATCH_STEP_SEC, neededStepCount } from "../../model/batch.ts";
-import { max } from "../../model/waterfall.ts";
 import { isOlder } from "../../older/marks.ts";
 import { DOLLAR, vaultIn, vaultsOf, withVault, type VaultPlace } from "../../protocol/currencies.ts";
 import { demand } from "../../protocol/refusal.ts";

@@ -1,5 +1,5 @@
+import { min } from "../../protocol/bigints.ts";
 import { demand } from "../../protocol/refusal.ts";
-import { min } from "../../model/waterfall.ts";
 import type { ActionContext } from "../action.ts";
 import { optional, textField } from "../fields.ts";
 import { leading } from "../ranks.ts";

@@ -1,4 +1,4 @@
-import { minus } from "../../model/waterfall.ts";
+import { minus } from "../../protocol/bigints.ts";
 import { MAX_STANDSTILL_DAYS, PAYING_STATES } from "../../protocol/deal.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/units.ts";

@@ -3,7 +3,7 @@ import { marketOf, rightsOf } from "../../actions/compute/book.ts";
 import { EXTEND } from "../../actions/compute/renting.ts";
 import { holdingOf } from "../../actions/stablecoin/wallet.ts";
 import { rentalIdOf, type BookAt } from "../../chain/computeBook.ts";
-import { min } from "../../model/waterfall.ts";
+import { min } from "../../protocol/bigints.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { unfinishedIn, type Placed } from "../../protocol/compute/allocations.ts";
 import { AHEAD_HOUR_COUNT, nextHourAt } from "../../protocol/compute/sale.ts";

@@ -19,7 +19,7 @@ import { optional, switchField } from "../../actions/fields.ts";
 import { countField } from "../../actions/quantities.ts";
 import { Failure } from "../../base/failure.ts";
 import { owedOf } from "../../model/compute/claims.ts";
-import { min } from "../../model/waterfall.ts";
+import { min } from "../../protocol/bigints.ts";
 import {
   hoursOf,
   premiumsOf,

@@ -7,6 +7,7 @@ import { inTurn } from "../../chain/events.ts";
 import { amountIn } from "../../deploy/parameters.ts";
 import { assetsOf } from "../../model/dealFigures.ts";
 import { dollarCostOf, type Deal } from "../../model/dealFile.ts";
+import { sum } from "../../protocol/bigints.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import { CAUTION_WORDS, cautionsOf } from "../../protocol/financing/cautions.ts";
 import { listableLeaseOf, type Listing } from "../../protocol/financing/listing.ts";
@@ -114,7 +115,6 @@ async function shortfallsOf(
   const lots = await inTurn(listings, ({ lotId }) => contracts.registry.lot(lotId));
   const leased = listings.filter(({ leaseId }) => leaseId !== 0n);
   const leases = await inTurn(leased, ({ leaseId }) => contracts.leases.lease(leaseId));
-  const sum = (amounts: bigint[]) => amounts.reduce((total, assets) => total + assets, 0n);
   const text = (assets: bigint) => formatAssets(assets, assetDecimalCount);
   const costAssets = sum(lots.map((lot) => lot.costAssets));
   const rentAssets = sum(leases.map(({ terms }) => terms.baseRentAssets));

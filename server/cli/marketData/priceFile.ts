@@ -2,7 +2,7 @@ import { parseUnits } from "ethers";
 
 import { medianWad } from "../../actions/marketData/quotes.ts";
 import { dayText } from "../../model/risk/figureWords.ts";
-import { max, min } from "../../model/waterfall.ts";
+import { max, min } from "../../protocol/bigints.ts";
 import { Records, someOf } from "../../protocol/files/records.ts";
 import { plainName } from "../../protocol/files/table.ts";
 import { FileFault } from "../../protocol/files/text.ts";

@@ -1,8 +1,8 @@
 import { ZeroAddress } from "ethers";
 
-import { min } from "../../model/waterfall.ts";
 import { CURE_SEC, FORGET_SEC } from "../../older/compute.ts";
 import { lacksPremiums } from "../../older/marks.ts";
+import { min } from "../../protocol/bigints.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { seriesName, type Series } from "../../protocol/compute/book.ts";
 import { nextHourAt } from "../../protocol/compute/sale.ts";

@@ -1,7 +1,7 @@
+import { max, min } from "../../protocol/bigints.ts";
 import { YEAR_SEC } from "../../protocol/seconds.ts";
 import type { Letting } from "../financing/rents.ts";
 import { periodStartAt, rentAt } from "../lease.ts";
-import { max, min } from "../waterfall.ts";
 
 // What a lot counts for in a payoff while its lessee is unrated (docs/rules/values.md). A rating can only raise that.
 // Amounts are base units of the facility's token as floats.

@@ -1,3 +1,4 @@
+import { max, min, sum } from "../../protocol/bigints.ts";
 import type { Payoff } from "../../schemas/outcomes.ts";
 import { close, redeem, redemptionPrice } from "../enforcement.ts";
 import { openRunOff, paidToEquity, runDate, type LotAhead, type RunOff } from "../equityOutcomes.ts";
@@ -5,7 +6,6 @@ import { cloneFacility, paymentAt, type Facility } from "../facility.ts";
 import { INVOICE_SEC } from "../financing/rents.ts";
 import { BID_SHARE } from "../risk/bids.ts";
 import { declareCountry } from "../triggers.ts";
-import { max, min, sum } from "../waterfall.ts";
 import type { PayoffValue } from "./payoffValue.ts";
 
 // The payoffs with which the sponsor of a callable purchase can leave its equity the least (docs/rules/deal.md §6).

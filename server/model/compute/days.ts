@@ -1,8 +1,8 @@
+import { max, min, minus } from "../../protocol/bigints.ts";
 import type { SeriesTerms, Shortfall } from "../../protocol/compute/book.ts";
 import type { Meter } from "../../protocol/telemetry/meter.ts";
 import { BPS, HOUR_SEC, WAD } from "../../protocol/units.ts";
 import { ceilDiv } from "../schedule.ts";
-import { max, min, minus } from "../waterfall.ts";
 import { EXACT_SCALE, type Hours } from "./refunds.ts";
 
 // Settles one day of a series from its lot's meters (docs/rules/delivery.md, "Settlement"). Every rounding is against the

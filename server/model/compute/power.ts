@@ -1,7 +1,7 @@
+import { max, min, minus } from "../../protocol/bigints.ts";
 import type { Meter } from "../../protocol/telemetry/meter.ts";
 import { BPS, DAY_SEC, HOUR_SEC } from "../../protocol/units.ts";
 import { ceilDiv } from "../schedule.ts";
-import { max, min, minus } from "../waterfall.ts";
 
 // Measures the power that a lot gave up in an event, and prices it (docs/rules/power.md). Every rounding is against the
 // lot.

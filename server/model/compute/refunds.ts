@@ -1,6 +1,6 @@
+import { max, min, minus } from "../../protocol/bigints.ts";
 import type { SeriesTerms, Shortfall } from "../../protocol/compute/book.ts";
 import { BPS, HOUR_SEC, WAD } from "../../protocol/units.ts";
-import { max, min, minus } from "../waterfall.ts";
 
 // Computes what the holder of a right gets for its time that was missed (docs/rules/delivery.md, "Refunds").
 

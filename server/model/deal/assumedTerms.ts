@@ -1,5 +1,5 @@
+import { max, sum } from "../../protocol/bigints.ts";
 import { assetsOf, groupedOf } from "../dealFigures.ts";
-import { max, sum } from "../waterfall.ts";
 import { plannedMonthsOf } from "./budget.ts";
 import { dayOf, noonOf, paymentAtOf } from "./dates.ts";
 import type { Written } from "./fields.ts";

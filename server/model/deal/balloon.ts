@@ -1,9 +1,9 @@
+import { sum } from "../../protocol/bigints.ts";
 import { BPS } from "../../protocol/units.ts";
 import { assetsOf } from "../dealFigures.ts";
 import { amountOf } from "../dealFile.ts";
 import { bookOf } from "../risk/value.ts";
 import { EVIDENCE_HAIRCUT_BPS } from "../risk/valueInputs.ts";
-import { sum } from "../waterfall.ts";
 import { paymentAtOf } from "./dates.ts";
 import { instalmentsOf } from "./levelTable.ts";
 import type { Deal, DealClass } from "./types.ts";

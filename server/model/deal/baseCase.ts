@@ -1,3 +1,4 @@
+import { sum } from "../../protocol/bigints.ts";
 import { counted } from "../../protocol/plural.ts";
 import { amountOf, periodCountOf, type Deal } from "../dealFile.ts";
 import { areSeniorsWhole, dscrBps, seniorOwedAssets, type Facility } from "../facility.ts";
@@ -11,7 +12,6 @@ import { scheduledCoverOf } from "../risk/sensitivity.ts";
 import { startOf, type Start } from "../risk/start.ts";
 import { poolValue, worthsOf } from "../risk/value.ts";
 import { isOverLtv } from "../triggers.ts";
-import { sum } from "../waterfall.ts";
 import { dayOf, paymentAtOf, type Timetable } from "./dates.ts";
 import { applying, cents, percent, times } from "./figureTexts.ts";
 

@@ -1,7 +1,7 @@
+import { sum } from "../../protocol/bigints.ts";
 import { MONTH_HOURS } from "../../protocol/hardware/gpuModels.ts";
 import { BPS } from "../../protocol/units.ts";
 import { assetsOf } from "../dealFigures.ts";
-import { sum } from "../waterfall.ts";
 import type { Deal, DealLease, DealLot, OperatingCosts } from "./types.ts";
 
 // The arithmetic of an operating budget. Amounts are in the deal's currency, with six decimals whatever its token has.

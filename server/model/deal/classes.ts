@@ -1,5 +1,5 @@
+import { minus, sum } from "../../protocol/bigints.ts";
 import { assetsOf, decimalOf } from "../dealFigures.ts";
-import { minus, sum } from "../waterfall.ts";
 import { DATE_FIELDS, isMonthly, type Timetable } from "./dates.ts";
 import type { Written } from "./fields.ts";
 import { interestOf } from "./interest.ts";

@@ -1,7 +1,7 @@
+import { max, min, minus, sum } from "../../protocol/bigints.ts";
 import { BPS } from "../../protocol/units.ts";
 import { assetsOf, decimalOf, groupedOf } from "../dealFigures.ts";
 import { ceilDiv } from "../schedule.ts";
-import { max, min, minus, sum } from "../waterfall.ts";
 import {
   budgetedOf,
   COST_PRICES,

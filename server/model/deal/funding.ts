@@ -1,7 +1,7 @@
+import { min, sum } from "../../protocol/bigints.ts";
 import { BPS } from "../../protocol/units.ts";
 import { assetsOf, decimalOf, groupedOf } from "../dealFigures.ts";
 import { ceilDiv } from "../schedule.ts";
-import { min, sum } from "../waterfall.ts";
 import type { Written } from "./fields.ts";
 import { assumedCouponBps } from "./levelTable.ts";
 import type { Reading } from "./reading.ts";

@@ -1,8 +1,8 @@
+import { sum } from "../../protocol/bigints.ts";
 import { days30360 } from "../../protocol/calendar.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 import { BPS } from "../../protocol/units.ts";
 import { assetsOf, decimalOf } from "../dealFigures.ts";
-import { sum } from "../waterfall.ts";
 import { isMonthly, noonOf, paymentAtOf, type DealDates } from "./dates.ts";
 import type { DealClass } from "./types.ts";
 

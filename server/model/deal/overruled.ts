@@ -1,8 +1,8 @@
+import { max, sum } from "../../protocol/bigints.ts";
 import { partyKey } from "../../protocol/partyNames.ts";
 import { counted } from "../../protocol/plural.ts";
 import { BPS } from "../../protocol/units.ts";
 import { assetsOf, groupedOf } from "../dealFigures.ts";
-import { max, sum } from "../waterfall.ts";
 import { plannedMonthsOf } from "./budget.ts";
 import { dayOf, later, monthsBetween, noonOf, paymentAtOf, type Timetable } from "./dates.ts";
 import type { Written } from "./fields.ts";

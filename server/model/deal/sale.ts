@@ -1,6 +1,6 @@
+import { sum } from "../../protocol/bigints.ts";
 import { MONTH_HOURS } from "../../protocol/hardware/gpuModels.ts";
 import { assetsOf } from "../dealFigures.ts";
-import { sum } from "../waterfall.ts";
 import type { Timetable } from "./dates.ts";
 import { cents } from "./figureTexts.ts";
 import type { Reading } from "./reading.ts";

@@ -1,5 +1,6 @@
 import { id } from "ethers";
 
+import { max, min, sum } from "../../protocol/bigints.ts";
 import { monthNameOf, monthOf, type Month } from "../../protocol/calendar.ts";
 import { STEP_KINDS } from "../../protocol/deal.ts";
 import { MONTH_HOURS } from "../../protocol/hardware/gpuModels.ts";
@@ -7,7 +8,6 @@ import { emptyMeter, subtractMeter, unpackMeter, type LotMeter, type Meter } fro
 import { metersOfWords } from "../../protocol/telemetry/report.ts";
 import { BPS, DAY_SEC, E4, epochOf, HOUR_SEC } from "../../protocol/units.ts";
 import type { EnergyComparison, EnergyMonth, LotBudget } from "../../schemas/energy.ts";
-import { max, min, sum } from "../waterfall.ts";
 import { earnedRentOf, leasesIn } from "./earnedRent.ts";
 import {
   lengthOf,

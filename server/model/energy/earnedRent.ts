@@ -1,9 +1,9 @@
+import { max, min } from "../../protocol/bigints.ts";
 import { addMonths } from "../../protocol/calendar.ts";
 import type { EventArgs } from "../../protocol/eventJson.ts";
 import { PRICINGS } from "../../protocol/lease.ts";
 import { steppedRent, type AnyRentStep } from "../../protocol/leasing/rentSteps.ts";
 import { BPS, HOUR_SEC } from "../../protocol/units.ts";
-import { max, min } from "../waterfall.ts";
 import {
   lengthOf,
   within,

@@ -1,7 +1,7 @@
+import { max, min } from "../../protocol/bigints.ts";
 import type { EventArgs, NamedEvent } from "../../protocol/eventJson.ts";
 import type { Meter } from "../../protocol/telemetry/meter.ts";
 import type { PublishedProspectus } from "../../schemas/prospectus.ts";
-import { max, min } from "../waterfall.ts";
 
 // What a month's budget and meters are compared from. The API reads it from its database, and an auditor from a node.
 

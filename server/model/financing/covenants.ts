@@ -1,3 +1,4 @@
+import { minus, sum } from "../../protocol/bigints.ts";
 import type { Advance } from "../../schemas/operators.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
@@ -7,7 +8,6 @@ import { lotValueOf } from "../../protocol/lotValue.ts";
 import { YEAR_SEC } from "../../protocol/seconds.ts";
 import { unpackMeter, type Meter } from "../../protocol/telemetry/meter.ts";
 import { BPS } from "../../protocol/units.ts";
-import { minus, sum } from "../waterfall.ts";
 
 // The covenants that a lot would break. The contracts do not test them at a draw, but trap the cash soon after it.
 

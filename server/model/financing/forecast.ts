@@ -1,3 +1,4 @@
+import { max, min, minus, sum } from "../../protocol/bigints.ts";
 import { RENT_USES, type RentUse } from "../../schemas/price.ts";
 import { YEAR_SEC } from "../../protocol/seconds.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
@@ -5,7 +6,6 @@ import * as model from "../facility.ts";
 import { distribute } from "../payment.ts";
 import { declareInterestDefault, declareMaturityDefault } from "../triggers.ts";
 import type { Step, StepKind } from "../types.ts";
-import { max, min, minus, sum } from "../waterfall.ts";
 import { HIGHEST } from "../yields.ts";
 import { WAIT_SEC, type Rent } from "./rents.ts";
 

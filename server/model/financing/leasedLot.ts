@@ -1,3 +1,4 @@
+import { max, min, minus } from "../../protocol/bigints.ts";
 import { countryText } from "../../protocol/bytes.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { convertedAssets, DOLLAR, rateRayOf, type ListedToken } from "../../protocol/currencies.ts";
@@ -5,7 +6,6 @@ import { DAY_SEC } from "../../protocol/seconds.ts";
 import { BPS } from "../../protocol/units.ts";
 import type { DealCurrency } from "../deal/types.ts";
 import { decimalOf } from "../dealFigures.ts";
-import { max, min, minus } from "../waterfall.ts";
 import { isRentCounted } from "./covenants.ts";
 import { LOAN_TERMS, type LeasedLot } from "./loanFile.ts";
 import { residualAt } from "./loanValue.ts";

@@ -1,10 +1,10 @@
+import { max, min, minus, sum } from "../../protocol/bigints.ts";
 import { BPS, DAY_SEC } from "../../protocol/units.ts";
 import { monthlyBudgetOf } from "../deal/budget.ts";
 import { amountOf, drawsOf, parseDeal, type Deal } from "../dealFile.ts";
 import { calendarOf, facilityTermsOf } from "../dealTerms.ts";
 import * as model from "../facility.ts";
 import { leaseEndAt, periodStartAt, rentAt } from "../lease.ts";
-import { max, min, minus, sum } from "../waterfall.ts";
 import { forecast } from "./forecast.ts";
 import { LOAN_TERMS, loanFileOf, type Closing, type LeasedLot, type LoanChoices } from "./loanFile.ts";
 import { bookValueAt, leastValueOf } from "./loanValue.ts";

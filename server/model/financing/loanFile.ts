@@ -1,3 +1,4 @@
+import { min } from "../../protocol/bigints.ts";
 import { areStepsGentle } from "../../protocol/leasing/rentSteps.ts";
 import { DAY_SEC, YEAR_SEC } from "../../protocol/seconds.ts";
 import { BPS } from "../../protocol/units.ts";
@@ -6,7 +7,6 @@ import { EXTRA_MONTHS } from "../deal/letting.ts";
 import type { DealCurrency, DealLease, DealLot } from "../deal/types.ts";
 import { decimalOf, groupedOf } from "../dealFigures.ts";
 import { periodStartAt, rentAt } from "../lease.ts";
-import { min } from "../waterfall.ts";
 import type { LockedDeposit } from "./forecast.ts";
 import { bookValueAt, type Collateral } from "./loanValue.ts";
 import { AWAITED_DUE_SEC, INVOICE_SEC, type Letting } from "./rents.ts";

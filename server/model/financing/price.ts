@@ -1,5 +1,6 @@
 import { ZeroAddress } from "ethers";
 
+import { max, min, minus, sum } from "../../protocol/bigints.ts";
 import type { Advance } from "../../schemas/operators.ts";
 import type { LotPrice, Price, PriceGap } from "../../schemas/price.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
@@ -12,7 +13,6 @@ import * as model from "../facility.ts";
 import { leaseEndAt } from "../lease.ts";
 import { ceilDiv } from "../schedule.ts";
 import { termsOf, withDebtTerms, type SettingsJson } from "../settings.ts";
-import { max, min, minus, sum } from "../waterfall.ts";
 import { forecast, type LockedDeposit } from "./forecast.ts";
 import { leaseRents, reletRents, type Letting } from "./rents.ts";
 

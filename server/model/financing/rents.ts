@@ -1,8 +1,8 @@
+import { max, min } from "../../protocol/bigints.ts";
 import { addMonths } from "../../protocol/calendar.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
 import { leaseEndAt, periodStartAt, rentAt, type Course } from "../lease.ts";
 import { ceilDiv } from "../schedule.ts";
-import { max, min } from "../waterfall.ts";
 
 // The rent that a lot will bring, and the day that each part belongs to (docs/rules/deal.md §4).
 

@@ -1,8 +1,8 @@
 import type { FiledEpoch, OnDifference } from "../../audit/auditHistory.ts";
+import { min, minus } from "../../protocol/bigints.ts";
 import type { ListedToken } from "../../protocol/currencies.ts";
 import type { ArgsOf } from "../../protocol/plainEvent.ts";
 import { DAY_SEC } from "../../protocol/units.ts";
-import { min, minus } from "../waterfall.ts";
 import { INCOME_CATEGORIES, byIncomeCategory, type IncomeCategory } from "../../protocol/leasing/incomeCategories.ts";
 import { openFacts, type Findings, type IncomeEvent } from "./facts.ts";
 import { marketAuditor, type MarketRules } from "./market.ts";

@@ -1,3 +1,4 @@
+import { max, min, minus } from "../../protocol/bigints.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { rightName, seriesName, type Premium, type SeriesTerms, type Shortfall } from "../../protocol/compute/book.ts";
 import { rightOf, type Right } from "../../protocol/compute/rights.ts";
@@ -6,7 +7,6 @@ import type { ArgsOf } from "../../protocol/plainEvent.ts";
 import { DAY_SEC, HOUR_SEC, WAD } from "../../protocol/units.ts";
 import { NONE_PROVEN, rentLimitAssets, salesOf, settleDay, type SoldHour } from "../compute/days.ts";
 import { refundOf, returnedPremiumOf, type Hours } from "../compute/refunds.ts";
-import { max, min, minus } from "../waterfall.ts";
 import type { Facts, Findings, IncomeEvent } from "./facts.ts";
 
 // Replays the compute market's sales, and recomputes every day's settlement, every stop and every refund. Only the

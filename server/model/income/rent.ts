@@ -1,3 +1,4 @@
+import { max, min, minus, sum } from "../../protocol/bigints.ts";
 import { addMonths } from "../../protocol/calendar.ts";
 import type { ListedToken } from "../../protocol/currencies.ts";
 import type { Addresses } from "../../protocol/deployment.ts";
@@ -15,7 +16,6 @@ import {
   type Measures,
 } from "../invoice.ts";
 import { damages, terminationFee, type Course } from "../lease.ts";
-import { max, min, minus, sum } from "../waterfall.ts";
 import { openCurrencies } from "./currencies.ts";
 import type { Facts, Findings, IncomeEvent } from "./facts.ts";
 

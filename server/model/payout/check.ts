@@ -1,8 +1,8 @@
+import { max, minus, sum } from "../../protocol/bigints.ts";
 import type { PaymentBasis } from "../../schemas/paymentBasis.ts";
 import type { Formula } from "../formulas.ts";
 import type { ComparedFigure } from "../replay.ts";
 import type { StepKind } from "../types.ts";
-import { max, minus, sum } from "../waterfall.ts";
 import type { CheckedInvoice } from "./invoices.ts";
 import type { Payout, ShareCredit } from "./payouts.ts";
 

@@ -1,3 +1,4 @@
+import { minus } from "../../protocol/bigints.ts";
 import { PRICINGS } from "../../protocol/lease.ts";
 import type { ArgsOf } from "../../protocol/plainEvent.ts";
 import { emptyMeter } from "../../protocol/telemetry/meter.ts";
@@ -6,7 +7,6 @@ import { openFacts, type Facts, type Findings, type IncomeEvent } from "../incom
 import { rentAuditor, type Money, type RentRules } from "../income/rent.ts";
 import { reduceReceivable, type Receivable } from "../lease.ts";
 import type { ComparedFigure } from "../replay.ts";
-import { minus } from "../waterfall.ts";
 
 // Makes the invoices of a payment date again, with the audit's own code, and books their payments as the model does.
 

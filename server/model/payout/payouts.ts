@@ -1,3 +1,4 @@
+import { sum } from "../../protocol/bigints.ts";
 import { STEP_KINDS } from "../../protocol/deal.ts";
 import { moneyOf, type Facility } from "../facility.ts";
 import {
@@ -11,7 +12,6 @@ import {
 } from "../replay.ts";
 import { accrue, type ShareBook } from "../shares.ts";
 import type { PaidSteps } from "../steps.ts";
-import { sum } from "../waterfall.ts";
 
 // Replays a facility, and keeps of each payment date where its money came from and what it credited to one share.
 

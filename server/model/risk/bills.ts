@@ -1,3 +1,4 @@
+import { max, min, minus } from "../../protocol/bigints.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 import { BPS } from "../../protocol/units.ts";
 import { costFeeIndexOf, monthlyBudgetOf, operatingFeeIndexOf } from "../deal/budget.ts";
@@ -5,7 +6,6 @@ import { defaultCostsOf } from "../deal/costDefaults.ts";
 import { amountOf } from "../dealFile.ts";
 import { areSeniorsWhole, cutOffAt, dayOf, moneyOf } from "../facility.ts";
 import type { FeeTerms } from "../types.ts";
-import { max, min, minus } from "../waterfall.ts";
 import { leadCourse } from "./course.ts";
 import { plannedRent } from "./lettings.ts";
 import { units, type Run } from "./run.ts";

@@ -1,7 +1,7 @@
+import { sum } from "../../protocol/bigints.ts";
 import { amountOf, periodCountOf } from "../dealFile.ts";
 import { bookProceeds, cloneFacility, seniorOwedAssets } from "../facility.ts";
 import type { StepKind } from "../types.ts";
-import { sum } from "../waterfall.ts";
 import { seniorFeeOf } from "./bills.ts";
 import { leadCourse, type Course } from "./course.ts";
 import { dayText } from "./figureWords.ts";

@@ -1,3 +1,4 @@
+import { min, sum } from "../../protocol/bigints.ts";
 import { YEAR_SEC } from "../../protocol/seconds.ts";
 import { BPS, RAY } from "../../protocol/units.ts";
 import { pastDateCountOf } from "../deal/assumedTerms.ts";
@@ -5,7 +6,6 @@ import { amountOf, type Deal } from "../dealFile.ts";
 import { cutOffAt, dayOf, paymentAt } from "../facility.ts";
 import { ceilDiv, leftAfter } from "../schedule.ts";
 import { reserveDue } from "../steps.ts";
-import { min, sum } from "../waterfall.ts";
 import { billsOf, TOP_UP_FEE } from "./bills.ts";
 import { totalOf } from "./lettings.ts";
 import { openDeal, type Start } from "./start.ts";

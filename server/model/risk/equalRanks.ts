@@ -1,8 +1,8 @@
+import { min, sum } from "../../protocol/bigints.ts";
 import { payClass, splitUndrawn, type ClassBook, type Facility } from "../facility.ts";
 import { distribute, noteMissed, type PaymentDate } from "../payment.ts";
 import { ceilDiv } from "../schedule.ts";
 import type { StepKind } from "../types.ts";
-import { min, sum } from "../waterfall.ts";
 
 /** Runs a payment date in the contracts' order, and then shares what each group of equal tranches got by their claims. */
 export function distributeByRank(facility: Facility, nowAt: bigint, ranks: readonly number[][]): PaymentDate {

@@ -1,7 +1,7 @@
+import { min, sum } from "../../protocol/bigints.ts";
 import type { Deal } from "../dealFile.ts";
 import { couponE7, paymentAt, principalAssets, type Facility } from "../facility.ts";
 import { STRESS_FEES_SEC, STRESS_SEC, stressedCoverBps, stressedValue } from "../lendingStress.ts";
-import { min, sum } from "../waterfall.ts";
 import { calmCourse } from "./course.ts";
 import { totalOf } from "./lettings.ts";
 import { runPath } from "./path.ts";

@@ -1,3 +1,4 @@
+import { sum } from "../../protocol/bigints.ts";
 import type { Plan } from "../../schemas/plan.ts";
 import { costFeeIndexOf, operatingFeeIndexOf } from "../deal/budget.ts";
 import { amountOf, periodCountOf, type Deal } from "../dealFile.ts";
@@ -5,7 +6,6 @@ import { calendarOf, later } from "../dealTerms.ts";
 import { cutOffAt, dayOf } from "../facility.ts";
 import { openDate } from "../payment.ts";
 import { leftAfter } from "../schedule.ts";
-import { sum } from "../waterfall.ts";
 import { bidShareOf } from "./bids.ts";
 import { agreedDatesOf } from "./cases.ts";
 import { leadCourse } from "./course.ts";

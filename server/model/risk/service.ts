@@ -1,7 +1,7 @@
+import { sum } from "../../protocol/bigints.ts";
 import { RAY } from "../../protocol/units.ts";
 import type { ClassBook, Facility } from "../facility.ts";
 import { servedOn, type PaymentDate } from "../payment.ts";
-import { sum } from "../waterfall.ts";
 import { earlyDateCountOf, rentMonthCountOf, type Start } from "./start.ts";
 
 // The principal that the cover after bills counts, however a loan is written: every instalment, but no balloon. A tranche

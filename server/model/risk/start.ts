@@ -1,3 +1,4 @@
+import { min, minus, sum } from "../../protocol/bigints.ts";
 import { partyKey } from "../../protocol/partyNames.ts";
 import { DAY_SEC, HOUR_SEC, YEAR_SEC } from "../../protocol/seconds.ts";
 import { BPS } from "../../protocol/units.ts";
@@ -8,7 +9,6 @@ import { gradedLesseesOf } from "../deal/defaultRates.ts";
 import { amountOf, drawsOf, rentOf, type Deal, type DealLease } from "../dealFile.ts";
 import { calendarOf, facilityTermsOf, later, paymentAtOf, RUN_LAG_SEC } from "../dealTerms.ts";
 import * as model from "../facility.ts";
-import { min, minus, sum } from "../waterfall.ts";
 import { creditsOf, curveBpsOf, netShareOf, optionOf, strikeOf, worthsOf, type LotWorth } from "./value.ts";
 
 /** A deal when its facility starts performing, with the tables that all its paths share. */

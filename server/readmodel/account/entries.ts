@@ -1,5 +1,5 @@
 import type { UnknownCost } from "../../model/basis.ts";
-import { sum } from "../../model/waterfall.ts";
+import { sum } from "../../protocol/bigints.ts";
 import type { Flow, FlowKind } from "../../schemas/money.ts";
 import type { TokenFacts } from "../tokens.ts";
 import type { Ledger } from "./flows.ts";

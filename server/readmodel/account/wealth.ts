@@ -1,3 +1,4 @@
+import { sum } from "../../protocol/bigints.ts";
 import type { Portfolio, PortfolioTotal, Wealth } from "../../schemas/money.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import type { Addresses } from "../../protocol/deployment.ts";
@@ -71,7 +72,7 @@ async function vaultPositionOf(
       vault.claimableCancelRedeemRequest(id, account),
     ]),
   );
-  const queuedShares = sumOf(queued);
+  const queuedShares = sum(queued);
   return {
     asset: place.asset,
     symbol: first.token.symbol,
@@ -81,7 +82,7 @@ async function vaultPositionOf(
     valueAssets: String(await vault.convertToAssets(shares + queuedShares)),
     claimableAssets: String(claimableAssets),
     costAssets: String(costAssets),
-    realisedAssets: String(sumOf(entries.map(({ gainAssets }) => gainAssets))),
+    realisedAssets: String(sum(entries.map(({ gainAssets }) => gainAssets))),
     ...unknownCostFields(ledger.unknownCostShares, entries),
   };
 }
@@ -111,7 +112,7 @@ interface Parts extends Pick<Portfolio, "vault" | "loans"> {
 /** Adds up what an account has in one token. */
 function wealthIn(asset: string, coin: TokenFacts, { total, vault, loans, entries }: Parts): Wealth {
   const ofLoans = (field: "supplyAssets" | "borrowAssets" | "incomeAssets") =>
-    sumOf(loans.map((loan) => BigInt(loan[field])));
+    sum(loans.map((loan) => BigInt(loan[field])));
   const classAssets = total === undefined ? "0" : total.valueAssets;
   const vaultAssets = BigInt(vault?.valueAssets ?? 0);
   const claimableAssets =
@@ -130,11 +131,7 @@ function wealthIn(asset: string, coin: TokenFacts, { total, vault, loans, entrie
     debtAssets: String(debtAssets),
     netAssets: classAssets === null ? null : String(BigInt(classAssets) + otherAssets),
     marketInterestAssets: String(
-      lentAssets - debtAssets + sumOf(inMarkets.map(({ assets, gainAssets }) => assets - gainAssets)),
+      lentAssets - debtAssets + sum(inMarkets.map(({ assets, gainAssets }) => assets - gainAssets)),
     ),
   };
-}
-
-function sumOf(amounts: readonly bigint[]): bigint {
-  return amounts.reduce((total, amount) => total + amount, 0n);
 }

@@ -3,7 +3,7 @@ import { isError } from "ethers";
 import { settledBlock, type BlockRow, type View } from "../../chain/events.ts";
 import { openApart } from "../../base/apart.ts";
 import { codeOf } from "../../base/failure.ts";
-import { min } from "../../model/waterfall.ts";
+import { min } from "../../protocol/bigints.ts";
 import { facilityNameOf } from "../../protocol/deal.ts";
 import type { Statement } from "../../schemas/access.ts";
 import type { Reserve } from "../../schemas/history.ts";

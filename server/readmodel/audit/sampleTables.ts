@@ -1,6 +1,6 @@
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
-import { max, min } from "../../model/waterfall.ts";
+import { max, min } from "../../protocol/bigints.ts";
 import type { EpochDetail } from "../../schemas/api.ts";
 import {
   verifyAbsence,

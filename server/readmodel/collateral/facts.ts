@@ -1,7 +1,7 @@
 import { eventSql, type NamedEvent } from "../../chain/eventFields.ts";
 import { settledBlock, type View } from "../../chain/events.ts";
-import { max, min } from "../../model/waterfall.ts";
 import type { LotSpan } from "../../audit/sample.ts";
+import { max, min } from "../../protocol/bigints.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { monthNameOf, monthOf } from "../../protocol/calendar.ts";
 import { demand } from "../../protocol/refusal.ts";

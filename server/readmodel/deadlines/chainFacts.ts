@@ -1,5 +1,5 @@
 import { silentFromAtOf, stalledRentOf } from "../../actions/due/stalledRent.ts";
-import { sum } from "../../model/waterfall.ts";
+import { sum } from "../../protocol/bigints.ts";
 import { trial, type Contracts } from "../../protocol/contracts.ts";
 import { Refusal } from "../../protocol/refusal.ts";
 

@@ -4,7 +4,7 @@ import { isScheduled } from "../../model/outlook.ts";
 import { leftAfter, scheduleOf } from "../../model/schedule.ts";
 import { classTermsOf } from "../../model/settings.ts";
 import type { ClassTerms } from "../../model/types.ts";
-import { min, minus } from "../../model/waterfall.ts";
+import { min, minus } from "../../protocol/bigints.ts";
 import type { Arrears, ArrearsPart } from "../../schemas/facilities.ts";
 import { STEP_KINDS } from "../../protocol/deal.ts";
 import type { Created } from "./deals.ts";

@@ -1,7 +1,7 @@
+import { minus } from "../../protocol/bigints.ts";
 import type { Facility } from "../../schemas/api.ts";
 import { FACILITY_STATES, STEP_KINDS, TRIGGERS } from "../../protocol/deal.ts";
 import { RAY } from "../../protocol/units.ts";
-import { minus } from "../../model/waterfall.ts";
 import type { EventArgs, EventName } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import type { Settings } from "./deals.ts";

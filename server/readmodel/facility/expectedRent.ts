@@ -2,7 +2,7 @@ import { dayOf } from "../../model/facility.ts";
 import { invoice } from "../../model/invoice.ts";
 import { RENT_WAIT_SEC } from "../../model/lease.ts";
 import { ceilDiv } from "../../model/schedule.ts";
-import { max, min, minus } from "../../model/waterfall.ts";
+import { max, min, minus } from "../../protocol/bigints.ts";
 import { addMonths } from "../../protocol/calendar.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { emptyMeter, subtractMeter } from "../../protocol/telemetry/meter.ts";

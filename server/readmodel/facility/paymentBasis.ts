@@ -1,6 +1,6 @@
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
-import { max, min, sum } from "../../model/waterfall.ts";
+import { max, min, sum } from "../../protocol/bigints.ts";
 import { PRICINGS } from "../../protocol/lease.ts";
 import { INCOME_CATEGORIES } from "../../protocol/leasing/incomeCategories.ts";
 import { emptyMeter } from "../../protocol/telemetry/meter.ts";

@@ -1,6 +1,6 @@
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
-import { minus, sum } from "../../model/waterfall.ts";
+import { minus, sum } from "../../protocol/bigints.ts";
 import type { Payment } from "../../schemas/facilities.ts";
 import type { FlowSource, FlowUse, PaymentFlow } from "../../schemas/paymentFlow.ts";
 import { createdAt } from "./deals.ts";

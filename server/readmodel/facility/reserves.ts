@@ -1,3 +1,4 @@
+import { sum } from "../../protocol/bigints.ts";
 import type { Reserve } from "../../schemas/history.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
@@ -86,10 +87,6 @@ function part(name: Parts[number]["part"], assets: bigint): Parts[number] {
   return { part: name, assets: String(assets) };
 }
 
-function total(amounts: readonly bigint[]): bigint {
-  return amounts.reduce((sum, assets) => sum + assets, 0n);
-}
-
 async function facilitiesOf({ db }: View): Promise<Held[]> {
   const { rows } = await db.query<Created>(CREATED);
   return rows.map(({ address, tokens, settings }) => ({
@@ -116,7 +113,7 @@ async function facilityParts(contracts: Contracts, address: string, tokens: read
     part("reserve", reserve),
     part("trapped", trapped),
     part("payees", payees),
-    part("holders", total(holders)),
+    part("holders", sum(holders)),
   ];
 }
 
@@ -184,9 +181,9 @@ async function leaseParts({ db }: View, asset: string): Promise<AskParts> {
       Promise.all(payees.map(({ payee }) => leases.collectableAssets(payee, asset))),
     ]);
     return [
-      part("deposits", total(states.map(({ depositAssets }) => depositAssets))),
-      part("prepaid", total(states.map(({ prepaidAssets }) => prepaidAssets))),
-      part("uncollected", total(uncollected)),
+      part("deposits", sum(states.map(({ depositAssets }) => depositAssets))),
+      part("prepaid", sum(states.map(({ prepaidAssets }) => prepaidAssets))),
+      part("uncollected", sum(uncollected)),
     ];
   };
 }
@@ -212,8 +209,8 @@ async function marketParts({ db }: View, asset: string): Promise<AskParts> {
     ]);
     const own = books.filter((book) => book.asset === asset);
     return [
-      part("lendable", total(totals.map((market) => market.totalSupplyAssets - market.totalBorrowAssets))),
-      part("collateralIncome", total(own.map(({ cashAssets }) => cashAssets))),
+      part("lendable", sum(totals.map((market) => market.totalSupplyAssets - market.totalBorrowAssets))),
+      part("collateralIncome", sum(own.map(({ cashAssets }) => cashAssets))),
     ];
   };
 }

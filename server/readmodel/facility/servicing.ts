@@ -1,8 +1,8 @@
 import type { BlockRow, View } from "../../chain/events.ts";
 import { forecastDate, type OutsideMoney } from "../../model/nextDate.ts";
 import { ceilDiv } from "../../model/schedule.ts";
-import { sum } from "../../model/waterfall.ts";
 import { rulesFor } from "../../older/replay.ts";
+import { sum } from "../../protocol/bigints.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import { PAYING_STATES } from "../../protocol/deal.ts";
 import { BPS, DAY_SEC, EPOCH_SEC } from "../../protocol/units.ts";

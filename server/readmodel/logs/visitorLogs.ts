@@ -5,6 +5,7 @@ import { RetryLater } from "../../base/retryLater.ts";
 import { blocksDownFrom, headBlock, type BlockRow } from "../../chain/events.ts";
 import { followedContracts, KEPT_COUNT } from "../../chain/follow.ts";
 import type { RpcHeader, RpcLog } from "../../chain/logs.ts";
+import { max, min } from "../../protocol/bigints.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
 import { MAX_NODE_SEARCH_COUNT } from "../../protocol/safe.ts";
 import type { LogSearch } from "../../schemas/chainReads.ts";
@@ -37,14 +38,14 @@ export async function visitorLogs(options: Options, filter: LogSearch): Promise<
   const numberOf = async (tag: string) => BigInt(tag === "latest" ? (await newest()).number : tag);
 
   const head = await headBlock(db);
-  const from = greater(await numberOf(filter.fromBlock), BigInt(deployment.startBlock));
+  const from = max(await numberOf(filter.fromBlock), BigInt(deployment.startBlock));
   const to = await numberOf(filter.toBlock);
   if (from > to) return [];
   const contract = (await followedContracts(db, deployment)).get(address);
 
   const fromNode = async (first: bigint): Promise<RpcLog[]> => {
     if (first > to) return [];
-    const last = lesser(to, await numberOf("latest"));
+    const last = min(to, await numberOf("latest"));
     if (contract !== undefined && last - first >= MAX_NODE_SEARCH_COUNT) throw behind();
     return await nodeLogs(provider, { address, topics, from: first, to: last }, await newest());
   };
@@ -66,9 +67,9 @@ export async function visitorLogs(options: Options, filter: LogSearch): Promise<
     if (!(await isOnChain(block))) continue;
     const found = await view(async (now) => {
       if ((await blocksDownFrom(now.db, block.number, 1))[0]?.hash !== block.hash) throw behind();
-      return await storedEvents(now.db, contract, { address, topics, from, to: lesser(to, block.number) });
+      return await storedEvents(now.db, contract, { address, topics, from, to: min(to, block.number) });
     });
-    const later = await fromNode(greater(from, block.number + 1n));
+    const later = await fromNode(max(from, block.number + 1n));
     return [...(await logsOf(contract, found)), ...later];
   }
   throw behind();
@@ -82,6 +83,3 @@ async function headerAt(provider: NodeProvider, tag: string): Promise<RpcHeader 
 function behind(): RetryLater {
   return new RetryLater("ReadModel_Behind", "the server is still reading the chain; try again later", false, 5_000);
 }
-
-const lesser = (a: bigint, b: bigint) => (a < b ? a : b);
-const greater = (a: bigint, b: bigint) => (a > b ? a : b);

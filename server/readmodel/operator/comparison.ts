@@ -1,6 +1,7 @@
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import type { Directory } from "../../chain/registry.ts";
+import { max } from "../../protocol/bigints.ts";
 import type { LotDetail } from "../../schemas/api.ts";
 import type { ComparedLot, Comparison } from "../../schemas/operators.ts";
 import { allocationBasis } from "../../protocol/telemetry/basis.ts";
@@ -37,7 +38,7 @@ export async function comparisonOf(
   const { lastEpoch } = await newestEpochs(view);
   const firstEpoch = await firstReported(view);
   if (lastEpoch === null || firstEpoch === null) return { lotId, modelName, fromEpoch: null, toEpoch: null, lots: [] };
-  const fromEpoch = larger(firstEpoch, lastEpoch + 1n - (dayCount * DAY_SEC) / EPOCH_SEC);
+  const fromEpoch = max(firstEpoch, lastEpoch + 1n - (dayCount * DAY_SEC) / EPOCH_SEC);
   const [before, after] = (await reportsUpTo(view, [fromEpoch - 1n, lastEpoch])).map((report) => metersIn(report));
   const named = await lotsWith(view, [...after!.keys()]);
   const invoices = await newestInvoices(view, asset, fromEpoch * EPOCH_SEC - INVOICE_SEC);
@@ -48,7 +49,7 @@ export async function comparisonOf(
     .map((lot) => {
       const meter = after!.get(lot.lotId)!;
       const attestedEpoch = (directory.lots.get(BigInt(lot.lotId))?.attestedAt ?? 0n) / EPOCH_SEC - 1n;
-      const hourCount = larger(1n, lastEpoch + 1n - larger(fromEpoch, attestedEpoch));
+      const hourCount = max(1n, lastEpoch + 1n - max(fromEpoch, attestedEpoch));
       const growth = subtractMeter(meter, before!.get(lot.lotId) ?? emptyMeter(meter.gpuCount));
       const earned = { invoice: invoices.get(lot.lotId), otherAssets: others.get(lot.lotId) };
       return comparedLot(
@@ -138,8 +139,4 @@ async function otherIncome({ db }: View, asset: string, fromAt: bigint): Promise
     [asset, fromAt],
   );
   return new Map(rows.map(({ lotId, assets }) => [lotId, assets]));
-}
-
-function larger(one: bigint, other: bigint): bigint {
-  return one > other ? one : other;
 }

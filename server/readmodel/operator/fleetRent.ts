@@ -1,6 +1,6 @@
 import { monthsApart } from "../../model/energy/comparison.ts";
 import { rentOf } from "../../model/invoice.ts";
-import { sum } from "../../model/waterfall.ts";
+import { sum } from "../../protocol/bigints.ts";
 import { steppedRent } from "../../protocol/leasing/rentSteps.ts";
 import { BPS } from "../../protocol/units.ts";
 import type { FleetRent } from "../../schemas/fleet.ts";

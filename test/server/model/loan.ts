@@ -13,7 +13,7 @@ import { leadCourse } from "../../../server/model/risk/course.ts";
 import { economyOf } from "../../../server/model/risk/economy.ts";
 import { totalOf } from "../../../server/model/risk/lettings.ts";
 import { creditReport } from "../../../server/model/risk/report.ts";
-import { min } from "../../../server/model/waterfall.ts";
+import { min } from "../../../server/protocol/bigints.ts";
 import { RESIDUAL_BPS } from "../../../server/protocol/hardware/gpuModels.ts";
 import { DAY_SEC } from "../../../server/protocol/seconds.ts";
 import { IS_DEEP } from "../../deep.ts";

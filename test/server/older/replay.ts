@@ -4,8 +4,8 @@ import { expect } from "chai";
 import { checkPayout } from "../../../server/model/payout/check.ts";
 import { replayPayouts } from "../../../server/model/payout/payouts.ts";
 import { ledgerOf, type FacilityEvent } from "../../../server/model/replay.ts";
-import { sum } from "../../../server/model/waterfall.ts";
 import { replayFor, rulesFor } from "../../../server/older/replay.ts";
+import { sum } from "../../../server/protocol/bigints.ts";
 
 // Random lives of facilities, as the contracts of versions 0.2.0 and 0.3.0 played them. The events carry what each step was due
 // and was paid, and `ledgerAssets` is the contract's own figure at the end.

@@ -5,7 +5,7 @@ import { hourPrice } from "../../../server/actions/compute/plan.ts";
 import { amount, change, figureText, percent } from "../../../server/actions/figures.ts";
 import { formatterOf } from "../../../server/actions/operator/amounts.ts";
 import { fieldLines, planLines } from "../../../server/cli/printer.ts";
-import { sum } from "../../../server/model/waterfall.ts";
+import { sum } from "../../../server/protocol/bigints.ts";
 import { decimalText, roundedParts, shownDebt } from "../../../server/wording/shownAmounts.ts";
 
 const CENT = 10_000n;

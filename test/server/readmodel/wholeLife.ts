@@ -10,7 +10,7 @@ import { getAddress, ZeroAddress } from "ethers";
 import { statementPdf } from "../../../server/api/papers/statementPdf.ts";
 import { taxFileOf, type TaxBooks } from "../../../server/api/tables/taxFile.ts";
 import { insertBlocks, insertEvents } from "../../../server/chain/events.ts";
-import { sum } from "../../../server/model/waterfall.ts";
+import { sum } from "../../../server/protocol/bigints.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import type { Deployment } from "../../../server/protocol/deployment.ts";
 import type { Json } from "../../../server/protocol/eventJson.ts";

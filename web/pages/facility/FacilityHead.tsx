@@ -1,4 +1,4 @@
-import { sum } from "../../../server/model/waterfall.ts";
+import { sum } from "../../../server/protocol/bigints.ts";
 import { BPS } from "../../../server/protocol/units.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import { countryName } from "../../../server/wording/countries.ts";

@@ -1,5 +1,5 @@
 import { Stack, Table, Text } from "@mantine/core";
-import { max, min, sum } from "../../../server/model/waterfall.ts";
+import { max, min, sum } from "../../../server/protocol/bigints.ts";
 import { roundedParts } from "../../../server/wording/shownAmounts.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { FacilityValue } from "../../../server/schemas/values.ts";

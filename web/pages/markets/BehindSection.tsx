@@ -1,5 +1,5 @@
 import { Link } from "wouter";
-import { sum } from "../../../server/model/waterfall.ts";
+import { sum } from "../../../server/protocol/bigints.ts";
 import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { Market } from "../../../server/schemas/markets.ts";

@@ -1,6 +1,6 @@
 import { loanToValueBpsOf, PRICE_SCALE } from "../../../server/model/market.ts";
 import { loanCourseOf, type LoanCourse, type LoanDate } from "../../../server/model/quote.ts";
-import { max } from "../../../server/model/waterfall.ts";
+import { max } from "../../../server/protocol/bigints.ts";
 import { WAD } from "../../../server/protocol/units.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
 import { useAnswer } from "../../api/api.tsx";

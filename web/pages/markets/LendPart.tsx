@@ -4,7 +4,7 @@ import { useSearchParams } from "wouter";
 import { MARKET_TITLES, marketPlan } from "../../../server/actions/lending/markets.ts";
 import { lostBpsOf, type LendersLoss } from "../../../server/model/lendersLoss.ts";
 import { liquidAssets, suppliedAssets } from "../../../server/model/market.ts";
-import { min } from "../../../server/model/waterfall.ts";
+import { min } from "../../../server/protocol/bigints.ts";
 import { planned } from "../../action/planned.tsx";
 import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
 import { clearing } from "../../components/clearing.ts";

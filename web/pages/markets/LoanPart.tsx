@@ -3,7 +3,7 @@ import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { MARKET_TITLES, movesPlan } from "../../../server/actions/lending/markets.ts";
 import { liquidAssets, PRICE_SCALE } from "../../../server/model/market.ts";
-import { min, minus } from "../../../server/model/waterfall.ts";
+import { min, minus } from "../../../server/protocol/bigints.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
 import { centOf } from "../../../server/wording/shownAmounts.ts";
 import type { Action } from "../../action/action.tsx";

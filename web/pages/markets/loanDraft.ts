@@ -10,7 +10,7 @@ import {
   type MarketPrice,
   type MarketTotals,
 } from "../../../server/model/market.ts";
-import { min, minus } from "../../../server/model/waterfall.ts";
+import { min, minus } from "../../../server/protocol/bigints.ts";
 import { WAD } from "../../../server/protocol/units.ts";
 import { centOf, shownSum, upToCents } from "../../../server/wording/shownAmounts.ts";
 

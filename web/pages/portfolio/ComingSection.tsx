@@ -1,6 +1,6 @@
 import { Stack, Text } from "@mantine/core";
 import { useQueries } from "@tanstack/react-query";
-import { sum } from "../../../server/model/waterfall.ts";
+import { sum } from "../../../server/protocol/bigints.ts";
 import { YEAR_SEC } from "../../../server/protocol/seconds.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { Portfolio, Position, Wealth } from "../../../server/schemas/money.ts";

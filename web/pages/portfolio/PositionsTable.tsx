@@ -1,7 +1,7 @@
 import { Group } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
-import { sum } from "../../../server/model/waterfall.ts";
+import { sum } from "../../../server/protocol/bigints.ts";
 import type { Portfolio, Position } from "../../../server/schemas/money.ts";
 import { useWholeList } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";

@@ -2,7 +2,7 @@ import { Stack } from "@mantine/core";
 import { Fragment } from "react";
 import { Link } from "wouter";
 import { claimAllPlan } from "../../../server/actions/shares/claimAll.ts";
-import { sum } from "../../../server/model/waterfall.ts";
+import { sum } from "../../../server/protocol/bigints.ts";
 import { BPS } from "../../../server/protocol/units.ts";
 import { roundedWealth } from "../../../server/wording/portfolioFigures.ts";
 import type { Portfolio, Wealth } from "../../../server/schemas/money.ts";

@@ -1,4 +1,4 @@
-import { sum } from "../../../server/model/waterfall.ts";
+import { sum } from "../../../server/protocol/bigints.ts";
 import type { CalendarDate } from "../../../server/schemas/facilities.ts";
 import type { Portfolio, Position, Wealth } from "../../../server/schemas/money.ts";
 import type { EquityOutcome } from "../../../server/schemas/outcomes.ts";

@@ -3,7 +3,7 @@ import { useMutation } from "@tanstack/react-query";
 import { Link } from "wouter";
 import type { LotSpan } from "../../../../server/audit/sample.ts";
 import type { CheckedHour } from "../../../../server/audit/sampleCheck.ts";
-import { min } from "../../../../server/model/waterfall.ts";
+import { min } from "../../../../server/protocol/bigints.ts";
 import { epochStartAt } from "../../../../server/protocol/units.ts";
 import { askFile } from "../../../api/api.tsx";
 import { Fold } from "../../../components/Fold.tsx";

@@ -5,7 +5,7 @@ import { mostChargedAssets, spendableAssets } from "../../../../server/actions/t
 import { priceWad } from "../../../../server/model/book.ts";
 import { ofParBps } from "../../../../server/model/buying.ts";
 import { depthOf } from "../../../../server/model/spending.ts";
-import { min } from "../../../../server/model/waterfall.ts";
+import { min } from "../../../../server/protocol/bigints.ts";
 import { RAISE_WORDS } from "../../../../server/wording/raiseWords.ts";
 import { upToCents } from "../../../../server/wording/shownAmounts.ts";
 import { Amount } from "../../../components/Amount.tsx";

@@ -4,7 +4,7 @@ import { Link } from "wouter";
 import type { Traded } from "../../../../server/actions/trading/traded.ts";
 import { priceWad } from "../../../../server/model/book.ts";
 import { paymentsOf, returnsOf } from "../../../../server/model/buying.ts";
-import { sum } from "../../../../server/model/waterfall.ts";
+import { sum } from "../../../../server/protocol/bigints.ts";
 import type { EquityOutcomes } from "../../../../server/schemas/outcomes.ts";
 import { Moment } from "../../../action/Moment.tsx";
 import { Onward } from "../../../action/Onward.tsx";

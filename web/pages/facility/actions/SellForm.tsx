@@ -2,7 +2,7 @@ import { Button } from "@mantine/core";
 import { Link } from "wouter";
 import { shownFill } from "../../../../server/actions/trading/fills.ts";
 import { planOf, priceWad } from "../../../../server/model/book.ts";
-import { min, minus, sum } from "../../../../server/model/waterfall.ts";
+import { min, minus, sum } from "../../../../server/protocol/bigints.ts";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { Fact } from "../../../components/Fact.tsx";
 import { clearing } from "../../../components/clearing.ts";

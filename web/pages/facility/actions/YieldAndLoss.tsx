@@ -1,5 +1,5 @@
 import { lostAssetsOf } from "../../../../server/model/buying.ts";
-import { sum } from "../../../../server/model/waterfall.ts";
+import { sum } from "../../../../server/protocol/bigints.ts";
 import type { Tranche, TrancheProps } from "../offer/useTranche.ts";
 import { textsOf } from "./figureTexts.ts";
 

@@ -1,9 +1,8 @@
+import { sum } from "../../../../server/protocol/bigints.ts";
 import { centOf, roundedParts } from "../../../../server/wording/shownAmounts.ts";
 
 // The cents of a payment date. What was paid out is rounded by itself, so that every page finds the same cents from the
 // steps alone.
-
-const sumOf = (amounts: readonly bigint[]) => amounts.reduce((sum, assets) => sum + assets, 0n);
 
 /**
  * Rounds parts so that they add up. The leading groups add up to their own total, and all groups to the whole. The parts
@@ -15,12 +14,12 @@ export function centsOf<Part extends { readonly assets: bigint | string }>(
   decimalCount: number,
 ): Map<Part, bigint> {
   const amountsOf = (parts: readonly Part[]) => parts.map(({ assets }) => BigInt(assets));
-  const totals = leading.map((group) => sumOf(amountsOf(group)));
+  const totals = leading.map((group) => sum(amountsOf(group)));
   const ofGroups = roundedParts(totals, decimalCount).flatMap((assets, place) =>
     // An opening balance just below a cent rounds the sum of the parts up.
     roundedParts(amountsOf(leading[place]!), decimalCount, assets > totals[place]! ? centOf(decimalCount) - 1n : 0n),
   );
-  const rounded = [...ofGroups, ...roundedParts(amountsOf(others), decimalCount, sumOf(totals))];
+  const rounded = [...ofGroups, ...roundedParts(amountsOf(others), decimalCount, sum(totals))];
   return new Map([...leading.flat(), ...others].map((part, place) => [part, rounded[place]!]));
 }
 
@@ -66,8 +65,8 @@ export function centsOfDate({ steps, recourseAssets }: PaidDate, decimalCount: n
       const own = paid.filter(
         (use) => kinds.includes(use.kind) && use.subjectIndex === (classIndex ?? use.subjectIndex),
       );
-      const isWhole = String(sumOf(own.map((use) => use.assets))) === assets;
-      return isWhole ? sumOf(own.map((use) => cents.get(use)!)) : undefined;
+      const isWhole = String(sum(own.map((use) => use.assets))) === assets;
+      return isWhole ? sum(own.map((use) => cents.get(use)!)) : undefined;
     },
   };
 }

@@ -1,7 +1,7 @@
 import { useQueries } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
-import { minus, sum } from "../../../../server/model/waterfall.ts";
+import { minus, sum } from "../../../../server/protocol/bigints.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import type { CalendarDate } from "../../../../server/schemas/facilities.ts";
 import type { Fleet, FleetRent } from "../../../../server/schemas/fleet.ts";

@@ -1,4 +1,4 @@
-import { sum } from "../../../../server/model/waterfall.ts";
+import { sum } from "../../../../server/protocol/bigints.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import type { CalendarDate } from "../../../../server/schemas/facilities.ts";
 import type { Fleet } from "../../../../server/schemas/fleet.ts";
