@@ -24,7 +24,7 @@ import { startServices } from "./rehearse/services.ts";
 import { setStage, type Stage } from "./rehearse/stage.ts";
 import { whole } from "../world/options.ts";
 
-// Takes the real commands and services from an empty chain to a paid claim (docs/reference/testing.md). Progress
+// Takes the real commands and services from an empty chain to a paid claim (test/README.md). Progress
 // goes to standard error, the result to standard output.
 
 interface Given {

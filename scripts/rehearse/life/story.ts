@@ -10,7 +10,7 @@ import { openDeal } from "./opening.ts";
 import { answer, INCIDENTS } from "./people.ts";
 import { argv, setStage, type LifeOptions, type Stage } from "./stage.ts";
 
-// One deal from an empty chain to its close (docs/reference/testing.md).
+// One deal from an empty chain to its close (test/README.md).
 
 /** How long after its end a month can be invoiced. */
 const INVOICE_SEC = DAY_SEC + HOUR_SEC;
