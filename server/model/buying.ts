@@ -1,9 +1,10 @@
+import { max } from "../protocol/bigints.ts";
 import { isCallablePurchase } from "../protocol/financing/cautions.ts";
 import { BPS, WAD } from "../protocol/units.ts";
 import type { Facility } from "../schemas/api.ts";
 import type { OrderRecord } from "../schemas/exchange.ts";
 import type { CalendarDate, FacilityClass } from "../schemas/facilities.ts";
-import type { EquityOutcome, EquityOutcomes } from "../schemas/outcomes.ts";
+import type { EquityOutcome, EquityOutcomes, Stop } from "../schemas/outcomes.ts";
 import type { FacilityValue } from "../schemas/values.ts";
 import { bookOf, priceWad } from "./book.ts";
 import { worstAt, type Worst } from "./call/worst.ts";
@@ -89,8 +90,11 @@ export function equityReturn(
 
 /** What a scenario means for a buyer of one tranche. */
 export interface TrancheResult {
-  readonly scenario: EquityOutcome["scenario"];
-  /** For a senior tranche, `unpaidAssets` as a part of today's debt. For the equity, the lost part of the price. */
+  readonly scenario: EquityOutcome["scenario"] | Stop["scenario"];
+  /**
+   * For a senior tranche, `unpaidAssets` as a part of today's debt, or in Leaving of the debt at the exit. For the
+   * equity, the lost part of the price.
+   */
   readonly lossBps: number;
   /** A senior tranche's principal and interest that are never paid. */
   readonly unpaidAssets: bigint;
@@ -103,28 +107,28 @@ export interface TrancheResult {
 export function resultsOf(
   { state }: Pick<Facility, "state">,
   of: Pick<FacilityClass, "kind" | "classIndex" | "targetAssets" | "totalShares" | "owedAssets">,
-  answer: Pick<EquityOutcomes, "outcomes" | "defaultLossAssets" | "asOfAt"> | undefined,
+  answer: Pick<EquityOutcomes, "outcomes" | "defaultLossAssets" | "stops" | "asOfAt"> | undefined,
   dirtyWad = 0n,
 ): Partial<Record<TrancheResult["scenario"], TrancheResult>> {
   const size = BigInt(state === "Raising" ? of.targetAssets : of.kind === "Senior" ? of.owedAssets : of.totalShares);
   if (answer === undefined || size === 0n) return {};
-  const { outcomes, defaultLossAssets, asOfAt } = answer;
+  const { outcomes, defaultLossAssets, stops = [], asOfAt } = answer;
   const results: TrancheResult[] = [];
   if (of.kind === "Senior") {
-    // A loan has only the loss of a default.
-    const losses =
-      outcomes.length > 0 ? outcomes : [{ scenario: "Default" as const, classLossAssets: defaultLossAssets }];
-    for (const { scenario, classLossAssets } of losses.filter((one) => one.classLossAssets.length > 0)) {
-      const unpaidAssets = BigInt(classLossAssets[of.classIndex]!);
-      // Unpaid future interest can exceed today's debt, but a buyer cannot lose more than all.
-      const lossBps = Math.min(Number((unpaidAssets * BPS) / size), Number(BPS));
-      results.push({ scenario, lossBps, unpaidAssets, multipleBps: null, yieldBps: null });
+    // A loan has no outcomes, and an older API gives it only the loss of a default.
+    const runs = [...outcomes, { scenario: "Default" as const, classLossAssets: defaultLossAssets }, ...stops];
+    for (const run of runs.filter((one) => one.classLossAssets.length > 0)) {
+      const unpaidAssets = BigInt(run.classLossAssets[of.classIndex]!);
+      const owedAssets = run.scenario === "Leaving" ? BigInt(run.classOwedAssets[of.classIndex]!) : size;
+      // Unpaid future interest can exceed the debt, but a buyer cannot lose more than all.
+      const lossBps = Math.min(Number((unpaidAssets * BPS) / max(1n, owedAssets)), Number(BPS));
+      results.push({ scenario: run.scenario, lossBps, unpaidAssets, multipleBps: null, yieldBps: null });
     }
-  } else if (dirtyWad > 0n)
-    for (const outcome of outcomes) {
-      const back = equityReturn(outcome, size, dirtyWad, BigInt(asOfAt));
+  } else if (dirtyWad > 0n && outcomes.length > 0)
+    for (const run of [...outcomes, ...stops.filter(({ scenario }) => scenario === "Leaving")]) {
+      const back = equityReturn(run, size, dirtyWad, BigInt(asOfAt));
       const lossBps = Math.max(0, Number(BPS) - back.multipleBps!);
-      results.push({ scenario: outcome.scenario, lossBps, unpaidAssets: 0n, ...back });
+      results.push({ scenario: run.scenario, lossBps, unpaidAssets: 0n, ...back });
     }
   return Object.fromEntries(results.map((result) => [result.scenario, result]));
 }
