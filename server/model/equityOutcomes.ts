@@ -7,18 +7,21 @@ import * as model from "./facility.ts";
 import type { Letting, Rent } from "./financing/rents.ts";
 import { periodStartAt, rentAt } from "./lease.ts";
 import { distribute } from "./payment.ts";
-import { PREMISES } from "./premises.ts";
+import { PREMISES, SALE_SEC } from "./premises.ts";
 import { meetsBidAt } from "./risk/bids.ts";
 import { OPERATOR } from "./risk/sales.ts";
 import { declareInterestDefault, declareMaturityDefault } from "./triggers.ts";
 
 // Runs a facility from its present state to its end, and notes what each tranche gets or loses (docs/reference/portal.md).
 
+/** A rent, or the fee for an early exit, which the facility books as a price. */
+type Income = Rent & { readonly isFee?: boolean };
+
 /** A pledged lot with the rent that it is still to bring. */
 export interface LotAhead {
   readonly lotId: string;
   readonly lessee: string | undefined;
-  readonly rents: readonly Rent[];
+  readonly rents: readonly Income[];
   /** The end of its lease; now if it has none. */
   readonly leasedUntilAt: bigint;
   /** What the lessee's purchase option brings beyond the rents; 0 if there is none. */
@@ -31,8 +34,6 @@ export interface LotAhead {
 
 type StressedLot = LotAhead & { readonly bidAt: (timeAt: bigint) => number };
 
-/** The time from a lessee's or the facility's default to a sale. */
-const SALE_SEC = 90n * DAY_SEC;
 /** Outside enforcement, a lot is sold after at most this many auctions. */
 const MAX_AUCTION_COUNT = 12;
 /** More than the longest table of dates, and the longest lease after it. */
@@ -45,21 +46,30 @@ export function equityOutcomes(
   nowAt: bigint,
   paidAssets = paidToEquity(facility),
 ): EquityOutcome[] {
-  const largest = largestLesseeOf(lots).lessee;
-  return EQUITY_SCENARIOS.map((scenario) => {
-    const { stopping, resale, bid } = PREMISES[scenario];
-    const stressed = lots.map((lot) => ({
-      ...lot,
-      bookAt: (timeAt: bigint) => lot.bookAt(timeAt) * resale,
-      bidAt: (timeAt: bigint) => lot.bookAt(timeAt) * resale * bid,
-      ...((stopping === "all" || (stopping === "largest" && lot.lessee === largest)) && {
-        rents: [],
-        optionAssets: 0n,
-        leasedUntilAt: min(lot.leasedUntilAt, nowAt + SALE_SEC),
-      }),
-    }));
-    return { scenario, ...runOff(openRunOff(facility, stressed, nowAt, paidAssets)) };
-  });
+  return EQUITY_SCENARIOS.map((scenario) => ({
+    scenario,
+    ...runOff(openRunOff(facility, stressedLots(scenario, lots, nowAt), nowAt, paidAssets)),
+  }));
+}
+
+/** The lots with the rent and the prices of a scenario. */
+export function stressedLots(
+  scenario: EquityOutcome["scenario"],
+  lots: readonly LotAhead[],
+  nowAt: bigint,
+): StressedLot[] {
+  const { stopping, resale, bid } = PREMISES[scenario];
+  const largest = stopping === "largest" ? largestLesseeOf(lots).lessee : undefined;
+  return lots.map((lot) => ({
+    ...lot,
+    bookAt: (timeAt: bigint) => lot.bookAt(timeAt) * resale,
+    bidAt: (timeAt: bigint) => lot.bookAt(timeAt) * resale * bid,
+    ...((stopping === "all" || (stopping === "largest" && lot.lessee === largest)) && {
+      rents: [],
+      optionAssets: 0n,
+      leasedUntilAt: min(lot.leasedUntilAt, nowAt + SALE_SEC),
+    }),
+  }));
 }
 
 /** The lessee with the most rent still to pay, and its part of all that rent. */
@@ -120,12 +130,14 @@ export interface RunOff {
   /** What the equity has got on the way. */
   payments: EquityOutcome["payments"];
   /** The rent that no date has used. */
-  coming: readonly (Rent & { readonly lotId: string })[];
+  coming: readonly (Income & { readonly lotId: string })[];
   /** The end of the latest period whose rent a date has used. */
   usedUntilAt: bigint;
   nowAt: bigint;
   paidAssets: bigint;
   forcedAt: bigint | undefined;
+  /** The time of the last sale so far, and the proceeds of all. */
+  sale: { readonly soldAt: bigint; readonly assets: bigint; readonly isForced: boolean } | undefined;
   dateCount: number;
   isOver: boolean;
 }
@@ -147,6 +159,7 @@ export function openRunOff(
     nowAt,
     paidAssets,
     forcedAt: facility.state === "Enforcement" ? nowAt + SALE_SEC : undefined,
+    sale: undefined,
     dateCount: 0,
     isOver: false,
   };
@@ -158,8 +171,9 @@ export function runDate(run: RunOff): void {
   const dueAt = model.paymentAt(facility, facility.nextIndex);
   const [runAt, laterAt] = [max(run.nowAt, dueAt), (model.dayOf(model.cutOffAt(facility)) + 1n) * DAY_SEC];
   if (declaresDefault(facility, runAt - 1n)) run.forcedAt = runAt + SALE_SEC;
-  for (const { assets, periodEndAt = 0n } of run.coming.filter(({ belongsAt }) => belongsAt < laterAt)) {
-    model.collect(facility, assets);
+  for (const { assets, isFee, periodEndAt = 0n } of run.coming.filter(({ belongsAt }) => belongsAt < laterAt)) {
+    if (isFee) model.bookSale(facility, assets);
+    else model.collect(facility, assets);
     run.usedUntilAt = max(run.usedUntilAt, periodEndAt);
   }
   run.coming = run.coming.filter(({ belongsAt }) => belongsAt >= laterAt);
@@ -168,9 +182,12 @@ export function runDate(run: RunOff): void {
     const isBought = isFree && lot.optionAssets > 0n && lot.optionAssets <= lot.bookAt(lot.leasedUntilAt);
     const soldAt = [salesAt.get(lot.lotId), run.forcedAt].find((at) => at !== undefined && at <= dueAt);
     if (!isBought && soldAt === undefined) continue;
-    const bidAssets = BigInt(Math.floor(lot.bidAt(soldAt ?? runAt)));
-    if (!releaseLot(facility, runAt, lot.lotId))
-      sell(facility, lot.lotId, isBought ? lot.optionAssets : bidAssets, runAt);
+    const assets = isBought ? lot.optionAssets : BigInt(Math.floor(lot.bidAt(soldAt ?? runAt)));
+    if (!releaseLot(facility, runAt, lot.lotId)) {
+      sell(facility, lot.lotId, assets, runAt);
+      const isForced = facility.state === "Enforcement";
+      run.sale = { soldAt: soldAt ?? lot.leasedUntilAt, assets: assets + (run.sale?.assets ?? 0n), isForced };
+    }
     if (!isFree) run.coming = run.coming.filter(({ lotId }) => lotId !== lot.lotId);
   }
   distribute(facility, runAt);
@@ -188,7 +205,8 @@ export function runDate(run: RunOff): void {
   run.nowAt = runAt;
 }
 
-function runOff(run: RunOff) {
+/** Runs to the end, and returns what the equity has got and what the senior tranches have lost. */
+export function runOff(run: RunOff) {
   while (!run.isOver) runDate(run);
   const unpaid = run.facility.classes.slice(0, -1).map((book) => book.outstandingAssets + book.interestDueAssets);
   return { payments: run.payments, seniorLossAssets: String(sum(unpaid)), classLossAssets: unpaid.map(String) };

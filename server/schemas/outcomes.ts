@@ -1,5 +1,5 @@
 import { Type, type Static } from "typebox";
-import { Address, Amount, Count, oneOf, strict, UnixTime } from "../protocol/schemaTypes.ts";
+import { Address, Amount, Count, oneOf, strict, U64, UnixTime } from "../protocol/schemaTypes.ts";
 
 // What a facility's equity would still get in a few scenarios. docs/reference/portal.md defines them.
 
@@ -27,6 +27,45 @@ const OutcomeSchema = Type.Object(
   strict,
 );
 
+const StopSchema = Type.Object(
+  {
+    ...OutcomeSchema.properties,
+    scenario: oneOf(["Leaving", "Default", "Downturn"] as const),
+    stopAt: Type.String({ ...UnixTime, description: "now, or in Leaving the largest lessee's first exit" }),
+    classOwedAssets: Type.Array(Amount, {
+      description: "in Leaving: each senior tranche's debt after the last rent before the exit; otherwise empty",
+    }),
+    feeAssets: Type.String({ ...Amount, description: "the fee that the lessee pays for leaving" }),
+    sale: Type.Union(
+      [Type.Object({ soldAt: UnixTime, assets: Amount, isForced: Type.Boolean() }, strict), Type.Null()],
+      { description: "the time of the last sale, the proceeds of all, and whether it is in enforcement" },
+    ),
+  },
+  strict,
+);
+
+const BookAssets = Type.String({ ...Amount, description: "depreciated cost" });
+const SaleAssets = Type.String({ ...Amount, description: "what a forced sale brings if all rent stops on that day" });
+
+const CoursePointSchema = Type.Object(
+  {
+    at: UnixTime,
+    classOwedAssets: Type.Array(Amount, { description: "each senior tranche's principal and interest" }),
+    bookAssets: BookAssets,
+    saleAssets: SaleAssets,
+    reserveAssets: Amount,
+  },
+  strict,
+);
+
+const ForcedSaleSchema = Type.Object(
+  {
+    soldAt: UnixTime,
+    lots: Type.Array(Type.Object({ lotId: U64, bookAssets: BookAssets, saleAssets: SaleAssets }, strict)),
+  },
+  { ...strict, description: "the first point of the course by lot, and when its sale ends" },
+);
+
 const DefaulterSchema = Type.Object(
   {
     lessee: Address,
@@ -51,6 +90,19 @@ export const EquityOutcomesSchema = Type.Object(
       description:
         "what each senior tranche loses if the largest lessee stops paying now; also for a loan, and otherwise empty when the outcomes are",
     }),
+    stops: Type.Optional(
+      Type.Array(StopSchema, {
+        description:
+          "the scenarios in which rent stops, also for a loan, whose payments are empty; Leaving is left out in enforcement, and if the largest lessee cannot leave early",
+      }),
+    ),
+    course: Type.Optional(
+      Type.Array(CoursePointSchema, {
+        description:
+          "now, and after each payment date of the base case until a lot is sold in enforcement or none is left",
+      }),
+    ),
+    forcedSale: Type.Optional(ForcedSaleSchema),
     payoffs: Type.Optional(
       Type.Array(PayoffSchema, {
         description:
@@ -68,6 +120,8 @@ export const EquityOutcomesSchema = Type.Object(
   strict,
 );
 
+export type Stop = Static<typeof StopSchema>;
+export type CoursePoint = Static<typeof CoursePointSchema>;
 export type Defaulter = Static<typeof DefaulterSchema>;
 export type Payoff = Static<typeof PayoffSchema>;
 export type EquityOutcome = Static<typeof OutcomeSchema>;

@@ -3,11 +3,12 @@ import { LRUCache } from "lru-cache";
 import { atMost } from "../../chain/atMost.ts";
 import type { BlockRow } from "../../chain/events.ts";
 import { cheapestPayoffs } from "../../model/call/payoffs.ts";
-import { basePaymentsFrom, equityOutcomes, largestLesseeOf, paidToEquity } from "../../model/equityOutcomes.ts";
+import { basePaymentsFrom, largestLesseeOf, paidToEquity } from "../../model/equityOutcomes.ts";
 import * as model from "../../model/facility.ts";
 import { limitOf } from "../../model/financing/advance.ts";
 import { leaseRents } from "../../model/financing/rents.ts";
 import { isHourly, payoffValuerOf, readLot, startNow, type ReadLot } from "../../model/lotsAhead.ts";
+import { forecastOf, type LeavableLot } from "../../model/rentStops.ts";
 import { replayFor } from "../../older/replay.ts";
 import { max } from "../../protocol/bigints.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
@@ -85,14 +86,11 @@ async function outcomesOf(view: InView, contracts: Contracts, stored: Stored): P
   const lots = await atMost(AT_ONCE, [...books.lots.keys()], async (lotId) =>
     withAllRent(facts, leases, await readLot(source, lotId)),
   );
-  const outcomes = equityOutcomes(books, lots, head.time, paidAssets);
-  const defaultLossAssets = outcomes.find(({ scenario }) => scenario === "Default")!.classLossAssets;
+  const forecast = forecastOf(books, lots, head.time, paidAssets, facility.ownership === "loan");
   const defaulter = await defaulterOf(facts, lots);
-  // A loan's equity is its borrower, whose return is the hardware.
   const answer = {
     ...none,
-    outcomes: facility.ownership === "loan" ? [] : outcomes,
-    defaultLossAssets,
+    ...forecast,
     ...(defaulter && { defaulter }),
     ...(late && { lateBasePayments: basePaymentsFrom(late, lots, lateAt) }),
   };
@@ -130,7 +128,7 @@ async function limitsOf({ contracts, facility }: RentFacts, books: model.Facilit
 }
 
 /** Adds a lot's lessee, its open invoices and an estimate of its metered rent. */
-async function withAllRent(facts: RentFacts, leases: Lease[], lot: ReadLot): Promise<ReadLot> {
+async function withAllRent(facts: RentFacts, leases: Lease[], lot: ReadLot): Promise<ReadLot & LeavableLot> {
   const { contracts, unpaid, nowAt } = facts;
   const { letting, leaseId } = lot;
   if (letting === undefined) return lot;
@@ -139,12 +137,11 @@ async function withAllRent(facts: RentFacts, leases: Lease[], lot: ReadLot): Pro
   const invoiced = unpaid
     .filter((one) => one.leaseId === String(leaseId) && one.state === "Open")
     .map(({ leftAssets }) => ({ belongsAt: 0n, paidAt: nowAt, assets: BigInt(leftAssets) }));
+  const assumedAssets = isMetered ? await estimateOf(facts, lease, lease.settledCount) : 0n;
   return {
     ...lot,
     lessee: lease?.lessee ?? (await contracts.leases.standing(leaseId)).lessee,
-    rents: [
-      ...invoiced,
-      ...leaseRents(letting, nowAt, isMetered ? await estimateOf(facts, lease, lease.settledCount) : 0n),
-    ],
+    rents: [...invoiced, ...leaseRents(letting, nowAt, assumedAssets)],
+    assumedAssets,
   };
 }
