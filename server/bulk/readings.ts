@@ -1,9 +1,7 @@
-import { once } from "node:events";
-import { Worker } from "node:worker_threads";
-
 import type { Spool } from "../agent/spool.ts";
+import { openApart } from "../base/apart.ts";
 import { openQueue } from "../base/queue.ts";
-import type { NodeHours, SignedHours } from "./readingsThread.ts";
+import type { NodeHours, SigningJobs } from "./readingsThread.ts";
 
 /** A node's past hours, and the spool of its agent. */
 export type SpooledHours = Omit<NodeHours, "state"> & { readonly spool: Spool };
@@ -22,23 +20,12 @@ export interface BulkSigner {
 
 export function openBulkSigner(): BulkSigner {
   const queue = openQueue();
-  let worker: Worker | undefined;
-
-  const inThread = async (nodes: readonly NodeHours[]): Promise<SignedHours[]> => {
-    worker ??= new Worker(new URL("readingsThread.ts", import.meta.url));
-    worker.postMessage(nodes);
-    try {
-      const [signed] = (await once(worker, "message")) as [SignedHours[]];
-      return signed;
-    } catch (error) {
-      worker = undefined; // an error ends the thread
-      throw error;
-    }
-  };
+  const thread = openApart<SigningJobs>(new URL("readingsThread.ts", import.meta.url));
 
   const sign = async (nodes: readonly SpooledHours[]): Promise<void> => {
     if (nodes.length === 0) return;
-    const signed = await inThread(
+    const signed = await thread.run(
+      "sign",
       nodes.map(({ spool, ...node }) => ({ ...node, state: spool.stateOf(node.settings.nodeId) })),
     );
     const results = nodes.map(({ spool, settings }, index) => ({ spool, nodeId: settings.nodeId, ...signed[index]! }));
@@ -57,7 +44,7 @@ export function openBulkSigner(): BulkSigner {
     ended: () => queue.ended(),
     async stop() {
       await queue.ended();
-      await worker?.terminate();
+      await thread.stop();
     },
   };
 }

@@ -1,8 +1,8 @@
 import type { KeyObject } from "node:crypto";
-import { parentPort } from "node:worker_threads";
 
 import { startNode, type NodeSettings, type NodeState } from "../agent/node.ts";
 import { signReading } from "../attestation/nodekey.ts";
+import { serveApart } from "../base/apart.ts";
 import type { Hex } from "../protocol/bytes.ts";
 import { lineOf, readExposition } from "../protocol/telemetry/exposition.ts";
 import { sentJson, type SignedReadingJson } from "../protocol/telemetry/reading.ts";
@@ -28,7 +28,7 @@ export interface NodeHours {
 }
 
 /** A node's readings, and its state after the last one. */
-export interface SignedHours {
+interface SignedHours {
   readonly readings: readonly SignedReadingJson[];
   readonly state: NodeState;
 }
@@ -55,4 +55,7 @@ function collated(text: string): Scrape {
   return scrapeOf([...rows].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, series]) => series));
 }
 
-parentPort?.on("message", (nodes: NodeHours[]) => parentPort?.postMessage(nodes.map(signHours)));
+const JOBS = { sign: (nodes: readonly NodeHours[]) => nodes.map(signHours) };
+export type SigningJobs = typeof JOBS;
+
+serveApart(JOBS);
