@@ -48,6 +48,9 @@ const { investors, auditor } = castOf("1", 0);
 const [seller, buyer] = [investors[0]!, investors[1]!];
 const SELL = "invest order --class 0 --side sell --shares 2 --price 2 --accrued 1 --days 90 --out order.json";
 
+/** The oldest version whose contracts `deploy verify` must accept. */
+const FROZEN_SINCE = "0.6.0";
+
 /** The differences that are corrected results. */
 const CORRECTED = [
   // Up to 0.4.0, these forecasts took a buyer's bid from the end of a lot's year of age.
@@ -126,6 +129,9 @@ export async function goOn(upgrade: Upgrade, { description, paths }: OlderClient
     { check: `${whose} audit recomputes every hour`, child: rackbond(build, audit) },
     { check: `${whose} invest shows positions`, child: rackbond(build, "invest positions") },
   ]);
+  const { version } = readJsonFile(join(older, "package.json")) as { version: string };
+  if (version.localeCompare(FROZEN_SINCE, "en", { numeric: true }) >= 0)
+    readers.push({ check: "today's deploy verify accepts the contracts", child: rackbond(ROOT, "deploy verify") });
   for (const [whose, build] of versions) {
     const fill = rackbond(build, "invest fill --order order.json --shares 1", buyer);
     report(`${whose} invest fills the older order`, await faultsOf(fill));
