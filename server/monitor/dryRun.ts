@@ -5,9 +5,11 @@ import { ZERO_BYTES32 } from "../protocol/bytes.ts";
 import { utcText } from "../protocol/calendar.ts";
 import { counted } from "../protocol/plural.ts";
 import { HOUR_SEC } from "../protocol/seconds.ts";
+import { availabilityBpsOf } from "../protocol/telemetry/availability.ts";
 import { gpuTimeOf, type GpuTime } from "../protocol/telemetry/gpuTime.ts";
 import { FLAG_SM_UNKNOWN } from "../protocol/telemetry/reading.ts";
 import { epochStartAt } from "../protocol/units.ts";
+import { percentDownText } from "../wording/ratios.ts";
 import { hostsAt, type Declarations } from "./declarations.ts";
 import { foundWith } from "./fleet.ts";
 import type { Host } from "./folder.ts";
@@ -130,7 +132,8 @@ export async function dryRunLines(
 function availabilityText(times: readonly GpuTime[]): string {
   const workingSec = times.reduce((sum, time) => sum + time.workingSec, 0);
   const knownSec = times.reduce((sum, time) => sum + time.downSec + time.brokenSec, workingSec);
-  return knownSec === 0 ? "unknown, since no GPU was measured then" : `${((100 * workingSec) / knownSec).toFixed(2)} %`;
+  const bps = availabilityBpsOf({ availableGpuSec: BigInt(workingSec), owedGpuSec: BigInt(knownSec) });
+  return bps === null ? "unknown, since no GPU was measured then" : percentDownText(bps, 2, " %");
 }
 
 /** No name is shortened, since those of a cluster often differ only at their ends. */

@@ -168,6 +168,13 @@ export const FacilitySchema = Type.Object(
     }),
     reserveAssets: Amount,
     reserveTargetAssets: Amount,
+    monthlyCarryAssets: Type.Optional(
+      Type.String({
+        ...Amount,
+        description:
+          "a month of senior interest and fixed fees, which the reserve pays if rent stops; left out without senior debt",
+      }),
+    ),
     trappedAssets: Amount,
     feesPaidAssets: Amount,
     dscrBps: orNull(Bps),

@@ -8,6 +8,9 @@ import { EfficiencySchema } from "./efficiency.ts";
 const HourUseSchema = Type.Object(
   {
     gpuCount: Count,
+    newGpuCount: Type.Optional(
+      Type.Integer({ minimum: 1, description: "those of them whose lot no report has named yet; left out if 0" }),
+    ),
     reportingCount: Count,
     allocatedGpuSec: U64,
     smActiveGpuSec: U64,
@@ -59,7 +62,8 @@ export const LastHourSchema = Type.Object(
     ),
     total: HourUseSchema,
     trendBps: Type.Array(orNull(Bps), {
-      description: "allocated time over all time of these GPUs, for 48 hours up to the report; null without a reading",
+      description:
+        "allocated time over all time of these GPUs from each lot's first report on, for 48 hours up to the report; null without a reading",
     }),
     idle: orNull(
       Type.Object(

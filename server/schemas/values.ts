@@ -182,7 +182,12 @@ export const FacilityTelemetryQuerySchema = Type.Object(
   {
     from: U64,
     to: U64,
-    step: Type.Unsafe<"hour" | "day">({ type: "string", pattern: "^(hour|day)$", default: "hour" }),
+    step: Type.Unsafe<"hour" | "day" | "range">({
+      type: "string",
+      pattern: "^(hour|day|range)$",
+      default: "hour",
+      description: "range gives one item for the whole range",
+    }),
     limit: Type.String({
       pattern: "^([1-9]|[1-9][0-9]{1,2}|1000)$",
       default: "168",
@@ -200,6 +205,13 @@ export const FacilityTelemetrySchema = Type.Object(
     isFinal: Type.Boolean(),
     gpuCount: U64,
     reportingCount: Type.String({ ...U64, description: "GPUs that reported in the last epoch" }),
+    owedGpuSec: Type.String({
+      ...U64,
+      description: "GPU time from each lot's first report on, without skipped hours and curtailed time",
+    }),
+    availabilityBps: Type.Union([Bps, Type.Null()], {
+      description: "available time divided by owed time, by the rules of LotFeed; null if none was owed",
+    }),
     availableGpuSec: U64,
     allocatedGpuSec: U64,
     smActiveGpuSec: U64,
@@ -213,7 +225,7 @@ export const FacilityTelemetrySchema = Type.Object(
     averagePowerW: Type.String({ ...U64, description: "average power of the whole facility" }),
     allocationBps: Bps,
     smActiveBps: Bps,
-    coverageBps: Bps,
+    coverageBps: Type.Integer({ ...Bps, description: "the share of the GPUs that reported in the last epoch" }),
     pueE4: Count,
     cfeBps: Bps,
     gCO2ePerKWh: U64,

@@ -53,11 +53,12 @@ function measured(
   };
 }
 
-/** The figures of a meter. Shares are of the whole hour of all GPUs, so that silence cannot raise them. */
+/** The figures of a meter. Shares are of the whole hour of all GPUs but new ones, so that silence cannot raise them. */
 export function measuresOf(use: HourUse): Measures {
   if (use.reportingCount === 0) return {};
   const [usedSec, activeSec] = [Number(use.allocatedGpuSec), Number(use.smActiveGpuSec)];
-  const measures = measured(use.gpuCount, usedSec, activeSec, Number(use.gpuEnergyWh), use.activeGpuHoursPerMWh);
+  const gpuCount = use.gpuCount - (use.newGpuCount ?? 0);
+  const measures = measured(gpuCount, usedSec, activeSec, Number(use.gpuEnergyWh), use.activeGpuHoursPerMWh);
   // A meter does not tell no activity from activity that is not measured.
   return activeSec === 0 ? { ...measures, activityBps: undefined } : measures;
 }

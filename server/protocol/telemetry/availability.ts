@@ -1,5 +1,11 @@
 import { min, minus } from "../bigints.ts";
-import { BPS, EPOCH_SEC } from "../units.ts";
+import { BPS, DAY_SEC, EPOCH_SEC } from "../units.ts";
+
+/** The first epoch of a figure over so many days: whole UTC days, and the day of the newest epoch so far. */
+export function firstEpochOfDays(lastEpoch: bigint, dayCount: number): bigint {
+  const dayEpochs = DAY_SEC / EPOCH_SEC;
+  return minus(lastEpoch / dayEpochs + 1n, BigInt(dayCount)) * dayEpochs;
+}
 
 /** The GPU time that had to be delivered in a span, and how much of it was. Both add up over lots and over spans. */
 export interface Delivered {

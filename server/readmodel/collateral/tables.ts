@@ -1,4 +1,5 @@
 import { cellAt, formula, type Formula } from "../../protocol/files/formula.ts";
+import { availabilityBpsOf } from "../../protocol/telemetry/availability.ts";
 import { allocationBasis } from "../../protocol/telemetry/basis.ts";
 import { FLAG_SM_FROM_ENGINE, isSealed } from "../../protocol/telemetry/reading.ts";
 import { counted } from "../../protocol/plural.ts";
@@ -257,14 +258,15 @@ function decimal(value: number, digitCount: number) {
   return { count: Number(value.toFixed(digitCount)), digitCount };
 }
 
-/** A share in percent, rounded down so that any downtime shows. */
+/** A share in percent, rounded down. */
 function percent(part: number, whole: number) {
   return whole === 0 ? "absent" : decimal(Number((BigInt(part) * BPS) / BigInt(whole)) / 100, 2);
 }
 
 /** As in an invoice, curtailed time is not downtime. */
 export function availabilityOf({ availableSec, owedSec, curtailedSec }: Use) {
-  return percent(availableSec, owedSec - curtailedSec);
+  const bps = availabilityBpsOf({ availableGpuSec: BigInt(availableSec), owedGpuSec: BigInt(owedSec - curtailedSec) });
+  return bps === null ? "absent" : decimal(bps / 100, 2);
 }
 
 export const FIGURES = { "Available (%)": 1.3, "Activity (%)": 1.2, "GPU energy (kWh)": 1.8 };

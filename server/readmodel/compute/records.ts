@@ -1,13 +1,14 @@
+import { availabilityBpsOf, owedGpuSecOf } from "../../protocol/telemetry/availability.ts";
 import type { LotRecord } from "../../schemas/compute/series.ts";
 import { unpackMeter, type Meter } from "../../protocol/telemetry/meter.ts";
 import { metersOfWords } from "../../protocol/telemetry/report.ts";
-import { BPS, EPOCH_SEC } from "../../protocol/units.ts";
+import { EPOCH_SEC } from "../../protocol/units.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { isStanding, newestEpochs } from "../telemetry/epochs.ts";
 import { firstReported, reportsUpTo } from "../telemetry/telemetry.ts";
 import { issued } from "./issued.ts";
-import { largest, smallest } from "./marketNow.ts";
+import { largest } from "./marketNow.ts";
 
 // How lots have delivered: what their meters show, and what their buyers said. Meters never fall, so three reports give
 // both spans.
@@ -66,8 +67,9 @@ async function measuring(view: View, lotIds: readonly string[]): Promise<(lotId:
       const hourCount = Number(lastEpoch + 1n - fromEpoch) - skipped.filter((epoch) => epoch >= fromEpoch).length;
       if (meter === undefined || hourCount <= 0) return NO_HOURS;
       const availableGpuSec = meter.availableGpuSec - (before?.availableGpuSec ?? 0n);
-      const bps = (availableGpuSec * BPS) / (meter.gpuCount * BigInt(hourCount) * EPOCH_SEC);
-      return { hourCount, availabilityBps: Number(smallest(bps, BPS)) };
+      // A buyer of hours cannot use a curtailed GPU, so curtailed time stays owed here.
+      const owedGpuSec = owedGpuSecOf({ gpuCount: meter.gpuCount, curtailedGpuSec: 0n }, hourCount);
+      return { hourCount, availabilityBps: availabilityBpsOf({ availableGpuSec, owedGpuSec }) };
     };
     return {
       isSilent: (meter?.reportingCount ?? 0n) === 0n,

@@ -1,3 +1,4 @@
+import { ltvBpsOf } from "../../protocol/cover.ts";
 import type { Facility } from "../../schemas/api.ts";
 import type { EnergyMonth } from "../../schemas/energy.ts";
 import type { Arrears, Payment } from "../../schemas/facilities.ts";
@@ -20,7 +21,7 @@ import { paymentsBefore } from "./payments.ts";
 import type { MetricGaps } from "../telemetry/metricGaps.ts";
 import { telemetryOver } from "../telemetry/telemetry.ts";
 import { appraisedBefore, type PastPrices } from "./appraisals.ts";
-import { partBps, priceWad } from "./values.ts";
+import { priceWad } from "./values.ts";
 import type { Tokens } from "../tokens.ts";
 
 // A facility's monthly report for its investors: the read model at the month's start and at its end, and what happened
@@ -170,7 +171,7 @@ export async function reportOf(facts: MonthFacts, pastPrices: PastPrices): Promi
     cover: after.cover,
     relatedPartyBps: after.relatedPartyBps,
     ...(after.marginBps > 0 && { marginBps: after.marginBps }),
-    ltvBps: prices === undefined ? null : partBps(seniorOwed, prices.exitAssets),
+    ltvBps: prices === undefined ? null : ltvBpsOf(seniorOwed, prices.exitAssets),
     breaches: after.breaches,
     invoices: {
       invoiceCount: facts.invoices.length,

@@ -1,19 +1,19 @@
 import { eventSql, type EventArgs } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
-import type { Directory } from "../../chain/registry.ts";
 import { max } from "../../protocol/bigints.ts";
+import { availabilityBpsOf, owedGpuSecOf } from "../../protocol/telemetry/availability.ts";
 import type { LotDetail } from "../../schemas/api.ts";
 import type { ComparedLot, Comparison } from "../../schemas/operators.ts";
 import { allocationBasis } from "../../protocol/telemetry/basis.ts";
-import { emptyMeter, ratiosOf, subtractMeter, type Meter } from "../../protocol/telemetry/meter.ts";
-import { BPS, DAY_SEC, EPOCH_SEC } from "../../protocol/units.ts";
+import { ratiosOf, type Meter } from "../../protocol/telemetry/meter.ts";
+import { DAY_SEC, EPOCH_SEC } from "../../protocol/units.ts";
 import { lotsWith } from "../registry/lots.ts";
-import { filedHours, newestEpochs } from "../telemetry/epochs.ts";
+import { filedHours, newestEpochs, skippedEpochs } from "../telemetry/epochs.ts";
 import { efficiencyOf } from "../telemetry/figures.ts";
 import type { MetricGaps } from "../telemetry/metricGaps.ts";
-import { firstReported, metersIn, reportsUpTo } from "../telemetry/telemetry.ts";
+import { firstReported, metersIn, observedIn, reportsUpTo } from "../telemetry/telemetry.ts";
 
-// Compares the lots of one model over the same hours. Two reports are enough, because meters never fall.
+// Compares the lots of one model over the same hours. Meters never fall, so a span is the difference of two reports.
 
 /** A monthly invoice says what a lot earns until the next one is due. */
 const INVOICE_SEC = 31n * DAY_SEC;
@@ -27,7 +27,6 @@ export interface Earned {
 /** The live lots of the same model as a lot, over the newest days. `asset`: only earnings in this token count. */
 export async function comparisonOf(
   view: View,
-  directory: Directory,
   { lotId, modelId, modelName }: LotDetail,
   {
     dayCount,
@@ -44,23 +43,19 @@ export async function comparisonOf(
   const invoices = await newestInvoices(view, asset, fromEpoch * EPOCH_SEC - INVOICE_SEC);
   const others = await otherIncome(view, asset, fromEpoch * EPOCH_SEC);
   const unobserved = await filedHours(view, fromEpoch, lastEpoch, { isObserved: false });
-  const lots = named
-    .filter((lot) => lot.modelId === modelId && !lot.isRetired)
-    .map((lot) => {
-      const meter = after!.get(lot.lotId)!;
-      const attestedEpoch = (directory.lots.get(BigInt(lot.lotId))?.attestedAt ?? 0n) / EPOCH_SEC - 1n;
-      const hourCount = max(1n, lastEpoch + 1n - max(fromEpoch, attestedEpoch));
-      const growth = subtractMeter(meter, before!.get(lot.lotId) ?? emptyMeter(meter.gpuCount));
-      const earned = { invoice: invoices.get(lot.lotId), otherAssets: others.get(lot.lotId) };
-      return comparedLot(
-        lot,
-        growth,
-        hourCount,
-        earned,
-        unobserved.filter(({ epoch }) => epoch >= attestedEpoch).length,
-        gaps,
-      );
-    });
+  const alike = named.filter((lot) => lot.modelId === modelId && !lot.isRetired);
+  const closing = new Map(alike.map((lot) => [lot.lotId, after!.get(lot.lotId)!]));
+  const skipped = await skippedEpochs(view, fromEpoch, lastEpoch);
+  const observed = await observedIn(view, { fromEpoch, toEpoch: lastEpoch }, before!, closing, skipped);
+  const lots = alike.map((lot) => {
+    const { growth, fromEpoch: ownEpoch, observedHourCount } = observed.get(lot.lotId)!;
+    const hourCount = lastEpoch + 1n - ownEpoch;
+    const earned = { invoice: invoices.get(lot.lotId), otherAssets: others.get(lot.lotId) };
+    return {
+      ...comparedLot(lot, growth, hourCount, earned, Number(hourCount) - observedHourCount, gaps),
+      unobservedCount: unobserved.filter(({ epoch }) => epoch >= ownEpoch).length,
+    };
+  });
   return { lotId, modelName, fromEpoch: String(fromEpoch), toEpoch: String(lastEpoch), lots };
 }
 
@@ -70,15 +65,13 @@ export function comparedLot(
   growth: Meter,
   hourCount: bigint,
   { invoice, otherAssets }: Earned,
-  unobservedCount = 0,
+  skippedCount = 0,
   gaps?: MetricGaps,
 ): ComparedLot {
   const { allocationBps, smActiveBps, pueE4 } = ratiosOf(growth);
   const gpuHourCount = BigInt(gpuCount) * hourCount;
-  const observedCount = hourCount - BigInt(unobservedCount);
-  // As in an invoice, curtailed time is not downtime.
-  const owedGpuSec = BigInt(gpuCount) * observedCount * EPOCH_SEC - growth.curtailedGpuSec;
-  const availabilityBps = growth.availableGpuSec < owedGpuSec ? (growth.availableGpuSec * BPS) / owedGpuSec : BPS;
+  const owedGpuSec = owedGpuSecOf(growth, Number(hourCount) - skippedCount);
+  const availabilityBps = availabilityBpsOf({ availableGpuSec: growth.availableGpuSec, owedGpuSec });
   const rentAssets = invoice === undefined ? 0n : (invoice.dueAssets * EPOCH_SEC) / invoice.gpuSec;
   const { allocatedGpuSec, facilityEnergyWh } = growth;
   return {
@@ -87,15 +80,14 @@ export function comparedLot(
     country,
     gpuCount,
     hourCount: Number(hourCount),
-    unobservedCount,
     basis: {
-      availabilityBps: observedCount === 0n ? "absent" : "measured",
+      availabilityBps: availabilityBps === null ? "absent" : "measured",
       allocationBps: allocationBasis(allocatedGpuSec, growth.availableGpuSec),
       smActiveBps: growth.smActiveGpuSec === 0n ? "absent" : "measured",
       pueE4: pueE4 === 0n ? "absent" : "assumed",
       whPerGpuHour: allocatedGpuSec === 0n || facilityEnergyWh === 0n ? "absent" : "assumed",
     },
-    availabilityBps: observedCount === 0n ? 0 : Number(availabilityBps),
+    availabilityBps: availabilityBps ?? 0,
     allocationBps: Number(allocationBps),
     smActiveBps: Number(smActiveBps),
     pueE4: Number(pueE4),

@@ -1,21 +1,24 @@
 import type { View } from "../../chain/events.ts";
+import {
+  availabilityBpsOf,
+  firstEpochOfDays,
+  owedGpuSecOf,
+  type Delivered,
+} from "../../protocol/telemetry/availability.ts";
 import type { Computed } from "../../protocol/telemetry/efficiency.ts";
-import { BPS, DAY_SEC, EPOCH_SEC } from "../../protocol/units.ts";
+import { DAY_SEC, EPOCH_SEC } from "../../protocol/units.ts";
 import type { Fleet } from "../../schemas/fleet.ts";
-import { countedSumOf, efficiencyOf, owedGpuSecOf, type LotGrowth } from "../telemetry/figures.ts";
+import { countedSumOf, efficiencyOf, type LotGrowth } from "../telemetry/figures.ts";
 import { daysOf } from "../telemetry/lotDays.ts";
 import type { MetricGaps } from "../telemetry/metricGaps.ts";
 
 // The uptime and the efficiency of a fleet in its last 30 days.
 
-const DAY_COUNT = 30n;
+const DAY_COUNT = 30;
 const DAY_EPOCHS = DAY_SEC / EPOCH_SEC;
 
 /** What a lot owed, delivered and drew in one or more days. */
-export interface Tally extends Computed {
-  readonly owedGpuSec: bigint;
-  readonly availableGpuSec: bigint;
-}
+export type Tally = Computed & Delivered;
 
 export interface DayTallies {
   readonly dayAt: bigint;
@@ -24,8 +27,8 @@ export interface DayTallies {
 
 /** The days of all lots, up to the one with this epoch. */
 export async function talliesUpTo(view: View, toEpoch: bigint): Promise<DayTallies[]> {
-  const fromEpoch = (toEpoch / DAY_EPOCHS + 1n - DAY_COUNT) * DAY_EPOCHS;
-  const days = await daysOf(view, undefined, { fromEpoch, toEpoch, limit: Number(DAY_COUNT) });
+  const fromEpoch = firstEpochOfDays(toEpoch, DAY_COUNT);
+  const days = await daysOf(view, undefined, { fromEpoch, toEpoch, limit: DAY_COUNT });
   return days.map(({ fromEpoch: first, lots }) => ({
     dayAt: (first / DAY_EPOCHS) * DAY_SEC,
     lots: new Map(
@@ -48,14 +51,10 @@ function added(tallies: readonly (Tally | undefined)[]): Tally {
   };
 }
 
-function availabilityOf({ availableGpuSec, owedGpuSec }: Tally): number | null {
-  return owedGpuSec > 0n ? Number((availableGpuSec * BPS) / owedGpuSec) : null;
-}
-
 /** The figures of one lot over all the days. */
 export function lotFiguresOf(days: readonly DayTallies[], lotId: string, gaps?: MetricGaps) {
   const tally = added(days.map(({ lots }) => lots.get(lotId)));
-  return { availabilityBps: availabilityOf(tally), ...efficiencyOf([[lotId, tally]], gaps) };
+  return { availabilityBps: availabilityBpsOf(tally), ...efficiencyOf([[lotId, tally]], gaps) };
 }
 
 /** The figures of some lots together, over all the days and for each. */
@@ -66,7 +65,7 @@ export function fleetFiguresOf(days: readonly DayTallies[], lotIds: readonly str
   const counted = countedSumOf(byLot);
   const first = days.findIndex(({ lots }) => lotIds.some((lotId) => lots.has(lotId)));
   return {
-    availabilityBps: availabilityOf(total),
+    availabilityBps: availabilityBpsOf(total),
     lostGpuSec: String(total.owedGpuSec - total.availableGpuSec),
     lostLotId: losing.length === 1 ? losing[0]![0] : null,
     ...efficiencyOf(byLot, gaps),
@@ -74,7 +73,7 @@ export function fleetFiguresOf(days: readonly DayTallies[], lotIds: readonly str
     facilityEnergyWh: String(counted.facilityEnergyWh),
     days: (first === -1 ? [] : days.slice(first)).map(({ dayAt, lots }) => ({
       dayAt: String(dayAt),
-      availabilityBps: availabilityOf(added(lotIds.map((lotId) => lots.get(lotId)))),
+      availabilityBps: availabilityBpsOf(added(lotIds.map((lotId) => lots.get(lotId)))),
       activeGpuHoursPerMWh: efficiencyOf(lotIds.map((id): LotGrowth => [id, lots.get(id)])).activeGpuHoursPerMWh,
     })),
   } satisfies Partial<Fleet>;

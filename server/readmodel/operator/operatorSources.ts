@@ -2,7 +2,6 @@ import { ZeroAddress } from "ethers";
 
 import { contractsAfter } from "../../chain/contractsAt.ts";
 import type { BlockRow } from "../../chain/events.ts";
-import type { Registry } from "../../chain/registry.ts";
 import type { Comparison, Financing, Host, Maintenance, WaitingRent } from "../../schemas/operators.ts";
 import type { LotPrice } from "../../schemas/price.ts";
 import { lotPriceOf, type PriceQuestion } from "../../model/financing/price.ts";
@@ -20,8 +19,8 @@ import { hostsOf, keepHosts } from "./hosts.ts";
 import { announcedOf } from "./maintenance.ts";
 
 /** The queries of an operator. An answer is undefined if its lot or lease does not exist. */
-export function operatorSources(options: ChainOptions & { readonly registry: Registry; readonly gapsUpTo: GapReader }) {
-  const { store, provider, deployment, registry, gapsUpTo } = options;
+export function operatorSources(options: ChainOptions & { readonly gapsUpTo: GapReader }) {
+  const { store, provider, deployment, gapsUpTo } = options;
   const { addresses } = deployment;
   const view = viewsOf(store);
   const contractsAt = (head: BlockRow) => contractsAfter(provider, addresses, head);
@@ -84,11 +83,10 @@ export function operatorSources(options: ChainOptions & { readonly registry: Reg
     },
 
     async comparison(lotId: bigint, dayCount: bigint): Promise<Comparison | undefined> {
-      const directory = await registry.at((await headNow()).time);
       const gaps = await gapsUpTo();
       const comparison = await view(async (now) => {
         const lot = await lotAt(now, lotId);
-        return lot && (await comparisonOf(now, directory, lot, { dayCount, asset: addresses.asset, gaps }));
+        return lot && (await comparisonOf(now, lot, { dayCount, asset: addresses.asset, gaps }));
       });
       // Only the readings tell idle GPUs from an exporter that has no metric of activity.
       const idle = comparison?.lots.filter(({ basis }) => basis?.smActiveBps === "absent") ?? [];

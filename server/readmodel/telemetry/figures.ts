@@ -1,7 +1,8 @@
+import { availabilityBpsOf, owedGpuSecOf } from "../../protocol/telemetry/availability.ts";
 import { allocationBasis } from "../../protocol/telemetry/basis.ts";
 import { activeGpuHoursPerMWh, type Computed } from "../../protocol/telemetry/efficiency.ts";
 import { ratiosOf, type Meter } from "../../protocol/telemetry/meter.ts";
-import { BPS, EPOCH_SEC } from "../../protocol/units.ts";
+import { EPOCH_SEC } from "../../protocol/units.ts";
 import type { LotMeterRecord } from "../../schemas/api.ts";
 import type { Efficiency } from "../../schemas/efficiency.ts";
 import type { LotGaps, MetricGaps } from "./metricGaps.ts";
@@ -39,11 +40,6 @@ export function efficiencyOf(lots: readonly LotGrowth[], gaps?: MetricGaps): Eff
   };
 }
 
-/** The GPU time that a lot owed in some observed hours. As in an invoice, curtailed time is not downtime. */
-export function owedGpuSecOf({ gpuCount, curtailedGpuSec }: Meter, observedHourCount: number): bigint {
-  return gpuCount * BigInt(observedHourCount) * EPOCH_SEC - curtailedGpuSec;
-}
-
 /** A lot's figures over some observed hours. For a UTC day they equal those of `LotFeed.latest`. */
 export function figuresOf(
   lotId: string,
@@ -57,7 +53,7 @@ export function figuresOf(
   const hasEnergy = facilityEnergyWh > 0n;
   return {
     observedHourCount: owedGpuSec > 0n ? Number(owedGpuSec / (growth.gpuCount * EPOCH_SEC)) : 0,
-    availabilityBps: owedGpuSec > 0n ? Number((availableGpuSec * BPS) / owedGpuSec) : null,
+    availabilityBps: availabilityBpsOf({ availableGpuSec, owedGpuSec }),
     allocationBps: allocationBasis(allocatedGpuSec, availableGpuSec) === "measured" ? Number(allocationBps) : null,
     smActiveBps: smActiveGpuSec > 0n && availableGpuSec > 0n ? Number(smActiveBps) : null,
     pueE4: hasEnergy && itEnergyWh > 0n ? Number(pueE4) : null,

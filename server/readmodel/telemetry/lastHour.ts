@@ -16,7 +16,7 @@ import type { GapReader, MetricGaps } from "./metricGaps.ts";
 import { reportsUpTo } from "./telemetry.ts";
 
 // The newest report's figures for some lots. The lots come from the registry and not from the report, so that one
-// which the report does not name still counts in the totals.
+// which the report does not name still counts among the GPUs. In a share of time, a lot counts from its first report.
 
 const HOUR_COUNT = 48n;
 const PAGE_LOT_COUNT = 24;
@@ -24,8 +24,8 @@ const PAGE_LOT_COUNT = 24;
 /** What the last hours added to the meters, by lot. */
 export interface Growths {
   readonly newest: ReadonlyMap<string, Meter>;
-  /** For each hour, the oldest first: the allocated seconds of the lots that reported. */
-  readonly allocated: readonly ReadonlyMap<string, bigint>[];
+  /** For each hour, the oldest first: the allocated seconds of each lot that reports have named; null if it was silent. */
+  readonly allocated: readonly ReadonlyMap<string, bigint | null>[];
 }
 
 /** With the lots that the newest report names, whether or not they reported. */
@@ -82,7 +82,7 @@ async function newestReport(view: View): Promise<LastHour["report"]> {
 
 /** Reads one report at a time: with 2,000 lots each has half a megabyte, and other requests must get their turn. */
 async function growthsUpTo(view: View, epoch: string): Promise<Named> {
-  const allocated: Map<string, bigint>[] = [];
+  const allocated: Map<string, bigint | null>[] = [];
   const meters = new Map<string, Meter>();
   const newest = new Map<string, Meter>();
   const namedIds = new Set<string>();
@@ -97,12 +97,14 @@ async function growthsUpTo(view: View, epoch: string): Promise<Named> {
       meters.set(lotId, meter);
       namedIds.add(lotId);
     }
-    allocated.push(new Map([...newest].map(([lotId, growth]) => [lotId, growth.allocatedGpuSec])));
+    allocated.push(new Map([...namedIds].map((lotId) => [lotId, newest.get(lotId)?.allocatedGpuSec ?? null])));
   }
   return { newest, namedIds, allocated: allocated.slice(1) };
 }
 
 type Lot = Pick<LotDetail, "lotId" | "modelName" | "gpuCount" | "isFrozen" | "evidenceClass" | "sealedHostCount">;
+
+const gpuCountOf = (lots: readonly Lot[]) => lots.reduce((sum, { gpuCount }) => sum + gpuCount, 0);
 
 /** The totals and the trend of all these lots, and one page of them. */
 export function usesOf(
@@ -114,8 +116,10 @@ export function usesOf(
 ): Omit<LastHour, "chainTimeAt" | "report"> {
   const sumOf = (some: readonly Lot[]): HourUse => {
     const added = (name: keyof Meter) => some.reduce((sum, { lotId }) => sum + (newest.get(lotId)?.[name] ?? 0n), 0n);
+    const newGpuCount = gpuCountOf(some.filter(({ lotId }) => allocated.at(-1)?.has(lotId) === false));
     return {
-      gpuCount: some.reduce((sum, { gpuCount }) => sum + gpuCount, 0),
+      gpuCount: gpuCountOf(some),
+      ...(newGpuCount > 0 && { newGpuCount }),
       reportingCount: Number(added("reportingCount")),
       allocatedGpuSec: String(added("allocatedGpuSec")),
       smActiveGpuSec: String(added("smActiveGpuSec")),
@@ -135,13 +139,13 @@ export function usesOf(
   });
   const isWell = (lot: LotUse) => lot.doubt === null && lot.reportingCount === lot.gpuCount;
   uses.sort((one, other) => Number(isWell(one)) - Number(isWell(other)));
-  const total = sumOf(lots);
   return {
-    total,
+    total: sumOf(lots),
     trendBps: allocated.map((hour) => {
       const seconds = lots.flatMap(({ lotId }) => hour.get(lotId) ?? []);
       if (seconds.length === 0) return null;
-      return Number((seconds.reduce((sum, sec) => sum + sec) * BPS) / (BigInt(total.gpuCount) * EPOCH_SEC));
+      const gpuCount = gpuCountOf(lots.filter(({ lotId }) => hour.has(lotId)));
+      return Number((seconds.reduce((sum, sec) => sum + sec) * BPS) / (BigInt(gpuCount) * EPOCH_SEC));
     }),
     idle: gaps === undefined ? null : idleOf(lots, newest, gaps),
     lotCount: lots.length,

@@ -1,22 +1,21 @@
 import type { View } from "../../chain/events.ts";
-import { emptyMeter, subtractMeter, type Meter } from "../../protocol/telemetry/meter.ts";
 import { finality, skippedEpochs } from "./epochs.ts";
-import { metersIn, reportedSpans, reportsUpTo, type Span, type TelemetryRange } from "./telemetry.ts";
+import {
+  metersIn,
+  observedIn,
+  reportedSpans,
+  reportsUpTo,
+  type ObservedLot,
+  type Span,
+  type TelemetryRange,
+} from "./telemetry.ts";
 
 // The days of some lots. A day is the difference between the reports of two midnights, as in `LotFeed`.
-
-export interface LotDay {
-  /** The meter at the day's end. */
-  readonly meter: Meter;
-  readonly growth: Meter;
-  /** The day's hours without those that were skipped, or that came before the lot's first report. */
-  readonly observedHourCount: number;
-}
 
 export interface Day extends Span {
   readonly isFinal: boolean;
   /** The lots that the day's last report names. */
-  readonly lots: ReadonlyMap<string, LotDay>;
+  readonly lots: ReadonlyMap<string, ObservedLot>;
 }
 
 /** The UTC days of some lots, or of all, in a range up to the newest epoch on-chain. The first and the last one may be incomplete. */
@@ -42,17 +41,8 @@ export async function daysOf(
   let opening = (await at(fromEpoch - 1n)).meters;
   for (const span of spans) {
     const closing = await at(span.toEpoch);
-    const firstEpochs = new Map([...opening.keys()].map((lotId) => [lotId, span.fromEpoch]));
-    const hasNewLot = () => [...closing.meters.keys()].some((lotId) => !firstEpochs.has(lotId));
-    for (let epoch = span.fromEpoch; epoch <= span.toEpoch && hasNewLot(); epoch++)
-      for (const lotId of (await at(epoch)).meters.keys()) if (!firstEpochs.has(lotId)) firstEpochs.set(lotId, epoch);
-    const lots = [...closing.meters].map(([lotId, meter]): [string, LotDay] => {
-      const first = firstEpochs.get(lotId)!;
-      const skippedCount = skipped.filter((epoch) => first <= epoch && epoch <= span.toEpoch).length;
-      const growth = subtractMeter(meter, opening.get(lotId) ?? emptyMeter(meter.gpuCount));
-      return [lotId, { meter, growth, observedHourCount: Number(span.toEpoch + 1n - first) - skippedCount }];
-    });
-    days.push({ ...span, isFinal: closing.isFinal, lots: new Map(lots) });
+    const lots = await observedIn(view, span, opening, closing.meters, skipped);
+    days.push({ ...span, isFinal: closing.isFinal, lots });
     opening = closing.meters;
   }
   return days;

@@ -1,3 +1,5 @@
+import { min, sum } from "../../protocol/bigints.ts";
+import { availabilityBpsOf, owedGpuSecOf } from "../../protocol/telemetry/availability.ts";
 import type { FacilityTelemetry } from "../../schemas/values.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import {
@@ -12,7 +14,7 @@ import { metersOfWords } from "../../protocol/telemetry/report.ts";
 import { BPS, EPOCH_SEC } from "../../protocol/units.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
-import { filedSql, finality, isStanding, newestEpochs } from "./epochs.ts";
+import { filedSql, finality, isStanding, newestEpochs, skippedEpochs } from "./epochs.ts";
 import { efficiencyOf, type LotGrowth } from "./figures.ts";
 import type { MetricGaps } from "./metricGaps.ts";
 
@@ -95,14 +97,14 @@ export function metersIn({ words }: MarkRow, lotIds?: ReadonlySet<string>): Map<
  * The sum of the lots' meters in a report. If the report is older than the epoch `mark`, no GPU counts as reporting.
  */
 function sumOf({ mark, epoch }: MarkRow, meters: ReadonlyMap<string, Meter>): Meter {
-  const sum = [...meters.values()].reduce((total, meter) => {
+  const all = [...meters.values()].reduce((total, meter) => {
     const counts = {
       gpuCount: total.gpuCount + meter.gpuCount,
       reportingCount: total.reportingCount + meter.reportingCount,
     };
     return { ...addMeter(total, meter), ...counts };
   }, emptyMeter(0n));
-  return epoch === mark ? sum : { ...sum, reportingCount: 0n };
+  return epoch === mark ? all : { ...all, reportingCount: 0n };
 }
 
 /** Reporting GPUs divided by registered GPUs of some lots in the newest report; null if none of them is in it. */
@@ -114,15 +116,15 @@ export async function coverageBpsOf(view: View, lotIds: readonly string[]): Prom
   return gpuCount === 0n ? null : Number((reportingCount * BPS) / gpuCount);
 }
 
-/** A range of epochs, in steps of an hour or a day. */
+/** A range of epochs, in steps of an hour or a day, or in one step. */
 export interface TelemetryRange {
   readonly fromEpoch: bigint;
   readonly toEpoch: bigint;
-  readonly step: "hour" | "day";
+  readonly step: "hour" | "day" | "range";
   readonly limit: number;
 }
 
-/** The telemetry of some lots by hour or by day (UTC), up to the newest epoch on-chain. */
+/** The telemetry of some lots by hour, by day (UTC) or for a whole range, up to the newest epoch on-chain. */
 export async function telemetryOf(
   view: View,
   lotIds: readonly string[],
@@ -152,12 +154,7 @@ export async function telemetryOver(
 ): Promise<FacilityTelemetry | undefined> {
   const { lastEpoch } = await newestEpochs(view);
   if (lastEpoch === null || lastEpoch < fromEpoch) return undefined;
-  const [span] = await overSpans(
-    view,
-    lotIds,
-    [{ fromEpoch, toEpoch: lastEpoch < toEpoch ? lastEpoch : toEpoch }],
-    gaps,
-  );
+  const [span] = await overSpans(view, lotIds, [{ fromEpoch, toEpoch: min(lastEpoch, toEpoch) }], gaps);
   return span;
 }
 
@@ -174,17 +171,77 @@ async function overSpans(
   const lots = new Set(lotIds);
   const byLot = marks.map((mark) => metersIn(mark, lots));
   const meters = marks.map((mark, index) => sumOf(mark, byLot[index]!));
-  return spans.flatMap((span, index) => {
-    const [before, after] = [meters[index]!, meters[index + 1]!];
-    if (marks[index + 1]!.epoch === null) return []; // before the first report
-    const { mark, submittedAt } = marks[index + 1]!;
+  const skipped = await skippedEpochs(view, first.fromEpoch, spans.at(-1)!.toEpoch);
+  const items: FacilityTelemetry[] = [];
+  for (const [index, span] of spans.entries()) {
+    const { epoch, mark, submittedAt } = marks[index + 1]!;
+    if (epoch === null) continue; // before the first report
     const isDone = submittedAt !== null && isFinal({ epoch: mark, submittedAt });
-    const growths = lotIds.map((lotId): LotGrowth => {
-      const [opening, closing] = [byLot[index]!.get(lotId), byLot[index + 1]!.get(lotId)];
-      return [lotId, closing && subtractMeter(closing, opening ?? emptyMeter(0n))];
+    const observed = await observedIn(view, span, byLot[index]!, byLot[index + 1]!, skipped);
+    const owedGpuSec = sum([...observed.values()].map((lot) => owedGpuSecOf(lot.growth, lot.observedHourCount)));
+    const growth = subtractMeter(meters[index + 1]!, meters[index]!);
+    const growths = lotIds.map((lotId): LotGrowth => [lotId, observed.get(lotId)?.growth]);
+    items.push({
+      ...spanOf(span, growth, isDone),
+      owedGpuSec: String(owedGpuSec),
+      availabilityBps: availabilityBpsOf({ availableGpuSec: growth.availableGpuSec, owedGpuSec }),
+      ...efficiencyOf(growths, gapsWithin(span, gaps)),
     });
-    return [{ ...spanOf(span, before, after, isDone), ...efficiencyOf(growths, gapsWithin(span, gaps)) }];
-  });
+  }
+  return items;
+}
+
+/** What a span added to a lot's meter, and in how many hours. */
+export interface ObservedLot {
+  /** The meter at the span's end. */
+  readonly meter: Meter;
+  readonly growth: Meter;
+  /** The span's first epoch, or that of the lot's first report if it is later. */
+  readonly fromEpoch: bigint;
+  /** The span's hours from then on, without those that were skipped. */
+  readonly observedHourCount: number;
+}
+
+/** The lots of a span's last report, given the meters before and after the span. As in `LotFeed`, each counts from its first report. */
+export async function observedIn(
+  view: View,
+  span: Span,
+  opening: ReadonlyMap<string, Meter>,
+  closing: ReadonlyMap<string, Meter>,
+  skipped: readonly bigint[],
+): Promise<Map<string, ObservedLot>> {
+  const newIds = [...closing.keys()].filter((lotId) => !opening.has(lotId));
+  const firstEpochs = new Map(await firstReportsOf(view, newIds, span));
+  return new Map(
+    [...closing].map(([lotId, meter]) => {
+      const fromEpoch = firstEpochs.get(lotId) ?? span.fromEpoch;
+      const skippedCount = skipped.filter((epoch) => fromEpoch <= epoch && epoch <= span.toEpoch).length;
+      const growth = subtractMeter(meter, opening.get(lotId) ?? emptyMeter(meter.gpuCount));
+      const observedHourCount = Number(span.toEpoch + 1n - fromEpoch) - skippedCount;
+      return [lotId, { meter, growth, fromEpoch, observedHourCount }];
+    }),
+  );
+}
+
+/**
+ * The first report of each of some lots that began within a span, by bisection. The span's first epoch is tried first,
+ * because a span often begins with a deployment's first report.
+ */
+async function firstReportsOf(
+  view: View,
+  lotIds: readonly string[],
+  { fromEpoch, toEpoch }: Span,
+  triedEpoch = fromEpoch,
+): Promise<[lotId: string, epoch: bigint][]> {
+  if (lotIds.length === 0 || fromEpoch === toEpoch) return lotIds.map((lotId) => [lotId, fromEpoch]);
+  const named = metersIn((await reportsUpTo(view, [triedEpoch]))[0]!, new Set(lotIds));
+  const within = (ids: readonly string[], from: bigint, to: bigint) =>
+    firstReportsOf(view, ids, { fromEpoch: from, toEpoch: to }, (from + to) / 2n);
+  const laterIds = lotIds.filter((lotId) => !named.has(lotId));
+  return [
+    ...(await within([...named.keys()], fromEpoch, triedEpoch)),
+    ...(await within(laterIds, triedEpoch + 1n, toEpoch)),
+  ];
 }
 
 /** A range of epochs, both ends included. */
@@ -199,7 +256,8 @@ export function gapsWithin({ fromEpoch, toEpoch }: Span, gaps: MetricGaps | unde
 }
 
 /** Splits a range into hours or days (UTC). The first and the last day may be incomplete. */
-function spansOf(fromEpoch: bigint, toEpoch: bigint, step: "hour" | "day", limit: number): Span[] {
+function spansOf(fromEpoch: bigint, toEpoch: bigint, step: TelemetryRange["step"], limit: number): Span[] {
+  if (step === "range") return fromEpoch <= toEpoch ? [{ fromEpoch, toEpoch }] : [];
   const size = step === "hour" ? 1n : DAY_EPOCHS;
   const spans: Span[] = [];
   for (let from = fromEpoch; from <= toEpoch && spans.length < limit;) {
@@ -210,8 +268,7 @@ function spansOf(fromEpoch: bigint, toEpoch: bigint, step: "hour" | "day", limit
   return spans;
 }
 
-function spanOf({ fromEpoch, toEpoch }: Span, before: Meter, after: Meter, isFinal: boolean) {
-  const growth = subtractMeter(after, before);
+function spanOf({ fromEpoch, toEpoch }: Span, growth: Meter, isFinal: boolean) {
   const { allocationBps, smActiveBps, pueE4, gpuHoursPerMWh, cfeBps, gCO2ePerKWh, coverageBps } = ratiosOf(growth);
   const spanSec = (toEpoch - fromEpoch + 1n) * EPOCH_SEC;
   return {

@@ -36,7 +36,8 @@ const MeasuredSchema = Type.Object(
   {
     hourCount: Type.Integer({ ...Count, description: "the reported hours since the lot was first attested" }),
     availabilityBps: Type.Union([Bps, Type.Null()], {
-      description: "the part of these hours in which the lot's GPUs were available; null if there is no such hour",
+      description:
+        "the part of these hours in which the lot's GPUs were available and not curtailed; null if there is no such hour",
     }),
   },
   strict,

@@ -114,6 +114,8 @@ export const telemetry: FacilityTelemetry = {
   smActiveBps: 2_500,
   coverageBps: 10_000,
   pueE4: 12_000,
+  owedGpuSec: "28800",
+  availabilityBps: 10_000,
   cfeBps: 0,
   gCO2ePerKWh: "1",
   gpuHoursPerMWh: "555",
@@ -441,6 +443,7 @@ export function sampleMoney(): MoneySources {
         entries: [],
         shareTokens: [],
       }),
+    closingOf: () => Promise.resolve({ loans: [], wealth: [] }),
     vaultOutlook: () =>
       Promise.resolve({
         asOfAt: "1764000000",

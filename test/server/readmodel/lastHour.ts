@@ -61,7 +61,7 @@ describe("read model of the last hour", () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it("counts a lot that no report names, and leaves a gap for a skipped hour", async () => {
+  it("counts the GPUs of a lot that no report names, but not its past hours, and leaves a gap for a skipped hour", async () => {
     expect((await lastHour({}, 0)).report).to.equal(null);
     await reported(100, 7200n);
     await skipped("101");
@@ -69,8 +69,8 @@ describe("read model of the last hour", () => {
     await skipped("103");
     const { report, total, trendBps } = await lastHour({ operator }, 0);
     expect(report).to.include({ epoch: "102", state: "Submitted" });
-    expect(total).to.include({ gpuCount: 4, reportingCount: 2, allocatedGpuSec: "3600" });
-    expect(trendBps.slice(44)).to.deep.equal([null, 5000, null, 2500]);
+    expect(total).to.include({ gpuCount: 4, newGpuCount: 2, reportingCount: 2, allocatedGpuSec: "3600" });
+    expect(trendBps.slice(44)).to.deep.equal([null, 10_000, null, 5000]);
   });
 
   it("has silent lots first, and the totals of all on each page", async () => {
