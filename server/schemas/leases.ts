@@ -197,6 +197,7 @@ export const FacilityReceivablesQuerySchema = Type.Object(
   {
     limit,
     after: ReceivablesQuerySchema.properties.after,
+    lease: ReceivablesQuerySchema.properties.lease,
     state: ReceivablesQuerySchema.properties.state,
   },
   strict,
