@@ -6,7 +6,7 @@ import { tableLines } from "../printer.ts";
 import { addActions } from "../verb.ts";
 import { addQueue } from "./queue.ts";
 
-/** `rackbond staff` (docs/guide/staff.md). */
+/** `rackbond staff` (docs/guide/running/govern.md). */
 export function staffCommand(): Command {
   const command = new Command("staff").description(DESCRIPTIONS.staff);
   addQueue(command);
