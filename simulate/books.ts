@@ -1,3 +1,4 @@
+import { dscrBpsOf, ltvBpsOf } from "../server/protocol/cover.ts";
 import { FACILITY_STATES } from "../server/protocol/deal.ts";
 import { checkConserved, checkLevelPayment, checkModelled, checkSeniorFirst } from "./checks.ts";
 import type { Figure } from "../server/model/dealFigures.ts";
@@ -11,7 +12,7 @@ import type { Checks, ClassPeriod, ClassResult, Conservation, PeriodResult, Simu
 import type { Scenario } from "./scenario.ts";
 import type { Stage } from "./stage.ts";
 import { xirr, type Flow } from "../server/model/yields.ts";
-import { BPS, formatAssets, RAY, WAD } from "../server/protocol/units.ts";
+import { formatAssets, RAY, WAD } from "../server/protocol/units.ts";
 
 /** In the units of the lots' costs. */
 const DOLLAR = 10n ** 6n;
@@ -160,8 +161,8 @@ export async function openBooks(stage: Stage): Promise<Books> {
       invoiced: String(invoiced),
       net: String(paid.netAssets),
       service: String(paid.serviceAssets),
-      dscrBps: last.length < deal.covenants.dscrPeriods || service === 0n ? null : Number((net * BPS) / service),
-      ltvBps: worth.valueAssets === 0n ? null : Number((worth.seniorAssets * BPS) / worth.valueAssets),
+      dscrBps: last.length < deal.covenants.dscrPeriods ? null : dscrBpsOf(net, service),
+      ltvBps: ltvBpsOf(worth.seniorAssets, worth.valueAssets),
       value: String(worth.valueAssets),
       debt: String(worth.seniorAssets),
       book: String(worth.bookAssets),

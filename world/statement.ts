@@ -1,9 +1,11 @@
 import { sum } from "../server/protocol/bigints.ts";
 import type { Contracts } from "../server/protocol/contracts.ts";
+import { dscrBpsOf } from "../server/protocol/cover.ts";
 import { FACILITY_STATES } from "../server/protocol/deal.ts";
 import type { Deployment } from "../server/protocol/deployment.ts";
 import { activeGpuHoursPerMWh } from "../server/protocol/telemetry/efficiency.ts";
 import { formatAssets } from "../server/protocol/units.ts";
+import { coverText } from "../server/wording/ratios.ts";
 import { OPERATING_FEE_INDEX } from "./budget.ts";
 
 /** The places where a facility's income went, in base units: `received` is the sum of the others. */
@@ -124,7 +126,8 @@ export async function paymentReport(
   const pool = factors.map((factor, index) => `${classLetter(place, BigInt(index))} ${ratio(factor, 10n ** 18n, 4)}`);
   lines.push(`  reserve ${dollars(reserveAssets)} · pool factors ${pool.join(", ")}`);
   const { netAssets, serviceAssets } = await facility.coverAt(paymentIndex);
-  const cover = serviceAssets === 0n ? "none due" : ratio(netAssets, serviceAssets, 2);
+  const coverBps = dscrBpsOf(netAssets, serviceAssets);
+  const cover = coverBps === null ? "none due" : coverText(coverBps, "bare");
   const state = FACILITY_STATES[Number(await facility.state())] ?? "";
   lines.push(`  debt service cover ${cover} · ${state} · trapped ${dollars(trappedAssets)}`);
   for (const { lotId } of deployment.identities) {

@@ -7,6 +7,7 @@ import { utcText } from "../protocol/calendar.ts";
 import { formatSigned } from "../protocol/units.ts";
 import { energySections } from "../wording/energyLines.ts";
 import { HOLDER_WORDS, workoutEventName } from "../wording/holderNotes.ts";
+import { coverText } from "../wording/ratios.ts";
 import { timeCell } from "./tables/listTable.ts";
 import { openWorkbook, type Cell } from "./tables/workbook.ts";
 
@@ -84,7 +85,7 @@ export function sectionsOf(report: MonthlyReport): ReportSection[] {
         ...(report.ownership === undefined ? [] : [plain("Kind of deal", report.ownership)]),
         cover === null
           ? plain("Debt service cover", "none")
-          : plain("Debt service cover", (Math.round(cover.ratioBps / 100) / 100).toFixed(2), "×"),
+          : plain("Debt service cover", coverText(cover.ratioBps, "bare"), "×"),
         plain("Payment dates in the cover", String(cover?.paymentCount ?? 0)),
         { ...percent("Loan to value (exit)", report.ltvBps), label: "Loan to value" },
         percent("Rent from related parties", report.relatedPartyBps),

@@ -1,4 +1,5 @@
 import { min } from "../protocol/bigints.ts";
+import { ltvBpsOf } from "../protocol/cover.ts";
 import { Refusal, demand } from "../protocol/refusal.ts";
 import { BPS, WAD, YEAR_SEC } from "../protocol/units.ts";
 
@@ -141,7 +142,7 @@ export function yearlyRatesOf(ratePerSecondWad: bigint, totals: MarketTotals, fe
 /** The debt as a part of the collateral's value; null if there is a debt, and that value is not known or is 0. */
 export function loanToValueBpsOf(health: Pick<MarketHealth, "owedAssets" | "collateralAssets">): number | null {
   if (health.owedAssets === 0n) return 0;
-  return health.collateralAssets ? Number((health.owedAssets * BPS) / health.collateralAssets) : null;
+  return health.collateralAssets ? ltvBpsOf(health.owedAssets, health.collateralAssets) : null;
 }
 
 export function healthOf(totals: MarketTotals, position: MarketPosition, market: MarketPrice): MarketHealth {

@@ -1,4 +1,5 @@
 import { max, min, sum } from "../protocol/bigints.ts";
+import { dscrBpsOf } from "../protocol/cover.ts";
 import { BPS } from "../protocol/units.ts";
 import type { DateForecast } from "../schemas/servicing.ts";
 import { cloneFacility, dayOf, moneyOf, paymentAt, principalAssets, type Facility } from "./facility.ts";
@@ -8,7 +9,6 @@ import { isAccelerated } from "./steps.ts";
 
 // The forecast of a running facility's next payment date: its life is replayed, and the model then runs one date more.
 
-const MOST_BPS = 0xffff_ffffn;
 const MOST_RENT_ASSETS = 1n << 128n;
 
 /** The money that a facility's own events do not show. */
@@ -97,7 +97,7 @@ function dscrOf(facility: Facility, rentAssets: bigint): DateForecast["dscr"] {
     return String(low);
   };
   return {
-    ratioBps: Number(min((sum(netAssets) * BPS) / neededAssets, MOST_BPS)),
+    ratioBps: dscrBpsOf(sum(netAssets), neededAssets)!,
     isTested: netAssets.length === dscrPeriodCount,
     trapRentAssets: leastRent(trapDscrBps),
     amortiseRentAssets: leastRent(amortiseDscrBps),

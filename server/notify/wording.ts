@@ -1,3 +1,4 @@
+import { coverLimitText, coverText, percentDownText, percentExactText, percentUpText } from "../wording/ratios.ts";
 import { decimalText } from "../wording/shownAmounts.ts";
 import { printable } from "../base/apiClient.ts";
 import type { Facility, LotDetail, LotMeterRecord } from "../schemas/api.ts";
@@ -119,22 +120,16 @@ export function paymentNotices(facility: Facility, { asOfAt, dueAt, paymentIndex
 /** The covenants that are broken, or within `marginBps` of their limit. */
 export function covenantNotices(facility: Facility, ltvBps: number | null, marginBps: number): Notice[] {
   const { address, covenants, dscrBps, coverageBps } = facility;
-  const times = (bps: number) => `${(bps / 10_000).toFixed(2)}×`;
-  const percent = (bps: number) => `${(bps / 100).toFixed(1)} %`;
+  const percentLimit = (bps: number) => percentExactText(bps, " %");
+  const times = { now: coverText, limit: coverLimitText };
+  const least = { now: (bps: number) => percentDownText(bps, 1, " %"), limit: percentLimit };
+  const most = { now: (bps: number) => percentUpText(bps, 1, " %"), limit: percentLimit };
   const amortises = `the deal amortises early${facility.hasWorkout ? " after the cure period" : ""}`;
   const tests = [
     ["trap", "debt service cover", dscrBps, covenants.trapDscrBps, times, "below", "cash is trapped"],
     ["amortise", "debt service cover", dscrBps, covenants.amortiseDscrBps, times, "below", amortises],
-    [
-      "coverage",
-      "telemetry coverage",
-      coverageBps,
-      covenants.minCoverageBps,
-      percent,
-      "below",
-      "the covenant is broken",
-    ],
-    ["ltv", "loan to value", ltvBps, covenants.maxLtvBps, percent, "above", "the covenant is broken"],
+    ["coverage", "telemetry coverage", coverageBps, covenants.minCoverageBps, least, "below", "the covenant is broken"],
+    ["ltv", "loan to value", ltvBps, covenants.maxLtvBps, most, "above", "the covenant is broken"],
   ] as const;
   return tests.flatMap(([key, name, nowBps, limitBps, shown, side, result]): Notice[] => {
     if (nowBps === null || limitBps === 0) return [];
@@ -147,7 +142,7 @@ export function covenantNotices(facility: Facility, ltvBps: number | null, margi
         id: `covenant/${address}/${key}`,
         subject: "CovenantNear",
         severity: roomBps < 0 ? "critical" : "warning",
-        text: `The ${name} of ${nameOf(facility)} is ${shown(nowBps)}; ${side} ${shown(limitBps)}, ${result}.`,
+        text: `The ${name} of ${nameOf(facility)} is ${shown.now(nowBps)}; ${side} ${shown.limit(limitBps)}, ${result}.`,
         page: `facilities/${address}`,
       },
     ];

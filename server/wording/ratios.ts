@@ -1,10 +1,10 @@
-import { decimalText, exactDigitCount } from "./shownAmounts.ts";
+import { decimalText, exactDigitCount, upToCents } from "./shownAmounts.ts";
 
 // Ratios that are tested against a limit, as people read them. A figure is rounded towards a breach and its limit is
 // not rounded at all, so that a broken limit never reads as met.
 
-/** The sign of a multiple. Texts about deal files keep to ASCII. */
-const TIMES = { en: "×", ja: "倍", ascii: "x" } as const;
+/** The sign of a multiple. Texts about deal files keep to ASCII, and a table has its units in a column. */
+const TIMES = { en: "×", ja: "倍", ascii: "x", bare: "" } as const;
 type Notation = keyof typeof TIMES;
 type Bps = bigint | number;
 
@@ -23,9 +23,14 @@ export function percentDownText(bps: Bps, digitCount = 2, sign = "%"): string {
   return decimalText(BigInt(bps), 2, digitCount) + sign;
 }
 
+/** Basis points rounded up to so many decimals of a percent. */
+export function roundedUpBps(bps: Bps, digitCount: number): bigint {
+  return upToCents(BigInt(bps), 2, digitCount);
+}
+
 /** A share that has a maximum, such as a loan to value, rounded up. */
 export function percentUpText(bps: Bps, digitCount = 2, sign = "%"): string {
-  return percentDownText(BigInt(bps) + 10n ** BigInt(2 - digitCount) - 1n, digitCount, sign);
+  return percentDownText(roundedUpBps(bps, digitCount), digitCount, sign);
 }
 
 /** A share with all its digits and no trailing zeros, as a limit is shown: 120%, 99.5%. */

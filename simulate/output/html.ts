@@ -2,6 +2,7 @@ import type { Figure } from "../../server/model/dealFigures.ts";
 import { definitionRows } from "../../server/model/risk/definitions.ts";
 import { percentOf, signOf } from "../../server/model/risk/figureWords.ts";
 import { escapeHtml } from "../../server/wording/papers/booklet.ts";
+import { percentUpText } from "../../server/wording/ratios.ts";
 import { barChart, lineChart, stackedChart, type ChartOptions } from "./charts.ts";
 import type { Distribution, PathsResult } from "../montecarlo.ts";
 import type { PeriodResult, SimulationResult } from "../result.ts";
@@ -84,7 +85,7 @@ function runParts(run: SimulationResult): string[] {
         limit("trap", covenants.trapDscrBps),
         limit("early amortisation", covenants.amortiseDscrBps),
       ],
-      chart("Debt service cover", (value) => `${value.toFixed(2)}x`),
+      chart("Debt service cover", (value) => timesOf(value * 10_000)),
     ),
     stackedChart(
       steps
@@ -131,7 +132,7 @@ function runParts(run: SimulationResult): string[] {
         money(one.rent),
         money(one.collections),
         timesOf(one.dscrBps),
-        percentOf(one.ltvBps === null ? null : one.ltvBps / 10_000, 1),
+        one.ltvBps === null ? "–" : percentUpText(one.ltvBps, 1, " %"),
         ...[one.debt, one.value, one.book].map((units) => (units === undefined ? "–" : money(units))),
         money(one.reserve),
         money(one.trapped),
@@ -155,7 +156,7 @@ export function figureParts(figures: readonly Figure[]): string[] {
 }
 
 function pathParts(paths: PathsResult): string[] {
-  const times = (value: number) => `${value.toFixed(2)}x`;
+  const times = (value: number) => timesOf(value * 10_000);
   const percent = (value: number) => percentOf(value);
   const rows = (pick: (one: PathsResult["classes"][number]) => Distribution, format: (value: number) => string) =>
     paths.classes.map((one) => [one.name, ...cells(pick(one), format)]);

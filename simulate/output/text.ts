@@ -69,7 +69,7 @@ export function summaryText(result: SimulationResult): string {
 
 /** The result of random paths, class by class, for a terminal. */
 export function pathsText(result: PathsResult): string {
-  const times = (value: number) => `${value.toFixed(2)}x`;
+  const times = (value: number) => timesOf(value * 10_000);
   const percent = (value: number) => percentOf(value);
   const line = (name: string, { mean, quantiles }: Distribution, format: (value: number) => string) =>
     `  ${name.padEnd(22)}${[mean, ...Object.values(quantiles)].map((value) => format(value).padStart(10)).join("")}`;

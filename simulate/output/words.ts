@@ -1,5 +1,6 @@
 import { signOf } from "../../server/model/risk/figureWords.ts";
 import { exactText } from "../../server/audit/exactAmounts.ts";
+import { coverText } from "../../server/wording/ratios.ts";
 import type { ClassResult, SimulationResult } from "../result.ts";
 
 export type Money = Pick<SimulationResult, "currency" | "decimals">;
@@ -39,9 +40,9 @@ function trim(value: number): string {
   return String(Number(value.toFixed(2)));
 }
 
-/** A coverage ratio, as 1.35x. */
+/** A cover in basis points, which may be a mean, as 1.35x. */
 export function timesOf(bps: number | null): string {
-  return bps === null ? "–" : `${(bps / 10_000).toFixed(2)}x`;
+  return bps === null || !Number.isFinite(bps) ? "–" : coverText(Math.round(bps), "ascii");
 }
 
 /** A step as people name it: "interest A". */

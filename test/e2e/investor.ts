@@ -236,7 +236,8 @@ describe("investor's story", function () {
     await settled(page);
     const text = await page.innerText("main");
     const figure = (pattern: RegExp) => numberOf(pattern.exec(text)![1]!);
-    expect(figure(/Loan to value\s+([\d.]+)%/)).to.be.closeTo(50 / value, 0.07);
+    // It is rounded up to a tenth.
+    expect(figure(/Loan to value\s+([\d.]+)%/)).to.be.closeTo(50 / value + 0.05, 0.07);
     expect(figure(/falls to\s+([\d.]+)/)).to.be.closeTo(0.5 / 0.77, 0.0001);
     // The payments are level, so all but the last add up with it to the loan and its interest.
     const [count, level, interest, last] = /(\d+) payments of up to (\S+) .* with (\S+) .* The last is (\S+)/

@@ -1,6 +1,8 @@
 import { unpaidOf } from "../../../server/actions/due/arrears.ts";
 import { later } from "../../../server/model/dealTerms.ts";
+import { ltvBpsOf } from "../../../server/protocol/cover.ts";
 import { FACILITY_STATES, TRIGGERS } from "../../../server/protocol/deal.ts";
+import { percentUpText } from "../../../server/wording/ratios.ts";
 import { dollarText } from "./books.ts";
 import { HOLDERS } from "./opening.ts";
 import { DEAL } from "./plot.ts";
@@ -38,10 +40,11 @@ export function watchHealth(stage: Stage): () => Promise<void> {
       if (!(await gate.isVerified(addressOf(holder)))) throw new Error(`the credential of the ${holder} has lapsed`);
 
     const [owedAssets, dateCount] = [await facility.owedAssets(0), await facility.paymentCount()];
+    const ltvBps = ltvBpsOf(owedAssets, exitAssets);
     const now = {
       state,
       yearCount: dateCount / 12n,
-      ltvText: `${Math.round((100 * Number(owedAssets)) / Number(exitAssets))} %`,
+      ltvText: ltvBps === null ? "unknown" : percentUpText(ltvBps, 0, " %"),
     };
     if (state !== before.state || now.yearCount !== before.yearCount)
       await tell("keeper", `${state}: debt $${dollarText(owedAssets)}, loan to value ${now.ltvText}`);

@@ -4,6 +4,7 @@ import { periodStartAt } from "../../model/lease.ts";
 import { BPS } from "../../protocol/units.ts";
 import { LOAN_WORDS } from "../../wording/loanWords.ts";
 import type { PriceFormatter } from "../../wording/priceWords.ts";
+import { coverLimitText, coverText } from "../../wording/ratios.ts";
 import type { Effect } from "../action.ts";
 import type { Language } from "../figures.ts";
 import { folded, leading } from "../ranks.ts";
@@ -11,8 +12,6 @@ import { bothLanguages } from "./amounts.ts";
 import type { Proposal } from "./loanProposal.ts";
 
 type Formatter = Omit<PriceFormatter, "words">;
-
-const times = (bps: number | bigint) => `${(Math.floor(Number(bps) / 100) / 100).toFixed(2)}×`;
 
 /** The five main figures of a loan. The offer and every dialog take them from here. */
 export function loanFiguresOf(loan: Loan, language: Language, format: Formatter) {
@@ -72,7 +71,11 @@ export function sheetEffects({ loan }: { loan: Loan }, format: Formatter): Effec
 
 export function covenantsText(language: Language, format: Formatter): string {
   const { trapDscrBps, maxLtvBps, minCoverageBps } = LOAN_TERMS;
-  return LOAN_WORDS[language].covenants(times(trapDscrBps), format.percent(maxLtvBps), format.percent(minCoverageBps));
+  return LOAN_WORDS[language].covenants(
+    coverLimitText(trapDscrBps),
+    format.percent(maxLtvBps),
+    format.percent(minCoverageBps),
+  );
 }
 
 /** What the lot's evidence and the lessee's options mean for a borrower. */
@@ -109,7 +112,7 @@ export function termSheetOf(
     words.size(
       amount(loan.byCoverAssets),
       amount(loan.byValueAssets),
-      times(loan.dscrBps),
+      coverText(loan.dscrBps),
       percent(loan.ltvBps),
       amount(loan.bookAssets),
     ),

@@ -1,8 +1,9 @@
 import { minus, sum } from "../../protocol/bigints.ts";
+import { ltvBpsOf } from "../../protocol/cover.ts";
+import { coverLimitText, coverText } from "../../wording/ratios.ts";
 import { centOf, roundedParts } from "../../wording/shownAmounts.ts";
 import { PAYING_STATES } from "../../protocol/deal.ts";
 import { invoiceNumber } from "../../protocol/leasing/invoiceNumber.ts";
-import { BPS } from "../../protocol/units.ts";
 import type { Facility } from "../../schemas/api.ts";
 import type { DateForecast, Servicing } from "../../schemas/servicing.ts";
 import { SERVICING_WORDS } from "../../wording/servicingWords.ts";
@@ -53,8 +54,6 @@ const BALANCES = ["reserve", "trapped", "principalAccount"] as const;
 
 const when = (at: string) => figureText(time(BigInt(at)));
 const percentText = (bps: number | bigint) => figureText(percent(BigInt(bps)));
-const timesText = (bps: number, language: Language) =>
-  `${(Math.floor(bps / 100) / 100).toFixed(2)}${language === "ja" ? "倍" : "×"}`;
 
 /** What goes to `reader` is named as its own. */
 export function servicingSheet(
@@ -229,7 +228,11 @@ function dscrRows(sheet: Sheet): SheetRow[] {
     if (limitBps === 0) return [];
     const notes = [leastAssets === 0n ? words.anyRent : roomText(sheet, "rent", rentAssets, leastAssets)];
     if (!dscr.isTested) notes.push(words.firstTest(facility.covenants.dscrPeriodCount));
-    const cells = [words[test], `≥ ${timesText(limitBps, sheet.language)}`, timesText(dscr.ratioBps, sheet.language)];
+    const cells = [
+      words[test],
+      `≥ ${coverLimitText(limitBps, sheet.language)}`,
+      coverText(dscr.ratioBps, sheet.language),
+    ];
     return covenantRow(sheet, cells, notes, rentAssets < leastAssets, sinceAt[test]);
   });
 }
@@ -241,7 +244,8 @@ function ltvRows(sheet: Sheet): SheetRow[] {
   const [cells, sinceAt] = [[words.ltv, `≤ ${percentText(facility.covenants.maxLtvBps)}`], breachedAt(facility, "Ltv")];
   if (ltv === null) return [covenantRow(sheet, [...cells, "—"], [words.noValue], false, sinceAt)];
   const [valueAssets, leastAssets] = [BigInt(ltv.valueAssets), BigInt(ltv.leastValueAssets)];
-  const level = valueAssets === 0n ? "—" : percentText((BigInt(ltv.owedAssets) * BPS) / valueAssets);
+  const ltvBps = ltvBpsOf(BigInt(ltv.owedAssets), valueAssets);
+  const level = ltvBps === null ? "—" : percentText(ltvBps);
   const notes = [roomText(sheet, "value", valueAssets, leastAssets), ...(ltv.isStale ? [words.stale] : [])];
   return [covenantRow(sheet, [...cells, level], notes, valueAssets < leastAssets, sinceAt)];
 }

@@ -1,12 +1,12 @@
 import { dataSlice } from "ethers";
 
 import type { Lender } from "../../model/financing/advance.ts";
+import { loanToValueBpsOf } from "../../model/market.ts";
 import { lacksWorkout } from "../../older/marks.ts";
 import { sum } from "../../protocol/bigints.ts";
 import { answerOr } from "../../protocol/contracts.ts";
 import { lotValueOf } from "../../protocol/lotValue.ts";
 import { counted } from "../../protocol/plural.ts";
-import { BPS } from "../../protocol/units.ts";
 import type { ActionContext, Call, Effect } from "../action.ts";
 import { amount, figureText, percent, price, type Figure, type Text } from "../figures.ts";
 import { lendersOf } from "../operator/lenders.ts";
@@ -112,9 +112,10 @@ async function impactOn(
     if (results === undefined || results.slice(0, writes.length + 1).includes(null)) return undefined;
     const [value, ...others] = results.slice(writes.length);
     const valueAssets = wordOf(value!, 0)!;
+    const ltvBps = loanToValueBpsOf({ owedAssets, collateralAssets: valueAssets });
     return {
       valueAssets,
-      ltvBps: ltvBpsOf(owedAssets, valueAssets),
+      ltvBps: ltvBps === null ? null : BigInt(ltvBps),
       pricesWad: others.slice(0, classes.length).map((result) => wordOf(result, 0)),
       // The exit value is the second field of `Worth`.
       lotsAssets: others.slice(classes.length).map((result) => wordOf(result, 1)),
@@ -122,12 +123,6 @@ async function impactOn(
   };
   const [before, after] = await Promise.all([marksAfter([appraising]), marksAfter([change, appraising])]);
   return before && after && { facility: address, lotIds, before, after };
-}
-
-/** Rounded up, so that it exceeds a limit exactly when the covenant is broken. */
-function ltvBpsOf(owedAssets: bigint, valueAssets: bigint): bigint | null {
-  if (owedAssets === 0n) return 0n;
-  return valueAssets === 0n ? null : (owedAssets * BPS + valueAssets - 1n) / valueAssets;
 }
 
 function wordOf(result: string | null, index: number): bigint | null {

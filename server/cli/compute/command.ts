@@ -64,7 +64,7 @@ const STYLE: VerbStyle = {
     isInterruptible: "interruptible by power events",
     hasBastion: "bastion",
     premiumAssets: "premium at your risk",
-    weekAvailabilityBps: "available, 7 days",
+    weekAvailabilityBps: "available and not curtailed, 7 days",
     fourWeekAvailabilityBps: "28 days",
   },
 };

@@ -19,6 +19,7 @@ import { BASIS_METHODS, type BasisMethod, type Portfolio, type TaxYear } from ".
 import { TAX_FORMS, taxFilePath, type TaxForm } from "../../schemas/taxForms.ts";
 import type { FacilityValue } from "../../schemas/values.ts";
 import type { VaultOutlook } from "../../schemas/vaultOutlook.ts";
+import { coverText } from "../../wording/ratios.ts";
 import { exactSpan } from "../../wording/termLines.ts";
 import { typedAddress } from "../../wording/typedAddress.ts";
 import { apiBeside } from "../apiBeside.ts";
@@ -177,7 +178,7 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
         `collateral value: ${money(netAssets, unit)}`,
         `loan to value: ${rate(netAssets === null ? null : value.ltvBps)}`,
         `reserve: ${money(reserveAssets, unit)}`,
-        `debt service cover: ${coverBps === null ? "-" : `${number(coverBps, 4)} times`}`,
+        `debt service cover: ${coverBps === null ? "-" : `${coverText(coverBps, "bare")} times`}`,
         `next payment: ${moment(nextPaymentAt)}`,
         ...tableLines(
           [

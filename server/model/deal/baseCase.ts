@@ -1,5 +1,7 @@
 import { sum } from "../../protocol/bigints.ts";
+import { ltvBpsOf } from "../../protocol/cover.ts";
 import { counted } from "../../protocol/plural.ts";
+import { coverText, percentUpText } from "../../wording/ratios.ts";
 import { amountOf, periodCountOf, type Deal } from "../dealFile.ts";
 import { areSeniorsWhole, dscrBps, seniorOwedAssets, type Facility } from "../facility.ts";
 import type { PaymentDate } from "../payment.ts";
@@ -21,7 +23,6 @@ const OPENING = "Although all rent is paid on time,";
 const TURNS = { EarlyAmortisation: "early amortisation", Enforcement: "enforcement" };
 
 const tokens = (deal: Deal, assets: bigint) => cents(assets / amountOf(deal, "0.000001"));
-const coverText = (bps: number) => `${(Math.floor(bps / 100) / 100).toFixed(2)}x`;
 
 /** A line for the summary, and a note on the first breach of each covenant and on the first missed payment. */
 export function baseCaseOf(deal: Deal, timetable: Timetable, start = startOf(deal)): { line: string; notes: string[] } {
@@ -52,7 +53,7 @@ export function baseCaseOf(deal: Deal, timetable: Timetable, start = startOf(dea
   const facts = applying(
     notes.length === 0 ? "no covenant is breached" : "the deal does not perform as agreed (see the notes)",
     lowest &&
-      `the lowest cover is ${coverText(lowest.bps)}, on ${lowest.on}${lowest.on === repaidOn ? ", when it can trap nothing" : ""}`,
+      `the lowest cover is ${coverText(lowest.bps, "ascii")}, on ${lowest.on}${lowest.on === repaidOn ? ", when it can trap nothing" : ""}`,
     repaidOn === undefined ? "the debt is not repaid in full" : `the debt is repaid on ${repaidOn}`,
   );
   const isRated = deal.leases.some(({ unrated }) => !unrated);
@@ -79,14 +80,14 @@ function unratedCaseOf(deal: Deal): { fact: string; note: string | undefined } {
   let highest = 0;
   const test = (facility: Facility, nowAt: bigint, valueAssets: bigint) => {
     if (isOverLtv(facility, nowAt, valueAssets)) breach ??= breachText(deal, facility, nowAt, valueAssets);
-    highest = Math.max(highest, Number(seniorOwedAssets(facility, nowAt)) / Number(valueAssets));
+    highest = Math.max(highest, ltvBpsOf(seniorOwedAssets(facility, nowAt), valueAssets) ?? 0);
   };
   test(start.facility, BigInt(start.fundedAt), firstValueOf(start));
   const { happenings } = runPath(start, calmCourse(start), (facility, date, nowAt, value) => {
     if (date.index < periodCountOf(deal) && !areSeniorsWhole(facility) && facility.state !== "Enforcement")
       test(facility, nowAt, units(value));
   });
-  if (breach === undefined) return { fact: `the loan to value peaks at ${Math.ceil(100 * highest)}%`, note: undefined };
+  if (breach === undefined) return { fact: `the loan to value peaks at ${percentUpText(highest, 0)}`, note: undefined };
   const turns = turnsOf(happenings);
   const note = applying(
     `If the lessees are unrated, or their ratings lapse, their rent adds no value. ${breach}`,
@@ -131,7 +132,7 @@ function coverNote(deal: Deal, facility: Facility, date: PaymentDate, timetable:
   const bps = Number(dscrBps(facility) ?? Infinity);
   if (facility.netAssets.length < dscrPeriods || bps >= trapDscrBps) return false;
   return [
-    `${OPENING} the debt service cover (DSCR) is ${coverText(bps)} on ${dayOf(Number(date.dueAt))}, below the covenant of ${times(trapDscrBps)}, which traps cash.`,
+    `${OPENING} the debt service cover (DSCR) is ${coverText(bps, "ascii")} on ${dayOf(Number(date.dueAt))}, below the covenant of ${times(trapDscrBps)}, which traps cash.`,
     `Over ${counted(dscrPeriods, "date")}, the rent after fees is ${tokens(deal, sum(facility.netAssets))} and the debt service ${tokens(deal, sum(facility.serviceAssets))}.`,
     ...causesOf(deal, date.index, timetable),
     "Borrow less, fit the repayment to the rent, or lower minDscr.",

@@ -1,4 +1,5 @@
 import { max, min, minus, sum } from "../../protocol/bigints.ts";
+import { dscrBpsOf, ltvBpsOf } from "../../protocol/cover.ts";
 import { BPS, DAY_SEC } from "../../protocol/units.ts";
 import { monthlyBudgetOf } from "../deal/budget.ts";
 import { amountOf, drawsOf, parseDeal, type Deal } from "../dealFile.ts";
@@ -53,7 +54,7 @@ export function loanOf(
 ) {
   const { deal, dates, netRentOf, rateBps, allInRateBps } = run(leased, closing, file, principalAssets);
   const repaying = dates.slice(0, sizing.months);
-  const covers = repaying.map((date) => (netRentOf(date) * BPS) / max(1n, date.paymentAssets));
+  const covers = repaying.map((date) => BigInt(dscrBpsOf(netRentOf(date), max(1n, date.paymentAssets))!));
   const bookAssets = BigInt(Math.floor(bookValueAt(leased.collateral, closing.dayAt)));
   const closingAt = BigInt(calendarOf(deal).fundedAt);
   const receivedAssets = principalAssets - amountOf(deal, deal.reserve.initial);
@@ -74,7 +75,7 @@ export function loanOf(
     interestAssets: sum(dates.map(({ interestAssets }) => interestAssets)),
     dscrBps: covers.reduce(min),
     bookAssets,
-    ltvBps: (principalAssets * BPS) / bookAssets,
+    ltvBps: BigInt(ltvBpsOf(principalAssets, bookAssets)!),
     lienEndAt: lienEndOf(leased.lease, repaying.at(-1)!.dueAt),
     operatingCosts: deal.lots[0]!.operatingCosts ?? null,
     dates,

@@ -2,6 +2,7 @@ import { MONTH_HOURS } from "../../protocol/hardware/gpuModels.ts";
 import { counted } from "../../protocol/plural.ts";
 import { LIFE_MONTH_COUNT } from "../../schemas/papers.ts";
 import type { BookletTable } from "../../wording/papers/booklet.ts";
+import { coverLimitText } from "../../wording/ratios.ts";
 import { uncountedBalloonOf } from "../deal/balloon.ts";
 import { applying } from "../deal/figureTexts.ts";
 import { amountOf, periodCountOf, type Deal } from "../dealFile.ts";
@@ -147,7 +148,7 @@ function coverRow(deal: Deal, report: CreditReport, mark: Mark): string[] {
     `The covenant's own cover deducts only the fees, and is ${coverText(covenant?.ratio)};`,
     trapDscrBps === 0
       ? "it is not tested."
-      : `cash is trapped below ${coverText(trapDscrBps / 10_000)}${mark(...PLACES.trap)}.`,
+      : `cash is trapped below ${coverLimitText(trapDscrBps, "ascii")}${mark(...PLACES.trap)}.`,
   ];
   return [
     `Lowest cover ${isUnknown ? "before" : "after"} bills`,

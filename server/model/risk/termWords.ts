@@ -1,6 +1,7 @@
 import { VENDOR_TIE_WORDS } from "../../wording/papers/vendorTies.ts";
 import { gradeName } from "../../wording/ratingScale.ts";
 import { counted } from "../../protocol/plural.ts";
+import { coverLimitText } from "../../wording/ratios.ts";
 import { uncountedBalloonOf } from "../deal/balloon.ts";
 import { gradedLesseesOf } from "../deal/defaultRates.ts";
 import { vendorTieLines } from "../deal/vendorTies.ts";
@@ -56,7 +57,7 @@ export function termRows(deal: Deal, mark: Mark): string[][] {
   const { reserve, covenants, callableMonth, anticipatedRepaymentMonth } = deal;
   const money = moneyOf(deal);
   const count = periodCountOf(deal);
-  const times = (bps: number) => `${(bps / 10_000).toFixed(2)}x`;
+  const times = (bps: number) => coverLimitText(bps, "ascii");
   const ruled = (key: keyof Deal["covenants"]) => mark(`/covenants/${key}`);
   return [
     row(

@@ -28,7 +28,7 @@ export const computeWords = inBoth({
     sampleKey: "Use a sample key, without a login",
     rented: "The hosts are yours. See how to connect:",
 
-    measured: "Available, 7 / 28 days",
+    measured: "Available and not curtailed, 7 / 28 days",
     overHours: (count: string) => `${count} h measured`,
     silent: "Sends no readings",
     allowsSilent: "Include lots that send no readings",
@@ -135,7 +135,7 @@ export const computeWords = inBoth({
     sampleKey: "サンプルの鍵を使う（ログイン不可）",
     rented: "ホストを確保しました。接続方法はこちら：",
 
-    measured: "実測稼働率（7日 / 28日）",
+    measured: "実測稼働率（出力抑制は停止扱い、7日 / 28日）",
     overHours: (count: string) => `計測${count}時間`,
     silent: "計測値の報告なし",
     allowsSilent: "計測値を報告していないロットも含める",

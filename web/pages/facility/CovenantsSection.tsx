@@ -1,8 +1,9 @@
 import type { Facility } from "../../../server/schemas/api.ts";
+import { coverLimitText, coverText } from "../../../server/wording/ratios.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
-import { percentText, spanText, timesText } from "../../format.ts";
+import { percentText, spanText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { facilityWords } from "./facilityWords.ts";
 
@@ -21,11 +22,18 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
   const value = useAnswer("/v1/facilities/:address/value", { params: { address: facility.address } }).data;
   const { covenants, cover, dscrBps, coverageBps } = facility;
   const ltvBps = value?.computedAt === null ? null : (value?.ltvBps ?? null);
-  const times = (bps: number | null) => (bps === null ? "—" : timesText(bps, language));
+  const times = (bps: number | null) => (bps === null ? "—" : coverText(bps, language));
+  const leastTimes = (bps: number) => coverLimitText(bps, language);
   const percent = (bps: number | null) => (bps === null ? "—" : percentText(bps, language));
-  const atLeast = (name: string, now: number | null, least: number, text: typeof times): Test => ({
+  const atLeast = (
+    name: string,
+    now: number | null,
+    least: number,
+    text: typeof times,
+    limitText: typeof leastTimes = text,
+  ): Test => ({
     name,
-    limit: least === 0 ? words.untested : `≥\u00a0${text(least)}`,
+    limit: least === 0 ? words.untested : `≥\u00a0${limitText(least)}`,
     now: text(now),
     holds: least === 0 || now === null ? undefined : now >= least,
   });
@@ -33,15 +41,19 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
   const soFar = (test: Test): Test =>
     dscrBps !== null || cover === null ? test : { ...test, now: words.soFar(times(cover.ratioBps)) };
   const tests: Test[] = [
-    soFar(atLeast(words.trapTest, dscrBps, covenants.trapDscrBps, times)),
-    soFar(atLeast(words.amortiseTest, dscrBps, covenants.amortiseDscrBps, times)),
+    soFar(atLeast(words.trapTest, dscrBps, covenants.trapDscrBps, times, leastTimes)),
+    soFar(atLeast(words.amortiseTest, dscrBps, covenants.amortiseDscrBps, times, leastTimes)),
     {
       name: words.ltvTest,
       limit: covenants.maxLtvBps === 0 ? words.untested : `≤\u00a0${percent(covenants.maxLtvBps)}`,
       now: percent(ltvBps),
       holds: covenants.maxLtvBps === 0 || ltvBps === null ? undefined : ltvBps <= covenants.maxLtvBps,
     },
-    atLeast(words.coverageTest, coverageBps, covenants.minCoverageBps, percent),
+    // The covenant tests each lot over several days, so it can be broken while all lots together report enough.
+    {
+      ...atLeast(words.coverage, coverageBps, covenants.minCoverageBps, percent),
+      ...(facility.breaches.some(({ trigger }) => trigger === "Coverage") && { holds: false }),
+    },
   ];
   const columns: Column<Test>[] = [
     { title: words.covenant, cell: ({ name }) => name },

@@ -3,13 +3,14 @@ import { BPS } from "../../../server/protocol/units.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import { countryName } from "../../../server/wording/countries.ts";
 import { shownName } from "../../../server/wording/givenNames.ts";
+import { coverLimitText, percentExactText, percentUpText } from "../../../server/wording/ratios.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { StateBadge } from "../../components/Badges.tsx";
 import { DealKind } from "../../components/DealKind.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Money } from "../../components/Money.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
-import { countText, dateText, percentText, timesText } from "../../format.ts";
+import { countText, dateText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useSigns } from "../../signs.tsx";
 import { facilityWords } from "./facilityWords.ts";
@@ -92,16 +93,16 @@ function Ratios({ facts }: { facts: Facts }) {
       {hasLots && (
         <Figure
           label={words.ltv}
-          note={maxLtvBps === 0 ? words.untested : words.ltvNote(percentText(maxLtvBps, language, 0))}
+          note={maxLtvBps === 0 ? words.untested : words.ltvNote(percentExactText(maxLtvBps))}
           tone={maxLtvBps > 0 && (ltvBps ?? 0) > maxLtvBps ? "bad" : isOld ? "warn" : undefined}
         >
-          {ltvBps === null ? "—" : percentText(ltvBps, language, 1)}
+          {ltvBps === null ? "—" : percentUpText(ltvBps, 1)}
         </Figure>
       )}
       {facility.cover !== null && (
         <Figure
           label={dscr.label}
-          note={trapDscrBps === 0 ? words.untested : words.coverageNote(timesText(trapDscrBps, language))}
+          note={trapDscrBps === 0 ? words.untested : words.coverageNote(coverLimitText(trapDscrBps, language))}
           tone={dscr.tone}
         >
           {dscr.figure}

@@ -17,7 +17,7 @@ export const facilityWords = inBoth({
     holders: "Holders",
     reports: "Reports",
     // figures
-    coverage: "GPUs that report",
+    coverage: "GPUs that report, last hour",
     coverageNote: (least: string) => `minimum ${least}`,
     worth: "Collateral",
     valuedOn: (day: string) => `valued on ${day}`,
@@ -110,7 +110,6 @@ export const facilityWords = inBoth({
     trapTest: "DSCR needed to pay the equity",
     amortiseTest: "DSCR needed to avoid early amortisation",
     ltvTest: "Senior loan to value",
-    coverageTest: "GPUs that report",
     cure: (span: string) => ` The cure period is ${span}.`,
     // payments
     calendar: "Payment calendar",
@@ -194,7 +193,7 @@ export const facilityWords = inBoth({
     collateral: "担保",
     holders: "保有者",
     reports: "レポート",
-    coverage: "報告しているGPUの割合",
+    coverage: "報告しているGPUの割合（直近1時間）",
     coverageNote: (least: string) => `下限${least}`,
     worth: "担保評価額",
     valuedOn: (day) => `${day}時点`,
@@ -283,7 +282,6 @@ export const facilityWords = inBoth({
     trapTest: "劣後への分配に必要なDSCR",
     amortiseTest: "早期償還を避けるために必要なDSCR",
     ltvTest: "シニアLTV",
-    coverageTest: "報告しているGPUの割合",
     cure: (span: string) => `治癒期間は${span}です。`,
     calendar: "分配カレンダー",
     calendarLead: "過去の分配と今後の予定です。劣後持分の「利息」は分配額を示します。",

@@ -2,13 +2,14 @@ import { Group } from "@mantine/core";
 import { Link } from "wouter";
 import type { Facility } from "../../../server/schemas/api.ts";
 import { shownName } from "../../../server/wording/givenNames.ts";
+import { coverText } from "../../../server/wording/ratios.ts";
 import { Amount } from "../../components/Amount.tsx";
 import { ArrearsAmount } from "../../components/Arrears.tsx";
 import { EvidenceText, StateBadge } from "../../components/Badges.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { InMoney, Money } from "../../components/Money.tsx";
 import { When } from "../../components/When.tsx";
-import { countText, timesText } from "../../format.ts";
+import { countText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { arrearsWords } from "../../words/arrears.ts";
 import { dealWords } from "../../words/deal.ts";
@@ -23,7 +24,7 @@ const sumOf = ({ classes }: Facility, name: "outstandingAssets" | "lossAssets") 
 export function FacilityTable({ caption, facilities }: { caption: string; facilities: Facility[] }) {
   const words = useWords(homeWords);
   const { language } = useLanguage();
-  const cover = (bps: number | undefined) => (bps === undefined ? "—" : timesText(bps, language));
+  const cover = (bps: number | undefined) => (bps === undefined ? "—" : coverText(bps, language));
   const outstanding = (one: Facility) => (
     <Amount assets={sumOf(one, "outstandingAssets")} digitCount={0} {...moneyOf(one)} />
   );

@@ -1,7 +1,8 @@
 import { callCautions, plantingCautions } from "../../../server/protocol/financing/cautions.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { FacilityPool } from "../../../server/schemas/pool.ts";
-import { percentText, timesText } from "../../format.ts";
+import { coverText } from "../../../server/wording/ratios.ts";
+import { percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { dealWords } from "../../words/deal.ts";
 import { homeWords } from "../../words/home.ts";
@@ -22,7 +23,7 @@ export function Warnings({ facility, pool }: { facility: Facility; pool?: Facili
     facility.standstill?.untilAt && mark.standstill,
     facility.lowDscr && mark.lowDscr,
     ...facility.breaches.map((breach) => words.broken(trigger[breach.trigger])),
-    dscrBps !== null && dscrBps < facility.covenants.trapDscrBps && `${words.dscr} ${timesText(dscrBps, language)}`,
+    dscrBps !== null && dscrBps < facility.covenants.trapDscrBps && `${words.dscr} ${coverText(dscrBps, language)}`,
     ...[...plantingCautions(facility), ...cautions, ...ruleCautions, ...callCautions(facility)].map(
       ({ code }) => titles[code],
     ),

@@ -1,20 +1,20 @@
 import { Link } from "wouter";
 import { sum } from "../../../server/protocol/bigints.ts";
-import { HOUR_SEC } from "../../../server/protocol/seconds.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
-import type { FacilityTelemetry } from "../../../server/schemas/values.ts";
 import { shownName } from "../../../server/wording/givenNames.ts";
+import { coverText, percentDownText } from "../../../server/wording/ratios.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 import { Fact } from "../../components/Fact.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { Section } from "../../components/Section.tsx";
-import { countText, timesText } from "../../format.ts";
+import { countText } from "../../format.ts";
 import { measuresOf } from "../../gpus/cells.ts";
 import { GpuMap } from "../../gpus/GpuMap.tsx";
 import { useTexts } from "../../gpus/Reading.tsx";
+import { useLastDays } from "../../gpus/useLastDays.ts";
 import { useLanguage } from "../../language.tsx";
 import { shortModelOf } from "../home/offerList.ts";
 import type { MarketFormatter } from "./marketFormatter.tsx";
@@ -39,13 +39,7 @@ function Behind({ facility, title, formatter }: BehindProps & { facility: Facili
   const { address, paymentCount, cover } = facility;
   const asked = { params: { address } };
   const hour = useAnswer("/v1/last-hour", { query: { facility: address } }).data;
-  const to = hour?.report ? Number(hour.report.epoch) : undefined;
-  const days = useAnswer(
-    "/v1/facilities/:address/telemetry",
-    to === undefined
-      ? null
-      : { ...asked, query: { from: Math.max(0, to - 24 * DAY_COUNT), to, step: "day", limit: DAY_COUNT + 1 } },
-  ).data?.items;
+  const uptime = useLastDays(address, DAY_COUNT, "range").data?.items[0]?.availabilityBps ?? null;
   const paymentIndex = String(paymentCount - 1);
   const flow = useAnswer(
     "/v1/facilities/:address/payments/:paymentIndex/flow",
@@ -57,7 +51,6 @@ function Behind({ facility, title, formatter }: BehindProps & { facility: Facili
   const overdueAssets = unpaid && sum(unpaid.map((one) => (one.state === "Overdue" ? BigInt(one.leftAssets) : 0n)));
   const rentAssets = flow && sum(flow.sources.map(({ kind, assets }) => (kind === "Lot" ? BigInt(assets) : 0n)));
   const texts = hour?.report ? textsOf(measuresOf(hour.total), hour.total) : undefined;
-  const uptime = days && uptimeOf(days);
   const footer = (
     <div className="spread">
       {paymentCount > 0 && (
@@ -81,9 +74,7 @@ function Behind({ facility, title, formatter }: BehindProps & { facility: Facili
           {texts?.reported ?? words.unknown}
         </Figure>
         <Figure label={words.inUse}>{texts?.use ?? words.unknown}</Figure>
-        <Figure label={words.uptime(uptime?.dayCount ?? DAY_COUNT)}>
-          {uptime ? percent(uptime.bps, 2) : words.unknown}
-        </Figure>
+        <Figure label={words.uptime(DAY_COUNT)}>{uptime === null ? words.unknown : percentDownText(uptime)}</Figure>
       </Figures>
       <dl className="facts">
         <Fact label={words.lastRent}>
@@ -92,19 +83,9 @@ function Behind({ facility, title, formatter }: BehindProps & { facility: Facili
         <Fact label={words.overdue}>
           {overdueAssets ? <span className="bad">{cash(overdueAssets)}</span> : unpaid ? words.none : words.unknown}
         </Fact>
-        <Fact label={words.cover}>{cover === null ? words.unknown : timesText(cover.ratioBps, language)}</Fact>
+        <Fact label={words.cover}>{cover === null ? words.unknown : coverText(cover.ratioBps, language)}</Fact>
         <Fact label={words.largest}>{defaulter ? percent(defaulter.rentBps, 0) : words.unknown}</Fact>
       </dl>
     </Section>
   );
-}
-
-/** Available over possible GPU time. A day counts if it began with the GPUs that it ended with, so the first never does. */
-function uptimeOf(items: readonly FacilityTelemetry[]) {
-  const rising = items.toSorted((one, other) => Number(one.fromEpoch) - Number(other.fromEpoch));
-  const days = rising.filter(({ gpuCount }, place) => gpuCount !== "0" && gpuCount === rising[place - 1]?.gpuCount);
-  const gpuHours = sum(days.map((day) => BigInt(day.gpuCount) * (BigInt(day.toEpoch) - BigInt(day.fromEpoch) + 1n)));
-  if (gpuHours === 0n) return undefined;
-  const availableSec = sum(days.map(({ availableGpuSec }) => BigInt(availableGpuSec)));
-  return { dayCount: days.length, bps: Number((availableSec * 10_000n) / (gpuHours * BigInt(HOUR_SEC))) };
 }

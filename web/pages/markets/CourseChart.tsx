@@ -1,6 +1,7 @@
 import { useElementSize } from "@mantine/hooks";
 import { loanToValueBpsOf } from "../../../server/model/market.ts";
 import type { LoanCourse, LoanDate } from "../../../server/model/quote.ts";
+import { percentExactText } from "../../../server/wording/ratios.ts";
 import type { MarketFormatter } from "./marketFormatter.tsx";
 
 // In pixels: the plot's edges, and the room that a remark of two lines needs.
@@ -39,7 +40,7 @@ export function CourseChart({ course, nowAt, nowBps, limitBps, formatter }: Cour
   const barWidth = Math.min(22, (0.6 * (width - LEFT)) / dates.length);
   const tickStep = Math.ceil((dates.length * TICK_WIDTH) / Math.max(TICK_WIDTH, width - LEFT));
   const tops = freeTops(line, bars, width);
-  const limit = percent(limitBps, limitBps % 100 === 0 ? 0 : 1);
+  const limit = percentExactText(limitBps);
   const remarks = [
     keptFatal && ["bad", words.ifKept, words.liquidatedBy(date(keptFatal.dueAt, "month"))],
     repaid && !repaidFatal && ["yield", words.ifRepaid, words.goneIn(date(repaid.dueAt, "month"))],

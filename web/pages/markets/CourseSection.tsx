@@ -3,6 +3,7 @@ import { loanCourseOf, type LoanCourse, type LoanDate } from "../../../server/mo
 import { max } from "../../../server/protocol/bigints.ts";
 import { WAD } from "../../../server/protocol/units.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
+import { percentUpText } from "../../../server/wording/ratios.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
@@ -67,7 +68,7 @@ export function CourseSection({ market, own, after, rateBps, formatter }: Course
       isFigure: true,
       cell(row) {
         const bps = loanToValueBpsOf(row);
-        return bps === null ? "—" : percent(bps);
+        return bps === null ? "—" : percentUpText(bps, 1);
       },
     },
   ];

@@ -2,6 +2,7 @@ import type { CSSProperties } from "react";
 import { calmLimitWad, roomBpsOf, toneOf } from "../../../server/actions/lending/markets.ts";
 import type { MarketPrice } from "../../../server/model/market.ts";
 import { BPS, WAD } from "../../../server/protocol/units.ts";
+import { percentExactText, percentUpText } from "../../../server/wording/ratios.ts";
 import { bpsOfWad } from "../../format.ts";
 import type { ShownLoan } from "./loanDraft.ts";
 import type { MarketFormatter } from "./marketFormatter.tsx";
@@ -39,8 +40,8 @@ export function Gauge({ before, after, price: { price, lltvWad }, onDrag, format
         <div>
           <small>{words.loanToValue}</small>
           <b className={`figure ${tone}`}>
-            {wasBps !== null && <span className="loan-was">{percent(wasBps)} → </span>}
-            {isUnknown ? words.unknown : loanToValueBps === null ? "—" : percent(loanToValueBps)}
+            {wasBps !== null && <span className="loan-was">{percentUpText(wasBps, 1)} → </span>}
+            {isUnknown ? words.unknown : loanToValueBps === null ? "—" : percentUpText(loanToValueBps, 1)}
           </b>
           <small>
             {owedAssets + after.collateralShares === 0n
@@ -68,7 +69,7 @@ export function Gauge({ before, after, price: { price, lltvWad }, onDrag, format
           <input
             type="range"
             aria-label={words.loanToValue}
-            aria-valuetext={percent(shownBps)}
+            aria-valuetext={percentUpText(shownBps, 1)}
             max={endBps}
             step={STEP_BPS}
             value={shownBps}
@@ -88,7 +89,7 @@ export function Gauge({ before, after, price: { price, lltvWad }, onDrag, format
           {Boolean(collateralAssets) && money((collateralAssets! * calmLimitWad(lltvWad)) / WAD)}
         </span>
         <span className="loan-stop" data-stop="limit">
-          <b>{words.liquidation(percent(limitBps, limitBps % 100 === 0 ? 0 : 1))}</b>
+          <b>{words.liquidation(percentExactText(limitBps))}</b>
           {Boolean(collateralAssets) && money(after.maxAssets!)}
         </span>
       </div>

@@ -1,6 +1,7 @@
 import { toneOf } from "../../../server/actions/lending/markets.ts";
 import { loanToValueBpsOf } from "../../../server/model/market.ts";
 import type { Liquidation, Market, Position } from "../../../server/schemas/markets.ts";
+import { percentUpText } from "../../../server/wording/ratios.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { ListTable, type Column } from "../../components/DataTable.tsx";
@@ -75,7 +76,7 @@ function positionColumns(formatter: MarketFormatter): Column<Position>[] {
         const [bps, { healthWad }] = [bpsOf(position), position];
         if (position.borrowAssets === "0") return "—";
         const tone = toneOf({ healthWad: healthWad === null ? null : BigInt(healthWad) });
-        return <span className={tone}>{bps === null ? words.noPrice : formatter.percent(bps)}</span>;
+        return <span className={tone}>{bps === null ? words.noPrice : percentUpText(bps, 1)}</span>;
       },
       sortBy: (position) => bpsOf(position) ?? Infinity,
     },

@@ -3,6 +3,7 @@ import { useState } from "react";
 import type { ComparedLot } from "../../../server/schemas/operators.ts";
 import { countryName } from "../../../server/wording/countries.ts";
 import { EFFICIENCY_NAME, efficiencyNote } from "../../../server/wording/efficiency.ts";
+import { percentDownText } from "../../../server/wording/ratios.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Amount } from "../../components/Amount.tsx";
@@ -10,7 +11,7 @@ import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Hint } from "../../components/Hint.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
-import { countText, numberText, percentText } from "../../format.ts";
+import { countText, numberText } from "../../format.ts";
 import { gpuWords } from "../../gpus/gpuWords.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { fleetWords } from "./fleetWords.ts";
@@ -32,7 +33,7 @@ export function ComparisonPart({ lotId, money }: { lotId: string; money: Money }
     title,
     isFigure: true,
     sortBy: (lot) => lot[key],
-    cell: (lot) => (lot.basis?.[key] === "absent" ? "—" : percentText(lot[key], language, 1)),
+    cell: (lot) => (lot.basis?.[key] === "absent" ? "—" : percentDownText(lot[key])),
   });
   const span = (
     <SegmentedControl

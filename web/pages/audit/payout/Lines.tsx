@@ -3,12 +3,14 @@ import { exactDigitCount } from "../../../../server/audit/exactAmounts.ts";
 import { formulaText } from "../../../../server/model/formulas.ts";
 import type { Line, PayoutCheck, Source, Use } from "../../../../server/model/payout/check.ts";
 import type { CheckedInvoice } from "../../../../server/model/payout/invoices.ts";
+import { dscrBpsOf } from "../../../../server/protocol/cover.ts";
 import { invoiceNumber } from "../../../../server/protocol/leasing/invoiceNumber.ts";
-import { BPS, epochOf } from "../../../../server/protocol/units.ts";
+import { epochOf } from "../../../../server/protocol/units.ts";
+import { coverText } from "../../../../server/wording/ratios.ts";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Fold } from "../../../components/Fold.tsx";
 import { Section } from "../../../components/Section.tsx";
-import { dateText, percentText, timesText } from "../../../format.ts";
+import { dateText, percentText } from "../../../format.ts";
 import { useWords } from "../../../language.tsx";
 import { dealWords } from "../../../words/deal.ts";
 import { Ledger, LedgerHeads, LedgerLine, type LineState } from "../Ledger.tsx";
@@ -232,7 +234,7 @@ function Footnote() {
   const sentences = [
     reserve + reserveAssets > 0n && (reserve === reserveAssets ? words.reserveStayed : words.reserveIs)(exact(reserve)),
     trapped > 0n && words.trappedIs(exact(trapped)),
-    service > 0n && words.coverIs(timesText((figure("netAssets") * BPS) / service, language)),
+    service > 0n && words.coverIs(coverText(dscrBpsOf(figure("netAssets"), service)!, language)),
     date.state.modelled !== "Performing" && words.stateIs(states[date.state.modelled]!),
   ].filter(Boolean);
   return (

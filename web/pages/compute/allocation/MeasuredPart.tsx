@@ -1,13 +1,15 @@
 import { PROVE } from "../../../../server/actions/compute/proving.ts";
+import { availabilityBpsOf } from "../../../../server/protocol/telemetry/availability.ts";
 import type { AllocationDetail, AllocationHour } from "../../../../server/schemas/compute/allocation.ts";
-import { BPS, HOUR_SEC } from "../../../../server/protocol/units.ts";
+import { HOUR_SEC } from "../../../../server/protocol/units.ts";
+import { percentDownText } from "../../../../server/wording/ratios.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { hrefOf, useList } from "../../../api/api.tsx";
 import { ListTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Empty } from "../../../components/States.tsx";
-import { percentText, spanText } from "../../../format.ts";
+import { spanText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useFormatter } from "../formatter.tsx";
 import { allocationWords } from "./allocationWords.ts";
@@ -21,6 +23,7 @@ export function MeasuredPart({ allocation, mayAct }: { allocation: AllocationDet
   const asked = { params: { allocationId } };
   const hours = useList("/v1/compute/allocations/:allocationId/hours", "before", asked);
   const gpuTime = (gpuSec: string | null) => (gpuSec === null || gpuSec === "0" ? "—" : spanText(gpuSec, language));
+  const owedGpuSec = BigInt(gpuCount) * HOUR_SEC;
   const columns: Column<AllocationHour>[] = [
     {
       title: words.hour,
@@ -34,7 +37,7 @@ export function MeasuredPart({ allocation, mayAct }: { allocation: AllocationDet
       isFigure: true,
       cell: ({ state, availableGpuSec }) =>
         state === "Measured"
-          ? percentText((BigInt(availableGpuSec!) * BPS) / (BigInt(gpuCount) * HOUR_SEC), language)
+          ? percentDownText(availabilityBpsOf({ availableGpuSec: BigInt(availableGpuSec!), owedGpuSec })!)
           : words.unmeasured[state],
     },
     {

@@ -1,8 +1,23 @@
 import { inBoth } from "../../../language.tsx";
 
-/** Texts about a facility's operating budget and its meters. */
+/** Texts about the use of a facility's GPUs, its operating budget and its meters. */
 export const energyWords = inBoth({
   en: {
+    telemetry: "Utilization and power",
+    telemetryLead: "All lots that are pledged today, from the reports on the chain. Figures are for the period shown.",
+    days: (count: number) => `${count} days`,
+    span: "Period shown",
+    allocated: "In use",
+    active: "Compute activity",
+    utilizationChart: "Share of available GPU time, in percent",
+    facilityPower: "Facility power",
+    powerChart: "Average power of the whole facility, in kW",
+    uptime: "Uptime",
+    uptimeNote: "Skipped hours and curtailment are no downtime.",
+    reporting: "GPUs that report, last hour",
+    carbonFree: "Carbon-free energy",
+    carbon: "Emissions",
+    noTelemetry: "No hour has been reported yet",
     title: "Energy and operating costs",
     lead: "The budget that the sponsor signed, beside what the meters counted.",
     month: "Month",
@@ -36,6 +51,21 @@ export const energyWords = inBoth({
       `From ${from} until ${until}, with the budget of prospectus version ${version}. The PUE is the factor that the oracles publish for the site, and the price is the budget's. Neither is read from a bill. To recompute:`,
   },
   ja: {
+    telemetry: "稼働率と電力",
+    telemetryLead: "チェーン上の報告による、現在の全担保ロットの合計です。数値は表示期間全体のものです。",
+    days: (count) => `${count}日間`,
+    span: "表示期間",
+    allocated: "使用率",
+    active: "演算稼働率",
+    utilizationChart: "利用可能なGPU時間に占める割合（%）",
+    facilityPower: "施設電力",
+    powerChart: "施設全体の平均電力（kW）",
+    uptime: "可用率",
+    uptimeNote: "スキップされた時間と出力抑制は停止に含みません。",
+    reporting: "報告しているGPUの割合（直近1時間）",
+    carbonFree: "カーボンフリー電力",
+    carbon: "排出量",
+    noTelemetry: "報告はまだありません",
     title: "電力と運営費",
     lead: "スポンサーが署名した予算と、メーターの計測値を比較します。",
     month: "対象月",

@@ -1,9 +1,11 @@
+import { reserveMonthsOf } from "../../../../server/protocol/cover.ts";
+import { coverLimitText, coverText, percentDownText, percentExactText } from "../../../../server/wording/ratios.ts";
 import { roundedParts } from "../../../../server/wording/shownAmounts.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import type { CalendarDate } from "../../../../server/schemas/facilities.ts";
 import type { FacilityValue } from "../../../../server/schemas/values.ts";
 import { BPS } from "../../../../server/protocol/units.ts";
-import { amountShort, amountText, percentText, timesText, withSigns, type Signs } from "../../../format.ts";
+import { amountShort, amountText, percentText, withSigns, type Signs } from "../../../format.ts";
 import type { Language } from "../../../language.tsx";
 import { dealWords } from "../../../words/deal.ts";
 import { facilityWords } from "../facilityWords.ts";
@@ -46,7 +48,7 @@ function lotFiguresOf({ facility, language }: Facts): Explained[] {
     {
       label: words.coverage,
       figure: coverageBps === null ? "—" : percentText(coverageBps, language),
-      sentence: minCoverageBps === 0 ? words.untested : words.coverageNote(percentText(minCoverageBps, language, 0)),
+      sentence: minCoverageBps === 0 ? words.untested : words.coverageNote(percentExactText(minCoverageBps)),
       tone: coverageBps !== null && coverageBps < minCoverageBps ? "bad" : undefined,
     },
     { label: words.evidence, figure: evidenceClass === null ? "—" : `${evidenceClass} / 4`, sentence: evidence },
@@ -106,17 +108,15 @@ function navOf(facts: Facts): Explained {
 }
 
 function reserveOf(facts: Facts): Explained {
-  const { facility, calendar, language } = facts;
+  const { facility, language } = facts;
   const [words, money] = [minuteWords[language], moneyOf(facts)];
   const { reserveAssets, reserveRule } = facility;
   const reserveTargetAssets = reserveRule?.dueAssets ?? facility.reserveTargetAssets;
   const explained = (sentence: string) => ({ label: words.reserve, figure: money(reserveAssets), sentence });
   if (facility.reserveTargetAssets === "0") return explained(words.reserveNone);
-  const next = calendar.find(({ state }) => state !== "Paid")?.classes ?? [];
-  const serviceAssets = sumOf(next.flatMap((one) => [one.interestDueAssets, one.principalDueAssets]));
-  if (reserveAssets === "0" || serviceAssets === 0n) return explained(words.reserveTarget(money(reserveTargetAssets)));
-  const count = amountText((BigInt(reserveAssets) * 10n) / serviceAssets, 1, language);
-  return explained(words.reserveCovers(money(reserveTargetAssets), count, money(serviceAssets)));
+  const monthCount = reserveMonthsOf(facility);
+  if (reserveAssets === "0" || monthCount === null) return explained(words.reserveTarget(money(reserveTargetAssets)));
+  return explained(words.reserveCovers(money(reserveTargetAssets), monthCount, money(facility.monthlyCarryAssets!)));
 }
 
 export function coverageOf(facts: Facts): Explained {
@@ -128,13 +128,13 @@ export function coverageOf(facts: Facts): Explained {
     cover === null
       ? words.dscrNone
       : words.dscrParts(money(cover.netAssets), money(cover.serviceAssets), cover.paymentCount),
-    ...(trapDscrBps === 0 ? [] : [words.dscrTrap(timesText(trapDscrBps, language))]),
+    ...(trapDscrBps === 0 ? [] : [words.dscrTrap(coverLimitText(trapDscrBps, language))]),
     ...(trapDscrBps > 0 && facility.paymentCount < dscrPeriodCount ? [words.dscrLater(dscrPeriodCount)] : []),
   ];
   const isLow = cover !== null && cover.ratioBps < trapDscrBps;
   return {
     label: words.dscr,
-    figure: cover === null ? "—" : timesText(cover.ratioBps, language),
+    figure: cover === null ? "—" : coverText(cover.ratioBps, language),
     sentence: sentences.join(" "),
     tone: !isLow ? undefined : facility.dscrBps === null ? "warn" : "bad",
   };
@@ -151,7 +151,7 @@ export function risksOf({ facility, value, language }: Facts): string[] {
   const hasRoom = roomBps > 0 && owedAssets > 0n && facility.lotIds.length > 0;
   return [
     words.rentRisk,
-    hasRoom ? words.valueRisk(percent(roomBps)) : words.valueRiskPlain,
+    hasRoom ? words.valueRisk(percentDownText(roomBps, 0)) : words.valueRiskPlain,
     ...(relatedPartyBps === 0 ? [] : [words.relatedRisk(percent(relatedPartyBps))]),
     ...(evidenceClass === null ? [] : [words.evidenceRisk(evidence[`c${evidenceClass}` as keyof typeof evidence])]),
     ...(facility.classes.some(({ floating }) => floating !== undefined) ? [words.rateRisk] : []),

@@ -21,8 +21,8 @@ export const minuteWords = inBoth({
     navNone: "There is no valid appraisal. Anyone can start a new one.",
     navStale: "This value is not usable now, so no loan or deposit is based on it.",
     reserve: "Reserve",
-    reserveCovers: (target: string, count: string, service: string) =>
-      `Cash that pays the senior tranche when rent is short. It covers ${counted(count, "payment")} of ${service}; its target is ${target}.`,
+    reserveCovers: (target: string, count: number, monthly: string) =>
+      `Cash that pays the senior tranche when rent is short. It covers ${counted(count, "month")} of interest and fixed fees, at ${monthly} a month; its target is ${target}.`,
     reserveTarget: (target: string) =>
       `Cash that pays the senior tranche when rent is short. It is filled up to ${target} before the equity gets anything.`,
     reserveNone: "This facility keeps no reserve: when rent is short, the senior tranche gets less at once.",
@@ -78,8 +78,8 @@ export const minuteWords = inBoth({
     navNone: "有効な評価がありません。評価は誰でも開始できます。",
     navStale: "この評価額は現在利用できないため、借入や預入に使われません。",
     reserve: "準備金",
-    reserveCovers: (target: string, count: string, service: string) =>
-      `賃料が不足したときにシニアトランシェへ支払う現金です。1回の支払い${service}の${count}回分にあたり、目標額は${target}です。`,
+    reserveCovers: (target: string, count: number, monthly: string) =>
+      `賃料が不足したときにシニアトランシェへ支払う現金です。利息と固定手数料（月額${monthly}）の${count}か月分にあたり、目標額は${target}です。`,
     reserveTarget: (target: string) =>
       `賃料が不足したときにシニアトランシェへ支払う現金です。劣後への分配より先に、${target}まで積み立てられます。`,
     reserveNone: "この案件に準備金はありません。賃料が不足すると、シニアトランシェへの支払いが直ちに減ります。",

@@ -5,6 +5,7 @@ import type { Facility } from "../../../../server/schemas/api.ts";
 import type { FleetLot } from "../../../../server/schemas/fleet.ts";
 import { efficiencyNote } from "../../../../server/wording/efficiency.ts";
 import { shownName } from "../../../../server/wording/givenNames.ts";
+import { percentExactText } from "../../../../server/wording/ratios.ts";
 import { useAnswer, type ListAnswer } from "../../../api/api.tsx";
 import { useCoins } from "../../../api/coins.ts";
 import { Amount } from "../../../components/Amount.tsx";
@@ -22,7 +23,6 @@ import { Mark } from "../Mark.tsx";
 import { useIsOwn } from "../whose.ts";
 import { lenderOf, LOT_STEPS, lotStepsOf, nextActionOf, type LotStep } from "./lotSteps.ts";
 import { lotWords } from "./lotWords.ts";
-import { uptimeText } from "./MeterVitals.tsx";
 import { vitalWords } from "./vitalWords.ts";
 
 interface LotsTableProps {
@@ -154,7 +154,7 @@ function Row({ lot, lender, asset, titles, onOpen }: RowProps) {
       unknown
     ) : (
       <b className={lease?.hasBegun === true && availabilityBps < (lease.promisedBps ?? 0) ? "bad" : ""}>
-        {uptimeText(availabilityBps, language)}
+        {percentExactText(availabilityBps)}
       </b>
     ),
     activeGpuHoursPerMWh === null ? (

@@ -1,19 +1,14 @@
 import { HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import type { Fleet } from "../../../../server/schemas/fleet.ts";
 import { efficiencyNote } from "../../../../server/wording/efficiency.ts";
-import { countText, dateText, numberFormat, numberText } from "../../../format.ts";
+import { percentExactText } from "../../../../server/wording/ratios.ts";
+import { countText, dateText, numberText } from "../../../format.ts";
 import { useLanguage, useWords, type Language } from "../../../language.tsx";
 import { Vital } from "./Vital.tsx";
 import { vitalWords } from "./vitalWords.ts";
 
-const FULL_BPS = 10_000;
 /** A day that loses only some seconds, as at an agent's restart, has no downtime worth a mark. */
 const WHOLE_DAY_BPS = 9_999;
-
-/** An uptime without trailing zeros: 100%, 99.5%, 99.73%. */
-export function uptimeText(bps: number, language: Language): string {
-  return `${numberFormat(language, { maximumFractionDigits: 2 }).format(bps / 100)}%`;
-}
 
 function hoursText(gpuSec: string, language: Language): string {
   const hours = Number(gpuSec) / HOUR_SEC;
@@ -40,7 +35,7 @@ export function Uptime({ fleet, lastDay }: MeterProps) {
       title={words.uptime}
       figure={
         <span className={availabilityBps < (promisedBps[0] ?? 0) ? "bad" : ""}>
-          {uptimeText(Math.min(availabilityBps, FULL_BPS), language)}
+          {percentExactText(availabilityBps)}
         </span>
       }
       scope={words.ofHours(days.length)}
@@ -50,7 +45,7 @@ export function Uptime({ fleet, lastDay }: MeterProps) {
             <i
               key={dayAt}
               data-kind={kindOf(bps)}
-              title={`${dateText(dayAt, language, "day")}: ${bps === null ? words.notKnown : uptimeText(bps, language)}`}
+              title={`${dateText(dayAt, language, "day")}: ${bps === null ? words.notKnown : percentExactText(bps)}`}
             />
           ))}
         </div>
@@ -58,7 +53,7 @@ export function Uptime({ fleet, lastDay }: MeterProps) {
       axis={[downtime, lastDay]}
       facts={[
         [lostLotId === null ? words.lost : words.lostIn(lostLotId), hoursText(fleet.lostGpuSec, language)],
-        [words.promised, promises.map((bps) => uptimeText(bps, language)).join(words.upTo) || words.nothing],
+        [words.promised, promises.map((bps) => percentExactText(bps)).join(words.upTo) || words.nothing],
       ]}
     />
   );
