@@ -1,24 +1,17 @@
-import { useQuery } from "@tanstack/react-query";
-import { createContext, use, type ReactNode } from "react";
-import { ask, useAnswer } from "./api/api.tsx";
+import { createContext, use, useMemo, type ReactNode } from "react";
+import { useAnswer } from "./api/api.tsx";
 import { amountText, sentenceText, signsOf, withDollarsAs, type Signs } from "./format.ts";
 import { useLanguage } from "./language.tsx";
 
 const NO_SIGNS: Signs = new Map();
-/** Tokens are listed seldom, so the list does not follow each block. */
-const ASK_MS = 60_000;
 
 const SignsContext = createContext(NO_SIGNS);
 
 /** Provides the signs of the listed currencies. Until they are known, amounts have their token's symbol. */
 export function SignsProvider({ children }: { children: ReactNode }) {
-  const { data = NO_SIGNS } = useQuery({
-    queryKey: ["signs"],
-    queryFn: async () => (await ask("/v1/currencies")).items,
-    select: signsOf,
-    refetchInterval: ASK_MS,
-  });
-  return <SignsContext value={data}>{children}</SignsContext>;
+  const currencies = useAnswer("/v1/currencies").data?.items;
+  const signs = useMemo(() => (currencies === undefined ? NO_SIGNS : signsOf(currencies)), [currencies]);
+  return <SignsContext value={signs}>{children}</SignsContext>;
 }
 
 export function useSigns(): Signs {

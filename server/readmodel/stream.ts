@@ -36,6 +36,8 @@ export interface Happenings {
   /** Whether that block is still on the chain. If not, `items` is empty and the reader has to read everything again. */
   readonly isContinued: boolean;
   readonly items: readonly Happening[];
+  /** The newest block with an event of any of the deployment's contracts, also of those that the stream leaves out. */
+  readonly lastEventBlock: bigint;
 }
 
 /** The events after the log `logIndex` of the block `after`, up to the head, at most `limit`. */
@@ -45,11 +47,13 @@ export async function happeningsAfter(
   logIndex: number,
   limit: number,
 ): Promise<Happenings> {
+  const newest = await db.query<{ block: bigint }>("select coalesce(max(block), 0) block from events");
+  const lastEventBlock = newest.rows[0]!.block;
   const same = await db.query("select 1 from blocks where number = $1 and hash = $2", [
     after.number,
     bytes(after.hash),
   ]);
-  if (same.rows.length === 0) return { head, isContinued: false, items: [] };
+  if (same.rows.length === 0) return { head, isContinued: false, items: [], lastEventBlock };
   const { rows } = await db.query<Row>(
     `select block, hash "blockHash", log_index "logIndex", address, contract, name, args
      from events join blocks on number = block
@@ -57,7 +61,7 @@ export async function happeningsAfter(
      order by block, log_index limit $5`,
     [after.number, logIndex, Object.keys(KINDS), QUIET_NAMES, limit],
   );
-  return { head, isContinued: true, items: rows.map(happeningOf) };
+  return { head, isContinued: true, items: rows.map(happeningOf), lastEventBlock };
 }
 
 function happeningOf({ block, blockHash, logIndex, address, contract, name, args }: Row): Happening {

@@ -3,6 +3,7 @@ import { READS_CHAIN, isDue, pacedInterval, visit } from "../../web/api/pace.ts"
 
 const BLOCK_COUNT = 7_200;
 const own = { queryKey: ["api", "own"], meta: READS_CHAIN };
+const gate = { queryKey: ["api", "/v1/gate"] };
 const budgeted = [
   own,
   { queryKey: ["api", "list", "/v1/vault/requests?controller=0x1"] },
@@ -11,14 +12,15 @@ const budgeted = [
   })),
 ];
 
-/** How often a visible tab repeats a query in a day of Ethereum's blocks. */
+/** How often a visible tab repeats a query in a day of Ethereum's blocks, none of which has an event. */
 function countOfDay(asked: { queryKey: string[] }, isUsed = false): number {
   const query = { ...asked, state: { dataUpdatedAt: 0, errorUpdatedAt: 0 } };
   let count = 0;
   for (let block = 1; block <= BLOCK_COUNT; block++) {
     const nowMs = 12_000 * block;
-    visit.usedAtMs = isUsed ? nowMs : 0;
-    if (!isDue(query, nowMs) && nowMs - query.state.dataUpdatedAt < pacedInterval(30_000)(query)) continue;
+    visit.usedAtMs = isUsed ? nowMs : -Infinity;
+    const timerAtMs = query.state.dataUpdatedAt + pacedInterval(30_000)(query, query.state.dataUpdatedAt);
+    if (!isDue(query, isUsed, nowMs) && nowMs < timerAtMs) continue;
     query.state.dataUpdatedAt = nowMs;
     count++;
   }
@@ -26,7 +28,7 @@ function countOfDay(asked: { queryKey: string[] }, isUsed = false): number {
 }
 
 describe("portal: how often a page repeats its queries", () => {
-  beforeEach(() => void Object.assign(visit, { chainId: 1, isNamed: true }));
+  beforeEach(() => void Object.assign(visit, { chainId: 1, isNamed: true, eventBlock: 0 }));
 
   it("spares the server's node while nobody uses the page", () => {
     for (const query of budgeted) {
@@ -35,10 +37,27 @@ describe("portal: how often a page repeats its queries", () => {
     }
   });
 
-  it("follows each block on a local chain, through a wallet, and on other routes", () => {
+  it("follows each block while in use, and otherwise each two minutes, on a local chain, through a wallet, and on other routes", () => {
+    const countsOf = (query: { queryKey: string[] }) => [countOfDay(query, true), countOfDay(query)];
     visit.isNamed = false;
-    for (const query of [own, { queryKey: ["api", "/v1/gate"] }]) expect(countOfDay(query)).to.equal(BLOCK_COUNT);
+    for (const query of [own, gate]) expect(countsOf(query)).to.deep.equal([BLOCK_COUNT, 720]);
     Object.assign(visit, { chainId: 31_337, isNamed: true });
-    for (const query of budgeted) expect(countOfDay(query)).to.equal(BLOCK_COUNT);
+    for (const query of budgeted) expect(countsOf(query)).to.deep.equal([BLOCK_COUNT, 720]);
+  });
+
+  it("lets idle tabs ask at the same moment, whenever each has asked before", () => {
+    visit.usedAtMs = -Infinity;
+    for (const dataUpdatedAt of [120_001, 150_000, 230_000]) {
+      const query = { ...gate, state: { dataUpdatedAt, errorUpdatedAt: 0 } };
+      expect(dataUpdatedAt + pacedInterval(30_000)(query, dataUpdatedAt)).to.equal(240_000);
+    }
+  });
+
+  it("repeats an idle tab's answer from before the last event, which a busy server may have given", () => {
+    Object.assign(visit, { usedAtMs: -Infinity, eventBlock: 8 });
+    const isRepeated = (data: unknown) =>
+      isDue({ ...gate, state: { data, dataUpdatedAt: 1, errorUpdatedAt: 0 } }, false, 2);
+    const answers = [{ blockNumber: "7" }, { pages: [{ blockNumber: "7" }] }, { blockNumber: "8" }, null];
+    expect(answers.map(isRepeated)).to.deep.equal([true, true, false, false]);
   });
 });

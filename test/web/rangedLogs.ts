@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { expect } from "chai";
 import { BrowserProvider, toQuantity } from "ethers";
-import { catchUp } from "../../web/wallet/catchUp.ts";
+import { catchUp, catchUpWithNode } from "../../web/wallet/catchUp.ts";
 import { failureOf, nodeOf } from "../../web/wallet/chain.ts";
 import type { Eip1193Provider } from "../../web/wallet/eip1193.ts";
 import { RpcError } from "./metaMask.ts";
@@ -9,12 +9,15 @@ import { walletNode } from "./walletNode.ts";
 
 const START_BLOCK = 1_000;
 
-/** A chain with a transaction in each block. A search returns the numbers of its blocks that are multiples of 997. */
+/** A chain with a transaction in each block that is not listed as empty. A search returns the numbers of its blocks that are multiples of 997. */
 function chainOf(head: number) {
-  const chain = { head, searchCount: 0 };
+  const chain = { head, searchCount: 0, emptyBlocks: [] as number[] };
   const answer = (method: string, [first]: unknown[]) => {
     if (method === "eth_blockNumber") return toQuantity(chain.head);
-    if (method === "eth_getBlockByNumber") return { number: first, transactions: [first] };
+    if (method === "eth_getBlockByNumber") {
+      const transactions = chain.emptyBlocks.includes(Number(first)) ? [] : [first];
+      return Number(first) > chain.head ? null : { number: first, transactions };
+    }
     if (method === "eth_getTransactionReceipt") return { blockNumber: first };
     chain.searchCount++;
     const { fromBlock, toBlock } = first as Record<string, string>;
@@ -97,10 +100,20 @@ describe("portal: a wallet that keeps an old block", () => {
     chain.head = 105;
     // Its block number is the node's, and does not show that it is behind.
     expect([await head(wallet), await wallet.request({ method: "eth_blockNumber" })]).to.deep.equal([100, "0x69"]);
-    expect([await catchUp(wallet, 104, QUICK), await head(wallet)]).to.deep.equal([true, 105]);
+    expect([await catchUp(wallet, 104, QUICK), await head(wallet)]).to.deep.equal([105, 105]);
+  });
+
+  it("is brought to its node's newest block for a preview, although the page is behind too", async () => {
+    const chain = chainOf(100);
+    const wallet = walletNode(chain);
+    expect(await catchUpWithNode(wallet, 100, QUICK)).to.equal(100);
+    Object.assign(chain, { head: 102, emptyBlocks: [101, 102] });
+    expect(await catchUpWithNode(wallet, 100, QUICK), "empty blocks are not waited for").to.equal(100);
+    chain.head = 180;
+    expect([await catchUpWithNode(wallet, 100, QUICK), await head(wallet)]).to.deep.equal([180, 180]);
   });
 
   it("is given up if its node stays behind", async () => {
-    expect(await catchUp(walletNode(chainOf(100), { blockMs: 0 }), 104, QUICK)).to.equal(false);
+    expect(await catchUp(walletNode(chainOf(100), { blockMs: 0 }), 104, QUICK)).to.equal(undefined);
   });
 });

@@ -20,7 +20,7 @@ describe("portal: a new block", () => {
     const [ofSlow, ofQuick] = [watch("/v1/lots", slow.promise), watch("/v1/vault")];
     await new Promise(setImmediate);
     chain.block = 2;
-    const refreshing = refresh(client, ["api"], false);
+    const refreshing = refresh(client, ["api"], true, false);
     slow.resolve(undefined);
     await refreshing;
     expect({ ofSlow, ofQuick }).to.deep.equal({ ofSlow: [1, 2], ofQuick: [1, 2] });

@@ -11,7 +11,7 @@ import type { Chain, FailedAction } from "../wallet/chain.ts";
 import { useWallet } from "../wallet/wallet.tsx";
 import type { Action, Plan } from "./plan.ts";
 import { grantsOf, leftOverOf, type Grant } from "./grants.ts";
-import { portalApi } from "./portalApi.ts";
+import { previewApi } from "./portalApi.ts";
 import { promptAt, type Prompt } from "./prompts.ts";
 import type { Run, WaitsFor } from "./run.ts";
 
@@ -63,12 +63,12 @@ export function useAction(action: RefObject<Action>, openChain: () => Promise<Ch
       demandAccount(chain, opener);
       const asking = isNamed || sessionStorage.getItem(singleKey(chain)) !== null ? undefined : batchingOf(chain);
       const deferring = isNamed ? await import("../saved/deferred.ts") : undefined;
-      const deferral = deferring?.openDeferral(chain.chainId, chain.account, portalApi);
-      if (!isNamed) await demandBlock(chain, visit.blockNumber);
+      const api = previewApi(await (isNamed ? chain.provider.getBlockNumber() : demandBlock(chain, visit.blockNumber)));
+      const deferral = deferring?.openDeferral(chain.chainId, chain.account, api);
       const isSlow = isNamed || (await chain.signer.isContract());
       const planning = {
         ...chain,
-        api: deferral?.api ?? portalApi,
+        api: deferral?.api ?? api,
         signingDelaySec: isSlow ? SIGNING_DELAY_SEC : undefined,
         signsEachStep: isSlow && !isNamed,
       };

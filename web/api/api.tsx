@@ -86,6 +86,11 @@ export async function ask<P extends Path>(path: P, ...asked: AskedArgs<P>): Prom
   return (await receive<Answers[P]>(hrefOf(path, ...asked))).data;
 }
 
+/** Reads for a preview, which names the block at which it reads the chain. */
+export async function readAt(previewBlock: number, path: string): Promise<unknown> {
+  return (await receive(path, { previewBlock })).data;
+}
+
 /** Sends a request whose answer is not kept. Returns undefined if the answer is empty. */
 export async function tell(method: "GET" | "POST" | "DELETE" | "PUT", path: string, body?: unknown): Promise<unknown> {
   const said =
@@ -97,6 +102,7 @@ type Asking = Omit<RequestInit, "headers"> & {
   headers?: Record<string, string>;
   /** A page takes an answer that lacks the visitor's last transaction, because it says so and asks again. */
   isForPage?: boolean;
+  previewBlock?: number;
 };
 
 async function receive<T>(href: string, init: Asking = {}): Promise<Received<T>> {
@@ -112,9 +118,10 @@ async function receive<T>(href: string, init: Asking = {}): Promise<Received<T>>
 }
 
 /** Waits while the API lacks the visitor's last transaction, unless it has carried out a change all the same. */
-async function responseOf(href: string, { isForPage = false, ...init }: Asking, limitMs?: number): Promise<Response> {
+async function responseOf(href: string, asking: Asking, limitMs?: number): Promise<Response> {
+  const { isForPage = false, previewBlock, ...init } = asking;
   const send = (headers: object) => fetched(href, { ...init, headers: { ...init.headers, ...headers } }, limitMs);
-  const { response, isEarly } = await withOwnBlock(send, !isForPage && (init.method ?? "GET") === "GET");
+  const { response, isEarly } = await withOwnBlock(send, !isForPage && (init.method ?? "GET") === "GET", previewBlock);
   if (!isEarly) return response;
   throw new ApiProblem(
     503,
@@ -158,7 +165,8 @@ const isWorthAnother = (count: number, error: Error) =>
 
 /** When and how often queries are repeated. A new block repeats them sooner (web/api/freshness.tsx). */
 const ASKING = {
-  staleTime: 2000,
+  // A part that appears later takes the answer that another part of the page keeps up to date.
+  staleTime: (query: { getObserversCount(): number }) => (query.getObserversCount() > 1 ? 30_000 : 2000),
   refetchInterval: pacedInterval(30_000),
   retry: isWorthAnother,
   retryDelay: (_count: number, error: Error) => 1000 * ((error instanceof ApiProblem && error.retrySec) || 0.8),

@@ -3,7 +3,7 @@ import { createContext, use, useEffect, useState, type ReactNode } from "react";
 import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import { API_KEY } from "./api.tsx";
 import { isApiBehind, watchApiBehind } from "./ownBlock.ts";
-import { visit } from "./pace.ts";
+import { isIdle, visit } from "./pace.ts";
 import { refresh } from "./refresh.ts";
 
 // Says whether the figures shown are up to date. The API's stream reports new blocks; while there is no stream, the API
@@ -18,16 +18,21 @@ export interface Freshness {
   headBlock: string | undefined;
 }
 
+/** The data of the stream's `head` event. */
+type Head = Record<"blockNumber" | "blockHash" | "lastEventBlock", string> & { readAgain?: string };
+
 const FreshnessContext = createContext<Freshness>({ contact: "polled", headBlock: undefined });
 
 const STREAM = "/v1/stream";
 const ASK_MS = 5000;
 /** Answers are requested again at most this often, however fast blocks come. */
 const SETTLE_MS = 1500;
-const KINDS = ["head", "epoch", "payment", "facility", "lease", "dispute", "order"];
-const INPUTS = ["pointermove", "pointerdown", "keydown"];
+const INPUTS = ["pointermove", "pointerdown", "keydown", "wheel"];
 
-/** Follows the API's stream, and requests the answers on the page again when a block arrives. */
+/**
+ * Follows the API's stream. The answers on the page are requested again after an event of the deployment, when the
+ * visitor returns, and after every block while the page is in use.
+ */
 export function FreshnessProvider({ children }: { children: ReactNode }) {
   const client = useQueryClient();
   const [freshness, setFreshness] = useState<Freshness>({ contact: "polled", headBlock: undefined });
@@ -35,16 +40,22 @@ export function FreshnessProvider({ children }: { children: ReactNode }) {
   useEffect(() => {
     let isEnded = false;
     let settling: ReturnType<typeof setTimeout> | undefined;
-    const askAgain = () => {
+    let hasNews = false;
+    const askAgain = (isNews: boolean) => {
+      hasNews ||= isNews;
       settling ??= setTimeout(() => {
-        settling = undefined;
-        void refresh(client, [API_KEY], document.hidden);
+        void refresh(client, [API_KEY], hasNews, document.hidden);
+        [settling, hasNews] = [undefined, false];
       }, SETTLE_MS);
     };
     const stand = (contact: Contact, headBlock?: string) =>
       setFreshness((before) => ({ contact, headBlock: headBlock ?? before.headBlock }));
 
-    const onInput = () => void (visit.usedAtMs = Date.now());
+    const onInput = () => {
+      const wasIdle = isIdle();
+      visit.usedAtMs = Date.now();
+      if (wasIdle) void refresh(client, [API_KEY], true, false);
+    };
     for (const input of INPUTS) addEventListener(input, onInput);
 
     // Some queries are not repeated for a new block, and would keep the answers from before the visitor's transaction.
@@ -53,14 +64,20 @@ export function FreshnessProvider({ children }: { children: ReactNode }) {
     });
 
     const stream = new EventSource(STREAM);
-    const onEvent = (event: MessageEvent<string>) => {
-      const headBlock = event.type === "head" ? blockOf(event.data) : undefined;
-      // After a re-org it can be lower than before.
-      if (headBlock !== undefined) visit.blockNumber = Number(headBlock);
-      stand("live", headBlock);
-      askAgain();
-    };
-    for (const kind of KINDS) stream.addEventListener(kind, onEvent);
+    let lastHash: string | undefined;
+    stream.addEventListener("head", ({ data }: MessageEvent<string>) => {
+      const head = JSON.parse(data) as Head;
+      // The stream's first head is no news. It only repeats the answers that came before the last event.
+      const isNew = lastHash !== undefined && head.blockHash !== lastHash;
+      const eventBlock = Number(head.lastEventBlock);
+      askAgain(head.readAgain !== undefined || (isNew && (eventBlock !== visit.eventBlock || !isIdle())));
+      lastHash = head.blockHash;
+      // After a re-org they can be lower than before.
+      Object.assign(visit, { blockNumber: Number(head.blockNumber), eventBlock });
+      stand("live", head.blockNumber);
+    });
+    // An offered order is in no block.
+    stream.addEventListener("order", () => askAgain(true));
     stream.addEventListener("open", () => stand("live"));
 
     let wasLost = false;
@@ -72,7 +89,7 @@ export function FreshnessProvider({ children }: { children: ReactNode }) {
       );
       if (isEnded) return;
       stand(isThere ? "polled" : "lost");
-      if (isThere && wasLost) askAgain();
+      if (isThere && wasLost) askAgain(true);
       wasLost = !isThere;
     };
     const timer = setInterval(() => void look(), ASK_MS);
@@ -89,16 +106,6 @@ export function FreshnessProvider({ children }: { children: ReactNode }) {
   }, [client]);
 
   return <FreshnessContext value={freshness}>{children}</FreshnessContext>;
-}
-
-/** The block number in a `head` event. */
-function blockOf(data: string): string | undefined {
-  try {
-    const said = JSON.parse(data) as { blockNumber?: unknown };
-    return typeof said.blockNumber === "string" ? said.blockNumber : undefined;
-  } catch {
-    return undefined;
-  }
 }
 
 /** Whether the figures shown are up to date. */

@@ -14,11 +14,18 @@ export function noteOwnBlock(blockNumber: number): void {
 /**
  * Sends a request with the header that names the block, and repeats it while the API refuses it for want of that block.
  * With `isNeeded`, an answer that lacks the block is waited out too. `isEarly` says that the wait was in vain.
+ * A preview first asks for its own, later block. If the API cannot read that now, its answer is taken without it.
  */
 export async function withOwnBlock(
   send: (headers: Record<string, string>) => Promise<Response>,
   isNeeded: boolean,
+  previewBlock = 0,
 ): Promise<{ response: Response; isEarly: boolean }> {
+  if (previewBlock > ownBlock) {
+    const response = await send({ [MIN_BLOCK_HEADER]: String(previewBlock) });
+    if (response.headers.get(BEHIND_HEADER) !== "true") return { response, isEarly: false };
+    void response.body?.cancel();
+  }
   if (ownBlock === 0) return { response: await send({}), isEarly: false };
   const askOnce = async () => {
     const named = ownBlock;

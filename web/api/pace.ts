@@ -1,18 +1,25 @@
 import { isLocalChain } from "../../server/protocol/localChain.ts";
 
-// How often a page repeats its queries. Some use the server's budget of node requests, which an idle tab must spare.
+// How often a page repeats its queries. Each new block at which they are asked costs the server requests to its node,
+// which an idle tab must spare. Some queries also use the visitors' budget of those requests.
 
 interface Asked {
   readonly queryKey: readonly unknown[];
   readonly meta?: Record<string, unknown> | undefined;
-  readonly state: { readonly dataUpdatedAt: number; readonly errorUpdatedAt: number };
+  readonly state: { readonly data?: unknown; readonly dataUpdatedAt: number; readonly errorUpdatedAt: number };
 }
 
 /**
- * This tab's chain, the newest block that the API has named, whether the account reads the chain through the API, and
- * the time of the visitor's last input.
+ * This tab's chain, the newest block that the API has named, the newest one with an event of the deployment, whether
+ * the account reads the chain through the API, and the time of the visitor's last input.
  */
-export const visit = { chainId: undefined as number | undefined, blockNumber: 0, isNamed: false, usedAtMs: Date.now() };
+export const visit = {
+  chainId: undefined as number | undefined,
+  blockNumber: 0,
+  eventBlock: 0,
+  isNamed: false,
+  usedAtMs: Date.now(),
+};
 
 /** The `meta` of a query that reads the chain for the account in use. */
 export const READS_CHAIN = { readsChain: true };
@@ -21,6 +28,8 @@ const BUDGETED = /\/payees\/|\/permission(\?|$)|\/vault\/requests.*controller=|\
 const IN_USE_MS = 30_000;
 const IDLE_MS = 900_000;
 const IDLE_AFTER_MS = 120_000;
+/** Idle tabs all ask when a turn of the clock begins, so that they share the answers of one block. */
+const TURN_MS = 120_000;
 /** The API limits the prices of financing more tightly, and a page has one for each facility. Scenarios cost as much. */
 const PRICE_MS = 10_000;
 
@@ -29,19 +38,34 @@ function isBudgeted({ queryKey, meta }: Asked): boolean {
   return meta === READS_CHAIN ? visit.isNamed : BUDGETED.test(String(queryKey.at(-1)));
 }
 
-/** Whether a new block repeats the query. */
-export function isDue(query: Asked, nowMs = Date.now()): boolean {
-  const { dataUpdatedAt, errorUpdatedAt } = query.state;
-  if (isBudgeted(query))
-    return (
-      nowMs - Math.max(dataUpdatedAt, errorUpdatedAt) > (nowMs - visit.usedAtMs < IDLE_AFTER_MS ? IN_USE_MS : IDLE_MS)
-    );
-  return !/\/financing\/|\/outcomes/.test(String(query.queryKey[1])) || nowMs - dataUpdatedAt > PRICE_MS;
+/** Whether the visitor has left the page alone for a while. */
+export const isIdle = (nowMs = Date.now()): boolean => nowMs - visit.usedAtMs >= IDLE_AFTER_MS;
+
+const askedAtMs = ({ state }: Asked) => Math.max(state.dataUpdatedAt, state.errorUpdatedAt);
+const nextTurnAtMs = (query: Asked) => (Math.floor(askedAtMs(query) / TURN_MS) + 1) * TURN_MS;
+
+/** Whether the query has an answer of the API, or a list of them, from before the last event. */
+function lacksEvent({ state }: Asked): boolean {
+  const data = state.data as { blockNumber?: string; pages?: { blockNumber?: string }[] } | null | undefined;
+  return Number((data?.pages?.[0] ?? data)?.blockNumber) < visit.eventBlock;
+}
+
+/** Whether a new block repeats the query. `isNews` says that any answer may have changed. */
+export function isDue(query: Asked, isNews: boolean, nowMs = Date.now()): boolean {
+  const ageMs = nowMs - askedAtMs(query);
+  if (isBudgeted(query)) return ageMs > (isIdle(nowMs) ? IDLE_MS : IN_USE_MS);
+  if (/\/financing\/|\/outcomes/.test(String(query.queryKey[1])) && ageMs <= PRICE_MS) return false;
+  return isNews || lacksEvent(query) || (isIdle(nowMs) && nowMs >= nextTurnAtMs(query));
 }
 
 /** The `refetchInterval` of a query that is also repeated without a block. */
-export function pacedInterval(usualMs: number): (query: Asked) => number {
-  return (query) => (isBudgeted(query) ? IDLE_MS : usualMs);
+export function pacedInterval(usualMs: number): (query: Asked, nowMs?: number) => number {
+  return (query, nowMs = Date.now()) => {
+    if (isBudgeted(query)) return IDLE_MS;
+    // A request that failed is repeated as usual, because it may have been the one that followed an event.
+    if (!isIdle(nowMs) || query.state.errorUpdatedAt > query.state.dataUpdatedAt) return usualMs;
+    return Math.max(1000, nextTurnAtMs(query) - nowMs);
+  };
 }
 
 /** A preview can wait for a locked wallet, or for a slow search, also after its dialog is closed. */

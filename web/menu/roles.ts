@@ -2,6 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useLocation } from "wouter";
 import { AUTHORITY_ROLES } from "../../server/protocol/roles.ts";
 import { ask } from "../api/api.tsx";
+import { pacedInterval } from "../api/pace.ts";
 import { PORTAL_ROLES, type PortalRole } from "./entries.ts";
 import { useOwnViewer } from "../wallet/ownViewer.ts";
 import { useWallet } from "../wallet/wallet.tsx";
@@ -20,7 +21,7 @@ export function useRoles(): { roles: PortalRole[]; isLoading: boolean } {
     queryKey: ["roles", address, location],
     queryFn: () => heldRoles(address!),
     enabled: address !== undefined,
-    refetchInterval: AGAIN_MS,
+    refetchInterval: pacedInterval(AGAIN_MS),
     gcTime: 0,
     placeholderData: (last, query) => (query?.queryKey[1] === address ? last : undefined),
   });

@@ -2,7 +2,7 @@ import { BrowserProvider } from "ethers";
 import { contractsAt, explainRevert, type Contracts } from "../../server/protocol/contracts.ts";
 import type { Addresses, PublicDeployment } from "../../server/protocol/deployment.ts";
 import { Refusal } from "../../server/protocol/refusal.ts";
-import { catchUp } from "./catchUp.ts";
+import { catchUpWithNode } from "./catchUp.ts";
 import type { Eip1193Provider } from "./eip1193.ts";
 import { gatheredReads } from "./gatheredReads.ts";
 import { NARROW_SEARCH, rangedLogs } from "./rangedLogs.ts";
@@ -79,10 +79,15 @@ export async function demandSelected({ wallet, account }: Pick<Chain, "wallet" |
   demandAccount({ account: selected }, account);
 }
 
-/** Waits until the wallet has a block. A preview at an earlier one could contradict the page. */
-export async function demandBlock({ wallet, provider }: Chain, blockNumber: number): Promise<void> {
+/**
+ * Waits until the wallet has the page's block and its node's newest transactions, and returns the block that it then has.
+ * A preview at an earlier one could contradict the page, or refuse what somebody has just allowed.
+ */
+export async function demandBlock({ wallet, provider }: Chain, pageBlock: number): Promise<number> {
   await provider.getNetwork(); // throws if the wallet is on another chain, whose blocks have other numbers
-  if (!(await catchUp(wallet, blockNumber))) throw new FailedAction("Wallet_Behind", {});
+  const blockNumber = await catchUpWithNode(wallet, pageBlock);
+  if (blockNumber === undefined) throw new FailedAction("Wallet_Behind", {});
+  return blockNumber;
 }
 
 /**

@@ -14,7 +14,8 @@ export function streamRoutes(app: Api, streams: Streams): void {
         operationId: "openStream",
         summary: "New events as they happen (server-sent events); send `last-event-id` to get those you missed",
         description:
-          "Each group of events ends with `head`, which has blockNumber and blockHash. If `head` has readAgain, events are " +
+          "Each group of events ends with `head`, which has blockNumber, blockHash and lastEventBlock, the newest block " +
+          "with any event of the deployment, also one that is not sent. If `head` has readAgain, events are " +
           "missing because the chain was reorganised or there were too many: read the data again. Offered orders have no id.",
         tags: ["service"],
         querystring: NoQuerySchema,

@@ -318,7 +318,7 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
     isFacility: (address) => give(known(address)),
     head: () => give({ number: 99n, hash: HASH }),
     chainId: () => 31_337,
-    happenings: () => give({ head: { number: 99n, hash: HASH }, isContinued: true, items: [] }),
+    happenings: () => give({ head: { number: 99n, hash: HASH }, isContinued: true, items: [], lastEventBlock: 99n }),
     chainRequests: () => new Map([["eth_getLogs", 7]]),
     standing: () =>
       give({

@@ -206,6 +206,7 @@ describe("around the API's routes", () => {
             Promise.resolve({
               head: chain.head,
               isContinued: !chain.left.has(after.hash),
+              lastEventBlock: BigInt(chain.items.at(-1)!.blockNumber),
               items: chain.items.filter(
                 ({ blockNumber, logIndex: at }) =>
                   BigInt(blockNumber) > after.number || (BigInt(blockNumber) === after.number && at > logIndex),
@@ -246,7 +247,7 @@ describe("around the API's routes", () => {
       chain.items.push(happening(6, "payment"));
       chain.head = block(6);
       await received(first, "event: payment");
-      await received(first, `"blockHash":"${block(6).hash}"}`);
+      await received(first, `"lastEventBlock":"6","blockHash":"${block(6).hash}"}`);
       expect(first.text).to.include(`id: 6-0-${block(6).hash}\nevent: payment\n`);
       const back = await open(`4-0-${block(4).hash}`);
       await received(back, '"blockNumber":"6"');

@@ -5,13 +5,14 @@ import { marketNow, rateAfterWad } from "../../../server/actions/lending/marketN
 import { yearlyRatesOf, type MarketTotals } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
 import { portalApi } from "../../action/portalApi.ts";
+import { pacedInterval } from "../../api/pace.ts";
 import { useChainReader } from "../../wallet/useChain.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { placeOf } from "./marketNow.ts";
 
 const TYPING_MS = 200;
 /** The API keeps a facility's scenarios for a minute, so a query that needs them does not follow each block. */
-export const SCENARIO_ASKING = { staleTime: 60_000, refetchInterval: 60_000, retry: 1 };
+export const SCENARIO_ASKING = { staleTime: 60_000, refetchInterval: pacedInterval(60_000), retry: 1 };
 
 /**
  * The yearly rates after an amount is added to the market's loans or deposits, and the rate with no cash left. Only the
