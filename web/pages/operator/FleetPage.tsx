@@ -114,7 +114,7 @@ function Lots({ fleet, lots, operator, actions }: LotsProps) {
       <Answered of={lots}>
         {() => (
           <>
-            <section className="card section fleet-vitals" data-stale={isOld}>
+            <section className="card section vitals" data-stale={isOld}>
               <MoneyVitals fleet={fleet} isOwn={isOwn} />
               <Uptime fleet={fleet} lastDay={lastDay} />
               <EnergyEfficiency fleet={fleet} lastDay={lastDay} />

@@ -4,7 +4,7 @@ import { efficiencyNote } from "../../../../server/wording/efficiency.ts";
 import { percentExactText } from "../../../../server/wording/ratios.ts";
 import { countText, dateText, numberText } from "../../../format.ts";
 import { useLanguage, useWords, type Language } from "../../../language.tsx";
-import { Vital } from "./Vital.tsx";
+import { Vital } from "../../../components/Vital.tsx";
 import { vitalWords } from "./vitalWords.ts";
 
 /** A day that loses only some seconds, as at an agent's restart, has no downtime worth a mark. */

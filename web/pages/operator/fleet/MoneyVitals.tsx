@@ -6,6 +6,7 @@ import type { Facility } from "../../../../server/schemas/api.ts";
 import type { CalendarDate } from "../../../../server/schemas/facilities.ts";
 import type { Fleet, FleetRent } from "../../../../server/schemas/fleet.ts";
 import { shownName } from "../../../../server/wording/givenNames.ts";
+import { roundedParts } from "../../../../server/wording/shownAmounts.ts";
 import { API_KEY, ask } from "../../../api/api.tsx";
 import { useCoins } from "../../../api/coins.ts";
 import { Amount } from "../../../components/Amount.tsx";
@@ -13,7 +14,7 @@ import { Glyph } from "../../../components/Glyph.tsx";
 import { amountText, dateText, percentText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { debtsOf, scheduledAssetsOf, type Debt } from "./debt.ts";
-import { Split, Vital } from "./Vital.tsx";
+import { Split, Vital } from "../../../components/Vital.tsx";
 import { vitalWords } from "./vitalWords.ts";
 
 /** Each calendar is a request. If more facilities pay on the next date, the page gives only that date. */
@@ -68,12 +69,11 @@ function Rent({ fleet, isOwn, calendars }: MoneyProps & { calendars: Calendars }
   const [rent, ...others] = fleet.rents;
   if (rent === undefined) return <Vital title={words.rent} figure={words.none} scope={words.noLease} />;
   const coin = coinOf(rent.asset);
-  const one = 10n ** BigInt(coin.decimalCount);
-  // Whole tokens, of which the second part takes the remainder, so that the parts add up to the figure.
-  const partsOf = (first: bigint) => {
-    const cut = (first / one) * one;
-    return [cut, wholeOf(rent) - cut].map((assets) => amountText(assets, coin.decimalCount, language, 0));
-  };
+  // With their cents the parts add up, and agree with the whole tokens of the figure and of the table of lots.
+  const partsOf = (first: bigint) =>
+    roundedParts([first, wholeOf(rent) - first], coin.decimalCount).map((assets) =>
+      amountText(assets, coin.decimalCount, language),
+    );
   const [fixed = "", used = ""] = partsOf(BigInt(rent.fixedAssets));
   const rows = (ownAssets: bigint, ownLabel: string, otherLabel: string) => {
     const [own, other] = partsOf(ownAssets);

@@ -1,4 +1,6 @@
 import type { CSSProperties, ReactNode } from "react";
+import { sum } from "../../server/protocol/bigints.ts";
+import "./vitals.css";
 
 interface VitalProps {
   title: string;
@@ -13,14 +15,14 @@ interface VitalProps {
   children?: ReactNode;
 }
 
-/** One of the fleet's four leading figures. Its five rows line up with those of its neighbours. */
+/** One of the leading figures in a card of the class `vitals`. Its five rows line up with those of its neighbours. */
 export function Vital({ title, figure, scope, sketch, axis, facts = [], children }: VitalProps) {
   return (
     <div>
       <h2>{title}</h2>
       <b className="figure">{figure}</b>
       <small>{scope}</small>
-      <div className="fleet-sketch">
+      <div className="sketch">
         {sketch}
         {axis !== undefined && (
           <div className="axis">
@@ -40,15 +42,15 @@ export function Vital({ title, figure, scope, sketch, axis, facts = [], children
   );
 }
 
-/** Two parts of a whole. The axis below has their figures. */
-export function Split({ parts, tones }: { parts: readonly [bigint, bigint]; tones: readonly [string, string] }) {
-  const whole = parts[0] + parts[1];
+/** The parts of a whole, each in the colour of a token. Their figures stand below. */
+export function Split({ parts, tones }: { parts: readonly bigint[]; tones: readonly string[] }) {
+  const whole = sum(parts.filter((part) => part > 0n));
   return (
-    <div className="fleet-split" aria-hidden="true">
+    <div className="split" aria-hidden="true">
       {parts.map((part, place) => {
-        if (part === 0n) return null;
+        if (part <= 0n) return null;
         const style = { "--part": Number((part * 10_000n) / whole), "--tone": `var(--${tones[place]})` };
-        return <i key={tones[place]} style={style as CSSProperties} />;
+        return <i key={tones[place]} data-tone={tones[place]} style={style as CSSProperties} />;
       })}
     </div>
   );
