@@ -9,7 +9,8 @@ import { links } from "./markdown.ts";
 
 // The pages that lead a reader through the code. pages.ts checks that their links resolve.
 
-const MAP = /^(?:ARCHITECTURE\.md|CONTRIBUTING\.md|(?:contracts|server|web)\/(?:\w+\/)?README\.md)$/;
+const MAP =
+  /^(?:docs\/reference\/glossary\.md|ARCHITECTURE\.md|CONTRIBUTING\.md|(?:contracts|server|web)\/(?:\w+\/)?README\.md)$/;
 /** Every service may import these, so a README does not list them. */
 const SHARED = ["protocol", "schemas", "wording", "audit", "base", "attestation"];
 
