@@ -1,4 +1,4 @@
-// Writes the pages of docs/reference, and the tables of docs/rules/roles.md from the tables in governance.ts.
+// Writes the pages of docs/reference, test/proofs/README.md, and the tables of docs/rules/roles.md from the tables in governance.ts.
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
@@ -7,7 +7,7 @@ import { SCRIPT_DESCRIPTIONS, SCRIPTS_HEADING } from "../server/cli/descriptions
 import { program } from "../server/cli/program.ts";
 import { dealFieldsPage } from "./checks/dealFieldsPage.ts";
 import { errorsPage } from "./checks/errorsPage.ts";
-import { gasPage, routesPage } from "./checks/referencePages.ts";
+import { gasPage, propertiesPage, routesPage, subjectsSection } from "./checks/referencePages.ts";
 import { CONTRACT_ROLES, delayText, RESTRICTIONS, ROLES, type RoleName } from "../server/deploy/governance.ts";
 
 const INTRODUCTION = `# Settings
@@ -74,13 +74,16 @@ export function functionsTable(): string {
 /** The other generated pages of docs/reference by their names. */
 export function referencePages(): Record<string, string> {
   return {
-    "settings.md": settingsPage(),
+    "settings.md": settingsPage() + subjectsSection(table),
     "errors.md": errorsPage(),
     "routes.md": routesPage(table),
     "deal-fields.md": dealFieldsPage(table),
     "gas.md": gasPage(table),
   };
 }
+
+/** The text of test/proofs/README.md. */
+export const proofsPage = (): string => propertiesPage(table);
 
 /** The text of docs/rules/roles.md with its tables written anew. */
 export function governancePage(page: string): string {
@@ -105,6 +108,7 @@ if (import.meta.main) {
   mkdirSync(folder, { recursive: true });
   for (const [name, page] of Object.entries(referencePages())) writeFileSync(join(folder, name), page);
   writeFileSync(join(folder, "command-list.md"), await commandsPage());
+  writeFileSync(join(folder, "../../test/proofs/README.md"), proofsPage());
   const governance = join(folder, "../rules/roles.md");
   writeFileSync(governance, governancePage(readFileSync(governance, "utf8")));
 }

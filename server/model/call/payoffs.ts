@@ -8,7 +8,7 @@ import { BID_SHARE } from "../risk/bids.ts";
 import { declareCountry } from "../triggers.ts";
 import type { PayoffValue } from "./payoffValue.ts";
 
-// The payoffs with which the sponsor of a callable purchase can leave its equity the least (docs/rules/deal.md §6).
+// The payoffs with which the sponsor of a callable purchase can leave its equity the least (docs/reference/methods.md).
 //
 // A cash trap from now on delays every payment and saves no interest, so it lowers the yield most. Early amortisation
 // lowers the price's floor, and saves the least interest if it comes last.

@@ -1,7 +1,8 @@
+import { BPS } from "../../protocol/units.ts";
 import type { EquityOutcomes, Payoff } from "../../schemas/outcomes.ts";
 import { xirr } from "../yields.ts";
 
-// The yield to worst at a price (docs/rules/deal.md §6).
+// The yield to worst at a price (docs/reference/methods.md).
 
 /** One way in which a callable purchase can end for its equity. */
 export interface Ending {
@@ -39,6 +40,11 @@ export function worstOf(
   const least = endings.reduce((one, other) => (other.backAssets < one.backAssets ? other : one), base);
   const lowest = endings.reduce((one, other) => (other.rate < one.rate ? other : one), base);
   return { priceAssets, base, lowest: least.backAssets < priceAssets ? least : lowest, least };
+}
+
+/** The part of the price that an ending does not bring back. It is negative for a gain. */
+export function endingLossBps({ priceAssets, lowest }: Worst, { backAssets }: Ending = lowest): number {
+  return Number(BPS - (backAssets * BPS) / priceAssets);
 }
 
 export type Endings = Pick<EquityOutcomes, "asOfAt" | "outcomes" | "payoffs">;

@@ -136,8 +136,8 @@ describe("rackbond agent", () => {
     expect(readFileSync(shipped, "utf8")).to.equal(AGENT_UNIT);
   });
 
-  it("names every setting in its help, and every metric on its page", () => {
-    const page = readFileSync(new URL("../../../docs/guide/running/agent.md", import.meta.url), "utf8");
+  it("names every setting in its help, and every metric in the manual", () => {
+    const page = readFileSync(new URL("../../../docs/reference/routes.md", import.meta.url), "utf8");
     const help = agentCommand().helpInformation();
     for (const { flag, env } of Object.values(AGENT_SETTINGS)) {
       expect(help).to.contain(flag.split(" ")[0]);
