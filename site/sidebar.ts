@@ -39,8 +39,6 @@ export function buildSidebar(files: readonly string[], read: (path: string) => s
       });
       return { text: heading.split("\n")[0]!, items };
     });
-  // The index names the glossary and the like above its first section.
-  sections[0]!.items.push(...take(linkedPages(read(INDEX))));
 
   const folders = [...unlisted]
     .filter((path) => path.includes("/"))

@@ -57,7 +57,7 @@ export default defineConfig({
     logo: "/rackbond.svg",
     nav: [
       { text: "Tutorial", link: "/docs/guide/tutorial" },
-      { text: "All pages", link: "/docs/" },
+      { text: "Manual", link: "/docs/" },
       ...(source === undefined ? [] : [{ text: "Source", link: source }]),
     ],
     sidebar: buildSidebar(files, (path) => readFileSync(join(ROOT, path), "utf8")),

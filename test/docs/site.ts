@@ -16,14 +16,16 @@ const linksIn = (items: SidebarItem[]): string[] =>
   items.flatMap(({ link, items: below = [] }) => [link ?? [], linksIn(below)].flat());
 
 describe("the manual's site", () => {
-  it("has each page of the manual once in its sidebar, and the guides under their roles", () => {
+  it("has each page of the manual once in its sidebar, the ten main pages first, and the others under their roles", () => {
     const sidebar = buildSidebar(paths, textOf);
     const manual = paths.filter((path) => /^docs\/.+\/.+\.md$/.test(path)).map((path) => `/${sitePath(path)}`);
     const links = linksIn(sidebar.slice(0, -1));
     expect(links).to.include.members([...manual, "/ARCHITECTURE.md"]);
     expect(links).to.deep.equal([...new Set(links)]);
-    const investor = sidebar.flatMap(({ items = [] }) => items).find(({ text }) => text === "Investor");
-    expect(investor?.items?.[0]).to.deep.equal({ text: "For investors", link: "/docs/guide/investor.md" });
+    expect(sidebar[0]!.items).to.have.length(10);
+    expect(sidebar[0]!.items).to.deep.include({ text: "For investors", link: "/docs/guide/investor.md" });
+    const lessee = sidebar.flatMap(({ items = [] }) => items).find(({ text }) => text === "Lessee");
+    expect(lessee?.items).to.deep.equal([{ text: "For lessees", link: "/docs/guide/lessee.md" }]);
   });
 
   it("leads to its own pages, and to source files only if the workflow names the repository", () => {
