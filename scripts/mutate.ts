@@ -2,7 +2,7 @@
 // FOLDER[/FILE]].
 // All faults are compiled in one build, and a switch on the simulated chain turns one on (scripts/mutate).
 // It ends with 1 if a rounding fault survives, if more than one in twenty of the others do, or if an accepted line is
-// stale.
+// stale. With TypeScript files as arguments, it plants the faults in those (mutate/sources.ts).
 import { globSync, rmSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, resolve } from "node:path";
@@ -14,7 +14,9 @@ import { cover, makeJudge, type Verdict } from "./mutate/judge.ts";
 import { keepIn, keepNothing, textsOf } from "./mutate/kept.ts";
 import { describeFault, isEnough, keyOf, lineOf, readAccepted, reportOf, type FolderReport } from "./mutate/report.ts";
 import { makeSchemata } from "./mutate/schemata.ts";
+import { mutateSources } from "./mutate/sources.ts";
 import { startWorker, type Worker } from "./mutate/workers.ts";
+import { messageOf } from "../server/base/failure.ts";
 import { whole } from "../world/options.ts";
 import { startProgress } from "../world/progress.ts";
 import { randomOf } from "../world/random.ts";
@@ -27,6 +29,7 @@ const OWN_INPUTS = ["mutate/{faults,places,schemata,syntax,worker}.ts"];
 
 interface Options {
   only: string[];
+  tests?: string[];
   since?: string;
   sample?: number;
   seed: number;
@@ -38,11 +41,23 @@ interface Options {
   root: string;
 }
 
-const options = new Command("npm run mutate --")
-  .description("Plants one fault at a time in the contracts and says whether a test notices.")
+const command = new Command("npm run mutate --")
+  .description("Plants one fault at a time in the contracts, or in TypeScript files, and says whether a test notices.")
+  .argument("[files...]", "TypeScript files instead of the contracts, each whole or with lines: server/x.ts:10-40")
+  .addOption(
+    new Option("--tests <path...>", "the test files or folders for TypeScript files").conflicts([
+      "only",
+      "since",
+      "keep",
+    ]),
+  )
   .option("--only <place...>", "these folders of contracts, or files in them: facility, lease/Invoice.sol", FOLDERS)
   .addOption(new Option("--since <commit>", "only the lines that differ from this commit").conflicts("only"))
-  .option("--sample <n>", "only so many faults a folder, drawn at random, beside all of rounding", whole(1, 1e6))
+  .option(
+    "--sample <n>",
+    "only so many faults a folder beside all of rounding, or so many in TypeScript, drawn at random",
+    whole(1, 1e6),
+  )
   .option("--seed <n>", "of the draw", whole(0, 2 ** 31), 1)
   .option("--jobs <n>", "processes at a time", whole(1, 64), availableParallelism())
   .option("--minutes <n>", "plant no new fault after so long", whole(1, 1e6))
@@ -51,8 +66,10 @@ const options = new Command("npm run mutate --")
   .option("--json", "print the result as JSON on standard output, and progress on standard error", false)
   .option("--root <dir>", "the project", join(import.meta.dirname, ".."))
   .showHelpAfterError()
-  .parse()
-  .opts<Options>();
+  .parse();
+const options = command.opts<Options>();
+if (command.args.length > 0 ? options.tests === undefined && !options.list : options.tests !== undefined)
+  command.error("error: name the TypeScript files first, and then their tests with --tests");
 
 // The copies are removed however the command ends; their workers end with it.
 const copies = new Set<string>();
@@ -63,6 +80,15 @@ const startedMs = performance.now();
 const progress = startProgress(20, options.json ? process.stderr : process.stdout);
 const secondsSoFar = () => Math.round((performance.now() - startedMs) / 1000);
 const isLate = () => options.minutes !== undefined && performance.now() - startedMs > options.minutes * 60_000;
+
+if (command.args.length > 0) {
+  const run = { ...options, places: command.args, progress, isLate, onCopy: (copy: string) => void copies.add(copy) };
+  const isGood = await mutateSources(run).catch((error: unknown) => {
+    console.error(`error: ${messageOf(error)}`);
+    return false;
+  });
+  process.exit(isGood ? 0 : 1);
+}
 
 const changes = options.since === undefined ? undefined : changedLines(options.root, options.since);
 const isChosen = ({ file, line }: Fault) => changes?.get(file)?.has(line) ?? true;

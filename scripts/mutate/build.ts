@@ -33,9 +33,11 @@ export function ownEnvironment(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(?:HARDHAT|HH)_/.test(name)));
 }
 
+export const newFolder = () => realpathSync(mkdtempSync(join(tmpdir(), "rackbond-mutate-")));
+
 /** Copies the project to a new temporary folder, replaces the given files and builds the copy. */
 export async function build(root: string, files: Map<string, string>): Promise<string> {
-  const copy = realpathSync(mkdtempSync(join(tmpdir(), "rackbond-mutate-")));
+  const copy = newFolder();
   try {
     await buildIn(copy, root, files);
     return copy;
@@ -47,6 +49,12 @@ export async function build(root: string, files: Map<string, string>): Promise<s
 
 /** Like `build`, in a given folder. If that has an earlier build, only the contracts that differ are compiled. */
 export async function buildIn(copy: string, root: string, files: Map<string, string>): Promise<void> {
+  copyTo(copy, root, files);
+  await compile(copy);
+}
+
+/** Copies the project into a folder, and replaces the given files there. */
+export function copyTo(copy: string, root: string, files: Map<string, string>): void {
   mkdirSync(join(copy, dirname(MEMORY)), { recursive: true });
   const isBuilt = existsSync(join(copy, MEMORY));
   const stays = (name: string) => name === dirname(MEMORY) || (isBuilt && BUILT.has(name));
@@ -59,7 +67,6 @@ export async function buildIn(copy: string, root: string, files: Map<string, str
     writeFileSync(join(copy, MEMORY), memory.replaceAll(JSON.stringify(`${root}/`).slice(0, -1), `"${copy}/`));
   }
   for (const [path, text] of files) writeFileSync(join(copy, path), text);
-  await compile(copy);
 }
 
 async function compile(copy: string): Promise<void> {

@@ -21,7 +21,8 @@ export interface Fault {
   line: number;
   /** The contract and function, or the name of a constant. */
   subject: string;
-  kind: Kind;
+  /** In TypeScript, it is the name of one of Stryker's mutators. */
+  kind: Kind | (string & {});
   /** The code before and after, on one line. */
   change: string;
 }

@@ -5,7 +5,9 @@ import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import hre, { network } from "hardhat";
 import Mocha from "mocha";
+import { leaveOutTraces } from "../checks/withoutTraces.ts";
 import { switchedOn } from "./schemata.ts";
+import { countReached, switchOn } from "./sourceSwitch.ts";
 
 /**
  * The tests to run while a fault is on. Without `tests`, the whole file runs with no fault on, and the faults that each
@@ -17,6 +19,8 @@ export interface Task {
   /** The tests, by their position in the file. */
   tests?: number[];
   limitMs: number;
+  /** A fault in TypeScript throws once it has run more often than this, which ends an endless loop. */
+  mostRunCount?: number;
 }
 
 /** The result of a test with no fault on. */
@@ -35,6 +39,9 @@ export interface Answer {
   failure?: { title: string; isTimeout: boolean; message: string; test?: number };
   /** Only after a run of a whole file with no fault on. */
   records?: TestRecord[];
+  /** With the records: the faults that loading the file reached, and how often each fault in TypeScript was reached. */
+  loadedIds?: number[];
+  runCounts?: Record<number, number>;
   /** The memory that the process uses: it is replaced when it has grown too large. */
   memoryBytes: number;
 }
@@ -42,6 +49,7 @@ export interface Answer {
 type Connection = Awaited<ReturnType<typeof network.create>>;
 
 const TESTS = pathToFileURL(resolve("test")).href;
+const isSolidity = process.env["MUTATED"] === "true";
 
 let run = 0;
 let coinbase = "";
@@ -49,6 +57,9 @@ let open: Connection[] = [];
 /** Collects the faults that the chain reports as reached. */
 let reached = new Set<number>();
 let isRecording = false;
+let runCounts: Record<number, number> | undefined;
+
+if (!isSolidity) leaveOutTraces(hre);
 
 registerHooks({
   resolve(specifier, context, next) {
@@ -67,9 +78,10 @@ const GAS_SETTINGS = { blockGasLimit: GAS_UNITS, transactionGasCap: GAS_UNITS, g
 
 const create = network.create.bind(network);
 network.create = (async (options?: { override?: object }) => {
-  const connection = await create({ ...options, override: { ...options?.override, coinbase, ...GAS_SETTINGS } });
+  const override = { ...options?.override, ...(isSolidity && { coinbase, ...GAS_SETTINGS }) };
+  const connection = await create({ ...options, override });
   open.push(connection);
-  raiseGas(connection);
+  if (isSolidity) raiseGas(connection);
   if (isRecording) tellFixtures(connection);
   return connection;
 }) as typeof network.create;
@@ -107,6 +119,7 @@ function tellFixtures({ networkHelpers }: Connection): void {
 function listen(): void {
   if (isRecording) return;
   isRecording = true;
+  if (!isSolidity) runCounts = countReached((id) => reached.add(id));
   hre.hooks.registerHandlers("network", {
     onCoverageData: (_context: unknown, tags: string[]) => {
       for (const tag of tags) reached.add(Number(BigInt(`0x${tag}`)));
@@ -131,10 +144,11 @@ async function load(file: string, limitMs: number): Promise<Mocha> {
   return mocha;
 }
 
-async function perform({ file, faultId, tests, limitMs }: Task): Promise<Omit<Answer, "memoryBytes">> {
+async function perform({ file, faultId, tests, limitMs, mostRunCount }: Task): Promise<Omit<Answer, "memoryBytes">> {
   if (tests === undefined) listen();
   ++run;
-  coinbase = switchedOn(faultId);
+  if (isSolidity) coinbase = switchedOn(faultId);
+  else switchOn(faultId, mostRunCount);
   const always = (reached = new Set<number>());
   let mocha: Mocha;
   try {
@@ -142,6 +156,7 @@ async function perform({ file, faultId, tests, limitMs }: Task): Promise<Omit<An
   } catch (error) {
     return { failure: { title: "setting the tests up", isTimeout: false, message: String(error) } };
   }
+  const loadedIds = [...always];
   const all = testsOf(mocha.suite);
   if (tests !== undefined) {
     const wanted = new Set(tests.map((place) => all[place]));
@@ -186,7 +201,7 @@ async function perform({ file, faultId, tests, limitMs }: Task): Promise<Omit<An
   });
   if (tests !== undefined) return { failure };
   const none: TestRecord = { title: "", milliseconds: 0, isPassed: false, reached: [] };
-  return { records: all.map((test) => records.get(test) ?? none) };
+  return { records: all.map((test) => records.get(test) ?? none), loadedIds, runCounts };
 }
 
 // Ignores errors that a finished test left behind: its chains are closed.

@@ -15,12 +15,13 @@ export interface Worker {
   stop(): void;
 }
 
-export function startWorker(copy: string): Worker {
+/** `variables` are added to the environment. Without MUTATED, the faults are in TypeScript. */
+export function startWorker(copy: string, variables: NodeJS.ProcessEnv = { MUTATED: "true" }): Worker {
   let child: ChildProcess | undefined;
 
   async function started(): Promise<ChildProcess> {
     if (child !== undefined) return child;
-    const env = { ...ownEnvironment(), ...TEST_PROCESS.env, MUTATED: "true" };
+    const env = { ...ownEnvironment(), ...TEST_PROCESS.env, ...variables };
     const fresh = fork(WORKER, [], {
       cwd: copy,
       env,

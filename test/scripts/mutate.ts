@@ -1,8 +1,18 @@
-import { execFile, execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { execFile, execFileSync, spawnSync } from "node:child_process";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect } from "chai";
+import type { Fault } from "../../scripts/mutate/faults.ts";
 import type { FolderReport } from "../../scripts/mutate/report.ts";
 import { makeSchemata } from "../../scripts/mutate/schemata.ts";
 import { ROOT } from "../architecture/project.ts";
@@ -71,6 +81,21 @@ const DEPENDENT_TESTS = `
         till = await (await network.create()).ethers.deployContract("Till");
       });
       it("takes 1,000", async () => expect(await till.feeAssets(1000)).to.equal(333));
+    });`;
+const FEES = `const MOST = 10 * 100;
+export function feeOf(assets: number): number {
+  if (assets > MOST) throw new Error("too much");
+  let fee = 0;
+  for (let left = assets; left >= 3; left -= 3) fee++;
+  return fee;
+}
+`;
+const FEE_TESTS = `
+    import { expect } from "chai";
+    import { feeOf } from "../fees.ts";
+    describe("a fee", () => {
+      it("is a third", () => expect(feeOf(99)).to.equal(33));
+      it("has a limit", () => expect(() => feeOf(1002)).to.throw("too much"));
     });`;
 const BOUNDARY = "assets <= 1000 → assets < 1000";
 const CONSTANT = "assets <= 1000 → assets <= (1000 + 1)";
@@ -154,5 +179,47 @@ describe("mutate", () => {
 
     change("contracts/till/Till.sol", "<= 1000", "<= 1001");
     expect(await survivors()).to.deep.equal(["assets <= 1001 → assets < 1001"]);
+  });
+
+  describe("in TypeScript", () => {
+    const run = (...args: string[]) =>
+      spawnSync(process.execPath, [join(ROOT, "scripts/mutate.ts"), ...args, "--root", root, "--jobs", "1"], {
+        encoding: "utf8",
+      });
+    beforeEach(() => {
+      put("fees.ts", FEES);
+      put("test/fees.ts", FEE_TESTS);
+    });
+
+    it("names the only survivor, beside a wrong constant and endless loops, and leaves the file alone", () => {
+      const { status, stdout, stderr } = run("fees.ts", "--tests", "test/fees.ts", "--json");
+      const { planted, survivors } = JSON.parse(stdout) as { planted: number; survivors: Fault[] };
+      expect(planted).to.be.above(9);
+      expect(survivors.map(({ line, change }) => [line, change])).to.deep.equal([
+        [3, "assets > MOST → assets >= MOST"],
+      ]);
+      expect(stderr).not.to.contain("out of time");
+      expect([status, readFileSync(join(root, "fees.ts"), "utf8")]).to.deep.equal([1, FEES]);
+    });
+
+    it("keeps to the lines and the size of a sample, and passes if all its faults are noticed", () => {
+      const { status, stdout } = run("fees.ts:4-6", "--tests", "test/fees.ts", "--sample", "2");
+      expect(stdout).to.contain("2 of 2 faults were planted, and 0 survived");
+      expect(status).to.equal(0);
+      expect(run("fees.ts:1", "--list").stdout).to.match(/^fees.ts:1 .*\n +10 \* 100 → 10 \/ 100\n$/);
+    });
+
+    it("refuses a run that could show nothing", () => {
+      for (const [words, ...args] of [
+        ["then their tests with --tests", "fees.ts"],
+        ["There is no file", "none.ts", "--list"],
+        ["No fault can be planted", "fees.ts:7", "--list"],
+        ["There is no test at test/none", "fees.ts", "--tests", "test/none"],
+      ]) {
+        const { status, stderr } = run(...args);
+        expect(stderr).to.contain(words);
+        expect(status).to.equal(1);
+      }
+    });
   });
 });
