@@ -4,25 +4,26 @@ import "./controls.css";
 import "./portal.css";
 import "./menu/frame.css";
 import { MantineProvider } from "@mantine/core";
-import { QueryClient, QueryClientProvider } from "@tanstack/react-query";
+import { QueryClientProvider } from "@tanstack/react-query";
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
+import { queryClient } from "./api/api.tsx";
 import { FreshnessProvider } from "./api/freshness.tsx";
 import { LanguageProvider } from "./language.tsx";
-import { Shell } from "./shell.tsx";
+import { openPage } from "./opening.ts";
+import { IS_MONITOR, Shell } from "./shell.tsx";
 import { SignsProvider } from "./signs.tsx";
 import { theme } from "./theme.ts";
 import { WalletProvider } from "./wallet/wallet.tsx";
 
-const client = new QueryClient();
 const place = document.getElementById("portal");
 if (place === null) throw new Error("the page has no place for the portal");
 
-createRoot(place).render(
+const portal = (
   <StrictMode>
     <MantineProvider theme={theme} defaultColorScheme="auto">
       <LanguageProvider>
-        <QueryClientProvider client={client}>
+        <QueryClientProvider client={queryClient}>
           <FreshnessProvider>
             <WalletProvider>
               <SignsProvider>
@@ -33,5 +34,7 @@ createRoot(place).render(
         </QueryClientProvider>
       </LanguageProvider>
     </MantineProvider>
-  </StrictMode>,
+  </StrictMode>
 );
+const opening = IS_MONITOR ? Promise.resolve() : openPage(location.pathname);
+void opening.then(() => createRoot(place).render(portal));

@@ -26,7 +26,7 @@ import { useWallet } from "./wallet/wallet.tsx";
 import { shellWords } from "./words/shell.ts";
 
 /** The server marks the page of `rackbond monitor`, which shows the fleet at every address and needs no wallet. */
-const IS_MONITOR = document.documentElement.hasAttribute("data-monitor");
+export const IS_MONITOR = document.documentElement.hasAttribute("data-monitor");
 const PAGES = IS_MONITOR ? [{ path: "*", page: lazy(() => import("./pages/monitor/MonitorPage.tsx")) }] : ROUTES;
 
 /**

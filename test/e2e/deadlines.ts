@@ -4,7 +4,7 @@ import { expect } from "chai";
 
 import { lookAt } from "./looking.ts";
 import { theStage } from "./stage.ts";
-import { settled } from "./visiting.ts";
+import { connect, settled } from "./visiting.ts";
 
 describe("the deadlines", function () {
   this.timeout(1_800_000);
@@ -26,5 +26,18 @@ describe("the deadlines", function () {
     expect(readFileSync(await file.path(), "utf8").match(/^BEGIN:VEVENT/gm)).to.have.length(commands.length);
     expect(complaints).to.deep.equal([]);
     await context.close();
+  });
+
+  it("begin with an account's own tasks, and fold those of others that concern it", async () => {
+    const stage = await theStage();
+    const { operator } = stage.job.world.cast;
+    const visitor = await stage.visit("/deadlines", { wallet: operator });
+    const { page } = visitor;
+    await connect(visitor);
+    await page.getByText("Tasks of others that concern this account").waitFor();
+    const rows = await page.locator("main table:not(details *) tbody tr").all();
+    expect(rows).to.not.have.length(0);
+    for (const row of rows) expect(await row.innerHTML()).to.include(operator.address);
+    await visitor.context.close();
   });
 });

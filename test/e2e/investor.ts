@@ -23,7 +23,7 @@ import { CONFIRM, settled, unfold, unfoldAll } from "./visiting.ts";
 
 const SHOWN_MS = scaledMs(120_000);
 const POLL_MS = 500;
-const LOSS = /Loss if the largest lessee defaults\s+−([\d.]+)%/;
+const LOSS = /Loss if the largest lessee defaults today\s+−([\d.]+)%/;
 const UNIT = 1_000_000n;
 
 describe("investor's story", function () {
@@ -280,10 +280,10 @@ describe("investor's story", function () {
   it("sees a yield and its loss in the portfolio, repays in four clicks, and takes the shares back in four", async () => {
     const position = () => contracts().markets.position(place().markets[0]!.id, first.account);
     await page.goto("/portfolio");
-    await shown("before any debt");
+    await shown("less debt, after its interest");
     expect(await shown("cash and money to claim"))
       .to.match(/Net value\s+1,0\d\d,\d{3}\.[^]+Debt\s+1,000\.\d\d\s*tUSD/)
-      .and.match(/if all rent is paid\s+\d+\.\d\d%[^]+lessees default\s+−\d+\.\d%/);
+      .and.match(/if all rent is paid\s+\d+\.\d\d%[^]+lessees default today\s+−\d+\.\d%/);
     for (const [link, name, button, ending] of [
       ["Repay", "You repay", "Review repayment", "You repaid the whole loan."],
       ["Take shares back", "You take back", "Review withdrawal", "You took 2,000 shares back."],
@@ -307,7 +307,7 @@ describe("investor's story", function () {
     const outcomes = await get<EquityOutcomes>(`/facilities/${stage.performing}/outcomes`);
     const defaultLossAssets = [String((BigInt(owedAssets) * 7_001n) / 10_000n)];
     await page.route("**/outcomes", (route) =>
-      route.fulfill({ json: { ...outcomes, outcomes: [], defaultLossAssets } }),
+      route.fulfill({ json: { ...outcomes, outcomes: [], stops: undefined, defaultLossAssets } }),
     );
     const paid = (0.3 * Number(owedAssets)) / Number(totalShares) / (1 + Number(market.fullBonusWad) / 1e18);
     const lost = items.reduce((sum, one) => sum + Math.max(0, +one.borrowAssets - paid * +one.collateralShares), 0);
@@ -318,7 +318,7 @@ describe("investor's story", function () {
     expect(text).to.match(/cash is frozen\s+up to\s*−100%/);
     await field("You lend").fill("300");
     expect(await act("Review deposit")).to.match(
-      /Variable rate[^]+lessee defaults\s+−\d[^]+up to 100%[^]+You lent 300/,
+      /Variable rate[^]+lessee defaults today\s+−\d[^]+up to 100%[^]+You lent 300/,
     );
     await page.unrouteAll({ behavior: "ignoreErrors" });
     await page.goto("/portfolio");
@@ -368,7 +368,7 @@ describe("investor's story", function () {
 
   it("must accept a price far from the value before it can confirm", async () => {
     await page.goto(`/trade?class=${place().classTokens[0]!}&side=sell`);
-    await page.getByText("Place an order", { exact: true }).first().click();
+    await page.getByRole("button", { name: "Name your own price" }).click();
     await field("Shares").fill("40");
     await field("Price per share").fill("0.099");
     const { dialog } = await open("Place an order");
@@ -403,8 +403,8 @@ describe("investor's story", function () {
     const path = `/trade?class=${place().classTokens[0]!}`;
     const before = await cash();
     await page.goto(path);
-    await page.getByText("Sell", { exact: true }).first().click();
-    await page.getByText("Place an order", { exact: true }).first().click();
+    await panel().getByText("Sell", { exact: true }).click();
+    await page.getByRole("button", { name: "Name your own price" }).click();
     await field("Shares").fill("40"); // all are bought, so only the dealer's orders stay
     await field("Price per share").fill("0.98");
     expect(await act("Place an order")).to.match(/You ask for[^]*39\.20/);

@@ -143,6 +143,8 @@ describe("an operator", function () {
     await page.getByRole("combobox", { name: "Node" }).click();
     await page.getByRole("option", { name: `${rows[0]!.split(",")[1]!.toLowerCase()} · node` }).waitFor();
     expect(await page.getByRole("option").count()).to.equal(1);
+    await page.getByRole("option").click();
+    await page.getByText("The first reading arrives after").waitFor();
     const text = await page.getByLabel("Environment file").innerText();
     expect(text).to.include(`RACKBOND_AGENT_LOT_ID=${lotId}`).and.to.include(`RACKBOND_AGENT_ORACLE=${stage.url}`);
   });
@@ -152,6 +154,8 @@ describe("an operator", function () {
     await page.getByTestId("loan").getByText("needs a take-or-pay lease").waitFor();
     await unfold(page, "Pledge to another's facility");
     const advance = page.getByTestId(`advance-${stage.funding}`);
+    await advance.waitFor();
+    expect(await page.getByTestId(`advance-${stage.raising}`).count(), "it lists other lots").to.equal(0);
     await advance.getByText("70.00% of its cost of 240,000.00 tUSD").waitFor();
     await advance.getByText("The lot has evidence class 0, and the facility needs 2").waitFor();
     await stage.answer();

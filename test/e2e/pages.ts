@@ -39,7 +39,7 @@ const PAGES: readonly Shown[] = [
   { name: "multisig-none", path: fixed("/multisig") },
   { name: "not-found", path: fixed("/nowhere") },
   { name: "facility-visitor", path: ({ performing }) => `/facilities/${performing}` },
-  { name: "trade", path: fixed("/trade"), wallet: investor },
+  { name: "trade", path: fixed("/trade?form=order"), wallet: investor },
   { name: "vault", path: fixed("/vault"), wallet: ({ job }) => job.world.cast.saver },
   { name: "markets", path: fixed("/markets") },
   {
@@ -57,7 +57,7 @@ const PAGES: readonly Shown[] = [
   { name: "operator-compute", path: fixed("/operator/compute"), wallet: operator },
   { name: "operator", path: fixed("/operator"), wallet: operator },
   { name: "operator-register", path: fixed("/operator/register"), wallet: operator },
-  { name: "operator-agent", path: fixed("/operator/agent"), wallet: operator },
+  { name: "operator-agent", path: fixed("/operator/agent?lot=1"), wallet: operator },
   { name: "operator-financing", path: fixed("/operator/financing"), wallet: operator },
   { name: "staff", path: fixed("/staff") },
   { name: "lessee", path: fixed("/lessee") },
@@ -108,7 +108,7 @@ describe("every page", function () {
         await page.setViewportSize({ width, height: 800 });
         await page.emulateMedia({ reducedMotion: "reduce" });
         for (const [place, href] of [
-          "/trade",
+          "/portfolio",
           "/audit/statements",
           "/audit/access",
           "/compute/hours",
@@ -118,7 +118,7 @@ describe("every page", function () {
           expect(new URL(page.url()).pathname).to.equal(href);
         }
         await page.getByTestId(opener).click();
-        await page.getByText("All actions").waitFor();
+        await page.getByRole(opener === "more" ? "menuitem" : "link", { name: "Sell hours" }).waitFor();
         expect(await axeFindings(page)).to.deep.equal([]);
       } finally {
         await context.close();

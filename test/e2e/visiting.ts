@@ -45,11 +45,11 @@ export async function byMenu(page: Page, href: string): Promise<number> {
     const fold = page.locator(`header details:not([open]):has(a[href="${href}"]) > summary`);
     if (await fold.isVisible()) await click(fold);
   } else if (!(await link(href).isVisible())) {
-    // A role's pages lie below its first one, except the investor's and the auditor's. Two of those are under More.
-    const below = /^\/audit\/(reserves|access)$/.test(href) ? href : `/${href.split("/")[1]!}`;
-    const first = /^\/(portfolio|trade|vault|markets)$/.test(href)
-      ? "/"
-      : below.replace(/^\/audit$/, "/audit/waterfall");
+    // A role's pages lie below its first one, except the investor's and the auditor's. Some of them are under More.
+    const below = /^\/(audit\/(reserves|access)|operator\/(compute|power))$/.test(href)
+      ? href
+      : `/${href.split("/")[1]!}`;
+    const first = /^\/(portfolio|vault|markets)$/.test(href) ? "/" : below.replace(/^\/audit$/, "/audit/waterfall");
     if (!(await link(first).isVisible())) await click(more);
     if (first !== href) await click(link(first));
   }

@@ -1,5 +1,5 @@
 import type { PortalApi } from "../../server/actions/action.ts";
-import { readAt, tell } from "../api/api.tsx";
+import { readAt, sharedAnswer, tell } from "../api/api.tsx";
 import { patiently } from "../wallet/relayedRead.ts";
 
 const PAGE_COUNT = "200";
@@ -24,6 +24,9 @@ function apiOf(read: (path: string) => Promise<unknown>): PortalApi {
 
 /** This portal's API, for the plans of server/actions. */
 export const portalApi = apiOf((path) => tell("GET", path));
+
+/** The same for a page's queries, which take the answers that the page has. */
+export const pageApi = apiOf((path) => sharedAnswer(path.replace(/\?$/, "")));
 
 /** The same for a preview. Its reads ask the API to include the block at which the preview reads the chain. */
 export const previewApi = (blockNumber: number) => apiOf((path) => readAt(blockNumber, path));

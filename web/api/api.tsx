@@ -1,4 +1,11 @@
-import { useInfiniteQuery, useQuery, type UseQueryResult } from "@tanstack/react-query";
+import {
+  infiniteQueryOptions,
+  QueryClient,
+  queryOptions,
+  useInfiniteQuery,
+  useQuery,
+  type UseQueryResult,
+} from "@tanstack/react-query";
 import { useEffect } from "react";
 import { timedFetch, TRANSFER_MS } from "../../server/protocol/timedFetch.ts";
 import type { Problem } from "../../server/schemas/api.ts";
@@ -165,8 +172,10 @@ const isWorthAnother = (count: number, error: Error) =>
 
 /** When and how often queries are repeated. A new block repeats them sooner (web/api/freshness.tsx). */
 const ASKING = {
-  // A part that appears later takes the answer that another part of the page keeps up to date.
-  staleTime: (query: { getObserversCount(): number }) => (query.getObserversCount() > 1 ? 30_000 : 2000),
+  // A part that appears later takes the answer that its page has already.
+  staleTime: ({ state }: { state: { dataUpdatedAt: number } }) =>
+    state.dataUpdatedAt < visit.pageAtMs ? 2000 : 30_000,
+  refetchOnWindowFocus: "always",
   refetchInterval: pacedInterval(30_000),
   retry: isWorthAnother,
   retryDelay: (_count: number, error: Error) => 1000 * ((error instanceof ApiProblem && error.retrySec) || 0.8),
@@ -175,18 +184,41 @@ const ASKING = {
 /** The first part of every query's key. */
 export const API_KEY = "api";
 
+export const queryClient = new QueryClient();
+
+/** The query of an address. All parts of a page share its answer. */
+export const answerQuery = <T,>(href: string) =>
+  queryOptions({
+    queryKey: [API_KEY, href],
+    queryFn: ({ signal }) => receive<T>(href, { signal, isForPage: true }),
+    ...ASKING,
+  });
+
+/** The same for a list, whose next page is requested by `after` or by `before`. */
+export const listQuery = <T,>(href: string, pages: "after" | "before") =>
+  infiniteQueryOptions({
+    queryKey: [API_KEY, "list", href],
+    queryFn: ({ pageParam, signal }) => {
+      const cursor = pageParam && `${href.includes("?") ? "&" : "?"}${pages}=${encodeURIComponent(pageParam)}`;
+      return receive<Page<T>>(href + cursor, { signal, isForPage: true });
+    },
+    initialPageParam: "",
+    getNextPageParam: ({ data }) => data.next ?? undefined,
+    ...ASKING,
+  });
+
+/** The answer that the page has of an address, or else a new one. It is for queries that combine several. */
+export async function sharedAnswer<T>(href: string): Promise<T> {
+  return (await queryClient.fetchQuery(answerQuery<T>(href))).data;
+}
+
 /**
  * A route's answer, requested again when a block arrives. With `null` nothing is requested, for arguments that are not
  * known yet.
  */
 export function useAnswer<P extends Path>(path: P, ...[asked]: AskedArgs<P> | [null]): Answer<Answers[P]> {
   const href = asked === null ? "" : addressed(path, asked?.params, asked?.query);
-  const query = useQuery({
-    queryKey: [API_KEY, href],
-    queryFn: ({ signal }) => receive<Answers[P]>(href, { signal, isForPage: true }),
-    enabled: asked !== null,
-    ...ASKING,
-  });
+  const query = useQuery({ ...answerQuery<Answers[P]>(href), enabled: asked !== null });
   return { ...standing(query, query.data?.data), blockNumber: query.data?.blockNumber };
 }
 
@@ -197,17 +229,7 @@ export function useList<P extends ListPath>(
   ...[asked]: AskedArgs<P> | [null]
 ): ListAnswer<ItemOf<P>> {
   const href = asked === null ? "" : addressed(path, asked?.params, asked?.query);
-  const query = useInfiniteQuery({
-    queryKey: [API_KEY, "list", href],
-    queryFn: ({ pageParam, signal }) => {
-      const parameters = { ...asked?.query, ...(pageParam === "" ? {} : { [pages]: pageParam }) };
-      return receive<Page<ItemOf<P>>>(addressed(path, asked?.params, parameters), { signal, isForPage: true });
-    },
-    initialPageParam: "",
-    getNextPageParam: ({ data }) => data.next ?? undefined,
-    enabled: asked !== null,
-    ...ASKING,
-  });
+  const query = useInfiniteQuery({ ...listQuery<ItemOf<P>>(href, pages), enabled: asked !== null });
   return {
     ...standing(
       query,

@@ -56,7 +56,11 @@ export function FreshnessProvider({ children }: { children: ReactNode }) {
       visit.usedAtMs = Date.now();
       if (wasIdle) void refresh(client, [API_KEY], true, false);
     };
-    for (const input of INPUTS) addEventListener(input, onInput);
+    const listening = new AbortController();
+    const { signal } = listening;
+    for (const input of INPUTS) addEventListener(input, onInput, { signal, passive: true });
+    for (const move of ["pushState", "popstate"])
+      addEventListener(move, () => (visit.pageAtMs = Date.now()), { signal });
 
     // Some queries are not repeated for a new block, and would keep the answers from before the visitor's transaction.
     const unwatch = watchApiBehind(() => {
@@ -97,7 +101,7 @@ export function FreshnessProvider({ children }: { children: ReactNode }) {
 
     return () => {
       isEnded = true;
-      for (const input of INPUTS) removeEventListener(input, onInput);
+      listening.abort();
       stream.close();
       unwatch();
       clearInterval(timer);

@@ -11,13 +11,14 @@ interface Asked {
 
 /**
  * This tab's chain, the newest block that the API has named, the newest one with an event of the deployment, whether
- * the account reads the chain through the API, and the time of the visitor's last input.
+ * the account reads the chain through the API, and the times of the visitor's last input and last change of page.
  */
 export const visit = {
   chainId: undefined as number | undefined,
   blockNumber: 0,
   eventBlock: 0,
   isNamed: false,
+  pageAtMs: 0,
   usedAtMs: Date.now(),
 };
 

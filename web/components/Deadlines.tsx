@@ -2,12 +2,13 @@ import { Anchor, Button, CopyButton, Group, Stack, Text } from "@mantine/core";
 import { Link } from "wouter";
 import type { Deadline, RoleFilter } from "../../server/schemas/deadlines.ts";
 import { commandLine, ROLE_WORDS } from "../../server/wording/deadlineWords.ts";
-import { hrefOf, useList } from "../api/api.tsx";
+import { hrefOf, useList, useWholeList } from "../api/api.tsx";
 import { useLanguage, useWords } from "../language.tsx";
 import { useSentence } from "../signs.tsx";
 import { deadlineWords } from "../words/deadlines.ts";
 import { AddressText } from "./AddressText.tsx";
 import { DataTable, type Column } from "./DataTable.tsx";
+import { Fold } from "./Fold.tsx";
 import { Glyph } from "./Glyph.tsx";
 import { Hint } from "./Hint.tsx";
 import { Section } from "./Section.tsx";
@@ -20,7 +21,7 @@ interface DeadlinesProps {
   role?: RoleFilter | undefined;
   facility?: string | undefined;
   title?: string;
-  /** How many are shown at first. */
+  /** How many are shown at first. An account's are all read, because its own come first. */
   limit?: number;
   /** Leaves out what others must do for `account`, until it needs attention. */
   isOwnOnly?: boolean;
@@ -32,10 +33,19 @@ const TONES = { critical: "bad", warning: "warn", notice: "" };
 export function Deadlines({ title, limit = 10, isOwnOnly = false, ...filter }: DeadlinesProps) {
   const words = useWords(deadlineWords);
   const { language } = useLanguage();
-  const deadlines = useList("/v1/deadlines", "after", { query: { ...filter, limit, allKinds: "true" } });
-  const data = deadlines.data?.filter(
-    (one) => !isOwnOnly || one.severity !== null || one.accounts.includes(filter.account!),
+  const account = filter.account?.toLowerCase();
+  const query = { ...filter, allKinds: "true" };
+  const paged = useList("/v1/deadlines", "after", account === undefined ? { query: { ...query, limit } } : null);
+  const whole = useWholeList(
+    "/v1/deadlines",
+    "after",
+    account === undefined ? null : { query: { ...query, limit: 200 } },
   );
+  const deadlines = account === undefined ? paged : whole;
+  const isOwn = (one: Deadline) => account === undefined || one.accounts.some((who) => who.toLowerCase() === account);
+  const others = deadlines.data?.filter((one) => !isOwn(one)) ?? [];
+  const urgent = isOwnOnly ? others.filter(({ severity }) => severity !== null) : [];
+  const data = deadlines.data?.filter(isOwn).concat(urgent);
   const feed = hrefOf("/v1/deadlines", { query: { ...filter, language } }).replace("?", ".ics?");
   const columns: Column<Deadline>[] = [
     { title: words.what, wraps: true, cell: (one) => <Task deadline={one} /> },
@@ -75,6 +85,16 @@ export function Deadlines({ title, limit = 10, isOwnOnly = false, ...filter }: D
           />
         )}
       </Answered>
+      {!isOwnOnly && others.length > 0 && (
+        <Fold title={words.ofOthers(others.length)} isOpen={others.some(({ severity }) => severity === "critical")}>
+          <DataTable
+            caption={words.ofOthers(others.length)}
+            columns={columns}
+            rows={others}
+            rowKey={({ deadlineId }) => deadlineId}
+          />
+        </Fold>
+      )}
     </Section>
   );
 }

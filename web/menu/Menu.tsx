@@ -23,10 +23,12 @@ export function Menu({ brand, switches }: { brand: ReactNode; switches: ReactNod
   const { roles: own, isLoading } = useRoles();
   const { linksOf, isLoading: lacksModules } = useMenu();
   const roles = PORTAL_ROLES.filter((role) => linksOf(role).length > 0);
-  // Two of the auditor's pages are listed under More.
+  // Some pages of the auditor and of the operator are listed under More.
   const ofPage = path.startsWith("/audit/")
     ? "auditor"
-    : roles.find((role) => MENU[role].some(({ href }) => href === menuHrefOf(path)));
+    : path.startsWith("/operator/")
+      ? "operator"
+      : roles.find((role) => MENU[role].some(({ href }) => href === menuHrefOf(path)));
   const isBorrower = path.startsWith("/sponsor/") && own.includes("operator") && !own.includes("sponsor");
   const shown = isBorrower ? "operator" : (ofPage ?? own[0] ?? "investor");
   const unfolded = roles.filter((role) => isMain(role) || role === shown || own.includes(role));
@@ -59,7 +61,7 @@ export function Menu({ brand, switches }: { brand: ReactNode; switches: ReactNod
               </UnstyledButton>
             </Dropdown.Target>
             <Dropdown.Dropdown>
-              {[...folded, ...MENU.more].map(({ href, name }) => (
+              {[...folded, ...linksOf("more")].map(({ href, name }) => (
                 <Dropdown.Item key={href} component={Link} href={href}>
                   {words[name]}
                 </Dropdown.Item>
@@ -78,7 +80,7 @@ export function Menu({ brand, switches }: { brand: ReactNode; switches: ReactNod
               <MenuLinks links={linksOf(role)} />
             </details>
           ))}
-          <MenuLinks links={MENU.more} />
+          <MenuLinks links={linksOf("more")} />
         </Drawer>
       </div>
       <div className="frame-pages">

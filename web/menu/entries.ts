@@ -22,7 +22,6 @@ export const MENU: Record<PortalRole | "more", readonly MenuLink[]> = {
   investor: [
     { href: "/", name: "facilities" },
     { href: "/portfolio", name: "portfolio" },
-    { href: "/trade", name: "trade" },
     { href: "/vault", name: "vault", module: "vault" },
     { href: "/markets", name: "markets", module: "lending" },
   ],
@@ -35,11 +34,8 @@ export const MENU: Record<PortalRole | "more", readonly MenuLink[]> = {
   operator: [
     { href: "/operator", name: "fleet" },
     { href: "/operator/register", name: "register" },
-    { href: "/operator/agent", name: "agent" },
     { href: "/operator/leases", name: "leases" },
     { href: "/operator/financing", name: "financing" },
-    { href: "/operator/compute", name: "sellHours", module: "spot" },
-    { href: "/operator/power", name: "power", module: "power" },
   ],
   auditor: [
     { href: "/audit/waterfall", name: "waterfall" },
@@ -50,11 +46,12 @@ export const MENU: Record<PortalRole | "more", readonly MenuLink[]> = {
   ],
   staff: [{ href: "/staff", name: "queue" }],
   more: [
+    { href: "/operator/compute", name: "sellHours", module: "spot" },
+    { href: "/operator/power", name: "power", module: "power" },
     { href: "/audit/reserves", name: "reserves" },
     { href: "/audit/access", name: "access" },
     { href: "/start", name: "start" },
     { href: "/deadlines", name: "deadlines" },
-    { href: "/actions", name: "allActions" },
   ],
 };
 

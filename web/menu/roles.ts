@@ -1,7 +1,8 @@
 import { useQuery } from "@tanstack/react-query";
 import { useLocation } from "wouter";
 import { AUTHORITY_ROLES } from "../../server/protocol/roles.ts";
-import { ask } from "../api/api.tsx";
+import type { Portfolio } from "../../server/schemas/money.ts";
+import { ask, hrefOf, sharedAnswer } from "../api/api.tsx";
 import { pacedInterval } from "../api/pace.ts";
 import { PORTAL_ROLES, type PortalRole } from "./entries.ts";
 import { useOwnViewer } from "../wallet/ownViewer.ts";
@@ -37,7 +38,7 @@ async function heldRoles(address: string): Promise<Partial<Record<PortalRole | "
   const first = { params: { address }, query: { limit: 1 } };
   const none = () => undefined;
   const [portfolio, applications, leases, drafts, ...hours] = await Promise.all([
-    ask("/v1/accounts/:address/portfolio", { params: { address } }).catch(none),
+    sharedAnswer<Portfolio>(hrefOf("/v1/accounts/:address/portfolio", { params: { address } })).catch(none),
     ask("/v1/applications").catch(none),
     ask("/v1/leases", { query: { lessee: address, limit: 1 } }).catch(none),
     ask("/v1/lease-drafts", { query: { state: "Drafted" } }).catch(none),

@@ -23,6 +23,7 @@ export const deadlineWords = inBoth({
     all: "All",
     staff: "All staff",
     onlyMine: "Only my account",
+    ofOthers: (count: number) => `Tasks of others that concern this account (${count})`,
   },
   ja: {
     title: "期限",
@@ -46,5 +47,6 @@ export const deadlineWords = inBoth({
     all: "すべて",
     staff: "スタッフ全体",
     onlyMine: "このアカウントのみ",
+    ofOthers: (count) => `このアカウントに関係する他の担当者の対応（${count}件）`,
   },
 });

@@ -298,8 +298,8 @@ export const EXTEND = defineAction({
     const extending: LateStep = {
       label: EXTEND.title,
       afterwards: {
-        en: "Extend again under “All actions”, with the hours that you now hold instead of a number of hours.",
-        ja: "「すべての操作」で、時間数の代わりに購入済みの保有GPU時間を指定して、もう一度延長してください。",
+        en: "Extend again on the portal's page /actions, with the hours that you now hold instead of a number of hours.",
+        ja: "ポータルの /actions ページで、時間数の代わりに購入済みの保有GPU時間を指定して、もう一度延長してください。",
       },
       command: `rackbond compute extend --allocation ${allocationId} --right RIGHT --as ${context.account}`,
       run: (_, receipts) => extension(eventsIn(context, receipts, "HoursBought")[0]!.rightId),

@@ -103,7 +103,7 @@ export async function showMissingHost(pilot: Pilot): Promise<void> {
 export async function orderInPortal(pilot: Pilot): Promise<void> {
   const [token] = pilot.deployment().facilities[0]!.classTokens;
   await visit(pilot, pilot.investor, `/trade?class=${token!}&side=buy`, async (page) => {
-    await page.getByText("Place an order", { exact: true }).first().click();
+    await page.getByRole("button", { name: "Name your own price" }).click();
     await page.getByRole("textbox", { name: "Shares", exact: true }).fill("40");
     await page.getByRole("textbox", { name: "Price per share", exact: true }).fill("0.98");
     await page.getByRole("main").getByRole("button", { name: "Place an order", exact: true }).click();

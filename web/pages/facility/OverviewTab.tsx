@@ -9,6 +9,8 @@ import { Fold } from "../../components/Fold.tsx";
 import { GpuMap } from "../../gpus/GpuMap.tsx";
 import { useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
+import { OrdersPart } from "../trade/OrdersPart.tsx";
+import { OwnOrders } from "../trade/OwnOrders.tsx";
 import { BuyPanel } from "./actions/BuyPanel.tsx";
 import { OwnShares } from "./actions/OwnShares.tsx";
 import { ClassesSection } from "./ClassesSection.tsx";
@@ -32,8 +34,16 @@ import { AuctionsSection } from "./workout/AuctionsSection.tsx";
 
 /** What an investor decides on, beside the panel that buys the chosen tranche. */
 export function OverviewTab({ facility }: { facility: Facility }) {
+  const own = (
+    <>
+      <OwnShares facility={facility} />
+      {facility.classes.map((of) => (
+        <OwnOrders key={of.token} facility={facility} of={of} />
+      ))}
+    </>
+  );
   return (
-    <WithFacts facility={facility} without={<OwnShares facility={facility} />}>
+    <WithFacts facility={facility} without={own}>
       {(facts) => <Overview facts={facts} />}
     </WithFacts>
   );
@@ -72,7 +82,8 @@ function Overview({ facts }: { facts: Facts }) {
         )}
         {facility.lotIds.length > 0 && hardware}
         <div>
-          {state === "Raising" && <ListingSection facility={facility} />}
+          {state === "Raising" && <ListingSection facts={facts} />}
+          <OrdersPart facts={facts} of={of} />
           {facility.unwoundAt === null && (
             <Fold id="assumptions" title={words.folds.risks} isSection>
               {offered.length > 0 && <Assumptions facts={facts} of={offered.includes(of) ? of : offered[0]!} />}

@@ -11,7 +11,7 @@ import { homeWords } from "../../words/home.ts";
 import type { Facts } from "../facility/minute/explained.ts";
 import { WithFacts } from "../facility/minute/WithFacts.tsx";
 import { trancheName } from "../facility/offer/trancheTexts.ts";
-import { useTranche } from "../facility/offer/useTranche.ts";
+import { useTranche, useTrancheAhead } from "../facility/offer/useTranche.ts";
 import { shortModelOf, trancheHref, type Tranche } from "./offerList.ts";
 import { Warnings } from "./Warnings.tsx";
 
@@ -21,6 +21,7 @@ export function OfferRow({ row }: { row: Tranche }) {
   const { language } = useLanguage();
   const { facility, of } = row;
   const { data: pool, problem } = useAnswer("/v1/facilities/:address/pool", { params: { address: facility.address } });
+  useTrancheAhead(facility, of);
   const title = `${shownName(facility.name, language)} · ${trancheName(facility, of, language)}`;
   const above = facility.classes[of.classIndex - 1];
   const first = words.ranks[facility.ownership === "loan" ? "loan" : "first"];

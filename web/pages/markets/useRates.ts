@@ -4,7 +4,7 @@ import { readLendersLoss } from "../../../server/actions/lending/lendersLoss.ts"
 import { marketNow, rateAfterWad } from "../../../server/actions/lending/marketNow.ts";
 import { yearlyRatesOf, type MarketTotals } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
-import { portalApi } from "../../action/portalApi.ts";
+import { pageApi } from "../../action/portalApi.ts";
 import { pacedInterval } from "../../api/pace.ts";
 import { useChainReader } from "../../wallet/useChain.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
@@ -58,7 +58,7 @@ export function useLendersLoss(market: Market) {
   // All positions are read, so not with each block, but when a loan changes.
   const { data, isError } = useQuery({
     queryKey: ["lenders' loss", id, totalBorrowShares, totalCollateralShares, priceScaled === null],
-    queryFn: () => readLendersLoss(portalApi, market),
+    queryFn: () => readLendersLoss(pageApi, market),
     ...SCENARIO_ASKING,
   });
   return isError ? null : data;

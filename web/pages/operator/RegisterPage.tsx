@@ -1,4 +1,4 @@
-import { Alert, Button, Group, Text } from "@mantine/core";
+import { Alert, Button, Group, Select, Text } from "@mantine/core";
 import { useRef, useState } from "react";
 import { Link, useLocation, useSearchParams } from "wouter";
 import type { Hex } from "../../../server/protocol/bytes.ts";
@@ -13,9 +13,10 @@ import { Section } from "../../components/Section.tsx";
 import { countText, dateValue } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
+import { agentWords } from "./agentWords.ts";
 import { registerWords } from "./register/registerWords.ts";
 import { useMoney } from "./money.ts";
-import { useIsOwn } from "./whose.ts";
+import { useIsOwn, useWhose } from "./whose.ts";
 import { DevicesPart } from "./register/DevicesPart.tsx";
 import type { EnrolledLot, Enrolling } from "./register/enrolAction.ts";
 import { LotPart, useDayOf, type LotFields } from "./register/LotPart.tsx";
@@ -24,7 +25,7 @@ import { useDeviceList } from "./register/useDeviceList.ts";
 import { EnrolPart } from "./way/EnrolPart.tsx";
 import { LotWay } from "./way/LotWay.tsx";
 import { StepList } from "./way/StepList.tsx";
-import { stepsOfList, wayOf } from "./way/steps.ts";
+import { agentsOf, stepsOfList, wayOf } from "./way/steps.ts";
 import { useUnfinished } from "./way/useUnfinished.ts";
 import { wayWords } from "./way/wayWords.ts";
 
@@ -105,7 +106,7 @@ function NewLot() {
   );
   return (
     <>
-      <PageHead title={words.title} lead={words.lead} />
+      <PageHead title={words.title} lead={words.lead} actions={<RegisteredLots />} />
       {account !== undefined && <Unfinished operator={account} />}
       <StepList steps={stepsOfList(list !== undefined)} />
       <EnrolPart onSimulated={models.data && simulate} />
@@ -167,6 +168,25 @@ function SendPart({ missing, given, onEnrolled }: SendPartProps) {
         {words.register}
       </ActionButton>
     </Group>
+  );
+}
+
+/** Leads to the set-up of the agents of a lot that is registered. */
+function RegisteredLots() {
+  const words = useWords(agentWords);
+  const { language } = useLanguage();
+  const [, navigate] = useLocation();
+  const { operator } = useWhose();
+  const lots = useWholeList("/v1/lots", "after", { query: { operator, isRetired: "false", limit: 200 } }).data ?? [];
+  const data = lots.map(({ lotId, modelName, gpuCount }) => ({
+    value: lotId,
+    label: words.lotOption(lotId, modelName, countText(gpuCount, language)),
+  }));
+  const open = (lotId: string | null) => navigate(agentsOf(lotId!));
+  return (
+    lots.length > 0 && (
+      <Select aria-label={words.ofLot} placeholder={words.ofLot} data={data} onChange={open} searchable w={320} />
+    )
   );
 }
 

@@ -4,7 +4,8 @@ import { sum } from "../../../server/protocol/bigints.ts";
 import { YEAR_SEC } from "../../../server/protocol/seconds.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { Portfolio, Position, Wealth } from "../../../server/schemas/money.ts";
-import { API_KEY, ask, hrefOf } from "../../api/api.tsx";
+import type { Answers } from "../../api/answers.ts";
+import { API_KEY, hrefOf, sharedAnswer } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 import { Chart } from "../../components/Chart.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
@@ -30,7 +31,7 @@ function paymentsQuery(held: Held) {
     queryKey: [API_KEY, hrefOf(path, asked), held.classIndex],
     retry: false,
     async queryFn() {
-      const answer = await ask(path, asked);
+      const answer = await sharedAnswer<Answers[typeof path]>(hrefOf(path, asked));
       return "items" in answer ? scheduledPayments(answer.items, held.classIndex) : equityPayments(answer.outcomes);
     },
   };

@@ -35,8 +35,11 @@ function Own({ account }: { account: string }) {
   const [method, setMethod] = useState<BasisMethod>("fifo");
   const params = { address: account };
   // The usual answer stands in while that of another method loads, so that the page keeps its place.
-  const usual = useAnswer("/v1/accounts/:address/portfolio", { params, query: { method: "fifo" } });
-  const chosen = useAnswer("/v1/accounts/:address/portfolio", { params, query: { method } });
+  const usual = useAnswer("/v1/accounts/:address/portfolio", { params });
+  const chosen = useAnswer(
+    "/v1/accounts/:address/portfolio",
+    method === "fifo" ? { params } : { params, query: { method } },
+  );
   return (
     <>
       <PageHead

@@ -10,6 +10,7 @@ import { useAnswer } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 import { useModules } from "../../api/modules.ts";
 import { useWords } from "../../language.tsx";
+import { tradeHref } from "../trade/tradeHref.ts";
 import { ownShares } from "./figures.ts";
 import { portfolioWords } from "./portfolioWords.ts";
 
@@ -34,7 +35,7 @@ export function TrancheActions({ position, markets, loans, isReady }: TranchePro
   return (
     <Group gap="xs" wrap="nowrap">
       {isReady && <ClaimButton symbol={symbol} of={{ positions: [position], loans }} />}
-      {canSell && <To href={`/trade?class=${token}&side=sell`} text={words.sell} />}
+      {canSell && <To href={tradeHref(facility.address, classIndex, { side: "sell" })} text={words.sell} />}
       {canBorrow && <To href={offered.length === 1 ? `/markets/${offered[0]!.id}` : "/markets"} text={words.borrow} />}
       {facility?.state === "Refunding" && <To href={`/facilities/${facility.address}`} text={words.refund} />}
     </Group>

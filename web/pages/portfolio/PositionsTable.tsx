@@ -43,7 +43,6 @@ export function PositionsTable({ portfolio, prospects }: { portfolio: Portfolio;
           {words.noPositionsHint}
           <Group justify="center" mt="xs">
             <Link href="/">{words.toFacilities}</Link>
-            <Link href="/trade">{words.toTrade}</Link>
           </Group>
         </Empty>
       }

@@ -1,24 +1,56 @@
-import { SimpleGrid, Table, Text } from "@mantine/core";
-import { priceWad, type Book } from "../../../server/model/book.ts";
+import { Stack, Table, Text } from "@mantine/core";
+import { useEffect } from "react";
+import { bookOf, priceWad } from "../../../server/model/book.ts";
+import { buyingQuote } from "../../../server/model/buying.ts";
+import { maxAccruedWadOf, offerOf, type SignedOffer } from "../../../server/model/offers.ts";
+import { classPlanOf, quoteOfClean } from "../../../server/model/quote.ts";
+import { useList } from "../../api/api.tsx";
 import { useProfile } from "../../api/profiles.ts";
-import { useWords } from "../../language.tsx";
-import { partsWords } from "../../words/parts.ts";
-import { useWallet } from "../../wallet/wallet.tsx";
-import { maxAccruedWadOf, type SignedOffer } from "../../../server/model/offers.ts";
-import type { TradeFormatter } from "./tradeFormatter.tsx";
+import { Answered } from "../../components/States.tsx";
 import { TableFrame } from "../../components/TableFrame.tsx";
+import { useDemo } from "../../demo/useDemo.ts";
+import { percentText } from "../../format.ts";
+import { useWords } from "../../language.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
+import { partsWords } from "../../words/parts.ts";
+import { useTranche, type TrancheProps } from "../facility/offer/useTranche.ts";
+import { useTradeFormatter } from "./tradeFormatter.tsx";
 
-/** How many orders each side of the book shows. */
+/** How many orders each side of the book shows, and how many are read. */
 const DEPTH = 12;
+const BOOK_COUNT = 200;
 
-/** Both sides of the order book, the best orders first, with their depth. */
-export function BookTables({ book, formatter }: { book: Book<SignedOffer>; formatter: TradeFormatter }) {
-  const { words } = formatter;
+/** Both sides of the order book, the best orders first, with the loss that goes with their yields. */
+export function BookTables({ facts, of }: TrancheProps) {
+  const { words, price } = useTradeFormatter({ facility: facts.facility, of });
+  const { loss } = useTranche(facts, of);
+  const isDemo = useDemo() !== undefined;
+  const orders = useList("/v1/orders", "before", { query: { shareToken: of.token, limit: BOOK_COUNT } });
+  // A page of the list may be short or empty if many of its orders cannot be filled. So more pages are read until the
+  // book is full.
+  const { hasMore, isLoadingMore, more, problem } = orders;
+  const isShort = (orders.data?.length ?? 0) < BOOK_COUNT;
+  useEffect(() => {
+    if (isShort && hasMore && !isLoadingMore && problem === undefined) more();
+  }, [isShort, hasMore, isLoadingMore, more, problem]);
+  const { bids, asks } = bookOf((orders.data ?? []).toReversed().map(offerOf));
+  const worth = buyingQuote(facts, of, []);
   return (
-    <SimpleGrid cols={1}>
-      <Side title={words.bids} empty={words.emptyBids} offers={book.bids} tone="good" formatter={formatter} />
-      <Side title={words.asks} empty={words.emptyAsks} offers={book.asks} tone="bad" formatter={formatter} />
-    </SimpleGrid>
+    <Answered of={orders} isEmpty={() => false}>
+      {() => (
+        <Stack>
+          <Side title={words.bids} empty={words.emptyBids} offers={bids} tone="good" facts={facts} of={of} />
+          <Side title={words.asks} empty={words.emptyAsks} offers={asks} tone="bad" facts={facts} of={of} />
+          <dl className="facts">
+            <dt>{loss.label}</dt>
+            <dd className="bad">{loss.text}</dd>
+            <dt>{words.value}</dt>
+            <dd>{worth?.basis === "mark" ? price(worth.cleanWad) : "—"}</dd>
+          </dl>
+          {isDemo && <small>{words.dealer}</small>}
+        </Stack>
+      )}
+    </Answered>
   );
 }
 
@@ -34,16 +66,23 @@ function MakerName({ maker }: { maker: string }) {
   );
 }
 
-interface SideProps {
+interface SideProps extends TrancheProps {
   title: string;
   empty: string;
   offers: readonly SignedOffer[];
   tone: "good" | "bad";
-  formatter: TradeFormatter;
 }
 
-function Side({ title, empty, offers, tone, formatter }: SideProps) {
-  const { words, price, shares } = formatter;
+function Side({ title, empty, offers, tone, facts, of }: SideProps) {
+  const { facility, value, calendar, language } = facts;
+  const { words, price, shares } = useTradeFormatter({ facility, of });
+  // During a raise the calendar is that of the whole target.
+  const plan =
+    facility.state === "Raising"
+      ? undefined
+      : classPlanOf(value.classes[of.classIndex]!, calendar, BigInt(value.asOfAt));
+  // The equity has no schedule, and in enforcement the schedule no longer says what will be paid.
+  const hasYield = facility.state !== "Enforcement" && of.kind === "Senior";
   const { account } = useWallet();
   const shown = offers.slice(0, DEPTH);
   const sums = shown.reduce<bigint[]>((all, { fillableShares }) => [...all, (all.at(-1) ?? 0n) + fillableShares], []);
@@ -82,7 +121,8 @@ function Side({ title, empty, offers, tone, formatter }: SideProps) {
             <Table.Tbody>
               {shown.map(({ order, orderHash, fillableShares }, place) => {
                 const depth = Number((sums[place]! * 100n) / deepest);
-                const quote = formatter.quote(priceWad(order), maxAccruedWadOf(order));
+                const quote = plan && quoteOfClean(plan, priceWad(order), maxAccruedWadOf(order));
+                const yieldBps = hasYield ? (quote?.yieldBps ?? null) : null;
                 return (
                   <Table.Tr
                     key={orderHash}
@@ -99,7 +139,7 @@ function Side({ title, empty, offers, tone, formatter }: SideProps) {
                       <MakerName maker={order.maker} />
                     </Table.Td>
                     <Table.Td className="end">{quote === undefined ? "—" : price(quote.dirtyWad)}</Table.Td>
-                    <Table.Td className="end">{formatter.yieldOf(quote)}</Table.Td>
+                    <Table.Td className="end">{yieldBps === null ? "—" : percentText(yieldBps, language)}</Table.Td>
                     <Table.Td className="end">{shares(fillableShares)}</Table.Td>
                     <Table.Td className="end" pe="xs">
                       {shares(sums[place]!)}

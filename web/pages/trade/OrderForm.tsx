@@ -1,4 +1,4 @@
-import { Select, Stack, Switch } from "@mantine/core";
+import { Select, Switch } from "@mantine/core";
 import { useState } from "react";
 import { askingOnce } from "../../../server/actions/askingOnce.ts";
 import { amountsAt, orderPlan } from "../../../server/actions/trading/orders.ts";
@@ -7,33 +7,30 @@ import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
 import { clearing } from "../../components/clearing.ts";
+import { useWords } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
-import { useSide } from "../facility/actions/useSide.tsx";
-import { WAD_DECIMALS, type TradeFormatter } from "./tradeFormatter.tsx";
+import { fullName } from "../facility/offer/trancheTexts.ts";
+import type { TrancheProps } from "../facility/offer/useTranche.ts";
+import { WAD_DECIMALS } from "./tradeFormatter.tsx";
+import { tradeWords } from "./tradeWords.ts";
 
 const LIVES_DAYS = [1, 7, 30] as const;
 
 /** The form for a limit order, which waits in the book. */
-export function OrderForm({
-  formatter,
-  ...place
-}: {
-  formatter: TradeFormatter;
-  facility: string;
-  classIndex: number;
-}) {
-  const { words, of } = formatter;
-  const { isBuying, control } = useSide();
-  const amount = useAmountInput(of.coin.decimalCount);
+export function OrderForm({ facts, of, isBuying }: TrancheProps & { isBuying: boolean }) {
+  const words = useWords(tradeWords);
+  const { facility } = facts;
+  const place = { facility: facility.address, classIndex: of.classIndex };
+  const amount = useAmountInput(facility.assetDecimalCount);
   const price = useAmountInput(WAD_DECIMALS);
   const held = useOwn(["trade", of.token], (chain) => chain.contracts.classToken(of.token).balanceOf(chain.account));
   const [days, setDays] = useState<number>(LIVES_DAYS[1]);
   const [hasAccrued, setAccrued] = useState(true);
-  const placing = planned(words.placeTitle(of.name), async (asker) => {
+  const placing = planned(words.placeTitle(fullName(facts, of)), async (asker) => {
     const context = askingOnce(asker);
     const placement = {
       shareToken: of.token,
-      asset: of.asset,
+      asset: facility.asset,
       ...amountsAt(amount.units ?? 0n, price.units ?? 0n, !isBuying, hasAccrued),
       dayCount: BigInt(days),
       maxFeeBps: await context.contracts.exchange.MAX_FEE_BPS(),
@@ -42,10 +39,9 @@ export function OrderForm({
     return isBuying ? await withReturns(context, { ...place, dirtyWad: order.dirtyWad }, order) : order;
   });
   return (
-    <Stack className="card">
-      {control}
+    <>
       <AmountField isLarge label={words.shares} input={amount} unit={of.symbol} most={isBuying ? undefined : held} />
-      <AmountField label={words.orderPrice} input={price} unit={of.coin.unit} hint={words.orderPriceHint} />
+      <AmountField label={words.orderPrice} input={price} unit={facility.assetSymbol} hint={words.orderPriceHint} />
       <Select
         label={words.expires}
         data={LIVES_DAYS.map((count) => ({ value: String(count), label: words.days(count) }))}
@@ -66,6 +62,6 @@ export function OrderForm({
       >
         {words.later}
       </ActionButton>
-    </Stack>
+    </>
   );
 }

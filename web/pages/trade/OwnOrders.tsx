@@ -9,18 +9,19 @@ import { Fold } from "../../components/Fold.tsx";
 import { When } from "../../components/When.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { orderOfTerms } from "../../../server/model/offers.ts";
-import type { TradeFormatter } from "./tradeFormatter.tsx";
+import { useTradeFormatter, type TradeFormatter, type TradeProps } from "./tradeFormatter.tsx";
 
 /** The visitor's orders of a class, in every state. They are folded if none is open. */
-export function OwnOrders({ formatter }: { formatter: TradeFormatter }) {
-  const { words, of } = formatter;
+export function OwnOrders({ facility, of }: TradeProps) {
+  const formatter = useTradeFormatter({ facility, of });
+  const { words } = formatter;
   const { account } = useWallet();
   const query = { shareToken: of.token, maker: account, status: "all" };
   const orders = useList("/v1/orders", "before", account === undefined ? null : { query });
   const openCount = (orders.data ?? []).filter(({ status }) => isLive(status)).length;
   if (account === undefined || orders.isLoading || orders.data?.length === 0) return null;
   return (
-    <Fold title={words.orders} isSection isOpen={openCount > 0}>
+    <Fold title={`${words.orders} · ${of.symbol}`} isSection isOpen={openCount > 0}>
       {openCount > 0 && (
         <ActionButton
           action={planned(words.cancelAllTitle, (context) => cancelAllPlan(context, openCount))}

@@ -6,20 +6,21 @@ import { AddressText } from "../../components/AddressText.tsx";
 import { ListTable, type Column } from "../../components/DataTable.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { When } from "../../components/When.tsx";
-import type { TradeFormatter } from "./tradeFormatter.tsx";
+import { useTradeFormatter, type TradeFormatter, type TradeProps } from "./tradeFormatter.tsx";
 
 /** All trades of a class. */
-export function Trades({ formatter }: { formatter: TradeFormatter }) {
-  const { words, of } = formatter;
+export function Trades({ facility, of }: TradeProps) {
+  const formatter = useTradeFormatter({ facility, of });
+  const { words } = formatter;
   const query = { shareToken: of.token };
   const fills = useList("/v1/fills", "before", { query });
   if (fills.data?.length === 0) return null;
   return (
-    <Fold title={words.trades} lead={words.tradesLead} isSection>
+    <Fold title={words.trades} lead={words.tradesLead}>
       <ListTable
         of={fills}
         caption={words.trades}
-        columns={columnsOf(formatter)}
+        columns={columnsOf(formatter, facility.assetDecimalCount)}
         rowKey={({ eventId }) => eventId}
         listHref={hrefOf("/v1/fills", { query })}
       />
@@ -27,11 +28,11 @@ export function Trades({ formatter }: { formatter: TradeFormatter }) {
   );
 }
 
-function columnsOf({ words, price, shares, cash, of }: TradeFormatter): Column<FillRecord>[] {
+function columnsOf({ words, price, shares, cash }: TradeFormatter, decimalCount: number): Column<FillRecord>[] {
   const shown = ({ priceAssets, accruedAssets, feeAssets }: FillRecord) =>
     shownFill(
       { priceAssets: BigInt(priceAssets), accruedAssets: BigInt(accruedAssets), feeAssets: BigInt(feeAssets) },
-      of.coin.decimalCount,
+      decimalCount,
     );
   return [
     { title: words.when, cell: ({ filledAt }) => <When at={filledAt} /> },

@@ -23,10 +23,6 @@ const STATUS_EN: Record<Status, string> = {
 /** Texts about trading: orders, the order book, fills. */
 export const tradeWords = inBoth({
   en: {
-    title: "Trade",
-    lead: "Buy and sell shares of a tranche. Prices do not include accrued interest.",
-    class: "Tranche",
-    noClasses: "There are no tranches yet",
     book: "Order book",
     bookLead:
       "Prices per share: without accrued interest, with it, and the buyer's yearly yield, compounded, if the tranche pays on schedule.",
@@ -42,9 +38,9 @@ export const tradeWords = inBoth({
     dealer: "In this demo a simulated dealer quotes the tranches of Rackbond One, and fills orders at fair prices.",
     buy: "Buy",
     sell: "Sell",
-    kind: "Kind of order",
     value: "Estimated value per share",
     now: "Trade now",
+    ownPrice: "Name your own price",
     later: "Place an order",
     orderPrice: "Price per share",
     orderPriceHint: "without accrued interest",
@@ -71,10 +67,6 @@ export const tradeWords = inBoth({
     when: "Time",
   },
   ja: {
-    title: "取引",
-    lead: "トランシェの持分を売買できます。価格は経過利息を含みません。",
-    class: "トランシェ",
-    noClasses: "トランシェはまだありません",
     book: "注文板",
     bookLead: "1口あたりの価格（経過利息を除く・含む）と、予定どおり支払われた場合の買い手の年利回り（複利）です。",
     asks: "売り",
@@ -89,9 +81,9 @@ export const tradeWords = inBoth({
     dealer: "このデモでは、模擬ディーラーがRackbond Oneの各トランシェに気配を提示し、適正な価格の注文を約定します。",
     buy: "購入",
     sell: "売却",
-    kind: "注文方法",
     value: "1口あたりの評価額",
     now: "今すぐ取引",
+    ownPrice: "価格を指定して注文",
     later: "指値注文",
     orderPrice: "1口あたりの価格",
     orderPriceHint: "経過利息を除く",

@@ -1,7 +1,7 @@
 import { Stack, Text } from "@mantine/core";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import type { VaultOutlook } from "../../../server/schemas/vaultOutlook.ts";
-import { portalApi } from "../../action/portalApi.ts";
+import { pageApi } from "../../action/portalApi.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
@@ -24,7 +24,7 @@ export function VaultRecord({ formatter }: { formatter: VaultFormatter }) {
   const outlook = useAnswer("/v1/vault/outlook", asked);
   const { data, isError } = useQuery({
     queryKey: ["vault's prospect", vault.address, vault.cashAssets, vault.isUsable],
-    queryFn: () => readVault(portalApi, asked.query.currency),
+    queryFn: () => readVault(pageApi, asked.query.currency),
     placeholderData: keepPreviousData,
     ...SCENARIO_ASKING,
   });

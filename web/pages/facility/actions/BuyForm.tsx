@@ -17,6 +17,7 @@ import { Loading, Problem } from "../../../components/States.tsx";
 import { deadlineText, percentText, priceText } from "../../../format.ts";
 import { useOwn } from "../../../own.ts";
 import { useWallet } from "../../../wallet/wallet.tsx";
+import { tradeHref } from "../../trade/tradeHref.ts";
 import type { Tranche, TrancheProps } from "../offer/useTranche.ts";
 import { YieldAndLoss } from "./YieldAndLoss.tsx";
 import { anchorOn, textsOf } from "./figureTexts.ts";
@@ -112,7 +113,7 @@ export function BuyForm({ facts, of, input, tranche }: TrancheProps & { input: A
       ) : (
         !isRaising &&
         facility.state !== "Closed" && (
-          <Button component={Link} href={`/trade?class=${of.token}&form=order`} size="md">
+          <Button component={Link} href={tradeHref(facility.address, of.classIndex, { form: "order" })} size="md">
             {words.order}
           </Button>
         )

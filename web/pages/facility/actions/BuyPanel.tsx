@@ -1,9 +1,12 @@
 import { Stack } from "@mantine/core";
+import { useSearchParams } from "wouter";
 import { depthOf } from "../../../../server/model/spending.ts";
 import { TRADE_REFUSAL_WORDS, tradeRefusalOf } from "../../../../server/protocol/financing/offering.ts";
 import type { AmountInput } from "../../../components/AmountField.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { dealWords } from "../../../words/deal.ts";
+import { OrderForm } from "../../trade/OrderForm.tsx";
+import { tradeWords } from "../../trade/tradeWords.ts";
 import { trancheName } from "../offer/trancheTexts.ts";
 import { useTranche, type TrancheProps } from "../offer/useTranche.ts";
 import { BuyForm } from "./BuyForm.tsx";
@@ -17,6 +20,7 @@ export function BuyPanel({ facts, of, input }: TrancheProps & { input: AmountInp
   const { words, roughly } = textsOf(facts);
   const { account = "" } = useWallet();
   const { isBuying, isLinked, control } = useSide();
+  const [search, setSearch] = useSearchParams();
   const tranche = useTranche(facts, of, input.units);
   if (facility.state === "Closed") return <p className="card">{dealWords[language].stateHint.Closed}</p>;
   const { availableAssets, asks } = tranche;
@@ -24,6 +28,9 @@ export function BuyPanel({ facts, of, input }: TrancheProps & { input: AmountInp
   const isBorrower = facility.borrower?.toLowerCase() === account.toLowerCase();
   const refusal = isRaising && isBorrower ? undefined : tradeRefusalOf(facility, of);
   const isTraded = !isRaising && !isRefunding && refusal === undefined;
+  const isOrdering = search.get("form") === "order" && !isRefunding && refusal === undefined;
+  const switchForm = () =>
+    setSearch({ ...Object.fromEntries(search), form: isOrdering ? "now" : "order" }, { replace: true });
   const isSelling = isTraded && !isBuying;
   const offered = depthOf(asks).allAssets > availableAssets ? words.offeredAtBest : words.offered;
   return (
@@ -36,16 +43,23 @@ export function BuyPanel({ facts, of, input }: TrancheProps & { input: AmountInp
             {availableAssets > 0n && refusal === undefined && !isSelling && offered(roughly(availableAssets))}
           </small>
         </div>
-        {isTraded && control}
+        {(isTraded || isOrdering) && control}
       </div>
       {isRefunding ? (
         <p>{words.refundLead}</p>
       ) : refusal !== undefined ? (
         <p className="dim">{isRaising ? words.reserved : TRADE_REFUSAL_WORDS[refusal][language]}</p>
+      ) : isOrdering ? (
+        <OrderForm key={of.token} facts={facts} of={of} isBuying={isBuying} />
       ) : isSelling ? (
         <SellForm key={of.token} facts={facts} of={of} isFocused={isLinked} />
       ) : (
         <BuyForm {...{ facts, of, input, tranche }} />
+      )}
+      {(isTraded || isOrdering) && (
+        <button type="button" className="link" style={{ alignSelf: "start" }} onClick={switchForm}>
+          {tradeWords[language][isOrdering ? "now" : "ownPrice"]}
+        </button>
       )}
     </Stack>
   );

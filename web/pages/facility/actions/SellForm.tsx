@@ -9,6 +9,7 @@ import { clearing } from "../../../components/clearing.ts";
 import { Loading, Problem } from "../../../components/States.tsx";
 import { priceText } from "../../../format.ts";
 import { useOwn } from "../../../own.ts";
+import { tradeHref } from "../../trade/tradeHref.ts";
 import { useOrders, type TrancheProps } from "../offer/useTranche.ts";
 import { textsOf } from "./figureTexts.ts";
 import { Review, tradeAction } from "./Review.tsx";
@@ -30,7 +31,12 @@ export function SellForm({ facts, of, isFocused }: TrancheProps & { isFocused: b
   if (isLoading) return <Loading lineCount={6} />;
   if (problem !== undefined) return <Problem problem={problem} onRetry={retry} />;
   const order = (
-    <Button component={Link} href={`/trade?class=${of.token}&side=sell&form=order`} size="md" variant="default">
+    <Button
+      component={Link}
+      href={tradeHref(facts.facility.address, of.classIndex, { side: "sell", form: "order" })}
+      size="md"
+      variant="default"
+    >
       {words.order}
     </Button>
   );

@@ -1,6 +1,7 @@
 import { buyingQuote, paymentsOf, returnsOf } from "../../../../server/model/buying.ts";
 import { bookFor, depthOf, isQuoted, purchaseOf } from "../../../../server/model/spending.ts";
 import { WAD } from "../../../../server/protocol/units.ts";
+import type { Facility } from "../../../../server/schemas/api.ts";
 import type { FacilityClass } from "../../../../server/schemas/facilities.ts";
 import { centOf } from "../../../../server/wording/shownAmounts.ts";
 import { useAnswer, useWholeList } from "../../../api/api.tsx";
@@ -15,13 +16,22 @@ export interface TrancheProps {
 
 export type Tranche = ReturnType<typeof useTranche>;
 
+function useOrderList({ state }: Facility, { token }: FacilityClass, side: "buy" | "sell") {
+  const query = { shareToken: token, side, limit: 200 };
+  return useWholeList("/v1/orders", "before", state === "Raising" ? null : { query });
+}
+
+/** Asks for what `useTranche` needs while the facts are still on their way, which saves a round of requests. */
+export function useTrancheAhead(facility: Facility, of: FacilityClass): void {
+  useOrderList(facility, of, "sell");
+  useAnswer("/v1/facilities/:address/outcomes", { params: { address: facility.address } });
+}
+
 /** One side of a tranche's orders. There are none until all pages are read, because the best can be on the last. */
 export function useOrders({ facility, value }: Facts, of: FacilityClass, side: "buy" | "sell") {
   const { account = "" } = useWallet();
-  const isRaising = facility.state === "Raising";
-  const query = { shareToken: of.token, side, limit: 200 };
-  const { data, hasMore, problem, retry } = useWholeList("/v1/orders", "before", isRaising ? null : { query });
-  const all = isRaising ? [] : hasMore ? undefined : data;
+  const { data, hasMore, problem, retry } = useOrderList(facility, of, side);
+  const all = facility.state === "Raising" ? [] : hasMore ? undefined : data;
   const orders = all?.filter(({ order }) => order.maker.toLowerCase() !== account.toLowerCase());
   const book = bookFor(account, orders ?? [], facility.asset, value.classes[of.classIndex]!);
   return { ...book, orders, account, problem, retry, isLoading: orders === undefined && problem === undefined };

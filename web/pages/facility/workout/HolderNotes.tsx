@@ -7,6 +7,7 @@ import { deadlineText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useAmountText } from "../../../signs.tsx";
 import { ActionLink } from "../../actions/ActionLink.tsx";
+import { tradeHref } from "../../trade/tradeHref.ts";
 import { trancheName } from "../offer/trancheTexts.ts";
 import { workoutWords } from "./workoutWords.ts";
 
@@ -37,7 +38,7 @@ export function HolderNotes({ facility }: { facility: Facility }) {
         <Note note={first} />
         {subject === "Unwind" &&
           facility.classes.map((of) => (
-            <Anchor key={of.token} component={Link} href={`/trade?class=${of.token}`} size="sm" mr="md">
+            <Anchor key={of.token} href={tradeHref(facility.address, of.classIndex)} size="sm" mr="md">
               {orders(trancheName(facility, of, language))}
             </Anchor>
           ))}

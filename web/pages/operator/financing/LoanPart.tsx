@@ -59,7 +59,7 @@ export function LoanPart({ lot }: { lot: LotDetail }) {
   );
 }
 
-function Standing({ lot: { lotId } }: { lot: LotDetail }) {
+function Standing({ lot: { lotId, leaseId } }: { lot: LotDetail }) {
   const words = useWords(financingWords);
   const { data, error } = useChainQuery(
     ["applied", lotId],
@@ -92,7 +92,16 @@ function Standing({ lot: { lotId } }: { lot: LotDetail }) {
           {words.declined(last.applicationId, last.closing.reason)}
         </Alert>
       )}
-      <Proposed lotId={lotId} />
+      {leaseId === null ? (
+        <Empty title={words.noLease}>
+          <p>{words.noLeaseHint}</p>
+          <Button component={Link} href={`/operator/leases?lot=${lotId}`} mt="sm">
+            {words.toLease}
+          </Button>
+        </Empty>
+      ) : (
+        <Proposed lotId={lotId} />
+      )}
     </>
   );
 }

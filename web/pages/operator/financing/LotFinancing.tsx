@@ -20,6 +20,10 @@ import { OwnLoanPart } from "./OwnLoanPart.tsx";
 
 type FinancingEvent = Financing["events"][number] & { readonly place: number };
 
+/** Whether the facility can never draw on a lot that has not been offered to it. */
+const isInVain = ({ stage, obstacles }: Advance) =>
+  stage === "Open" && obstacles.some(({ code }) => code === "NotListed" || code === "FundingOver");
+
 /**
  * A lot's own loan, what other facilities would advance on it, and what has happened so far. `loans` are the
  * facilities that the account got with Apply.
@@ -41,7 +45,7 @@ export function LotFinancing({ lot, loans }: { lot: LotDetail; loans: readonly (
   const isDrawing = ({ facility, state }: Advance) =>
     loans.includes(facility) && (state === "Raising" || state === "Funding");
   const partsAt = (advances: readonly Advance[], at: Advance["stage"]) =>
-    advances.filter((one) => one.stage === at && !isDrawing(one)).map(partOf);
+    advances.filter((one) => one.stage === at && !isDrawing(one) && !isInVain(one)).map(partOf);
   const partOf = (advance: Advance) => {
     const money = moneyOf(advance.facility);
     const of = facilityAt(advance.facility);

@@ -1,6 +1,6 @@
 import type { Facility } from "../../../../server/schemas/api.ts";
 import type { FleetLot } from "../../../../server/schemas/fleet.ts";
-import { wayOf } from "../way/steps.ts";
+import { agentsOf, wayOf } from "../way/steps.ts";
 
 // A lot's five steps and its next action. They follow from facts, and are stored nowhere.
 
@@ -77,7 +77,7 @@ export function nextActionOf(lot: Lot, lender: Lender | undefined, isOwn: boolea
       return setUp;
     case "reporting":
       if (!isOwn) return setUp;
-      return steps.reporting === "fault" ? own("agents", `/operator/agent?lot=${lotId}`) : own("setUp", wayOf(lotId));
+      return steps.reporting === "fault" ? own("agents", agentsOf(lotId)) : own("setUp", wayOf(lotId));
     case "leased":
       if (leaseId !== null) return see("seeLease", leasePage);
       return isOwn ? own("lease", `/operator/leases?lot=${lotId}`) : setUp;

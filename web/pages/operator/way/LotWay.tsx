@@ -13,7 +13,6 @@ import { Answered } from "../../../components/States.tsx";
 import { useDemo } from "../../../demo/useDemo.ts";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { AgentSetup } from "../AgentSetup.tsx";
 import { PostButton } from "../BondsPart.tsx";
 import { CopyBlock } from "../CopyBlock.tsx";
 import { fleetWords } from "../fleetWords.ts";
@@ -21,6 +20,7 @@ import { useMoney } from "../money.ts";
 import { SkipToReport } from "../SkipToReport.tsx";
 import { useHostnames } from "../useHostnames.ts";
 import { useIsOwn } from "../whose.ts";
+import { AgentPart } from "./AgentPart.tsx";
 import { StepList } from "./StepList.tsx";
 import { stepsOfLot } from "./steps.ts";
 import { wayWords } from "./wayWords.ts";
@@ -36,6 +36,7 @@ export function LotWay({ lotId }: { lotId: string }) {
   const lot = useAnswer("/v1/lots/:lotId", { params: { lotId } });
   const bonds = useList("/v1/bonds", "after", { query: { lotId, kind: "lot" } });
   const nodes = useWholeList("/v1/nodes", "after", { query: { lotId, limit: NODES_PER_PAGE } });
+  const hosts = nodes.data?.filter(({ isRevoked }) => !isRevoked) ?? [];
   // Identities and readings arrive without a block, so nothing else would ask again.
   const isAwaited = nodes.data?.length === 0 || nodes.data?.some((node) => node.isSilent || isUnknown(node)) === true;
   const pageCount = 1 + Math.floor((nodes.data?.length ?? 0) / NODES_PER_PAGE);
@@ -65,14 +66,17 @@ export function LotWay({ lotId }: { lotId: string }) {
       <Answered of={lot}>
         {(found) =>
           found.isRetired || found.isFrozen ? (
-            <Alert color="yellow" variant="light">
-              {found.isRetired ? words.retired : words.frozen} <Link href="/operator">{words.toFleet}</Link>
-            </Alert>
+            <>
+              <Alert color="yellow" variant="light" mb="md">
+                {found.isRetired ? words.retired : words.frozen} <Link href="/operator">{words.toFleet}</Link>
+              </Alert>
+              {!found.isRetired && <AgentPart lot={found} nodes={hosts} isOpen={false} />}
+            </>
           ) : (
             <Answered of={bonds}>
               {([bond]) => (
                 <Answered of={nodes} isEmpty={() => false}>
-                  {(list) => <Way lot={found} bond={bond!} nodes={list.filter(({ isRevoked }) => !isRevoked)} />}
+                  {() => <Way lot={found} bond={bond!} nodes={hosts} />}
                 </Answered>
               )}
             </Answered>
@@ -147,7 +151,7 @@ function ReadingPart({ lot, nodes }: { lot: LotDetail; nodes: NodeRecord[] }) {
   const hostnames = useHostnames(named);
   const names = named.map(({ nodeId }) => hostnames.get(nodeId) ?? fleet.ofNode(nodeId)).join(", ");
   // The demo also takes real hosts, so only its own list tells which one is simulated.
-  const { data: simulated } = useQuery({
+  const { data: simulated, isFetched } = useQuery({
     queryKey: ["simulated host", operator],
     queryFn: async () => await (await askFile(`/v1/demo/operators/${operator}/devices`)).text(),
     enabled: isDemo,
@@ -174,7 +178,6 @@ function ReadingPart({ lot, nodes }: { lot: LotDetail; nodes: NodeRecord[] }) {
             {[
               ["/operator", words.toFleet],
               [`/operator/financing?lot=${lotId}`, words.toFinancing],
-              [`/operator/agent?lot=${lotId}`, words.toAgent],
             ].map(([href = "", label]) => (
               <Button key={href} component={Link} href={href} size="xs" variant="default">
                 {label}
@@ -183,7 +186,12 @@ function ReadingPart({ lot, nodes }: { lot: LotDetail; nodes: NodeRecord[] }) {
           </Group>
         </Stack>
       </Section>
-      {awaited.length > 0 && !isSimulated && <AgentSetup lot={lot} nodeId="auto" />}
+      <AgentPart
+        key={lotId}
+        lot={lot}
+        nodes={nodes}
+        isOpen={awaited.length > 0 && !isSimulated && (!isDemo || isFetched)}
+      />
     </>
   );
 }

@@ -46,3 +46,6 @@ export function stepsOfLot(
 export function wayOf(lotId: string): string {
   return `/operator/register?lot=${lotId}`;
 }
+
+/** The address of the set-up of a lot's agents. */
+export const agentsOf = (lotId: string) => `${wayOf(lotId)}#agent`;

@@ -51,7 +51,6 @@ export const wayWords = inBoth({
     toFleet: "Go to the fleet",
     toLeases: "Lease the lot",
     toFinancing: "Finance the lot",
-    toAgent: "Settings of one host",
     another: "Register another lot",
   },
   ja: {
@@ -103,7 +102,6 @@ export const wayWords = inBoth({
     toFleet: "設備ページへ",
     toLeases: "ロットをリース",
     toFinancing: "ロットで資金を調達",
-    toAgent: "ホストごとの設定",
     another: "別のロットを登録",
   },
 });

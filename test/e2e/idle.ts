@@ -1,0 +1,153 @@
+import { join } from "node:path";
+
+import { expect } from "chai";
+import type { Wallet } from "ethers";
+import { chromium, type Browser, type Page } from "playwright-core";
+
+import { marketsIn } from "../../server/actions/lending/markets.ts";
+import { scaledMs } from "../../server/base/timeLimit.ts";
+import type { Program } from "../../server/local.ts";
+import { PRICE_SCALE } from "../../server/model/market.ts";
+import { contractsAt, send } from "../../server/protocol/contracts.ts";
+import type { Market } from "../../server/schemas/markets.ts";
+import {
+  advanceTo,
+  FIRST_PAYMENT_AT,
+  getJson,
+  HOUR_SEC,
+  runHour,
+  startRunning,
+  startWorld,
+  type RunningWorld,
+} from "../worlds/withProgram.ts";
+import { confirmAll, connect, settled } from "./visiting.ts";
+import { injectWallet } from "./wallet.ts";
+
+// Tabs that nobody has touched for minutes, on a small chain of their own. The wallet keeps its block for an hour.
+
+const TURN_MS = 120_000;
+/** The portal asks again a second and a half after a block, if it asks at all. */
+const SETTLE_MS = 3_000;
+const SHARES = 1_000n;
+
+describe("an idle tab", function () {
+  this.timeout(600_000);
+  let world: RunningWorld;
+  let program: Program;
+  let browser: Browser | undefined;
+  let page: Page;
+  let borrower: Wallet;
+
+  const as = (wallet: Wallet) => contractsAt(world.deployment.addresses, wallet.connect(world.provider));
+  const facility = () => world.deployment.facilities[0]!.address;
+  const market = () => marketsIn(world.deployment)[0]!;
+  const press = (name: string) => page.getByRole("button", { name, exact: true }).click();
+  const fill = (name: string, text: string) => page.getByRole("textbox", { name, exact: true }).fill(text);
+
+  async function setHaircut(bps: number): Promise<void> {
+    const { valuation } = as(world.cast.admin);
+    await send(valuation.setHaircuts([10_000, bps, bps, bps, bps], [1_000, 2_500, 5_000, 8_000, 10_000]));
+    await send(valuation.appraise(facility(), [1, 2]));
+  }
+
+  async function showEmptyBlock(): Promise<void> {
+    await world.provider.send("evm_mine", []);
+    const number = Number(await world.provider.send("eth_blockNumber", []));
+    await page
+      .locator("footer")
+      .getByText(`lock ${number.toLocaleString("en-US")}`)
+      .waitFor();
+    await page.waitForTimeout(SETTLE_MS);
+  }
+
+  /** The tab's clock jumps ahead, and stays at the start of a turn, so that only an event can repeat its queries. */
+  async function leaveAlone(): Promise<void> {
+    await settled(page);
+    await page.evaluate(`{ const at = (Math.ceil(Date.now() / ${TURN_MS}) + 2) * ${TURN_MS}; Date.now = () => at; }`);
+    await showEmptyBlock();
+  }
+
+  before(async () => {
+    world = await startWorld({ isPurchase: true });
+    program = await startRunning(world, join(world.folder, "program"));
+    borrower = world.cast.investors[0]!;
+    await runHour(world, program);
+    await send(as(borrower).valuation.appraise(facility(), [1, 2]));
+    await program.follow();
+    browser = await chromium.launch({
+      executablePath: process.env["CHROMIUM"] ?? "/usr/bin/chromium",
+      args: ["--no-sandbox", "--disable-dev-shm-usage"],
+      timeout: scaledMs(180_000),
+    });
+    const context = await browser.newContext({
+      locale: "en-US",
+      baseURL: program.apiUrl,
+      viewport: { width: 1440, height: 900 },
+    });
+    context.setDefaultTimeout(scaledMs(30_000));
+    const wallet = await injectWallet(context, borrower, world.rpcUrl, { blockMs: 1000 * HOUR_SEC });
+    page = await context.newPage();
+    await page.goto(`/markets/${market().id}`);
+    await connect({ context, page, wallet, complaints: [] });
+  });
+  after(async () => {
+    await browser?.close();
+    await program.stop();
+    await world.stop();
+  });
+
+  it("previews a loan at a price that changed meanwhile, although its page has not heard of that", async () => {
+    const priceOf = async () => BigInt((await getJson<Market>(program, `/v1/markets/${market().id}`)).priceScaled!);
+    const ratioAt = (price: bigint) => (100 * 200) / (Number(SHARES * price) / Number(PRICE_SCALE));
+    await page.route("**/v1/stream", (route) => route.abort());
+    await page.reload();
+    await page.getByTestId("wallet").waitFor();
+    await fill("You pledge", String(SHARES));
+    await fill("You borrow", "200");
+    await settled(page);
+    await page.route(`**/v1/markets/${market().id}`, () => undefined);
+    await page.evaluate(`{ const at = Date.now() + ${2 * TURN_MS}; Date.now = () => at; }`);
+    const before = await priceOf();
+    await setHaircut(6_000);
+    await program.follow();
+    expect(ratioAt(await priceOf()) - ratioAt(before), "the test changes the price").to.be.above(1);
+
+    // A click by the keyboard or the mouse would end the idleness, and so refresh the page.
+    await page.getByRole("button", { name: "Review loan", exact: true }).dispatchEvent("click");
+    await page.getByRole("dialog").getByText("Loan to value").first().waitFor();
+    const [, shown] = /Loan to value\s+([\d.]+)%/.exec(await page.getByRole("dialog").innerText())!;
+    expect(Number(shown)).to.be.closeTo(ratioAt(await priceOf()), 0.11);
+    await page.unrouteAll({ behavior: "ignoreErrors" });
+    await page.reload();
+    await fill("You pledge", String(SHARES));
+    await fill("You borrow", "200");
+    await press("Review loan");
+    await confirmAll(page);
+  });
+
+  it("asks for nothing after a block without events", async () => {
+    await leaveAlone();
+    await settled(page);
+    const asked: string[] = [];
+    page.on("request", (request) => asked.push(request.url()));
+    await showEmptyBlock();
+    expect(asked).to.deep.equal([]);
+  });
+
+  it("shows the notice of a liquidation, for which the stream has no event of its own", async () => {
+    await setHaircut(9_900);
+    await showEmptyBlock();
+    await send(as(world.cast.investors[1]!).markets.flag(market().params, borrower));
+    await page.getByText("Your loan is above its limit, and the bonus").waitFor();
+  });
+
+  it("shows a payment", async () => {
+    await advanceTo(world.provider, FIRST_PAYMENT_AT + HOUR_SEC);
+    await page.goto(`/facilities/${facility()}#/payments`);
+    const none = page.getByText("There has been no payment date yet");
+    await none.waitFor();
+    await leaveAlone();
+    await send(as(world.cast.keeper).facility(facility()).distribute());
+    await none.waitFor({ state: "detached" });
+  });
+});

@@ -1,0 +1,21 @@
+import { answerQuery, listQuery, queryClient } from "./api/api.tsx";
+import { ROUTES } from "./routes.tsx";
+
+// The first page of a visit. Its first requests are on their way while its code is loaded and rendered.
+
+const OF_FRAME = ["/v1/deployment", "/v1/chain", "/v1/session", "/v1/currencies", "/v1/summary"];
+const FACILITY = /^\/facilities\/0x\w{40}$/;
+
+/** Starts the requests that need no other answer, and loads the page's code. */
+export async function openPage(path: string): Promise<void> {
+  if (path === "/") void queryClient.prefetchInfiniteQuery(listQuery("/v1/facilities", "after"));
+  const parts = FACILITY.test(path) ? ["", "/value", "/calendar", "/outcomes"] : [];
+  const ofPage = path === "/" ? ["/v1/orders?side=sell&limit=100"] : parts.map((part) => `/v1${path}${part}`);
+  for (const href of [...ofPage, ...OF_FRAME]) void queryClient.prefetchQuery(answerQuery(href));
+  // React holds a lazy page back for a moment, and its requests with it. If this fails, that page shows the error.
+  const route = ROUTES.find((one) => one.path === (FACILITY.test(path) ? "/facilities/:address" : path));
+  await route?.load().then(
+    ({ default: page }) => (route.page = page),
+    () => undefined,
+  );
+}
