@@ -140,11 +140,25 @@ const LoanSchema = Type.Object(
     borrowAssets: Amount,
     healthWad: orNull(Wad),
     incomeAssets: Amount,
+    collateralShares: Amount,
+    borrowRateBps: Type.Integer({ minimum: 0, description: "the market's variable rate, compounded over a year" }),
   },
   strict,
 );
 
-/** All that an account has in one token: net = classes + vault + lent + claimable − debt. */
+/** What an account owes as the borrower of a facility: the claims of its senior tranches, with accrued interest. */
+const FacilityLoanSchema = Type.Object(
+  {
+    facility: Address,
+    facilityName: Type.String(),
+    asset: Address,
+    owedAssets: Amount,
+    rateBps: Type.Integer({ minimum: 0, description: "the senior tranches' coupons, weighted by their principal" }),
+  },
+  strict,
+);
+
+/** All that an account has and owes in one token. `netAssets` is classes + vault + lent + claimable − debt. */
 const WealthSchema = Type.Object(
   {
     asset: Address,
@@ -156,6 +170,11 @@ const WealthSchema = Type.Object(
     claimableAssets: Type.String({ ...Amount, description: "from classes, from collateral and from the vault" }),
     debtAssets: Amount,
     netAssets: orNull(SignedAmount),
+    cashAssets: orNull(Type.String({ ...Amount, description: "the balance of the account's wallet" })),
+    facilityDebtAssets: Type.String({ ...Amount, description: "what it owes as the borrower of facilities" }),
+    netValueAssets: orNull(
+      Type.String({ ...SignedAmount, description: "the net value: netAssets + cashAssets − facilityDebtAssets" }),
+    ),
     marketInterestAssets: Type.String({
       ...SignedAmount,
       description: "interest on what was lent, less interest on what was borrowed, since the start",
@@ -176,6 +195,7 @@ export const PortfolioSchema = Type.Object(
       Type.Array(VaultPositionSchema, { description: "those in other currencies than the dollar" }),
     ),
     loans: Type.Array(LoanSchema),
+    facilityLoans: Type.Optional(Type.Array(FacilityLoanSchema)),
     wealth: Type.Array(WealthSchema),
   },
   strict,
@@ -331,6 +351,7 @@ export type BasisMethod = (typeof BASIS_METHODS)[number];
 export type FlowKind = (typeof FLOW_KINDS)[number];
 export type Position = Static<typeof PositionSchema>;
 export type PortfolioTotal = Static<typeof TotalSchema>;
+export type FacilityLoan = Static<typeof FacilityLoanSchema>;
 export type Wealth = Static<typeof WealthSchema>;
 export type Portfolio = Static<typeof PortfolioSchema>;
 export type Flow = Static<typeof FlowSchema>;

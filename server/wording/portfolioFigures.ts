@@ -1,15 +1,34 @@
-import type { TaxYear, Wealth } from "../schemas/money.ts";
-import { shownSum } from "./shownAmounts.ts";
+import type { TaxYear } from "../schemas/money.ts";
 
 // What the portal, the commands and the tax workbook all say about an account's totals.
 
-/** An account's wealth with the net value that its shown parts add up to. */
-export function roundedWealth(wealth: Wealth): Wealth {
-  const { classAssets, vaultAssets, lentAssets, claimableAssets, debtAssets } = wealth;
-  if (classAssets === null) return wealth;
-  const parts = [classAssets, vaultAssets, lentAssets, claimableAssets, -BigInt(debtAssets)];
-  return { ...wealth, netAssets: String(shownSum(parts, wealth.assetDecimalCount)) };
-}
+/** The names of the net value and of its parts. */
+export const NET_VALUE_WORDS = {
+  en: {
+    net: "Net value",
+    tranches: "Tranches",
+    vault: "Income vault",
+    lent: "Lent",
+    claimable: "Ready to claim",
+    cash: "Cash in the wallet",
+    marketDebt: "Debt to markets",
+    facilityDebt: "Debt to facilities",
+    notCounted:
+      "Net value does not count hardware, performance and lease deposits, GPU-hours, or rent, fees and draws that you have not withdrawn.",
+  },
+  ja: {
+    net: "純資産",
+    tranches: "トランシェ",
+    vault: "インカム・ボールト",
+    lent: "貸出額",
+    claimable: "受取可能額",
+    cash: "ウォレット内の現金",
+    marketDebt: "市場からの借入",
+    facilityDebt: "案件からの借入",
+    notCounted:
+      "純資産には、ハードウェア、履行保証金、リースの保証金、GPU時間、および未引出の賃料・手数料・融資実行金を含みません。",
+  },
+};
 
 type TaxTotal = TaxYear["totals"][number];
 

@@ -1,5 +1,7 @@
 import { accrued, utilizationWad, type MarketPosition, type MarketTotals } from "../../model/market.ts";
+import { sum } from "../../protocol/bigints.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
+import type { PublicDeployment } from "../../protocol/deployment.ts";
 import { RAY, WAD, YEAR_SEC } from "../../protocol/units.ts";
 
 /** The constants of `AdaptiveRate`: its target utilization, its speed in a year, and the limits of its yearly rate. */
@@ -37,6 +39,18 @@ export async function marketNow(
     .catch(() => null); // not usable: shown as none, and refused if it is needed
   const position: MarketPosition = { supplyShares, borrowShares, collateralShares };
   return { totals, position, price: { price, lltvWad: params.lltv }, stored: market, rateWad, elapsedSec };
+}
+
+/** An account's shares of a token, with those that it has pledged in the platform's markets. */
+export async function ownSharesOf(
+  { contracts, deployment, account }: { contracts: Contracts; deployment: PublicDeployment; account: string },
+  token: string,
+): Promise<bigint> {
+  const pledged = deployment.facilities
+    .flatMap(({ markets }) => markets)
+    .filter(({ collateralToken }) => collateralToken === token)
+    .map(async ({ id }) => (await contracts.markets.position(id, account)).collateralShares);
+  return sum(await Promise.all([contracts.classToken(token).balanceOf(account), ...pledged]));
 }
 
 /** The borrow rate per second right after an action that leaves these totals. */

@@ -4,7 +4,8 @@ import { Refusal } from "../../protocol/refusal.ts";
 import type { Portfolio } from "../../schemas/money.ts";
 import type { ActionContext, Plan } from "../action.ts";
 import { amount, type Text } from "../figures.ts";
-import { claimIncome } from "../lending/markets.ts";
+import type { MarketPlace } from "../lending/marketNow.ts";
+import { claimIncome, repayFromIncome } from "../lending/markets.ts";
 import { claim } from "./shares.ts";
 import { tryPlan } from "../trial.ts";
 import { take } from "../vault/vault.ts";
@@ -19,6 +20,7 @@ const WORDS = {
     ja: `担保に差し入れた${symbol}の分配金`,
   }),
   redeemed: (symbol: string) => ({ en: `Redemption of ${symbol}`, ja: `${symbol}の償還金` }),
+  repaid: (symbol: string) => ({ en: `Repay with the payments of ${symbol}`, ja: `${symbol}の分配金で返済` }),
   refused: (source: Text) => ({
     en: `${source.en}: this cannot be claimed now, and stays yours. Claim again afterwards to see the reason.`,
     ja: `${source.ja}は現在受け取れませんが、受け取る権利は失われません。完了後に再度お手続きいただくと、理由が表示されます。`,
@@ -26,6 +28,7 @@ const WORDS = {
 };
 
 const NOTHING_READY = ["Invest_NothingToClaim", "Invest_NoIncome", "Invest_NothingReady"];
+const NOTHING_TO_REPAY = ["Invest_NoIncome", "Market_NotOneAmount"];
 
 /** The parts of a portfolio to claim from. */
 export type Claimable = Partial<Pick<Portfolio, "positions" | "loans" | "vault" | "otherVaults">>;
@@ -34,6 +37,11 @@ interface Source {
   readonly label: Text;
   readonly asset: string;
   readonly plan: () => Promise<Plan>;
+}
+
+async function marketOf({ contracts }: ActionContext, id: string): Promise<MarketPlace> {
+  const { loanToken, collateralToken, oracle, irm, lltv } = await contracts.markets.idToMarketParams(id);
+  return { id, params: { loanToken, collateralToken, oracle, irm, lltv } };
 }
 
 function sourcesOf(
@@ -52,13 +60,7 @@ function sourcesOf(
       .map(({ marketId: id, symbol, asset }) => ({
         label: WORDS.posted(symbol),
         asset,
-        async plan() {
-          const { loanToken, collateralToken, oracle, irm, lltv } =
-            await context.contracts.markets.idToMarketParams(id);
-          return await claimIncome.plan(context, {
-            market: { id, params: { loanToken, collateralToken, oracle, irm, lltv } },
-          });
-        },
+        plan: async () => await claimIncome.plan(context, { market: await marketOf(context, id) }),
       })),
     ...[...(vault ? [vault] : []), ...otherVaults].filter(isReady).map(({ symbol, asset }) => ({
       label: WORDS.redeemed(symbol),
@@ -73,13 +75,13 @@ function sourcesOf(
  * that refuses, such as the collateral of an unhealthy loan, does not hold up the others.
  */
 export async function claimAllPlan(context: ActionContext, claimable: Claimable): Promise<Plan> {
-  const ready: (Source & Pick<Plan, "steps"> & { gotAssets: bigint })[] = [];
+  const ready: (Source & Plan & { gotAssets: bigint })[] = [];
   const refused: { label: Text; refusal: Refusal }[] = [];
   for (const source of sourcesOf(context, claimable)) {
     try {
       const plan = await source.plan();
       await tryPlan(context, plan);
-      ready.push({ ...source, steps: plan.steps, gotAssets: (plan.preview as { gotAssets: bigint }).gotAssets });
+      ready.push({ ...source, ...plan, gotAssets: (plan.preview as { gotAssets: bigint }).gotAssets });
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       if (!NOTHING_READY.includes(error.code)) refused.push({ label: source.label, refusal: error });
@@ -97,7 +99,29 @@ export async function claimAllPlan(context: ActionContext, claimable: Claimable)
   return {
     steps: ready.flatMap(({ label, steps }) => steps.map((step) => ({ ...step, label }))),
     effects: (await Promise.all(effects)).flat(),
-    warnings: refused.map(({ label }) => WORDS.refused(label)),
+    warnings: [...ready.flatMap(({ warnings = [] }) => warnings), ...refused.map(({ label }) => WORDS.refused(label))],
     trials: [],
   };
+}
+
+/** The loans that a claim would weaken, because their collateral's payments could repay them instead. */
+export function repayableLoans(loans: Portfolio["loans"]): Portfolio["loans"] {
+  return loans.filter(({ borrowAssets, incomeAssets }) => borrowAssets !== "0" && incomeAssets !== "0");
+}
+
+/** Repays each of these loans with the payments of its collateral. What exceeds a debt stays ready to claim. */
+export async function repayAllPlan(context: ActionContext, loans: Portfolio["loans"]): Promise<Plan> {
+  const ready: (Plan & { label: Text })[] = [];
+  for (const { marketId, symbol } of repayableLoans(loans)) {
+    try {
+      const plan = await repayFromIncome.plan(context, { market: await marketOf(context, marketId) });
+      ready.push({ ...plan, label: WORDS.repaid(symbol) });
+    } catch (error) {
+      // An interrupted plan has already used this loan's payments.
+      if (!(error instanceof Refusal) || !NOTHING_TO_REPAY.includes(error.code)) throw error;
+    }
+  }
+  if (ready.length === 0) throw new Refusal("Invest_NoIncome", { account: context.account });
+  const steps = ready.flatMap((plan) => plan.steps.map((step) => ({ ...step, label: plan.label })));
+  return { steps, effects: ready.flatMap(({ effects }) => effects), done: ready[0]!.done! };
 }

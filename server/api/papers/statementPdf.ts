@@ -2,11 +2,13 @@ import { exactText } from "../../audit/exactAmounts.ts";
 import { pdfFile } from "../../base/pdfFile.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import type { Balance } from "../../readmodel/account/accountBooks.ts";
+import type { ClosingLoan } from "../../readmodel/account/closingLoans.ts";
 import { yearOf, type Entry } from "../../readmodel/account/entries.ts";
+import type { Wealth } from "../../schemas/money.ts";
 import type { BookletTable } from "../../wording/papers/booklet.ts";
 import { INVOICE_WORDS } from "../../wording/papers/invoiceWords.ts";
 import { STATEMENT_WORDS } from "../../wording/papers/statementWords.ts";
-import { taxNotesOf, taxSumsOf, UNKNOWN } from "../../wording/portfolioFigures.ts";
+import { NET_VALUE_WORDS, taxNotesOf, taxSumsOf, UNKNOWN } from "../../wording/portfolioFigures.ts";
 import type { TaxBooks } from "../tables/taxFile.ts";
 
 type Language = keyof typeof STATEMENT_WORDS;
@@ -15,17 +17,20 @@ interface StatementBooks extends TaxBooks {
   readonly asOfAt: bigint;
   /** At the end of the year, or now if that is earlier. */
   readonly balances: readonly Balance[];
+  readonly loans: readonly ClosingLoan[];
+  /** Empty if the year is over, because the prices and the cash of a past day are not kept. */
+  readonly wealth: readonly Wealth[];
 }
 
 /** Anyone can send an account any number of small transfers, and give a token any symbol. */
-const [MAX_ENTRY_COUNT, MAX_SYMBOL_LENGTH] = [1_000, 20];
+const [MAX_ENTRY_COUNT, MAX_SYMBOL_LENGTH, MAX_NAME_LENGTH] = [1_000, 20, 60];
 const NARROW_WIDTH = 480;
 
 const short = (symbol: string) => symbol.slice(0, MAX_SYMBOL_LENGTH);
 
 /** An account's year as a PDF on A4 across: its totals, holdings and entries, with every digit. */
 export async function statementPdf(books: StatementBooks, language: Language): Promise<Buffer> {
-  const { sums, entries, balances, asOfAt } = books;
+  const { sums, entries, balances, loans, wealth, asOfAt } = books;
   const words = STATEMENT_WORDS[language];
   const isOver = yearOf(asOfAt) > sums.year;
   const tables: BookletTable[] = [
@@ -53,6 +58,20 @@ export async function statementPdf(books: StatementBooks, language: Language): P
         exactText(shares, token.decimalCount),
       ]),
     },
+    {
+      title: words.closingLoans,
+      widths: [4, 5, 13, 2, 4],
+      isFigure: (column) => column === 4,
+      heads: [words.loanKind, words.loanName, words.loanPlace, words.currency, words.loanAssets],
+      rows: loans.map(({ kind, name, place, coin, assets }) => [
+        words.loanKinds[kind],
+        name.slice(0, MAX_NAME_LENGTH),
+        place,
+        short(coin.symbol),
+        exactText(assets, coin.decimalCount),
+      ]),
+    },
+    ...wealth.map((one) => wealthTable(one, language)),
     entriesTable(entries, language),
     { title: words.notes, widths: [1], rows: taxNotesOf(sums.totals, entries).map((note) => [note[language]]) },
   ];
@@ -71,6 +90,33 @@ export async function statementPdf(books: StatementBooks, language: Language): P
     },
     { language, layout: "landscape", spacing: 2, unprintable: INVOICE_WORDS[language].unprintable },
   );
+}
+
+function wealthTable(wealth: Wealth, language: Language): BookletTable {
+  const words = NET_VALUE_WORDS[language];
+  const rowOf = (title: string, assets: string | null, sign = 1n) => [
+    title,
+    assets === null ? UNKNOWN[language] : exactText(sign * BigInt(assets), wealth.assetDecimalCount),
+  ];
+  const rows = [
+    rowOf(words.tranches, wealth.classAssets),
+    rowOf(words.vault, wealth.vaultAssets),
+    rowOf(words.lent, wealth.lentAssets),
+    rowOf(words.claimable, wealth.claimableAssets),
+    rowOf(words.cash, wealth.cashAssets),
+    rowOf(words.marketDebt, wealth.debtAssets, -1n),
+    rowOf(words.facilityDebt, wealth.facilityDebtAssets, -1n),
+    rowOf(words.net, wealth.netValueAssets),
+  ];
+  return {
+    title: STATEMENT_WORDS[language].worth(short(wealth.assetSymbol)),
+    lead: words.notCounted,
+    maxWidth: NARROW_WIDTH,
+    widths: [1, 1],
+    isFigure: (column) => column === 1,
+    isSubtotal: (row) => row === rows.length - 1,
+    rows,
+  };
 }
 
 function entriesTable(entries: readonly Entry[], language: Language): BookletTable {

@@ -205,7 +205,8 @@ export function accountRoutes(app: Api, sources: Sources, documents: Documents):
       const { params, query } = request;
       const address = addressOf(params.address, "address");
       demandViewer(request, { accounts: [address] });
-      const books = await sources.taxBooks(address, Number(params.year), query.method);
+      const year = await sources.taxBooks(address, Number(params.year), query.method);
+      const books = { ...year, ...(await sources.closingOf(year.sums)) };
       const pdf = await inTurn(clientOf(request), () => documents.run("statementPdf", books, query.language ?? "en"));
       reply.type("application/pdf").headers(taxFileHeaders(books.sums, ".pdf"));
       return await reply.header("cache-control", "private, no-store").send(Buffer.from(pdf));

@@ -1,5 +1,6 @@
-import { roundedWealth, UNKNOWN, UNKNOWN_COST_NOTE } from "../../wording/portfolioFigures.ts";
-import type { Portfolio } from "../../schemas/money.ts";
+import { netInvestedOf, netValueOf } from "../../model/netValue.ts";
+import { NET_VALUE_WORDS, UNKNOWN, UNKNOWN_COST_NOTE } from "../../wording/portfolioFigures.ts";
+import type { Portfolio, Wealth } from "../../schemas/money.ts";
 import type { Unit } from "../../wording/refusals/telling.ts";
 import { health, moment, money, number, rate, section } from "./statement.ts";
 
@@ -24,9 +25,22 @@ function valueNote({
   return `The value of ${symbol} is not usable now; it is that of ${moment(valueComputedAt)}.`;
 }
 
+/** The net value in each token, with the parts that the table of sums lacks. The API of 0.7.0 does not give them. */
+function netValueLines(wealth: readonly Wealth[]): string[] {
+  const lines = wealth
+    .filter((one) => "netValueAssets" in one)
+    .map((one) => {
+      const shown = (assets: bigint | string | null) => (assets === null ? UNKNOWN.en : money(assets, unitIn(one)));
+      const owed =
+        one.facilityDebtAssets === "0" ? "" : `, and after ${shown(one.facilityDebtAssets)} owed to facilities`;
+      return `  Net value: ${shown(netValueOf(one, one.assetDecimalCount))}, with ${shown(one.cashAssets)} in the wallet${owed}.`;
+    });
+  return lines.length === 0 ? [] : [...lines, `  ${NET_VALUE_WORDS.en.notCounted}`];
+}
+
 /** A portfolio as a statement: first the sums, then a row for each class, the vault and each loan. */
 export function portfolioLines(portfolio: Portfolio, usual: Unit): string[] {
-  const { account, asOfAt, positions, vault, otherVaults = [], loans, wealth } = portfolio;
+  const { account, asOfAt, positions, vault, otherVaults = [], loans, facilityLoans = [], wealth } = portfolio;
   const vaults = vault === null ? otherVaults : [vault, ...otherVaults];
   const unitOf = (token: string) => wealth.filter(({ asset }) => asset === token).map(unitIn)[0] ?? usual;
   const notes = positions.flatMap((one) => {
@@ -42,20 +56,18 @@ export function portfolioLines(portfolio: Portfolio, usual: Unit): string[] {
   const lacksCost = [...positions, ...vaults].some(
     (one) => (one.unknownCostShares ?? one.uncertainGainAssets) !== undefined,
   );
-  const isEmpty = positions.length + loans.length + vaults.length === 0;
+  const isEmpty = positions.length + loans.length + vaults.length + facilityLoans.length === 0;
   return [
     `Portfolio of ${account} on ${moment(asOfAt)}${isEmpty ? ": it has nothing yet" : ""}`,
     ...section(
       "In all",
       ["net, without cash", "tranches", "vault", "lent", "to claim", "debt"],
-      wealth
-        .map(roundedWealth)
-        .map((one) =>
-          [one.netAssets, one.classAssets, one.vaultAssets, one.lentAssets, one.claimableAssets, one.debtAssets].map(
-            (assets) => money(assets, unitIn(one)),
-          ),
-        ),
+      wealth.map((one) => {
+        const parts = [one.classAssets, one.vaultAssets, one.lentAssets, one.claimableAssets, one.debtAssets];
+        return [netInvestedOf(one, one.assetDecimalCount), ...parts].map((assets) => money(assets, unitIn(one)));
+      }),
     ),
+    ...netValueLines(wealth),
     ...section(
       "Tranches",
       ["tranche", "shares", "in", "cost", "worth", "interest", "repaid", "realised", "to claim", "yearly return"],
@@ -87,12 +99,18 @@ export function portfolioLines(portfolio: Portfolio, usual: Unit): string[] {
     ),
     ...section(
       "Lending markets",
-      ["market", "lent", "debt", "income to claim", "health"],
+      ["market", "lent", "debt", "income to claim", "health", "loan's rate"],
       loans.map((one) => [
         one.symbol,
         ...[one.supplyAssets, one.borrowAssets, one.incomeAssets].map((assets) => money(assets, unitOf(one.asset))),
         health(one.healthWad),
+        rate(one.borrowAssets === "0" ? null : ((one as Partial<typeof one>).borrowRateBps ?? null)),
       ]),
+    ),
+    ...section(
+      "Loans on your hardware",
+      ["facility", "debt", "loan's rate"],
+      facilityLoans.map((one) => [one.facilityName, money(one.owedAssets, unitOf(one.asset)), rate(one.rateBps)]),
     ),
     ...(lacksCost ? ["", UNKNOWN_COST_NOTE.en] : []),
   ];

@@ -1,11 +1,12 @@
 import type { Command } from "commander";
 
 import { addressIn } from "../../actions/fields.ts";
-import { marketNow } from "../../actions/lending/marketNow.ts";
+import { marketNow, type MarketPlace } from "../../actions/lending/marketNow.ts";
 import { marketsIn } from "../../actions/lending/markets.ts";
 import { inVault, requestsOf, waitingIn } from "../../actions/vault/vault.ts";
 import { unitOf } from "../../actions/stablecoin/wallet.ts";
 import { healthOf, suppliedAssets } from "../../model/market.ts";
+import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { vaultsOf } from "../../protocol/currencies.ts";
 import { assetFacts } from "../../wording/refusals/telling.ts";
 import { withKey, type SendingOptions } from "../commandContext.ts";
@@ -74,7 +75,7 @@ async function positions(context: ChainContext, account: string): Promise<VerbRe
       ),
       ...section(
         "Lending markets",
-        ["market", "lent", "collateral", "debt", "limit", "health"],
+        ["market", "lent", "collateral", "debt", "limit", "health", "to claim"],
         markets.map((one) => [
           one.symbol,
           cash(one.lentAssets, one),
@@ -82,6 +83,7 @@ async function positions(context: ChainContext, account: string): Promise<VerbRe
           cash(one.owedAssets, one),
           one.maxDebtAssets === null ? "no price" : cash(one.maxDebtAssets, one),
           health(one.healthWad),
+          cash(one.incomeAssets, one),
         ]),
       ),
     ],
@@ -121,12 +123,20 @@ async function classesOf({ contracts, deployment }: ChainContext, account: strin
   return classes;
 }
 
+/** A market whose collateral pays no income refuses the question. */
+async function incomeIn({ contracts }: ChainContext, { params }: MarketPlace, account: string): Promise<bigint> {
+  const assets = await answerOrRefusal(contracts.markets.claimableIncome(params, account));
+  return typeof assets === "bigint" ? assets : 0n;
+}
+
 async function loansOf(context: ChainContext, account: string) {
   const loans = [];
   for (const market of marketsIn(context.deployment)) {
     const { totals, position, price } = await marketNow(context, market, account);
     const { supplyShares, borrowShares, collateralShares } = position;
-    if (supplyShares + borrowShares + collateralShares === 0n) continue;
+    // The income of collateral stays in the market when the collateral is taken back.
+    const incomeAssets = await incomeIn(context, market, account);
+    if (supplyShares + borrowShares + collateralShares + incomeAssets === 0n) continue;
     const { owedAssets, maxAssets: maxDebtAssets, healthWad } = healthOf(totals, position, price);
     const { symbol } = await unitOf(context, market.params.collateralToken);
     const lentAssets = suppliedAssets(totals, supplyShares);
@@ -139,6 +149,7 @@ async function loansOf(context: ChainContext, account: string) {
       healthWad,
       supplyShares,
       lentAssets,
+      incomeAssets,
       ...assetFacts(await unitOf(context, market.params.loanToken)),
     });
   }

@@ -1,11 +1,13 @@
+import { healthOf, suppliedAssets } from "../../model/market.ts";
+import { netInvestedOf, netValueOf } from "../../model/netValue.ts";
 import { sum } from "../../protocol/bigints.ts";
-import type { Portfolio, PortfolioTotal, Wealth } from "../../schemas/money.ts";
+import type { FacilityLoan, Portfolio, PortfolioTotal, Wealth } from "../../schemas/money.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import type { Addresses } from "../../protocol/deployment.ts";
 import { inTurn, type BlockRow, type View } from "../../chain/events.ts";
 import { withVault } from "../../protocol/currencies.ts";
 import { marketBookOf, marketIds, type MarketBook } from "../markets/books.ts";
-import { answerOrNull, marketNow, openPositions, shownPosition } from "../markets/markets.ts";
+import { answerOrNull, marketNow, yearlyBps } from "../markets/markets.ts";
 import { ALL } from "../pages.ts";
 import type { TokenFacts, Tokens } from "../tokens.ts";
 import type { AccountBooks } from "./accountBooks.ts";
@@ -13,6 +15,8 @@ import { unknownCostFields, type Entry } from "./entries.ts";
 import type { VaultLedger } from "./vaultEntries.ts";
 
 // What an account has besides its classes, in the vault and in lending markets, and what all of it is worth together.
+
+const textOf = (value: bigint | null) => (value === null ? null : String(value));
 
 /** The markets in which an account ever had a position. */
 export async function marketsOf({ db }: View, account: string): Promise<MarketBook[]> {
@@ -28,29 +32,38 @@ export interface WealthOptions {
   readonly tokens: Tokens;
   readonly books: AccountBooks;
   readonly markets: readonly MarketBook[];
+  readonly facilityLoans: readonly FacilityLoan[];
 }
 
-type Others = Pick<Portfolio, "vault" | "otherVaults" | "loans" | "wealth">;
+type Others = Pick<Portfolio, "vault" | "otherVaults" | "loans" | "facilityLoans" | "wealth">;
 
 /** The parts of a portfolio that are not classes. `totals` are those of its classes. */
 export async function wealthOf(options: WealthOptions, totals: readonly PortfolioTotal[]): Promise<Others> {
-  const { head, tokens, books } = options;
+  const { account, head, contracts, tokens, books, facilityLoans } = options;
   const [vaults, loans] = await Promise.all([
     inTurn(books.vaults, (ledger) => vaultPositionOf(options, ledger)),
     loansOf(options),
   ]);
-  const assets = new Set([...books.entries, ...loans].map(({ asset }) => asset));
+  const assets = new Set([...books.entries, ...loans, ...facilityLoans].map(({ asset }) => asset));
   const wealth = await inTurn([...assets], async (asset) => {
     const parts = {
       total: totals.find((one) => one.asset === asset),
       vault: vaults.find((one) => one?.asset === asset) ?? null,
       loans: loans.filter((one) => one.asset === asset),
+      facilityLoans: facilityLoans.filter((one) => one.asset === asset),
       entries: books.entries.filter((one) => one.asset === asset),
+      cashAssets: await answerOrNull(contracts.classToken(asset).balanceOf(account)),
     };
     return wealthIn(asset, await tokens.factsOf(asset, head), parts);
   });
   const otherVaults = vaults.slice(1).filter((one) => one !== null);
-  return { vault: vaults[0] ?? null, ...(otherVaults.length > 0 && { otherVaults }), loans, wealth };
+  return {
+    vault: vaults[0] ?? null,
+    ...(otherVaults.length > 0 && { otherVaults }),
+    loans,
+    ...(facilityLoans.length > 0 && { facilityLoans: [...facilityLoans] }),
+    wealth,
+  };
 }
 
 async function vaultPositionOf(
@@ -90,46 +103,66 @@ async function vaultPositionOf(
 async function loansOf(options: WealthOptions): Promise<Portfolio["loans"]> {
   const { account, addresses, books, head, contracts, tokens, markets } = options;
   const found = await inTurn(markets, async (book) => {
-    const own = openPositions(book, { limit: ALL }).find((position) => position.account === account);
+    const own = book.positions.get(account)!;
     const { loanToken, collateralToken } = book.params;
     // Anyone can open a market for an address that is no token, or a false one, and post to it in another's name.
     if (loanToken !== addresses.asset && !books.entries.some(({ asset }) => asset === loanToken)) return [];
-    if (own === undefined || (await answerOrNull(tokens.factsOf(loanToken, head))) === null) return [];
+    if ((await answerOrNull(tokens.factsOf(loanToken, head))) === null) return [];
+    // The income of collateral stays in the market when the collateral is taken back.
+    const incomeAssets = (await answerOrNull(contracts.markets.claimableIncome(book.params, account))) ?? 0n;
+    if (own.supplyShares + own.borrowShares + own.collateralShares + incomeAssets === 0n) return [];
     const collateral = await answerOrNull(tokens.factsOf(collateralToken, head));
-    const position = await shownPosition(contracts, await marketNow(contracts, book, head.time), own);
-    const { marketId, supplyAssets, borrowAssets, healthWad, incomeAssets } = position;
-    const symbol = collateral?.symbol ?? "";
-    return [{ marketId, asset: loanToken, symbol, supplyAssets, borrowAssets, healthWad, incomeAssets }];
+    const { totals, price, ratePerSecondWad } = await marketNow(contracts, book, head.time);
+    const { owedAssets, healthWad } = healthOf(totals, own, { price, lltvWad: book.params.lltv });
+    return [
+      {
+        marketId: book.id,
+        asset: loanToken,
+        symbol: collateral?.symbol ?? "",
+        supplyAssets: String(suppliedAssets(totals, own.supplyShares)),
+        borrowAssets: String(owedAssets),
+        healthWad: textOf(healthWad),
+        incomeAssets: String(incomeAssets),
+        collateralShares: String(own.collateralShares),
+        borrowRateBps: yearlyBps(ratePerSecondWad),
+      },
+    ];
   });
   return found.flat();
 }
 
 interface Parts extends Pick<Portfolio, "vault" | "loans"> {
   readonly total: PortfolioTotal | undefined;
+  readonly facilityLoans: readonly FacilityLoan[];
   readonly entries: readonly Entry[];
+  readonly cashAssets: bigint | null;
 }
 
 /** Adds up what an account has in one token. */
-function wealthIn(asset: string, coin: TokenFacts, { total, vault, loans, entries }: Parts): Wealth {
+function wealthIn(asset: string, coin: TokenFacts, parts: Parts): Wealth {
+  const { total, vault, loans, facilityLoans, entries, cashAssets } = parts;
   const ofLoans = (field: "supplyAssets" | "borrowAssets" | "incomeAssets") =>
     sum(loans.map((loan) => BigInt(loan[field])));
-  const classAssets = total === undefined ? "0" : total.valueAssets;
-  const vaultAssets = BigInt(vault?.valueAssets ?? 0);
   const claimableAssets =
     BigInt(total?.claimableAssets ?? 0) + BigInt(vault?.claimableAssets ?? 0) + ofLoans("incomeAssets");
   const [lentAssets, debtAssets] = [ofLoans("supplyAssets"), ofLoans("borrowAssets")];
-  const otherAssets = vaultAssets + claimableAssets + lentAssets - debtAssets;
+  const amounts = {
+    classAssets: total === undefined ? "0" : total.valueAssets,
+    vaultAssets: vault?.valueAssets ?? "0",
+    lentAssets: String(lentAssets),
+    claimableAssets: String(claimableAssets),
+    debtAssets: String(debtAssets),
+    cashAssets: textOf(cashAssets),
+    facilityDebtAssets: String(sum(facilityLoans.map(({ owedAssets }) => BigInt(owedAssets)))),
+  };
   const inMarkets = entries.filter(({ product }) => product === "Market");
   return {
     asset,
     assetSymbol: coin.symbol,
     assetDecimalCount: coin.decimalCount,
-    classAssets,
-    vaultAssets: String(vaultAssets),
-    lentAssets: String(lentAssets),
-    claimableAssets: String(claimableAssets),
-    debtAssets: String(debtAssets),
-    netAssets: classAssets === null ? null : String(BigInt(classAssets) + otherAssets),
+    ...amounts,
+    netAssets: textOf(netInvestedOf(amounts)),
+    netValueAssets: textOf(netValueOf(amounts)),
     marketInterestAssets: String(
       lentAssets - debtAssets + sum(inMarkets.map(({ assets, gainAssets }) => assets - gainAssets)),
     ),

@@ -93,8 +93,8 @@ export async function marketIds(
   return rows.map(({ id }) => id);
 }
 
-/** A market's books; undefined for one that was not created. */
-export async function marketBookOf(db: Db, id: Hex): Promise<MarketBook | undefined> {
+/** A market's books, now or after a block; undefined for one that was not created. */
+export async function marketBookOf(db: Db, id: Hex, lastBlock?: bigint): Promise<MarketBook | undefined> {
   const creation = eventSql("markets", "CreateMarket", "e");
   const recipientSet = eventSql("markets", "SetFeeRecipient", "e");
   // The other events of a market have its `id` too.
@@ -103,8 +103,9 @@ export async function marketBookOf(db: Db, id: Hex): Promise<MarketBook | undefi
        ${creation.json("params")} params
      from events e join blocks b on b.number = e.block
      where e.contract = 'markets' and (${creation.text("id")} = $1 or ${recipientSet.is})
+       and ($2::int8 is null or e.block <= $2)
      order by e.block, e.log_index`,
-    [id],
+    [id, lastBlock ?? null],
   );
   const created = rows.find(({ name }) => name === "CreateMarket");
   const params = created?.params;

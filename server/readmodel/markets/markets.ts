@@ -119,7 +119,7 @@ export function shownMarket(
   };
 }
 
-function yearlyBps(ratePerSecondWad: bigint): number {
+export function yearlyBps(ratePerSecondWad: bigint): number {
   return Number(yearlyWad(ratePerSecondWad) / WAD_PER_BPS);
 }
 

@@ -319,7 +319,8 @@ describe("flows out of events", () => {
       it("are a printed statement, whose holdings go on into the next year", async function () {
         needs(this, spawnSync("pdftotext", ["-v"]).error === undefined, "install Debian's poppler-utils");
         const printed = async (year: number) => {
-          const input = await statementPdf(await model.taxBooks(heir, year, "fifo"), "en");
+          const books = await model.taxBooks(heir, year, "fifo");
+          const input = await statementPdf({ ...books, loans: [], wealth: [] }, "en");
           return execFileSync("pdftotext", ["-raw", "-", "-"], { input, encoding: "utf8" });
         };
         const text = await printed(1970);

@@ -287,7 +287,9 @@ describe("an investor's statements over a holding's whole life", () => {
     life.pay(0n, SUPPLY);
     life.claim("posted");
     const pdfs = await Promise.all(
-      (await booksOf(life.holder, await tell(life))).map((one) => statementPdf(one, "en")),
+      (await booksOf(life.holder, await tell(life))).map((one) =>
+        statementPdf({ ...one, loans: [], wealth: [] }, "en"),
+      ),
     );
     const text = pdfs.map((input) => spawnSync("pdftotext", ["-raw", "-", "-"], { input }).stdout).join("");
     expect(text).to.contain("write-offs -200.00").and.to.contain("Cash claimed from tranches 10,000.00");

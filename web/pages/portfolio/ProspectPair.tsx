@@ -1,10 +1,10 @@
+import type { Prospect } from "../../../server/model/netValue.ts";
 import { Loading } from "../../components/States.tsx";
 import { percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { lossText } from "../facility/offer/trancheTexts.ts";
 import { trancheWords } from "../facility/offer/trancheWords.ts";
 import { Tile } from "../markets/LoanCard.tsx";
-import type { Prospect } from "./prospects.ts";
 
 /** One figure of a prospect. */
 export function ProspectText({ of, name }: { of: Prospect & { isLoading?: boolean }; name: keyof Prospect }) {

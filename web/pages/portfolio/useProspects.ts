@@ -1,10 +1,11 @@
 import { useQueries } from "@tanstack/react-query";
+import { readDeposit, readTranche, readVault, UNKNOWN_PROSPECT } from "../../../server/actions/shares/prospects.ts";
+import type { Weighted } from "../../../server/model/netValue.ts";
 import type { Portfolio } from "../../../server/schemas/money.ts";
-import { portalApi } from "../../action/portalApi.ts";
+import { pageApi } from "../../action/portalApi.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { SCENARIO_ASKING } from "../markets/useRates.ts";
 import { ownShares, vaultsIn } from "./figures.ts";
-import { readDeposit, readTranche, readVault, UNKNOWN_PROSPECT, type Weighted } from "./prospects.ts";
 
 /** A holding is known by its tranche's token, its vault's asset or its market's id. */
 export type Prospects = ReadonlyMap<string, Weighted & { readonly asset: string; readonly isLoading: boolean }>;
@@ -19,17 +20,17 @@ export function useProspects(portfolio: Portfolio): Prospects {
         key: [token],
         asset,
         valueAssets,
-        read: () => readTranche(portalApi, facility, classIndex),
+        read: () => readTranche(pageApi, facility, classIndex),
       })),
     ...vaultsIn(portfolio).map(({ asset, valueAssets }) => {
       const code = others?.find((one) => one.asset === asset)?.code;
-      return { key: [asset, code], asset, valueAssets, read: () => readVault(portalApi, code) };
+      return { key: [asset, code], asset, valueAssets, read: () => readVault(pageApi, code) };
     }),
     ...portfolio.loans.map(({ marketId, asset, supplyAssets }) => ({
       key: [marketId],
       asset,
       valueAssets: supplyAssets,
-      read: () => readDeposit(portalApi, marketId),
+      read: () => readDeposit(pageApi, marketId),
     })),
   ].filter(({ valueAssets }) => valueAssets !== "0");
   const answers = useQueries({

@@ -14,7 +14,7 @@ import { percentText, priceText, spanText, timeText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
 import { SCENARIO_ASKING } from "../markets/useRates.ts";
 import { ProspectPair } from "../portfolio/ProspectPair.tsx";
-import { readVault, UNKNOWN_PROSPECT } from "../portfolio/prospects.ts";
+import { readVault, UNKNOWN_PROSPECT } from "../../../server/actions/shares/prospects.ts";
 import { moneyBackAt, useVaultQuery, type VaultFormatter } from "./vaultFormatter.tsx";
 
 /** What the vault's holdings yield beside what they can lose, and what it has earned. */

@@ -1,6 +1,7 @@
 import { Button } from "@mantine/core";
 import { useId } from "react";
 import { Link } from "wouter";
+import { ownSharesOf } from "../../../../server/actions/lending/marketNow.ts";
 import type { Traded } from "../../../../server/actions/trading/traded.ts";
 import { priceWad } from "../../../../server/model/book.ts";
 import { paymentsOf, returnsOf } from "../../../../server/model/buying.ts";
@@ -25,7 +26,7 @@ export interface Trade extends TrancheProps {
 export function Ending({ facts, of, side, outcomes, traded }: Trade & { traded: Traded }) {
   const { words, coin, count, money, date } = textsOf(facts);
   // With a key of its own, no balance from before the trade is shown.
-  const held = useOwn(["held", useId()], ({ contracts, account }) => contracts.classToken(of.token).balanceOf(account));
+  const held = useOwn(["held", useId()], (chain) => ownSharesOf(chain, of.token));
   const { shares, priceAssets, accruedAssets, feeAssets } = traded;
   if (shares === 0n) return <p className="warn">{words.noTrade}</p>;
   const [isSale, isSenior, paidAssets] = [side === "sell", of.kind === "Senior", priceAssets + accruedAssets];

@@ -1,40 +1,19 @@
-import type { PortalApi } from "../../../server/actions/action.ts";
-import { readLendersLoss } from "../../../server/actions/lending/lendersLoss.ts";
-import { returnsOf } from "../../../server/model/buying.ts";
-import { lostBpsOf } from "../../../server/model/lendersLoss.ts";
-import { WAD } from "../../../server/protocol/units.ts";
-import type { Facility } from "../../../server/schemas/api.ts";
-import type { Vault, VaultHolding } from "../../../server/schemas/exchange.ts";
-import type { CalendarDate } from "../../../server/schemas/facilities.ts";
-import type { Market } from "../../../server/schemas/markets.ts";
-import type { EquityOutcomes } from "../../../server/schemas/outcomes.ts";
-import type { FacilityValue } from "../../../server/schemas/values.ts";
+import type { PortalApi } from "../action.ts";
+import { readLendersLoss } from "../lending/lendersLoss.ts";
+import { returnsOf } from "../../model/buying.ts";
+import { lostBpsOf } from "../../model/lendersLoss.ts";
+import { blended, type Prospect } from "../../model/netValue.ts";
+import { WAD } from "../../protocol/units.ts";
+import type { Facility } from "../../schemas/api.ts";
+import type { Vault, VaultHolding } from "../../schemas/exchange.ts";
+import type { CalendarDate } from "../../schemas/facilities.ts";
+import type { Market } from "../../schemas/markets.ts";
+import type { EquityOutcomes } from "../../schemas/outcomes.ts";
+import type { FacilityValue } from "../../schemas/values.ts";
 
 // What a holding yields in a year if all rent is paid, and what it loses if the largest lessee defaults.
 
-/** A figure is null if it is not known. */
-export interface Prospect {
-  readonly yieldBps: number | null;
-  readonly lossBps: number | null;
-}
-
 export const UNKNOWN_PROSPECT: Prospect = { yieldBps: null, lossBps: null };
-
-/** A holding's prospect with its value, which is null if that is not known. */
-export type Weighted = Prospect & { readonly assets: bigint | null };
-
-/**
- * The prospect of a whole, in which each part counts by its value. The rest of `allAssets` is cash, which neither earns
- * nor loses. A figure is not known if any part lacks it.
- */
-export function blended(parts: readonly Weighted[], allAssets: bigint): Prospect {
-  const counted = parts.filter(({ assets }) => assets !== 0n);
-  const blend = (name: keyof Prospect) =>
-    allAssets === 0n || counted.some((part) => part.assets === null || part[name] === null)
-      ? null
-      : Math.round(counted.reduce((sum, part) => sum + Number(part.assets) * part[name]!, 0) / Number(allAssets));
-  return { yieldBps: blend("yieldBps"), lossBps: blend("lossBps") };
-}
 
 /** The yield is that at a share's value before safety discounts, so that a discount does not pass for income. */
 export async function readTranche(api: PortalApi, address: string, classIndex: number): Promise<Prospect> {
