@@ -238,6 +238,7 @@ describe("an auditor", function () {
     expect(zippedText("working-papers.pdf").slice(0, 5)).to.equal("%PDF-");
     expect(zippedText("summary.csv")).to.contain(stage.performing).and.to.contain("25 sampled; no exceptions");
     expect(zippedText("summary.csv")).not.to.contain("EXCEPTIONS");
+    expect(zippedText("invoices.csv")).to.match(/RB-1-001,#\d/);
     expect(zippedText("payments.csv")).to.contain("balance × rate × days");
     expect(zippedText(`statements/${id(FINDINGS)}.txt`)).to.equal(FINDINGS);
     expect(Object.keys(files).filter((name) => name.startsWith("proofs/"))).to.have.length(25);

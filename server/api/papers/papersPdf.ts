@@ -10,15 +10,19 @@ const MOST_COLUMN_WIDTH = 190;
 
 /** The working papers as a PDF on A4 across, with every digit. Equal papers give equal files. */
 export async function papersPdf(papers: Papers): Promise<Buffer> {
-  const { name, fromDay, toDay, block, arrearsText, exceptionCount } = papers;
-  const found = exceptionCount === 0 ? "the checks found no exceptions" : `exceptions: ${exceptionCount}`;
+  const { name, fromDay, toDay, block, arrearsText, exceptionCount, areBalancesUncompared = false } = papers;
+  const faults = [
+    ...(exceptionCount === 0 ? [] : [`exceptions: ${exceptionCount}`]),
+    ...(areBalancesUncompared ? ["the balances were NOT COMPARED with the contract"] : []),
+  ];
+  const found = faults.join("; ") || "the checks found no exceptions";
   return await pdfFile(
     {
       kind: "Working papers",
       title: name.slice(0, 200),
       notes: [
         ...(arrearsText === undefined ? [] : [{ text: arrearsText, isWarning: true }]),
-        { text: `${fromDay} to ${toDay}; ${found}`, isWarning: exceptionCount > 0 },
+        { text: `${fromDay} to ${toDay}; ${found}`, isWarning: faults.length > 0 },
       ],
       foot: `Facility ${papers.facility}, from the events up to block ${block.number}, ${block.hash}`,
       datedOn: dayText(block.time),

@@ -1,9 +1,11 @@
 import { formulaText } from "../../model/formulas.ts";
 import { ledgerOf } from "../../model/replay.ts";
+import { partyName, stepName } from "../../model/stepName.ts";
 import { replayFor } from "../../older/replay.ts";
 import type { Facility } from "../../schemas/api.ts";
 import type { Access } from "../../schemas/access.ts";
 import type { HistoryEvent, Reserve } from "../../schemas/history.ts";
+import type { Profile } from "../../schemas/profiles.ts";
 import type { IdentitySearch } from "../../schemas/registry.ts";
 import { exactText } from "../../audit/exactAmounts.ts";
 import { allItems } from "../../audit/servedLots.ts";
@@ -39,16 +41,15 @@ export async function checkPayments(options: ApiOptions & { readonly facility?: 
   const facility = await facilityNamed(api, options.facility);
   const { dates, differenceCount, settings } = await replayed(api, facility);
   const money = (assets: bigint) => exactText(assets, facility.assetDecimalCount);
+  const accounts = [...new Set(settings.fees.map(({ payee }) => payee))].join();
+  const profiles = accounts === "" ? [] : await api.list<Profile>("v1/profiles", "after", { accounts });
+  const nameOf = (account: string) => partyName(account, profiles.find((one) => one.account === account)?.name);
   const lines = dates.flatMap((date) => [
     `${utcText(date.dueAt)}: ${money(date.cashAssets)} ${facility.assetSymbol} available; differences: ${date.differenceCount}`,
-    ...date.steps.map(({ step: { kind, subjectIndex }, formula, due, paid }) => {
-      const isOwn = kind === "Reserve" || kind === "Trap";
-      const subject = kind.startsWith("Fee")
-        ? settings.fees[subjectIndex]?.payee
-        : settings.classes[subjectIndex]?.symbol;
+    ...date.steps.map(({ step, formula, due, paid }) => {
       const isEqual = due.modelled === due.onChain && paid.modelled === paid.onChain;
       const chain = isEqual ? "" : `; THE CHAIN HAS ${money(due.onChain)} due, ${money(paid.onChain)} paid`;
-      return `  ${isOwn ? kind : `${kind} ${subject}`}: ${formulaText(formula, money)} = ${money(due.modelled)} due, ${money(paid.modelled)} paid${chain}`;
+      return `  ${stepName(step, { settings, nameOf })}: ${formulaText(formula, money)} = ${money(due.modelled)} due, ${money(paid.modelled)} paid${chain}`;
     }),
   ]);
   return {

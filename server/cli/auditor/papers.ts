@@ -37,14 +37,20 @@ export async function savePapers(options: PapersOptions): Promise<VerbResult> {
   await writePapers(out, files);
   const exceptionCount = Number(headers["x-exception-count"]);
   const paths = Object.keys(files);
-  const found = exceptionCount === 0 ? "no exceptions" : `exceptions: ${exceptionCount}, see summary.csv`;
+  const isCompared = summary.get("Balances")?.includes("NOT COMPARED") !== true;
+  const faults = [
+    ...(exceptionCount === 0 ? [] : [`exceptions: ${exceptionCount}, see summary.csv`]),
+    ...(isCompared
+      ? []
+      : ["the balances were NOT COMPARED with the contract, because the node lacks that day's state"]),
+  ];
   const arrears = arrearsIn(summary);
   return {
-    json: { facility: address, folder: out, files: paths, exceptionCount, arrears },
+    json: { facility: address, folder: out, files: paths, exceptionCount, areBalancesCompared: isCompared, arrears },
     lines: [
       ...(arrears === null ? [] : [arrears]),
       `${name}: ${paths.length} files in ${out}; begin with ${join(out, "working-papers.pdf")}`,
-      found,
+      faults.join("; ") || "no exceptions",
     ],
     isAmiss: exceptionCount !== 0,
   };

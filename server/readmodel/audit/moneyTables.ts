@@ -1,7 +1,7 @@
 import { FORMULA_WORDS, formulaText } from "../../model/formulas.ts";
 import type { LedgerPart, ReplayedDate, ReplayedStep } from "../../model/replay.ts";
 import type { SettingsJson } from "../../model/settings.ts";
-import type { Step } from "../../model/types.ts";
+import { stepName } from "../../model/stepName.ts";
 import type { Reserve } from "../../schemas/history.ts";
 import { exactText } from "../../audit/exactAmounts.ts";
 import { arrearsOfStep, type ArrearsChange } from "../facility/arrears.ts";
@@ -246,19 +246,4 @@ function outcomeOf({ step, due, paid }: ReplayedStep, { index }: ReplayedDate, {
   if (paid.onChain === due.onChain) return due.onChain === 0n ? "nothing due" : "paid in full";
   if (arrearsOfStep(arrears, index, step) !== undefined) return "IN ARREARS";
   return step.kind === "Reserve" ? "below its target" : "not behind schedule";
-}
-
-function stepName({ kind, subjectIndex }: Step, { settings, nameOf }: DateTerms): string {
-  const symbol = settings.classes[subjectIndex]?.symbol ?? "";
-  const payee = nameOf(settings.fees[subjectIndex]?.payee ?? "");
-  return {
-    Fee: `Fee to ${payee}`,
-    FeeExcess: `Fee above its cap to ${payee}`,
-    Interest: `Interest of ${symbol}`,
-    Principal: `Principal of ${symbol}`,
-    Turbo: `Early repayment of ${symbol}`,
-    Residual: `Remainder to ${symbol}`,
-    Reserve: PARTS.reserve,
-    Trap: PARTS.trapped,
-  }[kind];
 }

@@ -51,6 +51,8 @@ export interface Papers {
   readonly arrearsText?: string | undefined;
   /** How many checks failed. Arrears are no failed check: the books can be right about them. */
   readonly exceptionCount: number;
+  /** The node lacked the state of the last day, so the balances were not checked against the contract's. */
+  readonly areBalancesUncompared?: true;
   readonly tables: readonly PaperTable[];
   /** Proofs and the texts of statements, by their paths. */
   readonly attachments: ReadonlyMap<string, string>;

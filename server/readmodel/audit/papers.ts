@@ -3,13 +3,14 @@ import { isError } from "ethers";
 import { settledBlock, type BlockRow, type View } from "../../chain/events.ts";
 import { openApart } from "../../base/apart.ts";
 import { codeOf } from "../../base/failure.ts";
+import { partyName } from "../../model/stepName.ts";
 import { min } from "../../protocol/bigints.ts";
 import { facilityNameOf } from "../../protocol/deal.ts";
 import type { Statement } from "../../schemas/access.ts";
 import type { Reserve } from "../../schemas/history.ts";
 import { SAMPLE_COUNT, type PapersQuery } from "../../schemas/papers.ts";
 import { exactText } from "../../audit/exactAmounts.ts";
-import type { LotSpan } from "../../audit/sample.ts";
+import { drawSample, type LotSpan } from "../../audit/sample.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
 import type { Deployment } from "../../protocol/deployment.ts";
@@ -25,6 +26,7 @@ import type { Tokens } from "../tokens.ts";
 import type { InView } from "../views.ts";
 import type { BooksJobs } from "./booksThread.ts";
 import { incomeTable, remittancesTo } from "./incomeTable.ts";
+import { invoiceTable } from "./invoiceTable.ts";
 import {
   NOT_COMPARED,
   arrearsTable,
@@ -50,6 +52,8 @@ import { populationOf, populationTable, sampleTable, type SampleSources } from "
 
 const booksThread = openApart<BooksJobs>(new URL("./booksThread.ts", import.meta.url));
 
+const UNCOMPARED = "computed from events, NOT COMPARED with the contract";
+
 export interface PapersOptions {
   readonly view: InView;
   readonly deployment: Pick<Deployment, "addresses" | "chainId">;
@@ -70,11 +74,7 @@ export async function papersOf(
   const { created, period, head, events, spans, parties } = facts;
   const { settings } = created;
   const { symbol, decimalCount } = await tokens.factsOf(settings.asset, head);
-  const named = (account: string) => {
-    const name = parties.find((party) => party.account === account)?.name ?? "";
-    const short = `${account.slice(0, 6)}...${account.slice(-4)}`;
-    return name === "" ? short : `${name} (${short})`;
-  };
+  const named = (account: string) => partyName(account, parties.find((party) => party.account === account)?.name);
 
   const version = await Promise.all([tokens.isOlder(address, head), tokens.hasWorkout(address, head)]);
   const books = await booksThread.run("books", facts.pages, period, ...version);
@@ -91,6 +91,9 @@ export async function papersOf(
     payments: paymentsTable(dates, terms),
     sample: await sampleTable(sample, drawing, attachments),
   };
+  const draws = [...drawSample(spans, drawing.seed, drawing.count)];
+  const invoices = await view((now) => invoiceTable(now, created, dates, draws));
+  const isCompared = !checks.balances.table.rows.some(({ cells }) => cells.includes(NOT_COMPARED));
   const [fromDay, toDay] = [dayText(period.fromAt), dayText(period.untilAt - 1n)];
   const name = facilityNameOf(settings.classes.map((each) => each.name));
   const isOver = head.time >= period.untilAt;
@@ -107,7 +110,7 @@ export async function papersOf(
     Period: `${fromDay} to ${toDay}, UTC${isOver ? "" : `; not over, so up to ${utcText(head.time)}`}`,
     Amounts: `${symbol}, the token ${settings.asset}, in whole units with every digit`,
     Source: `chain ${deployment.chainId}, block ${head.number} of ${utcText(head.time)}, ${head.hash}`,
-    Balances: resultText(checks.balances, balancesText(checks.balances)),
+    Balances: isCompared ? resultText(checks.balances, "compared with the contract and its tokens") : UNCOMPARED,
     "Payment dates": resultText(checks.payments, `${dates.length} recomputed`),
     "GPU-hours": resultText(checks.sample, `${checks.sample.table.rows.length} sampled`),
     Statements: `${facts.statements.length} recorded`,
@@ -122,6 +125,7 @@ export async function papersOf(
     block: head,
     arrearsText,
     exceptionCount: Object.values(checks).reduce((sum, { exceptionCount }) => sum + exceptionCount, 0),
+    ...(!isCompared && { areBalancesUncompared: true }),
     tables: [
       summary,
       unpaid,
@@ -133,6 +137,7 @@ export async function papersOf(
       checks.payments.table,
       populationTable(spans),
       checks.sample.table,
+      invoices,
       statementsTable(facts.statements, named, attachments),
     ],
     attachments,
@@ -207,13 +212,6 @@ async function reserveAt(
 async function seedOf(sample: SampleSources, spans: readonly LotSpan[]): Promise<string> {
   const lastEpoch = spans.reduce((last, { toEpoch }) => (toEpoch > last ? toEpoch : last), 0n);
   return (await sample.epoch(lastEpoch))?.reportHash ?? "none";
-}
-
-function balancesText({ table }: Checked): string {
-  const isCompared = !table.rows.some(({ cells }) => cells.includes(NOT_COMPARED));
-  return isCompared
-    ? "compared with the contract and its tokens"
-    : "computed from events, NOT COMPARED with the contract";
 }
 
 function resultText({ exceptionCount }: Checked, done: string): string {

@@ -92,6 +92,15 @@ describe("the files of working papers", () => {
     ]);
   });
 
+  it("do not say that there are no exceptions if the balances were not compared", async function () {
+    needs(this, spawnSync("pdftotext", ["-v"]).error === undefined, "install Debian's poppler-utils");
+    const printed = (input: Buffer) => execFileSync("pdftotext", ["-raw", "-", "-"], { input }).toString();
+    expect(printed(await papersPdf(papersOf()))).to.contain("no exceptions");
+    expect(printed(await papersPdf({ ...papersOf(), areBalancesUncompared: true })))
+      .to.contain("NOT COMPARED")
+      .and.not.contain("no exceptions");
+  });
+
   it("are a PDF that cuts off no word and no digit, and says what it cannot print", async function () {
     needs(this, spawnSync("pdftotext", ["-v"]).error === undefined, "install Debian's poppler-utils");
     const long = Array.from({ length: 2_500 }, (_, n) => `word${n}`).join(" ");

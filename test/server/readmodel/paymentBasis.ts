@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import type { JsonRpcProvider } from "ethers";
 
+import type { DrawnHour } from "../../../server/audit/sample.ts";
 import { headBlock, insertEvents, type EventRow, type View } from "../../../server/chain/events.ts";
 import { startFollower } from "../../../server/chain/follow.ts";
 import { checkPayout, type PayoutCheck } from "../../../server/model/payout/check.ts";
@@ -15,6 +16,9 @@ import type { Deployment } from "../../../server/protocol/deployment.ts";
 import { SYSTEM_CONTRACTS } from "../../../server/protocol/systemContracts.ts";
 import { emptyMeter, packMeter } from "../../../server/protocol/telemetry/meter.ts";
 import { meterWordsOf } from "../../../server/protocol/telemetry/report.ts";
+import { invoiceTable } from "../../../server/readmodel/audit/invoiceTable.ts";
+import { assetsIn } from "../../../server/readmodel/audit/paperTable.ts";
+import { createdAt } from "../../../server/readmodel/facility/deals.ts";
 import { paymentBasisAt } from "../../../server/readmodel/facility/paymentBasis.ts";
 import { paymentHoursAt } from "../../../server/readmodel/facility/paymentHours.ts";
 import type { PaymentBasis } from "../../../server/schemas/paymentBasis.ts";
@@ -323,6 +327,11 @@ describe("the invoices behind a payout", () => {
     }
   });
 
+  it("are left out if one of their payments of this date is missing", () => {
+    const basis = (changed: PaymentBasis) => givenOf(changed, LOTS.maintained).receiptIds.push("missing");
+    expect(statesOf(check(0, { basis }))).to.equal("partly, partly");
+  });
+
   it("leave other income and proceeds unchecked", () => {
     const [assets, { paidAssets }] = [5n, dates[0]!];
     const basis = ({ incomes }: PaymentBasis) => incomes.push({ lotId: "9", category: "spot", assets: String(assets) });
@@ -353,6 +362,21 @@ describe("the invoices behind a payout", () => {
       allocatedGpuSec: "57600",
     });
     expect([hours[OUTAGE[0]]!.reportingCount, hours[SKIPPED[0]]!.reportingCount]).to.deep.equal([56, null]);
+  });
+
+  it("lead working papers from each sampled hour to the money of its date", async () => {
+    const drawn = (drawIndex: number, lotId: bigint, hourIndex: number) =>
+      ({ drawIndex, lotId, epoch: BigInt(FIRST_EPOCH + hourIndex) }) as DrawnHour;
+    const draws = [drawn(1, LOTS.down, 0), drawn(2, LOTS.down, HOUR_COUNT - 1), drawn(3, LOTS.down, HOUR_COUNT)];
+    const { rows } = await invoiceTable(view, (await createdAt(view, payee))!, [{ index: 0, dueAt: 0n }], draws);
+    expect(rows.map(({ cells }) => [cells[1], cells[2]])).to.deep.equal([
+      ["RB-1-001", "#1 #2"],
+      [`${dates[0]!.basis.invoices.length - 1} invoices without a draw`, null],
+      ["Received for the date", null],
+      ["None paid for these dates", "#3"],
+    ]);
+    const [sampled, others, total] = rows.map(({ cells }) => assetsIn(cells[9]!));
+    expect([sampled! + others!, total]).to.deep.equal([dates[0]!.paidAssets, dates[0]!.paidAssets]);
   });
 
   it("are unknown for a date that was not run", async () => {
