@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 
 import { compileJson } from "../../scripts/compiler/solc.ts";
+import { feedExample } from "../../server/wording/feedExample.ts";
 import { ROOT } from "../architecture/project.ts";
 import { blocks } from "./markdown.ts";
 
@@ -39,6 +40,13 @@ describe("the README's Solidity", () => {
 
   it("fails on a function that does not exist", () =>
     expect(errorsIn(example.replace("markets.borrow", "markets.lend")).join()).to.contain('"lend" not found'));
+
+  it("has the checks of the feed that the portal shows", () => {
+    const checksIn = (text: string) => text.split("\n").filter((line) => line.startsWith("bool "));
+    expect(checksIn(feedExample("feed", "lotId")))
+      .to.deep.equal(checksIn(example))
+      .and.have.length(3);
+  });
 
   it("is the same in Japanese, apart from its comments", () => {
     const codeOf = (text: string) => text.replaceAll(/\/\/.*/g, "");

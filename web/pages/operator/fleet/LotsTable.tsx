@@ -4,6 +4,7 @@ import { Link } from "wouter";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import type { FleetLot } from "../../../../server/schemas/fleet.ts";
 import { efficiencyNote } from "../../../../server/wording/efficiency.ts";
+import { feedExample } from "../../../../server/wording/feedExample.ts";
 import { shownName } from "../../../../server/wording/givenNames.ts";
 import { percentExactText } from "../../../../server/wording/ratios.ts";
 import { useAnswer, type ListAnswer } from "../../../api/api.tsx";
@@ -212,12 +213,6 @@ function Row({ lot, lender, asset, titles, onOpen }: RowProps) {
 function Feed({ address, lotId }: { address: string; lotId: string }) {
   const words = useWords(lotWords);
   const [isOpen, setOpen] = useState(false);
-  const example = [
-    'import {ILotFeed} from "rackbond-contracts/contracts/telemetry/ILotFeed.sol";',
-    "",
-    `ILotFeed.Day memory day = ILotFeed(${address}).latest(${lotId});`,
-    "require(block.timestamp <= day.updatedAt + 3 days && day.availabilityBps >= 9900);",
-  ];
   return (
     <>
       <div className="spread fleet-feed">
@@ -235,7 +230,7 @@ function Feed({ address, lotId }: { address: string; lotId: string }) {
       {isOpen && (
         <div className="fleet-example">
           <Hint>{words.feedLead}</Hint>
-          <CopyBlock title="Solidity" text={example.join("\n")} />
+          <CopyBlock title="Solidity" text={feedExample(address, lotId)} />
         </div>
       )}
     </>

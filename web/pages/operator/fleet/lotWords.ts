@@ -59,7 +59,7 @@ export const lotWords = inBoth({
     feed: "Contracts can read a lot's daily figures from the on-chain feed.",
     feedHow: "How to read it",
     feedLead:
-      "It gives the newest final day, which normally ended 24 to 49 hours ago, and reverts for a lot without one. An unknown figure fails any minimum or cap.",
+      "It gives the newest final day, which normally ended 24 to 49 hours ago, and reverts for a lot without one. An unknown figure is −1, which passes a cap, or its type's largest value, which passes a minimum.",
     hours: "Use and power, hour by hour",
     comparison: "Comparison with other lots of the same model",
     places: "Hosts, sites and deposits",
@@ -114,7 +114,7 @@ export const lotWords = inBoth({
     feed: "ロットの日次の数値は、オンチェーンのフィードからコントラクトで読み取れます。",
     feedHow: "読み取り方法",
     feedLead:
-      "確定済みの最新の1日（通常は24〜49時間前に終了）を返します。該当する日がないロットでは失敗します。不明な数値は、どの下限・上限の判定も満たしません。",
+      "確定済みの最新の1日（通常は24〜49時間前に終了）を返します。該当する日がないロットでは失敗します。不明な数値は、−1（上限の判定を通過します）または型の最大値（下限の判定を通過します）になります。",
     hours: "1時間ごとの使用率と電力",
     comparison: "同じモデルの他のロットとの比較",
     places: "ホスト・拠点・保証金",
