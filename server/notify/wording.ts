@@ -122,8 +122,8 @@ export function covenantNotices(facility: Facility, ltvBps: number | null, margi
   const { address, covenants, dscrBps, coverageBps } = facility;
   const percentLimit = (bps: number) => percentExactText(bps, " %");
   const times = { now: coverText, limit: coverLimitText };
-  const least = { now: (bps: number) => percentDownText(bps, 1, " %"), limit: percentLimit };
-  const most = { now: (bps: number) => percentUpText(bps, 1, " %"), limit: percentLimit };
+  const least = { now: (bps: number) => percentDownText(bps, 2, " %"), limit: percentLimit };
+  const most = { now: (bps: number) => percentUpText(bps, 2, " %"), limit: percentLimit };
   const amortises = `the deal amortises early${facility.hasWorkout ? " after the cure period" : ""}`;
   const tests = [
     ["trap", "debt service cover", dscrBps, covenants.trapDscrBps, times, "below", "cash is trapped"],

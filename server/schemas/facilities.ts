@@ -168,13 +168,6 @@ export const FacilitySchema = Type.Object(
     }),
     reserveAssets: Amount,
     reserveTargetAssets: Amount,
-    monthlyCarryAssets: Type.Optional(
-      Type.String({
-        ...Amount,
-        description:
-          "a month of senior interest and fixed fees, which the reserve pays if rent stops; left out without senior debt",
-      }),
-    ),
     trappedAssets: Amount,
     feesPaidAssets: Amount,
     dscrBps: orNull(Bps),
@@ -235,6 +228,13 @@ export const FacilitySchema = Type.Object(
       description:
         "leases from before a lot's listed lease that owe the facility, or else still lack an invoice; such a debt can lower its appraised value",
     }),
+    monthlyCarryAssets: Type.Optional(
+      Type.String({
+        ...Amount,
+        description:
+          "a month of senior interest and fixed fees, which the reserve pays if rent stops; left out without senior debt",
+      }),
+    ),
   },
   strict,
 );

@@ -205,13 +205,6 @@ export const FacilityTelemetrySchema = Type.Object(
     isFinal: Type.Boolean(),
     gpuCount: U64,
     reportingCount: Type.String({ ...U64, description: "GPUs that reported in the last epoch" }),
-    owedGpuSec: Type.String({
-      ...U64,
-      description: "GPU time from each lot's first report on, without skipped hours and curtailed time",
-    }),
-    availabilityBps: Type.Union([Bps, Type.Null()], {
-      description: "available time divided by owed time, by the rules of LotFeed; null if none was owed",
-    }),
     availableGpuSec: U64,
     allocatedGpuSec: U64,
     smActiveGpuSec: U64,
@@ -222,7 +215,10 @@ export const FacilityTelemetrySchema = Type.Object(
     cfeMatchedWh: U64,
     emissionsGCO2e: U64,
     waterMl: U64,
-    averagePowerW: Type.String({ ...U64, description: "average power of the whole facility" }),
+    averagePowerW: Type.String({
+      ...U64,
+      description: "average power of the whole facility in the hours that were reported",
+    }),
     allocationBps: Bps,
     smActiveBps: Bps,
     coverageBps: Type.Integer({ ...Bps, description: "the share of the GPUs that reported in the last epoch" }),
@@ -231,6 +227,13 @@ export const FacilityTelemetrySchema = Type.Object(
     gCO2ePerKWh: U64,
     gpuHoursPerMWh: AllocatedPerMWh,
     ...EfficiencySchema.properties,
+    owedGpuSec: Type.String({
+      ...U64,
+      description: "GPU time from each lot's first report on, without skipped hours and curtailed time",
+    }),
+    availabilityBps: Type.Union([Bps, Type.Null()], {
+      description: "available time divided by owed time, by the rules of LotFeed; null if none was owed",
+    }),
   },
   strict,
 );

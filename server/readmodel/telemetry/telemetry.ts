@@ -11,7 +11,7 @@ import {
   type Meter,
 } from "../../protocol/telemetry/meter.ts";
 import { metersOfWords } from "../../protocol/telemetry/report.ts";
-import { BPS, EPOCH_SEC } from "../../protocol/units.ts";
+import { BPS } from "../../protocol/units.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { filedSql, finality, isStanding, newestEpochs, skippedEpochs } from "./epochs.ts";
@@ -179,10 +179,11 @@ async function overSpans(
     const isDone = submittedAt !== null && isFinal({ epoch: mark, submittedAt });
     const observed = await observedIn(view, span, byLot[index]!, byLot[index + 1]!, skipped);
     const owedGpuSec = sum([...observed.values()].map((lot) => owedGpuSecOf(lot.growth, lot.observedHourCount)));
+    const hourCount = Math.max(1, ...[...observed.values()].map((lot) => lot.observedHourCount));
     const growth = subtractMeter(meters[index + 1]!, meters[index]!);
     const growths = lotIds.map((lotId): LotGrowth => [lotId, observed.get(lotId)?.growth]);
     items.push({
-      ...spanOf(span, growth, isDone),
+      ...spanOf(span, growth, hourCount, isDone),
       owedGpuSec: String(owedGpuSec),
       availabilityBps: availabilityBpsOf({ availableGpuSec: growth.availableGpuSec, owedGpuSec }),
       ...efficiencyOf(growths, gapsWithin(span, gaps)),
@@ -268,9 +269,8 @@ function spansOf(fromEpoch: bigint, toEpoch: bigint, step: TelemetryRange["step"
   return spans;
 }
 
-function spanOf({ fromEpoch, toEpoch }: Span, growth: Meter, isFinal: boolean) {
+function spanOf({ fromEpoch, toEpoch }: Span, growth: Meter, observedHourCount: number, isFinal: boolean) {
   const { allocationBps, smActiveBps, pueE4, gpuHoursPerMWh, cfeBps, gCO2ePerKWh, coverageBps } = ratiosOf(growth);
-  const spanSec = (toEpoch - fromEpoch + 1n) * EPOCH_SEC;
   return {
     fromEpoch: String(fromEpoch),
     toEpoch: String(toEpoch),
@@ -287,7 +287,7 @@ function spanOf({ fromEpoch, toEpoch }: Span, growth: Meter, isFinal: boolean) {
     cfeMatchedWh: String(growth.cfeMatchedWh),
     emissionsGCO2e: String(growth.emissionsGCO2e),
     waterMl: String(growth.waterMl),
-    averagePowerW: String((growth.facilityEnergyWh * EPOCH_SEC) / spanSec),
+    averagePowerW: String(growth.facilityEnergyWh / BigInt(observedHourCount)),
     allocationBps: Number(allocationBps),
     smActiveBps: Number(smActiveBps),
     coverageBps: Number(coverageBps),

@@ -37,8 +37,8 @@ describe("notify: what is reported", () => {
     expect(at(14_850, 9_100, 8_100)).to.deep.equal([]);
     expect(textsOf(at(14_849, 9_099, 9_001))).to.deep.equal([
       "warning: The debt service cover of Deal One (0x5aAeb6…) is 1.48×; below 1.35×, cash is trapped.",
-      "warning: The telemetry coverage of Deal One (0x5aAeb6…) is 90.9 %; below 90 %, the covenant is broken.",
-      "critical: The loan to value of Deal One (0x5aAeb6…) is 90.1 %; above 90 %, the covenant is broken.",
+      "warning: The telemetry coverage of Deal One (0x5aAeb6…) is 90.99 %; below 90 %, the covenant is broken.",
+      "critical: The loan to value of Deal One (0x5aAeb6…) is 90.01 %; above 90 %, the covenant is broken.",
     ]);
     expect(at(13_499, 10_000, 0).map(({ severity }) => severity)).to.deep.equal(["critical", "warning"]);
   });

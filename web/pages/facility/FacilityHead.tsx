@@ -96,7 +96,7 @@ function Ratios({ facts }: { facts: Facts }) {
           note={maxLtvBps === 0 ? words.untested : words.ltvNote(percentExactText(maxLtvBps))}
           tone={maxLtvBps > 0 && (ltvBps ?? 0) > maxLtvBps ? "bad" : isOld ? "warn" : undefined}
         >
-          {ltvBps === null ? "—" : percentUpText(ltvBps, 1)}
+          {ltvBps === null ? "—" : percentUpText(ltvBps)}
         </Figure>
       )}
       {facility.cover !== null && (
