@@ -198,8 +198,7 @@ const ComparedLotSchema = Type.Object(
     unobservedCount: Type.Optional(
       Type.Integer({
         minimum: 0,
-        description:
-          "those of these hours that were skipped or have no reading of any GPU; a skipped one is no downtime",
+        description: "those of these hours that were skipped or have no reading of any GPU; they are no downtime",
       }),
     ),
     basis: Type.Optional(

@@ -97,7 +97,7 @@ async function compare(options: SendingOptions & { lot: bigint; days: string }, 
       lines: [
         `${comparison.modelName}, ${span}`,
         ...tableLines(head, rows),
-        "Unobserved hours are no downtime. The PUE is a setting, and the MWh include it. Dedicated hosts count as always allocated.",
+        "Unobserved hours are no downtime here, although the feed and invoices count one that was not skipped. The PUE is a setting, and the MWh include it. Dedicated hosts count as always allocated.",
         ...comparison.lots.flatMap((lot) => {
           const note = efficiencyNote(lot, "en");
           return note === undefined ? [] : [`${EFFICIENCY_NAME.en} of lot ${lot.lotId}: ${note}`];

@@ -8,7 +8,7 @@ import { allocationBasis } from "../../protocol/telemetry/basis.ts";
 import { ratiosOf, type Meter } from "../../protocol/telemetry/meter.ts";
 import { DAY_SEC, EPOCH_SEC } from "../../protocol/units.ts";
 import { lotsWith } from "../registry/lots.ts";
-import { filedHours, newestEpochs, skippedEpochs } from "../telemetry/epochs.ts";
+import { filedHours, newestEpochs } from "../telemetry/epochs.ts";
 import { efficiencyOf } from "../telemetry/figures.ts";
 import type { MetricGaps } from "../telemetry/metricGaps.ts";
 import { firstReported, metersIn, observedIn, reportsUpTo } from "../telemetry/telemetry.ts";
@@ -45,16 +45,14 @@ export async function comparisonOf(
   const unobserved = await filedHours(view, fromEpoch, lastEpoch, { isObserved: false });
   const alike = named.filter((lot) => lot.modelId === modelId && !lot.isRetired);
   const closing = new Map(alike.map((lot) => [lot.lotId, after!.get(lot.lotId)!]));
-  const skipped = await skippedEpochs(view, fromEpoch, lastEpoch);
-  const observed = await observedIn(view, { fromEpoch, toEpoch: lastEpoch }, before!, closing, skipped);
+  // Unlike `LotFeed`, a comparison excuses an hour without any reading too, because it tells no lot from another.
+  const excused = unobserved.map(({ epoch }) => epoch);
+  const observed = await observedIn(view, { fromEpoch, toEpoch: lastEpoch }, before!, closing, excused);
   const lots = alike.map((lot) => {
     const { growth, fromEpoch: ownEpoch, observedHourCount } = observed.get(lot.lotId)!;
     const hourCount = lastEpoch + 1n - ownEpoch;
     const earned = { invoice: invoices.get(lot.lotId), otherAssets: others.get(lot.lotId) };
-    return {
-      ...comparedLot(lot, growth, hourCount, earned, Number(hourCount) - observedHourCount, gaps),
-      unobservedCount: unobserved.filter(({ epoch }) => epoch >= ownEpoch).length,
-    };
+    return comparedLot(lot, growth, hourCount, earned, Number(hourCount) - observedHourCount, gaps);
   });
   return { lotId, modelName, fromEpoch: String(fromEpoch), toEpoch: String(lastEpoch), lots };
 }
@@ -65,12 +63,12 @@ export function comparedLot(
   growth: Meter,
   hourCount: bigint,
   { invoice, otherAssets }: Earned,
-  skippedCount = 0,
+  unobservedCount = 0,
   gaps?: MetricGaps,
 ): ComparedLot {
   const { allocationBps, smActiveBps, pueE4 } = ratiosOf(growth);
   const gpuHourCount = BigInt(gpuCount) * hourCount;
-  const owedGpuSec = owedGpuSecOf(growth, Number(hourCount) - skippedCount);
+  const owedGpuSec = owedGpuSecOf(growth, Number(hourCount) - unobservedCount);
   const availabilityBps = availabilityBpsOf({ availableGpuSec: growth.availableGpuSec, owedGpuSec });
   const rentAssets = invoice === undefined ? 0n : (invoice.dueAssets * EPOCH_SEC) / invoice.gpuSec;
   const { allocatedGpuSec, facilityEnergyWh } = growth;
@@ -80,6 +78,7 @@ export function comparedLot(
     country,
     gpuCount,
     hourCount: Number(hourCount),
+    unobservedCount,
     basis: {
       availabilityBps: availabilityBps === null ? "absent" : "measured",
       allocationBps: allocationBasis(allocatedGpuSec, growth.availableGpuSec),

@@ -111,7 +111,7 @@ export const fleetWords = inBoth({
     // comparison
     comparisonTitle: (id: string) => `Lot ${id} beside lots of the same GPU model`,
     comparisonLead:
-      "From the signed reports. Earnings are the newest invoice and the other income of these days, per installed GPU-hour.",
+      "From the signed reports, in days of 24 hours up to now. An hour in which no lot reported is no downtime here. Earnings are the newest invoice and the other income of these days, per installed GPU-hour.",
     span: "Days to look back",
     days: (count: string) => `${count} d`,
     noComparison: "No lot of this model has reported yet",
@@ -219,7 +219,7 @@ export const fleetWords = inBoth({
     waits: "報告前",
     comparisonTitle: (id: string) => `ロット${id}と同じGPUモデルのロットの比較`,
     comparisonLead:
-      "署名済みの報告に基づきます。収入は、最新の請求書とこの期間のその他の収入を、設置GPU時間で割ったものです。",
+      "署名済みの報告に基づき、現在から24時間単位でさかのぼります。どのロットからも報告がない時間は、ここでは停止に含みません。収入は、最新の請求書とこの期間のその他の収入を、設置GPU時間で割ったものです。",
     span: "対象期間",
     days: (count: string) => `${count}日`,
     noComparison: "このモデルで報告済みのロットはまだありません",
