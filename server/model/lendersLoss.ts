@@ -6,7 +6,7 @@ import { resultsOf } from "./buying.ts";
 import { fullBonusWad } from "./liquidation.ts";
 import { owedAssets, PRICE_SCALE, type MarketPosition, type MarketTotals } from "./market.ts";
 
-// What a market's lenders lose if the largest lessee of the collateral's facility defaults. Each loan's shares are sold at
+// What a market's lenders lose if lessees of the collateral's facility default. Each loan's shares are sold at
 // their value after that default, less the liquidator's full bonus. One loan's spare collateral covers no other loan, and
 // the shares' income does not count, because a borrower can take it out first. Prices have a market's scale.
 
@@ -29,9 +29,10 @@ export function defaultPriceOf(
   classIndex: number,
   outcomes: EquityOutcomes,
   price: bigint,
+  scenario: "Default" | "Downturn" = "Default",
 ): bigint | null {
   const of = facility.classes[classIndex]!;
-  const result = resultsOf(facility, of, outcomes, (price * WAD) / PRICE_SCALE).Default;
+  const result = resultsOf(facility, of, outcomes, (price * WAD) / PRICE_SCALE)[scenario];
   if (result === undefined || of.totalShares === "0") return null;
   // A senior tranche's loss is a part of its claim. A price below the claim may hold that loss already.
   const fromPrice = of.kind === "Senior" ? (BigInt(of.owedAssets) * PRICE_SCALE) / BigInt(of.totalShares) : price;

@@ -1,5 +1,5 @@
 import { Type, type Static } from "typebox";
-import { Address, Count, CountryCode, orNull, strict, UnixTime } from "../protocol/schemaTypes.ts";
+import { Address, Amount, Count, CountryCode, orNull, strict, U64, UnixTime } from "../protocol/schemaTypes.ts";
 import { LotSchema } from "./api.ts";
 import { LeaseSchema } from "./leases.ts";
 
@@ -20,6 +20,24 @@ const PoolLotSchema = Type.Object(
   strict,
 );
 
+const EarlyExitSchema = Type.Object(
+  {
+    leaseId: U64,
+    lotId: U64,
+    exitAt: Type.String({ ...UnixTime, description: "the lease's earliest end by notice" }),
+    feeAssets: Amount,
+    owedAssets: Type.Union([Amount, Type.Null()], {
+      description: "the senior principal after the first payment date from then on; null if it follows no schedule",
+    }),
+    leaseCount: count("the leases with such an exit, including this one"),
+  },
+  {
+    ...strict,
+    description:
+      "an exit whose fee is less than both the rent that it saves and the debt; of several, the one that saves most; left out if there is none",
+  },
+);
+
 export const FacilityPoolSchema = Type.Object(
   {
     lotCount: count("the pledged lots and, until the draws end, the listed ones"),
@@ -32,6 +50,8 @@ export const FacilityPoolSchema = Type.Object(
     lowestEvidenceClass: orNull(Count),
     lesseeCount: count("the lessees of running leases"),
     optionCount: count("running leases with a purchase option"),
+    usageLeaseCount: Type.Optional(count("running leases with rent by use, which is never committed")),
+    earlyExit: Type.Optional(EarlyExitSchema),
     shortBondCount: count("lots whose performance deposit is too small"),
     listingWarningCount: count(
       "subordinate leases, and listed lots that are frozen or retired or whose listed lease is over or ends early",
@@ -41,5 +61,6 @@ export const FacilityPoolSchema = Type.Object(
   strict,
 );
 
+export type EarlyExit = Static<typeof EarlyExitSchema>;
 export type PoolLot = Static<typeof PoolLotSchema>;
 export type FacilityPool = Static<typeof FacilityPoolSchema>;

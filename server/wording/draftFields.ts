@@ -123,6 +123,12 @@ export const USUAL: DraftFields = {
   documentHash: "",
 };
 
+/** The firm months that the portal proposes: the whole term, less its last month if the lessee needs that to buy the lot. */
+export function wholeTermOf({ months, purchase }: Pick<DraftFields, "months" | "purchase">): string {
+  const count = Number(months.normalize("NFKC"));
+  return count >= 1 && /[1-9]/.test(purchase.normalize("NFKC")) ? String(count - 1) : months;
+}
+
 /** The terms from the form, or the list of fields that cannot be read. `locale` decides about decimal marks. */
 export function termsFromFields(
   fields: DraftFields,

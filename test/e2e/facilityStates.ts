@@ -41,7 +41,7 @@ const auction = {
 const STATES: Record<string, State> = {
   unrated: {
     changes: { outcomes: { defaulter } },
-    shows: /Assumed chance: 3\.00% a year[^]+0x1111…1111[^]+no valid rating/,
+    shows: /Assumed chance of default: 3\.00% a year[^]+0x1111…1111[^]+no valid rating/,
     hides: /rater set/,
   },
   arrears: {
@@ -71,9 +71,9 @@ const STATES: Record<string, State> = {
     hides: /valued on/,
   },
   unknown: {
-    changes: { outcomes: { outcomes: [], defaultLossAssets: [], defaulter: undefined } },
-    shows: /Chance: not known[^]+defaults\s+not known/,
-    hides: /defaults\s+0\.0%|Assumed chance/,
+    changes: { outcomes: { outcomes: [], defaultLossAssets: [], stops: undefined, defaulter: undefined } },
+    shows: /Chance: not known[^]+defaults today\s+not known/,
+    hides: /defaults today\s+0\.0%|Assumed chance/,
   },
 };
 

@@ -36,7 +36,9 @@ export async function checkLendingStates(page: Page, id: string, look?: (state: 
     expect(await isOffered("Review repayment"), state).to.equal(true);
   }
   expect(await page.getByTestId("gauge").innerText()).to.match(/Loan to value\s+not known/);
-  expect(await show("unpriced-lend", `/markets/${id}?tab=lend`, "You earn")).to.match(/lessee defaults\s+not known/);
+  expect(await show("unpriced-lend", `/markets/${id}?tab=lend`, "You earn")).to.match(
+    /lessee defaults today\s+not known/,
+  );
 
   await page.unrouteAll({ behavior: "ignoreErrors" });
   const items = [real, { ...real, id: id.replace(/.$/, (last) => (last === "0" ? "1" : "0")), priceScaled: null }];

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { termsFaults } from "../../server/protocol/leaseTerms.ts";
 import type { LeaseTermsJson } from "../../server/protocol/leasing/drafts.ts";
-import { USUAL, fieldOf, termsFromFields, type DraftFields } from "../../server/wording/draftFields.ts";
+import { USUAL, fieldOf, termsFromFields, wholeTermOf, type DraftFields } from "../../server/wording/draftFields.ts";
 
 const [LESSEE, PAYEE, ASSET, INDEX] = ["11", "22", "33", "44"].map((pair) => `0x${pair.repeat(20)}`) as [
   string,
@@ -33,6 +33,11 @@ const made = (fields: Partial<DraftFields>): LeaseTermsJson => {
 };
 
 describe("portal: the form of a lease", () => {
+  it("proposes the whole term as firm, but leaves a month in which a purchase option can be used", () => {
+    expect(wholeTermOf({ months: "48", purchase: "0.00" })).to.equal("48");
+    expect(wholeTermOf({ months: "48", purchase: "50,000" })).to.equal("47");
+  });
+
   it("reads steps of the rent with either decimal mark, and in full-width signs", () => {
     for (const rentSteps of [
       "1:0,2:92.5,13:110",

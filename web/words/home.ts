@@ -41,6 +41,7 @@ export const homeWords = inBoth({
     weak: (evidence: string) => `GPUs: ${evidence} only`,
     related: (part: string) => `${part} of the rent is from related parties`,
     noPool: "GPUs and lessees could not be loaded",
+    mayLeave: (month: string) => `A lessee may leave in ${month}, before the debt is repaid`,
     changed: "Lots or leases differ from the listing",
     nextPayment: "Next payment",
     path: {
@@ -100,6 +101,7 @@ export const homeWords = inBoth({
     weak: (evidence) => `GPUの証拠は${evidence}のみ`,
     related: (part) => `賃料の${part}は関連当事者から`,
     noPool: "GPUとリース先を読み込めませんでした",
+    mayLeave: (month: string) => `リース先は完済前の${month}に解約可能`,
     changed: "掲載したロットまたはリースに変更あり",
     nextPayment: "次回分配日",
     path: { rack: "ホストで署名", shield: "複数のオラクルが確認", paper: "計測値から請求", order: "順位どおりに分配" },

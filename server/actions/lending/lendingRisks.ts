@@ -7,14 +7,16 @@ import {
   stressedCoverBps,
   stressedValue,
 } from "../../model/lendingStress.ts";
+import { PREMISES, SALE_SEC } from "../../model/premises.ts";
 import { min, sum } from "../../protocol/bigints.ts";
 import { answerOr, type Contracts } from "../../protocol/contracts.ts";
 import { convertedAssets, rateRayOf } from "../../protocol/currencies.ts";
 import { FACILITY_STATES } from "../../protocol/deal.ts";
 import type { PublicDeployment } from "../../protocol/deployment.ts";
-import { BPS, WAD } from "../../protocol/units.ts";
+import { BPS, DAY_SEC, WAD } from "../../protocol/units.ts";
 import { chainTimeAt, type ActionContext } from "../action.ts";
-import { figureText, percent, type Text } from "../figures.ts";
+import { effectText, figureText, percent, type Text } from "../figures.ts";
+import type { MarketLoss } from "./lendersLoss.ts";
 import type { MarketPlace } from "./marketNow.ts";
 import { listedLots, pledgedLots } from "../pledgedLots.ts";
 
@@ -30,20 +32,34 @@ const MOST_DATES = 13;
 
 const percentText = (bps: number) => figureText(percent(BigInt(bps), 1));
 const FALL = figureText(percent(BigInt(INDEX_FALL_BPS), 0));
+const lossText = (bps: number) => effectText(percent(BigInt(bps), 1));
+const BID = lossText(Math.round(10_000 * PREMISES.Downturn.resale * PREMISES.Downturn.bid));
+const SALE_DAY_COUNT = SALE_SEC / DAY_SEC;
+
+const joined = (one: Text, other: Text): Text => ({ en: `${one.en} ${other.en}`, ja: one.ja + other.ja });
 
 const WORDS = {
   unrated: (leaseIds: readonly bigint[]) => ({
     en: `These leases of the deal have no rated, independent lessee: ${leaseIds.join(", ")}. The shares' value rests on the hardware alone, so expired evidence or a lower price index can liquidate a loan although all rent is paid.`,
     ja: `この案件の次のリースには、格付けのある独立したリース先がいません：${leaseIds.join(", ")}。持分の価値はハードウェアだけに依存するため、賃料がすべて支払われていても、証拠の失効や価格指数の下落で貸付が清算されることがあります。`,
   }),
-  weak: (coverBps: number, safeBps: number) => ({
-    en: `If GPU prices fell by ${FALL} and all lessees defaulted, these shares would keep about ${percentText(coverBps)} of their claim as appraised, and a forced sale can bring much less. A loan at the limit and the liquidator's bonus need ${percentText(safeBps)}. Its borrower could lose all posted shares, and lenders could lose money.`,
-    ja: `GPU価格が${FALL}下落し、すべてのリース先が債務不履行になった場合、この持分の価値は債権額の約${percentText(coverBps)}になります。これは評価額であり、強制売却ではさらに大きく下回ることがあります。上限まで借りた貸付と清算ボーナスを賄うには${percentText(safeBps)}が必要です。借り手は差し入れた持分をすべて失い、貸し手にも損失が生じるおそれがあります。`,
+  downturn: ({ trancheBps }: MarketLoss) => ({
+    en: `If all lessees defaulted today and the GPUs sold for ${BID} of their depreciated cost, ${SALE_DAY_COUNT} days after enforcement, these shares would lose ${lossText(trancheBps)}.`,
+    ja: `すべてのリース先が本日債務不履行になり、担保権実行の${SALE_DAY_COUNT}日後にGPUを減価償却後の価額の${BID}で売却した場合、この持分の損失率は${lossText(trancheBps)}です。`,
   }),
-  liquidated: (coverBps: number) => ({
-    en: `If GPU prices fell by ${FALL} and all lessees defaulted, these shares would keep about ${percentText(coverBps)} of their claim as appraised, and a forced sale can bring much less. Your loan could then be liquidated.`,
-    ja: `GPU価格が${FALL}下落し、すべてのリース先が債務不履行になった場合、この持分の価値は債権額の約${percentText(coverBps)}になり、この借入は清算されるおそれがあります。これは評価額であり、強制売却ではさらに大きく下回ることがあります。`,
+  depositors: ({ depositsBps, atLimitBps }: MarketLoss) => ({
+    en: `Depositors would lose ${lossText(depositsBps)} with today's loans, and ${lossText(atLimitBps)} of a loan at the limit.`,
+    ja: `貸し手の損失率は、現在の貸付では${lossText(depositsBps)}、上限いっぱいの貸付では${lossText(atLimitBps)}です。`,
   }),
+  appraised: (coverBps: number) => ({
+    en: `If GPU prices fell by ${FALL} and all lessees defaulted, these shares would keep about ${percentText(coverBps)} of their claim as appraised, before any sale. A forced sale can bring much less: the facility's page in the portal gives that loss.`,
+    ja: `GPU価格が${FALL}下落し、すべてのリース先が債務不履行になった場合、この持分の売却前の評価額は債権額の約${percentText(coverBps)}になります。強制売却ではこれを大きく下回ることがあり、その損失率はポータルの案件ページにあります。`,
+  }),
+  weak: (safeBps: number) => ({
+    en: `A loan at the limit and the liquidator's bonus need ${percentText(safeBps)} of the claim. Its borrower could lose all posted shares, and lenders could lose money.`,
+    ja: `上限まで借りた貸付と清算ボーナスを賄うには債権額の${percentText(safeBps)}が必要です。借り手は差し入れた持分をすべて失い、貸し手にも損失が生じるおそれがあります。`,
+  }),
+  liquidated: { en: "Your loan could then be liquidated.", ja: "その場合、この借入は清算されるおそれがあります。" },
   insiders: (bps: number) => ({
     en: `The deal's sponsor, operators and lessees hold ${percentText(bps)} of this tranche. They can borrow against it and then stop the rent or remove the hardware, at the lenders' cost. Ask the guardian to pause borrowing in this market.`,
     ja: `この案件のスポンサー、GPU事業者、リース先が、このトランシェの${percentText(bps)}を保有しています。持分を担保に借り入れた後で賃料を止めたりハードウェアを持ち出したりすると、損失は貸し手が負います。ガーディアンにこの市場の借入停止を依頼してください。`,
@@ -61,11 +77,13 @@ const WORDS = {
 /**
  * The warnings for a deposit or a loan in a market of the deployment file. A borrower gives its loan to value. Against a
  * senior tranche it is then warned of the stress if its own loan would not stand it, whatever the largest one does.
+ * The figures are those of the facility's `downturn`, which ends in a sale. Without it, only the appraisal is known.
  */
 export async function lendingWarnings(
   source: Source,
   { params }: MarketPlace,
   loanToValueBps?: number,
+  downturn: MarketLoss | null = null,
 ): Promise<Text[]> {
   const place = source.deployment.facilities.find(({ classTokens }) => classTokens.includes(params.collateralToken));
   if (place === undefined) return [WORDS.notChecked];
@@ -86,10 +104,14 @@ export async function lendingWarnings(
   const [unratedIds, coverBps, heldBps] = found;
   const safeBps = safeCoverBps(params.lltv);
   const isOwn = loanToValueBps !== undefined && classIndex < place.classTokens.length - 1;
-  const stress = (bps: number) =>
-    isOwn
-      ? BigInt(loanToValueBps) * WAD > BigInt(bps) * params.lltv && WORDS.liquidated(bps)
-      : bps < safeBps && WORDS.weak(bps, safeBps);
+  // The appraisal decides whether a loan is liquidated, and the sale what the depositors lose.
+  const stress = (bps: number) => {
+    const scene = downturn === null ? WORDS.appraised(bps) : WORDS.downturn(downturn);
+    if (isOwn) return BigInt(loanToValueBps) * WAD > BigInt(bps) * params.lltv && joined(scene, WORDS.liquidated);
+    if (downturn === null) return bps < safeBps && joined(scene, WORDS.weak(safeBps));
+    if (loanToValueBps !== undefined) return bps < safeBps && joined(scene, WORDS.liquidated);
+    return downturn.atLimitBps + downturn.depositsBps > 0 && joined(scene, WORDS.depositors(downturn));
+  };
   return [
     unratedIds.length > 0 && WORDS.unrated(unratedIds),
     coverBps === null ? WORDS.noCover : stress(coverBps),

@@ -1,6 +1,6 @@
+import { committedRent } from "../../model/committedRent.ts";
 import type { Loan } from "../../model/financing/loan.ts";
 import { LOAN_TERMS } from "../../model/financing/loanFile.ts";
-import { periodStartAt } from "../../model/lease.ts";
 import { BPS } from "../../protocol/units.ts";
 import { LOAN_WORDS } from "../../wording/loanWords.ts";
 import type { PriceFormatter } from "../../wording/priceWords.ts";
@@ -86,12 +86,12 @@ export function dutiesOf(
 ): string[] {
   const words = LOAN_WORDS[language];
   const day = (at: bigint) => format.day(String(at));
-  const { minPeriodCount, renewalPeriodCount, purchaseAssets } = lease.terms.exit;
+  const { renewalPeriodCount } = lease.terms.exit;
+  const { exit, purchase } = committedRent(lease, lease.terms.startAt);
   return [
     words.evidence(attestedUntilAt === null ? null : day(attestedUntilAt)),
-    minPeriodCount < lease.periodCount && words.mayLeave(day(periodStartAt(lease, minPeriodCount))),
-    purchaseAssets > 0n &&
-      words.mayBuy(format.amount(String(purchaseAssets)), day(periodStartAt(lease, minPeriodCount))),
+    exit !== null && words.mayLeave(day(exit.at)),
+    purchase !== null && words.mayBuy(format.amount(String(purchase.assets)), day(purchase.at)),
     renewalPeriodCount > 0 && lease.periodCount === lease.terms.periodCount && words.mayRenew,
   ].filter((line) => line !== false);
 }

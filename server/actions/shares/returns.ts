@@ -4,8 +4,10 @@ import type { Facility } from "../../schemas/api.ts";
 import type { CalendarDate } from "../../schemas/facilities.ts";
 import type { EquityOutcomes } from "../../schemas/outcomes.ts";
 import type { FacilityValue } from "../../schemas/values.ts";
+import { LOSS_WORDS } from "../../wording/lossWords.ts";
 import { RAISE_WORDS } from "../../wording/raiseWords.ts";
 import type { ActionContext, Effect, Plan } from "../action.ts";
+import { earlyExitWarnings } from "../earlyExit.ts";
 import { figureText, percent, time, type Text } from "../figures.ts";
 
 // Tells whoever buys or subscribes the yield and the loss at their price, and a subscriber the wait too.
@@ -15,7 +17,6 @@ const WORDS = {
   waited: { en: "Yield if the raise lasts until its deadline", ja: "申込期限まで募集が続く場合の年利回り" },
   unwaited: { en: "Yield without the wait", ja: "募集期間を除いた年利回り" },
   baseWaited: { en: "Base case if the raise lasts until its deadline", ja: "申込期限まで募集が続く場合の想定年率" },
-  loss: { en: "Loss if the largest lessee defaults", ja: "最大リース先の債務不履行時の損失率" },
   canLose: {
     en: "A lower price for the GPUs can still bring a loss.",
     ja: "GPUの売却価格が想定を下回れば、損失が生じることがあります。",
@@ -56,7 +57,7 @@ export async function withReturns({ api }: Pick<ActionContext, "api">, bought: B
 
   const market = value && dates && { facility: facility as Facility, value, calendar: dates.items };
   const returns = of && market && returnsOf(market, of, outcomes, bought.dirtyWad);
-  const { Base: base, Default: stopped } = returns?.results ?? {};
+  const { Base: base, Default: stopped, Leaving: left } = returns?.results ?? {};
   const digitCount = isEquity ? 1 : 2;
   const rows: Effect[] = [];
   if (waits) rows.push(rowOf(isEquity ? WORDS.baseWaited : WORDS.waited, returns?.waitedYieldBps, digitCount));
@@ -65,7 +66,17 @@ export async function withReturns({ api }: Pick<ActionContext, "api">, bought: B
     const label = isEquity ? WORST_WORDS.base : waits ? WORDS.unwaited : WORDS.yield;
     rows.push(rowOf(label, base?.multipleBps === 0 ? -base.lossBps : returns?.yieldBps, digitCount));
   }
-  rows.push({ ...rowOf(WORDS.loss, stopped && -stopped.lossBps, 1), tone: stopped?.lossBps === 0 ? undefined : "bad" });
+  rows.push({
+    ...rowOf(LOSS_WORDS.Default, stopped && -stopped.lossBps, 1),
+    tone: stopped?.lossBps === 0 ? undefined : "bad",
+  });
+  if (of !== undefined) {
+    const unit = { symbol: facility!.assetSymbol!, decimalCount: facility!.assetDecimalCount! };
+    const exits = await earlyExitWarnings(api, bought.facility, unit);
+    warnings.unshift(...exits);
+    if (exits.length > 0 && left !== undefined && left.lossBps > 0)
+      rows.push({ ...rowOf(isEquity ? LOSS_WORDS.Leaving : LOSS_WORDS.leavingOfOwed, -left.lossBps, 1), tone: "bad" });
+  }
   if (waits && isEquity) warnings.push(WORDS.today);
   // No loss in one scenario must not read as no risk.
   if (stopped?.lossBps === 0) warnings.push(WORDS.canLose);

@@ -5,6 +5,7 @@ import { vendorTieLines, vendorTiesOf } from "../../model/deal/vendorTies.ts";
 import { amountOf, costOf, drawsOf, raisedOf } from "../../model/dealFile.ts";
 import { calendarOf, paymentAtOf } from "../../model/dealTerms.ts";
 import { budgetRowsOf } from "../../model/energy/budgetRows.ts";
+import type { EarlyExit, FacilityPool } from "../../schemas/pool.ts";
 import {
   MAX_SUMMARY_LENGTH,
   type LegalDocument,
@@ -12,12 +13,14 @@ import {
   type PublishedProspectus,
 } from "../../schemas/prospectus.ts";
 import { BUDGET_WORDS } from "../../wording/budgetWords.ts";
+import { earlyExitText } from "../../wording/earlyExit.ts";
 import { signProspectus } from "../../wording/papers/prospectus.ts";
 import { VENDOR_TIE_WORDS } from "../../wording/papers/vendorTies.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { printable } from "../../protocol/printable.ts";
 import { counted } from "../../protocol/plural.ts";
 import type { ActionContext, LateStep, Plan } from "../action.ts";
+import { exitFormatterOf } from "../earlyExit.ts";
 import { sentence, time } from "../figures.ts";
 import { inCents, formatterOf } from "../operator/amounts.ts";
 import { documentEffects, listedDocuments } from "./documents.ts";
@@ -44,8 +47,9 @@ export async function planProspectus(
   const documents = await listedDocuments(context, dossier, added);
   const budgets = budgetRowsOf(dossier.deal, dossier.lotIds, unit.decimalCount);
   const vendorTies = vendorTiesOf(dossier.deal, (assets) => inToken(dossier, assets));
+  const { earlyExit } = await context.api!.request<FacilityPool>("GET", `v1/facilities/${facility}/pool`);
   const prospectus = {
-    ...prospectusOf(dossier),
+    ...prospectusOf(dossier, earlyExit),
     ...(documents.length > 0 && { documents }),
     ...(budgets.length > 0 && { budgets }),
     ...(vendorTies.length > 0 && { vendorTies }),
@@ -89,7 +93,7 @@ export async function planProspectus(
   };
 }
 
-function prospectusOf(dossier: Dossier): Prospectus {
+function prospectusOf(dossier: Dossier, earlyExit: EarlyExit | undefined): Prospectus {
   const { deal } = dossier;
   const { startAt, periodCount } = calendarOf(deal);
   const callAt = callAtOf(deal);
@@ -114,7 +118,7 @@ function prospectusOf(dossier: Dossier): Prospectus {
     uses: uses
       .filter(([, assets]) => assets > 0n)
       .map(([purpose, assets]) => ({ purpose, assets: String(inToken(dossier, assets)) })),
-    risks: risksOf(dossier),
+    risks: risksOf(dossier, earlyExit),
     dates: [
       { what: "The deal starts", at: String(startAt) },
       ...(callAt === undefined ? [] : [{ what: "The sponsor can first repay early", at: String(callAt) }]),
@@ -131,9 +135,16 @@ function fitted(text: string): string {
     : letters.join("");
 }
 
-function risksOf({ deal, lessees, sponsor, operator }: Dossier): Prospectus["risks"] {
+function risksOf(
+  { deal, lessees, sponsor, operator, unit }: Dossier,
+  earlyExit: EarlyExit | undefined,
+): Prospectus["risks"] {
   const lesseeCount = new Set(lessees).size;
   return [
+    earlyExit !== undefined && {
+      title: "A lessee may leave early",
+      text: earlyExitText(earlyExit, exitFormatterOf(unit)).en,
+    },
     {
       title: "A lessee may not pay",
       text: `All rent comes from ${counted(lesseeCount, "lessee")}. After a default the GPUs must be let again or sold, probably for less.`,

@@ -34,7 +34,7 @@ export function weaknessesOf(deal: Deal, isGuarded: boolean): Weakness[] {
     },
     isGuarded &&
       coverBps < safeBps && {
-        sentence: `If GPU prices fell by ${percentOf(INDEX_FALL_BPS)} and all lessees defaulted in the deal's weakest month, tranche ${name} would keep about ${percentOf(coverBps)} of its claim. The largest loan is ${percentOf(LLTV_BPS)} of that claim, and ${percentOf(safeBps)} with the liquidator's bonus.`,
+        sentence: `If GPU prices fell by ${percentOf(INDEX_FALL_BPS)} and all lessees defaulted in the deal's weakest month, tranche ${name} would keep about ${percentOf(coverBps)} of its claim as appraised, before any sale. The credit report gives the loss after a sale. The largest loan is ${percentOf(LLTV_BPS)} of that claim, and ${percentOf(safeBps)} with the liquidator's bonus.`,
         isGrave: coverBps < LLTV_BPS,
       },
     isGuarded &&

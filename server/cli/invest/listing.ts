@@ -1,7 +1,9 @@
+import { earlyExitWarnings, exitFormatterOf } from "../../actions/earlyExit.ts";
 import { formatterOf } from "../../actions/operator/amounts.ts";
 import type { ApiClient } from "../../base/apiClient.ts";
+import { committedText } from "../../model/committedWords.ts";
 import { callCautions, plantingCautions } from "../../protocol/financing/cautions.ts";
-import type { Facility } from "../../schemas/api.ts";
+import type { Facility, Summary } from "../../schemas/api.ts";
 import type { FacilityListing } from "../../schemas/listing.ts";
 import { termText } from "../../wording/shownAmounts.ts";
 import { TERM_WORDS, termLines } from "../../wording/termLines.ts";
@@ -16,8 +18,11 @@ export async function listingOf(api: ApiClient, address: string): Promise<VerbRe
   const { cautions, assetSymbol, assetDecimalCount } = facility;
   const { ruleCautions = [], plantedLeaseIds, formerLeases } = facility as Partial<Facility>; // the API of an older version lacks them
   const listing = await api.request<FacilityListing>("GET", `v1/facilities/${address}/listing`);
+  const unit = { symbol: assetSymbol, decimalCount: assetDecimalCount };
+  const { chainTimeAt } = await api.request<Summary>("GET", "v1/summary");
+  const exits = await earlyExitWarnings(api, address, unit);
   const format = {
-    ...formatterOf({ symbol: assetSymbol, decimalCount: assetDecimalCount }),
+    ...formatterOf(unit),
     amount: (assets: bigint | string) => `${termText(BigInt(assets), assetDecimalCount)} ${assetSymbol}`,
     words: TERM_WORDS.en,
   };
@@ -30,6 +35,7 @@ export async function listingOf(api: ApiClient, address: string): Promise<VerbRe
       `operator: ${lot.operator}`,
       `evidence class: ${lot.evidenceClass}`,
       `listed lease: ${lease === null ? "none" : `${lease.leaseId} (${lease.state})`}`,
+      ...(lease === null ? [] : [`rent: ${committedText(lease, BigInt(chainTimeAt), exitFormatterOf(unit)).en}`]),
       ...(lease === null || lease.endAt === null ? [] : [`ends early: ${format.time(lease.endAt)}`]),
       ...indented(lease === null ? [] : termLines(lease, format).map(({ label, text }) => `${label}: ${text}`)),
     ]),
@@ -40,6 +46,7 @@ export async function listingOf(api: ApiClient, address: string): Promise<VerbRe
       ...[...plantingCautions(facility), ...cautions, ...ruleCautions, ...callCautions(facility)].map(
         ({ text }) => `WARNING: ${text}`,
       ),
+      ...exits.map(({ en }) => `WARNING: ${en}`),
       ...debtLines(facility, DEBT_WORDS.en, format.amount).map(({ label, text }) => `${label}: ${text}`),
       ...listing.lots.flatMap(lotLines),
       ...listing.subordinateLeases.map(({ leaseId, lotId }) => `Lease ${leaseId} of lot ${lotId} is subordinate.`),

@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { RAISE_WORDS, waitingRaiseOf } from "../../wording/raiseWords.ts";
 import { InvalidArgumentError, Option, type Command } from "commander";
 
+import { earlyExitWarnings } from "../../actions/earlyExit.ts";
 import { waitText } from "../../actions/shares/returns.ts";
 import { buyingQuote, maturityOf, returnsOf } from "../../model/buying.ts";
 import { worstAt, type Endings } from "../../model/call/worst.ts";
@@ -172,6 +173,7 @@ async function facilities(api: ApiClient): Promise<VerbResult> {
         ...[...plantingCautions(facility), ...cautions, ...ruleCautions, ...callCautions(facility)].map(
           ({ text }) => `WARNING: ${text}`,
         ),
+        ...(await earlyExitWarnings(api, address, unit)).map(({ en }) => `WARNING: ${en}`),
         ...waitingRaiseLines(facility, value.asOfAt),
         `state: ${state}`,
         `listed lots: ${listedLotIds.join(", ") || "none"}`,

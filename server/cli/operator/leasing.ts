@@ -1,13 +1,15 @@
 import type { Command } from "commander";
 
 import { payeeText } from "../../actions/lessee/payee.ts";
-import type { Action } from "../../actions/action.ts";
+import { chainTimeAt, type Action } from "../../actions/action.ts";
+import { exitFormatterOf } from "../../actions/earlyExit.ts";
 import { figureText } from "../../actions/figures.ts";
 import { invoiceFiguresOf, type InvoiceFigures } from "../../actions/lessee/invoiceFigures.ts";
 import { payInvoice, prepayRent } from "../../actions/lessee/paying.ts";
 import { renewLease } from "../../actions/lessee/renewal.ts";
 import { formatterOf, namedUnitOf } from "../../actions/operator/amounts.ts";
 import { agreeToCurtailment, agreeToMaintenance, terminateLease } from "../../actions/operator/leases.ts";
+import { committedText } from "../../model/committedWords.ts";
 import type { Invoice, Lease } from "../../schemas/leases.ts";
 import type { Maintenance } from "../../schemas/operators.ts";
 import { downGpuSecOf } from "../../protocol/leasing/maintenance.ts";
@@ -75,6 +77,7 @@ export async function showLease(context: ChainContext, leaseId: bigint): Promise
     json: { lease, maintenance, invoices },
     lines: [
       `lease ${lease.leaseId}: ${lease.state.toLowerCase()}, ${lease.settledCount} of ${lease.endCount} months invoiced`,
+      `rent: ${committedText(lease, await chainTimeAt(context), exitFormatterOf(unit)).en}`,
       ...linesOfTerms(lease, unit, await payeeText(context, lease.payee)),
       `unpaid: ${figureText(owed(lease.owedAssets))}, in escrow: ${figureText(owned(lease.prepaidAssets))}, deposit: ${figureText(owned(lease.depositAssets))}`,
       `maintenance: ${maintenance.agreedHourCount} hours a year are agreed`,

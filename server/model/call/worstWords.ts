@@ -1,6 +1,6 @@
 import { dayText } from "../risk/figureWords.ts";
 import type { Bilingual } from "../risk/reportData.ts";
-import type { Ending, Worst } from "./worst.ts";
+import { endingLossBps, type Ending, type Worst } from "./worst.ts";
 
 // The yield to worst in the words that every output uses.
 
@@ -28,12 +28,12 @@ type Money = (assets: bigint) => string;
 const dayOf = ({ payoffAt }: { payoffAt: string }) => dayText(BigInt(payoffAt));
 
 /** A loss is given as a part of the price, because its yearly rate would say only how soon it comes. */
-export function yieldText({ priceAssets, lowest }: Worst, { rate, backAssets }: Ending = lowest): Bilingual {
-  if (backAssets >= priceAssets) {
-    const percent = (100 * rate).toFixed(2);
+export function yieldText(worst: Worst, ending: Ending = worst.lowest): Bilingual {
+  if (ending.backAssets >= worst.priceAssets) {
+    const percent = (100 * ending.rate).toFixed(2);
     return { en: `${percent} %`, ja: `${percent}%` };
   }
-  const percent = (Number(10_000n - (backAssets * 10_000n) / priceAssets) / 100).toFixed(2);
+  const percent = (endingLossBps(worst, ending) / 100).toFixed(2);
   return { en: `a loss of ${percent} %`, ja: `${percent}%の損失` };
 }
 

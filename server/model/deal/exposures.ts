@@ -1,6 +1,7 @@
 import { counted } from "../../protocol/plural.ts";
 import { amountOf, type Deal } from "../dealFile.ts";
 import { areSeniorsWhole, cashAssets, seniorOwedAssets } from "../facility.ts";
+import { bidShareOf } from "../risk/bids.ts";
 import { calmCourse } from "../risk/course.ts";
 import { totalOf } from "../risk/lettings.ts";
 import { advance } from "../risk/path.ts";
@@ -104,14 +105,15 @@ function idleLotNote(start: Start): string | false {
   const lot = deal.lots[lease.lot]!;
   const [before, after] = [bookOf(deal, lot, endsAt[stopMonth]!), bookOf(deal, lot, saleAt)];
   const books = [...facility.lots.keys()].map((lotId) => bookOf(deal, deal.lots[Number(lotId)]!, saleAt));
-  const lack = Number(seniorOwedAssets(facility, BigInt(saleAt)) - cashAssets(facility)) - totalOf(books);
+  const bidShare = bidShareOf(deal);
+  const lack = Number(seniorOwedAssets(facility, BigInt(saleAt)) - cashAssets(facility)) - totalOf(books) * bidShare;
   return (
     after < before &&
     applying(
       "A sequential pool cannot force the sale of an idle lot while the other leases pay the senior interest.",
       `If the rent of ${lot.name} stops in month ${stopMonth + 1} and nobody leases it again, it waits ${counted(month - 1 - stopMonth, "month")}, until ${dayOf(saleAt)}, and loses ${whole(deal, before - after)} of its book value of ${whole(deal, before)}.`,
       lack > 0 &&
-        `After sales at book value, the senior tranches then lack about ${whole(deal, lack)}, the lowest first.`,
+        `After sales at ${percent(Math.round(bidShare * 10_000))} of book value, the senior tranches then lack about ${whole(deal, lack)}, the lowest first.`,
       "Require in the legal documents that the operator remarkets an idle lot.",
     ).join(" ")
   );

@@ -1,4 +1,5 @@
 import { inTurn, type View } from "../../chain/events.ts";
+import { cheapExitsOf, earlyExitOf } from "../../model/earlyExit.ts";
 import type { LotDetail } from "../../schemas/api.ts";
 import type { Lease, Receivable } from "../../schemas/leases.ts";
 import type { FacilityListing } from "../../schemas/listing.ts";
@@ -11,7 +12,9 @@ import { lotsWith } from "../registry/lots.ts";
 import { sitesAfter } from "../registry/sites.ts";
 import type { Tokens } from "../tokens.ts";
 import { booksOf } from "./books.ts";
+import { createdAt } from "./deals.ts";
 import { listingAt } from "./listing.ts";
+import { calendarOf } from "./payments.ts";
 
 const distinct = (values: readonly string[]) => [...new Set(values)];
 
@@ -27,12 +30,23 @@ export async function poolAt(view: View, tokens: Tokens, address: string): Promi
   const sites = await inTurn(distinct(lots.map(({ siteId }) => siteId)), (siteId) =>
     sitesAfter(view, { limit: 1, after: BigInt(siteId) - 1n }),
   );
+  const earlyExit = state === "Closed" || state === "Refunding" ? undefined : await earlyExitIn(view, address, leases);
   return {
     ...totalsOf(lots, leases, invoices),
+    ...(earlyExit && { earlyExit }),
     gridZones: distinct(sites.flat().map(({ gridZone }) => gridZone)),
     shortBondCount: (await bondsOf(view, address)).filter(({ isMet }) => !isMet).length,
     listingWarningCount: listing.subordinateLeases.length + listing.lots.filter(isTroubled).length,
   };
+}
+
+/** A lease in another token can never pay the facility. The calendar is costly, so it is read only for a cheap exit. */
+async function earlyExitIn(view: View, address: string, leases: readonly Lease[]) {
+  const exits = cheapExitsOf(leases, view.head.time);
+  if (exits.length === 0) return undefined;
+  const { asset } = (await createdAt(view, address))!.settings;
+  const own = exits.filter(({ lease }) => lease.asset === asset);
+  return earlyExitOf(own, (await calendarOf(view, address))!);
 }
 
 /** The totals cover all lots, although only the largest are given in full. */
@@ -50,6 +64,7 @@ export function totalsOf(lots: readonly LotDetail[], leases: readonly Lease[], i
     lowestEvidenceClass: least(lots.map(({ evidenceClass }) => evidenceClass)),
     lesseeCount: distinct(running.map(({ lessee }) => lessee)).length,
     optionCount: running.filter(({ exit }) => exit.purchaseAssets !== "0").length,
+    usageLeaseCount: running.filter(({ pricing }) => pricing !== "TakeOrPay").length,
     largestLots: bySize.slice(0, LARGEST_LOT_COUNT).map((lot) => {
       const own = invoices.filter(({ lotId }) => lotId === lot.lotId);
       return {

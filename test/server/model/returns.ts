@@ -1,7 +1,8 @@
 import { expect } from "chai";
-import { paymentsOf, returnsOf, type FacilityMarket } from "../../../server/model/buying.ts";
+import { paymentsOf, resultsOf, returnsOf, type FacilityMarket } from "../../../server/model/buying.ts";
 import { WAD } from "../../../server/protocol/units.ts";
 import type { FacilityClass } from "../../../server/schemas/facilities.ts";
+import type { Stop } from "../../../server/schemas/outcomes.ts";
 
 const TWO_YEARS = 2 * 365 * 86_400;
 
@@ -27,6 +28,18 @@ describe("what a tranche returns", () => {
   it("follows the price that is paid", () => {
     // 0.64 × 1.375² = 1.21
     expect(returnsOf(...note("Performing"), (WAD * 64n) / 100n)).to.include({ yieldBps: 3750, waitedYieldBps: null });
+  });
+
+  it("gives a loan's downturn as a part of today's debt, and an exit as a part of the debt at the exit", () => {
+    const [{ facility }, of] = note("Performing");
+    const stops = [
+      { scenario: "Leaving", classLossAssets: ["100000"], classOwedAssets: ["400000"] },
+      { scenario: "Downturn", classLossAssets: ["700000"] },
+    ] as Stop[];
+    const results = resultsOf(facility, of, { outcomes: [], defaultLossAssets: ["300000"], stops, asOfAt: "0" });
+    expect([results.Leaving, results.Default, results.Downturn].map((one) => one?.lossBps)).to.deep.equal([
+      2500, 3000, 7000,
+    ]);
   });
 
   it("has neither a yield nor payments in enforcement", () => {

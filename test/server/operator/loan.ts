@@ -18,6 +18,7 @@ import { startKeeper } from "../../../server/keeper/keeper.ts";
 import type { Program } from "../../../server/local.ts";
 import { BID_SHARE } from "../../../server/model/risk/bids.ts";
 import type { Advance, Financing } from "../../../server/schemas/operators.ts";
+import { addMonths } from "../../../server/protocol/calendar.ts";
 import { contractsAt, send, type Contracts } from "../../../server/protocol/contracts.ts";
 import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
 import { TERMS } from "../../../server/protocol/leaseTerms.ts";
@@ -25,7 +26,9 @@ import { DAY_SEC, YEAR_SEC } from "../../../server/protocol/seconds.ts";
 import { identityAnchor, nodeKeyHash } from "../../../server/protocol/telemetry/identity.ts";
 import { identityRootOf } from "../../../server/protocol/telemetry/identityTree.ts";
 import { domainOf } from "../../../server/protocol/typed.ts";
+import type { Portfolio } from "../../../server/schemas/money.ts";
 import type { EquityOutcomes } from "../../../server/schemas/outcomes.ts";
+import type { FacilityPool } from "../../../server/schemas/pool.ts";
 import type { Servicing } from "../../../server/schemas/servicing.ts";
 import { openDeferral } from "../../../web/saved/deferred.ts";
 import { headAt } from "../../../world/blockTime.ts";
@@ -349,7 +352,18 @@ describe("operator borrow", function () {
       expect(await stepsOf(planRestOfApply, onDay(-15))).to.deep.equal(["Publish"]);
       expect(await stepsOf(planRestOfApply, onDay(1)).catch(codeOf)).to.equal("Loan_Changed");
       expect(await stepsOf(planLoanDraw).catch(codeOf)).to.equal("Loan_NotRaised");
-      await next(); // the prospectus
+      // The lessee may leave after 12 of its 36 months, and subscribers are told so before the raise ends.
+      const exitAt = Number(addMonths(BigInt(START_AT + DAY_SEC), 12));
+      const { owedAssets } = loan.dates.find(({ dueAt }) => Number(dueAt) >= exitAt)!;
+      const { earlyExit } = await getJson<FacilityPool>(program, `/v1/facilities/${facility}/pool`);
+      expect(earlyExit).to.include({ exitAt: String(exitAt), feeAssets: "0", owedAssets });
+      const warning = `may leave on 2027-01-02 without a fee, while ${FORMAT.amount(owedAssets)} of senior debt is still owed`;
+      const api = `--api ${program.apiUrl}`;
+      expect(await run(`invest listing --facility ${facility} ${api}`))
+        .to.contain(warning)
+        .and.contain("rent: Committed to 2027-01-02, though it runs to 2029-01-02.");
+      expect(await run(`invest facilities ${api}`)).to.contain(warning);
+      expect(await next(), "the prospectus").to.contain(warning);
       await next(); // the residual class
       // The fee for operating costs is no cost of the loan in the preview of the pledge either.
       const pledge = await next();
@@ -430,6 +444,20 @@ describe("operator borrow", function () {
         Math.max(1, debt - BID_SHARE * book),
         debt * (1 + loan.rateBps / 10_000) - (BID_SHARE * book * 2) / 3,
       );
+    });
+
+    it("is a debt in the borrower's portfolio, so borrowing does not raise its net value", async () => {
+      const portfolio = `invest portfolio --api ${program!.apiUrl}`;
+      const { wealth, facilityLoans } = JSON.parse(await run(`${portfolio} --json`)) as Portfolio;
+      const owedAssets = await as(lessee).facility(facility).owedAssets(0);
+      expect(facilityLoans).to.have.length(1);
+      expect(facilityLoans![0]).to.include({ facility, owedAssets: String(owedAssets), rateBps: loan.rateBps });
+      expect(wealth[0]!.netValueAssets).to.equal(
+        String(BigInt(wealth[0]!.netAssets!) + (await balance()) - owedAssets),
+      );
+      expect(await run(portfolio))
+        .to.contain("owed to facilities")
+        .and.contain("does not count hardware");
     });
 
     it("pays the promised amounts on each date without a breach, and frees the lot on the promised day", async () => {

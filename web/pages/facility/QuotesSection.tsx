@@ -1,6 +1,7 @@
 import { ofParBps, resultsOf } from "../../../server/model/buying.ts";
 import { quoteOfDirty, type Quote } from "../../../server/model/quote.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
+import { LOSS_WORDS } from "../../../server/wording/lossWords.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -23,7 +24,7 @@ export function QuotesSection({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const { language } = useLanguage();
   const value = useAnswer("/v1/facilities/:address/value", { params: { address: facility.address } }).data;
-  const { defaultLoss, unknown } = useWords(trancheWords);
+  const { unknown } = useWords(trancheWords);
   const outcomes = useAnswer("/v1/facilities/:address/outcomes", { params: { address: facility.address } }).data;
   const plans = useClassPlans(facility.classes[0]?.token);
   if (value === undefined || value.computedAt === null) return null;
@@ -56,7 +57,7 @@ export function QuotesSection({ facility }: { facility: Facility }) {
       cell: ({ yieldBps }) => (yieldBps === null ? "—" : percentText(yieldBps, language)),
     },
     {
-      title: defaultLoss,
+      title: LOSS_WORDS.Default[language],
       isFigure: true,
       cell: ({ lossBps }) => (lossBps === undefined ? unknown : lossText(lossBps, language)),
     },

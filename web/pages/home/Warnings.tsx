@@ -2,7 +2,7 @@ import { callCautions, plantingCautions } from "../../../server/protocol/financi
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { FacilityPool } from "../../../server/schemas/pool.ts";
 import { coverText } from "../../../server/wording/ratios.ts";
-import { percentText } from "../../format.ts";
+import { dateText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { dealWords } from "../../words/deal.ts";
 import { homeWords } from "../../words/home.ts";
@@ -17,6 +17,7 @@ export function Warnings({ facility, pool }: { facility: Facility; pool?: Facili
   const { cautions, ruleCautions, dscrBps, relatedPartyBps } = facility;
   const evidenceClass = pool?.lowestEvidenceClass ?? facility.evidenceClass;
   const warnings = [
+    pool?.earlyExit && words.mayLeave(dateText(pool.earlyExit.exitAt, language, "month")),
     facility.unwoundAt && mark.unwound,
     facility.unwindableAt && mark.unwindable,
     facility.paidOffAt && mark.paidOff,

@@ -9,6 +9,7 @@ import { useCoins } from "../../api/coins.ts";
 import { Fact } from "../../components/Fact.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
+import { useEarlyExit } from "../../components/LeaseTerm.tsx";
 import { Section } from "../../components/Section.tsx";
 import { countText } from "../../format.ts";
 import { measuresOf } from "../../gpus/cells.ts";
@@ -51,6 +52,7 @@ function Behind({ facility, title, formatter }: BehindProps & { facility: Facili
   const overdueAssets = unpaid && sum(unpaid.map((one) => (one.state === "Overdue" ? BigInt(one.leftAssets) : 0n)));
   const rentAssets = flow && sum(flow.sources.map(({ kind, assets }) => (kind === "Lot" ? BigInt(assets) : 0n)));
   const texts = hour?.report ? textsOf(measuresOf(hour.total), hour.total) : undefined;
+  const exit = useEarlyExit(facility);
   const footer = (
     <div className="spread">
       {paymentCount > 0 && (
@@ -86,6 +88,7 @@ function Behind({ facility, title, formatter }: BehindProps & { facility: Facili
         <Fact label={words.cover}>{cover === null ? words.unknown : coverText(cover.ratioBps, language)}</Fact>
         <Fact label={words.largest}>{defaulter ? percent(defaulter.rentBps, 0) : words.unknown}</Fact>
       </dl>
+      {exit && <small className="warn">{exit}</small>}
     </Section>
   );
 }

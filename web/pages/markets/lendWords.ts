@@ -1,4 +1,5 @@
 import { counted } from "../../../server/protocol/plural.ts";
+import { LOSS_WORDS } from "../../../server/wording/lossWords.ts";
 import { inBoth } from "../../language.tsx";
 
 /** Texts of a deposit in a lending market, and of its losses. */
@@ -14,7 +15,7 @@ export const lendWords = inBoth({
     onlyCash: (amount: string) => `You can withdraw only cash that is not lent out: now ${amount}.`,
     earns: "You earn a year, at a variable rate",
     ifRepaid: "if all loans are repaid",
-    inDefault: "Loss if the largest lessee defaults",
+    inDefault: LOSS_WORDS.Default.en,
     withLoans: (loss: string) => `with today's loans; ${loss} on a loan at the limit`,
     mayLoseAll: "You can lose all that you lend",
     atWorst: "Loss if the GPUs burn, or the deal's cash is frozen",
@@ -38,7 +39,7 @@ export const lendWords = inBoth({
     depositsWithYours: "All deposits, with yours",
     eachLoses: "Each lender's loss",
     assumes:
-      "This assumes that the GPUs sell at 65% of their depreciated cost, and that somebody independent bids for the shares. It can be worse.",
+      "This assumes that the GPUs sell at 65% of their depreciated cost 90 days after enforcement, and that somebody independent bids for the shares. It can be worse.",
     notKnown: "This loss is not known",
     notKnownHint: "It needs a valid share value and the facility's scenario of a default.",
   },
@@ -53,7 +54,7 @@ export const lendWords = inBoth({
     onlyCash: (amount) => `引き出せるのは借り入れられていない現金のみです（現在${amount}）。`,
     earns: "貸出金利（年率・変動）",
     ifRepaid: "すべての貸付が返済された場合",
-    inDefault: "最大リース先の債務不履行時の損失率",
+    inDefault: LOSS_WORDS.Default.ja,
     withLoans: (loss) => `現在の貸付の場合。上限いっぱいの貸付では${loss}`,
     mayLoseAll: "全額を失うおそれがあります",
     atWorst: "GPUの火災または案件の資金凍結時の損失率",
@@ -77,7 +78,7 @@ export const lendWords = inBoth({
     depositsWithYours: "預入総額（今回の預入を含む）",
     eachLoses: "各貸し手の損失率",
     assumes:
-      "GPUを減価償却後の価額の65%で売却し、持分に独立した入札者がいる想定です。損失はこれを上回ることがあります。",
+      "担保権実行の90日後にGPUを減価償却後の価額の65%で売却し、持分に独立した入札者がいる想定です。損失はこれを上回ることがあります。",
     notKnown: "この損失率は不明です",
     notKnownHint: "計算には、有効な評価単価と案件の債務不履行シナリオが必要です。",
   },

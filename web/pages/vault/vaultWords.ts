@@ -14,8 +14,9 @@ export const vaultWords = inBoth({
     aYear: "a year",
     yieldNote: "of today's holdings; their cash earns nothing",
     record: "What it yields, and what it can lose",
-    loss: "Loss if the largest lessees default",
-    lossNote: "of today's value, if one defaults in each facility and the GPUs sell at 65% of their depreciated cost",
+    loss: "Loss if the largest lessees default today",
+    lossNote:
+      "of today's value, if one defaults in each facility and the GPUs sell at 65% of their depreciated cost, 90 days after enforcement",
     unknown: "not known",
     caution: "You can lose all that you deposit. Past earnings promise nothing, and the vault's holdings can change.",
     invested: "Invested in tranches",
@@ -120,8 +121,9 @@ export const vaultWords = inBoth({
     aYear: "（年率）",
     yieldNote: "現在の保有資産に基づく（現金は無利息）",
     record: "利回りと想定損失",
-    loss: "最大リース先の債務不履行時の損失率",
-    lossNote: "全案件で発生し、GPUを減価償却後の価額の65%で売却した場合の、現在の評価額に対する割合",
+    loss: "最大リース先が本日債務不履行の場合の損失率",
+    lossNote:
+      "全案件で発生し、担保権実行の90日後にGPUを減価償却後の価額の65%で売却した場合の、現在の評価額に対する割合",
     unknown: "不明",
     caution:
       "元本は保証されず、全額を失うおそれがあります。過去の実績は将来の成果を保証せず、保有資産は入れ替わります。",

@@ -54,7 +54,9 @@ describe("The check of a deal file, on what investors have at stake", () => {
 
   it("prices the idle lot of a sequential pool, but not of one lot or of level payments", () => {
     const pool = JSON.parse(readFileSync("simulate/deals/equipment-abs.json", "utf8")) as object;
-    expect(notesOf(pool)).to.match(/idle lot.* training cluster stops in month 7.* 41 months.* lack about 64,754,579/);
+    expect(notesOf(pool)).to.match(
+      /idle lot.* training cluster stops in month 7.* 41 months.* 65% of book value, .* lack about 88,986,019/,
+    );
     const classes = [{ ...TEMPLATE.classes[0], amortisation: "sequential" }];
     expect(notesWith({}, { classes, lots: [LOT, LOT] })).to.contain("idle lot");
     for (const deal of [{ classes }, { lots: [LOT, LOT] }]) expect(notesWith({}, deal)).not.to.contain("idle lot");

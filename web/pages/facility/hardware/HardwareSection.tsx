@@ -1,7 +1,6 @@
 import { Group, SimpleGrid, Stack } from "@mantine/core";
-import { addMonths } from "../../../../server/protocol/calendar.ts";
-import { steppedRent } from "../../../../server/protocol/leasing/rentSteps.ts";
-import { BPS } from "../../../../server/protocol/units.ts";
+import { boundLease } from "../../../../server/model/committedRent.ts";
+import { rentAt } from "../../../../server/model/lease.ts";
 import type { Lease } from "../../../../server/schemas/leases.ts";
 import type { PoolLot } from "../../../../server/schemas/pool.ts";
 import { gradeText } from "../../../../server/wording/ratingScale.ts";
@@ -10,6 +9,7 @@ import { useProfile } from "../../../api/profiles.ts";
 import { Bar } from "../../../components/Bar.tsx";
 import { Fact } from "../../../components/Fact.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
+import { LeaseTerm } from "../../../components/LeaseTerm.tsx";
 import { Money } from "../../../components/Money.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered } from "../../../components/States.tsx";
@@ -106,10 +106,7 @@ function Lot({ facts, lot, lease, invoiceCount, paidCount, overdueCount }: { fac
             <dd style={{ textTransform: "capitalize" }}>{gradeText(lease.lesseeBucket)[language]}</dd>
             <Fact label={words.rent}>{rentText(facts, lease)}</Fact>
             <Fact label={named.term}>
-              {words.term(
-                lease.endCount,
-                dateText(lease.endAt ?? addMonths(BigInt(lease.startAt), lease.endCount), language, "month"),
-              )}
+              <LeaseTerm lease={lease} />
             </Fact>
           </>
         )}
@@ -129,14 +126,12 @@ function Lot({ facts, lot, lease, invoiceCount, paidCount, overdueCount }: { fac
   );
 }
 
-function rentText(facts: Facts, { pricing, rentSteps, settledCount, exit, ...lease }: Lease): string {
+export function rentText(facts: Facts, lease: Lease): string {
+  const { pricing, rentSteps, settledCount } = lease;
   const [words, money] = [hardwareWords[facts.language], moneyOf(facts, amountText)];
   if (pricing === "IndexLinked" || lease.asset !== facts.facility.asset)
     return dealWords[facts.language].pricing[pricing];
   if (pricing === "Metered") return words.metered(money(lease.gpuHourRateAssets));
-  const assets = steppedRent(BigInt(lease.baseRentAssets), rentSteps, settledCount);
-  const isRenewal = lease.isRenewed === true && settledCount >= lease.periodCount - exit.renewalPeriodCount;
-  return words[rentSteps ? "stepped" : "fixed"](
-    money(isRenewal ? (assets * BigInt(exit.renewalRentBps)) / BPS : assets),
-  );
+  const assets = rentAt(boundLease(lease), Math.min(settledCount, lease.periodCount - 1));
+  return words[rentSteps ? "stepped" : "fixed"](money(assets));
 }

@@ -1,5 +1,7 @@
 import { List, Stack } from "@mantine/core";
+import { useAnswer } from "../../../api/api.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
+import { useEarlyExit } from "../../../components/LeaseTerm.tsx";
 import { useDemo } from "../../../demo/useDemo.ts";
 import { useWords } from "../../../language.tsx";
 import { explainedOf, risksOf, type Facts } from "./explained.ts";
@@ -9,6 +11,8 @@ import { minuteWords } from "./minuteWords.ts";
 export function InAMinute({ facts }: { facts: Facts }) {
   const words = useWords(minuteWords);
   const isLocal = useDemo() !== undefined;
+  const pool = useAnswer("/v1/facilities/:address/pool", { params: { address: facts.facility.address } }).data;
+  const exit = useEarlyExit(facts.facility);
   return (
     <Stack gap="md">
       <h3>{words.works}</h3>
@@ -24,7 +28,8 @@ export function InAMinute({ facts }: { facts: Facts }) {
       </Figures>
       <h3>{words.risks}</h3>
       <List size="sm" spacing={4}>
-        {risksOf(facts).map((risk) => (
+        {exit && <List.Item>{exit}</List.Item>}
+        {risksOf(facts, pool?.usageLeaseCount).map((risk) => (
           <List.Item key={risk}>{risk}</List.Item>
         ))}
       </List>

@@ -141,7 +141,7 @@ export function coverageOf(facts: Facts): Explained {
 }
 
 /** What can go wrong, with the facility's own figures where it has them. */
-export function risksOf({ facility, value, language }: Facts): string[] {
+export function risksOf({ facility, value, language }: Facts, usageLeaseCount = 0): string[] {
   const words = minuteWords[language];
   const { evidence } = dealWords[language];
   const { relatedPartyBps, evidenceClass } = facility;
@@ -151,6 +151,7 @@ export function risksOf({ facility, value, language }: Facts): string[] {
   const hasRoom = roomBps > 0 && owedAssets > 0n && facility.lotIds.length > 0;
   return [
     words.rentRisk,
+    ...(usageLeaseCount === 0 ? [] : [words.useRisk]),
     hasRoom ? words.valueRisk(percentDownText(roomBps, 0)) : words.valueRiskPlain,
     ...(relatedPartyBps === 0 ? [] : [words.relatedRisk(percent(relatedPartyBps))]),
     ...(evidenceClass === null ? [] : [words.evidenceRisk(evidence[`c${evidenceClass}` as keyof typeof evidence])]),

@@ -37,6 +37,7 @@ export const minuteWords = inBoth({
     risks: "What can go wrong",
     rentRisk:
       "A lessee stops paying. The reserve pays for a while. Then payments are missed, and the GPUs can be sold.",
+    useRisk: "Rent by use is not committed. A lessee that uses no GPU pays nothing, and is not in default.",
     valueRisk: (room: string) =>
       `GPUs lose value. The collateral value can fall by ${room} before it is less than the senior debt.`,
     valueRiskPlain:
@@ -92,6 +93,7 @@ export const minuteWords = inBoth({
     risks: "想定されるリスク",
     rentRisk:
       "リース先が支払いを止める。しばらくは準備金から支払われますが、その後は不払いとなり、GPUが売却されることがあります。",
+    useRisk: "従量の賃料は確定していません。GPUを使わないリース先に支払いは生じず、債務不履行にもなりません。",
     valueRisk: (room: string) =>
       `GPUの価値が下がる。担保評価額が${room}下落すると、シニアトランシェへの債務を下回ります。`,
     valueRiskPlain:

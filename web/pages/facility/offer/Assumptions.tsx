@@ -18,7 +18,9 @@ export function useSaleText({ facility, language }: Facts): (scenario: Scenario)
   return (scenario) => {
     if (pool === undefined) return undefined;
     const { kind, bps } = saleIn(scenario, facility, pool.optionCount);
-    return kind === "returned" ? words.returned : words[kind](percentText(bps, language, bps % 100 === 0 ? 0 : 1));
+    if (kind === "returned") return words.returned;
+    const sale = words[kind](percentText(bps, language, bps % 100 === 0 ? 0 : 1));
+    return scenario === "Base" || scenario === "Strong" ? sale : sale + words.delay;
   };
 }
 

@@ -35,11 +35,7 @@ export function CapitalStack(props: StackProps) {
     params: { address: facility.address },
   });
   const isLive = !hasEnded(facility);
-  const columns: Column[] = !isLive
-    ? []
-    : facility.ownership === "loan"
-      ? ["Base", "Default"]
-      : ["Base", "Default", "Downturn"];
+  const columns: Column[] = isLive ? ["Base", "Default", "Downturn"] : [];
   const defaulter = data?.defaulter;
   const chance =
     defaulter && (defaulter.isOverdue ? words.overdue : words.chance(percentText(chanceOf(defaulter).bps, language)));
@@ -57,7 +53,7 @@ export function CapitalStack(props: StackProps) {
       footer={
         isLive && (
           <>
-            <Risk facts={props.facts} />
+            <Risk facts={props.facts} of={props.chosen} />
             {link("phone-only")}
           </>
         )
@@ -126,7 +122,7 @@ function Row({ facts, chosen, onChoose, of, columns }: StackProps & { of: Facili
         </div>
       ) : (
         columns.map((scenario) => {
-          const { label, text, note, className } = tranche[HEADLINES[scenario]]!;
+          const { label, text, note, className } = tranche[HEADLINES[scenario]];
           // A loan has no base case, but its schedule repays everything.
           const isScheduled = scenario === "Base" && className.includes("yield");
           const lossBps = tranche.results[scenario]?.lossBps ?? (isScheduled ? 0 : undefined);

@@ -1,31 +1,37 @@
 import { Stack } from "@mantine/core";
+import { earlyExitClause } from "../../../../server/wording/earlyExit.ts";
 import { gradeText } from "../../../../server/wording/ratingScale.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Fold } from "../../../components/Fold.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
+import { useExitFormatter } from "../../../components/LeaseTerm.tsx";
 import { Loading, Problem } from "../../../components/States.tsx";
 import { percentText } from "../../../format.ts";
-import type { Facts } from "../minute/explained.ts";
 import { minuteWords } from "../minute/minuteWords.ts";
 import { mainRiskOf } from "./mainRisk.ts";
 import { offerWords } from "./offerWords.ts";
 import { chanceOf } from "./stack.ts";
+import { trancheName } from "./trancheTexts.ts";
+import { useTranche, type TrancheProps } from "./useTranche.ts";
 
 /** A facility's main risk, short performance deposits, and the grade of the lessee whose default the loss assumes. */
-export function Risk({ facts }: { facts: Facts }) {
+export function Risk({ facts, of }: TrancheProps) {
   const { facility, language } = facts;
   const words = offerWords[language];
   const asked = { params: { address: facility.address } };
-  const pool = useAnswer("/v1/facilities/:address/pool", asked);
-  const defaulter = useAnswer("/v1/facilities/:address/outcomes", asked).data?.defaulter;
-  const { lesseeCount = 0, shortBondCount = 0 } = pool.data ?? {};
-  const risk = mainRiskOf(facts, lesseeCount);
-  if (pool.data === undefined && risk === "noLease")
-    return pool.problem ? <Problem problem={pool.problem} onRetry={pool.retry} /> : <Loading lineCount={1} />;
+  const { data: pool, problem, retry } = useAnswer("/v1/facilities/:address/pool", asked);
+  const { outcomes, results } = useTranche(facts, of);
+  const format = useExitFormatter(facility.asset);
+  if (pool === undefined) return problem ? <Problem problem={problem} onRetry={retry} /> : <Loading lineCount={1} />;
+  const { lesseeCount, shortBondCount, earlyExit } = pool;
+  const defaulter = outcomes?.defaulter;
+  const leftBps = (earlyExit && results.Leaving?.lossBps) ?? 0;
+  const left = of.kind === "Senior" ? words.leftOfOwed : words.leftOfPrice;
   const percent = (bps: number) => percentText(bps, language, 0);
   const sentences = {
     ...words.risks,
+    exit: earlyExit ? earlyExitClause(earlyExit, format)[language] : "",
     related: words.related(percent(facility.relatedPartyBps)),
     lessees: words.lessees(lesseeCount, defaulter && lesseeCount > 1 ? percent(defaulter.rentBps) : undefined),
   };
@@ -35,7 +41,9 @@ export function Risk({ facts }: { facts: Facts }) {
       <Glyph name="warn" />
       <Stack gap={6} miw={0}>
         <p>
-          <b>{words.risk + sentences[risk]}</b>
+          <b>{words.risk + sentences[mainRiskOf(facts, pool)]}</b>
+          {leftBps > 0 && left(trancheName(facility, of, language), percentText(leftBps, language, 1))}
+          {earlyExit && defaulter && words.notInChance}
           {defaulter && words.canBeWorse}
         </p>
         {shortBondCount > 0 && <p className="warn">{minuteWords[language].bondRisk(shortBondCount)}</p>}

@@ -1,5 +1,9 @@
+import { SALE_SEC } from "../../../../server/model/premises.ts";
 import { counted } from "../../../../server/protocol/plural.ts";
+import { DAY_SEC } from "../../../../server/protocol/units.ts";
 import { inBoth } from "../../../language.tsx";
+
+const DAYS = SALE_SEC / DAY_SEC;
 
 /** Texts of the capital stack, its scenarios and the main risk. */
 export const offerWords = inBoth({
@@ -10,11 +14,13 @@ export const offerWords = inBoth({
     scenarios: {
       Strong: "If all rent is paid, and GPUs sell well",
       Base: "If all rent is paid",
-      Default: "If the largest lessee defaults",
-      Downturn: "If all lessees default",
+      Leaving: "If the largest lessee leaves at its first exit",
+      Default: "If the largest lessee defaults today",
+      Downturn: "If all lessees default today",
     },
     sale: (part: string) => `GPUs sell at ${part} of depreciated cost`,
     option: (part: string) => `GPUs sell by option, or at ${part} of depreciated cost`,
+    delay: `, ${DAYS} days after enforcement`,
     returned: "The operator keeps the GPUs",
     coupon: (rate: string) => `${rate} coupon, `,
     floating: (rate: string) => `${rate} floating, `,
@@ -44,8 +50,12 @@ export const offerWords = inBoth({
     related: (part: string) => `${part} of the rent comes from companies related to the sponsor.`,
     lessees: (count: number, part?: string) =>
       `all future rent comes from ${counted(count, "lessee")}${part ? `, and ${part} from one` : ""}.`,
+    leftOfOwed: (name: string, part: string) =>
+      ` If the largest lessee leaves, ${name} loses ${part} of what is then owed.`,
+    leftOfPrice: (name: string, part: string) => ` If the largest lessee leaves, ${name} loses ${part} of its price.`,
+    notInChance: " Leaving is no default, so the assumed chance does not cover it.",
     canBeWorse: " These are scenarios; the result can be worse.",
-    chance: (rate: string) => `Assumed chance: ${rate} a year`,
+    chance: (rate: string) => `Assumed chance of default: ${rate} a year`,
     noChance: "Chance: not known",
     overdue: "Its rent is already overdue",
     aboutLargest: "The largest lessee and its grade",
@@ -63,8 +73,7 @@ export const offerWords = inBoth({
     yearly: (rate: string) => `${rate} a year`,
     back: (times: string) => `You get ${times} the price back`,
     unpaid: (amount: string) => `${amount} is never paid`,
-    assumed:
-      "A defaulting lessee stops paying today. GPUs that must be sold bring a part of their depreciated cost on the day of the sale. Metered use stays as it is now (the credit report takes the sponsor's forecast), no lessee leaves early, and no lot is leased again. The operator bears any bills above its fee; the credit report pays them before interest, and so can show another loss. The chances of default are assumptions, not fitted to data. Of the lease's grade and the rater's, the worse counts.",
+    assumed: `A defaulting lessee stops paying today. Enforcement begins on a payment date, and the GPUs sell ${DAYS} days later, for a part of their depreciated cost then. The credit report takes the worst month instead, but sells as soon as an auction meets the bid, so its loss can be lower. Metered use stays as it is now, no lessee leaves early unless the scenario says so, no lot is leased again, and the operator bears any bills above its fee. The chances of default are assumptions, not fitted to data. Of the lease's grade and the rater's, the worse counts.`,
     noOutcomes: "The scenarios cannot be computed for this tranche now. You can lose all that you pay.",
   },
   ja: {
@@ -74,11 +83,13 @@ export const offerWords = inBoth({
     scenarios: {
       Strong: "全額回収し高値で売却なら",
       Base: "賃料を全額回収なら",
-      Default: "最大リース先が不履行なら",
-      Downturn: "全リース先が不履行なら",
+      Leaving: "最大リース先が最短で解約なら",
+      Default: "最大リース先が本日不履行なら",
+      Downturn: "全リース先が本日不履行なら",
     },
     sale: (part) => `減価償却後の価額の${part}で売却`,
     option: (part) => `購入選択権の価格か減価償却後の価額の${part}で売却`,
+    delay: `（担保権実行の${DAYS}日後）`,
     returned: "GPUは事業者が保有",
     coupon: (rate) => `表面利率${rate}、`,
     floating: (rate) => `変動利率${rate}、`,
@@ -107,8 +118,11 @@ export const offerWords = inBoth({
     },
     related: (part) => `賃料の${part}はスポンサーの関連会社からのものです。`,
     lessees: (count, part) => `今後の賃料は${count}社に依存し${part ? `、うち1社が${part}を占め` : "てい"}ます。`,
+    leftOfOwed: (name, part) => `最大リース先が解約すると、${name}はその時点の債権額の${part}を失います。`,
+    leftOfPrice: (name, part) => `最大リース先が解約すると、${name}は購入額の${part}を失います。`,
+    notInChance: "解約は債務不履行ではないため、想定確率には含まれません。",
     canBeWorse: "損失は試算を上回ることがあります。",
-    chance: (rate) => `想定年間確率：${rate}`,
+    chance: (rate) => `不履行の想定年間確率：${rate}`,
     noChance: "発生確率：不明",
     overdue: "すでに賃料を延滞中",
     aboutLargest: "最大リース先とその格付け",
@@ -125,8 +139,7 @@ export const offerWords = inBoth({
     yearly: (rate) => `年率${rate}`,
     back: (times) => `回収額は購入額の${times}`,
     unpaid: (amount) => `${amount}が回収不能`,
-    assumed:
-      "債務不履行のリース先は本日から支払いを停止し、売却するGPUの価格は売却日の減価償却後の価額を基準とします。従量リースの利用は現状のまま（信用レポートではスポンサーの想定）、中途解約と再リースはないものとします。報酬を超える運営実費は事業者の負担とします（信用レポートでは利息より先に支払うため、損失が異なる場合があります）。債務不履行の確率は仮定であり、実績に基づくものではありません。格付けは、契約上のものと格付け担当者によるもののうち低い方を用います。",
+    assumed: `債務不履行のリース先は本日から支払いを停止します。担保権の実行は分配日に始まり、GPUはその${DAYS}日後に、その時点の減価償却後の価額を基準に売却します。信用レポートは最悪の月の債務不履行を想定しますが、競売が入札額に達し次第売却するため、損失がこれより小さい場合があります。従量リースの利用は現状のままとし、解約のシナリオ以外では中途解約はなく、再リースもないものとします。報酬を超える運営実費は事業者の負担とします。債務不履行の確率は仮定であり、実績に基づくものではありません。格付けは、契約上のものと格付け担当者によるもののうち低い方を用います。`,
     noOutcomes: "このトランシェのシナリオは現在計算できません。購入額の全額を失うおそれがあります。",
   },
 });

@@ -1,10 +1,11 @@
+import type { TrancheResult } from "../../../../server/model/buying.ts";
 import { gradedLesseesOf } from "../../../../server/model/deal/defaultRates.ts";
 import { PREMISES } from "../../../../server/model/premises.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import type { FacilityClass } from "../../../../server/schemas/facilities.ts";
-import type { Defaulter, EquityOutcome } from "../../../../server/schemas/outcomes.ts";
+import type { Defaulter } from "../../../../server/schemas/outcomes.ts";
 
-export type Scenario = EquityOutcome["scenario"];
+export type Scenario = TrancheResult["scenario"];
 type Standing = Pick<Facility, "state" | "ownership" | "unwoundAt">;
 
 export function hasEnded({ state, unwoundAt }: Standing): boolean {
@@ -29,7 +30,7 @@ export function whyNotOffered(
 
 /** What becomes of the GPUs in a scenario, and the part of their book value that a sale brings. */
 export function saleIn(scenario: Scenario, { ownership, state }: Standing, optionCount: number) {
-  const { stopping, resale, bid } = PREMISES[scenario];
+  const { stopping, resale, bid } = PREMISES[scenario === "Leaving" ? "Default" : scenario];
   const isCalm = stopping === "none" && state !== "Enforcement";
   const kind =
     isCalm && ownership !== "purchase" ? "returned" : optionCount > 0 && stopping !== "all" ? "option" : "sale";

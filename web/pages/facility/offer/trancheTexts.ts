@@ -1,9 +1,11 @@
 import { allSharesOf, maturityOf, type Returns, type TrancheResult } from "../../../../server/model/buying.ts";
+import { endingLossBps } from "../../../../server/model/call/worst.ts";
 import { WORST_WORDS, worstStory } from "../../../../server/model/call/worstWords.ts";
 import { WAD } from "../../../../server/protocol/units.ts";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import type { FacilityClass } from "../../../../server/schemas/facilities.ts";
 import { shownName } from "../../../../server/wording/givenNames.ts";
+import { LOSS_WORDS } from "../../../../server/wording/lossWords.ts";
 import { dateText, percentText, priceText, sentenceText } from "../../../format.ts";
 import type { Language } from "../../../language.tsx";
 import type { Facts } from "../minute/explained.ts";
@@ -44,8 +46,8 @@ export function headlinesOf(facts: Facts, of: FacilityClass, returns: Returns) {
   const className = text.startsWith("−") ? "figure loss" : /^\d/.test(text) ? "figure yield" : "figure";
   return {
     yield: { label: isCallable ? words.toWorst : words.yield, text, note, className },
-    loss: lossOf(words.defaultLoss, results.Default),
-    downturn: facility.ownership === "loan" ? undefined : lossOf(words.downturnLoss, results.Downturn),
+    loss: lossOf(LOSS_WORDS.Default[language], results.Default),
+    downturn: lossOf(LOSS_WORDS.Downturn[language], results.Downturn),
     worstStory: isCallable ? sentenceText(story[language], language, signs) : undefined,
   };
 }
@@ -83,7 +85,7 @@ function yieldOf({ facility, calendar, language }: Facts, of: FacilityClass, ret
   const note = (isRaising ? words.worstToday : words.worst)(base);
   if (worst === undefined) return [words.unknown, note];
   // A loss is given as a part of the price, because its yearly rate would say only how soon it comes.
-  const lossBps = 10_000 - Number((worst.lowest.backAssets * 10_000n) / worst.priceAssets);
+  const lossBps = endingLossBps(worst);
   return lossBps > 0
     ? [lossText(lossBps, language), words.worstLoss(base)]
     : [percent(worst.lowest.rate * 10_000, 2), note];

@@ -14,6 +14,7 @@ import { AddressText } from "../../../components/AddressText.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { ListTable } from "../../../components/DataTable.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
+import { LeaseTerm } from "../../../components/LeaseTerm.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
@@ -42,6 +43,9 @@ export function LeasePart({ leaseId }: { leaseId: string }) {
           <>
             <Section title={words.leaseTitle(leaseId)} actions={<LeaseActs lease={data} />}>
               <Parties lease={data} />
+              <Text mb="md">
+                <LeaseTerm lease={data} />
+              </Text>
               <EarlyEnd lease={data} />
               <Sums lease={data} money={moneyOf(data)} />
             </Section>

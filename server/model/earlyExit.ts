@@ -1,0 +1,44 @@
+import { sum } from "../protocol/bigints.ts";
+import type { CalendarDate } from "../schemas/facilities.ts";
+import type { Lease } from "../schemas/leases.ts";
+import type { EarlyExit } from "../schemas/pool.ts";
+import { boundLease, committedRent } from "./committedRent.ts";
+
+// Whether a facility's lessees can leave cheaply before its senior debt is repaid (docs/reference/portal.md).
+
+/** The first exits of the leases whose fee is less than the rent that leaving saves. The greatest saving comes first. */
+export function cheapExitsOf(leases: readonly Lease[], nowAt: bigint) {
+  return leases
+    .flatMap((lease) => {
+      const { exit } = committedRent(boundLease(lease), nowAt);
+      return exit?.isCheap === true ? [{ ...exit, lease, savedAssets: exit.cutAssets - exit.feeAssets }] : [];
+    })
+    .sort((one, other) => Number(other.savedAssets - one.savedAssets));
+}
+
+/** The first of these exits whose fee does not repay the debt that is then owed. An unknown debt counts as not repaid. */
+export function earlyExitOf(
+  exits: ReturnType<typeof cheapExitsOf>,
+  calendar: readonly CalendarDate[],
+): EarlyExit | undefined {
+  const uncovered = exits
+    .map((exit) => ({ ...exit, owedAssets: principalAfter(calendar, exit.at) }))
+    .filter(({ owedAssets, feeAssets }) => owedAssets === null || owedAssets > feeAssets);
+  if (uncovered.length === 0) return undefined;
+  const { lease, at, feeAssets, owedAssets } = uncovered[0]!;
+  return {
+    leaseId: lease.leaseId,
+    lotId: lease.lotId,
+    exitAt: String(at),
+    feeAssets: String(feeAssets),
+    owedAssets: owedAssets === null ? null : String(owedAssets),
+    leaseCount: uncovered.length,
+  };
+}
+
+/** The scheduled senior principal after the first payment date from a time on; null if a tranche follows no schedule. */
+function principalAfter(calendar: readonly CalendarDate[], timeAt: bigint): bigint | null {
+  const date = calendar.find(({ dueAt }) => BigInt(dueAt) >= timeAt) ?? calendar.at(-1);
+  const owed = date?.classes.slice(0, -1).map(({ outstandingAssets }) => outstandingAssets);
+  return owed?.every((assets) => assets !== null) === true ? sum(owed.map(BigInt)) : null;
+}
