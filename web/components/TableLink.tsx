@@ -7,8 +7,8 @@ import { partsWords } from "../words/parts.ts";
 import { Glyph } from "./Glyph.tsx";
 
 /** Downloads a list as an Excel workbook with all its rows. */
-export function TableLink({ href }: { href: string }) {
-  return <FileLink href={workbookHref(href)} />;
+export function TableLink({ href, ...named }: { href: string; label?: string }) {
+  return <FileLink href={workbookHref(href)} {...named} />;
 }
 
 /** Downloads a file under the name that the server gives it, and says why if the server refuses. */

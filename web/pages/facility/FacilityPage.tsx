@@ -9,11 +9,12 @@ import { PageHead } from "../../components/PageHead.tsx";
 import { Answered } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { useWords } from "../../language.tsx";
+import { useWallet } from "../../wallet/wallet.tsx";
 import { collateralWords } from "./collateralWords.ts";
 import { dealWords } from "../../words/deal.ts";
 import { FacilityHead } from "./FacilityHead.tsx";
 import { facilityWords } from "./facilityWords.ts";
-import { CollateralTab } from "./CollateralTab.tsx";
+import { CollateralTab } from "./collateral/CollateralTab.tsx";
 import { CostAlert } from "./energy/CostAlert.tsx";
 import { HoldersTab } from "./HoldersTab.tsx";
 import { Cautions } from "./listing/Cautions.tsx";
@@ -22,6 +23,7 @@ import { PaymentsTab } from "./PaymentsTab.tsx";
 import { MissingProspectus } from "./prospectus/ProspectusSection.tsx";
 import { VendorTies } from "./prospectus/VendorTies.tsx";
 import { ReportsTab } from "./ReportsTab.tsx";
+import { UseTab } from "./UseTab.tsx";
 import { HolderNotes } from "./workout/HolderNotes.tsx";
 import { WaitingRaise } from "./WaitingRaise.tsx";
 import { WorkoutSection } from "./workout/WorkoutSection.tsx";
@@ -30,8 +32,9 @@ const TABS = [
   ["overview", OverviewTab],
   ["payments", PaymentsTab],
   ["collateral", CollateralTab],
-  ["holders", HoldersTab],
+  ["use", UseTab],
   ["reports", ReportsTab],
+  ["holders", HoldersTab],
 ] as const;
 
 /** The page of one facility, for investors. */
@@ -50,8 +53,16 @@ export default function FacilityPage() {
 function Shown({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const [hash, navigate] = useHashLocation();
-  const hasCollateral = facility.state !== "Raising" || facility.listedLotIds.length > 0;
-  const tabs = TABS.filter(([name]) => hasCollateral || name !== "collateral");
+  const { viewer } = useWallet();
+  const readsHolders =
+    viewer?.address === facility.sponsor || viewer?.roles.some((role) => role === "auditor" || role === "compliance");
+  const hidden: Partial<Record<(typeof TABS)[number][0], boolean>> = {
+    collateral: facility.state === "Raising" && facility.listedLotIds.length === 0,
+    use: facility.state === "Raising" || facility.state === "Refunding",
+    // Its address shows everyone the concentration, and how to sign in for the accounts.
+    holders: !readsHolders && hash !== "/holders",
+  };
+  const tabs = TABS.filter(([name]) => !hidden[name]);
   const tab = tabs.find(([name]) => hash === `/${name}`)?.[0] ?? "overview";
   return (
     <InMoney of={{ decimalCount: facility.assetDecimalCount, unit: facility.assetSymbol }}>

@@ -1,35 +1,20 @@
-import { Stack, Table, Text } from "@mantine/core";
+import { Stack, Text } from "@mantine/core";
 import { max, min, sum } from "../../../server/protocol/bigints.ts";
 import { roundedParts } from "../../../server/wording/shownAmounts.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { FacilityValue } from "../../../server/schemas/values.ts";
 import { useAnswer } from "../../api/api.tsx";
-import { Parts } from "../../components/Bar.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
+import { Grid } from "../../components/Grid.tsx";
 import { Money } from "../../components/Money.tsx";
-import { Section } from "../../components/Section.tsx";
-import { Answered } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
-import { TableFrame } from "../../components/TableFrame.tsx";
+import { percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { facilityWords } from "./facilityWords.ts";
 import { hasValue } from "./minute/explained.ts";
 import { trancheName } from "./offer/trancheTexts.ts";
 
-const COLORS = ["teal", "series", "senior-soft", "equity", "info", "equity-soft", "control"].map(
-  (name) => `var(--${name})`,
-);
-
-/** The collateral value and its parts. */
-export function ValueSection({ facility }: { facility: Facility }) {
-  const words = useWords(facilityWords);
-  const value = useAnswer("/v1/facilities/:address/value", { params: { address: facility.address } });
-  return (
-    <Section title={words.value} lead={words.valueLead}>
-      <Answered of={value}>{(shown) => <ValueTable facility={facility} value={shown} />}</Answered>
-    </Section>
-  );
-}
+const SIDES = ["exit", "entry"] as const;
 
 interface Line {
   label: string;
@@ -37,9 +22,12 @@ interface Line {
   entry: bigint;
 }
 
-function ValueTable({ facility, value }: { facility: Facility; value: FacilityValue }) {
+/** The parts of the collateral value before and after safety discounts, and the age of its inputs. */
+export function ValueSection({ facility, value }: { facility: Facility; value: FacilityValue }) {
   const words = useWords(facilityWords);
   const { language } = useLanguage();
+  const asked = facility.hasWorkout ? { params: { address: facility.address } } : null;
+  const fees = useAnswer("/v1/facilities/:address/senior-fees", asked).data;
   const { parts } = value;
   const line = (label: string, exit: bigint | string, entry = exit): Line => ({
     label,
@@ -61,14 +49,9 @@ function ValueTable({ facility, value }: { facility: Facility; value: FacilityVa
     line(words.escrow, parts.escrowAssets),
     line(words.moved, -BigInt(parts.movedAssets), min(unpaid, 0n)),
   ];
-  const colored = lines
-    .map((one, place) => ({ ...one, color: COLORS[place] ?? "none" }))
-    .filter(({ exit, entry }) => exit !== 0n || entry !== 0n);
+  const shown = lines.filter(({ exit, entry }) => exit !== 0n || entry !== 0n);
   // Lines without a haircut are rounded first, so that they read the same in both columns.
-  const [same, other] = [
-    colored.filter((one) => one.exit === one.entry),
-    colored.filter((one) => one.exit !== one.entry),
-  ];
+  const [same, other] = [shown.filter((one) => one.exit === one.entry), shown.filter((one) => one.exit !== one.entry)];
   const rounded = (of: Line, side: "exit" | "entry") => {
     const [group, opening]: [Line[], bigint] =
       of.exit === of.entry ? [same, 0n] : [other, sum(same.map(({ exit }) => exit))];
@@ -80,57 +63,30 @@ function ValueTable({ facility, value }: { facility: Facility; value: FacilityVa
   };
   const isAppraised = hasValue(facility, value);
   return (
-    <Stack gap="md">
+    <Stack gap="md" className="totalled">
+      <Text size="sm" c="dimmed">
+        {words.valueLead} {!facility.isOlder && words.lotRule} {facility.hasWorkout && words.netRent}
+      </Text>
       {!isAppraised && (
         <Text size="sm" className="warn">
           {words.notAppraised}
         </Text>
       )}
-      <Parts
-        parts={colored.filter(({ exit }) => exit > 0n).map(({ label, exit, color }) => ({ label, size: exit, color }))}
+      <Grid
+        caption={words.value}
+        titles={[words.part, words.exit, words.entry]}
+        textCount={1}
+        rows={[
+          ...shown.map((one) => [
+            one.label,
+            ...SIDES.map((side) => <Money key={side} assets={one[side]} rounded={rounded(one, side)} />),
+          ]),
+          [
+            words.sum,
+            ...SIDES.map((side) => <Money key={side} assets={isAppraised ? value[`${side}Assets`] : null} />),
+          ],
+        ]}
       />
-      <TableFrame label={words.value}>
-        <Table className="table" verticalSpacing={6}>
-          <Table.Thead>
-            <Table.Tr>
-              <Table.Th scope="col">{words.part}</Table.Th>
-              <Table.Th scope="col" className="end">
-                {words.exit}
-              </Table.Th>
-              <Table.Th scope="col" className="end">
-                {words.entry}
-              </Table.Th>
-            </Table.Tr>
-          </Table.Thead>
-          <Table.Tbody>
-            {colored.map(({ label, exit, entry, color }, place) => (
-              <Table.Tr key={label}>
-                <Table.Td className="wraps" style={{ minWidth: 0 }}>
-                  <span className="swatch" style={{ background: color }} aria-hidden="true" />
-                  {label}
-                </Table.Td>
-                <Table.Td className="end">
-                  <Money assets={exit} rounded={rounded(colored[place]!, "exit")} />
-                </Table.Td>
-                <Table.Td className="end">
-                  <Money assets={entry} rounded={rounded(colored[place]!, "entry")} />
-                </Table.Td>
-              </Table.Tr>
-            ))}
-          </Table.Tbody>
-          <Table.Tfoot>
-            <Table.Tr style={{ borderTop: "1px solid var(--line)" }}>
-              <Table.Td fw={600}>{words.sum}</Table.Td>
-              <Table.Td className="end" fw={600}>
-                <Money assets={isAppraised ? value.exitAssets : null} />
-              </Table.Td>
-              <Table.Td className="end" fw={600}>
-                <Money assets={isAppraised ? value.entryAssets : null} />
-              </Table.Td>
-            </Table.Tr>
-          </Table.Tfoot>
-        </Table>
-      </TableFrame>
       <Figures perRow={4}>
         <Figure isText label={words.hardwareAside}>
           <Money assets={parts.hardwareAssets} isShort />
@@ -147,6 +103,11 @@ function ValueTable({ facility, value }: { facility: Facility; value: FacilityVa
         {value.heldUntilAt !== null && (
           <Figure isText label={words.held}>
             <When at={value.heldUntilAt} isLocal />
+          </Figure>
+        )}
+        {fees !== undefined && (
+          <Figure isText label={words.seniorFees} note={words.feeShare(percentText(fees.rentBps, language))}>
+            <Money assets={fees.fixedAssets} />
           </Figure>
         )}
       </Figures>

@@ -14,6 +14,7 @@ export const facilityWords = inBoth({
     overview: "Overview",
     payments: "Payments",
     collateral: "Collateral",
+    use: "Use and energy",
     holders: "Holders",
     reports: "Reports",
     // figures
@@ -44,6 +45,11 @@ export const facilityWords = inBoth({
     value: "Collateral value",
     valueLead:
       "Computed by the valuation contract at this block. It is the value before the senior debt. Covenants and loans use the column after safety discounts, in which rent that waits to be paid out does not count.",
+    lotRule:
+      "After safety discounts, hardware counts as depreciated cost × working share, less a discount for weak verification. The working share is whole if the GPUs were available for 95% of the last 28 days.",
+    netRent: "Future rent counts by the working share too.",
+    seniorFees: "Fixed senior fees until a sale",
+    feeShare: (part: string) => `Taken off the sum. Each lot is already net of the fees' ${part} of its rent.`,
     part: "Part",
     exit: "After safety discounts",
     entry: "Before safety discounts",
@@ -191,6 +197,7 @@ export const facilityWords = inBoth({
     overview: "概要",
     payments: "分配",
     collateral: "担保",
+    use: "稼働と電力",
     holders: "保有者",
     reports: "レポート",
     coverage: "報告しているGPUの割合（直近1時間）",
@@ -219,6 +226,11 @@ export const facilityWords = inBoth({
     value: "担保評価額と内訳",
     valueLead:
       "このブロック時点で評価コントラクトが計算した値です。シニア債務を差し引く前の額です。財務制限条項と借入には掛目後の額を使い、そこには分配待ちの賃料を含めません。",
+    lotRule:
+      "掛目後の評価では、ハードウェアは減価償却後の価額 × 稼働係数から検証レベルに応じた掛目を引いた額になります。直近28日間の可用率が95%以上であれば、稼働係数は100%です。",
+    netRent: "将来賃料にも稼働係数を掛けます。",
+    seniorFees: "売却までの固定の優先費用",
+    feeShare: (part: string) => `合計から控除します。賃料の${part}にあたる優先費用は各ロットで控除済みです。`,
     part: "内訳",
     exit: "掛目後",
     entry: "掛目前",

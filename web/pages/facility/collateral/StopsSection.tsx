@@ -1,0 +1,86 @@
+import { PREMISES } from "../../../../server/model/premises.ts";
+import type { Stop } from "../../../../server/schemas/outcomes.ts";
+import { percentExactText } from "../../../../server/wording/ratios.ts";
+import { Glyph } from "../../../components/Glyph.tsx";
+import { Grid, noted } from "../../../components/Grid.tsx";
+import { Section } from "../../../components/Section.tsx";
+import { percentText } from "../../../format.ts";
+import { offerWords } from "../offer/offerWords.ts";
+import { chanceOf } from "../offer/stack.ts";
+import { lossText, trancheName } from "../offer/trancheTexts.ts";
+import { textsOf, type Losses, type Shown } from "./shown.ts";
+
+/** The scenarios in which rent stops: what is still paid, what the GPUs bring, and who loses what. */
+export function StopsSection({ facts, of, leases, outcomes, results, equity, stake, heldShares }: Shown & Losses) {
+  const { facility, language } = facts;
+  const { words, unknown, short, whole, month, day, shares } = textsOf(facts);
+  const offer = offerWords[language];
+  const { stops = [], defaulter } = outcomes ?? {};
+  const others = leases.filter(({ lease }) => lease.lessee !== defaulter?.lessee).map(({ lease }) => lease.lotId);
+  const otherRent = others.length > 0 && words.otherRent(words.lots(others));
+  const chance =
+    defaulter && (defaulter.isOverdue ? offer.overdue : offer.chance(percentText(chanceOf(defaulter).bps, language)));
+  const lossOf = (bps: number | undefined) =>
+    bps === undefined ? unknown : bps === 0 ? words.none : lossText(bps, language);
+
+  const rowOf = ({ scenario, stopAt, feeAssets, sale }: Stop) => {
+    const isLeaving = scenario === "Leaving";
+    const { resale, bid } = PREMISES[isLeaving ? "Base" : scenario];
+    const result = results[scenario];
+    const when = isLeaving
+      ? words.atExit(day(stopAt))
+      : [words.today, scenario === "Default" && chance].filter(Boolean).join(" · ");
+    return [
+      noted(<b>{defaulter || scenario !== "Default" ? words.stops[scenario] : words.noMoreRent}</b>, when),
+      isLeaving
+        ? noted(feeAssets === "0" ? words.noFee : words.fee(short(feeAssets)), otherRent || words.noNewLessee)
+        : noted((scenario === "Default" && otherRent) || words.nothing, words.noDamages),
+      sale?.isForced
+        ? noted(
+            words.ofBook(percentExactText(Math.round(resale * bid * 10_000))),
+            words.soldFor(short(sale.assets), month(sale.soldAt)),
+          )
+        : noted(words.noSale, sale ? words.soldLater(short(sale.assets), month(sale.soldAt)) : words.isRepaid),
+      noted(
+        <b className={`figure small ${result?.lossBps === 0 ? "" : "loss"}`}>{lossOf(result?.lossBps)}</b>,
+        isLeaving && of.kind === "Senior" && result?.lossBps ? words.thenOwed : undefined,
+      ),
+      whole(result && stake ? -stake.lostIn(result) : null),
+      lossOf(equity?.[scenario]?.lossBps),
+    ];
+  };
+  return (
+    <Section
+      title={words.ifStops}
+      lead={words.stopsLead}
+      className="stops"
+      actions={
+        <a className="link" href="#assumptions">
+          {words.assumptions} <Glyph name="arrow" />
+        </a>
+      }
+      footer={
+        <p className="caution">
+          <Glyph name="warn" />
+          <span>
+            <b>{offer.canBeWorse}</b> {words.caution}
+          </span>
+        </p>
+      }
+    >
+      <Grid
+        caption={words.ifStops}
+        titles={[
+          ...Object.values(words.stopTitles),
+          words.lossTitle(trancheName(facility, of, language), of.kind === "Senior"),
+          heldShares > 0n
+            ? words.onShares(shares(heldShares))
+            : words.onExample(`${whole(stake?.assets ?? null)} ${facility.assetSymbol}`),
+          ...(equity ? [words.lossTitle(trancheName(facility, facility.classes.at(-1)!, language), false)] : []),
+        ]}
+        textCount={3}
+        rows={stops.map(rowOf)}
+      />
+    </Section>
+  );
+}
