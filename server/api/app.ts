@@ -281,7 +281,7 @@ export async function buildApp(options: AppOptions): Promise<Api> {
   computeRoutes(app, sources.compute);
   accountRoutes(app, sources, documents);
   vaultOutlookRoutes(app, sources);
-  reportRoutes(app, sources, documents);
+  reportRoutes(app, sources, documents, config);
   paperRoutes(app, sources);
   telemetryRoutes(app, sources);
   if (options.peers !== undefined) await publicPeerRoutes(app, options.peers);

@@ -5,34 +5,26 @@ import type { MonthlyReport } from "../schemas/reports.ts";
 import type { Workout } from "../schemas/workout.ts";
 import { utcText } from "../protocol/calendar.ts";
 import { formatSigned } from "../protocol/units.ts";
+import { EFFICIENCY_NAME, efficiencyNote } from "../wording/efficiency.ts";
 import { energySections } from "../wording/energyLines.ts";
 import { HOLDER_WORDS, workoutEventName } from "../wording/holderNotes.ts";
 import { coverText } from "../wording/ratios.ts";
 import { timeCell } from "./tables/listTable.ts";
 import { openWorkbook, type Cell } from "./tables/workbook.ts";
 
-// A monthly report as lines that people read: in whole tokens, percent and UTC. The CSV, the workbook and the PDF show
-// them.
-import { EFFICIENCY_NAME, efficiencyNote } from "../wording/efficiency.ts";
+// A monthly report as lines that people read: in whole tokens, percent and UTC. The CSV and the workbook show them.
+// Programs look up their titles and items, so those never change.
 
 /** One figure of a report. */
 export interface ReportLine {
   readonly item: string;
   readonly value: string;
   readonly unit: string;
-  /** The base units, if the figure is an amount. */
-  readonly assets?: string | null;
-  /** The name in the PDF, if that is another. Programs look up the items of the CSV, so those never change. */
-  readonly label?: string;
 }
 
 export interface ReportSection {
   readonly title: string;
-  /** The title in the PDF, if that is another. */
-  readonly label?: string;
   readonly lines: readonly ReportLine[];
-  /** The PDF prints the section in red. */
-  readonly isWarning?: boolean;
 }
 
 /** All figures of a report, section by section. */
@@ -40,7 +32,6 @@ export function sectionsOf(report: MonthlyReport): ReportSection[] {
   const { assetSymbol, assetDecimalCount, arrears, cover, cash, invoices, telemetry, value, marginBps = 0 } = report;
   const money = (item: string, assets: string | null): ReportLine => ({
     item,
-    assets,
     unit: assets === null ? "" : assetSymbol,
     value: assets === null ? "none" : formatSigned(assets, assetDecimalCount),
   });
@@ -56,7 +47,6 @@ export function sectionsOf(report: MonthlyReport): ReportSection[] {
   ];
   const arrearsSection = ({ totalAssets, sinceAt, parts }: Arrears): ReportSection => ({
     title: "Arrears",
-    isWarning: true,
     lines: [
       ...owed("In arrears", totalAssets, sinceAt),
       ...parts.flatMap((part) => owed(partName(part, report), part.assets, part.sinceAt)),
@@ -87,15 +77,15 @@ export function sectionsOf(report: MonthlyReport): ReportSection[] {
           ? plain("Debt service cover", "none")
           : plain("Debt service cover", coverText(cover.ratioBps, "bare"), "×"),
         plain("Payment dates in the cover", String(cover?.paymentCount ?? 0)),
-        { ...percent("Loan to value (exit)", report.ltvBps), label: "Loan to value" },
+        percent("Loan to value (exit)", report.ltvBps),
         percent("Rent from related parties", report.relatedPartyBps),
         plain("Covenants in breach", breachesText(report)),
         ...(report.energy?.comparison?.isOverFee ? [plain("Operating costs", "above the fee")] : []),
         money("Reserve", report.reserveAssets),
         money("Reserve target", report.reserveTargetAssets),
         money("Trapped", report.trappedAssets),
-        { ...money("Net asset value (exit)", value.exitAssets), label: "Collateral value" },
-        { ...money("Net asset value (entry)", value.entryAssets), label: "The same before haircuts" },
+        money("Net asset value (exit)", value.exitAssets),
+        money("Net asset value (entry)", value.entryAssets),
         plain("Valued", value.computedAt === null ? "none" : utcText(value.computedAt), ""),
       ],
     },
@@ -106,13 +96,12 @@ export function sectionsOf(report: MonthlyReport): ReportSection[] {
         money("Rent collected", cash.rentAssets),
         money("Raised and sold, less drawn", cash.otherAssets),
         money("Fees paid", negative(cash.feesAssets)),
-        { ...money("Paid to the classes", negative(cash.classesAssets)), label: "Paid to the tranches" },
+        money("Paid to the classes", negative(cash.classesAssets)),
         money("At the end", cash.endAssets),
       ],
     },
     ...report.classes.map((each) => ({
       title: `Class ${each.symbol}: ${each.name}`,
-      label: `Tranche ${each.symbol}: ${each.name}`,
       lines: [
         ...(each.couponBps === 0 ? [] : [percent(each.floating ? "Spread" : "Coupon", each.couponBps + marginBps)]),
         ...(each.floating
@@ -128,10 +117,7 @@ export function sectionsOf(report: MonthlyReport): ReportSection[] {
         money("Written off", each.lossAssets),
         money("Outstanding at the end", each.endAssets),
         plain("Pool factor", ratioText(each.endPoolFactorWad)),
-        {
-          ...plain("Price (exit)", each.exitPriceWad === null ? "none" : ratioText(each.exitPriceWad)),
-          label: "Mark after haircuts",
-        },
+        plain("Price (exit)", each.exitPriceWad === null ? "none" : ratioText(each.exitPriceWad)),
         money("Claimed by holders", each.claimedAssets),
       ],
     })),
@@ -164,7 +150,7 @@ function meteredSection(telemetry: NonNullable<MonthlyReport["telemetry"]>): Rep
       { item: "GPUs", value: telemetry.gpuCount, unit: "" },
       { item: "GPU-hours available", value: hours(telemetry.availableGpuSec), unit: "h" },
       percent("Allocated", telemetry.allocationBps),
-      { ...percent("SM active", telemetry.smActiveBps), label: "Compute activity" },
+      percent("SM active", telemetry.smActiveBps),
       { item: "Energy of the site", value: (Number(telemetry.facilityEnergyWh) / 1e6).toFixed(3), unit: "MWh" },
       { item: "Average power", value: (Number(telemetry.averagePowerW) / 1e3).toFixed(2), unit: "kW" },
       { item: "PUE", value: (telemetry.pueE4 / 1e4).toFixed(3), unit: "" },

@@ -13,8 +13,13 @@ function japaneseFonts(): Promise<[Buffer, Buffer]> {
   return (japanese ??= Promise.all([read("400Regular"), read("700Bold")]));
 }
 
+/** The fonts to embed for a text; undefined if the built-in ones have all its characters. */
+export async function fontsFor(text: string): Promise<[Buffer, Buffer] | undefined> {
+  return text.search(FOREIGN) < 0 ? undefined : await japaneseFonts();
+}
+
 /** A booklet as a PDF, with an embedded font if its text needs one. Equal booklets give equal files. */
 export async function pdfFile(booklet: Booklet, style: Omit<BookletStyle, "fonts"> = {}): Promise<Buffer> {
-  const fonts = JSON.stringify(booklet).search(FOREIGN) < 0 ? undefined : await japaneseFonts();
+  const fonts = await fontsFor(JSON.stringify(booklet));
   return Buffer.from(await bookletPdf(booklet, { ...style, fonts }));
 }

@@ -63,7 +63,6 @@ export function energySections(
     },
     {
       title: "Operating costs",
-      isWarning: isOverFee,
       lines: [
         ...lotLines,
         money("Power, metered", metered.powerAssets),

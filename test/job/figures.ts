@@ -25,6 +25,16 @@ import { runHere } from "../worlds/commands.ts";
 const DECIMAL_COUNT = 6;
 const CENT = 10_000n;
 
+/** Where the PDF has the workbook's items that it names otherwise. */
+const IN_PDF: Record<string, RegExp> = {
+  Invoiced: /Downtime cut .*? Total (?:\S+ ){3}(\S+)/,
+  "At the start": /All accounts (\S+)/,
+  Coupon: /Senior RB1A, (\S+)/,
+  "Interest paid": /Senior RB1A, (?:\S+ ){2}(\S+)/,
+  "Principal paid": /Senior RB1A, (?:\S+ ){3}(\S+)/,
+  "Outstanding at the end": /Senior RB1A, (?:\S+ ){6}(\S+)/,
+};
+
 const unitsIn = (text: unknown) => parseUnits(/[\d,.]+/.exec(String(text))![0].replaceAll(",", ""), DECIMAL_COUNT);
 const sumOf = (amounts: (bigint | string)[]) => amounts.reduce<bigint>((sum, one) => sum + BigInt(one), 0n);
 
@@ -88,10 +98,10 @@ describe("a figure that is shown in several places", function () {
     route = `/v1/facilities/${stage.performing}`;
     const month = (await get("/v1/facilities/:address/reports")).items.find(({ isOver }) => !isOver)!.month;
     const input = await file(`${route}/reports/${month}.pdf`);
-    const pdf = String(execFileSync("pdftotext", ["-raw", "-", "-"], { input })).split("\n");
+    const pdf = String(execFileSync("pdftotext", ["-raw", "-", "-"], { input })).replace(/\s+/g, " ");
     const rows = await rowsOf(`${route}/reports/${month}.xlsx`);
     inReport = (item) => ({
-      PDF: unitsIn(pdf.find((line) => line.startsWith(`${item} `))?.slice(item.length)),
+      PDF: unitsIn((IN_PDF[item] ?? new RegExp(`${item} (\\S+)`)).exec(pdf)?.[1]),
       workbook: unitsIn(rows.find((row) => row[2] === item)![3]),
     });
   });
@@ -102,14 +112,19 @@ describe("a figure that is shown in several places", function () {
     const [titles, ...rows] = await rowsOf(`${route}/invoices?format=xlsx`);
     const due = titles!.findIndex((title, place) => /^Due/.test(String(title)) && typeof rows[0]![place] === "number");
     await openTab("collateral");
+    let [invoiced, paid] = [0n, 0n];
+    for (const lotId of facility.lotIds) {
+      await page.getByRole("button", { name: `Details of lot ${lotId}` }).click();
+      await page.getByTestId("lot").getByText(`Lot ${lotId} ·`).waitFor();
+      invoiced += sumOf(await amounts("Invoices", "Invoiced"));
+      paid += sumOf(await amounts("Invoices", "Paid"));
+    }
     agree({
       API: sumOf(invoices.map(({ dueAssets }) => dueAssets)),
       ...inReport("Invoiced"),
       download: sumOf(rows.map((row) => unitsIn(row[due]))),
-      invoices: sumOf(await amounts("Invoices", "Invoiced")),
-      leases: sumOf(await amounts("Leases", "Invoiced")),
+      invoices: invoiced,
     });
-    const paid = sumOf(await amounts("Invoices", "Paid"));
     await openTab("payments");
     agree({ paid, ...inReport("Rent collected"), income: sumOf(await amounts("Income by category", "Total")) });
     agree({ API: (await get("/v1/summary")).cash.received, parts: paid + inReport("At the start").workbook });
@@ -146,9 +161,8 @@ describe("a figure that is shown in several places", function () {
     const coupon = unitsIn(await (await column("Tranches", "Coupon")).first().innerText());
     agree({ coupon, ...inReport("Coupon") });
     await openTab("collateral");
-    const [exit] = await amountsIn(table("Collateral value").locator("tfoot"));
-    const parts = sumOf(await amounts("Collateral value", "After safety discounts"));
-    agree({ API: (await get("/v1/facilities/:address/value")).exitAssets, page: exit!, parts });
+    const [exit, ...parts] = (await amounts("Collateral value", "After safety discounts")).reverse();
+    agree({ API: (await get("/v1/facilities/:address/value")).exitAssets, page: exit!, parts: sumOf(parts) });
 
     await openTab("payments");
     const first = async (title: string) => (await amounts("Payment calendar", title))[0]!;
@@ -190,9 +204,9 @@ describe("a figure that is shown in several places", function () {
   });
 
   it("is left out where nothing was measured", async () => {
-    await open(`/facilities/${stage.raising}#/collateral`);
+    await open(`/facilities/${stage.raising}#/use`);
     expect(await page.getByRole("tabpanel").locator('dt:text-is("PUE")').count()).to.equal(0);
-    await openTab("collateral");
+    await openTab("use");
     expect(await (await figure("PUE")).innerText()).to.match(/1\.\d{3}/);
   });
 
@@ -231,7 +245,7 @@ describe("a figure that is shown in several places", function () {
       return (JSON.parse(out) as EnergyMonth).comparison!;
     };
     const { metered, feeAssets, feePaidAssets } = await audited(month);
-    await openTab("collateral");
+    await openTab("use");
     await page.getByRole("combobox", { name: "Month", exact: true }).selectOption(month);
     await page.getByText("not all invoiced yet").waitFor();
     for (const [item, auditor] of Object.entries({

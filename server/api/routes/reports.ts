@@ -1,5 +1,6 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { LRUCache } from "lru-cache";
+import type { Config } from "../../base/config.ts";
 import { FacilityParamsSchema, NoQuerySchema, pageOf as pageSchemaOf } from "../../schemas/api.ts";
 import {
   MonthlyReportSchema,
@@ -21,34 +22,35 @@ import { addressOf } from "./parameters.ts";
 /** The number of files that are cached. The report of a month that is over never changes. */
 const KEPT_COUNT = 64;
 
+const TYPES = { csv: "text/csv; charset=utf-8; header=present", pdf: "application/pdf", xlsx: WORKBOOK_TYPE };
+
 /** A report as a file of one kind. */
-interface Paper<Content = unknown> {
-  readonly ending: "csv" | "pdf" | "xlsx";
-  readonly type: string;
-  readonly make: (report: MonthlyReport, documents: Documents) => Content | Promise<Content>;
+interface Paper<Content> {
+  readonly ending: keyof typeof TYPES;
+  readonly report: MonthlyReport;
+  /** All that the file depends on, if that is more than the report. */
+  readonly input?: unknown;
+  readonly make: () => Content | Promise<Content>;
 }
-const CSV: Paper<string> = { ending: "csv", type: "text/csv; charset=utf-8; header=present", make: reportCsv };
-const XLSX: Paper<Buffer> = {
-  ending: "xlsx",
-  type: WORKBOOK_TYPE,
-  make: async (report, documents) => Buffer.from(await documents.run("reportWorkbook", report)),
-};
-const PDF: Paper<Buffer> = {
-  ending: "pdf",
-  type: "application/pdf",
-  make: async (report, documents) => Buffer.from(await documents.run("reportPdf", report)),
-};
 
 /** Monthly reports for a facility's investors. */
-export function reportRoutes(app: Api, sources: Sources, documents: Documents): void {
+export function reportRoutes(
+  app: Api,
+  sources: Sources,
+  documents: Documents,
+  { publicUrl }: Pick<Config, "publicUrl">,
+): void {
   const inTurn = openDocumentTurns();
-  const reportAt = async (params: { address: string; month: string }): Promise<MonthlyReport> => {
+  const monthAt = async <Name extends "report" | "reportFacts">(
+    name: Name,
+    params: { address: string; month: string },
+  ) => {
     const address = addressOf(params.address, "address");
-    const report = await sources.report(address, params.month);
-    if (report === undefined) throw unknown("Report", { address, month: params.month });
-    return report;
+    const found = await sources[name](address, params.month);
+    if (found === undefined) throw unknown("Report", { address, month: params.month });
+    return found as NonNullable<Awaited<ReturnType<Sources[Name]>>>;
   };
-  const headersOf = ({ facility, name, month }: MonthlyReport, { ending }: Paper): Record<string, string> => {
+  const headersOf = ({ facility, name, month }: MonthlyReport, ending: string): Record<string, string> => {
     if (ending === "xlsx") return workbookHeaders(name, `report ${month}`);
     const file = `rackbond-${facility.slice(2, 10).toLowerCase()}-${month}.${ending}`;
     return { "content-disposition": `attachment; filename="${file}"` };
@@ -57,21 +59,20 @@ export function reportRoutes(app: Api, sources: Sources, documents: Documents): 
   // Files by the digest of their report, which includes its block. So the files of a past month outlast new blocks.
   const kept = new LRUCache<string, Promise<unknown>>({ max: KEPT_COUNT });
   const fileOf = async <Content>(
-    report: MonthlyReport,
-    paper: Paper<Content>,
+    { ending, report, input = report, make }: Paper<Content>,
     request: FastifyRequest,
     reply: FastifyReply,
   ): Promise<Content> => {
-    const { ending, type, make } = paper;
-    const etag = tagOf(`${ending} ${JSON.stringify(report)}`);
+    const text = JSON.stringify(input, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
+    const etag = tagOf(`${ending} ${text}`);
     let content = kept.get(etag) as Promise<Content> | undefined;
     if (content === undefined) {
-      content = inTurn(clientOf(request), async () => await make(report, documents));
+      content = inTurn(clientOf(request), async () => await make());
       kept.set(etag, content);
       content.catch(() => kept.delete(etag)); // those who wait for it get the error
     }
     const file = await content;
-    reply.type(type).headers({ ...headersOf(report, paper), etag, "x-block-number": report.block });
+    reply.type(TYPES[ending]).headers({ ...headersOf(report, ending), etag, "x-block-number": report.block });
     return file;
   };
 
@@ -109,7 +110,7 @@ export function reportRoutes(app: Api, sources: Sources, documents: Documents): 
           response: answers({ 200: MonthlyReportSchema }, 404),
         },
       },
-      ({ params }) => reportAt(params),
+      ({ params }) => monthAt("report", params),
     );
 
   app.get(
@@ -125,7 +126,10 @@ export function reportRoutes(app: Api, sources: Sources, documents: Documents): 
         response: answers({ 200: document<string>("text/csv", "One line per figure, with its section and unit") }, 404),
       },
     },
-    async (request, reply) => await fileOf(await reportAt(request.params), CSV, request, reply),
+    async (request, reply) => {
+      const report = await monthAt("report", request.params);
+      return await fileOf({ ending: "csv", report, make: () => reportCsv(report) }, request, reply);
+    },
   );
 
   app.get(
@@ -144,7 +148,11 @@ export function reportRoutes(app: Api, sources: Sources, documents: Documents): 
         ),
       },
     },
-    async (request, reply) => await fileOf(await reportAt(request.params), XLSX, request, reply),
+    async (request, reply) => {
+      const report = await monthAt("report", request.params);
+      const make = async () => Buffer.from(await documents.run("reportWorkbook", report));
+      return await fileOf({ ending: "xlsx", report, make }, request, reply);
+    },
   );
 
   app.get(
@@ -160,6 +168,11 @@ export function reportRoutes(app: Api, sources: Sources, documents: Documents): 
         response: answers({ 200: document<Buffer>("application/pdf", "A4 pages") }, 404),
       },
     },
-    async (request, reply) => await fileOf(await reportAt(request.params), PDF, request, reply),
+    async (request, reply) => {
+      const facts = await monthAt("reportFacts", request.params);
+      const portalUrl = (publicUrl ?? `${request.protocol}://${request.host}`).replace(/\/$/, "");
+      const make = async () => Buffer.from(await documents.run("reportPdf", facts, portalUrl));
+      return await fileOf({ ending: "pdf", report: facts.report, input: [facts, portalUrl], make }, request, reply);
+    },
   );
 }

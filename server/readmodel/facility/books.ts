@@ -49,13 +49,16 @@ export async function booksOf({ db, head }: View, address: string): Promise<Book
   const { rows } = await db.query<Row>(
     `select name, args from events where address = $1 and name = any($2) and block <= $3
      order by block, log_index`,
-    [address, Object.keys(BOOKINGS), head.number],
+    [address, BOOKED_EVENTS, head.number],
   );
   return booksFrom(rows);
 }
 
-/** The ledger after these events of a facility. */
-export function booksFrom(rows: readonly Row[]): Books {
+/** The ledger after these events of a facility. `afterEach` sees it after each of them. */
+export function booksFrom<Event extends Row>(
+  rows: readonly Event[],
+  afterEach?: (books: Books, event: Event) => void,
+): Books {
   const books: Books = {
     state: "Raising",
     periodStartAt: 0n,
@@ -79,7 +82,10 @@ export function booksFrom(rows: readonly Row[]): Books {
     margins: new Map(),
     lotIds: new Set(),
   };
-  for (const row of rows) book(books, row);
+  for (const row of rows) {
+    book(books, row);
+    afterEach?.(books, row);
+  }
   return books;
 }
 
@@ -241,3 +247,5 @@ const BOOKINGS: Bookings = {
     books.interestDue.clear(); // the rest will never be paid
   },
 };
+
+export const BOOKED_EVENTS = Object.keys(BOOKINGS);

@@ -61,10 +61,10 @@ const RENTS = paymentsFor(
 );
 
 /** Termination fees and damages belong to the day of their payment. */
-const FEES = paymentsFor(feeInvoiced.is, "b.time");
+export const FEES = paymentsFor(feeInvoiced.is, "b.time");
 
 /** The income of hours and power, as far as it counts as rent. */
-const INCOMES = `select r.block, r.log_index, ${remitted.text("lotId")},
+export const INCOMES = `select r.block, r.log_index, ${remitted.text("lotId")},
     ${remitted.text("assets")}::numeric - coalesce(${capped.text("assets")}::numeric, 0),
     ${remitted.text("dayAt")}::int8, ${remitted.text("dayAt")}::int8 / ${DAY_SEC},
     null::int8, null::int4, ${remitted.text("category")}::int4

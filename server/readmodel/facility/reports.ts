@@ -62,11 +62,12 @@ function listed(
 }
 
 /** The data of a month's report that comes from events. `reportOf` adds the values from the contracts. */
-interface MonthFacts {
+export interface MonthFacts {
   readonly month: Month;
   readonly item: ReportListItem;
   readonly before: Facility | undefined;
   readonly after: Facility;
+  readonly startHead: BlockRow | undefined;
   readonly head: BlockRow;
   readonly payments: readonly Payment[];
   readonly rentAssets: bigint;
@@ -107,6 +108,7 @@ export async function monthOfFacility(
     item: listed(month, view, run, after.arrears),
     before,
     after,
+    startHead: start?.head,
     head: end.head,
     payments,
     rentAssets: await rentOf(end, address, start?.head.number ?? 0n),

@@ -107,13 +107,15 @@ async function ltvOf({ contracts, facility, nowAt }: RentFacts): Promise<Servici
 }
 
 /** A lot's coverage as the covenant counts it (docs/rules/deal.md §5). The contract can tell it only from recorded meters. */
-async function coverageOf({ contracts, facility, meters, nowAt }: RentFacts, lotId: bigint) {
+export async function coverageOf({ contracts, facility, meters, nowAt }: Omit<RentFacts, "unpaid">, lotId: bigint) {
   const [{ gpuCount, commissionedAt }, firstEpoch] = await Promise.all([
     contracts.registry.lot(lotId),
     contracts.telemetry.firstEpoch(lotId),
   ]);
   const expectedAt = commissionedAt > nowAt ? 0n : commissionedAt + COVERAGE_DAYS * DAY_SEC;
-  const testedFromAt = firstEpoch > 0n ? (firstEpoch + 1n) * EPOCH_SEC : expectedAt;
+  const firstAt = (firstEpoch + 1n) * EPOCH_SEC;
+  // The meters can end before the first report, if they are those of a past month.
+  const testedFromAt = firstEpoch > 0n && firstAt <= meters.untilAt ? firstAt : expectedAt;
   let count = 0n;
   for (let day = 0n; day < COVERAGE_DAYS; day++) {
     const midnightAt = (meters.untilAt / DAY_SEC - day) * DAY_SEC;

@@ -44,10 +44,11 @@ export function unprintableNote(other: string): string {
   return `A "?" or a missing accent stands for a character that this PDF cannot print; ${other} has it.`;
 }
 
-/** A booklet as a PDF to print on A4. A browser has to register the fonts first. */
-export async function bookletPdf(booklet: Booklet, style: BookletStyle = {}): Promise<Uint8Array<ArrayBuffer>> {
-  const { kind, title, notes = [], foot, datedOn, parts } = booklet;
-  const { language = "en", fonts, layout = "portrait", size = LATIN.size, spacing = 0, unprintable } = style;
+/** An empty A4 document with its fonts. `end` gives its file. */
+export function openPdf(
+  { kind, title, datedOn }: Pick<Booklet, "kind" | "title" | "datedOn">,
+  { language = "en", fonts, layout = "portrait", size = LATIN.size }: BookletStyle,
+) {
   const pdf = new PDFDocument({
     size: "A4",
     layout,
@@ -61,6 +62,19 @@ export async function bookletPdf(booklet: Booklet, style: BookletStyle = {}): Pr
   pdf.on("data", (chunk: Uint8Array<ArrayBuffer>) => chunks.push(chunk));
   const done = new Promise((resolve, reject) => pdf.on("end", resolve).on("error", reject));
   const face = { ...(fonts === undefined ? LATIN : embeddedFace(pdf, fonts)), size };
+  const end = async () => {
+    pdf.end();
+    await done;
+    return new Uint8Array(await new Blob(chunks).arrayBuffer());
+  };
+  return { pdf, face, end };
+}
+
+/** A booklet as a PDF to print on A4. A browser has to register the fonts first. */
+export async function bookletPdf(booklet: Booklet, style: BookletStyle = {}): Promise<Uint8Array<ArrayBuffer>> {
+  const { kind, title, notes = [], foot, parts } = booklet;
+  const { size = LATIN.size, spacing = 0, unprintable } = style;
+  const { pdf, face, end } = openPdf(booklet, style);
   pdf.lineGap(spacing);
   pdf
     .font(fontOf(face, kind, "bold"))
@@ -89,9 +103,7 @@ export async function bookletPdf(booklet: Booklet, style: BookletStyle = {}): Pr
     }
   }
   writeFeet(pdf, foot, face);
-  pdf.end();
-  await done;
-  return new Uint8Array(await new Blob(chunks).arrayBuffer());
+  return await end();
 }
 
 function writeTable(pdf: Pdf, table: BookletTable, face: Face): void {

@@ -30,7 +30,7 @@ const ROUTES = [
   [`${FACILITY}/reports/2026-03`, "report", true],
   [`${FACILITY}/reports/2026-03.csv`, "report", true],
   [`${FACILITY}/reports/2026-03.xlsx`, "report", true],
-  [`${FACILITY}/reports/2026-03.pdf`, "report", true],
+  [`${FACILITY}/reports/2026-03.pdf`, "reportFacts", true],
   ["/v1/collateral.xlsx?lot=1", "collateral", false],
   ["/v1/invoices.csv", "numberedInvoices", false],
   ["/v1/invoices/RB-1-001.pdf", "numberedInvoices", false],

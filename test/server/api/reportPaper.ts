@@ -1,27 +1,15 @@
-import { expect } from "chai";
-import { inflateSync } from "node:zlib";
-import { reportPdf } from "../../../server/api/reportPaper.ts";
-import { reportCsv, sectionsOf } from "../../../server/api/reportTable.ts";
-import { telemetry } from "./sampleMoney.ts";
-import { sampleReport } from "./sampleReport.ts";
+import { execFileSync, spawnSync } from "node:child_process";
 
-/** The words that a PDF writes: its streams unpacked, the pieces of each line put together. */
-function wordsOf(pdf: Buffer): string {
-  const text = pdf.toString("latin1");
-  const streams = [...text.matchAll(/stream\r?\n([^]*?)\r?\nendstream/g)].map(([, body = ""]) => {
-    try {
-      return inflateSync(Buffer.from(body, "latin1")).toString("latin1");
-    } catch {
-      return "";
-    }
-  });
-  const lines = streams.join("\n").matchAll(/\[([^\]]*)\] TJ/g);
-  return [...lines]
-    .map(([, line = ""]) =>
-      [...line.matchAll(/<([0-9a-f]*)>/g)].map(([, hex = ""]) => Buffer.from(hex, "hex").toString("latin1")).join(""),
-    )
-    .join("\n");
-}
+import { expect } from "chai";
+
+import { reportPdf } from "../../../server/api/papers/report/reportPdf.ts";
+import { reportCsv, sectionsOf } from "../../../server/api/reportTable.ts";
+import type { ReportFacts } from "../../../server/readmodel/facility/reportFacts.ts";
+import type { MonthlyReport } from "../../../server/schemas/reports.ts";
+import { needs } from "../../needs.ts";
+import { ADDRESS, facility } from "./sample.ts";
+import { telemetry } from "./sampleMoney.ts";
+import { sampleReport, sampleReportFacts } from "./sampleReport.ts";
 
 describe("a monthly report", () => {
   it("says its figures in whole tokens, percent and UTC", () => {
@@ -61,40 +49,83 @@ describe("a monthly report", () => {
     expect(lines).to.include("2026-03,Cash,Fees paid,-40000,USDX");
     expect(csv).to.not.match(/(^|,)[=+@]/m);
   });
+});
 
-  it("is the same on paper, figure by figure, and the same file whenever it is made", async () => {
-    const pdf = await reportPdf(sampleReport);
-    expect(pdf.subarray(0, 5).toString()).to.equal("%PDF-");
-    expect(pdf.equals(await reportPdf(sampleReport))).to.equal(true);
-    const words = wordsOf(pdf);
-    expect(words).to.include("Rackbond One").and.include("1,368,123.46 USDX").and.include("-5.00 USDX");
-    expect(words).to.include(`up to block 1234, ${sampleReport.blockHash}`);
-    for (const { title, label: heading = title, lines } of sectionsOf(sampleReport)) {
-      expect(words).to.include(heading);
-      for (const { item, label = item } of lines) expect(words, item).to.include(label);
-    }
+describe("a monthly report on paper", () => {
+  before(function () {
+    needs(this, spawnSync("pdftotext", ["-v"]).error === undefined, "install Debian's poppler-utils");
   });
 
-  it("keeps the symbol beside an amount with 18 decimals", async () => {
-    const arrears = { totalAssets: "1140490835319377326509201", sinceAt: sampleReport.fromAt, parts: [] };
-    const report = { ...sampleReport, assetSymbol: "JPYX", assetDecimalCount: 18, arrears };
-    expect(wordsOf(await reportPdf(report))).to.include("1,140,490.83 JPYX");
-    expect(reportCsv(report)).to.include("1140490.835319377326509201,JPYX");
+  const pdfOf = (report: Partial<MonthlyReport>, facts: Partial<ReportFacts> = {}) =>
+    reportPdf({ ...sampleReportFacts(facility, { ...sampleReport, ...report }), ...facts }, "http://127.0.0.1");
+  const read = (input: Buffer, mode = "-raw") => execFileSync("pdftotext", [mode, "-", "-"], { input }).toString();
+  const wordsOf = async (...given: Parameters<typeof pdfOf>) => read(await pdfOf(...given)).replace(/\s+/g, " ");
+
+  it("is the same file whenever it is made, and names its block", async () => {
+    expect((await pdfOf({})).equals(await pdfOf({}))).to.equal(true);
+    expect(await wordsOf({})).to.include(`up to block 1234, ${sampleReport.blockHash}`);
   });
 
-  it("prints every line of arrears that are longer than a page", async () => {
+  for (const name of ["Nordic GPU – €50m", "石狩ファンド"])
+    it(`prints the name ${name}`, async () => expect(await wordsOf({ name })).to.contain(name));
+
+  it("says so if its fonts lack a character", async () => {
+    expect(await wordsOf({ name: "กองทุน" })).to.contain("this PDF cannot print");
+    expect(await wordsOf({})).not.to.contain("this PDF cannot print");
+  });
+
+  it("calls nothing good that it does not know", async () => {
+    const { end } = sampleReportFacts(facility);
+    const covenants = { ...facility.covenants, maxLtvBps: 8_000, minCoverageBps: 9_000 };
+    const prices = { exitAssets: 100n, entryAssets: 100n, maxAgeSec: 86_400n, heldUntilAt: 0n };
+    const classes = sampleReport.classes.map(() => ({ exitAssets: 1n, entryAssets: 1n, shares: 1n }));
+    const valued = (computedAt: string, ltvBps = 7_125) =>
+      wordsOf(
+        { breaches: [], ltvBps },
+        {
+          end: {
+            ...end,
+            facility: { ...end.facility, covenants },
+            prices: { ...prices, classes, computedAt: BigInt(computedAt) },
+          },
+        },
+      );
+    expect(await valued(sampleReport.untilAt)).to.contain("71.25% at most 80% Value can fall by 10% Met");
+    expect(await valued(sampleReport.untilAt, 8_001)).to.contain("80.01% at most 80% None Past its limit");
+    expect(await valued(sampleReport.fromAt))
+      .to.contain("71.25% at most 80% Not known")
+      .and.contain("– at least 90% Not known")
+      .and.not.contain("no covenant is in breach");
+  });
+
+  it("prints every part of long arrears", async () => {
     const parts = Array.from({ length: 40 }, (_, subjectIndex) => {
-      return { kind: "Fee" as const, subjectIndex, assets: "1", sinceAt: sampleReport.fromAt };
+      return { kind: "Fee" as const, subjectIndex, assets: "1000000", sinceAt: sampleReport.fromAt };
     });
-    const arrears = { totalAssets: "40", sinceAt: sampleReport.fromAt, parts };
-    const words = wordsOf(await reportPdf({ ...sampleReport, arrears }));
-    expect(words).to.include("Fee 40 since");
+    const fees = parts.map(() => ({ payee: ADDRESS, collectionsBps: "0", fixedAssets: "1", capAssets: "1" }));
+    const arrears = { totalAssets: "40000000", sinceAt: sampleReport.fromAt, parts };
+    expect((await wordsOf({ arrears }, { fees })).match(/ 1\.00 since Mar 1, 2026/g)).to.have.length(40);
   });
 
-  it("goes on on the next page where there are many tranches", async () => {
-    const classes = Array.from({ length: 12 }, () => sampleReport.classes[0]!);
-    const pdf = await reportPdf({ ...sampleReport, classes });
-    expect(wordsOf(pdf).match(/Claimed by holders/g)).to.have.length(12);
-    expect(wordsOf(pdf)).to.match(/^3 \/ \d$/m);
+  it("repeats a table's head on the next page, and lets no long name or amount overlap another", async () => {
+    const name = `${"Long name ".repeat(8)}${"石狩".repeat(200)}`;
+    const assets = "9".repeat(24);
+    const one = { ...sampleReport.classes[0]!, name, symbol: "W".repeat(40), startAssets: assets, endAssets: assets };
+    const classes = Array.from({ length: 24 }, (_, classIndex) => ({ ...one, classIndex }));
+    const pdf = await pdfOf({ name, classes });
+    expect(read(pdf).match(/Whole tranche/g)).to.have.length.above(1);
+    for (const page of read(pdf, "-bbox").split("<page ").slice(1)) {
+      const boxes = [...page.matchAll(/xMin="(.+?)" yMin="(.+?)" xMax="(.+?)" yMax="(.+?)">(.*)</g)].map(
+        ([, left, top, right, bottom, word]) => ({ word, left: +left!, right: +right!, y: (+top! + +bottom!) / 2 }),
+      );
+      const overlapping = boxes.filter(
+        (box, place) =>
+          box.right > 556 ||
+          boxes
+            .slice(0, place)
+            .some(({ left, right, y }) => Math.abs(y - box.y) < 4 && left < box.right - 1 && box.left < right - 1),
+      );
+      expect([boxes.length > 0, overlapping]).to.deep.equal([true, []]);
+    }
   });
 });

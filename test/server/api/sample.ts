@@ -20,6 +20,7 @@ import { usesOf } from "../../../server/readmodel/telemetry/lastHour.ts";
 import { sampleAbsence, sampleAudit } from "./sampleAudit.ts";
 import { deadlinesAt, NOW_AT } from "./sampleDeadlines.ts";
 import { sampleCapital } from "./sampleCapital.ts";
+import { sampleReport, sampleReportFacts } from "./sampleReport.ts";
 import { samplePower } from "./samplePower.ts";
 import { sampleCompute } from "./sampleCompute.ts";
 
@@ -77,7 +78,7 @@ const summary: api.Summary = {
   usedModules: [],
 };
 
-const facility: api.Facility = {
+export const facility: api.Facility = {
   address: ADDRESS,
   name: "Rackbond One",
   state: "Performing",
@@ -314,6 +315,8 @@ export function sampleSources(replaced: Partial<Sources & Sinks> = {}): Sources 
   const give = <T>(value: T) => Promise.resolve(value);
   return {
     ...sampleAudit(ADDRESS, HASH),
+    reportFacts: (address, month) =>
+      give(known(address) && month === sampleReport.month ? sampleReportFacts(facility) : undefined),
     deadlines: () => give(deadlinesAt(NOW_AT).filter(({ kind }) => kind === "RatingExpiring")),
     isFacility: (address) => give(known(address)),
     head: () => give({ number: 99n, hash: HASH }),

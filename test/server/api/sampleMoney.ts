@@ -368,7 +368,7 @@ const total: PortfolioTotal = {
 };
 
 /** Sources of money that know one facility and one lease. */
-export function sampleMoney(): MoneySources {
+export function sampleMoney(): Omit<MoneySources, "reportFacts"> {
   const of = <T>(address: string, thing: T) => Promise.resolve(address === ADDRESS ? thing : undefined);
   return {
     facilityValue: (address) => of(address, value),

@@ -1,3 +1,5 @@
+import type { ReportFacts } from "../../../server/readmodel/facility/reportFacts.ts";
+import type { Facility } from "../../../server/schemas/api.ts";
 import type { MonthlyReport } from "../../../server/schemas/reports.ts";
 
 const ADDRESS = "0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed";
@@ -68,3 +70,37 @@ export const sampleReport: MonthlyReport = {
   telemetry: null,
   value: { computedAt: "1774990000", exitAssets: "48600000000000", entryAssets: "52000000000000" },
 };
+
+/** What the PDF of a report needs, for a month without a payment date or a lease. */
+export function sampleReportFacts(of: Facility, report = sampleReport): ReportFacts {
+  const classes = report.classes.map(({ name }, classIndex) => ({ ...of.classes[0]!, name, classIndex }));
+  const none = { escrow: 0n, collections: 0n, principal: 0n, reserve: 0n, trapped: 0n };
+  const rentParts = { exitFees: 0n, damages: 0n, income: 0n };
+  return {
+    report,
+    asOfAt: BigInt(report.untilAt),
+    maturityAt: BigInt(report.untilAt),
+    stateSinceAt: null,
+    currency: "USD",
+    fees: [],
+    names: {},
+    start: undefined,
+    end: { facility: { ...of, classes }, prices: undefined, terms: [] },
+    accounts: { start: none, inflows: none, end: none },
+    moves: { ...rentParts, raised: 0n, drawn: 0n, sales: 0n, lostLots: 0n, surplus: 0n, payOff: 0n, recourse: 0n },
+    dates: [],
+    coverRents: [],
+    nextDates: [],
+    invoices: [],
+    overdue: [],
+    leases: [],
+    lots: [],
+    days: [],
+    coverageBps: null,
+    events: [],
+    leaseEnds: [],
+    sales: [],
+    bonds: { symbol: "USDX", decimalCount: 6, assets: 0n, requiredAssets: 0n, coverAssets: 0n },
+    sponsorShares: classes.map(() => 0n),
+  };
+}

@@ -7,7 +7,7 @@ import { parse } from "csv-parse/sync";
 import { strFromU8, unzipSync } from "fflate";
 import { readSheet } from "read-excel-file/node";
 
-import { decimalText } from "../../../server/wording/shownAmounts.ts";
+import { decimalText, upToCents } from "../../../server/wording/shownAmounts.ts";
 import type { Program } from "../../../server/local.ts";
 import type { Facility } from "../../../server/schemas/api.ts";
 import type { Arrears, CalendarDate } from "../../../server/schemas/facilities.ts";
@@ -161,7 +161,9 @@ describe("a facility in arrears", () => {
     expect(first).to.deep.equal(["2026-02", "Arrears", "In arrears", Number(total), "tUSD"]);
     needs(this, hasPoppler(), "install Debian's poppler-utils");
     const words = wordsOf(await fileOf("/reports/2026-02.pdf"));
-    expect(words.slice(0, words.indexOf("State"))).to.include(`In arrears ${decimalText(totalOf(1), 6)} tUSD`);
+    expect(words.slice(0, words.indexOf("What holders were paid"))).to.include(
+      `In arrears: ${decimalText(upToCents(totalOf(1), 6), 6)} tUSD since Jan 1, 2026`,
+    );
   });
 
   it("begins what `rackbond auditor papers` prints with those of its period", async () => {
