@@ -226,9 +226,11 @@ describe("an auditor", function () {
 
   it("sees on a facility's page that each lot has its bond", async () => {
     await page.goto(`/facilities/${stage.performing}#/collateral`);
-    const bonds = page.getByRole("region", { name: "Operators' performance deposits" }).locator("tbody tr");
-    await bonds.first().waitFor({ timeout: SHOWN_MS });
-    for (const row of await bonds.allInnerTexts()) expect(row).to.contain("Enough");
+    for (const lotId of [1, 2]) {
+      await page.getByRole("button", { name: `Details of lot ${lotId}` }).click({ timeout: SHOWN_MS });
+      const lot = page.getByTestId("lot").filter({ hasText: `Lot ${lotId} ·` });
+      await lot.getByText("Enough").waitFor({ timeout: SHOWN_MS });
+    }
   });
 
   it("saves the working papers", async () => {

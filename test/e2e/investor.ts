@@ -137,7 +137,41 @@ describe("investor's story", function () {
     expect(text).to.match(/What can go wrong[^]+The collateral value can fall by \d+%/);
     expect(text).to.match(/Demo Sponsor\s*\(self-declared\)\s+0x\w{4}…\w{4}/);
     await page.getByRole("tab", { name: "Collateral" }).click();
+    await page.getByText("Value of a share, and its history").click();
     await shown("Without accrued interest");
+  });
+
+  it("reads on the Collateral tab what stands behind its shares, for how long, and what it can lose", async () => {
+    await page.goto(`/facilities/${stage.performing}#/collateral`);
+    await page.getByText("Owed on your 10,000 Senior shares").waitFor();
+    expect(await page.getByRole("tab").allInnerTexts()).to.deep.equal([
+      "Overview",
+      "Payments",
+      "Collateral",
+      "Use and energy",
+      "Reports",
+    ]);
+    expect(await page.getByTestId("answers").innerText()).to.match(
+      /one lessee’s future rent[^]+owes all the remaining rent[^]+−[\d.]+%\s+of what Senior is owed/,
+    );
+    const lots = page.getByRole("region", { name: "The lots" });
+    for (const place of [4, 5, 6, 7]) {
+      const cells = await lots.locator(`tbody td:nth-child(${place})`).allInnerTexts();
+      const [total, ...parts] = cells
+        .map((text) => Number(text.split("\n")[0]!.replace("−", "-").replaceAll(",", "")))
+        .reverse();
+      expect(parts.reduce((sum, part) => sum + part))
+        .to.equal(total)
+        .and.to.be.above(0);
+    }
+    await page.getByRole("button", { name: "Show as a table" }).click();
+    await page.getByRole("columnheader", { name: "Not repaid by a sale" }).waitFor();
+    await page.getByRole("button", { name: "Details of lot 2" }).click();
+    await page.getByTestId("lot").getByText("This lease is subordinate").waitFor();
+    await settled(page);
+    expect(await axeFindings(page)).to.deep.equal([]);
+    await page.goto(`/facilities/${stage.performing}#/holders`);
+    await page.getByRole("region", { name: "Concentration" }).waitFor();
   });
 
   it("finds the price, yield and loss of the best ask, and the main risk on a phone's first screen", async () => {

@@ -9,7 +9,7 @@ import { dealTemplate } from "../../server/model/deal/template.ts";
 import { FACILITY_STATES } from "../../server/protocol/deal.ts";
 import { lookAt } from "./looking.ts";
 import { startStage, theStage, type Stage } from "./stage.ts";
-import { clipped, confirm, confirmAll, connect, settled, unfold, unfoldAll } from "./visiting.ts";
+import { clipped, confirm, confirmAll, connect, settled, unfold } from "./visiting.ts";
 
 // A sponsor who came without a wallet raises a facility. The story adds lots and a facility, so it has its own stage.
 
@@ -164,8 +164,7 @@ describe("a sponsor", function () {
     await page.getByText('This file is "Contract of lease').waitFor();
     const facility = contracts.facility(page.url().split("/").at(-1)!);
     await page.getByRole("tab", { name: "Collateral" }).click();
-    await settled(page);
-    await unfoldAll(page);
+    await page.getByRole("button", { name: /^Details of lot/ }).click();
     await page.getByTestId("terms").locator("input[type=file]").setInputFiles(contract);
     await page.getByText("This file is the legal contract that the lease names").waitFor({ state: "attached" });
     expect([await facility.sponsor(), FACILITY_STATES[Number(await facility.state())]]).to.deep.equal([

@@ -1,7 +1,7 @@
 import type { CSSProperties, ReactNode } from "react";
 import { commitmentOf, sumThrough, type BackingLot } from "../../../../server/model/backing.ts";
 import { BPS } from "../../../../server/protocol/units.ts";
-import { roundedParts } from "../../../../server/wording/shownAmounts.ts";
+import { centOf, roundedParts } from "../../../../server/wording/shownAmounts.ts";
 import { Split, Vital } from "../../../components/Vital.tsx";
 import { offerWords } from "../offer/offerWords.ts";
 import { lossText, trancheName } from "../offer/trancheTexts.ts";
@@ -16,15 +16,16 @@ interface AnswerProps extends Pick<Shown, "facts"> {
   unit: string;
   isBad?: boolean;
   lines: (Line | false)[];
+  digitCount?: number;
   children: ReactNode;
 }
 
-function Answer({ facts, title, figure, unit, isBad = false, lines, children }: AnswerProps) {
+function Answer({ facts, title, figure, unit, isBad = false, lines, digitCount = 0, children }: AnswerProps) {
   const { whole } = textsOf(facts);
   const shown = lines.filter((line) => line !== false);
   const parts = shown.filter(([, , tone]) => tone !== undefined);
   const amounts = parts.map(([, assets]) => assets ?? 0n);
-  const rounded = roundedParts(amounts, facts.facility.assetDecimalCount, 0n, 0);
+  const rounded = roundedParts(amounts, facts.facility.assetDecimalCount, 0n, digitCount);
   const isKnown = parts.every(([, assets]) => assets !== null);
   return (
     <Vital
@@ -43,17 +44,22 @@ function Answer({ facts, title, figure, unit, isBad = false, lines, children }: 
             {tone && <i className="swatch" data-tone={tone} style={{ "--tone": `var(--${tone})` } as CSSProperties} />}
             {label}
           </dt>,
-          <dd key={`${label} value`}>{whole(assets === null ? null : (rounded[place] ?? assets))}</dd>,
+          <dd key={`${label} value`}>{whole(assets === null ? null : (rounded[place] ?? assets), digitCount)}</dd>,
         ])}
       </dl>
     </Vital>
   );
 }
 
+/** A sentence with one figure in bold. */
+function stressed(sentence: string, figure: string): ReactNode {
+  return sentence.split(figure).flatMap((text, place) => (place === 0 ? text : [<b key={figure}>{figure}</b>, text]));
+}
+
 /** The collateral value and its parts. While lots are only listed, it is their depreciated cost. */
 export function Behind({ facts, of, debtName, backing, cover }: Shown) {
   const { facility } = facts;
-  const { words, short, percent } = textsOf(facts);
+  const { words, token, short, whole, percent } = textsOf(facts);
   const { lots, isPlanned, rentAssets, hardwareAssets, bookAssets, saleAssets, saleReserveAssets } = backing;
   const totalAssets = isPlanned ? bookAssets && bookAssets + saleReserveAssets : backing.totalAssets;
   const seniors = facility.classes.filter(({ kind }) => kind === "Senior");
@@ -74,7 +80,7 @@ export function Behind({ facts, of, debtName, backing, cover }: Shown) {
           isKnown || !facility.isOlder ? hardwareAssets : null,
           "ink",
         ],
-        [restAssets === backing.reserveAssets ? words.reserve : words.rest, restAssets, "control"],
+        [whole(restAssets) === whole(backing.reserveAssets) ? words.reserve : words.rest, restAssets, "control"],
       ];
   const lesseeCount = new Set(rented.map(({ lease }) => lease?.lessee)).size;
   const lead = () => {
@@ -88,7 +94,7 @@ export function Behind({ facts, of, debtName, backing, cover }: Shown) {
       facts={facts}
       title={words.behind}
       figure={short(totalAssets)}
-      unit={words.forDebt(facility.assetSymbol, short(cover[0]?.debtAssets ?? sumThrough(of, owed)), debtName)}
+      unit={words.forDebt(token, short(cover[0]?.debtAssets ?? sumThrough(of, owed)), debtName)}
       lines={lines}
     >
       <b>{lead()}</b>{" "}
@@ -106,14 +112,14 @@ export function Committed({ facts, of, debtName, leases, cover, outcomes }: Show
     .slice(0, -1)
     .map((one) => BigInt(one.interestDueAssets ?? 0) + BigInt(one.principalDueAssets ?? 0));
   const isScheduled = next !== undefined && facts.facility.state !== "Enforcement";
-  const part = partBps === null ? words.partUnknown : words.forPart(percent(partBps));
-  const otherAssets = usedAssets && partBps !== null && (usedAssets * BPS) / (usedAssets + fixedAssets);
+  const part = partBps === null || untilAt === null ? words.forLargest : words.forPart(percent(partBps));
+  const isRestByUse = partBps !== null && leases.every(({ committedUntilAt: at }) => at === null || at === untilAt);
   return (
     <Answer
       facts={facts}
       title={words.committed}
       figure={untilAt === null ? words.notCommitted : words.until(month(untilAt))}
-      unit={untilAt === null ? "" : part}
+      unit={largest ? part : ""}
       isBad={isShort}
       lines={[
         [words.fixedRent, fixedAssets, "senior"],
@@ -126,8 +132,13 @@ export function Committed({ facts, of, debtName, leases, cover, outcomes }: Show
       {largest && untilAt === null && words.byUse}
       {largest &&
         untilAt !== null &&
-        words.ways(month(largest.way.at), short(largest.way.assets))[largest.way.kind]}{" "}
-      {untilAt !== null && usedAssets !== undefined && words.canStop(otherAssets ? percent(otherAssets) : undefined)}
+        stressed(
+          words.way(largest.way.kind, month(largest.way.at), short(largest.way.assets)),
+          month(largest.way.at),
+        )}{" "}
+      {untilAt !== null &&
+        usedAssets !== undefined &&
+        words.canStop(isRestByUse ? percent(BPS - BigInt(partBps)) : undefined)}
     </Answer>
   );
 }
@@ -135,7 +146,7 @@ export function Committed({ facts, of, debtName, leases, cover, outcomes }: Show
 /** A tranche's loss if the largest lessee defaults today, and what that means for the visitor's shares. */
 export function Lost({ facts, of, outcomes, results, equity, stake, heldShares }: Shown & Losses) {
   const { facility, language } = facts;
-  const { words, unknown, shares } = textsOf(facts);
+  const { words, unknown, shares, digitsOf } = textsOf(facts);
   const name = trancheName(facility, of, language);
   const { Default: result, Downturn: downturn, Leaving: leaving } = results;
   const loss = (bps: number) => lossText(bps, language);
@@ -145,7 +156,9 @@ export function Lost({ facts, of, outcomes, results, equity, stake, heldShares }
         {offerWords[language].noOutcomes}
       </Answer>
     );
-  const lostAssets = stake.lostIn(result);
+  // The loss is cut as in the table of scenarios, so that both show the same digits.
+  const digitCount = digitsOf(stake.assets);
+  const lostAssets = stake.lostIn(result) - (stake.lostIn(result) % centOf(facility.assetDecimalCount, digitCount));
   const isSenior = of.kind === "Senior";
   return (
     <Answer
@@ -154,6 +167,7 @@ export function Lost({ facts, of, outcomes, results, equity, stake, heldShares }
       figure={result.lossBps === 0 ? words.none : loss(result.lossBps)}
       unit={isSenior ? words.ofOwed(name) : words.ofPrice}
       isBad={result.lossBps > 0}
+      digitCount={digitCount}
       lines={[
         [words.back, stake.assets - lostAssets, "senior"],
         [words.lost, lostAssets, "lost"],
@@ -161,7 +175,9 @@ export function Lost({ facts, of, outcomes, results, equity, stake, heldShares }
       ]}
     >
       {outcomes?.defaulter ? words.ifDefault : words.ifNoRent}{" "}
-      {downturn && downturn.lossBps > 0 ? words.ifDownturn(loss(downturn.lossBps)) : words.canLose}{" "}
+      {downturn && downturn.lossBps > 0
+        ? stressed(words.ifDownturn(loss(downturn.lossBps)), loss(downturn.lossBps))
+        : words.canLose}{" "}
       {leaving && leaving.lossBps > 0 && isSenior && `${words.ifLeaving(loss(leaving.lossBps))} `}
       {equity?.Default?.lossBps === Number(BPS) && words.equityLoses}
     </Answer>

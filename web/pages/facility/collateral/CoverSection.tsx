@@ -12,8 +12,9 @@ import { BPS, DAY_SEC } from "../../../../server/protocol/units.ts";
 import { useProfile } from "../../../api/profiles.ts";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { Grid } from "../../../components/Grid.tsx";
+import { useEarlyExit } from "../../../components/LeaseTerm.tsx";
 import { Section } from "../../../components/Section.tsx";
-import { dateText, numberFormat, shortHex } from "../../../format.ts";
+import { dateText, numberFormat, shortHex, signedText } from "../../../format.ts";
 import { textsOf, type Shown } from "./shown.ts";
 
 const MONTH_SEC = 2_629_746;
@@ -28,7 +29,8 @@ export function CoverSection(shown: Shown) {
   const { facts, debtName, cover, leases, outcomes } = shown;
   const { words, whole, day, percent } = textsOf(facts);
   const [isTable, setTable] = useState(false);
-  const [title, risk] = headingOf(shown);
+  const otherExit = useEarlyExit(facts.facility);
+  const [title, risk = otherExit] = headingOf(shown);
   const delay = monthsBetween(cover[0]!.at, BigInt(outcomes!.forcedSale!.soldAt));
   const assumed = words.saleAssumed(delay, Number(SALE_SEC / DAY_SEC), percent(PREMISES.Default.bid * 10_000));
   const labels = { bookAssets: words.book, debtAssets: debtName, saleAssets: words.saleLine };
@@ -102,12 +104,12 @@ function placeOf(cover: readonly CoverPoint[], at: bigint): number {
   return Math.min(100, Math.max(0, (100 * Number(at - fromAt)) / Math.max(1, Number(untilAt - fromAt))));
 }
 
-const placed = (x: number, y = 0) => ({ "--x": `${x}%`, "--y": y }) as CSSProperties;
+const placed = (x: number, y = 0, top = 0) => ({ "--x": `${x}%`, "--y": y, "--top": top }) as CSSProperties;
 
 function Lines({ labels, ...shown }: Shown & { labels: Record<(typeof LINES)[number], string> }) {
   const { facts, of, cover, outcomes } = shown;
   const { facility, language } = facts;
-  const { words, short, whole, month, day, percent } = textsOf(facts);
+  const { words, sign, token, short, whole, month, day, percent } = textsOf(facts);
   const [first, last, exit] = [cover[0]!, cover.at(-1)!, exitOf(shown)];
   const most = Number(cover.flatMap((point) => LINES.map((line) => point[line])).reduce(max, 1n));
   const y = (assets: bigint | number) => 100 - (100 * Number(assets)) / most;
@@ -137,7 +139,7 @@ function Lines({ labels, ...shown }: Shown & { labels: Record<(typeof LINES)[num
   const stop = outcomes?.stops?.find(({ scenario }) => scenario === "Default");
   const lostAssets = stop ? sumThrough(of, stop.classLossAssets) : 0n;
   return (
-    <div className="cover-row">
+    <div className="cover-row cover-chart">
       <ul className="cover-legend">
         {legend.map(({ line, top }) => (
           <li key={line} data-line={line} style={placed(0, top)}>
@@ -170,8 +172,8 @@ function Lines({ labels, ...shown }: Shown & { labels: Record<(typeof LINES)[num
           </svg>
           {levels.map((level) => (
             <small key={level} className="cover-level" style={placed(0, y(level))}>
-              {compact.format(level / 10 ** facility.assetDecimalCount)}{" "}
-              {level === levels.at(-1) && facility.assetSymbol}
+              {signedText(compact.format(level / 10 ** facility.assetDecimalCount), sign)}{" "}
+              {level === levels.at(-1) && token}
             </small>
           ))}
           {exit && <i className="cover-exit" style={placed(placeOf(cover, exit.at), y(exit.debtAssets))} />}
@@ -188,7 +190,11 @@ function Lines({ labels, ...shown }: Shown & { labels: Record<(typeof LINES)[num
         {pointed && (
           <p
             className="cover-gap"
-            style={placed(Math.min(38, placeOf(cover, pointed.at)), y(pointed.debtAssets - pointed.gapAssets / 2n))}
+            style={placed(
+              Math.min(38, placeOf(cover, pointed.at)),
+              y(pointed.debtAssets - pointed.gapAssets / 2n),
+              y(max(pointed.debtAssets, pointed.bookAssets)),
+            )}
           >
             <b className="bad">{words.gapTitle}</b>
             <small>
@@ -221,13 +227,13 @@ function LeaseBar({ facts, cover, leases, ahead }: Shown & { ahead: LeaseAhead }
     {
       width: exitX,
       tone: isFixed ? "firm" : "free",
-      text: isFixed ? words.bound(boundCount, short(boundAssets)) : words.noMinimum,
+      text: isFixed ? words.bound(boundCount, exitX > 25 ? short(boundAssets) : undefined) : words.noMinimum,
     },
     {
       width: endX - exitX,
       tone: isFixed && (way.kind === "whole" || way.kind === "purchase") ? "fee" : "free",
       text: isFixed
-        ? words.bars(laterCount, short(way.cutAssets), short(way.assets))[way.kind === "none" ? "whole" : way.kind]
+        ? words.bar(way.kind === "none" ? "whole" : way.kind, laterCount, short(way.cutAssets), short(way.assets))
         : words.mayIdle,
     },
   ].filter(({ width }) => width > 0);

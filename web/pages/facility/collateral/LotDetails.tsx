@@ -1,4 +1,5 @@
 import { CloseButton, Stack, Text } from "@mantine/core";
+import type { ReactNode } from "react";
 import type { BackingLot } from "../../../../server/model/backing.ts";
 import type { Lease, Receivable } from "../../../../server/schemas/leases.ts";
 import type { Bond } from "../../../../server/schemas/registry.ts";
@@ -31,7 +32,7 @@ export function LotDetails({ facts, lot, worth, leases, isSubordinate, isPledged
   const price = useAnswer("/v1/facilities/:address/release-prices", asked).data?.lots.find(
     ({ lotId }) => lotId === lot.lotId,
   );
-  const figures = [
+  const figures: (false | undefined | [label: string, figure: ReactNode, note?: string])[] = [
     [named.operator, <AddressText key="operator" value={lot.operator} />],
     [named.country, countryName(lot.country, language)],
     [named.commissioned, <When key="commissioned" at={lot.commissionedAt} isDateOnly />],
@@ -51,7 +52,7 @@ export function LotDetails({ facts, lot, worth, leases, isSubordinate, isPledged
     ],
     worth && [valued.entry, <Money key="entry" assets={worth.entryAssets} />],
     worth && [valued.contractedAside, <Money key="rent" assets={worth.contractedAssets} />],
-  ] as const;
+  ];
   return (
     <Stack className="surface" p="md" mt="md" data-testid="lot">
       <div className="spread">

@@ -79,7 +79,7 @@ export function LotsSection({ facts, backing }: { facts: Facts; backing: Backing
     otherAssets,
     ...lots.map((one) => one.exitAssets),
   ]);
-  const monthCount = reserveMonthsOf(facility);
+  const monthCount = backing.isPlanned ? null : reserveMonthsOf(facility);
   const costAssets = sum(lots.map(({ lot }) => BigInt(lot.costAssets)));
 
   const rows = lots.map((one, place) => {
@@ -103,7 +103,12 @@ export function LotsSection({ facts, backing }: { facts: Facts; backing: Backing
         </>,
       ),
       lease ? (
-        <LeaseCell facts={facts} lease={lease} isSubordinate={one.isSubordinate} isLate={isLate} />
+        <LeaseCell
+          facts={facts}
+          lease={lease}
+          isSubordinate={one.isSubordinate}
+          isLate={one.isPledged ? isLate : undefined}
+        />
       ) : (
         <Marks marks={[named.idle]} />
       ),
@@ -190,7 +195,7 @@ export function LotsSection({ facts, backing }: { facts: Facts; backing: Backing
               sales[0],
             ),
             ...(escrowAssets > 0n ? [cash(facilityWords[language].escrow, null, escrow)] : []),
-            ...(otherAssets ? [cash(words.other, words.otherNote, other)] : []),
+            ...(otherAssets && other !== whole(0n) ? [cash(words.other, words.otherNote, other)] : []),
             [
               words.total,
               null,

@@ -5,6 +5,7 @@ import { Glyph } from "../../../components/Glyph.tsx";
 import { Grid, noted } from "../../../components/Grid.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { percentText } from "../../../format.ts";
+import { moneyOf } from "../minute/explained.ts";
 import { offerWords } from "../offer/offerWords.ts";
 import { chanceOf } from "../offer/stack.ts";
 import { lossText, trancheName } from "../offer/trancheTexts.ts";
@@ -13,7 +14,7 @@ import { textsOf, type Losses, type Shown } from "./shown.ts";
 /** The scenarios in which rent stops: what is still paid, what the GPUs bring, and who loses what. */
 export function StopsSection({ facts, of, leases, outcomes, results, equity, stake, heldShares }: Shown & Losses) {
   const { facility, language } = facts;
-  const { words, unknown, short, whole, month, day, shares } = textsOf(facts);
+  const { words, unknown, whole, month, day, shares, digitsOf } = textsOf(facts);
   const offer = offerWords[language];
   const { stops = [], defaulter } = outcomes ?? {};
   const others = leases.filter(({ lease }) => lease.lessee !== defaulter?.lessee).map(({ lease }) => lease.lotId);
@@ -33,19 +34,22 @@ export function StopsSection({ facts, of, leases, outcomes, results, equity, sta
     return [
       noted(<b>{defaulter || scenario !== "Default" ? words.stops[scenario] : words.noMoreRent}</b>, when),
       isLeaving
-        ? noted(feeAssets === "0" ? words.noFee : words.fee(short(feeAssets)), otherRent || words.noNewLessee)
+        ? noted(
+            feeAssets === "0" ? words.noFee : words.fee(whole(BigInt(feeAssets))),
+            others.length > 0 ? words.andRent(words.lots(others)) : words.noNewLessee,
+          )
         : noted((scenario === "Default" && otherRent) || words.nothing, words.noDamages),
       sale?.isForced
         ? noted(
             words.ofBook(percentExactText(Math.round(resale * bid * 10_000))),
-            words.soldFor(short(sale.assets), month(sale.soldAt)),
+            words.soldFor(whole(BigInt(sale.assets)), month(sale.soldAt)),
           )
-        : noted(words.noSale, sale ? words.soldLater(short(sale.assets), month(sale.soldAt)) : words.isRepaid),
+        : noted(words.noSale, sale ? words.soldLater(whole(BigInt(sale.assets)), month(sale.soldAt)) : words.isRepaid),
       noted(
         <b className={`figure small ${result?.lossBps === 0 ? "" : "loss"}`}>{lossOf(result?.lossBps)}</b>,
         isLeaving && of.kind === "Senior" && result?.lossBps ? words.thenOwed : undefined,
       ),
-      whole(result && stake ? -stake.lostIn(result) : null),
+      result && stake ? whole(-stake.lostIn(result), digitsOf(stake.assets)) : unknown,
       lossOf(equity?.[scenario]?.lossBps),
     ];
   };
@@ -75,7 +79,7 @@ export function StopsSection({ facts, of, leases, outcomes, results, equity, sta
           words.lossTitle(trancheName(facility, of, language), of.kind === "Senior"),
           heldShares > 0n
             ? words.onShares(shares(heldShares))
-            : words.onExample(`${whole(stake?.assets ?? null)} ${facility.assetSymbol}`),
+            : words.onExample(stake ? moneyOf(facts)(stake.assets) : unknown),
           ...(equity ? [words.lossTitle(trancheName(facility, facility.classes.at(-1)!, language), false)] : []),
         ]}
         textCount={3}

@@ -1,5 +1,8 @@
+import type { LeaseAhead } from "../../../../server/model/backing.ts";
 import { counted } from "../../../../server/protocol/plural.ts";
 import { inBoth } from "../../../language.tsx";
+
+type Way = LeaseAhead["way"]["kind"];
 
 /** Texts of the Collateral tab. */
 export const backingWords = inBoth({
@@ -8,7 +11,8 @@ export const backingWords = inBoth({
     debt: (tranche: string) => `${tranche} debt`,
     debtThrough: (tranche: string) => `Debt down to ${tranche}`,
     allDebt: "Senior debt",
-    forDebt: (token: string, debt: string, name: string) => `${token}, for ${debt} of ${name.replace(/^Debt/, "debt")}`,
+    forDebt: (token: string, debt: string, name: string) =>
+      `${token && `${token}, `}for ${debt} of ${name.replace(/^Debt/, "debt")}`,
     lots: (ids: string[]) => (ids.length === 1 ? `lot ${ids[0]}` : counted(ids.length, "lot")),
     isRent: (part: string, count: number) => `${part} of it is ${count === 1 ? "one lessee’s " : ""}future rent.`,
     noRent: "No future rent counts in it.",
@@ -26,17 +30,18 @@ export const backingWords = inBoth({
     until: (month: string) => `To ${month}`,
     notCommitted: "Not at all",
     forPart: (part: string) => `for ${part} of the rent`,
-    partUnknown: "for the largest fixed rent",
-    ways: (month: string, price: string) => ({
-      none: "Its lessee cannot leave before then.",
-      whole: `Its lessee may leave from ${month}, but then owes all the remaining rent.`,
-      fee: `Its lessee may then leave for a fee of ${price}, which is less than the rent.`,
-      free: "Its lessee may then leave without a fee.",
-      purchase: `Its lessee may then buy the lot for ${price}.`,
-    }),
+    forLargest: "for the largest lease",
+    way: (kind: Way, month: string, price: string) =>
+      ({
+        none: "Its lessee cannot leave before then.",
+        whole: `Its lessee may leave from ${month}, but then owes all the remaining rent.`,
+        fee: `Its lessee may then leave for a fee of ${price}, which is less than the rent.`,
+        free: "Its lessee may then leave without a fee.",
+        purchase: `Its lessee may then buy the lot for ${price}.`,
+      })[kind],
     noLease: "No lease is running.",
     byUse: "The largest rent is paid by use, so it can stop any day.",
-    canStop: (part?: string) => `${part ? `The ${part} that is` : "Rent that is"} paid by use can stop any day.`,
+    canStop: (part?: string) => `${part ? `The other ${part}` : "Rent by use"} can stop any day.`,
     isOverdue: "The largest lessee’s rent is overdue.",
     fixedRent: "Fixed rent, a month",
     usedRent: "Rent by use, last payment",
@@ -47,7 +52,7 @@ export const backingWords = inBoth({
     ofPrice: "of today’s price",
     ifDefault: "If the largest lessee defaults today.",
     ifNoRent: "If no more rent is paid.",
-    ifDownturn: (loss: string) => `It is ${loss} if all rent stops and GPU prices halve.`,
+    ifDownturn: (loss: string) => `It is ${loss} if all default and GPU prices halve.`,
     canLose: "Lower GPU prices can still bring a loss.",
     ifLeaving: (loss: string) => `If the lessee leaves early, it is ${loss} of what is then owed.`,
     equityLoses: "Equity loses everything.",
@@ -85,15 +90,16 @@ export const backingWords = inBoth({
     firstExit: (day: string) => `First exit: ${day}`,
     debtLeft: (amount: string) => `${amount} of debt is left after that month’s rent`,
     leaseOf: (lotId: string, part?: string) => `Lot ${lotId}${part ? ` · ${part} of the rent` : ""}`,
-    bound: (count: number, amount: string) => `Committed: ${counted(count, "rent")}, ${amount}`,
+    bound: (count: number, amount?: string) => `Committed: ${counted(count, "rent")}${amount ? `, ${amount}` : ""}`,
     noMinimum: "By use, no minimum",
     mayIdle: "May leave, or stay and use nothing. No rent is committed.",
-    bars: (count: number, rent: string, price: string) => ({
-      whole: `May leave, but then owes all the remaining rent as a fee: up to ${counted(count, "rent")}, ${price}`,
-      fee: `May leave for a fee of ${price}, instead of ${counted(count, "rent")}, ${rent}`,
-      free: `Optional: may leave without a fee. Not committed: ${counted(count, "rent")}, ${rent}`,
-      purchase: `May buy the lot for ${price}, instead of ${counted(count, "rent")}, ${rent}`,
-    }),
+    bar: (kind: Exclude<Way, "none">, count: number, rent: string, price: string) =>
+      ({
+        whole: `May leave, but then owes all the remaining rent as a fee: up to ${counted(count, "rent")}, ${price}`,
+        fee: `May leave for a fee of ${price}, instead of ${counted(count, "rent")}, ${rent}`,
+        free: `Optional: may leave without a fee. Not committed: ${counted(count, "rent")}, ${rent}`,
+        purchase: `May buy the lot for ${price}, instead of ${counted(count, "rent")}, ${rent}`,
+      })[kind],
     moreLeases: (count: number, amount: string) =>
       `Not drawn: ${counted(count, "smaller lease")}, with ${amount} of rent a month.`,
     // the scenarios
@@ -109,14 +115,15 @@ export const backingWords = inBoth({
     stops: {
       Leaving: "The largest lessee leaves",
       Default: "The largest lessee defaults",
-      Downturn: "All rent stops, and GPU prices halve",
+      Downturn: "All default, and GPU prices halve",
     },
     noMoreRent: "No more rent is paid",
     atExit: (day: string) => `At its first exit, ${day}`,
     fee: (amount: string) => `Its exit fee of ${amount}`,
-    noFee: "No exit fee",
+    noFee: "Rent until then, and no fee",
     otherRent: (lots: string) => `The rent of ${lots}`,
     nothing: "Nothing",
+    andRent: (lots: string) => `and the rent of ${lots}`,
     noNewLessee: "No new lessee",
     noDamages: "No damages, no new lessee",
     ofBook: (part: string) => `${part} of depreciated cost`,
@@ -149,7 +156,7 @@ export const backingWords = inBoth({
     workingShare: "Working share",
     reservePays: (count: string) => `Pays ${counted(count, "month")} of interest and fixed fees`,
     other: "Other items",
-    otherNote: "Other cash, invoices, fees, and change since the appraisal",
+    otherNote: "Other cash, invoices, fees, change since appraisal",
     total: "Total",
     former: (leaseId: string, lotId: string) => `Lease ${leaseId} of lot ${lotId}, which is not pledged`,
     subordinateNote: "A subordinate lease can end within 30 days of its lot’s sale.",
@@ -183,14 +190,15 @@ export const backingWords = inBoth({
     until: (month) => `${month}まで`,
     notCommitted: "確定なし",
     forPart: (part) => `賃料の${part}`,
-    partUnknown: "最大の固定賃料",
-    ways: (month, price) => ({
-      none: "それまで中途解約はできません。",
-      whole: `${month}から解約できますが、残りの賃料の全額を支払う必要があります。`,
-      fee: `以後は、賃料より少ない解約金${price}で解約できます。`,
-      free: "以後は解約金なしで解約できます。",
-      purchase: `以後、リース先はロットを${price}で購入できます。`,
-    }),
+    forLargest: "最大のリース",
+    way: (kind, month, price) =>
+      ({
+        none: "それまで中途解約はできません。",
+        whole: `${month}から解約できますが、残りの賃料の全額を支払う必要があります。`,
+        fee: `以後は、賃料より少ない解約金${price}で解約できます。`,
+        free: "以後は解約金なしで解約できます。",
+        purchase: `以後、リース先はロットを${price}で購入できます。`,
+      })[kind],
     noLease: "有効なリースはありません。",
     byUse: "最大の賃料は従量制のため、いつでも止まる可能性があります。",
     canStop: (part) => `従量制の賃料${part ? `（${part}）` : ""}はいつでも止まる可能性があります。`,
@@ -204,7 +212,7 @@ export const backingWords = inBoth({
     ofPrice: "現在の価格に対して",
     ifDefault: "最大リース先が本日不履行となった場合です。",
     ifNoRent: "今後賃料が支払われない場合です。",
-    ifDownturn: (loss) => `全賃料が止まりGPU価格が半減すると${loss}です。`,
+    ifDownturn: (loss) => `全社が不履行でGPU価格が半減すると${loss}です。`,
     canLose: "GPUの価格次第で損失が生じます。",
     ifLeaving: (loss) => `中途解約の場合は、その時点の債権額に対して${loss}です。`,
     equityLoses: "劣後は全額を失います。",
@@ -239,15 +247,16 @@ export const backingWords = inBoth({
     firstExit: (day) => `最初の解約可能日：${day}`,
     debtLeft: (amount) => `その月の賃料の支払い後の債務は${amount}`,
     leaseOf: (lotId, part) => `ロット${lotId}${part ? `・賃料の${part}` : ""}`,
-    bound: (count, amount) => `確定：${count}回分、${amount}`,
+    bound: (count, amount) => `確定：${count}回分${amount ? `、${amount}` : ""}`,
     noMinimum: "従量制・最低額なし",
     mayIdle: "解約も利用の停止も可能です。確定した賃料はありません。",
-    bars: (count, rent, price) => ({
-      whole: `解約できますが、残りの賃料の全額が解約金となります（最大${count}回分、${price}）`,
-      fee: `賃料${count}回分（${rent}）に代えて、解約金${price}で解約できます`,
-      free: `解約金なしで解約できます。賃料${count}回分（${rent}）は未確定です`,
-      purchase: `賃料${count}回分（${rent}）に代えて、ロットを${price}で購入できます`,
-    }),
+    bar: (kind, count, rent, price) =>
+      ({
+        whole: `解約できますが、残りの賃料の全額が解約金となります（最大${count}回分、${price}）`,
+        fee: `賃料${count}回分（${rent}）に代えて、解約金${price}で解約できます`,
+        free: `解約金なしで解約できます。賃料${count}回分（${rent}）は未確定です`,
+        purchase: `賃料${count}回分（${rent}）に代えて、ロットを${price}で購入できます`,
+      })[kind],
     moreLeases: (count, amount) => `ほかに小口のリースが${count}件あります（月額賃料${amount}）。`,
     ifStops: "賃料が止まった場合",
     stopsLead:
@@ -260,14 +269,15 @@ export const backingWords = inBoth({
     stops: {
       Leaving: "最大リース先が中途解約",
       Default: "最大リース先が不履行",
-      Downturn: "全賃料が止まり、GPU価格が半減",
+      Downturn: "全社が不履行、GPU価格が半減",
     },
     noMoreRent: "今後の賃料なし",
     atExit: (day) => `最初の解約可能日（${day}）`,
     fee: (amount) => `解約金${amount}`,
-    noFee: "解約金なし",
+    noFee: "解約日までの賃料（解約金なし）",
     otherRent: (lots) => `${lots}の賃料`,
     nothing: "なし",
+    andRent: (lots) => `ほかに${lots}の賃料`,
     noNewLessee: "再リースなし",
     noDamages: "損害賠償・再リースなし",
     ofBook: (part) => `減価償却後の価額の${part}`,

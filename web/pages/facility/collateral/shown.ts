@@ -30,13 +30,20 @@ export interface Losses {
 /** The tab's texts, and its ways to write figures. The token is named once in each card, so amounts have at most a sign. */
 export function textsOf({ facility, language, signs }: Facts) {
   const { unknown } = trancheWords[language];
-  const written = (write: (assets: bigint) => string) => (assets: bigint | string | null) =>
-    assets === null ? unknown : signedText(write(BigInt(assets)), signs.get(facility.assetSymbol)?.sign ?? "");
+  const { sign = "", isShared = true } = signs.get(facility.assetSymbol) ?? {};
+  const { assetDecimalCount } = facility;
   return {
     words: backingWords[language],
     unknown,
-    short: written((assets) => amountShort(assets, facility.assetDecimalCount, language)),
-    whole: written((assets) => amountText(assets, facility.assetDecimalCount, language, 0)),
+    sign,
+    /** Empty if the sign tells it. */
+    token: isShared ? facility.assetSymbol : "",
+    short: (assets: bigint | null) =>
+      assets === null ? unknown : signedText(amountShort(assets, assetDecimalCount, language), sign),
+    whole: (assets: bigint | null, digitCount = 0) =>
+      assets === null ? unknown : signedText(amountText(assets, assetDecimalCount, language, digitCount), sign),
+    /** A small holding is shown with its cents. */
+    digitsOf: (assets: bigint) => (assets < 100n * 10n ** BigInt(assetDecimalCount) ? 2 : 0),
     shares: (shares: bigint) => amountText(shares, facility.assetDecimalCount, language).replace(/\.00$/, ""),
     month: (at: bigint | string) => dateText(at, language, "month"),
     day: (at: bigint | string) => dateText(at, language),
