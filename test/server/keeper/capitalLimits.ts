@@ -1,0 +1,124 @@
+import { MaxUint256 } from "ethers";
+
+import { keepVault, marketKeeper } from "../../../server/keeper/capital.ts";
+import { frozenPayee } from "../../../server/keeper/tokens.ts";
+import { PRICE_SCALE } from "../../../server/model/market.ts";
+import { vaultsOf } from "../../../server/protocol/currencies.ts";
+import { DEPLOYMENT, LACKING, MARKET, NOW, at, by, casesOf, refused, since } from "../../worlds/scripted.ts";
+import { MARKET_ANSWERS, UNIT_SHARES, USD, loanOf, pricesOf } from "../../worlds/scriptedLoan.ts";
+
+describe("the limits of the keeper's own money", () => {
+  describe("as a bidder for a loan whose limit is 10,000", () => {
+    const DEBT = 10_200n * USD;
+    const borrowed = (name: string) => ["markets", "Borrow", [MARKET.id, at(name), at(name), at(name), 1n, 1n]];
+    const usual = {
+      ...MARKET_ANSWERS,
+      ...loanOf("borrower", DEBT),
+      events: [borrowed("repaid"), borrowed("borrower")],
+      "markets.flaggedAt": NOW,
+      "markets.flag": refused("Market_AlreadyFlagged"),
+    };
+    const check = casesOf(usual, ({ contracts, turn }) => marketKeeper(contracts, DEPLOYMENT, at("me"))(turn));
+    const APPROVED = "approve(markets 10210200001)";
+    const LIQUIDATED = `liquidate(borrower 0 ${DEBT * UNIT_SHARES})`;
+    const BOUGHT = `${APPROVED}, ${LIQUIDATED}`;
+
+    check("buys from 2 % above the limit on, and allows a thousandth more than the debt", {}, BOUGHT);
+    check("waits one unit below that", loanOf("borrower", DEBT - 1n), "waits: NearLimit");
+    check("waits for a loan that is 1 % above its limit", loanOf("borrower", 10_100n * USD), "waits: NearLimit");
+    check("takes the borrower's unclaimed income off the debt", { "markets.claimableIncome": 1n }, "waits: NearLimit");
+    check("waits while the auction asks more than the exit price", pricesOf(100n, 110n), "waits: TooDear");
+    const stepped = (storedScaled: bigint) => ({
+      ...pricesOf(100n, 110n),
+      "markets.lastStep": { storedScaled, steppedAt: NOW },
+    });
+    check("pays the exit price itself", stepped((PRICE_SCALE * 103n) / 100n), BOUGHT);
+    check("pays nothing above it", stepped((PRICE_SCALE * 103n) / 100n + 1n), "waits: TooDear");
+    check("waits without a price", { "price.price": LACKING }, "waits: TooDear");
+    check(
+      "judges an older market by its own price",
+      { ...pricesOf(100n, 210n), "markets.lastStep": LACKING },
+      "waits: TooDear",
+    );
+    check("buys no shares that it may not hold", { "senior.canReceive": false }, "waits: MayNotHold");
+    check("waits without money", { "asset.balanceOf": 0n }, "waits: NoMoney");
+    check(
+      "buys as much as its money pays for",
+      { "asset.balanceOf": 1_001n },
+      "approve(markets 1001), liquidate(borrower 0 999999999)",
+    );
+    for (const allowedUnits of [1n, MaxUint256])
+      check(
+        `replaces an allowance of ${allowedUnits} by way of zero`,
+        { "asset.allowance": allowedUnits },
+        `approve(markets 0), ${BOUGHT}`,
+      );
+    check("keeps an allowance that is exact", { "asset.allowance": 10_210_200_001n }, LIQUIDATED);
+    const noSeat = { "senior.canTransfer": false };
+    check(
+      "limits a bid to the exit price",
+      noSeat,
+      `${APPROVED}, bid(borrower 0 ${DEBT * UNIT_SHARES} ${PRICE_SCALE} ${10n ** 24n + 5n})`,
+    );
+    check("sends no bid to an older market", { ...noSeat, "markets.lastStep": LACKING }, BOUGHT);
+    const blocklisting = (name: string) => ({ "asset.isBlacklisted(address)": by({ [name]: 1n }, 0n) });
+    check("pays nothing while the token is paused", { "asset.paused()": 1n }, "waits: Token_Paused");
+    check("pays nothing while it is blocklisted", blocklisting("me"), "waits: Token_Blocklisted");
+
+    const unflagged = { "markets.flag": undefined, "markets.flaggedAt": since("flag", 0n, NOW) };
+    check("flags a loan before it buys", unflagged, `flag(borrower), ${BOUGHT}`);
+    check(
+      "flags nothing while the market is blocklisted",
+      { ...unflagged, ...blocklisting("markets") },
+      "waits: Token_Blocklisted",
+    );
+    check("buys nothing if the income has cured the loan", { ...unflagged, "markets.flaggedAt": 0n }, "flag(borrower)");
+    check("shows both in a dry run", { ...unflagged, isDryRun: true }, "would flag, would liquidate");
+    check("calls a later flag a step", { "markets.flag": undefined, isDryRun: true }, "would step, would liquidate");
+    const healthy = { "markets.flag": refused("Market_Healthy") };
+    check("removes the flag of a healthy loan", healthy, "unflag(borrower)");
+    check("leaves any other healthy loan", { ...healthy, "markets.flaggedAt": 0n }, "");
+    check(
+      "buys nothing while the market refuses a flag",
+      { "markets.flag": refused("Market_NoPrice") },
+      "waits: Market_NoPrice",
+    );
+  });
+
+  describe("for the vault", () => {
+    const usual = {
+      "senior.claimableAssets": 0n,
+      "equity.claimableAssets": 0n,
+      "vault.fulfil": refused("Vault_NothingPending"),
+      "vault.pendingShares": 0n,
+    };
+    const check = casesOf(usual, ({ contracts, turn }) =>
+      keepVault(contracts, DEPLOYMENT, vaultsOf(DEPLOYMENT)[0]!, turn),
+    );
+    check("sends nothing and says nothing without income or a queue", {}, "");
+    check("claims the income of each class", { "equity.claimableAssets": 1n }, "claimIncome(equity)");
+    check("names a refused claim", { "senior.claimableAssets": 1n, "vault.claimIncome": refused("No") }, "waits: No");
+    const filling = (shares: bigint) => ({ "vault.fulfil": { requestId: 1n, shares }, isDryRun: true });
+    check("pays a batch once in a turn", filling(1n), "would fulfil");
+    check("takes a step for a batch that it cannot pay", filling(0n), "would step");
+    for (const kind of ["Suspended", "NotDrawn", "ExitTooLow", "BatchOpen"]) {
+      const refusal = refused(`Vault_${kind}`, { untilAt: 1n, nextStepAt: 1n, fillableAt: 1n });
+      check(
+        `says that a queue waits for ${kind}`,
+        { "vault.pendingShares": 1n, "vault.fulfil": refusal },
+        `waits: ${kind}`,
+      );
+    }
+    check("names any other cause", { "vault.pendingShares": 1n, "vault.fulfil": refused("No") }, "waits: No");
+  });
+
+  describe("for a refund", () => {
+    const check = casesOf(
+      {},
+      async ({ contracts }) => (await frozenPayee(contracts, at("asset"), at("me")))?.kind ?? "pays",
+    );
+    check("holds back what Tether would freeze", { "asset.isBlackListed(address)": 1n }, "PayeeBlocklisted");
+    check("pays an account that is not on the list", { "asset.isBlackListed(address)": 0n }, "pays");
+    check("leaves it to a token that refuses by itself", { "asset.isBlacklisted(address)": 1n }, "pays");
+  });
+});

@@ -1,0 +1,296 @@
+import { expect } from "chai";
+import { ZeroAddress, ZeroHash, id, makeError } from "ethers";
+
+import { Postponed, type KeeperAction } from "../../../server/keeper/action.ts";
+import { bondsKeeper } from "../../../server/keeper/bonds.ts";
+import { keeperHealth } from "../../../server/keeper/health.ts";
+import { observer } from "../../../server/keeper/observe.ts";
+import { outageGrace } from "../../../server/keeper/outage.ts";
+import { powerKeeper } from "../../../server/keeper/power.ts";
+import { isUnaffordable, openRetries } from "../../../server/keeper/retries.ts";
+import { valueKeeper } from "../../../server/keeper/values.ts";
+import { INTERFACES, answerOrRefusal } from "../../../server/protocol/contracts.ts";
+import { vaultsOf } from "../../../server/protocol/currencies.ts";
+import {
+  DAY,
+  DEPLOYMENT,
+  HOUR,
+  LACKING,
+  NOW,
+  at,
+  by,
+  casesOf,
+  refused,
+  since,
+  stateOf,
+  type Answers,
+  type Scripted,
+} from "../../worlds/scripted.ts";
+
+const dustAssets = () => Promise.resolve(100n);
+
+/** Takes a turn, and another one for each of the changes in the answer `later`. */
+async function takeTurns({ answers, said, turn }: Scripted, keep: (given: typeof turn) => Promise<unknown>) {
+  await keep(turn);
+  for (const changes of (answers["later"] ?? []) as Answers[]) {
+    Object.assign(answers, changes);
+    said.push("then");
+    await keep(turn);
+  }
+}
+const after = (...seconds: bigint[]) => ({ later: seconds.map((sec) => ({ nowAt: NOW + sec })) });
+
+describe("the limits of the keeper's duties", () => {
+  describe("for bonds and disputes", () => {
+    /** An event with these arguments, and zeros for the others. */
+    const event = (contract: "registry" | "bonds" | "disputes", name: string, args: Answers) => {
+      const { inputs } = INTERFACES[contract].getEvent(name as never);
+      const zeros: Answers = { address: ZeroAddress, bytes32: ZeroHash, bool: false };
+      return [contract, name, inputs.map((input) => args[input.name] ?? zeros[input.type] ?? 0n)];
+    };
+    const check = casesOf({}, (chain) => takeTurns(chain, bondsKeeper(chain.contracts, DEPLOYMENT, dustAssets)));
+
+    const disputed = event("disputes", "Disputed", { disputeId: 4n });
+    const dispute = (state: bigint, deadlineAt = NOW) => ({
+      events: [disputed],
+      "disputes.disputes": { state, deadlineAt },
+    });
+    check("closes an open dispute at its deadline", dispute(1n), "close(4)");
+    check("closes an answered one too", dispute(2n), "close(4)");
+    check("closes none before it", dispute(1n, NOW + 1n), "");
+    check("closes none that is decided", dispute(3n), "");
+    check(
+      "looks again after half an hour",
+      { ...dispute(1n, NOW + 1n), ...after(1_799n, 1_800n) },
+      "then, then, close(4)",
+    );
+    check(
+      "looks in each turn for ten minutes after an action",
+      { ...dispute(1n), ...after(599n, 1_199n) },
+      "close(4), then, close(4), then",
+    );
+
+    const credit = (name: string, ofBonds: bigint, ofDisputes: bigint) => ({
+      events: [event("bonds", "Credited", { account: at(name) })],
+      "bonds.claimableAssets": ofBonds,
+      "disputes.claimableAssets": ofDisputes,
+    });
+    check("claims for a facility from dust on", credit("facility", 100n, 100n), "claim(facility), claim(facility)");
+    check("leaves dust", credit("facility", 99n, 99n), "");
+    check("claims nothing without a credit to a facility", credit("stranger", 100n, 100n), "");
+
+    const lossId = id("loss");
+    const unmet = (name: string) => event("bonds", "LossUnmet", { lossId, injured: at(name) });
+    const loss = { events: [unmet("facility")], "bonds.losses": { assets: 1n }, "bonds.meetLoss": 1n };
+    check("meets a facility's loss, with 200 covers at a time", loss, "meetLoss(200)");
+    check("meets no stranger's loss", { ...loss, events: [unmet("stranger")] }, "");
+    check("leaves a loss that is met", { ...loss, "bonds.losses": { assets: 0n } }, "");
+    check("leaves a loss that no cover pays", { ...loss, "bonds.meetLoss": 0n }, "");
+    check("leaves a dismissed loss", { ...loss, "bonds.meetLoss": refused("Bonds_LossDismissed") }, "");
+    const tooMany = (_: string, count: bigint) => (count > 200n ? refused("Other") : 1n);
+    check(
+      "goes on in parts if the covers cannot be tried at once",
+      { ...loss, "bonds.meetLoss": tooMany },
+      "meetLoss(200)",
+    );
+    const pending = {
+      ...loss,
+      events: [unmet("facility"), event("bonds", "LossPending", { lossId })],
+      "bonds.meetLoss": 0n,
+    };
+    check("settles money that was set aside", pending, "settleLoss(200)");
+    check("waits while the bonds refuse that", { ...pending, "bonds.settleLoss": refused("Bonds_LossOpen") }, "");
+  });
+
+  describe("for power commitments", () => {
+    const commitment = (offeredWh: bigint, isSettled = false) => ({
+      "power.commitmentOf": { eventId: 1n, offeredWh, isSettled },
+    });
+    const usual = {
+      ...commitment(1_000_000n),
+      "power.commitmentCount": 1n,
+      "power.eventOf": {
+        terms: { programmeId: 1n, fromAt: NOW - 4n * HOUR, untilAt: NOW - 3n * HOUR, assetsPerMWh: 100n },
+      },
+      "power.programmeOf": { terms: { kind: 0n } },
+    };
+    const recorder = { prepare: (ask: () => Promise<unknown>) => answerOrRefusal(ask()) } as never;
+    const check = casesOf(usual, (chain) => takeTurns(chain, powerKeeper(chain.contracts, recorder, dustAssets)));
+    check("settles three hours after the event, from dust on", {}, "settle(1)");
+    check("waits until then", { nowAt: NOW - 1n, ...after(0n) }, "then, settle(1)");
+    check(
+      "settles mining at its end",
+      { nowAt: NOW - 3n * HOUR, "power.programmeOf": { terms: { kind: 2n } } },
+      "settle(1)",
+    );
+    check("leaves dust", commitment(999_999n), "");
+    check("settles nothing twice", commitment(1_000_000n, true), "");
+    check("settles until the commitment lapses", { nowAt: NOW + 60n * DAY - 3n * HOUR - 1n }, "settle(1)");
+    check("leaves a lapsed one", { nowAt: NOW + 60n * DAY - 3n * HOUR }, "");
+    check("settles each commitment, the oldest first", { "power.commitmentCount": 2n }, "settle(1), settle(2)");
+    const later = [{ nowAt: NOW + 599n, "power.settle": undefined }, { nowAt: NOW + 600n }];
+    check(
+      "rests for ten minutes after a refusal",
+      { "power.settle": refused("No"), later },
+      "waits: No, then, waits: No, then, settle(1)",
+    );
+    check(
+      "looks again after an hour, in case of a re-org",
+      after(HOUR - 1n, HOUR, 2n * HOUR),
+      "settle(1), then, then, settle(1), then",
+    );
+  });
+
+  describe("for working shares", () => {
+    const usual = {
+      "valuation.observationOf": by({ 1: { dayAt: NOW } }, { dayAt: NOW - DAY }),
+      "valuation.workingShareBps": 1n,
+      "telemetry.firstEpoch": 1n,
+      "facility.paymentCount": 0n,
+      "facility.periodStartAt": NOW - 7n * DAY + 1n,
+    };
+    const check = casesOf(usual, async ({ contracts, turn, said }) => {
+      const recordAll = (lotIds: bigint[], timeAt: bigint) =>
+        lotIds.length > 0 && said.push(`${(NOW - timeAt) / DAY} days ago`);
+      const recorder = { newestDayAt: () => Promise.resolve(NOW), recordAll } as never;
+      if (await observer(contracts, recorder)(at("facility"), [1n, 2n], turn)) said.push("changed");
+    });
+    const RECORDED = "0 days ago, 28 days ago";
+    const OBSERVED = `${RECORDED}, observe(2 ${NOW})`;
+    check("observes the lots whose day is new, over 28 days", {}, OBSERVED);
+    check(
+      "says if a share has changed",
+      { "valuation.workingShareBps": since("observe", 1n, 2n) },
+      `${OBSERVED}, changed`,
+    );
+    const silent = { "telemetry.firstEpoch": 0n };
+    check("gives a new lot a week for its first report", silent, "");
+    check("gives it no longer", { ...silent, "facility.periodStartAt": NOW - 7n * DAY }, OBSERVED);
+    check("gives no such week after a payment date", { ...silent, "facility.paymentCount": 1n }, OBSERVED);
+    check(
+      "says nothing if another caller was first",
+      { "valuation.observe": refused("Valuation_DayObserved") },
+      RECORDED,
+    );
+    const unrecorded = { "valuation.observe": refused("Telemetry_NotRecorded") };
+    check("names any other refusal", unrecorded, `${RECORDED}, waits: Telemetry_NotRecorded`);
+    check("expects missing meters in a dry run", { ...unrecorded, isDryRun: true }, `${RECORDED}, would observe`);
+  });
+
+  describe("for an appraisal", () => {
+    const value = (ageSec: bigint) => ({ computedAt: NOW - ageSec, maxAgeSec: 400n });
+    const usual = {
+      "valuation.workingShareBps": LACKING,
+      "valuation.facilityValue": since("appraise", value(200n), value(0n)),
+      "valuation.maxAgeSec": 400n,
+      "facility.lotCount": 1n,
+      "facility.isPledged": true,
+      "facility.state": stateOf("Performing"),
+      "registry.lotCount": 1n,
+      "leases.leaseOf": 0n,
+    };
+    const check = casesOf(usual, (chain) => {
+      const keep = valueKeeper(chain.contracts, {} as never, vaultsOf(DEPLOYMENT));
+      return takeTurns(chain, (turn) => keep(at("facility"), turn));
+    });
+    const APPRAISED = "appraise(facility [1])";
+    check("renews it when half of its life is over", {}, APPRAISED);
+    check("does not renew it a second earlier", { nowAt: NOW - 1n }, "");
+    const OLD = `${APPRAISED}, waits: InputOld`;
+    const stale = { "valuation.facilityValue": value(200n), ...after(99n, 100n) };
+    check("tries again after a quarter of that life", stale, `${OLD}, then, waits: InputOld, then, ${OLD}`);
+    check(
+      "waits for an input that the valuation refuses",
+      { "valuation.appraise": refused("Valuation_NoCurve") },
+      "waits: Valuation_NoCurve",
+    );
+    check("fails for any other refusal", { "valuation.appraise": refused("Other") }, /^failed: Other/);
+  });
+
+  describe("after a failure in a block", () => {
+    /** The times at which a call that ends in this way is sent, if the keeper tries it at each of the given times. */
+    async function sentAt(verb: KeeperAction["verb"], timesAt: number[], error?: Error) {
+      const [send, sent] = [openRetries(), [] as string[]];
+      for (const timeAt of timesAt) {
+        const sending = (doublingCount?: number) => {
+          sent.push(`${timeAt} ×${2 ** doublingCount!}`);
+          return error ? Promise.reject(error) : Promise.resolve();
+        };
+        await send({ verb, subject: "it" }, sending, BigInt(timeAt)).catch((thrown: unknown) => {
+          expect(thrown instanceof Postponed || thrown === error).to.equal(true);
+        });
+      }
+      return sent;
+    }
+    const reverted = refused("Transaction_Reverted");
+
+    it("rests four times as long each time, up to an hour, and doubles the gas up to six times", async () => {
+      const dueAt = [0, 60, 300, 1_260, 4_860, 8_460, 12_060, 15_660];
+      const sent = await sentAt("liquidate", dueAt.flatMap((one) => [one - 1, one]).slice(1), reverted);
+      expect(sent).to.deep.equal(dueAt.map((one, place) => `${one} ×${Math.min(2 ** place, 64)}`));
+    });
+
+    it("lets a settlement rest for up to 23 hours", async () => {
+      const dueAt = [0, 60, 300, 1_260, 5_100, 20_460, 81_900, 164_700];
+      const sent = await sentAt("settle", dueAt.flatMap((one) => [one - 1, one]).slice(1), reverted);
+      expect(sent.map((one) => parseInt(one))).to.deep.equal(dueAt);
+    });
+
+    it("does not rest after a refusal that cost no gas", async () => {
+      expect(await sentAt("settle", [0, 1], refused("Other"))).to.deep.equal(["0 ×1", "1 ×1"]);
+    });
+
+    it("sends a call that strangers can provoke twelve times a day, and then once an hour", async () => {
+      const timesAt = [...Array<number>(13).fill(0), 3_599, 3_600, 3_601, 86_399, 86_400, 86_401];
+      for (const verb of ["collect", "sync", "pay", "claim"] as const)
+        expect((await sentAt(verb, timesAt)).slice(11).map((one) => parseInt(one))).to.deep.equal([
+          0, 3_600, 86_399, 86_400, 86_401,
+        ]);
+      expect(await sentAt("distribute", timesAt)).to.have.length(timesAt.length);
+    });
+
+    it("lowers the gas to what it can pay, and forgets the failures after a success", async () => {
+      const [send, action, counts] = [openRetries(), { verb: "settle", subject: "it" } as const, [] as unknown[]];
+      await send(action, () => Promise.reject(reverted), 0n).catch(() => undefined);
+      const tooDear = makeError("no money", "INSUFFICIENT_FUNDS", {} as never);
+      const sending = (count?: number) => (counts.push(count) === 1 ? Promise.reject(tooDear) : Promise.resolve());
+      for (const nowAt of [60n, 61n]) await send(action, sending, nowAt);
+      expect(counts).to.deep.equal([1, 0, 0]);
+      expect([refused("Send_FeesTooHigh"), reverted].map(isUnaffordable)).to.deep.equal([true, false]);
+    });
+  });
+
+  it("holds back each penalty for a day after three hours without a block, and no other call", async () => {
+    const heldUntilAt = (verb: KeeperAction["verb"], gapSec: number, sinceSec = 0) => {
+      const timesAt = [...Array.from({ length: 30 }, (_, hour) => hour * 3_600), 104_400 + gapSec];
+      for (let left = sinceSec; left > 0; left -= 3_600) timesAt.push(timesAt.at(-1)! + Math.min(left, 3_600));
+      const getBlock = (tag: number | "latest") => {
+        const number = tag === "latest" ? timesAt.length - 1 : tag;
+        return Promise.resolve({ number, timestamp: timesAt[number]! });
+      };
+      return outageGrace({ getBlock }, 1)({ verb, subject: "it" });
+    };
+    const penalties = [
+      "default",
+      "declareAmortisation",
+      "declareInterestDefault",
+      "declareMaturityDefault",
+      "startAuction",
+      "declareSilence",
+    ] as const;
+    for (const verb of penalties) expect(await heldUntilAt(verb, 10_800, 86_399), verb).to.equal(201_600n);
+    expect(await heldUntilAt("default", 10_799)).to.equal(undefined);
+    expect(await heldUntilAt("default", 10_800, 86_400)).to.equal(undefined);
+    expect(await heldUntilAt("distribute", 10_800)).to.equal(undefined);
+  });
+
+  it("counts as stuck half an hour after a turn was due, and not before", async () => {
+    let nowMs = 0;
+    const health = keeperHealth({ everyMs: 1_000, isLocal: true, gasHourCount: () => 1, elapsedMs: () => nowMs });
+    await health.during(() => Promise.resolve({ blockAt: 0n, actionCount: 0, alertCount: 0 }));
+    nowMs = 1_801_000;
+    expect(health.obstacle()).to.equal(null);
+    nowMs += 1;
+    expect(health.obstacle()).to.equal("stuck");
+  });
+});
