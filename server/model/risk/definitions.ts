@@ -19,9 +19,9 @@ export const DEFINITIONS = {
     "財務制限条項のDSCRと同じ計算で、運営費の実費が手数料を上回る場合は実費を差し引きます。バルーンは含めず、一括返済は均等返済とみなします。約定返済ベースでは、早期償還も担保権の実行もないものとします。",
   ),
   worstDefault: defined(
-    "Default loss in the worst month",
+    "Loss in the worst month",
     "The loss if all lessees stop paying in the worst month of the leading case, no lot is let again, and resale prices follow their curve. The months until the sale count from the end of the first unpaid month. Bills and interest are paid before principal. By the contracts' rules, the loss is also tried with an operator that pays the bills, because the reserve then lasts longer and delays the sale. The loss is a part of the principal at the start, and by those rules the lots sell as soon as their auction meets the bid. The portal's loss is that of a default today, with a sale 90 days after enforcement, so it can be higher.",
-    "最悪の月の債務不履行時の損失",
+    "最悪の月の不履行時の損失",
     "主シナリオで最も不利な月に全リース先が支払いを止め、再リースがなく、中古価格が残価曲線に従う場合の損失。コントラクトの規則に従う場合は、運営実費を案件が支払う場合と、事業者が負担して売却が遅れる場合のうち、大きい方を示します。損失は当初元本に対する割合で、コントラクトの規則では競売が入札額に達し次第売却します。ポータルの損失率は本日の債務不履行と担保権実行の90日後の売却を前提とするため、これを上回ることがあります。",
   ),
   yield: defined(

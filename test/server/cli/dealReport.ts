@@ -48,7 +48,7 @@ describe("rackbond deal report", () => {
       "Largest debt at 1.5x",
       "Binding test: cover",
       "Use for a cover of 1.0 does not matter",
-      "Default loss in the worst month",
+      "Loss in the worst month",
       "Straight-line book value",
       "Tranche B ¥300,000,000 7.5 % 7.71 %",
       "石狩",
