@@ -9,7 +9,7 @@ import { dealTemplate } from "../../server/model/deal/template.ts";
 import { FACILITY_STATES } from "../../server/protocol/deal.ts";
 import { lookAt } from "./looking.ts";
 import { startStage, theStage, type Stage } from "./stage.ts";
-import { clipped, confirm, confirmAll, connect, settled, unfold } from "./visiting.ts";
+import { clipped, confirm, confirmAll, connect, unfold } from "./visiting.ts";
 
 // A sponsor who came without a wallet raises a facility. The story adds lots and a facility, so it has its own stage.
 
