@@ -69,3 +69,11 @@ export function leaseTermsOf(deal: Deal, lease: DealLease, place: LeasePlace): L
     salt: ZeroHash,
   };
 }
+
+/**
+ * A deal file has no field for an exit, so the file of an operator's loan tells of one in its `about`. This finds that
+ * sentence, without its full stop, for the places that show the lease's term.
+ */
+export function statedExitOf({ about }: Pick<Deal, "about">): string | undefined {
+  return /The lessee may leave from \d{4}-\d\d-\d\d, which simulations of this deal leave out/.exec(about)?.[0];
+}

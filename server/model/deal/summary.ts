@@ -9,6 +9,7 @@ import { closingLines } from "./closing.ts";
 import { costLines } from "./costWords.ts";
 import { dayOf, lagDaysOf, later, noonOf, paymentAtOf } from "./dates.ts";
 import { applying, cents, money, percent, times } from "./figureTexts.ts";
+import { statedExitOf } from "./leases.ts";
 import { instalmentsOf, paysLevel } from "./levelTable.ts";
 import { OWNERSHIP_WORDS } from "./ownership.ts";
 import { ownPolicyWords } from "./policyWords.ts";
@@ -35,6 +36,7 @@ export function summaryLines(resolved: Resolved): string[] {
     ownership && OWNERSHIP_WORDS[ownership].en,
     ...dateLines(resolved),
     ...deal.lots.flatMap((_, index) => lotLines(deal, index)),
+    statedExitOf(deal),
     ...costLines(deal),
     `Draws: at most ${percent(deal.advanceBps)} of a lot's cost, with evidence class ${evidenceClass} or higher`,
     ...deal.classes.flatMap((one, index) =>

@@ -4,6 +4,7 @@ import { counted } from "../../protocol/plural.ts";
 import { coverLimitText } from "../../wording/ratios.ts";
 import { uncountedBalloonOf } from "../deal/balloon.ts";
 import { gradedLesseesOf } from "../deal/defaultRates.ts";
+import { statedExitOf } from "../deal/leases.ts";
 import { vendorTieLines } from "../deal/vendorTies.ts";
 import { amountOf, periodCountOf, type Deal, type DealLease } from "../dealFile.ts";
 import { paymentAtOf } from "../dealTerms.ts";
@@ -42,7 +43,7 @@ export function subjectRows(deal: Deal, mark: Mark): string[][] {
         `valued in dollars, at ${signOf(currency!.code)}${currency!.perDollar} to the dollar${mark("/currency/perDollar")}`,
     ),
     leases.length === 1
-      ? row("Lease", leaseText(deal, leases[0]!, mark))
+      ? row("Lease", leaseText(deal, leases[0]!, mark), statedExitOf(deal)?.replace("The", "the") ?? false)
       : row(
           "Leases",
           `${counted(leases.length, "lease")} of ${listOf(leases.map(({ months }, index) => `${months}${mark(`/leases/${index}/months`)}`))} months to ${listOf(gradedLesseesOf(leases).map(({ lessee }) => lessee))}`,

@@ -319,6 +319,7 @@ describe("operator borrow", function () {
       expect(loan.allInRateBps - loan.rateBps).to.be.within(150, 300);
       expect(await run("deal --check loan.json"))
         .to.contain("no faults")
+        .and.contain("The lessee may leave from 2027-01-02")
         .and.contain(id("lease"));
 
       show = /Follow it with: rackbond (.*)/.exec(await borrow(applying()))![1]!;
