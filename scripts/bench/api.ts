@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -8,10 +8,11 @@ import { openApart } from "../../server/base/apart.ts";
 import { SETTINGS } from "../../server/base/settings.ts";
 import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import { startJob, type Job } from "../../world/job.ts";
-import type { Load, LoadJobs } from "./loadThread.ts";
+import { signIn } from "../compat/answers.ts";
+import type { Cookies, Load, LoadJobs } from "./loadThread.ts";
 import { type Row, rowOf } from "./rows.ts";
 
-// Measures the API of a running system at a fixed rate over all its public read routes, while new blocks arrive. Each
+// Measures the API of a running system at a fixed rate over all its public read routes and an investor's portfolio, while new blocks arrive. Each
 // block makes all kept responses stale; a request that would have to wait for a new one gets the response of the block
 // before (RACKBOND_STALE_MS). The routes that answer JSON get the whole rate. Other connections download the papers
 // meanwhile, each as often as a JSON route is asked. The clients run in threads of their own, on the same machine.
@@ -22,8 +23,6 @@ const CONNECTION_COUNT = 25;
 /** Ethereum's block time. */
 const BLOCK_EVERY_MS = 12_000;
 const STALE_MS = "2000";
-/** How many hours are simulated first if no data folder is given. */
-const HOURS = 24;
 
 const ATTEMPTS = 40;
 const SLOWEST_COUNT = 8;
@@ -69,7 +68,7 @@ export async function inSystem<T>(
       },
       () => undefined,
     );
-    for (let hour = 0; data === undefined && hour < HOURS; hour++) await job.passHour();
+    while (job.paymentCount() < 1) await job.passInBulk(Infinity);
     await job.program.follow();
     return await work(job, folder);
   } finally {
@@ -78,9 +77,19 @@ export async function inSystem<T>(
   }
 }
 
-async function measured({ program, provider }: Job, log: Log): Promise<Row[]> {
+/** The process and the URL of the database of a system that runs in this folder. */
+export function databaseOf(folder: string): { pid: number; url: string } {
+  const [pid, , , port] = readFileSync(join(folder, "postgres/postmaster.pid"), "utf8").split("\n");
+  const password = encodeURIComponent(readFileSync(join(folder, "postgres.password"), "utf8").trim());
+  return { pid: Number(pid), url: `postgres://rackbond:${password}@127.0.0.1:${port!}/postgres?sslmode=disable` };
+}
+
+async function measured({ program, provider, world }: Job, log: Log): Promise<Row[]> {
   const url = program.apiUrl;
-  const paths = await readPaths(url, log);
+  const investor = world.cast.investors[0]!;
+  const portfolio = `/v1/accounts/${investor.address}/portfolio`;
+  const cookies = { [portfolio]: await signIn(url, investor) };
+  const paths = [...(await readPaths(url, log, undefined, idsIn(world))), portfolio];
   const [papers, routes] = [paths.filter((path) => PAPER.test(path)), paths.filter((path) => !PAPER.test(path))];
   const paperRate = Math.ceil((REQUESTS_A_SECOND * papers.length) / routes.length);
   log(
@@ -88,7 +97,7 @@ async function measured({ program, provider }: Job, log: Log): Promise<Row[]> {
       `for ${DURATION_SEC} s on ${cpus().length} cores`,
   );
   log(LIMITED);
-  const [ask, download] = [clientsOf(url, routes, REQUESTS_A_SECOND), clientsOf(url, papers, paperRate)];
+  const [ask, download] = [clientsOf(url, routes, REQUESTS_A_SECOND, cookies), clientsOf(url, papers, paperRate)];
   const run = (durationSec: number) => Promise.all([ask(durationSec), download(durationSec)]);
   await run(2); // warms up: no code is compiled yet
   const timer = setInterval(() => void provider.send("evm_mine", []).catch(() => undefined), BLOCK_EVERY_MS);
@@ -106,6 +115,12 @@ async function measured({ program, provider }: Job, log: Log): Promise<Row[]> {
   return [
     rowOf({ name: "api, p99 of the JSON routes at 500 a second", unit: "ms", value: json.latency.p99, target: 50 }),
     rowOf({
+      name: "api, the slowest of those requests",
+      unit: "ms",
+      value: json.latency.max,
+      target: Number(STALE_MS),
+    }),
+    rowOf({
       name: "api, requests answered a second",
       unit: "requests",
       value: json.answeredPerSec,
@@ -117,10 +132,19 @@ async function measured({ program, provider }: Job, log: Log): Promise<Row[]> {
   ];
 }
 
+/** The facility that has paid. The API's first one may still be raising, and so have no payout to ask about. */
+export const idsIn = ({ deployment }: Job["world"]) => ({ address: deployment.facilities[0]!.address });
+
 /** Clients that keep their thread from the warm-up on. A new thread would count its own start as the server's latency. */
-function clientsOf(url: string, paths: string[], overallRate: number): (duration: number) => Promise<Load> {
+function clientsOf(
+  url: string,
+  paths: string[],
+  overallRate: number,
+  cookies: Cookies = {},
+): (duration: number) => Promise<Load> {
   const thread = openApart<LoadJobs>(new URL("./loadThread.ts", import.meta.url));
-  return (duration) => thread.run("load", { url, connections: CONNECTION_COUNT, overallRate, duration }, paths);
+  return (duration) =>
+    thread.run("load", { url, connections: CONNECTION_COUNT, overallRate, duration }, paths, cookies);
 }
 
 function logLoad(name: string, { latency, routes, timeoutCount }: Load, log: Log): void {

@@ -17,6 +17,7 @@ import { buildOf } from "../compat/older.ts";
 import { ROOT } from "../packages/files.ts";
 import { ORACLE_HOST, postLine, sendAsAgents } from "./agents.ts";
 import type { BenchOptions } from "./command.ts";
+import { floorSecOf } from "./floor.ts";
 import { rowOf, type Row } from "./rows.ts";
 import { cpuSecOf, peakMiBOf } from "./usage.ts";
 
@@ -32,6 +33,8 @@ const GIB_GPUS = 250_000;
 const GROWTH = 1.2;
 /** The goal for an oracle's processor time, as a share of that of 0.3.0. */
 const SHARE_OF_OLDER = 0.6;
+/** The goal for the processor time of taking in readings, as a multiple of a bare server's. */
+const TIMES_THE_FLOOR = 2.5;
 const PATIENCE_MS = 900_000;
 
 type Log = (line: string) => void;
@@ -60,6 +63,7 @@ export async function scaleRows(log: Log, options: Pick<BenchOptions, "gpus" | "
     add("decided in", "round", hour.round, 0);
     add("not counted", "GPUs", gpus - hour.countedGpus, 0);
     add("memory of an oracle", "MiB", hour.peakMiB, 1024 * Math.max(1, gpus / GIB_GPUS));
+    add("intake beside its floor", "times", tenths(hour.ingestCpuSec / hour.floorCpuSec), TIMES_THE_FLOOR);
     if (beside !== undefined) {
       // The proposer has other work than the rest, so the higher figure of each version is compared.
       const ratioOf = (name: "cpuSec" | "peakMiB") => {
@@ -139,6 +143,7 @@ async function measureHour(gpus: number, graceSec: number, builds: readonly stri
     cpuSec: tenths(meanOf(own.map(({ cpuSec }) => cpuSec))),
     peakMiB: Math.max(...own.map(({ peakMiB }) => peakMiB)),
     oracles: used,
+    floorCpuSec: tenths(lines.length * (await floorSecOf(ground.postgres.urlOf(0, ground.postgres.port), BOARDS))),
   };
 }
 

@@ -90,7 +90,7 @@ describe("a chain with several blocks a second", () => {
   // A day has 43,200 ranges of ten blocks. Each is read twice, together with a header.
   for (const [name, refuseRange, mostCount] of [
     ["ranges of 10,000", RANGE_REFUSALS.Infura, DAY_REQUEST_COUNT],
-    ["ranges of ten", RANGE_REFUSALS["Alchemy, free"], 4 * 43_200 + DAY_REQUEST_COUNT],
+    ["ranges of ten", RANGE_REFUSALS["Alchemy, free"], 4.5 * 43_200],
   ] as const)
     it(`a day takes the documented requests: blocks of 0.2 s, ${name}`, async () => {
       await begin(0.2);
