@@ -29,17 +29,18 @@ const STEPS = blocks(PAGE).flatMap(({ info, code }, index, all) => {
 /** An output without what the page says will differ. Counts stay, such as those of GPUs and of differences. */
 function withoutFigures(output: string): string {
   return output
-    .replace(/0x[\da-f]+/gi, "0x…")
+    .replace(/0x[\da-f]+(\.{3}[\da-f]{4})?/gi, "0x…")
     .replace(/127\.0\.0\.1:\d+|\d{4}-\d\d-\d\d \d\d:00/g, "…")
     .replace(/\d[\d,]*\.\d+|(?<=(?:lotId:|lot|gas used:|allocated|% ×) )\d+/g, "…")
+    .replace(/(?<=Wh":")[1-9]\d*/g, "…")
     .replace(/ +/g, " ");
 }
 
 /** The claimed amount, and the holder's part of what the senior shares were paid, by the page's formula. */
 function payoutIn(output: string) {
   const figure = (pattern: RegExp) => Number(pattern.exec(output)![1]!.replaceAll(",", ""));
-  const paid = figure(/Interest RB1A:.* (\S+) paid/) + figure(/Principal RB1A:.* (\S+) paid/);
-  const shareCount = figure(/Interest RB1A: (\S+)/);
+  const paid = figure(/Interest of RB1A:.* (\S+) paid/) + figure(/Principal of RB1A:.* (\S+) paid/);
+  const shareCount = figure(/Interest of RB1A: (\S+)/);
   return { claimed: figure(/Ready to claim +(\S+)/), computed: (paid * 10_000) / shareCount, shareCount };
 }
 

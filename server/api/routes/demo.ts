@@ -55,6 +55,12 @@ export function demoBar(
   return undefined;
 }
 
+/** Answers without a body, or with a sentence for a person who asks for plain text. */
+function done(reply: FastifyReply, sentence: string): FastifyReply {
+  if (reply.request.headers.accept !== "text/plain") return reply.code(204).send();
+  return reply.type("text/plain; charset=utf-8").send(`${sentence}\n`);
+}
+
 export function demoRoutes(app: Api, demo: DemoContext): void {
   const own = { onRequest: refuseOtherSites, config: { isLive: true } };
   const hidden = { hide: true, querystring: NoQuerySchema };
@@ -65,19 +71,19 @@ export function demoRoutes(app: Api, demo: DemoContext): void {
     // The staff's role takes dozens of transactions, which can outlast the time-out of an idle connection.
     if (reply.raw.socket instanceof Socket) reply.raw.socket.setTimeout(0);
     await demo.admit(addressOf(body.address, "address"), body.role);
-    return reply.code(204).send();
+    return done(reply, `${body.address} has gas, test money and the permissions of the role "${body.role}".`);
   });
 
   app.post("/v1/demo/skip", { ...own, schema: { ...hidden, body: SkipSchema } }, async ({ body }, reply) => {
     await demo.skip(body.until);
-    return reply.code(204).send();
+    return done(reply, `The demo is skipping to the next ${body.until}.`);
   });
 
   app.post("/v1/demo/hour", { ...own, schema: hidden }, async (_request, reply) => {
     // A demo that still catches up reaches the running hour only after minutes.
     if (reply.raw.socket instanceof Socket) reply.raw.socket.setTimeout(0);
     await demo.finishHour();
-    return reply.code(204).send();
+    return done(reply, "The demo skipped the rest of the hour, and the oracles have reported it.");
   });
 
   app.post(

@@ -69,6 +69,12 @@ describe("the demo's routes", () => {
     expect((await demo.inject("/v1/chain")).json()).to.include({ hasDemo: true });
   });
 
+  it("say what they did to a person who asks for plain text", async () => {
+    const headers = { host: HOST, accept: "text/plain" };
+    const answer = await demo.inject({ method: "POST", url: "/v1/demo/hour", headers });
+    expect(answer.body).to.contain("skipped the rest of the hour");
+  });
+
   it("do not exist on a server that was given no demo", async () => {
     expect(await statusesOf(plain, { host: HOST })).to.deep.equal(ROUTES.map(() => 404));
     expect((await plain.inject("/v1/chain")).json()).to.not.have.property("hasDemo");
