@@ -1,3 +1,6 @@
+import { EventFragment } from "ethers";
+
+import { INTERFACES } from "../../protocol/contracts.ts";
 import type { HistoryEvent } from "../../schemas/history.ts";
 import { EVENT_ID, placeOf } from "../eventIds.ts";
 import type { PageAfter } from "../pages.ts";
@@ -9,6 +12,11 @@ import { indexIdsOf, published, ratesSince } from "./floating.ts";
 /** Events that move none of the facility's money: transfers of shares, and approvals. The index leaves them out too. */
 const LEFT_OUT: readonly EventName<"classToken">[] = ["Transfer", "Approval"];
 const IS_LEFT_OUT = `e.name in (${LEFT_OUT.map((name) => `'${name}'`).join(", ")})`;
+/** A class's events are looked up name by name, so that leaving out its claims does not mean reading them all. */
+const TOKEN_EVENTS = INTERFACES.classToken.fragments
+  .filter((fragment) => EventFragment.isFragment(fragment))
+  .map(({ name }) => name as EventName<"classToken">)
+  .filter((name) => !LEFT_OUT.includes(name));
 
 type HistoryRow = Omit<HistoryEvent, "eventId" | "block" | "blockAt"> & {
   eventId: bigint;
@@ -34,26 +42,26 @@ export async function historyAfter(
   const purchased = eventSql("leases", "Purchased", "e");
   const opened = eventSql("leases", "Opened", "l");
   const { rows } = await view.db.query<HistoryRow>(
-    `with places as (
-       select own.* from unnest($1::text[]) a(address) cross join lateral (
-         select e.block, e.log_index from events e where e.address = a.address and not ${IS_LEFT_OUT}
-           and (e.contract <> 'classToken' or e.name <> all ($9::text[]))
+    `with found as (
+       (select e.* from events e where e.address = $7 and not ${IS_LEFT_OUT}
+           and (e.block, e.log_index) > ($2, $3) and (e.block, e.log_index) > ($4, $5)
+         order by e.block, e.log_index limit $6)
+       union all select own.* from unnest($1::text[]) a(address), unnest($9::text[]) n(name) cross join lateral (
+         select e.* from events e where e.address = a.address and e.name = n.name
            and (e.block, e.log_index) > ($2, $3) and (e.block, e.log_index) > ($4, $5)
          order by e.block, e.log_index limit $6) own
-       union all select e.block, e.log_index from events e
+       union all select e.* from events e
          where (${terms.is} and ${terms.text("facility")} = $7 or ${purchased.is} and ${purchased.text("payee")} = $7
              or ${published.is} and ${published.text("indexId")} = any($8::text[]))
            and (e.block, e.log_index) > ($2, $3) and (e.block, e.log_index) > ($4, $5)
-       union all select $2::int8, $3::int4 where ($2::int8, $3::int4) > ($4, $5))
-     select ${EVENT_ID} "eventId", e.block, e.log_index "logIndex", b.time "blockAt", e.tx_hash "transactionHash",
-       e.contract, e.address, e.name,
+       union all select e.* from events e where e.block = $2 and e.log_index = $3 and ($2::int8, $3::int4) > ($4, $5))
+     select ${EVENT_ID} "eventId", e.block, e.log_index "logIndex", e.tx_hash "transactionHash",
+       (select time from blocks where number = e.block) "blockAt", e.contract, e.address, e.name,
        case when ${purchased.is} then e.args || (select jsonb_build_object('lotId', ${opened.text("lotId")}) from events l
          where ${opened.is} and ${opened.text("leaseId")} = ${purchased.text("leaseId")}) else e.args end args
-     from places p join events e on e.block = p.block and e.log_index = p.log_index
-       join blocks b on b.number = e.block
-     order by e.block, e.log_index limit $6`,
+     from (select * from found order by block, log_index limit $6) e order by e.block, e.log_index`,
     [
-      [address, ...created.tokens],
+      created.tokens,
       created.block,
       created.logIndex,
       last.block,
@@ -61,7 +69,7 @@ export async function historyAfter(
       limit,
       address,
       indexIdsOf(created),
-      without,
+      TOKEN_EVENTS.filter((name) => !without.includes(name)),
     ],
   );
   const debt = rows.find(({ name }) => name === "DebtTermsSet");
