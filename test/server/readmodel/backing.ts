@@ -31,8 +31,8 @@ describe("what stands behind a facility's shares", () => {
         await sendAppraisal(five.as(five.world.cast.admin).valuation, address, lotIds);
     });
     after(async () => {
-      await five?.program.stop();
-      await five?.world.stop();
+      await five.program.stop();
+      await five.world.stop();
     });
   }
 

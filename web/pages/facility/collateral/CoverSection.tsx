@@ -128,11 +128,10 @@ function Lines({ labels, ...shown }: Shown & { labels: Record<(typeof LINES)[num
   ).filter((at) => Math.abs(placeOf(cover, at) - 50) < 38);
 
   // A label stands beside the start of its line, unless the one above it is in the way.
-  let freeY = 0;
-  const legend = LINES.toSorted((one, other) => Number(first[other] - first[one])).map((line, place) => {
-    const top = Math.min(Math.max(freeY, y(first[line])), 100 - (LINES.length - place) * LABEL_HEIGHT);
-    freeY = top + LABEL_HEIGHT;
-    return { line, top };
+  const order = LINES.toSorted((one, other) => Number(first[other] - first[one]));
+  const legend = order.map((line, place) => {
+    const tops = order.slice(0, place + 1).map((above, at) => y(first[above]) + (place - at) * LABEL_HEIGHT);
+    return { line, top: Math.min(Math.max(...tops), 100 - (order.length - place) * LABEL_HEIGHT) };
   });
   const gaps = cover.filter(({ gapAssets }) => gapAssets > 0n);
   const pointed = gaps.findLast(({ at }) => placeOf(cover, at) < 38) ?? gaps[0];
