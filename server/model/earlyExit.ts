@@ -4,7 +4,7 @@ import type { Lease } from "../schemas/leases.ts";
 import type { EarlyExit } from "../schemas/pool.ts";
 import { boundLease, committedRent } from "./committedRent.ts";
 
-// Whether a facility's lessees can leave cheaply before its senior debt is repaid (docs/reference/portal.md).
+// Whether a facility's lessees can leave cheaply before its senior debt is repaid (docs/reference/methods.md).
 
 /** The first exits of the leases whose fee is less than the rent that leaving saves. The greatest saving comes first. */
 export function cheapExitsOf(leases: readonly Lease[], nowAt: bigint) {

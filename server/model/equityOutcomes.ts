@@ -12,7 +12,7 @@ import { meetsBidAt } from "./risk/bids.ts";
 import { OPERATOR } from "./risk/sales.ts";
 import { declareInterestDefault, declareMaturityDefault } from "./triggers.ts";
 
-// Runs a facility from its present state to its end, and notes what each tranche gets or loses (docs/reference/portal.md).
+// Runs a facility from its present state to its end, and notes what each tranche gets or loses (docs/reference/methods.md).
 
 /** A rent, or the fee for an early exit, which the facility books as a price. */
 type Income = Rent & { readonly isFee?: boolean };

@@ -1,7 +1,7 @@
 import { Type, type Static } from "typebox";
 import { Address, Amount, Count, oneOf, strict, U64, UnixTime } from "../protocol/schemaTypes.ts";
 
-// What a facility's equity would still get in a few scenarios. docs/reference/portal.md defines them.
+// What a facility's equity would still get in a few scenarios. docs/reference/methods.md defines them.
 
 export const EQUITY_SCENARIOS = ["Strong", "Base", "Default", "Downturn"] as const;
 
