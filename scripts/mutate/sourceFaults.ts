@@ -19,7 +19,7 @@ export async function sourceFaults(root: string, places: readonly string[]) {
   }));
   // Loading it takes a second, which the faults of contracts need not wait for.
   const { Instrumenter } = await import("@stryker-mutator/instrumenter");
-  const options = { plugins: null, excludedMutations: LEFT_OUT, ignorers: [] };
+  const options = { plugins: null, legacyDecorators: false, excludedMutations: LEFT_OUT, ignorers: [] };
   const { files, mutants } = await new Instrumenter(SILENT as never).instrument(sources, options);
   const faults = mutants
     .filter(({ status }) => status !== "Ignored")

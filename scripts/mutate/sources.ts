@@ -76,7 +76,13 @@ async function judgeAll({ jobs, progress, isLate }: SourceRun, copy: string, lef
   const worlds = join(copy, "cache/worlds");
   mkdirSync(worlds);
   const databases = await startDatabaseServer();
-  const variables = { ...databases.env, SUITE_BUILT: "true", SUITE_WORLDS: worlds, RACKBOND_MAX_DELAY_MS: "60000" };
+  const variables = {
+    ...databases.env,
+    SUITE_BUILT: "true",
+    SUITE_WORLDS: worlds,
+    NODE_COMPILE_CACHE: join(copy, "cache/node"),
+    RACKBOND_MAX_DELAY_MS: "60000",
+  };
   const seen = { loadedIds: new Set<number>(), runCounts: new Map<number, number>() };
   const workers = Array.from({ length: jobs }, () => forSources(startWorker(copy, variables), seen));
   try {

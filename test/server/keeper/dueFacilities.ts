@@ -301,6 +301,38 @@ describe("the calls that are due for a facility", () => {
     check("does not wait in a facility without an owner", { ...paying(1), "facility.isPurchase": false }, "close()");
   });
 
+  describe("a refusal that only means that nothing is due", () => {
+    const usual = {
+      ...USUAL,
+      "facility.covenants": { maxLtvBps: 1n },
+      "facility.breachedAt": 0n,
+      "facility.periodStartAt": 0n,
+      "facility.lotCount": 0n,
+      "facility.auctionPriceAssets": refused("Facility_NoAuction"),
+    };
+    const LOT_STAYS = "SeniorsOwed LotLeased LotBought";
+    for (const [duty, call, reasons] of [
+      ["ltv", "declareLtv", "CovenantHolds CureRuns DayShown StaleValue Standstill WrongState"],
+      ["margin", "ratchet", "NoMargin MarginShown PeriodOver"],
+      ["purchases", "completePurchase", "NotBought LeaseUnsettled"],
+      ["release", "release", `${LOT_STAYS} ResidualOwed LotOwned`],
+      ["auctions", "startAuction", `${LOT_STAYS} ClassesCovered AuctionRunning Standstill`],
+      ["close", "close", "SeniorsOwed PaymentDue RentOutstanding RentAwaited LotLeased"],
+    ] as const)
+      casesOf(usual, async (chain) => {
+        for (const reason of [...reasons.split(" "), "Other"]) {
+          chain.answers[`facility.${call}`] = refused(`Facility_${reason}`);
+          await duties(duty)(chain);
+        }
+        return [...new Set(chain.said)];
+      })(`raises no alert for ${call}, as any other does`, {}, "waits: Facility_Other");
+  });
+
+  casesOf({ ...USUAL, "facility.breachedAt": 0n }, async (chain) => {
+    await duties("countries")(chain);
+    return chain.turn.actions.map(({ subject }) => subject.split(" of ")[0]);
+  })("name their lots, so that one lot's failure lets no other rest", {}, "lot 1, lot 2");
+
   describe("its next payment date", () => {
     const usual = {
       ...USUAL,

@@ -176,7 +176,9 @@ describe("the calls that are due for a lease", () => {
     const periodAt = (_: bigint, period: bigint) => ({ fromAt: 100n * period, untilAt: 100n * period + 100n });
     const check = casesOf({ "leases.periodAt": periodAt, "maintenance.windowsOf": [] }, async ({ contracts, turn }) => {
       const given = { terms: TERMS, status: { ...STATUS, endCount: 4n } } as never;
-      return (await Array.fromAsync(duePeriods(contracts, 1n, given, turn.nowAt))).map((one) => one.meterTimesAt);
+      const times = [];
+      for await (const { meterTimesAt } of duePeriods(contracts, 1n, given, turn.nowAt)) times.push(meterTimesAt);
+      return times;
     });
     check("end with the lease", {}, "[200 300], [300 400]");
     check("include one that ends now", { nowAt: 300n }, "[200 300]");

@@ -134,6 +134,12 @@ describe("the limits of the keeper's duties", () => {
       { "power.settle": refused("No"), later },
       "waits: No, then, waits: No, then, settle(1)",
     );
+    const mended = [{ nowAt: NOW + 599n, "power.programmeOf": usual["power.programmeOf"] }, { nowAt: NOW + 600n }];
+    check(
+      "rests as long after a failure",
+      { "power.programmeOf": refused("No"), later: mended },
+      "failed: No: , then, then, settle(1)",
+    );
     check(
       "looks again after an hour, in case of a re-org",
       after(HOUR - 1n, HOUR, 2n * HOUR),
