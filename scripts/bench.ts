@@ -14,6 +14,7 @@ const MEASURES: Record<Group, () => Promise<Row[]>> = {
   epoch: async () => (await import("./bench/machine.ts")).epochRows(log),
   api: async () => (await import("./bench/api.ts")).apiRows(log, data),
   history: async () => (await import("./bench/history.ts")).historyRows(log, data),
+  tabs: async () => (await import("./bench/tabs.ts")).tabsRows(log, data, scale),
   scale: async () => (await import("./bench/scale.ts")).scaleRows(log, scale),
 };
 

@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 
 /** The groups of measurements; each gives a set of rows. */
-export const GROUPS = ["gas", "ingest", "epoch", "api", "history", "scale"] as const;
+export const GROUPS = ["gas", "ingest", "epoch", "api", "history", "tabs", "scale"] as const;
 
 export type Group = (typeof GROUPS)[number];
 
@@ -9,12 +9,12 @@ export interface BenchOptions {
   only: Group[];
   /** Print one JSON document on standard output, and nothing else. */
   json: boolean;
-  /** For `api` and `history`: the folder of a running system, used instead of a newly made one. */
+  /** For `api`, `history` and `tabs`: the folder of a running system, used instead of a newly made one. */
   data: string | undefined;
   /** For `scale`: the sizes of the fleets, and the oracles' grace. */
   gpus?: number[];
   graceSec?: number;
-  /** For `scale`: the version or commit that two of the four oracles run. */
+  /** For `scale`: the version or commit that two of the four oracles run. For `tabs`: the one to compare with. */
   beside?: string;
 }
 
@@ -37,7 +37,7 @@ export function readBenchOptions(args: string[]): BenchOptions {
     .option("--json", "print only the results on standard output, as JSON", false)
     .option(
       "--data <folder>",
-      "for api and history: the data folder of npm start -- --once --months 1 --data FOLDER; it is copied, not changed",
+      "for api, history and tabs: the data folder of npm start -- --once --months 1 --data FOLDER; it is copied, not changed",
     )
     .option(
       "--gpus <counts...>",
@@ -49,7 +49,10 @@ export function readBenchOptions(args: string[]): BenchOptions {
       "for scale: the oracles' grace (default: 120 for each 100000 GPUs, at least 120)",
       (text) => whole(text, 1),
     )
-    .option("--beside <version>", "for scale: run two of the four oracles at this older version or commit, and compare")
+    .option(
+      "--beside <version>",
+      "for scale: run two of the four oracles at this older version or commit, and compare; for tabs: compare with this version, commit or built folder",
+    )
     .showHelpAfterError()
     .parse(args, { from: "user" })
     .opts<BenchOptions>();

@@ -103,7 +103,7 @@ describe("npm run bench", () => {
   });
 
   it("takes a list of groups, all of them by default", () => {
-    expect(readBenchOptions([])).to.deep.equal({ only: ["gas", "ingest", "epoch", "api", "history"], json: false });
+    expect(readBenchOptions([])).to.deep.equal({ only: ["gas", "ingest", "epoch", "api", "history", "tabs"], json: false });
     expect(readBenchOptions(["--only", "gas", "epoch", "--json"])).to.deep.equal({
       only: ["gas", "epoch"],
       json: true,
@@ -113,7 +113,7 @@ describe("npm run bench", () => {
   for (const [args, said] of [
     [
       ["--only", "gas", "speed", "--json"],
-      "'speed' is invalid. Allowed choices are gas, ingest, epoch, api, history, scale.",
+      "'speed' is invalid. Allowed choices are gas, ingest, epoch, api, history, tabs, scale.",
     ],
     [["--only"], "argument missing"],
     [["--fast"], "unknown option '--fast'"],
