@@ -103,7 +103,10 @@ describe("npm run bench", () => {
   });
 
   it("takes a list of groups, all of them by default", () => {
-    expect(readBenchOptions([])).to.deep.equal({ only: ["gas", "ingest", "epoch", "api", "history", "tabs"], json: false });
+    expect(readBenchOptions([])).to.deep.equal({
+      only: ["gas", "ingest", "epoch", "api", "history", "tabs"],
+      json: false,
+    });
     expect(readBenchOptions(["--only", "gas", "epoch", "--json"])).to.deep.equal({
       only: ["gas", "epoch"],
       json: true,
