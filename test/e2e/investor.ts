@@ -332,6 +332,17 @@ describe("investor's story", function () {
     expect([...(await position())]).to.deep.equal([0n, 0n, 0n]);
   });
 
+  it("is warned before a deposit with the downturn of the facility's page, and with what depositors would lose", async () => {
+    await page.goto(`/facilities/${place().address}`);
+    const [, loss] = /Loss if all lessees default today\s+−([\d.]+)%/.exec(await shown("of what you are owed"))!;
+    await page.goto(`/markets/${place().markets[0]!.id}?tab=lend`);
+    await field("You lend").fill("300");
+    const { dialog } = await open("Review deposit");
+    const warning = await dialog.getByText("Depositors would lose").innerText();
+    expect(Number(/these shares would lose ([\d.]+)/.exec(warning)![1])).to.equal(Number(loss));
+    await page.keyboard.press("Escape");
+  });
+
   it("is shown the lending rate beside the loss of the market's own loans, lends, and withdraws", async () => {
     const path = `/markets/${place().markets[0]!.id}`;
     const get = async <T>(route: string) => (await (await page.request.get(`/v1${route}`)).json()) as T;
