@@ -180,6 +180,8 @@ describe("the limits of the keeper's duties", () => {
     );
     const unrecorded = { "valuation.observe": refused("Telemetry_NotRecorded") };
     check("names any other refusal", unrecorded, `${RECORDED}, waits: Telemetry_NotRecorded`);
+    const dryRefusal = { "valuation.observe": refused("No"), isDryRun: true };
+    check("names it in a dry run too", dryRefusal, `${RECORDED}, waits: No`);
     check("expects missing meters in a dry run", { ...unrecorded, isDryRun: true }, `${RECORDED}, would observe`);
   });
 
