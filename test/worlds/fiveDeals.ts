@@ -80,7 +80,11 @@ export async function startFiveDeals(minPeriodCount: number, hasReport = false) 
     const seniorAssets = (costAssets * 4n) / 5n;
     const initialReserveAssets = kind === "default" ? 0n : (1_000n * unit) / 3n;
     const usual = facilitySettings(deployment.addresses, cast, {
-      ...{ name, symbol: kind.toUpperCase(), seniorAssets, costAssets, initialReserveAssets },
+      name,
+      symbol: kind.toUpperCase(),
+      seniorAssets,
+      costAssets,
+      initialReserveAssets,
       raiseUntilAt: dayAt(1, 2),
       firstPaymentAt: dayAt(2, 20),
       operatingFee: { collectionsBps: 1_111, capAssets: costAssets },
@@ -115,8 +119,17 @@ export async function startFiveDeals(minPeriodCount: number, hasReport = false) 
     const lessee = world.cast.lessees[0]!;
     const terms = {
       ...NO_CLAUSES,
-      ...{ lotId, lessee: lessee.address, payee, asset, pricing: 0, startAt: dayAt(1, 2), periodCount: 12 },
-      ...{ baseRentAssets, gpuHourRateAssets: 0n, documentHash: ZeroHash, salt: ZeroHash },
+      lotId,
+      lessee: lessee.address,
+      payee,
+      asset,
+      pricing: 0,
+      startAt: dayAt(1, 2),
+      periodCount: 12,
+      baseRentAssets,
+      gpuHourRateAssets: 0n,
+      documentHash: ZeroHash,
+      salt: ZeroHash,
       payment: { ...NO_CLAUSES.payment, dueSec: 10 * DAY_SEC, cureSec: 5 * DAY_SEC },
       exit: { ...NO_CLAUSES.exit, minPeriodCount, terminationFeeAssets: baseRentAssets / 7n },
     };

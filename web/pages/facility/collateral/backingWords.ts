@@ -1,5 +1,5 @@
 import type { LeaseAhead } from "../../../../server/model/backing.ts";
-import { counted } from "../../../../server/protocol/plural.ts";
+import { counted, plural } from "../../../../server/protocol/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 type Way = LeaseAhead["way"]["kind"];
@@ -13,8 +13,9 @@ export const backingWords = inBoth({
     allDebt: "Senior debt",
     forDebt: (token: string, debt: string, name: string) =>
       `${token && `${token}, `}for ${debt} of ${name.replace(/^Debt/, "debt")}`,
-    lots: (ids: string[]) => (ids.length === 1 ? `lot ${ids[0]}` : counted(ids.length, "lot")),
-    isRent: (part: string, count: number) => `${part} of it is ${count === 1 ? "one lessee’s " : ""}future rent.`,
+    lots: (ids: string[]) => plural(ids.length, `lot ${ids[0]}`, counted(ids.length, "lot")),
+    isRent: (part: string, count: number) =>
+      `${part} of it is ${plural(count, "one lessee’s future rent", "future rent")}.`,
     noRent: "No future rent counts in it.",
     planned: "This is a plan: lots are pledged only when they are financed.",
     notAppraised: "There is no valid appraisal.",
