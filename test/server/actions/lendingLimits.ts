@@ -17,6 +17,7 @@ import {
   by,
   casesOf,
   outlineOf,
+  previewOf,
   refused,
   stateOf,
 } from "../../worlds/scripted.ts";
@@ -139,9 +140,7 @@ describe("the limits of a lending preview", () => {
   describe("for the income of collateral", () => {
     const usual = { ...USUAL, ...loanOf("me", 10n), "markets.claimableIncome": 7n };
     const input = { market: MARKET };
-    const check = casesOf(usual, async ({ context }) =>
-      Object.values((await repayFromIncome.plan(context, input)).preview!),
-    );
+    const check = casesOf(usual, async ({ context }) => previewOf(await repayFromIncome.plan(context, input)));
     check("repays with all of it", {}, "7, 3");
     check("repays no more than the debt", { "markets.claimableIncome": 11n }, "10, 0");
     check("refuses without a debt", loanOf("me", 0n), "Market_NotOneAmount");

@@ -2,7 +2,19 @@ import { buyClaim } from "../../../server/actions/vault/vaultClaim.ts";
 import { cancelRedemption, deposit, redeemPlan, take } from "../../../server/actions/vault/vault.ts";
 import { time } from "../../../server/actions/figures.ts";
 import { RAY } from "../../../server/protocol/units.ts";
-import { DAY, HOUR, LACKING, NOW, at, by, casesOf, outlineOf, refused, stateOf } from "../../worlds/scripted.ts";
+import {
+  DAY,
+  HOUR,
+  LACKING,
+  NOW,
+  at,
+  by,
+  casesOf,
+  outlineOf,
+  previewOf,
+  refused,
+  stateOf,
+} from "../../worlds/scripted.ts";
 
 const ASSETS = 1_000_000_000n;
 const KNOWN = {
@@ -144,7 +156,7 @@ describe("the limits of a vault's preview", () => {
     };
     const check = casesOf(usual, async ({ context, answers }) => {
       const plan = await cancelRedemption.plan(context, { request: answers["request"] as bigint });
-      return [...outlineOf(plan), ...Object.values(plan.preview!)] as unknown[];
+      return [...outlineOf(plan), ...previewOf(plan)];
     });
     check(
       "cancels what waits, and takes back what was cancelled",

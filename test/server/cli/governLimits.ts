@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { id } from "ethers";
 
+import { messageOf } from "../../../server/base/failure.ts";
 import {
   accessOf,
   holdersOf,
@@ -424,9 +425,7 @@ describe("the limits of rackbond govern", () => {
     const flags = { feed: at("feed"), maxAgeHours: 168n, baseRate: 1n };
     const checkListing = casesOf({ ...USUAL, code: "JPY", flags }, async (chain) => {
       const intent = listing(chain.answers["code"] as string, at("yen"), chain.answers["flags"] as object);
-      return await quietly(chain, async () => actsIn(await intent(governanceOf(chain), ME))).catch(
-        (error: Error) => error.message,
-      );
+      return await quietly(chain, async () => actsIn(await intent(governanceOf(chain), ME))).catch(messageOf);
     });
     checkListing("lists a dollar without a feed", { code: "USD", flags: {} }, "call it");
     checkListing("refuses a dollar with one", { code: "USD", flags: { feed: at("feed") } }, /needs none/);

@@ -46,7 +46,7 @@ describe("the limits of a keeper's turn", () => {
     const core = { ...contracts, compute: undefined, power: undefined, lotFeed: undefined, currencies: undefined };
     const onFailure = (_: string, error: unknown) => said.push(`failed: ${messageOf(error).split(":")[0]}`);
     const keeper = startKeeper(
-      core as never,
+      core,
       { ...DEPLOYMENT, ...(isAfterOutage && { chainId: 1 }) },
       { onFailure, ...(answers["options"] as object) },
     );
