@@ -80,7 +80,7 @@ export function Behind({ facts, of, debtName, backing, cover }: Shown) {
           isKnown || !facility.isOlder ? hardwareAssets : null,
           "ink",
         ],
-        [whole(restAssets) === whole(backing.reserveAssets) ? words.reserve : words.rest, restAssets, "control"],
+        [whole(restAssets - backing.reserveAssets) === whole(0n) ? words.reserve : words.rest, restAssets, "control"],
       ];
   const lesseeCount = new Set(rented.map(({ lease }) => lease?.lessee)).size;
   const lead = () => {

@@ -201,7 +201,7 @@ export function LotsSection({ facts, backing }: { facts: Facts; backing: Backing
               null,
               null,
               dollars(costAssets),
-              ...[backing.bookAssets, backing.saleAssets, totalAssets].map(whole),
+              ...[backing.bookAssets, backing.saleAssets, totalAssets].map((assets) => whole(assets)),
             ],
           ]}
         />

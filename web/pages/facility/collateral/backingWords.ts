@@ -161,7 +161,7 @@ export const backingWords = inBoth({
     total: "Total",
     former: (leaseId: string, lotId: string) => `Lease ${leaseId} of lot ${lotId}, which is not pledged`,
     subordinateNote: "A subordinate lease can end within 30 days of its lot’s sale.",
-    bondsNote: { before: "The operators’ deposits of ", after: " against double registration are not counted." },
+    bondsNote: { before: "Deposits of ", after: " against double registration are not counted." },
     notTracked: "Property insurance is not tracked. Names are self-declared.",
     downloads: "More Excel files",
     computed: "How the value is computed",
