@@ -29,6 +29,7 @@ const CENT = 10_000n;
 const IN_PDF: Record<string, RegExp> = {
   Invoiced: /Downtime cut .*? Total (?:\S+ ){3}(\S+)/,
   "At the start": /All accounts (\S+)/,
+  Reserve: /Reserve (?:\S+ ){3}(\S+) Cash held back/,
   Coupon: /Senior RB1A, (\S+)/,
   "Interest paid": /Senior RB1A, (?:\S+ ){2}(\S+)/,
   "Principal paid": /Senior RB1A, (?:\S+ ){3}(\S+)/,

@@ -1,6 +1,6 @@
 import { eventSql, type NamedEvent } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
-import { minus } from "../../protocol/bigints.ts";
+import { min, minus } from "../../protocol/bigints.ts";
 import { BOOKED_EVENTS, booksFrom, type Books } from "./books.ts";
 import type { Created } from "./deals.ts";
 import { FEES, INCOMES } from "./lotRents.ts";
@@ -30,7 +30,17 @@ export interface DateRun {
 
 /** Money that came or left apart from fees and payments to holders. What left is negative. */
 export type CashMoves = Record<
-  "raised" | "drawn" | "exitFees" | "damages" | "income" | "sales" | "lostLots" | "surplus" | "payOff" | "recourse",
+  | "rent"
+  | "raised"
+  | "drawn"
+  | "exitFees"
+  | "damages"
+  | "income"
+  | "sales"
+  | "lostLots"
+  | "surplus"
+  | "payOff"
+  | "recourse",
   bigint
 >;
 
@@ -74,7 +84,17 @@ export async function monthLedgerOf(view: View, created: Created, afterBlock: bi
       inflows[account] += minus(end[account], before[account]);
   });
   const ofMonth = rows.filter(({ block }) => block > afterBlock);
-  const moves = { ...movesOf(ofMonth), ...(await rentPartsOf(view, created, afterBlock)) };
+  const { priceAssets, ...own } = movesOf(ofMonth);
+  const parts = await collectedPartsOf(view, created, afterBlock);
+  // The leases count exit fees and damages as prices, like that of a lot which its lessee buys. Older ones count them as rent.
+  const feeAssets = parts.exitFees + parts.damages;
+  const pricedFeeAssets = min(feeAssets, priceAssets);
+  const moves: CashMoves = {
+    ...own,
+    ...parts,
+    rent: inflows.collections - parts.income - (feeAssets - pricedFeeAssets),
+    sales: own.sales + priceAssets - pricedFeeAssets,
+  };
   return { books, events: rows, runs, accounts: { start, inflows, end }, moves };
 }
 
@@ -82,26 +102,28 @@ function balancesOf({ escrow, collections, principal, reserve, trapped }: Books)
   return { escrow, collections: collections - principal, principal, reserve, trapped };
 }
 
+/** `priceAssets` is what was collected from the leases as prices. */
 function movesOf(events: readonly DatedEvent[]) {
   const moves = { raised: 0n, drawn: 0n, sales: 0n, lostLots: 0n, surplus: 0n, payOff: 0n, recourse: 0n };
+  let priceAssets = 0n;
   for (const [place, { name, args }] of events.entries()) {
     if (name === "Subscribed") moves.raised += BigInt(args.assets);
     if (name === "Refunded") moves.raised -= BigInt(args.assets);
     if (name === "Drawn") moves.drawn -= BigInt(args.assets);
     if (name === "DrawsUndone") moves.drawn += BigInt(args.assets);
     if (name === "LotSold") moves.sales += BigInt(args.priceAssets);
-    // The price that a lessee pays for its lot comes from the leases, with the rent.
-    if (name === "PrincipalBooked" && events[place + 1]?.name === "Collected") moves.sales += BigInt(args.priceAssets);
+    if (name === "Collected") priceAssets += BigInt(args.assets) - BigInt(args.rentAssets);
+    if (name === "PrincipalBooked" && events[place + 1]?.name === "Collected") priceAssets -= BigInt(args.foundAssets);
     if (name === "LossSettled") moves.lostLots += BigInt(args.priceAssets);
     if (name === "SurplusBooked") moves.surplus += BigInt(args.assets);
     if (name === "PaidOff" || name === "Redeemed") moves.payOff += BigInt(args.priceAssets);
     if (name === "OperatorPaid") moves.recourse -= BigInt(args.assets);
   }
-  return moves;
+  return { ...moves, priceAssets };
 }
 
-/** The parts of the collected rent that were not paid for a period of a lease. A collection takes all that was paid before it. */
-async function rentPartsOf({ db, head }: View, { address, settings }: Created, afterBlock: bigint) {
+/** What was collected for other things than the periods of leases. A collection takes all that was paid before it. */
+async function collectedPartsOf({ db, head }: View, { address, settings }: Created, afterBlock: bigint) {
   const collected = eventSql("facility", "Collected", "k");
   const defaulted = eventSql("leases", "Defaulted", "d");
   const fee = eventSql("leases", "FeeInvoiced", "f");

@@ -277,7 +277,7 @@ async function salesOf(
       const [last] = (await appraisedBefore(view, address, { limit: 1, before: auctions[0]?.block ?? block }))!.rows;
       const held = booksFrom(events.filter((one) => one.block <= (last?.number ?? 0n))).lotIds;
       const costAssets = sum([...held].map((id) => BigInt(costs.get(id)!)));
-      const isAppraised = held.has(lotId) && costAssets > 0n && last!.appraisal.computedAt !== "0";
+      const isAppraised = held.has(lotId) && costAssets > 0n && last!.appraisal.hardwareAssets !== "0";
       return {
         lotId,
         at,

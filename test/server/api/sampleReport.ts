@@ -75,7 +75,7 @@ export const sampleReport: MonthlyReport = {
 export function sampleReportFacts(of: Facility, report = sampleReport): ReportFacts {
   const classes = report.classes.map(({ name }, classIndex) => ({ ...of.classes[0]!, name, classIndex }));
   const none = { escrow: 0n, collections: 0n, principal: 0n, reserve: 0n, trapped: 0n };
-  const rentParts = { exitFees: 0n, damages: 0n, income: 0n };
+  const collected = { rent: 0n, exitFees: 0n, damages: 0n, income: 0n };
   return {
     report,
     asOfAt: BigInt(report.untilAt),
@@ -87,7 +87,7 @@ export function sampleReportFacts(of: Facility, report = sampleReport): ReportFa
     start: undefined,
     end: { facility: { ...of, classes }, prices: undefined, terms: [] },
     accounts: { start: none, inflows: none, end: none },
-    moves: { ...rentParts, raised: 0n, drawn: 0n, sales: 0n, lostLots: 0n, surplus: 0n, payOff: 0n, recourse: 0n },
+    moves: { ...collected, raised: 0n, drawn: 0n, sales: 0n, lostLots: 0n, surplus: 0n, payOff: 0n, recourse: 0n },
     dates: [],
     coverRents: [],
     nextDates: [],

@@ -33,6 +33,7 @@ export function covenantTestsOf(facts: ReportFacts): CovenantTests {
       if (!PAYING_STATES.includes(report.state)) return "Not tested";
       if (report.breaches.some((breach) => breach.trigger === trigger)) return "Breached";
       if (!hasLimit) return "No limit";
+      if (lotIds.length === 0 && (trigger === "Coverage" || trigger === "Country")) return "Not tested";
       if (trigger === "Dscr" && report.dscrBps === null) return "Not tested yet";
       return isMet === null ? "Not known" : isMet ? "Met" : "Past its limit";
     })();

@@ -86,6 +86,8 @@ export function writeLedger(sheet: Sheet, paper: Paper): void {
   sheet.heading("Owed", "", 100);
   table(owedTable(paper));
   table(overdueTable(paper), 5);
+  const isAllDue = paper.report.state === "EarlyAmortisation" || paper.report.state === "Enforcement";
+  sheet.note(isAllDue && "All Senior principal is due, also the part that is not behind its schedule.");
 
   const { sales, amount } = paper;
   sheet.heading("Collateral", sales.length === 0 && "Sales: None.", 140);
@@ -220,16 +222,11 @@ function cashTable({ money: { cash }, amount }: Paper): Table {
   };
 }
 
-function owedTable({ report, facility, money, equityIndex, tranche, amount, debt, coins }: Paper): Table {
-  const owed = (assets: bigint | string) => (BigInt(assets) === 0n ? pale("None") : bad(debt(assets)));
-  const arrearsOf = (kind: string, classIndex?: number) =>
-    owed(
-      sum(
-        (report.arrears?.parts ?? [])
-          .filter((one) => one.kind === kind && one.subjectIndex === (classIndex ?? one.subjectIndex))
-          .map(({ assets }) => BigInt(assets)),
-      ),
-    );
+function owedTable({ report, facility, money, arrearsParts, equityIndex, tranche, amount }: Paper): Table {
+  const arrearsOf = (kind: string, classIndex: number) => {
+    const part = arrearsParts.find((one) => one.kind === kind && one.subjectIndex === classIndex);
+    return part === undefined ? pale("None") : bad(amount(part.assets));
+  };
   const rows = facility.classes.map(({ classIndex, name, lossAssets, recoveredAssets }): Row => {
     const steps = money.waterfalls.flatMap(({ lines }) =>
       lines.filter((line) => line.kind === "Interest" && line.subjectIndex === classIndex),
@@ -243,7 +240,7 @@ function owedTable({ report, facility, money, equityIndex, tranche, amount, debt
       cells: [
         [bold(tranche(classIndex)), pale(` ${shortened(name)}`)],
         ...(classIndex === equityIndex ? ["–", "–", "–"] : dues),
-        lossAssets === "0" ? pale("None") : bad(amount(coins.cut(lossAssets))),
+        lossAssets === "0" ? pale("None") : bad(amount(lossAssets)),
         recoveredAssets === "0" ? pale("None") : amount(recoveredAssets),
         amount(report.classes[classIndex]!.claimedAssets),
       ],
@@ -255,7 +252,7 @@ function owedTable({ report, facility, money, equityIndex, tranche, amount, debt
       "\nTranche",
       "Interest due\nthis month",
       "Interest\ncarried forward",
-      "Principal\ncarried forward",
+      "Principal behind\nits schedule",
       "Losses\nsince closing",
       "Recoveries\nsince closing",
       "Claimed\nthis month",
@@ -298,10 +295,12 @@ function collateralTable(paper: Paper): Table {
         : `${decimalText((120n * gpuSec) / YEAR_SEC / BigInt(facility.gpuCount), 1, 1)} months`;
     };
     return [
-      `${countText(facility.gpuCount)} in ${counted(facility.lotIds.length, "lot")}`,
+      facility.lotIds.length === 0
+        ? "None"
+        : `${countText(facility.gpuCount)} in ${counted(facility.lotIds.length, "lot")}`,
       prices ? amount(prices.exitAssets) : "Not known",
       prices ? amount(prices.entryAssets) : "Not known",
-      prices ? timeText(prices.computedAt) : "Never",
+      prices ? timeText(prices.computedAt) : "Not known",
       monthsTo(({ endAt }) => endAt),
       monthsTo(({ untilAt }) => untilAt),
     ];

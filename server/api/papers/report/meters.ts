@@ -29,12 +29,13 @@ export function writeMeters(sheet: Sheet, paper: Paper): void {
     `The operator earned a fee of ${amount(comparison.feeAssets)}, against costs of ${amount(comparison.metered.costAssets)} (power as metered, the rest as budgeted).`;
   if (telemetry === null || telemetry.availabilityBps === null) {
     sheet.heading("How the GPUs ran");
-    return sheet.note(
+    sheet.note(
       paper.heldLots.length === 0
         ? `None: no lot was pledged on ${lastDay}.`
         : "Not known: no hour of these lots was reported in the month.",
       costs ?? false,
     );
+    return;
   }
   const { availabilityBps, allocationBps, smActiveBps, activeGpuHoursPerMWh, facilityEnergyWh, pueE4 } = telemetry;
   const basis = allocationBasis(BigInt(telemetry.allocatedGpuSec), BigInt(telemetry.availableGpuSec));
@@ -81,7 +82,7 @@ export function writeMeters(sheet: Sheet, paper: Paper): void {
   sheet.note(
     `“Down” is in GPU-hours, and × is a day without a report.`,
     `The ${countText(telemetry.gpuCount)} GPUs pledged on ${lastDay} were available for ${countText(BigInt(telemetry.availableGpuSec) / HOUR_SEC)} GPU-hours${hasEnergy ? `, and the site drew ${(Number(telemetry.averagePowerW) / 1e3).toFixed(2)} kW on average` : ""}.`,
-    note && `Efficiency: ${note}.`,
+    note && `The efficiency has gaps (${note}).`,
     costs ?? false,
   );
 }

@@ -1,4 +1,4 @@
-import { min, minus, sum } from "../../../protocol/bigints.ts";
+import { max, min, minus, sum } from "../../../protocol/bigints.ts";
 import { WAD } from "../../../protocol/units.ts";
 import type { Account, CashMoves } from "../../../readmodel/facility/monthLedger.ts";
 import type { PaidDate, ReportFacts } from "../../../readmodel/facility/reportFacts.ts";
@@ -13,7 +13,7 @@ export interface Money {
   readonly waterfalls: readonly Waterfall[];
   readonly accounts: Readonly<Record<Account, Record<"start" | "in" | "out" | "end", bigint>>>;
   /** What led from the sum of the opening balances to that of the closing ones. What left is negative. */
-  readonly cash: Readonly<CashMoves & Record<"rent" | "fees" | "tranches" | "other" | "rounding", bigint>>;
+  readonly cash: Readonly<CashMoves & Record<"fees" | "tranches" | "other" | "rounding", bigint>>;
 }
 
 /** start + issued − principal − loss = end. */
@@ -40,12 +40,15 @@ export interface WaterfallLine {
 }
 
 /** A line before rounding. Its `fixed` part changes a balance, and the rest of what it is paid is `free`. */
-interface Part extends Omit<WaterfallLine, "paid"> {
+interface Part extends Pick<WaterfallLine, "kind" | "subjectIndex"> {
+  /** What was due, in coins; null if all of it was paid. */
+  readonly shortOf: bigint | null;
   fixed: bigint;
   free: bigint;
 }
 
 export const MILLION = 1_000_000n;
+export const SENIOR_STEPS: readonly string[] = ["Interest", "Principal", "Turbo"];
 const REPAYING: readonly string[] = ["Principal", "Turbo", "Residual"];
 
 export type Coins = ReturnType<typeof coinsOf>;
@@ -93,13 +96,15 @@ export function moneyOf(facts: ReportFacts): Money {
 }
 
 /** The reserve and the cash held back pass through every date whole, so only their growth is a payment. */
-function partsOf({ payment, reserveAssets, trappedAssets, refilledAssets }: PaidDate, { cut, up }: Coins): Part[] {
+function partsOf({ payment, reserveAssets, trappedAssets, refilledAssets }: PaidDate, { cut }: Coins): Part[] {
   const recourseAssets = BigInt(payment.recourseAssets);
   return payment.steps.flatMap(({ kind, subjectIndex, dueAssets, paidAssets }): Part[] => {
     const paid = BigInt(paidAssets);
-    const part = { kind, subjectIndex, unpaid: up(BigInt(dueAssets) - paid), fixed: 0n, free: paid };
-    if (kind === "Reserve" || kind === "Trap")
-      return [{ ...part, free: 0n, fixed: minus(cut(paid), cut(kind === "Trap" ? trappedAssets : reserveAssets)) }];
+    const isKept = kind === "Reserve" || kind === "Trap";
+    const kept = isKept ? cut(min(paid, kind === "Trap" ? trappedAssets : reserveAssets)) : 0n;
+    const shortOf = dueAssets === paidAssets ? null : cut(dueAssets) - kept;
+    const part = { kind, subjectIndex, shortOf, fixed: 0n, free: paid };
+    if (isKept) return [{ ...part, free: 0n, fixed: cut(paid) - kept }];
     if (kind !== "Residual") return [part];
     return [
       { ...part, kind: "Refill", free: refilledAssets },
@@ -152,7 +157,11 @@ function waterfallOf(date: PaidDate, parts: readonly Part[], { coin, cut, ...coi
   );
   if (largest.free > 0n && largest.free + rest > 0n) largest.free += rest;
   else sources[source] -= rest;
-  return { date, sources, lines: parts.map(({ fixed, free: assets, ...line }) => ({ ...line, paid: fixed + assets })) };
+  const lines = parts.map(({ kind, subjectIndex, shortOf, ...part }) => {
+    const paid = part.fixed + part.free;
+    return { kind, subjectIndex, paid, unpaid: shortOf === null ? 0n : max(coin, shortOf - paid) };
+  });
+  return { date, sources, lines };
 }
 
 /** A factor in millionths, to the nearest one. */
@@ -174,15 +183,14 @@ function shareOf({ report, start, end }: ReportFacts, classIndex: number): Balan
 }
 
 function cashOf({ report, moves }: ReportFacts, money: Omit<Money, "cash">, { cut }: Coins): Money["cash"] {
-  const { exitFees, damages, income, ...outside } = moves;
   const paid = (...kinds: string[]) =>
     sum(
       money.waterfalls.flatMap(({ lines }) => lines.filter(({ kind }) => kinds.includes(kind)).map((one) => one.paid)),
     );
   const cash = {
     ...(Object.fromEntries(Object.entries(moves).map(([name, assets]) => [name, cut(assets)])) as CashMoves),
-    rent: money.accounts.collections.in - sum([exitFees, damages, income].map(cut)),
-    other: cut(BigInt(report.cash.otherAssets) - sum(Object.values(outside))),
+
+    other: cut(BigInt(report.cash.rentAssets) + BigInt(report.cash.otherAssets) - sum(Object.values(moves))),
     fees: -paid("Fee", "FeeExcess"),
     tranches: -sum(money.tranches.map(({ whole }) => whole.income + whole.principal)),
   };

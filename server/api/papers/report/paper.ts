@@ -75,8 +75,15 @@ export function paperOf(facts: ReportFacts) {
   // While money is raised, the calendar assumes the whole target.
   const shares = (classIndex: number) =>
     BigInt(facility.classes[classIndex]![report.state === "Raising" ? "targetAssets" : "totalShares"]);
+  const arrears = report.arrears?.parts ?? [];
+  // An opening balance just below a coin rounds the sum of the parts up, as a debt is.
+  const owed = coins.parts(
+    arrears.map(({ assets }) => assets),
+    coins.coin - 1n,
+  );
   return {
     ...facts,
+    arrearsParts: arrears.map((part, place) => ({ ...part, assets: owed[place]! })),
     facility,
     coins,
     money: moneyOf(facts),

@@ -10,14 +10,14 @@ import { ACCENT, INK } from "../../../wording/papers/pdfRows.ts";
 import { percentDownText, percentExactText, percentUpText } from "../../../wording/ratios.ts";
 import { decimalText, roundedParts } from "../../../wording/shownAmounts.ts";
 import { isStale, valueOf } from "./covenants.ts";
-import { MILLION, type Balance, type Waterfall, type WaterfallLine } from "./money.ts";
+import { MILLION, SENIOR_STEPS, type Balance, type Waterfall, type WaterfallLine } from "./money.ts";
 import { countText, dateText, dayText, millionthsText, rateText, shortened, type Paper } from "./paper.ts";
 import { bad, below, bold, GOLD, pale, type Row, type Sheet, type Text } from "./sheet.ts";
 
 // The report's first page: what holders were paid, where the rent went, and the invoices behind it.
 
 const GREY = "#aab3bc";
-const BAR = { x: 205, width: 120 };
+const BAR = { x: 211, width: 116 };
 /** Further invoices share one row. */
 const INVOICE_ROW_COUNT = 6;
 
@@ -91,11 +91,12 @@ export function writeWaterfalls(sheet: Sheet, paper: Paper): void {
   sheet.heading("Where the rent went", "Each line is paid in full before the next gets anything.");
   for (const [place, waterfall] of money.waterfalls.entries()) {
     const { payment, fromAt } = waterfall.date;
-    if (place > 0) sheet.y += 5;
+    const rows = waterfallRows(sheet, paper, waterfall);
+    if (place > 0 && !sheet.makeRoom(Math.min(300, 25 + 17 * rows.length))) sheet.y += 5;
     sheet.table({
-      widths: [205, 124, 58, 62, 66],
+      widths: [209, 120, 58, 62, 66],
       heads: [dateText(payment.dueAt) + (fromAt === null ? ", closing payment" : ""), "", "Due", "Paid", "Left"],
-      rows: waterfallRows(sheet, paper, waterfall),
+      rows,
     });
   }
   const accounts = Object.values(money.accounts);
@@ -137,10 +138,10 @@ function waterfallRows(sheet: Sheet, paper: Paper, { date, sources, lines }: Wat
     const { kind, paid, unpaid } = line;
     const [name, hint] = lineWords(paper, date, line);
     const look = (text: string) => (unpaid > 0n ? bad(text) : text);
-    const color = kind === "Residual" ? GOLD : ["Interest", "Principal", "Turbo"].includes(kind) ? ACCENT : GREY;
+    const color = kind === "Residual" ? GOLD : SENIOR_STEPS.includes(kind) ? ACCENT : GREY;
     left -= paid;
     const due = kind === "Residual" ? pale("–") : amount(paid + unpaid);
-    const label = [pale(`${place + 1}   `), look(name), pale(`  ${hint}`)];
+    const label = [pale(`${place + 1}${place < 9 ? "   " : " "}`), look(name), pale(`  ${hint}`)];
     rows.push({ cells: [label, "", due, look(amount(paid)), amount(left)], draw: bar(left, paid, color) });
   }
   return [...rows, { cells: ["Paid out", "", "", amount(whole)], isTotal: true }];
@@ -163,11 +164,11 @@ function lineWords(paper: Paper, date: Waterfall["date"], line: WaterfallLine): 
       const rate = date.rates[subjectIndex];
       const year = yearDaysOf(paper.facility.classes[subjectIndex]!.dayCount);
       const hint = rate ? `${rateText(rate.rateE7)} for ${counted(rate.dayCount, "day")} of ${year}` : "";
-      return [`${tranche} interest`, hint + (rate && date.behindIndexes.includes(subjectIndex) ? ", and arrears" : "")];
+      return [`${tranche} interest`, hint + (rate && date.behindIndexes.includes(subjectIndex) ? " + arrears" : "")];
     }
     case "Principal": {
       const isByPlan = date.fromAt !== null && SCHEDULED_STATES.includes(date.state);
-      const hint = date.payment.prepaidAssets === "0" ? "by schedule" : "by schedule and from prices";
+      const hint = date.payment.prepaidAssets === "0" ? "by schedule" : "by schedule, and prepaid";
       return [`${tranche} principal`, isByPlan ? hint : "all of it is due"];
     }
     case "Turbo":
@@ -201,7 +202,10 @@ export function writeInvoices(sheet: Sheet, paper: Paper): void {
     invoices.length > 0 && [counted(invoices.length, "invoice"), period],
     90,
   );
-  if (invoices.length === 0) return sheet.note("None.", relatedText(paper));
+  if (invoices.length === 0) {
+    sheet.note("None.", relatedText(paper));
+    return;
+  }
   const shownCount = invoices.length > INVOICE_ROW_COUNT + 1 ? INVOICE_ROW_COUNT : invoices.length;
   const groups = [...invoices.slice(0, shownCount).map((one) => [one]), invoices.slice(shownCount)].filter(
     (own) => own.length > 0,
@@ -240,7 +244,20 @@ export function writeInvoices(sheet: Sheet, paper: Paper): void {
     widths: [92, 70, 44, 44, 95, 52, 59, 59],
     wordColumns: [4],
     heads: ["Lessee", "GPU-hours available", "Uptime", "Promised", "Rent", "Downtime cut", "Invoiced", "Paid"],
-    rows: [...rows, { cells: ["Total", countText(sum(hours)), uptimeOf(invoices), "", "", ...totals], isTotal: true }],
+    rows: [
+      ...rows,
+      {
+        cells: [
+          "Total",
+          sum(invoices.map(owedGpuSec)) === 0n ? "–" : countText(sum(hours)),
+          uptimeOf(invoices),
+          "",
+          "",
+          ...totals,
+        ],
+        isTotal: true,
+      },
+    ],
   });
   sheet.note(...downtimeTexts(paper));
   const byLessee = Map.groupBy(invoices, ({ leaseId }) => paper.lease(leaseId).lessee);
@@ -297,7 +314,10 @@ function downtimeTexts({ invoices, lease }: Paper): Text[] {
   );
   const [worst] = rents.toSorted((a, b) => Number(downGpuSecOf(b) - downGpuSecOf(a)));
   const [rule] = rules;
-  const texts = [rules.size === 1 && rule !== "" && `${rule}.`];
+  const texts = [
+    rules.size === 1 && rule !== "" && `${rule}.`,
+    rents.some((one) => owedGpuSec(one) === 0n) && "Uptime is not known where no hour of the period was measured.",
+  ];
   if (worst === undefined || downGpuSecOf(worst) === 0n) return texts;
   const { lotId, sla } = lease(worst.leaseId);
   const allowed = (owedGpuSec(worst) * (BPS - BigInt(Math.max(0, ...sla.map((step) => step.availabilityBps))))) / BPS;

@@ -4,13 +4,8 @@ import { PAYING_STATES } from "../../../protocol/deal.ts";
 import { counted } from "../../../protocol/plural.ts";
 import { DAY_SEC } from "../../../protocol/units.ts";
 import { ACCENT, RULE } from "../../../wording/papers/pdfRows.ts";
-import {
-  coverLimitText,
-  coverText,
-  percentDownText,
-  percentExactText,
-  percentUpText,
-} from "../../../wording/ratios.ts";
+import { coverLimitText, coverText, percentExactText, percentUpText } from "../../../wording/ratios.ts";
+import { decimalText } from "../../../wording/shownAmounts.ts";
 import { isStale, valueOf, type CovenantTests } from "./covenants.ts";
 import { factorOf } from "./money.ts";
 import { dateText, millionthsText, TRIGGER_NAMES, type Paper } from "./paper.ts";
@@ -54,6 +49,8 @@ export function writeCovenants(sheet: Sheet, paper: Paper): void {
       },
     };
   };
+  // These sums have no cents, which could differ from the rounded ones of a payment date.
+  const whole = (assets: string) => decimalText(BigInt(assets), report.assetDecimalCount, 0);
   const prices = valueOf(paper.end);
   const age = prices && isStale(paper) && `, last valued on ${dateText(prices.computedAt)}`;
   const cureDays = counted(Math.ceil(facility.covenants.covenantCureSec / Number(DAY_SEC)), "day");
@@ -72,7 +69,7 @@ export function writeCovenants(sheet: Sheet, paper: Paper): void {
         "Dscr",
         cover === null
           ? "No Senior payment was due"
-          : `Rent after fees ${amount(cover.netAssets)} ÷ Senior payment ${amount(cover.serviceAssets)}`,
+          : `Rent after fees ${whole(cover.netAssets)} ÷ Senior payment ${whole(cover.serviceAssets)}`,
         cover !== null && coverText(cover.ratioBps),
         [
           trapDscrBps > 0 ? `at least ${coverLimitText(trapDscrBps)}` : "None",
@@ -162,7 +159,8 @@ export function writeNext(sheet: Sheet, paper: Paper): void {
       }),
   );
   const isScheduled = rows.some(({ cells }) => cells.length > 1);
-  const lead = isScheduled && `Senior, by schedule, until ${dateText(maturityAt)}. `;
+  const basis = report.state === "Raising" ? "if its whole target is raised" : "by schedule";
+  const lead = isScheduled && `Senior, ${basis}, until ${dateText(maturityAt)}. `;
   sheet.heading("What comes next", [lead, "Nothing is promised to the Equity."]);
   sheet.table({
     widths: [175, 66, 66, 66, 76, 66],

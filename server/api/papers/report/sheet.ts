@@ -165,13 +165,20 @@ export class Sheet {
     const step = (WIDTH + 10) / count;
     for (let first = 0; first < tiles.length; first += count) {
       this.makeRoom(70);
-      const heights = tiles.slice(first, first + count).map(({ label, figure, note, color }, place) => {
-        const [indent, size] = color === undefined ? [0, 12] : [10, 17];
-        const text = [pale(label), "\n", { text: figure, isBold: true, size }, "\n", pale(note)];
-        const height = this.write(text, place * step + indent, this.y + 5, step - indent - 10);
-        if (color !== undefined) this.box(place * step, this.y + 5, 2.25, height, color);
-        return height;
+      const row = tiles.slice(first, first + count);
+      const heights = row.map(({ label, figure, note, color }, place) => {
+        const isNarrow = color !== undefined && count > 4;
+        const [indent, size] = color === undefined ? [0, 12] : [10, isNarrow ? 13 : 17];
+        const text = [
+          pale(label),
+          "\n",
+          { text: figure, isBold: true, size },
+          isNarrow ? below(note) : pale("\n", note),
+        ];
+        return this.write(text, place * step + indent, this.y + 5, step - indent - 10);
       });
+      for (const [place, { color }] of row.entries())
+        if (color !== undefined) this.box(place * step, this.y + 5, 2.25, Math.max(...heights), color);
       this.y += 5 + Math.max(...heights);
     }
   }

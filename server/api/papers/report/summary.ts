@@ -4,7 +4,7 @@ import { counted } from "../../../protocol/plural.ts";
 import { countryName } from "../../../wording/countries.ts";
 import { HOLDER_WORDS, workoutEventName } from "../../../wording/holderNotes.ts";
 import { ACCENT, BAD, MARGIN, RULE } from "../../../wording/papers/pdfRows.ts";
-import { MILLION } from "./money.ts";
+import { MILLION, SENIOR_STEPS } from "./money.ts";
 import {
   countText,
   dateText,
@@ -46,7 +46,10 @@ export function writeSummary(sheet: Sheet, paper: Paper): void {
   const y = MARGIN + 11 + sheet.write({ text: bold(shortened(report.name)), size: 22 }, 0, MARGIN + 11, WIDTH - 150);
   sheet.write({ text: bold(monthText(report.fromAt)), size: 17 }, 0, y - 23, WIDTH, 1);
   const status = [
-    pale(first === undefined ? "No payment" : last > dateCount ? which : `${which} of ${dateCount}`, " · "),
+    pale(
+      first === undefined ? "No payment" : last > dateCount ? which : `${which} of ${dateCount}`,
+      state === "Performing" && first === last ? " · " : "\n",
+    ),
     (report.arrears !== null || report.state in TROUBLES ? bad : warnings.length > 0 ? bold : good)(state),
   ];
   const heights = [sheet.write(pale(dealText(paper)), 0, y, WIDTH - 118), sheet.write(status, WIDTH - 114, y, 114, 1)];
@@ -107,17 +110,17 @@ function rentClauses(paper: Paper): Clause[] {
 }
 
 function holderClauses(paper: Paper): Clause[] {
-  const { report, facility, money, dates, amount, debt, equityIndex } = paper;
+  const { facility, money, dates, amount, equityIndex } = paper;
   const paid = money.tranches.map(({ whole }) => whole.income + whole.principal);
   const [seniorAssets, equityAssets] = [sum(paid.slice(0, -1)), paid[equityIndex]!];
-  const missed = (report.arrears?.parts ?? []).filter(({ kind }) => kind !== "Fee");
+  const missed = paper.arrearsParts.filter(({ kind }) => kind !== "Fee");
   const lossAssets = sum(money.tranches.map(({ whole }) => whole.loss));
   const clauses: Clause[] = [];
   if (lossAssets > 0n) clauses.push([bad, `${amount(lossAssets)} of principal was written off`]);
   if (missed.length > 0)
     clauses.push([
       bad,
-      `Senior holders were paid ${debt(sum(missed.map(({ assets }) => BigInt(assets))))} less than was due`,
+      `Senior holders were paid ${amount(sum(missed.map(({ assets }) => assets)))} less than was due`,
     ]);
   if (isLate(paper)) clauses.push([bad, `the payment of ${dayText(facility.nextPaymentAt!)} has not been made`]);
   if (dates.length === 0) {
@@ -125,12 +128,13 @@ function holderClauses(paper: Paper): Clause[] {
     const next = facility.nextPaymentAt === null ? "" : ` (the next is on ${dateText(facility.nextPaymentAt)})`;
     return isLate(paper) ? clauses : [...clauses, [bold, `no payment was due${next}`]];
   }
-  const days = LIST.format(new Set(dates.map(({ payment }) => dayText(payment.dueAt))));
-  const steps = money.waterfalls.flatMap(({ lines }) =>
-    lines.filter(({ kind }) => kind === "Interest" || kind === "Principal"),
-  );
-  const got = steps.every(({ unpaid }) => unpaid === 0n) ? "all that was due" : amount(seniorAssets);
-  if (missed.length === 0 && seniorAssets > 0n) clauses.push([bold, `Senior holders got ${got} on ${days}`]);
+  const days = LIST.format(dates.map(({ payment }) => dayText(payment.dueAt).replace(" ", "\xa0")));
+  const steps = money.waterfalls.flatMap(({ lines }) => lines.filter(({ kind }) => SENIOR_STEPS.includes(kind)));
+  const isAsDue = steps.every(({ unpaid }) => unpaid === 0n) && sum(steps.map((step) => step.paid)) === seniorAssets;
+  const got = isAsDue
+    ? `all that was due on ${dates.length > 2 ? `${dates.length} dates` : days}`
+    : amount(seniorAssets);
+  if (missed.length === 0 && seniorAssets > 0n) clauses.push([bold, `Senior holders got ${got}`]);
   return [
     ...clauses,
     [plain, `Equity holders got ${equityAssets === 0n ? "nothing" : `the ${amount(equityAssets)} left over`}`],
@@ -156,18 +160,15 @@ function covenantClause({ report: { state }, tests }: Paper): Clause {
 function warningsOf(paper: Paper): (readonly [title: string, text: string])[] {
   const { report, overdue, stateSinceAt, symbol, amount, debt, tranche, party, lessee } = paper;
   const { arrears, breaches, workout, state } = report;
+  const seniorAssets = sum(paper.money.tranches.slice(0, -1).map(({ whole }) => whole.end));
   const warnings: (readonly [string, string])[] = [];
   if (arrears !== null) {
-    const rounded = paper.coins.parts(
-      arrears.parts.map(({ assets }) => assets),
-      paper.coins.coin - 1n,
-    );
-    const parts = arrears.parts.map(({ kind, subjectIndex, sinceAt }, place) => {
+    const parts = paper.arrearsParts.map(({ kind, subjectIndex, assets, sinceAt }) => {
       const name =
         kind === "Fee"
           ? `fee of ${party(paper.fees[subjectIndex]!.payee)}`
           : `${tranche(subjectIndex)} ${kind.toLowerCase()}`;
-      return `${name} ${amount(rounded[place]!)} since ${dateText(sinceAt)}`;
+      return `${name} ${amount(assets)} since ${dateText(sinceAt)}`;
     });
     warnings.push([
       `In arrears: ${debt(arrears.totalAssets)} ${symbol} since ${timeText(arrears.sinceAt)}.`,
@@ -184,7 +185,10 @@ function warningsOf(paper: Paper): (readonly [title: string, text: string])[] {
     if (isDefault)
       warnings.push([`Default on ${dateText(at)}:`, `${lessee(leaseId)}, on lot ${paper.lease(leaseId).lotId}.`]);
   if (TROUBLES[state] !== undefined && stateSinceAt !== null)
-    warnings.push([`${STATE_NAMES[state]} since ${dateText(stateSinceAt)}.`, TROUBLES[state]]);
+    warnings.push([
+      `${STATE_NAMES[state]} since ${dateText(stateSinceAt)}.`,
+      `${TROUBLES[state]} Senior holders are still owed ${amount(seniorAssets)} of principal.`,
+    ]);
   for (const { trigger, subjectId, openedAt } of breaches)
     warnings.push([
       `In breach since ${dateText(openedAt)}:`,
@@ -219,9 +223,9 @@ function tilesOf(paper: Paper): Tile[] {
     };
   });
   const [rentAssets, arrearsAssets] = [overdueRentOf(paper), BigInt(report.arrears?.totalAssets ?? 0)];
-  // Unpaid rent is the cause of arrears, so their sum would count the same money twice.
+  // Unpaid rent is the cause of arrears, so their sum would count the same money twice. The larger one is shown.
   const overdue =
-    arrearsAssets > 0n
+    arrearsAssets > rentAssets
       ? { figure: bad(debt(arrearsAssets)), note: "of fees or Senior debt", color: BAD }
       : rentAssets > 0n
         ? { figure: bad(debt(rentAssets)), note: "from lessees", color: BAD }
