@@ -400,6 +400,9 @@ describe("the limits of rackbond govern", () => {
     checkWords("tells signers not to sign an unsafe opening", { ...opening, ...everybody }, /^Do not sign this/);
     checkWords("tells them what a safe one needs", opening, /^This opens every market/);
     checkWords("says nothing of that on other deployments", { ...opening, ...enabled(LLTV_WAD) }, "");
+    checkWords("says nothing of other calls", { call: FEE }, "");
+    const unread = { ...opening, "markets.authority": LACKING };
+    checkWords("does not take a failed reading for a reason", unread, "CALL_EXCEPTION");
     checkWords("says nothing of delisting Leverage", call("gate.listHolder leverage false"), "");
     checkWords(
       "names a new market's risks, and that the file lacks it",

@@ -126,6 +126,11 @@ describe("the check of a payout", () => {
     expect(findings(payoutOf(), secondIs({ kind: "fee" }))).to.equal("invoices partly, rent partly");
   });
 
+  it("calls no invoice checked if only the reserve and the trapped cash have paid", () => {
+    const payout = payoutOf({}, { rentAssets: 0n, reserveAssets: 98n, trappedAssets: 7n });
+    expect(findings(payout, earning())).to.equal("invoices none, rent none");
+  });
+
   it("needs no invoice for money from the reserve or the trapped cash", () => {
     const payout = payoutOf({ cashAssets: 127n }, { reserveAssets: 20n, trappedAssets: 7n });
     expect(findings(payout)).to.equal("");
