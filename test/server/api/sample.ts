@@ -123,6 +123,7 @@ export const facility: api.Facility = {
   reserveTargetAssets: "1",
   reserveRule: { debtBps: 250, floorAssets: "0", dueAssets: "1" },
   cutOffDayCount: 20,
+  monthlyCarryAssets: "2",
   coverageBps: null,
   relatedPartyBps: 0,
   evidenceClass: 3,
