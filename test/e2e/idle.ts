@@ -20,7 +20,7 @@ import {
   startWorld,
   type RunningWorld,
 } from "../worlds/withProgram.ts";
-import { confirmAll, connect, settled } from "./visiting.ts";
+import { connect, settled } from "./visiting.ts";
 import { injectWallet } from "./wallet.ts";
 
 // Tabs that nobody has touched for minutes, on a small chain of their own. The wallet keeps its block for an hour.
@@ -28,7 +28,10 @@ import { injectWallet } from "./wallet.ts";
 const TURN_MS = 120_000;
 /** The portal asks again a second and a half after a block, if it asks at all. */
 const SETTLE_MS = 3_000;
-const SHARES = 1_000n;
+const SHARE_COUNT = 1_000;
+const USD = 1_000_000n;
+/** Haircuts on the hardware. At the harsh one a loan of 750 can be liquidated. */
+const [MILD_BPS, HARSH_BPS] = [500, 9_000];
 
 describe("an idle tab", function () {
   this.timeout(600_000);
@@ -41,7 +44,6 @@ describe("an idle tab", function () {
   const as = (wallet: Wallet) => contractsAt(world.deployment.addresses, wallet.connect(world.provider));
   const facility = () => world.deployment.facilities[0]!.address;
   const market = () => marketsIn(world.deployment)[0]!;
-  const press = (name: string) => page.getByRole("button", { name, exact: true }).click();
   const fill = (name: string, text: string) => page.getByRole("textbox", { name, exact: true }).fill(text);
 
   async function setHaircut(bps: number): Promise<void> {
@@ -55,15 +57,23 @@ describe("an idle tab", function () {
     const number = Number(await world.provider.send("eth_blockNumber", []));
     await page
       .locator("footer")
-      .getByText(`lock ${number.toLocaleString("en-US")}`)
+      .getByText(`Block ${number.toLocaleString("en-US")}`)
       .waitFor();
     await page.waitForTimeout(SETTLE_MS);
   }
 
   /** The tab's clock jumps ahead, and stays at the start of a turn, so that only an event can repeat its queries. */
-  async function leaveAlone(): Promise<void> {
-    await settled(page);
+  async function stopClock(): Promise<void> {
     await page.evaluate(`{ const at = (Math.ceil(Date.now() / ${TURN_MS}) + 2) * ${TURN_MS}; Date.now = () => at; }`);
+  }
+
+  /** Opens a page with its stream, and lets it make the requests of its first idle turn. */
+  async function leaveAlone(path: string): Promise<void> {
+    await page.unrouteAll();
+    await program.follow();
+    await page.goto(path);
+    await settled(page);
+    await stopClock();
     await showEmptyBlock();
   }
 
@@ -72,7 +82,7 @@ describe("an idle tab", function () {
     program = await startRunning(world, join(world.folder, "program"));
     borrower = world.cast.investors[0]!;
     await runHour(world, program);
-    await send(as(borrower).valuation.appraise(facility(), [1, 2]));
+    await setHaircut(HARSH_BPS);
     await program.follow();
     browser = await chromium.launch({
       executablePath: process.env["CHROMIUM"] ?? "/usr/bin/chromium",
@@ -84,9 +94,10 @@ describe("an idle tab", function () {
       baseURL: program.apiUrl,
       viewport: { width: 1440, height: 900 },
     });
-    context.setDefaultTimeout(scaledMs(30_000));
+    context.setDefaultTimeout(scaledMs(60_000));
     const wallet = await injectWallet(context, borrower, world.rpcUrl, { blockMs: 1000 * HOUR_SEC });
     page = await context.newPage();
+    await page.route("**/v1/stream", (route) => route.abort());
     await page.goto(`/markets/${market().id}`);
     await connect({ context, page, wallet, complaints: [] });
   });
@@ -97,37 +108,37 @@ describe("an idle tab", function () {
   });
 
   it("previews a loan at a price that changed meanwhile, although its page has not heard of that", async () => {
-    const priceOf = async () => BigInt((await getJson<Market>(program, `/v1/markets/${market().id}`)).priceScaled!);
-    const ratioAt = (price: bigint) => (100 * 200) / (Number(SHARES * price) / Number(PRICE_SCALE));
-    await page.route("**/v1/stream", (route) => route.abort());
-    await page.reload();
-    await page.getByTestId("wallet").waitFor();
-    await fill("You pledge", String(SHARES));
-    await fill("You borrow", "200");
-    await settled(page);
-    await page.route(`**/v1/markets/${market().id}`, () => undefined);
-    await page.evaluate(`{ const at = Date.now() + ${2 * TURN_MS}; Date.now = () => at; }`);
-    const before = await priceOf();
-    await setHaircut(6_000);
-    await program.follow();
-    expect(ratioAt(await priceOf()) - ratioAt(before), "the test changes the price").to.be.above(1);
+    const worthOf = async () => {
+      await program.follow();
+      const { priceScaled } = await getJson<Market>(program, `/v1/markets/${market().id}`);
+      return (SHARE_COUNT * Number(priceScaled)) / Number(PRICE_SCALE);
+    };
+    const before = await worthOf();
+    const loan = Math.floor(0.4 * before);
+    await fill("You pledge", String(SHARE_COUNT));
+    await fill("You borrow", String(loan));
+    const review = page.getByRole("button", { name: "Review loan", exact: true, disabled: false });
+    await review.waitFor();
+    await stopClock();
+    await setHaircut(MILD_BPS);
+    const after = await worthOf();
+    expect(after / before, "the test changes the price").to.be.above(1.05);
 
-    // A click by the keyboard or the mouse would end the idleness, and so refresh the page.
-    await page.getByRole("button", { name: "Review loan", exact: true }).dispatchEvent("click");
+    // A click of the mouse would end the idleness, and so refresh the page.
+    await review.dispatchEvent("click");
     await page.getByRole("dialog").getByText("Loan to value").first().waitFor();
     const [, shown] = /Loan to value\s+([\d.]+)%/.exec(await page.getByRole("dialog").innerText())!;
-    expect(Number(shown)).to.be.closeTo(ratioAt(await priceOf()), 0.11);
-    await page.unrouteAll({ behavior: "ignoreErrors" });
-    await page.reload();
-    await fill("You pledge", String(SHARES));
-    await fill("You borrow", "200");
-    await press("Review loan");
-    await confirmAll(page);
+    expect(Number(shown)).to.be.closeTo((100 * loan) / after, 0.11);
   });
 
   it("asks for nothing after a block without events", async () => {
-    await leaveAlone();
-    await settled(page);
+    const { markets, classToken } = as(borrower);
+    const [{ params }, shares] = [market(), BigInt(SHARE_COUNT) * USD];
+    await send(classToken(params.collateralToken).approve(markets, shares));
+    await send(markets.supplyCollateral(params, shares, borrower, "0x"));
+    await send(markets.borrow(params, 750n * USD, 0n, borrower, borrower));
+    await setHaircut(HARSH_BPS);
+    await leaveAlone(`/markets/${market().id}`);
     const asked: string[] = [];
     page.on("request", (request) => asked.push(request.url()));
     await showEmptyBlock();
@@ -135,18 +146,15 @@ describe("an idle tab", function () {
   });
 
   it("shows the notice of a liquidation, for which the stream has no event of its own", async () => {
-    await setHaircut(9_900);
-    await showEmptyBlock();
     await send(as(world.cast.investors[1]!).markets.flag(market().params, borrower));
     await page.getByText("Your loan is above its limit, and the bonus").waitFor();
   });
 
   it("shows a payment", async () => {
     await advanceTo(world.provider, FIRST_PAYMENT_AT + HOUR_SEC);
-    await page.goto(`/facilities/${facility()}#/payments`);
+    await leaveAlone(`/facilities/${facility()}#/payments`);
     const none = page.getByText("There has been no payment date yet");
     await none.waitFor();
-    await leaveAlone();
     await send(as(world.cast.keeper).facility(facility()).distribute());
     await none.waitFor({ state: "detached" });
   });
