@@ -69,7 +69,11 @@ describe("the monthly report's paper, beside the contracts", () => {
     const initialReserveAssets =
       kind === "default" ? 0n : kind === "pool" ? reserveTargetOf(seniorAssets) : (1_000n * unit) / 3n;
     const usual = facilitySettings(deployment.addresses, cast, {
-      ...{ name, symbol: kind.toUpperCase(), seniorAssets, costAssets, initialReserveAssets },
+      name,
+      symbol: kind.toUpperCase(),
+      seniorAssets,
+      costAssets,
+      initialReserveAssets,
       raiseUntilAt: dayAt(1, 2),
       firstPaymentAt: dayAt(2, 20),
       operatingFee: { collectionsBps: 1_111, capAssets: costAssets },
@@ -123,8 +127,17 @@ describe("the monthly report's paper, beside the contracts", () => {
     const lessee = world.cast.lessees[0]!;
     const terms = {
       ...NO_CLAUSES,
-      ...{ lotId, lessee: lessee.address, payee, asset, pricing: 0, startAt: dayAt(1, 2), periodCount: 12 },
-      ...{ baseRentAssets, gpuHourRateAssets: 0n, documentHash: ZeroHash, salt: ZeroHash },
+      lotId,
+      lessee: lessee.address,
+      payee,
+      asset,
+      pricing: 0,
+      startAt: dayAt(1, 2),
+      periodCount: 12,
+      baseRentAssets,
+      gpuHourRateAssets: 0n,
+      documentHash: ZeroHash,
+      salt: ZeroHash,
       payment: { ...NO_CLAUSES.payment, dueSec: 10 * DAY_SEC, cureSec: 5 * DAY_SEC },
       exit: { ...NO_CLAUSES.exit, minPeriodCount: 2, terminationFeeAssets: baseRentAssets / 7n },
     };
