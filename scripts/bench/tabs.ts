@@ -89,7 +89,7 @@ async function serve(build: string, job: Job, folder: string, closing: Closing):
     RACKBOND_REQUESTS_PER_MINUTE: "1000000",
   };
   const api = launch([process.execPath, "packages/rackbond/program.ts", "api"], { folder: build, variables });
-  closing.add(async () => void (await api.stop()));
+  closing.add(() => api.stop());
   const url = await api.ready();
   const browser: Browser = await chromium.launch({
     executablePath: process.env["CHROMIUM"] ?? "/usr/bin/chromium",

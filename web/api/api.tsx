@@ -209,7 +209,7 @@ export const listQuery = <T,>(href: string, pages: "after" | "before") =>
 
 /** The answer that the page has of an address, or else a new one. It is for queries that combine several. */
 export async function sharedAnswer<T>(href: string): Promise<T> {
-  return (await queryClient.fetchQuery(answerQuery<T>(href))).data;
+  return (await queryClient.query(answerQuery<T>(href))).data;
 }
 
 /**

@@ -1,5 +1,4 @@
 import { Alert, Anchor, Stack, Text } from "@mantine/core";
-import { Link } from "wouter";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import { HOLDER_WORDS, holderNotesOf, type HolderNote } from "../../../../server/wording/holderNotes.ts";
 import { useWholeList } from "../../../api/api.tsx";
