@@ -46,8 +46,7 @@ async function listen(
     await group.stored;
     return { results: [{ outcome: "inserted" }] };
   });
-  await app.listen({ host, port: 0 });
-  return app.addresses()[0]!.port;
+  return Number(new URL(await app.listen({ host, port: 0 })).port);
 }
 
 function usedSec(): number {
