@@ -22,27 +22,20 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
   const value = useAnswer("/v1/facilities/:address/value", { params: { address: facility.address } }).data;
   const { covenants, cover, dscrBps, coverageBps } = facility;
   const ltvBps = value?.computedAt === null ? null : (value?.ltvBps ?? null);
-  const times = (bps: number | null) => (bps === null ? "—" : coverText(bps, language));
-  const leastTimes = (bps: number) => coverLimitText(bps, language);
   const percent = (bps: number | null) => (bps === null ? "—" : percentText(bps, language));
-  const atLeast = (
-    name: string,
-    now: number | null,
-    least: number,
-    text: typeof times,
-    limitText: typeof leastTimes = text,
-  ): Test => ({
+  const atLeast = (name: string, now: number | null, least: number, nowText: string, leastText: string): Test => ({
     name,
-    limit: least === 0 ? words.untested : `≥\u00a0${limitText(least)}`,
-    now: text(now),
+    limit: least === 0 ? words.untested : `≥\u00a0${leastText}`,
+    now: nowText,
     holds: least === 0 || now === null ? undefined : now >= least,
   });
+  const times = cover === null ? "—" : coverText(cover.ratioBps, language);
   // Before the covenant has all its dates, the figure is shown, but nothing is met or broken.
-  const soFar = (test: Test): Test =>
-    dscrBps !== null || cover === null ? test : { ...test, now: words.soFar(times(cover.ratioBps)) };
+  const dscr = dscrBps === null && cover !== null ? words.soFar(times) : times;
+  const { trapDscrBps, amortiseDscrBps, minCoverageBps } = covenants;
   const tests: Test[] = [
-    soFar(atLeast(words.trapTest, dscrBps, covenants.trapDscrBps, times, leastTimes)),
-    soFar(atLeast(words.amortiseTest, dscrBps, covenants.amortiseDscrBps, times, leastTimes)),
+    atLeast(words.trapTest, dscrBps, trapDscrBps, dscr, coverLimitText(trapDscrBps, language)),
+    atLeast(words.amortiseTest, dscrBps, amortiseDscrBps, dscr, coverLimitText(amortiseDscrBps, language)),
     {
       name: words.ltvTest,
       limit: covenants.maxLtvBps === 0 ? words.untested : `≤\u00a0${percent(covenants.maxLtvBps)}`,
@@ -51,7 +44,7 @@ export function CovenantsSection({ facility }: { facility: Facility }) {
     },
     // The covenant tests each lot over several days, so it can be broken while all lots together report enough.
     {
-      ...atLeast(words.coverage, coverageBps, covenants.minCoverageBps, percent),
+      ...atLeast(words.coverage, coverageBps, minCoverageBps, percent(coverageBps), percent(minCoverageBps)),
       ...(facility.breaches.some(({ trigger }) => trigger === "Coverage") && { holds: false }),
     },
   ];
