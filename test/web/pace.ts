@@ -28,7 +28,7 @@ function countOfDay(asked: { queryKey: string[] }, isUsed = false): number {
 }
 
 describe("portal: how often a page repeats its queries", () => {
-  beforeEach(() => void Object.assign(visit, { chainId: 1, isNamed: true, eventBlock: 0 }));
+  beforeEach(() => void Object.assign(visit, { chainId: 1, isNamed: true, eventBlock: 0, hasStream: true }));
 
   it("spares the server's node while nobody uses the page", () => {
     for (const query of budgeted) {
@@ -43,6 +43,11 @@ describe("portal: how often a page repeats its queries", () => {
     for (const query of [own, gate]) expect(countsOf(query)).to.deep.equal([BLOCK_COUNT, 720]);
     Object.assign(visit, { chainId: 31_337, isNamed: true });
     for (const query of budgeted) expect(countsOf(query)).to.deep.equal([BLOCK_COUNT, 720]);
+  });
+
+  it("keeps the usual interval in an idle tab that has no stream", () => {
+    Object.assign(visit, { usedAtMs: -Infinity, hasStream: false });
+    expect(pacedInterval(30_000)({ ...gate, state: { dataUpdatedAt: 0, errorUpdatedAt: 0 } }, 0)).to.equal(30_000);
   });
 
   it("lets idle tabs ask at the same moment, whenever each has asked before", () => {

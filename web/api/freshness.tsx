@@ -48,8 +48,10 @@ export function FreshnessProvider({ children }: { children: ReactNode }) {
         [settling, hasNews] = [undefined, false];
       }, SETTLE_MS);
     };
-    const stand = (contact: Contact, headBlock?: string) =>
+    const stand = (contact: Contact, headBlock?: string) => {
+      visit.hasStream = contact === "live";
       setFreshness((before) => ({ contact, headBlock: headBlock ?? before.headBlock }));
+    };
 
     const onInput = () => {
       const wasIdle = isIdle();
@@ -91,7 +93,7 @@ export function FreshnessProvider({ children }: { children: ReactNode }) {
         ({ ok }) => ok,
         () => false,
       );
-      if (isEnded) return;
+      if (isEnded || stream.readyState === EventSource.OPEN) return;
       stand(isThere ? "polled" : "lost");
       if (isThere && wasLost) askAgain(true);
       wasLost = !isThere;

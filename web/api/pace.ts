@@ -18,6 +18,8 @@ export const visit = {
   blockNumber: 0,
   eventBlock: 0,
   isNamed: false,
+  /** Without the stream no event arrives, so an idle tab has to keep asking. */
+  hasStream: true,
   pageAtMs: 0,
   usedAtMs: Date.now(),
 };
@@ -64,7 +66,7 @@ export function pacedInterval(usualMs: number): (query: Asked, nowMs?: number) =
   return (query, nowMs = Date.now()) => {
     if (isBudgeted(query)) return IDLE_MS;
     // A request that failed is repeated as usual, because it may have been the one that followed an event.
-    if (!isIdle(nowMs) || query.state.errorUpdatedAt > query.state.dataUpdatedAt) return usualMs;
+    if (!isIdle(nowMs) || !visit.hasStream || query.state.errorUpdatedAt > query.state.dataUpdatedAt) return usualMs;
     return Math.max(1000, nextTurnAtMs(query) - nowMs);
   };
 }
