@@ -23,7 +23,7 @@ import {
 import { connect, settled } from "./visiting.ts";
 import { injectWallet } from "./wallet.ts";
 
-// Tabs that nobody has touched for minutes, on a small chain of their own. The wallet keeps its block for an hour.
+// Tabs that nobody has touched for minutes, on a small chain of their own.
 
 const TURN_MS = 120_000;
 /** The portal asks again a second and a half after a block, if it asks at all. */
@@ -95,7 +95,7 @@ describe("an idle tab", function () {
       viewport: { width: 1440, height: 900 },
     });
     context.setDefaultTimeout(scaledMs(60_000));
-    const wallet = await injectWallet(context, borrower, world.rpcUrl, { blockMs: 1000 * HOUR_SEC });
+    const wallet = await injectWallet(context, borrower, world.rpcUrl);
     page = await context.newPage();
     await page.route("**/v1/stream", (route) => route.abort());
     await page.goto(`/markets/${market().id}`);
