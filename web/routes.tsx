@@ -19,7 +19,7 @@ const PAGES: readonly PageRoute[] = [
   { path: "/facilities/:address", load: () => import("./pages/facility/FacilityPage.tsx") },
   { path: "/portfolio", load: () => import("./pages/portfolio/PortfolioPage.tsx") },
   { path: "/profile", load: () => import("./pages/profile/ProfilePage.tsx") },
-  { path: "/trade", load: () => import("./pages/trade/TradeRedirect.tsx") },
+  { path: "/trade", load: () => import("./pages/facility/trade/TradeRedirect.tsx") },
   { path: "/vault", load: () => import("./pages/vault/VaultPage.tsx") },
   { path: "/markets", load: () => import("./pages/markets/MarketsPage.tsx") },
   { path: "/markets/:id", load: () => import("./pages/markets/MarketPage.tsx") },
@@ -53,5 +53,7 @@ const PAGES: readonly PageRoute[] = [
   { path: "/audit/statements", load: statementsPage },
   { path: "/audit/papers", load: statementsPage },
 ];
+
+export const MONITOR_ROUTES = [{ path: "*", page: lazily(() => import("./pages/monitor/MonitorPage.tsx")) }];
 
 export const ROUTES = PAGES.map((route) => ({ ...route, page: lazy(route.load) as ComponentType }));

@@ -7,7 +7,7 @@ import {
   useComputedColorScheme,
   useMantineColorScheme,
 } from "@mantine/core";
-import { lazy, Suspense, useEffect, useMemo, useRef, useSyncExternalStore } from "react";
+import { Suspense, useEffect, useMemo, useRef, useSyncExternalStore } from "react";
 import { Link, Route, Switch, useLocation } from "wouter";
 import { DialogPlace } from "./components/DialogPlace.tsx";
 import { Glyph } from "./components/Glyph.tsx";
@@ -21,13 +21,13 @@ import { useFreshness } from "./api/freshness.tsx";
 import { isApiBehind, watchApiBehind } from "./api/ownBlock.ts";
 import { useLanguage, useWords } from "./language.tsx";
 import { Menu } from "./menu/Menu.tsx";
-import { ROUTES } from "./routes.tsx";
+import { MONITOR_ROUTES, ROUTES } from "./routes.tsx";
 import { useWallet } from "./wallet/wallet.tsx";
 import { shellWords } from "./words/shell.ts";
 
 /** The server marks the page of `rackbond monitor`, which shows the fleet at every address and needs no wallet. */
 export const IS_MONITOR = document.documentElement.hasAttribute("data-monitor");
-const PAGES = IS_MONITOR ? [{ path: "*", page: lazy(() => import("./pages/monitor/MonitorPage.tsx")) }] : ROUTES;
+const PAGES = IS_MONITOR ? MONITOR_ROUTES : ROUTES;
 
 /**
  * The frame around every page: name, navigation by role, language, colours, wallet, and whether the figures are up to

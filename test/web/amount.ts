@@ -2,7 +2,7 @@ import { expect } from "chai";
 import fc from "fast-check";
 import type { Field } from "../../server/actions/action.ts";
 import { textOfAmount, typedAmount } from "../../web/amount.ts";
-import { fieldText } from "../../web/pages/actions/formTexts.ts";
+import { fieldText } from "../../web/action/formTexts.ts";
 
 const shown = (text: string, locale: string, decimalCount = 6) => {
   const typed = typedAmount(text, decimalCount, locale);

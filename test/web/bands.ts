@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import type { FlowUse, PaymentFlow } from "../../server/schemas/paymentFlow.ts";
-import { bandsOf, layOut, roundingOf } from "../../web/pages/facility/flow/bands.ts";
+import { bandsOf, layOut, roundingOf } from "../../web/parts/flow/bands.ts";
 
 const use = (kind: FlowUse["kind"], classIndex: number | null, assets: string, unpaidAssets = "0") => ({
   kind,

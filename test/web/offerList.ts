@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import type { Facility } from "../../server/schemas/api.ts";
 import type { OrderRecord } from "../../server/schemas/exchange.ts";
-import { featuredOf, isInTrouble, offerListOf, shortModelOf, shownRowsOf } from "../../web/pages/home/offerList.ts";
+import { featuredOf, isInTrouble, offerListOf, shortModelOf, shownRowsOf } from "../../web/parts/tranche/offerList.ts";
 
 const NOW_AT = 1000;
 const SOUND = {

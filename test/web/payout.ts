@@ -3,8 +3,8 @@ import fc from "fast-check";
 import { flowOf } from "../../server/readmodel/facility/paymentFlow.ts";
 import type { Payment } from "../../server/schemas/facilities.ts";
 import { layOut } from "../../web/pages/audit/payout/layout.ts";
-import { payeeOf, roundingOf } from "../../web/pages/facility/flow/bands.ts";
-import { centsOfDate } from "../../web/pages/facility/flow/cents.ts";
+import { payeeOf, roundingOf } from "../../web/parts/flow/bands.ts";
+import { centsOfDate } from "../../web/parts/flow/cents.ts";
 
 const CENT = 10_000n;
 const STEPS = [

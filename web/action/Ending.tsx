@@ -13,7 +13,7 @@ import { PageFence } from "../components/PageFence.tsx";
 import { Loading } from "../components/States.tsx";
 import { WalletFailure } from "../components/WalletFailure.tsx";
 import { useWords } from "../language.tsx";
-import { useAttempt } from "../pages/start/useAttempt.ts";
+import { useAttempt } from "./useAttempt.ts";
 import { useWallet } from "../wallet/wallet.tsx";
 import { walletFaultOf } from "../wallet/walletFault.ts";
 import { partsWords } from "../words/parts.ts";

@@ -4,7 +4,7 @@ import type { Facility } from "../../server/schemas/api.ts";
 import type { Arrears } from "../../server/schemas/facilities.ts";
 import { timeText } from "../format.ts";
 import { useLanguage, useWords } from "../language.tsx";
-import { trancheName } from "../pages/facility/offer/trancheTexts.ts";
+import { trancheName } from "../parts/tranche/trancheTexts.ts";
 import { arrearsWords } from "../words/arrears.ts";
 import { Money, useMoney } from "./Money.tsx";
 

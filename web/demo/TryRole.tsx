@@ -3,7 +3,7 @@ import { navigate } from "wouter/use-browser-location";
 import type { DemoRole } from "../../server/schemas/demo.ts";
 import { WalletFailure } from "../components/WalletFailure.tsx";
 import { useWords } from "../language.tsx";
-import { useAttempt } from "../pages/start/useAttempt.ts";
+import { useAttempt } from "../action/useAttempt.ts";
 import { useWallet } from "../wallet/wallet.tsx";
 import { demoWords } from "./demoWords.ts";
 import { useMayTry } from "./useDemo.ts";

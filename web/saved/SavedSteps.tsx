@@ -11,7 +11,7 @@ import { Hint } from "../components/Hint.tsx";
 import { Problem } from "../components/States.tsx";
 import { Step } from "../components/Step.tsx";
 import { useWords } from "../language.tsx";
-import { useAttempt } from "../pages/start/useAttempt.ts";
+import { useAttempt } from "../action/useAttempt.ts";
 import { saveFile } from "../save.ts";
 import { failureOf } from "../wallet/chain.ts";
 import { useChain } from "../wallet/useChain.ts";

@@ -14,7 +14,7 @@ import { COMMIT } from "../../../server/actions/power/delivering.ts";
 import { unitOf } from "../../../server/actions/stablecoin/wallet.ts";
 import { contractsAt, send } from "../../../server/protocol/contracts.ts";
 import { Refusal } from "../../../server/protocol/refusal.ts";
-import { fieldText } from "../../../web/pages/actions/formTexts.ts";
+import { fieldText } from "../../../web/action/formTexts.ts";
 import { FREE, USD, startMarket, type MarketStage } from "../../worlds/market.ts";
 
 // On the page of actions a visitor types every id, and no page around the form shows what it belongs to.

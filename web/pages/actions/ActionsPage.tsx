@@ -6,8 +6,8 @@ import { isOffered } from "../../../server/actions/modules.ts";
 import { useModules } from "../../api/modules.ts";
 import { PageHead } from "../../components/PageHead.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
-import { ActionForm } from "./ActionForm.tsx";
-import { actionsWords } from "./actionsWords.ts";
+import { ActionForm } from "../../action/ActionForm.tsx";
+import { actionsWords } from "../../action/actionsWords.ts";
 
 const keyOf = ({ group, name }: Action) => `${group} ${name}`;
 

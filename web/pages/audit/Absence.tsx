@@ -7,7 +7,7 @@ import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { epochText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { proofWords } from "./auditProofWords.ts";
+import { proofWords } from "../../parts/fleet/auditProofWords.ts";
 import { useComputed } from "./computed.ts";
 import type { NamedReport } from "./evidence.ts";
 import { Notice } from "./Notice.tsx";

@@ -3,7 +3,7 @@ import { Hint } from "../../components/Hint.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
-import { proofWords } from "./auditProofWords.ts";
+import { proofWords } from "../../parts/fleet/auditProofWords.ts";
 import type { TypedFacts } from "./evidence.ts";
 
 /** The source of the chain's facts: the API, the visitor's wallet, or facts that the visitor types. */

@@ -1,5 +1,5 @@
 import { useWords } from "../../language.tsx";
-import { proofWords } from "./auditProofWords.ts";
+import { proofWords } from "../../parts/fleet/auditProofWords.ts";
 import { Notice } from "./Notice.tsx";
 
 /** Takes the place of a verdict if the wallet's node lacks the history for one. */

@@ -13,7 +13,7 @@ import { countText, epochText, numberText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { WhoSees } from "../../sealed/SealedNote.tsx";
 import { sealedWords } from "../../sealed/sealedWords.ts";
-import { proofWords } from "./auditProofWords.ts";
+import { proofWords } from "../../parts/fleet/auditProofWords.ts";
 import { CheckedStep } from "./CheckedStep.tsx";
 import { NoHistory } from "./NoHistory.tsx";
 import { Notice } from "./Notice.tsx";

@@ -5,7 +5,7 @@ import { useAnswer } from "../../api/api.tsx";
 import { amountText, timeText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useSentence } from "../../signs.tsx";
-import { proofWords } from "./auditProofWords.ts";
+import { proofWords } from "../../parts/fleet/auditProofWords.ts";
 
 /** The payout from which the visitor came, as long as the proof is of the hour that the payout names. */
 export function PaidFor({ lotId, epoch }: { lotId: string; epoch: string }) {

@@ -15,7 +15,7 @@ import { MOST_GPU_COUNT } from "../../gpus/cells.ts";
 import { GpuMap } from "../../gpus/GpuMap.tsx";
 import { useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
-import { proofWords } from "./auditProofWords.ts";
+import { proofWords } from "../../parts/fleet/auditProofWords.ts";
 import { Absence } from "./Absence.tsx";
 import { Against, type AgainstWhat } from "./Against.tsx";
 import { domainIn, evidenceOfApi, evidenceOfFacts, NO_FACTS, reportOfApi, type NamedReport } from "./evidence.ts";

@@ -14,11 +14,11 @@ import { epochText } from "../../format.ts";
 import { MOST_GPU_COUNT } from "../../gpus/cells.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { saveFile } from "../../save.ts";
-import { proofWords } from "./auditProofWords.ts";
+import { proofWords } from "../../parts/fleet/auditProofWords.ts";
 import { boardIn } from "./anchors.ts";
 import { found, identitiesUnder, registeredAnchor } from "./evidence.ts";
 import { epochIn, hourText } from "./hourField.ts";
-import { useLotOption } from "./lotOption.ts";
+import { useLotOption } from "../../parts/fleet/lotOption.ts";
 
 const SUGGESTED_COUNT = 40;
 const TRIED_COUNT = 8;

@@ -12,7 +12,7 @@ import { Answered, Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { countText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { proofWords } from "./auditProofWords.ts";
+import { proofWords } from "../../parts/fleet/auditProofWords.ts";
 import { recordsWords } from "./auditRecordsWords.ts";
 import { boardIn, type TypedBoard } from "./anchors.ts";
 import { Duplicates } from "./duplicates/Duplicates.tsx";

@@ -6,9 +6,9 @@ import { RENT, rentPlan } from "../../../server/actions/compute/renting.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { useAnswer } from "../../api/api.tsx";
-import { KeyField, useKey } from "./fields.tsx";
-import { useFormatter } from "./formatter.tsx";
-import { AllocationLink } from "./hours/delivery.tsx";
+import { KeyField, useKey } from "../../parts/compute/fields.tsx";
+import { useFormatter } from "../../parts/compute/formatter.tsx";
+import { AllocationLink } from "../../parts/compute/delivery.tsx";
 import { MachineText } from "./MachineText.tsx";
 
 interface BuyingProps {

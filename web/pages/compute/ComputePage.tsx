@@ -6,12 +6,12 @@ import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
-import { computeWords } from "./computeWords.ts";
+import { computeWords } from "../../parts/compute/computeWords.ts";
 import { CurvesPart, ForwardsPart, HistoryPart } from "./PriceParts.tsx";
 import { FindPart } from "./FindPart.tsx";
 import { ResalesPart } from "./ResalesPart.tsx";
-import { SeriesTable } from "./SeriesTable.tsx";
-import { InMarket } from "./formatter.tsx";
+import { SeriesTable } from "../../parts/compute/SeriesTable.tsx";
+import { InMarket } from "../../parts/compute/formatter.tsx";
 
 /** The compute market for buyers: the matching, the series on offer, and prices. */
 export default function ComputePage() {

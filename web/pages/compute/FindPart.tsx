@@ -17,11 +17,11 @@ import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { Buying } from "./Buying.tsx";
-import { hoursFacts } from "./facts.ts";
-import { CountField, Fields, HourField, unitsOr, useCount, useHour } from "./fields.tsx";
-import { AccessText, useRecordColumns } from "./record.tsx";
-import { SeriesLink } from "./SeriesLink.tsx";
-import { useFormatter } from "./formatter.tsx";
+import { hoursFacts } from "../../parts/compute/facts.ts";
+import { CountField, Fields, HourField, unitsOr, useCount, useHour } from "../../parts/compute/fields.tsx";
+import { AccessText, useRecordColumns } from "../../parts/compute/record.tsx";
+import { SeriesLink } from "../../parts/compute/SeriesLink.tsx";
+import { useFormatter } from "../../parts/compute/formatter.tsx";
 
 type Query = Record<string, string | number | undefined>;
 

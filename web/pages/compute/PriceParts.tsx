@@ -8,7 +8,7 @@ import { DataTable, ListTable, type Column } from "../../components/DataTable.ts
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { TableLink } from "../../components/TableLink.tsx";
-import { useFormatter } from "./formatter.tsx";
+import { useFormatter } from "../../parts/compute/formatter.tsx";
 
 // The prices of a GPU model: what was paid, what is offered and wanted now, and what is paid ahead.
 

@@ -7,12 +7,12 @@ import { useList } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
-import { ChosenPanel, useChosen } from "./Chosen.tsx";
-import { hoursFacts } from "./facts.ts";
-import { CountField, Fields, useCount } from "./fields.tsx";
-import { useRecordColumns } from "./record.tsx";
-import { SeriesLink } from "./SeriesLink.tsx";
-import { useFormatter } from "./formatter.tsx";
+import { ChosenPanel, useChosen } from "../../parts/compute/Chosen.tsx";
+import { hoursFacts } from "../../parts/compute/facts.ts";
+import { CountField, Fields, useCount } from "../../parts/compute/fields.tsx";
+import { useRecordColumns } from "../../parts/compute/record.tsx";
+import { SeriesLink } from "../../parts/compute/SeriesLink.tsx";
+import { useFormatter } from "../../parts/compute/formatter.tsx";
 
 /** The rights that are listed for resale: all, or those of one series. */
 export function ResalesPart({ seriesId, allowsSilent = true }: { seriesId?: string; allowsSilent?: boolean }) {

@@ -9,8 +9,8 @@ import { Section } from "../../components/Section.tsx";
 import { bpsOfWad, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { dealWords } from "../../words/deal.ts";
-import { facilityWords } from "./facilityWords.ts";
-import { trancheName } from "./offer/trancheTexts.ts";
+import { facilityWords } from "../../parts/servicing/facilityWords.ts";
+import { trancheName } from "../../parts/tranche/trancheTexts.ts";
 
 /** The classes in the order in which they are paid. */
 export function ClassesSection({ facility }: { facility: Facility }) {

@@ -3,7 +3,7 @@ import { AddressText } from "../../components/AddressText.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Answered, Loading } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
-import { facilityWords } from "./facilityWords.ts";
+import { facilityWords } from "../../parts/servicing/facilityWords.ts";
 
 /** The contracts whose code a facility and its tokens run. A block explorer may show no source for a clone itself. */
 export function CodeFigures({ address }: { address: string }) {

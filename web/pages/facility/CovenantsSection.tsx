@@ -5,7 +5,7 @@ import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { percentText, spanText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { facilityWords } from "./facilityWords.ts";
+import { facilityWords } from "../../parts/servicing/facilityWords.ts";
 
 interface Test {
   name: string;

@@ -3,7 +3,7 @@ import type { Facility } from "../../../server/schemas/api.ts";
 import { DEBT_WORDS, debtLines } from "../../../server/wording/debtTerms.ts";
 import { Section } from "../../components/Section.tsx";
 import { useLanguage } from "../../language.tsx";
-import { useFormatter } from "../operator/useFormatter.ts";
+import { useFormatter } from "../../parts/fleet/useFormatter.ts";
 
 /** The rules of floating coupons, a cut-off for rent and a shrinking reserve, for a facility that has any. */
 export function DebtTermsSection({ facility }: { facility: Facility }) {

@@ -13,9 +13,9 @@ import { PageHead } from "../../components/PageHead.tsx";
 import { countText, dateText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useSigns } from "../../signs.tsx";
-import { facilityWords } from "./facilityWords.ts";
+import { facilityWords } from "../../parts/servicing/facilityWords.ts";
 import { hardwareWords } from "./hardware/hardwareWords.ts";
-import { coverageOf, hasValue, moneyOf, type Facts } from "./minute/explained.ts";
+import { coverageOf, hasValue, moneyOf, type Facts } from "../../parts/tranche/explained.ts";
 import { hasEnded } from "./offer/stack.ts";
 
 /** A facility's name and state, what it finances, and its key figures. */

@@ -9,8 +9,8 @@ import { amountText, countText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { collateralWords } from "./collateralWords.ts";
 import { dealWords } from "../../words/deal.ts";
-import { facilityWords } from "./facilityWords.ts";
-import { trancheName } from "./offer/trancheTexts.ts";
+import { facilityWords } from "../../parts/servicing/facilityWords.ts";
+import { trancheName } from "../../parts/tranche/trancheTexts.ts";
 
 /** How concentrated the classes are and, for those who may see it, who holds them. */
 export function HoldersTab({ facility }: { facility: Facility }) {

@@ -15,12 +15,12 @@ import { When } from "../../components/When.tsx";
 import { TableFrame } from "../../components/TableFrame.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
 import { dealWords } from "../../words/deal.ts";
-import { IncomeSection } from "../compute/IncomeSection.tsx";
-import { facilityWords } from "./facilityWords.ts";
-import { centsOfDate } from "./flow/cents.ts";
-import { FlowSection } from "./flow/FlowSection.tsx";
-import { trancheName } from "./offer/trancheTexts.ts";
-import { usePaymentWait } from "./paymentWait.ts";
+import { IncomeSection } from "../../parts/compute/IncomeSection.tsx";
+import { facilityWords } from "../../parts/servicing/facilityWords.ts";
+import { centsOfDate } from "../../parts/flow/cents.ts";
+import { FlowSection } from "../../parts/flow/FlowSection.tsx";
+import { trancheName } from "../../parts/tranche/trancheTexts.ts";
+import { usePaymentWait } from "../../parts/servicing/paymentWait.ts";
 
 const PAST_DATES = 6;
 const COMING_DATES = 12;

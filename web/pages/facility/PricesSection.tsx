@@ -8,8 +8,8 @@ import { useMoney } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
-import { facilityWords } from "./facilityWords.ts";
-import { trancheName } from "./offer/trancheTexts.ts";
+import { facilityWords } from "../../parts/servicing/facilityWords.ts";
+import { trancheName } from "../../parts/tranche/trancheTexts.ts";
 
 /** The number of appraisals shown. Each needs a question to the chain at its own block. */
 const APPRAISAL_COUNT = 45;

@@ -7,10 +7,10 @@ import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { percentText, priceText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { useClassPlans } from "./classPlan.ts";
-import { facilityWords } from "./facilityWords.ts";
-import { lossText, trancheName } from "./offer/trancheTexts.ts";
-import { trancheWords } from "./offer/trancheWords.ts";
+import { useClassPlans } from "../../parts/tranche/classPlan.ts";
+import { facilityWords } from "../../parts/servicing/facilityWords.ts";
+import { lossText, trancheName } from "../../parts/tranche/trancheTexts.ts";
+import { trancheWords } from "../../parts/tranche/trancheWords.ts";
 
 interface Row extends Quote {
   name: string;

@@ -10,9 +10,9 @@ import { Money } from "../../components/Money.tsx";
 import { When } from "../../components/When.tsx";
 import { percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { facilityWords } from "./facilityWords.ts";
-import { hasValue } from "./minute/explained.ts";
-import { trancheName } from "./offer/trancheTexts.ts";
+import { facilityWords } from "../../parts/servicing/facilityWords.ts";
+import { hasValue } from "../../parts/tranche/explained.ts";
+import { trancheName } from "../../parts/tranche/trancheTexts.ts";
 
 const SIDES = ["exit", "entry"] as const;
 

@@ -4,7 +4,7 @@ import { RAISE_WORDS, waitingRaiseOf } from "../../../server/wording/raiseWords.
 import { useAnswer } from "../../api/api.tsx";
 import { deadlineText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
-import { ActionLink } from "../actions/ActionLink.tsx";
+import { ActionLink } from "../../action/ActionLink.tsx";
 
 /** Tells subscribers of a raise that takes no more money, but that nobody has ended. */
 export function WaitingRaise({ facility }: { facility: Facility }) {

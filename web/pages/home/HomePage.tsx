@@ -18,11 +18,11 @@ import { shellWords } from "../../words/shell.ts";
 import { Doors } from "./Doors.tsx";
 import { FacilityTable } from "./FacilityTable.tsx";
 import "./home.css";
-import { featuredOf, isInTrouble, offerListOf, trancheHref, type Tranche } from "./offerList.ts";
+import { featuredOf, isInTrouble, offerListOf, trancheHref, type Tranche } from "../../parts/tranche/offerList.ts";
 import { Offers } from "./Offers.tsx";
 import { PathOfAnHour } from "./PathOfAnHour.tsx";
 
-const FlowSection = lazy(async () => ({ default: (await import("../facility/flow/FlowSection.tsx")).FlowSection }));
+const FlowSection = lazy(async () => ({ default: (await import("../../parts/flow/FlowSection.tsx")).FlowSection }));
 
 /** The first page: live GPUs, the tranches on offer, the last payout, and the pages of each role. */
 export default function HomePage() {

@@ -8,11 +8,11 @@ import { Loading, Problem } from "../../components/States.tsx";
 import { countText, dateText, priceText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { homeWords } from "../../words/home.ts";
-import type { Facts } from "../facility/minute/explained.ts";
-import { WithFacts } from "../facility/minute/WithFacts.tsx";
-import { trancheName } from "../facility/offer/trancheTexts.ts";
-import { useTranche, useTrancheAhead } from "../facility/offer/useTranche.ts";
-import { shortModelOf, trancheHref, type Tranche } from "./offerList.ts";
+import type { Facts } from "../../parts/tranche/explained.ts";
+import { WithFacts } from "../../parts/tranche/WithFacts.tsx";
+import { trancheName } from "../../parts/tranche/trancheTexts.ts";
+import { useTranche, useTrancheAhead } from "../../parts/tranche/useTranche.ts";
+import { shortModelOf, trancheHref, type Tranche } from "../../parts/tranche/offerList.ts";
 import { Warnings } from "./Warnings.tsx";
 
 /** A tranche with its rank and hardware, its yield beside its loss, and the way to buy it. */

@@ -9,10 +9,10 @@ import { bracketed } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { homeWords } from "../../words/home.ts";
 import { partsWords } from "../../words/parts.ts";
-import { trancheName } from "../facility/offer/trancheTexts.ts";
-import { trancheWords } from "../facility/offer/trancheWords.ts";
+import { trancheName } from "../../parts/tranche/trancheTexts.ts";
+import { trancheWords } from "../../parts/tranche/trancheWords.ts";
 import { FacilityTable } from "./FacilityTable.tsx";
-import { shownRowsOf, trancheHref, type Tranche } from "./offerList.ts";
+import { shownRowsOf, trancheHref, type Tranche } from "../../parts/tranche/offerList.ts";
 import { OfferRow } from "./OfferRow.tsx";
 
 /** Each row sends requests of its own, so only this many are added at a time. */

@@ -6,7 +6,7 @@ import { dateText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { dealWords } from "../../words/deal.ts";
 import { homeWords } from "../../words/home.ts";
-import { listingWords } from "../facility/listing/listingWords.ts";
+import { listingWords } from "../../parts/tranche/listingWords.ts";
 
 /** One line with all that speaks against a facility. Its page explains each point. */
 export function Warnings({ facility, pool }: { facility: Facility; pool?: FacilityPool | undefined }) {

@@ -12,11 +12,11 @@ import { Answered, Empty, Loading } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
 import { useOwnViewer } from "../../wallet/ownViewer.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
-import { InvoicesPart } from "../operator/leases/InvoicesPart.tsx";
-import { LeasePart } from "../operator/leases/LeasePart.tsx";
-import { LeasesPart } from "../operator/leases/LeasesPart.tsx";
-import { useMoney, type Money } from "../operator/money.ts";
-import { RentPart } from "../operator/RentPart.tsx";
+import { InvoicesPart } from "../../parts/leases/InvoicesPart.tsx";
+import { LeasePart } from "../../parts/leases/LeasePart.tsx";
+import { LeasesPart } from "../../parts/leases/LeasesPart.tsx";
+import { useMoney, type Money } from "../../parts/fleet/money.ts";
+import { RentPart } from "../../parts/leases/RentPart.tsx";
 import { lesseeWords } from "./lesseeWords.ts";
 import { Offers } from "./Offers.tsx";
 

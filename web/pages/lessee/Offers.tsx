@@ -7,9 +7,9 @@ import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useSentence } from "../../signs.tsx";
-import { Commitment } from "../operator/leases/Commitment.tsx";
-import { DraftActs } from "../operator/leases/DraftsPart.tsx";
-import { useMoneyOf } from "../operator/money.ts";
+import { Commitment } from "../../parts/leases/Commitment.tsx";
+import { DraftActs } from "../../parts/leases/DraftsPart.tsx";
+import { useMoneyOf } from "../../parts/fleet/money.ts";
 import { lesseeWords } from "./lesseeWords.ts";
 
 /** The drafts that wait for the signed-in account's signature, or for their opening. */

@@ -17,7 +17,7 @@ import { GpuMap } from "../../gpus/GpuMap.tsx";
 import { useTexts } from "../../gpus/Reading.tsx";
 import { useLastDays } from "../../gpus/useLastDays.ts";
 import { useLanguage } from "../../language.tsx";
-import { shortModelOf } from "../home/offerList.ts";
+import { shortModelOf } from "../../parts/tranche/offerList.ts";
 import type { MarketFormatter } from "./marketFormatter.tsx";
 
 const DAY_COUNT = 30;

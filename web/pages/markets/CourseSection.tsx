@@ -11,11 +11,11 @@ import { Section } from "../../components/Section.tsx";
 import { Empty, Loading } from "../../components/States.tsx";
 import { bpsOfWad } from "../../format.ts";
 import { useUnitText } from "../../signs.tsx";
-import { useClassPlans } from "../facility/classPlan.ts";
+import { useClassPlans } from "../../parts/tranche/classPlan.ts";
 import { CourseChart } from "./CourseChart.tsx";
 import { loanOf, type ShownLoan } from "./loanDraft.ts";
 import type { MarketFormatter } from "./marketFormatter.tsx";
-import { marketOf, type OwnMarket } from "./marketNow.ts";
+import { marketOf, type OwnMarket } from "../../parts/loans/marketNow.ts";
 
 const ROW_COUNT = 3;
 const EXAMPLE_SHARES = 10_000n;

@@ -14,12 +14,12 @@ import { Section } from "../../components/Section.tsx";
 import { Empty, Loading } from "../../components/States.tsx";
 import { bpsOfWad } from "../../format.ts";
 import { useModules } from "../../api/modules.ts";
-import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
+import { useTrancheTitle } from "../../parts/tranche/useTrancheTitle.ts";
 import { BehindSection } from "./BehindSection.tsx";
-import { Caution, LoanCard, Review, Tile } from "./LoanCard.tsx";
+import { Caution, LoanCard, Review, Tile } from "../../parts/loans/LoanCard.tsx";
 import type { PartProps } from "./LoanPart.tsx";
-import { marketOf, placeOf } from "./marketNow.ts";
-import { useLendersLoss, useRatesAfter } from "./useRates.ts";
+import { marketOf, placeOf } from "../../parts/loans/marketNow.ts";
+import { useLendersLoss, useRatesAfter } from "../../parts/loans/useRates.ts";
 
 /** The form of a deposit or a withdrawal. The rate appears only together with its losses. */
 export function LendPart({ market, own, tabs, formatter }: PartProps) {

@@ -11,10 +11,10 @@ import { useAnswer } from "../../api/api.tsx";
 import { Loading } from "../../components/States.tsx";
 import { useOwn } from "../../own.ts";
 import type { Label } from "../../saved/deferred.ts";
-import { useClassPlans } from "../facility/classPlan.ts";
-import { Caution } from "./LoanCard.tsx";
+import { useClassPlans } from "../../parts/tranche/classPlan.ts";
+import { Caution } from "../../parts/loans/LoanCard.tsx";
 import type { MarketFormatter } from "./marketFormatter.tsx";
-import { marketOf, ownMarket } from "./marketNow.ts";
+import { marketOf, ownMarket } from "../../parts/loans/marketNow.ts";
 
 interface LoanEndingProps {
   market: Market;

@@ -16,14 +16,14 @@ import { useWallet } from "../../wallet/wallet.tsx";
 import { BehindSection } from "./BehindSection.tsx";
 import { CourseSection } from "./CourseSection.tsx";
 import { Gauge } from "./Gauge.tsx";
-import { LoanCard, Review } from "./LoanCard.tsx";
+import { LoanCard, Review } from "../../parts/loans/LoanCard.tsx";
 import { loanDraftOf, type LoanDraft, type Side } from "./loanDraft.ts";
 import { LoanEnding } from "./LoanEnding.tsx";
 import { LoanTerms } from "./LoanTerms.tsx";
 import type { MarketFormatter } from "./marketFormatter.tsx";
-import { marketOf, placeOf, type OwnMarket } from "./marketNow.ts";
+import { marketOf, placeOf, type OwnMarket } from "../../parts/loans/marketNow.ts";
 import { WaitingIncome } from "./OwnLoan.tsx";
-import { useRatesAfter } from "./useRates.ts";
+import { useRatesAfter } from "../../parts/loans/useRates.ts";
 
 export interface PartProps {
   market: Market;

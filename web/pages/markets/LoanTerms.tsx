@@ -4,13 +4,13 @@ import type { Market } from "../../../server/schemas/markets.ts";
 import { useCoins } from "../../api/coins.ts";
 import { Loading } from "../../components/States.tsx";
 import { bpsOfWad } from "../../format.ts";
-import type { Facts } from "../facility/minute/explained.ts";
-import { WithFacts } from "../facility/minute/WithFacts.tsx";
-import { useTranche } from "../facility/offer/useTranche.ts";
-import { Caution, Tile } from "./LoanCard.tsx";
+import type { Facts } from "../../parts/tranche/explained.ts";
+import { WithFacts } from "../../parts/tranche/WithFacts.tsx";
+import { useTranche } from "../../parts/tranche/useTranche.ts";
+import { Caution, Tile } from "../../parts/loans/LoanCard.tsx";
 import type { ShownLoan } from "./loanDraft.ts";
 import type { MarketFormatter } from "./marketFormatter.tsx";
-import type { Rates } from "./useRates.ts";
+import type { Rates } from "../../parts/loans/useRates.ts";
 
 interface LoanTermsProps {
   market: Market;

@@ -11,7 +11,7 @@ import { bpsOfWad } from "../../format.ts";
 import type { MarketFormatter } from "./marketFormatter.tsx";
 import { MarketHistory } from "./MarketHistory.tsx";
 import { MarketLists } from "./MarketLists.tsx";
-import { marketOf } from "./marketNow.ts";
+import { marketOf } from "../../parts/loans/marketNow.ts";
 
 /** The market as a whole: its size and rates, its other loans, and its terms. */
 export function MarketFolds({ market, formatter }: { market: Market; formatter: MarketFormatter }) {

@@ -12,7 +12,7 @@ import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import type { MarketFormatter } from "./marketFormatter.tsx";
-import { placeOf } from "./marketNow.ts";
+import { placeOf } from "../../parts/loans/marketNow.ts";
 
 type Offer = Position & { sale: NonNullable<Position["sale"]> };
 

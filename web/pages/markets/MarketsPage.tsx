@@ -10,12 +10,12 @@ import { IfOpen } from "../../components/IfOpen.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Empty, Loading, Stale } from "../../components/States.tsx";
 import { bpsOfWad } from "../../format.ts";
-import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
-import { Caution } from "./LoanCard.tsx";
+import { useTrancheTitle } from "../../parts/tranche/useTrancheTitle.ts";
+import { Caution } from "../../parts/loans/LoanCard.tsx";
 import { useMarketFormatter, type MarketFormatter } from "./marketFormatter.tsx";
-import { marketOf } from "./marketNow.ts";
+import { marketOf } from "../../parts/loans/marketNow.ts";
 import { MarketView } from "./MarketView.tsx";
-import { useLendersLoss } from "./useRates.ts";
+import { useLendersLoss } from "../../parts/loans/useRates.ts";
 
 const OWN = { inDeployment: "true" };
 

@@ -8,7 +8,7 @@ import { Fact } from "../../components/Fact.tsx";
 import { When } from "../../components/When.tsx";
 import { useLanguage } from "../../language.tsx";
 import type { MarketFormatter } from "./marketFormatter.tsx";
-import { placeOf, type OwnMarket } from "./marketNow.ts";
+import { placeOf, type OwnMarket } from "../../parts/loans/marketNow.ts";
 
 interface OwnProps {
   market: Market;

@@ -4,8 +4,8 @@ import { Amount } from "../../components/Amount.tsx";
 import { amountShort, amountText, dateText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useAmountText } from "../../signs.tsx";
-import { lossText } from "../facility/offer/trancheTexts.ts";
-import { lendWords } from "./lendWords.ts";
+import { lossText } from "../../parts/tranche/trancheTexts.ts";
+import { lendWords } from "../../parts/loans/lendWords.ts";
 import { loanWords } from "./loanWords.ts";
 import { marketsWords } from "./marketsWords.ts";
 

@@ -7,7 +7,7 @@ import { PageHead } from "../../components/PageHead.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { countText, timeText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { fleetWords } from "../operator/fleetWords.ts";
+import { fleetWords } from "../../parts/fleet/fleetWords.ts";
 import { LoanPart } from "./LoanPart.tsx";
 import { monitorWords } from "./monitorWords.ts";
 import { WeekPart } from "./WeekPart.tsx";

@@ -6,9 +6,9 @@ import { Chart } from "../../components/Chart.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
-import { useLotOption } from "../audit/lotOption.ts";
-import { fleetWords } from "../operator/fleetWords.ts";
-import { hoursOf } from "../operator/hours.ts";
+import { useLotOption } from "../../parts/fleet/lotOption.ts";
+import { fleetWords } from "../../parts/fleet/fleetWords.ts";
+import { hoursOf } from "../../parts/fleet/hours.ts";
 import { monitorWords } from "./monitorWords.ts";
 
 const WEEK_HOURS = 168n;

@@ -17,7 +17,7 @@ import { useSaved } from "../../saved/useSaved.ts";
 import { useOwnViewer } from "../../wallet/ownViewer.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { shellWords } from "../../words/shell.ts";
-import { useAttempt } from "../start/useAttempt.ts";
+import { useAttempt } from "../../action/useAttempt.ts";
 
 const SavedSteps = lazy(() => import("../../saved/SavedSteps.tsx"));
 const TONES = { open: "yellow", done: "green", failed: "red" };

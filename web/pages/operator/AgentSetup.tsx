@@ -7,8 +7,8 @@ import { Glyph } from "../../components/Glyph.tsx";
 import { Section } from "../../components/Section.tsx";
 import { useWords } from "../../language.tsx";
 import { isSealedLot } from "../../sealed/SealedNote.tsx";
-import { agentWords } from "./agentWords.ts";
-import { CopyBlock } from "./CopyBlock.tsx";
+import { agentWords } from "../../parts/fleet/agentWords.ts";
+import { CopyBlock } from "../../parts/fleet/CopyBlock.tsx";
 import { useOracleAddresses } from "./useOracleAddresses.ts";
 import { InstallFold } from "./way/EnrolPart.tsx";
 

@@ -8,10 +8,10 @@ import { ListTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Empty } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
-import { fleetWords } from "./fleetWords.ts";
-import { Mark } from "./Mark.tsx";
-import { useMoney } from "./money.ts";
-import { useIsOwn } from "./whose.ts";
+import { fleetWords } from "../../parts/fleet/fleetWords.ts";
+import { Mark } from "../../parts/fleet/Mark.tsx";
+import { useMoney } from "../../parts/fleet/money.ts";
+import { useIsOwn } from "../../parts/fleet/whose.ts";
 
 /** The bonds of lots, and how much is missing. */
 export function BondsPart({ operator }: { operator: string | undefined }) {

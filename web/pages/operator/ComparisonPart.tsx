@@ -14,9 +14,9 @@ import { Answered, Empty } from "../../components/States.tsx";
 import { countText, numberText } from "../../format.ts";
 import { gpuWords } from "../../gpus/gpuWords.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { fleetWords } from "./fleetWords.ts";
-import { Mark } from "./Mark.tsx";
-import type { Money } from "./money.ts";
+import { fleetWords } from "../../parts/fleet/fleetWords.ts";
+import { Mark } from "../../parts/fleet/Mark.tsx";
+import type { Money } from "../../parts/fleet/money.ts";
 
 const DAY_COUNTS = ["1", "7", "30", "90"];
 const E4 = 10_000;

@@ -11,13 +11,13 @@ import { isOwnLoan } from "../../menu/ownLoan.ts";
 import { SealedNote } from "../../sealed/SealedNote.tsx";
 import { useOwnViewer } from "../../wallet/ownViewer.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
-import { financingWords } from "./financing/financingWords.ts";
+import { financingWords } from "../../parts/servicing/financingWords.ts";
 import { LotFinancing } from "./financing/LotFinancing.tsx";
 import { SponsorPart } from "./financing/SponsorPart.tsx";
-import { useMoney } from "./money.ts";
-import { RentPart } from "./RentPart.tsx";
+import { useMoney } from "../../parts/fleet/money.ts";
+import { RentPart } from "../../parts/leases/RentPart.tsx";
 import { useLotStatus } from "./useLotStatus.ts";
-import { useIsOwn } from "./whose.ts";
+import { useIsOwn } from "../../parts/fleet/whose.ts";
 
 /** The financing of lots, for their operator and for the sponsor of a facility. Without a wallet, any lot can be read. */
 export default function FinancingPage() {

@@ -10,15 +10,15 @@ import { useOwnViewer } from "../../wallet/ownViewer.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { WhoseSwitch } from "./WhoseSwitch.tsx";
 import { draftWords } from "./leases/draftWords.ts";
-import { leasesWords } from "./leases/leasesWords.ts";
+import { leasesWords } from "../../parts/leases/leasesWords.ts";
 import { DraftForm } from "./leases/DraftForm.tsx";
-import { DraftsPart } from "./leases/DraftsPart.tsx";
-import { LeasePart } from "./leases/LeasePart.tsx";
-import { LeasesPart } from "./leases/LeasesPart.tsx";
-import { useMoney } from "./money.ts";
-import { RentPart } from "./RentPart.tsx";
-import { wayWords } from "./way/wayWords.ts";
-import { useWhose } from "./whose.ts";
+import { DraftsPart } from "../../parts/leases/DraftsPart.tsx";
+import { LeasePart } from "../../parts/leases/LeasePart.tsx";
+import { LeasesPart } from "../../parts/leases/LeasesPart.tsx";
+import { useMoney } from "../../parts/fleet/money.ts";
+import { RentPart } from "../../parts/leases/RentPart.tsx";
+import { wayWords } from "../../parts/fleet/wayWords.ts";
+import { useWhose } from "../../parts/fleet/whose.ts";
 
 /** Leases, from the draft to the last invoice. */
 export default function LeasesPage() {

@@ -10,8 +10,8 @@ import { Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { countText, epochText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { fleetWords } from "./fleetWords.ts";
-import { Mark } from "./Mark.tsx";
+import { fleetWords } from "../../parts/fleet/fleetWords.ts";
+import { Mark } from "../../parts/fleet/Mark.tsx";
 import { useHostnames } from "./useHostnames.ts";
 
 /** Nodes and their newest reading. The visitor can choose to see only those that are missing. */

@@ -13,10 +13,10 @@ import { Section } from "../../components/Section.tsx";
 import { countText, dateValue } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
-import { agentWords } from "./agentWords.ts";
+import { agentWords } from "../../parts/fleet/agentWords.ts";
 import { registerWords } from "./register/registerWords.ts";
-import { useMoney } from "./money.ts";
-import { useIsOwn, useWhose } from "./whose.ts";
+import { useMoney } from "../../parts/fleet/money.ts";
+import { useIsOwn, useWhose } from "../../parts/fleet/whose.ts";
 import { DevicesPart } from "./register/DevicesPart.tsx";
 import type { EnrolledLot, Enrolling } from "./register/enrolAction.ts";
 import { LotPart, useDayOf, type LotFields } from "./register/LotPart.tsx";
@@ -27,7 +27,7 @@ import { LotWay } from "./way/LotWay.tsx";
 import { StepList } from "./way/StepList.tsx";
 import { agentsOf, stepsOfList, wayOf } from "./way/steps.ts";
 import { useUnfinished } from "./way/useUnfinished.ts";
-import { wayWords } from "./way/wayWords.ts";
+import { wayWords } from "../../parts/fleet/wayWords.ts";
 
 const NOTHING: LotFields = { modelId: null, day: "" };
 /** What the demo's host fills into the fields that are empty. */

@@ -6,7 +6,7 @@ import { Section } from "../../components/Section.tsx";
 import { When } from "../../components/When.tsx";
 import { countText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { fleetWords } from "./fleetWords.ts";
+import { fleetWords } from "../../parts/fleet/fleetWords.ts";
 
 /** The sites of the hardware. */
 export function SitesPart(query: { operator: string | undefined }) {

@@ -9,8 +9,8 @@ import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { countText, epochText, numberText, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { fleetWords } from "./fleetWords.ts";
-import { hoursOf } from "./hours.ts";
+import { fleetWords } from "../../parts/fleet/fleetWords.ts";
+import { hoursOf } from "../../parts/fleet/hours.ts";
 
 /** The hours of a week, and one more before them to subtract. */
 const SHOWN_HOURS = 169;

@@ -14,7 +14,7 @@ import { Section } from "../../components/Section.tsx";
 import { Loading } from "../../components/States.tsx";
 import { timeText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
+import { useTrancheTitle } from "../../parts/tranche/useTrancheTitle.ts";
 import { equityPayments, ownPayments, ownShares, scheduledPayments, type Payment } from "./figures.ts";
 import { portfolioWords } from "./portfolioWords.ts";
 

@@ -9,12 +9,12 @@ import { Amount } from "../../components/Amount.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { bpsOfWad, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
-import { lendWords } from "../markets/lendWords.ts";
-import { Caution } from "../markets/LoanCard.tsx";
+import { useTrancheTitle } from "../../parts/tranche/useTrancheTitle.ts";
+import { lendWords } from "../../parts/loans/lendWords.ts";
+import { Caution } from "../../parts/loans/LoanCard.tsx";
 import { To } from "./PositionActions.tsx";
 import { portfolioWords } from "./portfolioWords.ts";
-import { ProspectText } from "./ProspectPair.tsx";
+import { ProspectText } from "../../parts/tranche/ProspectPair.tsx";
 import type { Prospects } from "./useProspects.ts";
 
 type Loan = Portfolio["loans"][number];

@@ -10,7 +10,7 @@ import { useAnswer } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
 import { useModules } from "../../api/modules.ts";
 import { useWords } from "../../language.tsx";
-import { tradeHref } from "../trade/tradeHref.ts";
+import { tradeHref } from "../../parts/tranche/tradeHref.ts";
 import { ownShares } from "./figures.ts";
 import { portfolioWords } from "./portfolioWords.ts";
 

@@ -11,11 +11,11 @@ import { Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { amountText, percentText, priceText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
-import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
+import { useTrancheTitle } from "../../parts/tranche/useTrancheTitle.ts";
 import { ownShares, vaultsIn } from "./figures.ts";
 import { portfolioWords } from "./portfolioWords.ts";
 import { TrancheActions, VaultActions } from "./PositionActions.tsx";
-import { ProspectText } from "./ProspectPair.tsx";
+import { ProspectText } from "../../parts/tranche/ProspectPair.tsx";
 import type { Prospects } from "./useProspects.ts";
 
 const CELLS = ["holding", "shares", "cost", "value", "yearly", "inDefault", "claimable", "actions"] as const;

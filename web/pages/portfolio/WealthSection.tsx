@@ -17,7 +17,7 @@ import { knownSum } from "./figures.ts";
 import { LoansTable } from "./LoansTable.tsx";
 import { portfolioWords } from "./portfolioWords.ts";
 import { PositionsTable } from "./PositionsTable.tsx";
-import { ProspectPair } from "./ProspectPair.tsx";
+import { ProspectPair } from "../../parts/tranche/ProspectPair.tsx";
 import { useProspects, type Prospects } from "./useProspects.ts";
 
 /** All that the account has and owes: the sums in each token, its positions and its loans. */

@@ -4,7 +4,7 @@ import type { Weighted } from "../../../server/model/netValue.ts";
 import type { Portfolio } from "../../../server/schemas/money.ts";
 import { pageApi } from "../../action/portalApi.ts";
 import { useAnswer } from "../../api/api.tsx";
-import { SCENARIO_ASKING } from "../markets/useRates.ts";
+import { SCENARIO_ASKING } from "../../parts/loans/useRates.ts";
 import { ownShares, vaultsIn } from "./figures.ts";
 
 /** A holding is known by its tranche's token, its vault's asset or its market's id. */

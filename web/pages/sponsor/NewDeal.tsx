@@ -19,7 +19,7 @@ import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
 import { saveFile } from "../../save.ts";
 import { useDealSentence } from "../../signs.tsx";
-import { useAttempt } from "../start/useAttempt.ts";
+import { useAttempt } from "../../action/useAttempt.ts";
 import { inCurrency } from "./currencySwitch.ts";
 import { CHOICES, fileText, firstTyped, GROUPS, readText, textOf, typedOf, type Typed } from "./dealText.ts";
 import { SimulationPart } from "./SimulationPart.tsx";

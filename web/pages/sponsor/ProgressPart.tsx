@@ -28,7 +28,7 @@ import { useDemo } from "../../demo/useDemo.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useSentence } from "../../signs.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
-import { SkipToReport } from "../operator/SkipToReport.tsx";
+import { SkipToReport } from "../../parts/fleet/SkipToReport.tsx";
 import { sponsorWords } from "./sponsorWords.ts";
 
 /** Some stages end without a block. */

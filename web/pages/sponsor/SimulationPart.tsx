@@ -22,7 +22,7 @@ import { numberText, percentText, timesText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { saveFile } from "../../save.ts";
 import { useDealSentence } from "../../signs.tsx";
-import { useAttempt } from "../start/useAttempt.ts";
+import { useAttempt } from "../../action/useAttempt.ts";
 import type { ReportReply, ReportRequest } from "./reportWorker.ts";
 import { sponsorWords } from "./sponsorWords.ts";
 

@@ -21,7 +21,7 @@ import { bracketed } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useOwnViewer } from "../../wallet/ownViewer.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
-import { ActionLink } from "../actions/ActionLink.tsx";
+import { ActionLink } from "../../action/ActionLink.tsx";
 import { QueueCard } from "./QueueCard.tsx";
 import { staffWords } from "./staffWords.ts";
 

@@ -3,7 +3,7 @@ import { useAnswer } from "../../api/api.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { keptWallet } from "../../demo/keptWallet.ts";
 import { useWords } from "../../language.tsx";
-import { CopyBlock } from "../operator/CopyBlock.tsx";
+import { CopyBlock } from "../../parts/fleet/CopyBlock.tsx";
 import { startWords } from "./startWords.ts";
 
 /** The lines with which the commands act as the demo wallet's account. */

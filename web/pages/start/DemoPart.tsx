@@ -15,7 +15,7 @@ import { CommandLine } from "./CommandLine.tsx";
 import { RoleSteps } from "./RoleSteps.tsx";
 import { startWords } from "./startWords.ts";
 import { TimePart } from "./TimePart.tsx";
-import { useAttempt } from "./useAttempt.ts";
+import { useAttempt } from "../../action/useAttempt.ts";
 
 /** The choice of a role, and what there is to do in it. */
 export function DemoPart() {

@@ -9,7 +9,7 @@ import { useWallet } from "../../wallet/wallet.tsx";
 import { shellWords } from "../../words/shell.ts";
 import { DemoPart } from "./DemoPart.tsx";
 import { PermissionPart } from "./permission/PermissionPart.tsx";
-import { RequestsPart } from "./permission/RequestsPart.tsx";
+import { RequestsPart } from "../../parts/permission/RequestsPart.tsx";
 import { startWords } from "./startWords.ts";
 
 /** Where a newcomer begins: the demo in the main job, and everywhere who gives permission and how. */

@@ -8,7 +8,7 @@ import { WalletFailure } from "../../components/WalletFailure.tsx";
 import { deadlineText, spanText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { startWords } from "./startWords.ts";
-import { useAttempt } from "./useAttempt.ts";
+import { useAttempt } from "../../action/useAttempt.ts";
 
 /** The route for an hour answers only when its report is on the chain. */
 function skip(until: (typeof DEMO_SKIPS)[number]) {

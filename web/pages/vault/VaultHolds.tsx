@@ -3,7 +3,7 @@ import { DOLLAR } from "../../../server/protocol/currencies.ts";
 import { deadlineText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
 import { useMayCall } from "../../wallet/mayCall.ts";
-import { ActionLink } from "../actions/ActionLink.tsx";
+import { ActionLink } from "../../action/ActionLink.tsx";
 import { useVaultQuery, type VaultFormatter } from "./vaultFormatter.tsx";
 
 /** A suspension and the draws that redemptions wait for. The guardian can suspend them from here. */

@@ -9,7 +9,7 @@ import { Empty } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { percentText } from "../../format.ts";
 import { useLanguage, type Language } from "../../language.tsx";
-import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
+import { useTrancheTitle } from "../../parts/tranche/useTrancheTitle.ts";
 import { useVaultQuery, type VaultFormatter } from "./vaultFormatter.tsx";
 import { VaultOffers } from "./VaultOffers.tsx";
 

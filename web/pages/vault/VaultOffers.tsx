@@ -4,7 +4,7 @@ import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
-import { useTrancheTitle } from "../facility/offer/useTrancheTitle.ts";
+import { useTrancheTitle } from "../../parts/tranche/useTrancheTitle.ts";
 import type { VaultFormatter } from "./vaultFormatter.tsx";
 
 /** The claims on closed facilities that the vault offers. Without any, nothing is shown. */

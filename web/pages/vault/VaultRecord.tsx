@@ -12,8 +12,8 @@ import { Answered } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
 import { percentText, priceText, spanText, timeText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
-import { SCENARIO_ASKING } from "../markets/useRates.ts";
-import { ProspectPair } from "../portfolio/ProspectPair.tsx";
+import { SCENARIO_ASKING } from "../../parts/loans/useRates.ts";
+import { ProspectPair } from "../../parts/tranche/ProspectPair.tsx";
 import { readVault, UNKNOWN_PROSPECT } from "../../../server/actions/shares/prospects.ts";
 import { moneyBackAt, useVaultQuery, type VaultFormatter } from "./vaultFormatter.tsx";
 

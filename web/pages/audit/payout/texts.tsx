@@ -11,8 +11,8 @@ import { amountText, countText, numberText, percentText, shortHex, signedText, t
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useSigns } from "../../../signs.tsx";
 import { dealWords } from "../../../words/deal.ts";
-import { centsOf, centsOfUses } from "../../facility/flow/cents.ts";
-import { trancheName } from "../../facility/offer/trancheTexts.ts";
+import { centsOf, centsOfUses } from "../../../parts/flow/cents.ts";
+import { trancheName } from "../../../parts/tranche/trancheTexts.ts";
 import { payoutWords } from "./payoutWords.ts";
 
 // The names and figures of a payout, as the headline, the picture and the lines all write them.

@@ -5,7 +5,7 @@ import { Section } from "../../../components/Section.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { WhoSees } from "../../../sealed/SealedNote.tsx";
-import { proofWords } from "../auditProofWords.ts";
+import { proofWords } from "../../../parts/fleet/auditProofWords.ts";
 import { CheckedStep } from "../CheckedStep.tsx";
 import { Notice } from "../Notice.tsx";
 import type { MeterResult } from "./checkMeter.ts";

@@ -13,7 +13,7 @@ import { Section } from "../../../components/Section.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { saveFile } from "../../../save.ts";
-import { proofWords } from "../auditProofWords.ts";
+import { proofWords } from "../../../parts/fleet/auditProofWords.ts";
 import type { MeterResult } from "./checkMeter.ts";
 import { meterWords } from "./meterWords.ts";
 

@@ -8,8 +8,8 @@ import { planned } from "../../../action/planned.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
-import { CountField, Fields, useCount } from "../fields.tsx";
-import { useFormatter } from "../formatter.tsx";
+import { CountField, Fields, useCount } from "../../../parts/compute/fields.tsx";
+import { useFormatter } from "../../../parts/compute/formatter.tsx";
 import { allocationWords } from "./allocationWords.ts";
 
 // How the user of an allocation keeps it longer, or leaves it.

@@ -6,7 +6,7 @@ import { Fold } from "../../../components/Fold.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useDemo } from "../../../demo/useDemo.ts";
 import { useWords } from "../../../language.tsx";
-import { CopyBlock } from "../../operator/CopyBlock.tsx";
+import { CopyBlock } from "../../../parts/fleet/CopyBlock.tsx";
 import { allocationWords } from "./allocationWords.ts";
 
 /** The lines with which the holder of an allocation's key logs in. */

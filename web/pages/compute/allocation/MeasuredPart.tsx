@@ -11,7 +11,7 @@ import { Section } from "../../../components/Section.tsx";
 import { Empty } from "../../../components/States.tsx";
 import { spanText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { useFormatter } from "../formatter.tsx";
+import { useFormatter } from "../../../parts/compute/formatter.tsx";
 import { allocationWords } from "./allocationWords.ts";
 
 /** What the allocation's own devices did in each hour, and the button that proves their missing time. */

@@ -3,9 +3,9 @@ import { hrefOf, useList } from "../../../api/api.tsx";
 import { ListTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
-import { useFormatter } from "../formatter.tsx";
-import { AllocationLink, devicesText, RefundButton, useDeliveryColumns } from "./delivery.tsx";
-import { hoursWords } from "./hoursWords.ts";
+import { useFormatter } from "../../../parts/compute/formatter.tsx";
+import { AllocationLink, devicesText, RefundButton, useDeliveryColumns } from "../../../parts/compute/delivery.tsx";
+import { hoursWords } from "../../../parts/compute/hoursWords.ts";
 
 /** An account's allocations, with their devices, delivery and refunds. */
 export function AllocationsPart({ address }: { address: string }) {

@@ -4,10 +4,10 @@ import { PageHead } from "../../../components/PageHead.tsx";
 import { Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
-import { computeWords } from "../computeWords.ts";
-import { InMarket } from "../formatter.tsx";
+import { computeWords } from "../../../parts/compute/computeWords.ts";
+import { InMarket } from "../../../parts/compute/formatter.tsx";
 import { AllocationsPart } from "./AllocationsPart.tsx";
-import { hoursWords } from "./hoursWords.ts";
+import { hoursWords } from "../../../parts/compute/hoursWords.ts";
 import { BidsPart, KeptPart, ListingsPart, OrdersPart, RefundsPart } from "./OwnLists.tsx";
 import { RightsPart } from "./RightsPart.tsx";
 

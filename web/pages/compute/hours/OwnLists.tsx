@@ -12,12 +12,12 @@ import { Section } from "../../../components/Section.tsx";
 import { When } from "../../../components/When.tsx";
 import { useWords } from "../../../language.tsx";
 import { useOwn } from "../../../own.ts";
-import { ChosenPanel, useChosen } from "../Chosen.tsx";
-import { seriesWords } from "../series/seriesWords.ts";
-import { SeriesLink } from "../SeriesLink.tsx";
-import { useFormatter } from "../formatter.tsx";
-import { refundAssets } from "./delivery.tsx";
-import { hoursWords } from "./hoursWords.ts";
+import { ChosenPanel, useChosen } from "../../../parts/compute/Chosen.tsx";
+import { seriesWords } from "../../../parts/compute/seriesWords.ts";
+import { SeriesLink } from "../../../parts/compute/SeriesLink.tsx";
+import { useFormatter } from "../../../parts/compute/formatter.tsx";
+import { refundAssets } from "../../../parts/compute/delivery.tsx";
+import { hoursWords } from "../../../parts/compute/hoursWords.ts";
 
 // An account's listings, standing orders, bids and refunds. Each list is shown only if the account has any.
 

@@ -11,11 +11,11 @@ import { planned } from "../../../action/planned.tsx";
 import { useAnswer } from "../../../api/api.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { ChosenPanel } from "../Chosen.tsx";
-import { rightFacts } from "../facts.ts";
-import { CountField, Fields, HourField, KeyField, useCount, useHour, useKey } from "../fields.tsx";
-import { useFormatter } from "../formatter.tsx";
-import { hoursWords } from "./hoursWords.ts";
+import { ChosenPanel } from "../../../parts/compute/Chosen.tsx";
+import { rightFacts } from "../../../parts/compute/facts.ts";
+import { CountField, Fields, HourField, KeyField, useCount, useHour, useKey } from "../../../parts/compute/fields.tsx";
+import { useFormatter } from "../../../parts/compute/formatter.tsx";
+import { hoursWords } from "../../../parts/compute/hoursWords.ts";
 
 interface FormProps {
   right: HeldRight;

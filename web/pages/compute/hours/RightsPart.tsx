@@ -5,10 +5,10 @@ import { ListTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
-import { useChosen } from "../Chosen.tsx";
-import { useFormatter } from "../formatter.tsx";
-import { refundAssets, useDeliveryColumns } from "./delivery.tsx";
-import { hoursWords } from "./hoursWords.ts";
+import { useChosen } from "../../../parts/compute/Chosen.tsx";
+import { useFormatter } from "../../../parts/compute/formatter.tsx";
+import { refundAssets, useDeliveryColumns } from "../../../parts/compute/delivery.tsx";
+import { hoursWords } from "../../../parts/compute/hoursWords.ts";
 import { RightForms } from "./RightForms.tsx";
 
 /** The rights that an account holds, and what it can do with each. */

@@ -9,13 +9,13 @@ import { PageHead } from "../../../components/PageHead.tsx";
 import { Answered } from "../../../components/States.tsx";
 import { periodText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { computeWords } from "../computeWords.ts";
-import { AccessText, useRecordTexts } from "../record.tsx";
+import { computeWords } from "../../../parts/compute/computeWords.ts";
+import { AccessText, useRecordTexts } from "../../../parts/compute/record.tsx";
 import { ResalesPart } from "../ResalesPart.tsx";
-import { SeriesState } from "../SeriesTable.tsx";
-import { InMarket, useFormatter } from "../formatter.tsx";
+import { SeriesState } from "../../../parts/compute/SeriesTable.tsx";
+import { InMarket, useFormatter } from "../../../parts/compute/formatter.tsx";
 import { AuctionPart, DaysPart, SalesPart, TermsPart } from "./SeriesParts.tsx";
-import { seriesWords } from "./seriesWords.ts";
+import { seriesWords } from "../../../parts/compute/seriesWords.ts";
 import { TradePart } from "./TradePart.tsx";
 
 /** One series: its price, the ways to buy it, its terms and its delivery. */

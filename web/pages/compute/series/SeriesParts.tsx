@@ -15,8 +15,8 @@ import { Answered, Empty } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
 import { countText, percentText, spanText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { useFormatter } from "../formatter.tsx";
-import { seriesWords } from "./seriesWords.ts";
+import { useFormatter } from "../../../parts/compute/formatter.tsx";
+import { seriesWords } from "../../../parts/compute/seriesWords.ts";
 
 // What the page of a series shows beside its forms.
 

@@ -11,10 +11,10 @@ import { clearing } from "../../../components/clearing.ts";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
 import { Buying } from "../Buying.tsx";
-import { seriesFacts } from "../facts.ts";
-import { CountField, Fields, HourField, KeyField, useCount, useHour, useKey } from "../fields.tsx";
-import { useFormatter } from "../formatter.tsx";
-import { seriesWords } from "./seriesWords.ts";
+import { seriesFacts } from "../../../parts/compute/facts.ts";
+import { CountField, Fields, HourField, KeyField, useCount, useHour, useKey } from "../../../parts/compute/fields.tsx";
+import { useFormatter } from "../../../parts/compute/formatter.tsx";
+import { seriesWords } from "../../../parts/compute/seriesWords.ts";
 
 const BOOK_BID_COUNT = 64;
 

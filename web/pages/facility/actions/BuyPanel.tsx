@@ -5,10 +5,10 @@ import { TRADE_REFUSAL_WORDS, tradeRefusalOf } from "../../../../server/protocol
 import type { AmountInput } from "../../../components/AmountField.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { dealWords } from "../../../words/deal.ts";
-import { OrderForm } from "../../trade/OrderForm.tsx";
-import { tradeWords } from "../../trade/tradeWords.ts";
-import { trancheName } from "../offer/trancheTexts.ts";
-import { useTranche, type TrancheProps } from "../offer/useTranche.ts";
+import { OrderForm } from "../trade/OrderForm.tsx";
+import { tradeWords } from "../trade/tradeWords.ts";
+import { trancheName } from "../../../parts/tranche/trancheTexts.ts";
+import { useTranche, type TrancheProps } from "../../../parts/tranche/useTranche.ts";
 import { BuyForm } from "./BuyForm.tsx";
 import { textsOf } from "./figureTexts.ts";
 import { SellForm } from "./SellForm.tsx";

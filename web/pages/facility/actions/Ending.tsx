@@ -12,8 +12,8 @@ import { Onward } from "../../../action/Onward.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { priceText } from "../../../format.ts";
 import { useOwn } from "../../../own.ts";
-import { fullName, headlinesOf } from "../offer/trancheTexts.ts";
-import type { TrancheProps } from "../offer/useTranche.ts";
+import { fullName, headlinesOf } from "../../../parts/tranche/trancheTexts.ts";
+import type { TrancheProps } from "../../../parts/tranche/useTranche.ts";
 import { anchorOn, textsOf } from "./figureTexts.ts";
 import { YieldAndLoss } from "./YieldAndLoss.tsx";
 

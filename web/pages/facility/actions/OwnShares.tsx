@@ -5,7 +5,7 @@ import { planned } from "../../../action/planned.tsx";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useOwn } from "../../../own.ts";
 import { useSigns } from "../../../signs.tsx";
-import { trancheName } from "../offer/trancheTexts.ts";
+import { trancheName } from "../../../parts/tranche/trancheTexts.ts";
 import { sharesWords } from "../sharesWords.ts";
 import { textsOf } from "./figureTexts.ts";
 import { HoldingActions } from "./HoldingActions.tsx";

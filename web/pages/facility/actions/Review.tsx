@@ -11,8 +11,8 @@ import { TryRole } from "../../../demo/TryRole.tsx";
 import { useMayTry } from "../../../demo/useDemo.ts";
 import { useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
-import { fullName } from "../offer/trancheTexts.ts";
-import { buyWords } from "./buyWords.ts";
+import { fullName } from "../../../parts/tranche/trancheTexts.ts";
+import { buyWords } from "../../../parts/tranche/buyWords.ts";
 import { Ending, type Trade } from "./Ending.tsx";
 
 /** The dialog of a trade with the book, or of a subscription of `assets`. It ends with what the receipts say. */

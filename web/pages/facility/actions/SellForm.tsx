@@ -9,8 +9,8 @@ import { clearing } from "../../../components/clearing.ts";
 import { Loading, Problem } from "../../../components/States.tsx";
 import { priceText } from "../../../format.ts";
 import { useOwn } from "../../../own.ts";
-import { tradeHref } from "../../trade/tradeHref.ts";
-import { useOrders, type TrancheProps } from "../offer/useTranche.ts";
+import { tradeHref } from "../../../parts/tranche/tradeHref.ts";
+import { useOrders, type TrancheProps } from "../../../parts/tranche/useTranche.ts";
 import { textsOf } from "./figureTexts.ts";
 import { Review, tradeAction } from "./Review.tsx";
 

@@ -1,6 +1,6 @@
 import { lostAssetsOf } from "../../../../server/model/buying.ts";
 import { sum } from "../../../../server/protocol/bigints.ts";
-import type { Tranche, TrancheProps } from "../offer/useTranche.ts";
+import type { Tranche, TrancheProps } from "../../../parts/tranche/useTranche.ts";
 import { textsOf } from "./figureTexts.ts";
 
 type Figures = Pick<Tranche, "yield" | "loss" | "results" | "shares" | "paidAssets" | "payments">;

@@ -1,6 +1,6 @@
 import { amountText, dateText, withSigns } from "../../../format.ts";
-import type { Facts } from "../minute/explained.ts";
-import { buyWords } from "./buyWords.ts";
+import type { Facts } from "../../../parts/tranche/explained.ts";
+import { buyWords } from "../../../parts/tranche/buyWords.ts";
 
 /** The words of buying, and a facility's amounts, shares and dates as they stand in them. */
 export function textsOf({ facility, language, signs }: Pick<Facts, "facility" | "language" | "signs">) {

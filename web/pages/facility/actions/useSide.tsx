@@ -2,7 +2,7 @@ import { SegmentedControl } from "@mantine/core";
 import { useState } from "react";
 import { useSearchParams } from "wouter";
 import { useWords } from "../../../language.tsx";
-import { buyWords } from "./buyWords.ts";
+import { buyWords } from "../../../parts/tranche/buyWords.ts";
 
 /** The choice of Buy or Sell. The address keeps it, so that a seller who changes to another form is not made a buyer. */
 export function useSide() {

@@ -4,7 +4,7 @@ import { BPS } from "../../../../server/protocol/units.ts";
 import { centOf, roundedParts } from "../../../../server/wording/shownAmounts.ts";
 import { Split, Vital } from "../../../components/Vital.tsx";
 import { offerWords } from "../offer/offerWords.ts";
-import { lossText, trancheName } from "../offer/trancheTexts.ts";
+import { lossText, trancheName } from "../../../parts/tranche/trancheTexts.ts";
 import { textsOf, type Losses, type Shown } from "./shown.ts";
 
 /** A line below an answer. One with a tone is a part of the bar. */

@@ -15,10 +15,10 @@ import { When } from "../../../components/When.tsx";
 import { spanText } from "../../../format.ts";
 import { SealedNote } from "../../../sealed/SealedNote.tsx";
 import { dealWords } from "../../../words/deal.ts";
-import { TermsList } from "../../operator/leases/TermsList.tsx";
+import { TermsList } from "../../../parts/leases/TermsList.tsx";
 import { collateralWords } from "../collateralWords.ts";
-import { facilityWords } from "../facilityWords.ts";
-import type { Facts } from "../minute/explained.ts";
+import { facilityWords } from "../../../parts/servicing/facilityWords.ts";
+import type { Facts } from "../../../parts/tranche/explained.ts";
 import { textsOf } from "./shown.ts";
 
 type LotProps = BackingLot & { facts: Facts; bond: Bond | undefined; onClose: () => void };

@@ -5,10 +5,10 @@ import { Glyph } from "../../../components/Glyph.tsx";
 import { Grid, noted } from "../../../components/Grid.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { percentText } from "../../../format.ts";
-import { moneyOf } from "../minute/explained.ts";
+import { moneyOf } from "../../../parts/tranche/explained.ts";
 import { offerWords } from "../offer/offerWords.ts";
 import { chanceOf } from "../offer/stack.ts";
-import { lossText, trancheName } from "../offer/trancheTexts.ts";
+import { lossText, trancheName } from "../../../parts/tranche/trancheTexts.ts";
 import { textsOf, type Losses, type Shown } from "./shown.ts";
 
 /** The scenarios in which rent stops: what is still paid, what the GPUs bring, and who loses what. */

@@ -3,8 +3,8 @@ import type { Returns } from "../../../../server/model/buying.ts";
 import type { FacilityClass } from "../../../../server/schemas/facilities.ts";
 import type { EquityOutcomes } from "../../../../server/schemas/outcomes.ts";
 import { amountShort, amountText, dateText, percentText, signedText } from "../../../format.ts";
-import type { Facts } from "../minute/explained.ts";
-import { trancheWords } from "../offer/trancheWords.ts";
+import type { Facts } from "../../../parts/tranche/explained.ts";
+import { trancheWords } from "../../../parts/tranche/trancheWords.ts";
 import { backingWords } from "./backingWords.ts";
 
 /** What the upper parts of the Collateral tab show for one tranche. */

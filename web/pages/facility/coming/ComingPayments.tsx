@@ -6,10 +6,10 @@ import { Section } from "../../../components/Section.tsx";
 import { Empty, Loading } from "../../../components/States.tsx";
 import { amountText, dateText } from "../../../format.ts";
 import { inBoth, useWords } from "../../../language.tsx";
-import { moneyOf, type Facts } from "../minute/explained.ts";
-import { trancheName } from "../offer/trancheTexts.ts";
-import { useTranche } from "../offer/useTranche.ts";
-import { usePaymentWait } from "../paymentWait.ts";
+import { moneyOf, type Facts } from "../../../parts/tranche/explained.ts";
+import { trancheName } from "../../../parts/tranche/trancheTexts.ts";
+import { useTranche } from "../../../parts/tranche/useTranche.ts";
+import { usePaymentWait } from "../../../parts/servicing/paymentWait.ts";
 import { courseOf } from "./course.ts";
 
 /** The whole units of money whose payments are shown while no amount is typed. */

@@ -16,7 +16,7 @@ import { Answered } from "../../../components/States.tsx";
 import { amountText, bracketed, countText, dateText, percentText, shortHex } from "../../../format.ts";
 import { dealWords } from "../../../words/deal.ts";
 import { collateralWords } from "../collateralWords.ts";
-import { moneyOf, type Facts } from "../minute/explained.ts";
+import { moneyOf, type Facts } from "../../../parts/tranche/explained.ts";
 import { hardwareWords } from "./hardwareWords.ts";
 
 /** The largest lots that a facility holds or lists, with their lessees. */

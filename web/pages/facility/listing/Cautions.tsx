@@ -2,7 +2,7 @@ import { Alert, Text } from "@mantine/core";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import { callCautions, CAUTION_WORDS, plantingCautions } from "../../../../server/protocol/financing/cautions.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { listingWords } from "./listingWords.ts";
+import { listingWords } from "../../../parts/tranche/listingWords.ts";
 
 /** The protections that a facility lacks, each with what that means for a holder. */
 export function Cautions({ facility }: { facility: Facility }) {

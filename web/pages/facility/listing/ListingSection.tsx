@@ -4,8 +4,8 @@ import { Fold } from "../../../components/Fold.tsx";
 import { useEarlyExit } from "../../../components/LeaseTerm.tsx";
 import { useWords } from "../../../language.tsx";
 import { LotsSection, WithBacking } from "../collateral/LotsSection.tsx";
-import type { Facts } from "../minute/explained.ts";
-import { listingWords } from "./listingWords.ts";
+import type { Facts } from "../../../parts/tranche/explained.ts";
+import { listingWords } from "../../../parts/tranche/listingWords.ts";
 
 /** A longer list is too large to load unasked, so only its title warns. */
 const MAX_OPEN_LOT_COUNT = 16;

@@ -4,8 +4,8 @@ import { Figure, Figures } from "../../../components/Figure.tsx";
 import { useEarlyExit } from "../../../components/LeaseTerm.tsx";
 import { useDemo } from "../../../demo/useDemo.ts";
 import { useWords } from "../../../language.tsx";
-import { explainedOf, risksOf, type Facts } from "./explained.ts";
-import { minuteWords } from "./minuteWords.ts";
+import { explainedOf, risksOf, type Facts } from "../../../parts/tranche/explained.ts";
+import { minuteWords } from "../../../parts/tranche/minuteWords.ts";
 
 /** A facility for a newcomer: how it works, its main figures, what can go wrong, and what is simulated. */
 export function InAMinute({ facts }: { facts: Facts }) {

@@ -5,11 +5,11 @@ import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Loading } from "../../../components/States.tsx";
 import { percentText, timesText } from "../../../format.ts";
-import { moneyOf, type Facts } from "../minute/explained.ts";
+import { moneyOf, type Facts } from "../../../parts/tranche/explained.ts";
 import { offerWords } from "./offerWords.ts";
 import { saleIn, type Scenario } from "./stack.ts";
-import { trancheName } from "./trancheTexts.ts";
-import { useTranche } from "./useTranche.ts";
+import { trancheName } from "../../../parts/tranche/trancheTexts.ts";
+import { useTranche } from "../../../parts/tranche/useTranche.ts";
 
 /** Says what becomes of this facility's GPUs in a scenario. */
 export function useSaleText({ facility, language }: Facts): (scenario: Scenario) => string | undefined {

@@ -8,13 +8,13 @@ import { Money } from "../../../components/Money.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Loading, Problem } from "../../../components/States.tsx";
 import { percentText } from "../../../format.ts";
-import type { Facts } from "../minute/explained.ts";
+import type { Facts } from "../../../parts/tranche/explained.ts";
 import { useSaleText } from "./Assumptions.tsx";
 import { offerWords } from "./offerWords.ts";
 import { Risk } from "./Risk.tsx";
 import { chanceOf, hasEnded, whyNotOffered } from "./stack.ts";
-import { trancheName } from "./trancheTexts.ts";
-import { useTranche } from "./useTranche.ts";
+import { trancheName } from "../../../parts/tranche/trancheTexts.ts";
+import { useTranche } from "../../../parts/tranche/useTranche.ts";
 
 const STACK_HEIGHT = 220;
 const HEADLINES = { Base: "yield", Default: "loss", Downturn: "downturn" } as const;

@@ -8,12 +8,12 @@ import { Glyph } from "../../../components/Glyph.tsx";
 import { useExitFormatter } from "../../../components/LeaseTerm.tsx";
 import { Loading, Problem } from "../../../components/States.tsx";
 import { percentText } from "../../../format.ts";
-import { minuteWords } from "../minute/minuteWords.ts";
+import { minuteWords } from "../../../parts/tranche/minuteWords.ts";
 import { mainRiskOf } from "./mainRisk.ts";
 import { offerWords } from "./offerWords.ts";
 import { chanceOf } from "./stack.ts";
-import { trancheName } from "./trancheTexts.ts";
-import { useTranche, type TrancheProps } from "./useTranche.ts";
+import { trancheName } from "../../../parts/tranche/trancheTexts.ts";
+import { useTranche, type TrancheProps } from "../../../parts/tranche/useTranche.ts";
 
 /** A facility's main risk, short performance deposits, and the grade of the lessee whose default the loss assumes. */
 export function Risk({ facts, of }: TrancheProps) {

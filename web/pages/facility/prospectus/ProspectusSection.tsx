@@ -14,7 +14,7 @@ import { countText, timeText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { BudgetPart } from "../energy/BudgetPart.tsx";
-import { trancheName } from "../offer/trancheTexts.ts";
+import { trancheName } from "../../../parts/tranche/trancheTexts.ts";
 import { DocumentsPart } from "./DocumentsPart.tsx";
 import { prospectusWords } from "./prospectusWords.ts";
 import { PublishForm } from "./PublishForm.tsx";

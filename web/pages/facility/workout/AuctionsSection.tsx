@@ -6,8 +6,8 @@ import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
 import { useWords } from "../../../language.tsx";
-import { ActionLink } from "../../actions/ActionLink.tsx";
-import { workoutWords } from "./workoutWords.ts";
+import { ActionLink } from "../../../action/ActionLink.tsx";
+import { workoutWords } from "../../../parts/servicing/workoutWords.ts";
 
 /** The lots that are for sale. In enforcement their prices decide what holders get. */
 export function AuctionsSection({ facility: { address } }: { facility: Facility }) {

@@ -8,9 +8,9 @@ import { ListTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
 import { shellWords } from "../../../words/shell.ts";
-import { AllocationLink, devicesText, useDeliveryColumns } from "../../compute/hours/delivery.tsx";
-import { hoursWords } from "../../compute/hours/hoursWords.ts";
-import { useFormatter } from "../../compute/formatter.tsx";
+import { AllocationLink, devicesText, useDeliveryColumns } from "../../../parts/compute/delivery.tsx";
+import { hoursWords } from "../../../parts/compute/hoursWords.ts";
+import { useFormatter } from "../../../parts/compute/formatter.tsx";
 import { useHandOver } from "./offerInputs.ts";
 import { sellingWords } from "./sellingWords.ts";
 

@@ -4,8 +4,8 @@ import type { Series } from "../../../../server/schemas/compute/series.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { seriesFacts } from "../../compute/facts.ts";
-import { Fields } from "../../compute/fields.tsx";
+import { seriesFacts } from "../../../parts/compute/facts.ts";
+import { Fields } from "../../../parts/compute/fields.tsx";
 import { AccountsField, BastionFields, useAccounts, useBastion } from "./hostingFields.tsx";
 import { sellingWords } from "./sellingWords.ts";
 

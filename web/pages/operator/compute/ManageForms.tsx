@@ -21,11 +21,11 @@ import { AmountField, useAmountInput } from "../../../components/AmountField.tsx
 import { clearing } from "../../../components/clearing.ts";
 import { spanText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { ChosenPanel } from "../../compute/Chosen.tsx";
-import { seriesFacts } from "../../compute/facts.ts";
-import { Fields, HourField, useHour } from "../../compute/fields.tsx";
-import { seriesWords } from "../../compute/series/seriesWords.ts";
-import { useFormatter } from "../../compute/formatter.tsx";
+import { ChosenPanel } from "../../../parts/compute/Chosen.tsx";
+import { seriesFacts } from "../../../parts/compute/facts.ts";
+import { Fields, HourField, useHour } from "../../../parts/compute/fields.tsx";
+import { seriesWords } from "../../../parts/compute/seriesWords.ts";
+import { useFormatter } from "../../../parts/compute/formatter.tsx";
 import { HostingForm } from "./HostingForm.tsx";
 import { HourlyPowerFields, PowerPriceField, usePowerPrices } from "./PowerPrices.tsx";
 import { sellingWords } from "./sellingWords.ts";

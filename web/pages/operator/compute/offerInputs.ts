@@ -9,8 +9,8 @@ import { textOfAmount } from "../../../amount.ts";
 import { useAmountInput } from "../../../components/AmountField.tsx";
 import { dateValue } from "../../../format.ts";
 import { useOwn } from "../../../own.ts";
-import { unitsOr, useCount } from "../../compute/fields.tsx";
-import { useFormatter } from "../../compute/formatter.tsx";
+import { unitsOr, useCount } from "../../../parts/compute/fields.tsx";
+import { useFormatter } from "../../../parts/compute/formatter.tsx";
 import { useAccounts, useBastion } from "./hostingFields.tsx";
 import { usePowerPrices } from "./PowerPrices.tsx";
 

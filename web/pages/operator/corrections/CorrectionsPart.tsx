@@ -9,7 +9,7 @@ import { AmountField, useAmountInput } from "../../../components/AmountField.tsx
 import { Hint } from "../../../components/Hint.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
-import type { Money } from "../money.ts";
+import type { Money } from "../../../parts/fleet/money.ts";
 import { useDayOf } from "../register/LotPart.tsx";
 import { correctionWords } from "./correctionWords.ts";
 

@@ -17,13 +17,13 @@ import { Section } from "../../../components/Section.tsx";
 import { Step } from "../../../components/Step.tsx";
 import { percentText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import type { Money } from "../money.ts";
-import { useFormatter } from "../useFormatter.ts";
-import { useIsOwn } from "../whose.ts";
+import type { Money } from "../../../parts/fleet/money.ts";
+import { useFormatter } from "../../../parts/fleet/useFormatter.ts";
+import { useIsOwn } from "../../../parts/fleet/whose.ts";
 import { financingActions } from "./financingActions.ts";
-import { financingWords } from "./financingWords.ts";
+import { financingWords } from "../../../parts/servicing/financingWords.ts";
 import { PricePart } from "./PricePart.tsx";
-import { usePriceFormatter } from "./usePriceFormatter.ts";
+import { usePriceFormatter } from "../../../parts/servicing/usePriceFormatter.ts";
 
 interface AdvancePartProps {
   lot: LotDetail;

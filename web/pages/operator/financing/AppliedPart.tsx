@@ -10,9 +10,9 @@ import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { deadlineText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { financingWords } from "./financingWords.ts";
-import { LoanFigures, Obstacles } from "./LoanFigures.tsx";
-import { usePriceFormatter } from "./usePriceFormatter.ts";
+import { financingWords } from "../../../parts/servicing/financingWords.ts";
+import { LoanFigures, Obstacles } from "../../../parts/servicing/LoanFigures.tsx";
+import { usePriceFormatter } from "../../../parts/servicing/usePriceFormatter.ts";
 
 /** A loan between its application and its draw: the offer's figures, whose turn it is, and the operator's one button. */
 export function AppliedPart({ applied }: { applied: AppliedLoan }) {

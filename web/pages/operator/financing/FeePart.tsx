@@ -8,8 +8,8 @@ import { Amount } from "../../../components/Amount.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { WalletFailure } from "../../../components/WalletFailure.tsx";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { financingWords } from "./financingWords.ts";
-import { useChainQuery } from "./useChainQuery.ts";
+import { financingWords } from "../../../parts/servicing/financingWords.ts";
+import { useChainQuery } from "../../../parts/servicing/useChainQuery.ts";
 
 /** What a facility holds for the operator of a lot, if anything. */
 export function FeePart({

@@ -34,13 +34,13 @@ import { useLanguage, useWords } from "../../../language.tsx";
 import { saveFile } from "../../../save.ts";
 import { useSentence, useUnitText } from "../../../signs.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
-import { fieldText } from "../../actions/formTexts.ts";
-import { SkipToReport } from "../SkipToReport.tsx";
+import { fieldText } from "../../../action/formTexts.ts";
+import { SkipToReport } from "../../../parts/fleet/SkipToReport.tsx";
 import { AppliedPart } from "./AppliedPart.tsx";
-import { financingWords } from "./financingWords.ts";
-import { LoanFigures, Obstacles } from "./LoanFigures.tsx";
-import { useChainQuery } from "./useChainQuery.ts";
-import { usePriceFormatter } from "./usePriceFormatter.ts";
+import { financingWords } from "../../../parts/servicing/financingWords.ts";
+import { LoanFigures, Obstacles } from "../../../parts/servicing/LoanFigures.tsx";
+import { useChainQuery } from "../../../parts/servicing/useChainQuery.ts";
+import { usePriceFormatter } from "../../../parts/servicing/usePriceFormatter.ts";
 
 const TYPING_MS = 400;
 /** The API learns of an approval after its block, and of a refusal without any. */

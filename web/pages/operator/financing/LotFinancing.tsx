@@ -11,10 +11,10 @@ import { Fold } from "../../../components/Fold.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
 import { When } from "../../../components/When.tsx";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { useIsOwn } from "../whose.ts";
+import { useIsOwn } from "../../../parts/fleet/whose.ts";
 import { AdvancePart } from "./AdvancePart.tsx";
 import { FeePart } from "./FeePart.tsx";
-import { financingWords } from "./financingWords.ts";
+import { financingWords } from "../../../parts/servicing/financingWords.ts";
 import { LoanPart } from "./LoanPart.tsx";
 import { OwnLoanPart } from "./OwnLoanPart.tsx";
 

@@ -14,10 +14,10 @@ import { Section } from "../../../components/Section.tsx";
 import { WalletFailure } from "../../../components/WalletFailure.tsx";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { financingActions } from "./financingActions.ts";
-import { financingWords } from "./financingWords.ts";
-import { RunningDebt } from "./RunningDebt.tsx";
-import { useChainQuery } from "./useChainQuery.ts";
-import { usePriceFormatter } from "./usePriceFormatter.ts";
+import { financingWords } from "../../../parts/servicing/financingWords.ts";
+import { RunningDebt } from "../../../parts/servicing/RunningDebt.tsx";
+import { useChainQuery } from "../../../parts/servicing/useChainQuery.ts";
+import { usePriceFormatter } from "../../../parts/servicing/usePriceFormatter.ts";
 
 /** A running loan, for its borrower. */
 export function OwnLoanPart({ lot, advance, of }: { lot: LotDetail; advance: Advance; of: Facility }) {

@@ -14,9 +14,9 @@ import { Answered } from "../../../components/States.tsx";
 import { amountText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useUnitText } from "../../../signs.tsx";
-import type { Money } from "../money.ts";
-import { financingWords } from "./financingWords.ts";
-import { usePriceFormatter } from "./usePriceFormatter.ts";
+import type { Money } from "../../../parts/fleet/money.ts";
+import { financingWords } from "../../../parts/servicing/financingWords.ts";
+import { usePriceFormatter } from "../../../parts/servicing/usePriceFormatter.ts";
 
 const TYPING_MS = 400;
 

@@ -7,8 +7,8 @@ import { planned } from "../../../action/planned.tsx";
 import { StateBadge } from "../../../components/Badges.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
-import { useFormatter } from "../useFormatter.ts";
-import { financingWords } from "./financingWords.ts";
+import { useFormatter } from "../../../parts/fleet/useFormatter.ts";
+import { financingWords } from "../../../parts/servicing/financingWords.ts";
 
 /** The facilities that the account sponsors, and the lots that wait for its draw. Nothing for other accounts. */
 export function SponsorPart({

@@ -9,7 +9,7 @@ import { lenderOf } from "../../../../server/actions/operator/lenders.ts";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { Advance } from "../../../../server/schemas/operators.ts";
 import { planned } from "../../../action/planned.tsx";
-import type { financingWords } from "./financingWords.ts";
+import type { financingWords } from "../../../parts/servicing/financingWords.ts";
 
 /** What can be done between a lot and a facility. */
 export function financingActions(words: (typeof financingWords)["ja"], lot: LotDetail, advance: Advance) {

@@ -11,12 +11,12 @@ import { SealedNote } from "../../../sealed/SealedNote.tsx";
 import { BondsPart } from "../BondsPart.tsx";
 import { ComparisonPart } from "../ComparisonPart.tsx";
 import { CorrectionsPart } from "../corrections/CorrectionsPart.tsx";
-import { fleetWords } from "../fleetWords.ts";
-import { useMoney } from "../money.ts";
+import { fleetWords } from "../../../parts/fleet/fleetWords.ts";
+import { useMoney } from "../../../parts/fleet/money.ts";
 import { NodesPart } from "../NodesPart.tsx";
 import { SitesPart } from "../SitesPart.tsx";
 import { TelemetryPart } from "../TelemetryPart.tsx";
-import { useIsOwn } from "../whose.ts";
+import { useIsOwn } from "../../../parts/fleet/whose.ts";
 import { lotWords } from "./lotWords.ts";
 
 interface DetailsProps {

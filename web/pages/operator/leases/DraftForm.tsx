@@ -27,9 +27,9 @@ import { useDemo } from "../../../demo/useDemo.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { fieldWords } from "../../../words/field.ts";
 import { draftWords } from "./draftWords.ts";
-import type { Money } from "../money.ts";
+import type { Money } from "../../../parts/fleet/money.ts";
 import { ClausesPart } from "./ClausesPart.tsx";
-import { Commitment } from "./Commitment.tsx";
+import { Commitment } from "../../../parts/leases/Commitment.tsx";
 import { Field, type FormHold } from "./Field.tsx";
 
 /** The fields that are not folded. */

@@ -5,7 +5,7 @@ import { typedInUnit } from "../../../amount.ts";
 import { bracketed } from "../../../format.ts";
 import { useLanguage } from "../../../language.tsx";
 import { useUnitText } from "../../../signs.tsx";
-import type { Money } from "../money.ts";
+import type { Money } from "../../../parts/fleet/money.ts";
 
 /** The form's state and functions for its fields. */
 export interface FormHold {

@@ -9,8 +9,8 @@ import { ListTable } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
-import { Mark } from "../Mark.tsx";
-import type { Money } from "../money.ts";
+import { Mark } from "../../../parts/fleet/Mark.tsx";
+import type { Money } from "../../../parts/fleet/money.ts";
 import { Named } from "./Figures.tsx";
 import { powerWords } from "./powerWords.ts";
 

@@ -11,8 +11,8 @@ import { Section } from "../../../components/Section.tsx";
 import { When } from "../../../components/When.tsx";
 import { useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
-import { Mark } from "../Mark.tsx";
-import type { Money } from "../money.ts";
+import { Mark } from "../../../parts/fleet/Mark.tsx";
+import type { Money } from "../../../parts/fleet/money.ts";
 import { Energy, Named } from "./Figures.tsx";
 import { powerWords } from "./powerWords.ts";
 

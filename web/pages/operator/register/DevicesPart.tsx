@@ -10,7 +10,7 @@ import { Glyph } from "../../../components/Glyph.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { wayWords } from "../way/wayWords.ts";
+import { wayWords } from "../../../parts/fleet/wayWords.ts";
 import { ColumnsPart } from "./ColumnsPart.tsx";
 import type { FileLineFault, JoinedList } from "./joinLists.ts";
 import { registerWords } from "./registerWords.ts";

@@ -8,7 +8,7 @@ import { Answered, Empty } from "../../../components/States.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { registerWords } from "./registerWords.ts";
-import type { Money } from "../money.ts";
+import type { Money } from "../../../parts/fleet/money.ts";
 
 /** The visitor's entries about a lot so far, besides its cost. */
 export interface LotFields {

@@ -8,9 +8,9 @@ import { Section } from "../../../components/Section.tsx";
 import { When } from "../../../components/When.tsx";
 import { countText, epochText, shortHex } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
-import { useAnchor } from "../../facility/useAnchor.ts";
+import { useAnchor } from "../../../parts/servicing/useAnchor.ts";
 import { AgentSetup } from "../AgentSetup.tsx";
-import { agentWords } from "../agentWords.ts";
+import { agentWords } from "../../../parts/fleet/agentWords.ts";
 import { SealingPart } from "../sealing/SealingPart.tsx";
 import { useHostnames } from "../useHostnames.ts";
 

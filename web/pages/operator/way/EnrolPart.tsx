@@ -7,9 +7,9 @@ import { WalletFailure } from "../../../components/WalletFailure.tsx";
 import { useDemo } from "../../../demo/useDemo.ts";
 import { useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
-import { useAttempt } from "../../start/useAttempt.ts";
-import { CopyBlock } from "../CopyBlock.tsx";
-import { wayWords } from "./wayWords.ts";
+import { useAttempt } from "../../../action/useAttempt.ts";
+import { CopyBlock } from "../../../parts/fleet/CopyBlock.tsx";
+import { wayWords } from "../../../parts/fleet/wayWords.ts";
 
 declare const RACKBOND_VERSION: string;
 

@@ -1,8 +1,8 @@
 import { SimpleGrid } from "@mantine/core";
 import { useWords } from "../../../language.tsx";
 import { STEPS, type Steps } from "./steps.ts";
-import { wayWords } from "./wayWords.ts";
-import "../operator.css";
+import { wayWords } from "../../../parts/fleet/wayWords.ts";
+import "../../../parts/fleet/operator.css";
 
 /** All steps, each with its state. */
 export function StepList({ steps }: { steps: Steps }) {

@@ -10,7 +10,7 @@ import { Answered } from "../../../components/States.tsx";
 import { WalletFailure } from "../../../components/WalletFailure.tsx";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useOwnViewer } from "../../../wallet/ownViewer.ts";
-import { useAttempt } from "../../start/useAttempt.ts";
+import { useAttempt } from "../../../action/useAttempt.ts";
 import { fileText, readText } from "../dealText.ts";
 import { SimulationPart } from "../SimulationPart.tsx";
 import { sponsorWords } from "../sponsorWords.ts";

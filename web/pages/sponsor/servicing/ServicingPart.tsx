@@ -18,11 +18,11 @@ import { Answered } from "../../../components/States.tsx";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useSentence } from "../../../signs.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
-import { ActionLink } from "../../actions/ActionLink.tsx";
-import { ReportsTab } from "../../facility/ReportsTab.tsx";
-import { HolderNotes } from "../../facility/workout/HolderNotes.tsx";
-import { RunningDebt } from "../../operator/financing/RunningDebt.tsx";
-import { useChainQuery } from "../../operator/financing/useChainQuery.ts";
+import { ActionLink } from "../../../action/ActionLink.tsx";
+import { ReportsTab } from "../../../parts/servicing/ReportsTab.tsx";
+import { HolderNotes } from "../../../parts/servicing/HolderNotes.tsx";
+import { RunningDebt } from "../../../parts/servicing/RunningDebt.tsx";
+import { useChainQuery } from "../../../parts/servicing/useChainQuery.ts";
 import { sponsorWords } from "../sponsorWords.ts";
 
 /** A column of texts up to this length is kept on one line. */

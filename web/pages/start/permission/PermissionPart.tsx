@@ -12,7 +12,7 @@ import { deadlineText, timeText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useProfile } from "../../../api/profiles.ts";
 import { useWallet } from "../../../wallet/wallet.tsx";
-import { permissionWords } from "./permissionWords.ts";
+import { permissionWords } from "../../../parts/permission/permissionWords.ts";
 import { RequestForm } from "./RequestForm.tsx";
 
 /** Who gives permission to hold shares, and how far the visitor has got with it. */

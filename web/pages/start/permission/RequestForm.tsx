@@ -4,9 +4,9 @@ import { MAX_NOTE_LENGTH, type GateFacts } from "../../../../server/schemas/cred
 import { ApiProblem, tell } from "../../../api/api.tsx";
 import { WalletFailure } from "../../../components/WalletFailure.tsx";
 import { useWords } from "../../../language.tsx";
-import { useAttempt } from "../useAttempt.ts";
-import { categoriesOf, HolderFields, type HolderFacts } from "./HolderFields.tsx";
-import { permissionWords } from "./permissionWords.ts";
+import { useAttempt } from "../../../action/useAttempt.ts";
+import { categoriesOf, HolderFields, type HolderFacts } from "../../../parts/permission/HolderFields.tsx";
+import { permissionWords } from "../../../parts/permission/permissionWords.ts";
 
 /** The form in which a holder asks a KYC provider for a credential. */
 export function RequestForm({ gate }: { gate: GateFacts }) {

@@ -1,0 +1,67 @@
+import { Select, Switch } from "@mantine/core";
+import { useState } from "react";
+import { askingOnce } from "../../../../server/actions/askingOnce.ts";
+import { amountsAt, orderPlan } from "../../../../server/actions/trading/orders.ts";
+import { withReturns } from "../../../../server/actions/shares/returns.ts";
+import { ActionButton } from "../../../action/action.tsx";
+import { planned } from "../../../action/planned.tsx";
+import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
+import { clearing } from "../../../components/clearing.ts";
+import { useWords } from "../../../language.tsx";
+import { useOwn } from "../../../own.ts";
+import { fullName } from "../../../parts/tranche/trancheTexts.ts";
+import type { TrancheProps } from "../../../parts/tranche/useTranche.ts";
+import { WAD_DECIMALS } from "./tradeFormatter.tsx";
+import { tradeWords } from "./tradeWords.ts";
+
+const LIVES_DAYS = [1, 7, 30] as const;
+
+/** The form for a limit order, which waits in the book. */
+export function OrderForm({ facts, of, isBuying }: TrancheProps & { isBuying: boolean }) {
+  const words = useWords(tradeWords);
+  const { facility } = facts;
+  const place = { facility: facility.address, classIndex: of.classIndex };
+  const amount = useAmountInput(facility.assetDecimalCount);
+  const price = useAmountInput(WAD_DECIMALS);
+  const held = useOwn(["trade", of.token], (chain) => chain.contracts.classToken(of.token).balanceOf(chain.account));
+  const [days, setDays] = useState<number>(LIVES_DAYS[1]);
+  const [hasAccrued, setAccrued] = useState(true);
+  const placing = planned(words.placeTitle(fullName(facts, of)), async (asker) => {
+    const context = askingOnce(asker);
+    const placement = {
+      shareToken: of.token,
+      asset: facility.asset,
+      ...amountsAt(amount.units ?? 0n, price.units ?? 0n, !isBuying, hasAccrued),
+      dayCount: BigInt(days),
+      maxFeeBps: await context.contracts.exchange.MAX_FEE_BPS(),
+    };
+    const order = await orderPlan(context, placement);
+    return isBuying ? await withReturns(context, { ...place, dirtyWad: order.dirtyWad }, order) : order;
+  });
+  return (
+    <>
+      <AmountField isLarge label={words.shares} input={amount} unit={of.symbol} most={isBuying ? undefined : held} />
+      <AmountField label={words.orderPrice} input={price} unit={facility.assetSymbol} hint={words.orderPriceHint} />
+      <Select
+        label={words.expires}
+        data={LIVES_DAYS.map((count) => ({ value: String(count), label: words.days(count) }))}
+        value={String(days)}
+        onChange={(value) => setDays(Number(value ?? LIVES_DAYS[1]))}
+        allowDeselect={false}
+      />
+      <Switch
+        label={words.accrued}
+        description={words.accruedHint}
+        checked={hasAccrued}
+        onChange={(event) => setAccrued(event.currentTarget.checked)}
+      />
+      <ActionButton
+        action={clearing(placing, amount, price)}
+        disabled={amount.units === undefined || price.units === undefined}
+        size="md"
+      >
+        {words.later}
+      </ActionButton>
+    </>
+  );
+}

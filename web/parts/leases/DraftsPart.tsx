@@ -1,0 +1,176 @@
+import { Button, Group, Modal, Text } from "@mantine/core";
+import { useQueryClient } from "@tanstack/react-query";
+import { useEffect, useState } from "react";
+import {
+  DRAFT_STATES,
+  planDraftWithdrawal,
+  planOpening,
+  planSigning,
+} from "../../../server/actions/operator/drafts.ts";
+import type { LeaseDraft } from "../../../server/protocol/leasing/drafts.ts";
+import { ActionButton } from "../../action/action.tsx";
+import { planned } from "../../action/planned.tsx";
+import { API_KEY, tell, useWholeList } from "../../api/api.tsx";
+import { AddressText } from "../../components/AddressText.tsx";
+import { DataTable } from "../../components/DataTable.tsx";
+import { Section } from "../../components/Section.tsx";
+import { Answered } from "../../components/States.tsx";
+import { When } from "../../components/When.tsx";
+import { countText } from "../../format.ts";
+import { useLanguage, useWords } from "../../language.tsx";
+import { leasesWords } from "./leasesWords.ts";
+import { Mark } from "../fleet/Mark.tsx";
+import { useMoneyOf } from "../fleet/money.ts";
+import { RentText } from "./RentText.tsx";
+import { TermsList } from "./TermsList.tsx";
+
+/** A signature arrives without a block. */
+const LOOK_MS = 5_000;
+
+interface DraftsPartProps {
+  account: string;
+}
+
+/** Drafts in which the account is a party. The lessee signs them, and the operator opens the leases. */
+export function DraftsPart({ account }: DraftsPartProps) {
+  const moneyOf = useMoneyOf();
+  const words = useWords(leasesWords);
+  const { language } = useLanguage();
+  const all = useWholeList("/v1/lease-drafts", "before", {});
+  // A lessee can still void its signature of a withdrawn draft.
+  const isLive = ({ state, signedAt, terms }: LeaseDraft) =>
+    state === "Withdrawn"
+      ? signedAt !== null && terms.lessee.toLowerCase() === account.toLowerCase()
+      : state !== "Opened";
+  const drafts = { ...all, data: all.data?.filter(isLive) };
+  const [isAwaited, retry] = [drafts.data?.some(({ state }) => state === "Drafted") === true, all.retry];
+  useEffect(() => {
+    const timer = isAwaited ? setInterval(retry, LOOK_MS) : undefined;
+    return () => clearInterval(timer);
+  }, [isAwaited, retry]);
+  if (drafts.data?.length === 0) return null;
+  return (
+    <Section title={words.draftsTitle} lead={words.draftsLead}>
+      <Answered of={drafts}>
+        {(list) => (
+          <DataTable<LeaseDraft>
+            caption={words.draftsTitle}
+            rows={list}
+            rowKey={({ draftId }) => draftId}
+            columns={[
+              { title: words.lot, cell: ({ terms }) => terms.lotId },
+              { title: words.lessee, cell: ({ terms }) => <AddressText value={terms.lessee} /> },
+              { title: words.start, cell: ({ terms }) => <When at={terms.startAt} isDateOnly /> },
+              { title: words.months, isFigure: true, cell: ({ terms }) => countText(terms.periodCount, language) },
+              {
+                title: words.rent,
+                isFigure: true,
+                cell: ({ terms }) => <RentText terms={terms} money={moneyOf(terms)} />,
+              },
+              { title: words.state, cell: (draft) => <DraftState draft={draft} /> },
+              { title: "", cell: (draft) => <DraftActs draft={draft} account={account} /> },
+            ]}
+          />
+        )}
+      </Answered>
+    </Section>
+  );
+}
+
+const TONES = { Drafted: "warn", Signed: "news", Opened: "good", Withdrawn: "plain" } as const;
+
+function DraftState({ draft: { state } }: { draft: LeaseDraft }) {
+  const { language } = useLanguage();
+  return <Mark tone={TONES[state]}>{DRAFT_STATES[state][language]}</Mark>;
+}
+
+interface DraftActsProps extends DraftsPartProps {
+  draft: LeaseDraft;
+}
+
+export function DraftActs({ draft, account }: DraftActsProps) {
+  const words = useWords(leasesWords);
+  const { terms, state } = draft;
+  const isSame = (address: string) => address.toLowerCase() === account.toLowerCase();
+  const [isShown, setShown] = useState(false);
+
+  return (
+    <Group gap={4} wrap="nowrap">
+      <Button size="xs" variant="default" onClick={() => setShown(true)}>
+        {words.termsTitle}
+      </Button>
+      <Modal
+        opened={isShown}
+        onClose={() => setShown(false)}
+        title={words.termsOf(terms.lotId)}
+        size="xl"
+        closeButtonProps={{ "aria-label": words.close }}
+      >
+        <TermsList terms={terms} />
+      </Modal>
+      {state === "Drafted" && isSame(terms.lessee) && (
+        <ActionButton
+          size="xs"
+          action={planned(words.signTitle(terms.lotId), (context) => planSigning(context, draft))}
+        >
+          {words.sign}
+        </ActionButton>
+      )}
+      {state === "Signed" && isSame(draft.operator) && (
+        <ActionButton
+          size="xs"
+          action={{
+            ...planned(words.openTitle(terms.lotId), (context) => planOpening(context, draft)),
+            closesWhenDone: true,
+          }}
+        >
+          {words.open}
+        </ActionButton>
+      )}
+      <Withdrawal draft={draft} isLessee={isSame(terms.lessee)} isOperator={isSame(draft.operator)} />
+    </Group>
+  );
+}
+
+/** Either party withdraws a draft. A signature stays valid until its lessee voids it on the chain. */
+function Withdrawal({ draft, isLessee, isOperator }: { draft: LeaseDraft; isLessee: boolean; isOperator: boolean }) {
+  const words = useWords(leasesWords);
+  const client = useQueryClient();
+  const [failure, setFailure] = useState<string>();
+  const { draftId, state, signedAt } = draft;
+  const withdraw = async () => {
+    await tell("DELETE", `/v1/lease-drafts/${draftId}`);
+    await client.invalidateQueries({ queryKey: [API_KEY] });
+  };
+  if (isLessee && signedAt !== null)
+    return (
+      state !== "Opened" && (
+        <ActionButton
+          size="xs"
+          variant="default"
+          action={planned(words.voidSignature, (context) => planDraftWithdrawal(context, draft))}
+        >
+          {words.voidSignature}
+        </ActionButton>
+      )
+    );
+  if (state === "Opened" || state === "Withdrawn" || !(isLessee || isOperator)) return null;
+  return (
+    <>
+      <Button
+        size="xs"
+        variant="default"
+        onClick={() =>
+          void withdraw().catch((error: unknown) => setFailure(error instanceof Error ? error.message : String(error)))
+        }
+      >
+        {words.withdraw}
+      </Button>
+      {failure !== undefined && (
+        <Text size="xs" className="bad" role="alert">
+          {failure}
+        </Text>
+      )}
+    </>
+  );
+}
