@@ -11,6 +11,7 @@ import { insertBlocks, insertEvents, type EventRow } from "../../../server/chain
 import { finalNumber, finalityOf } from "../../../server/chain/finality.ts";
 import { startFollower } from "../../../server/chain/follow.ts";
 import type { LogRequest, RpcLog } from "../../../server/chain/logs.ts";
+import { rebuild } from "../../../server/chain/rebuild.ts";
 import type { Hex } from "../../../server/protocol/bytes.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import type { Store } from "../../../server/store/store.ts";
@@ -168,6 +169,48 @@ describe("the limits of the follower", () => {
       const follower = followerOf();
       await follower.catchUp();
       expect([60n, 61n].map((timeAt) => follower.isCompleteAt(timeAt))).to.deep.equal([true, false]);
+    });
+  });
+
+  describe("when it rebuilds beside a server that has read newer blocks", () => {
+    beforeEach(async () => {
+      node.headNumber = 7;
+      node.siteBlocks = [3, 7];
+      await startFollower({ store, provider: node, deployment }).catchUp();
+      node.headNumber = 5;
+    });
+    const rebuilt = async (siteBlocks: number[], isDry = false) => {
+      node.siteBlocks = siteBlocks;
+      const { missingCount, strayCount, wrongSumCount, isReplaced } = await rebuild({
+        store,
+        provider: node,
+        deployment,
+        isDry,
+      });
+      const { rows } = await store.db.query<{ block: bigint }>("select block from events order by block");
+      return [missingCount, strayCount, wrongSumCount, isReplaced, rows.map(({ block }) => Number(block))];
+    };
+
+    it("keeps their events if the older ones agree", async () => {
+      expect(await rebuilt([3])).to.deep.equal([0, 0, 0, false, [3, 7]]);
+    });
+
+    it("replaces all for one missing event, also in the last block that it has read", async () => {
+      expect(await rebuilt([3, 5])).to.deep.equal([1, 0, 0, true, [3, 5]]);
+    });
+
+    it("replaces all for one event that is not on the chain, unless it only compares", async () => {
+      expect(await rebuilt([], true)).to.deep.equal([0, 1, 0, false, [3, 7]]);
+      expect(await rebuilt([])).to.deep.equal([0, 1, 0, true, []]);
+    });
+
+    it("replaces all for one wrong balance", async () => {
+      await store.db.query("insert into class_balances (token, account, shares) values ($1, $2, 1)", [
+        at("senior"),
+        at("me"),
+      ]);
+      expect(await rebuilt([3])).to.deep.equal([0, 0, 1, true, [3]]);
+      expect(await rebuilt([3])).to.deep.equal([0, 0, 0, true, [3]]);
     });
   });
 

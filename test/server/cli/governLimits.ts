@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import { id } from "ethers";
+import { ZeroAddress, ZeroHash, id } from "ethers";
 
 import { messageOf } from "../../../server/base/failure.ts";
 import {
@@ -20,18 +20,21 @@ import {
   reviewLending,
   unsafeLendingWords,
 } from "../../../server/cli/govern/lending.ts";
+import { markdownWarnings } from "../../../server/cli/govern/markdown.ts";
 import { renunciation, seating } from "../../../server/cli/govern/offices.ts";
 import { cancellation, execution } from "../../../server/cli/govern/proposals.ts";
 import { listing, listingPublisher, percentIn, publishing } from "../../../server/cli/govern/rates.ts";
-import { rehearse, simulate } from "../../../server/cli/govern/review.ts";
+import { rehearse, review, simulate } from "../../../server/cli/govern/review.ts";
 import { demandReplaceable, readSafeFile } from "../../../server/cli/govern/safeFile.ts";
 import { actsOf, authorityCallOf, cancelling, proposing, together } from "../../../server/cli/govern/transactions.ts";
 import { assign } from "../../../server/cli/govern/turns.ts";
 import { typedCall } from "../../../server/cli/govern/typedCall.ts";
+import { vaultPurchaseWarnings } from "../../../server/cli/govern/vaultPurchase.ts";
 import { MARKET_CREATION, ROLES } from "../../../server/deploy/governance.ts";
 import { GUARDED_LLTV_WAD, LLTV_WAD } from "../../../server/deploy/parameters.ts";
 import { INTERFACES } from "../../../server/protocol/contracts.ts";
 import {
+  DAY,
   DEPLOYMENT,
   LACKING,
   MARKET,
@@ -39,6 +42,7 @@ import {
   at,
   by,
   casesOf,
+  outlineOf,
   scripted,
   type Answers,
   type Scripted,
@@ -409,6 +413,99 @@ describe("the limits of rackbond govern", () => {
       creating({ lltv: 1n }),
       /could not be checked.*will not offer this market/,
     );
+  });
+
+  describe("for a vault's purchase from a facility that may have planted leases", () => {
+    const usual = { ...USUAL, "senior.facility": at("facility"), "leases.wasAssignedTo": LACKING };
+    const terms = { shares: 1n, assets: 1n, maxAccruedAssets: 0n, maxFeeBps: 0n, expiresAt: 0n, nonce: 0n };
+    const order = { ...terms, maker: ME, taker: ZeroAddress, shareToken: at("senior"), asset: at("asset") };
+    const filling = (name: "buy" | "sell") => {
+      const { inputs } = INTERFACES.vault.getFunction(name);
+      const args = [{ ...order, isSell: name === "buy", salt: ZeroHash }, "0x", ...inputs.slice(2).map(() => 1n)];
+      return { call: { to: at("vault"), data: INTERFACES.vault.encodeFunctionData(name as never, args as never) } };
+    };
+    const subscription = typed(`vault.subscribe ${at("senior")} 1`);
+    const check = casesOf({ ...usual, call: subscription }, async (chain) => {
+      return (await vaultPurchaseWarnings(governanceOf(chain), chain.answers["call"] as OfficeCall)).length;
+    });
+    check("warns of a subscription", {}, "1");
+    check("warns of a purchase from an order", filling("buy"), "1");
+    check("does not of a sale", filling("sell"), "0");
+    check("does not of another contract's call", { call: { ...subscription, to: at("gate") } }, "0");
+    check("does not if the leases are in order", { "leases.wasAssignedTo": undefined }, "0");
+    casesOf(usual, async (chain) => {
+      await quietly(chain, () => review(governanceOf(chain), ME, subscription, false));
+    })("prints that warning before the call is signed", {}, /^Warning: .*lease/);
+  });
+
+  describe("for a proposal that lowers values", () => {
+    const usual = {
+      ...USUAL,
+      ...delayed(DAY),
+      "valuation.ratingOf": { asOfAt: 10n, maxAgeSec: 10n, lesseeBucket: 2n },
+      "valuation.baseRateBps": 5n,
+      "valuation.spreadBps": 5n,
+      "valuation.evidenceHaircutBps": 5n,
+      "valuation.receivablesHaircutBps": 5n,
+      "vault.totalSupply()": 1n,
+      "vault.suspendedUntilAt()": 0n,
+    };
+    const KNOWN = {
+      lower: /can lower values/,
+      suspend: /suspend` first/,
+      late: /needs an earlier time/,
+      covered: /Execute the proposal before/,
+      resting: /does not cover the delay/,
+      older: /cannot be suspended/,
+      withdrawn: /Without a rating/,
+    };
+    const calling = (name: string, ...args: unknown[]) => ({
+      call: { to: at("valuation"), data: INTERFACES.valuation.encodeFunctionData(name as never, args as never) },
+    });
+    const rating = (asOfAt: bigint, maxAgeSec: bigint, bucket: bigint) =>
+      calling("rate", ME, [asOfAt, maxAgeSec, bucket]);
+    const check = casesOf({ ...usual, ...rating(10n, 10n, 3n) }, async (chain) => {
+      const {
+        call,
+        wishedAt = 0n,
+        isDirect,
+      } = chain.answers as { call: OfficeCall; wishedAt?: bigint; isDirect?: true };
+      const acts = actsOf(governance, isDirect ? call : proposing(governance, call, Number(wishedAt)));
+      const warnings = await markdownWarnings(governanceOf(chain), ME, acts);
+      return outlineOf({ warnings: warnings.map((en) => ({ en, ja: "" })) }, KNOWN);
+    });
+    const WARNED = "lower, suspend";
+    check("warns of a worse rating", {}, WARNED);
+    check("says nothing when that is executed", { isDirect: true }, "");
+    check("says nothing of the same rating", rating(10n, 10n, 2n), "");
+    check("warns of one that ends sooner", rating(10n, 9n, 2n), WARNED);
+    check("warns of a withdrawal", rating(99n, 0n, 2n), `${WARNED}, withdrawn`);
+    check(
+      "says nothing of a first rating",
+      { "valuation.ratingOf": { asOfAt: 0n, maxAgeSec: 0n, lesseeBucket: 0n } },
+      "",
+    );
+    for (const name of ["setHaircuts", "setDiscount"] as const) {
+      const { inputs } = INTERFACES.valuation.getFunction(name);
+      /** All figures stay 5, except for the last one of an argument. */
+      const raising = (raisedPlace?: number) =>
+        inputs.map(({ arrayLength }, place) => {
+          const last = place === raisedPlace ? 6n : 5n;
+          return arrayLength === null ? last : Array<bigint>(arrayLength).fill(5n).with(-1, last);
+        });
+      check(`says nothing of ${name} with the same figures`, calling(name, ...raising()), "");
+      for (const [place, input] of inputs.entries())
+        check(`warns of ${name} with a higher ${input.name}`, calling(name, ...raising(place)), WARNED);
+    }
+    const suspended = (untilAt: bigint) => ({ "vault.suspendedUntilAt()": untilAt });
+    check("names no empty vault", { "vault.totalSupply()": 0n }, "lower");
+    check("names a vault that cannot be suspended", { "vault.suspendedUntilAt()": LACKING }, "lower, older");
+    check("names a suspension that outlasts the delay", suspended(NOW + DAY + 1n), "lower, covered");
+    check("names one that does not", suspended(NOW + DAY), "lower, resting");
+    check("asks for a new one three days after the last", suspended(NOW - 3n * DAY), WARNED);
+    check("does not before", suspended(NOW - 3n * DAY + 1n), "lower, resting");
+    check("names a time that no suspension reaches", { wishedAt: NOW + 3n * DAY }, `${WARNED}, late`);
+    check("takes one a second earlier", { wishedAt: NOW + 3n * DAY - 1n }, WARNED);
   });
 
   describe("for rates and currencies", () => {

@@ -3,6 +3,8 @@ import { ZeroAddress, ZeroHash, id, makeError } from "ethers";
 
 import { Postponed, type KeeperAction } from "../../../server/keeper/action.ts";
 import { bondsKeeper } from "../../../server/keeper/bonds.ts";
+import { currencyKeeper } from "../../../server/keeper/currencies.ts";
+import { feedKeeper } from "../../../server/keeper/feed.ts";
 import { keeperHealth } from "../../../server/keeper/health.ts";
 import { observer } from "../../../server/keeper/observe.ts";
 import { outageGrace } from "../../../server/keeper/outage.ts";
@@ -11,6 +13,7 @@ import { isUnaffordable, openRetries } from "../../../server/keeper/retries.ts";
 import { valueKeeper } from "../../../server/keeper/values.ts";
 import { INTERFACES, answerOrRefusal } from "../../../server/protocol/contracts.ts";
 import { vaultsOf } from "../../../server/protocol/currencies.ts";
+import { emptyMeter, packMeter } from "../../../server/protocol/telemetry/meter.ts";
 import {
   DAY,
   DEPLOYMENT,
@@ -213,6 +216,214 @@ describe("the limits of the keeper's duties", () => {
       "waits: Valuation_NoCurve",
     );
     check("fails for any other refusal", { "valuation.appraise": refused("Other") }, /^failed: Other/);
+  });
+
+  describe("for a fresh appraisal", () => {
+    const appraisal = (computedAt: bigint, exitAssets = 9_000n) => {
+      const figures = { computedAt, exitAssets, owedAssets: 1_000n };
+      return { "valuation.appraisal": Object.assign(Object.values(figures), figures) };
+    };
+    /** What an appraisal would find now. A model of 1 marks rent in doubt. */
+    const worth = ({ exitAssets = 9_000n, owedAssets = 1_000n, knownAt = NOW, modelId = 0n }) => ({
+      "lotValue.appraise(address,address,uint64[])": [
+        0n,
+        exitAssets,
+        0n,
+        0n,
+        0n,
+        0n,
+        0n,
+        owedAssets,
+        0n,
+        knownAt,
+        modelId,
+      ],
+    });
+    const usual = {
+      ...appraisal(NOW),
+      ...worth({}),
+      "valuation.lotValue": at("lotValue"),
+      "valuation.facilityValue": { computedAt: NOW, maxAgeSec: 400n },
+      "valuation.maxAgeSec": 400n,
+      "valuation.observationOf": { dayAt: NOW },
+      "valuation.workingShareBps": 1n,
+      "telemetry.firstEpoch": 1n,
+      "facility.asset": at("asset"),
+      "facility.classCount": 2n,
+      "facility.lotCount": 1n,
+      "facility.isPledged": by({ 1: true }, false),
+      "facility.state": stateOf("Performing"),
+      "registry.lotCount": 3n,
+      "leases.leaseOf": 0n,
+    };
+    const check = casesOf(usual, (chain) => {
+      const recorder = { newestDayAt: () => Promise.resolve(NOW), recordAll: () => undefined } as never;
+      const keep = valueKeeper(chain.contracts, recorder, vaultsOf(DEPLOYMENT));
+      return takeTurns(chain, (turn) => keep(at("facility"), turn));
+    });
+    const APPRAISED = "appraise(facility [1])";
+    for (const exitAssets of [8_900n, 9_100n]) check(`keeps it at ${exitAssets} after 9000`, worth({ exitAssets }), "");
+    for (const exitAssets of [8_899n, 9_101n]) check(`renews it at ${exitAssets}`, worth({ exitAssets }), APPRAISED);
+    check("counts what is owed too", worth({ owedAssets: 899n }), APPRAISED);
+    check("sets the two off against each other", worth({ exitAssets: 10_000n, owedAssets: 0n }), "");
+    check("renews it if an input expires earlier than it did", worth({ knownAt: NOW - 1n }), APPRAISED);
+    const doubted = { "valuation.exitPriceWad": refused("Valuation_RentInDoubt") };
+    check("renews it when a doubt begins", worth({ modelId: 1n }), APPRAISED);
+    check("renews it when a doubt ends", doubted, APPRAISED);
+    check("keeps it while a doubt lasts", { ...doubted, ...worth({ modelId: 1n }) }, "");
+    check("takes no unknown model for a doubt", worth({ modelId: 2n }), "");
+    check(
+      "reads the doubt again after its own appraisal",
+      { "valuation.exitPriceWad": since("appraise", doubted["valuation.exitPriceWad"], 1n), ...after(1n) },
+      `${APPRAISED}, then`,
+    );
+    check(
+      "reads the doubt again after another's",
+      { later: [{ ...doubted, ...appraisal(NOW, 9_001n) }] },
+      `then, ${APPRAISED}`,
+    );
+    const unobserved = { "valuation.observationOf": { dayAt: 0n } };
+    check(
+      "renews it after a working share has changed",
+      { ...unobserved, "valuation.workingShareBps": since("observe", 1n, 2n) },
+      `observe(1 ${NOW}), ${APPRAISED}`,
+    );
+    const listed = {
+      ...unobserved,
+      "facility.listedCount": 3n,
+      "facility.isListed": true,
+      "facility.paymentCount": 1n,
+      "telemetry.firstEpoch": by({ 3: 0n }, 1n),
+    };
+    for (const state of ["Raising", "Funding"] as const)
+      check(
+        `observes the listed lots that report in ${state}`,
+        { ...listed, "facility.state": stateOf(state) },
+        `observe(2 ${NOW}), observe(1 ${NOW})`,
+      );
+    check("observes only pledged lots afterwards", listed, `observe(1 ${NOW})`);
+
+    const invoiced = (dueAt: bigint, reportedUntilAt = NOW) => ({
+      ...appraisal(NOW - 200n),
+      ...worth({ knownAt: NOW - 200n }),
+      "valuation.facilityValue": { computedAt: NOW - 200n, maxAgeSec: 400n },
+      "telemetry.reportedUntilAt": reportedUntilAt,
+      "leases.leaseOf": 4n,
+      "leases.lease": { status: { owedAssets: 1n, periodCount: 1n } },
+      "leases.receivable": { assets: 1n, lateFeeAssets: 0n, dueAt },
+    });
+    const [OPEN, paid] = [`${APPRAISED}, waits: InvoiceOpen`, { later: [worth({})] }];
+    check("blames no invoice that is due at another time", invoiced(NOW), `${APPRAISED}, waits: InputOld`);
+    check(
+      "waits for the invoice that ends its life",
+      { ...invoiced(NOW + 200n), ...after(1n) },
+      `${OPEN}, then, waits: InvoiceOpen`,
+    );
+    check("renews it at once when that is paid", { ...invoiced(NOW + 200n), ...paid }, `${OPEN}, then, ${OPEN}`);
+    check(
+      "does not before a newer report",
+      { ...invoiced(NOW + 200n, NOW - 200n), ...paid },
+      `${OPEN}, then, waits: InvoiceOpen`,
+    );
+
+    const empty = { ...worth({ exitAssets: 0n }), "facility.lotCount": 0n };
+    const holding = (name: string, shares: bigint) => ({ "vault.holdingOf": { facility: at(name), shares } });
+    const closed = {
+      ...empty,
+      ...holding("facility", 0n),
+      "facility.state": stateOf("Closed"),
+      "facility.classToken": by({ 0: at("senior"), 1: at("equity") }),
+      "vault.classTokens": [at("senior")],
+    };
+    const EMPTIED = "appraise(facility [])";
+    check("values a facility without lots while it pays", empty, EMPTIED);
+    check("does not after its close", closed, "");
+    for (const token of ["senior", "equity"])
+      check(
+        `does while a market holds its ${token} shares`,
+        { ...closed, "markets.postedShares": by({ [token]: 1n }, 0n) },
+        EMPTIED,
+      );
+    check("does while the vault holds its shares", { ...closed, ...holding("facility", 1n) }, EMPTIED);
+    check("does not for another facility's", { ...closed, ...holding("other", 1n) }, "");
+  });
+
+  describe("for the feed", () => {
+    const LAST_EPOCH = NOW / HOUR - 1n;
+    const usual = {
+      "telemetry.haltedFromEpoch": 0n,
+      "telemetry.firstEpoch": 1n,
+      "telemetry.skippedCount": 0n,
+      "lotFeed.latest": { updatedAt: NOW - DAY },
+      lotIds: [1n, 2n],
+      curtailedGpuSec: 0n,
+    };
+    const check = casesOf(usual, (chain) => {
+      const { answers } = chain;
+      const filingOf = (epoch: bigint) => {
+        const curtailedGpuSec = 5n + (epoch === LAST_EPOCH ? (answers["curtailedGpuSec"] as bigint) : 0n);
+        const meter = { ...emptyMeter(2n), curtailedGpuSec };
+        const meters = (answers["lotIds"] as bigint[]).map((lotId) => packMeter(lotId, 700n, meter));
+        return Promise.resolve({ reportHash: ZeroHash, submittedAt: 1n, meters });
+      };
+      const newestDayAt = (nowAt: bigint, maxAgeSec: bigint) =>
+        Promise.resolve(nowAt > NOW + maxAgeSec ? undefined : (answers["dayAt"] ?? NOW));
+      const recorder = { newestDayAt, filingOf } as never;
+      return takeTurns(chain, feedKeeper(chain.contracts, recorder, answers["chosen"] as bigint[] | undefined));
+    });
+    const BOTH = `update(${NOW} [1 2])`;
+    const stored = { updatedAt: NOW };
+    check("stores a new day of all lots", {}, BOTH);
+    check("sends nothing during a halt", { "telemetry.haltedFromEpoch": 1n }, "");
+    check("stores a day for a week", { nowAt: NOW + 7n * DAY }, BOTH);
+    check("stores no older one", { nowAt: NOW + 7n * DAY + 1n }, "");
+    check("keeps to the chosen lots", { chosen: [2n] }, `update(${NOW} [2])`);
+    check(
+      "leaves out a lot that has the day",
+      { "lotFeed.latest": by({ 1: stored }, { updatedAt: 0n }) },
+      `update(${NOW} [2])`,
+    );
+    check("looks at a day again after an hour", after(HOUR - 1n, HOUR), `${BOTH}, then, then, ${BOTH}`);
+    check("takes the next day at once", { later: [{ dayAt: NOW + DAY }] }, `${BOTH}, then, update(${NOW + DAY} [1 2])`);
+    const unattested = (other: object) => ({ "lotFeed.latest": by({ 1: refused("Feed_NoEvidence") }, other) });
+    check("takes a lot without evidence along", unattested({ updatedAt: 0n }), BOTH);
+    check("sends nothing for that lot alone", unattested(stored), "");
+
+    const noDay = (updatedAt: bigint) => ({
+      "lotFeed.latest": refused("Feed_NoRecentDay", { updatedAt: String(updatedAt) }),
+    });
+    const curtailed = (hourCount: bigint, moreSec = 0n) => ({ curtailedGpuSec: 2n * hourCount * HOUR + moreSec });
+    const skipped = (count: bigint) => ({ "telemetry.skippedCount": by({ [String(LAST_EPOCH)]: 3n + count }, 3n) });
+    check("stores a day of which one hour was not curtailed", { ...noDay(0n), ...curtailed(23n) }, BOTH);
+    check("does not repeat an emptier one", { ...noDay(0n), ...curtailed(23n, 1n) }, "");
+    check("replaces an old day by it", { ...noDay(1n), ...curtailed(24n) }, BOTH);
+    check("stores a day of which one hour was not skipped", { ...noDay(0n), ...skipped(23n) }, BOTH);
+    check("does not repeat one that was all skipped", { ...noDay(0n), ...skipped(24n) }, "");
+    const first = { ...noDay(0n), "telemetry.firstEpoch": LAST_EPOCH };
+    check("stores a new lot's first hour", first, BOTH);
+    check("counts no hour before it", { ...first, ...curtailed(0n, 1n) }, "");
+  });
+
+  describe("for currencies", () => {
+    const listed = (name: string, code: string) => [
+      "currencies",
+      "CurrencyListed",
+      [at(name), new TextEncoder().encode(code), 6, ZeroAddress, 0, 0],
+    ];
+    const usual = {
+      events: [listed("asset", "USD"), listed("yen", "JPY"), listed("euro", "EUR")],
+      "currencies.isFixable": true,
+      "currencies.convertedIndexOf": at("converted"),
+    };
+    const check = casesOf(usual, ({ contracts, turn }) => currencyKeeper(contracts, DEPLOYMENT)(turn));
+    check("fixes the rate of each token that is no dollar", {}, "fix(yen), fix(euro)");
+    check("fixes none that is not due", { "currencies.isFixable": by({ yen: false }, true) }, "fix(euro)");
+    check("goes on after one that fails", { "currencies.fix": by({ yen: refused("No") }) }, "failed: No: , fix(euro)");
+    check(
+      "gives a token without an index one, also while its rate is not due",
+      { "currencies.isFixable": false, "currencies.convertedIndexOf": ZeroAddress },
+      "convertIndex(computeIndex yen), convertIndex(computeIndex euro)",
+    );
   });
 
   describe("after a failure in a block", () => {

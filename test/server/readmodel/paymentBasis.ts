@@ -332,6 +332,39 @@ describe("the invoices behind a payout", () => {
     expect(statesOf(check(0, { basis }))).to.equal("partly, partly");
   });
 
+  const paymentOf = ({ events }: PaymentBasis, leaseId: bigint) =>
+    events.find(({ name, args }) => name === "Paid" && args["leaseId"] === String(leaseId))!;
+
+  it("count no payment for another period of their lease", () => {
+    const basis = (changed: PaymentBasis) => {
+      const own = paymentOf(changed, LOTS.late);
+      const other = { ...own, eventId: "1", args: { ...own.args, periodIndex: "1" } };
+      changed.events.splice(changed.events.indexOf(own), 0, other);
+    };
+    expect(invoiceOf(check(0, { basis }), LOTS.late)).to.deep.equal(invoiceOf(check(0), LOTS.late));
+  });
+
+  it("count a payment from the escrow like any other", () => {
+    const basis = (changed: PaymentBasis) => (paymentOf(changed, LOTS.late).name = "PaidFromEscrow");
+    expect(invoiceOf(check(0, { basis }), LOTS.late)).to.deep.equal(invoiceOf(check(0), LOTS.late));
+  });
+
+  it("are late from the second after they were due", () => {
+    const isLateAfter = (sec: bigint) => {
+      const basis = (changed: PaymentBasis) => {
+        const { payment } = eventOf(changed, "Invoiced", LOTS.late) as { payment: { dueAt: string } };
+        paymentOf(changed, LOTS.late).blockAt = String(BigInt(payment.dueAt) + sec);
+      };
+      return invoiceOf(check(0, { basis }), LOTS.late).isLate;
+    };
+    expect([0n, 1n].map(isLateAfter)).to.deep.equal([false, true]);
+  });
+
+  it("are not checked if only the first of their meters is missing", () => {
+    const checked = check(0, { basis: (changed) => givenOf(changed, LOTS.metered).meters.shift() });
+    expect([statesOf(checked), checked.first]).to.deep.equal(["partly, checked", undefined]);
+  });
+
   it("leave other income and proceeds unchecked", () => {
     const [assets, { paidAssets }] = [5n, dates[0]!];
     const basis = ({ incomes }: PaymentBasis) => incomes.push({ lotId: "9", category: "spot", assets: String(assets) });

@@ -1,0 +1,208 @@
+import { expect } from "chai";
+
+import { SIGNING_DELAY_SEC } from "../../server/actions/action.ts";
+import { until } from "../../server/base/until.ts";
+import type { Run, Running } from "../../web/action/run.ts";
+import { FailedAction } from "../../web/wallet/chain.ts";
+import { at } from "../worlds/scripted.ts";
+import { mounted, replaceModules } from "./hooks.ts";
+
+interface Dialog {
+  stage: { name: string; failure?: { code: string }; leftOver?: string; of: { batching?: string; run: Run } };
+  preview(): Promise<void>;
+  confirm(of: Dialog["stage"]["of"]): Promise<void>;
+}
+
+/** The wallet, the plan, and how the sending of its steps ends. `said` collects what the dialog has done. */
+const usualScene = () => ({
+  isNamed: false,
+  isContract: false,
+  connected: at("me"),
+  batching: undefined as string | undefined,
+  labels: ["Approve", "Pay"],
+  plan: {} as object,
+  /** The number of steps that get into a block, and the failure after them. */
+  minedCount: Infinity,
+  code: undefined as string | undefined,
+  planning: {} as object,
+  running: undefined as Running | undefined,
+  said: [] as string[],
+});
+
+describe("portal: the stages of an action's dialog", () => {
+  let scene: ReturnType<typeof usualScene>;
+  let useAction: (action: object, openChain: () => Promise<object>) => Dialog;
+  let replaced: ReturnType<typeof replaceModules>;
+  const session = new Map<string, string>();
+  const GLOBALS = {
+    sessionStorage: { getItem: (key: string) => session.get(key) ?? null, setItem: session.set.bind(session) },
+    reportError: () => scene.said.push("reported"),
+  };
+  const earlier = Object.keys(GLOBALS).map(
+    (name) => [name, Object.getOwnPropertyDescriptor(globalThis, name)] as const,
+  );
+
+  before(async () => {
+    for (const [name, value] of Object.entries(GLOBALS))
+      Object.defineProperty(globalThis, name, { configurable: true, value });
+    replaced = replaceModules({
+      "@tanstack/react-query": { useQueryClient: () => ({ invalidateQueries: () => Promise.resolve() }) },
+      "/api.tsx": { API_KEY: "api" },
+      "/portalApi.ts": { previewApi: (blockNumber: number) => `at block ${blockNumber}` },
+      "/wallet.tsx": { useWallet: () => ({ account: at("me"), isNamed: scene.isNamed }) },
+      "/useSaved.ts": { useSaved: () => ({ store: { add: () => ({ key: scene.said.push("saved") }) } }) },
+      "/grants.ts": {
+        grantsOf: (_: object, steps: { label: string }[]) =>
+          steps.map(({ label }) => (label === "Approve" ? "allowance" : undefined)),
+        leftOverOf: (_: object, given: unknown[]) => Promise.resolve(given.find(Boolean)),
+      },
+      "/run.ts": {
+        goOn(run: Run, running: Running) {
+          scene.running = running;
+          for (; run.doneCount < Math.min(run.steps.length, scene.minedCount); run.doneCount++) {
+            run.hashes[run.doneCount] = "0x";
+            scene.said.push(run.steps[run.doneCount]!.label as string);
+          }
+          return scene.code === undefined ? Promise.resolve() : Promise.reject(new FailedAction(scene.code, {}));
+        },
+      },
+    });
+    ({ useAction } = (await import(import.meta.resolve("../../web/action/useAction.ts"))) as {
+      useAction: typeof useAction;
+    });
+  });
+  after(() => {
+    replaced.deregister();
+    for (const [name, descriptor] of earlier)
+      if (descriptor === undefined) Reflect.deleteProperty(globalThis, name);
+      else Object.defineProperty(globalThis, name, descriptor);
+  });
+  beforeEach(() => session.clear());
+
+  const request = ({ method, params }: { method: string; params: unknown[] }) => {
+    if (method === "wallet_getCapabilities") return Promise.resolve({ "0x1": { atomic: { status: scene.batching } } });
+    return Promise.resolve(params[0] === "latest" ? { number: "0xffffff", transactions: [] } : null);
+  };
+  const openChain = () =>
+    Promise.resolve({
+      account: scene.connected,
+      chainId: 1,
+      wallet: { request },
+      provider: { getNetwork: () => Promise.resolve(), getBlockNumber: () => Promise.resolve(9) },
+      signer: { isContract: () => Promise.resolve(scene.isContract) },
+      reading: (work: () => unknown) => work(),
+    });
+  const action = {
+    title: "Pay",
+    onDone: () => void scene.said.push("done"),
+    plan(planning: object) {
+      scene.planning = planning;
+      return Promise.resolve({
+        steps: scene.labels.map((label) => ({ label, to: at("vault"), data: "0x00" })),
+        ...scene.plan,
+      });
+    },
+  };
+
+  /** Opens a dialog, and waits for its preview. */
+  async function opened(changes: Partial<typeof scene> = {}) {
+    scene = { ...usualScene(), ...changes };
+    const { now, leave } = mounted(() => useAction({ current: action }, openChain));
+    await until(() => now().stage.name !== "planning", "the preview", { everyMs: 1 });
+    const shown = () => [now().stage.name, now().stage.failure?.code ?? []].flat().join(" ");
+    const confirmed = () => now().confirm(now().stage.of).then(shown);
+    return { now, leave, shown, confirmed, previewed: () => now().preview().then(shown) };
+  }
+
+  it("sends nothing before the confirmation, is running at once, and ends once", async () => {
+    const { shown, confirmed } = await opened();
+    expect([shown(), scene.said]).to.deep.equal(["planned", []]);
+    const ending = confirmed();
+    expect([shown(), await ending, scene.said]).to.deep.equal(["running", "done", ["Approve", "Pay", "done"]]);
+  });
+
+  it("plans nothing for another account than the one that opened it", async () => {
+    const { shown } = await opened({ connected: at("other") });
+    expect([shown(), scene.planning]).to.deep.equal(["refused Account_Changed", {}]);
+  });
+
+  it("plans at the wallet's block, and with a margin of time only for an account with signers", async () => {
+    await opened();
+    expect(scene.planning).to.include({
+      api: `at block ${0xff_ff_ff}`,
+      signingDelaySec: undefined,
+      signsEachStep: false,
+    });
+    await opened({ isContract: true });
+    expect(scene.planning).to.include({ signingDelaySec: SIGNING_DELAY_SEC, signsEachStep: true });
+    await opened({ isNamed: true });
+    expect(scene.planning).to.include({ signingDelaySec: SIGNING_DELAY_SEC, signsEachStep: false });
+  });
+
+  it("saves the steps of a named account, and sends none", async () => {
+    const { confirmed } = await opened({ isNamed: true });
+    expect([await confirmed(), scene.said]).to.deep.equal(["saved", ["saved", "done"]]);
+  });
+
+  it("refuses a new plan that repeats a payment which is in a block", async () => {
+    const { confirmed, previewed } = await opened({ labels: ["Pay", "Sign"], minedCount: 1, code: "Wallet_Declined" });
+    expect([await confirmed(), await previewed()]).to.deep.equal([
+      "halted Wallet_Declined",
+      "refused Action_PartlyDone",
+    ]);
+    scene.labels = ["Sign"];
+    expect(await previewed()).to.equal("planned");
+  });
+
+  it("names the allowance that a halt leaves, and lets a new plan repeat its approval", async () => {
+    const { now, confirmed, previewed } = await opened({ minedCount: 1, code: "Wallet_Declined" });
+    await confirmed();
+    expect([now().stage.leftOver, await previewed()]).to.deep.equal(["allowance", "planned"]);
+  });
+
+  it("names no allowance that was not given, or that an open transaction may still use", async () => {
+    for (const minedCount of [0, 1]) {
+      const { now, confirmed } = await opened({ minedCount, code: "Transaction_Pending" });
+      if (minedCount > 0) now().stage.of.run.open = {} as Run["open"];
+      expect([await confirmed(), now().stage.leftOver]).to.deep.equal(["halted Transaction_Pending", undefined]);
+    }
+  });
+
+  it("lets the removal of an allowance be planned again, and takes it for no allowance", async () => {
+    const { now, confirmed, previewed } = await opened({
+      plan: { isUndoing: true },
+      minedCount: 1,
+      code: "Wallet_Declined",
+    });
+    await confirmed();
+    expect([now().stage.leftOver, await previewed()]).to.deep.equal([undefined, "planned"]);
+  });
+
+  it("is not done if it was left before its last step", async () => {
+    const { leave, confirmed } = await opened({ minedCount: 1 });
+    expect([await confirmed(), scene.said, scene.running!.isLeft()]).to.deep.equal(["running", ["Approve"], false]);
+    leave();
+    expect(scene.running!.isLeft()).to.equal(true);
+  });
+
+  it("stays done if the page's work after the last step fails", async () => {
+    const { confirmed } = await opened({ plan: { finish: () => Promise.reject(new Error("no answer")) } });
+    expect([await confirmed(), scene.said.at(-1)]).to.deep.equal(["done", "reported"]);
+  });
+
+  for (const [batching, code, minedCount, expected, kept] of [
+    ["supported", "Batch_Refused", 0, "planned", undefined],
+    ["supported", "Batch_Refused", 1, "halted Batch_Refused", undefined],
+    ["ready", "Wallet_Declined", 0, "halted Wallet_Declined", undefined],
+    ["supported", "Wallet_Declined", 0, "halted Wallet_Declined", "supported"],
+  ] as const)
+    it(`${kept ? "keeps" : "gives up"} batches that are ${batching} after ${code} at step ${minedCount + 1}`, async () => {
+      const { now, confirmed } = await opened({ batching, code, minedCount });
+      expect([await confirmed(), scene.running!.canBatch, now().stage.of.batching]).to.deep.equal([
+        expected,
+        true,
+        kept,
+      ]);
+      expect((await opened({ batching })).now().stage.of.batching, "in the next dialog").to.equal(kept);
+    });
+});
