@@ -54,6 +54,6 @@ const PAGES: readonly PageRoute[] = [
   { path: "/audit/papers", load: statementsPage },
 ];
 
-export const MONITOR_ROUTES = [{ path: "*", page: lazily(() => import("./pages/monitor/MonitorPage.tsx")) }];
+export const MONITOR_ROUTES = [{ path: "*", page: lazy(() => import("./pages/monitor/MonitorPage.tsx")) }];
 
 export const ROUTES = PAGES.map((route) => ({ ...route, page: lazy(route.load) as ComponentType }));

@@ -3,6 +3,7 @@ import { Fragment, useState } from "react";
 import { Link } from "wouter";
 import type { Facility } from "../../../server/schemas/api.ts";
 import { shownName } from "../../../server/wording/givenNames.ts";
+import { LOSS_WORDS } from "../../../server/wording/lossWords.ts";
 import { Fold } from "../../components/Fold.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { bracketed } from "../../format.ts";
@@ -44,7 +45,7 @@ export function Offers({ facilities, rows: all, full, isWhole }: OffersProps) {
       <div className="offer-row">
         <h2>{rows[0]?.isOffered === true ? words.onOffer : isWhole ? words.noOffer : words.facilities}</h2>
         {rows.length > 0 &&
-          [labels.yield, labels.defaultLoss, words.available].map((label) => (
+          [labels.yield, LOSS_WORDS.Default[language], words.available].map((label) => (
             <b key={label} aria-hidden="true">
               {label}
             </b>

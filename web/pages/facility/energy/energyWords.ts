@@ -1,3 +1,4 @@
+import { counted } from "../../../../server/protocol/plural.ts";
 import { inBoth } from "../../../language.tsx";
 
 /** Texts about the use of a facility's GPUs, its operating budget and its meters. */
@@ -5,7 +6,7 @@ export const energyWords = inBoth({
   en: {
     telemetry: "Utilization and power",
     telemetryLead: "All lots that are pledged today, from the reports on the chain. Figures are for the period shown.",
-    days: (count: number) => `${count} days`,
+    days: (count: number) => counted(count, "day"),
     span: "Period shown",
     allocated: "In use",
     active: "Compute activity",
