@@ -57,6 +57,8 @@ const CORRECTED = [
   /\/outcomes\.json\.outcomes\.\d\.(?:payments\.\d+\.\w+|seniorLossAssets) was "/,
   // Up to 0.7.0, a holding had a yearly return after its first week. These holdings are a month old.
   /\/portfolio\.json\.(?:positions|totals)\.\d+\.xirrBps was -?\d+, is null$/,
+  // Up to 0.7.0, a loan to value was rounded down, and past use was divided by today's GPUs.
+  /\.(?:ltvBps|trendBps\.\d+) was \d+, is \d+$/,
 ];
 
 /** Lets both versions serve the data at the same block, one after the other. Their rows and answers must match. */
