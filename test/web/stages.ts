@@ -129,7 +129,7 @@ describe("portal: the stages of an action's dialog", () => {
   it("plans at the wallet's block, and with a margin of time only for an account with signers", async () => {
     await opened();
     expect(scene.planning).to.include({
-      api: `at block ${0xff_ff_ff}`,
+      api: "at block 16777215",
       signingDelaySec: undefined,
       signsEachStep: false,
     });

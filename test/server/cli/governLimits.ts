@@ -497,6 +497,26 @@ describe("the limits of rackbond govern", () => {
       for (const [place, input] of inputs.entries())
         check(`warns of ${name} with a higher ${input.name}`, calling(name, ...raising(place)), WARNED);
     }
+    const curve = (...residualBps: bigint[]) => ({
+      ...calling("setCurve", ZeroHash, 0n, 1n, 0n, residualBps),
+      "valuation.curve": { referenceWad: 10n, residualBps: [9n, 5n] },
+      "computeIndex.newest": { newestWad: 10n },
+      "computeIndex.rateWad": 10n,
+    });
+    check("says nothing of the same curve", curve(9n, 5n, 5n), "");
+    check("warns of one that is lower in one year", curve(10n, 4n), WARNED);
+    check("warns of one that goes on falling", curve(9n, 5n, 4n), WARNED);
+    check("warns of the same curve with a higher reference", { ...curve(9n, 5n), "computeIndex.rateWad": 11n }, WARNED);
+    const baseRate = (code: string, baseRateBps: bigint) => ({
+      call: {
+        to: at("currencies"),
+        data: INTERFACES.currencies.encodeFunctionData("list", [at("yen"), "0x4a5059", at("feed"), 1n, 5n]),
+      },
+      "currencies.currencyOf": { code, baseRateBps },
+    });
+    check("warns of a currency's higher base rate", baseRate("0x4a5059", 4n), WARNED);
+    check("says nothing of the same one", baseRate("0x4a5059", 5n), "");
+    check("says nothing of a new currency", baseRate("0x000000", 0n), "");
     const suspended = (untilAt: bigint) => ({ "vault.suspendedUntilAt()": untilAt });
     check("names no empty vault", { "vault.totalSupply()": 0n }, "lower");
     check("names a vault that cannot be suspended", { "vault.suspendedUntilAt()": LACKING }, "lower, older");

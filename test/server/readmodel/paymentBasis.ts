@@ -349,6 +349,11 @@ describe("the invoices behind a payout", () => {
     expect(invoiceOf(check(0, { basis }), LOTS.late)).to.deep.equal(invoiceOf(check(0), LOTS.late));
   });
 
+  it("are damages and no fee after a default", () => {
+    const basis = ({ events }: PaymentBasis) => (events.find(({ name }) => name === "Terminated")!.name = "Defaulted");
+    expect(invoiceOf(check(1, { basis }), LOTS.ended).kind).to.equal("damages");
+  });
+
   it("are late from the second after they were due", () => {
     const isLateAfter = (sec: bigint) => {
       const basis = (changed: PaymentBasis) => {
