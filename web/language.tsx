@@ -6,8 +6,8 @@ import { createContext, use, useEffect, useMemo, useState, type ReactNode } from
 export type Language = "en" | "ja";
 
 type Names = Readonly<Record<string, string>>;
-type Phrase = string | ((...about: never[]) => string) | Names;
-type Translated<W> = {
+export type Phrase = string | ((...about: never[]) => string) | Names;
+export type Translated<W> = {
   [K in keyof W]: W[K] extends string ? string : W[K] extends Names ? { [N in keyof W[K]]: string } : W[K];
 };
 

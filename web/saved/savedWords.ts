@@ -1,9 +1,8 @@
-import { inBoth } from "../language.tsx";
+import { withLabels } from "../words/labels.ts";
 
-export const savedWords = inBoth({
+export const savedWords = withLabels({
   en: {
     lead: "Use the portal for an account whose keys are elsewhere. Each action is saved as a file for its signers, who can take days.",
-    account: "Account",
     address: "Address of the Safe or custody account",
     addressHint: (chain: string) => `The account must exist on ${chain}. Naming it shows only public data.`,
     use: "Use this account",
@@ -65,7 +64,6 @@ export const savedWords = inBoth({
   },
   ja: {
     lead: "鍵を別の場所で管理しているアカウントでポータルを利用できます。各操作は署名者向けのファイルとして保存され、署名に数日かかっても続行できます。",
-    account: "アカウント",
     address: "Safeまたはカストディ口座のアドレス",
     addressHint: (chain) => `${chain}上のアカウントを指定してください。指定しただけでは公開データのみ表示されます。`,
     use: "このアカウントを使う",

@@ -1,6 +1,6 @@
-import { inBoth } from "../language.tsx";
+import { withLabels } from "./labels.ts";
 
-export const deadlineWords = inBoth({
+export const deadlineWords = withLabels({
   en: {
     title: "Deadlines",
     lead: "Who must act by when, and what happens otherwise.",
@@ -13,13 +13,9 @@ export const deadlineWords = inBoth({
     command: "Command",
     replace: (blanks: string) => `Fill in: ${blanks}`,
     marks: { critical: "Urgent", warning: "Soon", notice: "To do", overdue: "Overdue", choice: "Optional" },
-    copy: "Copy",
-    copied: "Copied",
     copyFeed: "Copy calendar link",
     saveFeed: "Calendar file",
     feedHint: "Subscribe to the calendar link in your calendar program, and it follows this list.",
-    role: "Role",
-    facility: "Facility",
     all: "All",
     staff: "All staff",
     onlyMine: "Only my account",
@@ -37,13 +33,9 @@ export const deadlineWords = inBoth({
     command: "コマンド",
     replace: (blanks) => `入力が必要：${blanks}`,
     marks: { critical: "至急", warning: "期限間近", notice: "要対応", overdue: "期限超過", choice: "任意" },
-    copy: "コピー",
-    copied: "コピーしました",
     copyFeed: "カレンダーのリンクをコピー",
     saveFeed: "カレンダーファイル",
     feedHint: "カレンダーのリンクを購読すると、この一覧が自動で反映されます。",
-    role: "役割",
-    facility: "案件",
     all: "すべて",
     staff: "スタッフ全体",
     onlyMine: "このアカウントのみ",

@@ -1,19 +1,18 @@
 import { FileInput } from "@mantine/core";
 import { MAX_INVOICES_BYTES, type InvoiceFile } from "../../../server/audit/invoices.ts";
-import { inBoth, useWords } from "../../language.tsx";
+import { useWords } from "../../language.tsx";
+import { withLabels } from "../../words/labels.ts";
 
 const MAX_MEGABYTES = MAX_INVOICES_BYTES >> 20;
 
-const invoiceWords = inBoth({
+const invoiceWords = withLabels({
   en: {
-    label: "Invoices",
     hint: "A CSV list with the columns lot, invoice and amount, and the invoices themselves. Their sum is compared with the registered cost. The files stay in your browser.",
     choose: "Choose the files",
     clear: "Remove the files",
     tooLarge: `The files may have ${MAX_MEGABYTES} MB together.`,
   },
   ja: {
-    label: "請求書",
     hint: "lot、invoice、amount列のあるCSVの一覧と、請求書のファイルです。合計を登録された取得原価と比較します。ファイルはブラウザの外に送信されません。",
     choose: "請求書を選択",
     clear: "請求書の選択を解除",
@@ -38,7 +37,7 @@ export function InvoicesField({ files, onChange }: { files: File[]; onChange: (f
   const words = useWords(invoiceWords);
   return (
     <FileInput
-      label={words.label}
+      label={words.invoices}
       description={words.hint}
       placeholder={words.choose}
       value={files}

@@ -151,7 +151,7 @@ function Hour({ hour }: { hour: ProvenHour }) {
         {(isHidden || device.workUnits > 0n) &&
           said(words.work, isHidden ? sealed : countText(device.workUnits, language))}
       </Figures>
-      <Line label={`${words.node(String(leaf.nodeId))} · ${words.device}`} value={device.deviceId} />
+      <Line label={`${words.node(String(leaf.nodeId))} · ${words.gpu}`} value={device.deviceId} />
       <PaidFor lotId={String(leaf.lotId)} epoch={String(leaf.epoch)} />
       {isSealed(device) && (
         <>
@@ -226,9 +226,7 @@ function Shown({ name, hour, evidence }: { name: ProofStepName; hour: ProvenHour
         </>
       );
     case "identity":
-      return evidence.identity === undefined ? null : (
-        <Line label={words.identityRoot} value={evidence.identity.root} />
-      );
+      return evidence.identity === undefined ? null : <Line label={words.root} value={evidence.identity.root} />;
   }
 }
 

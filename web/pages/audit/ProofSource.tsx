@@ -189,7 +189,7 @@ function PickHour({ onProof, onAwaited, origin }: PickHourProps) {
           />
         )}
         <Autocomplete
-          label={words.device}
+          label={words.gpu}
           description={words.deviceHint}
           placeholder={words.anyDevice}
           data={names ?? []}

@@ -39,7 +39,7 @@ export default function SearchPage() {
       <form onSubmit={find} className="section card">
         <Group align="flex-end">
           <TextInput
-            label={words.device}
+            label={words.gpu}
             description={proof.deviceHint}
             value={text}
             onChange={(event) => setText(event.currentTarget.value)}
@@ -90,7 +90,7 @@ function Found({ search }: { search: IdentitySearch }) {
           columns={[
             { title: words.lot, cell: ({ lotId }) => lotId },
             { title: words.place, cell: ({ deviceIndex }) => countText(deviceIndex, language) },
-            { title: words.node, cell: ({ nodeId }) => nodeId ?? "—" },
+            { title: words.host, cell: ({ nodeId }) => nodeId ?? "—" },
             { title: words.registeredAs, cell: ({ registeredName }) => <Names of={[registeredName]} /> },
             { title: words.otherNames, cell: (place) => <Names of={otherNames(place)} /> },
             {
@@ -132,7 +132,7 @@ function Found({ search }: { search: IdentitySearch }) {
             { title: words.lot, cell: ({ lotId }) => lotId },
             { title: words.event, cell: ({ event }) => words[event] },
             { title: words.account, cell: ({ account }) => <AddressText value={account} /> },
-            { title: words.at, cell: ({ at }) => <When at={at} /> },
+            { title: words.when, cell: ({ at }) => <When at={at} /> },
             { title: words.transaction, cell: ({ transactionHash }) => <AddressText value={transactionHash} /> },
           ]}
         />
@@ -146,7 +146,7 @@ function Found({ search }: { search: IdentitySearch }) {
             columns={[
               { title: words.lot, cell: ({ lotId }) => lotId },
               { title: words.injured, cell: ({ injuredLotId }) => injuredLotId },
-              { title: words.lienHolder, cell: ({ lienHolder }) => <AddressText value={lienHolder} /> },
+              { title: words.lien, cell: ({ lienHolder }) => <AddressText value={lienHolder} /> },
               { title: words.provenAt, cell: ({ provenAt }) => <When at={provenAt} /> },
               { title: words.bounty, cell: ({ bountyTo }) => <AddressText value={bountyTo} /> },
             ]}

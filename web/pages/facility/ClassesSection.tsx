@@ -20,7 +20,7 @@ export function ClassesSection({ facility }: { facility: Facility }) {
   const percent = (bps: number) => percentText(bps, language);
   const columns: Column<FacilityClass>[] = [
     {
-      title: words.className,
+      title: words.class,
       cell: (of) => (
         <>
           <b>{trancheName(facility, of, language)}</b>

@@ -17,7 +17,7 @@ export function HoldersTab({ facility }: { facility: Facility }) {
   const words = useWords(facilityWords);
   const { language } = useLanguage();
   const columns: Column<FacilityClass>[] = [
-    { title: words.className, cell: (of) => <b>{trancheName(facility, of, language)}</b> },
+    { title: words.class, cell: (of) => <b>{trancheName(facility, of, language)}</b> },
     { title: words.holderCount, isFigure: true, cell: (one) => countText(one.holderCount, language) },
     { title: words.largest, isFigure: true, cell: (one) => percentText(one.largestHolderBps, language) },
     { title: words.topTen, isFigure: true, cell: (one) => percentText(one.topTenHoldersBps, language) },
@@ -45,7 +45,7 @@ function HolderList({ facility }: { facility: Facility }) {
   const asked = { params: { address: facility.address } };
   const holders = useList("/v1/facilities/:address/holders", "after", asked);
   const columns: Column<Holder>[] = [
-    { title: words.className, cell: (of) => trancheName(facility, facility.classes[of.classIndex]!, language) },
+    { title: words.class, cell: (of) => trancheName(facility, facility.classes[of.classIndex]!, language) },
     { title: words.account, cell: ({ account }) => <AddressText value={account} /> },
     {
       title: words.shares,

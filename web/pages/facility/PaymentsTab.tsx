@@ -77,9 +77,9 @@ function CashSection({ facility }: { facility: Facility }) {
     state === "Closed"
       ? classes.map((of) => [trancheName(facility, of, language), of.recoveredAssets])
       : [
-          [words.rentHeld, String(BigInt(collectionsAssets) - BigInt(principalAssets))],
+          [words.rent, String(BigInt(collectionsAssets) - BigInt(principalAssets))],
           [words.principalAccount, principalAssets, words.principalAccountNote],
-          [words.reserveHeld, reserveAssets],
+          [words.reserve, reserveAssets],
           [words.trapped, trappedAssets],
         ];
   if (facility.deficiencyAssets !== "0")
@@ -142,7 +142,7 @@ function PaymentItem({ payment, facility }: { payment: Payment; facility: Facili
                   {words.stepDue}
                 </Table.Th>
                 <Table.Th scope="col" className="end">
-                  {words.stepPaid}
+                  {words.paid}
                 </Table.Th>
               </Table.Tr>
             </Table.Thead>
@@ -241,7 +241,7 @@ function Calendar({ facility, dates, payments }: CalendarProps) {
           </span>
         ),
     },
-    { title: words.className, cell: ({ of }) => trancheName(facility, facility.classes[of.classIndex]!, language) },
+    { title: words.class, cell: ({ of }) => trancheName(facility, facility.classes[of.classIndex]!, language) },
     {
       title: words.interest,
       isFigure: true,

@@ -42,7 +42,7 @@ export function QuotesSection({ facility }: { facility: Facility }) {
   );
   if (rows.length === 0) return null;
   const columns: Column<Row>[] = [
-    { title: words.className, cell: ({ name }) => <b>{name}</b> },
+    { title: words.class, cell: ({ name }) => <b>{name}</b> },
     { title: words.price, cell: ({ side }) => words[side] },
     {
       title: words.ofPar,

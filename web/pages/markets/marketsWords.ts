@@ -1,8 +1,8 @@
 import { counted } from "../../../server/protocol/plural.ts";
-import { inBoth } from "../../language.tsx";
+import { withLabels } from "../../words/labels.ts";
 
 /** Texts of the lending markets. */
-export const marketsWords = inBoth({
+export const marketsWords = withLabels({
   en: {
     title: "Lending markets",
     lead: "Borrow money against your shares, or lend money and earn interest. Each market is separate. Borrowers keep their shares' payments.",
@@ -31,7 +31,6 @@ export const marketsWords = inBoth({
     supplied: "Deposited",
     borrowed: "Borrowed",
     liquid: "Available to borrow",
-    debt: "Debt",
     utilization: "Utilization",
     borrowRate: "Borrow rate",
     supplyRate: "Lending rate",
@@ -61,18 +60,14 @@ export const marketsWords = inBoth({
     allShares: "Leave this empty for all.",
     flag: "Flag",
     takeStep: "Lower the price",
-    bid: "Bid",
     positions: "Positions",
     positionsLead: "All positions in this market. Only the owner and auditors can see an account.",
-    account: "Account",
     unnamed: (place: number) => `Position ${String(place)}`,
     liquidations: "Liquidations",
     liquidator: "Liquidator",
     repaid: "Repaid",
     seized: "Collateral taken",
     badDebt: "Bad debt",
-    when: "Time",
-    terms: "Terms",
     termsLead: "These terms were fixed when the market was opened. Only the fee can be changed, to at most 25%.",
     fee: "Fee on interest",
     bonus: "Highest liquidation bonus",
@@ -106,7 +101,6 @@ export const marketsWords = inBoth({
     supplied: "預入額",
     borrowed: "借入額",
     liquid: "借入可能額",
-    debt: "債務",
     utilization: "利用率",
     borrowRate: "借入金利",
     supplyRate: "貸出金利",
@@ -136,18 +130,14 @@ export const marketsWords = inBoth({
     allShares: "空欄の場合はすべて購入します。",
     flag: "記録",
     takeStep: "引下げ",
-    bid: "入札",
     positions: "ポジション一覧",
     positionsLead: "この市場の全ポジションです。アカウントは本人と監査人だけが閲覧できます。",
-    account: "アカウント",
     unnamed: (place: number) => `ポジション${String(place)}`,
     liquidations: "清算",
     liquidator: "清算者",
     repaid: "返済額",
     seized: "処分された担保",
     badDebt: "貸倒額",
-    when: "日時",
-    terms: "条件",
     termsLead: "条件は市場の開設時に固定されます。手数料のみ、25%を上限に変更されることがあります。",
     fee: "利息に対する手数料",
     bonus: "清算割増（上限）",

@@ -34,11 +34,11 @@ export function NodesPart({ operator }: { operator: string | undefined }) {
     />
   );
   return (
-    <Section title={words.nodesTitle} actions={only}>
+    <Section title={words.hosts} actions={only}>
       <ListTable
         of={nodes}
         empty={<Empty title={isMissingOnly ? noneMissing : words.noNodes} />}
-        caption={words.nodesTitle}
+        caption={words.hosts}
         rowKey={({ nodeId }) => nodeId}
         listHref={hrefOf("/v1/nodes", { query })}
         columns={[
@@ -54,7 +54,7 @@ export function NodesPart({ operator }: { operator: string | undefined }) {
             cell: ({ lotId }) => lotId ?? <span className="warn">{words.idle}</span>,
           },
           { title: words.site, cell: ({ siteId }) => siteId },
-          { title: words.boards, isFigure: true, cell: ({ deviceCount }) => countText(deviceCount, language) },
+          { title: words.gpus, isFigure: true, cell: ({ deviceCount }) => countText(deviceCount, language) },
           { title: words.key, cell: ({ nodeKeyHash }) => <AddressText value={nodeKeyHash} /> },
           {
             title: words.lastReading,

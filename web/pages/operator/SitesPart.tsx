@@ -27,7 +27,7 @@ export function SitesPart(query: { operator: string | undefined }) {
           { title: words.gridZone, cell: ({ gridZone }) => gridZone },
           { title: words.operator, cell: ({ operator }) => <AddressText value={operator} /> },
           { title: words.registeredAt, cell: (site) => <When at={site.registeredAt} isDateOnly /> },
-          { title: words.nodes, isFigure: true, cell: (site) => countText(site.nodeCount, language) },
+          { title: words.hosts, isFigure: true, cell: (site) => countText(site.nodeCount, language) },
           { title: words.lots, isFigure: true, cell: (site) => countText(site.lotCount, language) },
           { title: words.gpus, isFigure: true, cell: (site) => countText(site.gpuCount, language) },
         ]}

@@ -1,8 +1,8 @@
 import { STATEMENT_WORDS } from "../../../server/wording/papers/statementWords.ts";
 import { NET_VALUE_WORDS, UNKNOWN, UNKNOWN_COST_NOTE } from "../../../server/wording/portfolioFigures.ts";
-import { inBoth } from "../../language.tsx";
+import { withLabels } from "../../words/labels.ts";
 
-export const portfolioWords = inBoth({
+export const portfolioWords = withLabels({
   en: {
     ...STATEMENT_WORDS.en,
     ...NET_VALUE_WORDS.en,
@@ -18,11 +18,8 @@ export const portfolioWords = inBoth({
     noValue: "no valid price",
     invested: "Investments",
     cashNote: "in your wallet, not invested",
-    debt: "Debt",
     claimAll: "Claim all",
-    claim: "Claim",
     claimTitle: (symbol: string) => `Claim from ${symbol}`,
-    sell: "Sell",
     borrow: "Borrow",
     repay: "Repay",
     refund: "Take the refund",
@@ -33,7 +30,6 @@ export const portfolioWords = inBoth({
     toFacilities: "See facilities",
     posted: (shares: string) => `${shares} of them pledged`,
     queued: (shares: string) => `${shares} of them in the queue`,
-    frozen: "frozen",
     locked: "locked until",
     value: "Value",
     atPrice: (price: string) => `at ${price}`,
@@ -53,7 +49,6 @@ export const portfolioWords = inBoth({
     market: "Lending market",
     loanToValue: "Loan to value",
     liquidatedAt: (limit: string) => `liquidation at ${limit}`,
-    withdraw: "Withdraw",
     takeBack: "Take shares back",
     earned: "What you have earned",
     earnedLead: "Since this account got its shares. Repaid principal is not income.",
@@ -110,11 +105,8 @@ export const portfolioWords = inBoth({
     noValue: "有効な価格がありません",
     invested: "評価額",
     cashNote: "ウォレット内の未投資の資金",
-    debt: "債務",
     claimAll: "すべて受け取る",
-    claim: "受け取る",
     claimTitle: (symbol: string) => `${symbol}の分配金の受取`,
-    sell: "売却",
     borrow: "借入",
     repay: "返済",
     refund: "返金を受け取る",
@@ -125,7 +117,6 @@ export const portfolioWords = inBoth({
     toFacilities: "案件一覧",
     posted: (shares: string) => `うち担保${shares}`,
     queued: (shares: string) => `うち償還待ち${shares}`,
-    frozen: "凍結",
     locked: "譲渡制限期限：",
     value: "評価額",
     atPrice: (price: string) => `単価${price}`,
@@ -145,7 +136,6 @@ export const portfolioWords = inBoth({
     market: "レンディング市場",
     loanToValue: "LTV（借入比率）",
     liquidatedAt: (limit: string) => `${limit}で清算`,
-    withdraw: "引出",
     takeBack: "担保の引出",
     earned: "これまでの損益",
     earnedLead: "このアカウントが持分を取得して以降の損益です。元本の償還は収益に含みません。",

@@ -1,16 +1,14 @@
 import { counted } from "../../../server/protocol/plural.ts";
-import { inBoth } from "../../language.tsx";
+import { withLabels } from "../../words/labels.ts";
 
-export const sponsorWords = inBoth({
+export const sponsorWords = withLabels({
   en: {
     title: "Raise a facility",
     lead: "Describe a deal, see how it fares, and submit it to the risk manager and the issuer. It stays in your browser until then.",
     applications: "Applications",
     application: (applicationId: string) => `Application ${applicationId}`,
     deal: "Deal",
-    sponsor: "Sponsor",
     submitted: "Submitted",
-    state: "State",
     states: { open: "open", closed: "closed", created: "facility created" },
     describe: "Describe the deal",
     groups: {
@@ -85,8 +83,6 @@ export const sponsorWords = inBoth({
       `Months without rent lack ${cash}, and lower the cover and the largest debt. If that gap is funded, the other months bear a debt of ${debt}.`,
     valueBehind: (value: string, ofCost: string) =>
       `of a value of ${value} after haircuts; the debt is ${ofCost} of cost`,
-    class: "Tranche",
-    amount: "Amount",
     never: "no loss",
     residual: "Equity",
     years: (count: string) => counted(count, "year"),
@@ -107,9 +103,7 @@ export const sponsorWords = inBoth({
     toFacility: "Open the facility",
     facilities: "Your facilities",
     nextDate: "Next payment date",
-    reserve: "Reserve",
     yours: "Yours to withdraw",
-    withdraw: "Withdraw",
     payOff: "Pay off early",
     creditReport: "Credit report",
     needsFile:
@@ -124,9 +118,7 @@ export const sponsorWords = inBoth({
     applications: "申請一覧",
     application: (applicationId) => `申請${applicationId}`,
     deal: "案件",
-    sponsor: "スポンサー",
     submitted: "申請日時",
-    state: "状態",
     states: { open: "審査中", closed: "終了", created: "案件作成済み" },
     describe: "案件を入力する",
     groups: {
@@ -199,8 +191,6 @@ export const sponsorWords = inBoth({
     valueBehind: (value, ofCost) => `掛目適用後の価値${value}に対する比率。債務は取得原価の${ofCost}`,
     doneSteps: (count) => `完了した手順（${count}）`,
     allDeadlines: "すべての当事者の期限",
-    class: "トランシェ",
-    amount: "金額",
     never: "損失なし",
     residual: "劣後持分",
     years: (count) => `${count}年`,
@@ -219,9 +209,7 @@ export const sponsorWords = inBoth({
     toFacility: "案件を開く",
     facilities: "組成した案件",
     nextDate: "次回支払日",
-    reserve: "準備金",
     yours: "引き出せる金額",
-    withdraw: "引出",
     payOff: "一括返済",
     creditReport: "審査報告書",
     needsFile:

@@ -7,36 +7,33 @@ import { Money, useMoney } from "../../components/Money.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Empty } from "../../components/States.tsx";
 import { dateText } from "../../format.ts";
-import { inBoth, useLanguage, useWords } from "../../language.tsx";
+import { useLanguage, useWords } from "../../language.tsx";
+import { withLabels } from "../../words/labels.ts";
 
-const incomeWords = inBoth({
+const incomeWords = withLabels({
   en: {
     title: "Income by category",
     lead: "What the pledged lots have earned, by the month in which it was paid. All of it goes through the same order of payments.",
     ofLot: (lotId: string) => `Income of lot ${lotId}`,
     none: "Nothing has been paid yet",
-    month: "Month",
     lease: "Leases",
     spot: "Spot hours",
     forward: "Forward hours",
     demandResponse: "Demand response",
     energySale: "Energy sales",
     mining: "Mining",
-    total: "Total",
   },
   ja: {
     title: "種類別の収入",
     lead: "担保ロットの収入を、支払われた月ごとに示します。すべて同じ支払順位に従って分配されます。",
     ofLot: (lotId: string) => `ロット${lotId}の収入`,
     none: "支払いはまだありません",
-    month: "月",
     lease: "リース",
     spot: "スポット販売",
     forward: "先渡し販売",
     demandResponse: "デマンドレスポンス",
     energySale: "売電",
     mining: "マイニング",
-    total: "合計",
   },
 });
 

@@ -1,24 +1,21 @@
 import { counted } from "../../../server/protocol/plural.ts";
-import { inBoth } from "../../language.tsx";
+import { withLabels } from "../../words/labels.ts";
 
 /** Texts of the compute market's first page, and those that all its pages use. */
-export const computeWords = inBoth({
+export const computeWords = withLabels({
   en: {
     title: "GPU-hours",
     lead: "Buy GPUs by the hour. You pay ahead into escrow, and time that is shown to be missing is refunded.",
     noMarket: "This deployment has no compute market",
     noMarketHint: "Version 0.1.0 made it. A deployment of this version has one.",
     yourHours: "Your hours",
-    model: "GPU model",
     gpus: "GPUs",
     hourCount: "Hours",
     hours: "Period",
     start: "Start",
     end: "End",
     price: "Price per GPU-hour",
-    total: "Total",
     series: "Series",
-    state: "State",
     action: "Action",
     lotIn: (lotId: string, country: string) => `lot ${lotId}, ${country}`,
     countBetween: (least: string, most: string) => `Enter a whole number from ${least} to ${most}, in digits only`,
@@ -116,16 +113,13 @@ export const computeWords = inBoth({
     noMarket: "この環境にはGPU時間市場がありません",
     noMarketHint: "バージョン0.1.0で構築された環境です。市場の利用には、現在のバージョンで構築した環境が必要です。",
     yourHours: "保有GPU時間",
-    model: "GPUモデル",
     gpus: "GPU数",
     hourCount: "時間数",
     hours: "期間",
     start: "開始",
     end: "終了",
     price: "GPU時間あたりの価格",
-    total: "合計",
     series: "シリーズ",
-    state: "状態",
     action: "操作",
     lotIn: (lotId: string, country: string) => `ロット${lotId}・${country}`,
     countBetween: (least: string, most: string) => `${least}から${most}までの整数を数字だけで入力してください`,

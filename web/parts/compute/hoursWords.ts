@@ -1,7 +1,7 @@
-import { inBoth } from "../../language.tsx";
+import { withLabels } from "../../words/labels.ts";
 
 /** Texts of the page with the visitor's own hours. */
-export const hoursWords = inBoth({
+export const hoursWords = withLabels({
   en: {
     lead: "Use the hours that you have bought, pass them on, and follow their delivery.",
     connect: "Connect a wallet to see your hours",
@@ -23,7 +23,6 @@ export const hoursWords = inBoth({
     atMost: (price: string) => `At most ${price}`,
     split: "Split",
     splitAt: "Split at",
-    transfer: "Transfer",
     receiver: "Receiver's address",
 
     allocations: "Hours in use",
@@ -67,7 +66,6 @@ export const hoursWords = inBoth({
     atMost: (price: string) => `上限${price}`,
     split: "分割",
     splitAt: "分割する時刻",
-    transfer: "譲渡",
     receiver: "受取人のアドレス",
 
     allocations: "使用中のGPU時間",

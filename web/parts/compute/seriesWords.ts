@@ -1,8 +1,8 @@
 import { counted, plural } from "../../../server/protocol/plural.ts";
-import { inBoth } from "../../language.tsx";
+import { withLabels } from "../../words/labels.ts";
 
 /** Texts of the page of one series. The operator's form uses the same names for the terms. */
-export const seriesWords = inBoth({
+export const seriesWords = withLabels({
   en: {
     title: (name: string) => `Series ${name}`,
     forHour: (time: string) => `for ${time}`,
@@ -23,12 +23,10 @@ export const seriesWords = inBoth({
     trade: "Buy hours of this series",
     spot: "Now",
     order: "Standing order",
-    bid: "Bid",
     uncheckedOrder:
       "The platform fills no order while the seller's login service is down, but anyone else can, including the seller.",
     orderLead:
       "The order buys from the next hour on, as soon as the price is within your limit. Its hours are used at once with your key.",
-    expires: "Valid until",
     allOrNone: "All GPUs or none",
     bidLead: (time: string) =>
       `Bids are for the whole window, and all winners pay the lowest winning bid. The auction closes at ${time}.`,
@@ -48,10 +46,8 @@ export const seriesWords = inBoth({
     supplyLead: "What is issued is always the sum of the others.",
     units: { issued: "Issued", free: "Free", held: "Held", used: "Used", retired: "Taken back", lapsed: "Lapsed" },
 
-    terms: "Terms",
     seller: "Seller",
     devices: "GPU numbers in the lot",
-    evidence: "Verification",
     energy: "Energy per GPU-hour",
     flexibility: "May be curtailed",
     refundCap: "Refund, at most",
@@ -94,12 +90,10 @@ export const seriesWords = inBoth({
     trade: "このシリーズのGPU時間を購入",
     spot: "即時",
     order: "指値注文",
-    bid: "入札",
     uncheckedOrder:
       "売り手のログインサービスの停止中、プラットフォームは注文を約定させません。ただし、売り手を含む第三者は約定させることができます。",
     orderLead:
       "価格が上限以下になり次第、次の正時からのGPU時間を購入します。購入したGPU時間は指定の鍵で直ちに使用されます。",
-    expires: "有効期限",
     allOrNone: "全GPUがそろう場合のみ",
     bidLead: (time: string) =>
       `入札は提供期間全体が対象で、落札者は全員、最も低い落札価格を支払います。締切は${time}です。`,
@@ -118,10 +112,8 @@ export const seriesWords = inBoth({
     supplyLead: "発行数は常にその他の合計と一致します。",
     units: { issued: "発行", free: "未販売", held: "保有中", used: "使用", retired: "回収", lapsed: "失効" },
 
-    terms: "条件",
     seller: "売り手",
     devices: "ロット内のGPU番号",
-    evidence: "検証レベル",
     energy: "GPU時間あたりの電力量",
     flexibility: "出力抑制の上限",
     refundCap: "返金上限",

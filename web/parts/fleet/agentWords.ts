@@ -1,17 +1,14 @@
 import { counted } from "../../../server/protocol/plural.ts";
-import { inBoth } from "../../language.tsx";
+import { withLabels } from "../../words/labels.ts";
 
 /** Texts about setting up an agent. */
-export const agentWords = inBoth({
+export const agentWords = withLabels({
   en: {
     title: "Agent set-up",
     ofLot: "Set up the agents of a lot",
     lead: "Install an agent on every GPU host. It reads the GPUs' metrics, signs one reading per hour and sends it to all oracles.",
-    hostTitle: "Host",
     hostLead:
       "The files below suit every host of the lot. Choose one to check its readings. Its name is shown if you are signed in and registered it here, or ran rackbond operator hosts.",
-    lotOption: (id: string, model: string, gpus: string) => `Lot ${id} · ${model} · ${counted(gpus, "GPU")}`,
-    node: "Node",
     anyHost: "All hosts",
     nodeOption: (host: string, id: string, boards: string) => `${host} · node ${id} · ${counted(boards, "GPU")}`,
     ofKey: (key: string) => `key ${key}`,
@@ -53,18 +50,13 @@ export const agentWords = inBoth({
     at: "arrived",
     reports: "The host is reporting",
     missing: "The host did not report the newest hour",
-    copy: "Copy",
-    copied: "Copied",
   },
   ja: {
     title: "エージェント設定",
     ofLot: "登録済みロットのエージェントを設定",
     lead: "各GPUホストにエージェントをインストールします。エージェントはGPUのメトリクスを読み取り、1時間ごとに計測値に署名して、すべてのオラクルに送信します。",
-    hostTitle: "ホスト",
     hostLead:
       "以下のファイルは、ロットのどのホストでも使えます。ホストを選択すると、その計測値を確認できます。サインイン中で、ここで登録したか rackbond operator hosts を実行した場合は、ホスト名が表示されます。",
-    lotOption: (id: string, model: string, gpus: string) => `ロット${id} · ${model} · ${gpus}基`,
-    node: "ノード",
     anyHost: "すべてのホスト",
     nodeOption: (host: string, id: string, boards: string) => `${host} · ノード${id} · ${boards}基`,
     ofKey: (key: string) => `鍵${key}`,
@@ -106,7 +98,5 @@ export const agentWords = inBoth({
     at: "受信",
     reports: "ホストは報告しています",
     missing: "ホストは最新の時間を報告していません",
-    copy: "コピー",
-    copied: "コピーしました",
   },
 });

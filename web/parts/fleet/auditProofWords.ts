@@ -1,17 +1,15 @@
 import { counted } from "../../../server/protocol/plural.ts";
-import { inBoth } from "../../language.tsx";
+import { withLabels } from "../../words/labels.ts";
 
 /** Texts of the page that proves one device's hour. */
-export const proofWords = inBoth({
+export const proofWords = withLabels({
   en: {
     title: "Prove a GPU-hour",
     lead: "Check what a GPU did in one hour, from its host's signature to the report on the chain. Everything is computed in your browser, and you choose the source that it is compared with.",
     source: "Proof",
     fromApi: "GPU and hour",
     fromFile: "Proof file",
-    lot: "Lot",
     lotOf: (lotId: string, model: string, count: string) => `Lot ${lotId} · ${count} × ${model}`,
-    device: "GPU",
     deviceHint: "UUID, serial number, attestation ID or identity anchor (0x …)",
     deviceBad: "Enter a UUID, a serial number, an attestation ID or an identity anchor",
     digitsLost: "A spreadsheet has cut digits off this serial number. Enter it as it is printed on the GPU.",
@@ -62,9 +60,7 @@ export const proofWords = inBoth({
       "Your wallet's chain node lacks old blocks or events, or has no report of this hour yet. Choose a node in your wallet that is up to date and has the history since the deployment.",
     paidFor: (lotId: string, rent: string, facility: string, day: string) =>
       `This is the last hour behind the ${rent} that lot ${lotId} earned for the payout of ${facility} on ${day}.`,
-    invoices: "Invoices",
     payout: "Check the payout",
-    available: "Available",
     allocated: "In use",
     smActive: "Compute activity",
     engineActive: "Engine busy (SM not measured)",
@@ -99,7 +95,6 @@ export const proofWords = inBoth({
     stateSubmitted: "Submitted: it can still be challenged.",
     notChecked: "Not checked, because information is missing.",
     readingHash: "Reading hash",
-    signature: "Signature",
     nodeKey: "Node key",
     leafHash: "Leaf hash",
     rootHash: "Root",
@@ -110,8 +105,6 @@ export const proofWords = inBoth({
     showPath: (count: string) => `Show the ${counted(count, "hash", "hashes")}`,
     showReading: "Show the signed reading",
     report: "Report",
-    transaction: "Transaction",
-    identityRoot: "Identity root",
     node: (nodeId: string) => `Host ${nodeId}`,
     factsFailed: "The values could not be read from the chain",
     placeOf: (place: number, lotId: string, hour: string) => `GPU ${place} of lot ${lotId}, in the hour from ${hour}`,
@@ -130,9 +123,7 @@ export const proofWords = inBoth({
     source: "証明",
     fromApi: "GPUと時間を選ぶ",
     fromFile: "証明ファイル",
-    lot: "ロット",
     lotOf: (lotId: string, model: string, count: string) => `ロット${lotId} · ${count}基 · ${model}`,
-    device: "GPU",
     deviceHint: "UUID、シリアル番号、アテステーションID、または識別アンカー（0x …）",
     deviceBad: "UUID、シリアル番号、アテステーションID、または識別アンカーを入力してください",
     digitsLost: "表計算ソフトによってシリアル番号の桁が失われています。基板に記載された番号を入力してください。",
@@ -181,9 +172,7 @@ export const proofWords = inBoth({
       "ウォレットの接続先ノードに過去のブロックやイベントがないか、この時間の報告がまだ届いていません。デプロイ以降の履歴を持つ同期済みのノードをウォレットで選んでください。",
     paidFor: (lotId: string, rent: string, facility: string, day: string) =>
       `${facility}の${day}の分配に充てられたロット${lotId}の収入${rent}のうち、最後の1時間です。`,
-    invoices: "請求書",
     payout: "分配を検証",
-    available: "利用可能",
     allocated: "使用時間",
     smActive: "演算稼働",
     engineActive: "エンジン稼働（SMは未計測）",
@@ -217,7 +206,6 @@ export const proofWords = inBoth({
     stateSubmitted: "提出済み：まだ異議を申し立てられます。",
     notChecked: "情報が不足しているため、未確認です。",
     readingHash: "計測値のハッシュ",
-    signature: "署名",
     nodeKey: "ノード鍵",
     leafHash: "リーフのハッシュ",
     rootHash: "ルート",
@@ -228,8 +216,6 @@ export const proofWords = inBoth({
     showPath: (count: string) => `${count}個のハッシュを表示`,
     showReading: "署名済み計測値を表示",
     report: "報告",
-    transaction: "トランザクション",
-    identityRoot: "識別子ルート",
     node: (nodeId: string) => `ホスト${nodeId}`,
     factsFailed: "チェーンから値を読み取れませんでした",
     placeOf: (place, lotId, hour) => `ロット${lotId}のGPU ${place}、${hour}からの1時間`,

@@ -1,7 +1,7 @@
-import { inBoth } from "../../language.tsx";
+import { withLabels } from "../../words/labels.ts";
 
 /** Texts about an operator's hardware and its telemetry. */
-export const fleetWords = inBoth({
+export const fleetWords = withLabels({
   en: {
     title: "Fleet",
     whose: "Whose hardware",
@@ -9,8 +9,6 @@ export const fleetWords = inBoth({
     everyone: "All operators",
     register: "Register hardware",
     lots: "Lots",
-    gpus: "GPUs",
-    nodes: "Hosts",
     lotNumber: "Lot number",
     moreAlerts: "Show more",
     costsOfShown: "Operating costs are checked only for the lots that the table below shows.",
@@ -37,21 +35,16 @@ export const fleetWords = inBoth({
     ofLevel: (level: string) => `level ${level} of 4`,
     // lots
     lotsTitle: "Lots",
-    lot: "Lot",
-    site: "Site",
     unpledged: "Not pledged",
-    state: "State",
     showLot: (id: string) => `Lot ${id}: show its hours`,
     // telemetry
     telemetryTitle: (id: string) => `Telemetry of lot ${id}`,
     telemetryLead: "As signed by the oracles, hour by hour. Only final hours count for invoices.",
-    allocated: "In use",
     smActive: "Compute activity",
     engineBusy: (share: string, count: string) =>
       `${share} of it is engine-busy time (GPUs whose SM activity is not measured: ${count})`,
     engineBusySealed: (count: string) =>
       `A sealed share of it is engine-busy time (GPUs whose SM activity is not measured: ${count})`,
-    available: "Available",
     power: "IT power",
     pue: "PUE",
     final: "Final",
@@ -64,13 +57,10 @@ export const fleetWords = inBoth({
       "A lot reports after an auditor has attested its GPUs. The first reading of an agent appears here within the hour and is final a day later.",
     utilizationChart: (id: string) => `Use and compute activity of lot ${id}`,
     powerChart: (id: string) => `Power of lot ${id}`,
-    facilityPower: "Facility power",
     gpuPower: "GPU power",
     // nodes
-    nodesTitle: "Hosts",
     node: "Number",
     key: "Key hash",
-    boards: "GPUs",
     lastReading: "Last reading",
     arrived: "Arrived",
     never: "never",
@@ -85,9 +75,6 @@ export const fleetWords = inBoth({
     noneKnownMissing: "No host is known to be missing",
     // sites
     sitesTitle: "Sites",
-    country: "Country",
-    gridZone: "Grid zone",
-    operator: "Operator",
     registeredAt: "Registered",
     // bonds
     bondsTitle: "Performance deposits",
@@ -106,7 +93,6 @@ export const fleetWords = inBoth({
     post: "Add what is missing",
     postTitle: (id: string) => `Add to the performance deposit of lot ${id}`,
     noBonds: "There are no lots that need a performance deposit",
-    host: "Host",
     waits: "not reported yet",
     // comparison
     comparisonTitle: (id: string) => `Lot ${id} beside lots of the same GPU model`,
@@ -126,8 +112,6 @@ export const fleetWords = inBoth({
     everyone: "全GPU事業者",
     register: "ハードウェアを登録",
     lots: "ロット",
-    gpus: "GPU",
-    nodes: "ホスト",
     lotNumber: "ロット番号",
     moreAlerts: "さらに表示",
     costsOfShown: "運営費の超過は、下の表に表示中のロットのみ確認しています。",
@@ -152,18 +136,13 @@ export const fleetWords = inBoth({
     ofDispute: (id: string) => `異議${id}`,
     ofLevel: (level: string) => `レベル${level}/4`,
     lotsTitle: "ロット",
-    lot: "ロット",
-    site: "拠点",
     unpledged: "担保なし",
-    state: "状態",
     showLot: (id: string) => `ロット${id}の計測値を表示`,
     telemetryTitle: (id: string) => `ロット${id}の計測値`,
     telemetryLead: "オラクルが署名した1時間ごとの値です。請求には確定した時間だけが使われます。",
-    allocated: "使用率",
     smActive: "演算稼働率",
     engineBusy: (share: string, count: string) => `うち${share}はエンジン稼働時間（GPU ${count}基はSM未計測）`,
     engineBusySealed: (count: string) => `一部はエンジン稼働時間で、割合は封印されています（GPU ${count}基はSM未計測）`,
-    available: "利用可能",
     power: "IT電力",
     pue: "PUE",
     final: "確定",
@@ -176,12 +155,9 @@ export const fleetWords = inBoth({
       "監査人がGPUを証明すると、ロットの報告が始まります。エージェントの最初の計測値は1時間以内にここに表示され、その1日後に確定します。",
     utilizationChart: (id: string) => `ロット${id}の使用率と演算稼働率`,
     powerChart: (id: string) => `ロット${id}の電力`,
-    facilityPower: "施設電力",
     gpuPower: "GPU電力",
-    nodesTitle: "ホスト",
     node: "番号",
     key: "鍵ハッシュ",
-    boards: "GPU",
     lastReading: "最新の計測値",
     arrived: "受信",
     never: "なし",
@@ -195,9 +171,6 @@ export const fleetWords = inBoth({
     noneMissing: "証明済みロットに未報告のホストはありません",
     noneKnownMissing: "未報告と確認されたホストはありません",
     sitesTitle: "拠点",
-    country: "国",
-    gridZone: "系統区域",
-    operator: "GPU事業者",
     registeredAt: "登録",
     bondsTitle: "保証金",
     bondsLead:
@@ -215,7 +188,6 @@ export const fleetWords = inBoth({
     post: "不足分を追加する",
     postTitle: (id: string) => `ロット${id}の保証金を追加`,
     noBonds: "保証金が必要なロットはありません",
-    host: "ホスト",
     waits: "報告前",
     comparisonTitle: (id: string) => `ロット${id}と同じGPUモデルのロットの比較`,
     comparisonLead:

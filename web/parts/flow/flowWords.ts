@@ -1,7 +1,7 @@
 import { counted } from "../../../server/protocol/plural.ts";
-import { inBoth } from "../../language.tsx";
+import { withLabels } from "../../words/labels.ts";
 
-export const flowWords = inBoth({
+export const flowWords = withLabels({
   en: {
     title: "From rent to payout",
     beforeSum: (name: string, _date: string) => `${name} paid out `,
@@ -27,11 +27,9 @@ export const flowWords = inBoth({
     unpaid: "Due and not paid",
     prove: "Verify a signed GPU-hour",
     recompute: "Recompute this payout",
-    invoices: "Invoices",
     table: "Show the picture as a table",
     part: "Part",
     band: "Band",
-    amount: "Amount",
     cameIn: (unit: string) => `Came in, ${unit}`,
     gpus: (count: string) => counted(count, "GPU"),
     step: (tranche: string, step: string) => `${tranche} ${step.toLowerCase()}`,
@@ -57,11 +55,9 @@ export const flowWords = inBoth({
     unpaid: "未払い",
     prove: "署名付きのGPU時間を検証",
     recompute: "この分配を再計算",
-    invoices: "請求書",
     table: "図を表で見る",
     part: "区分",
     band: "項目",
-    amount: "金額",
     cameIn: (unit) => `入金（${unit}）`,
     gpus: (count) => `${count}基`,
     step: (tranche, step) => `${tranche}の${step}`,

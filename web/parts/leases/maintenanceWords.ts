@@ -1,8 +1,8 @@
 import { counted } from "../../../server/protocol/plural.ts";
-import { inBoth } from "../../language.tsx";
+import { withLabels } from "../../words/labels.ts";
 
 /** Texts about announced maintenance. */
-export const maintenanceWords = inBoth({
+export const maintenanceWords = withLabels({
   en: {
     title: "Announced maintenance",
     lead: "Time that the lot is down inside an announced window is not downtime, so it causes no service credit.",
@@ -13,11 +13,8 @@ export const maintenanceWords = inBoth({
     badHours: (agreed: string, most: string) => `Enter a whole number above ${agreed}, at most ${most}`,
     agree: "Agree",
     agreeTitle: (id: string) => `Agree to maintenance in lease ${id}`,
-    from: "From",
     fromField: (zone: string) => `From (${zone})`,
-    until: "Until",
     hours: "Hours",
-    reason: "Reason",
     announcedAt: "Announced",
     announce: "Announce",
     announceTitle: (id: string) => `Announce maintenance in lease ${id}`,
@@ -36,11 +33,8 @@ export const maintenanceWords = inBoth({
     badHours: (agreed: string, most: string) => `${agreed}より大きく${most}以下の整数を入力してください`,
     agree: "同意",
     agreeTitle: (id: string) => `リース${id}のメンテナンスに同意`,
-    from: "開始",
     fromField: (zone: string) => `開始（${zone}）`,
-    until: "終了",
     hours: "時間数",
-    reason: "理由",
     announcedAt: "予告日時",
     announce: "予告",
     announceTitle: (id: string) => `リース${id}のメンテナンスを予告`,

@@ -65,7 +65,7 @@ export function Request({ gate, request }: { gate: GateFacts; request: Credentia
           { label: words.holder, after: <AddressText value={holder} /> },
           { label: words.country, after: countryName(facts.country, language) },
           { label: words.category, after: deal.category[facts.category] },
-          { label: words.validUntil, after: timeText(expiresAt, language, true) },
+          { label: words.expires, after: timeText(expiresAt, language, true) },
         ],
         summary: [`${words.holder}: ${holder}`],
         warnings: [words.vouches],

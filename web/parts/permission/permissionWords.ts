@@ -1,7 +1,7 @@
 import { counted } from "../../../server/protocol/plural.ts";
-import { inBoth } from "../../language.tsx";
+import { withLabels } from "../../words/labels.ts";
 
-export const permissionWords = inBoth({
+export const permissionWords = withLabels({
   en: {
     title: "Permission to hold shares",
     lead: "Only an account with a credential can receive shares. You ask a KYC provider here, it checks who you are outside this portal and signs the credential, and you present it with one transaction.",
@@ -24,8 +24,6 @@ export const permissionWords = inBoth({
     contactHint:
       "The provider and auditors can read this. It is deleted when the provider answers. Send no documents here.",
     country: "Country of residence",
-    category: "Category",
-    validUntil: "Valid until",
     validFor: "Valid for",
     months: (count: number) => counted(count, "month"),
     ask: "Ask for a credential",
@@ -66,8 +64,6 @@ export const permissionWords = inBoth({
     contact: "氏名と連絡先",
     contactHint: "プロバイダーと監査人が閲覧でき、プロバイダーの回答時に削除されます。書類はここに送らないでください。",
     country: "居住国",
-    category: "区分",
-    validUntil: "有効期限",
     validFor: "有効期間",
     months: (count) => `${count}か月`,
     ask: "資格証明を申請",

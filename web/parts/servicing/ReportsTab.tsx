@@ -20,7 +20,7 @@ export function ReportsTab({ facility: { address } }: { facility: Facility }) {
   const reports = useAnswer("/v1/facilities/:address/reports", { params: { address } });
   const columns: Column<ReportListItem>[] = [
     {
-      title: words.monthColumn,
+      title: words.month,
       cell: ({ month, isOver }) => (
         <>
           {dateText(Date.parse(month) / 1000, language, "month")}

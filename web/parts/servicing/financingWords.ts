@@ -1,20 +1,16 @@
-import { counted } from "../../../server/protocol/plural.ts";
-import { inBoth } from "../../language.tsx";
+import { withLabels } from "../../words/labels.ts";
 
 /** Texts about financing a lot, and about rent that waits. */
-export const financingWords = inBoth({
+export const financingWords = withLabels({
   en: {
     title: "Financing",
     lead: "Borrow against a leased lot, and follow it from the draw to the end of its pledge.",
     noLots: "You have no lots to finance",
     register: "Register hardware",
-    lot: "Lot",
     ofLot: (id: string) => `Lot ${id}`,
-    lotOption: (id: string, model: string, gpus: string) => `Lot ${id} · ${model} · ${counted(gpus, "GPU")}`,
     noFacilities: "No facility can take this lot now",
     noFacilitiesHint:
       "A facility takes lots until it begins to pay its investors. One that lists its lots takes no others.",
-    sponsor: "Sponsor",
     toServicing: "Next payment and covenants",
     toFacility: "Terms of the facility",
     limit: "Limit for this lot",
@@ -116,8 +112,6 @@ export const financingWords = inBoth({
     withdraw: "Withdraw your money",
     // history
     historyTitle: "History of the pledge",
-    time: "Time",
-    event: "Event",
     events: {
       Offered: "offered",
       OfferWithdrawn: "offer taken back",
@@ -125,9 +119,6 @@ export const financingWords = inBoth({
       Drawn: "drawn",
       Released: "released",
     },
-    facility: "Facility",
-    amount: "Amount",
-    transaction: "Transaction",
     // rent
     rentTitle: "Rent to collect",
     rentLead:
@@ -139,13 +130,10 @@ export const financingWords = inBoth({
     lead: "リース中のロットを担保に借り入れ、引き出しから担保の解除までを追跡します。",
     noLots: "資金調達できるロットがありません",
     register: "ハードウェアを登録",
-    lot: "ロット",
     ofLot: (id: string) => `ロット${id}`,
-    lotOption: (id: string, model: string, gpus: string) => `ロット${id} · ${model} · ${gpus}基`,
     noFacilities: "現在このロットを受け付けられる案件はありません",
     noFacilitiesHint:
       "案件は、投資家への支払い開始までロットを受け付けます。ロットを掲載している案件は、それ以外を受け付けません。",
-    sponsor: "スポンサー",
     toServicing: "次回の支払いと財務制限条項",
     toFacility: "案件の条件",
     limit: "このロットの限度額",
@@ -240,8 +228,6 @@ export const financingWords = inBoth({
     startPerforming: "引出期間を終了",
     withdraw: "資金を受け取る",
     historyTitle: "担保の履歴",
-    time: "日時",
-    event: "内容",
     events: {
       Offered: "申し出",
       OfferWithdrawn: "申し出の取り下げ",
@@ -249,9 +235,6 @@ export const financingWords = inBoth({
       Drawn: "引き出し",
       Released: "担保解除",
     },
-    facility: "案件",
-    amount: "金額",
-    transaction: "トランザクション",
     rentTitle: "受け取れる賃料",
     rentLead:
       "賃料とその他の収入は、受け取るまでリースコントラクトに保管されます。担保提供中のロットの賃料は案件に支払われます。",

@@ -1,17 +1,14 @@
-import { inBoth } from "../../language.tsx";
+import { withLabels } from "../../words/labels.ts";
 
 /** Texts about what can be done for a facility in trouble. */
-export const workoutWords = inBoth({
+export const workoutWords = withLabels({
   en: {
     title: "Standstills and early exits",
     auctions: "Auctions of the GPUs",
     auctionsLead: "Payments no longer follow the schedule. What the lots sell for repays the tranches in order.",
     noAuction: "No auction is running",
-    lot: "Lot",
     price: "Price now",
     floor: "Can fall to",
-    when: "Time",
-    event: "Event",
     until: "Until",
     paid: "Paid to the facility",
     buy: (lotId: string) => `Buy lot ${lotId}`,
@@ -26,11 +23,8 @@ export const workoutWords = inBoth({
     auctions: "GPUの競売",
     auctionsLead: "分配は予定どおりには行われません。ロットの売却代金を、順位に従って各トランシェの償還に充てます。",
     noAuction: "実施中の競売はありません",
-    lot: "ロット",
     price: "現在価格",
     floor: "下限価格",
-    when: "日時",
-    event: "内容",
     until: "期限",
     paid: "案件への支払額",
     buy: (lotId: string) => `ロット${lotId}を購入`,

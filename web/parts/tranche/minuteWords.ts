@@ -1,8 +1,8 @@
 import { counted, plural } from "../../../server/protocol/plural.ts";
-import { inBoth } from "../../language.tsx";
+import { withLabels } from "../../words/labels.ts";
 
 /** The sentences that explain a facility to a newcomer. */
-export const minuteWords = inBoth({
+export const minuteWords = withLabels({
   en: {
     kind: {
       loan: "Investors lend against GPUs, and lessees pay rent for them. The operator keeps the GPUs once the loan is repaid, and the equity is the borrower's own stake.",
@@ -20,7 +20,6 @@ export const minuteWords = inBoth({
     navWaiting: (paid: string) => `Lessees have also paid ${paid} that waits for a payment date.`,
     navNone: "There is no valid appraisal. Anyone can start a new one.",
     navStale: "This value is not usable now, so no loan or deposit is based on it.",
-    reserve: "Reserve",
     reserveCovers: (target: string, count: number, monthly: string) =>
       `Cash that pays the senior tranche when rent is short. It covers ${counted(count, "month")} of interest and fixed fees, at ${monthly} a month; its target is ${target}.`,
     reserveTarget: (target: string) =>
@@ -78,7 +77,6 @@ export const minuteWords = inBoth({
     navWaiting: (paid: string) => `このほか、リース先が支払済みの${paid}が分配日を待っています。`,
     navNone: "有効な評価がありません。評価は誰でも開始できます。",
     navStale: "この評価額は現在利用できないため、借入や預入に使われません。",
-    reserve: "準備金",
     reserveCovers: (target: string, count: number, monthly: string) =>
       `賃料が不足したときにシニアトランシェへ支払う現金です。利息と固定手数料（月額${monthly}）の${count}か月分にあたり、目標額は${target}です。`,
     reserveTarget: (target: string) =>

@@ -1,13 +1,12 @@
-import { inBoth } from "../../../language.tsx";
+import { withLabels } from "../../../words/labels.ts";
 
 /** Texts of the page that says who may change what. The roles are those of docs/rules/roles.md. */
-export const accessWords = inBoth({
+export const accessWords = withLabels({
   en: {
     title: "Access",
     lead: "Who can change what, and how much notice must they give?",
     waiting: "Announced changes",
     notice: "The administrator’s notice",
-    none: "None",
     announced: "Changes of the rules are announced first",
     announcedHint:
       "Roles, oracles, price parameters and who may hold shares change only after notice. Pauses and freezes need none.",
@@ -21,7 +20,6 @@ export const accessWords = inBoth({
     readyAt: "Possible from",
     expiresAt: "Expires",
     roles: "What each role can do",
-    role: "Role",
     may: "It can",
     holders: "Who, and with what notice",
     vacant: (names: readonly string[]) => `Nobody holds: ${names.join(", ")}. `,
@@ -80,7 +78,6 @@ export const accessWords = inBoth({
     functions: "Every restricted function",
     functionsLead: "Anyone can call the other functions, or a party that the contract names, such as a lot’s operator.",
     function: "Function",
-    contract: "Contract",
     filter: "Find a function, role or account",
     noMatch: "Nothing matches your search",
   },
@@ -89,7 +86,6 @@ export const accessWords = inBoth({
     lead: "誰が何を変更でき、どれだけ前に予告する必要があるかを示します。",
     waiting: "予告中の変更",
     notice: "管理者の予告期間",
-    none: "なし",
     announced: "ルールの変更は事前に予告されます",
     announcedHint:
       "役割、オラクル、価格のパラメーター、保有資格の変更には予告が必要です。一時停止と凍結は即時に行えます。",
@@ -102,7 +98,6 @@ export const accessWords = inBoth({
     readyAt: "実行可能日時",
     expiresAt: "失効日時",
     roles: "各役割にできること",
-    role: "役割",
     may: "できること",
     holders: "該当アカウントと予告期間",
     vacant: (names) => `該当者のいない役割：${names.join("、")}。`,
@@ -161,7 +156,6 @@ export const accessWords = inBoth({
     functions: "制限付きの関数の一覧",
     functionsLead: "その他の関数は、誰でも、またはロットのGPU事業者などコントラクトが指定する当事者が呼び出せます。",
     function: "関数",
-    contract: "コントラクト",
     filter: "関数、役割、アカウントを検索",
     noMatch: "検索に一致するものがありません",
   },

@@ -1,20 +1,15 @@
 import { counted, plural } from "../../../../server/protocol/plural.ts";
-import { inBoth } from "../../../language.tsx";
+import { withLabels } from "../../../words/labels.ts";
 
 /** Texts of the page that attests an inventory. */
-export const attestWords = inBoth({
+export const attestWords = withLabels({
   en: {
     title: "Attest an inventory",
     lead: "Compare your own list of the GPUs that you saw with those that a lot registered. If nothing differs, attest it, which is step 1 of the 4 steps of its verification: from then on the lot's readings count.",
     noLots: "There are no lots yet",
     noLotsHint: "A lot appears here when its operator registers it.",
-    lot: "Lot",
     lotOf: (id: string, count: string, model: string) => `Lot ${id} · ${count} × ${model}`,
     waits: "not attested",
-    operator: "Operator",
-    evidence: "Verification",
-    site: "Site",
-    root: "Identity root",
     list: "Your list",
     listLead:
       "A CSV file as your spreadsheet saves it, with the column uuid or serial, or both. A column model or name is checked against the lot's model. The order of the rows does not matter. The file stays in your browser.",
@@ -34,7 +29,6 @@ export const attestWords = inBoth({
     uncompared: (lots: string) =>
       `Not compared with ${plural(lots.split(",").length, "lot")} ${lots}, whose GPUs could not be read.`,
     differences: "Differences",
-    gpu: "GPU",
     difference: "Difference",
     line: "Line in your list",
     place: "Place in the lot",
@@ -64,13 +58,8 @@ export const attestWords = inBoth({
     lead: "ご自身で確認したGPUの一覧を、ロットに登録されたGPUと比較します。相違がなければ検証レベル1を証明します。以後、そのロットの計測値が集計されます。",
     noLots: "ロットはまだありません",
     noLotsHint: "GPU事業者がロットを登録すると、ここに表示されます。",
-    lot: "ロット",
     lotOf: (id: string, count: string, model: string) => `ロット${id} · ${count} × ${model}`,
     waits: "未証明",
-    operator: "GPU事業者",
-    evidence: "検証レベル",
-    site: "拠点",
-    root: "識別子ルート",
     list: "お手元の棚卸表",
     listLead:
       "表計算ソフトで保存したCSVファイルです。uuid列かserial列、またはその両方が必要です。model列またはname列は、ロットのモデルと照合します。行の順序は問いません。ファイルはブラウザの外に送信されません。",
@@ -89,7 +78,6 @@ export const attestWords = inBoth({
       "このロットはGPUをUUIDで登録しています。一覧にuuid列を追加してください。UUIDはnvidia-smi -Lで確認できます。",
     uncompared: (lots: string) => `ロット${lots}はGPUの一覧を読み込めないため、比較していません。`,
     differences: "相違",
-    gpu: "GPU",
     difference: "相違の内容",
     line: "一覧の行",
     place: "ロット内の位置",

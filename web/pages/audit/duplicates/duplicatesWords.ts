@@ -1,8 +1,8 @@
 import { counted, plural } from "../../../../server/protocol/plural.ts";
-import { inBoth } from "../../../language.tsx";
+import { withLabels } from "../../../words/labels.ts";
 
 /** Texts of the part that finds and proves double registrations. */
-export const duplicatesWords = inBoth({
+export const duplicatesWords = withLabels({
   en: {
     title: "Double registrations",
     lead: "Is any GPU in two lots? Your browser compares all active lots, and the former lists that still count. Anyone can prove a double registration on the chain, and sees first which lot the contracts take for the copy.",
@@ -19,15 +19,8 @@ export const duplicatesWords = inBoth({
     pair: (a: string, b: string) => `Lots ${a} and ${b}`,
     within: (lot: string) => `Within lot ${lot}`,
     shared: (count: string) => `GPUs registered twice: ${count}. The first:`,
-    lot: "Lot",
-    place: "Place",
-    operator: "Operator",
-    evidence: "Verification",
-    lien: "Pledged to",
     noLien: "none",
-    state: "State",
     active: "active",
-    frozen: "frozen",
     keepBounty: "Pay the bounty to my account",
     keepBountyHint: "Otherwise it goes to the treasury, so that an auditor gains nothing from its own finding.",
     prove: "Preview the proof",
@@ -71,15 +64,8 @@ export const duplicatesWords = inBoth({
     pair: (a: string, b: string) => `ロット${a}と${b}`,
     within: (lot: string) => `ロット${lot}の内部`,
     shared: (count: string) => `二重に登録されたGPU：${count}基。最初の1基：`,
-    lot: "ロット",
-    place: "位置",
-    operator: "GPU事業者",
-    evidence: "検証レベル",
-    lien: "担保権者",
     noLien: "なし",
-    state: "状態",
     active: "有効",
-    frozen: "凍結",
     keepBounty: "報奨金をこのアカウントで受け取る",
     keepBountyHint:
       "選択しない場合はトレジャリーに支払われます。監査人が自らの指摘から利益を得ないようにするためです。",

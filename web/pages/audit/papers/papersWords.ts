@@ -1,12 +1,11 @@
-import { inBoth } from "../../../language.tsx";
+import { withLabels } from "../../../words/labels.ts";
 
 /** Texts of the part that saves working papers. */
-export const papersWords = inBoth({
+export const papersWords = withLabels({
   en: {
     title: "Working papers",
     lead: "Save the file of an audit for a facility and a period: a PDF to read, and CSV files and a workbook to calculate with.",
     noFacility: "There are no facilities yet",
-    facility: "Facility",
     from: "First day (UTC)",
     to: "Last day (UTC)",
     toHint: "The closing balances are of the end of this day.",
@@ -35,7 +34,6 @@ export const papersWords = inBoth({
     title: "監査調書",
     lead: "案件と期間を指定して、監査のファイル一式を保存します。閲覧用のPDFと、計算用のCSVファイルおよびExcelファイルが含まれます。",
     noFacility: "案件はまだありません",
-    facility: "案件",
     from: "開始日（UTC）",
     to: "終了日（UTC）",
     toHint: "期末残高は、この日の終了時点のものです。",

@@ -120,7 +120,7 @@ export function Lines() {
               key={share.key}
               {...cells(share)}
               name={words.oneShareOf(tranche(share.classIndex))}
-              left={isKnown ? perShare(share.perShare.onChain, SHARE_DIGITS) : words.notKnown}
+              left={isKnown ? perShare(share.perShare.onChain, SHARE_DIGITS) : words.unknown}
               right={isKnown ? perShare(share.perShare.modelled, SHARE_DIGITS) : undefined}
             >
               <Differences of={share.differences} />

@@ -97,7 +97,7 @@ export function useMoneyPicture(lotCount: number) {
           place={layout.boxes[place]!}
         >
           <span>{words.perShareOf(tranche(share.classIndex))}</span>
-          <Sum text={isKnown ? texts.perShare(share.perShare.onChain) : words.notKnown} room={108} />
+          <Sum text={isKnown ? texts.perShare(share.perShare.onChain) : words.unknown} room={108} />
           <small>{words.among(total, shareCount)}</small>
         </Opener>
       );
@@ -152,7 +152,7 @@ function factsOf({ invoice }: Source, { words, money, hours, language, facility 
       facts.push(
         [words.uptime, percentText(statement.availabilityBps, language)],
         [words.promised, percentText(promisedBps, language)],
-        [words.cut, statement.slaCreditAssets === 0n ? words.noCut : `−${money(statement.slaCreditAssets)}`],
+        [words.cut, statement.slaCreditAssets === 0n ? words.none : `−${money(statement.slaCreditAssets)}`],
       );
     add(words.bonus, statement.bonusAssets, "+");
     add(words.excess, statement.excessCreditAssets, "−");

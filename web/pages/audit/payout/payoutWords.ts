@@ -1,15 +1,14 @@
 import { FORMULA_WORDS } from "../../../../server/model/formulas.ts";
 import { counted, plural } from "../../../../server/protocol/plural.ts";
-import { inBoth } from "../../../language.tsx";
+import { withLabels } from "../../../words/labels.ts";
 
 const listed = (places: readonly number[]) => new Intl.ListFormat("en-GB").format(places.map(String));
 
 /** Texts of the page that checks a payout. */
-export const payoutWords = inBoth({
+export const payoutWords = withLabels({
   en: {
     title: "Check a payout",
     space: " ",
-    facility: "Facility",
     date: "Payout",
     dateOf: (place: string, day: string) => `Payout ${place} · ${day}`,
     closeOf: (place: string, day: string) => `Closing payout ${place} · ${day}`,
@@ -21,7 +20,6 @@ export const payoutWords = inBoth({
     noPayout: "Nothing has been paid out yet",
     firstDue: (day: string) => `The first payout is due on ${day}. It can be checked here once it is on the chain.`,
     neverPaid: "The facility ended before its first payment date.",
-    notKnown: "not known",
 
     // The headline
     allRent: "Rent received and paid out",
@@ -139,10 +137,8 @@ export const payoutWords = inBoth({
     fixedRent: "Fixed rent",
     hoursUsed: "GPU-hours used",
     hourPrice: "Price an hour",
-    uptime: "Uptime",
     promised: "Promised",
     cut: "Downtime cut",
-    noCut: "None",
     bonus: "Energy bonus",
     excess: "Energy cut",
     due: "Due",
@@ -187,7 +183,6 @@ export const payoutWords = inBoth({
     shareFormula: (amount: string, count: string) =>
       `${amount} ÷ ${counted(count, "share")}. It was compared to 27 decimals, as the token keeps it.`,
     lacksCredits: "This server did not give all events in which the token credited this payout.",
-    token: "Token",
     figure: {
       dueAssets: "Amount due",
       rentAssets: "Rent before cuts",
@@ -257,7 +252,6 @@ export const payoutWords = inBoth({
     stateIs: (state: string) => `State afterwards: ${state}.`,
     recomputedToo: "That was recomputed too.",
     footnote: "Payees chose their own names. Cents in the picture are rounded to add up.",
-    transaction: "Transaction",
 
     // The rest
     rest: "Check the rest",
@@ -283,7 +277,6 @@ export const payoutWords = inBoth({
   ja: {
     title: "分配の検証",
     space: "",
-    facility: "案件",
     date: "分配",
     dateOf: (place, day) => `第${place}回・${day}`,
     closeOf: (place, day) => `第${place}回（終了時）・${day}`,
@@ -295,7 +288,6 @@ export const payoutWords = inBoth({
     noPayout: "分配はまだ行われていません",
     firstDue: (day) => `最初の分配の期日は${day}です。チェーンに記録されると、ここで検証できます。`,
     neverPaid: "この案件は最初の分配日の前に終了しました。",
-    notKnown: "不明",
 
     allRent: "受取賃料（全額を分配）",
     paidOut: "支払総額",
@@ -400,10 +392,8 @@ export const payoutWords = inBoth({
     fixedRent: "固定賃料",
     hoursUsed: "利用GPU時間",
     hourPrice: "時間単価",
-    uptime: "可用率",
     promised: "保証値",
     cut: "停止の減額",
-    noCut: "なし",
     bonus: "省電力の加算",
     excess: "電力の減額",
     due: "請求",
@@ -446,7 +436,6 @@ export const payoutWords = inBoth({
     oneShareOf: (tranche) => `${tranche}の1口`,
     shareFormula: (amount, count) => `${amount} ÷ ${count}口。トークンと同じ小数点以下27桁で比較しました。`,
     lacksCredits: "トークンがこの分配を計上したイベントの一部を、サーバーから取得できませんでした。",
-    token: "トークン",
     figure: {
       dueAssets: "支払予定額",
       rentAssets: "減額前の賃料",
@@ -527,7 +516,6 @@ export const payoutWords = inBoth({
     stateIs: (state) => `分配後の状態：${state}。`,
     recomputedToo: "これらも再計算した値です。",
     footnote: "受取人の名称は自己申告です。図の金額は、合計が一致するように丸めています。",
-    transaction: "トランザクション",
 
     rest: "残りを検証",
     restLead: "このページは、このサーバーが持つチェーンの写しを使いました。",

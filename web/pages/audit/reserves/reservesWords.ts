@@ -1,8 +1,8 @@
 import { counted } from "../../../../server/protocol/plural.ts";
-import { inBoth } from "../../../language.tsx";
+import { withLabels } from "../../../words/labels.ts";
 
 /** Texts of the page that compares what the contracts owe with what they hold. */
-export const reservesWords = inBoth({
+export const reservesWords = withLabels({
   en: {
     title: "Reserves",
     lead: "Do the contracts hold all the money that they keep for others?",
@@ -24,8 +24,6 @@ export const reservesWords = inBoth({
     differsHint: (name: string) => `The records of ${name} differ from its events. Its line is open below.`,
     where: (unit: string) => `Where the money is, in ${unit}`,
     whereHint: "Exact amounts. Open a line to see whose money it is.",
-    contract: "Contract",
-    total: "Total",
     empty: (names: readonly string[]) => `Nothing is held or owed by: ${names.join(", ")}. `,
     source:
       "This server read the records and the balances from the chain. That says nothing about the value of the GPUs.",
@@ -93,8 +91,6 @@ export const reservesWords = inBoth({
     differsHint: (name) => `${name}の記録がイベントと一致しません。下に該当行を表示しています。`,
     where: (unit) => `資金の所在（${unit}）`,
     whereHint: "全桁を表示。行を開くと、誰の資金かを確認できます。",
-    contract: "コントラクト",
-    total: "合計",
     empty: (names) => `預かり額も保有額もないコントラクト：${names.join("、")}。`,
     source: "記録と残高は、このサーバーがチェーンから取得しました。GPUの価値を示すものではありません。",
     recomputed: (amount) => `（再計算では${amount}）`,

@@ -58,7 +58,7 @@ export function OpenedFigures({ result: { opened, verdict } }: { result: MeterRe
         rowKey={({ nodeId, deviceIndex }) => `${nodeId} ${deviceIndex}`}
         more={{ hasMore: rows.length > rowCount, isLoadingMore: false, more: () => setRowCount(2 * rowCount) }}
         columns={[
-          { title: proof.device, cell: ({ deviceId }) => <AddressText value={deviceId} /> },
+          { title: proof.gpu, cell: ({ deviceId }) => <AddressText value={deviceId} /> },
           { title: words.node, cell: ({ nodeId }) => String(nodeId) },
           figure(proof.available, proof.sec, (device) => device.availableSec),
           figure(proof.allocated, proof.sec, (device) => device.allocatedSec),

@@ -1,8 +1,8 @@
 import { counted } from "../../../../server/protocol/plural.ts";
-import { inBoth } from "../../../language.tsx";
+import { withLabels } from "../../../words/labels.ts";
 
 /** Texts of the page that verifies a sealed lot's meter. */
-export const meterWords = inBoth({
+export const meterWords = withLabels({
   en: {
     title: "Verify a sealed lot",
     lead: "A sealed host signs a commitment instead of its figures. Your browser checks from public files that the commitments add up to the lot's meter. With a viewing key, it also opens and checks the hidden figures.",
@@ -26,7 +26,6 @@ export const meterWords = inBoth({
     opened: "Hidden figures",
     openedLead: "Your browser opened them. The file has the exact counters and each host's power meter, but no key.",
     save: "Save as CSV",
-    node: "Node",
     stepsLead:
       "These steps do not check that the GPUs are the registered ones. The proof of a GPU-hour and rackbond audit do.",
     steps: {
@@ -74,7 +73,6 @@ export const meterWords = inBoth({
     openedLead:
       "ブラウザ内で復号しました。ファイルには正確なカウンターと各ホストの電力計の値が含まれ、鍵は含まれません。",
     save: "CSVで保存",
-    node: "ノード",
     stepsLead: "GPUが登録されたものかどうかは、ここでは確認しません。GPU時間の証明か rackbond audit で確認できます。",
     steps: {
       publication: "公開ファイルが報告と一致する",

@@ -95,7 +95,7 @@ function TransferForm({ place, coin }: HoldingActionsProps) {
         data-autofocus
       />
       <AmountField
-        label={words.sharesLabel}
+        label={words.shares}
         input={input}
         unit={symbol}
         most={free}

@@ -87,7 +87,7 @@ function ForTranche({ facts, backing }: { facts: Facts; backing: Backing }) {
     <>
       {offered.length > 1 && (classes.length > 2 || of !== offered[0] || chosen !== null) && (
         <NativeSelect
-          label={facilityWords[language].className}
+          label={facilityWords[language].class}
           data={offered.map((one) => ({ value: String(one.classIndex), label: trancheName(facility, one, language) }))}
           value={of.classIndex}
           onChange={(event) => choose(event.currentTarget.value)}

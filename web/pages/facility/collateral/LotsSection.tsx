@@ -184,7 +184,7 @@ export function LotsSection({ facts, backing }: { facts: Facts; backing: Backing
       ) : (
         <Grid
           caption={words.theLots}
-          titles={[named.lot, named.lease, named.evidenceColumn, named.cost, ...Object.values(words.valueTitles)]}
+          titles={[named.lot, named.lease, named.evidence, named.cost, ...Object.values(words.valueTitles)]}
           textCount={3}
           rows={[
             ...rows,

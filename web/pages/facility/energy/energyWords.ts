@@ -1,19 +1,16 @@
 import { counted } from "../../../../server/protocol/plural.ts";
-import { inBoth } from "../../../language.tsx";
+import { withLabels } from "../../../words/labels.ts";
 
 /** Texts about the use of a facility's GPUs, its operating budget and its meters. */
-export const energyWords = inBoth({
+export const energyWords = withLabels({
   en: {
     telemetry: "Utilization and power",
     telemetryLead: "All lots that are pledged today, from the reports on the chain. Figures are for the period shown.",
     days: (count: number) => counted(count, "day"),
     span: "Period shown",
-    allocated: "In use",
     active: "Compute activity",
     utilizationChart: "Share of available GPU time, in percent",
-    facilityPower: "Facility power",
     powerChart: "Average power of the whole facility, in kW",
-    uptime: "Uptime",
     uptimeNote: "Skipped hours and curtailment are no downtime.",
     reporting: "GPUs that report, last hour",
     carbonFree: "Carbon-free energy",
@@ -56,12 +53,9 @@ export const energyWords = inBoth({
     telemetryLead: "チェーン上の報告による、現在の全担保ロットの合計です。数値は表示期間全体のものです。",
     days: (count) => `${count}日間`,
     span: "表示期間",
-    allocated: "使用率",
     active: "演算稼働率",
     utilizationChart: "利用可能なGPU時間に占める割合（%）",
-    facilityPower: "施設電力",
     powerChart: "施設全体の平均電力（kW）",
-    uptime: "可用率",
     uptimeNote: "スキップされた時間と出力抑制は停止に含みません。",
     reporting: "報告しているGPUの割合（直近1時間）",
     carbonFree: "カーボンフリー電力",

@@ -1,7 +1,7 @@
 import { counted } from "../../../../server/protocol/plural.ts";
-import { inBoth } from "../../../language.tsx";
+import { withLabels } from "../../../words/labels.ts";
 
-export const hardwareWords = inBoth({
+export const hardwareWords = withLabels({
   en: {
     summary: (gpus: string, model: string, place: string, count: number) =>
       `${counted(gpus, `${model} GPU`.trim())} (${place}), ${count === 0 ? "not leased" : `leased to ${counted(count, "lessee")}`}. `,
@@ -17,7 +17,6 @@ export const hardwareWords = inBoth({
     ofRent: (part: string) => ` · ${part} of the last rent`,
     notPledged: " · not pledged yet",
     grade: "Grade in the lease",
-    rent: "Rent",
     fixed: (rent: string) => `Fixed, ${rent} a month`,
     stepped: (rent: string) => `In steps, now ${rent} a month`,
     metered: (rate: string) => `By use, ${rate} a GPU-hour`,
@@ -44,7 +43,6 @@ export const hardwareWords = inBoth({
     ofRent: (part) => `・直近賃料の${part}`,
     notPledged: "・担保設定前",
     grade: "契約上の格付け",
-    rent: "賃料",
     fixed: (rent) => `固定・月額${rent}`,
     stepped: (rent) => `段階制・現在の月額${rent}`,
     metered: (rate) => `従量・GPU時間あたり${rate}`,

@@ -1,6 +1,6 @@
 import type { ORDER_STATUSES } from "../../../../server/schemas/exchange.ts";
 import { counted } from "../../../../server/protocol/plural.ts";
-import { inBoth } from "../../../language.tsx";
+import { withLabels } from "../../../words/labels.ts";
 import { JAPANESE_STATUSES } from "../../../words/refusals.ts";
 
 type Status = (typeof ORDER_STATUSES)[number];
@@ -21,7 +21,7 @@ const STATUS_EN: Record<Status, string> = {
 };
 
 /** Texts about trading: orders, the order book, fills. */
-export const tradeWords = inBoth({
+export const tradeWords = withLabels({
   en: {
     book: "Order book",
     bookLead:
@@ -29,7 +29,6 @@ export const tradeWords = inBoth({
     asks: "Asks",
     bids: "Bids",
     price: "Price",
-    shares: "Shares",
     sum: "Sum",
     yield: "Yield",
     emptyAsks: "There are no sell orders",
@@ -37,7 +36,6 @@ export const tradeWords = inBoth({
     yours: "yours",
     dealer: "In this demo a simulated dealer quotes the tranches of Rackbond One, and fills orders at fair prices.",
     buy: "Buy",
-    sell: "Sell",
     value: "Estimated value per share",
     now: "Trade now",
     ownPrice: "Name your own price",
@@ -64,7 +62,6 @@ export const tradeWords = inBoth({
     cancelAllTitle: "Cancel all orders",
     trades: "Trades",
     tradesLead: "Newest first. Only the two parties and auditors can see the accounts.",
-    when: "Time",
   },
   ja: {
     book: "注文板",
@@ -72,7 +69,6 @@ export const tradeWords = inBoth({
     asks: "売り",
     bids: "買い",
     price: "価格",
-    shares: "口数",
     sum: "累計",
     yield: "利回り",
     emptyAsks: "売り注文はありません",
@@ -80,7 +76,6 @@ export const tradeWords = inBoth({
     yours: "自分",
     dealer: "このデモでは、模擬ディーラーがRackbond Oneの各トランシェに気配を提示し、適正な価格の注文を約定します。",
     buy: "購入",
-    sell: "売却",
     value: "1口あたりの評価額",
     now: "今すぐ取引",
     ownPrice: "価格を指定して注文",
@@ -107,6 +102,5 @@ export const tradeWords = inBoth({
     cancelAllTitle: "全注文の取消",
     trades: "取引履歴",
     tradesLead: "新しい順です。アカウントは当事者と監査人だけが閲覧できます。",
-    when: "日時",
   },
 });

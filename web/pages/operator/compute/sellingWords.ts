@@ -1,7 +1,7 @@
-import { inBoth } from "../../../language.tsx";
+import { withLabels } from "../../../words/labels.ts";
 
 /** Texts of the operator's page of the compute market. */
-export const sellingWords = inBoth({
+export const sellingWords = withLabels({
   en: {
     title: "Sell hours",
     lead: "Offer the GPUs that no lease has. Their income goes to whoever gets the lot's rent.",
@@ -14,7 +14,6 @@ export const sellingWords = inBoth({
     offerLead: "The terms of a series never change. Only its floor, its bond, its bastion and its list of buyers can.",
     noLots: "You have no attested lot",
     noLotsHint: "Register a lot and have it attested; then you can offer it here.",
-    lot: "Lot",
     lotName: (lotId: string, count: string, model: string) => `Lot ${lotId} · ${count} × ${model}`,
     leased: "leased",
     leasedHint: "This lot is leased. You can offer only days after the lease and its renewals.",
@@ -54,9 +53,7 @@ export const sellingWords = inBoth({
     waived: "Waived",
 
     powerRange: (least: string, most: string) => `${least} – ${most} USD/MWh`,
-    amount: "Amount",
     unlocked: (amount: string) => `You can withdraw ${amount}`,
-    reason: "Reason",
     maintenanceLead: (count: string) =>
       `Windows left: ${count}. Announce each a day ahead. Buyers get the missing time back, without a penalty.`,
     takeBack: "Take back",
@@ -78,7 +75,6 @@ export const sellingWords = inBoth({
     offerLead: "シリーズの条件は変更できません。変更できるのは下限価格、保証金、踏み台、利用者リストだけです。",
     noLots: "証明済みのロットがありません",
     noLotsHint: "ロットを登録して証明を受けると、ここで販売できます。",
-    lot: "ロット",
     lotName: (lotId: string, count: string, model: string) => `ロット${lotId} · ${model} × ${count}`,
     leased: "リース中",
     leasedHint: "このロットはリース中です。リースとその更新期間より後の日だけを販売できます。",
@@ -117,9 +113,7 @@ export const sellingWords = inBoth({
     waived: "免除済み",
 
     powerRange: (least: string, most: string) => `${least}〜${most} USD/MWh`,
-    amount: "金額",
     unlocked: (amount: string) => `引き出し可能額：${amount}`,
-    reason: "理由",
     maintenanceLead: (count: string) =>
       `残り${count}回です。1日前までに予告してください。停止した時間の分は違約金なしでGPU利用者に返金されます。`,
     takeBack: "回収",

@@ -80,7 +80,7 @@ export function LotFinancing({ lot, loans }: { lot: LotDetail; loans: readonly (
                 rows={events.map((event, place) => ({ ...event, place }))}
                 rowKey={({ place }) => String(place)}
                 columns={[
-                  { key: "at", title: words.time, cell: ({ at }) => <When at={at} /> },
+                  { key: "at", title: words.when, cell: ({ at }) => <When at={at} /> },
                   { key: "kind", title: words.event, cell: ({ kind }) => words.events[kind] },
                   {
                     key: "facility",

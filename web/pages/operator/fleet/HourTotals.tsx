@@ -28,7 +28,7 @@ export function HourTotals({ total, idle }: Pick<LastHour, "total" | "idle">) {
         {total.activeGpuHoursPerMWh !== null && <span className="unit">{words.perMWh}</span>}
       </Figure>
       {!isSeen ? (
-        <Figure label={words.idleGpus}>{words.notKnown}</Figure>
+        <Figure label={words.idleGpus}>{words.unknown}</Figure>
       ) : idle.gpuCount === 0 ? (
         <Figure label={words.idleGpus}>
           {words.none}
@@ -36,7 +36,7 @@ export function HourTotals({ total, idle }: Pick<LastHour, "total" | "idle">) {
         </Figure>
       ) : (
         <Figure label={words.idle(idle.gpuCount)} tone="warn">
-          {idleWh === 0 ? words.notKnown : kWh(idleWh)}
+          {idleWh === 0 ? words.unknown : kWh(idleWh)}
           {idleWh > 0 && (
             <span className="unit">
               {words.idleShare(

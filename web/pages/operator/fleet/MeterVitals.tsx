@@ -25,7 +25,7 @@ export function Uptime({ fleet, lastDay }: MeterProps) {
   const words = useWords(vitalWords);
   const { language } = useLanguage();
   const { availabilityBps, days, promisedBps, lostLotId } = fleet;
-  if (availabilityBps === null) return <Vital title={words.uptime} figure={words.notKnown} scope={words.noHours} />;
+  if (availabilityBps === null) return <Vital title={words.uptime} figure={words.unknown} scope={words.noHours} />;
   const kindOf = (bps: number | null) => (bps === null ? "unknown" : bps < WHOLE_DAY_BPS ? "short" : "whole");
   const shortCount = days.filter((day) => kindOf(day.availabilityBps) === "short").length;
   const downtime = shortCount === 0 ? words.noShortDay : words.shortDays(shortCount);
@@ -45,7 +45,7 @@ export function Uptime({ fleet, lastDay }: MeterProps) {
             <i
               key={dayAt}
               data-kind={kindOf(bps)}
-              title={`${dateText(dayAt, language, "day")}: ${bps === null ? words.notKnown : percentExactText(bps)}`}
+              title={`${dateText(dayAt, language, "day")}: ${bps === null ? words.unknown : percentExactText(bps)}`}
             />
           ))}
         </div>
@@ -67,7 +67,7 @@ export function EnergyEfficiency({ fleet, lastDay }: MeterProps) {
     return (
       <Vital
         title={words.efficiency}
-        figure={words.notKnown}
+        figure={words.unknown}
         scope={days.length === 0 ? words.noHours : words.unmeasured}
       />
     );

@@ -137,7 +137,7 @@ function Owed({ fleet, isOwn, calendars, debts }: MoneyProps & { calendars: Cale
     );
   const [debt, ...others] = debts ?? [];
   if (debt === undefined)
-    return <Vital title={words.debt(isOwn)} figure={debts ? words.notKnown : "…"} scope={debts && words.outside} />;
+    return <Vital title={words.debt(isOwn)} figure={debts ? words.unknown : "…"} scope={debts && words.outside} />;
   const { facilities, dueFirst, overdueAssets } = debt;
   const all = [debt, ...others].flatMap((one) => one.facilities);
   const coin = coinOf(facilities[0]!.asset);

@@ -1,8 +1,8 @@
 import { counted, plural } from "../../../../server/protocol/plural.ts";
-import { inBoth } from "../../../language.tsx";
+import { withLabels } from "../../../words/labels.ts";
 
 /** Texts of the fleet's head and its table of lots. Counts are written already. */
-export const lotWords = inBoth({
+export const lotWords = withLabels({
   en: {
     allReport: (count: string) => (count === "1" ? "The running GPU reports" : `All ${count} running GPUs report`),
     silent: (count: string, all: string) => `No reading from ${count} of ${counted(all, "running GPU")}`,
@@ -30,7 +30,6 @@ export const lotWords = inBoth({
     comma: ", ",
     hosts: (count: string) => counted(count, "host"),
     planned: "Planned",
-    retired: "Retired",
     onOrder: "On order",
     level: (level: number) => `Level ${level} of 4`,
     frozen: "Frozen",
@@ -38,7 +37,6 @@ export const lotWords = inBoth({
     of: (part: string, all: string) => `${part} of ${all}`,
     pricings: { TakeOrPay: "Fixed rent", Metered: "Rent by use", IndexLinked: "Index-linked" },
     signed: "Signed",
-    inDefault: "In default",
     pledged: "Pledged",
     raising: "Being raised",
     funding: "Not drawn yet",
@@ -85,7 +83,6 @@ export const lotWords = inBoth({
     comma: "、",
     hosts: (count) => `ホスト${count}台`,
     planned: "導入予定",
-    retired: "除却",
     onOrder: "発注済み",
     level: (level) => `レベル${level}/4`,
     frozen: "凍結",
@@ -93,7 +90,6 @@ export const lotWords = inBoth({
     of: (part, all) => `${part} / ${all}基`,
     pricings: { TakeOrPay: "固定賃料", Metered: "従量賃料", IndexLinked: "指数連動" },
     signed: "契約済み",
-    inDefault: "債務不履行",
     pledged: "担保提供中",
     raising: "募集中",
     funding: "引き出し前",

@@ -1,13 +1,11 @@
 import { counted } from "../../../../server/protocol/plural.ts";
 import { EFFICIENCY_NAME } from "../../../../server/wording/efficiency.ts";
-import { inBoth } from "../../../language.tsx";
+import { withLabels } from "../../../words/labels.ts";
 
 /** Texts of the fleet's leading figures. `isOwn`: the reader is the lots' operator. */
-export const vitalWords = inBoth({
+export const vitalWords = withLabels({
   en: {
-    none: "None",
     nothing: "Nothing",
-    notKnown: "not known",
     also: "Also ",
     today: "Today",
     rent: "Rent this month",
@@ -40,7 +38,6 @@ export const vitalWords = inBoth({
     owedTo: "Owed to",
     facilities: (count: number) => counted(count, "facility", "facilities"),
     overdue: "Overdue",
-    uptime: "Uptime",
     noHours: "No lot has reported an hour yet",
     ofHours: (count: number) => `of all GPU-hours in ${counted(count, "day")}`,
     shortDays: (count: number) => `${counted(count, "day")} had downtime`,
@@ -64,9 +61,7 @@ export const vitalWords = inBoth({
     noIdle: "among those whose load is measured and public",
   },
   ja: {
-    none: "なし",
     nothing: "なし",
-    notKnown: "不明",
     also: "ほかに",
     today: "今日",
     rent: "今月の賃料",
@@ -99,7 +94,6 @@ export const vitalWords = inBoth({
     owedTo: "借入先",
     facilities: (count) => `${count}件の案件`,
     overdue: "延滞",
-    uptime: "可用率",
     noHours: "報告済みのロットはまだありません",
     ofHours: (count) => `${count}日間の全GPU時間に対する割合`,
     shortDays: (count) => `停止があった日は${count}日`,

@@ -191,7 +191,7 @@ export function DraftForm({ lots, dollar, onDone }: DraftFormProps) {
         )}
       </Section>
       <Fold key={foldedFaultCount} title={words.moreTerms} isOpen={foldedFaultCount > 0} isSection>
-        <Section title={words.rentTitle}>
+        <Section title={words.rent}>
           <Stack gap="sm">
             <Select
               label={words.pricing}

@@ -1,9 +1,8 @@
 import { DRAFT_FAULT_WORDS } from "../../../../server/wording/draftFaultWords.ts";
-import { counted } from "../../../../server/protocol/plural.ts";
-import { inBoth } from "../../../language.tsx";
+import { withLabels } from "../../../words/labels.ts";
 
 /** Texts of the form that drafts a lease. */
-export const draftWords = inBoth({
+export const draftWords = withLabels({
   en: {
     title: "Draft a lease",
     lead: "A draft binds nobody. The lease starts when the lessee has signed the terms and you have opened the lease.",
@@ -11,10 +10,7 @@ export const draftWords = inBoth({
     moreTerms: "More terms: pricing, deposit, service levels and notice",
     currency: "Currency",
     noIndex: "There is no compute index in this currency yet. The keeper creates it; try again in half an hour.",
-    lot: "Lot",
-    lotOption: (id: string, model: string, gpus: string) => `Lot ${id} · ${model} · ${counted(gpus, "GPU")}`,
     noLots: "You have no lots that are free to lease",
-    lessee: "Lessee",
     lesseeHint: "Account or wallet contract of the lessee",
     demoLessee: "The demo's simulated lessee",
     payee: "The rent goes to",
@@ -23,7 +19,6 @@ export const draftWords = inBoth({
     start: "Start",
     startHint: "At midnight UTC. The lease must be signed and opened by the end of that day.",
     months: "Months",
-    rentTitle: "Rent",
     pricing: "Pricing",
     TakeOrPay: "Fixed monthly rent",
     Metered: "By use, per GPU-hour",
@@ -86,10 +81,7 @@ export const draftWords = inBoth({
     moreTerms: "その他の条件（料金方式、敷金、サービス水準、解約）",
     currency: "通貨",
     noIndex: "この通貨の計算指数はまだありません。キーパーが作成しますので、30分後に再度お試しください。",
-    lot: "ロット",
-    lotOption: (id: string, model: string, gpus: string) => `ロット${id} · ${model} · ${gpus}基`,
     noLots: "リースできる空きロットがありません",
-    lessee: "リース先",
     lesseeHint: "リース先のアカウントまたはウォレットコントラクト",
     demoLessee: "デモのシミュレーションのリース先",
     payee: "賃料の受取人",
@@ -98,7 +90,6 @@ export const draftWords = inBoth({
     start: "開始日",
     startHint: "UTCの0時に始まります。その日のうちに署名と開始を済ませる必要があります。",
     months: "期間（月）",
-    rentTitle: "賃料",
     pricing: "料金方式",
     TakeOrPay: "固定賃料（月額）",
     Metered: "従量制（GPU時間あたり）",

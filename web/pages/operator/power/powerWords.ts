@@ -1,7 +1,7 @@
 import { counted } from "../../../../server/protocol/plural.ts";
-import { inBoth } from "../../../language.tsx";
+import { withLabels } from "../../../words/labels.ts";
 
-export const powerWords = inBoth({
+export const powerWords = withLabels({
   en: {
     title: "Power",
     lead: "Payers buy the power that a lot gives up. They pay ahead, the lot's meters decide what was delivered, and the income goes to whoever gets the lot's rent.",
@@ -11,10 +11,6 @@ export const powerWords = inBoth({
     noContract: "This deployment has no power programmes",
     noContractHint: "Version 0.1.0 made it. Power programmes need a deployment of this version.",
     kinds: { DemandResponse: "Demand response", EnergySale: "Energy sale", Mining: "Mining" },
-    site: "Site",
-    lot: "Lot",
-    lease: "Lease",
-    state: "State",
     hours: "Hours",
     hourCount: (count: number) => `${count} h`,
 
@@ -51,7 +47,6 @@ export const powerWords = inBoth({
     offer: "Energy offered over all hours",
     most: "At most",
     preview: "Preview",
-    close: "Close",
 
     results: "Commitments and results",
     resultsLead:
@@ -87,10 +82,6 @@ export const powerWords = inBoth({
     noContractHint:
       "バージョン0.1.0で構築された環境です。電力プログラムには、現在のバージョンで構築した環境が必要です。",
     kinds: { DemandResponse: "デマンドレスポンス", EnergySale: "売電", Mining: "マイニング" },
-    site: "拠点",
-    lot: "ロット",
-    lease: "リース",
-    state: "状態",
     hours: "時間帯",
     hourCount: (count: number) => `${count}時間`,
 
@@ -127,7 +118,6 @@ export const powerWords = inBoth({
     offer: "応募量（全時間の合計）",
     most: "上限",
     preview: "プレビュー",
-    close: "閉じる",
 
     results: "応募と結果",
     resultsLead:

@@ -206,7 +206,7 @@ function Sound({ list }: { list: DeviceList }) {
         </Text>
       </Group>
       <Figures>
-        <Figure label={words.boards}>{countText(list.names.length, language)}</Figure>
+        <Figure label={words.gpus}>{countText(list.names.length, language)}</Figure>
         <Figure label={words.hosts}>{countText(list.hosts.length, language)}</Figure>
         <Figure label={words.root} note={words.rootNote}>
           <Text component="span" fz="md" fw={500}>
@@ -231,7 +231,7 @@ function Sound({ list }: { list: DeviceList }) {
           rowKey={({ hostname }) => hostname}
           columns={[
             { key: "host", title: words.host, cell: ({ hostname }) => hostname },
-            { key: "boards", title: words.boards, isFigure: true, cell: (row) => countText(row.boardCount, language) },
+            { key: "boards", title: words.gpus, isFigure: true, cell: (row) => countText(row.boardCount, language) },
             { key: "key", title: words.nodeKey, cell: ({ keyHash }) => <AddressText value={keyHash} /> },
           ]}
         />

@@ -1,8 +1,8 @@
 import { counted } from "../../../../server/protocol/plural.ts";
-import { inBoth } from "../../../language.tsx";
+import { withLabels } from "../../../words/labels.ts";
 
 /** Texts about registering hardware. */
-export const registerWords = inBoth({
+export const registerWords = withLabels({
   en: {
     title: "Register hardware",
     lead: "A lot is a group of GPUs of one model at one site. Your list of GPUs is checked in this browser. Nothing is sent before you confirm it in your wallet.",
@@ -10,12 +10,9 @@ export const registerWords = inBoth({
     // site
     siteTitle: "The site",
     siteLead: "The place where the hardware is. The account that registers a site becomes its operator.",
-    site: "Site",
     siteOption: (id: string, country: string, zone: string) => `Site ${id} · ${country} · ${zone}`,
     newSite: "Register a site",
-    country: "Country",
     countryHint: "Type its name",
-    gridZone: "Grid zone",
     gridZoneHint: "Bidding zone or balancing area, for example ERCOT or FI",
     badCountry: "There is no such country",
     badZone: "Enter 1 to 31 characters",
@@ -24,7 +21,6 @@ export const registerWords = inBoth({
     lotTitle: "The lot",
     lotLead:
       "The cost and the first day of service determine depreciation and the size of the performance deposit. You can correct them only until the lot is leased or pledged.",
-    model: "GPU model",
     modelHint: (tdp: string) => `Thermal design power ${tdp} W`,
     noModels: "No GPU models have been registered yet",
     cost: "Acquisition cost of the lot",
@@ -59,12 +55,8 @@ export const registerWords = inBoth({
     withoutUuid: (count: string) =>
       `${counted(count, "GPU has", "GPUs have")} no UUID. NVIDIA's exporter names GPUs by UUID, so readings of NVIDIA GPUs will not arrive. Add the column uuid (nvidia-smi --query-gpu=uuid,serial --format=csv prints both).`,
     unusedColumns: (titles: string) => `These columns are not used: ${titles}`,
-    boards: "GPUs",
-    hosts: "Hosts",
-    root: "Identity root",
     rootNote: "identifies the GPUs and their hosts' keys on the chain",
     hostTable: "Hosts in the list",
-    host: "Host",
     nodeKey: "Key hash",
     hostsMore: (count: string) => counted(count, "more host"),
     // enrolment
@@ -115,12 +107,9 @@ export const registerWords = inBoth({
     connect: "登録するにはGPU事業者のウォレットを接続してください。一覧の検証はウォレットなしでも可能です。",
     siteTitle: "拠点",
     siteLead: "ハードウェアの設置場所です。拠点を登録したアカウントがそのGPU事業者になります。",
-    site: "拠点",
     siteOption: (id: string, country: string, zone: string) => `拠点${id} · ${country} · ${zone}`,
     newSite: "拠点を登録",
-    country: "国",
     countryHint: "国名を入力してください",
-    gridZone: "系統区域",
     gridZoneHint: "入札区域または需給調整区域（例：ERCOT、FI）",
     badCountry: "該当する国がありません",
     badZone: "1〜31文字で入力してください",
@@ -128,7 +117,6 @@ export const registerWords = inBoth({
     lotTitle: "ロット",
     lotLead:
       "取得原価と供用開始日は、減価償却と保証金の額を決めます。訂正できるのは、ロットをリースするか担保に提供するまでです。",
-    model: "GPUモデル",
     modelHint: (tdp: string) => `熱設計電力${tdp} W`,
     noModels: "GPUモデルはまだ登録されていません",
     cost: "ロットの取得原価",
@@ -163,12 +151,8 @@ export const registerWords = inBoth({
     withoutUuid: (count: string) =>
       `${count}基のGPUにUUIDがありません。NVIDIAのexporterはGPUをUUIDで示すため、NVIDIAのGPUの計測値は届きません。uuid列を追加してください（nvidia-smi --query-gpu=uuid,serial --format=csv で両方を出力できます）。`,
     unusedColumns: (titles: string) => `次の列は使用されません：${titles}`,
-    boards: "GPU",
-    hosts: "ホスト",
-    root: "識別子ルート",
     rootNote: "GPUとホストの鍵をチェーン上で識別します",
     hostTable: "一覧のホスト",
-    host: "ホスト",
     nodeKey: "鍵ハッシュ",
     hostsMore: (count: string) => `ほか${count}ホスト`,
     sendLead: "登録済みのホストは省略されます。中断した場合は、同じファイルでもう一度始めてください。",

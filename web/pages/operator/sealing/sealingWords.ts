@@ -1,9 +1,9 @@
 import { counted } from "../../../../server/protocol/plural.ts";
-import { inBoth } from "../../../language.tsx";
+import { withLabels } from "../../../words/labels.ts";
 import { MAX_MONTH_COUNT } from "./months.ts";
 
 /** Texts about making a lot's secret and its viewing keys. */
-export const sealingWords = inBoth({
+export const sealingWords = withLabels({
   en: {
     title: (lotId: string) => `Sealing of lot ${lotId}`,
     lead: "Sealing is optional. It hides each host's load, and changes no meter, invoice or value. A lot with one tenant still shows that tenant's load. All keys are made in your browser.",
@@ -22,7 +22,6 @@ export const sealingWords = inBoth({
       tenant: "Its own hosts, in the months of its lease.",
       agent: "Its host, in all months. The agent seals with this key.",
     },
-    hosts: "Hosts",
     node: (nodeId: string) => `node ${nodeId}`,
     first: "First month (UTC)",
     last: "Last month (UTC)",
@@ -51,7 +50,6 @@ export const sealingWords = inBoth({
       tenant: "利用しているホストの、リース期間の月。",
       agent: "そのホストの全期間。エージェントはこの鍵で封印します。",
     },
-    hosts: "ホスト",
     node: (nodeId: string) => `ノード${nodeId}`,
     first: "最初の月（UTC）",
     last: "最後の月（UTC）",

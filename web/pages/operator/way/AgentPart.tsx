@@ -42,7 +42,7 @@ function Setup({ lot, nodes }: AgentProps) {
   });
   return (
     <>
-      <Section title={words.hostTitle} lead={words.hostLead}>
+      <Section title={words.host} lead={words.hostLead}>
         <Select
           aria-label={words.node}
           placeholder={words.anyHost}
