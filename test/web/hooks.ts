@@ -28,6 +28,7 @@ const REACT = {
     if (!hasRun.current) drawing.cleanUps.push(effect());
     hasRun.current = true;
   },
+  useMemo: (compute: () => unknown) => compute(),
   useEffectEvent: (handler: unknown) => handler,
 };
 

@@ -1,7 +1,7 @@
 import { MaxUint256 } from "ethers";
 
 import { PRICE_SCALE } from "../../server/model/market.ts";
-import { NOW, at, by } from "./scripted.ts";
+import { NOW, at, by, stateOf } from "./scripted.ts";
 
 // The answers of a market at 50 % in which nobody pays interest. One party has posted 20,000 shares.
 
@@ -30,6 +30,22 @@ export function loanOf(owner: string, debtAssets: bigint, collateralShares = 20_
       lastUpdateAt: NOW,
       feeWad: 0n,
     },
+  };
+}
+
+/** The answers by which a senior share is worth so many cents, for the check of a buyer's price. */
+export function appraisalOf(cents: bigint) {
+  return {
+    "senior.facility": at("facility"),
+    "senior.totalSupply": 100n,
+    "facility.asset": at("asset"),
+    "facility.state": stateOf("Performing"),
+    "facility.classCount": 1n,
+    "facility.classToken": at("senior"),
+    "facility.outstandingAssets": 0n,
+    "facility.claimAssets": 0n,
+    "leases.leaseCount": 1n,
+    "valuation.classValue": { exitAssets: cents, entryAssets: cents, computedAt: NOW },
   };
 }
 

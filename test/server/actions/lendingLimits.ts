@@ -9,6 +9,7 @@ import { PRICE_SCALE } from "../../../server/model/market.ts";
 import { RAY, WAD } from "../../../server/protocol/units.ts";
 import {
   DAY,
+  DEPLOYMENT,
   HOUR,
   LACKING,
   MARKET,
@@ -21,7 +22,7 @@ import {
   refused,
   stateOf,
 } from "../../worlds/scripted.ts";
-import { MARKET_ANSWERS, UNIT_SHARES, USD, loanOf, pricesOf } from "../../worlds/scriptedLoan.ts";
+import { MARKET_ANSWERS, UNIT_SHARES, USD, appraisalOf, loanOf, pricesOf } from "../../worlds/scriptedLoan.ts";
 
 const SHARES = { "senior.symbol": "A", "senior.decimals": 6n, "senior.balanceOf": 100n, "senior.allowance": 0n };
 const USUAL = { ...MARKET_ANSWERS, ...SHARES, "gate.holderOf": { listed: true, category: 1n }, "gate.minCategory": 0n };
@@ -38,7 +39,15 @@ describe("the limits of a lending preview", () => {
       moves: moves.map(([verb, asked]) => ({ verb, asked })),
     });
     const check = casesOf({ ...USUAL, ...loanOf("me", 1_000n * USD), market: MARKET }, async ({ context, answers }) =>
-      outlineOf(await movesPlan(context, answers["market"] as typeof MARKET, answers["moves"] as Move[]), KNOWN),
+      outlineOf(
+        await movesPlan(
+          context,
+          answers["market"] as typeof MARKET,
+          answers["moves"] as Move[],
+          new Set(answers["mined"] as string[]),
+        ),
+        KNOWN,
+      ),
     );
     const [lending, LENT] = [moving(["supply", 5n]), "approve(markets 5), supply(5 0 me)"];
     const closed = { "gate.holderOf": { listed: false } };
@@ -67,6 +76,11 @@ describe("the limits of a lending preview", () => {
     check(
       "refuses to lend against a price in another currency",
       { ...lending, "senior.facility": at("facility"), "facility.asset": at("yen") },
+      "Invest_OtherCurrency",
+    );
+    check(
+      "refuses to lend against the shares of a vault in another currency",
+      { ...lending, deployment: { ...DEPLOYMENT, vaults: [{ address: at("senior"), asset: at("yen") }] } },
       "Invest_OtherCurrency",
     );
     check(
@@ -114,6 +128,8 @@ describe("the limits of a lending preview", () => {
       { ...pledging, "markets.borrow": refused("Market_Paused") },
       "Market_Paused",
     );
+    check("does not pledge again in a second attempt", { ...pledging, mined: ["Pledge 100"] }, "borrow(5 0 me me)");
+    check("does not repay again in one", { ...moving(["repay", 5n]), mined: ["Repay 5"] }, "Market_ZeroAmount");
 
     const ALL = `approve(markets 1001000001), repay(0 ${1_000n * USD * UNIT_SHARES} me)`;
     check("allows a thousandth more for a whole debt", moving(["repay", "all"]), ALL);
@@ -206,6 +222,14 @@ describe("the limits of a lending preview", () => {
       { "senior.canTransfer": false, "senior.canReceive": false },
       "ERC7943CannotReceive",
     );
+    check(
+      "names a buyer's category that is too low",
+      { "senior.canTransfer": false, "senior.canReceive": false, "gate.minCategory": 2n },
+      "Credential_CategoryTooLow",
+    );
+    check("asks again at a price far above the value", appraisalOf(90n), `${BID}, far price`);
+    check("does not near it", appraisalOf(91n), BID);
+    check("names one share to write off a loan without any", loanOf("borrower", 1n, 0n), /bid\(borrower 1 0 /);
     const checkCost = planned(({ preview }) =>
       Object.entries(preview!).flatMap(([name, value]) => (/Assets|Shares/.test(name) ? [value as bigint] : [])),
     );

@@ -15,6 +15,7 @@ import {
   refused,
   stateOf,
 } from "../../worlds/scripted.ts";
+import { appraisalOf } from "../../worlds/scriptedLoan.ts";
 
 const ASSETS = 1_000_000_000n;
 const KNOWN = {
@@ -193,6 +194,13 @@ describe("the limits of a vault's preview", () => {
     check("refuses a price above it", { maxPrice: 9n }, "Vault_PriceAbove");
     check("refuses what is not offered", { "vault.offeredAssets": LACKING }, "Vault_NotOffered");
     check("refuses a buyer who may not hold the shares", { "senior.canReceive": false }, "Invest_NoCredential");
+    check(
+      "names a category that is too low",
+      { "senior.canReceive": false, "gate.minCategory": 2n },
+      "Credential_CategoryTooLow",
+    );
+    check("asks again at a price far above the value", appraisalOf(181n), `${bought(10)}, far price`);
+    check("does not near it", appraisalOf(182n), bought(10));
     check("refuses a buyer without the money", { "asset.balanceOf": 9n }, "Invest_NotEnough");
   });
 });

@@ -165,6 +165,27 @@ describe("the limits of the follower", () => {
       expect([await outcomeOf(followerOf().catchUp()), await storedHashes()]).to.deep.equal(["Follow_Incomplete", []]);
     });
 
+    for (const [what, added] of Object.entries({
+      vault: { vaults: [{ address: at("yenVault"), startBlock: 4 }] },
+      Faults: { replacedFaults: [{ address: at("oldFaults"), untilBlock: 4 }] },
+    }))
+      it(`reads again from the first block of a ${what} that is new in the deployment file`, async () => {
+        node.siteBlocks = [3, 4];
+        await followerOf().catchUp();
+        await store.db.query("delete from events");
+        await followerOf({ deployment: { ...deployment, ...added }, isOwnChain: true }).catchUp();
+        expect(await storedHashes()).to.deep.equal([node.hashOf(4)]);
+      });
+
+    it("reads no further for a waiting caller while an event is missing", async () => {
+      const follower = followerOf();
+      node.onLogs = () => [];
+      expect(await outcomeOf(follower.catchUp())).to.equal("Follow_Incomplete");
+      Object.assign(node, { headNumber: 6, siteBlocks: [3, 6], onLogs: (logs: RpcLog[]) => logs });
+      await follower.extraTurn();
+      expect([await storedHashes(), follower.isCompleteAt(1n)]).to.deep.equal([[], false]);
+    });
+
     it("is complete up to the time of the compared block, and no further", async () => {
       const follower = followerOf();
       await follower.catchUp();

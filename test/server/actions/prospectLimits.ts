@@ -1,0 +1,277 @@
+import type { Plan } from "../../../server/actions/action.ts";
+import { figureText } from "../../../server/actions/figures.ts";
+import { lendingWarnings } from "../../../server/actions/lending/lendingRisks.ts";
+import { movesPlan, type Move } from "../../../server/actions/lending/markets.ts";
+import { readDeposit, readTranche, readVault } from "../../../server/actions/shares/prospects.ts";
+import { withReturns } from "../../../server/actions/shares/returns.ts";
+import { withYieldToWorst } from "../../../server/actions/shares/yieldToWorst.ts";
+import { PRICE_SCALE } from "../../../server/model/market.ts";
+import { WAD, YEAR_SEC } from "../../../server/protocol/units.ts";
+import { MARKET, NOW, at, casesOf, outlineOf, stateOf, type Scripted } from "../../worlds/scripted.ts";
+import { MARKET_ANSWERS, loanOf } from "../../worlds/scriptedLoan.ts";
+
+// What a portal says about a facility with 1,000 senior shares that pay 1,100 in a year, and 1,000 shares of equity that
+// get 1,200. If the largest lessee defaults, the senior shares lose 600 and the equity gets 300.
+
+const paying = (assets: number) => [{ dueAt: String(NOW + YEAR_SEC), assets: String(assets) }];
+const run = (scenario: string, lostAssets: number, equityAssets: number) => {
+  return { scenario, classLossAssets: [String(lostAssets)], classOwedAssets: ["500"], payments: paying(equityAssets) };
+};
+const SIZE = { totalShares: "1000", targetAssets: "1000", owedAssets: "1000" };
+const CLASSES = ["Senior", "Residual"].map((kind, classIndex) => ({ kind, classIndex, ...SIZE }));
+const WORTH = CLASSES.map((one) => ({ ...one, accruedAssets: "0", entryPriceWad: String(WAD), isUsable: true }));
+const PORTAL: Record<string, object> = {
+  facility: { state: "Performing", classes: CLASSES, assetSymbol: "USD", assetDecimalCount: 0, raiseUntilAt: "0" },
+  value: { asOfAt: String(NOW), classes: WORTH.map((one) => ({ ...one, scheduledYieldBps: 1_100 })) },
+  calendar: {
+    items: [{ ...paying(0)[0], classes: [{ interestDueAssets: "100", principalDueAssets: "1000", leftAssets: "0" }] }],
+  },
+  outcomes: {
+    asOfAt: String(NOW),
+    outcomes: [run("Base", 0, 1_200), run("Default", 600, 300), run("Downturn", 800, 0)],
+    defaultLossAssets: ["600"],
+    stops: [run("Leaving", 100, 500)],
+  },
+  pool: { usageLeaseCount: 0 },
+  market: {
+    ...{ id: MARKET.id, facility: "facility", classIndex: 0, isInDeployment: true, supplyRateBps: 400 },
+    ...{ priceScaled: String(PRICE_SCALE), params: { lltv: String(MARKET.params.lltv) } },
+    ...{ totalSupplyAssets: "1000", totalSupplyShares: "0", totalBorrowAssets: "500", totalBorrowShares: "500000000" },
+  },
+  positions: { items: [{ borrowShares: "500000000", collateralShares: "1000" }] },
+  vault: { exitAssets: "2000" },
+  holdings: { items: [{ facility: "facility", classIndex: 0, shares: "1", isUsable: true, exitAssets: "1000" }] },
+};
+
+/** A context with that portal. `portal` changes fields of its answers, and null makes one fail. */
+function withPortal({ context, answers }: Scripted) {
+  const changes = (answers["portal"] ?? {}) as Record<string, object | null>;
+  const request = (_: string, path: string) => {
+    const last = path.split("?")[0]!.split("/").at(-1)!;
+    const name = last in PORTAL ? last : last === MARKET.id ? "market" : "facility";
+    if (changes[name] === null) return Promise.reject(new Error("no answer"));
+    return Promise.resolve({ ...PORTAL[name], ...changes[name] } as { items?: object[] });
+  };
+  const api = { request, list: async (path: string) => (await request("GET", path)).items };
+  return { ...context, api: (answers["portal"] === null ? undefined : api) as NonNullable<typeof context.api> };
+}
+
+const KNOWN = {
+  exit: /Not all rent is committed/,
+  unchecked: /whether a lessee may leave/,
+  wait: /earns nothing/,
+  today: /raise ends today/,
+  risk: /can still bring a loss/,
+  callable: /No payoff yields less|In the worst payoff/,
+  unknown: /yield to worst is not known/,
+  ask: /Add --api/,
+};
+const told = ({ effects, warnings = [] }: Plan, label = /./) => [
+  ...effects
+    .filter((one) => label.test(one.label.en))
+    .map(({ after, tone }) => figureText(after) + (tone === "bad" ? "!" : "")),
+  ...outlineOf({ warnings }, KNOWN),
+];
+const PLAN = { steps: [], effects: [] };
+const earlyExit = { lotId: "1", leaseCount: 1, exitAt: "0", feeAssets: "0", owedAssets: null };
+const losing = (lostAssets: number) => ({ outcomes: [run("Base", 0, 1_200)], defaultLossAssets: [String(lostAssets)] });
+
+describe("the yield and the loss that a preview names", () => {
+  describe("for a buyer", () => {
+    const check = casesOf({}, async (chain) => {
+      const bought = { facility: "facility", classIndex: 0, dirtyWad: WAD, ...(chain.answers["bought"] as object) };
+      return told(await withReturns(withPortal(chain), bought, PLAN));
+    });
+    const [SENIOR, equity] = ["10.00 %, -60.0 %!", { bought: { classIndex: 1 } }];
+    check("are those of the senior tranche", {}, SENIOR);
+    check(
+      "are those of the equity at the buyer's price",
+      { bought: { classIndex: 1, dirtyWad: (WAD * 12n) / 10n } },
+      "0.0 %, -75.0 %!",
+    );
+    check("do not let no loss read as no risk", { portal: { outcomes: losing(0) } }, "10.00 %, 0.0 %, risk");
+    check("are unknown, and not zero, without the scenarios", { portal: { outcomes: null } }, "10.00 %, not known!");
+    check("are unknown without the facility", { portal: { facility: null } }, "not known, not known!");
+    check("have no yield in enforcement", { portal: { facility: { state: "Enforcement" } } }, "not known, -60.0 %!");
+    const nothing = { outcomes: [run("Base", 0, 0), run("Default", 0, 0)] };
+    check(
+      "are a whole loss if nothing comes back",
+      { ...equity, portal: { outcomes: nothing } },
+      "-100.0 %, -100.0 %!",
+    );
+    check("ask for a portal if there is none", { portal: null, bought: { isSubscription: true } }, "wait, ask");
+    const raising = { portal: { facility: { state: "Raising" } } };
+    check(
+      "name the wait of a raise",
+      { ...raising, bought: { isSubscription: true } },
+      "10.00 %, 11.00 %, -60.0 %!, wait",
+    );
+    check(
+      "say that the equity's figures leave it out",
+      { ...raising, ...equity },
+      "not known, 20.0 %, -70.0 %!, today",
+    );
+    check(
+      "name an early exit, and its loss of what is owed then",
+      { portal: { pool: { earlyExit } } },
+      `${SENIOR}, -20.0 %!, exit`,
+    );
+    check("name that loss for the equity", { ...equity, portal: { pool: { earlyExit } } }, /-50\.0 %!, exit$/);
+    check("say so if the exit cannot be checked", { portal: { pool: null } }, /unchecked$/);
+    check("say so of an older portal", { portal: { pool: { usageLeaseCount: undefined } } }, /unchecked$/);
+  });
+
+  describe("for the equity of a purchase that can be called", () => {
+    const callable = { ownership: "purchase", callableAt: "1" };
+    const portalOf = (assets: number, facility = {}) => {
+      const payoffs = [{ payoffAt: "0", state: "Performing", payments: paying(assets) }];
+      return { portal: { facility: { ...callable, ...facility }, outcomes: { payoffs } } };
+    };
+    const usual = {
+      ...portalOf(1_100),
+      "equity.facility": at("facility"),
+      "senior.facility": at("facility"),
+      "equity.totalSupply": 1_000n,
+      "facility.isPurchase": true,
+      "facility.classCount": 2n,
+      "facility.classToken": at("equity"),
+      "facility.state": stateOf("Performing"),
+      "facility.asset": at("asset"),
+    };
+    const check = casesOf(usual, async (chain) => {
+      const bought = { shareToken: at("equity"), asset: at("asset"), shares: 10n, assets: 10n };
+      return told(
+        await withYieldToWorst(withPortal(chain), { ...bought, ...(chain.answers["bought"] as object) }, PLAN),
+      );
+    });
+    check("include the worst payoff", {}, "20.00 %, 10.00 %, callable");
+    check("mark a loss in it", portalOf(999), /!, callable$/);
+    check("mark no loss if the price comes back", portalOf(1_000), /[^!], callable$/);
+    check("are unknown for a price in another token", { bought: { asset: at("yen") } }, "not known, unknown");
+    check("are unknown without the payoffs", { portal: { facility: callable } }, "not known, unknown");
+    check("are unknown if nothing can be read", { portal: null }, "not known, unknown, ask");
+    check("leave out the senior tranche", { bought: { shareToken: at("senior") } }, "");
+    check("leave out one that was paid off", portalOf(1_100, { paidOffAt: "1" }), "");
+    check("leave out one in enforcement", { "facility.state": stateOf("Enforcement") }, "");
+  });
+
+  describe("for a market", () => {
+    const { totalBorrowShares } = PORTAL["market"] as { totalBorrowShares: string };
+    const stored = { ...loanOf("me", 0n)["markets.market"], totalSupplyAssets: 1_000n, totalBorrowAssets: 500n };
+    const usual = {
+      ...MARKET_ANSWERS,
+      ...loanOf("me", 0n),
+      "markets.market": { ...stored, totalBorrowShares: BigInt(totalBorrowShares) },
+      "gate.holderOf": { listed: true },
+      move: { verb: "supply", asked: 1_000n },
+    };
+    const check = casesOf(usual, async (chain) =>
+      told(await movesPlan(withPortal(chain), MARKET, [chain.answers["move"] as Move]), /^Loss|^The same/),
+    );
+    const UNKNOWN = "not known!, up to 100%!";
+    check(
+      "are a part of the deposits with the new one, and of a loan at the limit",
+      {},
+      "-7.65 %!, -30.4 %!, up to 100%!",
+    );
+    check("are unknown for a stranger's market", { portal: { market: { isInDeployment: false } } }, UNKNOWN);
+    check("are unknown without a price", { portal: { market: { priceScaled: null } } }, UNKNOWN);
+    check("are unknown without the loans", { portal: { positions: null } }, UNKNOWN);
+    check("name an early exit to a lender", { portal: { pool: { earlyExit } } }, /exit$/);
+    check("name it to a borrower", { portal: { pool: { earlyExit } }, move: { verb: "borrow", asked: 1n } }, "exit");
+
+    const deal = {
+      ...usual,
+      "facility.state": stateOf("Performing"),
+      "facility.sponsor": at("sponsor"),
+      "facility.asset": at("asset"),
+      ...Object.fromEntries(
+        ["lotCount", "couponE7", "capitalAssets", "paymentCount", "paymentAt"].map((view) => [`facility.${view}`, 0n]),
+      ),
+      "facility.claimAssets": 100n,
+      "facility.fees": [],
+      "facility.enforcementAssets": [100n, 10n],
+      "currencies.rateOf": { rateRay: 1n },
+      "registry.lotCount": 0n,
+      ...Object.fromEntries(
+        ["senior", "equity"].flatMap((name) => [
+          [`${name}.totalSupply`, 0n],
+          [`${name}.balanceOf`, 0n],
+        ]),
+      ),
+    };
+    const STRESS = {
+      sale: /after enforcement/,
+      lenders: /Depositors would/,
+      loan: /Your loan could/,
+      unread: /could not be checked for/,
+    };
+    const checkStress = casesOf(deal, async ({ context, answers }) => {
+      const market = { ...MARKET, params: { ...MARKET.params, ...(answers["params"] as object) } };
+      const downturn = { trancheBps: 1, depositsBps: 0, atLimitBps: 0, ...(answers["downturn"] as object) };
+      const warnings = await lendingWarnings(context, market, answers["loanBps"] as number, downturn as never);
+      return outlineOf({ warnings }, STRESS);
+    });
+    checkStress("leave out a downturn that costs the lenders nothing", {}, "");
+    for (const name of ["depositsBps", "atLimitBps"])
+      checkStress(
+        `name one with any ${name}, although the appraisal is good`,
+        { downturn: { [name]: 1 } },
+        "sale, lenders",
+      );
+    checkStress("leave it out for a borrower whose loan stands", { downturn: { atLimitBps: 1 }, loanBps: 5_000 }, "");
+    checkStress(
+      "warn of any loan against weak equity",
+      { params: { collateralToken: at("equity") }, loanBps: 1 },
+      "sale, loan",
+    );
+    casesOf(deal, async (chain) => {
+      const { warnings = [] } = await movesPlan(withPortal(chain), MARKET, [{ verb: "supply", asked: 1_000n }]);
+      return warnings.map(({ en }) => en);
+    })(
+      "are those of the downturn in its warning",
+      {},
+      /shares would lose 80\.0 %\. Depositors would lose 16\.4 % .* 65\.2 % of a loan/,
+    );
+  });
+
+  describe("for a holding", () => {
+    const checkOf = (read: (api: ReturnType<typeof withPortal>["api"]) => Promise<object>) =>
+      casesOf({}, async (chain) => Object.values(await read(withPortal(chain).api)) as unknown[]);
+    const check = checkOf((api) => readTranche(api, "facility", 0));
+    check("are those at its value", {}, "1000, 6000");
+    check(
+      "have no yield without a usable price",
+      { portal: { value: { classes: [{ ...WORTH[0], isUsable: false }] } } },
+      "null, 6000",
+    );
+    check(
+      "have none that the rent cannot pay",
+      { portal: { outcomes: { outcomes: [run("Base", 1, 0)] } } },
+      "null, 6000",
+    );
+    check("include the wait of a raise", { portal: { facility: { state: "Raising" } } }, "1000, 6000");
+    check(
+      "have no loss without its scenario",
+      { portal: { outcomes: { outcomes: [], defaultLossAssets: [] } } },
+      "1000, null",
+    );
+    const payoffs = [{ payments: paying(1_050) }];
+    const portal = { facility: { ownership: "purchase", callableAt: "1" }, outcomes: { payoffs } };
+    checkOf((api) => readTranche(api, "facility", 1))(
+      "have the yield to worst of callable equity",
+      { portal },
+      "500, 7000",
+    );
+    const checkVault = checkOf((api) => readVault(api, undefined));
+    const holding = (shares: string) => ({
+      portal: { holdings: { items: [{ classIndex: 0, shares, exitAssets: "0" }] } },
+    });
+    checkVault("count a vault's cash too", {}, "500, 3000");
+    checkVault("are unknown if one of its tranches has no usable price", holding("1"), "null, null");
+    checkVault("leave out a tranche that it has sold", holding("0"), "0, 0");
+    const checkDeposit = checkOf((api) => readDeposit(api, MARKET.id));
+    checkDeposit("are a deposit's part of the market's loss", {}, "400, 1530");
+    checkDeposit("are unknown in a stranger's market", { portal: { market: { isInDeployment: false } } }, "null, null");
+  });
+});
