@@ -5,7 +5,7 @@ import type { Facility } from "../../../server/schemas/api.ts";
 import { shownName } from "../../../server/wording/givenNames.ts";
 import { LOSS_WORDS } from "../../../server/wording/lossWords.ts";
 import { Fold } from "../../components/Fold.tsx";
-import { Glyph } from "../../components/Glyph.tsx";
+import { Caution } from "../../components/Hint.tsx";
 import { bracketed } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { homeWords } from "../../words/home.ts";
@@ -62,14 +62,7 @@ export function Offers({ facilities, rows: all, full, isWhole }: OffersProps) {
         </Button>
       )}
       <footer>
-        {rows.length > 0 && (
-          <p className="caution">
-            <Glyph name="warn" />
-            <span>
-              <b>{words.loseAll}</b> {words.assumes}
-            </span>
-          </p>
-        )}
+        {rows.length > 0 && <Caution lead={words.loseAll}>{words.assumes}</Caution>}
         {named.length > 0 && (
           <small>
             {words.full}

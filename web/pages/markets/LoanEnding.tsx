@@ -8,11 +8,11 @@ import { useLabels } from "../../action/labels.ts";
 import { Moment } from "../../action/Moment.tsx";
 import { Onward } from "../../action/Onward.tsx";
 import { useAnswer } from "../../api/api.tsx";
+import { Caution } from "../../components/Hint.tsx";
 import { Loading } from "../../components/States.tsx";
 import { useOwn } from "../../own.ts";
 import type { Label } from "../../saved/deferred.ts";
 import { useClassPlans } from "../../parts/tranche/classPlan.ts";
-import { Caution } from "../../parts/loans/LoanCard.tsx";
 import type { MarketFormatter } from "./marketFormatter.tsx";
 import { marketOf, ownMarket } from "../../parts/loans/marketNow.ts";
 

@@ -4,6 +4,7 @@ import { AGENT_PLACES, AGENT_UNIT, agentEnvironment } from "../../../server/prot
 import type { LotDetail } from "../../../server/schemas/api.ts";
 import { useAnswer } from "../../api/api.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { Section } from "../../components/Section.tsx";
 import { useWords } from "../../language.tsx";
 import { isSealedLot } from "../../sealed/SealedNote.tsx";
@@ -57,17 +58,7 @@ function FilesPart({ lot }: { lot: LotDetail }) {
     <Section title={words.filesTitle}>
       <Stack gap="md">
         <Group justify="space-between" gap="sm" align="flex-start">
-          <Stack gap={2}>
-            <Text size="sm" fw={600}>
-              {words.identitiesFile}{" "}
-              <Text span size="sm" c="dimmed" fw={400} className="mono">
-                {AGENT_PLACES.devices}
-              </Text>
-            </Text>
-            <Text size="sm" c="dimmed">
-              {words.identitiesHint}
-            </Text>
-          </Stack>
+          <HostFile title={words.identitiesFile} path={AGENT_PLACES.devices} hint={words.identitiesHint} />
           <Button
             component="a"
             href={`/v1/files/identities/${lot.identityRoot}`}
@@ -79,19 +70,23 @@ function FilesPart({ lot }: { lot: LotDetail }) {
             {words.download}
           </Button>
         </Group>
-        <Stack gap={2}>
-          <Text size="sm" fw={600}>
-            {words.keyFile}{" "}
-            <Text span size="sm" c="dimmed" fw={400} className="mono">
-              {AGENT_PLACES.key}
-            </Text>
-          </Text>
-          <Text size="sm" c="dimmed">
-            {words.keyHint}
-          </Text>
-        </Stack>
+        <HostFile title={words.keyFile} path={AGENT_PLACES.key} hint={words.keyHint} />
       </Stack>
     </Section>
+  );
+}
+
+function HostFile({ title, path, hint }: { title: string; path: string; hint: string }) {
+  return (
+    <Stack gap={2}>
+      <Text size="sm" fw={600}>
+        {title}{" "}
+        <Text span size="sm" c="dimmed" fw={400} className="mono">
+          {path}
+        </Text>
+      </Text>
+      <Hint>{hint}</Hint>
+    </Stack>
   );
 }
 

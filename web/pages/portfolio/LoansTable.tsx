@@ -7,11 +7,11 @@ import { percentExactText, percentUpText } from "../../../server/wording/ratios.
 import { useWholeList } from "../../api/api.tsx";
 import { Amount } from "../../components/Amount.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
+import { Caution } from "../../components/Hint.tsx";
 import { bpsOfWad, percentText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useTrancheTitle } from "../../parts/tranche/useTrancheTitle.ts";
 import { lendWords } from "../../parts/loans/lendWords.ts";
-import { Caution } from "../../parts/loans/LoanCard.tsx";
 import { To } from "./PositionActions.tsx";
 import { portfolioWords } from "./portfolioWords.ts";
 import { ProspectText } from "../../parts/tranche/ProspectPair.tsx";

@@ -1,14 +1,4 @@
-import { Button } from "@mantine/core";
 import { useId, type ReactNode } from "react";
-import { Link } from "wouter";
-import { ActionButton, type Action } from "../../action/action.tsx";
-import { Glyph } from "../../components/Glyph.tsx";
-import { demoWords } from "../../demo/demoWords.ts";
-import { TryRole } from "../../demo/TryRole.tsx";
-import { useMayTry } from "../../demo/useDemo.ts";
-import { useWords } from "../../language.tsx";
-import { useWallet } from "../../wallet/wallet.tsx";
-import { buyWords } from "../tranche/buyWords.ts";
 
 interface LoanCardProps {
   fields: ReactNode;
@@ -25,24 +15,6 @@ export function LoanCard({ fields, panel, children }: LoanCardProps) {
       <div className="loan-panel">{panel}</div>
       <div className="loan-submit">{children}</div>
     </section>
-  );
-}
-
-/** The button that opens the dialog. Without a wallet, it leads to one. */
-export function Review(button: { action: Action; disabled: boolean; children: string }) {
-  const { connect } = useWords(buyWords);
-  const { tryIt } = useWords(demoWords);
-  const { account } = useWallet();
-  const mayTry = useMayTry("investor");
-  if (account !== undefined) return <ActionButton size="md" {...button} />;
-  return mayTry ? (
-    <TryRole of="investor" size="md">
-      {tryIt}
-    </TryRole>
-  ) : (
-    <Button component={Link} href="/start" size="md">
-      {connect}
-    </Button>
   );
 }
 
@@ -63,16 +35,5 @@ export function Tile({ label, note, className = "figure", isPending = false, chi
       <b className={className}>{children}</b>
       <small>{note}</small>
     </div>
-  );
-}
-
-export function Caution({ lead, children }: { lead: string; children: ReactNode }) {
-  return (
-    <p className="caution">
-      <Glyph name="warn" />
-      <span>
-        <b>{lead}</b> {children}
-      </span>
-    </p>
   );
 }

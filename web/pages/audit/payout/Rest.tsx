@@ -8,6 +8,7 @@ import { epochStartAt } from "../../../../server/protocol/units.ts";
 import { askFile } from "../../../api/api.tsx";
 import { Fold } from "../../../components/Fold.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
+import { Caution } from "../../../components/Hint.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useDemo } from "../../../demo/useDemo.ts";
 import { dateValue, epochText } from "../../../format.ts";
@@ -34,14 +35,7 @@ export function Rest({ spans, sample }: { spans: readonly LotSpan[]; sample: Sam
       saveFile(await askFile(`/v1/facilities/${facility.address}/papers.zip?${period}`));
     },
   });
-  const caution = (
-    <p className="caution">
-      <Glyph name="warn" />
-      <span>
-        <b>{words.noPlace}</b> {words.noPlaceHint}
-      </span>
-    </p>
-  );
+  const caution = <Caution lead={words.noPlace}>{words.noPlaceHint}</Caution>;
   return (
     <Section id="rest" title={words.rest} lead={words.restLead} footer={caution}>
       {spans.length > 0 && <SamplePart sample={sample} />}

@@ -16,12 +16,13 @@ import { clearing } from "../../../components/clearing.ts";
 import { Loading, Problem } from "../../../components/States.tsx";
 import { deadlineText, percentText, priceText } from "../../../format.ts";
 import { useOwn } from "../../../own.ts";
+import { Review } from "../../../parts/tranche/Review.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
 import { tradeHref } from "../../../parts/tranche/tradeHref.ts";
 import type { Tranche, TrancheProps } from "../../../parts/tranche/useTranche.ts";
 import { YieldAndLoss } from "./YieldAndLoss.tsx";
 import { anchorOn, textsOf } from "./figureTexts.ts";
-import { Review, tradeAction } from "./Review.tsx";
+import { tradeAction } from "./tradeAction.tsx";
 
 /** Invests an amount of money: in the sell orders of the book, or in a raise. It never leaves an order behind. */
 export function BuyForm({ facts, of, input, tranche }: TrancheProps & { input: AmountInput; tranche: Tranche }) {

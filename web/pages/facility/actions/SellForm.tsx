@@ -9,10 +9,11 @@ import { clearing } from "../../../components/clearing.ts";
 import { Loading, Problem } from "../../../components/States.tsx";
 import { priceText } from "../../../format.ts";
 import { useOwn } from "../../../own.ts";
+import { Review } from "../../../parts/tranche/Review.tsx";
 import { tradeHref } from "../../../parts/tranche/tradeHref.ts";
 import { useOrders, type TrancheProps } from "../../../parts/tranche/useTranche.ts";
 import { textsOf } from "./figureTexts.ts";
-import { Review, tradeAction } from "./Review.tsx";
+import { tradeAction } from "./tradeAction.tsx";
 
 /** Sells a number of shares to the buy orders of the book. */
 export function SellForm({ facts, of, isFocused }: TrancheProps & { isFocused: boolean }) {

@@ -3,6 +3,7 @@ import type { Stop } from "../../../../server/schemas/outcomes.ts";
 import { percentExactText } from "../../../../server/wording/ratios.ts";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { Grid, noted } from "../../../components/Grid.tsx";
+import { Caution } from "../../../components/Hint.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { percentText } from "../../../format.ts";
 import { moneyOf } from "../../../parts/tranche/explained.ts";
@@ -63,14 +64,7 @@ export function StopsSection({ facts, of, leases, outcomes, results, equity, sta
           {words.assumptions} <Glyph name="arrow" />
         </a>
       }
-      footer={
-        <p className="caution">
-          <Glyph name="warn" />
-          <span>
-            <b>{offer.canBeWorse}</b> {words.caution}
-          </span>
-        </p>
-      }
+      footer={<Caution lead={offer.canBeWorse}>{words.caution}</Caution>}
     >
       <Grid
         caption={words.ifStops}

@@ -7,6 +7,7 @@ import { AddressText } from "../../../components/AddressText.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Glyph } from "../../../components/Glyph.tsx";
+import { Hint } from "../../../components/Hint.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
@@ -117,9 +118,7 @@ function Drop({ reading, onFiles, onClear }: Omit<DevicesPartProps, "onColumns">
             {reading.keyFileCount > 0 && ` · ${words.keyFiles(countText(reading.keyFileCount, language))}`}
           </Text>
         ) : (
-          <Text size="sm" c="dimmed">
-            {words.drop}
-          </Text>
+          <Hint>{words.drop}</Hint>
         )}
         <Group gap="xs">
           {reading.kind !== "none" && (
@@ -181,11 +180,7 @@ function Faults({ list }: { list: JoinedList }) {
           ]}
         />
       </div>
-      {faultCount > faults.length && (
-        <Text size="sm" c="dimmed">
-          {words.faultsMore(countText(faultCount - faults.length, language))}
-        </Text>
-      )}
+      {faultCount > faults.length && <Hint>{words.faultsMore(countText(faultCount - faults.length, language))}</Hint>}
     </Stack>
   );
 }
@@ -237,9 +232,7 @@ function Sound({ list }: { list: DeviceList }) {
         />
       </div>
       {list.hosts.length > SHOWN_HOSTS && (
-        <Text size="sm" c="dimmed">
-          {words.hostsMore(countText(list.hosts.length - SHOWN_HOSTS, language))}
-        </Text>
+        <Hint>{words.hostsMore(countText(list.hosts.length - SHOWN_HOSTS, language))}</Hint>
       )}
     </Stack>
   );

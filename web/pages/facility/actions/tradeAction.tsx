@@ -1,16 +1,9 @@
-import { Button } from "@mantine/core";
-import { Link } from "wouter";
 import { tradePlan } from "../../../../server/actions/trading/fills.ts";
 import { subscribe } from "../../../../server/actions/shares/shares.ts";
 import type { Wish } from "../../../../server/actions/trading/skippedOrders.ts";
 import { tradedIn } from "../../../../server/actions/trading/traded.ts";
-import { ActionButton, type Action } from "../../../action/action.tsx";
+import type { Action } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
-import { demoWords } from "../../../demo/demoWords.ts";
-import { TryRole } from "../../../demo/TryRole.tsx";
-import { useMayTry } from "../../../demo/useDemo.ts";
-import { useWords } from "../../../language.tsx";
-import { useWallet } from "../../../wallet/wallet.tsx";
 import { fullName } from "../../../parts/tranche/trancheTexts.ts";
 import { buyWords } from "../../../parts/tranche/buyWords.ts";
 import { Ending, type Trade } from "./Ending.tsx";
@@ -34,31 +27,4 @@ export function tradeAction(trade: Trade, wish: Wish, assets = 0n): Action {
       ),
     }),
   };
-}
-
-interface ReviewProps {
-  action: Action;
-  disabled: boolean;
-  mayHold?: boolean | undefined;
-  children: string;
-}
-
-/** The button that opens a trade's dialog. Without a wallet or a permission, it leads to that step instead. */
-export function Review({ mayHold = true, ...button }: ReviewProps) {
-  const words = useWords(buyWords);
-  const { tryIt } = useWords(demoWords);
-  const { account } = useWallet();
-  const mayTry = useMayTry("investor");
-  if (account !== undefined && mayHold) return <ActionButton size="md" {...button} />;
-  if (mayTry)
-    return (
-      <TryRole of="investor" size="md">
-        {account === undefined ? tryIt : undefined}
-      </TryRole>
-    );
-  return (
-    <Button component={Link} href="/start" size="md">
-      {account === undefined ? words.connect : words.getPermission}
-    </Button>
-  );
 }
