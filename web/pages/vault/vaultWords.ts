@@ -1,8 +1,8 @@
 import { counted } from "../../../server/protocol/plural.ts";
-import { inBoth } from "../../language.tsx";
+import { withLabels } from "../../words/labels.ts";
 
 /** Texts of the income vault. */
-export const vaultWords = inBoth({
+export const vaultWords = withLabels({
   en: {
     currency: "Currency",
     title: "Income vault",
@@ -17,7 +17,6 @@ export const vaultWords = inBoth({
     loss: "Loss if the largest lessees default today",
     lossNote:
       "of today's value, if one defaults in each facility and the GPUs sell at 65% of their depreciated cost, 90 days after enforcement",
-    unknown: "not known",
     caution: "You can lose all that you deposit. Past earnings promise nothing, and the vault's holdings can change.",
     invested: "Invested in tranches",
     investedNote: "listed under Holdings; the rest is cash",
@@ -69,7 +68,6 @@ export const vaultWords = inBoth({
     in: "Deposit",
     redeem: "Request redemption",
     out: "Redeem",
-    amount: "Amount",
     sharesLabel: "Shares",
     redeemLead:
       "Your shares join the open batch and keep gaining or losing value until it is paid. This takes at least an hour. If cash is short, everyone in the batch gets the same part.",
@@ -82,7 +80,6 @@ export const vaultWords = inBoth({
     request: "Request",
     pending: "In the queue",
     claimable: "Ready to claim",
-    claim: "Claim",
     cancel: "Cancel",
     takeBack: "Take the shares back",
     queue: "Queue",
@@ -99,7 +96,6 @@ export const vaultWords = inBoth({
     offerPrice: "Price now",
     buyOffer: "Buy",
     noHoldings: "The vault has no tranches yet",
-    class: "Tranche",
     held: "Shares held",
     atExit: "Value after safety discounts",
     atEntry: "Value before safety discounts",
@@ -124,7 +120,6 @@ export const vaultWords = inBoth({
     loss: "最大リース先が本日債務不履行の場合の損失率",
     lossNote:
       "全案件で発生し、担保権実行の90日後にGPUを減価償却後の価額の65%で売却した場合の、現在の評価額に対する割合",
-    unknown: "不明",
     caution:
       "元本は保証されず、全額を失うおそれがあります。過去の実績は将来の成果を保証せず、保有資産は入れ替わります。",
     invested: "トランシェへの投資割合",
@@ -177,7 +172,6 @@ export const vaultWords = inBoth({
     in: "預入",
     redeem: "償還を申請",
     out: "償還",
-    amount: "金額",
     sharesLabel: "口数",
     redeemLead:
       "持分は受付中のバッチに入り、支払われるまで価値が変動します。支払いは、早くても1時間後です。現金が足りない場合は、全員に按分して支払われます。",
@@ -190,7 +184,6 @@ export const vaultWords = inBoth({
     request: "申請",
     pending: "待機中",
     claimable: "受取可能",
-    claim: "受け取る",
     cancel: "取消",
     takeBack: "持分の返還",
     queue: "待機列",
@@ -207,7 +200,6 @@ export const vaultWords = inBoth({
     offerPrice: "現在の価格",
     buyOffer: "購入",
     noHoldings: "ボールトにはまだトランシェがありません",
-    class: "トランシェ",
     held: "保有口数",
     atExit: "評価額（掛目後）",
     atEntry: "評価額（掛目前）",
