@@ -10,7 +10,9 @@ import { argumentsOf, at, casesOf } from "../../worlds/scripted.ts";
 const takes = (contract: string) => `[me ${contract} ${contract}]`;
 const isOwed = (contract: string) => `[me ${contract} ${contract} owed]`;
 
-const DIRECT = {
+type Table = Record<string, Record<string, string>>;
+
+const DIRECT: Table = {
   facility: {
     subscribe: takes("facility"),
     "buy buyLet buySeen payOff releaseLost": isOwed("facility"),
@@ -49,7 +51,7 @@ const DIRECT = {
   },
   exchange: { "fill fillBound fillWithPermit": "[maker exchange receiver]" },
 };
-const INDIRECT = {
+const INDIRECT: Table = {
   facility: { "collect distribute close": "[leases - facility]", refinance: "[facility old old]" },
   classToken: { claim: "[- - to], [facility - -]", claimFor: "[- - holder], [facility - -]" },
   markets: { claimIncome: "[markets - receiver], [facility - markets]", repayFromIncome: "[facility - markets]" },
@@ -81,12 +83,14 @@ describe("the accounts that a stablecoin's issuer can stop in a call", () => {
     [INDIRECT, possibleTransfersOf, "after a failure of"],
   ] as const)
     for (const [contract, flows] of Object.entries(table))
-      for (const [names, expected] of Object.entries<string>(flows))
+      for (const [names, expected] of Object.entries(flows))
         for (const name of names.split(" "))
           casesOf(usual, async ({ context }) => {
             const found = await transfersOf(context, at("me"), callOf(contract, name));
             return found?.transfers.map(({ sender = "-", spender = "-", recipient = "-", ...kind }) => [
-              ...[sender, spender, recipient],
+              sender,
+              spender,
+              recipient,
               ...(kind.isOwed ? ["owed"] : kind.isOptional ? ["optional"] : []),
             ]);
           })(`are known ${when} ${contract}.${name}`, {}, expected);

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { expect } from "chai";
-import { ZeroAddress, ZeroHash, makeError } from "ethers";
+import { ZeroAddress, ZeroHash, id, makeError } from "ethers";
 
 import { differenceIn, talliesOf, type Tally } from "../../../server/chain/counters.ts";
 import { insertBlocks, insertEvents, type EventRow } from "../../../server/chain/events.ts";
@@ -41,6 +41,11 @@ const EVENTS: Told[] = [
   ["classToken", "Accrued", accrued("3"), "senior"],
   ["classToken", "Accrued", accrued("4"), "senior"],
 ];
+
+const rowsOf = (events: readonly Told[], block: bigint) =>
+  events.map(([contract, name, args, address = contract], logIndex) => {
+    return { block, logIndex, txHash: ZeroHash, address: at(address), contract, name, args } as EventRow;
+  });
 
 /** What the contracts say if no event is missing. */
 const AGREEING = {
@@ -86,10 +91,7 @@ describe("the tallies of the stored events", () => {
     folder = mkdtempSync(join(tmpdir(), "rackbond-tallies-"));
     store = await openStoreIn(folder);
     await insertBlocks(store.db, [{ number: 1n, hash: ZeroHash as Hex, time: 1n }]);
-    const rows = EVENTS.map(([contract, name, args, address = contract], logIndex) => {
-      return { block: 1n, logIndex, txHash: ZeroHash, address: at(address), contract, name, args } as EventRow;
-    });
-    await insertEvents(store.db, rows);
+    await insertEvents(store.db, rowsOf(EVENTS, 1n));
     pages = [];
     for (const page of [undefined, 0, 1]) pages.push(await talliesOf(store.db, { deployment: DEPLOYMENT, page }));
   });
@@ -172,6 +174,31 @@ describe("the tallies of the stored events", () => {
   check("notice an invoice of the fiftieth lease", invoiced(50), "page 0: invoices of lease 50");
   check("notice one of the next lease", invoiced(51), "page 1: invoices of lease 51");
   check("notice fewer shares too", { "senior.totalSupply": 101n }, /^page 0: shares of/);
+
+  describe("after a rollback and a loss", () => {
+    const halted: Told = ["telemetry", "Halted", { epoch: "11" }];
+    const rolledBack = (epoch: string): Told => ["telemetry", "Resolved", { epoch, rolledBack: true }];
+    const usual = {
+      ...AGREEING,
+      "telemetry.lastEpoch": 10n,
+      "telemetry.rollbackCount": 1n,
+      "telemetry.resolvedAt": 2n,
+      told: [halted, rolledBack("11")],
+    };
+    const checkLater = casesOf(usual, async ({ contracts, answers }) => {
+      await insertBlocks(store.db, [{ number: 2n, hash: id("later") as Hex, time: 2n }]);
+      await insertEvents(store.db, rowsOf(answers["told"] as Told[], 2n));
+      const tallies = await talliesOf(store.db, { deployment: DEPLOYMENT, page: 0 });
+      await store.db.query("delete from blocks where number = 2");
+      return (await differenceIn(tallies, contracts))?.split(":")[0] ?? "agree";
+    });
+    checkLater("count the epochs from the rollback", {}, "agree");
+    checkLater("notice one that was filed again", { "telemetry.lastEpoch": 11n }, "the last of the filed epochs");
+    checkLater("notice one that is missing before it", { told: [halted, rolledBack("13")] }, /before a rollback$/);
+    checkLater("notice a halt that has begun and ended", { "telemetry.resolvedAt": 3n }, "the end of the last halt");
+    const loss: Told = ["classToken", "LossAccrued", { lossPerShareRay: "5" }, "senior"];
+    checkLater("count a stored loss", { told: [...usual.told, loss], "senior.lossPerShareRay": 5n }, "agree");
+  });
 
   it("ask for each of 51 holders once in two pages", () => {
     const asked = pages.flat().flatMap(({ what }) => /that (\w+) holds/.exec(what)?.[1] ?? []);

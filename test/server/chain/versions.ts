@@ -112,8 +112,8 @@ describe("the next version of a transaction", () => {
 
   const checkOffer = casesOf({}, async ({ answers }) => {
     const versions = [120n, 110n, 100n].map((maxFeePerGas) => versionOf({ maxFeePerGas }));
-    const offer = (version: Transaction) =>
-      version === versions[0] ? Promise.reject(answers["error"] as Error) : Promise.resolve();
+    const error = answers["error"] as Error;
+    const offer = (version: Transaction) => (version === versions[0] ? Promise.reject(error) : Promise.resolve());
     return await offerVersions(versions, offer).then(
       ({ accepted }) => accepted?.maxFeePerGas,
       () => "throws",

@@ -35,8 +35,14 @@ const SERIES = {
 };
 const status = (changes: object = {}) => ({
   "compute.statusOf": {
-    ...{ endAt: END_AT, settledUntilAt: NOW, isBacked: true, doubtedAt: 0n, funds: { escrowAssets: 100n } },
-    ...{ forwardGpuCount: 1n, firmHourAssets: 1_000n, ...changes },
+    endAt: END_AT,
+    settledUntilAt: NOW,
+    isBacked: true,
+    doubtedAt: 0n,
+    funds: { escrowAssets: 100n },
+    forwardGpuCount: 1n,
+    firmHourAssets: 1_000n,
+    ...changes,
   },
 });
 const USUAL = {
@@ -46,7 +52,8 @@ const USUAL = {
   "registry.country": "US",
   "registry.lienHolder": ZeroAddress,
 };
-const seriesIn = (answers: Record<string, unknown>) => ({ ...SERIES, ...(answers["series"] as object) }) as Series;
+const seriesIn = (answers: Record<string, unknown>) =>
+  ({ ...SERIES, ...(answers["series"] as object) }) as unknown as Series;
 
 describe("the limits of the keeper in the compute market", () => {
   /** Takes a turn at each of the times `after`, which count from NOW. The recorder answers with `obstacle`. */
@@ -189,7 +196,9 @@ describe("the limits of the keeper in the compute market", () => {
     const rightId = rightIdOf({ seriesKey: 0n, fromIndex: 1n, untilIndex: 3n, priceAssets: 5n });
     const check = casesOf({ nowAt: NOW - 1n }, ({ contracts: { compute }, answers, turn }) => {
       const hours = { fromAt: NOW + HOUR, untilAt: NOW + 3n * HOUR, ...(answers["allocation"] as object) };
-      const allocations = new Map([[7n, { allocationId: 7n, rightId, user: at("buyer"), gpuCount: 2n, ...hours }]]);
+      const allocations = new Map([
+        [7n, { allocationId: 7n, rightId, user: at("buyer"), gpuCount: 2n, accessKey: "", ...hours }],
+      ]);
       const series = { ...seriesIn(answers), allocations };
       return [
         ...assignments(compute!, series, turn.nowAt),
@@ -222,10 +231,11 @@ describe("the limits of the keeper in the compute market", () => {
   describe("for errands", () => {
     const check = casesOf({ count: 1, after: [0n] }, async ({ answers, turn, said }) => {
       const run = openErrands(99);
-      const ask = () => (
-        said.push("asks"),
-        answers["refusal"] ? Promise.reject(answers["refusal"] as Error) : Promise.resolve()
-      );
+      const refusal = answers["refusal"] as Error | undefined;
+      const ask = () => {
+        said.push("asks");
+        return refusal ? Promise.reject(refusal) : Promise.resolve();
+      };
       const errands = Array.from({ length: answers["count"] as number }, (_, place): Errand => {
         return { subject: String(place), assets: 1n, ask, send: () => Promise.reject(new Error("reverted")) };
       });
@@ -243,7 +253,7 @@ describe("the limits of the keeper in the compute market", () => {
   });
 
   describe("for money that it returns", () => {
-    const eventOf = (name: "SeriesIssued" | "OrderPlaced", given: Record<string, unknown>) => {
+    const eventOf = (name: "SeriesIssued" | "OrderPlaced" | "PremiumHeld", given: Record<string, unknown>) => {
       return ["compute", name, argumentsOf(INTERFACES.compute.getEvent(name).inputs, given)];
     };
     const order = { orderId: 1n, gpuCount: 2n, hourCount: 5n, maxPriceAssets: 10n, accessKey: ZeroHash };
@@ -257,6 +267,19 @@ describe("the limits of the keeper in the compute market", () => {
       await computeKeeper(contracts, DEPLOYMENT, parts as never)(turn);
     });
     check("closes an order that holds just enough", {}, "closeOrder(1)");
+    const rightId = rightIdOf({ seriesKey: 0n, fromIndex: 0n, untilIndex: 1n, priceAssets: 1n });
+    const premium = eventOf("PremiumHeld", { rightId, gpuCount: 1n, hourAssets: 100n });
+    casesOf({ ...usual, events: [usual.events[0], premium] }, async ({ contracts, turn, answers }) => {
+      const parts = { dustAssets: () => Promise.resolve(100n), dayErrandCount: 9 };
+      const keep = computeKeeper(contracts, DEPLOYMENT, parts as never);
+      await keep(turn);
+      Object.assign(answers, { nowAt: NOW + HOUR, "compute.settlePremium": undefined });
+      await keep(turn);
+    })(
+      "keeps a settled series until it has paid all",
+      { "compute.settlePremium": refused("No") },
+      "waits: No, settlePremium(0)",
+    );
     check("leaves dust", { dust: 101n }, "");
     check(
       "sends none to a buyer in whose wallet Tether would freeze it",

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 
-import { commitmentOf, coverOf, knownSum, stakeOf } from "../../../server/model/backing.ts";
+import { commitmentOf, coverOf, knownSum, leasesAhead, stakeOf } from "../../../server/model/backing.ts";
 import { DAY_SEC, WAD } from "../../../server/protocol/units.ts";
 
 describe("the limits of what stands behind a facility's shares", () => {
@@ -24,6 +24,32 @@ describe("the limits of what stands behind a facility's shares", () => {
     const partBps = (untilAt: bigint | null) => commitmentOf([leaseOf(3n), leaseOf(1n, untilAt)], []).partBps;
     const monthAt = UNTIL_AT - 31n * DAY_SEC;
     expect([monthAt + 1n, monthAt, null].map(partBps)).to.deep.equal([10_000, 7_500, 7_500]);
+  });
+
+  it("names a lessee's cheap way out before a dear one, and leaves out a lease that pays the facility nothing", () => {
+    const wayOf = (terminationFeeAssets: string, purchaseAssets: string, changes: object = {}) => {
+      const exit = { minPeriodCount: 1, noticeSec: 0, renewalPeriodCount: 0, renewalRentBps: 0 };
+      const lease = {
+        state: "Running",
+        asset: "usd",
+        pricing: "TakeOrPay",
+        startAt: "0",
+        baseRentAssets: "100",
+        periodCount: 3,
+        endCount: 3,
+        settledCount: 0,
+        endAt: null,
+        purchaser: null,
+        ...changes,
+        exit: { ...exit, terminationFeeAssets, purchaseAssets },
+      };
+      const pledges = { facility: { asset: "usd" }, value: { asOfAt: "0" } };
+      return leasesAhead(pledges as never, [{ lease }] as never, () => null)[0]?.way.kind;
+    };
+    expect([wayOf("0", "0"), wayOf("99", "0"), wayOf("100", "0")]).to.deep.equal(["free", "fee", "whole"]);
+    expect([wayOf("100", "199"), wayOf("100", "200")]).to.deep.equal(["purchase", "whole"]);
+    for (const changes of [{ state: "Defaulted" }, { asset: "yen" }])
+      expect(wayOf("0", "0", changes)).to.equal(undefined);
   });
 
   it("knows no sum of which one part is unknown", () => {
