@@ -116,8 +116,7 @@ export function leasesAhead(
         monthlyAssets,
         endAt: rent.endAt,
         way,
-        /** Until then the lessee owes its rent, or a fee that is as high. Null for rent by use. */
-        committedUntilAt: bound.isFixed ? (way.kind === "whole" ? rent.endAt : way.at) : null,
+        committedUntilAt: rent.untilAt,
         boundCount: boundCount - lease.settledCount,
         laterCount: lease.endCount - boundCount,
         boundAssets: rent.committedAssets + (rent.hopedAssets ?? 0n) - way.cutAssets,

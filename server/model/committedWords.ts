@@ -14,20 +14,22 @@ export function committedText(lease: Lease, nowAt: bigint, format: ExitFormatter
       ja: `${end}まで。従量の賃料は確定していません。`,
     };
   const until = format.day(untilAt);
-  if (untilAt === endAt) return { en: `Committed to its end, ${end}.`, ja: `終了日の${end}まで賃料は確定しています。` };
-  const text = {
-    en: `Committed to ${until}, though it runs to ${end}.`,
-    ja: `契約は${end}までですが、賃料の確定は${until}までです。`,
-  };
+  const text =
+    untilAt === endAt
+      ? { en: `Committed to its end, ${end}.`, ja: `終了日の${end}まで賃料は確定しています。` }
+      : {
+          en: `Committed to ${until}, though it runs to ${end}.`,
+          ja: `契約は${end}までですが、賃料の確定は${until}までです。`,
+        };
   if (exit !== null) {
     const [day, fee] = [format.day(exit.at), exit.feeAssets === 0n ? undefined : format.money(exit.feeAssets)];
-    const when = exit.at === untilAt ? "then leave" : `leave on ${day}`;
-    text.en += ` The lessee may ${when} ${fee ? `for a fee of ${fee}` : "without a fee"}.`;
+    text.en += ` The lessee may leave on ${day} ${fee ? `for a fee of ${fee}` : "without a fee"}.`;
     text.ja += `リース先は${day}に${fee ? `解約金${fee}で` : "解約金なしで"}解約できます。`;
   }
   if (purchase !== null) {
-    text.en += ` The lessee may buy the lot for ${format.money(purchase.assets)} from ${until}.`;
-    text.ja += `リース先は${until}以降、ロットを${format.money(purchase.assets)}で購入できます。`;
+    const [day, price] = [format.day(purchase.at), format.money(purchase.assets)];
+    text.en += ` The lessee may buy the lot for ${price} from ${day}.`;
+    text.ja += `リース先は${day}以降、ロットを${price}で購入できます。`;
   }
   return text;
 }

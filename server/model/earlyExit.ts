@@ -1,6 +1,8 @@
 import { sum } from "../protocol/bigints.ts";
+import { DAY_SEC } from "../protocol/units.ts";
 import type { CalendarDate } from "../schemas/facilities.ts";
 import type { Lease } from "../schemas/leases.ts";
+import type { CoursePoint } from "../schemas/outcomes.ts";
 import type { EarlyExit } from "../schemas/pool.ts";
 import { boundLease, committedRent } from "./committedRent.ts";
 
@@ -16,13 +18,25 @@ export function cheapExitsOf(leases: readonly Lease[], nowAt: bigint) {
     .sort((one, other) => Number(other.savedAssets - one.savedAssets));
 }
 
+/** The first payment date from this time on pays out the last rent before an exit. */
+function lastRentPaidFromAt(exitAt: bigint, cutOffDayCount: number): bigint {
+  return exitAt + BigInt(cutOffDayCount) * DAY_SEC;
+}
+
+/** Each senior tranche's debt in the base scenario, once the last rent before an exit is paid out. */
+export function classOwedAtExit(course: readonly CoursePoint[], exitAt: bigint, cutOffDayCount: number): string[] {
+  const fromAt = lastRentPaidFromAt(exitAt, cutOffDayCount);
+  return (course.find(({ at }) => BigInt(at) >= fromAt) ?? course.at(-1)!).classOwedAssets;
+}
+
 /** The first of these exits whose fee does not repay the debt that is then owed. An unknown debt counts as not repaid. */
 export function earlyExitOf(
   exits: ReturnType<typeof cheapExitsOf>,
   calendar: readonly CalendarDate[],
+  cutOffDayCount: number,
 ): EarlyExit | undefined {
   const uncovered = exits
-    .map((exit) => ({ ...exit, owedAssets: principalAfter(calendar, exit.at) }))
+    .map((exit) => ({ ...exit, owedAssets: principalAfter(calendar, lastRentPaidFromAt(exit.at, cutOffDayCount)) }))
     .filter(({ owedAssets, feeAssets }) => owedAssets === null || owedAssets > feeAssets);
   if (uncovered.length === 0) return undefined;
   const { lease, at, feeAssets, owedAssets } = uncovered[0]!;

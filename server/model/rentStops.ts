@@ -1,6 +1,7 @@
 import { max, min, sum } from "../protocol/bigints.ts";
 import type { CoursePoint, EquityOutcome, EquityOutcomes, Stop } from "../schemas/outcomes.ts";
 import { committedRent } from "./committedRent.ts";
+import { classOwedAtExit } from "./earlyExit.ts";
 import {
   largestLesseeOf,
   openRunOff,
@@ -54,8 +55,7 @@ export function forecastOf(
     stops.unshift({
       ...stopOf("Leaving", open("Base", exit.lots)),
       stopAt: String(exit.exitAt),
-      classOwedAssets: (course.find(({ usedUntilAt }) => usedUntilAt >= exit.exitAt) ?? course.at(-1)!).point
-        .classOwedAssets,
+      classOwedAssets: classOwedAtExit(course, exit.exitAt, facility.terms.cutOffDayCount ?? 0),
       feeAssets: String(exit.feeAssets),
     });
   const all = isLoan ? [] : Object.entries({ Strong: open("Strong"), ...runs });
@@ -63,7 +63,7 @@ export function forecastOf(
     outcomes: all.map(([scenario, run]) => ({ scenario: scenario as EquityOutcome["scenario"], ...runOff(run) })),
     defaultLossAssets: runOff(runs.Default).classLossAssets,
     stops,
-    course: course.map(({ point }) => point),
+    course,
     forcedSale: {
       soldAt: String(soldAt),
       lots: lots.map((lot) => ({
@@ -84,22 +84,21 @@ function bidOf({ bookAt }: LotAhead, timeAt: bigint): bigint {
 }
 
 /** Runs the base case, and notes debt and collateral after each date. Each point's sale ends `delaySec` after it. */
-function courseOf(run: RunOff, delaySec: bigint) {
+function courseOf(run: RunOff, delaySec: bigint): CoursePoint[] {
   const { facility } = run;
-  const noted = (lots: readonly LotAhead[]) => {
+  const noted = (lots: readonly LotAhead[]): CoursePoint => {
     const owed = facility.classes
       .slice(0, -1)
       .map(
         (book, index) => book.outstandingAssets + book.interestDueAssets + accruedAssets(facility, index, run.nowAt),
       );
-    const point: CoursePoint = {
+    return {
       at: String(run.nowAt),
       classOwedAssets: owed.map(String),
       bookAssets: String(sum(lots.map((lot) => bookOf(lot, run.nowAt)))),
       saleAssets: String(sum(lots.map((lot) => bidOf(lot, run.nowAt + delaySec)))),
       reserveAssets: String(facility.reserveAssets),
     };
-    return { point, usedUntilAt: run.usedUntilAt };
   };
   const course = [noted(run.lots)];
   while (!run.isOver && facility.lots.size > 0) {

@@ -27,7 +27,8 @@ const EarlyExitSchema = Type.Object(
     exitAt: Type.String({ ...UnixTime, description: "the lease's earliest end by notice" }),
     feeAssets: Amount,
     owedAssets: Type.Union([Amount, Type.Null()], {
-      description: "the senior principal after the first payment date from then on; null if it follows no schedule",
+      description:
+        "the senior debt once the last rent before the exit is paid out, in the base scenario or else by the schedule; null without both",
     }),
     leaseCount: count("the leases with such an exit, including this one"),
   },

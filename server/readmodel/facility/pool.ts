@@ -1,8 +1,10 @@
 import { inTurn, type View } from "../../chain/events.ts";
-import { cheapExitsOf, earlyExitOf } from "../../model/earlyExit.ts";
+import { cheapExitsOf, classOwedAtExit, earlyExitOf } from "../../model/earlyExit.ts";
+import { sum } from "../../protocol/bigints.ts";
 import type { LotDetail } from "../../schemas/api.ts";
 import type { Lease, Receivable } from "../../schemas/leases.ts";
 import type { FacilityListing } from "../../schemas/listing.ts";
+import type { EquityOutcomes } from "../../schemas/outcomes.ts";
 import { LARGEST_LOT_COUNT, type FacilityPool } from "../../schemas/pool.ts";
 import { receivablesAfter } from "../lease/invoices.ts";
 import { leasesAfter } from "../lease/leases.ts";
@@ -11,6 +13,7 @@ import { bondsOf } from "../registry/bonds.ts";
 import { lotsWith } from "../registry/lots.ts";
 import { sitesAfter } from "../registry/sites.ts";
 import type { Tokens } from "../tokens.ts";
+import type { InView } from "../views.ts";
 import { booksOf } from "./books.ts";
 import { createdAt } from "./deals.ts";
 import { listingAt } from "./listing.ts";
@@ -18,8 +21,29 @@ import { calendarOf } from "./payments.ts";
 
 const distinct = (values: readonly string[]) => [...new Set(values)];
 
-/** The totals of a facility's lots; undefined for an address that is no facility. */
-export async function poolAt(view: View, tokens: Tokens, address: string): Promise<FacilityPool | undefined> {
+/**
+ * The totals of a facility's lots; undefined for an address that is no facility. An early exit has the debt of the base
+ * scenario, which can be behind the schedule. That scenario needs the node, so without it the schedule's debt stands.
+ */
+export async function readPool(
+  view: InView,
+  tokens: Tokens,
+  outcomesOf: (address: string) => Promise<EquityOutcomes | undefined>,
+  address: string,
+): Promise<FacilityPool | undefined> {
+  const pool = await view((now) => poolAt(now, tokens, address));
+  if (pool?.earlyExit === undefined) return pool;
+  const course = (await outcomesOf(address).catch(() => undefined))?.course;
+  if (course === undefined) return pool;
+  const { debtTerms } = (await view((now) => createdAt(now, address)))!;
+  const owed = classOwedAtExit(course, BigInt(pool.earlyExit.exitAt), Number(debtTerms?.cutOffDayCount ?? 0));
+  const owedAssets = sum(owed.map(BigInt));
+  // The warning does not depend on the scenario, so it stays as it is if that repays the debt ahead of the schedule.
+  if (owedAssets <= BigInt(pool.earlyExit.feeAssets)) return pool;
+  return { ...pool, earlyExit: { ...pool.earlyExit, owedAssets: String(owedAssets) } };
+}
+
+async function poolAt(view: View, tokens: Tokens, address: string): Promise<FacilityPool | undefined> {
   const listing = await listingAt(view, tokens, address);
   if (listing === undefined) return undefined;
   const { lotIds, state } = await booksOf(view, address);
@@ -44,9 +68,9 @@ export async function poolAt(view: View, tokens: Tokens, address: string): Promi
 async function earlyExitIn(view: View, address: string, leases: readonly Lease[]) {
   const exits = cheapExitsOf(leases, view.head.time);
   if (exits.length === 0) return undefined;
-  const { asset } = (await createdAt(view, address))!.settings;
-  const own = exits.filter(({ lease }) => lease.asset === asset);
-  return earlyExitOf(own, (await calendarOf(view, address))!);
+  const { settings, debtTerms } = (await createdAt(view, address))!;
+  const own = exits.filter(({ lease }) => lease.asset === settings.asset);
+  return earlyExitOf(own, (await calendarOf(view, address))!, Number(debtTerms?.cutOffDayCount ?? 0));
 }
 
 /** The totals cover all lots, although only the largest are given in full. */

@@ -24,9 +24,9 @@ const EXIT_AT = dayAt(6, 2);
 describe("what stands behind a facility's shares", () => {
   let five: Awaited<ReturnType<typeof startFiveDeals>>;
 
-  function inWorld(isAppraised: boolean) {
+  function inWorld(isAppraised: boolean, minPeriodCount = 5) {
     before(async () => {
-      five = await startFiveDeals(5, isAppraised);
+      five = await startFiveDeals(minPeriodCount, isAppraised);
       for (const { address, lotIds } of isAppraised ? Object.values(five.deals) : [])
         await sendAppraisal(five.as(five.world.cast.admin).valuation, address, lotIds);
     });
@@ -236,6 +236,21 @@ describe("what stands behind a facility's shares", () => {
           // An auction does not end at exactly the assumed bid, and each token less is a token more of loss.
           expect(sum([...owed, ...prices]), kind).to.be.closeTo(BigInt(seniorLossAssets) + BigInt(sale!.assets), USD);
         }
+      }
+    });
+  });
+
+  describe("once a lessee may leave on any day", () => {
+    inWorld(false, 1);
+
+    it("gives the warning and the scenario the same debt for an exit in the middle of a month", async () => {
+      const kinds = ["loan", "pool", "yen"] as const;
+      await payRent(2, kinds);
+      for (const kind of kinds) {
+        const { stopAt, classOwedAssets } = (await read(kind)).stop("Leaving");
+        const { earlyExit } = await get<FacilityPool>(kind, "/pool");
+        expect(Number(stopAt)).to.be.within(dayAt(2, 6), dayAt(2, 7));
+        expect(earlyExit, kind).to.include({ exitAt: stopAt, owedAssets: String(sum(classOwedAssets.map(BigInt))) });
       }
     });
   });

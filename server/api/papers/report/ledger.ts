@@ -312,7 +312,7 @@ function collateralTable(paper: Paper): Table {
     "The same before safety discounts",
     "Last valued",
     ["Remaining lease term", pale("  average over all GPUs")],
-    ["Of that, committed", pale("  fixed rent up to the first exit; rent by use never counts")],
+    ["Of that, committed", pale("  same average; a cheap exit ends it, rent by use has none")],
   ];
   return {
     widths: [295, 110, 110],

@@ -177,12 +177,13 @@ function exitTexts({ end, amount, lessee }: Paper): Text[] {
   const who = byUse.length === 1 ? `${byUse[0]} pays by use, so its` : `${byUse.length} lessees pay by use, so their`;
   const use = byUse.length > 0 && `${who} rent is not committed, and can fall to zero at any time.`;
   const fixed = end.terms.filter(({ untilAt }) => untilAt !== null);
-  const [first] = fixed.toSorted((a, b) => Number(a.untilAt! - b.untilAt!));
+  const stopAt = ({ exit, purchase, endAt }: (typeof fixed)[number]) => purchase?.at ?? exit?.at ?? endAt;
+  const [first] = fixed.toSorted((a, b) => Number(stopAt(a) - stopAt(b)));
   if (first === undefined) return [bold("No rent is committed."), use];
-  const { leaseId, untilAt, exit, purchase, endAt } = first;
-  const date = dateText(untilAt!);
+  const { leaseId, exit, purchase, endAt } = first;
+  const date = dateText(stopAt(first));
   const committed = `In all, ${amount(sum(fixed.map((one) => one.committedAssets)))} is committed, and ${amount(sum(fixed.map((one) => one.hopedAssets!)))} of fixed rent is only hoped for.`;
-  if (untilAt === endAt)
+  if (stopAt(first) === endAt)
     return [bold(`First end of a lease: ${date}.`), `${lessee(leaseId)} cannot leave before.`, committed, use];
   const isFree = purchase === null && exit!.feeAssets === 0n;
   const cost = () => (exit!.feeAssets >= exit!.cutAssets ? "all its remaining rent" : amount(exit!.feeAssets));
