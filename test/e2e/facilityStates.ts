@@ -94,6 +94,11 @@ export async function checkFacilityStates(stage: Stage): Promise<void> {
         .and.not.match(hides);
       expect(await clipped(page), name).to.deep.equal([]);
     }
+    // The vault holds this facility's senior tranche, so its page repeats the warning.
+    const earlyExit = { leaseId: "1", lotId: "1", exitAt: AT, feeAssets: "0", owedAssets: ASSETS, leaseCount: 1 };
+    await openChanged(page, stage.performing, { pool: { earlyExit } });
+    await page.goto("/vault");
+    await page.getByText(/^Rackbond One · Not all rent is committed: .* without a fee, while 5,000/).waitFor();
   } finally {
     await page.unrouteAll({ behavior: "ignoreErrors" });
     await context.close();

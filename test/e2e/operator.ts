@@ -178,6 +178,7 @@ describe("an operator", function () {
       await page.getByText("waiting for the lessee").waitFor();
     };
     await draft("840");
+    await page.getByText("36 (36 committed)").waitFor();
     await button("Withdraw").click();
     await page.getByText("waiting for the lessee").waitFor({ state: "detached" });
     await button("Draft a lease").click();

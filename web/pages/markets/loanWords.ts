@@ -111,7 +111,7 @@ export const loanWords = inBoth({
     none: "None",
     noneYet: "No payout yet",
     cover: "Rent after fees ÷ senior payment",
-    largest: "Rent from the largest lessee",
+    largest: "Largest lessee’s share of all future rent",
     checkPayout: "Check the last payout",
 
     today: "Today",
@@ -224,7 +224,7 @@ export const loanWords = inBoth({
     none: "なし",
     noneYet: "分配実績なし",
     cover: "費用控除後の賃料÷シニア元利金",
-    largest: "最大リース先の賃料割合",
+    largest: "今後の賃料に占める最大リース先の割合",
     checkPayout: "直近の分配を検証",
 
     today: "本日",

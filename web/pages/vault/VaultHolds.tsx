@@ -1,20 +1,23 @@
 import { Alert, Box } from "@mantine/core";
-import { DOLLAR } from "../../../server/protocol/currencies.ts";
 import { deadlineText } from "../../format.ts";
 import { useLanguage } from "../../language.tsx";
 import { useMayCall } from "../../wallet/mayCall.ts";
 import { ActionLink } from "../../action/ActionLink.tsx";
-import { useVaultQuery, type VaultFormatter } from "./vaultFormatter.tsx";
+import { isShort, type VaultFormatter } from "./vaultFormatter.tsx";
 
-/** A suspension and the draws that redemptions wait for. The guardian can suspend them from here. */
-export function VaultHolds({ formatter: { vault, words } }: { formatter: VaultFormatter }) {
+/** What holds up or endangers deposits and redemptions. The guardian can suspend redemptions from here. */
+export function VaultHolds({ formatter: { vault, place, words } }: { formatter: VaultFormatter }) {
   const { language } = useLanguage();
-  const currency = useVaultQuery().query.currency ?? DOLLAR;
   const isGuardian = useMayCall(vault.address, "suspend()");
   const { suspendedUntilAt, undrawnClassTokens = [] } = vault;
   const holds = [
     suspendedUntilAt && words.suspended(deadlineText(suspendedUntilAt, language)),
     undrawnClassTokens.length > 0 && words.undrawn,
+    vault.steps === undefined && words.older,
+    vault.isSeniorOnly !== true && words.residuals,
+    isShort(vault) && words.short,
+    vault.isPaused && words.paused,
+    !vault.isUsable && words.notUsable,
   ].filter((text) => typeof text === "string");
   return (
     <>
@@ -25,7 +28,7 @@ export function VaultHolds({ formatter: { vault, words } }: { formatter: VaultFo
       ))}
       {isGuardian && suspendedUntilAt === null && (
         <Box mb="md">
-          <ActionLink action="workout suspend" fields={{ currency }}>
+          <ActionLink action="workout suspend" fields={{ currency: place.code }}>
             {words.suspend}
           </ActionLink>
         </Box>

@@ -8,7 +8,6 @@ import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { useAnswer } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
-import { Amount } from "../../components/Amount.tsx";
 import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
 import { Fact } from "../../components/Fact.tsx";
 import { Hint } from "../../components/Hint.tsx";
@@ -29,6 +28,7 @@ import { useAmountText } from "../../signs.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { vaultWords } from "./vaultWords.ts";
 import {
+  isShort,
   moneyBackAt,
   ownVault,
   useVaultFormatter,
@@ -39,8 +39,6 @@ import {
 import { VaultHolds } from "./VaultHolds.tsx";
 import { VaultLists } from "./VaultLists.tsx";
 import { VaultOffices, VaultRecord } from "./VaultRecord.tsx";
-
-const WAD_DECIMALS = 18;
 
 /** The income vault: what it earned, its two prices, the visitor's shares, the queue and the holdings. */
 export default function VaultPage() {
@@ -78,22 +76,10 @@ function Whole({ vault }: { vault: Vault }) {
   const { steps } = vault;
   const { account } = useWallet();
   const own = useOwn(["vault", vault.address], (chain) => ownVault(chain, formatter.place));
-  const warnings = [
-    steps === undefined && words.older,
-    vault.isSeniorOnly !== true && words.residuals,
-    isShort(vault) && words.short,
-    vault.isPaused && words.paused,
-    !vault.isUsable && words.notUsable,
-  ].filter((text) => text !== false);
   return (
     <>
       <VaultHolds formatter={formatter} />
       {steps !== undefined && steps.neededStepCount > 0 && <LowExit steps={steps} formatter={formatter} />}
-      {warnings.map((text) => (
-        <Alert key={text} color="yellow" mb="md">
-          {text}
-        </Alert>
-      ))}
       <Grid columnGap={24} rowGap={0}>
         <Grid.Col span={{ base: 12, md: 8 }}>
           <VaultRecord formatter={formatter} />
@@ -118,23 +104,16 @@ function Whole({ vault }: { vault: Vault }) {
   );
 }
 
-/** Whether the senior classes lack so much that the vault takes no deposit. */
-function isShort({ shortAssets = "0", entryAssets, maxDiscountBps }: Vault): boolean {
-  return BigInt(shortAssets) * 10_000n > BigInt(entryAssets) * BigInt(maxDiscountBps);
-}
-
 /** Why requests wait, and how long a redeemer has to cancel. */
 function LowExit({ steps, formatter }: { steps: NonNullable<Vault["steps"]>; formatter: VaultFormatter }) {
-  const { words, coin } = formatter;
+  const { words, price } = formatter;
   return (
     <Alert color="yellow" mb="md">
       <Text size="sm" mb="xs">
         {words.lowExit}
       </Text>
       <dl className="facts">
-        <Fact label={words.leastPrice}>
-          <Amount assets={steps.leastWad} decimalCount={WAD_DECIMALS} unit={coin.unit} digitCount={4} />
-        </Fact>
+        <Fact label={words.leastPrice}>{price(steps.leastWad)}</Fact>
         <Fact label={words.steps}>
           {words.stepsOf(Math.min(steps.stepCount, steps.neededStepCount), steps.neededStepCount)}
         </Fact>
@@ -147,9 +126,8 @@ function LowExit({ steps, formatter }: { steps: NonNullable<Vault["steps"]>; for
 }
 
 function Totals({ vault, formatter }: { vault: Vault; formatter: VaultFormatter }) {
-  const { words, coin, cash } = formatter;
+  const { words, coin, cash, price } = formatter;
   const { language } = useLanguage();
-  const price = (wad: string) => <Amount assets={wad} decimalCount={WAD_DECIMALS} unit={coin.unit} digitCount={4} />;
   const [exitWad, entryWad] = [BigInt(vault.exitWad), BigInt(vault.entryWad)];
   const gapBps = entryWad === 0n ? 0n : ((entryWad - exitWad) * 10_000n) / entryWad;
   const text = useAmountText(coin);
@@ -169,9 +147,7 @@ function Totals({ vault, formatter }: { vault: Vault; formatter: VaultFormatter 
         <Figure label={words.gap} note={words.gapNote}>
           {percentText(gapBps, language)}
         </Figure>
-        <Figure label={words.worth}>
-          <Amount assets={vault.exitAssets} decimalCount={coin.decimalCount} unit={coin.unit} />
-        </Figure>
+        <Figure label={words.worth}>{cash(BigInt(vault.exitAssets))}</Figure>
         <Figure label={words.cash} note={words.freeNote(text(BigInt(vault.freeAssets)))}>
           {cash(BigInt(vault.cashAssets))}
         </Figure>
@@ -244,7 +220,7 @@ function Own({ own, formatter }: { own: OwnVault; formatter: VaultFormatter }) {
 }
 
 function Forms({ own, vault, formatter }: { own: OwnVault | undefined; vault: Vault; formatter: VaultFormatter }) {
-  const { words, coin, place } = formatter;
+  const { words, coin, place, price } = formatter;
   const [isIn, setIn] = useState(true);
   const assets = useAmountInput(coin.decimalCount);
   const shares = useAmountInput(vault.shareDecimalCount);
@@ -272,14 +248,7 @@ function Forms({ own, vault, formatter }: { own: OwnVault | undefined; vault: Va
       />
       <Hint>{isIn ? words.depositLead : words.redeemLead}</Hint>
       <dl className="facts">
-        <Fact label={isIn ? words.entryPrice : words.exitPrice}>
-          <Amount
-            assets={isIn ? vault.entryWad : vault.exitWad}
-            decimalCount={WAD_DECIMALS}
-            unit={coin.unit}
-            digitCount={4}
-          />
-        </Fact>
+        <Fact label={isIn ? words.entryPrice : words.exitPrice}>{price(isIn ? vault.entryWad : vault.exitWad)}</Fact>
       </dl>
       {isIn ? (
         <IfOpen module="vault">

@@ -1,12 +1,16 @@
 import { Stack, Text } from "@mantine/core";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
+import type { Facility } from "../../../server/schemas/api.ts";
 import type { VaultOutlook } from "../../../server/schemas/vaultOutlook.ts";
+import { shownName } from "../../../server/wording/givenNames.ts";
 import { pageApi } from "../../action/portalApi.ts";
-import { useAnswer } from "../../api/api.tsx";
+import { useAnswer, useWholeList } from "../../api/api.tsx";
+import { useCoins } from "../../api/coins.ts";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
+import { useEarlyExit } from "../../components/LeaseTerm.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
@@ -29,6 +33,10 @@ export function VaultRecord({ formatter }: { formatter: VaultFormatter }) {
     ...SCENARIO_ASKING,
   });
   const prospect = isError ? UNKNOWN_PROSPECT : data;
+  const holdings = useWholeList("/v1/vault/holdings", "after", asked).data ?? [];
+  const held = useCoins().facilities?.filter(({ address }) =>
+    holdings.some(({ facility, shares }) => facility === address && shares !== "0"),
+  );
   const caution = (
     <p className="caution">
       <Glyph name="warn" /> {words.caution}
@@ -38,12 +46,21 @@ export function VaultRecord({ formatter }: { formatter: VaultFormatter }) {
     <Section title={words.record} footer={caution}>
       <Stack gap="lg">
         <ProspectPair of={prospect} words={words} />
+        {held?.map((facility) => (
+          <EarlyExit key={facility.address} facility={facility} />
+        ))}
         {prospect !== undefined && (
           <Answered of={outlook}>{(shown) => <Results outlook={shown} formatter={formatter} />}</Answered>
         )}
       </Stack>
     </Section>
   );
+}
+
+function EarlyExit({ facility }: { facility: Facility }) {
+  const { language } = useLanguage();
+  const text = useEarlyExit(facility);
+  return text && <small className="warn">{`${shownName(facility.name, language)} · ${text}`}</small>;
 }
 
 /** The past earnings, the invested part, and when a small request that is made now would be paid. */

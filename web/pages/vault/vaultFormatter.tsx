@@ -15,6 +15,8 @@ import { useWords } from "../../language.tsx";
 import { fieldWords } from "../../words/field.ts";
 import { vaultWords } from "./vaultWords.ts";
 
+const WAD_DECIMALS = 18;
+
 /** The texts and formats that the vault's components and actions use. */
 export interface VaultFormatter {
   words: (typeof vaultWords)["en"];
@@ -25,6 +27,7 @@ export interface VaultFormatter {
   outlook: VaultOutlook | undefined;
   cash: (assets: bigint) => ReactNode;
   shares: (shares: bigint) => ReactNode;
+  price: (wad: string) => ReactNode;
 }
 
 /** The query that names the vault of the page's address. Without a currency it is the dollar's. */
@@ -51,6 +54,7 @@ export function useVaultFormatter(vault: Vault): VaultFormatter {
       outlook,
       cash: (assets) => <Amount assets={assets} decimalCount={coin.decimalCount} unit={coin.unit} />,
       shares: (shares) => <Amount assets={shares} decimalCount={vault.shareDecimalCount} unit={vault.symbol} />,
+      price: (wad) => <Amount assets={wad} decimalCount={WAD_DECIMALS} unit={coin.unit} digitCount={4} />,
     }),
     [words, field, coin, vault, code, outlook],
   );
@@ -108,4 +112,9 @@ export async function ownVault({ contracts: usual, account }: Chain, place: Vaul
     worthAssets: await vault.convertToAssets(shares),
     requests,
   };
+}
+
+/** Whether the senior classes lack so much that the vault takes no deposit. */
+export function isShort({ shortAssets = "0", entryAssets, maxDiscountBps }: Vault): boolean {
+  return BigInt(shortAssets) * 10_000n > BigInt(entryAssets) * BigInt(maxDiscountBps);
 }

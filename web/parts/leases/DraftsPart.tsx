@@ -7,6 +7,7 @@ import {
   planOpening,
   planSigning,
 } from "../../../server/actions/operator/drafts.ts";
+import { committedMonthCount } from "../../../server/model/committedRent.ts";
 import type { LeaseDraft } from "../../../server/protocol/leasing/drafts.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
@@ -16,7 +17,6 @@ import { DataTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
 import { When } from "../../components/When.tsx";
-import { countText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { leasesWords } from "./leasesWords.ts";
 import { Mark } from "../fleet/Mark.tsx";
@@ -35,7 +35,6 @@ interface DraftsPartProps {
 export function DraftsPart({ account }: DraftsPartProps) {
   const moneyOf = useMoneyOf();
   const words = useWords(leasesWords);
-  const { language } = useLanguage();
   const all = useWholeList("/v1/lease-drafts", "before", {});
   // A lessee can still void its signature of a withdrawn draft.
   const isLive = ({ state, signedAt, terms }: LeaseDraft) =>
@@ -61,7 +60,7 @@ export function DraftsPart({ account }: DraftsPartProps) {
               { title: words.lot, cell: ({ terms }) => terms.lotId },
               { title: words.lessee, cell: ({ terms }) => <AddressText value={terms.lessee} /> },
               { title: words.start, cell: ({ terms }) => <When at={terms.startAt} isDateOnly /> },
-              { title: words.months, isFigure: true, cell: ({ terms }) => countText(terms.periodCount, language) },
+              { title: words.months, cell: ({ terms }) => words.firm(terms.periodCount, committedMonthCount(terms)) },
               {
                 title: words.rent,
                 isFigure: true,

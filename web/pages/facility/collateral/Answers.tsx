@@ -75,7 +75,7 @@ export function Behind({ facts, of, debtName, backing, cover }: Shown) {
       ]
     : [
         rentAssets > 0n && [words.rentOf(named(rented)), rentAssets, "senior"],
-        lots.length > 0 && [
+        (rentAssets > 0n ? hardwareAssets > 0n : lots.length > 0) && [
           words.gpusOf(named(lots.filter((one) => one.exitAssets !== one.rentAssets))),
           isKnown || !facility.isOlder ? hardwareAssets : null,
           "ink",

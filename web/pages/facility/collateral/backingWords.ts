@@ -42,7 +42,7 @@ export const backingWords = inBoth({
       })[kind],
     noLease: "No lease is running.",
     byUse: "The largest rent is paid by use, so it can stop any day.",
-    canStop: (part?: string) => `${part ? `The other ${part}` : "Rent by use"} can stop any day.`,
+    canStop: (part?: string) => `${part ? `The other ${part} of the monthly rent` : "Rent by use"} can stop any day.`,
     isOverdue: "The largest lessee’s rent is overdue.",
     fixedRent: "Fixed rent, a month",
     usedRent: "Rent by use, last payment",
@@ -57,7 +57,7 @@ export const backingWords = inBoth({
     canLose: "Lower GPU prices can still bring a loss.",
     ifLeaving: (loss: string) => `If the lessee leaves early, it is ${loss} of what is then owed.`,
     equityLoses: "Equity loses everything.",
-    back: "You get back",
+    back: "Not lost",
     lost: "You lose",
     stake: (count: string, tranche: string, isDebt: boolean) =>
       `${isDebt ? "Owed on" : "Price of"} your ${counted(count, `${tranche} share`)}`,
@@ -73,7 +73,7 @@ export const backingWords = inBoth({
     mayLeave: (isFree: boolean, part: string) =>
       `The lessee may leave ${isFree ? "without a fee" : "for a fee"} while ${part} of today’s debt is still owed.`,
     saleAssumed: (count: number, dayCount: number, part: string) =>
-      `A forced sale is assumed to end ${counted(count, "month")} after the rent stops (${counted(dayCount, "day")} after enforcement), and to bring ${part} of the depreciated cost at that time.`,
+      `A forced sale is assumed to end ${counted(count, "month")} after all rent stops (${counted(dayCount, "day")} after enforcement), and to bring ${part} of the depreciated cost at that time.`,
     asTable: "Show as a table",
     asChart: "Show as a chart",
     date: "Date",
@@ -90,8 +90,8 @@ export const backingWords = inBoth({
     gapGrows: "Unpaid interest adds to it.",
     firstExit: (day: string) => `First exit: ${day}`,
     debtLeft: (amount: string) => `${amount} of debt is left after that month’s rent`,
-    leaseOf: (lotId: string, part?: string) => `Lot ${lotId}${part ? ` · ${part} of the rent` : ""}`,
-    bound: (count: number, amount?: string) => `Committed: ${counted(count, "rent")}${amount ? `, ${amount}` : ""}`,
+    leaseOf: (lotId: string, part?: string) => `Lot ${lotId}${part ? ` · ${part} of the monthly rent` : ""}`,
+    bound: (count: number, amount?: string) => `No exit: ${counted(count, "rent")}${amount ? `, ${amount}` : ""}`,
     noMinimum: "By use, no minimum",
     mayIdle: "May leave, or stay and use nothing. No rent is committed.",
     bar: (kind: Exclude<Way, "none">, count: number, rent: string, price: string) =>
@@ -106,7 +106,7 @@ export const backingWords = inBoth({
     // the scenarios
     ifStops: "If the rent stops",
     stopsLead:
-      "The reserve pays interest while it lasts. A sale repays the senior debt first, and the equity gets the rest.",
+      "The reserve pays interest while it lasts. A sale repays the senior debt first, and the equity gets the rest. A senior loss includes unpaid interest, and interest that is still paid is not set off.",
     assumptions: "All assumptions",
     stopTitles: { what: "What happens", paid: "What is still paid", sale: "What the GPUs sell for" },
     lossTitle: (tranche: string, isDebt: boolean) =>
@@ -126,7 +126,7 @@ export const backingWords = inBoth({
     nothing: "Nothing",
     andRent: (lots: string) => `and the rent of ${lots}`,
     noNewLessee: "No new lessee",
-    noDamages: "No damages, no new lessee",
+    noDamages: "No deposit, damages or new lessee",
     ofBook: (part: string) => `${part} of depreciated cost`,
     soldFor: (amount: string, month: string) => `${amount}, in ${month}`,
     noSale: "No forced sale is needed",
@@ -190,7 +190,7 @@ export const backingWords = inBoth({
     committed: "賃料はいつまで確定しているか",
     until: (month) => `${month}まで`,
     notCommitted: "確定なし",
-    forPart: (part) => `賃料の${part}`,
+    forPart: (part) => `月額賃料の${part}`,
     forLargest: "最大のリース",
     way: (kind, month, price) =>
       ({
@@ -217,7 +217,7 @@ export const backingWords = inBoth({
     canLose: "GPUの価格次第で損失が生じます。",
     ifLeaving: (loss) => `中途解約の場合は、その時点の債権額に対して${loss}です。`,
     equityLoses: "劣後は全額を失います。",
-    back: "回収額",
+    back: "損失とならない額",
     lost: "損失額",
     stake: (count, tranche, isDebt) => `保有する${tranche}${count}口の${isDebt ? "債権額" : "価格"}`,
     example: (tranche) => `${tranche}の保有額の例`,
@@ -230,7 +230,7 @@ export const backingWords = inBoth({
     mayLeave: (isFree, part) =>
       `現在の債務の${part}が残る時点で、リース先は解約金${isFree ? "なしで" : "を支払って"}解約できます。`,
     saleAssumed: (count, dayCount, part) =>
-      `強制売却は賃料の停止から${count}か月後（担保権実行の${dayCount}日後）に完了し、その時点の減価償却後の価額の${part}を回収すると想定しています。`,
+      `強制売却はすべての賃料の停止から${count}か月後（担保権実行の${dayCount}日後）に完了し、その時点の減価償却後の価額の${part}を回収すると想定しています。`,
     asTable: "表で表示",
     asChart: "グラフで表示",
     date: "日付",
@@ -247,8 +247,8 @@ export const backingWords = inBoth({
     gapGrows: "これに未払利息が加わります。",
     firstExit: (day) => `最初の解約可能日：${day}`,
     debtLeft: (amount) => `その月の賃料の支払い後の債務は${amount}`,
-    leaseOf: (lotId, part) => `ロット${lotId}${part ? `・賃料の${part}` : ""}`,
-    bound: (count, amount) => `確定：${count}回分${amount ? `、${amount}` : ""}`,
+    leaseOf: (lotId, part) => `ロット${lotId}${part ? `・月額賃料の${part}` : ""}`,
+    bound: (count, amount) => `解約不可：${count}回分${amount ? `、${amount}` : ""}`,
     noMinimum: "従量制・最低額なし",
     mayIdle: "解約も利用の停止も可能です。確定した賃料はありません。",
     bar: (kind, count, rent, price) =>
@@ -261,7 +261,7 @@ export const backingWords = inBoth({
     moreLeases: (count, amount) => `ほかに小口のリースが${count}件あります（月額賃料${amount}）。`,
     ifStops: "賃料が止まった場合",
     stopsLead:
-      "準備金がある間は利息が支払われます。売却代金はまずシニア債務の返済に充てられ、残りが劣後に分配されます。",
+      "準備金がある間は利息が支払われます。売却代金はまずシニア債務の返済に充てられ、残りが劣後に分配されます。シニアの損失は未払利息を含み、支払われる利息は差し引きません。",
     assumptions: "すべての前提条件",
     stopTitles: { what: "シナリオ", paid: "支払われるもの", sale: "GPUの売却価格" },
     lossTitle: (tranche, isDebt) => `${tranche}の損失率\n（${isDebt ? "債権額" : "現在の価格"}比）`,
@@ -280,7 +280,7 @@ export const backingWords = inBoth({
     nothing: "なし",
     andRent: (lots) => `ほかに${lots}の賃料`,
     noNewLessee: "再リースなし",
-    noDamages: "損害賠償・再リースなし",
+    noDamages: "敷金・損害賠償・再リースなし",
     ofBook: (part) => `減価償却後の価額の${part}`,
     soldFor: (amount, month) => `${month}に${amount}`,
     noSale: "強制売却は不要",
