@@ -50,10 +50,10 @@ import { createElement as h } from "react";
 import { renderToStaticMarkup } from "react-dom/server";
 import { DialogPlace } from "/web/components/DialogPlace.tsx";
 import { LanguageProvider } from "/web/language.tsx";
-import { ActionForm } from "/web/pages/actions/ActionForm.tsx";
+import { ActionForm } from "/web/action/ActionForm.tsx";
 import { WalletProvider } from "/web/wallet/wallet.tsx";
 export { planned } from "/web/action/planned.tsx";
-export { formTexts } from "/web/pages/actions/formTexts.ts";
+export { formTexts } from "/web/action/formTexts.ts";
 export function html(node, language) {
   const kept = { getItem: (key) => (key === "rackbond.language" ? language : null) };
   Object.defineProperty(globalThis, "localStorage", { value: kept, configurable: true });
