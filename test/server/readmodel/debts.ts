@@ -119,7 +119,7 @@ describe("an account with a loan and a deposit", function () {
     expect(loans[0]!.borrowRateBps).to.equal(borrowRateBps).and.be.above(0);
 
     const printed = /Net value: ([\d,.]+) tUSD/.exec((await run("invest portfolio")).out)![1]!.replaceAll(",", "");
-    expect(Number(printed)).to.be.closeTo(Number(netAssets + cashAssets) / 1e6, 0.04); // each part is cut to cents
+    expect(Math.abs(Number(printed) - Number(netAssets + cashAssets) / 1e6) <= 0.04, printed).to.equal(true); // each part is cut to cents
     expect(await statement(this, 2026))
       .to.include(`Net value ${exactText(netAssets + cashAssets, 6)}`)
       .and.include(`Lent to a market RB1A ${market().id} tUSD ${exactText(lent, 6)}`)

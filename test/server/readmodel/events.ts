@@ -159,6 +159,7 @@ describe("read model out of events", () => {
         reserveTargetAssets: "9",
         anticipatedRepaymentAt: "0",
         callableAt: "5",
+        fees: [],
         covenants: { dscrPeriodCount: "1", countries: ["0x4649"] },
         ratchet: [{ maxPueE4: "12000", marginBps: "50" }],
         classes: [
