@@ -450,9 +450,12 @@ describe("operator borrow", function () {
     it("is a debt in the borrower's portfolio, so borrowing does not raise its net value", async () => {
       const portfolio = `invest portfolio --api ${program!.apiUrl}`;
       const { wealth, facilityLoans } = JSON.parse(await run(`${portfolio} --json`)) as Portfolio;
-      const owedAssets = await as(lessee).facility(facility).owedAssets(0);
       expect(facilityLoans).to.have.length(1);
-      expect(facilityLoans![0]).to.include({ facility, owedAssets: String(owedAssets), rateBps: loan.rateBps });
+      expect(facilityLoans![0]).to.include({ facility, rateBps: loan.rateBps });
+      const owedAssets = BigInt(facilityLoans![0]!.owedAssets);
+      // The oracles keep making blocks, so the contract can be some seconds of interest ahead.
+      const aheadAssets = (await as(lessee).facility(facility).owedAssets(0)) - owedAssets;
+      expect(Number(aheadAssets)).to.be.within(0, Number(USD));
       expect(wealth[0]!.netValueAssets).to.equal(
         String(BigInt(wealth[0]!.netAssets!) + (await balance()) - owedAssets),
       );
