@@ -33,6 +33,8 @@ export default defineConfig(({ command }) => {
             groups: [
               { name: "frame", tags: ["$initial"], test: /node_modules/ },
               { name: "shell", tags: ["$initial"], test: /(?<!portal)\.tsx?$/ },
+              // Nearly every page shows amounts and tables. As a dozen files, they would be larger and take longer.
+              { name: "tables", test: /components\/(?:Amount|Badges|DataTable|Figure|Fold|Money|Section|When)\.tsx$/ },
             ],
           },
         },
