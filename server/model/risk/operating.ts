@@ -1,5 +1,4 @@
 import { COST_ITEMS, monthlyBudgetOf, operatingFeeIndexOf } from "../deal/budget.ts";
-import type { Deal } from "../dealFile.ts";
 import { totalOf } from "./lettings.ts";
 import type { CashFlow, DateReport, ScenarioReport } from "./reportData.ts";
 import type { Run } from "./run.ts";

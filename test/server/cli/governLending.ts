@@ -21,10 +21,10 @@ describe("a deployment whose factory is closed to unlisted lots, and whose LLTV 
   };
   const govern = (line: string) => run(`govern ${line}`);
   /** What the constructor of 0.6.0's markets gives at an address. */
-  const olderCodeAt = (address: string) => {
+  const olderCodeAt = (address: string): Promise<string> => {
     const authority = AbiCoder.defaultAbiCoder().encode(["address"], [world.deployment.addresses.authority]);
     const code = concat([olderMarkets.bytecode, authority]);
-    return world.provider.send("eth_call", [{ to: address }, "latest", { [address]: { code } }]);
+    return world.provider.send("eth_call", [{ to: address }, "latest", { [address]: { code } }]) as Promise<string>;
   };
 
   before(async () => {

@@ -174,8 +174,9 @@ describe("an account with a loan and a deposit", function () {
     await send(markets.repay(params, 0n, borrowShares, borrower, "0x"));
 
     const text = await statement(this, 2026);
-    const printed = (kind: string) => Number(new RegExp(`${kind} RB1A \\S+ tUSD (\\S+)`).exec(text)![1]) * 1e6;
-    const slack = Number(closing.owed - earlier.owed) / 50;
+    const printed = (kind: string) =>
+      Math.round(Number(new RegExp(`${kind} RB1A \\S+ tUSD (\\S+)`).exec(text)![1]) * 1e6);
+    const slack = Math.ceil(Number(closing.owed - earlier.owed) / 50);
     expect(-printed("Owed to a market")).to.be.closeTo(Number(closing.owed), slack);
     expect(printed("Lent to a market")).to.be.closeTo(Number(closing.lent), slack + 1);
     expect(text).to.not.include("Net value");
