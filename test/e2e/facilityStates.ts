@@ -41,7 +41,7 @@ const auction = {
 const STATES: Record<string, State> = {
   unrated: {
     changes: { outcomes: { defaulter } },
-    shows: /Assumed chance of default: 3\.00% a year[^]+0x1111…1111[^]+no valid rating/,
+    shows: /Assumed chance: 3\.00% a year[^]+0x1111…1111[^]+no valid rating/,
     hides: /rater set/,
   },
   arrears: {

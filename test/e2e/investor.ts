@@ -207,7 +207,9 @@ describe("investor's story", function () {
       .and.match(LOSS);
     await unfold(phone.page, "How it works");
     await settled(phone.page);
-    expect(await phone.page.innerText("#assumptions")).to.match(/is paid\s+[\d.]+% a year[^]+default\s+100\.0% loss/);
+    expect(await phone.page.innerText("#assumptions")).to.match(
+      /is paid\s+[\d.]+% a year[^]+default today\s+100\.0% loss/,
+    );
     await phone.context.close();
   });
 
@@ -485,7 +487,7 @@ describe("investor's story", function () {
     await unfoldAll(page);
     await shown("Demo Allocator");
     expect(await shown("Earned in 7 days")).to.match(
-      /is paid\s+\d+\.\d\d%[^]+default\s+−\d[^]+7 days\s+\d+\.\d\d%\s*a year[^]+Money back\s+\w{3} \d+, 20\d\d/,
+      /is paid\s+\d+\.\d\d%[^]+default today\s+−\d[^]+7 days\s+\d+\.\d\d%\s*a year[^]+Money back\s+\w{3} \d+, 20\d\d/,
     );
     await field("Amount").fill("5000");
     expect(await act("Deposit")).to.include("Value of your shares");

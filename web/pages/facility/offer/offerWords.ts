@@ -55,7 +55,7 @@ export const offerWords = inBoth({
     leftOfPrice: (name: string, part: string) => ` If the largest lessee leaves, ${name} loses ${part} of its price.`,
     notInChance: " Leaving is no default, so the assumed chance does not cover it.",
     canBeWorse: " These are scenarios; the result can be worse.",
-    chance: (rate: string) => `Assumed chance of default: ${rate} a year`,
+    chance: (rate: string) => `Assumed chance: ${rate} a year`,
     noChance: "Chance: not known",
     overdue: "Its rent is already overdue",
     aboutLargest: "The largest lessee and its grade",
