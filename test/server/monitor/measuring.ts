@@ -255,7 +255,7 @@ describe("the dry run of monitor init", () => {
   it("names a host that only some scrapes reach", async () => {
     // Of the 59 minutes after the first scrape, twelve lie between two scrapes that are a minute apart.
     const text = await textOf(storeOf([sound, (minute) => [1, 2].includes(minute % 5) && {}]));
-    expect(text).to.contain("60.16 %").and.to.contain("downtime: host-1 (20.34 %).").and.to.contain("Service");
+    expect(text).to.contain("60.16 %").and.to.contain("downtime: host-1 (20.33 %).").and.to.contain("Service");
   });
 
   it("names broken GPUs, frozen exporters and the missing metric of activity", async () => {

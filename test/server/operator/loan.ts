@@ -451,7 +451,8 @@ describe("operator borrow", function () {
       const portfolio = `invest portfolio --api ${program!.apiUrl}`;
       const { wealth, facilityLoans } = JSON.parse(await run(`${portfolio} --json`)) as Portfolio;
       expect(facilityLoans).to.have.length(1);
-      expect(facilityLoans![0]).to.include({ facility, rateBps: loan.rateBps });
+      // This is the coupon of 10 %. The proposal's effective rate also counts the fees.
+      expect(facilityLoans![0]).to.include({ facility, rateBps: 1_000 });
       const owedAssets = BigInt(facilityLoans![0]!.owedAssets);
       // The oracles keep making blocks, so the contract can be some seconds of interest ahead.
       const aheadAssets = (await as(lessee).facility(facility).owedAssets(0)) - owedAssets;
