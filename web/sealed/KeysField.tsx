@@ -1,8 +1,9 @@
-import { Button, FileButton, Group, Stack, Text, Textarea } from "@mantine/core";
+import { Button, Group, Stack, Text, Textarea } from "@mantine/core";
 import { useRef, useState } from "react";
 import { FileFault } from "../../server/protocol/files/text.ts";
 import { MAX_KEY_FILE_BYTES, readKeyFile } from "../../server/protocol/sealed/keyFile.ts";
 import type { ViewingKeys } from "../../server/protocol/sealed/keys.ts";
+import { FileChooser } from "../components/FileChooser.tsx";
 import { countText } from "../format.ts";
 import { useLanguage, useWords } from "../language.tsx";
 import { sealedWords } from "./sealedWords.ts";
@@ -69,17 +70,7 @@ export function KeysField({ label, keys, onKeys }: KeysFieldProps) {
         </Text>
       )}
       <Group gap="xs">
-        <FileButton
-          onChange={(file) => file !== null && void take(file)}
-          // A browser reports no change if the same file is chosen again.
-          inputProps={{ "aria-label": words.choose, onClick: (event) => (event.currentTarget.value = "") }}
-        >
-          {(props) => (
-            <Button {...props} variant="default" size="xs">
-              {words.choose}
-            </Button>
-          )}
-        </FileButton>
+        <FileChooser label={words.choose} onFile={(file) => void take(file)} size="xs" />
         {keys !== undefined && (
           <Button variant="subtle" size="xs" onClick={forget}>
             {words.forget}

@@ -1,4 +1,4 @@
-import { Button, FileButton, Spoiler, Stack, Text } from "@mantine/core";
+import { Spoiler, Stack, Text } from "@mantine/core";
 import { useQueryClient } from "@tanstack/react-query";
 import { useState } from "react";
 import type { Statement } from "../../../server/schemas/access.ts";
@@ -8,6 +8,7 @@ import { keccakText } from "../../../server/protocol/keccak.ts";
 import { portalApi } from "../../action/portalApi.ts";
 import { API_KEY } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
+import { FileChooser } from "../../components/FileChooser.tsx";
 import { useWords } from "../../language.tsx";
 import { recordsWords } from "./auditRecordsWords.ts";
 
@@ -16,8 +17,7 @@ export function FindingsText({ statement: { findings, findingsHash } }: { statem
   const words = useWords(recordsWords);
   const client = useQueryClient();
   const [failure, setFailure] = useState<string>();
-  const handIn = async (file: File | null) => {
-    if (file === null) return;
+  const handIn = async (file: File) => {
     setFailure(undefined);
     try {
       const text = decodeText(new Uint8Array(await file.slice(0, 4 * MAX_FINDINGS_LENGTH).arrayBuffer()));
@@ -41,17 +41,7 @@ export function FindingsText({ statement: { findings, findingsHash } }: { statem
           </Text>
         </Spoiler>
       ) : (
-        <FileButton
-          onChange={(file) => void handIn(file)}
-          accept=".txt,.md,text/plain"
-          inputProps={{ "aria-label": words.handIn }}
-        >
-          {(props) => (
-            <Button {...props} size="xs" variant="default">
-              {words.handIn}
-            </Button>
-          )}
-        </FileButton>
+        <FileChooser label={words.handIn} accept=".txt,.md,text/plain" onFile={(file) => void handIn(file)} size="xs" />
       )}
       {failure !== undefined && (
         <Text size="xs" className="bad" role="alert">

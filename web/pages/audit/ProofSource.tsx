@@ -8,6 +8,7 @@ import { identityAnchor } from "../../../server/protocol/telemetry/identity.ts";
 import { isSealed } from "../../../server/protocol/telemetry/reading.ts";
 import { proofFileText, type ProofOrigin } from "../../../server/audit/proofFile.ts";
 import { ApiProblem, ask, useAnswer } from "../../api/api.tsx";
+import { FileChooser } from "../../components/FileChooser.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
 import { epochText } from "../../format.ts";
@@ -260,7 +261,6 @@ async function proofOf(epoch: string, anchor: string, lotId: string | undefined)
 
 function DropFile({ onText }: { onText: (text: string) => void }) {
   const words = useWords(proofWords);
-  const input = useRef<HTMLInputElement>(null);
   const [isOver, setOver] = useState(false);
   const [isTooLarge, setTooLarge] = useState(false);
   const take = (file: File | undefined) => {
@@ -298,17 +298,7 @@ function DropFile({ onText }: { onText: (text: string) => void }) {
           {words.tooLarge}
         </Text>
       )}
-      <Button variant="default" size="xs" onClick={() => input.current?.click()}>
-        {words.choose}
-      </Button>
-      <input
-        ref={input}
-        type="file"
-        accept=".json,application/json"
-        aria-label={words.choose}
-        style={{ display: "none" }}
-        onChange={(event) => take(event.currentTarget.files?.[0])}
-      />
+      <FileChooser label={words.choose} accept=".json,application/json" onFile={take} size="xs" />
     </Stack>
   );
 }

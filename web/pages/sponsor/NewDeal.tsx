@@ -1,18 +1,8 @@
-import {
-  Alert,
-  Button,
-  FileButton,
-  Group,
-  NativeSelect,
-  SimpleGrid,
-  Stack,
-  Text,
-  Textarea,
-  TextInput,
-} from "@mantine/core";
-import { useMemo, useRef, useState } from "react";
+import { Alert, Button, Group, NativeSelect, SimpleGrid, Stack, Text, Textarea, TextInput } from "@mantine/core";
+import { useMemo, useState } from "react";
 import type { CurrencyCode } from "../../../server/model/deal/markets.ts";
 import { OWNERSHIP_WORDS } from "../../../server/model/deal/ownership.ts";
+import { FileChooser } from "../../components/FileChooser.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { Section } from "../../components/Section.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
@@ -37,7 +27,6 @@ export function NewDeal({ startOn }: { startOn: string }) {
   const english = useDealSentence("en");
   const [typed, setTyped] = useState(() => firstTyped(startOn));
   const [file, setFile] = useState<string>();
-  const forget = useRef<() => void>(null);
   const { attempt, failure } = useAttempt();
   const text = file ?? textOf(typed);
   const { deal, faults, summary, notes, yieldToWorst } = useMemo(() => readText(text), [text]);
@@ -47,12 +36,7 @@ export function NewDeal({ startOn }: { startOn: string }) {
     setFile(file === undefined ? text : undefined);
   };
 
-  const load = (chosen: File | null) =>
-    attempt("load", async () => {
-      forget.current?.(); // so that the same file can be loaded again after it was mended
-      if (chosen === null) return;
-      setFile(await fileText(chosen, words.tooLong));
-    });
+  const load = (chosen: File) => attempt("load", async () => setFile(await fileText(chosen, words.tooLong)));
 
   return (
     <>
@@ -108,13 +92,7 @@ export function NewDeal({ startOn }: { startOn: string }) {
             </Fold>
           )}
           <Group gap="xs">
-            <FileButton accept=".json" resetRef={forget} onChange={load}>
-              {(button) => (
-                <Button {...button} variant="default">
-                  {words.load}
-                </Button>
-              )}
-            </FileButton>
+            <FileChooser label={words.load} accept=".json" onFile={load} />
             <Button variant="default" onClick={toggle}>
               {file === undefined ? words.asFile : asTyped === undefined ? words.asForm : words.toForm}
             </Button>

@@ -1,4 +1,4 @@
-import { Button, FileButton, Group, Select, Stack, Text } from "@mantine/core";
+import { Button, Group, Select, Stack, Text } from "@mantine/core";
 import { useState } from "react";
 import { EvidenceText } from "../../../components/Badges.tsx";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
@@ -9,6 +9,7 @@ import { counted } from "../../../../server/protocol/plural.ts";
 import { askFile } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
+import { FileChooser } from "../../../components/FileChooser.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
@@ -56,8 +57,8 @@ function Inventory({ lots }: { lots: readonly LotDetail[] }) {
   ).data;
   const labelOf = ({ lotId: id, gpuCount, modelName, evidenceClass }: LotDetail) =>
     `${words.lotOf(id, countText(gpuCount, language), modelName)}${evidenceClass === 0 ? ` · ${words.waits}` : ""}`;
-  const take = async (file: File | null | undefined) => {
-    if (file === null || file === undefined) return;
+  const take = async (file: File | undefined) => {
+    if (file === undefined) return;
     setLotId(lot.lotId); // The page stays with this lot when it is attested.
     const read = await boardsIn(file);
     setListed((before) => ({ name: file.name, readCount: (before?.readCount ?? 0) + 1, ...read }));
@@ -121,18 +122,12 @@ function Inventory({ lots }: { lots: readonly LotDetail[] }) {
                   </Button>
                 </>
               )}
-              <FileButton
-                onChange={(file) => void take(file)}
+              <FileChooser
+                label={words.choose}
                 accept=".csv,.tsv,.txt,text/csv"
-                // A browser reports no change if the same file is chosen again after it was corrected.
-                inputProps={{ "aria-label": words.choose, onClick: (event) => (event.currentTarget.value = "") }}
-              >
-                {(props) => (
-                  <Button {...props} variant="default" size="xs">
-                    {words.choose}
-                  </Button>
-                )}
-              </FileButton>
+                onFile={(file) => void take(file)}
+                size="xs"
+              />
             </Group>
           </Group>
           {listed !== undefined && "boards" in listed && listed.unusedColumns.length > 0 && (

@@ -1,9 +1,10 @@
-import { Button, FileButton } from "@mantine/core";
-import { useRef, useState } from "react";
+import { Button } from "@mantine/core";
+import { useState } from "react";
 import { Link, useParams } from "wouter";
 import { rulesOf } from "../../../../server/model/deal/application.ts";
 import { shownName } from "../../../../server/wording/givenNames.ts";
 import { useAnswer, useWholeList } from "../../../api/api.tsx";
+import { FileChooser } from "../../../components/FileChooser.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered } from "../../../components/States.tsx";
@@ -52,14 +53,11 @@ function CreditReport({ address }: { address: string }) {
   const { applicationId } = applications?.find(({ facility }) => facility === address) ?? {};
   const applied = useAnswer("/v1/applications/:applicationId", applicationId ? { params: { applicationId } } : null);
   const [loaded, setLoaded] = useState<string>();
-  const forget = useRef<() => void>(null);
   const { attempt, failure } = useAttempt();
   if (applied.data !== undefined) return <SimulationPart text={applied.data.deal} rules={rulesOf(applied.data)} />;
 
-  const load = (chosen: File | null) =>
+  const load = (chosen: File) =>
     attempt("load", async () => {
-      forget.current?.();
-      if (chosen === null) return;
       setLoaded(undefined);
       const text = await fileText(chosen, words.tooLong);
       const { faults } = readText(text);
@@ -69,13 +67,7 @@ function CreditReport({ address }: { address: string }) {
   return (
     <>
       <Section title={words.creditReport} lead={words.needsFile}>
-        <FileButton accept=".json" resetRef={forget} onChange={load}>
-          {(button) => (
-            <Button {...button} variant="default">
-              {words.load}
-            </Button>
-          )}
-        </FileButton>
+        <FileChooser label={words.load} accept=".json" onFile={load} />
         {failure !== undefined && <WalletFailure error={failure.error} />}
       </Section>
       {loaded !== undefined && <SimulationPart key={loaded} text={loaded} />}
