@@ -4,6 +4,7 @@ import { FileFault } from "../../server/protocol/files/text.ts";
 import { MAX_KEY_FILE_BYTES, readKeyFile } from "../../server/protocol/sealed/keyFile.ts";
 import type { ViewingKeys } from "../../server/protocol/sealed/keys.ts";
 import { FileChooser } from "../components/FileChooser.tsx";
+import { Fault } from "../components/Warning.tsx";
 import { countText } from "../format.ts";
 import { useLanguage, useWords } from "../language.tsx";
 import { sealedWords } from "./sealedWords.ts";
@@ -58,10 +59,10 @@ export function KeysField({ label, keys, onKeys }: KeysFieldProps) {
         classNames={{ input: "mono" }}
       />
       {fault !== undefined && keys === undefined && (
-        <Text size="sm" className="bad" role="alert">
+        <Fault>
           {words.unreadable} ({fault.line !== undefined && words.atLine(fault.line)}
           {fault.message})
-        </Text>
+        </Fault>
       )}
       {keys !== undefined && (
         <Text size="sm" role="status" style={{ overflowWrap: "anywhere" }}>

@@ -1,6 +1,7 @@
 import { Radio, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
 import { Hint } from "../../components/Hint.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
+import { Warning } from "../../components/Warning.tsx";
 import { useWords } from "../../language.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { proofWords } from "../../parts/fleet/auditProofWords.ts";
@@ -38,8 +39,8 @@ export function Against({ what, onWhat, facts, onFacts, isServerKnown, failure }
           <Radio value="facts" label={words.againstFacts} description={words.againstFactsHint} />
         </Stack>
       </Radio.Group>
-      {what === "wallet" && wallet === undefined && <Warning>{words.noWallet}</Warning>}
-      {what === "api" && !isServerKnown && <Warning>{words.noServer}</Warning>}
+      {what === "wallet" && wallet === undefined && <Warning role="status">{words.noWallet}</Warning>}
+      {what === "api" && !isServerKnown && <Warning role="status">{words.noServer}</Warning>}
       {what !== "facts" && failure !== null && (
         <div>
           <Text size="sm" className="bad">
@@ -65,13 +66,5 @@ export function Against({ what, onWhat, facts, onFacts, isServerKnown, failure }
         </>
       )}
     </Stack>
-  );
-}
-
-function Warning({ children }: { children: string }) {
-  return (
-    <Text size="sm" className="warn" role="status">
-      {children}
-    </Text>
   );
 }

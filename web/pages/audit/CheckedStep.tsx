@@ -4,6 +4,7 @@ import type { ProofStepState } from "../../../server/audit/proofSteps.ts";
 import type { Refusal } from "../../../server/protocol/refusal.ts";
 import { Hint } from "../../components/Hint.tsx";
 import { Step } from "../../components/Step.tsx";
+import { Warning } from "../../components/Warning.tsx";
 
 const STATES = { passed: "done", failed: "failed", open: "waiting" } as const;
 
@@ -33,11 +34,7 @@ export function CheckedStep({ step, place, title, hint, whyOpen, isAsking = fals
     <div data-step={name} data-state={state}>
       <Step place={place} title={title} state={state === "open" && isAsking ? "running" : STATES[state]}>
         <Hint>{hint}</Hint>
-        {state === "open" && !isAsking && (
-          <Text size="sm" className="warn">
-            {whyOpen}
-          </Text>
-        )}
+        {state === "open" && !isAsking && <Warning>{whyOpen}</Warning>}
         {refusal !== undefined && (
           <div className="bad" role="alert">
             <Text size="sm" fw={600} className="mono">

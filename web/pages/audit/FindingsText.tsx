@@ -9,6 +9,7 @@ import { portalApi } from "../../action/portalApi.ts";
 import { API_KEY } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { FileChooser } from "../../components/FileChooser.tsx";
+import { Fault } from "../../components/Warning.tsx";
 import { useWords } from "../../language.tsx";
 import { recordsWords } from "./auditRecordsWords.ts";
 
@@ -43,11 +44,7 @@ export function FindingsText({ statement: { findings, findingsHash } }: { statem
       ) : (
         <FileChooser label={words.handIn} accept=".txt,.md,text/plain" onFile={(file) => void handIn(file)} size="xs" />
       )}
-      {failure !== undefined && (
-        <Text size="xs" className="bad" role="alert">
-          {failure}
-        </Text>
-      )}
+      {failure !== undefined && <Fault size="xs">{failure}</Fault>}
       <AddressText value={findingsHash} />
     </Stack>
   );

@@ -11,6 +11,7 @@ import { AddressText } from "../../components/AddressText.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Loading } from "../../components/States.tsx";
+import { Warning } from "../../components/Warning.tsx";
 import { MOST_GPU_COUNT } from "../../gpus/cells.ts";
 import { GpuMap } from "../../gpus/GpuMap.tsx";
 import { useWords } from "../../language.tsx";
@@ -162,11 +163,7 @@ export default function ProofPage() {
                   {ownOrigin ? words.originServer : words.originFile}
                 </Text>
               )}
-              {isOtherSystem && (
-                <Text size="sm" className="warn" role="status">
-                  {words.otherSystem}
-                </Text>
-              )}
+              {isOtherSystem && <Warning role="status">{words.otherSystem}</Warning>}
             </Stack>
           </Section>
         </div>

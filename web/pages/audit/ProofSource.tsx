@@ -11,6 +11,7 @@ import { ApiProblem, ask, useAnswer } from "../../api/api.tsx";
 import { FileChooser } from "../../components/FileChooser.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { Glyph } from "../../components/Glyph.tsx";
+import { Fault } from "../../components/Warning.tsx";
 import { epochText } from "../../format.ts";
 import { MOST_GPU_COUNT } from "../../gpus/cells.ts";
 import { useLanguage, useWords } from "../../language.tsx";
@@ -207,11 +208,7 @@ function PickHour({ onProof, onAwaited, origin }: PickHourProps) {
           value={hour}
           onChange={(event) => setHour(event.currentTarget.value)}
         />
-        {failure !== "" && (
-          <Text size="sm" className="bad" role="alert">
-            {failure}
-          </Text>
-        )}
+        {failure !== "" && <Fault>{failure}</Fault>}
         <Button
           type="submit"
           size="md"
@@ -293,11 +290,7 @@ function DropFile({ onText }: { onText: (text: string) => void }) {
       <Text size="sm" c="dimmed" ta="center">
         {words.dropHint}
       </Text>
-      {isTooLarge && (
-        <Text size="sm" className="bad" role="alert">
-          {words.tooLarge}
-        </Text>
-      )}
+      {isTooLarge && <Fault>{words.tooLarge}</Fault>}
       <FileChooser label={words.choose} accept=".json,application/json" onFile={take} size="xs" />
     </Stack>
   );

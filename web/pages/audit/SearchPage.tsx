@@ -9,6 +9,7 @@ import { DataTable } from "../../components/DataTable.tsx";
 import { PageHead } from "../../components/PageHead.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
+import { Warning } from "../../components/Warning.tsx";
 import { When } from "../../components/When.tsx";
 import { countText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
@@ -71,9 +72,7 @@ function Found({ search }: { search: IdentitySearch }) {
       </Text>
       <Finding search={search} />
       {unknownRoots.length > 0 && (
-        <Text size="sm" className="warn" mt="xs">
-          {words.unsearched(countText(unknownRoots.length, language))}
-        </Text>
+        <Warning mt="xs">{words.unsearched(countText(unknownRoots.length, language))}</Warning>
       )}
       {unnamedRoots.length > 0 && (
         <Text size="sm" c="dimmed" mt="xs">

@@ -13,6 +13,7 @@ import { useAnswer } from "../../api/api.tsx";
 import { AmountField, useAmountInput } from "../../components/AmountField.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Fold } from "../../components/Fold.tsx";
+import { Hint } from "../../components/Hint.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
 import { useWallet } from "../../wallet/wallet.tsx";
@@ -210,9 +211,7 @@ function Found({ match, gpuCount, onCount }: { match: Match; gpuCount: number; o
         </Group>
       )}
       {notes.map((note) => (
-        <Text key={note} size="sm" c="dimmed">
-          {note}
-        </Text>
+        <Hint key={note}>{note}</Hint>
       ))}
     </>
   );

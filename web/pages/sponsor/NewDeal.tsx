@@ -6,6 +6,7 @@ import { FileChooser } from "../../components/FileChooser.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { Section } from "../../components/Section.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
+import { Warning } from "../../components/Warning.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
 import { saveFile } from "../../save.ts";
 import { useDealSentence } from "../../signs.tsx";
@@ -65,15 +66,11 @@ export function NewDeal({ startOn }: { startOn: string }) {
             </Alert>
           )}
           {deal?.ownership && <Text size="sm">{OWNERSHIP_WORDS[deal.ownership][language]}</Text>}
-          {yieldToWorst && (
-            <Text size="sm" className="warn">
-              {sentence(yieldToWorst.text[language])}
-            </Text>
-          )}
+          {yieldToWorst && <Warning>{sentence(yieldToWorst.text[language])}</Warning>}
           {notes.map((note, index) => (
-            <Text key={index} size="sm" lang="en" className="warn">
+            <Warning key={index} lang="en">
               {english(note)}
-            </Text>
+            </Warning>
           ))}
           {deal !== undefined && (
             <Fold title={words.terms} isOpen={file !== undefined}>

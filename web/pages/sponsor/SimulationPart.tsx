@@ -18,6 +18,7 @@ import { Figure, Figures } from "../../components/Figure.tsx";
 import { Fold } from "../../components/Fold.tsx";
 import { Section } from "../../components/Section.tsx";
 import { WalletFailure } from "../../components/WalletFailure.tsx";
+import { Warning } from "../../components/Warning.tsx";
 import { numberText, percentText, timesText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { saveFile } from "../../save.ts";
@@ -148,26 +149,14 @@ function Report({ report }: { report: CreditReport }) {
         </Figure>
       </Figures>
       <DataTable caption={words.simulation} columns={columns} rows={classesOf(report)} rowKey={({ name }) => name} />
-      {policy.text && (
-        <Text size="sm" className="warn">
-          {say(policy.text[language])}
-        </Text>
-      )}
-      {gap?.sizing && (
-        <Text size="sm" className="warn">
-          {words.gap(money(gap.cash), money(gap.sizing.largestDebt))}
-        </Text>
-      )}
+      {policy.text && <Warning>{say(policy.text[language])}</Warning>}
+      {gap?.sizing && <Warning>{words.gap(money(gap.cash), money(gap.sizing.largestDebt))}</Warning>}
       {assumptions.map(({ name, text, without }) => (
-        <Text key={name} size="sm" className="warn">
+        <Warning key={name}>
           {words.assumed(say(text[language]), times(without.cover), percentOf(without.yields.at(-1)!))}
-        </Text>
+        </Warning>
       ))}
-      {yieldToWorst && (
-        <Text size="sm" className="warn">
-          {say(yieldToWorst.text[language])}
-        </Text>
-      )}
+      {yieldToWorst && <Warning>{say(yieldToWorst.text[language])}</Warning>}
       <SimpleGrid cols={{ base: 1, md: 2 }}>
         {leadFirst(report).map(({ name, title, story }) => (
           <Text key={name} size="sm">

@@ -1,4 +1,4 @@
-import { Button, Group, Modal, Text } from "@mantine/core";
+import { Button, Group, Modal } from "@mantine/core";
 import { useQueryClient } from "@tanstack/react-query";
 import { useEffect, useState } from "react";
 import {
@@ -16,6 +16,7 @@ import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered } from "../../components/States.tsx";
+import { Fault } from "../../components/Warning.tsx";
 import { When } from "../../components/When.tsx";
 import { useLanguage, useWords } from "../../language.tsx";
 import { leasesWords } from "./leasesWords.ts";
@@ -165,11 +166,7 @@ function Withdrawal({ draft, isLessee, isOperator }: { draft: LeaseDraft; isLess
       >
         {words.withdraw}
       </Button>
-      {failure !== undefined && (
-        <Text size="xs" className="bad" role="alert">
-          {failure}
-        </Text>
-      )}
+      {failure !== undefined && <Fault size="xs">{failure}</Fault>}
     </>
   );
 }

@@ -22,6 +22,7 @@ import { useAnswer } from "../../api/api.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
+import { Fault } from "../../components/Warning.tsx";
 import { When } from "../../components/When.tsx";
 import { deadlineText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
@@ -155,9 +156,7 @@ function AnnounceForm({ leaseId, lease, nowAt }: { leaseId: string; lease: Maint
         </ActionButton>
       </Group>
       {found !== undefined && "code" in found && (
-        <Text size="sm" className="bad" role="alert">
-          {windowFaultText(found, WINDOW_FAULT_WORDS[language], time)}
-        </Text>
+        <Fault>{windowFaultText(found, WINDOW_FAULT_WORDS[language], time)}</Fault>
       )}
     </Stack>
   );

@@ -2,6 +2,7 @@ import { Stack, Text } from "@mantine/core";
 import { E4, MJ_PER_WH } from "../../../../server/protocol/units.ts";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Section } from "../../../components/Section.tsx";
+import { Warning } from "../../../components/Warning.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { WhoSees } from "../../../sealed/SealedNote.tsx";
@@ -61,11 +62,7 @@ export function MeterOutcome({ result, hasKeys }: { result: MeterResult; hasKeys
             </Figure>
           ))}
         </Figures>
-        {cappedWh > 0n && opened.length < sealedCount && (
-          <Text size="sm" className="warn">
-            {words.capped(count(cappedWh))}
-          </Text>
-        )}
+        {cappedWh > 0n && opened.length < sealedCount && <Warning>{words.capped(count(cappedWh))}</Warning>}
         {sealedCount > 0 && <WhoSees hostCount={sealedCount} />}
       </Stack>
     </Section>

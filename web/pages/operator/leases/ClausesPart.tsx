@@ -8,13 +8,13 @@ import {
   Select,
   SimpleGrid,
   Stack,
-  Text,
   TextInput,
 } from "@mantine/core";
 import { EFFICIENCY_METRICS } from "../../../../server/protocol/lease.ts";
 import type { StepFields } from "../../../../server/wording/draftFields.ts";
 import { Glyph } from "../../../components/Glyph.tsx";
 import { Section } from "../../../components/Section.tsx";
+import { Fault } from "../../../components/Warning.tsx";
 import { readDocument } from "../../../documentFile.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { countryOptions } from "../countryOptions.ts";
@@ -152,11 +152,7 @@ function ServiceLevels({ hold: { fields, change, fault } }: { hold: FormHold }) 
           </ActionIcon>
         </Group>
       ))}
-      {fault("sla") !== undefined && (
-        <Text size="xs" className="bad" role="alert">
-          {fault("sla")}
-        </Text>
-      )}
+      {fault("sla") !== undefined && <Fault size="xs">{fault("sla")}</Fault>}
       <Group>
         <Button
           size="xs"

@@ -1,4 +1,4 @@
-import { Button, NativeSelect, Stack, Text } from "@mantine/core";
+import { Button, NativeSelect, Stack } from "@mantine/core";
 import { useState } from "react";
 import { COMMIT } from "../../../../server/actions/power/delivering.ts";
 import type { PowerEvent } from "../../../../server/schemas/power.ts";
@@ -10,6 +10,7 @@ import { AmountField, useAmountInput } from "../../../components/AmountField.tsx
 import { clearing } from "../../../components/clearing.ts";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
+import { Warning } from "../../../components/Warning.tsx";
 import { useWords } from "../../../language.tsx";
 import { isSealedLot } from "../../../sealed/SealedNote.tsx";
 import { sealedWords } from "../../../sealed/sealedWords.ts";
@@ -57,11 +58,7 @@ export function CommitForm({ event, onClose }: { event: PowerEvent; onClose: () 
                 label: words.lotChoice(one.lotId, one.gpuCount, one.modelName),
               }))}
             />
-            {isSealedLot(lot!) && (
-              <Text size="sm" className="warn">
-                {curtailing}
-              </Text>
-            )}
+            {isSealedLot(lot!) && <Warning>{curtailing}</Warning>}
             <AmountField label={words.offer} input={offer} unit="kWh" most={mostWh} mostLabel={words.most} />
             <ActionButton action={clearing(action, offer)} disabled={offer.units === undefined || offer.units > mostWh}>
               {words.preview}

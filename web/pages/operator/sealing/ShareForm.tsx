@@ -8,6 +8,7 @@ import { monthOf, type ViewingKeys } from "../../../../server/protocol/sealed/ke
 import { narrowKeys, type Grant } from "../../../../server/protocol/sealed/narrow.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { Hint } from "../../../components/Hint.tsx";
+import { Fault } from "../../../components/Warning.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { saveFile } from "../../../save.ts";
@@ -105,11 +106,7 @@ export function ShareForm({ lotId, nodes, keys }: ShareFormProps) {
           {words.download}
         </Button>
       </div>
-      {keys !== undefined && failure !== undefined && (
-        <Text size="sm" className="bad" role="alert">
-          {failure}
-        </Text>
-      )}
+      {keys !== undefined && failure !== undefined && <Fault>{failure}</Fault>}
       {saved !== undefined && (
         <Text size="sm" role="status">
           {words.saved(saved.name, countText(saved.keyCount, language))}

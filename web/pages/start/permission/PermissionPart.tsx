@@ -8,6 +8,7 @@ import { AddressText } from "../../../components/AddressText.tsx";
 import { Hint } from "../../../components/Hint.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty } from "../../../components/States.tsx";
+import { Warning } from "../../../components/Warning.tsx";
 import { deadlineText, timeText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useProfile } from "../../../api/profiles.ts";
@@ -35,11 +36,7 @@ export function PermissionPart() {
       >
         {(facts) => (
           <Stack gap="md" data-testid="permission">
-            {rule !== undefined && (
-              <Text size="sm" className="warn">
-                {rule[language]}
-              </Text>
-            )}
+            {rule !== undefined && <Warning>{rule[language]}</Warning>}
             <Providers providers={facts.providers} />
             {account === undefined ? (
               <Text size="sm">{words.connectFirst}</Text>
