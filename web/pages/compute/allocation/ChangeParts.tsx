@@ -9,6 +9,7 @@ import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { useWords } from "../../../language.tsx";
 import { CountField, Fields, useCount } from "../../../parts/compute/fields.tsx";
+import { Form } from "../../../parts/compute/Form.tsx";
 import { useFormatter } from "../../../parts/compute/formatter.tsx";
 import { allocationWords } from "./allocationWords.ts";
 
@@ -23,14 +24,11 @@ export function ExtendPart({ allocation: { allocationId, deviceIndexes } }: { al
   );
   return (
     <Section title={words.extend} lead={hasDevices ? words.extendLead : words.extendLater}>
-      <Stack>
+      <Form action={action} disabled={!hasDevices || hours.count === undefined}>
         <Fields>
           <CountField label={words.moreHours} input={hours} />
         </Fields>
-        <Group>
-          <ActionButton action={action} disabled={!hasDevices || hours.count === undefined} />
-        </Group>
-      </Stack>
+      </Form>
     </Section>
   );
 }

@@ -1,12 +1,11 @@
-import { Group, Stack, Tabs, TextInput } from "@mantine/core";
-import { useState, type ReactNode } from "react";
+import { Tabs, TextInput } from "@mantine/core";
+import { useState } from "react";
 import { REFUND, refundPlan, RESELL, SPLIT, TRANSFER, USE } from "../../../../server/actions/compute/holding.ts";
 import type { HeldRight } from "../../../../server/schemas/compute/holdings.ts";
 import { rightOf } from "../../../../server/protocol/compute/rights.ts";
 import { HOUR_SEC } from "../../../../server/protocol/seconds.ts";
 import { BPS } from "../../../../server/protocol/units.ts";
 import { typedAccount } from "../../../../server/wording/typedAddress.ts";
-import { ActionButton, type Action } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { useAnswer } from "../../../api/api.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
@@ -14,6 +13,7 @@ import { useLanguage, useWords } from "../../../language.tsx";
 import { ChosenPanel } from "../../../parts/compute/Chosen.tsx";
 import { rightFacts } from "../../../parts/compute/facts.ts";
 import { CountField, Fields, HourField, KeyField, useCount, useHour, useKey } from "../../../parts/compute/fields.tsx";
+import { Form } from "../../../parts/compute/Form.tsx";
 import { useFormatter } from "../../../parts/compute/formatter.tsx";
 import { hoursWords } from "../../../parts/compute/hoursWords.ts";
 
@@ -37,7 +37,7 @@ export function RightForms({ right, isGone }: { right: HeldRight; isGone: boolea
   return (
     <ChosenPanel title={`${right.series.modelName} · ${formatter.period(right)}`} isGone={isGone}>
       {right.state === "Settled" ? (
-        <Form action={refunding} isReady={!isGone} />
+        <Form action={refunding} disabled={isGone} />
       ) : (
         <>
           <Fields>
@@ -63,17 +63,6 @@ export function RightForms({ right, isGone }: { right: HeldRight; isGone: boolea
   );
 }
 
-function Form({ action, isReady, children }: { action: Action; isReady: boolean; children?: ReactNode }) {
-  return (
-    <Stack>
-      {children}
-      <Group>
-        <ActionButton action={action} disabled={!isReady} />
-      </Group>
-    </Stack>
-  );
-}
-
 function heldOf({ right, gpuCount }: FormProps) {
   return { right: rightFacts(right), gpus: BigInt(gpuCount!) };
 }
@@ -82,7 +71,7 @@ function UseForm({ right, gpuCount }: FormProps) {
   const key = useKey();
   const action = planned(USE.title, (context) => USE.plan(context, { ...heldOf({ right, gpuCount }), key: key.key! }));
   return (
-    <Form action={action} isReady={gpuCount !== undefined && key.key !== undefined}>
+    <Form action={action} disabled={gpuCount === undefined || key.key === undefined}>
       <KeyField input={key} />
     </Form>
   );
@@ -101,7 +90,7 @@ function ResellForm({ right, gpuCount }: FormProps) {
     RESELL.plan(context, { ...heldOf({ right, gpuCount }), price: asked.units! }),
   );
   return (
-    <Form action={action} isReady={gpuCount !== undefined && asked.units !== undefined}>
+    <Form action={action} disabled={gpuCount === undefined || asked.units === undefined}>
       <Fields>
         <AmountField
           label={formatter.words.price}
@@ -126,7 +115,7 @@ function SplitForm({ right, gpuCount }: FormProps) {
     SPLIT.plan(context, { ...heldOf({ right, gpuCount }), at: BigInt(hour.at) }),
   );
   return (
-    <Form action={action} isReady={gpuCount !== undefined && hour.firstAt <= hour.lastAt}>
+    <Form action={action} disabled={gpuCount === undefined || hour.firstAt > hour.lastAt}>
       <Fields>
         <HourField label={words.splitAt} input={hour} />
       </Fields>
@@ -141,7 +130,7 @@ function TransferForm({ right, gpuCount }: FormProps) {
   const { value: to = "", fault } = typedAccount(text);
   const action = planned(TRANSFER.title, (context) => TRANSFER.plan(context, { ...heldOf({ right, gpuCount }), to }));
   return (
-    <Form action={action} isReady={gpuCount !== undefined && fault === undefined}>
+    <Form action={action} disabled={gpuCount === undefined || fault !== undefined}>
       <TextInput
         label={words.receiver}
         autoComplete="off"

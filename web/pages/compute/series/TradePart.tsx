@@ -1,10 +1,9 @@
-import { Checkbox, Group, Stack, Tabs, Text } from "@mantine/core";
+import { Checkbox, Stack, Tabs, Text } from "@mantine/core";
 import { useState } from "react";
 import { BID, ORDER } from "../../../../server/actions/compute/buying.ts";
 import type { Series } from "../../../../server/schemas/compute/series.ts";
 import { AHEAD_HOUR_COUNT } from "../../../../server/protocol/compute/sale.ts";
 import { DAY_SEC, HOUR_SEC } from "../../../../server/protocol/seconds.ts";
-import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { clearing } from "../../../components/clearing.ts";
@@ -13,6 +12,7 @@ import { useWords } from "../../../language.tsx";
 import { Buying } from "../Buying.tsx";
 import { seriesFacts } from "../../../parts/compute/facts.ts";
 import { CountField, Fields, HourField, KeyField, useCount, useHour, useKey } from "../../../parts/compute/fields.tsx";
+import { Form } from "../../../parts/compute/Form.tsx";
 import { useFormatter } from "../../../parts/compute/formatter.tsx";
 import { seriesWords } from "../../../parts/compute/seriesWords.ts";
 
@@ -94,7 +94,10 @@ function OrderForm({ series }: { series: Series }) {
     }),
   );
   return (
-    <Stack>
+    <Form
+      action={clearing(action, limit)}
+      disabled={[gpus.count, hours.count, limit.units, key.key].includes(undefined)}
+    >
       <Text size="sm">{words.orderLead}</Text>
       <Fields>
         <CountField label={market.gpus} input={gpus} />
@@ -105,13 +108,7 @@ function OrderForm({ series }: { series: Series }) {
       <KeyField input={key} />
       {series.hosting?.bastion && <Text size="sm">{words.uncheckedOrder}</Text>}
       <Checkbox label={words.allOrNone} checked={isAllOrNone} onChange={() => setAllOrNone(!isAllOrNone)} />
-      <Group>
-        <ActionButton
-          action={clearing(action, limit)}
-          disabled={[gpus.count, hours.count, limit.units, key.key].includes(undefined)}
-        />
-      </Group>
-    </Stack>
+    </Form>
   );
 }
 
@@ -127,7 +124,10 @@ function BidForm({ series, auction }: { series: Series; auction: NonNullable<Ser
   );
   const isClosed = !auction.isOpen || nowAt >= Number(auction.closesAt);
   return (
-    <Stack>
+    <Form
+      action={clearing(action, offered)}
+      disabled={isClosed || gpus.count === undefined || offered.units === undefined}
+    >
       <Text size="sm">{words.bidLead(time(auction.closesAt))}</Text>
       <Fields>
         <CountField label={market.gpus} input={gpus} />
@@ -138,12 +138,6 @@ function BidForm({ series, auction }: { series: Series; auction: NonNullable<Ser
           hint={words.between(price(series.floor.dayAssets), price(series.pricing.capAssets))}
         />
       </Fields>
-      <Group>
-        <ActionButton
-          action={clearing(action, offered)}
-          disabled={isClosed || gpus.count === undefined || offered.units === undefined}
-        />
-      </Group>
-    </Stack>
+    </Form>
   );
 }

@@ -24,6 +24,7 @@ import { useLanguage, useWords } from "../../../language.tsx";
 import { ChosenPanel } from "../../../parts/compute/Chosen.tsx";
 import { seriesFacts } from "../../../parts/compute/facts.ts";
 import { Fields, HourField, useHour } from "../../../parts/compute/fields.tsx";
+import { Form } from "../../../parts/compute/Form.tsx";
 import { seriesWords } from "../../../parts/compute/seriesWords.ts";
 import { useFormatter } from "../../../parts/compute/formatter.tsx";
 import { HostingForm } from "./HostingForm.tsx";
@@ -51,9 +52,9 @@ export function ManageForms({ series }: { series: Series }) {
             </Tabs.Tab>
           ))}
         </Tabs.List>
-        {forms.map(([name, , Form]) => (
+        {forms.map(([name, , OneForm]) => (
           <Tabs.Panel key={name} value={name}>
-            <Form series={series} />
+            <OneForm series={series} />
           </Tabs.Panel>
         ))}
       </Tabs>
@@ -75,16 +76,13 @@ function FloorForm({ series }: { series: Series }) {
     }),
   );
   return (
-    <Stack>
+    <Form action={action} disabled={least.units === undefined || power.centsPerMWh === undefined}>
       <Fields>
         <AmountField label={words.leastPrice} input={least} unit={money.unit} />
         <PowerPriceField input={power} />
       </Fields>
       <HourlyPowerFields input={power} />
-      <Group>
-        <ActionButton action={action} disabled={least.units === undefined || power.centsPerMWh === undefined} />
-      </Group>
-    </Stack>
+    </Form>
   );
 }
 
@@ -132,7 +130,7 @@ function MaintenanceForm({ series }: { series: Series }) {
     }),
   );
   return (
-    <Stack>
+    <Form action={action} disabled={leftCount === 0 || start.at >= endAt}>
       <Text size="sm">{words.maintenanceLead(String(leftCount))}</Text>
       <Fields>
         <HourField label={formatter.words.start} input={start} />
@@ -147,10 +145,7 @@ function MaintenanceForm({ series }: { series: Series }) {
           onChange={(event) => setReason(Number(event.currentTarget.value))}
         />
       </Fields>
-      <Group>
-        <ActionButton action={action} disabled={leftCount === 0 || start.at >= endAt} />
-      </Group>
-    </Stack>
+    </Form>
   );
 }
 
@@ -167,14 +162,11 @@ function TakeBackForm({ series }: { series: Series }) {
     return await takeBackPlan(context, seriesFacts(series), BigInt(start.at), BigInt(soldUnits));
   });
   return (
-    <Stack>
+    <Form action={action} color="red" disabled={start.at >= Number(endAt)}>
       <Text size="sm">{words.takeBackLead(spanText(service.noticeSec, language))}</Text>
       <Fields>
         <HourField label={words.takeBackFrom} input={start} />
       </Fields>
-      <Group>
-        <ActionButton action={action} color="red" disabled={start.at >= Number(endAt)} />
-      </Group>
-    </Stack>
+    </Form>
   );
 }
