@@ -7,7 +7,7 @@ import { useList } from "../../api/api.tsx";
 import { DataTable, type Column } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
 import { Answered, Empty } from "../../components/States.tsx";
-import { ChosenPanel, useChosen } from "../../parts/compute/Chosen.tsx";
+import { ChooseButton, ChosenPanel, useChosen } from "../../parts/compute/Chosen.tsx";
 import { hoursFacts } from "../../parts/compute/facts.ts";
 import { CountField, Fields, useCount } from "../../parts/compute/fields.tsx";
 import { useRecordColumns } from "../../parts/compute/record.tsx";
@@ -20,28 +20,18 @@ export function ResalesPart({ seriesId, allowsSilent = true }: { seriesId?: stri
   const listings = useList("/v1/compute/listings", "before", { query: { seriesId } });
   const { row: chosen, isGone, choose } = useChosen(listings.data, ({ listingId }) => listingId);
   const columns: Column<Listing>[] = [
+    { title: words.action, cell: (row) => <ChooseButton onClick={() => choose(row)}>{words.choose}</ChooseButton> },
+    { title: words.series, cell: (row) => <SeriesLink of={row.series} /> },
+    { title: words.gpus, isFigure: true, cell: (row) => row.gpuCount },
+    { title: words.hours, wraps: true, cell: period, sortBy: (row) => Number(row.fromAt) },
     {
-      key: "action",
-      title: words.action,
-      cell: (row) => (
-        <Button size="compact-sm" variant="default" onClick={() => choose(row)}>
-          {words.choose}
-        </Button>
-      ),
-    },
-    { key: "series", title: words.series, cell: (row) => <SeriesLink of={row.series} /> },
-    { key: "gpus", title: words.gpus, isFigure: true, cell: (row) => row.gpuCount },
-    { key: "hours", title: words.hours, wraps: true, cell: period, sortBy: (row) => Number(row.fromAt) },
-    {
-      key: "price",
       title: words.price,
       isFigure: true,
       cell: (row) => price(row.askedAssets),
       sortBy: (row) => BigInt(row.askedAssets),
     },
-    { key: "first", title: words.firstPrice, isFigure: true, cell: (row) => price(row.priceAssets) },
+    { title: words.firstPrice, isFigure: true, cell: (row) => price(row.priceAssets) },
     {
-      key: "premium",
       title: words.premium,
       isFigure: true,
       cell: ({ premiumAssets }) => (premiumAssets === "0" ? "—" : <span className="warn">{price(premiumAssets)}</span>),

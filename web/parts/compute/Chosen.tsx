@@ -1,4 +1,4 @@
-import { Stack, Text, Title } from "@mantine/core";
+import { Button, Stack, Text, Title } from "@mantine/core";
 import { useState, type ReactNode } from "react";
 import { Opened } from "../../components/Opened.tsx";
 import { useFormatter } from "./formatter.tsx";
@@ -11,6 +11,11 @@ export function useChosen<T>(rows: readonly T[] | undefined, keyOf: (row: T) => 
   const [chosen, choose] = useState<T>();
   const listed = chosen === undefined ? undefined : rows?.find((row) => keyOf(row) === keyOf(chosen));
   return { row: listed ?? chosen, isGone: listed === undefined, choose };
+}
+
+/** The button that chooses a row. */
+export function ChooseButton(props: { onClick: () => void; children: string }) {
+  return <Button size="compact-sm" variant="default" {...props} />;
 }
 
 /** The form of a chosen row, below its list. */

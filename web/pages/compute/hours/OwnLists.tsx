@@ -1,4 +1,4 @@
-import { Alert, Button, Group } from "@mantine/core";
+import { Alert, Group } from "@mantine/core";
 import type { ReactNode } from "react";
 import { BUYING_TITLES, CANCEL } from "../../../../server/actions/compute/buying.ts";
 import { COLLECT } from "../../../../server/actions/compute/holding.ts";
@@ -12,7 +12,7 @@ import { Section } from "../../../components/Section.tsx";
 import { When } from "../../../components/When.tsx";
 import { useWords } from "../../../language.tsx";
 import { useOwn } from "../../../own.ts";
-import { ChosenPanel, useChosen } from "../../../parts/compute/Chosen.tsx";
+import { ChooseButton, ChosenPanel, useChosen } from "../../../parts/compute/Chosen.tsx";
 import { seriesWords } from "../../../parts/compute/seriesWords.ts";
 import { SeriesLink } from "../../../parts/compute/SeriesLink.tsx";
 import { useFormatter } from "../../../parts/compute/formatter.tsx";
@@ -56,11 +56,7 @@ export function ListingsPart({ address }: { address: string }) {
   const columns: Column<Listing>[] = [
     {
       title: market.action,
-      cell: (row) => (
-        <Button size="compact-sm" variant="default" onClick={() => choose(row)}>
-          {words.withdraw}
-        </Button>
-      ),
+      cell: (row) => <ChooseButton onClick={() => choose(row)}>{words.withdraw}</ChooseButton>,
     },
     { title: market.hours, wraps: true, cell: period },
     { title: market.gpus, isFigure: true, cell: (row) => row.gpuCount },

@@ -1,11 +1,10 @@
-import { Button } from "@mantine/core";
 import type { HeldRight } from "../../../../server/schemas/compute/holdings.ts";
 import { useList } from "../../../api/api.tsx";
 import { ListTable, type Column } from "../../../components/DataTable.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
-import { useChosen } from "../../../parts/compute/Chosen.tsx";
+import { ChooseButton, useChosen } from "../../../parts/compute/Chosen.tsx";
 import { useFormatter } from "../../../parts/compute/formatter.tsx";
 import { refundAssets, useDeliveryColumns } from "../../../parts/compute/delivery.tsx";
 import { hoursWords } from "../../../parts/compute/hoursWords.ts";
@@ -23,9 +22,9 @@ export function RightsPart({ address }: { address: string }) {
       title: market.action,
       cell: (row) =>
         (row.state === "Settled" ? refundAssets(row.refund) > 0n : row.state !== "Over") && (
-          <Button size="compact-sm" variant="default" onClick={() => choose(row)}>
+          <ChooseButton onClick={() => choose(row)}>
             {row.state === "Settled" ? `${words.refund}…` : words.manage}
-          </Button>
+          </ChooseButton>
         ),
     },
     hours,

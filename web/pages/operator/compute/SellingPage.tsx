@@ -1,4 +1,3 @@
-import { Button } from "@mantine/core";
 import type { Series } from "../../../../server/schemas/compute/series.ts";
 import { useList } from "../../../api/api.tsx";
 import type { Column } from "../../../components/DataTable.tsx";
@@ -8,7 +7,7 @@ import { Section } from "../../../components/Section.tsx";
 import { Empty } from "../../../components/States.tsx";
 import { useWords } from "../../../language.tsx";
 import { useWallet } from "../../../wallet/wallet.tsx";
-import { useChosen } from "../../../parts/compute/Chosen.tsx";
+import { ChooseButton, useChosen } from "../../../parts/compute/Chosen.tsx";
 import { LotIncomeSection } from "../../../parts/compute/IncomeSection.tsx";
 import { useRecordColumns } from "../../../parts/compute/record.tsx";
 import { SeriesTable } from "../../../parts/compute/SeriesTable.tsx";
@@ -56,11 +55,7 @@ function OwnSeries({ seller }: { seller: string }) {
     {
       key: "action",
       title: market.action,
-      cell: (row) => (
-        <Button size="compact-sm" variant="default" onClick={() => choose(row)}>
-          {words.manage}
-        </Button>
-      ),
+      cell: (row) => <ChooseButton onClick={() => choose(row)}>{words.manage}</ChooseButton>,
     },
   ];
   if (series.data?.length === 0) return null;
