@@ -47,7 +47,7 @@ export function SealedNote({ lots, mt }: { lots: readonly Lot[]; mt?: string }) 
           <Text size="sm" fw={600}>
             {words.title(lotId, countText(sealedHostCount, language))}
           </Text>
-          <Anchor component={Link} href={`/audit/sealed?lot=${lotId}`} size="sm" underline="always">
+          <Anchor component={Link} href={`/audit/sealed?lot=${lotId}`} size="sm">
             {words.verify(lotId)}
           </Anchor>
         </Group>

@@ -157,12 +157,7 @@ function Hour({ hour }: { hour: ProvenHour }) {
         <>
           <Text size="sm">{words.sealedHour}</Text>
           <WhoSees />
-          <Anchor
-            component={Link}
-            href={`/audit/sealed?lot=${leaf.lotId}&epoch=${leaf.epoch}`}
-            size="sm"
-            underline="always"
-          >
+          <Anchor component={Link} href={`/audit/sealed?lot=${leaf.lotId}&epoch=${leaf.epoch}`} size="sm">
             {words.toMeter}
           </Anchor>
         </>

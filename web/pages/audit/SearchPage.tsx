@@ -180,7 +180,7 @@ function Finding({ search }: { search: IdentitySearch }) {
     return (
       <Notice tone="bad" title={words.twice(countText(registeredCount, language))}>
         {words.twiceHint}{" "}
-        <Anchor href="#duplicates" inherit underline="always">
+        <Anchor href="#duplicates" inherit>
           {words.toProof}
         </Anchor>
       </Notice>

@@ -6,7 +6,6 @@ import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
 import { Fact } from "../../components/Fact.tsx";
 import { When } from "../../components/When.tsx";
-import { useLanguage } from "../../language.tsx";
 import type { MarketFormatter } from "./marketFormatter.tsx";
 import { placeOf, type OwnMarket } from "../../parts/loans/marketNow.ts";
 
@@ -43,7 +42,6 @@ export function WaitingIncome({ market, own, formatter: { words, cash } }: OwnPr
 
 /** What the flag of the visitor's position means now. */
 export function OwnFlag({ market, own: { sale }, formatter }: OwnProps) {
-  const { language } = useLanguage();
   const { words } = formatter;
   if (sale === "healthy")
     return (
@@ -55,9 +53,7 @@ export function OwnFlag({ market, own: { sale }, formatter }: OwnProps) {
           action={planned(unflagLoan.title, (context) => unflagLoan.plan(context, { market: placeOf(market) }))}
           size="xs"
           variant="default"
-        >
-          {unflagLoan.title[language]}
-        </ActionButton>
+        />
       </Alert>
     );
   return (

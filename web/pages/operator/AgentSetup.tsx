@@ -194,7 +194,7 @@ function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) 
         />
       ) : (
         oracles !== "" && (
-          <Alert color="yellow" variant="light" role="alert">
+          <Alert color="yellow" role="alert">
             {written.fault}
           </Alert>
         )

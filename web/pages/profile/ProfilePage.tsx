@@ -64,12 +64,8 @@ function ProfileForm({ account }: { account: string }) {
         <ActionButton
           action={clearing(setting(words.save, name), { set: setName }, { set: setWebsite })}
           disabled={name.trim() === ""}
-        >
-          {words.save}
-        </ActionButton>
-        <ActionButton action={setting(words.remove, "")} variant="default" disabled={now === undefined}>
-          {words.remove}
-        </ActionButton>
+        />
+        <ActionButton action={setting(words.remove, "")} variant="default" disabled={now === undefined} />
       </Group>
     </Stack>
   );

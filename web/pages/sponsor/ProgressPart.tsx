@@ -178,7 +178,7 @@ function PreparationWay({ page, commands }: Preparation) {
   const words = useWords(sponsorWords);
   if (page !== undefined)
     return (
-      <Anchor component={Link} href={page} inherit underline="always">
+      <Anchor component={Link} href={page} inherit>
         {words.prepare}
       </Anchor>
     );

@@ -28,7 +28,7 @@ export function devicesText(indexes: readonly number[]): string {
 export function AllocationLink({ allocationId }: { allocationId: string }) {
   const words = useWords(hoursWords);
   return (
-    <Anchor component={Link} href={`/compute/allocations/${allocationId}`} inherit underline="always">
+    <Anchor component={Link} href={`/compute/allocations/${allocationId}`} inherit>
       {words.allocation(allocationId)}
     </Anchor>
   );

@@ -149,9 +149,7 @@ function Withdrawal({ draft, isLessee, isOperator }: { draft: LeaseDraft; isLess
           size="xs"
           variant="default"
           action={planned(words.voidSignature, (context) => planDraftWithdrawal(context, draft))}
-        >
-          {words.voidSignature}
-        </ActionButton>
+        />
       )
     );
   if (state === "Opened" || state === "Withdrawn" || !(isLessee || isOperator)) return null;

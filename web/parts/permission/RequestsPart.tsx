@@ -103,9 +103,7 @@ export function Request({ gate, request }: { gate: GateFacts; request: Credentia
         />
       </SimpleGrid>
       <Group align="flex-end" gap="sm">
-        <ActionButton action={action} disabled={facts.country === ""}>
-          {words.sign}
-        </ActionButton>
+        <ActionButton action={action} disabled={facts.country === ""} />
         <TextInput
           label={words.reason}
           maxLength={MAX_NOTE_LENGTH}

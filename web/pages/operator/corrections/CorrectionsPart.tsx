@@ -77,9 +77,7 @@ function ReplaceForm({ lotId }: { lotId: string }) {
           variant="default"
           disabled={row.old.trim() === "" || `${row.uuid}${row.serial}`.trim() === ""}
           action={{ ...action, onDone: () => setRow(NO_ROW) }}
-        >
-          {words.replace}
-        </ActionButton>
+        />
       </Group>
     </Stack>
   );
@@ -130,19 +128,9 @@ function CorrectForm({ lot, money, onCorrected }: CorrectionsPartProps) {
           variant="default"
           disabled={!isChanged || cost.units === undefined || commissionedAt === undefined}
           action={action}
-        >
-          {lot.isRetired ? words.again : words.correct}
-        </ActionButton>
-        {!lot.isRetired && (
-          <ActionButton variant="default" action={retire}>
-            {words.retire}
-          </ActionButton>
-        )}
-        {lot.isRetired && (
-          <ActionButton variant="default" action={unbond}>
-            {words.unbond}
-          </ActionButton>
-        )}
+        />
+        {!lot.isRetired && <ActionButton variant="default" action={retire} />}
+        {lot.isRetired && <ActionButton variant="default" action={unbond} />}
       </Group>
     </Stack>
   );

@@ -55,12 +55,12 @@ export function DevicesPart({ reading, onFiles, onColumns, onClear }: DevicesPar
         <p className="dim">{words.listLead}</p>
         <Drop reading={reading} onFiles={onFiles} onClear={onClear} />
         {reading.kind === "refused" && (
-          <Alert color="red" variant="light" role="alert" title={words.unreadable}>
+          <Alert color="red" role="alert" title={words.unreadable}>
             {reading.what === "files" ? words.notOneList : reading.detail}
           </Alert>
         )}
         {lacksKeys(reading) && (
-          <Alert color="yellow" variant="light" role="alert" title={words.noKeys}>
+          <Alert color="yellow" role="alert" title={words.noKeys}>
             {words.noKeysHint}
           </Alert>
         )}
@@ -158,7 +158,6 @@ function Faults({ list }: { list: JoinedList }) {
     <Stack gap="xs" data-testid="faults">
       <Alert
         color="red"
-        variant="light"
         role="alert"
         title={words.faultsTitle(countText(faultCount, language))}
         styles={{ root: { border: "1px solid var(--line)" } }}

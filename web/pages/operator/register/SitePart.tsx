@@ -124,9 +124,7 @@ function NewSite({ place, onPlace, isWithLot, onRegistered }: PlaceProps & { onR
         w={380}
       />
       {!isWithLot && (
-        <ActionButton mt={{ base: 0, sm: 44 }} action={{ ...action, onDone }} disabled={code === "" || !isZone}>
-          {words.registerSite}
-        </ActionButton>
+        <ActionButton mt={{ base: 0, sm: 44 }} action={{ ...action, onDone }} disabled={code === "" || !isZone} />
       )}
     </Group>
   );

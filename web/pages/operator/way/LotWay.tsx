@@ -67,7 +67,7 @@ export function LotWay({ lotId }: { lotId: string }) {
         {(found) =>
           found.isRetired || found.isFrozen ? (
             <>
-              <Alert color="yellow" variant="light" mb="md">
+              <Alert color="yellow" mb="md">
                 {found.isRetired ? words.retired : words.frozen} <Link href="/operator">{words.toFleet}</Link>
               </Alert>
               {!found.isRetired && <AgentPart lot={found} nodes={hosts} isOpen={false} />}

@@ -123,9 +123,7 @@ function OpenRequest({ request }: { request: CredentialRequest }) {
       <Text size="sm" component="div">
         {by} {words.signed}
       </Text>
-      <ActionButton action={action} size="xs">
-        {words.present}
-      </ActionButton>
+      <ActionButton action={action} size="xs" />
     </Group>
   );
 }
