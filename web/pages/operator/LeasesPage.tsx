@@ -8,6 +8,7 @@ import { Loading } from "../../components/States.tsx";
 import { useWords } from "../../language.tsx";
 import { useOwnViewer } from "../../wallet/ownViewer.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
+import { useOwnLots } from "./useOwnLots.ts";
 import { WhoseSwitch } from "./WhoseSwitch.tsx";
 import { draftWords } from "./leases/draftWords.ts";
 import { leasesWords } from "../../parts/leases/leasesWords.ts";
@@ -30,11 +31,7 @@ export default function LeasesPage() {
   const [search, setSearch] = useSearchParams();
   const [isAsked, setDrafting] = useState<boolean>();
   const money = useMoney();
-  const own = useWholeList(
-    "/v1/lots",
-    "after",
-    account === undefined ? null : { query: { operator: account, limit: 200 } },
-  );
+  const own = useOwnLots();
   const free = own.data?.filter(({ leaseId, isRetired }) => leaseId === null && !isRetired) ?? [];
   const leaseId = search.get("lease") ?? undefined;
   const drafts = useWholeList("/v1/lease-drafts", "before", useOwnViewer() ? {} : null).data;

@@ -5,7 +5,6 @@ import type { PowerEvent } from "../../../../server/schemas/power.ts";
 import { KWH_DECIMAL_COUNT, mostOfferedWh } from "../../../../server/protocol/power/amounts.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
-import { useWholeList } from "../../../api/api.tsx";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { clearing } from "../../../components/clearing.ts";
 import { Section } from "../../../components/Section.tsx";
@@ -14,7 +13,7 @@ import { Warning } from "../../../components/Warning.tsx";
 import { useWords } from "../../../language.tsx";
 import { isSealedLot } from "../../../sealed/SealedNote.tsx";
 import { sealedWords } from "../../../sealed/sealedWords.ts";
-import { useWallet } from "../../../wallet/wallet.tsx";
+import { useOwnLots } from "../useOwnLots.ts";
 import { Hours } from "./Figures.tsx";
 import { powerWords } from "./powerWords.ts";
 
@@ -22,12 +21,7 @@ import { powerWords } from "./powerWords.ts";
 export function CommitForm({ event, onClose }: { event: PowerEvent; onClose: () => void }) {
   const words = useWords(powerWords);
   const { curtailing } = useWords(sealedWords);
-  const { account } = useWallet();
-  const own = useWholeList(
-    "/v1/lots",
-    "after",
-    account === undefined ? null : { query: { operator: account, limit: 200 } },
-  );
+  const own = useOwnLots();
   const lots = own.data?.filter(({ siteId, isRetired }) => siteId === event.siteId && !isRetired) ?? [];
   const [chosenId, choose] = useState<string>();
   const lot = lots.find(({ lotId }) => lotId === chosenId) ?? lots[0];

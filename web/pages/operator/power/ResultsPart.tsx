@@ -3,16 +3,16 @@ import { UNCOMMIT } from "../../../../server/actions/power/delivering.ts";
 import type { Commitment } from "../../../../server/schemas/power.ts";
 import { ActionButton } from "../../../action/action.tsx";
 import { planned } from "../../../action/planned.tsx";
-import { hrefOf, useList, useWholeList } from "../../../api/api.tsx";
+import { hrefOf, useList } from "../../../api/api.tsx";
 import { Amount } from "../../../components/Amount.tsx";
 import { ListTable } from "../../../components/DataTable.tsx";
 import { Hint } from "../../../components/Hint.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { When } from "../../../components/When.tsx";
 import { useWords } from "../../../language.tsx";
-import { useWallet } from "../../../wallet/wallet.tsx";
 import { Mark } from "../../../parts/fleet/Mark.tsx";
 import type { Money } from "../../../parts/fleet/money.ts";
+import { useOwnLots } from "../useOwnLots.ts";
 import { Energy, Named } from "./Figures.tsx";
 import { powerWords } from "./powerWords.ts";
 
@@ -22,12 +22,7 @@ const TONES = { Committed: "news", Settled: "good", Lapsed: "plain", Withdrawn: 
 export function ResultsPart({ operator, money }: { operator: string | undefined; money: Money }) {
   const words = useWords(powerWords);
   const commitments = useList("/v1/power/commitments", "before", { query: { operator, limit: 20 } });
-  const { account } = useWallet();
-  const own = useWholeList(
-    "/v1/lots",
-    "after",
-    account === undefined ? null : { query: { operator: account, limit: 200 } },
-  );
+  const own = useOwnLots();
   const events = useList("/v1/power/events", "before", { query: { operator, limit: 200 } });
   const canWithdraw = ({ state, lotId, eventId }: Commitment) =>
     state === "Committed" &&
