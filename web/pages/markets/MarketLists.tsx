@@ -41,34 +41,27 @@ export function MarketLists({ market, formatter }: { market: Market; formatter: 
   );
 }
 
+type AmountName = "supplyAssets" | "collateralShares" | "borrowAssets";
+
 function positionColumns(formatter: MarketFormatter): Column<Position>[] {
   const { words } = formatter;
   const bpsOf = ({ borrowAssets, collateralAssets }: Position) =>
     loanToValueBpsOf({ owedAssets: BigInt(borrowAssets), collateralAssets: BigInt(collateralAssets ?? 0) });
+  const amount = (title: string, name: AmountName, shown: typeof formatter.cash): Column<Position> => ({
+    title,
+    isFigure: true,
+    cell: (position) => shown(BigInt(position[name])),
+    sortBy: (position) => BigInt(position[name]),
+  });
   return [
     {
       title: words.account,
       cell: ({ account, positionIndex }) =>
         account === null ? <span>{words.unnamed(positionIndex + 1)}</span> : <AddressText value={account} />,
     },
-    {
-      title: words.supplied,
-      isFigure: true,
-      cell: ({ supplyAssets }) => formatter.cash(BigInt(supplyAssets)),
-      sortBy: ({ supplyAssets }) => BigInt(supplyAssets),
-    },
-    {
-      title: words.collateral,
-      isFigure: true,
-      cell: ({ collateralShares }) => formatter.shares(BigInt(collateralShares)),
-      sortBy: ({ collateralShares }) => BigInt(collateralShares),
-    },
-    {
-      title: words.debt,
-      isFigure: true,
-      cell: ({ borrowAssets }) => formatter.cash(BigInt(borrowAssets)),
-      sortBy: ({ borrowAssets }) => BigInt(borrowAssets),
-    },
+    amount(words.supplied, "supplyAssets", formatter.cash),
+    amount(words.collateral, "collateralShares", formatter.shares),
+    amount(words.debt, "borrowAssets", formatter.cash),
     {
       title: formatter.loan.loanToValue,
       isFigure: true,
