@@ -1,5 +1,6 @@
 import type { ReadingRules } from "../../../server/model/deal/reading.ts";
 import type { CreditReport } from "../../../server/model/risk/reportData.ts";
+import type { WorkerScope } from "../../workerScope.ts";
 
 // Simulates a deal in a worker: its random paths take seconds, and the page must stay responsive.
 
@@ -11,13 +12,7 @@ export interface ReportRequest {
 
 export type ReportReply = { readonly report: CreditReport } | { readonly failure: string };
 
-/** The part of a worker's scope that is used. */
-interface Scope {
-  onmessage: ((event: MessageEvent<ReportRequest>) => void) | null;
-  postMessage(reply: ReportReply): void;
-}
-
-const scope = globalThis as unknown as Scope;
+const scope = globalThis as unknown as WorkerScope<ReportRequest, ReportReply>;
 
 scope.onmessage = ({ data }) => {
   answer(data).catch((error: unknown) => scope.postMessage({ failure: String(error) }));

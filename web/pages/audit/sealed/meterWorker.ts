@@ -3,6 +3,7 @@ import type { Problem } from "../../../../server/schemas/api.ts";
 import type { NodeRecord } from "../../../../server/schemas/registry.ts";
 import type { LotHourEvidence, LotHourStepName, ProvenLotHour } from "../../../../server/audit/lotHour.ts";
 import type { Hex } from "../../../../server/protocol/bytes.ts";
+import type { WorkerScope } from "../../../workerScope.ts";
 import type { PlainStep } from "../CheckedStep.tsx";
 
 // Proves a lot's hour in a worker: the files of a large fleet take seconds, and the page must stay responsive.
@@ -14,13 +15,7 @@ export type MeterQuestion = Omit<LotHourEvidence, "file" | "nodeKey"> & { readon
 export type CheckedMeter = Omit<ProvenLotHour, "steps"> & { readonly steps: readonly PlainStep<LotHourStepName>[] };
 export type MeterReply = CheckedMeter | { readonly failure: string };
 
-/** The part of a worker's scope that is used. */
-interface Scope {
-  onmessage: ((event: MessageEvent<MeterQuestion>) => void) | null;
-  postMessage(reply: MeterReply): void;
-}
-
-const scope = globalThis as unknown as Scope;
+const scope = globalThis as unknown as WorkerScope<MeterQuestion, MeterReply>;
 
 scope.onmessage = ({ data }) => {
   answer(data).catch((error: unknown) =>

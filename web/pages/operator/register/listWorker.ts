@@ -1,4 +1,5 @@
 import type { ColumnChoice, TableHead } from "../../../../server/protocol/telemetry/deviceTable.ts";
+import type { WorkerScope } from "../../../workerScope.ts";
 import type { JoinedList } from "./joinLists.ts";
 
 // Reads the list in a worker: a million rows take seconds, and the page must stay responsive.
@@ -16,13 +17,7 @@ export type ListReply =
   | { readonly kind: "list"; readonly list: JoinedList; readonly head: TableHead | undefined }
   | { readonly kind: "failed"; readonly what: string };
 
-/** The part of a worker's scope that is used. */
-interface Scope {
-  onmessage: ((event: MessageEvent<ListQuestion>) => void) | null;
-  postMessage(reply: ListReply): void;
-}
-
-const scope = globalThis as unknown as Scope;
+const scope = globalThis as unknown as WorkerScope<ListQuestion, ListReply>;
 
 scope.onmessage = ({ data }) => {
   void answer(data).catch((error: unknown) =>
