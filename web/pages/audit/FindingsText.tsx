@@ -1,12 +1,10 @@
 import { Spoiler, Stack, Text } from "@mantine/core";
-import { useQueryClient } from "@tanstack/react-query";
-import { useState } from "react";
 import type { Statement } from "../../../server/schemas/access.ts";
 import { MAX_FINDINGS_LENGTH } from "../../../server/schemas/papers.ts";
 import { decodeText } from "../../../server/protocol/files/text.ts";
 import { keccakText } from "../../../server/protocol/keccak.ts";
 import { portalApi } from "../../action/portalApi.ts";
-import { API_KEY } from "../../api/api.tsx";
+import { useAttempt } from "../../action/useAttempt.ts";
 import { AddressText } from "../../components/AddressText.tsx";
 import { FileChooser } from "../../components/FileChooser.tsx";
 import { Fault } from "../../components/Warning.tsx";
@@ -16,22 +14,15 @@ import { recordsWords } from "./auditRecordsWords.ts";
 /** A statement's text, if it has the recorded hash. If the server has no text, anyone who has it can hand it in. */
 export function FindingsText({ statement: { findings, findingsHash } }: { statement: Statement }) {
   const words = useWords(recordsWords);
-  const client = useQueryClient();
-  const [failure, setFailure] = useState<string>();
+  const { attempt, failure } = useAttempt();
   const handIn = async (file: File) => {
-    setFailure(undefined);
-    try {
-      const text = decodeText(new Uint8Array(await file.slice(0, 4 * MAX_FINDINGS_LENGTH).arrayBuffer()));
-      // An editor may have changed the line ends of a text that was typed into the form.
-      const plain = text.replaceAll("\r\n", "\n");
-      const signed = [text, plain, plain.trimEnd()].find((one) => keccakText(one) === findingsHash);
-      if (signed === undefined) throw new Error(words.otherText);
-      const { publishFindings } = await import("../../../server/actions/auditor/statements.ts");
-      await publishFindings(portalApi, signed);
-      await client.invalidateQueries({ queryKey: [API_KEY] });
-    } catch (error) {
-      setFailure((error as Error).message);
-    }
+    const text = decodeText(new Uint8Array(await file.slice(0, 4 * MAX_FINDINGS_LENGTH).arrayBuffer()));
+    // An editor may have changed the line ends of a text that was typed into the form.
+    const plain = text.replaceAll("\r\n", "\n");
+    const signed = [text, plain, plain.trimEnd()].find((one) => keccakText(one) === findingsHash);
+    if (signed === undefined) throw new Error(words.otherText);
+    const { publishFindings } = await import("../../../server/actions/auditor/statements.ts");
+    await publishFindings(portalApi, signed);
   };
   return (
     <Stack gap={4} align="flex-start" miw={220} maw={420}>
@@ -42,9 +33,14 @@ export function FindingsText({ statement: { findings, findingsHash } }: { statem
           </Text>
         </Spoiler>
       ) : (
-        <FileChooser label={words.handIn} accept=".txt,.md,text/plain" onFile={(file) => void handIn(file)} size="xs" />
+        <FileChooser
+          label={words.handIn}
+          accept=".txt,.md,text/plain"
+          onFile={(file) => attempt("hand in", () => handIn(file))}
+          size="xs"
+        />
       )}
-      {failure !== undefined && <Fault size="xs">{failure}</Fault>}
+      {failure !== undefined && <Fault size="xs">{(failure.error as Error).message}</Fault>}
       <AddressText value={findingsHash} />
     </Stack>
   );

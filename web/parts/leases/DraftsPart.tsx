@@ -1,5 +1,4 @@
 import { Button, Group, Modal } from "@mantine/core";
-import { useQueryClient } from "@tanstack/react-query";
 import { useEffect, useState } from "react";
 import {
   DRAFT_STATES,
@@ -11,7 +10,8 @@ import { committedMonthCount } from "../../../server/model/committedRent.ts";
 import type { LeaseDraft } from "../../../server/protocol/leasing/drafts.ts";
 import { ActionButton } from "../../action/action.tsx";
 import { planned } from "../../action/planned.tsx";
-import { API_KEY, tell, useWholeList } from "../../api/api.tsx";
+import { useAttempt } from "../../action/useAttempt.ts";
+import { tell, useWholeList } from "../../api/api.tsx";
 import { AddressText } from "../../components/AddressText.tsx";
 import { DataTable } from "../../components/DataTable.tsx";
 import { Section } from "../../components/Section.tsx";
@@ -135,13 +135,9 @@ export function DraftActs({ draft, account }: DraftActsProps) {
 /** Either party withdraws a draft. A signature stays valid until its lessee voids it on the chain. */
 function Withdrawal({ draft, isLessee, isOperator }: { draft: LeaseDraft; isLessee: boolean; isOperator: boolean }) {
   const words = useWords(leasesWords);
-  const client = useQueryClient();
-  const [failure, setFailure] = useState<string>();
+  const { attempt, failure } = useAttempt();
   const { draftId, state, signedAt } = draft;
-  const withdraw = async () => {
-    await tell("DELETE", `/v1/lease-drafts/${draftId}`);
-    await client.invalidateQueries({ queryKey: [API_KEY] });
-  };
+  const withdraw = () => attempt("withdraw", () => tell("DELETE", `/v1/lease-drafts/${draftId}`));
   if (isLessee && signedAt !== null)
     return (
       state !== "Opened" && (
@@ -155,16 +151,10 @@ function Withdrawal({ draft, isLessee, isOperator }: { draft: LeaseDraft; isLess
   if (state === "Opened" || state === "Withdrawn" || !(isLessee || isOperator)) return null;
   return (
     <>
-      <Button
-        size="xs"
-        variant="default"
-        onClick={() =>
-          void withdraw().catch((error: unknown) => setFailure(error instanceof Error ? error.message : String(error)))
-        }
-      >
+      <Button size="xs" variant="default" onClick={withdraw}>
         {words.withdraw}
       </Button>
-      {failure !== undefined && <Fault size="xs">{failure}</Fault>}
+      {failure !== undefined && <Fault size="xs">{(failure.error as Error).message}</Fault>}
     </>
   );
 }

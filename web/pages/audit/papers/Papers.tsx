@@ -1,4 +1,5 @@
 import { Button, Group, List, Select, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
+import { useMutation } from "@tanstack/react-query";
 import { useState } from "react";
 import type { Facility } from "../../../../server/schemas/api.ts";
 import { MAX_SAMPLE_COUNT, SAMPLE_COUNT, SEED_PATTERN } from "../../../../server/schemas/papers.ts";
@@ -15,7 +16,6 @@ import { Notice } from "../Notice.tsx";
 import { papersWords } from "./papersWords.ts";
 
 type Form = "zip" | "pdf";
-type Saving = { form: Form } | { savedName: string } | { failure: string };
 
 /** Saves the working papers of a facility and a period. */
 export function Papers() {
@@ -56,7 +56,6 @@ function PapersForm({ facilities, today }: { facilities: readonly Facility[]; to
   const [typedTo, setTo] = useState<string>();
   const [samples, setSamples] = useState(String(SAMPLE_COUNT));
   const [seed, setSeed] = useState("");
-  const [saving, setSaving] = useState<Saving>();
   const facility =
     facilities.find(({ address }) => address === chosen) ??
     facilities.find(({ paymentCount }) => paymentCount > 0) ??
@@ -66,23 +65,20 @@ function PapersForm({ facilities, today }: { facilities: readonly Facility[]; to
   const isPeriod = from !== "" && from <= to && to >= firstDay && from <= today;
   const sampleCount = typedCount(samples, 0, 999) ?? Infinity;
   const isSeed = seed === "" || new RegExp(SEED_PATTERN).test(seed);
-  const busyForm = saving !== undefined && "form" in saving ? saving.form : undefined;
-
-  const save = async (form: Form) => {
-    setSaving({ form });
-    const query = new URLSearchParams({ from, to, samples: String(sampleCount), ...(seed !== "" && { seed }) });
-    try {
+  const saving = useMutation({
+    networkMode: "always",
+    async mutationFn(form: Form) {
+      const query = new URLSearchParams({ from, to, samples: String(sampleCount), ...(seed !== "" && { seed }) });
       const file = await askFile(`/v1/facilities/${facility.address}/papers.${form}?${query.toString()}`);
       saveFile(file);
-      setSaving({ savedName: file.name });
-    } catch (error) {
-      setSaving({ failure: (error as Error).message });
-    }
-  };
+      return file.name;
+    },
+  });
+  const busyForm = saving.isPending ? saving.variables : undefined;
   const buttonOf = (form: Form) => ({
     loading: busyForm === form,
     disabled: !isPeriod || sampleCount > MAX_SAMPLE_COUNT || !isSeed || (busyForm ?? form) !== form,
-    onClick: () => void save(form),
+    onClick: () => saving.mutate(form),
   });
   const below = ["label", "input", "description", "error"] as const;
 
@@ -136,14 +132,14 @@ function PapersForm({ facilities, today }: { facilities: readonly Facility[]; to
           {words.savePdf}
         </Button>
       </Group>
-      {saving !== undefined && "savedName" in saving && (
+      {saving.isSuccess && (
         <Text size="sm" role="status" style={{ overflowWrap: "anywhere" }}>
-          {words.saved(saving.savedName)}
+          {words.saved(saving.data)}
         </Text>
       )}
-      {saving !== undefined && "failure" in saving && (
+      {saving.isError && (
         <Notice tone="bad" title={words.failed}>
-          {saving.failure}
+          {saving.error.message}
         </Notice>
       )}
     </Stack>
