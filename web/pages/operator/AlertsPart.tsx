@@ -59,7 +59,7 @@ export function AlertsPart({ attention: { alerts, overruns }, hasMoreLots }: Ale
       </Answered>
       {alerts.hasMore && (
         <Button variant="default" size="xs" mt="md" loading={alerts.isLoadingMore} onClick={alerts.more}>
-          {words.moreAlerts}
+          {words.more}
         </Button>
       )}
     </Section>

@@ -6,6 +6,7 @@ import { hrefOf, useWholeList, type ListAnswer } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Fold } from "../../../components/Fold.tsx";
+import { noted } from "../../../components/Grid.tsx";
 import { PageHead } from "../../../components/PageHead.tsx";
 import { Section } from "../../../components/Section.tsx";
 import { Answered, Empty, Problem } from "../../../components/States.tsx";
@@ -96,7 +97,7 @@ function Waiting({ operations }: { operations: Operation[] }) {
             wraps: true,
             cell: (one) => <Signature text={one.signature ?? one.callData.slice(0, 10)} />,
           },
-          { title: words.contract, cell: ({ contract, target }) => <Contract name={contract} address={target} /> },
+          { title: words.contract, cell: ({ contract, target }) => noted(contract, <AddressText value={target} />) },
           { title: words.announcedBy, cell: ({ caller }) => <AddressText value={caller} /> },
           { title: words.readyAt, cell: ({ readyAt }) => <When at={readyAt} /> },
           { title: words.expiresAt, cell: ({ expiresAt }) => <When at={expiresAt} /> },
@@ -175,7 +176,7 @@ function Functions() {
               {
                 title: words.contract,
                 sortBy: ({ contract }) => contract,
-                cell: ({ contract, target }) => <Contract name={contract} address={target} />,
+                cell: ({ contract, target }) => noted(contract, <AddressText value={target} />),
               },
               {
                 title: words.function,
@@ -194,17 +195,6 @@ function Functions() {
           />
         )}
       </Answered>
-    </>
-  );
-}
-
-function Contract({ name, address }: { name: string | null; address: string }) {
-  return (
-    <>
-      {name}
-      <small>
-        <AddressText value={address} />
-      </small>
     </>
   );
 }
