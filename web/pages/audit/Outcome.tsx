@@ -52,7 +52,7 @@ export function Outcome({ hour, evidence, isAsking, onIdentities }: OutcomeProps
         lead={leaf && words.placeOf(leaf.device.deviceIndex + 1, String(leaf.lotId), epochText(leaf.epoch, language))}
       >
         {hour.verdict === "open" && evidence.missingHistory !== undefined ? <NoHistory /> : <Verdict hour={hour} />}
-        {hour.leaf !== undefined && <Hour hour={hour} />}
+        {leaf !== undefined && <Hour leaf={leaf} />}
       </Section>
       <Section title={words.steps}>
         <Stack gap="md">
@@ -111,12 +111,10 @@ function Verdict({ hour: { verdict, steps } }: { hour: ProvenHour }) {
   );
 }
 
-function Hour({ hour }: { hour: ProvenHour }) {
+function Hour({ leaf }: { leaf: NonNullable<ProvenHour["leaf"]> }) {
   const words = useWords(proofWords);
   const { language } = useLanguage();
   const { sealed } = useWords(sealedWords);
-  const { leaf } = hour;
-  if (leaf === undefined) return null;
   const { device } = leaf;
   const isFromEngine = (device.flagsBitmap & FLAG_SM_FROM_ENGINE) !== 0;
   const isHidden = isSealed(device);
@@ -173,6 +171,7 @@ function Shown({ name, hour, evidence }: { name: ProofStepName; hour: ProvenHour
   if (proof === undefined || leaf === undefined) return null;
   switch (name) {
     case "form":
+    case "hour":
       return null;
     case "signature":
       return (
@@ -186,8 +185,6 @@ function Shown({ name, hour, evidence }: { name: ProofStepName; hour: ProvenHour
           </Fold>
         </>
       );
-    case "hour":
-      return null;
     case "leaf":
       return hour.leafHash === undefined ? null : <Line label={words.leafHash} value={hour.leafHash} />;
     case "path":

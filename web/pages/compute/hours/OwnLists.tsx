@@ -140,14 +140,13 @@ export function KeptPart() {
   );
   const keptAssets = BigInt(kept ?? 0);
   const action = planned(COLLECT.title, (context) => COLLECT.plan(context, {}));
+  if (keptAssets === 0n) return null;
   return (
     <>
-      {keptAssets > 0n && (
-        <Alert color="yellow" mb="sm">
-          {words.kept(formatter.cash(keptAssets))}
-        </Alert>
-      )}
-      {keptAssets > 0n && <ActionButton action={action} mb="xl" />}
+      <Alert color="yellow" mb="sm">
+        {words.kept(formatter.cash(keptAssets))}
+      </Alert>
+      <ActionButton action={action} mb="xl" />
     </>
   );
 }

@@ -54,42 +54,42 @@ function Setup({ lot, nodes }: AgentProps) {
           maw={420}
         />
       </Section>
-      {node !== undefined && <CheckPart node={node} />}
+      {node !== undefined && (
+        <Section title={words.checkTitle} lead={words.checkLead}>
+          <NewestReading node={node} />
+        </Section>
+      )}
       <AgentSetup lot={lot} nodeId={node?.nodeId ?? "auto"} />
       <SealingPart lot={lot} />
     </>
   );
 }
 
-function CheckPart({ node }: { node: NodeRecord }) {
+function NewestReading({ node }: { node: NodeRecord }) {
   const words = useWords(agentWords);
   const { language } = useLanguage();
   const { lastEpoch, lastReceivedAt, isSilent } = node;
   // Without a newest reading, a server that receives none can tell only whether the host is in the newest report.
   if (isUnknown(node) || (lastEpoch === null && node.unknownFields !== undefined))
     return (
-      <Section title={words.checkTitle} lead={words.checkLead}>
-        <Text size="sm" role="status" className={isSilent ? "bad" : ""}>
-          {isSilent ? words.missing : words.unknown}
-        </Text>
-      </Section>
+      <Text size="sm" role="status" className={isSilent ? "bad" : ""}>
+        {isSilent ? words.missing : words.unknown}
+      </Text>
     );
   return (
-    <Section title={words.checkTitle} lead={words.checkLead}>
-      <Text size="sm" role="status" className={lastEpoch === null ? "" : isSilent ? "bad" : "good"} component="div">
-        {lastEpoch === null ? (
-          words.notYet
-        ) : (
-          <>
-            {isSilent ? words.missing : words.reports} · {words.arrived}: {epochText(lastEpoch, language)}
-            {lastReceivedAt !== null && (
-              <>
-                , {words.at} <When at={lastReceivedAt} />
-              </>
-            )}
-          </>
-        )}
-      </Text>
-    </Section>
+    <Text size="sm" role="status" className={lastEpoch === null ? "" : isSilent ? "bad" : "good"} component="div">
+      {lastEpoch === null ? (
+        words.notYet
+      ) : (
+        <>
+          {isSilent ? words.missing : words.reports} · {words.arrived}: {epochText(lastEpoch, language)}
+          {lastReceivedAt !== null && (
+            <>
+              , {words.at} <When at={lastReceivedAt} />
+            </>
+          )}
+        </>
+      )}
+    </Text>
   );
 }
