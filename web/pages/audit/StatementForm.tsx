@@ -1,4 +1,5 @@
 import { Group, Select, SimpleGrid, Stack, Text, Textarea, TextInput } from "@mantine/core";
+import { useInputState } from "@mantine/hooks";
 import { useRef, useState } from "react";
 import type { ActionContext } from "../../../server/actions/action.ts";
 import { MAX_FINDINGS_LENGTH } from "../../../server/schemas/papers.ts";
@@ -23,10 +24,10 @@ export function StatementForm() {
   const facilities = useWholeList("/v1/facilities", "after", { query: { limit: 200 } }).data ?? [];
   const lastEpoch = useAnswer("/v1/summary").data?.lastEpoch ?? null;
   const [chosen, setSubject] = useState<string | null>(null);
-  const [from, setFrom] = useState("");
-  const [to, setTo] = useState("");
+  const [from, setFrom] = useInputState("");
+  const [to, setTo] = useInputState("");
   const [opinion, setOpinion] = useState<Opinion>("unqualified");
-  const [findings, setFindings] = useState("");
+  const [findings, setFindings] = useInputState("");
   const [invoices, setInvoices] = useState<File[]>([]);
   /** A statement that is recorded, but whose whole text is not published yet. It must not be recorded a second time. */
   const unpublished = useRef<{ findings: string; text: string }>(undefined);
@@ -92,26 +93,14 @@ export function StatementForm() {
           onChange={(value) => value !== null && setOpinion(value)}
           allowDeselect={false}
         />
-        <TextInput
-          type="datetime-local"
-          step={3600}
-          label={words.fromHour}
-          value={fromHour}
-          onChange={(event) => setFrom(event.currentTarget.value)}
-        />
-        <TextInput
-          type="datetime-local"
-          step={3600}
-          label={words.toHour}
-          value={toHour}
-          onChange={(event) => setTo(event.currentTarget.value)}
-        />
+        <TextInput type="datetime-local" step={3600} label={words.fromHour} value={fromHour} onChange={setFrom} />
+        <TextInput type="datetime-local" step={3600} label={words.toHour} value={toHour} onChange={setTo} />
       </SimpleGrid>
       <Textarea
         label={words.findings}
         description={words.findingsHint}
         value={findings}
-        onChange={(event) => setFindings(event.currentTarget.value)}
+        onChange={setFindings}
         error={isTooLong && words.tooLong(countText(MAX_FINDINGS_LENGTH, language))}
         autosize
         minRows={3}

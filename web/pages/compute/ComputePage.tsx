@@ -1,4 +1,5 @@
 import { Checkbox, NativeSelect } from "@mantine/core";
+import { useInputState } from "@mantine/hooks";
 import { useState } from "react";
 import { useAnswer, useList } from "../../api/api.tsx";
 import { IfOpen } from "../../components/IfOpen.tsx";
@@ -51,16 +52,11 @@ export default function ComputePage() {
 function OfModel({ model }: { model: string }) {
   const words = useWords(computeWords);
   const series = useList("/v1/compute/series", "before", { query: { model, isOpen: "true" } });
-  const [allowsSilent, setAllowsSilent] = useState(false);
+  const [allowsSilent, setAllowsSilent] = useInputState(false);
   const offered = { ...series, data: series.data?.filter(({ lotRecord }) => allowsSilent || !lotRecord.isSilent) };
   return (
     <>
-      <Checkbox
-        mb="md"
-        label={words.allowsSilent}
-        checked={allowsSilent}
-        onChange={(event) => setAllowsSilent(event.currentTarget.checked)}
-      />
+      <Checkbox mb="md" label={words.allowsSilent} checked={allowsSilent} onChange={setAllowsSilent} />
       <IfOpen module="spot">
         <FindPart model={model} allowsSilent={allowsSilent} />
       </IfOpen>

@@ -1,4 +1,5 @@
 import { Checkbox, Group, NativeSelect } from "@mantine/core";
+import { useInputState } from "@mantine/hooks";
 import { useState } from "react";
 import type { RoleFilter } from "../../../server/schemas/deadlines.ts";
 import { ROLE_WORDS } from "../../../server/wording/deadlineWords.ts";
@@ -17,8 +18,8 @@ export default function DeadlinesPage() {
   const { account } = useWallet();
   const facilities = useWholeList("/v1/facilities", "after").data ?? [];
   const [role, setRole] = useState<RoleFilter | "">("");
-  const [facility, setFacility] = useState("");
-  const [isOwn, setOwn] = useState(true);
+  const [facility, setFacility] = useInputState("");
+  const [isOwn, setOwn] = useInputState(true);
   const all = { value: "", label: words.all };
   return (
     <>
@@ -38,12 +39,10 @@ export default function DeadlinesPage() {
           label={words.facility}
           maw="100%"
           value={facility}
-          onChange={({ target }) => setFacility(target.value)}
+          onChange={setFacility}
           data={[all, ...facilities.map(({ address, name }) => ({ value: address, label: name }))]}
         />
-        {account !== undefined && (
-          <Checkbox mb={8} label={words.onlyMine} checked={isOwn} onChange={({ target }) => setOwn(target.checked)} />
-        )}
+        {account !== undefined && <Checkbox mb={8} label={words.onlyMine} checked={isOwn} onChange={setOwn} />}
       </Group>
       <Deadlines
         title={words.upcoming}

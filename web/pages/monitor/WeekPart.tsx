@@ -1,5 +1,5 @@
 import { NativeSelect } from "@mantine/core";
-import { useState } from "react";
+import { useInputState } from "@mantine/hooks";
 import type { LotDetail } from "../../../server/schemas/api.ts";
 import { useList } from "../../api/api.tsx";
 import { Chart } from "../../components/Chart.tsx";
@@ -17,7 +17,7 @@ const WEEK_HOURS = 168n;
 export function WeekPart({ lots, epoch }: { lots: readonly LotDetail[]; epoch: string }) {
   const words = { ...useWords(fleetWords), ...useWords(monitorWords) };
   const optionOf = useLotOption();
-  const [lotId, choose] = useState(lots[0]!.lotId);
+  const [lotId, choose] = useInputState(lots[0]!.lotId);
   const query = { limit: 200, from: String(BigInt(epoch) - WEEK_HOURS), to: epoch };
   const meters = useList("/v1/lots/:lotId/meters", "after", { params: { lotId }, query });
   const hours = hoursOf(meters.data ?? []).slice(1);
@@ -28,14 +28,7 @@ export function WeekPart({ lots, epoch }: { lots: readonly LotDetail[]; epoch: s
     <Section
       title={words.week}
       lead={words.weekLead}
-      actions={
-        <NativeSelect
-          aria-label={words.lot}
-          data={lots.map(optionOf)}
-          value={lotId}
-          onChange={({ target }) => choose(target.value)}
-        />
-      }
+      actions={<NativeSelect aria-label={words.lot} data={lots.map(optionOf)} value={lotId} onChange={choose} />}
     >
       <Answered of={meters} isEmpty={() => hours.length < 2} empty={<Empty title={words.tooFewHours} />}>
         {() => (

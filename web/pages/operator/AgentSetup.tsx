@@ -1,4 +1,5 @@
 import { Alert, Button, Checkbox, Group, Select, Stack, Text, TextInput } from "@mantine/core";
+import { useInputState } from "@mantine/hooks";
 import { useState } from "react";
 import { AGENT_PLACES, AGENT_UNIT, agentEnvironment } from "../../../server/protocol/agentSettings.ts";
 import type { LotDetail } from "../../../server/schemas/api.ts";
@@ -103,10 +104,10 @@ function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) 
   const { urls, isIncomplete } = useOracleAddresses();
   const [typedOracles, setOracles] = useState<string>();
   const oracles = typedOracles ?? urls.join(",");
-  const [isPrivate, setPrivate] = useState(LOOPBACK.test(window.location.origin));
+  const [isPrivate, setPrivate] = useInputState(LOOPBACK.test(window.location.origin));
   const [allocation, setAllocation] = useState("pod");
-  const [wallUrl, setWallUrl] = useState("");
-  const [wallMetric, setWallMetric] = useState("");
+  const [wallUrl, setWallUrl] = useInputState("");
+  const [wallMetric, setWallMetric] = useInputState("");
   const [sealing, setSealing] = useState<Record<string, boolean>>({});
   const isSealed = sealing[lot.lotId] ?? isSealedLot(lot);
   const written = environmentOf({
@@ -158,26 +159,16 @@ function SettingsPart({ lot, nodeId, exporter, onExporter }: SettingsPartProps) 
           />
         </Group>
         <Group align="flex-start" gap="sm" grow preventGrowOverflow={false}>
-          <TextInput
-            label={words.wall}
-            description={words.wallHint}
-            value={wallUrl}
-            onChange={(event) => setWallUrl(event.currentTarget.value)}
-            miw={260}
-          />
+          <TextInput label={words.wall} description={words.wallHint} value={wallUrl} onChange={setWallUrl} miw={260} />
           <TextInput
             label={words.wallMetric}
             description={words.wallMetricHint}
             value={wallMetric}
-            onChange={(event) => setWallMetric(event.currentTarget.value)}
+            onChange={setWallMetric}
             miw={260}
           />
         </Group>
-        <Checkbox
-          label={words.isPrivate}
-          checked={isPrivate}
-          onChange={(event) => setPrivate(event.currentTarget.checked)}
-        />
+        <Checkbox label={words.isPrivate} checked={isPrivate} onChange={setPrivate} />
         <Checkbox
           label={words.seal}
           description={words.sealHint(AGENT_PLACES.seal)}

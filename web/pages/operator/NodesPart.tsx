@@ -1,5 +1,5 @@
 import { Switch } from "@mantine/core";
-import { useState } from "react";
+import { useInputState } from "@mantine/hooks";
 import type { NodeRecord } from "../../../server/schemas/registry.ts";
 import { isUnknown } from "../../../server/schemas/unknownNode.ts";
 import { hrefOf, useList } from "../../api/api.tsx";
@@ -18,21 +18,14 @@ import { useHostnames } from "./useHostnames.ts";
 export function NodesPart({ operator }: { operator: string | undefined }) {
   const words = useWords(fleetWords);
   const { language } = useLanguage();
-  const [isMissingOnly, setMissingOnly] = useState(false);
+  const [isMissingOnly, setMissingOnly] = useInputState(false);
   const query = { operator, isSilent: isMissingOnly ? "true" : undefined };
   const nodes = useList("/v1/nodes", "after", { query });
   // An empty list of missing hosts is good news only if every host's state is known.
   const unknown = useList("/v1/nodes", "after", { query: { operator, isUnknown: "true", limit: 1 } }).data;
   const noneMissing = unknown?.length === 0 ? words.noneMissing : words.noneKnownMissing;
   const hostnames = useHostnames(nodes.data);
-  const only = (
-    <Switch
-      size="xs"
-      label={words.onlyMissing}
-      checked={isMissingOnly}
-      onChange={(event) => setMissingOnly(event.currentTarget.checked)}
-    />
-  );
+  const only = <Switch size="xs" label={words.onlyMissing} checked={isMissingOnly} onChange={setMissingOnly} />;
   return (
     <Section title={words.hosts} actions={only}>
       <ListTable

@@ -1,4 +1,5 @@
 import { Group, NativeSelect, Stack, Text, TextInput } from "@mantine/core";
+import { useInputState } from "@mantine/hooks";
 import { useState } from "react";
 import { agreeToMaintenance, announceMaintenance } from "../../../server/actions/operator/leases.ts";
 import type { Lease } from "../../../server/schemas/leases.ts";
@@ -86,7 +87,7 @@ function wholeOf(text: string): number {
 
 function AgreeForm({ leaseId, agreedHourCount }: { leaseId: string; agreedHourCount: number }) {
   const words = useWords(maintenanceWords);
-  const [hours, setHours] = useState("");
+  const [hours, setHours] = useInputState("");
   const hourCount = wholeOf(hours);
   const isSound = hourCount > agreedHourCount && hourCount <= MAX_MAINTENANCE_HOUR_COUNT;
   const action = planned(words.agreeTitle(leaseId), (context) =>
@@ -98,7 +99,7 @@ function AgreeForm({ leaseId, agreedHourCount }: { leaseId: string; agreedHourCo
         label={words.hoursAYear}
         inputMode="numeric"
         value={hours}
-        onChange={(event) => setHours(event.currentTarget.value)}
+        onChange={setHours}
         error={hours !== "" && !isSound && words.badHours(String(agreedHourCount), String(MAX_MAINTENANCE_HOUR_COUNT))}
         w={220}
       />
@@ -112,8 +113,8 @@ function AgreeForm({ leaseId, agreedHourCount }: { leaseId: string; agreedHourCo
 function AnnounceForm({ leaseId, lease, nowAt }: { leaseId: string; lease: MaintainedLease; nowAt: bigint }) {
   const words = useWords(maintenanceWords);
   const { language } = useLanguage();
-  const [from, setFrom] = useState("");
-  const [hours, setHours] = useState("");
+  const [from, setFrom] = useInputState("");
+  const [hours, setHours] = useInputState("");
   const [reason, setReason] = useState<MaintenanceReason>("Firmware");
   const fromMs = Date.parse(from);
   const hourCount = wholeOf(hours);
@@ -136,15 +137,9 @@ function AnnounceForm({ leaseId, lease, nowAt }: { leaseId: string; lease: Maint
           type="datetime-local"
           label={words.fromField(new Intl.DateTimeFormat().resolvedOptions().timeZone)}
           value={from}
-          onChange={(event) => setFrom(event.currentTarget.value)}
+          onChange={setFrom}
         />
-        <TextInput
-          label={words.hours}
-          inputMode="numeric"
-          value={hours}
-          onChange={(event) => setHours(event.currentTarget.value)}
-          w={100}
-        />
+        <TextInput label={words.hours} inputMode="numeric" value={hours} onChange={setHours} w={100} />
         <NativeSelect
           label={words.reason}
           data={MAINTENANCE_REASONS.map((value) => ({ value, label: MAINTENANCE_REASON_WORDS[value][language] }))}

@@ -1,5 +1,5 @@
 import { Stack, TextInput } from "@mantine/core";
-import { useState } from "react";
+import { useInputState } from "@mantine/hooks";
 import { ADMIN_ROLE_ID } from "../../../../server/protocol/restricted.ts";
 import type { Access, Operation, Role } from "../../../../server/schemas/access.ts";
 import { hrefOf, useWholeList, type ListAnswer } from "../../../api/api.tsx";
@@ -152,18 +152,12 @@ function Members({ members }: Pick<Role, "members">) {
 
 function Functions() {
   const words = useWords(accessWords);
-  const [text, setText] = useState("");
+  const [text, setText] = useInputState("");
   const access: ListAnswer<Access> = useWholeList("/v1/access", "after", LISTED);
   const wanted = text.trim().toLowerCase();
   return (
     <>
-      <TextInput
-        label={words.filter}
-        value={text}
-        onChange={(event) => setText(event.currentTarget.value)}
-        w={{ base: "100%", xs: 360 }}
-        mb="md"
-      />
+      <TextInput label={words.filter} value={text} onChange={setText} w={{ base: "100%", xs: 360 }} mb="md" />
       <Answered of={access}>
         {(rows) => (
           <DataTable

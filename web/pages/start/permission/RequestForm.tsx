@@ -1,4 +1,5 @@
 import { Button, Group, NativeSelect, SimpleGrid, Stack, TextInput } from "@mantine/core";
+import { useInputState } from "@mantine/hooks";
 import { useState } from "react";
 import { MAX_NOTE_LENGTH, type GateFacts } from "../../../../server/schemas/credentials.ts";
 import { ApiProblem, tell } from "../../../api/api.tsx";
@@ -12,8 +13,8 @@ import { permissionWords } from "../../../parts/permission/permissionWords.ts";
 export function RequestForm({ gate }: { gate: GateFacts }) {
   const words = useWords(permissionWords);
   const { attempt, busyWith, failure } = useAttempt();
-  const [provider, setProvider] = useState(gate.providers[0]);
-  const [contact, setContact] = useState("");
+  const [provider, setProvider] = useInputState(gate.providers[0]);
+  const [contact, setContact] = useInputState("");
   const [facts, setFacts] = useState<HolderFacts>({ country: "", category: categoriesOf(gate)[0]! });
   const sentences: Partial<Record<string, string>> = words.refusals;
   const sentence = failure?.error instanceof ApiProblem ? sentences[failure.error.code] : undefined;
@@ -26,12 +27,7 @@ export function RequestForm({ gate }: { gate: GateFacts }) {
     >
       <Stack gap="sm" pt="xs">
         {gate.providers.length > 1 && (
-          <NativeSelect
-            label={words.provider}
-            data={gate.providers}
-            value={provider}
-            onChange={(event) => setProvider(event.currentTarget.value)}
-          />
+          <NativeSelect label={words.provider} data={gate.providers} value={provider} onChange={setProvider} />
         )}
         <TextInput
           label={words.contact}
@@ -39,7 +35,7 @@ export function RequestForm({ gate }: { gate: GateFacts }) {
           required
           maxLength={MAX_NOTE_LENGTH}
           value={contact}
-          onChange={(event) => setContact(event.currentTarget.value)}
+          onChange={setContact}
         />
         <SimpleGrid cols={{ base: 1, sm: 2 }}>
           <HolderFields gate={gate} value={facts} onChange={setFacts} />
