@@ -126,6 +126,7 @@ export async function papersOf(
     arrearsText,
     exceptionCount: Object.values(checks).reduce((sum, { exceptionCount }) => sum + exceptionCount, 0),
     ...(!isCompared && { areBalancesUncompared: true }),
+    // Programs may read the workbook's sheets by their places, so a new table goes last.
     tables: [
       summary,
       unpaid,
@@ -137,8 +138,8 @@ export async function papersOf(
       checks.payments.table,
       populationTable(spans),
       checks.sample.table,
-      invoices,
       statementsTable(facts.statements, named, attachments),
+      invoices,
     ],
     attachments,
   };

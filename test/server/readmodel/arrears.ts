@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { parse } from "csv-parse/sync";
 import { strFromU8, unzipSync } from "fflate";
-import { readSheet } from "read-excel-file/node";
+import readWorkbook, { readSheet } from "read-excel-file/node";
 
 import { decimalText, upToCents } from "../../../server/wording/shownAmounts.ts";
 import type { Program } from "../../../server/local.ts";
@@ -199,6 +199,13 @@ describe("a facility in arrears", () => {
     ]);
     expect((await tableOf("movements", "?to=2026-02-28")).filter(isClaim)).to.deep.equal([]);
     expect((await tableOf("summary")).flat()).to.contain("compared with the contract and its tokens; no exceptions");
+  });
+
+  it("keeps the sheets of the working papers in their places, with the invoices after them", async () => {
+    const sheets = await readWorkbook(Buffer.from(unzipSync(await fileOf("/papers.zip"))["working-papers.xlsx"]!));
+    expect(sheets.map(({ sheet }) => sheet).join(" ")).to.equal(
+      "summary arrears parties balances movements classes income payments population sample statements invoices",
+    );
   });
 
   it("begins the working papers with them, and does not call an unpaid step paid", async function () {
