@@ -10,7 +10,9 @@ type Bps = bigint | number;
 
 /** A debt service cover, rounded down: 1.196 reads as 1.19×. */
 export function coverText(ratioBps: Bps, notation: Notation = "en"): string {
-  return decimalText(BigInt(ratioBps), 4, 2) + TIMES[notation];
+  const text = decimalText(BigInt(ratioBps), 4, 2);
+  // Programs read a bare figure as a number, so it has no separators.
+  return notation === "bare" ? text.replaceAll(",", "") : text + TIMES[notation];
 }
 
 /** The least cover that a covenant allows, with all its digits: 1.20×, 1.125×. */

@@ -36,6 +36,11 @@ describe("a monthly report", () => {
     expect(reportCsv({ ...sampleReport, telemetry: unknown })).to.contain("Compute hours per MWh,not known,");
   });
 
+  it("gives a cover of a thousand or more as a plain number", () => {
+    const cover = { ...sampleReport.cover!, ratioBps: 12_345_600 };
+    expect(reportCsv({ ...sampleReport, cover })).to.contain(",Debt service cover,1234.56,×");
+  });
+
   it("counts the ratchet's margin in the coupon, as the portal does", () => {
     const classes = [{ ...sampleReport.classes[0]!, couponBps: 950 }];
     expect(reportCsv({ ...sampleReport, classes, marginBps: 25 })).to.contain(",Coupon,9.75,%");
