@@ -11,7 +11,7 @@ import { WAD } from "../../server/protocol/units.ts";
 import { Leases__factory } from "../../types/factories/lease/Leases__factory.ts";
 import { MockCoin__factory } from "../../types/factories/mocks/MockCoin__factory.ts";
 import { MockFeed__factory } from "../../types/factories/mocks/MockFeed__factory.ts";
-import { createdIn, facilitySettings, PLAIN_DEBT } from "../../world/facility.ts";
+import { createdIn, facilitySettings, PLAIN_DEBT, reserveTargetOf } from "../../world/facility.ts";
 import { advanceTo, runHour, START_AT, startRunning, startWorld } from "./withProgram.ts";
 
 // The world "leased" with a deal of each kind: a loan, a purchase, a pool with two senior tranches, a deal in yen, and
@@ -78,7 +78,8 @@ export async function startFiveDeals(minPeriodCount: number, hasReport = false) 
     const lotAssets = (410_000n * unit) / 7n;
     const costAssets = lotAssets * BigInt(lotIds.length);
     const seniorAssets = (costAssets * 4n) / 5n;
-    const initialReserveAssets = kind === "default" ? 0n : (1_000n * unit) / 3n;
+    const initialReserveAssets =
+      kind === "default" ? 0n : kind === "pool" ? reserveTargetOf(seniorAssets) : (1_000n * unit) / 3n;
     const usual = facilitySettings(deployment.addresses, cast, {
       name,
       symbol: kind.toUpperCase(),

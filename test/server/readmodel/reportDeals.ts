@@ -1,49 +1,35 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { join } from "node:path";
 
 import { expect } from "chai";
-import { encodeBytes32String, hexlify, id, MaxUint256, toUtf8Bytes, ZeroAddress, ZeroHash, type Wallet } from "ethers";
+import { MaxUint256 } from "ethers";
 
 import { moneyOf } from "../../../server/api/papers/report/money.ts";
-import type { Program } from "../../../server/local.ts";
 import { sum } from "../../../server/protocol/bigints.ts";
-import { contractsAt, deployed, send, sendAppraisal } from "../../../server/protocol/contracts.ts";
-import { PRINCIPAL_KINDS, STEP_KINDS } from "../../../server/protocol/deal.ts";
-import { NO_CLAUSES } from "../../../server/protocol/lease.ts";
-import { DAY_SEC } from "../../../server/protocol/seconds.ts";
-import { domainOf, structOf } from "../../../server/protocol/typed.ts";
+import { send, sendAppraisal } from "../../../server/protocol/contracts.ts";
 import { WAD } from "../../../server/protocol/units.ts";
 import { decimalText } from "../../../server/wording/shownAmounts.ts";
-import { Leases__factory } from "../../../types/factories/lease/Leases__factory.ts";
-import { MockCoin__factory } from "../../../types/factories/mocks/MockCoin__factory.ts";
-import { MockFeed__factory } from "../../../types/factories/mocks/MockFeed__factory.ts";
-import { createdIn, facilitySettings, PLAIN_DEBT, reserveTargetOf } from "../../../world/facility.ts";
 import { needs } from "../../needs.ts";
-import { advanceTo, START_AT, startRunning, startWorld, type RunningWorld } from "../../worlds/withProgram.ts";
+import { dayAt, KINDS, startFiveDeals, USD, type Kind } from "../../worlds/fiveDeals.ts";
+import { advanceTo } from "../../worlds/withProgram.ts";
 
-// Five deals live through the same months. Amounts have digits below a cent, so that every figure is rounded.
+// Five deals live through the same months.
 
-const USD = 10n ** 6n;
-const TONA = encodeBytes32String("TONA");
-const NO_RULES = { minRentBps: 0, minPurchaseBps: 0, maxMonthCount: 0, maxUnpaidSec: 0 };
 const MONTHS = ["2026-01", "2026-02", "2026-03", "2026-04"];
-const KINDS = ["loan", "purchase", "pool", "yen", "default"] as const;
-type Kind = (typeof KINDS)[number];
 
-const dayAt = (month: number, day: number) => Date.UTC(2026, month - 1, day) / 1000;
+type Five = Awaited<ReturnType<typeof startFiveDeals>>;
 
 describe("the monthly report's paper, beside the contracts", () => {
-  let world: RunningWorld;
-  let program: Program;
-  const deals = {} as Record<Kind, { address: string; lotIds: bigint[]; leaseIds: bigint[] }>;
+  let world: Five["world"];
+  let program: Five["program"];
+  let deals: Five["deals"];
+  let facilityOf: Five["facilityOf"];
+  let leases: Five["leases"];
+  let payAll: Five["payAll"];
   /** By deal and month: the contract's accounts and tranches at the month's end. */
   const balances = new Map<string, bigint[]>();
   /** The default's March, as it was printed on the first day of April. */
   let march: Buffer;
 
-  const as = (wallet: Wallet) => contractsAt(world.deployment.addresses, wallet.connect(world.provider));
-  const facilityOf = (kind: Kind) => as(world.cast.equity).facility(deals[kind].address);
-  const leases = () => as(world.cast.lessees[0]!).leases;
   const factsOf = async (kind: Kind, month: string) => (await program.sources.reportFacts(deals[kind].address, month))!;
   const pdfOf = async (kind: Kind, month: string) => {
     const answer = await fetch(`${program.apiUrl}/v1/facilities/${deals[kind].address}/reports/${month}.pdf`);
@@ -52,105 +38,6 @@ describe("the monthly report's paper, beside the contracts", () => {
   };
   const wordsOf = async (kind: Kind, month: string) =>
     String(execFileSync("pdftotext", ["-raw", "-", "-"], { input: await pdfOf(kind, month) })).replace(/\s+/g, " ");
-
-  async function openDeal(kind: Kind, name: string, asset: string, unit: bigint): Promise<void> {
-    const { cast, deployment, fleet } = world;
-    const lotIds: bigint[] = [];
-    while (lotIds.length < (kind === "pool" ? 2 : 1)) {
-      const lotId = (await program.contracts.registry.lotCount()) + 1n;
-      const modelId = id(fleet[0]!.model.name);
-      await send(as(cast.operator).registry.registerLot(1, modelId, 2, 60_001n * USD, START_AT, id(String(lotId))));
-      await send(as(cast.auditor).registry.attest(lotId, 3, dayAt(12, 1), id("inventory")));
-      lotIds.push(lotId);
-    }
-    const lotAssets = (410_000n * unit) / 7n;
-    const costAssets = lotAssets * BigInt(lotIds.length);
-    const seniorAssets = (costAssets * 4n) / 5n;
-    const initialReserveAssets =
-      kind === "default" ? 0n : kind === "pool" ? reserveTargetOf(seniorAssets) : (1_000n * unit) / 3n;
-    const usual = facilitySettings(deployment.addresses, cast, {
-      name,
-      symbol: kind.toUpperCase(),
-      seniorAssets,
-      costAssets,
-      initialReserveAssets,
-      raiseUntilAt: dayAt(1, 2),
-      firstPaymentAt: dayAt(2, 20),
-      operatingFee: { collectionsBps: 1_111, capAssets: costAssets },
-    });
-    const settings = { ...usual, asset, sponsor: cast.equity.address, callableAt: 1 };
-    if (kind === "default") {
-      settings.reserveTargetAssets = 0n;
-      settings.performingSteps = settings.performingSteps.filter((step) => STEP_KINDS[step.kind] !== "Reserve");
-    }
-    if (kind === "yen") settings.classes[0]!.terms.principalKind = PRINCIPAL_KINDS.indexOf("Balloon");
-    if (kind === "pool") addJuniorTranche(settings);
-    const terms = { letting: NO_RULES, listings: [], datesAt: [], bonds: ZeroAddress };
-    const floating = [{ indexId: TONA, floorBps: 0, capBps: 200 }];
-    const debt = kind === "yen" ? { ...PLAIN_DEBT, floating, reserveBps: 60, reserveFloorAssets: unit } : PLAIN_DEBT;
-    const creation = as(cast.admin).facilities.createWithOwnership(settings, terms, debt, false, cast.equity);
-    const { facility: address } = createdIn(await send(creation));
-    deals[kind] = { address, lotIds, leaseIds: [] };
-    const facility = facilityOf(kind);
-    await send(as(cast.equity).classToken(asset).approve(address, MaxUint256));
-    for (const [index, one] of settings.classes.entries())
-      await send(facility.subscribe(index, one.terms.targetAssets));
-    await send(facility.startFunding());
-    for (const lotId of lotIds) {
-      await send(as(cast.operator).registry.offerLien(lotId, address));
-      await send(facility.draw(lotId, lotAssets));
-    }
-    await send(facility.startPerforming());
-    for (const lotId of lotIds) deals[kind].leaseIds.push(await openLease(lotId, address, asset, lotAssets / 31n));
-  }
-
-  /** Splits the senior tranche in two, each with its own steps of interest and principal. */
-  function addJuniorTranche(settings: ReturnType<typeof facilitySettings>): void {
-    const senior = settings.classes[0]!;
-    const targetAssets = senior.terms.targetAssets / 3n;
-    const restAssets = senior.terms.targetAssets - targetAssets;
-    const terms = { ...senior.terms, targetAssets, minimumAssets: targetAssets, couponBps: 1_275n };
-    Object.assign(senior.terms, { targetAssets: restAssets, minimumAssets: restAssets });
-    settings.classes.splice(1, 0, { name: senior.name.replace(/A$/, "B"), symbol: "POOLB", terms });
-    for (const list of ["performingSteps", "amortisationSteps", "enforcementSteps"] as const)
-      settings[list] = settings[list].flatMap((step) => {
-        if (STEP_KINDS[step.kind] === "Residual") return { ...step, subjectIndex: 2 };
-        const junior = (["Interest", "Principal"] as const).map((name) => ({
-          kind: STEP_KINDS.indexOf(name),
-          subjectIndex: 1,
-        }));
-        return STEP_KINDS[step.kind] === "Principal" ? [step, ...junior] : step;
-      });
-  }
-
-  async function openLease(lotId: bigint, payee: string, asset: string, baseRentAssets: bigint): Promise<bigint> {
-    const lessee = world.cast.lessees[0]!;
-    const terms = {
-      ...NO_CLAUSES,
-      lotId,
-      lessee: lessee.address,
-      payee,
-      asset,
-      pricing: 0,
-      startAt: dayAt(1, 2),
-      periodCount: 12,
-      baseRentAssets,
-      gpuHourRateAssets: 0n,
-      documentHash: ZeroHash,
-      salt: ZeroHash,
-      payment: { ...NO_CLAUSES.payment, dueSec: 10 * DAY_SEC, cureSec: 5 * DAY_SEC },
-      exit: { ...NO_CLAUSES.exit, minPeriodCount: 2, terminationFeeAssets: baseRentAssets / 7n },
-    };
-    const own = as(world.cast.operator).leases;
-    const { types } = structOf(Leases__factory.abi, "open", "terms");
-    await send(own.open(terms, await lessee.signTypedData(domainOf(await own.eip712Domain()), types, terms)));
-    return await own.leaseCount();
-  }
-
-  async function payAll(leaseId: bigint, period: number): Promise<void> {
-    const { assets } = await leases().receivable(leaseId, period);
-    if (assets > 0n) await send(leases().pay(leaseId, period, assets));
-  }
 
   async function invoice(month: number, unpaid: readonly Kind[] = []): Promise<void> {
     await advanceTo(world.provider, dayAt(month, 6));
@@ -178,34 +65,12 @@ describe("the monthly report's paper, beside the contracts", () => {
   }
 
   before(async function () {
-    world = await startWorld({ isPurchase: true });
-    const { cast, provider, deployment } = world;
-    await advanceTo(provider, START_AT);
-    // No oracle runs, so rent is invoiced without meters.
-    program = await startRunning({ ...world, cast: { ...cast, oracles: [] } }, join(world.folder, "program"));
+    const five = await startFiveDeals(2);
+    ({ world, program, deals, facilityOf, leases, payAll } = five);
     needs(this, spawnSync("pdftotext", ["-v"]).error === undefined, "install Debian's poppler-utils");
-    const admin = cast.admin.connect(provider);
-    const [dollar, yen] = [
-      deployment.addresses.asset,
-      await (await deployed(new MockCoin__factory(admin).deploy(18))).getAddress(),
-    ];
-    const feed = await deployed(new MockFeed__factory(admin).deploy(8, 666_667));
-    await send(as(admin).currencies!.list(yen, hexlify(toUtf8Bytes("JPY")), feed, 7 * DAY_SEC, 100));
-    await send(as(admin).referenceRates!.publish(TONA, 47_725));
-    for (const token of [dollar, yen])
-      for (const wallet of [cast.equity, cast.lessees[0]!]) {
-        const coin = MockCoin__factory.connect(token, wallet.connect(provider));
-        await send(coin.mint(wallet, 10n ** (token === yen ? 27n : 13n)));
-        await send(coin.approve(deployment.addresses.leases, MaxUint256));
-      }
-    // The purchase's second lease is by use, which cannot be invoiced without meters.
-    deals.purchase = { address: deployment.facilities[0]!.address, lotIds: [1n, 2n], leaseIds: [1n] };
-    await openDeal("loan", "Loan", dollar, USD);
-    await openDeal("pool", "Pool", dollar, USD);
-    await openDeal("yen", "石狩ファンド", yen, 150n * WAD);
-    await openDeal("default", "Dark Fleet", dollar, USD);
+    const { cast, provider } = world;
     const [defaulted, [lotId], [leaseId]] = [facilityOf("default"), deals.default.lotIds, deals.default.leaseIds];
-    await sendAppraisal(as(admin).valuation, deals.default.address, [lotId!]);
+    await sendAppraisal(five.as(cast.admin).valuation, deals.default.address, [lotId!]);
     await distribute(1, ["purchase"]);
     await endMonth(1);
 
