@@ -1,6 +1,6 @@
 import type { Interface, Result } from "ethers";
 
-import { INTERFACES, type ContractName } from "../../protocol/contracts.ts";
+import { answerOr, INTERFACES, type ContractName } from "../../protocol/contracts.ts";
 import { vaultsOf } from "../../protocol/currencies.ts";
 import { namedAddresses } from "../../protocol/deployment.ts";
 import type { ActionContext, Call } from "../action.ts";
@@ -42,6 +42,11 @@ const pays: Flow = ({ caller, target }) => [{ sender: caller, spender: target, r
 const paysOut: Flow = ({ caller, target, args }) => [
   { sender: target, recipient: addressIn(args, "to", "receiver", "account") ?? caller },
 ];
+/** The treasury gets the claim of a facility that has another token. */
+const paysClaim: Flow = async ({ contracts, target, args }) => {
+  const account = addressIn(args, "account")!;
+  return [{ sender: target, recipient: await answerOr(contracts.bonds.receiverOf(account), account) }];
+};
 const refunds: Flow = ({ caller, args }) => [{ recipient: addressIn(args, "holder") ?? caller, isOptional: true }];
 
 /** Transfers between the caller, or an account that the call names, and the contract. */
@@ -59,8 +64,8 @@ const DIRECT: Flows = {
   },
   markets: { supply: deposits, "repay liquidate bid": pays, "withdraw borrow claimIncome": paysOut },
   vault: { "deposit depositAtLeast mint": deposits, buyClaim: pays, "redeem withdraw": paysOut },
-  bonds: { "post giveCover giveCoverTo": pays, "withdraw endCover claim claimTo": paysOut },
-  disputes: { dispute: pays, "claim claimTo": paysOut },
+  bonds: { "post giveCover giveCoverTo": pays, "withdraw endCover claimTo": paysOut, claim: paysClaim },
+  disputes: { dispute: pays, claim: paysClaim, claimTo: paysOut },
   power: { announce: deposits, reclaim: paysOut },
   compute: {
     "issue issueHosted placeOrder bid": deposits,

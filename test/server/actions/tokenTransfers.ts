@@ -36,10 +36,10 @@ const DIRECT: Table = {
   },
   bonds: {
     "post giveCover giveCoverTo": isOwed("bonds"),
-    claim: "[bonds - account]",
+    claim: "[bonds - treasury]",
     "withdraw endCover claimTo": "[bonds - to]",
   },
-  disputes: { dispute: isOwed("disputes"), claim: "[disputes - account]", claimTo: "[disputes - to]" },
+  disputes: { dispute: isOwed("disputes"), claim: "[disputes - treasury]", claimTo: "[disputes - to]" },
   power: { announce: takes("power"), reclaim: "[power - to]" },
   compute: {
     "issue issueHosted placeOrder bid": takes("compute"),
@@ -69,6 +69,7 @@ describe("the accounts that a stablecoin's issuer can stop in a call", () => {
     "classToken.facility": at("facility"),
     "collateralToken.facility": at("facility"),
     "facility.asset": at("yen"),
+    "bonds.receiverOf": at("treasury"),
     "leases.lease": { terms: { asset: at("yen") } },
     "compute.listingOf": { seller: at("seller") },
   };
