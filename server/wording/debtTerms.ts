@@ -1,5 +1,6 @@
 import type { Facility } from "../schemas/api.ts";
 import type { FacilityClass, FloatingCoupon } from "../schemas/facilities.ts";
+import { sum } from "../protocol/bigints.ts";
 import { bytesOf } from "../protocol/bytes.ts";
 import { DAY_SEC } from "../protocol/seconds.ts";
 import { formatSigned } from "../protocol/units.ts";
@@ -73,6 +74,16 @@ export function rateBpsOf(
   marginBps = 0,
 ): number {
   return floating === undefined ? couponBps + marginBps : Math.round(floating.rateE7 / 1_000);
+}
+
+/** The rates of some senior classes, weighted by their principal, to the nearest basis point. Null without principal. */
+export function averageRateBpsOf(
+  seniors: readonly Pick<FacilityClass, "couponBps" | "floating" | "outstandingAssets">[],
+  marginBps: number,
+): number | null {
+  const principalAssets = sum(seniors.map((one) => BigInt(one.outstandingAssets)));
+  const weighted = sum(seniors.map((one) => BigInt(one.outstandingAssets) * BigInt(rateBpsOf(one, marginBps))));
+  return principalAssets === 0n ? null : Math.round(Number(weighted) / Number(principalAssets));
 }
 
 /** The rule of a floating coupon. */

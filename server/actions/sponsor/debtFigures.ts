@@ -2,7 +2,7 @@ import { sum } from "../../protocol/bigints.ts";
 import type { Facility } from "../../schemas/api.ts";
 import type { FacilityClass } from "../../schemas/facilities.ts";
 import type { DateForecast } from "../../schemas/servicing.ts";
-import { rateBpsOf } from "../../wording/debtTerms.ts";
+import { averageRateBpsOf } from "../../wording/debtTerms.ts";
 import type { PriceFormatter } from "../../wording/priceWords.ts";
 import { SERVICING_WORDS } from "../../wording/servicingWords.ts";
 import type { Language } from "../figures.ts";
@@ -32,7 +32,6 @@ export function debtFiguresOf(debt: Debt, outlook: Outlook, language: Language, 
   const seniors = debt.classes.filter(({ kind }) => kind === "Senior");
   const balanceAssets = sum(seniors.map((one) => BigInt(one.outstandingAssets)));
   const owedAssets = sum(seniors.map((one) => BigInt(one.owedAssets)));
-  const weighted = sum(seniors.map((one) => BigInt(one.outstandingAssets) * BigInt(rateBpsOf(one, debt.marginBps))));
   const balance = {
     label: words.balance,
     value: format.amount(String(balanceAssets)),
@@ -46,7 +45,7 @@ export function debtFiguresOf(debt: Debt, outlook: Outlook, language: Language, 
   ];
   const rate = {
     label: words.rate,
-    value: format.percent(balanceAssets === 0n ? null : Math.round(Number(weighted) / Number(balanceAssets))),
+    value: format.percent(averageRateBpsOf(seniors, debt.marginBps)),
     note: kinds.filter(Boolean).join(words.separator),
   };
   return [balance, rate, ...nextPaymentOf(debt, outlook, language, format)];

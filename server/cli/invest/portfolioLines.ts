@@ -109,7 +109,7 @@ export function portfolioLines(portfolio: Portfolio, usual: Unit): string[] {
     ),
     ...section(
       "Loans on your hardware",
-      ["facility", "debt", "loan's rate"],
+      ["facility", "debt", "coupon, before other costs"],
       facilityLoans.map((one) => [one.facilityName, money(one.owedAssets, unitOf(one.asset)), rate(one.rateBps)]),
     ),
     ...(lacksCost ? ["", UNKNOWN_COST_NOTE.en] : []),

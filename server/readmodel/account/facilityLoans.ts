@@ -1,9 +1,9 @@
 import { inTurn, type View } from "../../chain/events.ts";
-import { E7_A_BPS } from "../../model/dates.ts";
 import { min, sum } from "../../protocol/bigints.ts";
 import { LIVE_STATES } from "../../protocol/deal.ts";
 import type { Facility } from "../../schemas/api.ts";
 import type { FacilityLoan } from "../../schemas/money.ts";
+import { averageRateBpsOf } from "../../wording/debtTerms.ts";
 import { CREATED, type Created } from "../facility/deals.ts";
 import { facilityAt } from "../facility/facilities.ts";
 import type { Tokens } from "../tokens.ts";
@@ -43,11 +43,6 @@ export function facilityLoanOf(facility: Facility): FacilityLoan {
   const seniors = classes.filter(({ kind }) => kind === "Senior");
   const claimAssets = LIVE_STATES.includes(state) ? sum(seniors.map((one) => BigInt(one.owedAssets))) : 0n;
   const owedAssets = state === "Funding" ? min(claimAssets, BigInt(drawnAssets)) : claimAssets;
-  const principalAssets = sum(seniors.map((one) => BigInt(one.outstandingAssets)));
-  const weightedE7 = seniors.map(
-    ({ floating, couponBps, outstandingAssets }) =>
-      BigInt(outstandingAssets) * (floating ? BigInt(floating.rateE7) : BigInt(couponBps + marginBps) * E7_A_BPS),
-  );
-  const rateBps = principalAssets === 0n ? 0 : Number(sum(weightedE7) / principalAssets / E7_A_BPS);
+  const rateBps = averageRateBpsOf(seniors, marginBps) ?? 0;
   return { facility: address, facilityName: name, asset, owedAssets: String(owedAssets), rateBps };
 }

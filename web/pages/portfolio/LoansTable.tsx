@@ -82,7 +82,7 @@ export function LoansTable({ portfolio, prospects }: { portfolio: Portfolio; pro
       {facilityLoans.map((loan) => (
         <div key={loan.facility}>
           <Link href={`/facilities/${loan.facility}`}>{loan.facilityName}</Link>
-          {words.youOwe} {money(loan, loan.owedAssets)} {words.atRate(percentText(loan.rateBps, language))}
+          {words.youOwe} {money(loan, loan.owedAssets)} {words.atCoupon(percentText(loan.rateBps, language))}
         </div>
       ))}
     </>
