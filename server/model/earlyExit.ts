@@ -29,14 +29,25 @@ export function classOwedAtExit(course: readonly CoursePoint[], exitAt: bigint, 
   return (course.find(({ at }) => BigInt(at) >= fromAt) ?? course.at(-1)!).classOwedAssets;
 }
 
-/** The first of these exits whose fee does not repay the debt that is then owed. An unknown debt counts as not repaid. */
+/**
+ * The first of these exits whose fee does not repay the debt that is then owed. That is the debt of the base scenario's
+ * `course`, or else of the schedule. A scenario that repays ahead of the schedule lifts no warning, and an unknown debt
+ * counts as not repaid.
+ */
 export function earlyExitOf(
   exits: ReturnType<typeof cheapExitsOf>,
   calendar: readonly CalendarDate[],
   cutOffDayCount: number,
+  course?: readonly CoursePoint[],
 ): EarlyExit | undefined {
+  const owedAt = (exitAt: bigint, feeAssets: bigint) => {
+    const scheduledAssets = principalAfter(calendar, lastRentPaidFromAt(exitAt, cutOffDayCount));
+    if (course === undefined) return scheduledAssets;
+    const baseAssets = sum(classOwedAtExit(course, exitAt, cutOffDayCount).map(BigInt));
+    return baseAssets > feeAssets ? baseAssets : (scheduledAssets ?? baseAssets);
+  };
   const uncovered = exits
-    .map((exit) => ({ ...exit, owedAssets: principalAfter(calendar, lastRentPaidFromAt(exit.at, cutOffDayCount)) }))
+    .map((exit) => ({ ...exit, owedAssets: owedAt(exit.at, exit.feeAssets) }))
     .filter(({ owedAssets, feeAssets }) => owedAssets === null || owedAssets > feeAssets);
   if (uncovered.length === 0) return undefined;
   const { lease, at, feeAssets, owedAssets } = uncovered[0]!;

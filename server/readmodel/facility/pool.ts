@@ -1,10 +1,9 @@
 import { inTurn, type View } from "../../chain/events.ts";
-import { cheapExitsOf, classOwedAtExit, earlyExitOf } from "../../model/earlyExit.ts";
-import { sum } from "../../protocol/bigints.ts";
+import { cheapExitsOf, earlyExitOf } from "../../model/earlyExit.ts";
 import type { LotDetail } from "../../schemas/api.ts";
 import type { Lease, Receivable } from "../../schemas/leases.ts";
 import type { FacilityListing } from "../../schemas/listing.ts";
-import type { EquityOutcomes } from "../../schemas/outcomes.ts";
+import type { CoursePoint, EquityOutcomes } from "../../schemas/outcomes.ts";
 import { LARGEST_LOT_COUNT, type FacilityPool } from "../../schemas/pool.ts";
 import { receivablesAfter } from "../lease/invoices.ts";
 import { leasesAfter } from "../lease/leases.ts";
@@ -31,19 +30,13 @@ export async function readPool(
   outcomesOf: (address: string) => Promise<EquityOutcomes | undefined>,
   address: string,
 ): Promise<FacilityPool | undefined> {
-  const pool = await view((now) => poolAt(now, tokens, address));
-  if (pool?.earlyExit === undefined) return pool;
-  const course = (await outcomesOf(address).catch(() => undefined))?.course;
-  if (course === undefined) return pool;
-  const { debtTerms } = (await view((now) => createdAt(now, address)))!;
-  const owed = classOwedAtExit(course, BigInt(pool.earlyExit.exitAt), Number(debtTerms?.cutOffDayCount ?? 0));
-  const owedAssets = sum(owed.map(BigInt));
-  // The warning does not depend on the scenario, so it stays as it is if that repays the debt ahead of the schedule.
-  if (owedAssets <= BigInt(pool.earlyExit.feeAssets)) return pool;
-  return { ...pool, earlyExit: { ...pool.earlyExit, owedAssets: String(owedAssets) } };
+  const { totals, exitIn } = (await view((now) => poolAt(now, tokens, address))) ?? {};
+  if (totals === undefined || exitIn?.() === undefined) return totals;
+  const earlyExit = exitIn((await outcomesOf(address).catch(() => undefined))?.course);
+  return { ...totals, ...(earlyExit && { earlyExit }) };
 }
 
-async function poolAt(view: View, tokens: Tokens, address: string): Promise<FacilityPool | undefined> {
+async function poolAt(view: View, tokens: Tokens, address: string) {
   const listing = await listingAt(view, tokens, address);
   if (listing === undefined) return undefined;
   const { lotIds, state } = await booksOf(view, address);
@@ -54,23 +47,25 @@ async function poolAt(view: View, tokens: Tokens, address: string): Promise<Faci
   const sites = await inTurn(distinct(lots.map(({ siteId }) => siteId)), (siteId) =>
     sitesAfter(view, { limit: 1, after: BigInt(siteId) - 1n }),
   );
-  const earlyExit = state === "Closed" || state === "Refunding" ? undefined : await earlyExitIn(view, address, leases);
-  return {
+  const exitIn = state === "Closed" || state === "Refunding" ? undefined : await exitFinderOf(view, address, leases);
+  const totals = {
     ...totalsOf(lots, leases, invoices),
-    ...(earlyExit && { earlyExit }),
     gridZones: distinct(sites.flat().map(({ gridZone }) => gridZone)),
     shortBondCount: (await bondsOf(view, address)).filter(({ isMet }) => !isMet).length,
     listingWarningCount: listing.subordinateLeases.length + listing.lots.filter(isTroubled).length,
   };
+  return { totals, exitIn };
 }
 
 /** A lease in another token can never pay the facility. The calendar is costly, so it is read only for a cheap exit. */
-async function earlyExitIn(view: View, address: string, leases: readonly Lease[]) {
+async function exitFinderOf(view: View, address: string, leases: readonly Lease[]) {
   const exits = cheapExitsOf(leases, view.head.time);
   if (exits.length === 0) return undefined;
   const { settings, debtTerms } = (await createdAt(view, address))!;
   const own = exits.filter(({ lease }) => lease.asset === settings.asset);
-  return earlyExitOf(own, (await calendarOf(view, address))!, Number(debtTerms?.cutOffDayCount ?? 0));
+  const calendar = (await calendarOf(view, address))!;
+  return (course?: readonly CoursePoint[]) =>
+    earlyExitOf(own, calendar, Number(debtTerms?.cutOffDayCount ?? 0), course);
 }
 
 /** The totals cover all lots, although only the largest are given in full. */
