@@ -66,13 +66,12 @@ async function outcomesOf(view: InView, contracts: Contracts, stored: Stored): P
   const books = replayFor(facility)(events).facility;
   const { settings } = events[0]!.args as EventArgs<"facilities", "FacilityCreated">;
   const paidAssets = paidToEquity(books);
-  const lateAt = max(head.time, BigInt(facility.raiseUntilAt));
-  const late =
-    facility.state === "Raising" && facility.ownership !== "loan" ? replayFor(facility)(events).facility : undefined;
+  const startAt = max(head.time, BigInt(facility.raiseUntilAt));
+  const late = facility.state === "Raising" ? { facility: replayFor(facility)(events).facility, startAt } : undefined;
   if (!isStarted) {
     const limits = await limitsOf(facts, books, BigInt(settings.advanceBps));
     startNow(books, limits, head.time);
-    if (late !== undefined) startNow(late, limits, lateAt);
+    if (late !== undefined) startNow(late.facility, limits, startAt);
   }
   const [waiting, rateRay] = await Promise.all([
     contracts.leases.collectableOf(address, facility.asset),
@@ -86,13 +85,14 @@ async function outcomesOf(view: InView, contracts: Contracts, stored: Stored): P
   const lots = await atMost(AT_ONCE, [...books.lots.keys()], async (lotId) =>
     withAllRent(facts, leases, await readLot(source, lotId)),
   );
-  const forecast = forecastOf(books, lots, head.time, paidAssets, facility.ownership === "loan");
+  const isLoan = facility.ownership === "loan";
+  const forecast = forecastOf(books, lots, head.time, paidAssets, isLoan, late);
   const defaulter = await defaulterOf(facts, lots);
   const answer = {
     ...none,
     ...forecast,
     ...(defaulter && { defaulter }),
-    ...(late && { lateBasePayments: basePaymentsFrom(late, lots, lateAt) }),
+    ...(late && !isLoan && { lateBasePayments: basePaymentsFrom(late.facility, lots, startAt) }),
   };
   const isRentKnown = (lot: ReadLot) => !isHourly(lot) || leases.some(({ leaseId }) => leaseId === String(lot.leaseId));
   if (!isCallablePurchase(facility) || !lots.every(isRentKnown)) return answer;
