@@ -1,4 +1,4 @@
-import { ZeroAddress } from "ethers";
+import { ZeroAddress, ZeroHash } from "ethers";
 
 import { dayOf } from "../../model/deal/dates.ts";
 import { decimalOf } from "../../model/dealFigures.ts";
@@ -13,6 +13,8 @@ import { listableLeaseOf } from "../../protocol/financing/listing.ts";
 import { counted } from "../../protocol/plural.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
+import type { LeaseTermsJson } from "../../protocol/leasing/drafts.ts";
+import { termsFromFields, USUAL, wholeTermOf } from "../../wording/draftFields.ts";
 import type { AnyObstacle } from "../../wording/obstacleWords.ts";
 import { badValue, demandTyped } from "../../wording/typed.ts";
 import { bpsIn } from "../../wording/typedRate.ts";
@@ -71,15 +73,33 @@ export const LOAN_FIELDS = {
   ),
 };
 
+/** For a lot without a lease, the portal first asks for a rent. */
+export const ESTIMATE_FIELDS = {
+  rent: optional(
+    textField({ en: "Monthly rent in dollars", ja: "月額賃料（米ドル）" }, "rent of the assumed lease", "amount"),
+  ),
+  ...LOAN_FIELDS,
+};
+
 export type Proposal = Awaited<ReturnType<typeof proposeLoan>>;
 
-/** Refuses a lot that can carry no loan. What its operator can still put right is listed as `obstacles`. */
-export async function proposeLoan(context: ActionContext, lotId: bigint, wishes: Input<typeof LOAN_FIELDS>) {
+/**
+ * Refuses a lot that can carry no loan. What its operator can still put right is listed as `obstacles`. With a `rent`,
+ * the result is only an estimate, for the lease that the portal's form proposes. Its lease's id is then 0.
+ */
+export async function proposeLoan(
+  context: ActionContext,
+  lotId: bigint,
+  wishes: Input<typeof LOAN_FIELDS>,
+  rent?: string,
+) {
   const nowAt = await chainTimeAt(context);
-  const token = await tokenOfLoan(context, lotId);
+  const draft =
+    rent === undefined ? undefined : usualLease(context, lotId, rent, wishes.start ?? nowAt + BigInt(DAY_SEC));
+  const token = await tokenOfLoan(context, lotId, draft?.asset);
   const unit = await unitOf(context, token.token);
   const dollarDecimalCount = context.asset.decimalCount;
-  const leased = await leasedLotOf(context.contracts, lotId, { ...token, dollarDecimalCount }, nowAt);
+  const leased = await leasedLotOf(context.contracts, lotId, { ...token, dollarDecimalCount }, nowAt, draft);
 
   const fromAt = wishes.start === undefined ? Number(nowAt) + leadDays * DAY_SEC : Number(wishes.start);
   demand(fromAt > nowAt, "Loan_BadTerms", {
@@ -111,7 +131,21 @@ export async function proposeLoan(context: ActionContext, lotId: bigint, wishes:
     ja: `借入額は100から${most}までの整数にしてください。`,
   });
   const loan = { ...limits, ...loanOf(leased, closing, sizing, assets) };
-  return { asset: token.token, unit, leased, loan, obstacles: await obstaclesOf(context, leased) };
+  return { asset: token.token, unit, leased, loan, obstacles: draft ? [] : await obstaclesOf(context, leased) };
+}
+
+/** The usual terms in dollars, firm for their whole term. The account stands in for the lessee. */
+function usualLease({ account, asset, deployment }: ActionContext, lotId: bigint, rent: string, startAt: bigint) {
+  const baseRentAssets = typedAssets(rent, asset);
+  demand(baseRentAssets > 0n, "Loan_BadTerms", {
+    en: "The rent must be more than 0.",
+    ja: "賃料は0より大きい額にしてください。",
+  });
+  const named = { lotId: String(lotId), lessee: account, startDay: dayOf(Number(startAt)), baseRent: "0" };
+  const place = { payee: account, asset: deployment.addresses.asset, assetDecimalCount: asset.decimalCount };
+  const fields = { ...USUAL, ...named, minMonths: wholeTermOf(USUAL) };
+  const terms = termsFromFields(fields, { ...place, indexSource: ZeroAddress, salt: ZeroHash }) as LeaseTermsJson;
+  return { ...terms, baseRentAssets: String(baseRentAssets) };
 }
 
 function sizingOf({ clauses }: LeasedLot, leftCount: number, wishes: Input<typeof LOAN_FIELDS>) {
@@ -134,7 +168,7 @@ function sizingOf({ clauses }: LeasedLot, leftCount: number, wishes: Input<typeo
 }
 
 /** The token of the lot's rent. Refuses a lot that no facility could list and value. */
-async function tokenOfLoan(context: ActionContext, lotId: bigint) {
+async function tokenOfLoan(context: ActionContext, lotId: bigint, draftAsset: string | undefined) {
   const { contracts, deployment } = context;
   const { registry, leases, valuation } = contracts;
   const { modelId } = await registry.lot(lotId);
@@ -144,8 +178,9 @@ async function tokenOfLoan(context: ActionContext, lotId: bigint) {
     ja: `ロット${lotId}はすでに担保提供されています。新しい融資は、担保の解除後に申し込めます。解除を待つか、別のロットを選んでください。`,
   });
   const leaseId = await leases.leaseOf(lotId);
-  const asset = leaseId === 0n ? undefined : (await leases.lease(leaseId)).terms.asset;
-  demand(asset !== undefined && (await listableLeaseOf(contracts, lotId, asset)) !== 0n, "Loan_NoLease", {
+  const asset = draftAsset ?? (leaseId === 0n ? undefined : (await leases.lease(leaseId)).terms.asset);
+  const isListable = async (token: string) => (await listableLeaseOf(contracts, lotId, token)) !== 0n;
+  demand(asset !== undefined && (draftAsset !== undefined || (await isListable(asset))), "Loan_NoLease", {
     en: `A loan is repaid from a fixed rent, so lot ${lotId} needs a take-or-pay lease without a default or a notice. Open one first.`,
     ja: `融資は固定賃料から返済されるため、ロット${lotId}には債務不履行や解約予告のないテイク・オア・ペイのリースが必要です。先にリースを開始してください。`,
   });

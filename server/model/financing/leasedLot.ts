@@ -4,6 +4,8 @@ import type { Contracts } from "../../protocol/contracts.ts";
 import { convertedAssets, DOLLAR, rateRayOf, type ListedToken } from "../../protocol/currencies.ts";
 import { DAY_SEC } from "../../protocol/seconds.ts";
 import { BPS } from "../../protocol/units.ts";
+import type { LeaseTermsJson } from "../../protocol/leasing/drafts.ts";
+import { openedLease } from "../committedRent.ts";
 import type { DealCurrency } from "../deal/types.ts";
 import { decimalOf } from "../dealFigures.ts";
 import { isRentCounted } from "./covenants.ts";
@@ -16,35 +18,30 @@ const MAX_INDEX_FACTOR = 2;
 
 /**
  * Reads a lot whose model has a curve, and its intact take-or-pay lease in `token`. A lot without the evidence that a loan
- * needs is read as if it had it.
+ * needs is read as if it had it. A `draft` takes the place of the lease, whose id is then 0.
  */
 export async function leasedLotOf(
   contracts: Contracts,
   lotId: bigint,
   token: ListedToken & { readonly dollarDecimalCount: number },
   nowAt: bigint,
+  draft?: LeaseTermsJson,
 ): Promise<LeasedLot> {
-  const { registry, leases, valuation } = contracts;
+  const { registry, valuation } = contracts;
   const rate = rateRayOf(contracts, token.token);
-  const [lot, country, level, leaseId, rates, workingBps, bookAssets, rateRay, lease, isRated, lockedDeposit] =
-    await Promise.all([
-      registry.lot(lotId),
-      registry.country(lotId),
-      registry.evidenceClass(lotId),
-      leases.leaseOf(lotId),
-      valuation.rates(),
-      valuation.workingShareBps(lotId),
-      valuation.bookAssets(lotId),
-      rate,
-      lettingOf(contracts, lotId, token.token),
-      isRentCounted(contracts, lotId, nowAt),
-      lockedDepositOf(contracts, lotId, rate),
-    ]);
-  const [{ name }, curve, { terms, status }] = await Promise.all([
-    registry.models(lot.modelId),
-    valuation.curve(lot.modelId),
-    leases.lease(leaseId),
+  const [lot, country, level, rates, workingBps, bookAssets, rateRay, leased, lockedDeposit] = await Promise.all([
+    registry.lot(lotId),
+    registry.country(lotId),
+    registry.evidenceClass(lotId),
+    valuation.rates(),
+    valuation.workingShareBps(lotId),
+    valuation.bookAssets(lotId),
+    rate,
+    draft ? draftedLease(draft) : readLease(contracts, lotId, token.token, nowAt),
+    lockedDepositOf(contracts, lotId, rate),
   ]);
+  const [{ name }, curve] = await Promise.all([registry.models(lot.modelId), valuation.curve(lot.modelId)]);
+  const { leaseId, lease, isRated, terms, status } = leased;
   const isForeign = token.code !== DOLLAR;
   const baseRateBps = Number((isForeign ? await contracts.currencies!.currencyOf(token.token) : rates).baseRateBps);
   const dollarAssets = convertedAssets(10n ** BigInt(token.dollarDecimalCount), rateRay);
@@ -55,7 +52,7 @@ export async function leasedLotOf(
   const isIndexed = curve.referenceWad > 0n && byCurve > 0;
   const partOf = (bps: bigint) => Number(bps) / 10_000;
   const worstBucket = rates.spreadBps.length - 1;
-  const ratedBucket = max((await valuation.ratingOf(terms.lessee)).lesseeBucket, terms.lesseeBucket);
+  const ratedBucket = max((await valuation.ratingOf(terms.lessee)).lesseeBucket, BigInt(terms.lesseeBucket));
   const expiries = await Promise.all(
     Array.from({ length: LOAN_TERMS.minEvidenceClass }, (_, index) => registry.levelExpiresAt(lotId, index + 1)),
   );
@@ -82,10 +79,10 @@ export async function leasedLotOf(
       indexFactor: isIndexed ? Math.min(MAX_INDEX_FACTOR, Number(bookAssets) / byCurve) : 1,
       countedPart: partOf(workingBps) * partOf(BPS - rates.evidenceHaircutBps[evidenceClass]!),
       workingPart: partOf(workingBps),
-      firmPart: partOf(minus(BPS, (sla.at(-1)?.creditBps ?? 0n) + terms.efficiency.maxBps)),
+      firmPart: partOf(minus(BPS, BigInt(sla.at(-1)?.creditBps ?? 0) + BigInt(terms.efficiency.maxBps))),
       discountRate: (baseRateBps + Number(rates.spreadBps[worstBucket])) / 10_000,
     },
-    lease: lease!,
+    lease,
     clauses: {
       lessee: terms.lessee,
       bucket: isRated ? Math.min(worstBucket, Number(ratedBucket)) : worstBucket,
@@ -101,4 +98,23 @@ export async function leasedLotOf(
     attestedUntilAt: level < LOAN_TERMS.minEvidenceClass ? null : expiries.reduce(min),
     isRated,
   };
+}
+
+async function readLease(contracts: Contracts, lotId: bigint, asset: string, nowAt: bigint) {
+  const [leaseId, lease, isRated] = await Promise.all([
+    contracts.leases.leaseOf(lotId),
+    lettingOf(contracts, lotId, asset),
+    isRentCounted(contracts, lotId, nowAt),
+  ]);
+  const { terms, status } = await contracts.leases.lease(leaseId);
+  return { leaseId, lease: lease!, isRated, terms, status };
+}
+
+/** A draft as it would be just after its opening, with an unrated lessee. */
+function draftedLease(terms: LeaseTermsJson) {
+  const { dueSec, prepaidMonthCount, depositAssets } = terms.payment;
+  const prepaidAssets = BigInt(prepaidMonthCount) * BigInt(terms.baseRentAssets);
+  const lease = { ...openedLease(terms), escrowAssets: prepaidAssets, dueSec: BigInt(dueSec) };
+  const status = { depositAssets: BigInt(depositAssets), owedAssets: 0n, prepaidAssets };
+  return { leaseId: 0n, lease, isRated: false, terms, status };
 }

@@ -201,6 +201,19 @@ describe("operator borrow", function () {
     await report(8);
   });
 
+  it("estimates a loan for a typed rent, before a lot has a lease", async () => {
+    const context = await borrower();
+    const [real, assumed] = [await proposeLoan(context, LEASED, {}), await proposeLoan(context, LEASED, {}, "14000")];
+    const { byCoverAssets, closingAt } = real.loan;
+    expect(assumed.loan).to.include({ byCoverAssets, closingAt, monthCount: 36 });
+    const estimate = (rent: string) => proposeLoan(context, SILENT, {}, rent);
+    const [low, high] = [await estimate("2500"), await estimate("3000")];
+    expect(low.leased.leaseId).to.equal(0n);
+    expect(low.loan.principalAssets).to.be.within(100n * USD, high.loan.principalAssets - 1n);
+    expect(await estimate("0").catch(codeOf)).to.equal("Loan_BadTerms");
+    expect(await estimate("1").catch(codeOf)).to.equal("Loan_TooSmall");
+  });
+
   it("lets a Safe apply at once and pay the deposit later, and then has only that step left", async () => {
     const context = await borrower();
     const proposal = await proposeLoan(context, LEASED, {});
@@ -304,6 +317,8 @@ describe("operator borrow", function () {
     let loan: Proposed;
     let facility: string;
     let show: string;
+    /** The scenarios that subscribers saw. */
+    let offered: EquityOutcomes;
 
     it("proposes an ordinary deal, which goes the sponsor's way to the promised draw", async () => {
       const { operator, lender, admin } = world.cast;
@@ -358,6 +373,7 @@ describe("operator borrow", function () {
       const { owedAssets } = loan.dates.find(({ dueAt }) => Number(dueAt) >= exitAt)!;
       const { earlyExit } = await getJson<FacilityPool>(program, `/v1/facilities/${facility}/pool`);
       expect(earlyExit).to.include({ exitAt: String(exitAt), feeAssets: "0", owedAssets });
+      offered = await getJson<EquityOutcomes>(program, `/v1/facilities/${facility}/outcomes`);
       const warning = `may leave on 2027-01-02 without a fee, while ${FORMAT.amount(owedAssets)} of senior debt is still owed`;
       const api = `--api ${program.apiUrl}`;
       expect(await run(`invest listing --facility ${facility} ${api}`))
@@ -445,6 +461,16 @@ describe("operator borrow", function () {
         Math.max(1, debt - BID_SHARE * book),
         debt * (1 + loan.rateBps / 10_000) - (BID_SHARE * book * 2) / 3,
       );
+    });
+
+    it("loses in no scenario more than its subscribers were told during the raise", async () => {
+      const { stops } = await getJson<EquityOutcomes>(program!, `/v1/facilities/${facility}/outcomes`);
+      expect(stops!.map(({ scenario }) => scenario)).to.deep.equal(["Leaving", "Default", "Downturn"]);
+      for (const [place, { scenario, seniorLossAssets }] of stops!.entries()) {
+        const moreAssets = BigInt(seniorLossAssets) - BigInt(offered.stops![place]!.seniorLossAssets);
+        // A raise that had ended at once would have cost a day's interest more.
+        expect(moreAssets, scenario).to.be.within(-BigInt(loan.principalAssets) / 1_000n, USD);
+      }
     });
 
     it("is a debt in the borrower's portfolio, so borrowing does not raise its net value", async () => {

@@ -26,9 +26,7 @@ export const financingWords = withLabels({
     loanTitle: "Finance my GPUs",
     loanLead: "A loan on this lot alone. You keep the hardware, and get back all rent that the loan does not need.",
     loanSignIn: "Sign in as the lot's operator to see its loan",
-    noLease: "There is no estimate before the lot has a lease",
-    noLeaseHint:
-      "The loan's amount and term follow from the fixed rent. The lot needs a take-or-pay lease with six months left after the draw.",
+    noLease: "A loan needs a lease with a fixed rent. Until then, this estimate assumes a firm lease of 36 months.",
     toLease: "Lease the lot",
     changeTerms: "Change the amount, the term, the coupon or your costs",
     saveDeal: "Save the deal file",
@@ -148,9 +146,7 @@ export const financingWords = withLabels({
     loanTitle: "GPUを担保に借り入れる",
     loanLead: "このロットだけを担保とする融資です。ハードウェアの所有権は移らず、返済後に残る賃料はすべて戻ります。",
     loanSignIn: "融資の条件を見るには、ロットのGPU事業者としてサインインしてください",
-    noLease: "融資額の見積もりには、先にリースが必要です",
-    noLeaseHint:
-      "融資の金額と期間は固定賃料から決まります。引き出し後に6か月以上残るテイク・オア・ペイのリースが必要です。",
+    noLease: "融資には固定賃料のリースが必要です。見積もりは、中途解約のない36か月のリースを仮定します。",
     toLease: "ロットをリースする",
     changeTerms: "借入額、期間、利率、運営費を変更する",
     saveDeal: "案件ファイルを保存",

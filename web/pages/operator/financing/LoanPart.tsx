@@ -6,7 +6,7 @@ import type { Text as Texts } from "../../../../server/actions/figures.ts";
 import { formatterOf } from "../../../../server/actions/operator/amounts.ts";
 import { readFields } from "../../../../server/actions/fields.ts";
 import { obstacleTexts } from "../../../../server/actions/operator/financing.ts";
-import { LOAN_FIELDS, proposeLoan, type Proposal } from "../../../../server/actions/operator/loanProposal.ts";
+import { ESTIMATE_FIELDS, proposeLoan, type Proposal } from "../../../../server/actions/operator/loanProposal.ts";
 import { APPLY, dealTextOf, openApplicationOf } from "../../../../server/actions/operator/loans.ts";
 import { termSheetOf } from "../../../../server/actions/operator/loanSheet.ts";
 import {
@@ -92,16 +92,7 @@ function Standing({ lot: { lotId, leaseId } }: { lot: LotDetail }) {
           {words.declined(last.applicationId, last.closing.reason)}
         </Alert>
       )}
-      {leaseId === null ? (
-        <Empty title={words.noLease}>
-          <p>{words.noLeaseHint}</p>
-          <Button component={Link} href={`/operator/leases?lot=${lotId}`} mt="sm">
-            {words.toLease}
-          </Button>
-        </Empty>
-      ) : (
-        <Proposed lotId={lotId} />
-      )}
+      <Proposed lotId={lotId} isLeased={leaseId !== null} />
     </>
   );
 }
@@ -109,7 +100,7 @@ function Standing({ lot: { lotId, leaseId } }: { lot: LotDetail }) {
 /** The typed texts as the fields read them. Refuses an amount with two meanings in the browser's language. */
 function givenOf(typed: Readonly<Record<string, string>>): Record<string, string> {
   const given: Record<string, string> = {};
-  for (const [name, field] of Object.entries(LOAN_FIELDS)) {
+  for (const [name, field] of Object.entries(ESTIMATE_FIELDS)) {
     const text = fieldText(field, typed[name] ?? "", browserLocale());
     if (typeof text !== "string") {
       const { en, ja } = amountFault({ kind: "two", meanings: text }, 0);
@@ -120,15 +111,16 @@ function givenOf(typed: Readonly<Record<string, string>>): Record<string, string
   return given;
 }
 
-function Proposed({ lotId }: { lotId: string }) {
+function Proposed({ lotId, isLeased }: { lotId: string; isLeased: boolean }) {
   const sentence = useSentence();
   const words = useWords(financingWords);
   const { language } = useLanguage();
   const [typed, setTyped] = useState<Record<string, string>>({});
   const [texts] = useDebouncedValue(typed, TYPING_MS);
-  const { data, error } = useChainQuery(["loan", lotId, texts], async (context) => {
-    const wishes = await readFields(LOAN_FIELDS, context, givenOf(texts));
-    const proposal = await proposeLoan(context, BigInt(lotId), wishes);
+  const { data, error } = useChainQuery(["loan", lotId, isLeased, texts], async (context) => {
+    const { rent, ...wishes } = await readFields(ESTIMATE_FIELDS, context, givenOf(texts));
+    if (!isLeased && rent === undefined) return null;
+    const proposal = await proposeLoan(context, BigInt(lotId), wishes, isLeased ? undefined : rent);
     const depositAssets = await missingDepositOf(context, BigInt(lotId));
     return {
       proposal,
@@ -145,20 +137,30 @@ function Proposed({ lotId }: { lotId: string }) {
     powerPrice: loan?.operatingCosts?.powerPerKWh,
     colocationPrice: loan?.operatingCosts?.colocationPerKWMonth,
   };
+  const inputs = Object.entries(ESTIMATE_FIELDS).map(([name, { label }]) => (
+    <TextInput
+      key={name}
+      type={name === "start" ? "date" : "text"}
+      label={label[language]}
+      placeholder={hints[name]?.toString()}
+      value={typed[name] ?? ""}
+      onChange={(event) => setTyped({ ...typed, [name]: event.currentTarget.value })}
+    />
+  ));
   return (
     <>
+      {!isLeased && (
+        <Group align="end">
+          <Text w="100%">{words.noLease}</Text>
+          {inputs[0]}
+          <Button component={Link} href={`/operator/leases?lot=${lotId}`}>
+            {words.toLease}
+          </Button>
+        </Group>
+      )}
       <Fold title={words.changeTerms}>
         <SimpleGrid cols={{ base: 1, xs: 2, md: 3 }} mt="xs">
-          {Object.entries(LOAN_FIELDS).map(([name, { label }]) => (
-            <TextInput
-              key={name}
-              type={name === "start" ? "date" : "text"}
-              label={label[language]}
-              placeholder={hints[name]?.toString()}
-              value={typed[name] ?? ""}
-              onChange={(event) => setTyped({ ...typed, [name]: event.currentTarget.value })}
-            />
-          ))}
+          {inputs.slice(1)}
         </SimpleGrid>
       </Fold>
       {error instanceof Refusal && language in error.facts ? (
@@ -168,7 +170,7 @@ function Proposed({ lotId }: { lotId: string }) {
       ) : data === undefined ? (
         <Loading />
       ) : (
-        <TermSheet {...data} isStale={typed !== texts} />
+        data && <TermSheet {...data} isStale={typed !== texts} />
       )}
     </>
   );
@@ -195,6 +197,7 @@ function TermSheet({ proposal, missing, deposit, hasCredential, isStale }: TermS
   const { dates } = proposal.loan;
   const apply = planned(APPLY, (context) => planApply(context, proposal, format));
   const save = () => saveFile(new File([dealTextOf(proposal)], `loan-on-lot-${proposal.leased.lotId}.json`));
+  if (proposal.leased.leaseId === 0n) return <LoanFigures figures={figures} />;
   return (
     <>
       <LoanFigures figures={figures} />
