@@ -6,6 +6,7 @@ import type { Lease } from "../schemas/leases.ts";
 import type { FacilityListing } from "../schemas/listing.ts";
 import type { EquityOutcomes } from "../schemas/outcomes.ts";
 import type { FacilityValue, LotValue } from "../schemas/values.ts";
+import { centOf } from "../wording/shownAmounts.ts";
 import { allSharesOf, lostAssetsOf, type TrancheResult } from "./buying.ts";
 import { boundLease, committedRent } from "./committedRent.ts";
 import { begunCount, rentAt } from "./lease.ts";
@@ -179,7 +180,8 @@ export function coverOf(outcomes: EquityOutcomes | undefined, of: FacilityClass)
 
 /**
  * What some shares have at stake: a senior tranche's debt, or the equity's price. Without shares it is an example of
- * 1,000 tokens. Undefined if the tranche has no debt or no price.
+ * 1,000 tokens. Undefined if the tranche has no debt or no price. A small stake is shown with its cents, and a shown
+ * loss is rounded to the nearest digit, as its percentage is.
  */
 export function stakeOf(facility: Facility, of: FacilityClass, heldShares: bigint, dirtyWad = 0n) {
   const allShares = allSharesOf(facility, of);
@@ -189,8 +191,16 @@ export function stakeOf(facility: Facility, of: FacilityClass, heldShares: bigin
   const exampleAssets = EXAMPLE_COUNT * 10n ** BigInt(facility.assetDecimalCount);
   const assets = heldShares > 0n ? (allAssets * heldShares) / allShares : exampleAssets;
   const shares = heldShares > 0n ? heldShares : max(1n, (exampleAssets * allShares) / allAssets);
+  const lostIn = (result: TrancheResult) =>
+    min(assets, lostAssetsOf(facility, of, result, { shares, paidAssets: assets }));
+  const digitCount = assets < exampleAssets / 10n ? 2 : 0;
+  const cent = centOf(facility.assetDecimalCount, digitCount);
   return {
     assets,
-    lostIn: (result: TrancheResult) => min(assets, lostAssetsOf(facility, of, result, { shares, paidAssets: assets })),
+    digitCount,
+    lostIn,
+    shownLossIn: (result: TrancheResult) => min(assets, ((lostIn(result) + cent / 2n) / cent) * cent),
+    /** The shares' part of a debt of their tranche. */
+    partOf: (debtAssets: bigint) => (debtAssets * shares) / allShares,
   };
 }

@@ -134,6 +134,10 @@ describe("what stands behind a facility's shares", () => {
             (thousand * BigInt(result.lossBps)) / 10_000n,
             thousand / 10_000n,
           );
+          const token = thousand / 1000n;
+          expect(example.shownLossIn(result) % token).to.equal(0n);
+          expect(example.shownLossIn(result)).to.be.closeTo(example.lostIn(result), token / 2n);
+          expect(example.partOf(BigInt(of.owedAssets))).to.be.closeTo(thousand, token / 100n);
         }
       }
     });

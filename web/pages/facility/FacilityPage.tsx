@@ -100,13 +100,7 @@ function Breaches({ facility: { breaches, state } }: { facility: Facility }) {
   const collateral = useWords(collateralWords);
   const deal = useWords(dealWords);
   return breaches.map(({ trigger, subjectId, openedAt }) => (
-    <Alert
-      key={`${trigger} ${subjectId}`}
-      color="red"
-
-      mb="sm"
-      title={words.breach(deal.trigger[trigger])}
-    >
+    <Alert key={`${trigger} ${subjectId}`} color="red" mb="sm" title={words.breach(deal.trigger[trigger])}>
       <Text size="sm">
         {words.breachSince} <When at={openedAt} />
         {subjectId !== "0" && (

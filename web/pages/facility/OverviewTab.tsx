@@ -1,4 +1,4 @@
-import { Box } from "@mantine/core";
+import { Stack } from "@mantine/core";
 import { useElementSize } from "@mantine/hooks";
 import { useSearchParams } from "wouter";
 import type { Facility } from "../../../server/schemas/api.ts";
@@ -26,7 +26,7 @@ import { InAMinute } from "./minute/InAMinute.tsx";
 import { WithFacts } from "../../parts/tranche/WithFacts.tsx";
 import { Assumptions } from "./offer/Assumptions.tsx";
 import { CapitalStack } from "./offer/CapitalStack.tsx";
-import { whyNotOffered } from "./offer/stack.ts";
+import { useChosenTranche } from "./offer/useChosenTranche.ts";
 import "./overview.css";
 import { ProspectusSection } from "./prospectus/ProspectusSection.tsx";
 import { useAnchor } from "../../parts/servicing/useAnchor.ts";
@@ -58,8 +58,8 @@ function Overview({ facts }: { facts: Facts }) {
   const { ref, height } = useElementSize<HTMLDivElement>();
   const isSponsor = useWallet().account?.toLowerCase() === facility.sponsor.toLowerCase();
   useAnchor();
-  const offered = classes.filter((one) => whyNotOffered(facility, one) === undefined);
-  const of = classes.find(({ classIndex }) => String(classIndex) === query.get("tranche")) ?? offered[0] ?? classes[0]!;
+  const wanted = classes.find(({ classIndex }) => String(classIndex) === query.get("tranche"));
+  const { offered, of } = useChosenTranche(facility, wanted);
   const hardware = <HardwareSection facts={facts} />;
   return (
     <div className="overview">
@@ -96,7 +96,7 @@ function Overview({ facts }: { facts: Facts }) {
             <CovenantsSection facility={facility} />
           </Fold>
           <Fold id="prospectus" title={words.folds.parties} isSection isOpen={isSponsor}>
-            <Box mb="lg">
+            <Stack gap="lg" mb="lg">
               <Figures perRow={2}>
                 {(["sponsor", "borrower", "address"] as const).map(
                   (party) =>
@@ -107,10 +107,8 @@ function Overview({ facts }: { facts: Facts }) {
                     ),
                 )}
               </Figures>
-            </Box>
-            <Box mb="lg">
               <CodeFigures address={facility.address} />
-            </Box>
+            </Stack>
             <ProspectusSection facility={facility} />
           </Fold>
         </div>

@@ -1,7 +1,7 @@
 import type { CSSProperties, ReactNode } from "react";
 import { commitmentOf, sumThrough, type BackingLot } from "../../../../server/model/backing.ts";
 import { BPS } from "../../../../server/protocol/units.ts";
-import { centOf, roundedParts } from "../../../../server/wording/shownAmounts.ts";
+import { roundedParts } from "../../../../server/wording/shownAmounts.ts";
 import { Split, Vital } from "../../../components/Vital.tsx";
 import { offerWords } from "../offer/offerWords.ts";
 import { lossText, trancheName } from "../../../parts/tranche/trancheTexts.ts";
@@ -146,7 +146,7 @@ export function Committed({ facts, of, debtName, leases, cover, outcomes }: Show
 /** A tranche's loss if the largest lessee defaults today, and what that means for the visitor's shares. */
 export function Lost({ facts, of, outcomes, results, equity, stake, heldShares }: Shown & Losses) {
   const { facility, language } = facts;
-  const { words, unknown, shares, digitsOf } = textsOf(facts);
+  const { words, unknown, shares } = textsOf(facts);
   const name = trancheName(facility, of, language);
   const { Default: result, Downturn: downturn, Leaving: leaving } = results;
   const loss = (bps: number) => lossText(bps, language);
@@ -156,9 +156,7 @@ export function Lost({ facts, of, outcomes, results, equity, stake, heldShares }
         {offerWords[language].noOutcomes}
       </Answer>
     );
-  // The loss is cut as in the table of scenarios, so that both show the same digits.
-  const digitCount = digitsOf(stake.assets);
-  const lostAssets = stake.lostIn(result) - (stake.lostIn(result) % centOf(facility.assetDecimalCount, digitCount));
+  const lostAssets = stake.shownLossIn(result);
   const isSenior = of.kind === "Senior";
   return (
     <Answer
@@ -167,7 +165,7 @@ export function Lost({ facts, of, outcomes, results, equity, stake, heldShares }
       figure={result.lossBps === 0 ? words.none : loss(result.lossBps)}
       unit={isSenior ? words.ofOwed(name) : words.ofPrice}
       isBad={result.lossBps > 0}
-      digitCount={digitCount}
+      digitCount={stake.digitCount}
       lines={[
         [words.back, stake.assets - lostAssets, "senior"],
         [words.lost, lostAssets, "lost"],

@@ -7,11 +7,11 @@ import { useAnswer } from "../../../api/api.tsx";
 import { Fold } from "../../../components/Fold.tsx";
 import { Loading, Problem } from "../../../components/States.tsx";
 import { priceText } from "../../../format.ts";
-import { useWallet } from "../../../wallet/wallet.tsx";
 import { facilityWords } from "../../../parts/servicing/facilityWords.ts";
 import type { Facts } from "../../../parts/tranche/explained.ts";
 import { WithFacts } from "../../../parts/tranche/WithFacts.tsx";
 import { whyNotOffered } from "../offer/stack.ts";
+import { useChosenTranche } from "../offer/useChosenTranche.ts";
 import { trancheName } from "../../../parts/tranche/trancheTexts.ts";
 import { useTranche } from "../../../parts/tranche/useTranche.ts";
 import { PricesSection } from "../PricesSection.tsx";
@@ -44,26 +44,14 @@ export function CollateralTab({ facility }: { facility: Facility }) {
   );
 }
 
-/** The tranche is the one chosen here or on the Overview, or else the first one that the visitor holds. */
+/** A tranche that was chosen on the Overview stays chosen. */
 function ForTranche({ facts, backing }: { facts: Facts; backing: Backing }) {
   const { facility, language } = facts;
   const { address, classes, paymentCount } = facility;
   const words = backingWords[language];
   const [chosen, choose] = useState(useSearchParams()[0].get("tranche"));
-  const { viewer } = useWallet();
-  const portfolio = useAnswer(
-    "/v1/accounts/:address/portfolio",
-    viewer ? { params: { address: viewer.address } } : null,
-  );
-  const heldOf = (token: string) => {
-    const held = portfolio.data?.positions.find((position) => position.token === token);
-    return held ? BigInt(held.shares) + BigInt(held.postedShares) : 0n;
-  };
-  const offered = classes.filter((one) => whyNotOffered(facility, one) === undefined);
-  const of =
-    offered.find(({ classIndex }) => String(classIndex) === chosen) ??
-    offered.find(({ token }) => heldOf(token) > 0n) ??
-    offered[0]!;
+  const wanted = classes.find((one) => String(one.classIndex) === chosen && whyNotOffered(facility, one) === undefined);
+  const { offered, of, heldShares } = useChosenTranche(facility, wanted);
   const { results, quote, outcomes, isLoading, problem, retry } = useTranche(facts, of);
   const equity = useTranche(facts, offered.at(-1)!).results;
   const last = paymentCount === 0 ? null : { params: { address, paymentIndex: String(paymentCount - 1) } };
@@ -80,7 +68,6 @@ function ForTranche({ facts, backing }: { facts: Facts; backing: Backing }) {
     cover: coverOf(outcomes, of),
     outcomes,
   };
-  const heldShares = heldOf(of.token);
   const losses = { results, heldShares, stake: stakeOf(facility, of, heldShares, quote?.dirtyWad) };
   const below = of.kind === "Senior" && offered.at(-1)!.kind !== "Senior" ? equity : undefined;
   return (

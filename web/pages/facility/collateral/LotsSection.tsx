@@ -79,6 +79,7 @@ export function LotsSection({ facts, backing }: { facts: Facts; backing: Backing
     otherAssets,
     ...lots.map((one) => one.exitAssets),
   ]);
+  const isRaising = facility.state === "Raising";
   const monthCount = backing.isPlanned ? null : reserveMonthsOf(facility);
   const costAssets = sum(lots.map(({ lot }) => BigInt(lot.costAssets)));
 
@@ -191,17 +192,18 @@ export function LotsSection({ facts, backing }: { facts: Facts; backing: Backing
             cash(
               words.reserve,
               monthCount !== null && words.reservePays(numberText(monthCount, language, 1)),
-              reserve,
+              backing.isPlanned && reserveAssets === 0n ? "—" : reserve,
               sales[0],
             ),
-            ...(escrowAssets > 0n ? [cash(facilityWords[language].escrow, null, escrow)] : []),
+            ...(escrowAssets > 0n && !isRaising ? [cash(facilityWords[language].escrow, null, escrow)] : []),
             ...(otherAssets && other !== whole(0n) ? [cash(words.other, words.otherNote, other)] : []),
             [
               words.total,
               null,
               null,
               dollars(costAssets),
-              ...[backing.bookAssets, backing.saleAssets, totalAssets].map((assets) => whole(assets)),
+              ...[backing.bookAssets, backing.saleAssets].map((assets) => whole(assets)),
+              isRaising ? "—" : whole(totalAssets),
             ],
           ]}
         />

@@ -15,7 +15,7 @@ import { textsOf, type Losses, type Shown } from "./shown.ts";
 /** The scenarios in which rent stops: what is still paid, what the GPUs bring, and who loses what. */
 export function StopsSection({ facts, of, leases, outcomes, results, equity, stake, heldShares }: Shown & Losses) {
   const { facility, language } = facts;
-  const { words, unknown, whole, month, day, shares, digitsOf } = textsOf(facts);
+  const { words, unknown, whole, month, day, shares } = textsOf(facts);
   const offer = offerWords[language];
   const { stops = [], defaulter } = outcomes ?? {};
   const others = leases.filter(({ lease }) => lease.lessee !== defaulter?.lessee).map(({ lease }) => lease.lotId);
@@ -25,15 +25,17 @@ export function StopsSection({ facts, of, leases, outcomes, results, equity, sta
   const lossOf = (bps: number | undefined) =>
     bps === undefined ? unknown : bps === 0 ? words.none : lossText(bps, language);
 
-  const rowOf = ({ scenario, stopAt, feeAssets, sale }: Stop) => {
+  const rowOf = ({ scenario, stopAt, feeAssets, sale, classOwedAssets, seniorLossAssets }: Stop) => {
     const isLeaving = scenario === "Leaving";
     const { resale, bid } = PREMISES[isLeaving ? "Base" : scenario];
     const result = results[scenario];
-    const when = isLeaving
-      ? words.atExit(day(stopAt))
-      : [words.today, scenario === "Default" && chance].filter(Boolean).join(" · ");
+    const start = stopAt === outcomes!.asOfAt ? words.today : day(stopAt);
+    const when = [isLeaving ? words.atExit(day(stopAt)) : start, scenario === "Default" && chance].filter(Boolean);
+    const thenAssets = result?.lossBps ? classOwedAssets[of.classIndex] : undefined;
+    const ofThen = stake && thenAssets && words.ofThen(whole(stake.partOf(BigInt(thenAssets)), stake.digitCount));
+    const later = sale && words.soldLater(whole(BigInt(sale.assets)), month(sale.soldAt));
     return [
-      noted(<b>{defaulter || scenario !== "Default" ? words.stops[scenario] : words.noMoreRent}</b>, when),
+      noted(<b>{defaulter || scenario !== "Default" ? words.stops[scenario] : words.noMoreRent}</b>, when.join(" · ")),
       isLeaving
         ? noted(
             feeAssets === "0" ? words.noFee : words.fee(whole(BigInt(feeAssets))),
@@ -45,12 +47,12 @@ export function StopsSection({ facts, of, leases, outcomes, results, equity, sta
             words.ofBook(percentExactText(Math.round(resale * bid * 10_000))),
             words.soldFor(whole(BigInt(sale.assets)), month(sale.soldAt)),
           )
-        : noted(words.noSale, sale ? words.soldLater(whole(BigInt(sale.assets)), month(sale.soldAt)) : words.isRepaid),
+        : noted(offer.noSale, later ?? (seniorLossAssets === "0" && words.isRepaid)),
       noted(
         <b className={`figure small ${result?.lossBps === 0 ? "" : "loss"}`}>{lossOf(result?.lossBps)}</b>,
-        isLeaving && of.kind === "Senior" && result?.lossBps ? words.thenOwed : undefined,
+        thenAssets && words.thenOwed,
       ),
-      result && stake ? whole(-stake.lostIn(result), digitsOf(stake.assets)) : unknown,
+      result && stake ? noted(whole(-stake.shownLossIn(result), stake.digitCount), ofThen) : unknown,
       lossOf(equity?.[scenario]?.lossBps),
     ];
   };

@@ -42,8 +42,6 @@ export function textsOf({ facility, language, signs }: Facts) {
       assets === null ? unknown : signedText(amountShort(assets, assetDecimalCount, language), sign),
     whole: (assets: bigint | null, digitCount = 0) =>
       assets === null ? unknown : signedText(amountText(assets, assetDecimalCount, language, digitCount), sign),
-    /** A small holding is shown with its cents. */
-    digitsOf: (assets: bigint) => (assets < 100n * 10n ** BigInt(assetDecimalCount) ? 2 : 0),
     shares: (shares: bigint) => amountText(shares, facility.assetDecimalCount, language).replace(/\.00$/, ""),
     month: (at: bigint | string) => dateText(at, language, "month"),
     day: (at: bigint | string) => dateText(at, language),

@@ -17,7 +17,6 @@ export function Cautions({ facility }: { facility: Facility }) {
     <Alert
       key={code}
       color={code === "OlderContracts" || code === "PlantedLease" ? "red" : "yellow"}
-
       mb="sm"
       title={words[code]}
       role="note"

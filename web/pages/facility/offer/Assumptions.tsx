@@ -1,5 +1,6 @@
 import { Text } from "@mantine/core";
 import type { FacilityClass } from "../../../../server/schemas/facilities.ts";
+import type { Stop } from "../../../../server/schemas/outcomes.ts";
 import { useAnswer } from "../../../api/api.tsx";
 import { Figure, Figures } from "../../../components/Figure.tsx";
 import { Section } from "../../../components/Section.tsx";
@@ -12,15 +13,15 @@ import { trancheName } from "../../../parts/tranche/trancheTexts.ts";
 import { useTranche } from "../../../parts/tranche/useTranche.ts";
 
 /** Says what becomes of this facility's GPUs in a scenario. */
-export function useSaleText({ facility, language }: Facts): (scenario: Scenario) => string | undefined {
+export function useSaleText({ facility, language }: Facts, stops: readonly Stop[] = []) {
   const words = offerWords[language];
   const pool = useAnswer("/v1/facilities/:address/pool", { params: { address: facility.address } }).data;
-  return (scenario) => {
+  return (scenario: Scenario) => {
     if (pool === undefined) return undefined;
     const { kind, bps } = saleIn(scenario, facility, pool.optionCount);
-    if (kind === "returned") return words.returned;
-    const sale = words[kind](percentText(bps, language, bps % 100 === 0 ? 0 : 1));
-    return scenario === "Base" || scenario === "Strong" ? sale : sale + words.delay;
+    const sale = stops.find((stop) => stop.scenario === scenario)?.sale;
+    if (kind === "returned" || sale === null) return kind === "returned" ? words.returned : words.noSale;
+    return words[kind](percentText(bps, language, bps % 100 === 0 ? 0 : 1)) + (sale?.isForced ? words.delay : "");
   };
 }
 
@@ -28,8 +29,8 @@ export function useSaleText({ facility, language }: Facts): (scenario: Scenario)
 export function Assumptions({ facts, of }: { facts: Facts; of: FacilityClass }) {
   const { facility, language } = facts;
   const words = offerWords[language];
-  const { results, isLoading } = useTranche(facts, of);
-  const saleText = useSaleText(facts);
+  const { results, outcomes, isLoading } = useTranche(facts, of);
+  const saleText = useSaleText(facts, outcomes?.stops);
   if (isLoading) return <Loading />;
   return (
     <Section title={words.resultsOf(trancheName(facility, of, language))}>

@@ -30,10 +30,9 @@ interface StackProps {
 export function CapitalStack(props: StackProps) {
   const { facility, language } = props.facts;
   const words = offerWords[language];
-  const saleText = useSaleText(props.facts);
-  const { data, problem, retry, isLoading } = useAnswer("/v1/facilities/:address/outcomes", {
-    params: { address: facility.address },
-  });
+  const asked = { params: { address: facility.address } };
+  const { data, problem, retry, isLoading } = useAnswer("/v1/facilities/:address/outcomes", asked);
+  const saleText = useSaleText(props.facts, data?.stops);
   const isLive = !hasEnded(facility);
   const columns: Column[] = isLive ? ["Base", "Default", "Downturn"] : [];
   const defaulter = data?.defaulter;
