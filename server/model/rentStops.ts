@@ -3,7 +3,6 @@ import type { CoursePoint, EquityOutcome, EquityOutcomes, Stop } from "../schema
 import { committedRent } from "./committedRent.ts";
 import { classOwedAtExit } from "./earlyExit.ts";
 import {
-  drawnAt,
   largestLesseeOf,
   openRunOff,
   runDate,
@@ -27,54 +26,34 @@ export interface LeavableLot extends LotAhead {
 
 type Forecast = Required<Pick<EquityOutcomes, "outcomes" | "defaultLossAssets" | "stops" | "course" | "forcedSale">>;
 
-/** A facility whose raise has ended at its deadline. */
-interface LateStart {
-  readonly facility: Facility;
-  readonly startAt: bigint;
-}
-
-/**
- * Runs the scenarios. A loan shows no payments to its equity, which is its borrower, whose return is the hardware.
- * A raise that ends later can lose more: its reserve pays less interest, so it lasts longer and puts off the sale.
- * Where rent stops, the worse of the two starts therefore counts.
- */
+/** Runs each scenario once. A loan shows no payments to its equity, which is its borrower, whose return is the hardware. */
 export function forecastOf(
   facility: Facility,
   lots: readonly LeavableLot[],
   nowAt: bigint,
   paidAssets: bigint,
   isLoan: boolean,
-  late?: LateStart,
 ): Forecast {
   const open = (scenario: EquityOutcome["scenario"], of: readonly LotAhead[] = lots) =>
     openRunOff(facility, stressedLots(scenario, of, nowAt), nowAt, paidAssets);
-  const worse = (scenario: EquityOutcome["scenario"], of: readonly LotAhead[] = lots) => {
-    const early = { run: open(scenario, of), startAt: nowAt };
-    if (late === undefined) return early;
-    const { startAt } = late;
-    const run = openRunOff(late.facility, stressedLots(scenario, drawnAt(of, startAt), startAt), startAt, paidAssets);
-    return losesMore(run, early.run) ? { run, startAt } : early;
-  };
-  const stopOf = (scenario: Stop["scenario"], { run, startAt }: ReturnType<typeof worse>): Stop => ({
+  const stopOf = (scenario: Stop["scenario"], run: RunOff): Stop => ({
     scenario,
     ...runOff(run),
     ...(isLoan && { payments: [] }),
-    stopAt: String(startAt),
+    stopAt: String(nowAt),
     classOwedAssets: [],
     feeAssets: "0",
     sale: run.sale ? { ...run.sale, soldAt: String(run.sale.soldAt), assets: String(run.sale.assets) } : null,
   });
-  const [inDefault, inDownturn] = [worse("Default"), worse("Downturn")];
-  const runs = { Base: open("Base"), Default: inDefault.run, Downturn: inDownturn.run };
-  const stops = [stopOf("Default", inDefault), stopOf("Downturn", inDownturn)];
+  const runs = { Base: open("Base"), Default: open("Default"), Downturn: open("Downturn") };
+  const stops = [stopOf("Default", runs.Default), stopOf("Downturn", runs.Downturn)];
   // All rent stops in the downturn, so its run tells how long the reserve and the cure times put off a sale.
-  const delaySec = runs.Downturn.sale ? runs.Downturn.sale.soldAt - inDownturn.startAt : SALE_SEC;
-  const soldAt = nowAt + delaySec;
-  const course = courseOf(runs.Base, delaySec);
+  const soldAt = runs.Downturn.sale?.soldAt ?? nowAt + SALE_SEC;
+  const course = courseOf(runs.Base, soldAt - nowAt);
   const exit = facility.state === "Enforcement" ? undefined : firstExitOf(lots, nowAt);
   if (exit !== undefined)
     stops.unshift({
-      ...stopOf("Leaving", worse("Base", exit.lots)),
+      ...stopOf("Leaving", open("Base", exit.lots)),
       stopAt: String(exit.exitAt),
       classOwedAssets: classOwedAtExit(course, exit.exitAt, facility.terms.cutOffDayCount ?? 0),
       feeAssets: String(exit.feeAssets),
@@ -94,12 +73,6 @@ export function forecastOf(
       })),
     },
   };
-}
-
-/** Whether the senior tranches lose more in one run than in another, or else the equity gets less. */
-function losesMore(one: RunOff, other: RunOff): boolean {
-  const moreAssets = BigInt(runOff(one).seniorLossAssets) - BigInt(runOff(other).seniorLossAssets);
-  return moreAssets === 0n ? one.paidAssets < other.paidAssets : moreAssets > 0n;
 }
 
 function bookOf({ bookAt }: LotAhead, timeAt: bigint): bigint {

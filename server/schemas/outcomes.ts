@@ -31,10 +31,7 @@ const StopSchema = Type.Object(
   {
     ...OutcomeSchema.properties,
     scenario: oneOf(["Leaving", "Default", "Downturn"] as const),
-    stopAt: Type.String({
-      ...UnixTime,
-      description: "now, or a raise's deadline if that is worse; in Leaving, the largest lessee's first exit",
-    }),
+    stopAt: Type.String({ ...UnixTime, description: "now, or in Leaving the largest lessee's first exit" }),
     classOwedAssets: Type.Array(Amount, {
       description: "in Leaving: each senior tranche's debt after the last rent before the exit; otherwise empty",
     }),
@@ -116,7 +113,7 @@ export const EquityOutcomesSchema = Type.Object(
     lateBasePayments: Type.Optional(
       Type.Array(Payments.items, {
         description:
-          "during a raise, whose base case assumes that it ends now: what the equity gets in the base case if it ends at its deadline",
+          "during a raise, whose outcomes assume that it ends now: what the equity gets in the base case if it ends at its deadline",
       }),
     ),
   },

@@ -66,12 +66,13 @@ async function outcomesOf(view: InView, contracts: Contracts, stored: Stored): P
   const books = replayFor(facility)(events).facility;
   const { settings } = events[0]!.args as EventArgs<"facilities", "FacilityCreated">;
   const paidAssets = paidToEquity(books);
-  const startAt = max(head.time, BigInt(facility.raiseUntilAt));
-  const late = facility.state === "Raising" ? { facility: replayFor(facility)(events).facility, startAt } : undefined;
+  const lateAt = max(head.time, BigInt(facility.raiseUntilAt));
+  const late =
+    facility.state === "Raising" && facility.ownership !== "loan" ? replayFor(facility)(events).facility : undefined;
   if (!isStarted) {
     const limits = await limitsOf(facts, books, BigInt(settings.advanceBps));
     startNow(books, limits, head.time);
-    if (late !== undefined) startNow(late.facility, limits, startAt);
+    if (late !== undefined) startNow(late, limits, lateAt);
   }
   const [waiting, rateRay] = await Promise.all([
     contracts.leases.collectableOf(address, facility.asset),
@@ -85,14 +86,13 @@ async function outcomesOf(view: InView, contracts: Contracts, stored: Stored): P
   const lots = await atMost(AT_ONCE, [...books.lots.keys()], async (lotId) =>
     withAllRent(facts, leases, await readLot(source, lotId)),
   );
-  const isLoan = facility.ownership === "loan";
-  const forecast = forecastOf(books, lots, head.time, paidAssets, isLoan, late);
+  const forecast = forecastOf(books, lots, head.time, paidAssets, facility.ownership === "loan");
   const defaulter = await defaulterOf(facts, lots);
   const answer = {
     ...none,
     ...forecast,
     ...(defaulter && { defaulter }),
-    ...(late && !isLoan && { lateBasePayments: basePaymentsFrom(late.facility, lots, startAt) }),
+    ...(late && { lateBasePayments: basePaymentsFrom(late, lots, lateAt) }),
   };
   const isRentKnown = (lot: ReadLot) => !isHourly(lot) || leases.some(({ leaseId }) => leaseId === String(lot.leaseId));
   if (!isCallablePurchase(facility) || !lots.every(isRentKnown)) return answer;

@@ -29,8 +29,9 @@ export function StopsSection({ facts, of, leases, outcomes, results, equity, sta
     const isLeaving = scenario === "Leaving";
     const { resale, bid } = PREMISES[isLeaving ? "Base" : scenario];
     const result = results[scenario];
-    const start = stopAt === outcomes!.asOfAt ? words.today : day(stopAt);
-    const when = [isLeaving ? words.atExit(day(stopAt)) : start, scenario === "Default" && chance].filter(Boolean);
+    const when = [isLeaving ? words.atExit(day(stopAt)) : words.today, scenario === "Default" && chance].filter(
+      Boolean,
+    );
     const thenAssets = result?.lossBps ? classOwedAssets[of.classIndex] : undefined;
     const ofThen = stake && thenAssets && words.ofThen(whole(stake.partOf(BigInt(thenAssets)), stake.digitCount));
     const later = sale && words.soldLater(whole(BigInt(sale.assets)), month(sale.soldAt));

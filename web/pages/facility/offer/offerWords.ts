@@ -74,7 +74,7 @@ export const offerWords = inBoth({
     yearly: (rate: string) => `${rate} a year`,
     back: (times: string) => `You get ${times} the price back`,
     unpaid: (amount: string) => `${amount} is never paid`,
-    assumed: `A defaulting lessee stops paying today or, if that loses more, at the deadline of a running raise. Its deposit and prepaid rent are not counted. Enforcement begins on a payment date, and the GPUs sell ${DAYS} days later, for a part of their depreciated cost then. The credit report takes the worst month instead, but sells as soon as an auction meets the bid, so its loss can be lower. Metered use stays as it is now, no lessee leaves early unless the scenario says so, no lot is leased again, and the operator bears any bills above its fee. The chances of default are assumptions, not fitted to data. Of the lease's grade and the rater's, the worse counts.`,
+    assumed: `A defaulting lessee stops paying today, and its deposit and prepaid rent are not counted. A running raise is taken to end today; if it ends later, a forced sale comes later too, and brings less. Enforcement begins on a payment date, and the GPUs sell ${DAYS} days later, for a part of their depreciated cost then. The credit report takes the worst month instead, but sells as soon as an auction meets the bid, so its loss can be lower. Metered use stays as it is now, no lessee leaves early unless the scenario says so, no lot is leased again, and the operator bears any bills above its fee. The chances of default are assumptions, not fitted to data. Of the lease's grade and the rater's, the worse counts.`,
     noOutcomes: "The scenarios cannot be computed for this tranche now. You can lose all that you pay.",
   },
   ja: {
@@ -141,7 +141,7 @@ export const offerWords = inBoth({
     yearly: (rate) => `年率${rate}`,
     back: (times) => `回収額は購入額の${times}`,
     unpaid: (amount) => `${amount}が回収不能`,
-    assumed: `債務不履行のリース先は本日から（募集中は、損失がより大きければ募集期限から）支払いを停止します。その敷金と前払賃料は算入しません。担保権の実行は分配日に始まり、GPUはその${DAYS}日後に、その時点の減価償却後の価額を基準に売却します。信用レポートは最悪の月の債務不履行を想定しますが、競売が入札額に達し次第売却するため、損失がこれより小さい場合があります。従量リースの利用は現状のままとし、解約のシナリオ以外では中途解約はなく、再リースもないものとします。報酬を超える運営実費は事業者の負担とします。債務不履行の確率は仮定であり、実績に基づくものではありません。格付けは、契約上のものと格付け担当者によるもののうち低い方を用います。`,
+    assumed: `債務不履行のリース先は本日から支払いを停止し、その敷金と前払賃料は算入しません。募集中の案件は本日募集を終えるものとします。終了が遅れると強制売却も遅れ、売却額は下がります。担保権の実行は分配日に始まり、GPUはその${DAYS}日後に、その時点の減価償却後の価額を基準に売却します。信用レポートは最悪の月の債務不履行を想定しますが、競売が入札額に達し次第売却するため、損失がこれより小さい場合があります。従量リースの利用は現状のままとし、解約のシナリオ以外では中途解約はなく、再リースもないものとします。報酬を超える運営実費は事業者の負担とします。債務不履行の確率は仮定であり、実績に基づくものではありません。格付けは、契約上のものと格付け担当者によるもののうち低い方を用います。`,
     noOutcomes: "このトランシェのシナリオは現在計算できません。購入額の全額を失うおそれがあります。",
   },
 });
