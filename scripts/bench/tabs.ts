@@ -163,8 +163,14 @@ async function visitFigures(served: Served, log: Log): Promise<Figure[]> {
 /** Counts one turn of the clock, beginning in its middle, and extrapolates a day. */
 async function idleFigure(served: Served, log: Log): Promise<Figure> {
   const { job, node } = served;
-  for (const path of ["/", facilityPathOf(served), "/markets", "/vault", "/trade"]) {
+  const paths = ["/", facilityPathOf(served), "/markets", "/vault", "/trade"];
+  let answers: { path: string; block: string }[] = [];
+  for (const path of paths) {
     const page = await served.newTab();
+    page.on("response", (response) => {
+      const block = response.headers()["x-block-number"];
+      if (block !== undefined) answers.push({ path, block });
+    });
     await page.goto(path);
     await page.locator("main .figure, main td").first().waitFor({ timeout: TURN_MS });
     // The tab's clock jumps by one turn, so that it is idle at once.
@@ -175,9 +181,15 @@ async function idleFigure(served: Served, log: Log): Promise<Figure> {
     await sleep(SETTLE_MS);
     while (Math.abs((Date.now() % TURN_MS) - TURN_MS / 2) > TURN_MS / 3) await sleep(1000);
     node.calls.length = 0;
+    answers = [];
     await sleep(TURN_MS);
   } finally {
     clearInterval(timer);
+  }
+  for (const path of paths) {
+    const blocks = answers.filter((answer) => answer.path === path).map(({ block }) => block);
+    if (blocks.length === 0) throw new Error(`${path} asked nothing in two minutes, so its figures grow old`);
+    log(`  ${shortened([path])}: ${blocks.length} answers, of the blocks ${[...new Set(blocks)].join(", ")}`);
   }
   const counts = Map.groupBy(node.calls, ({ method }) => method);
   const ofDay = (method: string) => ((counts.get(method)?.length ?? 0) * DAY_MS) / TURN_MS;
