@@ -7,6 +7,7 @@ import { MODEL, deployRegistry } from "./reports.ts";
 import { FEE, INTEREST, PRINCIPAL, RESIDUAL, type Settings, at, createWorld, trapping } from "./facility-world.ts";
 import { TERMS_TYPES, type Terms, deployLeases, domainOf } from "./leases-stage.ts";
 import { quick } from "./quick-deploy.ts";
+import { reusable } from "./reusable.ts";
 
 // A facility with two senior classes and two lots, over the real registry and leases, with the steps to enforcement.
 
@@ -24,7 +25,13 @@ export const NO_TERMS: DealTermsStruct = {
   bonds: ZeroAddress,
 };
 
-export async function enforcementWorld(covenants: Partial<Settings["covenants"]> = {}, decimals = 6) {
+const usualWorld = reusable(() => deployWorld({}, 6));
+
+export function enforcementWorld(covenants: Partial<Settings["covenants"]> = {}, decimals = 6) {
+  return Object.keys(covenants).length === 0 && decimals === 6 ? usualWorld() : deployWorld(covenants, decimals);
+}
+
+async function deployWorld(covenants: Partial<Settings["covenants"]>, decimals: number) {
   const base = await createWorld({ decimals });
   const { ethers, networkHelpers, unit, asset, appraisal, facilities, sponsor, alice, bob, carol, mallory, settings } =
     base;

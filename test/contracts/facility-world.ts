@@ -2,6 +2,7 @@ import { createRequire } from "node:module";
 import { network } from "hardhat";
 import type { MockCoin } from "../../types/mocks/MockCoin.ts";
 import { deployCode, quick } from "./quick-deploy.ts";
+import { reusable } from "./reusable.ts";
 
 // One facility of two classes over test doubles of the registry and the leases, and the verbs that tests repeat.
 
@@ -160,9 +161,10 @@ export const trapOn =
     covenants: { ...settings.covenants, ...covenants },
   });
 
-export async function createWorld(options: WorldOptions = {}) {
+/// Everything that comes before the facility, on a new chain.
+async function deployFactory(decimals: number, isPlainCoin: boolean) {
   const { ethers, networkHelpers } = await network.create();
-  const { deployContract, getContractAt } = quick(ethers);
+  const { deployContract } = quick(ethers);
   const [admin, sponsor, servicer, alice, bob, carol, mallory, provider] = (await ethers.getSigners()) as [
     Signer,
     Signer,
@@ -179,9 +181,9 @@ export async function createWorld(options: WorldOptions = {}) {
   const manager = await new ethers.ContractFactory(abi, bytecode, admin).deploy(admin.address);
   const gate = await deployContract("Gate", [await manager.getAddress(), 1]);
   // The plain token has no switchable faults, but it has every function that the verbs below call.
-  const asset = (await (options.plainCoin === true
+  const asset = (await (isPlainCoin
     ? deployContract("TestStable")
-    : deployContract("MockCoin", [options.decimals ?? 6]))) as MockCoin;
+    : deployContract("MockCoin", [decimals]))) as MockCoin;
   const pledges = await deployContract("MockPledges");
   const rent = await deployContract("MockRent");
   const facilities = await deployContract("Facilities", [
@@ -205,7 +207,28 @@ export async function createWorld(options: WorldOptions = {}) {
   for (const holder of [alice, bob, carol]) await admit(holder.address);
 
   const appraisal = await deployContract("MockAppraisal");
-  const unit = 10n ** BigInt(options.decimals ?? 6);
+  const unit = 10n ** BigInt(decimals);
+  const payers = [sponsor, alice, bob, carol, mallory];
+  for (const account of payers) {
+    await asset.mint(account.address, 1_000_000_000n * unit);
+    await asset.connect(account).approve(await rent.getAddress(), ethers.MaxUint256);
+  }
+
+  const accounts = { admin, sponsor, servicer, alice, bob, carol, mallory, provider };
+  const contracts = { manager, gate, asset, pledges, rent, appraisal, facilities };
+  return { ethers, networkHelpers, unit, domain, payers, admit, ...accounts, ...contracts };
+}
+
+const usualFactory = reusable(() => deployFactory(6, false));
+
+export async function createWorld(options: WorldOptions = {}) {
+  const { decimals = 6, plainCoin = false } = options;
+  const { payers, ...base } = await (decimals === 6 && !plainCoin
+    ? usualFactory()
+    : deployFactory(decimals, plainCoin));
+  const { ethers, networkHelpers, unit, sponsor, servicer, alice, bob, mallory } = base;
+  const { gate, asset, pledges, rent, appraisal, facilities } = base;
+  const { getContractAt } = quick(ethers);
   const standard = settingsOf(options, servicer.address, {
     asset: await asset.getAddress(),
     sponsor: sponsor.address,
@@ -227,11 +250,7 @@ export async function createWorld(options: WorldOptions = {}) {
   const residual = await getContractAt("ClassToken", await facility.classToken(1));
   const target = await facility.getAddress();
 
-  for (const account of [sponsor, alice, bob, carol, mallory]) {
-    await asset.mint(account.address, 1_000_000_000n * unit);
-    await asset.connect(account).approve(target, ethers.MaxUint256);
-    await asset.connect(account).approve(await rent.getAddress(), ethers.MaxUint256);
-  }
+  for (const account of payers) await asset.connect(account).approve(target, ethers.MaxUint256);
 
   /// Alice takes the senior class, Bob the residual.
   const raise = async (seniorAssets = 700_000n * unit, residualAssets = 300_000n * unit) => {
@@ -292,10 +311,8 @@ export async function createWorld(options: WorldOptions = {}) {
     return pay(0n);
   };
 
-  const accounts = { admin, sponsor, servicer, alice, bob, carol, mallory, provider };
-  const contracts = { manager, gate, asset, pledges, rent, appraisal, facilities, facility, senior, residual };
-  const verbs = { admit, create, raise, offerLot, fund, perform, payRent, appraise, toDate, pay, repayResidual };
-  return { ethers, networkHelpers, unit, target, domain, settings, ...accounts, ...contracts, ...verbs };
+  const verbs = { create, raise, offerLot, fund, perform, payRent, appraise, toDate, pay, repayResidual };
+  return { ...base, target, settings, facility, senior, residual, ...verbs };
 }
 
 type Ethers = Awaited<ReturnType<typeof network.create>>["ethers"];

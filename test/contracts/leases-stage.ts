@@ -4,6 +4,7 @@ import type { Addressable, Signer, TypedDataDomain, TypedDataField } from "ether
 import { Leases__factory } from "../../types/factories/lease/Leases__factory.ts";
 import type { Leases } from "../../types/lease/Leases.ts";
 import { deployCode, quick } from "./quick-deploy.ts";
+import { IS_MUTATED } from "./reusable.ts";
 
 // The clock is fixed, so that tests do not depend on today. Leases start on the 31st, a day that many months lack.
 export const { ethers, networkHelpers } = await network.create({
@@ -136,19 +137,27 @@ export async function deployLeases(registry: Addressable, telemetry: Addressable
   return quick(chain).deployContract("Leases", [registry, telemetry], { libraries });
 }
 
-/**
- * Deploys the leases over mocks, with one lot of 8 GPUs. The payee holds the lot's lien; the lessee and the stranger
- * have money and have approved the leases.
- */
-export async function stage() {
+async function deployOverMocks() {
   await genesis.restore();
-  const [operator, lessee, payee, stranger] = await ethers.getSigners();
-  if (!operator || !lessee || !payee || !stranger) throw new Error("the chain has too few accounts");
   const { deployContract } = quick(ethers);
   const lots = await deployContract("MockLots");
   const meters = await deployContract("MockMeters");
   const coin = await deployContract("MockCoin", [6]);
   const leases = await deployLeases(lots, meters);
+  return { lots, meters, coin, leases, start: await networkHelpers.takeSnapshot() };
+}
+let deployed: ReturnType<typeof deployOverMocks> | undefined;
+
+/**
+ * Takes the chain back to the leases over mocks, with one lot of 8 GPUs. The payee holds the lot's lien; the lessee and
+ * the stranger have money and have approved the leases.
+ */
+export async function stage() {
+  if (deployed === undefined || IS_MUTATED) deployed = deployOverMocks();
+  const { lots, meters, coin, leases, start } = await deployed;
+  await start.restore();
+  const [operator, lessee, payee, stranger] = await ethers.getSigners();
+  if (!operator || !lessee || !payee || !stranger) throw new Error("the chain has too few accounts");
   const addLot = (lotId: bigint, owner: Addressable = operator) =>
     lots.setLot(lotId, {
       siteId: 1,
