@@ -1,13 +1,13 @@
 import { randomInt } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, posix } from "node:path";
 
 import { startDatabaseServer } from "../../test/worlds/database.ts";
 import { endedChildrenSec } from "./processorTime.ts";
 import { runScript, runTests, sumLine, type Outcome, type RunOptions } from "./runner.ts";
 import { ALONE_PATHS, groupsOf, isWithin, longestFirst, runAtOnce } from "./schedule.ts";
-import { PROOFS, SOLIDITY_TESTS, testFiles } from "./sets.ts";
+import { PROOFS, SOLIDITY_TESTS, setOf, testFiles } from "./sets.ts";
 import { readTimes, slowestLines, unrecordedLines, writeTimes, type Time } from "./times.ts";
 
 // A run of tests and checks. The tests wait in one queue, the longest first. Each group gets one line, and its whole
@@ -41,8 +41,13 @@ export interface Run {
 
 const scriptJob = (name: string): Job => ({ names: [name], run: (options) => runScript(name, options) });
 
+/** The contracts' quick tests can share a process across their folders, as they do in `npx hardhat test`. */
+const folderOf = (file: string) =>
+  isWithin(["test/contracts"], file) && setOf(file) === "short" ? "test/contracts" : posix.dirname(file);
+
 function jobsOf(files: readonly string[], isDeep: boolean): Job[] {
-  const groups = groupsOf(files.filter((file) => file.endsWith(".ts")));
+  const mochaFiles = files.filter((file) => file.endsWith(".ts"));
+  const groups = groupsOf(mochaFiles, folderOf);
   const jobs = groups.map((names): Job => ({ names, run: (options) => runTests("mocha", names, options) }));
   if (files.includes(SOLIDITY_TESTS))
     jobs.push({ names: [SOLIDITY_TESTS], run: (options) => runTests("solidity", [], options) });
