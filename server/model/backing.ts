@@ -191,15 +191,17 @@ export function stakeOf(facility: Facility, of: FacilityClass, heldShares: bigin
   const exampleAssets = EXAMPLE_COUNT * 10n ** BigInt(facility.assetDecimalCount);
   const assets = heldShares > 0n ? (allAssets * heldShares) / allShares : exampleAssets;
   const shares = heldShares > 0n ? heldShares : max(1n, (exampleAssets * allShares) / allAssets);
-  const lostIn = (result: TrancheResult) =>
-    min(assets, lostAssetsOf(facility, of, result, { shares, paidAssets: assets }));
+  const lostIn = (result: TrancheResult, mostAssets = assets) =>
+    min(mostAssets, lostAssetsOf(facility, of, result, { shares, paidAssets: assets }));
   const digitCount = assets < exampleAssets / 10n ? 2 : 0;
   const cent = centOf(facility.assetDecimalCount, digitCount);
   return {
     assets,
     digitCount,
     lostIn,
-    shownLossIn: (result: TrancheResult) => min(assets, ((lostIn(result) + cent / 2n) / cent) * cent),
+    /** `mostAssets` is the stake when the rent stops, if that is not today. */
+    shownLossIn: (result: TrancheResult, mostAssets = assets) =>
+      min(mostAssets, ((lostIn(result, mostAssets) + cent / 2n) / cent) * cent),
     /** The shares' part of a debt of their tranche. */
     partOf: (debtAssets: bigint) => (debtAssets * shares) / allShares,
   };

@@ -142,6 +142,15 @@ describe("what stands behind a facility's shares", () => {
       }
     });
 
+    it("lets a holder lose no more at an exit than it is then owed", async () => {
+      const { facility, outcomes, stop } = await read("pool");
+      const of = facility.classes[1]!;
+      const [stake, result] = [stakeOf(facility, of, 0n)!, resultsOf(facility, of, outcomes).Leaving!];
+      const thenAssets = stake.partOf(BigInt(stop("Leaving").classOwedAssets[1]!));
+      expect([result.lossBps, thenAssets < stake.assets]).to.deep.equal([10_000, true]);
+      expect(stake.shownLossIn(result, thenAssets)).to.equal(thenAssets);
+    });
+
     it("knows no sale without the scenarios, and no lot's value on older contracts", async () => {
       const { pledges } = await read("pool");
       const older = backingOf({

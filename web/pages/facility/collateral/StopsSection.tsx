@@ -29,11 +29,11 @@ export function StopsSection({ facts, of, leases, outcomes, results, equity, sta
     const isLeaving = scenario === "Leaving";
     const { resale, bid } = PREMISES[isLeaving ? "Base" : scenario];
     const result = results[scenario];
-    const when = [isLeaving ? words.atExit(day(stopAt)) : words.today, scenario === "Default" && chance].filter(
-      Boolean,
-    );
+    const start = isLeaving ? words.atExit(day(stopAt)) : words.today;
+    const when = [start, scenario === "Default" && chance].filter(Boolean);
     const thenAssets = result?.lossBps ? classOwedAssets[of.classIndex] : undefined;
-    const ofThen = stake && thenAssets && words.ofThen(whole(stake.partOf(BigInt(thenAssets)), stake.digitCount));
+    const ownAssets = thenAssets === undefined ? undefined : stake?.partOf(BigInt(thenAssets));
+    const ofThen = ownAssets !== undefined && words.ofThen(whole(ownAssets, stake?.digitCount));
     const later = sale && words.soldLater(whole(BigInt(sale.assets)), month(sale.soldAt));
     return [
       noted(<b>{defaulter || scenario !== "Default" ? words.stops[scenario] : words.noMoreRent}</b>, when.join(" · ")),
@@ -53,7 +53,7 @@ export function StopsSection({ facts, of, leases, outcomes, results, equity, sta
         <b className={`figure small ${result?.lossBps === 0 ? "" : "loss"}`}>{lossOf(result?.lossBps)}</b>,
         thenAssets && words.thenOwed,
       ),
-      result && stake ? noted(whole(-stake.shownLossIn(result), stake.digitCount), ofThen) : unknown,
+      result && stake ? noted(whole(-stake.shownLossIn(result, ownAssets), stake.digitCount), ofThen) : unknown,
       lossOf(equity?.[scenario]?.lossBps),
     ];
   };
