@@ -9,6 +9,7 @@ import { useLanguage, useWords, type Language } from "../language.tsx";
 import { useSigns, useUnitText } from "../signs.tsx";
 import { partsWords } from "../words/parts.ts";
 import { TableFrame } from "./TableFrame.tsx";
+import { valueRange } from "./valueRange.ts";
 
 export interface Series {
   label: string;
@@ -127,13 +128,6 @@ const barSpanOf: uPlot.Range.Function = ({ data: [times] }) => [
   times[times.length - 1]! + MONTH_SEC / 2,
 ];
 
-/** The range of the value axis. If a series is filled or has bars, the range includes zero. */
-function scaleOf(series: Series[]): uPlot.Range.Function {
-  const isFilled = series.some((one) => one.isFilled === true || one.isBars === true);
-  return (_plot, low, high) =>
-    isFilled ? [Math.min(0, low), high > 0 ? high * 1.06 : 1] : uPlot.rangeNum(low, high, 0.15, true);
-}
-
 interface Appearance {
   width: number;
   height: number;
@@ -159,6 +153,7 @@ function optionsOf(
       language,
       stepSec >= MONTH_SEC ? "month" : stepSec >= DAY_SEC || at % DAY_SEC === 0 ? "day" : "clock",
     );
+  const isFilled = series.some((one) => one.isFilled === true || one.isBars === true);
   const stepped = uPlot.paths.stepped?.({ align: 1 });
   const bars = uPlot.paths.bars?.({ size: [0.7, 32, 3] });
   return {
@@ -168,7 +163,7 @@ function optionsOf(
     cursor: { y: false, points: { size: 7 } },
     scales: {
       x: { time: true, range: series[0]?.isBars === true ? barSpanOf : spanOf },
-      y: { range: range ?? scaleOf(series) },
+      y: { range: range ?? ((_plot, low, high) => valueRange(low, high, isFilled)) },
     },
     axes: [
       {
