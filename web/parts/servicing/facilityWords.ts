@@ -53,7 +53,8 @@ export const facilityWords = withLabels({
     entry: "Before safety discounts",
     escrow: "Money raised, not yet drawn",
     uncollected: "Paid by lessees, not yet collected",
-    notAppraised: "There is no valid appraisal, so the lots have no current value and there is no total.",
+    notAppraised:
+      "There is no valid appraisal, so there is no total. The table of lots shows what one would give each lot.",
     collections: "Money collected, not yet paid out",
     trappedPart: "Cash held back",
     receivables: "Unpaid invoices, reduced by age",
@@ -220,7 +221,8 @@ export const facilityWords = withLabels({
     entry: "掛目前",
     escrow: "募集資金（未引き出し）",
     uncollected: "リース先が支払済みの資金（未回収）",
-    notAppraised: "有効な評価がないため、ロットの現在の評価額と合計は表示できません。",
+    notAppraised:
+      "有効な評価がないため、合計は表示できません。ロット一覧には、いま評価した場合の金額を表示しています。",
     collections: "回収済み資金（未分配）",
     trappedPart: "留保資金",
     receivables: "未収賃料（経過期間に応じて減額）",
