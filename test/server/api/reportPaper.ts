@@ -103,6 +103,27 @@ describe("a monthly report on paper", () => {
       .and.not.contain("no covenant is in breach");
   });
 
+  it("rounds the operating costs so that they add up", async () => {
+    const [part, counts] = ["1006000", { itEnergyWh: "0", facilityEnergyWh: "0", pueE4: null }];
+    const side = { ...counts, powerAssets: part, costAssets: "4024000" };
+    const zeros = ["fromAt", "untilAt", "measuredGpuSec", "unmeasuredGpuSec", "mwhPriceAssets", "loadVarianceAssets"];
+    zeros.push("pueVarianceAssets", "pueTenthAssets", "rentAssets", "feePaidAssets", "feeBps", "prospectusVersion");
+    const comparison = {
+      ...Object.fromEntries(zeros.map((name) => [name, "0"])),
+      budgeted: side,
+      metered: side,
+      unmeasuredPowerAssets: part,
+      colocationAssets: part,
+      otherAssets: part,
+      feeAssets: "5001000",
+    };
+    const words = await wordsOf({ energy: { lots: [], comparison } as never });
+    const centsOf = (item: string) => Math.round(100 * Number(new RegExp(`${item} ([\\d.]+)`).exec(words)![1]));
+    const parts = ["Power, metered", "power, at budget", "Colocation, at budget", "and insurance"].map(centsOf);
+    expect(parts.reduce((one, other) => one + other)).to.equal(402);
+    expect(["with metered power", "Fee earned", "less metered cost"].map(centsOf)).to.deep.equal([402, 500, 98]);
+  });
+
   it("prints every part of long arrears", async () => {
     const parts = Array.from({ length: 40 }, (_, subjectIndex) => {
       return { kind: "Fee" as const, subjectIndex, assets: "1000000", sinceAt: sampleReport.fromAt };

@@ -1,6 +1,7 @@
 import { minus } from "../../../protocol/bigints.ts";
 import { allocationBasis } from "../../../protocol/telemetry/basis.ts";
 import { DAY_SEC, EPOCH_SEC, HOUR_SEC } from "../../../protocol/units.ts";
+import type { EnergyMonth } from "../../../schemas/energy.ts";
 import type { FacilityTelemetry } from "../../../schemas/values.ts";
 import { efficiencyNote } from "../../../wording/efficiency.ts";
 import { energySections, pueText } from "../../../wording/energyLines.ts";
@@ -158,19 +159,36 @@ function scaleOf(figures: readonly number[]): { least: number; tick: number } {
   }
 }
 
+type Comparison = NonNullable<EnergyMonth["comparison"]>;
+
+/** Rounds the amounts so that the printed ones add up. */
+function rounded(comparison: Comparison, coins: Paper["coins"]): Comparison {
+  const { budgeted, metered, unmeasuredPowerAssets, colocationAssets, otherAssets } = comparison;
+  const after = (opening: string, ...amounts: string[]) => coins.parts(amounts, BigInt(opening)).map(String);
+  const [load, pue] = after(budgeted.powerAssets, comparison.loadVarianceAssets, comparison.pueVarianceAssets);
+  const [unmeasured, colocation, other] = after(
+    metered.powerAssets,
+    unmeasuredPowerAssets,
+    colocationAssets,
+    otherAssets,
+  );
+  return {
+    ...comparison,
+    loadVarianceAssets: load!,
+    pueVarianceAssets: pue!,
+    unmeasuredPowerAssets: unmeasured!,
+    colocationAssets: colocation!,
+    otherAssets: other!,
+    metered: { ...metered, costAssets: String(coins.cut(metered.costAssets)) },
+    feeAssets: String(coins.cut(comparison.feeAssets)),
+  };
+}
+
 /** The lines of the workbook on energy and operating costs, side by side. */
 export function writeBudget(sheet: Sheet, { report, amount, coins }: Paper): void {
   if (report.energy === undefined) return;
   const { comparison } = report.energy;
-  const variances =
-    comparison &&
-    coins.parts([comparison.loadVarianceAssets, comparison.pueVarianceAssets], BigInt(comparison.budgeted.powerAssets));
-  const rounded = comparison && {
-    ...comparison,
-    loadVarianceAssets: String(variances![0]),
-    pueVarianceAssets: String(variances![1]),
-  };
-  const sections = energySections({ ...report.energy, comparison: rounded }, report);
+  const sections = energySections({ ...report.energy, comparison: comparison && rounded(comparison, coins) }, report);
   const columns = sections.map(({ lines }) =>
     lines.map((line) => {
       const grouped = line.value.replace(/^\d{4,}(?=\.\d+$|$)/, countText);

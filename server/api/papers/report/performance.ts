@@ -186,13 +186,14 @@ function exitTexts({ end, amount, lessee }: Paper): Text[] {
   if (stopAt(first) === endAt)
     return [bold(`First end of a lease: ${date}.`), `${lessee(leaseId)} cannot leave before.`, committed, use];
   const isFree = purchase === null && exit!.feeAssets === 0n;
-  const cost = () => (exit!.feeAssets >= exit!.cutAssets ? "all its remaining rent" : amount(exit!.feeAssets));
+  const isWhole = purchase === null && exit!.feeAssets >= exit!.cutAssets;
   const how = purchase
     ? `can then buy its lot for ${amount(purchase.assets)}`
     : isFree
       ? "can then leave without a fee"
-      : `would then owe ${cost()} as a fee`;
-  return [(isFree ? bad : bold)(`First lease exit: ${date}.`), `${lessee(leaseId)} ${how}.`, committed, use];
+      : `would then owe ${isWhole ? "all its remaining rent" : amount(exit!.feeAssets)} as a fee`;
+  const begun = isWhole && first.hopedAssets! > 0n && "The fee leaves out the rest of a month that has begun.";
+  return [(isFree ? bad : bold)(`First lease exit: ${date}.`), `${lessee(leaseId)} ${how}.`, begun, committed, use];
 }
 
 export function writeChecks(sheet: Sheet, { report, dates, coins }: Paper, portalUrl: string): void {
