@@ -151,7 +151,11 @@ describe("an operator", function () {
 
   it("sees what a facility would advance, and that evidence, a report and a lease are missing", async () => {
     await open(`/operator/financing?lot=${lotId}`);
-    await page.getByTestId("loan").getByText("needs a take-or-pay lease").waitFor();
+    const loan = page.getByTestId("loan");
+    await loan.getByText("A loan needs a lease with a fixed rent").waitFor();
+    await loan.getByLabel("Monthly rent in dollars").fill("12000");
+    await loan.locator(".loan-figures").waitFor();
+    expect(await loan.getByRole("button", { name: "Apply for this loan" }).count(), "an estimate").to.equal(0);
     await unfold(page, "Pledge to another's facility");
     const advance = page.getByTestId(`advance-${stage.funding}`);
     await advance.waitFor();
