@@ -20,7 +20,7 @@ import { openTurns } from "./turns.ts";
 
 // Adds to every JSON answer of GET /v1 the block at which it is true, its entity tag, and for lists two other forms: CSV
 // for programs and Excel workbooks for people. Public answers and papers are made once per block and cached. An answer
-// to a viewer of a private route is never cached or shared.
+// to a viewer of a private route is never given to another viewer.
 
 declare module "fastify" {
   interface FastifyContextConfig {
@@ -30,6 +30,8 @@ declare module "fastify" {
     readsDocuments?: boolean;
     /** Without a session, this private route's answer depends on the chain alone, and is cached. */
     isKeptWithoutViewer?: boolean;
+    /** This private route's answer depends only on the chain and on the viewer's address and roles, and is cached for them. */
+    isKeptForViewer?: boolean;
     /** How many answers one address may have made in a minute. Cached and shared answers do not count. */
     madePerMinute?: number;
   }
@@ -73,7 +75,7 @@ export function answering(
     if (itemSchema !== undefined) allowFormat(route);
     const inner = route.handler;
     const isKept = ({ viewer }: FastifyRequest) =>
-      !isLive && (!isPrivate || (isKeptWithoutViewer && viewer === undefined));
+      !isLive && (!isPrivate || (viewer === undefined ? isKeptWithoutViewer : route.config?.isKeptForViewer));
     const countMaking = makingLimit(app, route.config?.madePerMinute);
     const isRenewable = !isPaper && countMaking === undefined;
 
@@ -141,8 +143,8 @@ export function answering(
 }
 
 /** What a request asks for. Invoices and deadlines link to the portal under the name by which it was reached. */
-function keyOf({ protocol, host, url }: FastifyRequest, form: Form): string {
-  return JSON.stringify([form, protocol, host, url]);
+function keyOf({ protocol, host, url, viewer }: FastifyRequest, form: Form): string {
+  return JSON.stringify([form, protocol, host, url, viewer?.address, viewer?.roles]);
 }
 
 /** Counts the answers that are made for each address, and refuses those beyond `max` in a minute. */

@@ -3,7 +3,7 @@ import { LRUCache } from "lru-cache";
 import type { Config } from "../base/config.ts";
 import type { BlockMark } from "../readmodel/asOf.ts";
 
-// The cache of public answers. Each is made once for the same inputs, and requests that come meanwhile wait for it.
+// The cache of answers. Each is made once for the same inputs, and requests that come meanwhile wait for it.
 // With `staleMs`, a new block also has the popular answers made again, so that their readers need not wait at all.
 
 /** An answer, ready to be sent. */

@@ -17,7 +17,7 @@ declare module "fastify" {
     viewer: Viewer | undefined;
   }
   interface FastifyContextConfig {
-    /** The answer depends on the viewer, so no answer to a viewer is cached. */
+    /** The answer depends on the viewer, so it is never given to another one. */
     isPrivate?: boolean;
     /** The answer depends on more than the chain's blocks, so it is made anew for each request. */
     isLive?: boolean;

@@ -78,7 +78,7 @@ export function accountRoutes(app: Api, sources: Sources, documents: Documents):
   app.get(
     "/v1/accounts/:address/portfolio",
     {
-      config: { isPrivate: true },
+      config: { isPrivate: true, isKeptForViewer: true },
       schema: {
         operationId: "getPortfolio",
         summary:

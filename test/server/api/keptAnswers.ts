@@ -39,6 +39,14 @@ const ROUTES = [
   [PROOF, "lotProof", false],
 ] as const;
 
+async function signIn(app: Api) {
+  const wallet = Wallet.createRandom();
+  const post = (url: string, payload: object) => app.inject({ method: "POST", url, payload });
+  const { message } = (await post("/v1/session/challenge", { address: wallet.address })).json<Challenge>();
+  const { headers } = await post("/v1/session", { message, signature: await wallet.signMessage(message) });
+  return { name: wallet.address, cookie: String(headers["set-cookie"]).split(";")[0]! };
+}
+
 describe("cached answers", function () {
   this.timeout(120_000);
   const apps: Api[] = [];
@@ -48,7 +56,7 @@ describe("cached answers", function () {
   const build = async (replaced: Partial<Sources> = {}, settings: Partial<Record<SettingName, string>> = {}) => {
     const at = { block: block(1n), documentCount: 0n, madeCount: 0, meanwhile: (): unknown => undefined };
     const sample = sampleSources(replaced);
-    const counting = [...ROUTES.map(([, name]) => name), "taxBooks" as const].map((name) => {
+    const counting = [...ROUTES.map(([, name]) => name), "taxBooks" as const, "portfolio" as const].map((name) => {
       const source = async (...args: unknown[]) => {
         at.madeCount += 1;
         noteBlock(at.block);
@@ -58,6 +66,7 @@ describe("cached answers", function () {
       return [name, source] as const;
     });
     const sources = sampleSources({
+      ...replaced,
       ...Object.fromEntries(counting),
       head: () => Promise.resolve(at.block),
       documentCount: () => Promise.resolve(at.documentCount),
@@ -127,14 +136,7 @@ describe("cached answers", function () {
     const { app } = await build({
       deadlines: (_filter, viewer) => Promise.resolve([{ ...deadline!, command: [viewer ?? "the public"] }]),
     });
-    const signIn = async () => {
-      const wallet = Wallet.createRandom();
-      const post = (url: string, payload: object) => app.inject({ method: "POST", url, payload });
-      const { message } = (await post("/v1/session/challenge", { address: wallet.address })).json<Challenge>();
-      const { headers } = await post("/v1/session", { message, signature: await wallet.signMessage(message) });
-      return { name: wallet.address, cookie: String(headers["set-cookie"]).split(";")[0]! };
-    };
-    const viewers = [await signIn(), await signIn(), { name: "the public", cookie: "" }];
+    const viewers = [await signIn(app), await signIn(app), { name: "the public", cookie: "" }];
     const askAll = (url: string) => Promise.all(viewers.map(({ cookie }) => app.inject({ url, headers: { cookie } })));
     for (let round = 0; round < 2; round++) {
       for (const [place, { body, headers }] of (await askAll("/v1/deadlines")).entries()) {
@@ -144,6 +146,23 @@ describe("cached answers", function () {
       const statements = await askAll(`/v1/accounts/${viewers[0]!.name}/tax/2026.pdf`);
       expect(statements.map(({ statusCode }) => statusCode)).to.deep.equal([200, 403, 401]);
     }
+  });
+
+  it("include a portfolio, but only for the same viewer with the same roles", async () => {
+    const auditors = new Set<string>();
+    const { app, at } = await build({ rolesOf: (name) => Promise.resolve(auditors.has(name) ? ["auditor"] : []) });
+    const [owner, other] = [await signIn(app), await signIn(app)];
+    const url = `/v1/accounts/${owner.name}/portfolio`;
+    const statusFor = async (cookie: string) => (await app.inject({ url, headers: { cookie } })).statusCode;
+    expect([await statusFor(owner.cookie), await statusFor(owner.cookie), at.madeCount]).to.deep.equal([200, 200, 1]);
+    expect([await statusFor(other.cookie), await statusFor("")]).to.deep.equal([403, 401]);
+    auditors.add(other.name);
+    expect(await statusFor(other.cookie)).to.equal(200);
+    auditors.clear();
+    expect(await statusFor(other.cookie)).to.equal(403);
+    at.block = block(2n);
+    const { headers } = await app.inject({ url, headers: { cookie: owner.cookie } });
+    expect(headers).to.include({ "x-block-number": "2", "cache-control": "private, no-store" });
   });
 
   it("include a lot's proof unless it is long, and both come compressed", async () => {
