@@ -114,6 +114,7 @@ async function measured({ program, provider, world }: Job, log: Log): Promise<Ro
   const none = { unit: "requests", target: 0 };
   return [
     rowOf({ name: "api, p99 of the JSON routes at 500 a second", unit: "ms", value: json.latency.p99, target: 50 }),
+    rowOf({ name: "api, the same without the portfolio", unit: "ms", value: json.publicP99Ms, target: 50 }),
     rowOf({
       name: "api, the slowest of those requests",
       unit: "ms",
