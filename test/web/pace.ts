@@ -50,11 +50,12 @@ describe("portal: how often a page repeats its queries", () => {
     expect(pacedInterval(30_000)({ ...gate, state: { dataUpdatedAt: 0, errorUpdatedAt: 0 } }, 0)).to.equal(30_000);
   });
 
-  it("lets idle tabs ask at the same moment, whenever each has asked before", () => {
+  it("lets idle tabs ask after the same block, or else at the same moment, whenever each has asked before", () => {
     visit.usedAtMs = -Infinity;
     for (const dataUpdatedAt of [120_001, 150_000, 230_000]) {
       const query = { ...gate, state: { dataUpdatedAt, errorUpdatedAt: 0 } };
-      expect(dataUpdatedAt + pacedInterval(30_000)(query, dataUpdatedAt)).to.equal(240_000);
+      expect([239_999, 240_000].map((nowMs) => isDue(query, false, nowMs))).to.deep.equal([false, true]);
+      expect(dataUpdatedAt + pacedInterval(30_000)(query, dataUpdatedAt)).to.equal(275_000);
     }
   });
 

@@ -31,8 +31,10 @@ const BUDGETED = /\/payees\/|\/permission(\?|$)|\/vault\/requests.*controller=|\
 const IN_USE_MS = 30_000;
 const IDLE_MS = 900_000;
 const IDLE_AFTER_MS = 120_000;
-/** Idle tabs all ask when a turn of the clock begins, so that they share the answers of one block. */
+/** Idle tabs all ask after the first block in a turn of the clock, so that they are answered before the next one. */
 const TURN_MS = 120_000;
+/** They ask without a block if none has come by then. A server looks for one every 30 seconds or sooner by default. */
+const BLOCK_WAIT_MS = 35_000;
 /** The API limits the prices of financing more tightly, and a page has one for each facility. Scenarios cost as much. */
 const PRICE_MS = 10_000;
 
@@ -67,7 +69,7 @@ export function pacedInterval(usualMs: number): (query: Asked, nowMs?: number) =
     if (isBudgeted(query)) return IDLE_MS;
     // A request that failed is repeated as usual, because it may have been the one that followed an event.
     if (!isIdle(nowMs) || !visit.hasStream || query.state.errorUpdatedAt > query.state.dataUpdatedAt) return usualMs;
-    return Math.max(1000, nextTurnAtMs(query) - nowMs);
+    return Math.max(1000, nextTurnAtMs(query) + BLOCK_WAIT_MS - nowMs);
   };
 }
 
