@@ -3,7 +3,7 @@ import { createContext, use, useEffect, useState, type ReactNode } from "react";
 import { timedFetch } from "../../server/protocol/timedFetch.ts";
 import { API_KEY } from "./api.tsx";
 import { isApiBehind, watchApiBehind } from "./ownBlock.ts";
-import { isIdle, visit } from "./pace.ts";
+import { isIdle, SCENARIO_KEY, visit } from "./pace.ts";
 import { refresh } from "./refresh.ts";
 
 // Says whether the figures shown are up to date. The API's stream reports new blocks; while there is no stream, the API
@@ -45,6 +45,7 @@ export function FreshnessProvider({ children }: { children: ReactNode }) {
       hasNews ||= isNews;
       settling ??= setTimeout(() => {
         void refresh(client, [API_KEY], hasNews, document.hidden);
+        if (isIdle()) void refresh(client, [SCENARIO_KEY], false, document.hidden);
         [settling, hasNews] = [undefined, false];
       }, SETTLE_MS);
     };

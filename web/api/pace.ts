@@ -27,6 +27,9 @@ export const visit = {
 /** The `meta` of a query that reads the chain for the account in use. */
 export const READS_CHAIN = { readsChain: true };
 
+/** The first part of the key of a query that combines scenarios. Only in an idle tab does a block repeat it. */
+export const SCENARIO_KEY = "scenario";
+
 const BUDGETED = /\/payees\/|\/permission(\?|$)|\/vault\/requests.*controller=|\/compute\/match|\/financing\//;
 const IN_USE_MS = 30_000;
 const IDLE_MS = 900_000;

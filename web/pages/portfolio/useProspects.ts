@@ -4,6 +4,7 @@ import type { Weighted } from "../../../server/model/netValue.ts";
 import type { Portfolio } from "../../../server/schemas/money.ts";
 import { pageApi } from "../../action/portalApi.ts";
 import { useAnswer } from "../../api/api.tsx";
+import { SCENARIO_KEY } from "../../api/pace.ts";
 import { SCENARIO_ASKING } from "../../parts/loans/useRates.ts";
 import { ownShares, vaultsIn } from "./figures.ts";
 
@@ -34,7 +35,7 @@ export function useProspects(portfolio: Portfolio): Prospects {
     })),
   ].filter(({ valueAssets }) => valueAssets !== "0");
   const answers = useQueries({
-    queries: holdings.map(({ key, read }) => ({ queryKey: ["prospect", ...key], queryFn: read, ...SCENARIO_ASKING })),
+    queries: holdings.map(({ key, read }) => ({ queryKey: [SCENARIO_KEY, "prospect", ...key], queryFn: read, ...SCENARIO_ASKING })),
   });
   return new Map(
     holdings.map(({ key, asset, valueAssets }, place) => {

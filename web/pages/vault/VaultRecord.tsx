@@ -6,6 +6,7 @@ import { shownName } from "../../../server/wording/givenNames.ts";
 import { pageApi } from "../../action/portalApi.ts";
 import { useAnswer, useWholeList } from "../../api/api.tsx";
 import { useCoins } from "../../api/coins.ts";
+import { SCENARIO_KEY } from "../../api/pace.ts";
 import { AddressText } from "../../components/AddressText.tsx";
 import { Figure, Figures } from "../../components/Figure.tsx";
 import { Fold } from "../../components/Fold.tsx";
@@ -27,7 +28,7 @@ export function VaultRecord({ formatter }: { formatter: VaultFormatter }) {
   const asked = useVaultQuery();
   const outlook = useAnswer("/v1/vault/outlook", asked);
   const { data, isError } = useQuery({
-    queryKey: ["vault's prospect", vault.address, vault.cashAssets, vault.isUsable],
+    queryKey: [SCENARIO_KEY, "vault's prospect", vault.address, vault.cashAssets, vault.isUsable],
     queryFn: () => readVault(pageApi, asked.query.currency),
     placeholderData: keepPreviousData,
     ...SCENARIO_ASKING,

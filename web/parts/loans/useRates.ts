@@ -5,7 +5,7 @@ import { marketNow, rateAfterWad } from "../../../server/actions/lending/marketN
 import { yearlyRatesOf, type MarketTotals } from "../../../server/model/market.ts";
 import type { Market } from "../../../server/schemas/markets.ts";
 import { pageApi } from "../../action/portalApi.ts";
-import { pacedInterval } from "../../api/pace.ts";
+import { pacedInterval, SCENARIO_KEY } from "../../api/pace.ts";
 import { useChainReader } from "../../wallet/useChain.ts";
 import { useWallet } from "../../wallet/wallet.tsx";
 import { placeOf } from "./marketNow.ts";
@@ -57,7 +57,7 @@ export function useLendersLoss(market: Market) {
   const { id, totalBorrowShares, totalCollateralShares, priceScaled } = market;
   // All positions are read, so not with each block, but when a loan changes.
   const { data, isError } = useQuery({
-    queryKey: ["lenders' loss", id, totalBorrowShares, totalCollateralShares, priceScaled === null],
+    queryKey: [SCENARIO_KEY, "lenders' loss", id, totalBorrowShares, totalCollateralShares, priceScaled === null],
     queryFn: () => readLendersLoss(pageApi, market),
     ...SCENARIO_ASKING,
   });
