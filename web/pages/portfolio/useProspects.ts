@@ -35,7 +35,11 @@ export function useProspects(portfolio: Portfolio): Prospects {
     })),
   ].filter(({ valueAssets }) => valueAssets !== "0");
   const answers = useQueries({
-    queries: holdings.map(({ key, read }) => ({ queryKey: [SCENARIO_KEY, "prospect", ...key], queryFn: read, ...SCENARIO_ASKING })),
+    queries: holdings.map(({ key, read }) => ({
+      queryKey: [SCENARIO_KEY, "prospect", ...key],
+      queryFn: read,
+      ...SCENARIO_ASKING,
+    })),
   });
   return new Map(
     holdings.map(({ key, asset, valueAssets }, place) => {
