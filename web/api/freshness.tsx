@@ -43,11 +43,13 @@ export function FreshnessProvider({ children }: { children: ReactNode }) {
     let hasNews = false;
     const askAgain = (isNews: boolean) => {
       hasNews ||= isNews;
+      // An idle tab's turn does not wait, so that it is answered before the next block.
+      const waitMs = isIdle() && !isNews ? 0 : SETTLE_MS;
       settling ??= setTimeout(() => {
         void refresh(client, [API_KEY], hasNews, document.hidden);
         if (isIdle()) void refresh(client, [SCENARIO_KEY], false, document.hidden);
         [settling, hasNews] = [undefined, false];
-      }, SETTLE_MS);
+      }, waitMs);
     };
     const stand = (contact: Contact, headBlock?: string) => {
       visit.hasStream = contact === "live";
