@@ -13,6 +13,7 @@ import { Section } from "../../components/Section.tsx";
 import { amountText } from "../../format.ts";
 import { useLanguage, useWords } from "../../language.tsx";
 import { useOwn } from "../../own.ts";
+import { useSentence } from "../../signs.tsx";
 import { knownSum } from "./figures.ts";
 import { LoansTable } from "./LoansTable.tsx";
 import { portfolioWords } from "./portfolioWords.ts";
@@ -100,11 +101,14 @@ function Cash({ of }: { of: Pick<Wealth, "asset" | "assetSymbol" | "assetDecimal
 function OwnProspect({ of, portfolio, prospects }: { of: Wealth; portfolio: Portfolio; prospects: Prospects }) {
   const words = useWords(portfolioWords);
   const { language } = useLanguage();
+  const sentence = useSentence();
   const holdings = [...prospects.values()].filter(({ asset }) => asset === of.asset);
   if (holdings.length === 0) return null;
   const own = ownProspectOf(holdings, debtsIn(portfolio, of.asset));
   const money = (assets: bigint | null) =>
-    assets === null ? words.unknown : `${amountText(assets, of.assetDecimalCount, language)} ${of.assetSymbol}`;
+    assets === null
+      ? words.unknown
+      : sentence(`${amountText(assets, of.assetDecimalCount, language)} ${of.assetSymbol}`);
   const isOwing = own.ownAssets !== null && own.ownAssets <= 0n;
   const notes = {
     loss: words.loss,
