@@ -78,10 +78,12 @@ describe("portal: the sample of a payout's hours", () => {
   });
 
   it("counts only a proof of a reading or of its absence as proven, and names each broken hour", async () => {
-    resultOf = ({ drawIndex }) => ["open", "broken", "absent"][drawIndex - 1] ?? "proven";
+    // A draw that repeats an hour is skipped, so only the order of the hours is the same for every seed.
+    const results = ["open", "broken", "absent"];
+    resultOf = () => results.shift() ?? "proven";
     const sample = (await drawn())();
     expect(sample).to.include({ totalCount: 82n, drawnCount: 30, provenCount: 28, isRunning: false });
-    expect(sample.broken.map(({ drawIndex }) => drawIndex)).to.deep.equal([2]);
+    expect(sample.broken).to.deep.equal([sample.hours[1]]);
   });
 
   it("has all hours if there are fewer than thirty", async () => {
