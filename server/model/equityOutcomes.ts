@@ -83,18 +83,18 @@ export function largestLesseeOf(lots: readonly Pick<LotAhead, "lessee" | "rents"
   };
 }
 
-/** The equity's payments in the base case, for a facility that draws only at `startAt`. Earlier rent stays the operator's. */
+/** The lots of a facility that draws only at `startAt`. Earlier rent stays the operator's. */
+export function drawnAt(lots: readonly LotAhead[], startAt: bigint): LotAhead[] {
+  return lots.map((lot) => ({ ...lot, rents: lot.rents.filter(({ periodEndAt = 0n }) => periodEndAt > startAt) }));
+}
+
+/** The equity's payments in the base case, for a facility that draws only at `startAt`. */
 export function basePaymentsFrom(
   facility: model.Facility,
   lots: readonly LotAhead[],
   startAt: bigint,
 ): EquityOutcome["payments"] {
-  const later = lots.map((lot) => ({
-    ...lot,
-    rents: lot.rents.filter(({ periodEndAt = 0n }) => periodEndAt > startAt),
-    bidAt: (timeAt: bigint) => lot.bookAt(timeAt) * PREMISES.Base.bid,
-  }));
-  return runOff(openRunOff(facility, later, startAt, 0n)).payments;
+  return runOff(openRunOff(facility, stressedLots("Base", drawnAt(lots, startAt), startAt), startAt, 0n)).payments;
 }
 
 /** When a lot is sold outside enforcement. Its first auction ends at its book value, and each further one falls lower. */

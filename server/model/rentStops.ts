@@ -3,6 +3,7 @@ import type { CoursePoint, EquityOutcome, EquityOutcomes, Stop } from "../schema
 import { committedRent } from "./committedRent.ts";
 import { classOwedAtExit } from "./earlyExit.ts";
 import {
+  drawnAt,
   largestLesseeOf,
   openRunOff,
   runDate,
@@ -26,6 +27,8 @@ export interface LeavableLot extends LotAhead {
 
 type Forecast = Required<Pick<EquityOutcomes, "outcomes" | "defaultLossAssets" | "stops" | "course" | "forcedSale">>;
 
+const STOPS_AT_ONCE = ["Default", "Downturn"] as const;
+
 /** Runs each scenario once. A loan shows no payments to its equity, which is its borrower, whose return is the hardware. */
 export function forecastOf(
   facility: Facility,
@@ -36,24 +39,15 @@ export function forecastOf(
 ): Forecast {
   const open = (scenario: EquityOutcome["scenario"], of: readonly LotAhead[] = lots) =>
     openRunOff(facility, stressedLots(scenario, of, nowAt), nowAt, paidAssets);
-  const stopOf = (scenario: Stop["scenario"], run: RunOff): Stop => ({
-    scenario,
-    ...runOff(run),
-    ...(isLoan && { payments: [] }),
-    stopAt: String(nowAt),
-    classOwedAssets: [],
-    feeAssets: "0",
-    sale: run.sale ? { ...run.sale, soldAt: String(run.sale.soldAt), assets: String(run.sale.assets) } : null,
-  });
   const runs = { Base: open("Base"), Default: open("Default"), Downturn: open("Downturn") };
-  const stops = [stopOf("Default", runs.Default), stopOf("Downturn", runs.Downturn)];
+  const stops = STOPS_AT_ONCE.map((scenario) => stopOf(scenario, runs[scenario], isLoan));
   // All rent stops in the downturn, so its run tells how long the reserve and the cure times put off a sale.
   const soldAt = runs.Downturn.sale?.soldAt ?? nowAt + SALE_SEC;
   const course = courseOf(runs.Base, soldAt - nowAt);
   const exit = facility.state === "Enforcement" ? undefined : firstExitOf(lots, nowAt);
   if (exit !== undefined)
     stops.unshift({
-      ...stopOf("Leaving", open("Base", exit.lots)),
+      ...stopOf("Leaving", open("Base", exit.lots), isLoan),
       stopAt: String(exit.exitAt),
       classOwedAssets: classOwedAtExit(course, exit.exitAt, facility.terms.cutOffDayCount ?? 0),
       feeAssets: String(exit.feeAssets),
@@ -72,6 +66,30 @@ export function forecastOf(
         saleAssets: String(bidOf(lot, soldAt)),
       })),
     },
+  };
+}
+
+/**
+ * The same stops for a facility that draws only at `startAt`. They can lose more: the reserve has less interest to pay,
+ * so it lasts longer and puts off the sale.
+ */
+export function stopsFrom(facility: Facility, lots: readonly LotAhead[], startAt: bigint, isLoan: boolean): Stop[] {
+  return STOPS_AT_ONCE.map((scenario) => {
+    const run = openRunOff(facility, stressedLots(scenario, drawnAt(lots, startAt), startAt), startAt, 0n);
+    return stopOf(scenario, run, isLoan);
+  });
+}
+
+/** Takes a run from its start to its end. */
+function stopOf(scenario: Stop["scenario"], run: RunOff, isLoan: boolean): Stop {
+  return {
+    scenario,
+    stopAt: String(run.nowAt),
+    ...runOff(run),
+    ...(isLoan && { payments: [] }),
+    classOwedAssets: [],
+    feeAssets: "0",
+    sale: run.sale ? { ...run.sale, soldAt: String(run.sale.soldAt), assets: String(run.sale.assets) } : null,
   };
 }
 

@@ -31,7 +31,7 @@ const StopSchema = Type.Object(
   {
     ...OutcomeSchema.properties,
     scenario: oneOf(["Leaving", "Default", "Downturn"] as const),
-    stopAt: Type.String({ ...UnixTime, description: "now, or in Leaving the largest lessee's first exit" }),
+    stopAt: Type.String({ ...UnixTime, description: "when rent stops; in Leaving, the largest lessee's first exit" }),
     classOwedAssets: Type.Array(Amount, {
       description: "in Leaving: each senior tranche's debt after the last rent before the exit; otherwise empty",
     }),
@@ -110,6 +110,11 @@ export const EquityOutcomesSchema = Type.Object(
       }),
     ),
     defaulter: Type.Optional(DefaulterSchema),
+    lateStops: Type.Optional(
+      Type.Array(StopSchema, {
+        description: "during a raise: Default and Downturn if it ends at its deadline, and rent stops only then",
+      }),
+    ),
     lateBasePayments: Type.Optional(
       Type.Array(Payments.items, {
         description:

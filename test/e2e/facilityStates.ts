@@ -94,6 +94,21 @@ export async function checkFacilityStates(stage: Stage): Promise<void> {
         .and.not.match(hides);
       expect(await clipped(page), name).to.deep.equal([]);
     }
+    const stop = { payments: [], stopAt: AT, classOwedAssets: [], feeAssets: "0", sale: null };
+    const losing = (scenario: string, assets: string) => ({
+      ...stop,
+      scenario,
+      seniorLossAssets: assets,
+      classLossAssets: [assets],
+    });
+    const all = `${ASSETS}000`;
+    const stops = [{ ...losing("Leaving", all), classOwedAssets: [ASSETS] }, losing("Default", ASSETS)];
+    await openChanged(page, stage.performing, { outcomes: { stops, lateStops: [losing("Default", all)] } });
+    await page.getByRole("tab", { name: "Collateral" }).click();
+    const rows = await page.locator(".stops tbody").innerText();
+    expect(rows).to.match(/−100% if the raise ends at its deadline/);
+    // Unpaid future interest can exceed the debt at the exit, but a holder loses no more than that debt.
+    expect(rows).to.match(/of what is then owed\s+−(\S+)\s+of \1 then owed/);
     // The vault holds this facility's senior tranche, so its page repeats the warning.
     const earlyExit = { leaseId: "1", lotId: "1", exitAt: AT, feeAssets: "0", owedAssets: ASSETS, leaseCount: 1 };
     await openChanged(page, stage.performing, { pool: { earlyExit } });

@@ -8,7 +8,7 @@ import * as model from "../../model/facility.ts";
 import { limitOf } from "../../model/financing/advance.ts";
 import { leaseRents } from "../../model/financing/rents.ts";
 import { isHourly, payoffValuerOf, readLot, startNow, type ReadLot } from "../../model/lotsAhead.ts";
-import { forecastOf, type LeavableLot } from "../../model/rentStops.ts";
+import { forecastOf, stopsFrom, type LeavableLot } from "../../model/rentStops.ts";
 import { replayFor } from "../../older/replay.ts";
 import { max } from "../../protocol/bigints.ts";
 import type { Contracts } from "../../protocol/contracts.ts";
@@ -67,8 +67,7 @@ async function outcomesOf(view: InView, contracts: Contracts, stored: Stored): P
   const { settings } = events[0]!.args as EventArgs<"facilities", "FacilityCreated">;
   const paidAssets = paidToEquity(books);
   const lateAt = max(head.time, BigInt(facility.raiseUntilAt));
-  const late =
-    facility.state === "Raising" && facility.ownership !== "loan" ? replayFor(facility)(events).facility : undefined;
+  const late = facility.state === "Raising" ? replayFor(facility)(events).facility : undefined;
   if (!isStarted) {
     const limits = await limitsOf(facts, books, BigInt(settings.advanceBps));
     startNow(books, limits, head.time);
@@ -86,13 +85,15 @@ async function outcomesOf(view: InView, contracts: Contracts, stored: Stored): P
   const lots = await atMost(AT_ONCE, [...books.lots.keys()], async (lotId) =>
     withAllRent(facts, leases, await readLot(source, lotId)),
   );
-  const forecast = forecastOf(books, lots, head.time, paidAssets, facility.ownership === "loan");
+  const isLoan = facility.ownership === "loan";
+  const forecast = forecastOf(books, lots, head.time, paidAssets, isLoan);
   const defaulter = await defaulterOf(facts, lots);
   const answer = {
     ...none,
     ...forecast,
     ...(defaulter && { defaulter }),
-    ...(late && { lateBasePayments: basePaymentsFrom(late, lots, lateAt) }),
+    ...(late && { lateStops: stopsFrom(late, lots, lateAt, isLoan) }),
+    ...(late && !isLoan && { lateBasePayments: basePaymentsFrom(late, lots, lateAt) }),
   };
   const isRentKnown = (lot: ReadLot) => !isHourly(lot) || leases.some(({ leaseId }) => leaseId === String(lot.leaseId));
   if (!isCallablePurchase(facility) || !lots.every(isRentKnown)) return answer;

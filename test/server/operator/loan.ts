@@ -466,8 +466,10 @@ describe("operator borrow", function () {
     it("loses in no scenario more than its subscribers were told during the raise", async () => {
       const { stops } = await getJson<EquityOutcomes>(program!, `/v1/facilities/${facility}/outcomes`);
       expect(stops!.map(({ scenario }) => scenario)).to.deep.equal(["Leaving", "Default", "Downturn"]);
-      for (const [place, { scenario, seniorLossAssets }] of stops!.entries()) {
-        const moreAssets = BigInt(seniorLossAssets) - BigInt(offered.stops![place]!.seniorLossAssets);
+      for (const { scenario, seniorLossAssets } of stops!) {
+        // This raise has ended at its deadline.
+        const told = [...offered.lateStops!, ...offered.stops!].find((stop) => stop.scenario === scenario)!;
+        const moreAssets = BigInt(seniorLossAssets) - BigInt(told.seniorLossAssets);
         // A raise that had ended at once would have cost a day's interest more.
         expect(moreAssets, scenario).to.be.within(-BigInt(loan.principalAssets) / 1_000n, USD);
       }

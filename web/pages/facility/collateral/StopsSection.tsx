@@ -1,3 +1,4 @@
+import { resultsOf } from "../../../../server/model/buying.ts";
 import { PREMISES } from "../../../../server/model/premises.ts";
 import type { Stop } from "../../../../server/schemas/outcomes.ts";
 import { percentExactText } from "../../../../server/wording/ratios.ts";
@@ -24,6 +25,7 @@ export function StopsSection({ facts, of, leases, outcomes, results, equity, sta
     defaulter && (defaulter.isOverdue ? offer.overdue : offer.chance(percentText(chanceOf(defaulter).bps, language)));
   const lossOf = (bps: number | undefined) =>
     bps === undefined ? unknown : bps === 0 ? words.none : lossText(bps, language);
+  const late = outcomes?.lateStops ? resultsOf(facility, of, { ...outcomes, stops: outcomes.lateStops }) : {};
 
   const rowOf = ({ scenario, stopAt, feeAssets, sale, classOwedAssets, seniorLossAssets }: Stop) => {
     const isLeaving = scenario === "Leaving";
@@ -34,6 +36,8 @@ export function StopsSection({ facts, of, leases, outcomes, results, equity, sta
     const thenAssets = result?.lossBps ? classOwedAssets[of.classIndex] : undefined;
     const ownAssets = thenAssets === undefined ? undefined : stake?.partOf(BigInt(thenAssets));
     const ofThen = ownAssets !== undefined && words.ofThen(whole(ownAssets, stake?.digitCount));
+    const lateBps = isLeaving ? 0 : (late[scenario]?.lossBps ?? 0);
+    const ifLate = result !== undefined && lateBps > result.lossBps && words.ifLate(lossText(lateBps, language));
     const later = sale && words.soldLater(whole(BigInt(sale.assets)), month(sale.soldAt));
     return [
       noted(<b>{defaulter || scenario !== "Default" ? words.stops[scenario] : words.noMoreRent}</b>, when.join(" · ")),
@@ -51,7 +55,7 @@ export function StopsSection({ facts, of, leases, outcomes, results, equity, sta
         : noted(offer.noSale, later ?? (seniorLossAssets === "0" && words.isRepaid)),
       noted(
         <b className={`figure small ${result?.lossBps === 0 ? "" : "loss"}`}>{lossOf(result?.lossBps)}</b>,
-        thenAssets && words.thenOwed,
+        thenAssets ? words.thenOwed : ifLate,
       ),
       result && stake ? noted(whole(-stake.shownLossIn(result, ownAssets), stake.digitCount), ofThen) : unknown,
       lossOf(equity?.[scenario]?.lossBps),

@@ -132,6 +132,7 @@ export const backingWords = inBoth({
     soldLater: (amount: string, month: string) => `Sales bring ${amount} by ${month}`,
     isRepaid: "The debt is repaid without one",
     thenOwed: "of what is then owed",
+    ifLate: (loss: string) => `${loss} if the raise ends at its deadline`,
     ofThen: (amount: string) => `of ${amount} then owed`,
     caution: "A fee is only as good as the lessee. A fire, missing GPUs or frozen cash can take everything.",
     // the lots
@@ -286,6 +287,7 @@ export const backingWords = inBoth({
     soldLater: (amount, month) => `${month}までの売却で${amount}`,
     isRepaid: "売却せずに完済",
     thenOwed: "その時点の債権額比",
+    ifLate: (loss) => `募集が期限に終了する場合は${loss}`,
     ofThen: (amount) => `その時点の債権額${amount}のうち`,
     caution:
       "解約金の回収はリース先の支払能力次第です。火災、GPUの所在不明、資金の凍結により全額を失うこともあります。",
