@@ -1,3 +1,5 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+
 import { expect } from "chai";
 import { makeError, type JsonRpcProvider } from "ethers";
 
@@ -86,6 +88,26 @@ describe("calls to contracts", () => {
     await ask();
     const methods = sent.map(({ method }) => method);
     expect(methods).to.deep.equal(["eth_getCode", "eth_call", "eth_call", "eth_call", "eth_call"]);
+  });
+
+  it("are gathered while the node answers earlier ones, but do not wait for an answer that never comes", async () => {
+    const { addresses } = sampleSources().deployment();
+    let isHung = false;
+    const hanging = ((...asked: Parameters<typeof send>) => {
+      const answered = send(...asked);
+      return isHung ? new Promise(() => undefined) : answered;
+    }) as typeof send;
+    const { vault, bonds } = contractsAfter({ send: hanging }, addresses, { hash: HASH });
+    await Promise.all([vault.totalAssets(), vault.freeAssets()]);
+    isHung = true;
+    void bonds.ledgerAssets();
+    while (callCount() < 2) await nextTurn();
+    isHung = false;
+    const first = vault.balanceOf(ADDRESS);
+    await nextTurn();
+    await nextTurn();
+    await Promise.all([first, vault.totalSupply()]);
+    expect(callCount()).to.equal(3);
   });
 
   it("are made once a block", async () => {
