@@ -35,6 +35,9 @@ export default defineConfig(({ command }) => {
               { name: "shell", tags: ["$initial"], test: /(?<!portal)\.tsx?$/ },
               // Nearly every page shows amounts and tables. As a dozen files, they would be larger and take longer.
               { name: "tables", test: /components\/(?:Amount|Badges|DataTable|Figure|Fold|Money|Section|When)\.tsx$/ },
+              // The same holds for a tranche's figures, which the first page, a facility and the portfolio show.
+              { name: "tranche", test: /tranche\/(?:listingWords|offerList|useTranche)\.ts$|Arrears\.tsx$/ },
+              { name: "map", test: /GpuMap\.tsx$|\/SimpleGrid\.mjs$/ },
             ],
           },
         },

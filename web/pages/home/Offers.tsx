@@ -13,11 +13,9 @@ import { partsWords } from "../../words/parts.ts";
 import { trancheName } from "../../parts/tranche/trancheTexts.ts";
 import { trancheWords } from "../../parts/tranche/trancheWords.ts";
 import { FacilityTable } from "./FacilityTable.tsx";
-import { shownRowsOf, trancheHref, type Tranche } from "../../parts/tranche/offerList.ts";
+import { ROW_COUNT, shownRowsOf, trancheHref, type Tranche } from "../../parts/tranche/offerList.ts";
 import { OfferRow } from "./OfferRow.tsx";
 
-/** Each row sends requests of its own, so only this many are added at a time. */
-const ROW_COUNT = 5;
 const MOST_NAMED = 3;
 
 interface OffersProps {

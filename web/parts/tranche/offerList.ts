@@ -6,6 +6,9 @@ import type { FacilityClass } from "../../../server/schemas/facilities.ts";
 
 // Which tranches the first page offers, and in which order. This needs no request for any single facility.
 
+/** Each row sends requests of its own, so only this many are added at a time. */
+export const ROW_COUNT = 5;
+
 export interface Tranche {
   readonly facility: Facility;
   readonly of: FacilityClass;
