@@ -85,11 +85,16 @@ export function floorWh(energyMJ: bigint, carriedMJ: bigint): Floored {
   return floorCarry(energyMJ, carriedMJ, MJ_PER_WH);
 }
 
+const POWERS_OF_TEN = /* @__PURE__ */ Array.from({ length: 20 }, (_, exponent) => 10n ** BigInt(exponent));
+const tenTo = (exponent: number) => POWERS_OF_TEN[exponent] ?? 10n ** BigInt(exponent);
+
 /**
  * A decimal text times 10^decimals, with any further digits cut off; `null` if the text is not a finite decimal.
  * Accepts an exponent, as Go and Prometheus print floats. The result is exact, because no float is used.
  */
 export function parseScaled(text: string, decimals: number): bigint | null {
+  // Most values of a scrape are whole numbers.
+  if (decimals >= 0 && /^[0-9]{1,40}$/.test(text)) return BigInt(text) * tenTo(decimals);
   const match = /^([+-]?)([0-9]{1,40})?(?:\.([0-9]{0,40}))?(?:[eE]([+-]?[0-9]{1,3}))?$/.exec(text);
   if (match === null) return null;
   const [, sign, whole = "", fraction = "", exponent = "0"] = match;
@@ -97,7 +102,7 @@ export function parseScaled(text: string, decimals: number): bigint | null {
   const shift = decimals + Number(exponent) - fraction.length;
   const digits = BigInt(whole + fraction);
   if (shift === 0) return sign === "-" ? -digits : digits;
-  const size = shift > 0 ? digits * 10n ** BigInt(shift) : digits / 10n ** BigInt(-shift);
+  const size = shift > 0 ? digits * tenTo(shift) : digits / tenTo(-shift);
   return sign === "-" ? -size : size;
 }
 

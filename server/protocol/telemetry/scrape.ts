@@ -348,8 +348,10 @@ function joinDies({ dies, values }: Board): void {
 function takeLabels(board: Board, series: Series): void {
   if (board.model === "") board.model = labelOf(series, ...MODELS);
   // Slurm's ids begin at 1, and some sites write 0, -1 or N/A for an idle GPU. A pod can have any name.
-  const isJob = (id: string) => id !== "" && !isNoName(id) && !/^-\d+$/.test(id);
-  board.job ||= JOBS.map((name) => labelOf(series, name)).find(isJob) ?? "";
+  for (const name of JOBS) {
+    const id = board.job === "" ? labelOf(series, name) : "";
+    if (id !== "" && !isNoName(id) && !/^-\d+$/.test(id)) board.job = id;
+  }
   const pod = labelOf(series, POD);
   if (pod !== "") board.pods.set(pod, { hasNamespace: labelOf(series, NAMESPACE) !== "" });
 }
@@ -401,7 +403,7 @@ function sampleOf(board: Board, workloadOf: (board: Board) => string): GpuSample
   const [sm, engine] = [valueOf("smActivePpm"), valueOf("engineActivePpm")];
   const smSource = sm !== null ? "sm" : engine !== null ? "engine" : null;
   const [energyMJ, powerMilliW] = [valueOf("energyMJ"), valueOf("powerMilliW")];
-  const ignored = workload === "" ? ignoredIn(board, workloadOf) : undefined;
+  const ignored = workload === "" && board.oldCounters.length > 0 ? ignoredIn(board, workloadOf) : undefined;
   const sample: GpuSample = {
     uuid,
     model,
@@ -461,6 +463,8 @@ interface Counter {
 /** Live MIG slices are read one by one, so their counters can differ by an interval of the exporter, usually 30 s. */
 const MAX_SLICE_LAG_SEC = 60n;
 
+const NO_SERIES: ReadonlySet<Series> = new Set();
+
 const labelsOf = ({ labels }: Series) => JSON.stringify([...labels].sort(([a], [b]) => (a < b ? -1 : 1)));
 
 /** The power in the series with the same labels as the given one, or 0 if there is none. */
@@ -498,9 +502,15 @@ function oldCountersIn(counters: readonly Counter[], all: readonly Series[]): Co
  * counter, so their series are old if only old counters of the board name their workload.
  */
 function oldCopiesIn(all: readonly Series[]): ReadonlySet<Series> {
-  const counters = all.flatMap((series): Counter | [] => {
+  const energies: { series: Series; quantity: Quantity }[] = [];
+  for (const series of all) {
     const quantity = quantityOf(series.name, series.labels);
-    if (quantity?.field !== "energyMJ") return [];
+    if (quantity?.field === "energyMJ") energies.push({ series, quantity });
+  }
+  // Usually each board has one counter, and then none is old.
+  const boardCount = () => new Set(energies.map(({ series, quantity }) => nameOf(series, quantity))).size;
+  if (energies.length < 2 || boardCount() === energies.length) return NO_SERIES;
+  const counters = energies.flatMap(({ series, quantity }): Counter | [] => {
     const value = readValue(series.value, quantity);
     if (typeof value === "string") return [];
     const places = [AMD_SLICE, AMD_UUID, AMD_DIE].map((name) => labelOf(series, name));
