@@ -1,5 +1,5 @@
 import { cpSync, existsSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { chromium, type Browser, type Page } from "playwright-core";
 
@@ -19,7 +19,7 @@ import { roundsOf, timeOf, type Visit } from "./visits.ts";
 
 // Measures the portal in Chromium: how soon three pages have their figures, and what five idle pages cost the node. A
 // build's `rackbond api` serves them from the system's database, and reaches its chain through a provider with
-// Multicall3. Another version is measured in the same way, after this one.
+// Multicall3. Another version is measured in the same way. Their visits take turns, because a machine's speed varies.
 
 /** The shortest polling interval that the guide advises. Each look finds a new block without events. */
 const POLL_SEC = 5;
@@ -38,6 +38,7 @@ type Log = (line: string) => void;
 type Figure = Pick<Row, "name" | "unit" | "value" | "target"> & { readonly share?: number };
 
 interface Served {
+  readonly build: string;
   readonly job: Job;
   readonly node: Provider;
   /** Opens a tab of a new browser, by default without an account. */
@@ -53,18 +54,15 @@ export async function tabsRows(
 ): Promise<Row[]> {
   const other = beside && (existsSync(join(beside, "web/dist")) ? resolve(beside) : buildOf(beside));
   return await inSystem(data, async (job, folder) => {
-    const measure = async (build: string) => {
-      log(`the portal of ${build}`);
-      const closing = openClosing();
-      try {
-        const served = await serve(build, job, folder, closing);
-        return [...(await visitFigures(served, log)), await idleFigure(served, log)];
-      } finally {
-        await closing.close();
-      }
+    const closing = openClosing();
+    const measure = async () => {
+      const builds = [await serve(ROOT, job, folder, closing)];
+      if (other !== undefined) builds.push(await serve(other, job, folder, closing));
+      const figures = await visitFigures(builds, log);
+      for (const [place, served] of builds.entries()) figures[place]!.push(await idleFigure(served, log));
+      return figures;
     };
-    const own = await measure(ROOT);
-    const others = other === undefined ? [] : await measure(other);
+    const [own = [], others = []] = await measure().finally(() => closing.close());
     return own.map(({ share, ...figure }, place) => {
       const value = others[place]?.value;
       if (value === undefined) return rowOf(figure);
@@ -78,7 +76,7 @@ async function serve(build: string, job: Job, folder: string, closing: Closing):
   const node = await startProvider({ url: job.chainUrl });
   closing.add(() => node.close());
   // The system holds the lock on its own folder.
-  const data = join(folder, "tabs");
+  const data = join(folder, `tabs-${basename(build)}`);
   cpSync(join(folder, "files"), join(data, "files"), { recursive: true });
   const variables = {
     RACKBOND_DEPLOYMENT: job.deploymentFile,
@@ -99,6 +97,7 @@ async function serve(build: string, job: Job, folder: string, closing: Closing):
   const investor = job.world.cast.investors[0]!;
   const [name = "", value = ""] = (await signIn(url, investor)).split("=");
   return {
+    build,
     job,
     node,
     async newTab(hasAccount = false) {
@@ -124,38 +123,45 @@ async function serve(build: string, job: Job, folder: string, closing: Closing):
 }
 
 /** Each visit follows a new block, so that the API has kept no answer. The first one warms the server up. */
-async function visitFigures(served: Served, log: Log): Promise<Figure[]> {
+async function visitFigures(builds: readonly Served[], log: Log): Promise<Figure[][]> {
   const visits: Visit[] = [
     { name: "the first page", path: "/", part: ".home-offers" },
-    { name: "a facility", path: facilityPathOf(served), part: "main" },
+    { name: "a facility", path: facilityPathOf(builds[0]!), part: "main" },
     { name: "the portfolio", path: "/portfolio", part: "main" },
   ];
-  const figures: Figure[] = [];
+  const figures = builds.map((): Figure[] => []);
   for (const visit of visits) {
-    const inNewTab = async <T>(measure: (page: Page, visit: Visit) => Promise<T>) => {
-      await served.newBlock();
-      const page = await served.newTab(visit.path === "/portfolio");
-      return await measure(page, visit).finally(() => page.close());
+    const inEach = async <T>(measure: (page: Page, visit: Visit) => Promise<T>) => {
+      const results: T[] = [];
+      for (const served of builds) {
+        await served.newBlock();
+        const page = await served.newTab(visit.path === "/portfolio");
+        results.push(await measure(page, visit).finally(() => page.close()));
+      }
+      return results;
     };
-    const { rounds, repeated } = await inNewTab(roundsOf);
-    const times: number[] = [];
-    while (times.length < VISIT_COUNT) times.push(await inNewTab(timeOf));
-    log(`${visit.name}: ${times.join(", ")} ms`);
-    for (const [place, round] of rounds.entries()) log(`  round ${place + 1}: ${shortened(round)}`);
-    if (repeated.length > 0) log(`  again: ${shortened(repeated)}`);
-    const [name, isFirst] = [`tabs, ${visit.name}`, visit.path === "/"];
-    const medianMs = times.sort((one, other) => one - other)[(VISIT_COUNT - 1) / 2]!;
-    figures.push(
-      {
-        name: `${name} has its figures after`,
-        unit: "ms",
-        value: medianMs,
-        target: MAX_VISIT_MS,
-        share: isFirst ? SHARE_OF_OLDER : 1,
-      },
-      { name: `${name} asks in`, unit: "rounds", value: rounds.length, target: isFirst ? 2 : 3 },
-      { name: `${name} asks twice`, unit: "requests", value: repeated.length, target: 0 },
-    );
+    const asked = await inEach(roundsOf);
+    const turns: number[][] = [];
+    while (turns.length < VISIT_COUNT) turns.push(await inEach(timeOf));
+    for (const [place, { rounds, repeated }] of asked.entries()) {
+      const times = turns.map((turn) => turn[place]!);
+      log(`${visit.name} of ${builds[place]!.build}: ${times.join(", ")} ms`);
+      for (const [index, round] of rounds.entries()) log(`  round ${index + 1}: ${shortened(round)}`);
+      if (repeated.length > 0) log(`  again: ${shortened(repeated)}`);
+      const [name, isFirst] = [`tabs, ${visit.name}`, visit.path === "/"];
+      const medianMs = times.sort((one, other) => one - other)[(VISIT_COUNT - 1) / 2]!;
+      figures[place]!.push(
+        {
+          name: `${name} has its figures after`,
+          unit: "ms",
+          value: medianMs,
+          target: MAX_VISIT_MS,
+          share: isFirst ? SHARE_OF_OLDER : 1,
+        },
+        { name: `${name} asks in`, unit: "rounds", value: rounds.length, target: isFirst ? 2 : 3 },
+        { name: `${name} asks twice`, unit: "requests", value: repeated.length, target: 0 },
+      );
+    }
   }
   return figures;
 }
@@ -164,9 +170,11 @@ async function visitFigures(served: Served, log: Log): Promise<Figure[]> {
 async function idleFigure(served: Served, log: Log): Promise<Figure> {
   const { job, node } = served;
   const paths = ["/", facilityPathOf(served), "/markets", "/vault", "/trade"];
+  const pages: Page[] = [];
   let answers: { path: string; block: string }[] = [];
   for (const path of paths) {
     const page = await served.newTab();
+    pages.push(page);
     page.on("response", (response) => {
       const block = response.headers()["x-block-number"];
       if (block !== undefined) answers.push({ path, block });
@@ -185,6 +193,7 @@ async function idleFigure(served: Served, log: Log): Promise<Figure> {
     await sleep(TURN_MS);
   } finally {
     clearInterval(timer);
+    await Promise.all(pages.map((page) => page.close()));
   }
   for (const path of paths) {
     const blocks = answers.filter((answer) => answer.path === path).map(({ block }) => block);

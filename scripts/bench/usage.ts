@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 
 // What a program uses together with all processes that it has started, from Linux's /proc.
 
@@ -8,7 +8,15 @@ const read = (pid: number, name: string) => readFileSync(`/proc/${pid}/${name}`,
 
 function sumOver(pid: number, amountOf: (pid: number) => number): number {
   const children = read(pid, `task/${pid}/children`).match(/\d+/g) ?? [];
-  return children.map(Number).reduce((sum, child) => sum + sumOver(child, amountOf), amountOf(pid));
+  const ofChild = (child: number) => {
+    try {
+      return sumOver(child, amountOf);
+    } catch (error) {
+      if (existsSync(`/proc/${child}`)) throw error;
+      return 0; // it has just ended, and its parent has its time
+    }
+  };
+  return children.map(Number).reduce((sum, child) => sum + ofChild(child), 0) + amountOf(pid);
 }
 
 /** User and system time, including that of children that have ended. */
