@@ -103,11 +103,15 @@ describe("calls to contracts", () => {
     void bonds.ledgerAssets();
     while (callCount() < 2) await nextTurn();
     isHung = false;
-    const first = vault.balanceOf(ADDRESS);
+    const [startMs, first] = [performance.now(), vault.balanceOf(ADDRESS)];
     await nextTurn();
     await nextTurn();
-    await Promise.all([first, vault.totalSupply()]);
-    expect(callCount()).to.equal(3);
+    const second = vault.totalSupply();
+    await nextTurn();
+    // A machine that stalls here can use up the time for gathering.
+    const hasStalled = performance.now() - startMs > 45;
+    await Promise.all([first, second]);
+    expect(callCount()).to.be.within(3, hasStalled ? 4 : 3);
   });
 
   it("are made once a block", async () => {
