@@ -1,6 +1,6 @@
 import { expect } from "chai";
 
-/** Chai's `closeTo` takes only integers once any test of the process has loaded Hardhat's matchers. */
+/** Unlike `closeTo`, this takes fractions under `npx hardhat test` too. */
 export function expectNear(actual: number | null | undefined, expected: number, delta: number, name?: string): void {
   expect(actual, name).to.be.within(expected - delta, expected + delta);
 }

@@ -15,6 +15,7 @@ import type { Conservation, PeriodResult, SimulationResult } from "../../simulat
 import { facilityTermsOf } from "../../server/model/dealTerms.ts";
 import { dealText, periodText, summaryText } from "../../simulate/output/text.ts";
 import { xirr } from "../../server/model/yields.ts";
+import { expectNear } from "../near.ts";
 
 const DAY_SEC = 86_400;
 const YEAR_SEC = 365 * DAY_SEC;
@@ -116,11 +117,6 @@ function resultOf(events: string[]): SimulationResult {
   };
 }
 
-/** Chai's own closeTo takes whole numbers only, once the matchers for contracts are loaded. */
-function isNear(actual: number | null | undefined, expected: number, tolerance: number): void {
-  expect(Math.abs((actual ?? NaN) - expected) <= tolerance, `${actual}, not ${expected}`).to.equal(true);
-}
-
 describe("what a simulation gives", () => {
   it("begins with the deal's title, size and term", () =>
     expect(dealText(readDeal("ddtl").content)).to.equal(
@@ -133,14 +129,14 @@ describe("what a simulation gives", () => {
         { at: 0, assets: -1_000_000n },
         { at: YEAR_SEC, assets: 1_100_000n },
       ];
-      isNear(xirr(flows), 0.1, 1e-9);
+      expectNear(xirr(flows), 0.1, 1e-9);
       // Two years at 5 % and a half.
-      isNear(xirr([flows[0]!, { at: 2.5 * YEAR_SEC, assets: 1_500_000n }]), 1.5 ** 0.4 - 1, 1e-9);
+      expectNear(xirr([flows[0]!, { at: 2.5 * YEAR_SEC, assets: 1_500_000n }]), 1.5 ** 0.4 - 1, 1e-9);
       // The example of the spreadsheet function's documentation: 37.3362535 %.
       const example = ["2008-01-01", "2008-03-01", "2008-10-30", "2009-02-15", "2009-04-01"];
       const amounts = [-10_000n, 2_750n, 4_250n, 3_250n, 2_750n];
       const dated = example.map((day, index) => ({ at: Date.parse(day) / 1000, assets: amounts[index]! }));
-      isNear(xirr(dated), 0.373362535, 1e-8);
+      expectNear(xirr(dated), 0.373362535, 1e-8);
     });
 
     it("are found for tiny and huge rates, where Newton's method fails", () => {
@@ -148,8 +144,8 @@ describe("what a simulation gives", () => {
         { at: 0, assets: -1000n },
         ...Array.from({ length: months }, (_, month) => ({ at: (month + 1) * 30 * DAY_SEC, assets })),
       ];
-      isNear(xirr(monthly(100n, 60)), (1 + 0.0996675) ** (365 / 30) - 1, 0.01);
-      isNear(xirr(monthly(1n, 2)), -0.995, 0.005);
+      expectNear(xirr(monthly(100n, 60)), (1 + 0.0996675) ** (365 / 30) - 1, 0.01);
+      expectNear(xirr(monthly(1n, 2)), -0.995, 0.005);
       expect(xirr([{ at: 0, assets: -5n }])).to.equal(null);
       expect(xirr([])).to.equal(null);
     });
@@ -345,7 +341,7 @@ describe("what a simulation gives", () => {
     it("give the expected loss of the committee's report", async () => {
       const { classes } = await runPaths(deal, { paths: 60, seed: "7", threads: 1 }, () => undefined);
       const report = creditReport(deal, { paths: 60, seed: "7" });
-      classes.forEach(({ loss }, index) => isNear(loss.mean, report.classes[index]!.expectedLoss, 1e-12));
+      classes.forEach(({ loss }, index) => expectNear(loss.mean, report.classes[index]!.expectedLoss, 1e-12));
     });
 
     it("are described by quantiles and a histogram that counts each path once", () => {

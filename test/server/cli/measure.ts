@@ -39,7 +39,6 @@ describe("measure", () => {
       expect(rows.at(-1)![name]).to.be.greaterThan(0);
     const figure = (name: string) => Number(rows.at(-1)![name]);
     const shareOf = (name: string) => figure("packedReadingsPerSec") / figure(name);
-    // Once a test has loaded Hardhat's matchers, closeTo takes only integers.
     expect(figure("packedShareOfBare") - shareOf("packedBareVerificationsPerSec")).to.be.within(-0.005, 0.005);
     expect(figure("packedShareOfDer") - shareOf("derVerificationsPerSec")).to.be.within(-0.005, 0.005);
   });
