@@ -119,20 +119,21 @@ describe("oracles with sealed readings", () => {
 
   it("show a stranger nothing of a proposal that lacks one host", async () => {
     const answers: Bundle[] = [];
+    // Each oracle has one of two hosts, and learns of the other only after a proposal was shown. So the first proposal
+    // lacks a host, however many rounds time out before it.
+    const isProposed = () => answers.some(({ messages }) => messages.some(({ type }) => type === "proposal"));
     const oracles = await start((peer) => ({
       ...peer,
-      inventory: () => Promise.resolve([]),
+      inventory: (...args) => (isProposed() ? peer.inventory(...args) : Promise.resolve([])),
       async exchange(bundle) {
         const answer = await peer.exchange({ ...bundle, isAsking: true });
         if (answer !== undefined) answers.push(answer);
         return answer;
       },
     }));
-    for (const oracle of oracles) {
-      await give(oracle, wire(hour(E)));
-      if (oracle.oracleId !== proposerOf(E)) await give(oracle, wire(readingOf(stage, 1, E, { seal })));
-    }
+    for (const oracle of oracles) await give(oracle, wire(readingOf(stage, oracle.oracleId % 2, E, { seal })));
     const { report } = await stage.close(oracles);
+    expect(report.devicesReportingCount).to.equal(2n);
     const messages = answers.flatMap((answer) => answer.messages);
     expect(new Set(messages.flatMap(({ value }) => value ?? [])).size, "proposals").to.be.at.least(2);
     expect(messages.filter((message) => "reason" in message)).to.deep.equal([]);
