@@ -63,7 +63,7 @@ export function figureText(figure: Figure): string {
     case "percent":
       return `${decimalText(figure.bps, 2, figure.digitCount)} %`;
     case "time":
-      return figure.at < YEAR_10000_AT ? utcText(figure.at) : "after the year 9999";
+      return utcText(figure.at);
   }
 }
 
@@ -81,5 +81,3 @@ export function sentence(en: string, ja: string, ...figures: readonly (Figure | 
   const filled = (text: string) => text.replace(/\{(\d)\}/g, (_, place: string) => texts[Number(place)]!);
   return { en: filled(en), ja: filled(ja) };
 }
-
-const YEAR_10000_AT = 253_402_300_800n;

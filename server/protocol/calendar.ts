@@ -41,8 +41,27 @@ export function monthNameOf(at: bigint): string {
   return new Date(Number(at) * 1000).toISOString().slice(0, 7);
 }
 
+const YEAR_10000_AT = 253_402_300_800;
+
+/** What stands for a time that `isFarTime`. */
+export const FAR_TIME = { en: "after the year 9999", ja: "9999年より後" } as const;
+
+/**
+ * Whether a time is too late to be written as a date. The contracts take any 64 bits for a first day of service or an
+ * expiry, and `Date` and `Intl` throw on most of those, so a formatter asks this first.
+ */
+export function isFarTime(at: bigint | number | string): boolean {
+  return Number(at) >= YEAR_10000_AT;
+}
+
+/** A day in UTC as YYYY-MM-DD. */
+export function utcDayText(at: bigint | number | string): string {
+  return isFarTime(at) ? FAR_TIME.en : new Date(Number(at) * 1000).toISOString().slice(0, 10);
+}
+
 /** A time as text in UTC, rounded down to the minute. */
 export function utcText(at: bigint | string): string {
+  if (isFarTime(at)) return FAR_TIME.en;
   return `${new Date(Number(at) * 1000).toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }
 

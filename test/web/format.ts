@@ -6,6 +6,7 @@ import {
   bpsOfWad,
   countText,
   dateText,
+  dateValue,
   epochText,
   isProse,
   localTimeText,
@@ -205,5 +206,22 @@ describe("what the portal shows", () => {
   it("of an address is its beginning and end", () => {
     expect(shortHex("0x688421E20d51A09806Fe276405F465fE47dA5093")).to.equal("0x6884…5093");
     expect(shortHex("0x1234")).to.equal("0x1234");
+  });
+});
+
+describe("a time after the year 9999", () => {
+  const FAR_TIMES = ["253402300800", String(2n ** 44n), String(2n ** 64n - 1n)];
+
+  it("is put into words by every formatter, in both languages", () => {
+    for (const at of FAR_TIMES) {
+      const texts = (spoken: "en" | "ja") =>
+        new Set([dateText(at, spoken, "month"), timeText(at, spoken), localTimeText(at, spoken, "Asia/Tokyo")]);
+      expect([...texts("en"), ...texts("ja")]).to.deep.equal(["after the year 9999", "9999年より後"]);
+      expect(periodText(0, at, "en", "UTC")).to.equal("Jan 1, 1970, 00:00 UTC – after the year 9999");
+    }
+  });
+
+  it("leaves a date field empty", () => {
+    expect(["253402300799", ...FAR_TIMES].map(dateValue)).to.deep.equal(["9999-12-31", "", "", ""]);
   });
 });

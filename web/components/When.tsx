@@ -1,3 +1,4 @@
+import { isFarTime } from "../../server/protocol/calendar.ts";
 import { deadlineText, timeText } from "../format.ts";
 import { useLanguage } from "../language.tsx";
 
@@ -14,6 +15,7 @@ export function When({ at, isDateOnly = false, isLocal = false }: WhenProps) {
   const { language } = useLanguage();
   if (at === null) return <span>—</span>;
   const text = isLocal ? deadlineText(at, language) : timeText(at, language, isDateOnly);
+  if (isFarTime(at)) return <span>{text}</span>;
   // A line may break only before the brackets.
   const [first, inUtc] = text.split(/ (?=\()/);
   return (

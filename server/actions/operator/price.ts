@@ -1,6 +1,7 @@
 import { lotPriceOf, type FacilityRecord, type PriceQuestion } from "../../model/financing/price.ts";
 import { isOlder } from "../../older/marks.ts";
 import type { LotPrice, Price } from "../../schemas/price.ts";
+import { utcDayText } from "../../protocol/calendar.ts";
 import { jsonFields, type EventArgs } from "../../protocol/eventJson.ts";
 import { advanceOf, type Lender } from "../../model/financing/advance.ts";
 import { PRICE_WORDS, priceWarnings, type PriceFormatter } from "../../wording/priceWords.ts";
@@ -50,7 +51,7 @@ export function priceFormatter(unit: Unit, language: Language = "en"): PriceForm
   return {
     words: PRICE_WORDS[language],
     amount: (assets) => figureText(amount(BigInt(assets), unit, 2)),
-    day: (at) => new Date(Number(at) * 1000).toISOString().slice(0, 10),
+    day: utcDayText,
     percent: (bps) => figureText(bps === null ? null : percent(BigInt(bps))),
   };
 }

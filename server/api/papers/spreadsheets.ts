@@ -1,5 +1,6 @@
 import { stringify } from "csv-stringify/sync";
 
+import { FAR_TIME, isFarTime } from "../../protocol/calendar.ts";
 import { withoutFormulas } from "../../protocol/files/cellText.ts";
 import type { Formula } from "../../protocol/files/formula.ts";
 import { formatSigned } from "../../protocol/units.ts";
@@ -29,9 +30,9 @@ function csvCell(cell: PaperCell, decimalCount: number): string {
   if (typeof cell === "string") return asText(cell);
   if ("assets" in cell) return formatSigned(String(cell.assets), decimalCount);
   if ("count" in cell) return String(cell.count);
-  return "dayAt" in cell
-    ? dayText(cell.dayAt)
-    : new Date(Number(cell.timeAt) * 1000).toISOString().slice(0, 19).replace("T", " ");
+  if ("dayAt" in cell) return dayText(cell.dayAt);
+  if (isFarTime(cell.timeAt)) return FAR_TIME.en;
+  return new Date(Number(cell.timeAt) * 1000).toISOString().slice(0, 19).replace("T", " ");
 }
 
 function asText(text: string): string {

@@ -1,3 +1,5 @@
+import { utcDayText } from "../../protocol/calendar.ts";
+
 const SIGNS: Readonly<Record<string, string>> = { USD: "$", EUR: "€", JPY: "¥" };
 
 export function signOf(currency = "USD"): string {
@@ -26,7 +28,7 @@ export function lossText(loss: number): string {
 }
 
 export function dayText(timeAt: number | bigint): string {
-  return new Date(Number(timeAt) * 1000).toISOString().slice(0, 10);
+  return utcDayText(timeAt);
 }
 
 /** Unlike `toFixed`, this rounds 0.595 up, as a spreadsheet does. */

@@ -1,3 +1,4 @@
+import { utcDayText } from "../../protocol/calendar.ts";
 import type { Formula } from "../../protocol/files/formula.ts";
 import { demand } from "../../protocol/refusal.ts";
 
@@ -93,7 +94,7 @@ export function assetsIn(cell: PaperCell): bigint | undefined {
 
 /** A day in UTC as YYYY-MM-DD. */
 export function dayText(timeAt: bigint): string {
-  return new Date(Number(timeAt) * 1000).toISOString().slice(0, 10);
+  return utcDayText(timeAt);
 }
 
 /** The first second of such a day. Refuses one that the calendar lacks. */

@@ -131,7 +131,7 @@ export function valuesTable(held: readonly Holding[], isWithheld: boolean): Pape
     held.map(({ lotId, host, modelName, gpuCount, commissionedAt, ageDayCount, cents }) => [
       idCell(lotId),
       // The registry takes any number as a date.
-      commissionedAt < 1n << 37n ? { dayAt: commissionedAt } : null,
+      { dayAt: commissionedAt },
       decimal(Number(ageDayCount) / 30, 2),
       ...[cents.cost, cents.depreciation].map((assets) => ({ assets })),
       ...[cents.missing, cents.other, cents.eligible].map((assets) => (isWithheld ? NOT_CERTIFIED : { assets })),

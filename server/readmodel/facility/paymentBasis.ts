@@ -119,7 +119,7 @@ function invoicePlaces(receipts: readonly DateReceipt[]) {
 export async function periodsOf({ db }: View, receipts: readonly DateReceipt[]): Promise<InvoicedPeriod[]> {
   const { rows } = await db.query<InvoicedPeriod>(
     `select (select ${EVENT_ID} from (select i.block, i.log_index) e) "eventId", ${opened.text("lotId")}::int8 "lotId",
-       coalesce(nullif(${invoiced.text("statement.gpuCount")}, '0'), ${registered.text("lot.gpuCount")})::int4 "gpuCount",
+       coalesce(nullif(${invoiced.text("statement.gpuCount")}, '0'), ${registered.text("lot.gpuCount")})::float8 "gpuCount",
        ${FROM_AT} "fromAt", ${UNTIL_AT} "untilAt"
      from ${INVOICES} where ${invoiced.is} order by 2, 4`,
     invoicePlaces(receipts),

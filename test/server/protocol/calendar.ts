@@ -1,6 +1,8 @@
 import { expect } from "chai";
 import { readFileSync } from "node:fs";
-import { addMonths, days30360, interestAssets } from "../../../server/protocol/calendar.ts";
+import * as paper from "../../../server/api/papers/report/paper.ts";
+import { addMonths, days30360, interestAssets, utcDayText, utcText } from "../../../server/protocol/calendar.ts";
+import { dayText } from "../../../server/readmodel/audit/paperTable.ts";
 
 const vectors = JSON.parse(readFileSync("test/vectors/calendar.json", "utf8")) as {
   addMonths: { anchorAt: number; datesAt: number[] }[];
@@ -28,5 +30,19 @@ describe("calendar of the protocol", () => {
     expect(interestAssets(36_000_001n, 1_000n, "Thirty360", from, to)).to.equal(310_000n);
     expect(interestAssets(36_000_001n, 1_000n, "Actual360", from, to)).to.equal(290_000n);
     expect(interestAssets(36_000_000n, 1_000n, "Actual360", from, from + 3600n)).to.equal(416n);
+  });
+});
+
+describe("times as text", () => {
+  const lastAt = at("9999-12-31") + 86_399n;
+
+  it("are dates up to the year 9999", () => {
+    expect([utcText(lastAt), utcDayText(lastAt)]).to.deep.equal(["9999-12-31 23:59 UTC", "9999-12-31"]);
+  });
+
+  it("are words for every later time that a contract takes", () => {
+    for (const farAt of [lastAt + 1n, 2n ** 44n, 2n ** 64n - 1n, 2n ** 256n - 1n])
+      for (const text of [utcText, utcDayText, paper.dateText, paper.monthText, paper.timeText, dayText])
+        expect(text(farAt), text.name).to.equal("after the year 9999");
   });
 });

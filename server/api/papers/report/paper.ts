@@ -1,3 +1,4 @@
+import { FAR_TIME, isFarTime } from "../../../protocol/calendar.ts";
 import type { ReportFacts } from "../../../readmodel/facility/reportFacts.ts";
 import type { ClassDate } from "../../../schemas/facilities.ts";
 import { SERVICING_WORDS } from "../../../wording/servicingWords.ts";
@@ -31,7 +32,7 @@ type Time = bigint | string;
 
 function dateFormat(options: Intl.DateTimeFormatOptions) {
   const format = new Intl.DateTimeFormat("en-US", { ...options, timeZone: "UTC" });
-  return (at: Time) => format.format(Number(at) * 1000);
+  return (at: Time) => (isFarTime(at) ? FAR_TIME.en : format.format(Number(at) * 1000));
 }
 
 export const monthText = dateFormat({ month: "long", year: "numeric" });
@@ -39,6 +40,7 @@ export const dayText = dateFormat({ month: "short", day: "numeric" });
 export const dateText = dateFormat({ month: "short", day: "numeric", year: "numeric" });
 
 export function timeText(at: Time): string {
+  if (isFarTime(at)) return FAR_TIME.en;
   return `${dateText(at)}, ${new Date(Number(at) * 1000).toISOString().slice(11, 16)} UTC`;
 }
 

@@ -8,6 +8,7 @@ import { textOfAmount } from "../../../amount.ts";
 import { AmountField, useAmountInput } from "../../../components/AmountField.tsx";
 import { Hint } from "../../../components/Hint.tsx";
 import { Section } from "../../../components/Section.tsx";
+import { dateValue } from "../../../format.ts";
 import { useWords } from "../../../language.tsx";
 import type { Money } from "../../../parts/fleet/money.ts";
 import { useDayOf } from "../register/LotPart.tsx";
@@ -85,8 +86,7 @@ function ReplaceForm({ lotId }: { lotId: string }) {
 
 function CorrectForm({ lot, money, onCorrected }: CorrectionsPartProps) {
   const words = useWords(correctionWords);
-  const commissioned = new Date(Number(lot.commissionedAt) * 1000);
-  const registeredDay = Number.isNaN(commissioned.getTime()) ? "" : commissioned.toISOString().slice(0, 10);
+  const registeredDay = dateValue(lot.commissionedAt);
   const cost = useAmountInput(money.decimalCount, textOfAmount(BigInt(lot.costAssets), money.decimalCount));
   const [day, setDay] = useState(registeredDay);
   const commissionedAt = useDayOf()(day);
