@@ -21,6 +21,7 @@ import { identityAnchor } from "../protocol/telemetry/identity.ts";
 import { identityRootOf, parseIdentities } from "../protocol/telemetry/identityTree.ts";
 import { keccakText } from "../protocol/keccak.ts";
 import type { Lot } from "../protocol/telemetry/lot.ts";
+import { maxLotCountOn } from "../protocol/telemetry/lotList.ts";
 import { unpackMeter } from "../protocol/telemetry/meter.ts";
 import { factorsOf, parseMethodology, type Methodology } from "../protocol/telemetry/methodology.ts";
 import { checkReadingSet, type CheckedSet, type FileKind } from "../protocol/telemetry/publication.ts";
@@ -115,7 +116,10 @@ export function startAudit(options: AuditOptions): Auditor {
   const identities = new Map<bigint, { root: Hex; places: readonly Place[] | undefined }>();
   const keptIdentities: typeof identities = new Map();
   const methodologies = new Map<Hex, Methodology>();
+  const maxLotCount = maxLotCountOn(Number(names.chainId));
   let state: AggregateState | undefined;
+  /** The lots of the report before. */
+  let lastIds: ReadonlySet<bigint> | undefined;
   /** True after an epoch whose files are missing. Meters cannot be recomputed then until the next published state. */
   let isLost = false;
 
@@ -303,7 +307,9 @@ export function startAudit(options: AuditOptions): Auditor {
     const where = `transaction ${one.txHash}`;
     const methodology = await methodologyOf(report);
     registry.moveTo(epochEndAt(epoch));
-    const reported = registry.reportedLots(new Set(report.meters.map(({ lotId }) => lotId)));
+    const namedIds = lotIdsIn(report);
+    const reported = registry.reportedLots(namedIds, { maxLotCount, lastIds });
+    lastIds = namedIds;
     const [expected, found] = [reported, report.meters].map((list) => list.map(({ lotId }) => lotId).join(" "));
     if (expected !== found) onDifference({ epoch, subject: "lots", expected: `${expected}`, found: `${found}`, where });
     const file = `readings ${report.dataHash}`;
@@ -359,6 +365,7 @@ export function startAudit(options: AuditOptions): Auditor {
     async startAfter(before) {
       const last = before.findLast(({ report }) => report !== undefined);
       if (last?.report === undefined) return;
+      lastIds = lotIdsIn(last.report);
       const set = await setOf(last.epoch, last.report);
       if (set === undefined) {
         isLost = true;
@@ -389,6 +396,10 @@ export async function checkMethodology(hash: Hex, lines: AsyncIterable<string>):
   const found = keccakText(text);
   demand(found === hash && more.length === 0, "Methodology_WrongHash", { found });
   return parseMethodology(text);
+}
+
+function lotIdsIn({ meters }: Report): Set<bigint> {
+  return new Set(meters.map(({ lotId }) => lotId));
 }
 
 /** The first difference between two texts, with up to 60 characters on either side. Undefined if they are equal. */

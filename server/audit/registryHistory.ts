@@ -2,7 +2,7 @@ import type { Hex } from "../protocol/bytes.ts";
 import type { SystemContract } from "../protocol/systemContracts.ts";
 import { keptAfterSwap, type KeptRoot } from "../protocol/hardware/keptRoot.ts";
 import { nodeKeyHash } from "../protocol/telemetry/identity.ts";
-import { lotList } from "../protocol/telemetry/lotList.ts";
+import { isTooLarge, lotList, MAX_LOT_COUNT, type Room } from "../protocol/telemetry/lotList.ts";
 import { EPOCH_SEC } from "../protocol/units.ts";
 
 // Rebuilds the registry from its events, as it was at a given time. The time can only move forward.
@@ -56,10 +56,11 @@ export interface RegistryClock {
   /** After a swap: the root that was attested last, while the boards that stayed still count. */
   keptRoot(lotId: bigint): Hex | undefined;
   /**
-   * The lots that the report of an epoch must name, by id. A report may go on naming retired lots, which add nothing to
-   * it: lots in `namedIds` are included even if they were retired long ago.
+   * The lots that the report of an epoch must name, by id. `namedIds` are those that it does name. A report may go on
+   * naming retired lots, which add nothing to it. It may also exceed the limits on the number and size of lots, which
+   * oracles up to 0.8.0 do not have.
    */
-  reportedLots(namedIds?: ReadonlySet<bigint>): RegisteredLot[];
+  reportedLots(namedIds?: ReadonlySet<bigint>, room?: Room): RegisteredLot[];
 }
 
 interface Attestation {
@@ -73,7 +74,7 @@ export function registryClock(events: readonly ContractEvent[]): RegistryClock {
   const nodes = new Map<bigint, RegisteredNode>();
   const firstNodes = new Map<string, bigint>(); // by operator and key hash
   const lots = new Map<bigint, RegisteredLot>();
-  const attestations = new Map<bigint, Attestation[]>();
+  const attestations = new Map<bigint, Attestation[]>(); // only of lots that ever had level 1
   const kept = new Map<bigint, KeptRoot | undefined>();
   const keyHashes = new Map<unknown, Hex>(); // by node
   for (const { name, args } of events)
@@ -112,7 +113,6 @@ export function registryClock(events: readonly ContractEvent[]): RegistryClock {
         isRetired: false,
         retiredAt: undefined,
       });
-      attestations.set(lotId, []);
     }
     if (lot === undefined || lotId === undefined) return;
     if (name === "LotMoved" && siteId !== undefined) lots.set(lotId, { ...lot, siteId });
@@ -129,7 +129,8 @@ export function registryClock(events: readonly ContractEvent[]): RegistryClock {
     if (level !== 1n) return;
     if (name === "Attested" && expiresAt !== undefined) {
       endLevel1(lotId, blockAt);
-      attestations.get(lotId)?.push({ fromAt: blockAt, untilAt: expiresAt });
+      if (!attestations.has(lotId)) attestations.set(lotId, []);
+      attestations.get(lotId)!.push({ fromAt: blockAt, untilAt: expiresAt });
     } else if (name === "AttestationVoided") endLevel1(lotId, blockAt);
   };
 
@@ -160,13 +161,15 @@ export function registryClock(events: readonly ContractEvent[]): RegistryClock {
         attestedAt(attestations.get(lotId) ?? []) !== undefined && lots.get(lotId)?.isRetired === false;
       return root !== undefined && nowAt < root.untilAt && isReported ? root.identityRoot : undefined;
     },
-    reportedLots: (namedIds = new Set()) =>
-      lotList(
-        [...lots.values()].map((lot) => {
-          const retiredAt = namedIds.has(lot.lotId) ? undefined : lot.retiredAt;
-          return { lotId: lot.lotId, attestedAt: attestedAt(attestations.get(lot.lotId) ?? []), retiredAt, lot };
-        }),
-        nowAt,
-      ).map(({ lot }) => lot),
+    reportedLots(namedIds = new Set(), { maxLotCount = MAX_LOT_COUNT, lastIds = new Set() } = {}) {
+      const candidates = [...attestations].map(([lotId, list]) => {
+        const lot = lots.get(lotId)!;
+        const retiredAt = namedIds.has(lotId) ? undefined : lot.retiredAt;
+        return { lotId, gpuCount: lot.gpuCount, attestedAt: attestedAt(list), retiredAt, lot };
+      });
+      const largeIds = [...namedIds].filter((lotId) => isTooLarge(lots.get(lotId)?.gpuCount ?? 0n));
+      const room = { maxLotCount: Math.max(maxLotCount, namedIds.size), lastIds: new Set([...lastIds, ...largeIds]) };
+      return lotList(candidates, nowAt, room).map(({ lot }) => lot);
+    },
   };
 }

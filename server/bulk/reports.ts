@@ -1,6 +1,6 @@
 import { concat } from "ethers";
 
-import { reportedLots } from "../chain/registry.ts";
+import { afterReport, reportedLots } from "../chain/registry.ts";
 import type { OracleConfig, TelemetryHead } from "../chain/telemetryHead.ts";
 import type { KeySigner } from "../keys/key.ts";
 import { REPORT_STRUCT } from "../oracle/filing.ts";
@@ -110,7 +110,8 @@ export function openBulkReporter(host: OracleHost, signers: readonly KeySigner[]
     refusals: Refusal[],
   ): Promise<SignedReport> => {
     const epoch = before.state.epoch + 1n;
-    const directory = await registry.at(epochEndAt(epoch));
+    // The report before is not filed yet.
+    const directory = afterReport(await registry.at(epochEndAt(epoch)), before.state.lots);
     const valid = given.flatMap(({ signature, ...sent }) => {
       const reading = parseSent(sent);
       const verified = { reading, readingHash: readingHash(readingDomain, reading), signature: signature as Hex };

@@ -1,7 +1,7 @@
 import type { Hex } from "../protocol/bytes.ts";
 import { isSameLeaf } from "../protocol/hardware/keptRoot.ts";
 import type { Lot } from "../protocol/telemetry/lot.ts";
-import { MAX_LOT_COUNT, lotList } from "../protocol/telemetry/lotList.ts";
+import { isDue, isTooLarge, lotList, maxLotCountOn, type Room } from "../protocol/telemetry/lotList.ts";
 import { factorsOf, type Methodology } from "../protocol/telemetry/methodology.ts";
 import { Refusal } from "../protocol/refusal.ts";
 import { openQueue } from "../base/queue.ts";
@@ -19,6 +19,7 @@ import {
   type RegistryEvent,
   type Standing,
 } from "./registryFacts.ts";
+import { telemetryHead } from "./telemetryHead.ts";
 
 // The registry as it was at a given time, from the stored events. The devices of a lot come from published files.
 
@@ -49,14 +50,18 @@ export interface DirectoryLot extends Standing {
 }
 
 /** Who may report what. `nodes` has only nodes that have devices and are not revoked. */
-export interface Directory {
+export interface Directory extends Room {
   readonly lots: ReadonlyMap<bigint, DirectoryLot>;
   readonly nodes: ReadonlyMap<bigint, Node>;
+  /** Whether a report may lack room for an attested lot. Only then does its list depend on `lastIds`. */
+  readonly isCrowded?: boolean;
 }
 
 export interface DirectoryOptions extends IdentitySources {
   readonly db: Db;
   readonly methodology: Methodology;
+  /** Decides the limit on the lots of a report. Without it, that is the limit of a public network. */
+  readonly chainId?: number;
   /** Changes whenever the stored events change. */
   readonly version: () => number;
 }
@@ -79,11 +84,14 @@ interface Built {
   readonly tookMs: number;
 }
 
+type Named = Pick<Lot, "lotId">;
+
 const KEPT_COUNT = 4;
 const LAST_AT = (1n << 63n) - 1n;
 
 export function openRegistry(options: DirectoryOptions): Registry {
   const { db, methodology } = options;
+  const maxLotCount = maxLotCountOn(options.chainId);
   const directories = new Map<string, Built>();
   let answers = { version: -1, marks: new Map<bigint, string>() };
 
@@ -138,7 +146,10 @@ export function openRegistry(options: DirectoryOptions): Registry {
       }
     }
     const missing = sought.filter(isMissing);
-    return { directory: { lots, nodes }, wanted, missing, builtMs, tookMs: performance.now() - builtMs };
+    const attested = [...lots.values()].filter((one) => one.attestedAt !== undefined);
+    const isCrowded = attested.length > maxLotCount || attested.some(({ lot }) => isTooLarge(lot.gpuCount));
+    const directory = { lots, nodes, maxLotCount, isCrowded };
+    return { directory, wanted, missing, builtMs, tookMs: performance.now() - builtMs };
   };
 
   /** A text that differs between two states of the events, also if a re-org replaced some of them. */
@@ -181,9 +192,24 @@ export function openRegistry(options: DirectoryOptions): Registry {
     }
   };
 
+  let newest = { version: -1, list: "", meters: [] as readonly Named[], after: new WeakMap<Directory, Directory>() };
+
+  /** Adds the lots of the newest stored report. The result is the same object for as long as they are the same. */
+  const afterNewest = async (directory: Directory): Promise<Directory> => {
+    if (directory.isCrowded !== true) return directory;
+    const version = options.version();
+    if (newest.version !== version) {
+      const { meters } = (await telemetryHead(db)).prior;
+      const list = meters.map(({ lotId }) => lotId).join();
+      newest = { version, list, meters, after: list === newest.list ? newest.after : new WeakMap() };
+    }
+    if (!newest.after.has(directory)) newest.after.set(directory, afterReport(directory, newest.meters));
+    return newest.after.get(directory)!;
+  };
+
   const queue = openQueue();
   return {
-    at: (timeAt) => queue.run(() => read(timeAt)),
+    at: (timeAt) => queue.run(async () => await afterNewest(await read(timeAt))),
     refresh: () => queue.run(refresh),
     hasten({ lots }, lotIds) {
       identities.hasten(
@@ -207,28 +233,45 @@ export function lacksIdentities(lot: DirectoryLot | undefined, at: bigint): bool
   return lot?.devices.length === 0 && (isKept(lot, at) || isCounted(lot, at));
 }
 
-/** The lots in the report of an epoch. */
-export function reportedLots({ lots }: Directory, periodEndAt: bigint): Lot[] {
-  const candidates = [...lots.values()].map(({ lot, attestedAt: at, retiredAt }) => {
-    return { lotId: lot.lotId, attestedAt: at, retiredAt, lot };
-  });
-  return lotList(candidates, periodEndAt).map(({ lot }) => lot);
-}
-
 /**
- * Whether a lot that is attested at the end of an epoch is in its report. A report has room for MAX_LOT_COUNT lots,
- * those that were attested first.
+ * A directory for the report that follows one with these lots. `Registry.at` assumes the newest stored report, so
+ * whoever makes or judges a report names the one before it here.
  */
-export function isNamed(directory: Directory, lotId: bigint, periodEndAt: bigint): boolean {
-  if (directory.lots.size <= MAX_LOT_COUNT) return true;
-  const known = named.get(directory);
-  if (known?.periodEndAt === periodEndAt) return known.lotIds.has(lotId);
-  const lotIds = new Set(reportedLots(directory, periodEndAt).map((lot) => lot.lotId));
-  named.set(directory, { periodEndAt, lotIds });
-  return lotIds.has(lotId);
+export function afterReport(directory: Directory, last: readonly Named[]): Directory {
+  return { ...directory, lastIds: new Set(last.map(({ lotId }) => lotId)) };
 }
 
-const named = new WeakMap<Directory, { readonly periodEndAt: bigint; readonly lotIds: ReadonlySet<bigint> }>();
+function dueLots({ lots }: Directory, periodEndAt: bigint) {
+  const attested = [...lots.values()].filter((one) => one.attestedAt !== undefined);
+  return attested
+    .map(({ lot, attestedAt: at, retiredAt }) => ({ ...lot, attestedAt: at, retiredAt, lot }))
+    .filter((one) => isDue(one, periodEndAt));
+}
+
+/** The lots in the report of an epoch. */
+export function reportedLots(directory: Directory, periodEndAt: bigint): Lot[] {
+  return lotList(dueLots(directory, periodEndAt), periodEndAt, directory).map(({ lot }) => lot);
+}
+
+/** The attested lots for which the report of an epoch has no room. */
+export function waitingLotIds(directory: Directory, periodEndAt: bigint): ReadonlySet<bigint> {
+  if (directory.isCrowded !== true) return NO_LOTS;
+  const known = waiting.get(directory);
+  if (known?.periodEndAt === periodEndAt) return known.lotIds;
+  const due = dueLots(directory, periodEndAt);
+  const lotIds = new Set(due.map(({ lotId }) => lotId));
+  for (const { lotId } of lotList(due, periodEndAt, directory)) lotIds.delete(lotId);
+  waiting.set(directory, { periodEndAt, lotIds });
+  return lotIds;
+}
+
+const NO_LOTS: ReadonlySet<bigint> = new Set();
+const waiting = new WeakMap<Directory, { readonly periodEndAt: bigint; readonly lotIds: ReadonlySet<bigint> }>();
+
+/** Whether a lot that is attested at the end of an epoch is in its report. */
+export function isNamed(directory: Directory, lotId: bigint, periodEndAt: bigint): boolean {
+  return !waitingLotIds(directory, periodEndAt).has(lotId);
+}
 
 /** The lot that a node reports for, and the index of each of its boards by name. */
 export function placeOf({ lots }: Directory, nodeId: bigint): { lotId: bigint; deviceIndex: Map<string, number> } {

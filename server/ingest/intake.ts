@@ -1,6 +1,6 @@
 import { RetryLater } from "../base/retryLater.ts";
 import { messageOf } from "../base/failure.ts";
-import type { Directory, Registry } from "../chain/registry.ts";
+import { waitingLotIds, type Directory, type Registry } from "../chain/registry.ts";
 import { headBlock } from "../chain/events.ts";
 import { rosterOf } from "../chain/roster.ts";
 import type { Store } from "../store/store.ts";
@@ -44,13 +44,17 @@ export function openIntake(options: IntakeOptions): Intake {
   let nowAt = 0n;
   let heldBytes = 0; // of batches that wait for the registry
   let known: Directory | undefined;
+  let knownWaiting: ReadonlySet<bigint> | undefined;
   let ingests: readonly Ingest[] = [];
 
   const refresh = async (): Promise<void> => {
     nowAt = await options.now();
-    const directory = await registry.at(epochStartAt(epochOf(nowAt + window.skewSec)));
-    if (directory === known) return;
-    const roster = rosterOf(directory);
+    const endAt = epochStartAt(epochOf(nowAt + window.skewSec));
+    const directory = await registry.at(endAt);
+    // A place becomes free without an event, 32 days after a retirement.
+    const waiting = waitingLotIds(directory, endAt);
+    if (directory === known && waiting === knownWaiting) return;
+    const roster = rosterOf(directory, waiting);
     if (known !== undefined) for (const ingest of ingests) ingest.useRoster(roster);
     else {
       const { readingsPerMinute, nodeBurstCount = BUDGET_LIMITS.nodeBurstCount } = options;
@@ -73,7 +77,7 @@ export function openIntake(options: IntakeOptions): Intake {
         }),
       );
     }
-    known = directory;
+    [known, knownWaiting] = [directory, waiting];
   };
 
   /**
@@ -91,7 +95,8 @@ export function openIntake(options: IntakeOptions): Intake {
       const { nodeId, epoch } = taken.refusal.facts as { nodeId: bigint; epoch: bigint };
       const endAt = epochEndAt(epoch);
       const isOpen = nowAt <= endAt + window.maxDelaySec + window.skewSec;
-      if (!isOpen || (followedAt >= endAt && !isLacking)) return taken;
+      const needsIdentities = isLacking && taken.refusal.code !== "Reading_LotWaits";
+      if (!isOpen || (followedAt >= endAt && !needsIdentities)) return taken;
       const facts = { nodeId, epoch, followedAt, refusedAs: taken.refusal.code };
       return { outcome: "refused", refusal: new Refusal("Ingest_Behind", facts) };
     });
@@ -126,7 +131,7 @@ export function openIntake(options: IntakeOptions): Intake {
 }
 
 /** Refusals that depend on the registry and the published identities. */
-const OF_REGISTRY = new Set(["Reading_UnknownNode", "Reading_WrongLot", "Reading_WrongDevice"]);
+const OF_REGISTRY = new Set(["Reading_UnknownNode", "Reading_WrongLot", "Reading_WrongDevice", "Reading_LotWaits"]);
 
 function isOfRegistry(taken: Taken): taken is Taken & { outcome: "refused" } {
   return taken.outcome === "refused" && OF_REGISTRY.has(taken.refusal.code);

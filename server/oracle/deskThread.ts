@@ -16,7 +16,7 @@ import { startReadings } from "./readings.ts";
 
 // The thread of `openDeskApart`. It reads the database, the files and the peers itself, so no reading is copied.
 
-export interface DeskSettings extends Window, Pick<DirectoryOptions, "identities" | "methodology"> {
+export interface DeskSettings extends Window, Pick<DirectoryOptions, "identities" | "methodology" | "chainId"> {
   readonly oracleId: number;
   readonly store: Pick<StoreOptions, "dataDir" | "statementTimeoutMs"> & { readonly databaseUrl: string };
   readonly filesFolder: string;

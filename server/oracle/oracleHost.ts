@@ -128,6 +128,7 @@ export async function openOracleHost(options: OracleHostOptions): Promise<Oracle
       db: store.db,
       files,
       methodology,
+      chainId,
       identities: deployment.identities,
       version: () => follower.version(),
       fetchIdentities: (root, index) => options.peers()[index]!.file("identities", root),

@@ -90,8 +90,8 @@ export function startReadings(options: ReadingsOptions): Readings {
     const endAt = epochEndAt(epoch);
     const hasStayed = () =>
       isKept(place, endAt) && reading.devices.every(({ deviceIndex }) => place.hasStayed?.[deviceIndex] === true);
-    const isInForce = (isCounted(place, endAt) || hasStayed()) && isNamed(directory, lotId, endAt);
-    demand(isInForce, "Reading_LotNotInForce", { nodeId, lotId, epoch });
+    demand(isCounted(place, endAt) || hasStayed(), "Reading_LotNotInForce", { nodeId, lotId, epoch });
+    demand(isNamed(directory, lotId, endAt), "Reading_LotWaits", { nodeId, lotId, epoch });
     const node = directory.nodes.get(nodeId);
     if (node === undefined) throw new Refusal("Reading_UnknownNode", { nodeId, epoch });
     if (!isSigned && !isSignedBy(keyOf({ x: node.publicX, y: node.publicY }), hash, signature)) {

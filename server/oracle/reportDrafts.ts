@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { LRUCache } from "lru-cache";
 
 import { Failure, messageOf } from "../base/failure.ts";
-import { lacksIdentities, reportedLots, type Directory, type Registry } from "../chain/registry.ts";
+import { afterReport, lacksIdentities, reportedLots, type Directory, type Registry } from "../chain/registry.ts";
 import type { TelemetryHead } from "../chain/telemetryHead.ts";
 import { ASKED_AT_ONCE, FILE_FACTOR, type Peer } from "./peers.ts";
 import {
@@ -85,6 +85,10 @@ export function startDrafts(options: DraftOptions): Drafts {
     return history.moveCount === moveCount ? result : undefined;
   };
 
+  /** The registry for the report that follows this head, whatever the database has stored since. */
+  const directoryAfter = async ({ lastEpoch, prior }: TelemetryHead) =>
+    afterReport(await registry.at(epochEndAt(lastEpoch + 1n)), prior.meters);
+
   const compute = async (
     head: TelemetryHead,
     before: AggregateState,
@@ -93,7 +97,7 @@ export function startDrafts(options: DraftOptions): Drafts {
   ): Promise<{ report: Report; aggregation: Aggregation }> => {
     const epoch = head.lastEpoch + 1n;
     const periodEndAt = epochEndAt(epoch);
-    const directory = await registry.at(periodEndAt);
+    const directory = await directoryAfter(head);
     const lots = reportedLots(directory, periodEndAt);
     const state = stateOf(before, lots, directory);
     const aggregation = aggregate(epoch, state, lots, verified, totalsByLot(lots, verified));
@@ -186,7 +190,7 @@ export function startDrafts(options: DraftOptions): Drafts {
     const epoch = head.lastEpoch + 1n;
     const expected = { configDigest, epoch, prevReportHash: head.prior.reportHash };
     requireSame(report, { ...report, ...expected, methodologyHash: options.methodologyHash });
-    const directory = await registry.at(epochEndAt(epoch));
+    const directory = await directoryAfter(head);
     const boardCount = reportedLots(directory, epochEndAt(epoch)).reduce((sum, { gpuCount }) => sum + gpuCount, 0n);
     const early = sought.has(report.dataHash) ? undefined : await readings.valid(epoch);
     sought.set(report.dataHash, true);

@@ -4,26 +4,21 @@ import { INVENTORY_LEVEL } from "../../audit/inventory.ts";
 import { INTERFACES } from "../../protocol/contracts.ts";
 import { isLocalChain } from "../../protocol/localChain.ts";
 import { demand } from "../../protocol/refusal.ts";
-import { RETIRED_SEC } from "../../protocol/telemetry/lotList.ts";
+import { MAX_REPORTED_LOTS, RETIRED_SEC } from "../../protocol/telemetry/lotList.ts";
 import { chainTimeAt, type ActionContext, type Call } from "../action.ts";
 import { counted } from "../../protocol/plural.ts";
 import type { Text } from "../figures.ts";
 
 // Each hourly report names all lots of the deployment, from their first attestation of level 1 until 32 days after their
-// retirement. A report that no node accepts stops the meters of every deal, and no office can take a lot out again.
+// retirement. A lot for which the reports have no room waits, and is not metered. No office can take a lot out again.
 
-/**
- * The most lots that the tools let into the reports. A report, like a proof that carries two, takes 256 bytes a lot.
- * This many fit `CALL_DATA_BYTES` with any set of oracles, which may grow later, and a report has the gas to name them
- * all for the first time. A usual set leaves room for attestations that were checked but are not in a block yet.
- */
-export const MAX_REPORTED_LOTS = 350;
+export { MAX_REPORTED_LOTS };
 export const WARNED_REPORTED_LOTS = 250;
 
 type Chain = Pick<ActionContext, "deployment" | "provider" | "contracts">;
 
 /**
- * Refuses level 1 for lots that together would make the reports too large, and returns a warning well before that.
+ * Refuses level 1 for lots that together would not fit into the reports, and returns a warning well before that.
  * A lot that had level 1 before keeps its place, so a renewal or a repair always passes. A local chain takes larger
  * transactions, and gets only the warning.
  */
@@ -39,8 +34,8 @@ export async function demandReportRoom(chain: Chain, wantedIds: readonly bigint[
   const lotCount = new Set([...placedIds, ...lotIds]).size;
   if (lotCount === placedIds.size || lotCount <= WARNED_REPORTED_LOTS) return [];
   demand(lotCount <= MAX_REPORTED_LOTS || isLocalChain(chain.deployment.chainId), "Attest_ReportFull", {
-    en: `This would put ${counted(lotCount, "lot")} into each hourly report, and the limit is ${MAX_REPORTED_LOTS}. A report that is too large for the network stops the meters of all deals. Use another deployment, or ask operators to retire unused lots, which leave the reports 32 days later.`,
-    ja: `毎時のレポートのロット数が${lotCount}件になり、上限の${MAX_REPORTED_LOTS}件を超えます。レポートが大きすぎてネットワークに受け付けられないと、すべての案件の計測が止まります。別のデプロイメントを使うか、使っていないロットの除却をGPU事業者に依頼してください。除却したロットは32日後にレポートから外れます。`,
+    en: `This would put ${counted(lotCount, "lot")} into each hourly report, and the limit is ${MAX_REPORTED_LOTS}. A lot beyond it waits for a place, and is not metered meanwhile. Use another deployment, or ask operators to retire unused lots, which leave the reports 32 days later.`,
+    ja: `毎時のレポートのロット数が${lotCount}件になり、上限の${MAX_REPORTED_LOTS}件を超えます。上限を超えたロットは空きが出るまで待機となり、その間は計測されません。別のデプロイメントを使うか、使っていないロットの除却をGPU事業者に依頼してください。除却したロットは32日後にレポートから外れます。`,
   });
   return [
     {

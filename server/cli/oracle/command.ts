@@ -135,6 +135,7 @@ async function startServing(config: Config, closing: Closing): Promise<string> {
     oracleId: ORACLE_ID,
     store: { dataDir, databaseUrl, statementTimeoutMs: config.statementTimeoutMs },
     filesFolder: filesFolderOf(config),
+    chainId: deployment.chainId,
     identities: deployment.identities,
     methodology: readMethodology(config),
     methodologyHash: oracleHost.methodologyHash,

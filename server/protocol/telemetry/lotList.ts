@@ -1,31 +1,82 @@
+import { isLocalChain } from "../localChain.ts";
 import { EPOCH_SEC } from "../units.ts";
+import { MAX_LOT_DEVICES } from "./identityTree.ts";
 
-/** The most lots that a report names (Telemetry.MAX_LOT_COUNT). */
+/** The most lots that the contract takes in a report (Telemetry.MAX_LOT_COUNT). */
 export const MAX_LOT_COUNT = 2000;
+/**
+ * The most lots that oracles let into the reports of a public network. A report, like a proof that carries two, takes
+ * 256 bytes a lot. This many fit `CALL_DATA_BYTES` with any set of oracles, which may grow later, and a report has the
+ * gas to name them all for the first time.
+ */
+export const MAX_REPORTED_LOTS = 350;
+/** A report counts the GPUs of all its lots in 32 bits. */
+const MAX_REPORTED_GPUS = (1n << 32n) - 1n;
 /** How long reports still name a retired lot: 32 days, so that they cover the end of its last month. */
 export const RETIRED_SEC = 32n * 24n * EPOCH_SEC;
 
 /** The facts that decide whether a report names a lot. */
 export interface Candidate {
   readonly lotId: bigint;
+  readonly gpuCount?: bigint;
   /** The end of the first epoch at whose end the lot was attested at level 1. */
   readonly attestedAt: bigint | undefined;
   readonly retiredAt: bigint | undefined;
 }
 
+/** What limits the list of a report. */
+export interface Room {
+  readonly maxLotCount?: number | undefined;
+  /** The lots of the report before. If they are more than `maxLotCount`, their number is the limit. */
+  readonly lastIds?: ReadonlySet<bigint> | undefined;
+}
+
+/** Why reports leave out an attested lot: for good, or until another lot is gone. */
+export type NoRoom = "TooManyGpus" | "ReportsFull";
+
+/** The limit on the lots of a report. A local chain takes larger transactions. */
+export function maxLotCountOn(chainId: number | undefined): number {
+  return chainId !== undefined && isLocalChain(chainId) ? MAX_LOT_COUNT : MAX_REPORTED_LOTS;
+}
+
+/** Whether a lot has more GPUs than the longest list of identities that oracles read. */
+export function isTooLarge(gpuCount: bigint): boolean {
+  return gpuCount > MAX_LOT_DEVICES;
+}
+
+/** Why a lot of so many GPUs cannot join the lots that a report has; undefined if it can. */
+export function whyNoRoom(
+  gpuCount: bigint,
+  taken: { readonly lotCount: number; readonly gpuCount: bigint },
+  maxLotCount: number,
+): NoRoom | undefined {
+  if (isTooLarge(gpuCount)) return "TooManyGpus";
+  return taken.lotCount >= maxLotCount || taken.gpuCount + gpuCount > MAX_REPORTED_GPUS ? "ReportsFull" : undefined;
+}
+
+/** Whether a lot asks for a place: it was attested by the end of the epoch, and not retired 32 days before it. */
+export function isDue({ attestedAt, retiredAt }: Candidate, periodEndAt: bigint): boolean {
+  const isGone = retiredAt !== undefined && retiredAt + RETIRED_SEC <= periodEndAt;
+  return attestedAt !== undefined && attestedAt <= periodEndAt && !isGone;
+}
+
 /**
- * The lots that an epoch's report names, by id: those that were attested by the end of the epoch, without those that
- * were retired at least 32 days before it. If there are too many, those that were attested first are named. The others
- * wait until one of these is gone, so that a named lot stays named.
+ * The lots that an epoch's report names, by id. Of the lots that are due, those of the report before stay, because the
+ * contract refuses a report without them. The others enter in the order of their attestations, as far as there is room.
  */
-export function lotList<T extends Candidate>(lots: Iterable<T>, periodEndAt: bigint): T[] {
-  const named = [...lots].filter(({ attestedAt, retiredAt }) => {
-    const isGone = retiredAt !== undefined && retiredAt + RETIRED_SEC <= periodEndAt;
-    return attestedAt !== undefined && attestedAt <= periodEndAt && !isGone;
-  });
-  if (named.length > MAX_LOT_COUNT) {
-    named.sort((a, b) => compare(a.attestedAt ?? 0n, b.attestedAt ?? 0n) || compare(a.lotId, b.lotId));
-    named.length = MAX_LOT_COUNT;
+export function lotList<T extends Candidate>(lots: Iterable<T>, periodEndAt: bigint, room: Room = {}): T[] {
+  const { maxLotCount = MAX_LOT_COUNT, lastIds = new Set() } = room;
+  const due = [...lots].filter((lot) => isDue(lot, periodEndAt));
+  const named = due.filter(({ lotId }) => lastIds.has(lotId));
+  const others = due.filter(({ lotId }) => !lastIds.has(lotId));
+  others.sort((a, b) => compare(a.attestedAt!, b.attestedAt!) || compare(a.lotId, b.lotId));
+  const limit = Math.max(maxLotCount, lastIds.size);
+  let takenCount = named.reduce((sum, { gpuCount = 0n }) => sum + gpuCount, 0n);
+  for (const lot of others) {
+    const { gpuCount = 0n } = lot;
+    if (whyNoRoom(gpuCount, { lotCount: named.length, gpuCount: takenCount }, limit) !== undefined) continue;
+    named.push(lot);
+    takenCount += gpuCount;
   }
   return named.sort((a, b) => compare(a.lotId, b.lotId));
 }

@@ -416,7 +416,7 @@ describe("findings: directory and judging", () => {
       const readings = { ...readingsOf(registry), valid: () => [] };
       const drafts = startDrafts({ history, registry, readings, methodologyHash: ZERO_BYTES32 } as never);
       const report = buildReport(aggregate(E, initialState(E), [], []), ZERO_BYTES32, ZERO_BYTES32, ZERO_BYTES32);
-      const head = { lastEpoch: E - 1n, prior: { reportHash: ZERO_BYTES32 } } as never;
+      const head = { lastEpoch: E - 1n, prior: { reportHash: ZERO_BYTES32, meters: [] } } as never;
       expect(await drafts.judge(report, head, ZERO_BYTES32).catch(codeOf)).to.equal("Oracle_NoIdentities");
       expect(rosterOf(await registry.at(END)).nodeIds, "nodes whose readings are taken").to.have.length(0);
       gate.resolve(undefined);
@@ -427,7 +427,7 @@ describe("findings: directory and judging", () => {
     });
 
   describe("identities that the intake has just stored", () => {
-    const head = { lastEpoch: E - 1n, prior: { reportHash: ZERO_BYTES32 } } as never;
+    const head = { lastEpoch: E - 1n, prior: { reportHash: ZERO_BYTES32, meters: [] } } as never;
 
     /** An oracle whose first proposal found no identities. Then they are uploaded, and a reading is acknowledged. */
     const afterUpload = async () => {
@@ -523,7 +523,7 @@ describe("findings: directory and judging", () => {
       now: () => END,
       readings: { ...readingsOf(registry), valid: () => Promise.resolve(held) },
     });
-    const head = { lastEpoch: E - 1n, prior: { reportHash: ZERO_BYTES32 } } as unknown as TelemetryHead;
+    const head = { lastEpoch: E - 1n, prior: { reportHash: ZERO_BYTES32, meters: [] } } as unknown as TelemetryHead;
     const { report } = await drafts.propose(head, ZERO_BYTES32);
     expect(published.map(({ reading }) => reading.nodeId)).to.deep.equal([1n, 3n]);
     expect(report.devicesReportingCount).to.equal(2n);

@@ -39,7 +39,11 @@ describe("a proposer whose peer lists readings and sends no valid one", () => {
       reportStruct: REPORT_STRUCT,
       now: () => 0n,
     } as unknown as DraftOptions);
-    await drafts.propose({ lastEpoch: 0n, prior: { reportHash: ZERO_BYTES32 } } as never, ZERO_BYTES32, patienceMs);
+    await drafts.propose(
+      { lastEpoch: 0n, prior: { reportHash: ZERO_BYTES32, meters: [] } } as never,
+      ZERO_BYTES32,
+      patienceMs,
+    );
     return counts;
   }
 
@@ -123,7 +127,7 @@ describe("an oracle whose chain moves while it works on a report", () => {
       reportStruct: REPORT_STRUCT,
       graceSec: 0n,
     } as unknown as DraftOptions);
-    const head = { firstEpoch: 1n, lastEpoch: 0n, prior: { reportHash: ZERO_BYTES32 } } as never;
+    const head = { firstEpoch: 1n, lastEpoch: 0n, prior: { reportHash: ZERO_BYTES32, meters: [] } } as never;
     const { report } = await drafts.propose(head, ZERO_BYTES32);
     expect(await drafts.judge(report, head, ZERO_BYTES32)).to.deep.equal({ verdict: "valid" });
 
@@ -191,7 +195,7 @@ describe("an oracle that lacks a set", () => {
       methodologyHash: ZERO_BYTES32,
       graceSec: 0n,
     } as unknown as DraftOptions);
-    const head = { lastEpoch: 0n, prior: { reportHash: ZERO_BYTES32 } } as never;
+    const head = { lastEpoch: 0n, prior: { reportHash: ZERO_BYTES32, meters: [] } } as never;
     const { verdict } = await drafts.judge({ ...good, devicesReportingCount: 1n }, head, ZERO_BYTES32);
     expect([verdict, stored]).to.deep.equal(["invalid", []]);
     await drafts.judge(good, head, ZERO_BYTES32);

@@ -1,6 +1,13 @@
 import { expect } from "chai";
 
-import { MAX_LOT_COUNT, RETIRED_SEC, lotList, type Candidate } from "../../../server/protocol/telemetry/lotList.ts";
+import { MAX_LOT_DEVICES } from "../../../server/protocol/telemetry/identityTree.ts";
+import {
+  MAX_LOT_COUNT,
+  RETIRED_SEC,
+  lotList,
+  maxLotCountOn,
+  type Candidate,
+} from "../../../server/protocol/telemetry/lotList.ts";
 
 const HOUR = 3600n;
 
@@ -27,5 +34,38 @@ describe("protocol list of lots", () => {
     const after = idsOf([...late, ...early], freeAt);
     expect(after).to.include(1).and.to.have.length(MAX_LOT_COUNT);
     expect([after.includes(107), after.includes(2)]).to.deep.equal([false, false]);
+  });
+
+  const listed = (lots: Candidate[], maxLotCount: number, last: number[] = [], at = 9n * HOUR) =>
+    lotList(lots, at, { maxLotCount, lastIds: new Set(last.map(BigInt)) }).map(({ lotId }) => Number(lotId));
+
+  it("has room for 350 lots on a public or unknown network, and for the contract's limit on a local one", () => {
+    expect([1, 42_161, undefined, 31_337].map(maxLotCountOn)).to.deep.equal([350, 350, 350, MAX_LOT_COUNT]);
+  });
+
+  it("continues a list that is longer than the limit, and never lets it grow", () => {
+    const lots = [lot(1, HOUR), lot(2, HOUR, HOUR), lot(3, HOUR), lot(4, 2n * HOUR), lot(5, 2n * HOUR)];
+    expect(listed(lots, 2)).to.deep.equal([1, 2]);
+    expect(listed(lots, 2, [1, 2, 3])).to.deep.equal([1, 2, 3]);
+    expect(listed(lots, 2, [1, 2, 3], HOUR + RETIRED_SEC)).to.deep.equal([1, 3, 4]);
+  });
+
+  it("keeps a named lot, even if another one should have had its place", () => {
+    expect(listed([lot(1, HOUR), lot(2, 2n * HOUR)], 1, [2])).to.deep.equal([2]);
+  });
+
+  describe("with large lots", () => {
+    const sized = (...gpuCounts: number[]) =>
+      gpuCounts.map((gpuCount, place) => ({ ...lot(place + 1, HOUR), gpuCount: BigInt(gpuCount) }));
+
+    it("gives no place to one whose identities could not be read, unless a report has named it", () => {
+      const lots = sized(MAX_LOT_DEVICES + 1, MAX_LOT_DEVICES, 8);
+      expect(listed(lots, 2)).to.deep.equal([2, 3]);
+      expect(listed(lots, 2, [1])).to.deep.equal([1, 2]);
+    });
+
+    it("keeps the sum of all GPUs within 32 bits, also beside such a named lot", () => {
+      expect(listed(sized(2 ** 32 - 10, 8, 2, 1, 1), 350, [1])).to.deep.equal([1, 2, 4]);
+    });
   });
 });

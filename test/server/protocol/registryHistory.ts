@@ -84,6 +84,37 @@ describe("protocol registry history", () => {
     expect(clock.node(1n)).to.include({ x: publicX, y: publicY });
   });
 
+  describe("with more lots than a report has room for", () => {
+    /** The lots that are expected of a report. All are attested, in the order of their ids. */
+    const expected = (gpuCounts: bigint[], named: number[], last: number[] = []) => {
+      const clock = registryClock(
+        gpuCounts.flatMap((gpuCount, place) => [
+          at(0n, "LotRegistered", { lotId: BigInt(place + 1), siteId: 1n, lot: { ...lot, gpuCount } }),
+          at(0n, "Attested", { lotId: BigInt(place + 1), level: 1n, expiresAt: 9n * HOUR }),
+        ]),
+      );
+      clock.moveTo(HOUR);
+      const room = { maxLotCount: 2, lastIds: new Set(last.map(BigInt)) };
+      return clock.reportedLots(new Set(named.map(BigInt)), room).map(({ lotId }) => Number(lotId));
+    };
+
+    it("accepts the first lots up to the limit, and the longer list of older oracles", () => {
+      expect(expected([8n, 8n, 8n], [1, 2])).to.deep.equal([1, 2]);
+      expect(expected([8n, 8n, 8n], [1, 2, 3])).to.deep.equal([1, 2, 3]);
+    });
+
+    it("finds a list that is too short, and one that passes over a waiting lot, but only once", () => {
+      expect(expected([8n, 8n, 8n], [1])).to.deep.equal([1, 2]);
+      expect(expected([8n, 8n, 8n], [1, 3], [1])).to.deep.equal([1, 2]);
+      expect(expected([8n, 8n, 8n], [1, 3], [1, 3])).to.deep.equal([1, 3]);
+    });
+
+    it("expects a lot of more than 1,048,576 GPUs only where a report names it", () => {
+      expect(expected([2n ** 21n, 8n], [2])).to.deep.equal([2]);
+      expect(expected([2n ** 21n, 8n], [1, 2])).to.deep.equal([1, 2]);
+    });
+  });
+
   function voided(time: bigint, level: bigint): ContractEvent {
     return at(time, "AttestationVoided", { lotId: 1n, level });
   }

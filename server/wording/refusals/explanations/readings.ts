@@ -43,6 +43,8 @@ export const READINGS = {
   Reading_WrongLot: "The reading names an unknown lot, or not the node's own. Check the agent's --lot-id.",
   Reading_LotNotInForce:
     "The lot is not counted in this hour, for example because it is new or retired. Check it with `rackbond operator status`.",
+  Reading_LotWaits:
+    "The lot is attested, but waits for room in the hourly reports, and its readings do not count meanwhile. A place becomes free 32 days after another lot is retired. A lot of more than 1,048,576 GPUs never gets one. Keep the agent running, or register the GPUs on another deployment or in smaller lots.",
   "Reading_WrongDevice Reading_IndexBeyondLot":
     "The reading has a GPU that is not registered for this node at that place. Give the agent the lot's current GPU list, and register a new board with `rackbond operator replace`.",
   Reading_TooLarge: "The reading is larger than this oracle accepts. Put only one host's GPUs in each reading.",
