@@ -161,7 +161,7 @@ export function registryClock(events: readonly ContractEvent[]): RegistryClock {
         attestedAt(attestations.get(lotId) ?? []) !== undefined && lots.get(lotId)?.isRetired === false;
       return root !== undefined && nowAt < root.untilAt && isReported ? root.identityRoot : undefined;
     },
-    reportedLots(namedIds = new Set(), { maxLotCount = MAX_LOT_COUNT, lastIds = new Set() } = {}) {
+    reportedLots(namedIds = new Set(), { maxLotCount = MAX_LOT_COUNT, lastIds = new Set<bigint>() } = {}) {
       const candidates = [...attestations].map(([lotId, list]) => {
         const lot = lots.get(lotId)!;
         const retiredAt = namedIds.has(lotId) ? undefined : lot.retiredAt;

@@ -22,7 +22,7 @@ export interface Roster {
   /** The node of each device: its index in `nodeIds` plus one. 0 if the device has no node that may report. */
   readonly deviceNodes: Uint32Array;
   /** The attested lots for which the reports have no room. */
-  readonly waitingIds?: ReadonlySet<bigint> | undefined;
+  readonly waitingIds: BigInt64Array;
 }
 
 const FIGURES = 7;
@@ -30,7 +30,7 @@ const FIGURES = 7;
 const shared = (byteCount: number) => new SharedArrayBuffer(Math.max(byteCount, 8));
 
 /** The roster of a directory. */
-export function rosterOf({ nodes, lots }: Directory, waitingIds?: ReadonlySet<bigint>): Roster {
+export function rosterOf({ nodes, lots }: Directory, waiting: ReadonlySet<bigint> = new Set()): Roster {
   const nodeIds = BigInt64Array.from(nodes.keys()).sort();
   const lotIds = BigInt64Array.from(lots.keys()).sort();
   const deviceCount = [...lots.values()].reduce((sum, { devices }) => sum + devices.length, 0);
@@ -42,7 +42,7 @@ export function rosterOf({ nodes, lots }: Directory, waitingIds?: ReadonlySet<bi
     deviceStarts: new Uint32Array(shared(4 * (lotIds.length + 1)), 0, lotIds.length + 1),
     deviceIds: new Uint8Array(shared(32 * deviceCount), 0, 32 * deviceCount),
     deviceNodes: new Uint32Array(shared(4 * deviceCount), 0, deviceCount),
-    waitingIds,
+    waitingIds: BigInt64Array.from(waiting).sort(),
   };
   roster.nodeIds.set(nodeIds);
   roster.lotIds.set(lotIds);

@@ -83,7 +83,7 @@ export class ReadingVerifier {
     const place = searchId(roster.lotIds, lotId);
     demand(place >= 0, "Reading_WrongLot", { nodeId, lotId, epoch });
     requireOpen(reading, context);
-    demand(roster.waitingIds?.has(lotId) !== true, "Reading_LotWaits", { nodeId, lotId, epoch });
+    demand(searchId(roster.waitingIds, lotId) < 0, "Reading_LotWaits", { nodeId, lotId, epoch });
     demand(context.isSealingAllowed === true || reading.seal === undefined, "Ingest_SealingOff", { nodeId, epoch });
     checkReading(reading, epoch, this.#lots[place]!);
     const body = packed ?? packReading(reading);

@@ -37,6 +37,7 @@ export function makeFleet({ nodeCount, boardsPerNode, lotCount }: FleetSize): Me
     deviceStarts: new Uint32Array(new SharedArrayBuffer(4 * (lots + 1))),
     deviceIds: new Uint8Array(new SharedArrayBuffer(32 * nodeCount * boardsPerNode)),
     deviceNodes: new Uint32Array(new SharedArrayBuffer(4 * nodeCount * boardsPerNode)),
+    waitingIds: sharedIds(0),
   };
   const keys: KeyObject[] = [];
   for (let node = 0; node < nodeCount; node++) {
