@@ -1,6 +1,7 @@
 import { Type, type Static } from "typebox";
 import { FACILITY_STATES, OWNERSHIPS } from "../protocol/deal.ts";
 import { MAINTENANCE_REASONS } from "../protocol/leasing/maintenance.ts";
+import { NO_ROOM } from "../protocol/telemetry/lotList.ts";
 import {
   Address,
   Amount,
@@ -73,6 +74,7 @@ const obstacleOf = <const T extends readonly string[]>(codes: T) =>
       code: oneOf(codes),
       found: orNull(Type.String({ ...Amount, description: "the amount, class, time or count that there is" })),
       needed: orNull(Type.String({ ...Amount, description: "the limit that `found` misses" })),
+      noRoom: Type.Optional({ ...oneOf(NO_ROOM), description: "only with NeverReported: the lot's `noRoom`" }),
     },
     strict,
   );

@@ -12,6 +12,8 @@ export const LOT_STATUS_WORDS = {
   notAttested: "not attested",
   attested: (evidenceClass: string) => `attested (class ${evidenceClass})`,
   reporting: (some: string, all: string) => `${some} of ${all} reporting`,
+  ReportsFull: "not metered: the reports are full",
+  TooManyGpus: "never metered: too many GPUs for a report",
   leased: "leased",
   pledged: "pledged",
   separator: ", ",
@@ -28,7 +30,7 @@ export function reportingCounts(epoch: Pick<EpochDetail, "report"> | undefined):
 }
 
 export function lotStatus(
-  lot: Pick<LotDetail, "isRetired" | "isFrozen" | "evidenceClass" | "gpuCount" | "leaseId" | "lienHolder">,
+  lot: Pick<LotDetail, "isRetired" | "isFrozen" | "evidenceClass" | "gpuCount" | "leaseId" | "lienHolder" | "noRoom">,
   reportingCount: number,
   words: typeof LOT_STATUS_WORDS,
   count: (count: number) => string,
@@ -38,7 +40,7 @@ export function lotStatus(
   return [
     words.registered,
     lot.isFrozen ? words.frozen : evidence,
-    words.reporting(count(reportingCount), count(lot.gpuCount)),
+    lot.noRoom === undefined ? words.reporting(count(reportingCount), count(lot.gpuCount)) : words[lot.noRoom],
     ...(lot.leaseId === null ? [] : [words.leased]),
     ...(lot.lienHolder === null ? [] : [words.pledged]),
   ].join(words.separator);

@@ -1,10 +1,11 @@
 import type { Advance } from "../schemas/operators.ts";
 import { counted } from "../protocol/plural.ts";
+import type { NoRoom } from "../protocol/telemetry/lotList.ts";
 
 // Why a facility cannot draw on a lot or release it, and what to do about it.
 
 export type AnyObstacle = Advance["obstacles" | "covenantObstacles" | "releaseObstacles"][number];
-export type ObstacleWords = Record<AnyObstacle["code"], (found: string, needed: string) => string>;
+export type ObstacleWords = Record<AnyObstacle["code"] | NoRoom, (found: string, needed: string) => string>;
 
 export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
   en: {
@@ -42,6 +43,10 @@ export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
       "The lot is in a country that the facility or the lease does not allow, which breaks a covenant.",
     NeverReported: () =>
       "The lot has never reported, so it would soon count for nothing. Start its agents, and wait for an hour's report.",
+    ReportsFull: () =>
+      "The hourly reports are full, so the lot must wait for a place, perhaps for good. It is not metered meanwhile, and would soon count for nothing. Draw only after a report has named it.",
+    TooManyGpus: () =>
+      "The lot has more than 1,048,576 GPUs, so no report will ever name it, and it would soon count for nothing. Register its GPUs in smaller lots.",
     FewReporting: (found, needed) =>
       `Only ${found} of the lot's GPUs are in the newest report, and a covenant needs ${needed}. Check their agents.`,
     CoverTooLow: (found, needed) =>
@@ -85,6 +90,10 @@ export const OBSTACLE_WORDS: Record<"en" | "ja", ObstacleWords> = {
     OtherCountry: () => "ロットは案件またはリースが認めない国にあり、財務制限条項に違反します。",
     NeverReported: () =>
       "ロットは一度も報告しておらず、まもなく評価額がゼロになります。エージェントを起動し、1時間分の報告をお待ちください。",
+    ReportsFull: () =>
+      "毎時のレポートに空きがないため、ロットは待機となります。空きが出る保証はありません。待機中は計測されず、まもなく評価額がゼロになります。レポートに載ってから引き出してください。",
+    TooManyGpus: () =>
+      "ロットのGPUが1,048,576基を超えているため、レポートに載ることはなく、まもなく評価額がゼロになります。GPUを小さいロットに分けて登録してください。",
     FewReporting: (found, needed) =>
       `最新の報告にあるGPUは${found}基ですが、財務制限条項には${needed}基が必要です。エージェントを確認してください。`,
     CoverTooLow: (found, needed) =>
@@ -109,12 +118,12 @@ export interface ObstacleFormatter {
 }
 
 /** An obstacle as a sentence, its figures with their units. */
-export function obstacleText({ code, found, needed }: AnyObstacle, formatter: ObstacleFormatter): string {
+export function obstacleText({ code, found, needed, noRoom }: AnyObstacle, formatter: ObstacleFormatter): string {
   const shown = (figure: string | null) => {
     if (figure === null) return "";
     if (["Full", "FewReporting", "WeakEvidence", "Leased", "ListedLeaseEnded"].includes(code)) return figure;
     if (code === "LeaseTooLong" || code === "StaleRate") return formatter.time(figure);
     return code === "UnpaidTooLong" ? formatter.span(Number(figure)) : formatter.amount(figure);
   };
-  return formatter.words[code](shown(found), shown(needed));
+  return formatter.words[noRoom ?? code](shown(found), shown(needed));
 }

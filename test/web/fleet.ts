@@ -41,6 +41,12 @@ function shown(changes: Partial<FleetLot>, isOwn = true): string {
 }
 
 describe("portal: the fleet", () => {
+  it("shows an attested lot for which the reports have no room as a fault that is not the operator's turn", () => {
+    expect(shown({ ...UNREPORTED, stage: "Starting", noRoom: "ReportsFull" })).to.equal(
+      "met met fault later later: seeSetUp",
+    );
+  });
+
   it("gives each lot the action of its first open step", () => {
     expect([
       shown({ ...UNREPORTED, stage: "Unattested", evidenceClass: 0, hostCount: 0 }),

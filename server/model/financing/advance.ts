@@ -10,6 +10,7 @@ import { ownershipOf } from "../../protocol/financing/ownershipOf.ts";
 import { PRICINGS } from "../../protocol/lease.ts";
 import { steppedRent, stepsIn, type AnyRentStep } from "../../protocol/leasing/rentSteps.ts";
 import { Refusal } from "../../protocol/refusal.ts";
+import type { NoRoom } from "../../protocol/telemetry/lotList.ts";
 import type { Meter } from "../../protocol/telemetry/meter.ts";
 import { BPS, DAY_SEC, RAY } from "../../protocol/units.ts";
 import { debtObstacles, siteObstacles } from "./covenants.ts";
@@ -54,7 +55,8 @@ const LETTING_OBSTACLES: Readonly<Record<string, Obstacle["code"]>> = {
 
 /**
  * Asks the contracts what a facility would advance on a lot, and what is in the way at the chain's time `nowAt`. The
- * covenants are tested only with `meterOf`, which gives the lot's newest meter.
+ * covenants are tested only with `meterOf`, which gives the lot's newest meter. For a lot without one, `noRoomOf`
+ * replaces a search of the chain's events.
  */
 export async function advanceOf(
   contracts: Contracts,
@@ -62,6 +64,7 @@ export async function advanceOf(
   lotId: bigint,
   nowAt: bigint,
   meterOf?: () => Promise<Meter | null>,
+  noRoomOf?: () => Promise<NoRoom | undefined>,
 ): Promise<Advance> {
   const { registry, facilities, leases } = contracts;
   const { address, advanceBps, minEvidenceClass } = lender;
@@ -130,7 +133,7 @@ export async function advanceOf(
   if (tested !== false) {
     const [meter, covenants] = await tested;
     const minCoverageBps = covenants?.minCoverageBps ?? 0n;
-    covenantObstacles.push(...(await siteObstacles(contracts, lotId, meter, { ...lender, minCoverageBps })));
+    covenantObstacles.push(...(await siteObstacles(contracts, lotId, meter, { ...lender, minCoverageBps }, noRoomOf)));
     if (!lender.isOlder && !isListing) {
       const terms = leaseId === 0n ? undefined : (await leases.lease(leaseId)).terms;
       const yearRentAssets = terms?.asset === lender.asset ? lettingOf(terms, steps, lot.gpuCount).yearRentAssets : 0n;

@@ -6,6 +6,7 @@ import { convertedAssets, rateRayOf } from "../../protocol/currencies.ts";
 import { filingAt } from "../../protocol/filingAt.ts";
 import { lotValueOf } from "../../protocol/lotValue.ts";
 import { YEAR_SEC } from "../../protocol/seconds.ts";
+import { MAX_REPORTED_LOTS, roomBeside, type NoRoom } from "../../protocol/telemetry/lotList.ts";
 import { unpackMeter, type Meter } from "../../protocol/telemetry/meter.ts";
 import { BPS } from "../../protocol/units.ts";
 
@@ -24,21 +25,34 @@ export async function newestMeterOf({ telemetry }: Contracts, lotId: bigint): Pr
   return words === undefined ? null : unpackMeter(words);
 }
 
+/** Why the reports cannot take a lot that the newest one lacks; undefined if they can. */
+export async function findNoRoom({ registry, telemetry }: Contracts, lotId: bigint): Promise<NoRoom | undefined> {
+  const [{ gpuCount }, lotCount] = await Promise.all([registry.lot(lotId), registry.lotCount()]);
+  if (lotCount <= MAX_REPORTED_LOTS) return roomBeside([])(gpuCount);
+  const { chainId } = await telemetry.runner!.provider!.getNetwork();
+  const { meters } = await filingAt(telemetry, await telemetry.lastEpoch(), SLACK_BLOCK_COUNT);
+  return roomBeside(meters.map(unpackMeter), Number(chainId))(gpuCount);
+}
+
 /** Whether the lot reports, and is in a country that the facility and its lease allow. */
 export async function siteObstacles(
-  { registry, leases }: Contracts,
+  contracts: Contracts,
   lotId: bigint,
   meter: Meter | null,
   { countries, minCoverageBps }: { readonly countries: readonly string[]; readonly minCoverageBps: bigint },
+  noRoomOf = () => findNoRoom(contracts, lotId),
 ): Promise<CovenantObstacle[]> {
+  const { registry, leases } = contracts;
   const [code, leaseId] = await Promise.all([registry.country(lotId), leases.leaseOf(lotId)]);
   const leased = leaseId === 0n ? [] : [...(await leases.lease(leaseId)).terms.countries].map(countryText);
   const obstacles: CovenantObstacle[] = [];
   if ([countries, leased].some((allowed) => allowed.length > 0 && !allowed.includes(countryText(code))))
     obstacles.push({ code: "OtherCountry", found: null, needed: null });
-  // Reports name every attested lot, also one whose hosts have never sent a reading.
-  if (meter === null || meter.availableGpuSec + meter.reportingCount === 0n)
-    return [...obstacles, { code: "NeverReported", found: null, needed: null }];
+  // Reports also name a lot whose hosts have never sent a reading.
+  if (meter === null || meter.availableGpuSec + meter.reportingCount === 0n) {
+    const noRoom = meter === null ? await noRoomOf() : undefined;
+    return [...obstacles, { code: "NeverReported", found: null, needed: null, ...(noRoom && { noRoom }) }];
+  }
   const neededCount = (meter.gpuCount * minCoverageBps + BPS - 1n) / BPS;
   if (meter.reportingCount < neededCount)
     obstacles.push({ code: "FewReporting", found: String(meter.reportingCount), needed: String(neededCount) });

@@ -31,8 +31,9 @@ export interface Room {
   readonly lastIds?: ReadonlySet<bigint> | undefined;
 }
 
-/** Why reports leave out an attested lot: for good, or until another lot is gone. */
-export type NoRoom = "TooManyGpus" | "ReportsFull";
+/** Why reports leave out an attested lot: until another lot is gone, or for good. */
+export const NO_ROOM = ["ReportsFull", "TooManyGpus"] as const;
+export type NoRoom = (typeof NO_ROOM)[number];
 
 /** The limit on the lots of a report. A local chain takes larger transactions. */
 export function maxLotCountOn(chainId: number | undefined): number {
@@ -45,13 +46,19 @@ export function isTooLarge(gpuCount: bigint): boolean {
 }
 
 /** Why a lot of so many GPUs cannot join the lots that a report has; undefined if it can. */
-export function whyNoRoom(
+function whyNoRoom(
   gpuCount: bigint,
   taken: { readonly lotCount: number; readonly gpuCount: bigint },
   maxLotCount: number,
 ): NoRoom | undefined {
   if (isTooLarge(gpuCount)) return "TooManyGpus";
   return taken.lotCount >= maxLotCount || taken.gpuCount + gpuCount > MAX_REPORTED_GPUS ? "ReportsFull" : undefined;
+}
+
+/** Returns the function that says why a lot of so many GPUs cannot join a report with these meters. */
+export function roomBeside(meters: readonly { readonly gpuCount: bigint }[], chainId?: number) {
+  const taken = { lotCount: meters.length, gpuCount: meters.reduce((sum, { gpuCount }) => sum + gpuCount, 0n) };
+  return (gpuCount: bigint) => whyNoRoom(gpuCount, taken, maxLotCountOn(chainId));
 }
 
 /** Whether a lot asks for a place: it was attested by the end of the epoch, and not retired 32 days before it. */

@@ -11,6 +11,7 @@ import { invoicesAfter } from "../lease/invoices.ts";
 import type { ChainOptions } from "../marketSources.ts";
 import { ALL } from "../pages.ts";
 import { lotAt, newestMeterOf } from "../registry/lots.ts";
+import type { WithRoom } from "../registry/room.ts";
 import type { GapReader } from "../telemetry/metricGaps.ts";
 import { viewsOf } from "../views.ts";
 import { comparisonOf } from "./comparison.ts";
@@ -19,8 +20,8 @@ import { hostsOf, keepHosts } from "./hosts.ts";
 import { announcedOf } from "./maintenance.ts";
 
 /** The queries of an operator. An answer is undefined if its lot or lease does not exist. */
-export function operatorSources(options: ChainOptions & { readonly gapsUpTo: GapReader }) {
-  const { store, provider, deployment, gapsUpTo } = options;
+export function operatorSources(options: ChainOptions & { readonly gapsUpTo: GapReader; readonly withRoom: WithRoom }) {
+  const { store, provider, deployment, gapsUpTo, withRoom } = options;
   const { addresses } = deployment;
   const view = viewsOf(store);
   const contractsAt = (head: BlockRow) => contractsAfter(provider, addresses, head);
@@ -35,14 +36,22 @@ export function operatorSources(options: ChainOptions & { readonly gapsUpTo: Gap
         // An offer stands until the lien is taken or the operator changes it, so it is the newest event.
         const offeredTo = events[0]?.kind === "Offered" ? events[0].facility : null;
         const lenders = await lendersOf(now, [lot.lienHolder ?? offeredTo ?? ZeroAddress]);
-        return { head: now.head, events, offeredTo, lenders, meter: await newestMeterOf(now, lotId) };
+        const { noRoom } = (await withRoom(now, [lot]))[0]!;
+        return { head: now.head, events, offeredTo, lenders, noRoom, meter: await newestMeterOf(now, lotId) };
       });
       if (found === undefined) return undefined;
-      const { head, events, offeredTo, lenders, meter } = found;
+      const { head, events, offeredTo, lenders, noRoom, meter } = found;
       const advances = await Promise.all(
         lenders.map(async (lender) => {
           const known = { ...lender, isOlder: await isOlder("facility", contractsAt(head).facility(lender.address)) };
-          return await advanceOf(contractsAt(head), known, lotId, head.time, () => Promise.resolve(meter));
+          return await advanceOf(
+            contractsAt(head),
+            known,
+            lotId,
+            head.time,
+            () => Promise.resolve(meter),
+            () => Promise.resolve(noRoom),
+          );
         }),
       );
       return { lotId: String(lotId), offeredTo, advances, events };

@@ -140,9 +140,12 @@ function Lots({ fleet, lots, operator, actions }: LotsProps) {
 function Lead({ fleet, isOwn }: { fleet: Fleet; isOwn: boolean }) {
   const words = useWords(lotWords);
   const { language } = useLanguage();
-  const { operator, modelName, gpuCounts } = fleet;
+  const { operator, modelName, noRoomGpuCount = 0 } = fleet;
+  const gpuCounts = { ...fleet.gpuCounts, Starting: fleet.gpuCounts.Starting - noRoomGpuCount, NoRoom: noRoomGpuCount };
   const profile = useProfile(operator ?? "");
-  const stages = (["Running", "Starting", "Unattested", "Planned"] as const).filter((stage) => gpuCounts[stage] > 0);
+  const stages = (["Running", "Starting", "NoRoom", "Unattested", "Planned"] as const).filter(
+    (stage) => gpuCounts[stage] > 0,
+  );
   if (stages.length === 0) return null;
   // Anyone can declare any name, so that of another account stands with its address.
   const named = profile ? (isOwn ? profile.name : `${profile.name} · ${shortHex(operator!)}`) : undefined;

@@ -14,6 +14,8 @@ const statusWords = inBoth({
     notAttested: "未証明",
     attested: (evidenceClass: string) => `証明済み（レベル${evidenceClass}/4）`,
     reporting: (some: string, all: string) => `${all}基中${some}基が報告中`,
+    ReportsFull: "レポートに空きがなく未計測",
+    TooManyGpus: "GPUが多すぎるため計測不可",
     leased: "リース中",
     pledged: "担保提供中",
     separator: "、",

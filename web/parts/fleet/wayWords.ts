@@ -34,6 +34,11 @@ export const wayWords = inBoth({
     lead: (count: string, model: string) => `${count} × ${model}. You can leave this page and go on later.`,
     retired: "This lot is retired. If it was corrected, it has a new id.",
     frozen: "This lot is frozen, so it cannot report.",
+    noRoom: {
+      ReportsFull:
+        "The hourly reports are full. This lot must wait for a place, and is not metered meanwhile. A place becomes free 32 days after another lot is retired.",
+      TooManyGpus: "This lot has more than 1,048,576 GPUs, so no report will name it. Register them in smaller lots.",
+    },
     unpublished:
       "The lot is on the chain, but this server knows none of its hosts. Register it again with the same files and entries: only what is missing is sent.",
     attestLead: "An auditor compares the list with your hardware. Readings count only after that.",
@@ -85,6 +90,12 @@ export const wayWords = inBoth({
     lead: (count: string, model: string) => `${model} × ${count}基。ページを閉じても、後で続きから再開できます。`,
     retired: "このロットは除却されています。訂正した場合は、新しい番号が付いています。",
     frozen: "このロットは凍結されているため、報告できません。",
+    noRoom: {
+      ReportsFull:
+        "毎時のレポートに空きがありません。このロットは空きが出るまで待機となり、その間は計測されません。空きは、他のロットが除却されてから32日後に出ます。",
+      TooManyGpus:
+        "このロットはGPUが1,048,576基を超えているため、レポートに載りません。小さいロットに分けて登録してください。",
+    },
     unpublished:
       "ロットはチェーンに登録されていますが、このサーバーにホストの情報がありません。同じファイルと入力内容でもう一度登録してください。不足分だけが送信されます。",
     attestLead: "監査人が一覧と実機を照合します。計測値が有効になるのは、その後です。",

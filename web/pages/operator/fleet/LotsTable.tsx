@@ -118,7 +118,10 @@ function Row({ lot, lender, asset, titles, onOpen }: RowProps) {
         : steps.attested === "next"
           ? words.auditorTurn
           : lot.evidenceClass > 0 && words.level(lot.evidenceClass),
-    reporting: ["met", "fault"].includes(steps.reporting) && words.of(count(lot.reportingCount), count(lot.gpuCount)),
+    reporting:
+      lot.noRoom !== undefined
+        ? words.noRoom[lot.noRoom]
+        : ["met", "fault"].includes(steps.reporting) && words.of(count(lot.reportingCount), count(lot.gpuCount)),
     leased:
       lease !== null &&
       (lease.isInDefault ? words.inDefault : lease.hasBegun ? words.pricings[lease.pricing] : words.signed),

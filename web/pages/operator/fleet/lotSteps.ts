@@ -6,7 +6,7 @@ import { agentsOf, wayOf } from "../way/steps.ts";
 
 export const LOT_STEPS = ["registered", "attested", "reporting", "leased", "financed"] as const;
 export type LotStep = (typeof LOT_STEPS)[number];
-/** `next`: the first step that is open. `fault`: it was met, and no longer is. */
+/** `next`: the first step that is open. `fault`: it was met, and no longer is, or it cannot be met. */
 export type LotStepState = "met" | "next" | "later" | "fault";
 
 export interface NextAction {
@@ -29,6 +29,7 @@ type Lot = Pick<
   | "leaseId"
   | "lease"
   | "lienHolder"
+  | "noRoom"
 >;
 export type Lender = Pick<Facility, "address" | "state" | "listedLotIds">;
 
@@ -45,10 +46,11 @@ export function lotStepsOf(lot: Lot): Record<LotStep, LotStepState> {
   const hasReported = reportingCount > 0 || (lot.availabilityBps ?? 0) > 0;
   const stateOf = (isMet: boolean, isFault = false): LotStepState => (isFault ? "fault" : isMet ? "met" : "later");
   const isReporting = isRunning && reportingCount === lot.gpuCount;
+  const isSilent = isRunning && !isReporting && (hasReported || lot.lienHolder !== null);
   const steps = {
     registered: stateOf(lot.hostCount > 0 || stage === "Planned" || hasReported),
     attested: stateOf(lot.evidenceClass > 0, lot.isFrozen || (isRunning && lot.evidenceClass === 0)),
-    reporting: stateOf(isReporting, isRunning && !isReporting && (hasReported || lot.lienHolder !== null)),
+    reporting: stateOf(isReporting, isSilent || (stage === "Starting" && lot.noRoom !== undefined)),
     leased: stateOf(lease !== null, lease?.isInDefault),
     financed: stateOf(lot.lienHolder !== null),
   };
@@ -76,7 +78,7 @@ export function nextActionOf(lot: Lot, lender: Lender | undefined, isOwn: boolea
     case "attested":
       return setUp;
     case "reporting":
-      if (!isOwn) return setUp;
+      if (!isOwn || lot.noRoom !== undefined) return setUp;
       return steps.reporting === "fault" ? own("agents", agentsOf(lotId)) : own("setUp", wayOf(lotId));
     case "leased":
       if (leaseId !== null) return see("seeLease", leasePage);

@@ -97,6 +97,11 @@ function Way({ lot, bond, nodes }: { lot: LotDetail; bond: Bond; nodes: NodeReco
   const { lotId } = lot;
   return (
     <div data-testid="enrolled" data-lot={lotId}>
+      {lot.noRoom !== undefined && (
+        <Alert color="yellow" mb="md">
+          {words.noRoom[lot.noRoom]}
+        </Alert>
+      )}
       <StepList steps={steps} />
       {steps.register === "open" && (
         <Section title={words.steps.register}>
@@ -162,7 +167,7 @@ function ReadingPart({ lot, nodes }: { lot: LotDetail; nodes: NodeRecord[] }) {
     <>
       <Section
         title={words.steps.reading}
-        lead={awaited.length > 0 ? lead : undefined}
+        lead={awaited.length > 0 && lot.noRoom === undefined ? lead : undefined}
         actions={isSimulated && lot.evidenceClass > 0 && <SkipToReport />}
       >
         <Stack gap="sm">
