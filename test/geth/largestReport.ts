@@ -123,10 +123,12 @@ describe("Reports on Geth", () => {
     it(`under ${fork} can be filed and proven false with the most lots, and the next lot is refused`, async () => {
       const w = await deployed(fork, 1, closing);
       const most = MAX_REPORTED_LOTS;
-      await w.register(most + 1);
+      const [last, next] = [inventoryOf(most, Number(LOT_GPUS)), inventoryOf(most + 1, Number(LOT_GPUS))];
+      await w.register(most - 1);
+      await w.mineAll([w.calls.register(most, LOT_GPUS, last), w.calls.register(most + 1, LOT_GPUS, next)]);
       await w.mineAll(lotsOf(1, most - 1).map(w.calls.attest), AUDITOR);
-      await w.mined(callsOf(await planInventory(w.auditing, inventoryOf(most)))[0]!, AUDITOR);
-      await rejects(planInventory(w.auditing, inventoryOf(most + 1)), /Attest_ReportFull/);
+      await w.mined(callsOf(await planInventory(w.auditing, last))[0]!, AUDITOR);
+      await rejects(planInventory(w.auditing, next), /Attest_ReportFull/);
 
       expectStated(fork, `report whose lots are all new | ${most}`, (await w.file(most)).gas);
       const { report, gas } = await w.file(most);

@@ -16,11 +16,12 @@ const POINT: { x: Hex; y: Hex } = {
   y: "0x4fe342e2fe1a7f9b8ee7eb4a7c0f9e162bce33576b315ececbb6406837bf51f5",
 };
 
-/** What an auditor has who compared a lot with its only board. */
-export function inventoryOf(lot: number) {
-  const boards = [{ name: String(1_000_000 + lot), nodeId: 1n }];
+/** What an auditor has who compared a lot with its boards. */
+export function inventoryOf(lot: number, boardCount = 1) {
+  const boards = lotsOf(1, boardCount).map((place) => ({ name: String(place * 1_000_000 + lot), nodeId: 1n }));
   const identityRoot = namedIdentityRoot(boards, () => nodeKeyHash(POINT.x, POINT.y));
-  return { lotId: BigInt(lot), boards, identityRoot, listed: [{ line: 1, names: [boards[0]!.name] }], dayCount: 365n };
+  const listed = boards.map(({ name }, index) => ({ line: index + 1, names: [name] }));
+  return { lotId: BigInt(lot), boards, identityRoot, listed, dayCount: 365n };
 }
 
 export function registryCalls({ addresses }: Pick<Deployment, "addresses">) {
@@ -33,8 +34,8 @@ export function registryCalls({ addresses }: Pick<Deployment, "addresses">) {
       call(code.encodeFunctionData("registerSite", ["0x5553", id("ERCOT")])),
       call(code.encodeFunctionData("registerNodes", [1, [POINT]])),
     ],
-    register: (lot: number, gpuCount = 1n) =>
-      call(code.encodeFunctionData("registerLot", [1, id(MODEL), gpuCount, 1e12, 1, inventoryOf(lot).identityRoot])),
+    register: (lot: number, gpuCount = 1n, { identityRoot } = inventoryOf(lot)) =>
+      call(code.encodeFunctionData("registerLot", [1, id(MODEL), gpuCount, 1e12, 1, identityRoot])),
     attest: (lot: number) => call(code.encodeFunctionData("attest", [lot, 1, 2n ** 32n, id("inventory")])),
   };
 }

@@ -20,7 +20,6 @@ import { exact } from "../operator/amounts.ts";
 // Compares the invoices that an auditor hands in with the costs in the registry, for an attestation or a statement.
 
 const WORDS = {
-  cost: { en: "Registered cost", ja: "登録された取得原価" },
   invoiced: { en: "Sum of the invoices", ja: "請求書の合計" },
   hash: { en: "Hash of the invoices", ja: "請求書のハッシュ" },
 };
@@ -57,7 +56,6 @@ export function demandSupported({ asset }: ActionContext, check: CostCheck, reme
 
 export function costEffects({ asset }: ActionContext, { hash, notes }: Invoices, check: CostCheck): Effect[] {
   return [
-    { label: WORDS.cost, after: exact(check.costAssets, asset) },
     { label: WORDS.invoiced, after: exact(check.invoicedAssets, asset), tone: "good" },
     { label: WORDS.hash, after: hash },
     ...(notes.length === 0 ? [] : [{ label: { en: "Left out", ja: "対象外" }, after: notes.join("; ") }]),

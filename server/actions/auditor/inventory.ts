@@ -14,13 +14,10 @@ import { folded } from "../ranks.ts";
 import { costCheckOf, costEffects, demandSupported, invoicesIn } from "./costs.ts";
 import { demandReportRoom } from "./reportRoom.ts";
 import { auditorRefusal } from "./role.ts";
+import { compareRegistration, type Vouching } from "./vouching.ts";
 
 const WORDS = {
-  lot: { en: "Lot", ja: "ロット" },
   seenCount: { en: "GPUs that you saw", ja: "確認したGPU" },
-  root: { en: "Identity root", ja: "識別子ルート" },
-  site: { en: "Site", ja: "サイト" },
-  commissioned: { en: "In service since", ja: "稼働開始日" },
   validUntil: { en: "Level 1 is valid until", ja: "レベル1の有効期限" },
   none: { en: "not attested", ja: "未証明" },
   evidenceHash: { en: "Hash of the evidence", ja: "証拠のハッシュ" },
@@ -32,10 +29,6 @@ const WORDS = {
   frozen: {
     en: "This lot is frozen. The attestation has no effect until the freeze has ended.",
     ja: "このロットは凍結されています。凍結が解除されるまで、証明は効力を持ちません。",
-  },
-  unchecked: {
-    en: "You gave no invoices, so this attestation says nothing about the lot's cost. Lenders advance money on that cost.",
-    ja: "請求書がないため、この証明は取得原価を確認していません。融資額は取得原価に基づいて決まります。",
   },
   correct: { en: "ask the operator to correct the cost", ja: "GPU事業者に取得原価の修正を依頼してください" },
   changed: {
@@ -60,7 +53,7 @@ export interface Inventory {
 export async function planInventory(
   context: ActionContext,
   { lotId, listed, boards, identityRoot, dayCount, invoiceFiles }: Inventory,
-): Promise<Plan & { readonly evidence: string; readonly evidenceHash: Hex }> {
+): Promise<Plan & Pick<Vouching, "registration"> & { readonly evidence: string; readonly evidenceHash: Hex }> {
   const { contracts, deployment, provider, account } = context;
   const { registry } = contracts;
   const now = await seenNow(registry, lotId);
@@ -75,20 +68,21 @@ export async function planInventory(
   const call = { to: deployment.addresses.registry, data: inventoryCall(lotId, expiresAt, evidenceHash, now) };
   const answer = await answerOrRefusal(provider.call({ ...call, from: account }));
   if (answer instanceof Refusal) throw auditorRefusal(answer, account);
+  const { effects, warnings, registration } = await compareRegistration(
+    context,
+    { lotId, levels: [INVENTORY_LEVEL] },
+    { boards, hasEachGpu: true, models: listed.map(({ model }) => model), hasInvoices: cost !== undefined },
+  );
   const crowded = await demandReportRoom(context, [lotId]);
   const shared = await demandNoDuplicate(context, { lotId, purpose: "attest", boards });
   const { expiresAt: untilAt } = await registry.attestations(lotId, INVENTORY_LEVEL);
-  const { commissionedAt } = await registry.lot(lotId);
   const frozen = (await registry.isFrozen(lotId)) ? [WORDS.frozen] : [];
   return {
     heading: sentence("Attest lot {0}", "ロット{0}を証明", lotId),
     steps: [{ label: WORDS.send, ...call }],
     effects: [
-      { label: WORDS.lot, after: String(lotId) },
+      ...effects,
       { label: WORDS.seenCount, after: String(listed.length) },
-      ...folded({ label: WORDS.root, after: identityRoot }),
-      { label: WORDS.site, after: String(now.seen.siteId) },
-      { label: WORDS.commissioned, after: time(commissionedAt) },
       ...(cost?.effects ?? []),
       {
         label: WORDS.validUntil,
@@ -98,9 +92,10 @@ export async function planInventory(
       },
       ...folded({ label: WORDS.evidenceHash, after: evidenceHash }),
     ],
-    warnings: [...crowded, ...shared, ...frozen, ...(cost === undefined ? [WORDS.unchecked] : []), WORDS.keep],
+    warnings: [...crowded, ...shared, ...frozen, ...warnings, WORDS.keep],
     needsConsent: shared.length > 0,
-    preview: { expiresAt, evidenceHash, invoicesHash: cost?.invoicesHash ?? null },
+    preview: { expiresAt, evidenceHash, invoicesHash: cost?.invoicesHash ?? null, registration },
+    registration,
     evidence,
     evidenceHash,
   };

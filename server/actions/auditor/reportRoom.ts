@@ -1,13 +1,13 @@
 import type { Log } from "ethers";
 
 import { INVENTORY_LEVEL } from "../../audit/inventory.ts";
-import { INTERFACES } from "../../protocol/contracts.ts";
 import { isLocalChain } from "../../protocol/localChain.ts";
 import { demand } from "../../protocol/refusal.ts";
 import { MAX_REPORTED_LOTS, RETIRED_SEC } from "../../protocol/telemetry/lotList.ts";
 import { chainTimeAt, type ActionContext, type Call } from "../action.ts";
 import { counted } from "../../protocol/plural.ts";
 import type { Text } from "../figures.ts";
+import { decodeAttesting } from "./vouching.ts";
 
 // Each hourly report names all lots of the deployment, from their first attestation of level 1 until 32 days after their
 // retirement. A lot for which the reports have no room waits, and is not metered. No office can take a lot out again.
@@ -45,13 +45,10 @@ export async function demandReportRoom(chain: Chain, wantedIds: readonly bigint[
   ];
 }
 
-/** The lot to which a call gives level 1. `attest` gives all levels up to the named one, and `renew` only that one. */
-export function inventoriedBy({ deployment }: Chain, { to, data }: Call): bigint | undefined {
-  if (to.toLowerCase() !== deployment.addresses.registry.toLowerCase()) return undefined;
-  const call = INTERFACES.registry.parseTransaction({ data });
-  if (call === null) return undefined;
-  const isRenewed = ["renew", "renewSeen"].includes(call.name) && Number(call.args[1]) === INVENTORY_LEVEL;
-  return isRenewed || ["attest", "attestSeen"].includes(call.name) ? (call.args[0] as bigint) : undefined;
+/** The lot to which a call gives level 1. */
+export function inventoriedBy(chain: Chain, call: Call): bigint | undefined {
+  const attesting = decodeAttesting(chain, call);
+  return attesting?.levels.includes(INVENTORY_LEVEL) === true ? attesting.lotId : undefined;
 }
 
 /** The lots that have a place in the reports. The newest report would lack those that were attested since its hour. */

@@ -1,5 +1,6 @@
 import { ZeroAddress } from "ethers";
 
+import { isFutureDay } from "../../audit/statedLot.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { REPLACEMENT_FAULT_WORDS, replaceBoard, type ReplacedRow } from "../../protocol/hardware/replacement.ts";
 import { demand, Refusal } from "../../protocol/refusal.ts";
@@ -76,7 +77,7 @@ const dayField: Field<bigint> = {
 
 /** Refuses a first day of service that has not come, neither by the chain's clock nor by this machine's. */
 export async function demandCommissioned(context: ActionContext, commissionedAt: bigint): Promise<void> {
-  demand(commissionedAt <= (await chainTimeAt(context)) || commissionedAt <= Date.now() / 1000, "Config_Commissioned", {
+  demand(!isFutureDay(commissionedAt, await chainTimeAt(context)), "Config_Commissioned", {
     en: "The first day of service is in the future. Register a lot when it is in service.",
     ja: "供用開始日が未来の日付です。ロットは供用を開始してから登録してください。",
   });

@@ -26,6 +26,11 @@ export interface Preparation {
   readonly hint?: Text;
 }
 
+const SEEN_HINT = {
+  en: "SEEN is a JSON object with the identityRoot, siteId and changeCount from the first line of your inventory's evidence.",
+  ja: "SEENには、棚卸の証拠ファイルの1行目にあるidentityRoot、siteId、changeCountをJSONオブジェクトとして指定します。",
+};
+
 const FREEZING = INTERFACES.classToken.getFunction("setFrozenTokens").selector;
 const STANDSTILL = INTERFACES.facility.getFunction("standstill").selector;
 
@@ -77,7 +82,8 @@ async function lotSteps(
         en: `Lot ${lotId} needs an auditor's attestation of evidence level ${level}, and has level ${attested}.`,
         ja: `ロット${lotId}には監査人による検証レベル${level}の証明が必要です（現在はレベル${attested}）。`,
       },
-      commands: [attestCommandOf(lotId, level)],
+      commands: attestCommands(lotId).slice(Number(attested), level),
+      ...(level > 2 && { hint: SEEN_HINT }),
       page: "/audit/attest",
     });
   if (meter === null || meter.reportingCount * BPS < meter.gpuCount * BigInt(deal.covenants.minCoverageBps))
@@ -93,10 +99,13 @@ async function lotSteps(
   return steps;
 }
 
-function attestCommandOf(lotId: bigint, level: number): string {
-  if (level === 1) return `auditor inventory --lot ${lotId} --list FILE --api $API`;
-  if (level === 2) return `attest --lot ${lotId} --identities FILE --files $API`;
-  return `govern call registry.attest ${lotId} ${level} DATE HASH`;
+/** One command for each level. `registry.attest` would also give the lower levels, without their evidence. */
+function attestCommands(lotId: bigint): string[] {
+  return [
+    `auditor inventory --lot ${lotId} --list FILE --api $API`,
+    `attest --lot ${lotId} --identities FILE --files $API`,
+    ...[3, 4].map((level) => `govern call registry.renewSeen ${lotId} ${level} DATE HASH SEEN --api $API`),
+  ];
 }
 
 async function borrowerSteps({ contracts }: ActionContext, { deal, operator }: Dossier): Promise<Preparation[]> {

@@ -24,15 +24,19 @@ import {
 import { attestOptions, everyHoursOf, lotIdOf, validDaysOf, type AttestOptions } from "./options.ts";
 import { requireRegistered } from "./registered.ts";
 import { fromFiles, type Gathered } from "./vendorFiles.ts";
+import { demandConsent, isAtTerminal } from "../asking.ts";
 import { readBoards } from "../operator/boardFiles.ts";
 import { portalOf, takePortalDeployment } from "../portalDefault.ts";
 import { portalOracles } from "../portalOracles.ts";
+import { jsonText, plainLines, planLines } from "../printer.ts";
 import { runSaving } from "../verb.ts";
 
 const HOUR_MS = 3_600_000;
 const DAY_SEC = 86_400n;
 const ROOM_UNKNOWN =
   "It is unknown whether the hourly reports have room for this lot. Before you send its first attestation, repeat this command with --deployment and --rpc-url.";
+const REGISTRATION_UNKNOWN =
+  "Nothing that the operator registered was checked: neither the lot's list and number of GPUs, nor its model, cost, age or site. Before you send this attestation, repeat this command with --deployment and --rpc-url.";
 
 /**
  * `rackbond attest`: checks the vendor's attestation of a lot's devices, stores it as evidence, and attests the lot in
@@ -110,7 +114,8 @@ async function attest(command: Command, chain: LotChain | undefined, rootFingerp
   const madeAt = evidenceMadeAt(devices, attested, others);
   const validDays = validDaysOf(options);
   const expiresAt = expiryOf(madeAt, validDays, nowAt);
-  const seen = chain === undefined ? undefined : await requireRegistered(options, chain, devices, attested);
+  const { seen, lacksList = false } = (chain && (await requireRegistered(options, chain, devices, attested))) ?? {};
+  const vouching = await chain?.compare(devices);
 
   if (options.every !== undefined && chain !== undefined) {
     const untilAt = await attestedUntil(chain, withInventory, lotId);
@@ -122,6 +127,12 @@ async function attest(command: Command, chain: LotChain | undefined, rootFingerp
       return;
     }
   }
+
+  process.stderr.write(
+    plainLines(vouching === undefined ? [`Warning: ${REGISTRATION_UNKNOWN}`] : planLines({ ...vouching, steps: [] })),
+  );
+  const isSendingOnce = chain?.hasKey === true && !options.dryRun && options.every === undefined;
+  if (isSendingOnce && lacksList && isAtTerminal()) await demandConsent();
 
   const text = evidenceText(gathered, {
     version: "1",
@@ -148,6 +159,7 @@ async function attest(command: Command, chain: LotChain | undefined, rootFingerp
     verb,
     data,
     notChecked: notChecked ?? null,
+    registration: vouching?.registration ?? null,
     txHash,
   };
   const sent = txHash === null ? "nothing was sent" : `sent in ${txHash}`;
@@ -160,7 +172,7 @@ async function attest(command: Command, chain: LotChain | undefined, rootFingerp
     await runSaving({ ...options, ...place }, command, { steps, effects: [], preview: result });
     return;
   }
-  process.stdout.write(`${options.json ? JSON.stringify(result) : summary}\n`);
+  process.stdout.write(`${options.json ? jsonText(result) : summary}\n`);
 }
 
 /** The evidence file. Its first line says what it is, and has what its expiry is computed from. */

@@ -1,16 +1,18 @@
 import type { Block } from "ethers";
 
 import { demandReportRoom } from "../../actions/auditor/reportRoom.ts";
+import { compareRegistration, type Vouching } from "../../actions/auditor/vouching.ts";
 import { feeRulesOf } from "../../chain/fees.ts";
 import { connectFirst } from "../../chain/provider.ts";
 import { Failure } from "../../base/failure.ts";
 import { ReplacingSigner } from "../replacingSigner.ts";
 import { openSigner } from "../../keys/signer.ts";
-import type { Seen } from "../../audit/inventory.ts";
+import { INVENTORY_LEVEL, type Seen } from "../../audit/inventory.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { INTERFACES, answerOr, answerOrRefusal, contractsAt, send, type Contracts } from "../../protocol/contracts.ts";
 import { parseDeployment } from "../../protocol/deployment.ts";
 import { Refusal } from "../../protocol/refusal.ts";
+import type { NamedDevice } from "../../protocol/telemetry/identityTree.ts";
 import type { NodePoint } from "../../protocol/telemetry/nodePoint.ts";
 import { readingDomain } from "../../protocol/telemetry/reading.ts";
 import { settings } from "../gasKey.ts";
@@ -43,6 +45,8 @@ export interface LotChain {
   evidenceHash(): Promise<Hex>;
   /** Refuses level 1 if the reports have no room for the lot. Returns warnings if little is left. */
   demandRoom(): Promise<string[]>;
+  /** Compares the lot's registration with its list, for each GPU of which the vendor has given evidence. */
+  compare(boards: readonly NamedDevice[]): Promise<Vouching>;
   close(): Promise<void>;
 }
 
@@ -85,6 +89,8 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
     const events = await contracts.registry.queryFilter(contracts.registry.filters.NodeRegistered());
     const points = new Map(events.map(({ args }) => [args.nodeId, { x: args.publicX as Hex, y: args.publicY as Hex }]));
     const newest = await provider.getBlock("latest");
+    const [chain, lotId] = [{ deployment, provider, contracts }, lotIdOf(options)];
+    const levels = options.withInventory ? [INVENTORY_LEVEL, VENDOR_LEVEL] : [VENDOR_LEVEL];
     return {
       contracts,
       startBlock: deployment.startBlock,
@@ -100,20 +106,21 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
         if (point === undefined) throw new Refusal("Directory_UnknownNode", { lotId: options.lot, nodeId });
         return point;
       },
-      async demandRoom() {
-        try {
-          return (await demandReportRoom({ deployment, provider, contracts }, [lotIdOf(options)])).map(({ en }) => en);
-        } catch (error) {
-          if (!(error instanceof Refusal && "en" in error.facts)) throw error;
-          throw new Failure(error.code, `${error.facts["en"]} (${error.code})`);
-        }
-      },
+      demandRoom: async () => (await demandReportRoom(chain, [lotId]).catch(throwInWords)).map(({ en }) => en),
+      compare: (boards) =>
+        compareRegistration(chain, { lotId, levels }, { boards, hasEachGpu: true }).catch(throwInWords),
       close,
     };
   } catch (error) {
     await close();
     throw error;
   }
+}
+
+/** Throws an error again. A refusal that has a sentence becomes a failure with that sentence. */
+export function throwInWords(error: unknown): never {
+  if (!(error instanceof Refusal && "en" in error.facts)) throw error;
+  throw new Failure(error.code, `${error.facts["en"]} (${error.code})`);
 }
 
 /**

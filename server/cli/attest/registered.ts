@@ -5,7 +5,6 @@ import { compareLot } from "../../actions/duplicates/check.ts";
 import { requireModel, type AttestedDevice } from "../../audit/attestation.ts";
 import type { Seen } from "../../audit/inventory.ts";
 import { isHolding, isInUse } from "../../audit/listings.ts";
-import { Failure } from "../../base/failure.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { keccakText } from "../../protocol/keccak.ts";
@@ -14,21 +13,20 @@ import { namesOf, parseBoards, type Board } from "../../protocol/telemetry/board
 import { nodeKeyHash } from "../../protocol/telemetry/identity.ts";
 import { namedIdentityRoot, parseIdentities } from "../../protocol/telemetry/identityTree.ts";
 import { fileSources } from "../../store/fileSources.ts";
-import { demandConsent, isAtTerminal } from "../asking.ts";
 import { deviceLists } from "../deviceLists.ts";
-import { VENDOR_LEVEL, type LotChain } from "./lotChain.ts";
+import { VENDOR_LEVEL, throwInWords, type LotChain } from "./lotChain.ts";
 import type { AttestOptions } from "./options.ts";
 
 /**
  * Compares the boards with the registry: they are those of the lot, of its model, and in no other lot. Returns the state
- * of the lot for which this is so.
+ * of the lot for which this is so, and whether the list of an attested lot was missing from the comparison.
  */
 export async function requireRegistered(
   options: AttestOptions,
   chain: LotChain,
   devices: readonly Board[],
   attested: readonly AttestedDevice[],
-): Promise<Seen | undefined> {
+): Promise<{ readonly seen: Seen | undefined; readonly lacksList: boolean }> {
   const { lot, chip } = options;
   const { registry } = chain.contracts;
   const keyHashOf = (nodeId: bigint) => {
@@ -39,18 +37,21 @@ export async function requireRegistered(
   const { identityRoot: registered, siteId, modelId } = await registry.lot(BigInt(lot));
   demand(identityRoot === registered, "Directory_WrongRoot", { lotId: lot, identityRoot, registered });
   requireModel(attested, (await registry.models(modelId)).name, chip);
-  await requireAlone(options, chain, { devices, attested }, keyHashOf);
+  const lacksList = await requireAlone(options, chain, { devices, attested }, keyHashOf);
   const { changeCount } = chain;
-  return changeCount === undefined ? undefined : { identityRoot, siteId, changeCount };
+  return { seen: changeCount === undefined ? undefined : { identityRoot, siteId, changeCount }, lacksList };
 }
 
-/** Compares the boards with the published lists of other lots, and with this auditor's evidence for them. */
+/**
+ * Compares the boards with the published lists of other lots, and with this auditor's evidence for them. Returns whether
+ * the list of an attested lot was missing.
+ */
 async function requireAlone(
   options: AttestOptions,
   { contracts, startBlock = 0 }: LotChain,
   { devices, attested }: { readonly devices: readonly Board[]; readonly attested: readonly AttestedDevice[] },
   keyHashOf: (nodeId: bigint) => Hex,
-): Promise<void> {
+): Promise<boolean> {
   const { lot, files: sources, allowPrivate, out, api, oracles, publish } = options;
   const [{ registry }, lotId] = [contracts, BigInt(lot)];
   const published = await fileSources({ sources, isPrivateAllowed: allowPrivate });
@@ -76,10 +77,7 @@ async function requireAlone(
     searchesAllEvents: true,
   };
   const check = { lotId, purpose: "attest", boards: devices, withClaims: true } as const;
-  const { warnings, others, unknown, hadEvidence } = await compareLot(chain, check).catch((error: unknown) => {
-    if (!(error instanceof Refusal && "en" in error.facts)) throw error;
-    throw new Failure(error.code, `${error.facts["en"]} (${error.code})`);
-  });
+  const { warnings, others, unknown, hadEvidence } = await compareLot(chain, check).catch(throwInWords);
 
   // Only the evidence shows a board that another lot registered under an unrelated name.
   const own = new Map(devices.flatMap((device, index) => namesOf(device).map((name) => [name, index] as const)));
@@ -104,9 +102,7 @@ async function requireAlone(
   if (unseen !== undefined && ((sources.length === 0 && further === undefined) || !hadEvidence))
     throw reasons.get(unseen.root)!;
   for (const { en } of warnings) process.stderr.write(`Warning: ${en}\n`);
-  const isSendingOnce =
-    options.key !== undefined && options.as === undefined && !options.dryRun && options.every === undefined;
-  if (isSendingOnce && unknown.some((one) => one.mayHaveEvidence) && isAtTerminal()) await demandConsent();
+  return unknown.some((one) => one.mayHaveEvidence);
 }
 
 /** Refuses boards of another lot that have a name of an own one. */

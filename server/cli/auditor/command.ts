@@ -116,7 +116,11 @@ export function auditorCommand(): Command {
       monthIn,
     )
     .action(printing(checkEnergy));
-  reading("reserves", "compare what each contract owes with the tokens that it holds", checkReserves);
+  reading(
+    "reserves",
+    "compare what each contract owes with the tokens that it holds, and each attested lot with its registration",
+    checkReserves,
+  );
   reading("access", "list who may call each restricted function, and after which delay", listAccess);
   sending("statement", "sign a statement, record it on the chain, and publish its text", recordStatement)
     .requiredOption("--subject <what>", "telemetry, vault, or the address or name of a facility")

@@ -54,14 +54,15 @@ export async function attestInventory(context: VerbContext, options: InventoryOp
   const keyHashes = await nodeKeyHashes(registry);
   devicesUnder(identityRoot, boards, (nodeId) => keyHashes.get(nodeId));
   const { compared, uncomparedIds } = await otherAttestedLots(read, lotId);
-  const { name: model } = await registry.models((await registry.lot(lotId)).modelId);
+  const { modelId, gpuCount } = await registry.lot(lotId);
+  const { name: model } = await registry.models(modelId);
   const { foundCount, differences, lacksUuids } = compareInventory(listed, boards, compared, model);
   const unnamedCount = listed.filter((row) => (row.model ?? row.notGpu) === undefined).length;
 
-  const result = { lotId, identityRoot, registeredCount: boards.length, foundCount, differences, uncomparedIds };
+  const result = { lotId, identityRoot, registeredCount: Number(gpuCount), foundCount, differences, uncomparedIds };
   const lines = [
     ...differences.map(differenceText),
-    `lot ${lotId} is registered as ${gpusText(boards.length, model)}`,
+    `lot ${lotId} is registered as ${gpusText(gpuCount, model)}`,
     ...(unnamedCount === 0
       ? []
       : [
@@ -73,14 +74,18 @@ export async function attestInventory(context: VerbContext, options: InventoryOp
     ...(uncomparedIds.length === 0
       ? []
       : [`not compared with lots ${uncomparedIds.join(", ")}, whose GPUs could not be read`]),
-    `lot ${lotId}: ${foundCount} of ${boards.length} registered GPUs are in your list; differences: ${differences.length}`,
   ];
-  if (differences.length > 0)
-    return { json: { ...result, txHash: null }, lines: [...lines, "nothing was attested"], isAmiss: true };
+  const sumOf = (differenceCount: number) =>
+    `lot ${lotId}: ${foundCount} of ${gpuCount} registered GPUs are in your list; differences: ${differenceCount}`;
+  if (differences.length > 0) {
+    const ending = [sumOf(differences.length), "nothing was attested"];
+    return { json: { ...result, txHash: null }, lines: [...lines, ...ending], isAmiss: true };
+  }
 
   const plan = await planInventory(context, { lotId, listed, boards, identityRoot, dayCount: validDays, invoiceFiles });
   const file = await keepEvidence(options.out, plan.evidenceHash, plan.evidence);
-  if (!context.isJson) process.stdout.write(plainLines([...lines, `the evidence is in ${file}`]));
+  const sum = sumOf(plan.registration.differing.length);
+  if (!context.isJson) process.stdout.write(plainLines([...lines, sum, `the evidence is in ${file}`]));
   return await context.carryOut({ ...plan, preview: { ...result, ...plan.preview, file } });
 }
 

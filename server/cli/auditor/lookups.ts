@@ -12,6 +12,7 @@ import { allItems } from "../../audit/servedLots.ts";
 import { utcText } from "../../protocol/calendar.ts";
 import { identityAnchor } from "../../protocol/telemetry/identity.ts";
 import type { VerbResult } from "../verb.ts";
+import { checkAttestedLots } from "./attestedLots.ts";
 import { facilityNamed, openApi, type ApiOptions, type PortalApi } from "./portalApi.ts";
 
 // The verbs of `rackbond auditor` that only read: what the portal's pages for search, payments, reserves and access show.
@@ -78,7 +79,13 @@ export async function checkReserves(options: ApiOptions): Promise<VerbResult> {
     const owed = kind === "facility" ? `owes ${money(owedAssets)} by its events, ` : "";
     return `${kind} ${address}: ${owed}has recorded ${money(bookedAssets)}, holds ${money(balanceAssets)}: ${isWhole ? "covered" : "DIFFERS"}`;
   });
-  return { json: { reserves }, lines, isAmiss: reserves.some(({ isWhole }) => !isWhole) };
+  const facilities = new Set(reserves.flatMap(({ kind, address }) => (kind === "facility" ? address : [])));
+  const lots = await checkAttestedLots(api, facilities);
+  return {
+    json: { reserves, lotWarnings: lots.warnings },
+    lines: [...lines, ...lots.lines],
+    isAmiss: reserves.some(({ isWhole }) => !isWhole),
+  };
 }
 
 /** What a contract owes at a block: a facility by its events, any other by its own books. */

@@ -2,13 +2,14 @@ import { modelNames } from "../../actions/operator/events.ts";
 import { clausesOf } from "../../actions/sponsor/callWords.ts";
 import { unfrozenWarnings } from "../../actions/staff/lostWallet.ts";
 import { printable } from "../../protocol/printable.ts";
+import { attestationInWords } from "./attestations.ts";
 import type { Governance, OfficeCall } from "./authority.ts";
 import { unsafeLendingWords } from "./lending.ts";
 import { unwindingInWords, unwoundBy } from "./unwinding.ts";
 
 /**
- * The sentences of a facility's creation or unwinding, a model, a curve, or an unsafe recovery or market, by their
- * labels; undefined for other calls.
+ * The sentences of a facility's creation or unwinding, an attested lot, a model, a curve, or an unsafe recovery or market,
+ * by their labels; undefined for other calls.
  */
 export async function inWordsOf(
   governance: Governance,
@@ -18,6 +19,8 @@ export async function inWordsOf(
   try {
     const unwound = unwoundBy(governance, call);
     if (unwound !== undefined) return await unwindingInWords(governance, unwound);
+    const attested = await attestationInWords(governance, call);
+    if (attested !== undefined) return attested;
     const [unfrozen] = await unfrozenWarnings(governance, call);
     if (unfrozen !== undefined) return { WARNING: unfrozen.en };
     const unsafe = await unsafeLendingWords(governance, call);

@@ -11,6 +11,7 @@ import { INTERFACES, contractsAt } from "../../protocol/contracts.ts";
 import { plain } from "../deploy/run.ts";
 import { demandConsent, isAtTerminal } from "../asking.ts";
 import { deviceLists, type ListSources } from "../deviceLists.ts";
+import { attestationWarnings } from "./attestations.ts";
 import { accessOf, holdersOf, proposalId, type Governance, type OfficeCall } from "./authority.ts";
 import { inWordsOf } from "./inWords.ts";
 import { demandSafeLending, lendingCallWarnings } from "./lending.ts";
@@ -192,11 +193,12 @@ export async function review(
   const lotIds = acts.filter(({ verb }) => verb !== "cancel").flatMap((act) => inventoriedBy(governance, act) ?? []);
   const crowded = await demandReportRoom(governance, lotIds);
   const boardsOf = deviceLists(options);
+  const vouched = await attestationWarnings({ ...governance, boardsOf }, acts);
   const shared = await Promise.all(
     lotIds.map((lotId) => demandNoDuplicate({ ...governance, boardsOf }, { lotId, purpose: "attest" })),
   );
   const warnings = [
-    ...[...crowded, ...shared.flat()].map(({ en }) => en),
+    ...[...crowded, ...shared.flat(), ...vouched].map(({ en }) => en),
     ...(await markdownWarnings(governance, from, acts)),
   ];
   for (const act of acts.filter(({ verb }) => verb !== "cancel"))

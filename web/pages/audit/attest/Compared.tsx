@@ -45,7 +45,11 @@ export function Compared({ lot, listed, readCount }: ComparedProps) {
         const count = countText(boards.length, language);
         return (
           <>
-            {differences.length === 0 ? (
+            {differences.length === 0 && boards.length !== lot.gpuCount ? (
+              <Notice tone="bad" title={words.otherCount(countText(lot.gpuCount, language), count)}>
+                {words.otherCountHint}
+              </Notice>
+            ) : differences.length === 0 ? (
               <Notice tone="good" title={words.equal(count)}>
                 {uncomparedIds.length === 0 ? words.equalHint : words.uncompared(uncomparedIds.join(", "))}
                 {listed.some(({ model }) => model === undefined) && ` ${words.checkModel(lot.modelName)}`}

@@ -22,6 +22,10 @@ export const attestWords = withLabels({
     equal: (count: string) =>
       plural(count, "The lot's GPU is in your list", `All ${counted(count, "GPU")} of the lot are in your list`),
     equalHint: "Your list has no others, and no other attested lot has one of them.",
+    otherCount: (registered: string, count: string) =>
+      `The lot is registered with ${counted(registered, "GPU")}, but its list has ${count}`,
+    otherCountHint:
+      "Ask the operator to correct the lot. Only a lot that is pledged already can renew its evidence with this difference.",
     differs: (count: string) => `Differences: ${count}`,
     differsHint: (found: string, count: string) =>
       `${found} of ${counted(count, "registered GPU")} ${plural(found, "is", "are")} in your list. Correct your list, or ask the operator to correct the lot.`,
@@ -71,6 +75,10 @@ export const attestWords = withLabels({
     unpublishedHint: "GPU事業者に公開を依頼してください: rackbond operator publish",
     equal: (count: string) => `ロットのGPU ${count}基はすべて一覧にあります`,
     equalHint: "一覧に余分なGPUはなく、ほかの証明済みロットとの重複もありません。",
+    otherCount: (registered: string, count: string) =>
+      `このロットはGPU ${registered}基として登録されていますが、一覧は${count}基です`,
+    otherCountHint:
+      "GPU事業者にロットの修正を依頼してください。この相違があるまま証明を更新できるのは、担保提供済みのロットに限られます。",
     differs: (count: string) => `相違：${count}件`,
     differsHint: (found: string, count: string) =>
       `登録された${count}基のうち${found}基が一覧にあります。一覧を修正するか、GPU事業者にロットの修正を依頼してください。`,

@@ -1,0 +1,38 @@
+import type { BoardsOf } from "../../actions/action.ts";
+import { describeRegistration, readRegistration } from "../../actions/auditor/registration.ts";
+import { compareRegistration, decodeAttesting } from "../../actions/auditor/vouching.ts";
+import { withVerifiedLists } from "../../actions/duplicates/verified.ts";
+import { effectText, type Text } from "../../actions/figures.ts";
+import type { Hex } from "../../protocol/bytes.ts";
+import type { Governance, OfficeCall } from "./authority.ts";
+import type { Act } from "./transactions.ts";
+
+// An attestation that is sent as the call of a role. Its only evidence here is the lot's published list.
+
+/** Refuses the attestations of a transaction that contradict their lots, and says what the others leave unchecked. */
+export function attestationWarnings(
+  chain: Governance & { readonly boardsOf: BoardsOf },
+  acts: readonly Act[],
+): Promise<Text[]> {
+  const attestings = acts.flatMap((act) => (act.verb === "cancel" ? [] : (decodeAttesting(chain, act) ?? [])));
+  return withVerifiedLists(chain, async ({ boardsOf }) => {
+    const warnings: Text[] = [];
+    for (const attesting of attestings) {
+      const { identityRoot } = await chain.contracts.registry.lot(attesting.lotId);
+      const boards = await boardsOf(identityRoot as Hex);
+      warnings.push(...(await compareRegistration(chain, attesting, { boards })).warnings);
+    }
+    return warnings;
+  });
+}
+
+/** The registration of the lot that a call attests, by its labels; undefined for other calls. */
+export async function attestationInWords(
+  governance: Governance,
+  call: OfficeCall,
+): Promise<Record<string, string> | undefined> {
+  const attesting = decodeAttesting(governance, call);
+  if (attesting === undefined) return undefined;
+  const effects = await describeRegistration(governance, await readRegistration(governance, attesting.lotId));
+  return Object.fromEntries(effects.map(({ label, after }) => [label.en, effectText(after)]));
+}
