@@ -31,8 +31,8 @@ const FIELDS = {
 type StatedField = keyof typeof FIELDS;
 
 const NO_INVOICES = {
-  en: "You gave no invoices, so this attestation says nothing about the lot's cost. Lenders advance money on that cost.",
-  ja: "請求書がないため、この証明は取得原価を確認していません。融資額は取得原価に基づいて決まります。",
+  en: "No invoices were compared, so this attestation says nothing about the lot's cost. Lenders advance money on that cost.",
+  ja: "請求書と照合していないため、この証明は取得原価を確認していません。融資額は取得原価に基づいて決まります。",
 };
 
 /** An attestation of some evidence levels of a lot. */
