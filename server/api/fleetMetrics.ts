@@ -46,7 +46,7 @@ export function fleetMetrics(
     const unknown = gauge("lot_unknown_nodes", "nodes of the lot of which this server cannot tell whether they report");
 
     // Anyone can register lots, so those of strangers count only once they are attested.
-    const filter = { operator, isRetired: false, evidenceClass: operator === undefined ? 1 : 0 };
+    const filter = { operator, isRetired: false, isCounted: true, evidenceClass: operator === undefined ? 1 : 0 };
     const { lastEpoch } = await sources.standing();
     const report = lastEpoch === null ? undefined : (await sources.epoch(lastEpoch))?.report;
     const words = new Map(report?.meters.map((one) => [one.lotId, one]));

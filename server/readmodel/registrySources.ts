@@ -15,7 +15,7 @@ import { openNameIndex } from "./registry/nameIndex.ts";
 import { accessNow, kindsOf, operationsBefore, rolesNow, type AccessFilter } from "./access/access.ts";
 import { openDeployedCode } from "./access/deployedCode.ts";
 import { alertsReader, type AlertFilter } from "./registry/alerts.ts";
-import { bondPage, bondsOf, disputesBefore, type BondFilter, type DisputeFilter } from "./registry/bonds.ts";
+import { bondPage, disputesBefore, type BondFilter, type DisputeFilter } from "./registry/bonds.ts";
 import {
   checkedDraft,
   draftOf,
@@ -71,7 +71,8 @@ export function factSources(options: FactsOptions) {
   };
 
   return {
-    sites: (page: PageAfter<bigint>, operator?: string) => view((now) => sitesAfter(now, page, operator)),
+    sites: (page: PageAfter<bigint>, operator?: string, isCounted?: boolean) =>
+      view((now) => sitesAfter(now, page, operator, isCounted)),
     nodes: (page: PageAfter<bigint>, filter: NodeFilter) =>
       recent.of(keyOf("nodes", page, filter), async () => {
         const directory = await directoryNow();
@@ -87,8 +88,7 @@ export function factSources(options: FactsOptions) {
         const found = await findBoards({ index, names }, await view(rootsOf), anchor);
         return await view((now) => searchOf(now, anchor, found));
       }),
-    bonds: (page: PageAfter<Hex>, filter: BondFilter) =>
-      view(async (now) => bondPage(await bondsOf(now, filter.facility), page, filter)),
+    bonds: (page: PageAfter<Hex>, filter: BondFilter) => view((now) => bondPage(now, page, filter)),
     disputes: (page: PageBefore<bigint>, filter: DisputeFilter) => view((now) => disputesBefore(now, page, filter)),
     alerts: (filter: AlertFilter) =>
       recent.of(keyOf("alerts", filter), async () => {

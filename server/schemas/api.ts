@@ -1,4 +1,5 @@
 import { Type, type Static, type TSchema } from "typebox";
+import { NO_ROOM } from "../protocol/telemetry/lotList.ts";
 import { FILE_KINDS, type FileKind } from "../protocol/telemetry/publication.ts";
 import { AllocatedPerMWh, EfficiencySchema } from "./efficiency.ts";
 import type { FacilitySchema } from "./facilities.ts";
@@ -111,7 +112,7 @@ export const SummarySchema = Type.Object(
     chainTimeAt: UnixTime,
     asset: Address,
     assetDecimalCount: Type.Integer({ minimum: 0, maximum: 18 }),
-    gpuCount: U64,
+    gpuCount: Type.String({ ...U64, description: "of all lots that an auditor has ever attested" }),
     lastEpoch: orNull(U64),
     finalEpoch: orNull(U64),
     modules: Type.Object(
@@ -170,6 +171,11 @@ export const LotSchema = Type.Object(
           "only under /v1/lots: sealed hosts in the newest report; missing if there is none, or its file is not here",
       }),
     ),
+    noRoom: Type.Optional({
+      ...oneOf(NO_ROOM),
+      description:
+        "only under /v1/lots and /v1/fleet: why the reports cannot take this lot, which the newest one lacks. ReportsFull: it must wait for a place; TooManyGpus: it never gets one",
+    }),
   },
   strict,
 );

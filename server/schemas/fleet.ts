@@ -30,9 +30,12 @@ const Availability = orNull(
   Type.Integer({ ...Bps, description: "available over observed GPU time that was not curtailed, rounded down" }),
 );
 
+// A field's place is its column in a CSV file, so later fields of a lot follow those of the fleet.
+const { noRoom, ...LotFields } = LotSchema.properties;
+
 export const FleetLotSchema = Type.Object(
   {
-    ...LotSchema.properties,
+    ...LotFields,
     stage: {
       ...oneOf(LOT_STAGES),
       description:
@@ -61,6 +64,8 @@ export const FleetLotSchema = Type.Object(
         strict,
       ),
     ),
+    isCounted: Type.Optional(Type.Boolean({ description: "whether it counts in the totals of /v1/fleet" })),
+    noRoom,
   },
   strict,
 );
@@ -97,6 +102,10 @@ export const FleetSchema = Type.Object(
     operator: orNull(Type.String({ ...Address, description: "null unless the lots have one operator" })),
     modelName: orNull(Type.String({ description: "null unless the lots have one model" })),
     gpuCounts: Type.Object({ Running: Count, Starting: Count, Unattested: Count, Planned: Count }, strict),
+    noRoomGpuCount: Type.Optional(
+      Type.Integer({ ...Count, description: "of the starting GPUs, those in lots with `noRoom`; missing if none" }),
+    ),
+    uncountedLotCount: Type.Optional(Type.Integer({ ...Count, description: "live lots that are in no other figure" })),
     rents: Type.Array(RentSchema, { description: "the current periods of the running leases, by token" }),
     liens: Type.Array(Type.Object({ holder: Address, lotCount: Count }, strict)),
     promisedBps: Type.Array(Bps, { description: "the availabilities that running leases promise, rising" }),
@@ -118,7 +127,11 @@ export const FleetSchema = Type.Object(
       { description: "up to 30 UTC days, from the first with a running lot to that of the newest hour" },
     ),
   },
-  { ...strict, description: "Retired lots count in nothing, and only running lots in the ratios." },
+  {
+    ...strict,
+    description:
+      "A lot counts once an auditor has attested it, or if it is at a site of the operator that was asked for. Retired lots count in nothing, and only running lots in the ratios.",
+  },
 );
 
 export type Fleet = Static<typeof FleetSchema>;

@@ -78,9 +78,11 @@ export const LastHourSchema = Type.Object(
         },
       ),
     ),
-    lotCount: Count,
+    lotCount: Type.Integer({ ...Count, description: "the lots in `total`: those that count, as in /v1/lots" }),
     pageCount: Count,
-    lots: Type.Array(LotUseSchema, { description: "24 a page; those with a doubt or a silent GPU first, then by id" }),
+    lots: Type.Array(LotUseSchema, {
+      description: "24 a page; those with a doubt or a silent GPU first, then by id, and last those that do not count",
+    }),
   },
   strict,
 );

@@ -32,8 +32,12 @@ export const SiteSchema = Type.Object(
   },
   strict,
 );
+const OfCountedSites = Type.Optional({
+  ...queryChoice(["true"]),
+  description: "leaves out the sites that never had an attested lot",
+});
 export const SitesQuerySchema = Type.Object(
-  { limit: PageLimit, after: Type.Optional(U64), operator: Type.Optional(Address) },
+  { limit: PageLimit, after: Type.Optional(U64), operator: Type.Optional(Address), isCounted: OfCountedSites },
   strict,
 );
 
@@ -73,11 +77,12 @@ export const NodesQuerySchema = Type.Object(
     isMissing: Type.Optional(Flag),
     isSilent: Type.Optional(Flag),
     isUnknown: Type.Optional(Flag),
+    isCounted: OfCountedSites,
   },
   strict,
 );
 
-/** A GPU model, and the newest rate that was fixed for an hour of it. */
+/** A GPU model with its attested lots, and the newest rate that was fixed for an hour of it. */
 export const ModelSchema = Type.Object(
   {
     modelId: Hash,
@@ -108,6 +113,10 @@ export const LotsQuerySchema = Type.Object(
     ),
     isFrozen: Type.Optional(Flag),
     isRetired: Type.Optional(Flag),
+    isCounted: Type.Optional({
+      ...Flag,
+      description: "whether it counts in totals: an auditor has attested it once, or it is at a site of `operator`",
+    }),
     evidenceClass: Type.Optional(
       Type.String({ pattern: "^[0-4]$", description: "only lots with at least this evidence class" }),
     ),
@@ -237,6 +246,10 @@ export const BondsQuerySchema = Type.Object(
       Type.String({ ...Address, description: "only the present bonds of the lots that this facility lists or holds" }),
     ),
     isMet: Type.Optional(Flag),
+    isCounted: Type.Optional({
+      ...queryChoice(["true"]),
+      description: "leaves out the empty bonds of lots that count in no total, as in /v1/lots",
+    }),
   },
   strict,
 );

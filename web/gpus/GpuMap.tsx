@@ -40,7 +40,7 @@ export function GpuMap({ facility, operator, isCompact = false, name, Totals }: 
   const [isEfficiency, setEfficiency] = useState(isWide);
   // GPUs that are not delivered or attested yet count in no total, unless a facility holds them.
   const running = { facility, operator, isRunning: facility === undefined ? "true" : undefined };
-  const query = isWide ? running : { facility, operator };
+  const query = isWide || isCompact ? running : { facility, operator };
   const answer = useAnswer("/v1/last-hour", { query });
   const counted = useAnswer("/v1/last-hour", { query: running });
   const isDemo = useAnswer("/v1/chain").data?.hasDemo === true;
@@ -77,8 +77,10 @@ export function GpuMap({ facility, operator, isCompact = false, name, Totals }: 
     )
   );
   const texts = textsOf(measuresOf(total), total);
+  // The map also shows lots that are not in the total, and their size is only their operator's word.
+  const shownCount = hour.lots.reduce((sum, { gpuCount }) => sum + gpuCount, 0);
   const isSmall =
-    hour.lotCount <= MOST_LOT_COUNT && hour.total.gpuCount <= (isCompact ? MOST_COMPACT_GPU_COUNT : MOST_GPU_COUNT);
+    hour.lots.length <= MOST_LOT_COUNT && shownCount <= (isCompact ? MOST_COMPACT_GPU_COUNT : MOST_GPU_COUNT);
   const heights = !isCompact && (
     <SegmentedControl
       size={isWide ? "sm" : "xs"}

@@ -95,7 +95,8 @@ function Investor({ address }: Own) {
 
 /** The lot that has come furthest decides. Once one is financed, a lot without a lease is next. */
 function Operator({ address }: Own) {
-  const lots = useAnswer("/v1/lots", { query: { operator: address, isRetired: "false" } }).data?.items;
+  const lots = useAnswer("/v1/lots", { query: { operator: address, isRetired: "false", isCounted: "true" } }).data
+    ?.items;
   if (lots === undefined) return null;
   const free = lots.find(({ evidenceClass, leaseId }) => evidenceClass > 0 && leaseId === null);
   if (lots.some(({ lienHolder }) => lienHolder !== null))

@@ -36,6 +36,7 @@ export function lotRoutes(app: Api, sources: Sources): void {
         offeredTo: givenAddress(query.offeredTo, "offeredTo"),
         isFrozen: flagOf(query.isFrozen),
         isRetired: flagOf(query.isRetired),
+        isCounted: flagOf(query.isCounted),
         evidenceClass: query.evidenceClass === undefined ? undefined : Number(query.evidenceClass),
       };
       return pageOf(

@@ -38,7 +38,8 @@ export function registryRoutes(app: Api, sources: Sources): void {
       const operator = givenAddress(query.operator, "operator");
       return pageOf(
         query.limit,
-        (limit) => sources.sites({ limit, after: givenNumber(query.after, "after") }, operator),
+        (limit) =>
+          sources.sites({ limit, after: givenNumber(query.after, "after") }, operator, flagOf(query.isCounted)),
         ({ siteId }) => siteId,
       );
     },
@@ -64,6 +65,7 @@ export function registryRoutes(app: Api, sources: Sources): void {
         isMissing: flagOf(query.isMissing),
         isSilent: flagOf(query.isSilent),
         isUnknown: flagOf(query.isUnknown),
+        isCounted: flagOf(query.isCounted),
       };
       return pageOf(
         query.limit,
@@ -126,6 +128,7 @@ export function registryRoutes(app: Api, sources: Sources): void {
         lotId: givenNumber(query.lotId, "lotId"),
         kind: query.kind,
         isMet: flagOf(query.isMet),
+        isCounted: flagOf(query.isCounted),
         facility: givenAddress(query.facility, "facility"),
       };
       return pageOf(

@@ -25,7 +25,7 @@ import { receivablesAfter } from "../lease/invoices.ts";
 import { leasesAfter } from "../lease/leases.ts";
 import { ALL } from "../pages.ts";
 import { bondsOf, disputesBefore } from "../registry/bonds.ts";
-import { lotsAfter } from "../registry/lots.ts";
+import { listLots, lotsWith } from "../registry/lots.ts";
 import { profilesAfter } from "../registry/profiles.ts";
 import { haltOf } from "../telemetry/epochs.ts";
 import type { Tokens } from "../tokens.ts";
@@ -74,7 +74,11 @@ export async function factsOf(view: View, readers: Readers) {
   const creation = `${deployment.addresses.markets} ${INTERFACES.markets.getFunction("createMarket").selector}`;
   const isCreationRestricted = (access.functions.get(creation) ?? ADMIN_ROLE_ID) !== ADMIN_ROLE_ID;
   const contracts = readers.contractsAfter(head);
-  const lots = await lotsAfter(view, all, { isRetired: false });
+  // Other lots, which anyone can register, are in no duty.
+  const attested = await listLots(view, { wasAttested: true, isRetired: false });
+  const bought = leases.filter(({ state }) => state === "Bought");
+  const lotIds = [...[...attested, ...bought].map(({ lotId }) => lotId), ...deals.flatMap((deal) => [...deal.lotIds])];
+  const lots = (await lotsWith(view, lotIds)).filter(({ isRetired }) => !isRetired);
 
   return {
     nowAt: Number(head.time),
@@ -92,7 +96,7 @@ export async function factsOf(view: View, readers: Readers) {
     publishers: await newestOf(view, "computeIndex", ["PublisherListed"], ["publisher"]),
     rates: await newestOf(view, "referenceRates", ["RatePublished"], ["indexId"]),
     oracleSets: await newestOf(view, "telemetry", ["ConfigSet"], []),
-    shortOracleBonds: (await bondsOf(view)).filter(({ kind, isMet }) => kind === "oracle" && !isMet),
+    shortOracleBonds: (await bondsOf(view, undefined, [])).filter(({ kind, isMet }) => kind === "oracle" && !isMet),
     lendingMarkets: await lendingMarketsOf(view, { deployment, contracts, lots, isCreationRestricted }, deals),
     halt: await haltOf(view),
     silence: leases.some(needsMeters) ? await silenceOf(contracts) : undefined,

@@ -1,4 +1,4 @@
-import { inTurn, type View } from "../../chain/events.ts";
+import type { View } from "../../chain/events.ts";
 import { cheapExitsOf, earlyExitOf } from "../../model/earlyExit.ts";
 import type { LotDetail } from "../../schemas/api.ts";
 import type { Lease, Receivable } from "../../schemas/leases.ts";
@@ -10,7 +10,7 @@ import { leasesAfter } from "../lease/leases.ts";
 import { ALL } from "../pages.ts";
 import { bondsOf } from "../registry/bonds.ts";
 import { lotsWith } from "../registry/lots.ts";
-import { sitesAfter } from "../registry/sites.ts";
+import { readSites } from "../registry/sites.ts";
 import type { Tokens } from "../tokens.ts";
 import type { InView } from "../views.ts";
 import { booksOf } from "./books.ts";
@@ -44,13 +44,14 @@ async function poolAt(view: View, tokens: Tokens, address: string) {
   const lots = await lotsWith(view, distinct([...lotIds, ...listed]));
   const leases = await leasesAfter(view, { limit: ALL }, { leaseIds: lots.flatMap(({ leaseId }) => leaseId ?? []) });
   const invoices = await receivablesAfter(view, { limit: ALL }, { payee: address, hasPrepaid: true });
-  const sites = await inTurn(distinct(lots.map(({ siteId }) => siteId)), (siteId) =>
-    sitesAfter(view, { limit: 1, after: BigInt(siteId) - 1n }),
+  const sites = await readSites(
+    view,
+    lots.map(({ siteId }) => siteId),
   );
   const exitIn = state === "Closed" || state === "Refunding" ? undefined : await exitFinderOf(view, address, leases);
   const totals = {
     ...totalsOf(lots, leases, invoices),
-    gridZones: distinct(sites.flat().map(({ gridZone }) => gridZone)),
+    gridZones: distinct(lots.map(({ siteId }) => sites.get(siteId)!.gridZone)),
     shortBondCount: (await bondsOf(view, address)).filter(({ isMet }) => !isMet).length,
     listingWarningCount: listing.subordinateLeases.length + listing.lots.filter(isTroubled).length,
   };

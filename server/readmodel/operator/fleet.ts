@@ -13,7 +13,7 @@ import { CREATED, facilityCreated, type Created } from "../facility/deals.ts";
 import { leasesAfter } from "../lease/leases.ts";
 import { ALL } from "../pages.ts";
 import type { IdentityIndex } from "../registry/identityIndex.ts";
-import { lotsAfter } from "../registry/lots.ts";
+import { listLots, lotsAfter, lotsWith, type ListedLot } from "../registry/lots.ts";
 import { epochsBefore } from "../telemetry/epochs.ts";
 import type { GapReader } from "../telemetry/metricGaps.ts";
 import { metersIn, reportsUpTo } from "../telemetry/telemetry.ts";
@@ -21,7 +21,8 @@ import type { InView } from "../views.ts";
 import { fleetFiguresOf, lotFiguresOf, talliesUpTo, type DayTallies } from "./fleetDays.ts";
 import { periodAt, rentSoFar, rentsByToken, type LotRent } from "./fleetRent.ts";
 
-// A fleet's totals and rows. The reports are read once an hour for all fleets, and the rest once a block.
+// A fleet's totals and rows. The reports are read once an hour for all fleets, and the rest once a block. Lots that do
+// not count (`lotCounts`) can be any number, so they are in no total, and are read in full only for their page.
 
 /** What the reports say of all lots, up to the newest epoch on-chain. */
 interface Reported {
@@ -66,7 +67,7 @@ export function fleetSources({ view, registry, index, gapsUpTo, withSealedHosts 
 
   return {
     async fleet(operator: string | undefined): Promise<Fleet> {
-      const { lots, rents, payees, days, gaps } = await read(operator);
+      const { lots, uncounted, rents, payees, days, gaps } = await read(operator);
       const live = lots.filter(({ stage }) => stage !== "Retired");
       const onlyOf = (values: string[]) => (new Set(values).size === 1 ? values[0]! : null);
       const at = (stage: FleetLot["stage"]) => live.filter((lot) => lot.stage === stage);
@@ -84,6 +85,7 @@ export function fleetSources({ view, registry, index, gapsUpTo, withSealedHosts 
           Unattested: gpusAt("Unattested"),
           Planned: gpusAt("Planned"),
         },
+        uncountedLotCount: uncounted.filter(({ isRetired }) => !isRetired).length,
         rents: rentsByToken(rents, payees),
         liens: [...pledged].flatMap(([holder, own]) => (holder === null ? [] : { holder, lotCount: own.length })),
         promisedBps: [...new Set(promised)].sort((one, other) => one - other),
@@ -93,8 +95,13 @@ export function fleetSources({ view, registry, index, gapsUpTo, withSealedHosts 
 
     /** `limit` rows from the place `from` on. */
     async fleetLots(operator: string | undefined, from: number, limit: number): Promise<FleetLot[]> {
-      const { lots, days, gaps, nowAt } = await read(operator);
-      const page = lots.slice(from, from + limit);
+      const { lots, order, reported, days, gaps, nowAt } = await read(operator);
+      const lotIds = order.slice(from, from + limit);
+      const countedIds = new Set(lots.map(({ lotId }) => lotId));
+      const unread = lotIds.filter((lotId) => !countedIds.has(lotId));
+      const others = await view(async (now) => (await rowsOf(now, reported, await lotsWith(now, unread))).lots);
+      const byId = new Map([...lots, ...others].map((lot) => [lot.lotId, lot]));
+      const page = lotIds.flatMap((lotId) => byId.get(lotId) ?? []);
       const directory = await registry.at(nowAt);
       const sealed = await withSealedHosts(page);
       const rows: FleetLot[] = [];
@@ -104,7 +111,13 @@ export function fleetSources({ view, registry, index, gapsUpTo, withSealedHosts 
         const nodeIds = new Set(listed.length > 0 ? listed : await index.nodeIdsIn(lot.identityRoot as Hex));
         nodeIds.delete(0n);
         const figures = lotFiguresOf(lot.stage === "Running" ? days : [], lot.lotId, gaps);
-        rows.push({ ...lot, ...sealed[place], hostCount: nodeIds.size, ...figures });
+        rows.push({
+          ...lot,
+          ...sealed[place],
+          hostCount: nodeIds.size,
+          ...figures,
+          isCounted: countedIds.has(lot.lotId),
+        });
       }
       return rows;
     },
@@ -127,7 +140,27 @@ function stageOf(lot: LotDetail, isNamed: boolean, nowAt: bigint): FleetLot["sta
 
 async function factsOf(view: View, reported: Reported, operator: string | undefined) {
   const nowAt = view.head.time;
-  const found = await lotsAfter(view, { limit: ALL }, { operator });
+  const { lots, rents, payees } = await rowsOf(
+    view,
+    reported,
+    await lotsAfter(view, { limit: ALL }, { operator, isCounted: true }),
+  );
+  const uncounted = await listLots(view, { operator, isCounted: false });
+  const rankOf = ({ stage, isFrozen, reportingCount, gpuCount, lease }: (typeof lots)[number]) => {
+    const isTroubled = isFrozen || lease?.isInDefault === true || (stage === "Running" && reportingCount < gpuCount);
+    return isTroubled && stage !== "Retired" ? -1 : LOT_STAGES.indexOf(stage);
+  };
+  lots.sort((one, other) => rankOf(one) - rankOf(other));
+  const isPlanned = ({ commissionedAt }: ListedLot) => Number(BigInt(commissionedAt) > nowAt);
+  const order = [...lots, ...uncounted.toSorted((one, other) => isPlanned(one) - isPlanned(other))]
+    .sort((one, other) => Number(one.isRetired) - Number(other.isRetired))
+    .map(({ lotId }) => lotId);
+  return { nowAt, lots, uncounted, order, rents, payees, reported, days: reported.days };
+}
+
+/** Some lots with their stages and leases, and the rents of these. */
+async function rowsOf(view: View, reported: Reported, found: readonly LotDetail[]) {
+  const nowAt = view.head.time;
   const leases = await leasesAfter(view, { limit: ALL }, { leaseIds: found.flatMap(({ leaseId }) => leaseId ?? []) });
   const leaseOf = new Map(leases.map((lease) => [lease.lotId, lease]));
   const rents = new Map<string, LotRent>();
@@ -165,12 +198,7 @@ async function factsOf(view: View, reported: Reported, operator: string | undefi
             },
     };
   });
-  const rankOf = ({ stage, isFrozen, reportingCount, gpuCount, lease }: (typeof lots)[number]) => {
-    const isTroubled = isFrozen || lease?.isInDefault === true || (stage === "Running" && reportingCount < gpuCount);
-    return isTroubled && stage !== "Retired" ? -1 : LOT_STAGES.indexOf(stage);
-  };
-  lots.sort((one, other) => rankOf(one) - rankOf(other));
-  return { nowAt, lots, rents: [...rents.values()], payees, days: reported.days };
+  return { lots, rents: [...rents.values()], payees };
 }
 
 async function allocatedSince(view: View, { newest, allocatedAt }: Reported, lotId: string, fromAt: bigint) {

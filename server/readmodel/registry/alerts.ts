@@ -2,6 +2,7 @@ import type { LotDetail } from "../../schemas/api.ts";
 import type { Alert } from "../../schemas/registry.ts";
 import { eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
+import { ALL } from "../pages.ts";
 import { bondsOf, disputesBefore } from "./bonds.ts";
 import { haltOf, newestEpochs } from "../telemetry/epochs.ts";
 import { lotsAfter } from "./lots.ts";
@@ -33,23 +34,31 @@ export interface AlertFilter {
 
 /** Returns the query of the alerts. Only those of nodes can change within a block, so the others are read once for each. */
 export function alertsReader(): (view: View, nodes: NodeFacts, filter: AlertFilter) => Promise<Alert[]> {
-  let kept: { hash: string; alerts: Alert[] } | undefined;
+  let kept: ({ hash: string } & Awaited<ReturnType<typeof chainAlerts>>) | undefined;
   return async (view, nodes, filter) => {
     const { hash } = view.head;
-    if (kept?.hash !== hash) kept = { hash, alerts: await chainAlerts(view) };
-    return ranked([...kept.alerts, ...(await nodeAlerts(view, nodes, filter.operator))], filter);
+    if (kept?.hash !== hash) kept = { hash, ...(await chainAlerts(view)) };
+    const { alerts, ofCopies } = kept;
+    const all = [...alerts, ...(await nodeAlerts(view, nodes, filter.operator))];
+    return [...ranked(all, filter), ...ranked(ofCopies, filter)];
   };
 }
 
-async function chainAlerts(view: View): Promise<Alert[]> {
-  const lots = await lotsAfter(view, { limit: MAX_COUNT * 10 });
-  return [
+/**
+ * Of a lot that was never attested only a freeze is told. Anyone can register a copy of a lot and have it frozen, so
+ * these alerts are kept apart and come last.
+ */
+async function chainAlerts(view: View): Promise<{ alerts: Alert[]; ofCopies: Alert[] }> {
+  const lots = await lotsAfter(view, { limit: ALL }, { wasAttested: true });
+  const copies = await lotsAfter(view, { limit: MAX_COUNT }, { wasAttested: false, isFrozen: true });
+  const alerts = [
     ...(await haltAlerts(view)),
-    ...(await freezeAlerts(view, lots)),
+    ...(await freezeAlerts(view, lots, lots)),
     ...(await disputeAlerts(view)),
     ...(await bondAlerts(view, lots)),
     ...lots.flatMap((lot) => evidenceAlerts(lot, view.head.time)),
   ];
+  return { alerts, ofCopies: await freezeAlerts(view, copies, lots) };
 }
 
 /** The most severe first. Among equally severe ones, the newest come first. */
@@ -74,7 +83,11 @@ async function haltAlerts(view: View): Promise<Alert[]> {
  * Two alerts for each proven duplicate: the lot at fault is frozen, and the other lot's operator learns that one of its
  * boards was registered there too.
  */
-async function freezeAlerts({ db }: View, lots: readonly LotDetail[]): Promise<Alert[]> {
+async function freezeAlerts(
+  { db }: View,
+  lots: readonly LotDetail[],
+  attested: readonly LotDetail[],
+): Promise<Alert[]> {
   const proven = eventSql("registry", "DuplicateProven", "e");
   const provenLotId = proven.text("lotId");
   const { rows } = await db.query<{ lotId: string; injuredLotId: string; at: bigint }>(
@@ -83,12 +96,13 @@ async function freezeAlerts({ db }: View, lots: readonly LotDetail[]): Promise<A
      where ${proven.is} order by ${provenLotId}, e.block desc, e.log_index desc`,
   );
   const byId = new Map(lots.map((lot) => [lot.lotId, lot]));
+  const operators = new Map([...attested, ...lots].map(({ lotId, operator }) => [lotId, operator]));
   return rows.flatMap(({ lotId, injuredLotId, at }): Alert[] => {
     const lot = byId.get(lotId);
     if (lot?.isFrozen !== true) return [];
     const sinceAt = String(at);
     const { operator } = lot;
-    const injured = byId.get(injuredLotId)?.operator ?? null;
+    const injured = operators.get(injuredLotId) ?? null;
     return [
       { ...NOTHING, alertId: `frozen/${lotId}`, kind: "Frozen", severity: "critical", operator, lotId, sinceAt },
       {
@@ -123,21 +137,23 @@ async function disputeAlerts(view: View): Promise<Alert[]> {
 /** Lots whose bond is too small. Only pledged lots count, because nobody relies on the others. */
 async function bondAlerts(view: View, lots: readonly LotDetail[]): Promise<Alert[]> {
   const pledged = new Set(lots.flatMap(({ lotId, lienHolder }) => (lienHolder === null ? [] : [lotId])));
-  return (await bondsOf(view)).flatMap(({ kind, lotId, operator, isMet, assets, requiredAssets }): Alert[] => {
-    if (kind !== "lot" || lotId === null || isMet || !pledged.has(lotId)) return [];
-    const missing = BigInt(requiredAssets) - BigInt(assets);
-    return [
-      {
-        ...NOTHING,
-        alertId: `bond/${lotId}`,
-        kind: "BondShort",
-        severity: "warning",
-        operator,
-        lotId,
-        assets: String(missing > 0n ? missing : 0n),
-      },
-    ];
-  });
+  return (await bondsOf(view, undefined, [...pledged])).flatMap(
+    ({ kind, lotId, operator, isMet, assets, requiredAssets }): Alert[] => {
+      if (kind !== "lot" || lotId === null || isMet || !pledged.has(lotId)) return [];
+      const missing = BigInt(requiredAssets) - BigInt(assets);
+      return [
+        {
+          ...NOTHING,
+          alertId: `bond/${lotId}`,
+          kind: "BondShort",
+          severity: "warning",
+          operator,
+          lotId,
+          assets: String(missing > 0n ? missing : 0n),
+        },
+      ];
+    },
+  );
 }
 
 /** Levels of evidence that expire within thirty days, or have expired. */

@@ -5,7 +5,7 @@ import { BPS } from "../../protocol/units.ts";
 import type { PageAfter, PageBefore } from "../pages.ts";
 import { type EventArgs, type EventName, type NamedEvent, eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
-import { lotIsRetired, lotsAfter } from "./lots.ts";
+import { listLots, lotIsRetired } from "./lots.ts";
 
 // Bonds, what was slashed of them, and disputes, computed from the events of their contracts.
 
@@ -126,9 +126,11 @@ interface LotOwner {
 /**
  * The bonds of lots, then those of oracles. A lot in service is listed even without a bond. Operators that sold a lot
  * are listed if they posted a bond for it. With a facility: only the present bond of each lot that it lists or holds.
+ * With `lotIds`, the bonds of other lots are not read.
  */
-export async function bondsOf(view: View, facility?: string): Promise<Bond[]> {
+export async function bondsOf(view: View, facility?: string, lotIds?: readonly string[]): Promise<Bond[]> {
   const { db, head } = view;
+  const wanted = facility === undefined ? lotIds : [...(await lotIdsOf(view, facility))];
   const books: Books = {
     pools: new Map(),
     covers: new Map(),
@@ -140,21 +142,19 @@ export async function bondsOf(view: View, facility?: string): Promise<Bond[]> {
     "select name, args from events where contract = 'bonds' order by block, log_index",
   );
   for (const event of rows) enter(books, event);
-  const registered = eventSql("registry", "LotRegistered", "l");
+  const registered = eventSql("registry", "LotRegistered", "o");
   const owned = eventSql("registry", ["LotRegistered", "LotPassed"], "o");
   const lotId = registered.text("lotId");
   const { rows: lots } = await db.query<LotOwner>(
-    `select ${lotId} "lotId", ${registered.text("lot.costAssets")} "costAssets",
-       (select array_agg(${owned.text("operator")} order by o.block, o.log_index) from events o
-         where ${owned.is} and ${owned.text("lotId")} = ${lotId}) operators,
-       ${lotIsRetired(lotId)} "isRetired"
-     from events l where ${registered.is} order by ${lotId}::int8`,
+    `select *, ${lotIsRetired('l."lotId"')} "isRetired"
+     from (select ${lotId} "lotId", max(${registered.text("lot.costAssets")}) "costAssets",
+         array_agg(${owned.text("operator")} order by o.block, o.log_index) operators
+       from events o where ${owned.is} and ($1::text[] is null or ${lotId} = any($1)) group by 1) l`,
+    [wanted ?? null],
   );
   const ofLots = lots.flatMap((lot) => lotBonds(books, lot, head.time)).sort((a, b) => (a.bondId < b.bondId ? -1 : 1));
   if (facility !== undefined) {
-    const lotIds = await lotIdsOf(view, facility);
-    const own = lots.filter((lot) => lotIds.has(lot.lotId));
-    const bondIds = new Set<string>(own.map((lot) => lotBondId(lot.lotId, lot.operators.length - 1)));
+    const bondIds = new Set<string>(lots.map((lot) => lotBondId(lot.lotId, lot.operators.length - 1)));
     return ofLots.filter(({ bondId }) => bondIds.has(bondId));
   }
   const configured = eventSql("telemetry", "ConfigSet", "e");
@@ -172,7 +172,7 @@ export async function bondsOf(view: View, facility?: string): Promise<Bond[]> {
 
 /** The lots that a facility holds, and those that it lists and has never held. */
 async function lotIdsOf(view: View, facility: string): Promise<Set<string>> {
-  const held = await lotsAfter(view, { limit: MAX_LOT_COUNT }, { facility });
+  const held = await listLots(view, { facility }, { limit: MAX_LOT_COUNT });
   const listed = eventSql("facilities", "LotListed", "e");
   const taken = eventSql("registry", "LienTaken", "t");
   const { rows } = await view.db.query<{ lotId: string }>(
@@ -246,12 +246,22 @@ export interface BondFilter {
   readonly isMet?: boolean | undefined;
   /** Applied by `bondsOf`. */
   readonly facility?: string | undefined;
+  /** Leaves out the empty bonds of lots that do not count in the totals of `operator`, or else of all operators. */
+  readonly isCounted?: boolean | undefined;
 }
 
 /** A page of bonds, by id. */
-export function bondPage(bonds: readonly Bond[], { limit, after }: PageAfter<Hex>, filter: BondFilter): Bond[] {
-  const { operator, lotId, kind, isMet } = filter;
+export async function bondPage(view: View, { limit, after }: PageAfter<Hex>, filter: BondFilter): Promise<Bond[]> {
+  const { operator, lotId, kind, isMet, facility, isCounted } = filter;
+  const bonds = await bondsOf(
+    view,
+    facility,
+    kind === "oracle" ? [] : lotId === undefined ? undefined : [String(lotId)],
+  );
+  const uncounted = isCounted === true ? await listLots(view, { operator, isCounted: false }) : [];
+  const uncountedIds = new Set<string | null>(uncounted.map((lot) => lot.lotId));
   return bonds
+    .filter((bond) => bond.assets !== "0" || !uncountedIds.has(bond.lotId))
     .filter((bond) => kind === undefined || bond.kind === kind)
     .filter((bond) => isMet === undefined || bond.isMet === isMet)
     .filter((bond) => operator === undefined || bond.operator === operator)

@@ -1,7 +1,8 @@
 import type { LotDetail, LotMeterRecord } from "../../schemas/api.ts";
 import { countryText, type Hex } from "../../protocol/bytes.ts";
+import { MAX_LOT_DEVICES } from "../../protocol/telemetry/identityTree.ts";
 import { emptyMeter, ratiosOf, subtractMeter, unpackMeter, type Meter } from "../../protocol/telemetry/meter.ts";
-import type { PageAfter } from "../pages.ts";
+import { ALL, type PageAfter } from "../pages.ts";
 import { type EventArgs, eventSql } from "../../chain/eventFields.ts";
 import type { View } from "../../chain/events.ts";
 import { filedSql, finality, isStanding } from "../telemetry/epochs.ts";
@@ -19,7 +20,6 @@ interface LotRow {
   siteId: string;
   operator: string;
   entry: EventArgs<"registry", "LotRegistered">["lot"];
-  country: Hex;
   modelName: string;
   identityRoot: Hex;
   levels: { level: number; expiresAt: string }[];
@@ -27,7 +27,14 @@ interface LotRow {
   isFrozen: boolean;
   isRetired: boolean;
   lienHolder: string | null;
-  lease: { leaseId: string; endCount: string; settledCount: number; isBought: boolean } | null;
+}
+
+interface LeaseRow {
+  lotId: string;
+  leaseId: string;
+  endCount: string;
+  settledCount: number;
+  isBought: boolean;
 }
 
 // The events of a lot in SQL: `l` registered the lot, and `e` is any event of the lot, the first one included.
@@ -53,10 +60,13 @@ interface OfLot {
   text(field: "lotId"): string;
 }
 
-/** `value` from the newest of these events on the lot `l`. */
+/**
+ * `value` from the newest of these events on the lot `l`. Without the `+ 0`, PostgreSQL walks back through all events
+ * for each lot, instead of using the index of lots.
+ */
 const newest = (event: OfLot, value: string) =>
   `(select ${value} from events e where ${event.is}
-     and ${event.text("lotId")} = ${LOT_ID} order by e.block desc, e.log_index desc limit 1)`;
+     and ${event.text("lotId")} = ${LOT_ID} order by e.block + 0 desc, e.log_index desc limit 1)`;
 
 const retired = eventSql("registry", "LotRetired", "r");
 
@@ -95,29 +105,44 @@ const invoiced = eventSql("leases", "Invoiced", "i");
 const purchased = eventSql("leases", "Purchased", "i");
 const anyPurchase = eventSql("leases", ["Purchased", "HandedOver", "PurchaseUndone"], "i");
 
-/** The newest lease of the lot `l`. */
-const LEASE = `select jsonb_build_object('leaseId', ${opened.text("leaseId")}, 'endCount', ${END_COUNT},
-      'settledCount', (select count(*) from events i where ${invoiced.is}
-        and ${invoiced.text("leaseId")} = ${opened.text("leaseId")}),
-      'isBought', coalesce((select ${purchased.is} from events i where ${anyPurchase.is}
+/** The newest lease of each of some lots ($1). */
+const LEASES = `select ${opened.text("lotId")} "lotId", ${opened.text("leaseId")} "leaseId", ${END_COUNT} "endCount",
+      (select count(*)::int4 from events i where ${invoiced.is}
+        and ${invoiced.text("leaseId")} = ${opened.text("leaseId")}) "settledCount",
+      coalesce((select ${purchased.is} from events i where ${anyPurchase.is}
         and ${anyPurchase.text("leaseId")} = ${opened.text("leaseId")}
-        order by i.block desc, i.log_index desc limit 1), false))
-    from events o where ${opened.is} and ${opened.text("lotId")} = ${LOT_ID}
-    order by o.block desc, o.log_index desc limit 1`;
+        order by i.block desc, i.log_index desc limit 1), false) "isBought"
+    from (select distinct on (${opened.text("lotId")}) o.* from events o
+      where ${opened.is} and ${opened.text("lotId")} = any($1)
+      order by ${opened.text("lotId")}, o.block desc, o.log_index desc) o`;
+
+const OPERATOR = newest(anyOwner, anyOwner.text("operator"));
+const IS_FROZEN = `coalesce(${newest(anyFreeze, duplicateProven.is)}, false)`;
+const LIEN_HOLDER = newest(anyLien, `case when ${lienTaken.is} then ${lienTaken.text("holder")} end`);
 
 const LOT = `select ${LOT_ID}::int8 "lotId", l.block, ${registered.json("lot")} entry, ${SITE} "siteId",
-    ${newest(anyOwner, anyOwner.text("operator"))} operator,
-    (select ${siteRegistered.text("country")} from events s where ${siteRegistered.is}
-      and ${siteRegistered.text("siteId")} = ${SITE}) country,
+    ${OPERATOR} operator,
     (select ${modelAdded.text("name")} from events m where ${modelAdded.is}
       and ${modelAdded.text("modelId")} = ${registered.text("lot.modelId")}) "modelName",
-    ${IDENTITY_ROOT} "identityRoot", (${LEVELS}) levels, (${GRACES}) graces,
-    coalesce(${newest(anyFreeze, duplicateProven.is)}, false) "isFrozen",
-    ${lotIsRetired(LOT_ID)} "isRetired",
-    ${newest(anyLien, `case when ${lienTaken.is} then ${lienTaken.text("holder")} end`)} "lienHolder",
-    ${newest(anyOffer, lienOffered.text("to"))} "offeredTo",
-    (${LEASE}) lease
+    ${IDENTITY_ROOT} "identityRoot", (${LEVELS}) levels, (${GRACES}) graces, ${IS_FROZEN} "isFrozen",
+    ${lotIsRetired(LOT_ID)} "isRetired", ${LIEN_HOLDER} "lienHolder"
   from events l where ${registered.is}`;
+
+/** The condition that the lot `l` has ever had such an event. One scan answers it for all lots. */
+export const lotHad = (event: OfLot, condition = "true") =>
+  `(${LOT_ID} in (select ${event.text("lotId")} from events e where ${event.is} and ${condition})) is true`;
+
+/**
+ * The condition that the lot `l` counts in totals. Anyone can register a lot with any figures and pass it to any
+ * account, so it counts only once an auditor has attested it. For one `operator`, a lot at that operator's own site
+ * counts too, because nobody else can put it there. A lot that is too large for the oracles never counts.
+ */
+export function lotCounts(operator?: string): string {
+  const sites = `select ${siteRegistered.text("siteId")} from events s where ${siteRegistered.is}
+    and ${siteRegistered.text("operator")} = ${operator}`;
+  const isOwn = operator === undefined ? "false" : `${SITE} in (${sites})`;
+  return `(${registered.text("lot.gpuCount")}::int8 <= ${MAX_LOT_DEVICES} and (${lotHad(attested)} or ${isOwn}))`;
+}
 
 /** Which lots to return. A field that is not given does not restrict them. */
 export interface LotFilter {
@@ -132,42 +157,73 @@ export interface LotFilter {
   readonly isRetired?: boolean | undefined;
   /** The lowest class to return. */
   readonly evidenceClass?: number | undefined;
+  /** Whether it counts in the totals of `operator`, or else of all operators: see `lotCounts`. */
+  readonly isCounted?: boolean | undefined;
+  /** Whether an auditor has ever attested it. */
+  readonly wasAttested?: boolean | undefined;
+}
+
+/** As much of a lot as puts it in its place in a list. */
+export type ListedLot = Pick<LotDetail, "lotId" | "commissionedAt" | "isRetired">;
+
+/** Like `lotsAfter`, without the details, which cost ten times as much. */
+export async function listLots(
+  { db }: View,
+  filter: Omit<LotFilter, "evidenceClass">,
+  { limit, after = -1n }: PageAfter<bigint> = { limit: ALL },
+): Promise<ListedLot[]> {
+  const values: (string | boolean | bigint | number)[] = [after, limit];
+  const bound = (value: string | boolean) => `$${values.push(value)}`;
+  const where = (value: string | boolean | undefined, condition: (parameter: string) => string) =>
+    value === undefined ? [] : [condition(bound(value))];
+  const { operator } = filter;
+  // `lotHad` spares most lots the search for their newest event.
+  const conditions = [
+    ...where(
+      filter.siteId?.toString(),
+      (id) => `${lotHad(anyPlace, `${anyPlace.text("siteId")} = ${id}`)} and ${SITE} = ${id}`,
+    ),
+    ...where(operator, (to) => `${lotHad(anyOwner, `${anyOwner.text("operator")} = ${to}`)} and ${OPERATOR} = ${to}`),
+    ...where(filter.modelId, (id) => `${registered.text("lot.modelId")} = ${id}`),
+    ...where(
+      filter.facility,
+      (to) => `${lotHad(lienTaken, `${lienTaken.text("holder")} = ${to}`)} and ${LIEN_HOLDER} = ${to}`,
+    ),
+    ...where(
+      filter.offeredTo,
+      (to) => `${lotHad(lienOffered)} and ${newest(anyOffer, lienOffered.text("to"))} = ${to}`,
+    ),
+    ...where(filter.isFrozen, (is) => `(${lotHad(duplicateProven)} and ${IS_FROZEN}) = ${is}`),
+    ...where(filter.isRetired, (is) => `${lotIsRetired(LOT_ID)} = ${is}`),
+    ...where(filter.wasAttested, (is) => `(${lotHad(attested)}) = ${is}`),
+    ...where(filter.isCounted, (is) => `${lotCounts(operator && bound(operator))} = ${is}`),
+  ];
+  const { rows } = await db.query<ListedLot>(
+    `select ${LOT_ID} "lotId", ${registered.text("lot.commissionedAt")} "commissionedAt",
+       ${lotIsRetired(LOT_ID)} "isRetired"
+     from events l where ${[registered.is, `${LOT_ID}::int8 > $1`, ...conditions].join(" and ")}
+     order by ${LOT_ID}::int8 limit $2`,
+    values,
+  );
+  return rows;
 }
 
 /** One page of the lots that match a filter, sorted by id. */
 export async function lotsAfter(view: View, page: PageAfter<bigint>, filter: LotFilter = {}): Promise<LotDetail[]> {
-  const { siteId, operator, modelId, facility, offeredTo, isFrozen, isRetired, evidenceClass = 0 } = filter;
+  const { evidenceClass = 0 } = filter;
+  const narrowed = evidenceClass > 0 ? { ...filter, wasAttested: true } : filter;
   const found: LotDetail[] = [];
   for (let after = page.after ?? -1n; found.length < page.limit;) {
-    const { rows } = await view.db.query<LotRow>(
-      `select * from (${LOT}) o where "lotId" > $1 and ($2::text is null or "siteId" = $2)
-         and ($3::text is null or operator = $3) and ($4::text is null or entry ->> 'modelId' = $4)
-         and ($5::text is null or "lienHolder" = $5) and ($6::bool is null or "isFrozen" = $6)
-         and ($7::bool is null or "isRetired" = $7) and ($9::text is null or "offeredTo" = $9)
-       order by "lotId" limit $8`,
-      [
-        after,
-        siteId === undefined ? null : String(siteId),
-        operator ?? null,
-        modelId ?? null,
-        facility ?? null,
-        isFrozen ?? null,
-        isRetired ?? null,
-        page.limit,
-        offeredTo ?? null,
-      ],
-    );
-    found.push(...rows.map((row) => lotOf(view, row)).filter((lot) => lot.evidenceClass >= evidenceClass));
-    const last = rows.at(-1);
-    if (last === undefined || rows.length < page.limit) break;
-    after = last.lotId;
+    const lotIds = (await listLots(view, narrowed, { limit: page.limit, after })).map(({ lotId }) => lotId);
+    found.push(...(await lotsWith(view, lotIds)).filter((lot) => lot.evidenceClass >= evidenceClass));
+    if (lotIds.length < page.limit) break;
+    after = BigInt(lotIds.at(-1)!);
   }
   return found.slice(0, page.limit);
 }
 
 export async function lotAt(view: View, lotId: bigint): Promise<LotDetail | undefined> {
-  const row = await rowOf(view, lotId);
-  return row === undefined ? undefined : lotOf(view, row);
+  return (await lotsWith(view, [String(lotId)]))[0];
 }
 
 /** The site where a lot was at a time; undefined before it was registered. */
@@ -189,7 +245,15 @@ export async function siteOfLotAt(
 export async function lotsWith(view: View, lotIds: readonly string[]): Promise<LotDetail[]> {
   if (lotIds.length === 0) return [];
   const { rows } = await view.db.query<LotRow>(`${LOT} and ${LOT_ID} = any($1) order by ${LOT_ID}::int8`, [lotIds]);
-  return rows.map((row) => lotOf(view, row));
+  // No index finds a site by its id, or a lease by its lot, so each is searched once for all lots.
+  const { rows: sites } = await view.db.query<{ siteId: string; country: Hex }>(
+    `select ${siteRegistered.text("siteId")} "siteId", ${siteRegistered.text("country")} country from events s
+     where ${siteRegistered.is} and ${siteRegistered.text("siteId")} = any($1)`,
+    [[...new Set(rows.map(({ siteId }) => siteId))]],
+  );
+  const countries = new Map(sites.map(({ siteId, country }) => [siteId, country]));
+  const leases = new Map((await view.db.query<LeaseRow>(LEASES, [lotIds])).rows.map((lease) => [lease.lotId, lease]));
+  return rows.map((row) => lotOf(view, row, countries.get(row.siteId)!, leases.get(String(row.lotId))));
 }
 
 async function rowOf({ db }: View, lotId: bigint): Promise<LotRow | undefined> {
@@ -197,14 +261,14 @@ async function rowOf({ db }: View, lotId: bigint): Promise<LotRow | undefined> {
   return rows[0];
 }
 
-function lotOf({ head }: View, row: LotRow): LotDetail {
-  const { entry, levels, graces, isFrozen, isRetired, lease } = row;
-  const isLeased = lease !== null && (lease.isBought || lease.settledCount < Number(lease.endCount));
+function lotOf({ head }: View, row: LotRow, country: Hex, lease: LeaseRow | undefined): LotDetail {
+  const { entry, levels, graces, isFrozen, isRetired } = row;
+  const isLeased = lease !== undefined && (lease.isBought || lease.settledCount < Number(lease.endCount));
   return {
     lotId: String(row.lotId),
     siteId: row.siteId,
     operator: row.operator,
-    country: countryText(row.country),
+    country: countryText(country),
     modelId: entry.modelId,
     modelName: row.modelName,
     gpuCount: Number(entry.gpuCount),
@@ -230,11 +294,11 @@ function classOf(levels: LotRow["levels"], nowAt: bigint): number {
   return evidenceClass;
 }
 
-/** The GPUs of all lots that were ever registered, retired ones included. */
+/** The GPUs of all lots that count, retired ones included. */
 export async function gpuCountOf({ db }: View): Promise<bigint> {
   const { rows } = await db.query<{ gpuCount: bigint }>(
     `select coalesce(sum(${registered.text("lot.gpuCount")}::numeric), 0) "gpuCount" from events l
-     where ${registered.is}`,
+     where ${registered.is} and ${lotCounts()}`,
   );
   return rows[0]?.gpuCount ?? 0n;
 }

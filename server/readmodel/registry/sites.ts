@@ -12,7 +12,7 @@ import type { View } from "../../chain/events.ts";
 import { newestRate } from "../markets/prices.ts";
 import { newestEpochs } from "../telemetry/epochs.ts";
 import { isPresent, LOOKED_AT_HOURS, type Presence } from "../telemetry/presence.ts";
-import { lotIsRetired, SITE } from "./lots.ts";
+import { lotCounts, lotHad, lotIsRetired, SITE } from "./lots.ts";
 
 // Sites, nodes and models, from the registry's events. A node's newest reading comes from what the oracles store in this
 // database, or else from what they published.
@@ -25,56 +25,71 @@ const TEXT = (hex: string) => Buffer.from(hex.slice(2), "hex").toString("utf8").
 const lotRegistered = eventSql("registry", "LotRegistered", "l");
 const nodeRevoked = eventSql("registry", "NodeRevoked", "r");
 
-/** The lots that are not retired, each with its present site. */
-const STANDING_LOTS = `select ${lotRegistered.text("lotId")} "lotId",
-    ${lotRegistered.text("lot.gpuCount")}::int8 "gpuCount",
-    ${lotRegistered.text("lot.modelId")} "modelId", ${SITE} "siteId"
-  from events l where ${lotRegistered.is} and not ${lotIsRetired(lotRegistered.text("lotId"))}`;
+const siteRegistered = eventSql("registry", "SiteRegistered", "s");
+
+const IS_STANDING = `${lotRegistered.is} and not ${lotIsRetired(lotRegistered.text("lotId"))}`;
+const placed = eventSql("registry", ["LotRegistered", "LotMoved"], "p");
+const attested = eventSql("registry", "Attested", "a");
+/** The sites at which an attested lot is or was. */
+const COUNTED_SITES = `select ${placed.text("siteId")} from events p where ${placed.is}
+  and ${placed.text("lotId")} in (select ${attested.text("lotId")} from events a where ${attested.is})`;
+const GPU_COUNT = `${lotRegistered.text("lot.gpuCount")}::int8`;
 
 /** The condition that a node is revoked. */
 const nodeIsRevoked = (nodeId: string) =>
   `exists (select 1 from events r where ${nodeRevoked.is} and ${nodeRevoked.text("nodeId")} = ${nodeId})`;
 
-/** Sites by id. */
+/** Sites by id. Only a site's operator can put lots and nodes there, so its figures are that operator's own. */
 export async function sitesAfter(
   { db }: View,
   { limit, after }: PageAfter<bigint>,
   operator?: string,
+  isCounted = false,
 ): Promise<Site[]> {
-  const siteRegistered = eventSql("registry", "SiteRegistered", "e");
-  const nodeRegistered = eventSql("registry", "NodeRegistered", "n");
   const siteId = siteRegistered.text("siteId");
-  const { rows } = await db.query<{
-    args: EventArgs<"registry", "SiteRegistered">;
-    at: bigint;
-    nodeCount: bigint;
-    lotCount: bigint;
-    gpuCount: bigint;
-  }>(
-    `with lots as (${STANDING_LOTS})
-     select e.args, b.time at,
-       (select count(*) from events n where ${nodeRegistered.is} and ${nodeRegistered.text("siteId")} = ${siteId}
-         and not ${nodeIsRevoked(nodeRegistered.text("nodeId"))}) "nodeCount",
-       (select count(*) from lots where "siteId" = ${siteId}) "lotCount",
-       (select coalesce(sum("gpuCount"), 0) from lots where "siteId" = ${siteId}) "gpuCount"
-     from events e join blocks b on b.number = e.block where ${siteRegistered.is}
+  const { rows } = await db.query<{ args: EventArgs<"registry", "SiteRegistered">; at: bigint }>(
+    `select s.args, b.time at from events s join blocks b on b.number = s.block where ${siteRegistered.is}
        and ${siteId}::int8 > $1 and ($2::text is null or ${siteRegistered.text("operator")} = $2)
+       and (not $4 or ${siteId} in (${COUNTED_SITES}))
      order by ${siteId}::int8 limit $3`,
-    [after ?? -1n, operator ?? null, limit],
+    [after ?? -1n, operator ?? null, limit, isCounted],
   );
-  return rows.map(({ args, at, nodeCount, lotCount, gpuCount }) => ({
+  const bySite = async <Row>(sql: string) => {
+    const found = await db.query<Row & { siteId: string }>(sql, [rows.map(({ args }) => args.siteId)]);
+    return new Map(found.rows.map((row) => [row.siteId, row]));
+  };
+  const node = eventSql("registry", "NodeRegistered", "n");
+  const nodes = await bySite<{ count: bigint }>(
+    `select ${node.text("siteId")} "siteId", count(*) from events n
+     where ${node.is} and ${node.text("siteId")} = any($1) and not ${nodeIsRevoked(node.text("nodeId"))} group by 1`,
+  );
+  const anyPlace = eventSql("registry", ["LotRegistered", "LotMoved"], "e");
+  const lots = await bySite<{ count: bigint; gpuCount: bigint }>(
+    `select ${SITE} "siteId", count(*), sum(${GPU_COUNT}) "gpuCount" from events l
+     where ${IS_STANDING} and ${lotHad(anyPlace, `${anyPlace.text("siteId")} = any($1)`)} group by 1`,
+  );
+  return rows.map(({ args, at }) => ({
     siteId: args.siteId,
     operator: args.operator,
     country: TEXT(args.country),
     gridZone: TEXT(args.gridZone),
     registeredAt: String(at),
-    nodeCount: Number(nodeCount),
-    lotCount: Number(lotCount),
-    gpuCount: String(gpuCount),
+    nodeCount: Number(nodes.get(args.siteId)?.count ?? 0),
+    lotCount: Number(lots.get(args.siteId)?.count ?? 0),
+    gpuCount: String(lots.get(args.siteId)?.gpuCount ?? 0),
   }));
 }
 
-/** Models by id. */
+/** The registrations of some sites, by id. No index has them, so one scan finds them all. */
+export async function readSites({ db }: View, siteIds: readonly string[]) {
+  const { rows } = await db.query<{ args: EventArgs<"registry", "SiteRegistered"> }>(
+    `select s.args from events s where ${siteRegistered.is} and ${siteRegistered.text("siteId")} = any($1)`,
+    [[...new Set(siteIds)]],
+  );
+  return new Map(rows.map(({ args }) => [args.siteId, { operator: args.operator, gridZone: TEXT(args.gridZone) }]));
+}
+
+/** Models by id, with the lots that count and are not retired. */
 export async function modelsAfter({ db, head }: View, { limit, after }: PageAfter<Hex>): Promise<Model[]> {
   const modelAdded = eventSql("registry", "ModelAdded", "e");
   const modelId = modelAdded.text("modelId");
@@ -87,7 +102,8 @@ export async function modelsAfter({ db, head }: View, { limit, after }: PageAfte
     set: EventArgs<"valuation", "CurveSet"> | null;
     publisherCount: string | null;
   }>(
-    `with lots as (${STANDING_LOTS})
+    `with lots as (select ${GPU_COUNT} "gpuCount", ${lotRegistered.text("lot.modelId")} "modelId" from events l
+       where ${IS_STANDING} and ${lotCounts()})
      select e.args, (select count(*) from lots where "modelId" = ${modelId}) "lotCount",
        (select coalesce(sum("gpuCount"), 0) from lots where "modelId" = ${modelId}) "gpuCount",
        ${newestRate(modelId)} newest,
@@ -149,6 +165,8 @@ export interface NodeFilter {
   readonly isMissing?: boolean | undefined;
   readonly isSilent?: boolean | undefined;
   readonly isUnknown?: boolean | undefined;
+  /** Only the nodes of sites at which an attested lot is or was. */
+  readonly isCounted?: boolean | undefined;
 }
 
 /** What is read about nodes before a view is opened. */
@@ -168,8 +186,9 @@ export async function nodesAfter(
   page: PageAfter<bigint>,
   filter: NodeFilter,
 ): Promise<NodeRecord[]> {
-  const nodeIds =
-    filter.lotId === undefined ? undefined : nodesOfLot([...placesOf(directory), ...waiting], filter.lotId);
+  // Only the node of a lot can be missing, silent or unknown, so the others need not be read for these.
+  const isOfLots = filter.lotId !== undefined || [filter.isMissing, filter.isSilent, filter.isUnknown].includes(true);
+  const nodeIds = isOfLots ? nodesOfLots([...placesOf(directory), ...waiting], filter.lotId) : undefined;
   if (nodeIds?.length === 0) return [];
   const { lastEpoch } = await newestEpochs(view);
   const found: NodeRecord[] = [];
@@ -198,30 +217,29 @@ export async function nodesAfter(
   return found.slice(0, page.limit);
 }
 
-function nodesOfLot(places: readonly [bigint, { readonly lotId: bigint }][], lotId: bigint): bigint[] {
-  return places.flatMap(([nodeId, place]) => (place.lotId === lotId ? [nodeId] : []));
+function nodesOfLots(places: readonly [bigint, { readonly lotId: bigint }][], lotId?: bigint): bigint[] {
+  return places.flatMap(([nodeId, place]) => (lotId === undefined || place.lotId === lotId ? [nodeId] : []));
 }
 
 async function nodeRows(
-  { db }: View,
+  view: View,
   { limit, after }: PageAfter<bigint>,
-  { operator, siteId }: NodeFilter,
+  { operator, siteId, isCounted = false }: NodeFilter,
   nodeIds: readonly bigint[] | undefined,
 ): Promise<NodeRow[]> {
   const nodeRegistered = eventSql("registry", "NodeRegistered", "e");
-  const siteRegistered = eventSql("registry", "SiteRegistered", "s");
   const nodeId = nodeRegistered.text("nodeId");
-  const { rows } = await db.query<NodeRow>(
+  const { rows } = await view.db.query<Omit<NodeRow, "operator">>(
     `select ${nodeId}::int8 "nodeId", ${nodeRegistered.text("siteId")} "siteId",
-       ${nodeRegistered.text("publicX")} "publicX", ${nodeRegistered.text("publicY")} "publicY",
-       ${siteRegistered.text("operator")} operator, b.time at,
+       ${nodeRegistered.text("publicX")} "publicX", ${nodeRegistered.text("publicY")} "publicY", b.time at,
        ${nodeIsRevoked(nodeId)} "isRevoked"
      from events e join blocks b on b.number = e.block
-       join events s on ${siteRegistered.is} and ${siteRegistered.text("siteId")} = ${nodeRegistered.text("siteId")}
      where ${nodeRegistered.is} and ${nodeId}::int8 > $1
-       and ($2::text is null or ${siteRegistered.text("operator")} = $2)
+       and ($2::text is null or ${nodeRegistered.text("siteId")} in (select ${siteRegistered.text("siteId")}
+         from events s where ${siteRegistered.is} and ${siteRegistered.text("operator")} = $2))
        and ($3::text is null or ${nodeRegistered.text("siteId")} = $3)
        and ($4::int8[] is null or ${nodeId}::int8 = any ($4))
+       and (not $6 or ${nodeRegistered.text("siteId")} in (${COUNTED_SITES}))
      order by ${nodeId}::int8 limit $5`,
     [
       after,
@@ -229,9 +247,14 @@ async function nodeRows(
       siteId === undefined ? null : String(siteId),
       nodeIds === undefined ? null : int8Array(nodeIds),
       limit,
+      isCounted,
     ],
   );
-  return rows;
+  const sites = await readSites(
+    view,
+    rows.map((row) => row.siteId),
+  );
+  return rows.map((row) => ({ ...row, operator: sites.get(row.siteId)!.operator }));
 }
 
 function shownNode({ nodeId, at, ...row }: NodeRow, place: ReturnType<NodePlaces["get"]>) {

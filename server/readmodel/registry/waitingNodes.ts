@@ -17,7 +17,9 @@ export async function lotsOfNodes(view: View, { lotId, operator }: NodeFilter): 
     const lot = await lotAt(view, lotId);
     return lot === undefined || lot.isRetired ? [] : [lot];
   }
-  return operator === undefined ? [] : await lotsAfter(view, { limit: MAX_LOT_COUNT }, { operator, isRetired: false });
+  return operator === undefined
+    ? []
+    : await lotsAfter(view, { limit: MAX_LOT_COUNT }, { operator, isRetired: false, isCounted: true });
 }
 
 /** The places of those nodes of some lots that report for no lot. */

@@ -8,7 +8,7 @@ import type { LotDetail } from "../../schemas/api.ts";
 import type { HourUse, LastHour, LotUse } from "../../schemas/lastHour.ts";
 import { ALL } from "../pages.ts";
 import { disputesBefore } from "../registry/bonds.ts";
-import { lotsAfter, type LotFilter } from "../registry/lots.ts";
+import { listLots, lotsAfter, lotsWith, type LotFilter } from "../registry/lots.ts";
 import type { InView } from "../views.ts";
 import { epochAt, haltOf, newestEpochs } from "./epochs.ts";
 import { efficiencyOf } from "./figures.ts";
@@ -17,6 +17,7 @@ import { reportsUpTo } from "./telemetry.ts";
 
 // The newest report's figures for some lots. The lots come from the registry and not from the report, so that one
 // which the report does not name still counts among the GPUs. In a share of time, a lot counts from its first report.
+// Lots that do not count (`lotCounts`) are in no total, and are listed last.
 
 const HOUR_COUNT = 48n;
 const PAGE_LOT_COUNT = 24;
@@ -44,12 +45,21 @@ export function lastHourReader(
     fetchMethod: (_hash, _old, { context }) => context(),
   });
   return async ({ isRunning = false, ...filter }: Filter, pageIndex: number): Promise<LastHour> => {
-    const { lots, growths, disputes, ...head } = await view(async (now) => {
+    // A facility has chosen its lots by taking their liens.
+    const isCounted = filter.facility === undefined ? true : undefined;
+    const { lots, others, otherCount, growths, disputes, ...head } = await view(async (now) => {
       const report = await newestReport(now);
+      const live = { ...filter, isRetired: false };
+      const counted = await lotsAfter(now, { limit: ALL }, { ...live, isCounted });
+      const uncounted = isCounted && !isRunning ? await listLots(now, { ...live, isCounted: false }) : [];
+      const placeOf = (index: number) => Math.max(0, index * PAGE_LOT_COUNT - counted.length);
+      const otherIds = uncounted.slice(placeOf(pageIndex), placeOf(pageIndex + 1)).map(({ lotId }) => lotId);
       return {
         chainTimeAt: String(now.head.time),
         report,
-        lots: await lotsAfter(now, { limit: ALL }, { ...filter, isRetired: false }),
+        lots: counted,
+        others: await lotsWith(now, otherIds),
+        otherCount: uncounted.length,
         disputes: await disputesBefore(now, { limit: ALL }, {}),
         growths: report && (await kept.fetch(report.reportHash, { context: () => growthsUpTo(now, report.epoch) })),
       };
@@ -61,7 +71,13 @@ export function lastHourReader(
     const known = growths ?? { newest: new Map<string, Meter>(), allocated: [] };
     const gaps = head.report === null ? undefined : await gapsUpTo?.(BigInt(head.report.epoch));
     const shown = isRunning ? lots.filter(({ lotId }) => growths?.namedIds.has(lotId)) : lots;
-    return { ...head, ...usesOf(await withSealedHosts(shown), known, disputedIds, pageIndex, gaps) };
+    const uses = usesOf(await withSealedHosts(shown), known, disputedIds, pageIndex, gaps);
+    return {
+      ...head,
+      ...uses,
+      pageCount: Math.ceil((shown.length + otherCount) / PAGE_LOT_COUNT),
+      lots: [...uses.lots, ...usesOf(others, known, disputedIds, 0, gaps).lots],
+    };
   };
 }
 

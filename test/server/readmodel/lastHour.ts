@@ -52,6 +52,9 @@ describe("read model of the last hour", () => {
         lot: { gpuCount: "2" },
       });
     await told("registry", "Attested", { lotId: "1", level: "1", expiresAt: "9999" });
+    // Lots count in the totals of all operators from their first attestation on, also after it has lapsed.
+    for (let id = 2; id <= 26; id++)
+      await told("registry", "Attested", { lotId: String(id), level: "1", expiresAt: "1" });
     await told("registry", "LienTaken", { lotId: "1", holder: facility });
     await told("registry", "LotRetired", { lotId: "3" });
   });

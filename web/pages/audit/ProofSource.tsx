@@ -101,7 +101,7 @@ function PickHour({ onProof, onAwaited, origin }: PickHourProps) {
   const words = useWords(proofWords);
   const { language } = useLanguage();
   const optionOf = useLotOption();
-  const listed = useAnswer("/v1/lots", { query: { limit: SUGGESTED_COUNT } });
+  const listed = useAnswer("/v1/lots", { query: { isCounted: "true", limit: SUGGESTED_COUNT } });
   const lots = listed.data?.items ?? [];
   const lastEpoch = useAnswer("/v1/summary").data?.lastEpoch ?? null;
   const [asked] = useSearchParams();

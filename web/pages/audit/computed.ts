@@ -1,8 +1,9 @@
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { useSearchParams } from "wouter";
 import type { LotDetail } from "../../../server/schemas/api.ts";
 import { allItems } from "../../../server/audit/servedLots.ts";
-import { API_KEY, problemOf, type Answer } from "../../api/api.tsx";
-import { readPath } from "./evidence.ts";
+import { API_KEY, ask, problemOf, type Answer } from "../../api/api.tsx";
+import { found, readPath } from "./evidence.ts";
 
 /**
  * What the browser computes from several answers, in the form of one. If the key begins with `API_KEY`, it is computed
@@ -31,7 +32,25 @@ function answerOf<T>(query: UseQueryResult<T>): Answer<T> {
   };
 }
 
-/** All lots that are not retired. */
+/**
+ * The lots that are not retired, by id. Anyone can register thousands, so of those that were never attested it has only
+ * the first page, and the one that the page's address names as `lot`.
+ */
 export function useLiveLots(): Answer<LotDetail[]> {
-  return useComputed([API_KEY, "live lots"], () => allItems<LotDetail>(readPath, "/v1/lots?isRetired=false"));
+  const [search] = useSearchParams();
+  const lotId = /^\d{1,18}$/.exec(search.get("lot") ?? "")?.[0];
+  return useComputed([API_KEY, "live lots", lotId], async () => {
+    const [counted, waiting, asked] = await Promise.all([
+      allItems<LotDetail>(readPath, "/v1/lots?isRetired=false&isCounted=true"),
+      ask("/v1/lots", { query: { isRetired: "false", isCounted: "false", limit: 200 } }),
+      lotId === undefined ? undefined : found(ask("/v1/lots/:lotId", { params: { lotId } })),
+    ]);
+    const lots = [...counted, ...waiting.items, ...(asked?.isRetired === false ? [asked] : [])];
+    return [...new Map(lots.map((lot) => [lot.lotId, lot])).values()].sort((a, b) => Number(a.lotId) - Number(b.lotId));
+  });
+}
+
+/** All lots that are not retired, however many. */
+export function useAllLiveLots(): Answer<LotDetail[]> {
+  return useComputed([API_KEY, "all live lots"], () => allItems<LotDetail>(readPath, "/v1/lots?isRetired=false"));
 }

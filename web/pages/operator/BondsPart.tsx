@@ -18,7 +18,7 @@ export function BondsPart({ operator }: { operator: string | undefined }) {
   const words = useWords(fleetWords);
   const money = useMoney();
   const isOwn = useIsOwn();
-  const query = { operator, kind: "lot" };
+  const query = { operator, kind: "lot", isCounted: "true" };
   const bonds = useList("/v1/bonds", "after", { query });
   const shown = (assets: string) => (money === undefined ? "…" : <Amount assets={assets} {...money} digitCount={0} />);
   return (

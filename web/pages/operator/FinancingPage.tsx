@@ -17,6 +17,7 @@ import { SponsorPart } from "./financing/SponsorPart.tsx";
 import { useMoney } from "../../parts/fleet/money.ts";
 import { RentPart } from "../../parts/leases/RentPart.tsx";
 import { useLotStatus } from "./useLotStatus.ts";
+import { useAskedLot } from "../../parts/fleet/askedLot.ts";
 import { useIsOwn } from "../../parts/fleet/whose.ts";
 
 /** The financing of lots, for their operator and for the sponsor of a facility. Without a wallet, any lot can be read. */
@@ -25,22 +26,25 @@ export default function FinancingPage() {
   const { account } = useWallet();
   const isOwn = useIsOwn();
   const money = useMoney();
-  const own = useWholeList("/v1/lots", "after", { query: { operator: account, isRetired: "false", limit: 200 } });
+  const query = { operator: account, isRetired: "false", isCounted: "true", limit: 200 };
+  const own = useWholeList("/v1/lots", "after", { query });
+  const [search] = useSearchParams();
+  const asked = useAskedLot(search.get("lot"));
   const facilities = useWholeList("/v1/facilities", "after", { query: { limit: 200 } });
   const applications = useWholeList("/v1/applications", "before", useOwnViewer() ? {} : null).data ?? [];
   const loans = applications.filter((one) => isOwn(one.sponsor) && isOwnLoan(one)).map(({ facility }) => facility);
   const sponsored = facilities.data?.filter(({ sponsor, address }) => isOwn(sponsor) && !loans.includes(address)) ?? [];
   const taken = useQueries({
     queries: sponsored
-      .flatMap(({ address }) => [{ offeredTo: address }, { facility: address }])
+      .flatMap(({ address }) => [{ offeredTo: address, isCounted: "true" }, { facility: address }])
       .map((filter) => ({
         queryKey: [API_KEY, "sponsored", filter],
         queryFn: () => ask("/v1/lots", { query: { ...filter, limit: 200 } }),
       })),
   }).flatMap(({ data }) => data?.items ?? []);
   const offered = taken.filter(({ lienHolder }) => lienHolder === null);
-  const byId = new Map([...offered, ...(own.data ?? []), ...taken].map((lot) => [lot.lotId, lot]));
-  const [search] = useSearchParams();
+  const linked = asked !== undefined && (account === undefined || isOwn(asked.operator)) ? [asked] : [];
+  const byId = new Map([...offered, ...(own.data ?? []), ...taken, ...linked].map((lot) => [lot.lotId, lot]));
   const lots = [...byId.values()];
   const chosen = byId.get(search.get("lot") ?? "") ?? lots[0];
   const none = (

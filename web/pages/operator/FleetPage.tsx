@@ -146,7 +146,9 @@ function Lead({ fleet, isOwn }: { fleet: Fleet; isOwn: boolean }) {
   const stages = (["Running", "Starting", "NoRoom", "Unattested", "Planned"] as const).filter(
     (stage) => gpuCounts[stage] > 0,
   );
-  if (stages.length === 0) return null;
+  const { uncountedLotCount = 0 } = fleet;
+  const rest = uncountedLotCount > 0 ? words.uncounted(countText(uncountedLotCount, language)) : "";
+  if (stages.length === 0) return rest;
   // Anyone can declare any name, so that of another account stands with its address.
   const named = profile ? (isOwn ? profile.name : `${profile.name} · ${shortHex(operator!)}`) : undefined;
   const who =
@@ -156,10 +158,11 @@ function Lead({ fleet, isOwn }: { fleet: Fleet; isOwn: boolean }) {
         ? words.you
         : words.named(named ?? shortHex(operator));
   const allCount = stages.reduce((sum, stage) => sum + gpuCounts[stage], 0);
-  return words.lead(
+  const lead = words.lead(
     who,
     countText(allCount, language),
     modelName === null ? "" : (shortModelOf([modelName]) ?? modelName),
     stages.map((stage) => words[stage](countText(gpuCounts[stage], language))),
   );
+  return `${lead}${language === "ja" ? "" : " "}${rest}`.trimEnd();
 }

@@ -19,7 +19,8 @@ export function NodesPart({ operator }: { operator: string | undefined }) {
   const words = useWords(fleetWords);
   const { language } = useLanguage();
   const [isMissingOnly, setMissingOnly] = useInputState(false);
-  const query = { operator, isSilent: isMissingOnly ? "true" : undefined };
+  const isCounted = operator === undefined ? "true" : undefined;
+  const query = { operator, isCounted, isSilent: isMissingOnly ? "true" : undefined };
   const nodes = useList("/v1/nodes", "after", { query });
   // An empty list of missing hosts is good news only if every host's state is known.
   const unknown = useList("/v1/nodes", "after", { query: { operator, isUnknown: "true", limit: 1 } }).data;

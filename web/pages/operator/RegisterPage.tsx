@@ -177,7 +177,9 @@ function RegisteredLots() {
   const { language } = useLanguage();
   const [, navigate] = useLocation();
   const { operator } = useWhose();
-  const lots = useWholeList("/v1/lots", "after", { query: { operator, isRetired: "false", limit: 200 } }).data ?? [];
+  const lots =
+    useWholeList("/v1/lots", "after", { query: { operator, isRetired: "false", isCounted: "true", limit: 200 } })
+      .data ?? [];
   const data = lots.map(({ lotId, modelName, gpuCount }) => ({
     value: lotId,
     label: words.lotOption(lotId, modelName, countText(gpuCount, language)),

@@ -9,7 +9,8 @@ import { useLanguage, useWords } from "../../language.tsx";
 import { fleetWords } from "../../parts/fleet/fleetWords.ts";
 
 /** The sites of the hardware. */
-export function SitesPart(query: { operator: string | undefined }) {
+export function SitesPart({ operator }: { operator: string | undefined }) {
+  const query = { operator, isCounted: operator === undefined ? "true" : undefined };
   const words = useWords(fleetWords);
   const { language } = useLanguage();
   const sites = useList("/v1/sites", "after", { query });

@@ -3,6 +3,7 @@ import { useState } from "react";
 import { EvidenceText } from "../../../components/Badges.tsx";
 import type { LotDetail } from "../../../../server/schemas/api.ts";
 import type { DoubledBoard } from "../../../../server/audit/servedLots.ts";
+import { useAnswer } from "../../../api/api.tsx";
 import { AddressText } from "../../../components/AddressText.tsx";
 import { DataTable } from "../../../components/DataTable.tsx";
 import { Hint } from "../../../components/Hint.tsx";
@@ -11,12 +12,12 @@ import { Answered } from "../../../components/States.tsx";
 import { countText } from "../../../format.ts";
 import { useLanguage, useWords } from "../../../language.tsx";
 import { useChain } from "../../../wallet/useChain.ts";
-import { useComputed, useLiveLots } from "../computed.ts";
+import { useAllLiveLots, useComputed } from "../computed.ts";
 import { Notice } from "../Notice.tsx";
 import { duplicatesWords } from "./duplicatesWords.ts";
 import { ProofForm } from "./ProofForm.tsx";
 
-/** More GPUs than these are compared only on request, because all their names are downloaded. */
+/** More GPUs than these, or more than a page of lots, are compared only on request, because all their names are downloaded. */
 const MOST_UNASKED_COUNT = 2_000;
 
 /** The GPUs that are in two lots at once. */
@@ -25,10 +26,10 @@ export function Duplicates({ isAsked: isAskedFirst }: { isAsked: boolean }) {
   const [isAsked, setAsked] = useState(isAskedFirst);
   return (
     <Section id="duplicates" title={words.title} lead={words.lead}>
-      <Answered of={useLiveLots()} isEmpty={() => false}>
-        {(lots) =>
-          isAsked || lots.reduce((sum, { gpuCount }) => sum + gpuCount, 0) <= MOST_UNASKED_COUNT ? (
-            <Search lots={lots} />
+      <Answered of={useAnswer("/v1/lots", { query: { isRetired: "false", limit: 200 } })} isEmpty={() => false}>
+        {({ items, next }) =>
+          isAsked || (next === null && items.reduce((sum, { gpuCount }) => sum + gpuCount, 0) <= MOST_UNASKED_COUNT) ? (
+            <AllLots />
           ) : (
             <Button variant="default" onClick={() => setAsked(true)}>
               {words.compare}
@@ -37,6 +38,14 @@ export function Duplicates({ isAsked: isAskedFirst }: { isAsked: boolean }) {
         }
       </Answered>
     </Section>
+  );
+}
+
+function AllLots() {
+  return (
+    <Answered of={useAllLiveLots()} isEmpty={() => false}>
+      {(lots) => <Search lots={lots} />}
+    </Answered>
   );
 }
 

@@ -29,7 +29,7 @@ import { OpenedFigures } from "./OpenedFigures.tsx";
 export default function SealedPage() {
   const words = useWords(meterWords);
   const { noHour } = useWords(proofWords);
-  const lots = useWholeList("/v1/lots", "after", { query: { limit: 200 } });
+  const lots = useWholeList("/v1/lots", "after", { query: { isCounted: "true", limit: 200 } });
   const empty = <Empty title={noHour} />;
   return (
     <>

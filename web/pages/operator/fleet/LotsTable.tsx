@@ -134,6 +134,7 @@ function Row({ lot, lender, asset, titles, onOpen }: RowProps) {
     words.gpus(count(lot.gpuCount)),
     isSealedLot(lot) && gpus.sealed,
     stage === "Planned" && dateText(lot.commissionedAt, language, "month"),
+    lot.isCounted === false && stage !== "Retired" && words.notCounted,
   ];
 
   const dash = <span className="dim">–</span>;

@@ -16,6 +16,8 @@ export const lotWords = withLabels({
     NoRoom: (count: string) => `${count} ${plural(count, "has", "have")} no room in the reports`,
     Unattested: (count: string) => `${count} ${plural(count, "waits", "wait")} for an auditor`,
     Planned: (count: string) => `${count} ${plural(count, "is", "are")} planned`,
+    uncounted: (count: string) => `The totals leave out ${counted(count, "unattested lot")}.`,
+    notCounted: "not in the totals",
     scope: "Rent is for this month; uptime and efficiency, in compute hours per MWh, are for 30 days",
     steps: {
       registered: "Registered",
@@ -77,6 +79,8 @@ export const lotWords = withLabels({
     NoRoom: (count) => `レポートに載せられない${count}基`,
     Unattested: (count) => `監査人の証明待ち${count}基`,
     Planned: (count) => `導入予定${count}基`,
+    uncounted: (count) => `未証明のロット${count}件は合計に含みません。`,
+    notCounted: "合計に含まず",
     scope: "賃料は今月分、可用率と電力効率（MWhあたり演算時間）は30日間の値です",
     steps: { registered: "登録", attested: "証明", reporting: "報告", leased: "リース", financed: "資金調達" },
     states: { met: "完了", next: "次の手順", later: "未着手", fault: "要対応" },

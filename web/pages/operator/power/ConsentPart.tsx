@@ -22,7 +22,8 @@ export function ConsentPart({ account }: { account: string }) {
   const words = useWords(powerWords);
   const taken =
     useWholeList("/v1/leases", "after", { query: { lessee: account, state: "Running", limit: 200 } }).data ?? [];
-  const lots = useWholeList("/v1/lots", "after", { query: { operator: account, limit: 200 } }).data ?? [];
+  const lots =
+    useWholeList("/v1/lots", "after", { query: { operator: account, isCounted: "true", limit: 200 } }).data ?? [];
   const isTaken = (id: string) => taken.some(({ leaseId }) => leaseId === id);
   const given = lots.flatMap(({ lotId, leaseId }) => (leaseId === null || isTaken(leaseId) ? [] : { lotId, leaseId }));
   const allowances = useAnswer("/v1/power/allowances", { query: { limit: 200 } }).data;
