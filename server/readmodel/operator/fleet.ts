@@ -14,6 +14,7 @@ import { leasesAfter } from "../lease/leases.ts";
 import { ALL } from "../pages.ts";
 import type { IdentityIndex } from "../registry/identityIndex.ts";
 import { listLots, lotsAfter, lotsWith, type ListedLot } from "../registry/lots.ts";
+import type { WithRoom } from "../registry/room.ts";
 import { epochsBefore } from "../telemetry/epochs.ts";
 import type { GapReader } from "../telemetry/metricGaps.ts";
 import { metersIn, reportsUpTo } from "../telemetry/telemetry.ts";
@@ -38,6 +39,7 @@ interface FleetOptions {
   readonly index: Pick<IdentityIndex, "nodeIdsIn">;
   readonly gapsUpTo: GapReader;
   readonly withSealedHosts: (lots: LotDetail[]) => Promise<LotDetail[]>;
+  readonly withRoom: WithRoom;
 }
 
 function keptFor<T extends object>(max: number) {
@@ -50,7 +52,7 @@ function keptFor<T extends object>(max: number) {
 }
 
 /** The queries of a fleet: of one operator, or of all. */
-export function fleetSources({ view, registry, index, gapsUpTo, withSealedHosts }: FleetOptions) {
+export function fleetSources({ view, registry, index, gapsUpTo, withSealedHosts, withRoom }: FleetOptions) {
   const keptReports = keptFor<Reported>(2);
   const keptFacts = keptFor<Awaited<ReturnType<typeof factsOf>>>(8);
   const read = async (operator: string | undefined) => {
@@ -59,7 +61,7 @@ export function fleetSources({ view, registry, index, gapsUpTo, withSealedHosts 
         // The hash of a filing covers all earlier ones.
         const [last] = await epochsBefore(now, { limit: 1 });
         const reported = await keptReports(last?.reportHash ?? "", () => reportedUpTo(now, last?.epoch));
-        return await factsOf(now, reported, operator);
+        return await factsOf(now, reported, operator, withRoom);
       }),
     );
     return { ...facts, gaps: await gapsUpTo() };
@@ -74,6 +76,7 @@ export function fleetSources({ view, registry, index, gapsUpTo, withSealedHosts 
       const gpusAt = (stage: FleetLot["stage"]) => at(stage).reduce((count, { gpuCount }) => count + gpuCount, 0);
       const pledged = Map.groupBy(live, ({ lienHolder }) => lienHolder);
       const promised = live.flatMap(({ lease }) => (lease?.hasBegun === true ? (lease.promisedBps ?? []) : []));
+      const noRoomGpuCount = at("Starting").reduce((count, lot) => count + (lot.noRoom ? lot.gpuCount : 0), 0);
       const runningIds = at("Running").map(({ lotId }) => lotId);
       return {
         operatorCount: new Set(live.map((lot) => lot.operator)).size,
@@ -86,6 +89,7 @@ export function fleetSources({ view, registry, index, gapsUpTo, withSealedHosts 
           Planned: gpusAt("Planned"),
         },
         uncountedLotCount: uncounted.filter(({ isRetired }) => !isRetired).length,
+        ...(noRoomGpuCount > 0 && { noRoomGpuCount }),
         rents: rentsByToken(rents, payees),
         liens: [...pledged].flatMap(([holder, own]) => (holder === null ? [] : { holder, lotCount: own.length })),
         promisedBps: [...new Set(promised)].sort((one, other) => one - other),
@@ -99,7 +103,10 @@ export function fleetSources({ view, registry, index, gapsUpTo, withSealedHosts 
       const lotIds = order.slice(from, from + limit);
       const countedIds = new Set(lots.map(({ lotId }) => lotId));
       const unread = lotIds.filter((lotId) => !countedIds.has(lotId));
-      const others = await view(async (now) => (await rowsOf(now, reported, await lotsWith(now, unread))).lots);
+      const others = await view(async (now) => {
+        const found = await withRoom(now, await lotsWith(now, unread));
+        return (await rowsOf(now, reported, found)).lots;
+      });
       const byId = new Map([...lots, ...others].map((lot) => [lot.lotId, lot]));
       const page = lotIds.flatMap((lotId) => byId.get(lotId) ?? []);
       const directory = await registry.at(nowAt);
@@ -138,16 +145,17 @@ function stageOf(lot: LotDetail, isNamed: boolean, nowAt: bigint): FleetLot["sta
   return BigInt(lot.commissionedAt) > nowAt ? "Planned" : "Unattested";
 }
 
-async function factsOf(view: View, reported: Reported, operator: string | undefined) {
+async function factsOf(view: View, reported: Reported, operator: string | undefined, withRoom: WithRoom) {
   const nowAt = view.head.time;
   const { lots, rents, payees } = await rowsOf(
     view,
     reported,
-    await lotsAfter(view, { limit: ALL }, { operator, isCounted: true }),
+    await withRoom(view, await lotsAfter(view, { limit: ALL }, { operator, isCounted: true })),
   );
   const uncounted = await listLots(view, { operator, isCounted: false });
-  const rankOf = ({ stage, isFrozen, reportingCount, gpuCount, lease }: (typeof lots)[number]) => {
-    const isTroubled = isFrozen || lease?.isInDefault === true || (stage === "Running" && reportingCount < gpuCount);
+  const rankOf = ({ stage, isFrozen, reportingCount, gpuCount, lease, noRoom }: (typeof lots)[number]) => {
+    const isSilent = stage === "Running" ? reportingCount < gpuCount : stage === "Starting" && noRoom !== undefined;
+    const isTroubled = isFrozen || lease?.isInDefault === true || isSilent;
     return isTroubled && stage !== "Retired" ? -1 : LOT_STAGES.indexOf(stage);
   };
   lots.sort((one, other) => rankOf(one) - rankOf(other));
