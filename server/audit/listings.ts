@@ -44,6 +44,8 @@ export interface Listing {
   wasAttested: boolean;
   /** Whether this root or an earlier one had. GPUs that stay in a swap keep their evidence. */
   mayHaveEvidence: boolean;
+  /** The hash of the newest evidence of level 2 for this root. The registry forgets it in a swap. */
+  vendorHash?: Hex;
   /** The account that registered the lot, unless it has passed the lot on. */
   registrant: string | undefined;
 }
@@ -90,6 +92,7 @@ export function listingsIn(events: readonly ListingEvent[]): Listing[] {
     if (name === "LienTaken") bound.set(lotId, new Set());
     const isEvidence = name === "Attested" && Number(args["level"]) <= 2;
     if (isEvidence) last.wasAttested = last.mayHaveEvidence = true;
+    if (isEvidence && Number(args["level"]) === 2) last.vendorHash = args["evidenceHash"] as Hex;
     if ((isEvidence || name === "LienTaken") && last.wasAttested && bound.has(lotId)) {
       bound.get(lotId)!.add(last);
       last.lienEnd = NOT_YET;

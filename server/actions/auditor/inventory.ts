@@ -68,13 +68,14 @@ export async function planInventory(
   const call = { to: deployment.addresses.registry, data: inventoryCall(lotId, expiresAt, evidenceHash, now) };
   const answer = await answerOrRefusal(provider.call({ ...call, from: account }));
   if (answer instanceof Refusal) throw auditorRefusal(answer, account);
-  const { effects, warnings, registration } = await compareRegistration(
-    context,
-    { lotId, levels: [INVENTORY_LEVEL] },
-    { boards, hasEachGpu: true, models: listed.map(({ model }) => model), hasInvoices: cost !== undefined },
-  );
+  const { effects, warnings, registration } = await compareRegistration(context, lotId, {
+    boards,
+    hasEachGpu: true,
+    rows: listed,
+    hasInvoices: cost !== undefined,
+  });
   const crowded = await demandReportRoom(context, [lotId]);
-  const shared = await demandNoDuplicate(context, { lotId, purpose: "attest", boards });
+  const shared = await demandNoDuplicate(context, { lotId, purpose: "attest", boards, seen: listed });
   const { expiresAt: untilAt } = await registry.attestations(lotId, INVENTORY_LEVEL);
   const frozen = (await registry.isFrozen(lotId)) ? [WORDS.frozen] : [];
   return {

@@ -7,7 +7,7 @@ import { MAX_REPORTED_LOTS, RETIRED_SEC } from "../../protocol/telemetry/lotList
 import { chainTimeAt, type ActionContext, type Call } from "../action.ts";
 import { counted } from "../../protocol/plural.ts";
 import type { Text } from "../figures.ts";
-import { decodeAttesting } from "./vouching.ts";
+import { decodeAttesting } from "./attestingCall.ts";
 
 // Each hourly report names all lots of the deployment, from their first attestation of level 1 until 32 days after their
 // retirement. A lot for which the reports have no room waits, and is not metered. No office can take a lot out again.
@@ -48,7 +48,7 @@ export async function demandReportRoom(chain: Chain, wantedIds: readonly bigint[
 /** The lot to which a call gives level 1. */
 export function inventoriedBy(chain: Chain, call: Call): bigint | undefined {
   const attesting = decodeAttesting(chain, call);
-  return attesting?.levels.includes(INVENTORY_LEVEL) === true ? attesting.lotId : undefined;
+  return attesting?.firstLevel === INVENTORY_LEVEL ? attesting.lotId : undefined;
 }
 
 /** The lots that have a place in the reports. The newest report would lack those that were attested since its hour. */

@@ -129,6 +129,8 @@ export interface LotCheck {
   readonly purpose: "attest" | "bond";
   /** The lot's present boards, if the caller has them. */
   readonly boards?: readonly Board[];
+  /** The rows of an auditor's own list. Their further names find a GPU that another lot registered by one of them. */
+  readonly seen?: readonly { readonly names: readonly string[] }[];
   /** Also reads the lots that were never attested, to name them in a warning. Strangers can make that slow. */
   readonly withClaims?: boolean;
 }
@@ -153,7 +155,7 @@ interface Comparison {
 
 /** Like `demandNoDuplicate`, but it believes the lists, fails without events, and says what it compared. */
 export async function compareLot(given: ListedChain, check: LotCheck): Promise<Comparison> {
-  const { lotId, purpose, boards, withClaims = false } = check;
+  const { lotId, purpose, boards, seen = [], withClaims = false } = check;
   const timeOf = blockTimesOf(given.provider);
   const counting = await stillCounting(await readListings(given), timeOf);
   const own = counting.filter((one) => one.lotId === lotId);
@@ -166,7 +168,7 @@ export async function compareLot(given: ListedChain, check: LotCheck): Promise<C
     ...given,
     boardsOf: async (root) => await (root === presentRoot ? ownBoardsOf : given.boardsOf)?.(root),
   };
-  const registered = await registeredNames(chain, own);
+  const registered = await registeredNames(chain, own, seen);
   const listings = registered.size === 0 ? own : [...own, ...others];
   const { namesIn, unknown } = await searchLists(chain, listings, ({ name }) => registered.get(name));
   const overlaps = await overlapsAmong(listings, namesIn, lotId);
@@ -204,7 +206,11 @@ export async function compareLot(given: ListedChain, check: LotCheck): Promise<C
 }
 
 /** The name under which a lot registered each GPU, by all names of that GPU. */
-async function registeredNames({ boardsOf }: ListedChain, own: readonly Listing[]): Promise<Map<string, string>> {
+async function registeredNames(
+  { boardsOf }: ListedChain,
+  own: readonly Listing[],
+  seen: NonNullable<LotCheck["seen"]>,
+): Promise<Map<string, string>> {
   const registered = new Map<string, string>();
   for (const { root } of own) {
     for (const board of (await boardsOf?.(root)) ?? []) {
@@ -212,6 +218,10 @@ async function registeredNames({ boardsOf }: ListedChain, own: readonly Listing[
       registered.set(name, name);
       for (const other of further) if (!registered.has(other)) registered.set(other, name);
     }
+  }
+  for (const { names } of seen) {
+    const [name] = names.flatMap((one) => registered.get(one) ?? []);
+    for (const other of names) if (name !== undefined && !registered.has(other)) registered.set(other, name);
   }
   return registered;
 }

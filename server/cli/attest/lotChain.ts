@@ -7,7 +7,7 @@ import { connectFirst } from "../../chain/provider.ts";
 import { Failure } from "../../base/failure.ts";
 import { ReplacingSigner } from "../replacingSigner.ts";
 import { openSigner } from "../../keys/signer.ts";
-import { INVENTORY_LEVEL, type Seen } from "../../audit/inventory.ts";
+import type { Seen } from "../../audit/inventory.ts";
 import type { Hex } from "../../protocol/bytes.ts";
 import { INTERFACES, answerOr, answerOrRefusal, contractsAt, send, type Contracts } from "../../protocol/contracts.ts";
 import { parseDeployment } from "../../protocol/deployment.ts";
@@ -90,7 +90,6 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
     const points = new Map(events.map(({ args }) => [args.nodeId, { x: args.publicX as Hex, y: args.publicY as Hex }]));
     const newest = await provider.getBlock("latest");
     const [chain, lotId] = [{ deployment, provider, contracts }, lotIdOf(options)];
-    const levels = options.withInventory ? [INVENTORY_LEVEL, VENDOR_LEVEL] : [VENDOR_LEVEL];
     return {
       contracts,
       startBlock: deployment.startBlock,
@@ -107,8 +106,7 @@ export async function openLotChain(options: AttestOptions): Promise<LotChain | u
         return point;
       },
       demandRoom: async () => (await demandReportRoom(chain, [lotId]).catch(throwInWords)).map(({ en }) => en),
-      compare: (boards) =>
-        compareRegistration(chain, { lotId, levels }, { boards, hasEachGpu: true }).catch(throwInWords),
+      compare: (boards) => compareRegistration(chain, lotId, { boards, hasEachGpu: true }).catch(throwInWords),
       close,
     };
   } catch (error) {

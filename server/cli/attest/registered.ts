@@ -5,7 +5,7 @@ import { compareLot } from "../../actions/duplicates/check.ts";
 import { requireModel, type AttestedDevice } from "../../audit/attestation.ts";
 import type { Seen } from "../../audit/inventory.ts";
 import { isHolding, isInUse } from "../../audit/listings.ts";
-import type { Hex } from "../../protocol/bytes.ts";
+import { ZERO_BYTES32, type Hex } from "../../protocol/bytes.ts";
 import { answerOrRefusal } from "../../protocol/contracts.ts";
 import { keccakText } from "../../protocol/keccak.ts";
 import { Refusal, demand } from "../../protocol/refusal.ts";
@@ -79,10 +79,14 @@ async function requireAlone(
   const check = { lotId, purpose: "attest", boards: devices, withClaims: true } as const;
   const { warnings, others, unknown, hadEvidence } = await compareLot(chain, check).catch(throwInWords);
 
-  // Only the evidence shows a board that another lot registered under an unrelated name.
+  // Only the evidence shows a board that another lot registered under an unrelated name. A swap does not free
+  // the boards of a pledged lot, so the evidence for its former lists counts too.
   const own = new Map(devices.flatMap((device, index) => namesOf(device).map((name) => [name, index] as const)));
-  for (const { lotId: other } of others.filter((one) => isInUse(one) && one.wasAttested)) {
-    const { evidenceHash } = await registry.attestations(other, VENDOR_LEVEL);
+  for (const listing of others.filter((one) => isHolding(one) && one.wasAttested)) {
+    const { lotId: other, vendorHash = ZERO_BYTES32 } = listing;
+    const evidenceHash = isInUse(listing)
+      ? (await registry.attestations(other, VENDOR_LEVEL)).evidenceHash
+      : vendorHash;
     const { boards, keys } = await earlierEvidence(out, evidenceHash as Hex);
     const [isUnrelated, otherKeys] = [boards.map(({ name }) => !own.has(name)), new Set<string>()];
     requireOthers(

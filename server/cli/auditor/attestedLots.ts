@@ -23,7 +23,7 @@ export interface LotWarning {
  */
 export async function checkAttestedLots(
   api: PortalApi,
-  facilities: Iterable<string>,
+  facilities: ReadonlySet<string>,
 ): Promise<{ warnings: LotWarning[]; lines: string[] }> {
   const attested = new Map<string, LotDetail>();
   for (const filter of [{ evidenceClass: "1" }, ...[...facilities].map((facility) => ({ facility }))])
@@ -32,7 +32,7 @@ export async function checkAttestedLots(
   const [newest] = (await api.request<{ items: { epoch: string }[] }>("GET", "/v1/epochs?limit=1")).items;
   const chainAt = (BigInt(newest?.epoch ?? 0) + 1n) * EPOCH_SEC;
   const warnings: LotWarning[] = [];
-  for (const lot of attested.values()) warnings.push(...(await checkLot(api, lot, chainAt)));
+  for (const lot of attested.values()) warnings.push(...(await checkLot(api, lot, chainAt, facilities)));
 
   const lotsWith = (isUnchecked: boolean) =>
     new Set(warnings.filter(({ kind }) => (kind === "unchecked") === isUnchecked).map(({ lotId }) => lotId)).size;
@@ -40,16 +40,21 @@ export async function checkAttestedLots(
   return { warnings, lines: [...warnings.map(({ text }) => `Warning: ${text}`), sum] };
 }
 
-async function checkLot(api: PortalApi, served: LotDetail, chainAt: bigint): Promise<LotWarning[]> {
+async function checkLot(
+  api: PortalApi,
+  served: LotDetail,
+  chainAt: bigint,
+  facilities: ReadonlySet<string>,
+): Promise<LotWarning[]> {
   const { lienHolder, identityRoot } = served;
   const [lotId, gpuCount] = [BigInt(served.lotId), BigInt(served.gpuCount)];
   const commissionedAt = BigInt(served.commissionedAt);
   const boards = await servedBoards(api.read, identityRoot).catch(() => undefined);
   const listedCount = boards && countListedGpus(boards);
   const remedy =
-    lienHolder === null
-      ? `Revoke its evidence before anybody lends on it: rackbond govern call registry.revokeAttestation ${lotId} 1`
-      : `It is pledged to ${lienHolder}, so tell that lender.`;
+    lienHolder !== null && facilities.has(lienHolder)
+      ? `It is pledged to the facility ${lienHolder}, so tell its investors.`
+      : `Revoke its evidence before a facility lends on it: rackbond govern call registry.revokeAttestation ${lotId} 1`;
   const warnings: LotWarning[] = [];
   const warn = (kind: LotWarning["kind"], text: string) => warnings.push({ lotId, kind, lienHolder, text });
   if (isWrongCount(gpuCount, listedCount))

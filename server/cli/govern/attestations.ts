@@ -1,6 +1,7 @@
 import type { BoardsOf } from "../../actions/action.ts";
+import { decodeAttesting } from "../../actions/auditor/attestingCall.ts";
 import { describeRegistration, readRegistration } from "../../actions/auditor/registration.ts";
-import { compareRegistration, decodeAttesting } from "../../actions/auditor/vouching.ts";
+import { compareRegistration } from "../../actions/auditor/vouching.ts";
 import { withVerifiedLists } from "../../actions/duplicates/verified.ts";
 import { effectText, type Text } from "../../actions/figures.ts";
 import type { Hex } from "../../protocol/bytes.ts";
@@ -17,10 +18,10 @@ export function attestationWarnings(
   const attestings = acts.flatMap((act) => (act.verb === "cancel" ? [] : (decodeAttesting(chain, act) ?? [])));
   return withVerifiedLists(chain, async ({ boardsOf }) => {
     const warnings: Text[] = [];
-    for (const attesting of attestings) {
-      const { identityRoot } = await chain.contracts.registry.lot(attesting.lotId);
+    for (const { lotId } of attestings) {
+      const { identityRoot } = await chain.contracts.registry.lot(lotId);
       const boards = await boardsOf(identityRoot as Hex);
-      warnings.push(...(await compareRegistration(chain, attesting, { boards })).warnings);
+      warnings.push(...(await compareRegistration(chain, lotId, { boards })).warnings);
     }
     return warnings;
   });
@@ -34,5 +35,6 @@ export async function attestationInWords(
   const attesting = decodeAttesting(governance, call);
   if (attesting === undefined) return undefined;
   const effects = await describeRegistration(governance, await readRegistration(governance, attesting.lotId));
-  return Object.fromEntries(effects.map(({ label, after }) => [label.en, effectText(after)]));
+  const rows = Object.fromEntries(effects.map(({ label, after }) => [label.en, effectText(after)]));
+  return { ...rows, Source: "the operator's own statement, which no contract checks" };
 }

@@ -1,3 +1,6 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+
 import { expect } from "chai";
 import { id } from "ethers";
 
@@ -41,10 +44,19 @@ describe("What an operator states of a lot", () => {
       await expectAll(lot, 0, ...shown, "the exact model, the cost, the age, who owns the GPUs, the site, its country");
       const uncheckedIn = ({ out }: { out: string }) =>
         (JSON.parse(out) as { registration: { unchecked: string[] } }).registration.unchecked;
-      const open = ["modelName", "costAssets", "commissionedAt", "operator", "siteId", "country", "gridZone"];
+      const open = [
+        "gpuNames",
+        "modelName",
+        "costAssets",
+        "commissionedAt",
+        "operator",
+        "siteId",
+        "country",
+        "gridZone",
+      ];
       expect(uncheckedIn(await stage.inventory(lot, "--dry-run", "--json"))).to.deep.equal(open);
       expect(uncheckedIn(await stage.vendor(lot, "--dry-run", "--json"))).to.deep.equal(open);
-      expect((await stage.govern("attest", 1, lot, "--dry-run")).said).to.include("that the listed GPUs exist, the ex");
+      expect((await stage.govern("attest", 1, lot, "--dry-run")).said).to.include("that the GPUs exist, both the");
     });
 
     it("is shown to a co-signer by govern decode", async () => {
@@ -57,8 +69,10 @@ describe("What an operator states of a lot", () => {
 
     it("has its model checked against the chain if the auditor's list names it in every row", async () => {
       const lot = await stage.register();
-      expect((await stage.dialog(lot, ["H100", "H100"])).text).not.to.include("the exact model");
-      expect((await stage.dialog(lot, ["H100"])).text).to.include("the exact model");
+      const exact = "NVIDIA H100 80GB HBM3";
+      expect((await stage.dialog(lot, [exact, exact])).text).not.to.include("the exact model");
+      for (const models of [[exact], [exact, "H100"]])
+        expect((await stage.dialog(lot, models)).text).to.include("the exact model");
       expect((await stage.dialog(lot, ["H100", "NVIDIA A100"])).text).to.include("Inventory_OtherModel");
     });
 
@@ -79,30 +93,32 @@ describe("What an operator states of a lot", () => {
         expect(await classOf(lot)).to.equal(0);
       });
 
-      it("is refused if the operator has pledged the lot to itself", async () => {
+      it("is not renewed if the operator has pledged the lot to itself", async () => {
         const lot = await stage.register(stated);
+        await stage.bypass(lot);
         await stage.pledge(lot, stage.operator.address);
         await expectAll(lot, 1, refusal);
       });
 
-      it("is not renewed without a lien, and is renewed under one with the difference shown", async () => {
+      it("is not renewed without a lien, and is renewed in a facility with the difference shown", async () => {
         const lot = await stage.register(stated);
         await stage.bypass(lot);
         await expectAll(lot, 1, refusal);
         await stage.pledge(lot, stage.facility);
-        await expectAll(lot, 0, "DIFFERENCE:", difference, `pledged to ${stage.facility}`);
+        await expectAll(lot, 0, "DIFFERENCE:", difference, `pledged to the facility ${stage.facility}`);
         expect((await stage.inventory(lot)).out).to.include("differences: 1");
         expect((await stage.registry.attestations(lot.lotId, 1)).evidenceHash).not.to.equal(id("unchecked"));
       });
     });
 
   describe("of a pledged lot", () => {
-    it("gets no level that it did not have, if its count is wrong", async () => {
-      const lot = await stage.register({ gpuCount: 256 });
-      await stage.bypass(lot, 1);
+    it("gets level 3 again after a move, although its count is wrong", async () => {
+      const lot = await stage.register({ gpuCount: 3 });
+      await stage.bypass(lot);
       await stage.pledge(lot, stage.facility);
-      expect((await stage.inventory(lot, "--dry-run")).code).to.equal(0);
-      expect((await stage.vendor(lot)).said).to.include("Inventory_WrongCount");
+      await send(stage.registry.moveLot(lot.lotId, await stage.registry.siteCount()));
+      await stage.govern("renewSeen", 3, lot);
+      expect(await classOf(lot)).to.equal(3);
     });
 
     it("is refused if the list was shortened after the draw", async () => {
@@ -112,13 +128,46 @@ describe("What an operator states of a lot", () => {
       await expectAll(await stage.swap(lot, stage.listOf([lot.boards[0]!.name])), 1, "Inventory_WrongCount");
     });
 
-    it("keeps its way after a repair if only its day is wrong, and a facility holds it", async () => {
-      for (const [holder, code] of [[stage.facility, 0] as const, [stage.operator.address, 1] as const]) {
-        const lot = await stage.register(FUTURE);
-        await stage.bypass(lot);
-        await stage.pledge(lot, holder);
-        await expectAll(await stage.swap(lot, stage.newList(2)), code, "in the future");
+    it("keeps its way after a repair if only its day is wrong", async () => {
+      const lot = await stage.register(FUTURE);
+      await stage.bypass(lot);
+      await stage.pledge(lot, stage.facility);
+      await expectAll(await stage.swap(lot, stage.newList(2)), 0, "in the future");
+    });
+  });
+
+  describe("whose GPUs another lot registered by other names", () => {
+    /** Attests two GPUs by their serials, and registers them again by their UUIDs. */
+    const doubled = async () => {
+      const first = await stage.register();
+      const uuids = first.boards.map(({ name }) => `GPU-AAAAAAAA-1111-2222-3333-${name.slice(1)}`);
+      await stage.vendor(first, "--with-inventory");
+      const copy = await stage.register({}, stage.listOf(uuids));
+      const rows = first.boards.map(({ name }, index) => `${name},${uuids[index]!}\n`);
+      writeFileSync(join(stage.world.folder, "both.csv"), `serial,uuid\n${rows.join("")}`);
+      const attempts = async () => [
+        await stage.run("auditor", "inventory", "--lot", String(copy.lotId), "--list", "both.csv", "--dry-run"),
+        await stage.vendor({ ...copy, boards: first.boards }, "--dry-run"),
+      ];
+      return { first, attempts };
+    };
+
+    it("is refused after a swap in that lot, while its lien binds them", async () => {
+      const { first, attempts } = await doubled();
+      await stage.pledge(first, stage.facility);
+      for (const list of [stage.listOf(first.boards.map(({ name }) => name).toReversed()), stage.newList(2)]) {
+        await stage.swap(first, list);
+        for (const { code, said } of await attempts())
+          expect([code, said.includes("Attestation_OtherLot")], said).to.deep.equal([1, true]);
       }
+    });
+
+    it("is attested once that lot has given them up without a lien", async () => {
+      const { first, attempts } = await doubled();
+      await stage.swap(first, stage.newList(2));
+      const [inventory, vendor] = await attempts();
+      expect([inventory!.code, vendor!.code], inventory!.said + vendor!.said).to.deep.equal([0, 0]);
+      expect(inventory!.out).not.to.include("both the serial and the UUID");
     });
   });
 
@@ -132,7 +181,7 @@ describe("What an operator states of a lot", () => {
     it("names the count as unchecked without the list, and refuses one that no list can have", async () => {
       const unpublished = (gpuCount: number) => stage.register({ gpuCount }, stage.newList(1), false);
       const { code, said } = await stage.govern("attest", 1, await unpublished(2 ** 20), "--dry-run");
-      expect([code, said.includes("exist, the number of GPUs,")], said).to.deep.equal([0, true]);
+      expect([code, said.includes("GPU, the number of GPUs,")], said).to.deep.equal([0, true]);
       expect((await stage.govern("attest", 1, await unpublished(2 ** 20 + 1))).said).to.include("Inventory_WrongCount");
     });
   });
@@ -152,6 +201,7 @@ describe("auditor reserves", () => {
     const hidden = await stage.register({}, stage.newList(2), false);
     const revoked = await stage.register({ gpuCount: 8, commissionedAt: 2n ** 64n - 1n });
     for (const lot of [short, early, hidden, revoked, await stage.register()]) await stage.bypass(lot);
+    await stage.pledge(short, stage.operator.address);
     await stage.pledge(revoked, stage.facility);
     await send(stage.bypassing.revokeAttestation(revoked.lotId, 1));
     await stage.register({ gpuCount: 256, ...FUTURE });
@@ -160,7 +210,7 @@ describe("auditor reserves", () => {
     expect(code, out).to.equal(0);
     expect(out)
       .to.include(`registry.revokeAttestation ${short.lotId} 1`)
-      .and.include(`It is pledged to ${stage.facility}`)
+      .and.include(`It is pledged to the facility ${stage.facility}`)
       .and.include("7 attested lots; contradicting the registration: 3; list not read: 1");
     const { lotWarnings } = JSON.parse((await stage.run("auditor", "reserves", "--json")).out) as {
       lotWarnings: { lotId: string; kind: string }[];

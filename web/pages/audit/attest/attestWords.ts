@@ -25,7 +25,7 @@ export const attestWords = withLabels({
     otherCount: (registered: string, count: string) =>
       `The lot is registered with ${counted(registered, "GPU")}, but its list has ${count}`,
     otherCountHint:
-      "Ask the operator to correct the lot. Only a lot that is pledged already can renew its evidence with this difference.",
+      "Ask the operator to correct the lot. Only a lot that is pledged to a facility can renew its evidence with this difference.",
     differs: (count: string) => `Differences: ${count}`,
     differsHint: (found: string, count: string) =>
       `${found} of ${counted(count, "registered GPU")} ${plural(found, "is", "are")} in your list. Correct your list, or ask the operator to correct the lot.`,
@@ -78,7 +78,7 @@ export const attestWords = withLabels({
     otherCount: (registered: string, count: string) =>
       `このロットはGPU ${registered}基として登録されていますが、一覧は${count}基です`,
     otherCountHint:
-      "GPU事業者にロットの修正を依頼してください。この相違があるまま証明を更新できるのは、担保提供済みのロットに限られます。",
+      "GPU事業者にロットの修正を依頼してください。この相違があるまま証明を更新できるのは、案件に担保提供済みのロットに限られます。",
     differs: (count: string) => `相違：${count}件`,
     differsHint: (found: string, count: string) =>
       `登録された${count}基のうち${found}基が一覧にあります。一覧を修正するか、GPU事業者にロットの修正を依頼してください。`,
