@@ -7,13 +7,13 @@ import { Refusal } from "../protocol/refusal.ts";
 import { openQueue } from "../base/queue.ts";
 import type { Db } from "../store/db.ts";
 import { openIdentities, type IdentitySources, type Wanted } from "./identities.ts";
+import { openRegistryEvents } from "./registryEvents.ts";
 import {
   apply,
   attestedAt,
   isCounted,
   isKept,
   isWanted,
-  FACT_NAMES,
   type Facts,
   type Node,
   type RegistryEvent,
@@ -95,16 +95,10 @@ export function openRegistry(options: DirectoryOptions): Registry {
   const directories = new Map<string, Built>();
   let answers = { version: -1, marks: new Map<bigint, string>() };
 
-  const eventsUntil = async (timeAt: bigint): Promise<RegistryEvent[]> => {
-    const { rows } = await db.query<RegistryEvent>(
-      `select b.time, e.name, e.args from events e join blocks b on b.number = e.block
-       where e.contract = 'registry' and e.name = any ($1::text[]) and b.time <= $2 order by e.block, e.log_index`,
-      [FACT_NAMES, timeAt],
-    );
-    return rows;
-  };
+  const stored = openRegistryEvents(db);
+  const allEvents = async () => await stored.until(LAST_AT, await stored.markAt(LAST_AT));
 
-  const identities = openIdentities(options, async () => factsOf(await eventsUntil(LAST_AT)).nodes);
+  const identities = openIdentities(options, async () => factsOf(await allEvents()).nodes);
   const isMissing = (one: Wanted) => identities.boardsOf(one) === undefined;
   const stampOf = ({ root }: Wanted) => options.files.stampOf("identities", root);
 
@@ -152,27 +146,17 @@ export function openRegistry(options: DirectoryOptions): Registry {
     return { directory, wanted, missing, builtMs, tookMs: performance.now() - builtMs };
   };
 
-  /** A text that differs between two states of the events, also if a re-org replaced some of them. */
-  const markAt = async (timeAt: bigint): Promise<string> => {
-    const { rows } = await db.query<{ mark: string }>(
-      `select count(*) || '/' || coalesce((select encode(b.hash, 'hex') from blocks b where b.number = max(e.block)), '')
-         as mark from events e join blocks b on b.number = e.block
-       where e.contract = 'registry' and e.name = any ($1::text[]) and b.time <= $2`,
-      [FACT_NAMES, timeAt],
-    );
-    return rows[0]?.mark ?? "";
-  };
-
   const read = async (timeAt: bigint): Promise<Directory> => {
     const version = options.version();
     if (answers.version !== version) answers = { version, marks: new Map() };
-    const mark = answers.marks.get(timeAt) ?? (await markAt(timeAt));
+    const mark = answers.marks.get(timeAt) ?? (await stored.markAt(timeAt));
     if (options.version() === version && answers.marks.size < 1000) answers.marks.set(timeAt, mark);
     const kept = directories.get(mark);
-    if (kept !== undefined && isFresh(kept)) return kept.directory;
-    const built = await build(await eventsUntil(timeAt));
+    const built = kept !== undefined && isFresh(kept) ? kept : await build(await stored.until(timeAt, mark));
+    // The one that was asked for last is kept longest, so that newer states do not push out that of the intake.
     directories.delete(mark);
     directories.set(mark, built);
+    if (built === kept) return built.directory;
     for (const oldest of directories.keys()) if (directories.size > KEPT_COUNT) directories.delete(oldest);
     identities.keepOnly([...directories.values()].flatMap(({ wanted }) => wanted));
     return built.directory;

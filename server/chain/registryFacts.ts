@@ -78,6 +78,9 @@ export interface Facts {
   readonly lots: Map<bigint, LotFacts>;
 }
 
+/** An event is applied again whenever a later one comes, and its hash would be most of that work. */
+const keyHashes = new WeakMap<RegistryEvent, Hex>();
+
 /** Applies an event to the facts. */
 export function apply({ sites, nodes, firstNodes, lots }: Facts, event: RegistryEvent): void {
   const { name, time, args } = event;
@@ -90,7 +93,8 @@ export function apply({ sites, nodes, firstNodes, lots }: Facts, event: Registry
   else if (name === "NodeRegistered") {
     const [publicX, publicY] = [args.publicX as Hex, args.publicY as Hex];
     const place = { nodeId: BigInt(args.nodeId), siteId: BigInt(args.siteId), publicX, publicY, isRevoked: false };
-    const keyHash = nodeKeyHash(publicX, publicY);
+    const keyHash = keyHashes.get(event) ?? nodeKeyHash(publicX, publicY);
+    keyHashes.set(event, keyHash);
     nodes.set(place.nodeId, { ...place, keyHash });
     const known = `${sites.get(place.siteId)} ${keyHash}`;
     if (!firstNodes.has(known)) firstNodes.set(known, place.nodeId);

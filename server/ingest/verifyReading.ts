@@ -54,7 +54,8 @@ const keys = new LRUCache<string, KeyObject>({ maxSize: 250_000, sizeCalculation
 
 /** Checks readings against one roster, cheap checks first. */
 export class ReadingVerifier {
-  readonly #lots: Lot[];
+  /** Only those that readings have named, because strangers can register any number. */
+  readonly #lots = new Map<number, Lot>();
   readonly #roster: Roster;
   /** By a node's index plus one, as in `deviceNodes`. */
   readonly #boardCounts: Uint32Array;
@@ -63,7 +64,6 @@ export class ReadingVerifier {
     this.#roster = roster;
     this.#boardCounts = new Uint32Array(roster.nodeIds.length + 1);
     for (const owner of roster.deviceNodes) this.#boardCounts[owner]!++;
-    this.#lots = Array.from(roster.lotIds, (_, place) => lotAt(roster, place));
   }
 
   /**
@@ -85,7 +85,9 @@ export class ReadingVerifier {
     requireOpen(reading, context);
     demand(searchId(roster.waitingIds, lotId) < 0, "Reading_LotWaits", { nodeId, lotId, epoch });
     demand(context.isSealingAllowed === true || reading.seal === undefined, "Ingest_SealingOff", { nodeId, epoch });
-    checkReading(reading, epoch, this.#lots[place]!);
+    const lot = this.#lots.get(place) ?? lotAt(roster, place);
+    this.#lots.set(place, lot);
+    checkReading(reading, epoch, lot);
     const body = packed ?? packReading(reading);
     // Boards may have been swapped since an earlier hour. Which node had them then is checked when that hour's report
     // is made.
@@ -108,7 +110,7 @@ export class ReadingVerifier {
       throw new Refusal("Reading_BadSignature", { nodeId, epoch, readingHash: hash });
     }
     checkSeal(reading);
-    checkHidden(reading, this.#lots[place]!);
+    checkHidden(reading, lot);
     return { node, body, readingHash: hashBytes, signature };
   }
 
