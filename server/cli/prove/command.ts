@@ -73,6 +73,8 @@ export interface ProveResult extends BoardClaims {
   /** Reports that could not be searched for faults, and why. */
   readonly unseen: readonly string[];
   readonly reportCount: number;
+  /** GPU lists without any evidence that were not searched for duplicates; missing if there is none. */
+  readonly uncomparedCount?: number;
 }
 
 const BEFORE = new Set(["Faults_AlreadyProven", "Registry_Frozen"]);
@@ -88,6 +90,7 @@ export async function prove(request: ProveRequest): Promise<ProveResult> {
   warnIfUnreached(events, request.toEpoch);
   const faults: ProvenFault[] = [];
   let claimed: BoardClaims;
+  let uncomparedCount: number;
   try {
     const registry = registryClock(events.filter(({ contract }) => contract === "registry"));
     registry.moveTo(events.at(-1)?.blockAt ?? 0n);
@@ -112,11 +115,12 @@ export async function prove(request: ProveRequest): Promise<ProveResult> {
     ];
     for (const one of found) faults.push(await settle(one, request));
     claimed = await claimedBoards(search, lots);
+    ({ uncomparedCount } = lots);
   } finally {
     provider.destroy();
   }
   const reportCount = events.filter(({ name }) => name === "Submitted").length;
-  return { faults, unseen, reportCount, ...claimed };
+  return { faults, unseen, reportCount, ...claimed, ...(uncomparedCount > 0 && { uncomparedCount }) };
 }
 
 /** Says what a proof does and sends it, or without a sender only reports it as open. */
@@ -241,7 +245,11 @@ async function run(given: Given, command: Command): Promise<void> {
       return;
     }
     process.stdout.write(`${given.json === true ? jsonOf(result) : reportText(result)}\n`);
-    const { withoutNames } = result;
+    const { withoutNames, uncomparedCount } = result;
+    if (uncomparedCount !== undefined && given.json !== true)
+      process.stderr.write(
+        `GPU lists that no auditor has attested are searched for duplicates only if they are among the newest; not searched: ${uncomparedCount}\n`,
+      );
     if (withoutNames.length > 0 && given.json !== true)
       process.stderr.write(
         `lots ${withoutNames.join(", ")} were compared only by the names under which their boards are registered, ` +

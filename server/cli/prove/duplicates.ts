@@ -39,7 +39,15 @@ export interface RootedLot extends PublishedLot {
 export interface RootedLots {
   readonly lots: readonly RootedLot[];
   readonly devicesOf: DevicesOf;
+  /** The roots that were left out, because too many have no evidence. */
+  readonly uncomparedCount: number;
 }
+
+/**
+ * Only the newest so many roots without any evidence are compared. Anyone can register them, each costs a request, and
+ * they are no collateral.
+ */
+const MAX_UNATTESTED_COUNT = 200;
 
 /** With these refusals, a former root can still turn out to be at fault. */
 const UNDECIDED = new Set(["Registry_InDoubt", "Registry_Undecided"]);
@@ -50,8 +58,12 @@ export async function rootedLots(search: Search): Promise<RootedLots> {
   const all = listingsIn(search.events.filter(({ contract }) => contract === "registry"));
   const counting = await stillCounting(all, blockTimesOf(search.provider));
   const rankOf = (listing: Listing) => Number(isInUse(listing)) + Number(isHolding(listing));
+  const uncompared = new Set(
+    counting.filter(({ mayHaveEvidence }) => !mayHaveEvidence).slice(0, -MAX_UNATTESTED_COUNT),
+  );
+  const compared = counting.filter((listing) => !uncompared.has(listing));
   const lots: RootedLot[] = [];
-  for (const listing of counting.toSorted((a, b) => rankOf(b) - rankOf(a) || Number(a.lotId - b.lotId))) {
+  for (const listing of compared.toSorted((a, b) => rankOf(b) - rankOf(a) || Number(a.lotId - b.lotId))) {
     const { lotId, root } = listing;
     const devices = await devicesOf(root);
     if (devices !== undefined) lots.push({ lotId, devices, root, listing });
@@ -59,7 +71,7 @@ export async function rootedLots(search: Search): Promise<RootedLots> {
     else if (listing.mayHaveEvidence)
       search.unseen.push(`duplicates of lot ${lotId}: no source has its GPU list ${root}; add one with --files`);
   }
-  return { lots, devicesOf };
+  return { lots, devicesOf, uncomparedCount: uncompared.size };
 }
 
 /** Devices that are in two places, one for each pair of lots: if possible, one whose proof the registry accepts. */
